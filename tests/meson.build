@@ -1,4 +1,5 @@
 # Each folder owns its meson.build. A test is test('name', executable(...), suite: 'unit').
+subdir('memory_store')
 subdir('sim')
 subdir('unit')
 subdir('scenario')

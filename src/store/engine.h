@@ -145,8 +145,6 @@ static inline bool op_is_last_chunk(const struct op *op)
            op->next->u.chunk.object_id != op->u.chunk.object_id;
 }
 
-struct engine_ops;
-
 /* Engines embed this as their first member. */
 struct engine {
     const struct engine_ops *ops;
@@ -155,7 +153,6 @@ struct engine {
 };
 
 struct engine_ops {
-    const char *name;
     /* text: ENGINE_TEXT octets, filled on failure. */
     int (*open)(const struct store_params *params, struct engine **out, char *text);
     void (*close)(struct engine **engine);

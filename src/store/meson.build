@@ -1,7 +1,6 @@
 lib_store = static_library('store',
   ['store.c', 'txn.c', 'writer.c', 'prefetch.c', 'record.c', 'lock.c', 'files.c',
-   'log_vfs.c', 'sql.c', 'sqlite.c', 'sqlite_log.c', 'backup.c', 'sqlite_room.c', 'sqlite_conn.c', 'sqlite_write.c', 'sqlite_content.c', 'contents.c', 'sqlite_read.c',
-   'kv.c', 'memory.c', 'memory_content.c', 'memory_read.c', 'memory_key.c'],
+   'log_vfs.c', 'sql.c', 'sqlite.c', 'sqlite_log.c', 'backup.c', 'sqlite_room.c', 'sqlite_conn.c', 'sqlite_write.c', 'sqlite_content.c', 'contents.c', 'sqlite_read.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_base, dep_sqlite, dep_threads])
 dep_lib_store = declare_dependency(link_with: lib_store, include_directories: src_inc,

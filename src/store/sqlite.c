@@ -4,8 +4,6 @@
  * of transactions. */
 #include "store/sqlite.h"
 
-#include "store/engines.h"
-
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -516,7 +514,6 @@ static int engine_upkeep(struct engine *engine, bool *more)
 }
 
 const struct engine_ops engine_sqlite = {
-    .name = "sqlite",
     .open = engine_open,
     .close = engine_close,
     .begin = engine_begin,

@@ -3,7 +3,6 @@
  * engine. */
 #include "store/store.h"
 
-#include "store/engines.h"
 #include "store/prefetch.h"
 #include "store/writer.h"
 
@@ -32,32 +31,16 @@ struct store {
     struct writer_fault trouble; /* as last returned */
 };
 
-static const struct engine_ops *const engines[] = {&engine_sqlite, &engine_memory};
-
-static const struct engine_ops *find_engine(const char *name)
-{
-    for (size_t i = 0; i < sizeof(engines) / sizeof(engines[0]); i++) {
-        if (name && strcmp(engines[i]->name, name) == 0)
-            return engines[i];
-    }
-    return NULL;
-}
-
 /* ---- opening and closing --------------------------------------------------------------------- */
 
 int store_open(const struct store_params *params, struct store **out, char *text, size_t size)
 {
-    const struct engine_ops *ops = find_engine(params->engine);
+    const struct engine_ops *ops = params->engine;
     struct store *store = calloc(1, sizeof(*store));
     char why[ENGINE_TEXT] = "out of memory";
     int rc = store ? X4_OK : X4_ENOMEM;
 
     *out = NULL;
-    if (!rc && !ops) {
-        snprintf(why, sizeof(why), "unknown storage engine %s",
-                 params->engine ? params->engine : "(none)");
-        rc = X4_EUNSUPP;
-    }
     if (!rc)
         rc = ops->open(params, &store->engine, why);
     if (!rc) {

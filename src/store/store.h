@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The store: queue, contents, mailboxes, directory, tracking and events, behind a table of engine
- * functions (store/engine.h). Engines: sqlite (a directory on disk) and memory (tests).
+ * functions (store/engine.h).
  *
  * Writing: changes are collected in a transaction and committed together with all other pending
  * transactions (group commit), so one flush serves many associations. With params.threaded the
@@ -24,8 +24,10 @@ struct store;
 struct store_files;
 struct store_txn;
 
+extern const struct engine_ops engine_sqlite; /* a directory on disk */
+
 struct store_params {
-    const char *engine;    /* "sqlite" or "memory" */
+    const struct engine_ops *engine;
     const char *directory; /* sqlite: created with mode 0700 if missing */
     const char *owner;     /* this node's name, written into the lock for the other node to see */
     const char *vfs;       /* sqlite: name of a registered VFS, NULL = the system's (simulator) */
@@ -49,8 +51,8 @@ struct store_params {
 
 /* Opens and locks the store, and deletes contents that belong to no object because a crash
  * interrupted their reception. X4_EBUSY: in use by another node, which text (size octets) names.
- * X4_ETIMEOUT: another program is writing to the database. X4_EUNSUPP: written by a newer version,
- * or unknown engine; X4_ENOTFOUND: no such path, or read_only and no store there; X4_EDENIED: no
+ * X4_ETIMEOUT: another program is writing to the database. X4_EUNSUPP: written by a newer version;
+ * X4_ENOTFOUND: no such path, or read_only and no store there; X4_EDENIED: no
  * permission; X4_EREADONLY, X4_EFULL: it cannot be written. text explains every failure. */
 int store_open(const struct store_params *params, struct store **out, char *text, size_t size);
 /* Commits everything pending, runs the completions, then closes. A transaction that one of these

@@ -246,7 +246,7 @@ static void on_wake(void *ctx)
 
 static void open_store(struct bench *b)
 {
-    const struct store_params params = {.engine = "sqlite",
+    const struct store_params params = {.engine = &engine_sqlite,
                                         .directory = b->directory,
                                         .owner = "bench",
                                         .threaded = true,

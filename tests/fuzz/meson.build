@@ -11,12 +11,8 @@ dep_mutate = declare_dependency(
 
 # A peer who knows the protocol and follows a script, see hostile.h.
 dep_hostile = declare_dependency(
-  link_with: static_library('hostile',
-    ['hostile.c', '../unit/connector/pair.c', sim_network],
-    include_directories: include_directories('../sim'),
-    dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400]),
-  include_directories: include_directories('../sim'),
-  dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400])
+  link_with: static_library('hostile', 'hostile.c', dependencies: dep_pair),
+  dependencies: dep_pair)
 
 # Those who ask something of an MTA, without HTTP: the functions behind the API answer into values.
 dep_operator = declare_dependency(

@@ -1,11 +1,9 @@
 # Each trace is a test. A layer's traces stand in its folder.
 play_trace = executable('play_trace',
   ['layer_mta.c', 'layer_rtse.c', 'layer_session.c', 'layer_stack.c', 'layer_transport.c',
-   'pdu_text.c', 'play.c', 'trace.c', 'wire.c',
-   '../unit/connector/pair.c', '../unit/osi/session_text.c', sim_network],
+   'pdu_text.c', 'play.c', 'trace.c', 'wire.c', '../unit/osi/session_text.c'],
   include_directories: include_directories('../sim', '../unit/connector', '../unit/osi'),
-  dependencies: [dep_lib_stack, dep_lib_x400dump,
-                 dep_lib_connector_mailbox, dep_lib_connector_x400])
+  dependencies: [dep_lib_stack, dep_lib_x400dump, dep_pair])
 traces = {
   'transport': ['open', 'size', 'segments', 'refuse', 'wrong', 'disconnect'],
   'session': ['open', 'refuse', 'transfer', 'turn', 'discard', 'exception', 'crossings', 'abort',

@@ -175,7 +175,7 @@ void sim_process_free(struct sim_process **process)
 
 void sim_process_params(struct sim_process *process, struct store_params *params)
 {
-    params->engine = "sqlite";
+    params->engine = &engine_sqlite;
     params->directory = DIRECTORY;
     params->vfs = vfs_name(process);
     params->files = &process->files;

@@ -149,7 +149,7 @@ static void store_fault(void *ctx, int error, const char *text)
 static int open_store(struct daemon *d)
 {
     const struct store_params params = {
-        .engine = "sqlite",
+        .engine = &engine_sqlite,
         .directory = conf_str(&d->node, "store"),
         .owner = d->name,
         .threaded = true,

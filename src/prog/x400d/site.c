@@ -216,7 +216,7 @@ static void warn_if_readable(const char *path, const struct directory *directory
 static int look_into_store(struct daemon *d, struct directory **out)
 {
     const struct store_params params = {
-        .engine = "sqlite", .directory = conf_str(&d->node, "store"), .read_only = true};
+        .engine = &engine_sqlite, .directory = conf_str(&d->node, "store"), .read_only = true};
     struct store *store;
     int error = store_open(&params, &store, d->why, sizeof(d->why));
 

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "memory_store/engine.h"
 #include "mta/inbound.h"
 
 #include <assert.h>
@@ -81,7 +82,7 @@ static void configure(struct site *s)
 static void start(struct site *s)
 {
     const struct store_params store = {
-        .engine = "memory", .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
+        .engine = &engine_memory, .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
     struct mta_params params = {.io = s->io, .store_name = s->name};
     char text[256];
     int error = store_open(&store, &s->store, text, sizeof(text));

@@ -10,6 +10,6 @@ test('stack-faults', executable('test_stack_faults', ['test_stack_faults.c', 'fa
   suite: 'unit', timeout: 120)
 test('layer-faults', executable('test_layer_faults', ['test_layer_faults.c', 'faults.c'],
     link_args: fault_args, dependencies: [dep_lib_session, dep_lib_mts, dep_cmocka]), suite: 'unit')
-test('mta-faults', executable('test_mta_faults', ['test_mta_faults.c', '../mta/fixture.c', 'faults.c'],
-    link_args: fault_args, dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_cmocka]),
+test('mta-faults', executable('test_mta_faults', ['test_mta_faults.c', 'faults.c'],
+    link_args: fault_args, dependencies: dep_mta_test),
   suite: 'unit', timeout: 120)

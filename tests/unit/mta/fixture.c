@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "connector/x400/next_hop.h"
+#include "memory_store/engine.h"
 #include "p1/p1_in.h"
 
 #include <assert.h>
@@ -246,7 +247,7 @@ struct bench *bench_new(const char *server_extra)
 
 struct bench *bench_new_with(const char *server_extra, const char *berlin_extra)
 {
-    const struct store_params params = {.engine = "memory", .owner = "test"};
+    const struct store_params params = {.engine = &engine_memory, .owner = "test"};
     struct bench *b = calloc(1, sizeof(*b));
     char text[256];
     int error;

@@ -1,22 +1,12 @@
-foreach name : ['dead_letters', 'loops', 'mta', 'peers', 'portions', 'prefetch', 'quarantine', 'recipients', 'reroute', 'track']
-  test(name == 'mta' ? name : 'mta-' + name, executable('test_' + name, ['test_' + name + '.c', 'fixture.c'],
-      dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_cmocka]),
+mta_test_needs = [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_memory_store, dep_cmocka]
+dep_mta_test = declare_dependency(
+  link_with: static_library('mta_fixture', ['fixture.c', 'lists.c'], dependencies: mta_test_needs),
+  include_directories: include_directories('.'), dependencies: mta_test_needs)
+wrapped = {'hidden_loops': '-Wl,--wrap=store_commit'}
+foreach name : ['dead_letters', 'dedup', 'digest', 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
+                'peers', 'portions', 'prefetch', 'quarantine', 'recipients', 'reroute', 'resend', 'track']
+  test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
+    executable('test_' + name, 'test_' + name + '.c',
+      link_args: wrapped.get(name, []), dependencies: dep_mta_test),
     suite: 'unit', timeout: 120)
 endforeach
-test('mta-dedup', executable('test_dedup', ['test_dedup.c', 'lists.c', 'fixture.c'],
-    dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_cmocka]),
-  suite: 'unit', timeout: 120)
-test('mta-resend', executable('test_resend', ['test_resend.c', 'fixture.c'],
-    dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_cmocka]),
-  suite: 'unit', timeout: 120)
-test('mta-large', executable('test_large', ['test_large.c', 'lists.c', 'fixture.c'],
-    dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_cmocka]),
-  suite: 'unit', timeout: 120)
-test('mta-hidden-loops', executable('test_hidden_loops', ['test_hidden_loops.c', 'lists.c', 'fixture.c'],
-    link_args: '-Wl,--wrap=store_commit',
-    dependencies: [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_cmocka]),
-  suite: 'unit', timeout: 120)
-test('mta-loop-cache', executable('test_loop_cache', 'test_loop_cache.c',
-    dependencies: [dep_lib_mta, dep_cmocka]), suite: 'unit')
-test('mta-digest', executable('test_digest', 'test_digest.c',
-    dependencies: [dep_lib_mta, dep_cmocka]), suite: 'unit')

@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "fault_vfs.h"
+#include "memory_store/engine.h"
 
 #include <dirent.h>
 #include <stdio.h>
@@ -27,7 +28,7 @@ static void open_store(struct fixture *f)
         fail_msg("store_open: %s: %s", x4_strerror(rc), f->text);
 }
 
-void fixture_open(struct fixture *f, const char *engine, bool threaded)
+void fixture_open(struct fixture *f, const struct engine_ops *engine, bool threaded)
 {
     const char *base = getenv("TMPDIR");
 
@@ -233,12 +234,12 @@ void assert_sound(struct fixture *f)
 
 static const struct {
     const char *name;
-    const char *engine;
+    const struct engine_ops *engine;
     bool threaded;
-} configurations[] = {{"memory", "memory", false},
-                      {"memory, threaded", "memory", true},
-                      {"sqlite", "sqlite", false},
-                      {"sqlite, threaded", "sqlite", true}};
+} configurations[] = {{"memory", &engine_memory, false},
+                      {"memory, threaded", &engine_memory, true},
+                      {"sqlite", &engine_sqlite, false},
+                      {"sqlite, threaded", &engine_sqlite, true}};
 
 static size_t configuration;
 
@@ -263,7 +264,7 @@ int fixture_setup_faulty(void **state)
     static struct fixture shared;
 
     fault_register();
-    fixture_open(&shared, "sqlite", false);
+    fixture_open(&shared, &engine_sqlite, false);
     shared.params.vfs = "fault";
     fixture_reopen(&shared);
     *state = &shared;

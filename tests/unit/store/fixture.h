@@ -26,7 +26,7 @@ struct fixture {
 };
 
 /* Makes the directory and opens the store; params.directory, owner and fault are filled in here. */
-void fixture_open(struct fixture *f, const char *engine, bool threaded);
+void fixture_open(struct fixture *f, const struct engine_ops *engine, bool threaded);
 /* Closes, and opens what is there again. */
 void fixture_reopen(struct fixture *f);
 /* Closes and removes the directory. */

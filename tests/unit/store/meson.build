@@ -1,8 +1,8 @@
 store_fixture = static_library('store_fixture', ['fixture.c', 'fault_vfs.c'],
-  dependencies: [dep_lib_store, dep_cmocka])
+  dependencies: [dep_memory_store, dep_cmocka])
 dep_store_test = declare_dependency(link_with: store_fixture,
   include_directories: include_directories('.'),
-  dependencies: [dep_lib_store, dep_sqlite, dep_threads, dep_cmocka])
+  dependencies: [dep_memory_store, dep_sqlite, dep_threads, dep_cmocka])
 
 # The path is for the test that opens the store of an earlier release.
 released_store = meson.project_source_root() / 'tests/upgrade/0.1.0/store.tar.xz'

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The memory engine's map: order, and taking back. */
 #include "base/error.h"
-#include "store/kv.h"
+#include "memory_store/kv.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -219,7 +219,7 @@ static int setup(void **state)
 {
     static struct fixture shared;
 
-    fixture_open(&shared, "sqlite", true);
+    fixture_open(&shared, &engine_sqlite, true);
     shared.params.fault = NULL;
     *state = &shared;
     return 0;

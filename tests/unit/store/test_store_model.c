@@ -4,6 +4,7 @@
 #include "fixture.h"
 
 #include "base/buf.h"
+#include "memory_store/engine.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -318,8 +319,8 @@ static int setup(void **state)
     const char *given = getenv("SEED");
 
     seed = given ? (unsigned)strtoul(given, NULL, 10) : 1;
-    fixture_open(&stores[0], "memory", false);
-    fixture_open(&stores[1], "sqlite", false);
+    fixture_open(&stores[0], &engine_memory, false);
+    fixture_open(&stores[1], &engine_sqlite, false);
     *state = stores;
     return 0;
 }

@@ -15,7 +15,7 @@ static int setup(void **state)
 {
     static struct fixture shared;
 
-    fixture_open(&shared, "sqlite", false);
+    fixture_open(&shared, &engine_sqlite, false);
     *state = &shared;
     return 0;
 }
@@ -108,12 +108,6 @@ static void directory_that_cannot_be_made_is_told(void **state)
     assert_non_null(strstr(f->text, "/nonexistent/deeper/store: No such file"));
     f->params.directory = NULL;
     assert_int_equal(open_again(f, &other), X4_EINVAL);
-    f->params.directory = f->directory;
-    f->params.engine = "stone";
-    assert_int_equal(open_again(f, &other), X4_EUNSUPP);
-    assert_non_null(strstr(f->text, "stone"));
-    f->params.engine = NULL;
-    assert_int_equal(open_again(f, &other), X4_EUNSUPP);
 }
 
 static void file_that_is_no_database_is_refused(void **state)

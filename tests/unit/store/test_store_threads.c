@@ -18,7 +18,7 @@ static int setup(void **state)
     static struct fixture shared;
 
     sem_init(&woken, 0, 0);
-    fixture_open(&shared, "sqlite", true);
+    fixture_open(&shared, &engine_sqlite, true);
     shared.params.wake = on_wake;
     shared.params.wake_ctx = &woken;
     fixture_reopen(&shared);

@@ -67,7 +67,6 @@ static int upkeep(struct engine *engine, bool *more)
 }
 
 static const struct engine_ops notebook_ops = {
-    .name = "notebook",
     .begin = begin,
     .apply = apply,
     .settle = settle,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The memory engine: the same behaviour as the sqlite engine, without a disk. */
-#include "store/memory.h"
+#include "memory_store/memory.h"
 
-#include "store/engines.h"
+#include "memory_store/engine.h"
 #include "store/record.h"
 
 #include <stdio.h>
@@ -460,7 +460,6 @@ static int64_t memory_free_space(struct engine *engine)
 }
 
 const struct engine_ops engine_memory = {
-    .name = "memory",
     .open = engine_open,
     .close = engine_close,
     .begin = engine_begin,

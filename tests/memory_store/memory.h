@@ -20,8 +20,8 @@
 #pragma once
 
 #include "base/limits.h"
+#include "memory_store/kv.h"
 #include "store/engine.h"
-#include "store/kv.h"
 
 #include <pthread.h>
 

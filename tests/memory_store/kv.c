@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A skip list. A rollback must not need memory: each change first records how to undo it, and
  * removed nodes are kept until the commit. */
-#include "store/kv.h"
+#include "memory_store/kv.h"
 
 #include "base/error.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Contents in chunks. An object receives one, and then owns it, alone or together with others. */
-#include "store/memory.h"
+#include "memory_store/memory.h"
 #include "store/record.h"
 
 /* An object that owns a content gets no more chunks, because others may share it. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/memory.h"
+#include "memory_store/memory.h"
 
 void memory_key_table(struct memory_key *key, char table)
 {
