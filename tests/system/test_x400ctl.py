@@ -65,6 +65,25 @@ def test_a_reader_gets_the_message_and_not_its_envelope(pair, tmp_path):
     assert f'\nSent by:      {bob}\n' in london.run('mailbox', 'read', 'ann', 'last')[1]
 
 
+def test_a_refused_export_leaves_the_file_alone(world, tmp_path):
+    mta = world.single()
+    kept, new, empty = (tmp_path / name for name in ('kept', 'new', 'empty'))
+    kept.write_text('precious')
+    empty.touch()
+    mta.send(mta.place.user('ann'), [mta.place.user('bob')], 'One', 'x', '--attach', empty)
+    mta.wait_messages('bob', 1)
+
+    def export(file, *what):
+        return mta.run('mailbox', 'export', *what, '--output', file)[0]
+
+    for what in (('bob', 999), ('nobody', 'last'), ('bob', 'last', '--part', 3)):
+        assert export(kept, *what) == export(new, *what) == REFUSED
+        assert kept.read_text() == 'precious' and not new.exists()
+    assert export(new / 'below', 'bob', 'last') == USAGE
+    assert export('/dev/full', 'bob', 'last') == REFUSED
+    assert export(kept, 'bob', 'last', '--part', 2) == 0 and kept.read_bytes() == b''
+
+
 def test_nobody_learns_of_a_blind_copy(pair):
     """Not from the heading, not from an envelope; he himself sees why he got it."""
     london, paris = pair

@@ -184,26 +184,58 @@ static int export_part(struct ctl *ctl, int64_t number, FILE *to)
     return status;
 }
 
-int cmd_mailbox_export(struct ctl *ctl)
+static int export_to(struct ctl *ctl, FILE *to)
 {
-    const char *output = args_option(&ctl->args, "output");
-    FILE *to;
     struct buf path;
     int status;
 
-    to = output ? fopen(output, "wbe") : stdout;
-    if (!to)
-        return complain(EXIT_USAGE, "%s: %s", output, strerror(errno));
-    if (args_option(&ctl->args, "part")) {
-        status = export_part(ctl, args_int(&ctl->args, "part", 1), to);
-    } else {
-        if (entry_request(ctl, ctl->args.word[1], "/content", &path, &status))
-            status = api_download(ctl, buf_cstr(&path), to);
-        buf_free(&path);
-    }
-    if (output && fclose(to) != 0 && status == EXIT_DONE)
-        status = complain(EXIT_REFUSED, "%s: %s", output, strerror(errno));
+    if (args_option(&ctl->args, "part"))
+        return export_part(ctl, args_int(&ctl->args, "part", 1), to);
+    if (entry_request(ctl, ctl->args.word[1], "/content", &path, &status))
+        status = api_download(ctl, buf_cstr(&path), to);
+    buf_free(&path);
     return status;
+}
+
+/* Opened at the first write, so that a refused export leaves the file as it was. Renaming a
+ * temporary file would not do for pipes, devices and links. */
+struct output {
+    const char *path;
+    FILE *file;
+    int error; /* errno */
+};
+
+static ssize_t write_output(void *ctx, const char *data, size_t len)
+{
+    struct output *out = ctx;
+
+    if (!out->file)
+        out->file = fopen(out->path, "wbe");
+    if (out->file && fwrite(data, 1, len, out->file) == len)
+        return (ssize_t)len;
+    out->error = errno;
+    return 0;
+}
+
+int cmd_mailbox_export(struct ctl *ctl)
+{
+    struct output out = {.path = args_option(&ctl->args, "output")};
+    FILE *to;
+    int status;
+
+    if (!out.path)
+        return export_to(ctl, stdout);
+    to = fopencookie(&out, "w", (cookie_io_functions_t){.write = write_output});
+    if (!to)
+        return complain(EXIT_TEMPORARY, "out of memory");
+    status = export_to(ctl, to);
+    if (fclose(to) == 0 && status == EXIT_DONE)
+        write_output(&out, "", 0); /* an empty part gives an empty file */
+    if (!out.file)
+        return out.error ? complain(EXIT_USAGE, "%s: %s", out.path, strerror(out.error)) : status;
+    if (fclose(out.file) != 0)
+        out.error = errno;
+    return out.error ? complain(EXIT_REFUSED, "%s: %s", out.path, strerror(out.error)) : status;
 }
 
 int cmd_mailbox_delete(struct ctl *ctl)
