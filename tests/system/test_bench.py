@@ -12,7 +12,7 @@ import xml.etree.ElementTree
 import pytest
 
 from harness import netns
-from harness.mta import BUILD
+from harness.mta import BUILD, HANGS
 
 BENCH = pathlib.Path(__file__).resolve().parent.parent / 'bench'
 sys.path.insert(0, str(BENCH))
@@ -84,7 +84,7 @@ def test_a_message_that_goes_astray_fails_the_run(tmp_path):
 
 def test_the_command_writes_json_and_chart(tmp_path):
     done = subprocess.run([BENCH / 'run', 'growth', BUILD, '--quick', '--store', tmp_path, '--json',
-                           tmp_path / 'out.json'], capture_output=True, text=True, timeout=120,
+                           tmp_path / 'out.json'], capture_output=True, text=True, timeout=HANGS,
                           check=False)
     assert done.returncode == 0, done.stderr
     assert '1 MiB' in done.stdout
@@ -103,7 +103,7 @@ def test_links_between_namespaces(monkeypatch, tmp_path):
     child = context.Process(target=lambda: answer.put(
         links.Bench(BUILD, tmp_path, True, heard([])).run()))
     child.start()
-    child.join(120)
+    child.join(HANGS)
     assert child.exitcode == 0
     result = answer.get()
     assert [c['messages'] for c in result['cells']] == [5, 1]

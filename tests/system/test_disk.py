@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from harness.mta import CtlError, wait_for
+from harness.mta import HANGS, CtlError, wait_for
 from harness.site import Place, site
 
 TEMPORARY = 6
@@ -178,7 +178,7 @@ def test_full_disk_is_no_signal(world, disk):
     filling = own.fill()
     os.truncate(filling, filling.stat().st_size - 12 * 1024)
     mta.spawn()
-    assert mta.process.wait(30) == 1
+    assert mta.process.wait(HANGS) == 1
     assert 'database or disk is full' in mta.log.read_text()
     filling.unlink()
     mta.start()

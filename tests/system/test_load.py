@@ -22,7 +22,7 @@ def end(place):
 
 def run(here, *arguments):
     """(exit status, the last line's object, stderr)"""
-    done = subprocess.run(command(here, *arguments), capture_output=True, text=True, timeout=120,
+    done = subprocess.run(command(here, *arguments), capture_output=True, text=True, timeout=HANGS,
                           check=False)
     lines = done.stdout.splitlines()
     return done.returncode, json.loads(lines[-1]) if lines else None, done.stderr

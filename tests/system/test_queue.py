@@ -14,7 +14,7 @@ import termios
 import pytest
 
 from harness import site
-from harness.mta import X400CTL
+from harness.mta import HANGS, X400CTL
 
 PRIORITIES = ('urgent', 'non-urgent', 'normal')
 USAGE = 2
@@ -37,7 +37,7 @@ def full(world):
 
 
 def get(mta, path):
-    client = http.client.HTTPConnection('localhost', timeout=60)
+    client = http.client.HTTPConnection('localhost', timeout=HANGS)
     client.sock = socket.socket(socket.AF_UNIX)
     client.sock.connect(str(mta.socket))
     client.request('GET', path)
@@ -121,7 +121,7 @@ def test_events_are_counted_after_the_filter(full):
 def on_terminal(mta, columns, *command):
     terminal, end = pty.openpty()
     fcntl.ioctl(end, termios.TIOCSWINSZ, struct.pack('HHHH', 24, columns, 0, 0))
-    subprocess.run([X400CTL, '--socket', mta.socket, *command], stdout=end, check=True, timeout=60)
+    subprocess.run([X400CTL, '--socket', mta.socket, *command], stdout=end, check=True, timeout=HANGS)
     lines = os.read(terminal, 65536).decode().splitlines()
     os.close(terminal)
     os.close(end)

@@ -299,10 +299,10 @@ def test_a_long_message_shows_how_far_it_is(world, tmp_path):
                 seen += block
         except OSError:  # the other side is closed
             pass
-        assert process.wait(60) == 0
+        assert process.wait(HANGS) == 0
     os.close(master)
     assert re.search(rb'\r\d+ of 16 MiB', seen)
-    quiet = subprocess.run(command, capture_output=True, timeout=60, check=True)
+    quiet = subprocess.run(command, capture_output=True, timeout=HANGS, check=True)
     assert quiet.stderr == b''
     wait_for(lambda: len(london.messages('ann')) == 2, 'both arrived')
 
@@ -387,5 +387,5 @@ def test_bash_completes(world):
     environment = {**os.environ, 'PATH': f'{X400CTL.parent}:{os.environ["PATH"]}'}
     for words, wanted in COMPLETIONS:
         done = subprocess.run(['bash', '-c', script, 'bash', *words], env=environment,
-                              capture_output=True, text=True, timeout=60, check=False)
+                              capture_output=True, text=True, timeout=HANGS, check=False)
         assert done.stdout.strip() == wanted, (words, done.stderr)
