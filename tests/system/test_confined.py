@@ -158,13 +158,19 @@ def test_the_journal_is_told(world, tmp_path):
         assert b'SYSLOG_IDENTIFIER=x400d\n' in said
 
 
-def test_syslog_is_told(world, tmp_path):
+def test_syslog_is_told_and_holds_up_nobody(world, tmp_path):
     """Where there is no journal."""
     with listen(tmp_path / 'log') as s:
         mta = logging_to_system(world, 'mount -t tmpfs none /run', 'mount -t tmpfs none /dev',
                                 'touch /dev/log', bind_mount(tmp_path / 'log', '/dev/log')).start()
         assert confined(mta)
         assert b'x400d[' in hear(s, b'MTA london started')
+        # From here on nobody reads. Each message makes two events, so the socket overflows.
+        count = int(pathlib.Path('/proc/sys/net/unix/max_dgram_qlen').read_text()) // 2 + 10
+        for _ in range(count):
+            mta.send(mta.place.user('ann'), [mta.place.user('bob')])
+        mta.wait_messages('bob', count)
+        mta.stop()
 
 
 # ---- the service manager ------------------------------------------------------------------------
