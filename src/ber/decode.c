@@ -23,7 +23,7 @@ static int decode_value(struct decoder *d, const struct ber_type *type, const st
                         void *value);
 
 /* Notes the innermost place of the first failure; returns code. */
-static int fail(struct decoder *d, int code, const uint8_t *at)
+static int fail_decoding(struct decoder *d, int code, const uint8_t *at)
 {
     if (d->err && !d->err->code) {
         *d->err = (struct ber_error){
@@ -55,7 +55,7 @@ static int decode_integer(struct decoder *d, const struct ber_type *type, const 
     int error = tlv->constructed ? X4_ESYNTAX : ber_integer_value(tlv->value, out);
 
     if (error)
-        return fail(d, error, tlv->raw.p);
+        return fail_decoding(d, error, tlv->raw.p);
     check_bounds(d, type, *out, tlv->raw.p);
     return X4_OK;
 }
@@ -63,7 +63,7 @@ static int decode_integer(struct decoder *d, const struct ber_type *type, const 
 static int decode_boolean(struct decoder *d, const struct ber_tlv *tlv, bool *out)
 {
     if (tlv->constructed || tlv->value.len != 1)
-        return fail(d, X4_ESYNTAX, tlv->raw.p);
+        return fail_decoding(d, X4_ESYNTAX, tlv->raw.p);
     *out = tlv->value.p[0] != 0;
     return X4_OK;
 }
@@ -71,7 +71,7 @@ static int decode_boolean(struct decoder *d, const struct ber_tlv *tlv, bool *ou
 static int decode_null(struct decoder *d, const struct ber_tlv *tlv, bool *present)
 {
     if (tlv->constructed || tlv->value.len != 0)
-        return fail(d, X4_ESYNTAX, tlv->raw.p);
+        return fail_decoding(d, X4_ESYNTAX, tlv->raw.p);
     *present = true;
     return X4_OK;
 }
@@ -133,7 +133,7 @@ static int decode_bits(struct decoder *d, const struct ber_type *type, const str
         error = X4_ESYNTAX;
     }
     if (error)
-        return fail(d, error, tlv->raw.p);
+        return fail_decoding(d, error, tlv->raw.p);
     check_bounds(d, type, (int64_t)out->octets.len * 8 - out->unused, tlv->raw.p);
     return X4_OK;
 }
@@ -144,7 +144,7 @@ static int decode_string(struct decoder *d, const struct ber_type *type, const s
     int error = ber_string_value(tlv, d->arena, out);
 
     if (error)
-        return fail(d, error, tlv->raw.p);
+        return fail_decoding(d, error, tlv->raw.p);
     check_bounds(d, type, (int64_t)out->len, tlv->raw.p);
     return X4_OK;
 }
@@ -152,9 +152,9 @@ static int decode_string(struct decoder *d, const struct ber_type *type, const s
 static int decode_oid(struct decoder *d, const struct ber_tlv *tlv, struct slice *out)
 {
     if (tlv->constructed || tlv->value.len == 0 || tlv->value.p[tlv->value.len - 1] & 0x80)
-        return fail(d, X4_ESYNTAX, tlv->raw.p);
+        return fail_decoding(d, X4_ESYNTAX, tlv->raw.p);
     if (tlv->value.len > LIMIT_OID)
-        return fail(d, X4_ELIMIT, tlv->raw.p);
+        return fail_decoding(d, X4_ELIMIT, tlv->raw.p);
     *out = tlv->value;
     return X4_OK;
 }
@@ -191,7 +191,7 @@ static int count_items(struct decoder *d, const struct ber_tlv *tlv, size_t *cou
         int error = *count < LIMIT_BER_MEMBERS ? ber_next(&in, &item) : X4_ELIMIT;
 
         if (error)
-            return fail(d, error, at);
+            return fail_decoding(d, error, at);
     }
     return X4_OK;
 }
@@ -203,7 +203,7 @@ static int decode_item(struct decoder *d, const struct ber_type *type, const str
     if (ber_type_matches(type, tlv->tag))
         return decode_value(d, type, tlv, value);
     if (!type->unread)
-        return fail(d, X4_ESYNTAX, tlv->raw.p);
+        return fail_decoding(d, X4_ESYNTAX, tlv->raw.p);
     ((struct ber_common *)value)->raw = tlv->raw;
     *unread_member(type, value) = type->name;
     return X4_OK;
@@ -216,20 +216,20 @@ static int decode_list(struct decoder *d, const struct ber_type *type, const str
     int error;
 
     if (!tlv->constructed)
-        return fail(d, X4_ESYNTAX, tlv->raw.p);
+        return fail_decoding(d, X4_ESYNTAX, tlv->raw.p);
     error = count_items(d, tlv, &out->count);
     if (error)
         return error;
     check_bounds(d, type, (int64_t)out->count, tlv->raw.p);
     out->items = arena_array(d->arena, out->count, type->element->size);
     if (!out->items)
-        return fail(d, X4_ENOMEM, tlv->raw.p);
+        return fail_decoding(d, X4_ENOMEM, tlv->raw.p);
     for (size_t i = 0; i < out->count; i++) {
         struct ber_tlv item;
 
         error = ber_next(&in, &item);
         if (error)
-            return fail(d, error, item.raw.p);
+            return fail_decoding(d, error, item.raw.p);
         error = decode_item(d, type->element, &item, (char *)out->items + i * type->element->size);
         if (error)
             return error;
@@ -274,11 +274,11 @@ static int decode_member(struct decoder *d, const struct ber_field *f, const str
         if (!error && !ber_type_matches(f->type, inner.tag))
             error = X4_ESYNTAX;
         if (error)
-            return fail(d, error, tlv->raw.p);
+            return fail_decoding(d, error, tlv->raw.p);
     }
     place = member_place(d, f, base);
     if (!place)
-        return fail(d, X4_ENOMEM, tlv->raw.p);
+        return fail_decoding(d, X4_ENOMEM, tlv->raw.p);
     error = decode_value(d, f->type, &inner, place);
     if (!error)
         d->member = outer;
@@ -325,7 +325,7 @@ static int check_missing(struct decoder *d, const struct ber_type *type, uint64_
         if (type->fields[i].flags & (BER_OPTIONAL | BER_DEFAULT) || seen & UINT64_C(1) << i)
             continue;
         d->member = type->fields[i].name;
-        return fail(d, X4_EMISSING, at);
+        return fail_decoding(d, X4_EMISSING, at);
     }
     return X4_OK;
 }
@@ -356,7 +356,7 @@ static int decode_members(struct decoder *d, const struct ber_type *type, struct
         int i;
 
         if (error)
-            return fail(d, error, at);
+            return fail_decoding(d, error, at);
         i = find_member(type, next, member.tag);
         if (i < 0)
             continue;
@@ -364,7 +364,7 @@ static int decode_members(struct decoder *d, const struct ber_type *type, struct
         next = (unsigned)i + 1;
         if (*seen & UINT64_C(1) << i) {
             d->member = type->fields[i].name;
-            error = fail(d, X4_EDUP, at);
+            error = fail_decoding(d, X4_EDUP, at);
         } else {
             error = decode_member(d, &type->fields[i], &member, value);
             if (error)
@@ -390,7 +390,7 @@ static int decode_struct(struct decoder *d, const struct ber_type *type, const s
     if (tlv->constructed)
         error = decode_members(d, type, tlv->value, value, &seen);
     else
-        error = fail(d, X4_ESYNTAX, tlv->raw.p);
+        error = fail_decoding(d, X4_ESYNTAX, tlv->raw.p);
     if (!error)
         error = check_missing(d, type, seen, tlv->raw.p);
     return forgive(d, &before, type, value, error);
@@ -408,11 +408,11 @@ static int decode_choice(struct decoder *d, const struct ber_type *type, const s
         int error = tlv->constructed ? ber_single(tlv->value, &inner) : X4_ESYNTAX;
 
         if (error)
-            return fail(d, error, tlv->raw.p);
+            return fail_decoding(d, error, tlv->raw.p);
     }
     f = ber_alternative(type, inner.tag);
     if (!f)
-        return fail(d, X4_ESYNTAX, inner.raw.p);
+        return fail_decoding(d, X4_ESYNTAX, inner.raw.p);
     common->which = (int)(f - type->fields) + 1;
     return decode_member(d, f, &inner, value);
 }
@@ -448,7 +448,7 @@ static int decode_value(struct decoder *d, const struct ber_type *type, const st
 
     d->type = type;
     if (++d->depth > LIMIT_BER_DEPTH)
-        return fail(d, X4_ELIMIT, tlv->raw.p);
+        return fail_decoding(d, X4_ELIMIT, tlv->raw.p);
     error = decode_by_kind(d, type, tlv, value);
     d->depth--;
     d->type = outer;
@@ -471,6 +471,6 @@ int ber_decode(const struct ber_type *type, struct slice in, struct arena *arena
     if (!error && !ber_type_matches(type, tlv.tag))
         error = X4_ESYNTAX;
     if (error)
-        return fail(&d, error, in.p);
+        return fail_decoding(&d, error, in.p);
     return decode_value(&d, type, &tlv, value);
 }

@@ -14,7 +14,7 @@ struct encoder {
 static int encode_value(struct encoder *e, const struct ber_type *type, uint32_t tag,
                         const void *value);
 
-static int fail(struct encoder *e, int code)
+static int fail_encoding(struct encoder *e, int code)
 {
     if (e->err && !e->err->code) {
         *e->err = (struct ber_error){
@@ -157,7 +157,7 @@ static int copy_raw(struct encoder *e, uint32_t tag, struct slice raw)
     int error = ber_single(raw, &tlv);
 
     if (error)
-        return fail(e, error);
+        return fail_encoding(e, error);
     if (tag == BER_TAG_NONE || tlv.tag == tag)
         buf_slice(e->out, raw);
     else
@@ -213,7 +213,7 @@ static int encode_member(struct encoder *e, const struct ber_field *f, const voi
     e->member = f->name;
     if (!member_wanted(f, place)) {
         if (!(f->flags & (BER_OPTIONAL | BER_DEFAULT)))
-            return fail(e, X4_EMISSING);
+            return fail_encoding(e, X4_EMISSING);
         e->member = outer;
         return X4_OK;
     }
@@ -259,7 +259,7 @@ static int encode_choice(struct encoder *e, const struct ber_type *type, uint32_
     if (slice_present(common->raw))
         return copy_raw(e, tag, common->raw);
     if (common->which == 0)
-        return fail(e, X4_EMISSING);
+        return fail_encoding(e, X4_EMISSING);
     if (tag != BER_TAG_NONE)
         start = open_tlv(e->out, tag);
     error = encode_member(e, &type->fields[common->which - 1], value);
@@ -319,7 +319,7 @@ static int encode_value(struct encoder *e, const struct ber_type *type, uint32_t
     case BER_CHOICE: error = encode_choice(e, type, tag, value); break;
     }
     if (!error && e->out->error)
-        error = fail(e, e->out->error);
+        error = fail_encoding(e, e->out->error);
     if (!error)
         e->type = outer;
     return error;

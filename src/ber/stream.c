@@ -66,7 +66,7 @@ static int take_header(struct ber_stream *s, struct slice *in, struct ber_header
     return X4_OK;
 }
 
-static int begin(struct ber_stream *s, const struct ber_header *h, struct ber_token *out)
+static int begin_value(struct ber_stream *s, const struct ber_header *h, struct ber_token *out)
 {
     if (h->len > room(s))
         return X4_ESYNTAX;
@@ -90,7 +90,7 @@ static int on_header(struct ber_stream *s, struct slice *in, struct ber_token *o
         return X4_ESYNTAX;
     advance(s, h.header_len);
     if (h.tag != 0)
-        return begin(s, &h, out);
+        return begin_value(s, &h, out);
     /* end-of-contents, X.690 8.1.5 */
     if (h.constructed || h.len != 0 || s->depth == 0 || !top(s)->indefinite)
         return X4_ESYNTAX;

@@ -109,7 +109,7 @@ static void change_free(struct change *ch)
     free(ch);
 }
 
-static void refuse(struct change *ch, int error)
+static void refuse_change(struct change *ch, int error)
 {
     admin_reply_error(ch->reply, error, "%s", x4_strerror(error));
     change_free(ch);
@@ -156,7 +156,7 @@ static void answer(struct change *ch)
     const struct admin_pieces pieces = {"application/json", print_some, printed, p};
 
     if (!p) {
-        refuse(ch, X4_ENOMEM);
+        refuse_change(ch, X4_ENOMEM);
         return;
     }
     *p = (struct printing){
@@ -244,7 +244,7 @@ static void change_done(void *ctx, int result)
     struct change *ch = ctx;
 
     if (result) {
-        refuse(ch, result);
+        refuse_change(ch, result);
         return;
     }
     tell_stranded(ch);
@@ -318,7 +318,7 @@ static void look_on(void *ctx)
 void control_end_change(struct control *c)
 {
     if (c->changing && !c->changing->committing)
-        refuse(c->changing, X4_EBUSY);
+        refuse_change(c->changing, X4_EBUSY);
 }
 
 void control_change(void *ctx, const struct admin_change *order, struct admin_reply *reply)
@@ -353,5 +353,5 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
     if (ch->timer && ch->warnings && ch->stranded)
         look_on(ch);
     else
-        refuse(ch, X4_ENOMEM);
+        refuse_change(ch, X4_ENOMEM);
 }

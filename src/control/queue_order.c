@@ -106,7 +106,7 @@ static const char *refusal(const struct admin_queue_order *order, int error)
 }
 
 /* Calls carried_out() later, unless it returns an error. */
-static int begin(struct ordered *o)
+static int begin_order(struct ordered *o)
 {
     const struct mta_done done = {.fn = carried_out, .ctx = o, .user = o->user};
     const struct admin_queue_order *order = &o->order;
@@ -127,7 +127,7 @@ static int carry_out(struct control *c, const struct admin_queue_order *order, c
                      struct mta_done done)
 {
     struct ordered *o = ordered_new(c, order, user, done);
-    int error = o ? begin(o) : X4_ENOMEM;
+    int error = o ? begin_order(o) : X4_ENOMEM;
 
     if (error && o)
         ordered_free(o);

@@ -62,7 +62,7 @@ static int read_on(struct submission *s)
     return X4_OK;
 }
 
-static void fail(struct submission *s, int error)
+static void fail_submission(struct submission *s, int error)
 {
     const char *why = s->envelope ? control_envelope_why(s->envelope) : "";
 
@@ -93,7 +93,7 @@ static void go_on(void *ctx)
     int error = s->envelope ? read_on(s) : X4_OK;
 
     if (error)
-        fail(s, error);
+        fail_submission(s, error);
     if (s->envelope) {
         s->io->ops->timer_set(s->timer, 0);
     } else if (s->ends) {
@@ -108,8 +108,8 @@ static void go_on(void *ctx)
 
 /* An envelope of a single portion is read at once, so the client gets errors at once. NULL: it has
  * got one. */
-static struct submission *begin(struct control *c, enum mts_kind kind, const json_t *json,
-                                struct admin_reply *reply)
+static struct submission *begin_submission(struct control *c, enum mts_kind kind,
+                                           const json_t *json, struct admin_reply *reply)
 {
     struct submission *s = calloc(1, sizeof(*s));
     int error = X4_ENOMEM;
@@ -133,7 +133,7 @@ static struct submission *begin(struct control *c, enum mts_kind kind, const jso
             s->io->ops->timer_set(s->timer, 0);
         return s;
     }
-    fail(s, error);
+    fail_submission(s, error);
     admin_reply_error(reply, error, "%s", s->why);
     submission_free(s);
     return NULL;
@@ -148,14 +148,14 @@ void control_end_submissions(struct control *c)
 
         if (!s->ends)
             continue;
-        fail(s, X4_EBUSY);
+        fail_submission(s, X4_EBUSY);
         end(s);
     }
 }
 
 void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply *reply)
 {
-    return begin(ctx, MTS_MESSAGE, envelope, reply);
+    return begin_submission(ctx, MTS_MESSAGE, envelope, reply);
 }
 
 int control_submit_data(void *ctx, void *submission, struct slice octets)
@@ -199,7 +199,7 @@ void control_submit_abandon(void *ctx, void *submission)
 
 void control_probe(void *ctx, const json_t *envelope, struct admin_reply *reply)
 {
-    struct submission *s = begin(ctx, MTS_PROBE, envelope, reply);
+    struct submission *s = begin_submission(ctx, MTS_PROBE, envelope, reply);
 
     if (s)
         end_when_read(s);

@@ -213,7 +213,7 @@ void uv_op_pause(struct io_conn *conn, bool paused)
         uv_read_start((uv_stream_t *)&conn->tcp, on_alloc, on_read);
 }
 
-void uv_op_heard_out(struct io_conn *conn)
+void uv_op_no_separate_ack(struct io_conn *conn)
 {
     conn->no_separate_ack = true;
 }

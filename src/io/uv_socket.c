@@ -80,7 +80,7 @@ static int open_socket(int family)
 }
 
 /* Puts the reason for errno into text, and closes the socket. */
-static int fail(int fd, char *text, size_t size)
+static int fail_socket(int fd, char *text, size_t size)
 {
     int status = -errno;
 
@@ -95,14 +95,14 @@ int uv_socket_listening(const struct io_listen_params *params, int *fd, char *te
     int s = open_socket(params->local.u.any.sa_family);
 
     if (s < 0)
-        return fail(s, text, size);
+        return fail_socket(s, text, size);
     set_option(s, SOL_SOCKET, SO_REUSEADDR, 1);
     if (params->freebind)
         set_option(s, IPPROTO_IP, IP_FREEBIND, 1);
     if (params->shared)
         set_option(s, SOL_SOCKET, SO_REUSEPORT, 1);
     if (bind(s, &params->local.u.any, addr_len(&params->local)) || listen(s, UV_BACKLOG))
-        return fail(s, text, size);
+        return fail_socket(s, text, size);
     if (params->shared) /* later sockets must not share the address */
         set_option(s, SOL_SOCKET, SO_REUSEPORT, 0);
     *fd = s;
@@ -121,7 +121,7 @@ void uv_socket_share(const uv_tcp_t *tcp, bool shared)
 static int fail_to_leave(int fd, const struct io_addr *local, char *text, size_t size)
 {
     char name[IO_ADDR_TEXT], reason[256];
-    int error = fail(fd, reason, sizeof(reason));
+    int error = fail_socket(fd, reason, sizeof(reason));
 
     io_addr_print(local, false, name);
     snprintf(text, size, "cannot leave from %s: %s", name, reason);
@@ -134,7 +134,7 @@ int uv_socket_outgoing(const struct io_addr *remote, const struct io_addr *local
     int s = open_socket(remote->u.any.sa_family);
 
     if (s < 0)
-        return fail(s, text, size);
+        return fail_socket(s, text, size);
     if (local) {
         set_option(s, SOL_SOCKET, SO_REUSEADDR, 1);
         /* The kernel chooses the port when it knows the remote address. So one local address can

@@ -26,7 +26,7 @@ void ipm_pieces_init(struct ipm_pieces *p, const struct ipm_source *source, stru
     *p = (struct ipm_pieces){.source = *source, .arena = arena};
 }
 
-static void fail(struct ipm_pieces *p, int error)
+static void fail_pieces(struct ipm_pieces *p, int error)
 {
     if (!p->error)
         p->error = error;
@@ -39,7 +39,7 @@ static void add(struct ipm_pieces *p, struct ipm_piece piece)
         struct ipm_piece *items = arena_array(p->arena, room, sizeof(*items));
 
         if (!items) {
-            fail(p, arena_error(p->arena));
+            fail_pieces(p, arena_error(p->arena));
             return;
         }
         if (p->count)
@@ -61,7 +61,7 @@ void ipm_pieces_put(struct ipm_pieces *p, struct slice octets)
     if (slice_present(own))
         add(p, (struct ipm_piece){.kind = OWN, .octets = own.p, .len = own.len});
     else
-        fail(p, arena_error(p->arena));
+        fail_pieces(p, arena_error(p->arena));
 }
 
 void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len)
@@ -99,7 +99,7 @@ void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool co
     head->len = header.len;
     p->len += header.len;
     if (!head->octets)
-        fail(p, arena_error(p->arena));
+        fail_pieces(p, arena_error(p->arena));
     buf_free(&header);
     for (size_t i = opened + 1; i < p->count; i++)
         p->items[i].at += head->len;

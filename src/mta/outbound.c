@@ -358,7 +358,7 @@ static struct mta_out *out_new(struct mta_work *w, struct mta_p2 **p2)
 }
 
 /* No copy can be made of this item. */
-static void refuse(struct mta *mta, struct mta_item *item, int error)
+static void refuse_item(struct mta *mta, struct mta_item *item, int error)
 {
     const bool full = error == X4_EBOUNDS;
     const struct mta_failed why = {
@@ -427,7 +427,7 @@ int mta_out_open(struct mta *mta, struct mta_item *item, const struct mta_peer *
     mta_work_free(&w);
     if (error) {
         out_free(out);
-        refuse(mta, item, error);
+        refuse_item(mta, item, error);
     }
     return error;
 }

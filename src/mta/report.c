@@ -94,7 +94,7 @@ bool mta_decide_report(struct mta_work *w)
 }
 
 /* Keeps the undelivered subject of an undeliverable report as a dead letter. */
-static void bury_subject(struct mta_work *w)
+static void dead_letter_subject(struct mta_work *w)
 {
     for (size_t i = 0; w->kind == STORE_MESSAGE && i < w->outcome_count; i++) {
         if (w->outcomes[i].delivered)
@@ -112,7 +112,7 @@ static void cannot_report(struct mta_work *w, int error)
     if (error == X4_ENOMEM)
         w->error = error;
     else
-        bury_subject(w);
+        dead_letter_subject(w);
 }
 
 static int build(const struct mts_report_params *p, enum mts_report_class which,
@@ -163,8 +163,8 @@ static void tell(struct mta_work *subject, const struct mts_report_params *p,
 }
 
 /* Makes a work for the report, which shares transaction and arena with its subject. */
-static int begin(const struct mta_work *subject, struct mts_report_params *p,
-                 enum mts_report_class which, struct mta_work *report, struct arena *arena)
+static int begin_report(const struct mta_work *subject, struct mts_report_params *p,
+                        enum mts_report_class which, struct mta_work *report, struct arena *arena)
 {
     int error = mta_new_identifier(subject->mta, arena, &p->identifier);
 
@@ -200,7 +200,7 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
     tell(subject, p, which, report);
     mta_work_track(report, "report-made", json_pack("{s:s}", "subject", subject->mts_id));
     if (!mta_decide_report(report))
-        bury_subject(subject);
+        dead_letter_subject(subject);
     if (!subject->error)
         subject->error = report->error;
     if (list_empty(&report->items) && !report->deliveries)
@@ -223,7 +223,7 @@ static void report_on(struct mta_work *w, enum mts_report_class which, struct mt
     if (!mts_report_due(&p, which))
         return;
     arena_init(&arena, MTA_ARENA);
-    error = begin(w, &p, which, &report, &arena);
+    error = begin_report(w, &p, which, &report, &arena);
     if (!error)
         place(w, &p, which, &report);
     free(report.mts_id);

@@ -18,7 +18,7 @@ struct builder {
     int error;
 };
 
-static void fail(struct builder *b, int error)
+static void fail_build(struct builder *b, int error)
 {
     if (!b->error)
         b->error = error == X4_EUNSUPP ? X4_ESYNTAX : error;
@@ -29,7 +29,7 @@ static void *take(struct builder *b, size_t count, size_t size)
     void *p = arena_array(b->arena, count, size);
 
     if (!p)
-        fail(b, X4_ENOMEM);
+        fail_build(b, X4_ENOMEM);
     return p;
 }
 
@@ -41,8 +41,8 @@ static struct slice to_octets(struct builder *b, enum or_variant variant, struct
 
     if (!slice_present(text))
         return SLICE_NONE;
-    fail(b, variant == OR_TELETEX ? or_text_to_t61(text, b->arena, &out)
-                                  : or_text_to_ascii(text, b->arena, &out));
+    fail_build(b, variant == OR_TELETEX ? or_text_to_t61(text, b->arena, &out)
+                                        : or_text_to_ascii(text, b->arena, &out));
     return out;
 }
 
@@ -55,7 +55,7 @@ static struct or_universal_string to_universal(struct builder *b, struct slice t
         s.encoding.which = OR_FOUR_OCTETS;
         error = or_text_to_universal(text, b->arena, &s.encoding.value);
     }
-    fail(b, error);
+    fail_build(b, error);
     return s;
 }
 
@@ -66,13 +66,13 @@ static void add_extension(struct builder *b, int64_t type, const void *value)
     if (b->error)
         return;
     buf_reset(&b->scratch);
-    fail(b, ber_encode(or_extension_ber_type(type), value, &b->scratch, NULL));
+    fail_build(b, ber_encode(or_extension_ber_type(type), value, &b->scratch, NULL));
     if (b->error)
         return;
     *ext = (struct or_extension){.type = type};
     ext->value = arena_dup(b->arena, buf_view(&b->scratch));
     if (!slice_present(ext->value))
-        fail(b, X4_ENOMEM);
+        fail_build(b, X4_ENOMEM);
     b->out->extensions.items = b->extensions;
     b->out->extensions.count++;
 }
@@ -140,7 +140,7 @@ static void build_terminal_type(struct builder *b, struct slice text)
 {
     int64_t value = 0;
 
-    fail(b, or_terminal_type_value(text, &value));
+    fail_build(b, or_terminal_type_value(text, &value));
     add_extension(b, OR_EXT_TERMINAL_TYPE, &value);
 }
 
@@ -148,7 +148,7 @@ static void build_psap(struct builder *b, struct slice text)
 {
     struct or_extended_network_address n = {.which = OR_NETWORK_PSAP};
 
-    fail(b, or_psap_parse(text, b->arena, &n.psap));
+    fail_build(b, or_psap_parse(text, b->arena, &n.psap));
     add_extension(b, OR_EXT_EXTENDED_NETWORK_ADDRESS, &n);
 }
 
@@ -174,13 +174,13 @@ static void build_unknown(struct builder *b, const struct or_attribute *item)
         int low = ascii_hex_value(item->text.p[i + 1]);
 
         if (high < 0 || low < 0)
-            fail(b, X4_ESYNTAX);
+            fail_build(b, X4_ESYNTAX);
         to[i / 2] = (uint8_t)((unsigned)high << 4 | (unsigned)low);
     }
     *ext = (struct or_extension){.type = item->index};
     ext->value = slice_make(to, item->text.len / 2);
     if (item->text.len % 2 || ber_single(ext->value, &tlv))
-        fail(b, X4_ESYNTAX);
+        fail_build(b, X4_ESYNTAX);
     b->out->extensions.items = b->extensions;
     b->out->extensions.count++;
 }
@@ -326,7 +326,7 @@ static struct slice join_lines(struct builder *b, const struct set *s, enum or_v
     }
     text = b->scratch.error ? SLICE_NONE : arena_dup(b->arena, buf_view(&b->scratch));
     if (!slice_present(text))
-        fail(b, X4_ENOMEM);
+        fail_build(b, X4_ENOMEM);
     return text;
 }
 
@@ -355,7 +355,7 @@ static bool has_namesake(struct builder *b, const struct set *s, size_t n, struc
 {
     const struct or_attribute *item = or_group_best(&s->items[n]);
 
-    fail(b, or_attribute_fold(OR_DDA, item->type, b->arena, &types[n]));
+    fail_build(b, or_attribute_fold(OR_DDA, item->type, b->arena, &types[n]));
     for (size_t i = 0; i < n; i++) {
         if (or_group_best(&s->items[i])->variant != item->variant && slice_eq(types[i], types[n]))
             return true;
@@ -470,7 +470,7 @@ static void build_plain(struct builder *b, const struct or_attribute *item)
     case OR_PD_SN: add_extension(b, OR_EXT_PDS_NAME, &octets); break;
     case OR_PD_C:
     case OR_PD_PC: add_extension(b, postal_extension(item->attr), &domain); break;
-    default: fail(b, X4_EINVAL); break;
+    default: fail_build(b, X4_EINVAL); break;
     }
 }
 
@@ -489,7 +489,7 @@ static void build_group(struct builder *b, const struct or_group *g)
     else if (printable)
         build_plain(b, printable);
     else
-        fail(b, X4_ESYNTAX);
+        fail_build(b, X4_ESYNTAX);
 }
 
 /* Builds what begins at *pos. */
@@ -522,7 +522,7 @@ static void build_next(struct builder *b, size_t *pos)
         if (g.attr == OR_E164 && *pos < b->in.count && b->in.items[*pos].attr == OR_E164_SUB)
             or_group_next(&b->in, pos, &sub);
         if (g.attr != OR_E164 || !g.variant[OR_PRINTABLE])
-            fail(b, X4_ESYNTAX);
+            fail_build(b, X4_ESYNTAX);
         else
             build_e163_4(b, g.variant[OR_PRINTABLE]->text,
                          sub.variant[OR_PRINTABLE] ? sub.variant[OR_PRINTABLE]->text : SLICE_NONE);

@@ -31,10 +31,10 @@ struct label {
 
 enum { INDEX_MAX = LIMIT_ORADDR_TEXT };
 
-static int fail(struct parser *p, int error, size_t at, const char *format, ...)
+static int fail_parse(struct parser *p, int error, size_t at, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
-static int fail(struct parser *p, int error, size_t at, const char *format, ...)
+static int fail_parse(struct parser *p, int error, size_t at, const char *format, ...)
 {
     char text[256];
     va_list args;
@@ -130,23 +130,25 @@ static int parse_label(struct parser *p, struct label *out)
 
     *out = (struct label){.at = in.at, .text = trim(in.plain)};
     if (error)
-        return fail(p, error, in.at, "label is not well-formed");
+        return fail_parse(p, error, in.at, "label is not well-formed");
     in.teletex = without_blank(in.teletex);
     if (p->scan.pos >= p->scan.in.len || p->scan.in.p[p->scan.pos] != '=')
-        return fail(p, X4_ESYNTAX, in.at, "no \"=\" after \"%.*s\"", SLICE_ARG(brief(in.plain)));
+        return fail_parse(p, X4_ESYNTAX, in.at, "no \"=\" after \"%.*s\"",
+                          SLICE_ARG(brief(in.plain)));
     p->scan.pos++;
     prefix = or_dda_prefix(in.plain);
     if (prefix || slice_eq_nocase(out->text, SLICE_LIT("RFC-822"))) {
         parse_dda_label(p, &in, prefix, out);
         if (out->type.plain.len == 0 && !out->type.teletex.len)
-            return fail(p, X4_ESYNTAX, in.at, "DDA without a type");
+            return fail_parse(p, X4_ESYNTAX, in.at, "DDA without a type");
         return X4_OK;
     }
     attr = or_attr_by_label(out->text);
     if (attr >= 0 && attr != OR_DDA && attr != OR_EXT)
         out->attr = (enum or_attr)attr;
     else if (!parse_numbered(out->text, out))
-        return fail(p, X4_ESYNTAX, in.at, "unknown label \"%.*s\"", SLICE_ARG(brief(out->text)));
+        return fail_parse(p, X4_ESYNTAX, in.at, "unknown label \"%.*s\"",
+                          SLICE_ARG(brief(out->text)));
     return X4_OK;
 }
 
@@ -168,8 +170,8 @@ static int choose_variant(struct parser *p, const struct label *label, struct sl
         error = or_text_to_ascii(text, p->scan.arena, &octets);
         if (error != X4_EUNSUPP)
             return error;
-        return fail(p, X4_ESYNTAX, label->at, "%s must not have other characters than ASCII",
-                    info->label);
+        return fail_parse(p, X4_ESYNTAX, label->at, "%s must not have other characters than ASCII",
+                          info->label);
     }
     error = or_text_to_t61(text, p->scan.arena, &octets);
     *out = error == X4_EUNSUPP ? OR_UNIVERSAL : OR_TELETEX;
@@ -186,7 +188,8 @@ static int check_value(struct parser *p, const struct label *label, struct slice
     if (p->mode == OR_PARSE_PATTERN)
         return X4_OK;
     if (or_text_is_blank(text) && label->attr != OR_ADMD && label->attr != OR_DDA)
-        return fail(p, X4_ESYNTAX, label->at, "%.*s has no value", SLICE_ARG(brief(label->text)));
+        return fail_parse(p, X4_ESYNTAX, label->at, "%.*s has no value",
+                          SLICE_ARG(brief(label->text)));
     if (info->flags & OR_NUMERIC_STRING) {
         for (size_t i = 0; i < text.len && !error; i++)
             error = text.p[i] == ' ' || ascii_is_digit(text.p[i]) ? X4_OK : X4_ESYNTAX;
@@ -199,8 +202,8 @@ static int check_value(struct parser *p, const struct label *label, struct slice
             error = ascii_hex_value(text.p[i]) >= 0 ? X4_OK : X4_ESYNTAX;
     }
     if (error)
-        return fail(p, error, label->at, "%s cannot be \"%.*s\"", info->label,
-                    SLICE_ARG(brief(text)));
+        return fail_parse(p, error, label->at, "%s cannot be \"%.*s\"", info->label,
+                          SLICE_ARG(brief(text)));
     return X4_OK;
 }
 
@@ -245,8 +248,9 @@ static int check_printable_part(struct parser *p, const struct label *label, str
 {
     if (or_text_is_printable(plain))
         return X4_OK;
-    return fail(p, X4_ESYNTAX, label->at, "%s has other than printable characters before \"*\"",
-                or_attr_info(label->attr)->label);
+    return fail_parse(p, X4_ESYNTAX, label->at,
+                      "%s has other than printable characters before \"*\"",
+                      or_attr_info(label->attr)->label);
 }
 
 /* A value as printable and teletex variant. */
@@ -258,8 +262,8 @@ static int add_scanned(struct parser *p, const struct label *label, const struct
     if (!slice_present(value->teletex))
         return add_text(p, label, plain);
     if (!(or_attr_info(label->attr)->flags & OR_HAS_VARIANTS))
-        return fail(p, X4_ESYNTAX, label->at, "%s has no teletex variant",
-                    or_attr_info(label->attr)->label);
+        return fail_parse(p, X4_ESYNTAX, label->at, "%s has no teletex variant",
+                          or_attr_info(label->attr)->label);
     error = check_printable_part(p, label, plain);
     if (!error && plain.len)
         error = add_text(p, label, plain);
@@ -276,7 +280,8 @@ static int add_teletex_dda(struct parser *p, const struct label *label, const st
     if (!error && slice_present(value->teletex))
         error = check_printable_part(p, label, plain);
     if (!error && twins && label->type.plain.len == 0)
-        error = fail(p, X4_ESYNTAX, label->at, "printable value of a DDA with a teletex type");
+        error =
+            fail_parse(p, X4_ESYNTAX, label->at, "printable value of a DDA with a teletex type");
     if (!error && twins)
         error = add(p, label, OR_PRINTABLE, plain);
     if (error)
@@ -341,7 +346,7 @@ static int add_postal_address(struct parser *p, const struct label *label,
     if (!error && slice_present(value->teletex))
         error = add_lines(p, label, OR_TELETEX, value->teletex);
     if (!error && !is_there(p, OR_PD_A, 0))
-        return fail(p, X4_ESYNTAX, label->at, "PD-ADDRESS has no value");
+        return fail_parse(p, X4_ESYNTAX, label->at, "PD-ADDRESS has no value");
     return error;
 }
 
@@ -350,9 +355,10 @@ static int add_value(struct parser *p, struct label *label, const struct scanned
     if (label->attr == OR_OU && !label->numbered)
         label->index = p->units++;
     if (label->attr == OR_OU && label->numbered && p->units)
-        return fail(p, X4_ESYNTAX, label->at, "OU with and without a number");
+        return fail_parse(p, X4_ESYNTAX, label->at, "OU with and without a number");
     if (is_there(p, label->attr, label->index))
-        return fail(p, X4_EDUP, label->at, "%.*s is given twice", SLICE_ARG(brief(label->text)));
+        return fail_parse(p, X4_EDUP, label->at, "%.*s is given twice",
+                          SLICE_ARG(brief(label->text)));
     if (label->attr == OR_DDA)
         return add_dda(p, label, value);
     if (label->attr == OR_PD_A && !label->numbered && p->mode == OR_PARSE_ADDRESS)
@@ -391,7 +397,7 @@ static int add_personal_name(struct parser *p, const struct scanned *value)
     if (!error)
         error = add_part(p, OR_I, value->at, slice_make(initials, n));
     if (!error && rest.len == 0)
-        error = fail(p, X4_ESYNTAX, value->at, "PN has no surname");
+        error = fail_parse(p, X4_ESYNTAX, value->at, "PN has no surname");
     return error ? error : add_part(p, OR_S, value->at, rest);
 }
 
@@ -417,7 +423,7 @@ static int parse_pair(struct parser *p)
         return error;
     error = or_scan_value(&p->scan, &value);
     if (error)
-        return fail(p, error, value.at, "value is not well-formed after \"*\"");
+        return fail_parse(p, error, value.at, "value is not well-formed after \"*\"");
     value.teletex = without_blank(value.teletex);
     return pn ? add_personal_name(p, &value) : add_value(p, &label, &value);
 }
@@ -445,8 +451,9 @@ static int finish_address(struct parser *p)
 
         for (size_t k = 0; k < sizeof(lists) / sizeof(lists[0]); k++) {
             if (item->attr == lists[k] && item->index && !is_there(p, lists[k], item->index - 1))
-                return fail(p, X4_ESYNTAX, 0, "%s%u without %s%u", or_attr_info(lists[k])->label,
-                            item->index + 1, or_attr_info(lists[k])->label, item->index);
+                return fail_parse(p, X4_ESYNTAX, 0, "%s%u without %s%u",
+                                  or_attr_info(lists[k])->label, item->index + 1,
+                                  or_attr_info(lists[k])->label, item->index);
         }
     }
     if (is_there(p, OR_ADMD, 0) || !(is_there(p, OR_C, 0) || is_there(p, OR_PRMD, 0)))
@@ -461,18 +468,18 @@ int or_attributes_parse(struct slice text, enum or_parse_mode mode, struct arena
     int error;
 
     if (text.len > LIMIT_ORADDR_TEXT)
-        return fail(&p, X4_ELIMIT, text.len, "address has %zu octets, %d allowed", text.len,
-                    LIMIT_ORADDR_TEXT);
+        return fail_parse(&p, X4_ELIMIT, text.len, "address has %zu octets, %d allowed", text.len,
+                          LIMIT_ORADDR_TEXT);
     error = or_scanner_init(&p.scan, text, arena, mode == OR_PARSE_PATTERN);
     if (!error && !or_text_valid(p.scan.in))
-        return fail(&p, X4_ESYNTAX, 0, "address is not UTF-8 text or has control characters");
+        return fail_parse(&p, X4_ESYNTAX, 0, "address is not UTF-8 text or has control characters");
     while (!error && or_scanner_more(&p.scan))
         error = parse_pair(&p);
     if (error)
         return error;
     reverse(&p);
     if (mode == OR_PARSE_ADDRESS && p.out.list.count == 0)
-        return fail(&p, X4_ESYNTAX, 0, "address is empty");
+        return fail_parse(&p, X4_ESYNTAX, 0, "address is empty");
     if (mode == OR_PARSE_ADDRESS)
         error = finish_address(&p);
     or_attributes_sort(&p.out.list);

@@ -235,7 +235,7 @@ static enum p1_downgrade check_name(const struct or_name *name, enum p1_downgrad
     return error ? result : P1_DOWN_OK;
 }
 
-static enum p1_downgrade refuse(enum p1_downgrade result, const char *text, struct buf *why)
+static enum p1_downgrade refuse_1984(enum p1_downgrade result, const char *text, struct buf *why)
 {
     if (why)
         buf_text(why, text);
@@ -263,17 +263,18 @@ enum p1_downgrade p1_downgrade_check(const struct mts_envelope *env, size_t reci
     if (ext)
         return refuse_extension(P1_DOWN_MESSAGE, ext, why);
     if (env->content_type.which == MTS_CONTENT_RELATIVE)
-        return refuse(P1_DOWN_MESSAGE, "the content type is a relative object identifier", why);
+        return refuse_1984(P1_DOWN_MESSAGE, "the content type is a relative object identifier",
+                           why);
     if (names != P1_DOWN_OK)
-        return refuse(names, "the originator's name has no 1984 form", why);
+        return refuse_1984(names, "the originator's name has no 1984 form", why);
     if (recipient >= env->recipients.count)
-        return refuse(P1_DOWN_RECIPIENT, "there is no such recipient", why);
+        return refuse_1984(P1_DOWN_RECIPIENT, "there is no such recipient", why);
     r = BER_ITEM(env->recipients, struct mts_recipient, recipient);
     ext = mts_critical_for_1984(&r->extensions);
     if (ext)
         return refuse_extension(P1_DOWN_RECIPIENT, ext, why);
     names = check_name(&r->name, P1_DOWN_RECIPIENT);
     if (names != P1_DOWN_OK)
-        return refuse(names, "the recipient's name has no 1984 form", why);
+        return refuse_1984(names, "the recipient's name has no 1984 form", why);
     return P1_DOWN_OK;
 }

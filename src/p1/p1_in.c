@@ -47,7 +47,7 @@ static void hand_on(struct p1_in *in, struct slice octets)
 
 /* From here on the APDU is swallowed as it comes. What followed the content, and the header that
  * is being read, come first. */
-static void fail(struct p1_in *in, int error)
+static void fail_split(struct p1_in *in, int error)
 {
     in->error = error;
     in->error_at = in->position - in->header_len;
@@ -120,7 +120,7 @@ static void close_level(struct p1_in *in, size_t before)
     case ROLE_MESSAGE:
     case ROLE_REPORT:
         if (level->children < 2) {
-            fail(in, X4_EMISSING);
+            fail_split(in, X4_EMISSING);
             return;
         }
         break;
@@ -223,12 +223,12 @@ static void open_level(struct p1_in *in, const struct ber_header *h)
     if (!error && in->depth == LIMIT_BER_DEPTH)
         error = X4_ELIMIT;
     if (error) {
-        fail(in, error);
+        fail_split(in, error);
         return;
     }
     first_content = role == ROLE_CONTENT && !in->has_content;
     if (!place(in, first_content ? ROLE_MEMBER : role, octets)) {
-        fail(in, in->head.error);
+        fail_split(in, in->head.error);
         return;
     }
     if (first_content) {
@@ -250,11 +250,11 @@ static void end_of_contents(struct p1_in *in, const struct ber_header *h)
     struct slice octets = slice_make(in->header, in->header_len);
 
     if (in->depth == 0 || !top(in)->indefinite || h->constructed || h->len != 0) {
-        fail(in, X4_ESYNTAX);
+        fail_split(in, X4_ESYNTAX);
         return;
     }
     if (!place(in, top(in)->role, octets)) {
-        fail(in, in->head.error);
+        fail_split(in, in->head.error);
         return;
     }
     advance(in, in->header_len);
@@ -279,7 +279,7 @@ static void put_header_octet(struct p1_in *in, uint8_t octet)
     if (error == X4_EAGAIN)
         return;
     if (error)
-        fail(in, error);
+        fail_split(in, error);
     else if (h.tag == 0)
         end_of_contents(in, &h);
     else
@@ -297,7 +297,7 @@ static size_t put_run(struct p1_in *in, struct slice octets)
     if (octets.len > top(in)->left)
         octets.len = (size_t)top(in)->left;
     if (!place(in, role, octets)) {
-        fail(in, in->head.error);
+        fail_split(in, in->head.error);
         return 0;
     }
     if (role == ROLE_CONTENT) {
@@ -372,7 +372,7 @@ static int store_gathered(struct p1_in *in)
 int p1_in_finish(struct p1_in *in, struct p1_in_result *result)
 {
     if (!in->error && !is_done(in))
-        fail(in, X4_ETRUNC);
+        fail_split(in, X4_ETRUNC);
     *result = (struct p1_in_result){
         .kind = in->kind < 0 ? MTS_MESSAGE : (enum mts_kind)in->kind,
         .content_len = in->content_len,

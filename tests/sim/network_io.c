@@ -223,7 +223,7 @@ static void op_pause(struct io_conn *c, bool paused)
 }
 
 /* Nothing is acknowledged here; it is counted for those who look. */
-static void op_heard_out(struct io_conn *c)
+static void op_no_separate_ack(struct io_conn *c)
 {
     c->host->net->no_separate_ack++;
 }
@@ -382,7 +382,7 @@ const struct io_ops net_io_ops = {
     .accept = op_accept,
     .write = op_write,
     .pause = op_pause,
-    .no_separate_ack = op_heard_out,
+    .no_separate_ack = op_no_separate_ack,
     .close = op_close,
     .conn_addrs = op_conn_addrs,
     .resolve = op_resolve,

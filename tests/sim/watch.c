@@ -206,7 +206,7 @@ static void check_times(struct sim_world *world, const struct sim_node *n,
 /* Nothing keeps it from opening an association. */
 static bool could_begin(const struct x400_connector *c)
 {
-    return is_on(c) && c->profile.enabled && !c->removed && !c->held && !c->x->draining &&
+    return is_on(c) && c->profile.enabled && !c->removed && !c->limited && !c->x->draining &&
            !c->retry_at && c->queue->ready_count && list_empty(&c->associations);
 }
 

@@ -62,7 +62,7 @@ void x400_assoc_free(struct x400_assoc *a)
     if (c)
         x400_connector_lost(c);
     if (full && c)
-        x400_kick_held(a->x);
+        x400_kick_limited(a->x);
     free(a);
 }
 
@@ -404,7 +404,7 @@ static bool may_stay(const struct x400_assoc *a)
 static int64_t next_look(const struct x400_assoc *a)
 {
     const int64_t poll = x400_now(a->x) + X400_CONGESTION_POLL_MS;
-    int64_t at = x400_patience_until(a);
+    int64_t at = x400_timeouts_next(a);
 
     if (a->initiator && a->state == X400_OPEN && x400_hours_change(a->connector) < at)
         at = x400_hours_change(a->connector);
@@ -416,7 +416,7 @@ static int64_t look(void *ctx)
     struct x400_assoc *a = ctx;
 
     x400_receive_octets(a);
-    x400_patience_check(a);
+    x400_timeouts_check(a);
     if (!may_stay(a))
         x400_assoc_finish(a);
     x400_receive_poll(a);

@@ -283,7 +283,7 @@ static void tell_refusal(struct x400_assoc *a, const struct x400_evidence *e,
 }
 
 /* The reason has been logged already. */
-static void refuse(struct x400_assoc *a, int bind_error)
+static void refuse_bind(struct x400_assoc *a, int bind_error)
 {
     a->refused_here = true;
     if (bind_error == P1_BIND_AUTHENTICATION_ERROR)
@@ -356,14 +356,14 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct s
 
     x400_assoc_join(a, c);
     if (bind_error >= 0) {
-        refuse(a, bind_error);
+        refuse_bind(a, bind_error);
         return;
     }
     stack_choose_checkpoint(a->stack, c->profile.checkpoint_kib);
     buf_init(&bind, BIND_ARENA);
     if (build_bind(&c->profile, kind, &bind) ||
         stack_accept(a->stack, buf_view(&bind), x400_now(a->x)))
-        refuse(a, P1_BIND_BUSY);
+        refuse_bind(a, P1_BIND_BUSY);
     else
         remember(a, open);
     buf_wipe(&bind);
@@ -395,7 +395,7 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
         if (!j.nearest)
             buf_text(&j.candidates, "none: no connector uses this stack");
         tell_refusal(a, &e, &j);
-        refuse(a, P1_BIND_AUTHENTICATION_ERROR);
+        refuse_bind(a, P1_BIND_AUTHENTICATION_ERROR);
     }
     buf_free(&j.candidates);
 }
@@ -438,8 +438,8 @@ void x400_accept(struct x400_assoc *a, const struct stack_open *open)
             LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
                       EV_SLICE("mta-name", bind.mta_name), EV_STR("peer", a->peer_text),
                       EV_STR("connector", "-"), EV_STR("detail", problem));
-        refuse(a, !error && bind.security_context ? P1_BIND_UNACCEPTABLE_SECURITY_CONTEXT
-                                                  : P1_BIND_AUTHENTICATION_ERROR);
+        refuse_bind(a, !error && bind.security_context ? P1_BIND_UNACCEPTABLE_SECURITY_CONTEXT
+                                                       : P1_BIND_AUTHENTICATION_ERROR);
     } else {
         identify(a, open, &bind);
     }

@@ -24,9 +24,9 @@ void x400_connector_kick(struct x400_connector *c)
 }
 
 /* Does the peer keep the turn although we asked for it? Then we open another association. */
-static bool lost_patience(const struct x400_assoc *a)
+static bool turn_overdue(const struct x400_assoc *a)
 {
-    return a->asked_turn && x400_now(a->x) - a->asked_at > X400_TURN_PATIENCE_MS;
+    return a->asked_turn && x400_now(a->x) - a->asked_at > X400_TURN_TIMEOUT_MS;
 }
 
 /* Number of associations that can carry our messages: those that we opened, and two-way alternate
@@ -41,7 +41,7 @@ static unsigned usable(const struct x400_connector *c, bool urgent)
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         if (a->urgent == urgent)
-            n += a->initiator || (a->two_way && a->state == X400_OPEN && !lost_patience(a));
+            n += a->initiator || (a->two_way && a->state == X400_OPEN && !turn_overdue(a));
     }
     return n;
 }
@@ -166,13 +166,13 @@ void x400_tell_full(const struct x400_connector *c, const char *direction)
               EV_STR("connector", c->dn), EV_STR("direction", direction));
 }
 
-void x400_kick_held(struct x400 *x)
+void x400_kick_limited(struct x400 *x)
 {
     LIST_EACH(it, &x->connectors)
     {
         struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (c->held)
+        if (c->limited)
             x400_connector_kick(c);
     }
 }
@@ -193,16 +193,16 @@ static void end_an_idle_one(struct x400 *x)
 }
 
 /* Has the server reached its limit of associations? Logged once, until there is room again. */
-static bool is_held(struct x400_connector *c)
+static bool is_limited(struct x400_connector *c)
 {
-    bool held = x400_is_full(c->x);
+    bool limited = x400_is_full(c->x);
 
-    if (held && !c->held)
+    if (limited && !c->limited)
         x400_tell_full(c, "outgoing");
-    c->held = held;
-    if (held)
+    c->limited = limited;
+    if (limited)
         end_an_idle_one(c->x);
-    return held;
+    return limited;
 }
 
 static bool has_open(const struct x400_connector *c)
@@ -236,7 +236,7 @@ static void open_more(struct x400_connector *c)
     const unsigned have = usable(c, false);
     bool urgent;
 
-    if (!may_open(c) || x400_now(c->x) < c->held_until)
+    if (!may_open(c) || x400_now(c->x) < c->backoff_until)
         return;
     if (c->retry_at) {
         if (x400_now(c->x) < c->retry_at)
@@ -251,7 +251,7 @@ static void open_more(struct x400_connector *c)
     urgent = have >= p->max_associations && urgent_waits(c);
     if (!urgent && !(c->open_attempts ? c->queue->ready_count > 0 : have < wanted(c)))
         return;
-    if (!has_room(c, urgent) || is_held(c))
+    if (!has_room(c, urgent) || is_limited(c))
         return;
     call(c, urgent);
     if (have && usable(c, false) < wanted(c))
@@ -260,13 +260,13 @@ static void open_more(struct x400_connector *c)
 
 int64_t x400_next_attempt(const struct x400_connector *c)
 {
-    return c->retry_at > c->held_until ? c->retry_at : c->held_until;
+    return c->retry_at > c->backoff_until ? c->retry_at : c->backoff_until;
 }
 
 void x400_connector_may_call(struct x400_connector *c)
 {
     c->retry_at = 0;
-    c->held_until = 0;
+    c->backoff_until = 0;
 }
 
 static void use_open(struct x400_connector *c)
@@ -335,7 +335,7 @@ void x400_dispatch(void *ctx)
         return;
     }
     if (c->profile.two_way) /* may be set to an earlier time below */
-        c->x->io->ops->timer_set(c->timer, X400_TURN_PATIENCE_MS + 1);
+        c->x->io->ops->timer_set(c->timer, X400_TURN_TIMEOUT_MS + 1);
     use_open(c);
     if (c->queue->ready_count)
         open_more(c);
@@ -430,7 +430,6 @@ static void try_again(struct x400_connector *c)
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
 {
     c->opened++;
-    c->last_opened_ms = a->opened_ms;
     if (!a->initiator && !a->two_way) {
         try_again(c);
         return;
@@ -455,10 +454,10 @@ void x400_connector_broke(struct x400_connector *c)
     const int64_t longest = c->profile.open_interval_ms;
     int64_t delay = (int64_t)SECOND_MS << (c->breaks < BREAKS_MAX ? c->breaks : BREAKS_MAX);
 
-    if (x400_now(c->x) < c->held_until)
+    if (x400_now(c->x) < c->backoff_until)
         return;
     c->breaks++;
-    c->held_until = x400_now(c->x) + (delay < longest ? delay : longest);
+    c->backoff_until = x400_now(c->x) + (delay < longest ? delay : longest);
 }
 
 void x400_connector_lost(struct x400_connector *c)

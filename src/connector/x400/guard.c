@@ -165,8 +165,8 @@ static void act(struct guard *g, enum guard_limit limit, int64_t *acted_at,
     g->counters.acted[limit]++;
 }
 
-static void refuse(struct guard *g, enum guard_limit limit, struct guard_source *s,
-                   const struct guard_call *call, struct guard_verdict *out)
+static void refuse_call(struct guard *g, enum guard_limit limit, struct guard_source *s,
+                        const struct guard_call *call, struct guard_verdict *out)
 {
     act(g, limit, s ? &s->acted_at[limit] : &g->acted_at[limit], call, out);
     out->take = false;
@@ -211,7 +211,7 @@ void guard_call(struct guard *g, const struct guard_call *call, struct guard_ver
 
     *out = (struct guard_verdict){.take = true};
     if (call->connections >= g->limits.connections) {
-        refuse(g, GUARD_CONNECTIONS, NULL, call, out);
+        refuse_call(g, GUARD_CONNECTIONS, NULL, call, out);
         out->value = g->limits.connections;
         return;
     }
@@ -221,13 +221,13 @@ void guard_call(struct guard *g, const struct guard_call *call, struct guard_ver
         return;
     }
     if (call->now < s->blocked_until) {
-        refuse(g, GUARD_FAILED_BINDS, s, call, out);
+        refuse_call(g, GUARD_FAILED_BINDS, s, call, out);
         out->tell = false; /* logged when the block began */
         out->value = s->blocked_until - call->now;
         return;
     }
     if (s->unbound[call->expected > 0] >= source_limit(g, call)) {
-        refuse(g, GUARD_SOURCE_UNBOUND, s, call, out);
+        refuse_call(g, GUARD_SOURCE_UNBOUND, s, call, out);
         out->value = source_limit(g, call);
         return;
     }

@@ -17,8 +17,8 @@ enum {
     X400_TEXT = 256,
     X400_SHARERS = 32, /* maximum number of stacks that share an address and port */
     X400_RATE_WINDOW_MS = 5 * 60 * 1000, /* period over which a peer's rate is measured */
-    X400_STOP_PATIENCE_MS = 2 * 1000,    /* for the response to a release during a stop */
-    X400_TURN_PATIENCE_MS = 30 * 1000,   /* for a peer that keeps the turn without sending */
+    X400_STOP_TIMEOUT_MS = 2 * 1000,     /* for the response to a release during a stop */
+    X400_TURN_TIMEOUT_MS = 30 * 1000,    /* for a peer that keeps the turn without sending */
 };
 
 /* An address that a stack is to listen on. */
@@ -55,9 +55,9 @@ struct x400_connector {
     int64_t retry_at;       /* monotonic; 0: may open now */
     unsigned open_attempts; /* consecutive failures */
     int64_t
-        attempt_until;  /* monotonic; a failure before this time does not count for the messages */
-    unsigned breaks;    /* associations lost during a transfer since the last successful one */
-    int64_t held_until; /* monotonic; until then, no association is opened after such a loss */
+        attempt_until; /* monotonic; a failure before this time does not count for the messages */
+    unsigned breaks;   /* associations lost during a transfer since the last successful one */
+    int64_t backoff_until; /* monotonic; until then, no association is opened after such a loss */
     int64_t round_trip_ms; /* round trip to the peer, measured when connecting */
     unsigned host_at;      /* next address to call: index over all hosts' addresses */
     unsigned host_tried;   /* addresses tried in this attempt */
@@ -65,11 +65,10 @@ struct x400_connector {
     int64_t names_at;      /* monotonic; when the next one is to be looked up */
     bool monologue_only;   /* the peer refused two-way alternate */
     bool stale, removed;
-    bool hinted; /* an early attempt was made because the peer connected to us */
-    bool held;   /* event 20019 was logged for it */
+    bool hinted;  /* an early attempt was made because the peer connected to us */
+    bool limited; /* waits for the server to be below max-associations (event 20019) */
     char last_error[X400_TEXT];
     uint64_t sent, received, opened, refused;
-    int64_t last_opened_ms; /* wall */
 };
 
 /* How an association ended, for the object that was being sent. */
@@ -233,9 +232,9 @@ void x400_names_drop(struct x400_connector *c);
 /* ---- how long a peer is waited for (timeouts.c) ---------------------------------------------- */
 
 /* When the next timeout of the association expires; INT64_MAX: none is running. */
-int64_t x400_patience_until(const struct x400_assoc *a);
+int64_t x400_timeouts_next(const struct x400_assoc *a);
 /* Acts on a timeout that has expired. */
-void x400_patience_check(struct x400_assoc *a);
+void x400_timeouts_check(struct x400_assoc *a);
 
 /* ---- room for what comes in (receive_limit.c) ------------------------------------------------ */
 
@@ -357,7 +356,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
                            const char *text);
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
 /* Lets connectors try again that had to wait because of the server's limit. */
-void x400_kick_held(struct x400 *x);
+void x400_kick_limited(struct x400 *x);
 /* The event of x400_is_full(); direction: "incoming" or "outgoing". */
 void x400_tell_full(const struct x400_connector *c, const char *direction);
 /* An association was lost during a transfer: delays the next attempt. */

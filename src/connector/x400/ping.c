@@ -44,7 +44,7 @@ static void step(struct x400_ping *p, const char *layer, json_t *detail, const c
                                               "result", result));
 }
 
-static void refuse(struct x400_ping *p, const char *layer, const char *text)
+static void refuse_ping(struct x400_ping *p, const char *layer, const char *text)
 {
     step(p, layer, NULL, text);
     if (!p->refused)
@@ -74,7 +74,7 @@ void x400_pings_free(struct x400 *x)
     while (!list_empty(&x->pings)) {
         struct x400_ping *p = LIST_ITEM(x->pings.next, struct x400_ping, link);
 
-        refuse(p, "this MTA", "it is being stopped");
+        refuse_ping(p, "this MTA", "it is being stopped");
         finish(p);
     }
 }
@@ -96,7 +96,7 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     buf_init(&space, LIMIT_EVENT_TEXT);
     problem = x400_result_problem(&p->profile, open->bind, &space);
     if (problem) {
-        refuse(p, "MTA", problem);
+        refuse_ping(p, "MTA", problem);
     } else {
         step(p, "MTA", NULL, "name and password are as expected");
         p->ok = true;
@@ -112,9 +112,11 @@ static void handle(void *ctx, const struct stack_event *ev)
     switch (ev->type) {
     case STACK_EV_OPENED: opened(p, &ev->u.open); break;
     case STACK_EV_REFUSED:
-        refuse(p, x400_layer_name(ev->u.refusal.layer), ev->u.refusal.text);
+        refuse_ping(p, x400_layer_name(ev->u.refusal.layer), ev->u.refusal.text);
         break;
-    case STACK_EV_ABORTED: refuse(p, x400_layer_name(ev->u.abort.layer), ev->u.abort.text); break;
+    case STACK_EV_ABORTED:
+        refuse_ping(p, x400_layer_name(ev->u.abort.layer), ev->u.abort.text);
+        break;
     case STACK_EV_CLOSED: step(p, "association", NULL, "released"); break;
     default: break;
     }
@@ -125,7 +127,11 @@ static int64_t look(void *ctx)
     struct x400_ping *p = ctx;
 
     if (x400_now(p->x) >= p->deadline) {
-        refuse(p, p->line.stack ? "association" : p->lookup ? "names" : "TCP", "no answer in time");
+        refuse_ping(p,
+                    p->line.stack ? "association"
+                    : p->lookup   ? "names"
+                                  : "TCP",
+                    "no answer in time");
         link_end(&p->line);
     }
     return p->deadline;
@@ -140,7 +146,7 @@ static void connected(void *ctx)
         io_addr_print(&local, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
     if (x400_start_open(p->x, &p->line, &p->profile, ++p->x->last_number, p->profile.two_way)) {
-        refuse(p, "this MTA", "out of memory");
+        refuse_ping(p, "this MTA", "out of memory");
         link_end(&p->line);
     }
 }
@@ -226,7 +232,7 @@ static void resolved(void *ctx, int error, const struct io_addr *addrs, unsigned
     }
     snprintf(text, sizeof(text), "host name %s cannot be resolved: %s", p->host,
              x4_strerror(error));
-    refuse(p, "names", text);
+    refuse_ping(p, "names", text);
     link_end(&p->line);
 }
 
@@ -248,13 +254,13 @@ static int call_connector(struct x400_ping *p)
     if (p->count) {
         call_next(p);
     } else {
-        refuse(p, "names", "no address of the connector's remote-hosts is known");
+        refuse_ping(p, "names", "no address of the connector's remote-hosts is known");
         link_end(&p->line);
     }
     return X4_OK;
 }
 
-static int begin(struct x400_ping *p, const json_t *params)
+static int begin_ping(struct x400_ping *p, const json_t *params)
 {
     const char *host = json_string_value(json_object_get(params, "host"));
     const json_t *port = json_object_get(params, "port");
@@ -340,9 +346,9 @@ int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ct
         return X4_ENOMEM;
     p->done = done;
     p->ctx = ctx;
-    error = begin(p, params);
+    error = begin_ping(p, params);
     if (error) {
-        refuse(p, "names", x4_strerror(error));
+        refuse_ping(p, "names", x4_strerror(error));
         link_end(&p->line);
     }
     return X4_OK;

@@ -23,13 +23,13 @@ static int64_t idle_until(const struct x400_assoc *a)
 
 static int64_t ending_until(const struct x400_assoc *a)
 {
-    int64_t patience = a->connector ? a->connector->profile.disconnect_ms : 0;
+    int64_t timeout = a->connector ? a->connector->profile.disconnect_ms : 0;
 
     if (a->state != X400_CLOSING)
         return INT64_MAX;
-    if (a->x->draining && patience > X400_STOP_PATIENCE_MS) /* nothing is lost by an abort */
-        patience = X400_STOP_PATIENCE_MS;
-    return a->idle_since + patience;
+    if (a->x->draining && timeout > X400_STOP_TIMEOUT_MS) /* nothing is lost by an abort */
+        timeout = X400_STOP_TIMEOUT_MS;
+    return a->idle_since + timeout;
 }
 
 static void does_not_end(struct x400_assoc *a)
@@ -41,14 +41,14 @@ static void does_not_end(struct x400_assoc *a)
 
 static int64_t turn_until(const struct x400_assoc *a)
 {
-    return a->initiator ? after(x400_turn_withheld_since(a), X400_TURN_PATIENCE_MS) : INT64_MAX;
+    return a->initiator ? after(x400_turn_withheld_since(a), X400_TURN_TIMEOUT_MS) : INT64_MAX;
 }
 
 static void turn_withheld(struct x400_assoc *a)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TURN_WITHHELD, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
-              EV_INT("seconds", X400_TURN_PATIENCE_MS / SECOND_MS));
+              EV_INT("seconds", X400_TURN_TIMEOUT_MS / SECOND_MS));
     x400_assoc_abort(a, RTAB_TEMPORARY, "the peer kept the turn without sending");
 }
 
@@ -75,14 +75,14 @@ static void sends_below_rate(struct x400_assoc *a)
 
 /* ---- the peer does not read ------------------------------------------------------------------ */
 
-static int64_t reader_patience_ms(const struct x400_assoc *a)
+static int64_t reader_timeout_ms(const struct x400_assoc *a)
 {
     return conf_int(mta_server(a->x->mta), "answer-timeout") * SECOND_MS;
 }
 
 static int64_t reader_until(const struct x400_assoc *a)
 {
-    return after(a->line.unread_since, reader_patience_ms(a));
+    return after(a->line.unread_since, reader_timeout_ms(a));
 }
 
 static void does_not_read(struct x400_assoc *a)
@@ -90,7 +90,7 @@ static void does_not_read(struct x400_assoc *a)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_UNREAD, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number),
               EV_STR("connector", a->connector ? a->connector->dn : "-"),
-              EV_INT("seconds", reader_patience_ms(a) / SECOND_MS));
+              EV_INT("seconds", reader_timeout_ms(a) / SECOND_MS));
     x400_assoc_abort(a, RTAB_TEMPORARY, "the peer does not read");
 }
 
@@ -113,10 +113,10 @@ static void discard_transfer(struct x400_assoc *a)
 
 /* ---- all of it ------------------------------------------------------------------------------- */
 
-static const struct patience {
+static const struct timeout {
     int64_t (*until)(const struct x400_assoc *a); /* monotonic; INT64_MAX: does not apply now */
     void (*give_up)(struct x400_assoc *a);
-} patience[] = {
+} timeouts[] = {
     {reader_until, does_not_read},
     {turn_until, turn_withheld},
     {x400_receive_deadline, sends_too_slowly},
@@ -126,27 +126,27 @@ static const struct patience {
     {idle_until, x400_assoc_finish},
 };
 
-enum { PATIENCE_COUNT = sizeof(patience) / sizeof(patience[0]) };
+enum { TIMEOUT_COUNT = sizeof(timeouts) / sizeof(timeouts[0]) };
 
-int64_t x400_patience_until(const struct x400_assoc *a)
+int64_t x400_timeouts_next(const struct x400_assoc *a)
 {
     int64_t least = INT64_MAX;
 
-    for (size_t i = 0; i < PATIENCE_COUNT; i++) {
-        int64_t until = patience[i].until(a);
+    for (size_t i = 0; i < TIMEOUT_COUNT; i++) {
+        int64_t until = timeouts[i].until(a);
 
         least = until < least ? until : least;
     }
     return least;
 }
 
-void x400_patience_check(struct x400_assoc *a)
+void x400_timeouts_check(struct x400_assoc *a)
 {
     int64_t now = x400_now(a->x);
 
-    for (size_t i = 0; i < PATIENCE_COUNT; i++) {
-        if (patience[i].until(a) <= now) {
-            patience[i].give_up(a);
+    for (size_t i = 0; i < TIMEOUT_COUNT; i++) {
+        if (timeouts[i].until(a) <= now) {
+            timeouts[i].give_up(a);
             return;
         }
     }

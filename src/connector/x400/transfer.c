@@ -42,7 +42,7 @@ static int open_out(struct x400_assoc *a, struct mta_item *item)
     return mta_out_open(a->x->mta, item, &peer, &a->out);
 }
 
-static void begin(struct x400_assoc *a)
+static void begin_transfer(struct x400_assoc *a)
 {
     int error;
 
@@ -70,7 +70,7 @@ void x400_send_next(struct x400_assoc *a)
     while (x400_assoc_can_send(a) && !x400_peer_comes_first(a) && others < OTHERS_AT_ONCE &&
            (item = mta_out_take(a->x->mta, a->connector->queue, worst)) != NULL) {
         if (open_out(a, item) == X4_OK)
-            begin(a);
+            begin_transfer(a);
         else
             others++;
     }

@@ -20,7 +20,7 @@ static const char *connector_state(struct x400_connector *c)
     }
     if (!list_empty(&c->associations))
         return "opening";
-    if (c->retry_at || c->held_until > x400_now(c->x))
+    if (c->retry_at || c->backoff_until > x400_now(c->x))
         return "retrying";
     return x400_off_hours(c) ? "scheduled" : "idle";
 }

@@ -18,7 +18,7 @@ bool spdu_next_tlv(struct cursor *c, unsigned *identifier, struct slice *value)
     return !c->error;
 }
 
-static int fail(const char **wrong, int err, const char *text)
+static int fail_spdu(const char **wrong, int err, const char *text)
 {
     *wrong = text;
     return err;
@@ -107,11 +107,11 @@ static int take_param(struct spdu *s, const struct spdu_slot *slot, struct slice
     if (value.len == 0 && info->min > 0)
         return X4_OK; /* as if it were absent */
     if (value.len < info->min || value.len > info->max)
-        return fail(wrong, X4_EBOUNDS, "parameter of a wrong length");
+        return fail_spdu(wrong, X4_EBOUNDS, "parameter of a wrong length");
     if (spdu_has(s, p) && refuses_duplicates(s->type))
-        return fail(wrong, X4_EDUP, "parameter given twice");
+        return fail_spdu(wrong, X4_EDUP, "parameter given twice");
     if (take_value(s, p, value) != X4_OK)
-        return fail(wrong, X4_ESYNTAX, "serial number is not made of digits");
+        return fail_spdu(wrong, X4_ESYNTAX, "serial number is not made of digits");
     return X4_OK;
 }
 
@@ -129,11 +129,11 @@ static int parse_group(struct spdu *s, unsigned pgi, struct slice octets, const 
         if (slot)
             err = take_param(s, slot, value, wrong);
         else if (spdu_pi_name(pi))
-            err = fail(wrong, X4_ESYNTAX, "parameter not allowed in this place");
+            err = fail_spdu(wrong, X4_ESYNTAX, "parameter not allowed in this place");
         if (err)
             return err;
     }
-    return c.error ? fail(wrong, c.error, "parameter longer than what it is in") : X4_OK;
+    return c.error ? fail_spdu(wrong, c.error, "parameter longer than what it is in") : X4_OK;
 }
 
 static int parse_params(struct spdu *s, struct slice octets, const char **wrong)
@@ -151,11 +151,11 @@ static int parse_params(struct spdu *s, struct slice octets, const char **wrong)
         else if (spdu_pi_is_group(pi) && has_group(s->type, pi))
             err = parse_group(s, pi, value, wrong);
         else if (spdu_pi_name(pi))
-            err = fail(wrong, X4_ESYNTAX, "parameter not allowed in this SPDU");
+            err = fail_spdu(wrong, X4_ESYNTAX, "parameter not allowed in this SPDU");
         if (err)
             return err;
     }
-    return c.error ? fail(wrong, c.error, "parameter longer than the SPDU") : X4_OK;
+    return c.error ? fail_spdu(wrong, c.error, "parameter longer than the SPDU") : X4_OK;
 }
 
 /* Later SPDUs of a segmented SSDU repeat neither serial numbers nor identifiers. */
@@ -170,12 +170,12 @@ static int check_params(const struct spdu *s, const char **wrong)
 
     for (size_t i = 0; i < info->count && !is_continuation(s); i++) {
         if (info->slots[i].mandatory && !spdu_has(s, (enum spdu_param)info->slots[i].param))
-            return fail(wrong, X4_EMISSING, "mandatory parameter missing");
+            return fail_spdu(wrong, X4_EMISSING, "mandatory parameter missing");
     }
     if (spdu_has(s, SP_USER_DATA) && spdu_has(s, SP_EXTENDED_DATA))
-        return fail(wrong, X4_EDUP, "both user data and extended user data");
+        return fail_spdu(wrong, X4_EDUP, "both user data and extended user data");
     if (s->type == SPDU_AE && (spdu_number(s, SP_SYNC_TYPE, 0) & SYNC_TYPE_MAJOR))
-        return fail(wrong, X4_EUNSUPP, "MAJOR SYNC POINT SPDU, which was not selected");
+        return fail_spdu(wrong, X4_EUNSUPP, "MAJOR SYNC POINT SPDU, which was not selected");
     return X4_OK;
 }
 
@@ -201,14 +201,15 @@ static int parse_one(struct cursor *c, enum spdu_type prefix, struct spdu *s, co
     int err;
 
     if (!spdu_next_tlv(c, &si, &params))
-        return fail(wrong, X4_ETRUNC, "SPDU longer than the TSDU");
+        return fail_spdu(wrong, X4_ETRUNC, "SPDU longer than the TSDU");
     s->type = find_type(si, prefix);
     s->present = 0;
     s->data = SLICE_NONE;
     if (s->type == SPDU_TYPES) {
         if (spdu_si_name(si, false) || spdu_si_name(si, true))
-            return fail(wrong, X4_EUNSUPP, "SPDU that was not selected, or without its prefix");
-        return fail(wrong, X4_EUNSUPP, "unknown SPDU");
+            return fail_spdu(wrong, X4_EUNSUPP,
+                             "SPDU that was not selected, or without its prefix");
+        return fail_spdu(wrong, X4_EUNSUPP, "unknown SPDU");
     }
     err = parse_params(s, params, wrong);
     if (err)
@@ -227,7 +228,7 @@ int spdu_parse(struct slice tsdu, struct spdu_tsdu *out)
     out->count = 0;
     out->wrong = NULL;
     if (tsdu.len == 0)
-        return fail(&out->wrong, X4_ETRUNC, "empty TSDU");
+        return fail_spdu(&out->wrong, X4_ETRUNC, "empty TSDU");
     err = parse_one(&c, SPDU_TYPES, &out->spdu[0], &out->wrong);
     if (err)
         return err;
@@ -236,12 +237,12 @@ int spdu_parse(struct slice tsdu, struct spdu_tsdu *out)
     if (cursor_left(&c) == 0)
         return X4_OK;
     if (spdu_infos[first].place != PLACE_FIRST)
-        return fail(&out->wrong, X4_ESYNTAX, "SPDU that must be alone in its TSDU is not");
+        return fail_spdu(&out->wrong, X4_ESYNTAX, "SPDU that must be alone in its TSDU is not");
     err = parse_one(&c, first, &out->spdu[1], &out->wrong);
     if (err)
         return err;
     out->count = 2;
     if (cursor_left(&c) > 0)
-        return fail(&out->wrong, X4_ESYNTAX, "more SPDUs in a TSDU than agreed");
+        return fail_spdu(&out->wrong, X4_ESYNTAX, "more SPDUs in a TSDU than agreed");
     return X4_OK;
 }

@@ -26,7 +26,7 @@ void ssdu_reset(struct ssdu *u)
 }
 
 /* The first SPDU brings the parameters, which must outlive its TSDU. */
-static int begin(struct ssdu *u, const struct spdu *spdu)
+static int begin_ssdu(struct ssdu *u, const struct spdu *spdu)
 {
     arena_reset(&u->params);
     buf_reset(&u->data);
@@ -53,7 +53,7 @@ int ssdu_add(struct ssdu *u, const struct spdu *spdu, struct spdu *whole)
     if (u->active == is_first || (u->active && spdu->type != u->first.type))
         err = X4_EPROTO;
     else if (is_first)
-        err = begin(u, spdu);
+        err = begin_ssdu(u, spdu);
     if (!err) {
         buf_slice(&u->data, spdu->data);
         err = u->data.error;

@@ -152,7 +152,7 @@ static void release_inbox(struct stack *st)
 }
 
 /* Time goes on, and with it a responder's wait for the CN begins. */
-static void begin(struct stack *st, int64_t now)
+static void begin_call(struct stack *st, int64_t now)
 {
     st->now = now;
     release_inbox(st);
@@ -163,21 +163,21 @@ static void begin(struct stack *st, int64_t now)
 
 void stack_input(struct stack *st, struct slice octets, int64_t now)
 {
-    begin(st, now);
+    begin_call(st, now);
     stack_keep_borrowed(st);
     transport_input(st->transport, octets);
 }
 
 void stack_closed(struct stack *st, int64_t now)
 {
-    begin(st, now);
+    begin_call(st, now);
     transport_closed(st->transport);
     st->close = true;
 }
 
 void stack_timeout(struct stack *st, int64_t now)
 {
-    begin(st, now);
+    begin_call(st, now);
     if (now >= st->rtpm_deadline) {
         st->rtpm_deadline = STACK_NEVER;
         rtpm_timeout(&st->rtpm);
