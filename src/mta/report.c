@@ -162,22 +162,12 @@ static void tell(struct mta_work *subject, const struct mts_report_params *p,
                   EV_INT("recipients", count[true]));
 }
 
-/* Makes a work for the report, which shares transaction and arena with its subject. */
 static int begin_report(const struct mta_work *subject, struct mts_report_params *p,
                         enum mts_report_class which, struct mta_work *report, struct arena *arena)
 {
     int error = mta_new_identifier(subject->mta, arena, &p->identifier);
 
-    *report = (struct mta_work){
-        .mta = subject->mta,
-        .txn = subject->txn,
-        .arena = arena,
-        .object_id = store_new_id(subject->mta->store),
-        .source = "",
-        .from_other_md = true,
-        .arrival_ms = p->now_ms,
-    };
-    list_init(&report->items);
+    mta_derive_begin(subject, report, arena, p->now_ms);
     if (!error)
         error = build(p, which, arena, &report->stored);
     if (error == X4_ENOMEM)
@@ -190,27 +180,16 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
                   enum mts_report_class which, struct mta_work *report)
 {
     struct mta *mta = subject->mta;
+    const bool with_content =
+        mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max);
 
-    if (mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max))
-        report->content_len = subject->content_len;
-    mta_work_put_object(report, SLICE_NONE);
-    if (report->content_len)
-        store_share_content(report->txn, subject->object_id, report->object_id);
+    mta_derive_put(subject, report, with_content);
     mta->counters.reports_made++;
     tell(subject, p, which, report);
     mta_work_track(report, "report-made", json_pack("{s:s}", "subject", subject->mts_id));
     if (!mta_decide_report(report))
         dead_letter_subject(subject);
-    if (!subject->error)
-        subject->error = report->error;
-    if (list_empty(&report->items) && !report->deliveries)
-        store_delete_item(report->txn, report->object_id, report->object_id);
-    while (!list_empty(&report->items)) {
-        struct list *item = report->items.next;
-
-        list_remove(item);
-        list_push_back(&subject->items, item);
-    }
+    mta_derive_end(subject, report);
 }
 
 /* Makes one report, or two if one would be too large. */

@@ -241,3 +241,14 @@ bool mta_work_is_looping(struct mta_work *work, uint32_t recipient, const struct
 /* Claims the transfer of a recipient to a next hop that hides the trace. */
 void mta_work_claim_passage(struct mta_work *work, uint32_t recipient,
                             const struct mta_queue *queue);
+
+/* ---- derived objects (derive.c) -------------------------------------------------------------- */
+
+/* Starts a further object in the transaction of parent. The caller then sets w->stored and calls
+ * mta_work_decode(); in the end it frees w->mts_id and the arena. */
+void mta_derive_begin(const struct mta_work *parent, struct mta_work *w, struct arena *arena,
+                      int64_t now_ms);
+/* Stores it; with_content: it shares the parent's content. The caller then routes it. */
+void mta_derive_put(const struct mta_work *parent, struct mta_work *w, bool with_content);
+/* Passes its queue items and its error to parent, whose commit decides for both. */
+void mta_derive_end(struct mta_work *parent, struct mta_work *w);
