@@ -230,28 +230,29 @@ enum mta_activation x400_connector_activation(struct x400_connector *c)
     return x400_off_hours(c) ? MTA_LATER : MTA_ACTIVE;
 }
 
+/* One association is opened first, and the others when it is open. Otherwise a peer that is down
+ * would use up several attempts at once. */
+static bool first_is_opening(const struct x400_connector *c)
+{
+    return usable(c, false) + usable(c, true) && (c->open_attempts || !has_open(c));
+}
+
 static void open_more(struct x400_connector *c)
 {
-    const struct x400_profile *p = &c->profile;
     const unsigned have = usable(c, false);
-    bool urgent;
+    bool urgent, needed;
 
-    if (!may_open(c) || x400_now(c->x) < c->backoff_until)
+    if (!may_open(c) || x400_now(c->x) < x400_next_attempt(c))
         return;
     if (c->retry_at) {
-        if (x400_now(c->x) < c->retry_at)
-            return;
         c->retry_at = 0;
         c->hinted = false;
     }
-    /* Opens one association first, and the others when it is open. Otherwise a peer that is down
-     * would use up several attempts at once. */
-    if (have + usable(c, true) && (c->open_attempts || !has_open(c)))
+    if (first_is_opening(c))
         return;
-    urgent = have >= p->max_associations && urgent_waits(c);
-    if (!urgent && !(c->open_attempts ? c->queue->ready_count > 0 : have < wanted(c)))
-        return;
-    if (!has_room(c, urgent) || is_limited(c))
+    urgent = have >= c->profile.max_associations && urgent_waits(c);
+    needed = urgent || (c->open_attempts ? c->queue->ready_count > 0 : have < wanted(c));
+    if (!needed || !has_room(c, urgent) || is_limited(c))
         return;
     call(c, urgent);
     if (have && usable(c, false) < wanted(c))
