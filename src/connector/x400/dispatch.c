@@ -11,6 +11,7 @@
 
 enum {
     SECOND_MS = 1000,
+    NO_WAKE_UP = -1,
     PERMANENT_FACTOR = 2,
     HOURS_LOOK_MS = 60 * SECOND_MS,
     FAR_MS = 20,      /* from this round trip on, the line is slower than the disks, */
@@ -302,24 +303,30 @@ static void give_turns_back(struct x400_connector *c)
     }
 }
 
-/* Checks at short intervals, because the system clock may be set. */
-static void wait_for_hours(struct x400_connector *c)
+/* Milliseconds until x400_dispatch() has to run again, or NO_WAKE_UP if it waits for a kick. */
+static int64_t next_wake_up(struct x400_connector *c)
 {
-    const int64_t wait = x400_hours_change(c) - x400_now(c->x);
-
-    c->x->io->ops->timer_set(c->timer, wait < HOURS_LOOK_MS ? wait : HOURS_LOOK_MS);
-}
-
-/* With nothing to send, we cannot find out whether the peer is back. So after the delay the
- * connector counts as usable again: otherwise messages with another route would never try it. */
-static void wait_with_nothing(struct x400_connector *c)
-{
-    const int64_t wait = x400_next_attempt(c) - x400_now(c->x);
+    int64_t wait = x400_next_attempt(c) - x400_now(c->x);
 
     if (wait > 0)
+        return wait;
+    if (!c->queue->ready_count)
+        return NO_WAKE_UP;
+    if (x400_off_hours(c)) { /* at short intervals, because the system clock may be set */
+        wait = x400_hours_change(c) - x400_now(c->x);
+        return wait < HOURS_LOOK_MS ? wait : HOURS_LOOK_MS;
+    }
+    return c->profile.two_way ? X400_TURN_TIMEOUT_MS + 1 : NO_WAKE_UP;
+}
+
+/* Replaces a pending kick. False: there is nothing to wait for, and the timer is unchanged. */
+static bool set_wake_up(struct x400_connector *c)
+{
+    const int64_t wait = next_wake_up(c);
+
+    if (wait != NO_WAKE_UP)
         c->x->io->ops->timer_set(c->timer, wait);
-    else
-        mta_queue_end_open_retry(c->queue);
+    return wait != NO_WAKE_UP;
 }
 
 void x400_dispatch(void *ctx)
@@ -332,18 +339,18 @@ void x400_dispatch(void *ctx)
     }
     if (!c->queue->ready_count) {
         give_turns_back(c);
-        wait_with_nothing(c);
+        /* With nothing to send, we cannot find out whether the peer is back. So after the delay it
+         * counts as usable: otherwise messages with another route would never try it. */
+        if (!set_wake_up(c))
+            mta_queue_end_open_retry(c->queue);
         return;
     }
-    if (c->profile.two_way) /* may be set to an earlier time below */
-        c->x->io->ops->timer_set(c->timer, X400_TURN_TIMEOUT_MS + 1);
+    set_wake_up(c); /* first, so that a kick from the calls below takes precedence */
     use_open(c);
     if (c->queue->ready_count)
         open_more(c);
-    if (x400_next_attempt(c) > x400_now(c->x))
-        c->x->io->ops->timer_set(c->timer, x400_next_attempt(c) - x400_now(c->x));
-    else if (x400_off_hours(c))
-        wait_for_hours(c);
+    if (x400_next_attempt(c) > x400_now(c->x) || x400_off_hours(c))
+        set_wake_up(c); /* except while we may not call */
 }
 
 /* ---- results --------------------------------------------------------------------------------- */
@@ -394,7 +401,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
               EV_INT("limit", limit));
     note_failure(c, delay, text);
     x400_names_doubt(c);
-    c->x->io->ops->timer_set(c->timer, delay);
+    set_wake_up(c);
 }
 
 /* Gives up connection attempts without an answer: the peer may have been down when they began. */
