@@ -63,9 +63,11 @@ static bool was_just_sent_there(struct mta_work *w, uint32_t recipient,
     return error == X4_EEXIST;
 }
 
-/* An item that is routed again may have been sent itself, so it is not checked. A next hop that
- * gets our trace can be part of such a loop too, if another MTA removes the trace: our trace entry
- * would be identical within the same second. */
+/* Two mechanisms are needed. A next hop that does not get our trace sees the same octets however
+ * long the loop takes, so that takes a claim on disk. One that gets it sees the same octets only if
+ * another MTA removes the trace and the message is back within the second. Memory is enough for
+ * that; a claim would cost a write for each relayed recipient, and reject later, distinct copies.
+ * An item that is routed again may have been sent itself, so it is not checked. */
 bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
     if (route->trace == MTA_TRACE_EXTERNAL || w->recipients.history.passage != MTA_PASSAGE_OPEN)

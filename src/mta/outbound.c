@@ -335,7 +335,7 @@ static void out_free(struct mta_out **out)
 }
 
 /* Takes ownership of *p2. */
-static struct mta_out *out_new(struct mta_work *w, struct mta_p2 **p2)
+static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer, struct mta_p2 **p2)
 {
     struct mta_out *o = calloc(1, sizeof(*o));
 
@@ -343,6 +343,8 @@ static struct mta_out *out_new(struct mta_work *w, struct mta_p2 **p2)
         return NULL;
     o->mta = w->mta;
     o->item = w->replaced;
+    o->association = peer->association;
+    o->form = mta_peer_form(peer);
     o->mts_id = strdup(w->mts_id);
     o->originator = strdup(mta_work_originator(w));
     o->to = strdup(mta_work_recipients(w));
@@ -383,53 +385,44 @@ static void came(void *ctx, int result)
 }
 
 /* Commits what happens to the item instead of a transfer. It may be ready again at once. */
-static int commit_instead(struct mta_work *w)
+static int commit_instead(struct mta_work **w)
 {
-    struct mta_queue *queue = w->replaced->queue;
-    int error = mta_work_commit(&w, came, queue);
+    struct mta_queue *queue = (*w)->replaced->queue;
+    int error = mta_work_commit(w, came, queue);
 
     queue->coming += !error;
     return error;
 }
 
-int mta_out_open(struct mta *mta, struct mta_item *item, const struct mta_peer *asked,
-                 struct mta_out **out)
+enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
+                                  const struct mta_peer *asked, struct mta_out **out)
 {
-    const struct mta_peer fit = mta_peer_for(asked, item), *peer = &fit;
+    const struct mta_peer peer = mta_peer_for(asked, item);
     struct mta_p2 *p2 = NULL;
-    struct mta_work *w;
+    struct mta_work *w = NULL;
     bool decided = false;
     int error = mta_work_load(mta, item, &w);
 
     *out = NULL;
-    if (error) {
-        mta_item_retry_later(mta, item);
-        return error;
-    }
-    error = check_peer(w, peer, &p2, &decided);
+    if (!error)
+        error = check_peer(w, &peer, &p2, &decided);
     if (error || decided) {
         mta_p2_free(&p2);
-        if (!error)
-            error = commit_instead(w);
-        else
-            mta_work_free(&w);
-        if (error)
-            mta_item_retry_later(mta, item);
-        return X4_EUNSUPP;
+        if (!error && commit_instead(&w) == X4_OK)
+            return MTA_OUT_DIVERTED;
+        mta_work_free(&w);
+        mta_item_retry_later(mta, item);
+        return MTA_OUT_FAILED;
     }
-    *out = out_new(w, &p2);
-    if (*out) {
-        (*out)->association = peer->association;
-        (*out)->form = mta_peer_form(peer);
-    }
-    error = *out ? make_prefix(w, peer, *out) : X4_ENOMEM;
+    *out = out_new(w, &peer, &p2);
+    error = *out ? make_prefix(w, &peer, *out) : X4_ENOMEM;
     mta_p2_free(&p2);
     mta_work_free(&w);
-    if (error) {
-        out_free(out);
-        refuse_item(mta, item, error);
-    }
-    return error;
+    if (!error)
+        return MTA_OUT_READY;
+    out_free(out);
+    refuse_item(mta, item, error);
+    return MTA_OUT_FAILED;
 }
 
 uint64_t mta_out_len(const struct mta_out *o)

@@ -2,7 +2,7 @@
 /* Objects on their way out: what a connector that serves a queue does with an item.
  *
  *     item = mta_out_take(mta, queue, worst rank);
- *     mta_out_open(mta, item, &peer, &out);          ... X4_OK
+ *     mta_out_open(mta, item, &peer, &out);          ... MTA_OUT_READY
  *     mta_out_read(out, offset, to, len, &got);      ... until mta_out_len(out) octets are sent
  *     mta_out_sent(&out)  or  mta_out_failed(&out, ...)
  */
@@ -33,10 +33,15 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
 
 struct mta_out;
 
-/* Makes the copy. After any error the item has been returned or put back, and the connector takes
- * the next one. */
-int mta_out_open(struct mta *mta, struct mta_item *item, const struct mta_peer *peer,
-                 struct mta_out **out);
+enum mta_out_outcome {
+    MTA_OUT_READY,
+    MTA_OUT_DIVERTED, /* unfit for this peer, or needs a loop claim first: the MTA handles it */
+    MTA_OUT_FAILED,   /* no copy could be made: it is retried later or returned */
+};
+
+/* Makes the copy for this peer. Unless it is ready, the connector goes on to the next item. */
+enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
+                                  const struct mta_peer *peer, struct mta_out **out);
 uint64_t mta_out_len(const struct mta_out *out);
 int mta_out_read(struct mta_out *out, uint64_t offset, void *to, size_t len, size_t *got);
 struct mta_item *mta_out_item(const struct mta_out *out);

@@ -427,12 +427,18 @@ void mta_drop_chunks(struct mta *mta, int64_t object_id)
     store_commit(&txn, NULL, NULL);
 }
 
-/* A claim existed. If it is the APDU's, another copy was accepted at the same moment. Else it is a
- * recipient's (see claim.h), which another transaction was processing: the peer has to send again.
- */
-static bool is_duplicate(const struct mta_pending *p)
+enum commit_outcome {
+    COMMIT_STORED,
+    COMMIT_DUPLICATE, /* another copy of the APDU was accepted at the same moment */
+    COMMIT_CONFLICT,  /* another transaction has claimed a recipient: the peer must send again */
+    COMMIT_FAILED,
+};
+
+static enum commit_outcome outcome_of(const struct mta_pending *p, int result)
 {
-    return !p->is_resend && is_known(p->mta, p->digest);
+    if (result != X4_EEXIST) /* which means that a claim existed, see claim.h */
+        return result == X4_OK ? COMMIT_STORED : COMMIT_FAILED;
+    return !p->is_resend && is_known(p->mta, p->digest) ? COMMIT_DUPLICATE : COMMIT_CONFLICT;
 }
 
 static void undo(struct mta_pending *p, int result)
@@ -456,17 +462,22 @@ void mta_pending_committed(void *ctx, int result)
     list_remove(&p->link);
     if (result && p->received)
         mta_drop_chunks(p->mta, p->received);
-    if (result == X4_OK) {
+    switch (outcome_of(p, result)) {
+    case COMMIT_STORED:
         if (p->replaced)
             mta_item_drop(p->mta, &p->replaced);
         place_items(p);
-    } else if (result == X4_EEXIST && is_duplicate(p)) {
+        break;
+    case COMMIT_DUPLICATE:
         p->mta->counters.duplicates++;
         free_items(&p->items);
         result = X4_OK;
-    } else {
-        result = result == X4_EEXIST ? X4_EBUSY : result;
+        break;
+    case COMMIT_CONFLICT:
+        result = X4_EBUSY;
         undo(p, result);
+        break;
+    case COMMIT_FAILED: undo(p, result); break;
     }
     if (p->done)
         p->done(p->ctx, result);

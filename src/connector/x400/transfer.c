@@ -30,7 +30,7 @@ static int64_t time_limit_ms(const struct x400_assoc *a)
 
 /* The copy is made for the protocol of this association, which may differ from the configured one:
  * the configuration has changed since, or the peer called us in another mode. */
-static int open_out(struct x400_assoc *a, struct mta_item *item)
+static enum mta_out_outcome open_out(struct x400_assoc *a, struct mta_item *item)
 {
     const enum conf_downgrade downgrade = a->connector->profile.downgrade_content;
     struct mta_peer peer = a->connector->profile.peer;
@@ -69,7 +69,7 @@ void x400_send_next(struct x400_assoc *a)
         return;
     while (x400_assoc_can_send(a) && !x400_peer_comes_first(a) && others < OTHERS_AT_ONCE &&
            (item = mta_out_take(a->x->mta, a->connector->queue, worst)) != NULL) {
-        if (open_out(a, item) == X4_OK)
+        if (open_out(a, item) == MTA_OUT_READY)
             begin_transfer(a);
         else
             others++;

@@ -495,7 +495,7 @@ static void fail_once(struct bench *b, const struct mta_failed *failed)
     struct mta_out *out;
 
     assert_non_null(item);
-    assert_int_equal(mta_out_open(b->mta, item, &peer, &out), X4_OK);
+    assert_int_equal(mta_out_open(b->mta, item, &peer, &out), MTA_OUT_READY);
     mta_out_failed(&out, failed);
     bench_advance(b, 2000);
 }
