@@ -323,6 +323,7 @@ static void on_rest(struct session *s, const struct t_prim *prim)
 
     if (!s->rest_comes)
         return;
+    up.borrowed = true;
     s->rest_comes = prim->part != PART_LAST && spm_verdict(s->state, SPDU_DT) == VERDICT_VALID;
     if (spm_verdict(s->state, SPDU_DT) == VERDICT_VALID)
         spm_up(s, &up);

@@ -119,6 +119,7 @@ struct s_prim {
     struct gather data;  /* SS-user data; in indications one slice, valid until the next call */
     enum data_part part; /* S-DATA: an SSDU that exceeds LIMIT_TSDU comes in several primitives.
                           * Nothing else can be sent between its parts */
+    bool borrowed;       /* S-DATA indication: data points into the TSDU, and is valid as long */
     union {
         struct s_connect connect;
         struct s_activity activity;

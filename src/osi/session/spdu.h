@@ -94,6 +94,7 @@ struct spdu {
     union spdu_value param[SPDU_PARAMS];
     /* Reading only: SS-user data, whichever parameter carried it, or the user information of DT. */
     struct slice data;
+    bool reassembled; /* from segments: data is in a buffer of the session, not in the TSDU */
 };
 
 /* The SPDUs of one TSDU. With two, the first is the GT or PT that prefixes a category 2 SPDU. */

@@ -205,6 +205,7 @@ static int parse_one(struct cursor *c, enum spdu_type prefix, struct spdu *s, co
     s->type = find_type(si, prefix);
     s->present = 0;
     s->data = SLICE_NONE;
+    s->reassembled = false;
     if (s->type == SPDU_TYPES) {
         if (spdu_si_name(si, false) || spdu_si_name(si, true))
             return fail_spdu(wrong, X4_EUNSUPP,

@@ -22,6 +22,7 @@ int spm_take_dt(struct session *s, const struct spm_input *in)
     struct s_prim prim = {.service = S_DATA,
                           .op = PRIM_INDICATION,
                           .data = gather_one(in->spdu->data),
+                          .borrowed = !in->spdu->reassembled,
                           .part = s->part_in};
 
     s->rest_comes = s->part_in == PART_FIRST;

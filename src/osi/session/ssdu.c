@@ -64,6 +64,7 @@ int ssdu_add(struct ssdu *u, const struct spdu *spdu, struct spdu *whole)
     if (!err) {
         *whole = u->first;
         whole->data = buf_view(&u->data);
+        whole->reassembled = true;
     }
     return err;
 }

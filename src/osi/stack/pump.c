@@ -73,17 +73,8 @@ static void keep_connect(struct stack *st, struct s_connect *c)
     c->called_ssel = keep(st, c->called_ssel);
 }
 
-/* Does s lie within what the transport delivered? Then it stays where it is. */
-static bool in_current(const struct stack *st, struct slice s)
-{
-    uintptr_t start = (uintptr_t)st->current.p;
-    uintptr_t p = (uintptr_t)s.p;
-
-    return st->current.p && p >= start && p - start <= st->current.len;
-}
-
-/* Data of S-DATA, which may be long, stay where they are: they go on at once. All else is copied,
- * because it may wait, or be shown by an event that outlives the octets. */
+/* Borrowed S-DATA, which may be long, is passed on at once and needs no copy. All other data is
+ * copied, because it may wait, or appear in an event that outlives the octets. */
 static void session_up(void *ctx, const struct s_prim *prim)
 {
     struct stack *st = ctx;
@@ -96,7 +87,7 @@ static void session_up(void *ctx, const struct s_prim *prim)
     q->prim = *prim;
     if (prim->service == S_CONNECT)
         keep_connect(st, &q->prim.u.connect);
-    if (prim->data.count && (prim->service != S_DATA || !in_current(st, prim->data.part[0])))
+    if (!prim->borrowed)
         keep_data(st, &q->prim.data);
     list_push_back(&st->from_session, &q->item);
 }
@@ -354,9 +345,7 @@ static void deliver_transport(struct stack *st, const struct t_prim *prim)
         st->disconnect_reason = (int)prim->reason;
         st->disconnect_text = prim->text;
     }
-    st->current = prim->data.count ? prim->data.part[0] : SLICE_NONE;
     session_input(st->session, prim);
-    st->current = SLICE_NONE;
     repeat_please(st);
 }
 

@@ -53,7 +53,6 @@ struct stack {
     struct rt_lower lower;
     struct rtpm rtpm;
     struct stack_selectors calling, called; /* of the peer's CR, CN, CP; in keep */
-    struct slice current;                   /* the TSDU that the session works on */
     int64_t now;
     int64_t session_deadline, rtpm_deadline;
     int disconnect_reason;       /* of the T-DISCONNECT indication, -1: none came */
