@@ -48,6 +48,18 @@ static void put_a(struct printer *p, struct slice text, const char *doubled, boo
     }
 }
 
+/* An RFC-822 attribute is shown with "@" for "(a)" and so on, if that parses to the same octets. */
+static struct slice value_a(struct printer *p, const struct or_attribute *item)
+{
+    struct slice ascii, again;
+
+    if (item->attr != OR_DDA || !slice_eq_nocase(item->type, SLICE_LIT("RFC-822")) ||
+        or_printable_to_ascii(item->text, &p->arena, &ascii) ||
+        or_ascii_to_printable(ascii, &p->arena, &again))
+        return item->text;
+    return slice_eq(again, item->text) ? ascii : item->text;
+}
+
 static void put_pair_a(struct printer *p, const struct or_group *g)
 {
     const struct or_attribute *item = or_group_best(g);
@@ -65,7 +77,7 @@ static void put_pair_a(struct printer *p, const struct or_group *g)
     buf_text(p->out, "=");
     if (g->attr == OR_DDA && item->text.len && item->text.p[0] == '=')
         buf_text(p->out, "$"); /* else it would belong to the type */
-    put_a(p, item->text, ";", g->attr == OR_DDA);
+    put_a(p, value_a(p, item), ";", g->attr == OR_DDA);
     p->any = true;
 }
 
@@ -310,12 +322,8 @@ static void put_attr(struct printer *p, enum or_text_form form, enum or_attr att
     struct or_group *groups = arena_array(&p->arena, part.count, sizeof(*groups));
     size_t count = 0;
 
-    if (!groups) {
-        p->error = X4_ENOMEM;
-        return;
-    }
     part.items = arena_array(&p->arena, part.count, sizeof(*part.items));
-    if (!part.items) {
+    if (!groups || !part.items) {
         p->error = X4_ENOMEM;
         return;
     }
