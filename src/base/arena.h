@@ -41,7 +41,7 @@ struct slice arena_adopt(struct arena *a, struct buf *b);
  * one, else in the arena. */
 struct arena_run {
     struct slice octets;
-    size_t max;    /* set by the owner: what the pieces have at most in all */
+    size_t max;    /* set by the owner: limit for all pieces together */
     uint8_t *room; /* of max octets, or NULL */
 };
 /* X4_ENOMEM: no room in the arena, or more than max. */

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One error enum for the whole program: negative values, 0 is success.
  *
- * These are the errors of our own functions. What a protocol says to a peer (X.411 reason and
- * diagnostic codes, ACSE results, session reasons) are values in result structures and never
- * mixed with these. */
+ * Protocol codes (X.411 reasons, ACSE results, session reasons) go in result structures instead. */
 #pragma once
 
 enum x4_error {
@@ -34,6 +32,6 @@ enum x4_error {
 
 /* The error's text, never NULL, for logs and users. */
 const char *x4_strerror(int error);
-/* What the errno of an operation on a file means: X4_ENOTFOUND (the path leads nowhere),
- * X4_EDENIED, X4_EREADONLY, X4_EFULL, X4_EIO. */
+/* Maps the errno of a file operation: X4_ENOTFOUND (the path leads nowhere), X4_EDENIED,
+ * X4_EREADONLY, X4_EFULL, X4_EIO. */
 int x4_error_of_errno(int cause);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A borrowed run of octets. A slice owns nothing; whoever hands one out says how long it lives.
- * p == NULL means "absent", which is different from "present and empty" (p != NULL, len == 0). */
+/* A borrowed run of octets. A slice owns nothing; its provider defines its lifetime. p == NULL
+ * means "absent", which is different from "present and empty" (p != NULL, len == 0). */
 #pragma once
 
 #include <stdbool.h>

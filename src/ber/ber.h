@@ -19,11 +19,11 @@
  *   BER_SEQUENCE_OF, BER_SET_OF struct ber_list               same; items == NULL: absent
  *   BER_CHOICE                  the struct, inline            same; which == 0: absent
  *
- * A struct of kind SEQUENCE, SET or CHOICE begins with `struct slice raw`: its TLV as received.
- * That octets are the truth until a caller clears them: the encoder copies raw where it is present,
- * so whatever was not touched leaves the MTA octet for octet as it came, members unknown to us
- * included. Who changes a member sets raw to SLICE_NONE in its struct and in every struct around.
- * A CHOICE's second member is `int which`: 1 for the first alternative of its table.
+ * A struct of kind SEQUENCE, SET or CHOICE begins with `struct slice raw`: its TLV as received. The
+ * encoder copies raw if it is present, so unchanged values, including unknown members, leave the
+ * MTA exactly as they arrived. After changing a member, set raw to SLICE_NONE in its struct and in
+ * all enclosing structs. A CHOICE's second member is `int which`: 1 for the first alternative of
+ * its table.
  *
  * Reading accepts any legal BER: indefinite lengths, constructed strings, non-minimal lengths, SET
  * members in any order, defaults encoded. Writing emits definite minimal lengths, SET members in

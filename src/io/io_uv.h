@@ -2,8 +2,8 @@
 /* The daemon's event loop: io.h with libuv. Everything here runs on the thread that calls
  * io_uv_run(), except the wake operation of io.h.
  *
- * Timers, listeners and connections belong to whoever made them. io_uv_free() ends those that are
- * left without calling anybody back; their handles must not be used after it.
+ * Timers, listeners and connections belong to their creator. io_uv_free() closes any that remain,
+ * without callbacks; their handles must not be used after it.
  *
  * Sockets: IPv6 sockets carry IPv6 only, so "every address" means listening on 0.0.0.0 and on [::].
  * A connection ends after IO_SILENT_MS if the peer no longer acknowledges anything. If the peer

@@ -40,15 +40,14 @@ int charset_registration(enum charset set);
  * characters (1) are CHARSET_ASCII. */
 enum charset charset_by_registration(int64_t registration);
 
-/* Appends in as UTF-8. upper is what the upper half means at the start; escape sequences change it.
- * What has no meaning becomes U+FFFD. Returns how many characters that were. */
+/* Appends in as UTF-8. upper is the initial character set of the upper half; escape sequences
+ * change it. Undefined characters become U+FFFD; returns their number. */
 size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out);
 /* BMPString (width 2) or UniversalString (width 4). */
 size_t charset_wide_to_utf8(struct slice in, unsigned width, struct buf *out);
 
-/* Appends UTF-8 in the given set, without escape sequences; what the set does not have, and broken
- * UTF-8, becomes '?'. Returns how many characters that were. limit: octets at most (whole
- * characters), SIZE_MAX for all. */
+/* Appends UTF-8 in the given set, without escape sequences; missing characters and invalid UTF-8
+ * become '?'; returns their number. limit: maximum octets, or SIZE_MAX. */
 size_t charset_from_utf8(struct slice utf8, enum charset set, size_t limit, struct buf *out);
 /* Appends UTF-8 as the contents of a BMPString, or of a UniversalString when a character needs it;
  * returns the octets of a character, 2 or 4. */

@@ -5,8 +5,8 @@
  * plain struct, print one for people, take an attachment out. The ASN.1 types and their tables are
  * in ipm/types.h, character sets in ipm/charset.h.
  *
- * Text goes in and comes out as UTF-8. Every slice or string handed in must live for the call only;
- * what comes out lives as long as the content and the arena it was read with. */
+ * Text goes in and comes out as UTF-8. Arguments are borrowed for the call. Results are valid as
+ * long as the content and the arena. */
 #pragma once
 
 #include "base/arena.h"
@@ -125,7 +125,7 @@ enum ipm_notification_kind {
 struct ipm_notification {
     enum ipm_notification_kind kind;     /* NON_RECEIPT or RECEIPT */
     struct ipm_id subject_ipm;           /* this-IPM of the message it is about */
-    const struct ipm_person *originator; /* who notifies; NULL: none */
+    const struct ipm_person *originator; /* of the notification; NULL: none */
     const struct ipm_person *intended;   /* the recipient the message was meant for; NULL: none */
     const char *receipt_time;            /* RECEIPT: UTCTime, mandatory */
     bool automatic;                      /* RECEIPT: acknowledgment-mode */
@@ -168,8 +168,7 @@ struct ipm_content {
 int ipm_parse(struct slice content, struct arena *arena, struct ipm_content *out);
 
 /* The encoded information types of a content, each once: X.411's names of the built-in ones
- * ("ia5-text", "unknown"), object identifiers in dots of the others. What is forwarded counts too.
- */
+ * ("ia5-text", "unknown"), dotted object identifiers of the others. Includes forwarded messages. */
 enum { IPM_INFORMATION_TYPES_MAX = 64 };
 struct ipm_information_types {
     const char *names[IPM_INFORMATION_TYPES_MAX];

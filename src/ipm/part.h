@@ -9,8 +9,7 @@
 
 enum { IPM_NESTING_MAX = 16 /* forwarded messages inside of each other that are shown */ };
 
-/* Reads a BodyPart into *out, never fails: what cannot be read is told in out->problem. X4_ENOMEM
- * is the only error. */
+/* Reads a BodyPart. Malformed input is described in out->problem; the only error is X4_ENOMEM. */
 int ipm_part_read(struct slice tlv, struct arena *arena, struct ipm_part *out);
 
 /* The TLV that an EXTERNAL holds; absent when it is no BER. */

@@ -36,8 +36,7 @@ void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len);
 /* or that run in base64, in lines of 76 characters. */
 void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len);
 
-/* What is appended between the two becomes the contents of one TLV. open returns what close needs.
- */
+/* Octets appended between these calls become the contents of a TLV. Pass open's result to close. */
 size_t ipm_pieces_open(struct ipm_pieces *p);
 void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool constructed);
 

@@ -3,8 +3,7 @@
  *
  * Headings lose the elements that are new in 1988, and their addresses get their 1984 form. A body
  * part with an extended and a basic form gets the basic one; any other that 1984 does not know
- * becomes an IA5 text in the manner of MIME, so that none is lost. What 1984 has too stays octet
- * for octet. */
+ * becomes an IA5 text in the manner of MIME, so that none is lost. Everything else is unchanged. */
 #pragma once
 
 #include "ipm/pieces.h"

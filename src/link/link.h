@@ -61,7 +61,7 @@ void link_free(struct link *l);
 
 /* Stops reading from the peer, or resumes. */
 void link_hold(struct link *l, bool held);
-/* The peer is waiting for our reply: what it sent needs no acknowledgement by TCP alone. */
+/* The peer is waiting for our reply: TCP need not send a separate acknowledgement. */
 void link_no_separate_ack(struct link *l);
 /* False: there is no connection any more. */
 bool link_local_addr(const struct link *l, struct io_addr *local);

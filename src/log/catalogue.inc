@@ -46,7 +46,7 @@ EVENT(LOOP_DETECTED, 201, WARNING, X400,
       "Follow the trace and correct the routing of the domain that sent it back.")
 EVENT(MESSAGE_EXPIRED, 208, WARNING, X400,
       "{mts-id}: maximum age reached in queue {connector}",
-      "See why the queue was not sent: x400ctl connector show")
+      "See why messages are not being sent: x400ctl connector show")
 EVENT(MESSAGE_SENT, 271, INFO, X400,
       "{mts-id}: {kind} from {originator} to {to} sent to {connector} (association {association}, priority {priority}, content {content-length} octets)",
       "")
@@ -84,7 +84,7 @@ EVENT(STORE_FATAL, 2143, ERROR, INTERNAL,
       "Check the disk; restore the store if it is damaged.")
 EVENT(WRONG_TSELECTOR, 4293, WARNING, FIELD,
       "connection from {peer} to {local} rejected: called T-selector {called-tsel}, expected {expected}",
-      "Set the peer's outgoing T-selector to that of this stack, or change the stack's.")
+      "Set the peer's outgoing T-selector to that of this stack, or change the stack to match.")
 EVENT(ACCEPT_FAILED, 9202, WARNING, SYSTEM,
       "accept on {local} failed: {detail}",
       "If too many files are open, see which hosts connect (x400ctl status) or raise LimitNOFILE.")
@@ -111,7 +111,7 @@ EVENT(CONFIG_APPLIED, 20000, INFO, CONFIG,
 EVENT(CONFIG_REJECTED, 20001, WARNING, CONFIG,
       "configuration rejected: {detail}", "Correct the named attribute; nothing was changed.")
 EVENT(CONFIG_SEEDED, 20002, INFO, CONFIG,
-      "empty directory filled from {file}: {added} objects", "")
+      "initial configuration loaded from {file}: {added} objects", "")
 EVENT(CONFIG_STRANDED, 20003, WARNING, CONFIG,
       "connector {connector} was removed with {count} messages in its queue: rerouting them", "")
 EVENT(STACK_LISTENING, 20010, INFO, CONFIG,
@@ -132,10 +132,10 @@ EVENT(UNBOUND_LIMIT, 20015, WARNING, SECURITY,
       "See which hosts connect (x400ctl status), and block unknown ones with a firewall.")
 EVENT(SOURCE_LIMIT, 20016, WARNING, SECURITY,
       "closing connection from {peer} to {local}: limit of {limit} connections without a bind from one source reached (logged once)",
-      "See what connects from there; raise max-unbound-per-source if many MTAs share the address.")
+      "Check which systems use that address; raise max-unbound-per-source if many MTAs share the address.")
 EVENT(SOURCE_BLOCKED, 20017, WARNING, SECURITY,
       "repeated bind failures from {source}: rejecting its connections for {seconds} s",
-      "Earlier events give the reason of each failure; any configuration change ends the block.")
+      "Earlier events give the reason for each failure; any configuration change ends the block.")
 EVENT(SERVER_FULL, 20019, WARNING, X400,
       "limit of {limit} associations for the whole server reached: no further association with {connector} for now ({direction})",
       "Raise the server's max-associations if the machine can handle more.")
@@ -148,7 +148,7 @@ EVENT(CONNECTOR_RECOVERED, 20022, INFO, X400,
 EVENT(TRANSFER_FAILED, 20023, WARNING, X400,
       "{mts-id}: transfer over association {association} with {connector} failed: {detail}", "")
 EVENT(TRANSFER_REFUSED, 20024, WARNING, X400,
-      "{mts-id}: temporarily refused from {connector}: {detail}", "")
+      "{mts-id}: transfer from {connector} temporarily refused: {detail}", "")
 EVENT(TRANSFER_TIMEOUT, 20025, WARNING, X400,
       "{mts-id}: transfer over association {association} with {connector} took longer than {seconds} s", "")
 EVENT(CONNECTOR_STATE, 20026, INFO, ADMIN,
@@ -174,7 +174,7 @@ EVENT(PROBE_ANSWERED, 20036, INFO, X400,
 EVENT(CRITICAL_UNSUPPORTED, 20037, WARNING, X400,
       "{mts-id}: extension {extension} is critical for {function} and not supported", "")
 EVENT(CONTENT_TOO_LONG, 20038, WARNING, X400,
-      "{mts-id}: content of {content-length} octets exceeds the limit of {limit} octets of {connector}", "")
+      "{mts-id}: content of {content-length} octets exceeds the limit of {limit} octets for {connector}", "")
 EVENT(DEAD_LETTER, 20039, WARNING, X400,
       "{mts-id}: {kind} can be neither delivered nor returned, saved in dead-letter mailbox {mailbox}: {detail}", "Examine it: x400ctl mailbox list")
 EVENT(QUEUE_HELD, 20040, INFO, ADMIN,
@@ -201,7 +201,7 @@ EVENT(RECEIVE_RATE, 20048, WARNING, X400,
       "If the line is really that slow, lower minimum-rate.")
 EVENT(STOP_OVERDUE, 20049, WARNING, X400,
       "stopping: {count} associations are still open after {seconds} s: aborting them; their unfinished transfers will be repeated",
-      "Events 20044 and 20048 name peers that hang; stop-timeout is the time that a stop waits.")
+      "Events 20044 and 20048 name peers that hang; raise stop-timeout to wait longer.")
 EVENT(STORE_LOCKED, 20050, ERROR, RESOURCE,
       "store {store} is locked: {detail}",
       "Another x400d uses it: stop that one first, or leave this to the cluster manager.")
@@ -215,7 +215,7 @@ EVENT(STORE_WRITE_FAILED, 20054, ERROR, INTERNAL,
       "writing to store {store} failed: {detail}", "Check the disk.")
 EVENT(WRONG_SELECTOR, 20058, WARNING, FIELD,
       "association from {peer} to {local} rejected: called {layer} selector {called}, expected {expected}",
-      "Set the peer's outgoing selectors to those of this stack, or change the stack's.")
+      "Set the peer's outgoing selectors to those of this stack, or change the stack to match.")
 EVENT(START_FAILED, 20059, ERROR, X400,
       "cannot start: {detail}", "Correct the problem; x400d -t checks the configuration.")
 EVENT(ADMIN_LISTENING, 20060, INFO, INTERFACE,
@@ -238,8 +238,8 @@ EVENT(SENT_AGAIN, 20110, INFO, X400,
       "{mts-id}: received again from {connector} and accepted for recipient {recipient}, whose first "
       "copy had been returned or deleted", "")
 EVENT(ARRIVED_UNCONFIRMED, 20111, INFO, X400,
-      "{mts-id}: a delivery report shows that it arrived over {connector}, although the peer never "
-      "acknowledged it: not returned", "")
+      "{mts-id}: a delivery report shows that the message arrived over {connector}, although the peer never "
+      "acknowledged it: it is not returned", "")
 EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
       "{mts-id}: recipient {to} of a message from {originator}, received from {connector}, has a malformed {detail}: a non-delivery report is generated for this recipient only",
       "Inform the originator or the peer's operator.")

@@ -9,8 +9,8 @@
  *               EV_STR("peer", peer), EV_INT("association", n));
  *
  * An event that concerns a message gives EV_STR("mts-id", ...) first. Secrets are never fields:
- * log_event() replaces the value of a field whose name ends in "password" by "***". What is not
- * printable UTF-8 appears as \xNN in the sentence (in JSON's fields, control characters as JSON
+ * log_event() replaces the value of a field whose name ends in "password" by "***". Text that is
+ * not printable UTF-8 appears as \xNN in the sentence (in JSON's fields, control characters as JSON
  * escapes): one event is one line, and no peer can write on an operator's terminal. A value is cut
  * after EVENT_VALUE_MAX octets, the sentence after LIMIT_EVENT_TEXT. */
 #pragma once
@@ -37,7 +37,7 @@ enum event_category {
     EVENT_CAT_RESOURCE,  /* limits and stocks */
     EVENT_CAT_SECURITY,  /* attempted violations */
     EVENT_CAT_INTERFACE, /* between parts of the MTA and with programs */
-    EVENT_CAT_FIELD,     /* Field Engineering: for the people who know the protocol */
+    EVENT_CAT_FIELD,     /* Field Engineering: for protocol experts */
     EVENT_CAT_ADMIN,     /* MTA Administration */
     EVENT_CAT_CONFIG,    /* Configuration */
     EVENT_CAT_DIRECTORY, /* Directory Access */
@@ -102,32 +102,30 @@ struct log *log_new(void); /* NULL: out of memory. No sinks: events are dropped.
 void log_free(struct log **log);
 
 /* Sinks. Each sees the events of at least that severity. Results: X4_OK, X4_ENOMEM (more than
- * LOG_SINKS sinks), X4_EIO (a file cannot be opened; errno tells). A sink never blocks the caller's
- * work by failing: what cannot be written is counted, see log_lost(). */
+ * LOG_SINKS sinks), X4_EIO (a file cannot be opened; see errno). Write errors are not returned to
+ * the caller, but counted: see log_lost(). */
 enum { LOG_SINKS = 8 };
 int log_add_callback(struct log *log, enum event_severity least, event_sink_fn *fn, void *ctx);
 /* "2026-11-22T19:32:21.104Z warning 9301 Configuration: text"; fd stays the caller's. */
 int log_add_text_fd(struct log *log, enum event_severity least, int fd);
 int log_add_json_fd(struct log *log, enum event_severity least, int fd);
-/* JSON Lines, appended; made with mode 0640. What x4_error_of_errno() says of a file that cannot be
- * opened (errno tells more), X4_ENOMEM. */
+/* Appends JSON Lines; creates the file with mode 0640. Errors: x4_error_of_errno(), X4_ENOMEM. */
 int log_add_json_file(struct log *log, enum event_severity least, const char *path);
 /* The journal when the machine has one, with each field as X400_NAME=; otherwise syslog(3). ident
  * must stay valid. */
 int log_add_system(struct log *log, enum event_severity least, const char *ident);
 /* Opens the files again, after a rotation. */
 int log_reopen(struct log *log);
-/* From now on files, streams and the system's log are written by threads of their own, so that a
- * sink that takes nothing, such as a journal that is not read, holds up nobody. What finds no room
- * any more is counted, and told when the sink takes again. X4_ENOMEM: no thread could be made;
- * those sinks are written at once, as before. */
+/* Gives each file, stream and system log its own writer thread, so that a blocked sink does not
+ * block the caller. Lost events are counted, and reported when the sink recovers. X4_ENOMEM: a
+ * thread could not be started; its sink remains synchronous. */
 int log_write_behind(struct log *log);
 /* Lines that could not be written since the start. */
 uint64_t log_lost(const struct log *log);
 
 /* Is there a sink for events of that severity? Where it costs something to put one together. */
 bool log_wants(const struct log *log, enum event_severity severity);
-/* Tells all sinks. wall_ms: milliseconds since 1970 UTC. log may be NULL (tools, tests). */
+/* Writes to all sinks. wall_ms: milliseconds since 1970 UTC. log may be NULL (tools, tests). */
 void log_event(struct log *log, int64_t wall_ms, enum event_number number,
                const struct event_field *fields, size_t count);
 #define LOG_EVENT(log, wall_ms, number, ...)                                                       \

@@ -77,10 +77,9 @@ void mta_set_local(struct mta *mta, const struct mta_local *local);
  * connectors are routed again. X4_ECONFIG with text: nothing has changed. */
 int mta_configure(struct mta *mta, struct directory *directory, char *text, size_t size);
 
-/* The same in two steps. What follows from a directory is made first, which may fail, and may be
- * done on another thread as long as nobody else does so or adopts anything; to adopt it takes no
- * time, and cannot fail: what was in force before is in *settings then, and takes its time to free.
- * Costs what has changed since the directory in force. */
+/* The same in two steps. Preparing the settings may fail, and takes time in proportion to the
+ * changes. It may run on another thread, if no other settings are prepared or adopted meanwhile.
+ * Adopting is fast and cannot fail; it leaves the old settings, slow to free, in *settings. */
 struct mta_settings;
 int mta_prepare(struct mta *mta, struct directory *directory, struct mta_settings **out, char *text,
                 size_t size);
@@ -156,7 +155,7 @@ typedef void mta_done_fn(void *ctx, int result);
 struct mta_done {
     mta_done_fn *fn; /* NULL: no callback */
     void *ctx;
-    const char *user; /* who gave the order, for tracking; NULL: nobody */
+    const char *user; /* the operator, for tracking; may be NULL */
 };
 int mta_hold(struct mta *mta, int64_t item, struct mta_done done);
 /* Releases a held item; a waiting one is tried at once. A deferred item still waits for its

@@ -9,7 +9,7 @@
 
 struct mta;
 
-/* A message that has been here may come back over this next hop. What shows that? */
+/* How we can recognize a message that comes back after it was sent to this next hop. */
 enum mta_trace_visibility {
     MTA_TRACE_EXTERNAL, /* the external trace: the next hop is in another domain */
     MTA_TRACE_INTERNAL, /* the internal trace, unless another MTA of the domain drops it */

@@ -64,8 +64,8 @@ void mts_identifier_print(const struct mts_identifier *id, struct buf *out);
 int mts_identifier_read(struct slice text, struct arena *arena, struct mts_identifier *out);
 /* Is id the one that was read, as far as it was given? */
 bool mts_identifier_matches(const struct mts_identifier *read, const struct mts_identifier *id);
-/* Reads that form; what is in *out is borrowed from text or the arena. Errors: X4_ESYNTAX,
- * X4_EMISSING (no country, ADMD or local identifier), X4_EDUP, X4_ENOMEM. */
+/* Reads that form; *out borrows from text or the arena. Errors: X4_ESYNTAX, X4_EMISSING (no
+ * country, ADMD or local identifier), X4_EDUP, X4_ENOMEM. */
 int mts_identifier_parse(struct slice text, struct arena *arena, struct mts_identifier *out);
 
 /* ---- EncodedInformationTypes [APPLICATION 5] ------------------------------------------------- */

@@ -32,9 +32,9 @@ struct mts_bilateral {
 };
 extern const struct ber_type ber_type_per_domain_bilateral_information;
 
-/* PerRecipientMessageTransferFields and PerRecipientProbeTransferFields. One that is malformed
- * costs neither the others nor the message: what of it can be read is there, with a number and a
- * responsibility in any case, see mts_apdu_decode(). */
+/* PerRecipientMessageTransferFields and PerRecipientProbeTransferFields. A malformed recipient does
+ * not affect the others or the message. It keeps its readable fields, and always has a number and a
+ * responsibility: see mts_apdu_decode(). */
 struct mts_recipient {
     struct slice raw;
     const char *unread; /* the first member that cannot be read, "surname"; NULL: all is well */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reports: codes, when one is due, how one is built, who gets to see it (X.411 clause 14 as put
- * into rules R4.1 to R4.11). */
+/* Reports: their codes, conditions, construction and recipients (X.411 clause 14, R4.1-R4.11). */
 #pragma once
 
 #include "mts/envelope.h"

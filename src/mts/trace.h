@@ -77,7 +77,7 @@ bool mts_trace_begins_with(const struct ber_list *trace, const struct mts_gdi *g
 
 /* ---- own elements (R2.5, R2.14) -------------------------------------------------------------- */
 
-/* One passage through this MTA, as its trace elements will tell it. */
+/* One passage through this MTA, as recorded in its trace elements. */
 struct mts_passage {
     const struct mts_identity *own;
     int64_t arrival_ms;
@@ -93,8 +93,7 @@ struct mts_passage {
 /* Appends the TLV of one own TraceInformationElement, resp. InternalTraceInformationElement. */
 int mts_put_trace_element(const struct mts_passage *p, struct buf *out);
 int mts_put_internal_element(const struct mts_passage *p, struct buf *out);
-/* The same when our element is there already: what the passage has to tell is added to it; its
- * arrival time stays. */
+/* The same if our element exists: adds the actions of this passage, and keeps the arrival time. */
 int mts_amend_trace_element(const struct mts_passage *p, const struct mts_trace_element *last,
                             struct buf *out);
 int mts_amend_internal_element(const struct mts_passage *p, const struct mts_internal_element *last,

@@ -17,10 +17,10 @@ size_t or_dda_prefix(struct slice label);
 /* The two letters of a country that is given by three, or by its English name; NULL: not known. */
 const char *or_country_code(struct slice text);
 
-/* What bounds are checked of. */
+/* The kind of address whose bounds are checked. */
 enum or_bounds_of {
     OR_BOUNDS_OF_ADDRESS,
-    OR_BOUNDS_OF_TYPED,   /* an address that somebody types: domains may have any ASCII */
+    OR_BOUNDS_OF_TYPED,   /* user input: domains may have any ASCII */
     OR_BOUNDS_OF_PATTERN, /* an address space */
 };
 /* As or_address_bounds(). */

@@ -2,8 +2,8 @@
 /* O/R addresses and O/R names (X.402 clause 18, X.411 figure 2).
  *
  * A struct or_address is what the BER tables decode into; it borrows the received octets and an
- * arena. Everything that looks at an address from above (text forms, comparison, keys, routing)
- * works on its attributes as UTF-8 text: see oraddr/attr.h. */
+ * arena. Text forms, comparison, keys and routing work on its attributes as UTF-8 text: see
+ * oraddr/attr.h. */
 #pragma once
 
 #include "base/error.h"
@@ -60,9 +60,8 @@ struct or_address {
     struct ber_list extensions; /* of struct or_extension */
 };
 
-/* ORName. As an ORName consists of the components of an ORAddress, address serves wherever a
- * const struct or_address is read; only its raw is the whole ORName's, so to encode the address
- * alone take a copy and clear raw in it. */
+/* ORName. It has all components of an ORAddress, so address can be read like any other. But raw
+ * covers the whole ORName: to encode only the address, copy it and clear raw. */
 struct or_name {
     union {
         struct slice raw;
@@ -113,33 +112,32 @@ enum or_text_form {
 };
 
 /* Reads both forms, and Exchange's "c=US;a= ;p=ORG;". A missing ADMD becomes one space where there
- * is a country or a PRMD. Values longer than their bounds are taken (see or_address_bounds()).
+ * is a country or a PRMD. Values longer than their bounds are accepted (see or_address_bounds()).
  * Everything in *out is in the arena or in text. On an error one line of explanation that names
- * label, position and limit is appended to why (which may be NULL).
- * Errors: X4_ESYNTAX, X4_EDUP, X4_ELIMIT, X4_ENOMEM. */
+ * label, position and limit is appended to why (which may be NULL). Errors: X4_ESYNTAX, X4_EDUP,
+ * X4_ELIMIT, X4_ENOMEM. */
 int or_address_parse(struct slice text, struct arena *arena, struct or_address *out,
                      struct buf *why);
 /* The same as an O/R name without a directory name, ready for ber_encode(). */
 int or_name_parse(struct slice text, struct arena *arena, struct or_name *out, struct buf *why);
 
-/* For what somebody types, or a program gives in his place. As or_address_parse(), and X4_ESYNTAX
- * too for what every other MTA would return: a form that is none, bounds that are broken, and
- * separators that were taken for part of a value. Where it can be guessed, why says what was
- * probably meant. */
+/* For input from users and API clients. Like or_address_parse(), but also returns X4_ESYNTAX for
+ * addresses that other MTAs would reject: an invalid form, exceeded bounds, or a misplaced
+ * separator inside a value. If possible, why suggests a correction. */
 int or_address_check(struct slice text, struct arena *arena, struct or_address *out,
                      struct buf *why);
 int or_name_check(struct slice text, struct arena *arena, struct or_name *out, struct buf *why);
 /* The same for an address space, which may leave out attributes and has the wildcards * and %: can
  * it match any address? X4_ESYNTAX, X4_ENOMEM. */
 int or_space_check(struct slice text, struct arena *arena, struct buf *why);
-/* Appends the text, UTF-8 without control characters, whatever was received. Where an attribute
- * has several variants, form A shows the printable one first, form B printable and teletex. */
+/* Appends the address, always as UTF-8 without control characters. Where an attribute has several
+ * variants, form A shows the printable one first, form B printable and teletex. */
 int or_address_print(const struct or_address *a, enum or_text_form form, struct buf *out);
 
 /* ---- comparison ------------------------------------------------------------------------------ */
 
 /* X.402 18.4: case, runs of spaces, NumericString against PrintableString and the character set do
- * not matter; printable, teletex and universal twins are alternatives of one attribute. An ADMD
+ * not matter; printable, teletex and universal variants are alternatives of one attribute. An ADMD
  * that is absent, empty or blank is the same as one space. false when memory runs out. */
 bool or_address_equal(const struct or_address *a, const struct or_address *b);
 /* The same for names of domains and countries. */
@@ -148,10 +146,9 @@ bool or_domain_name_equal(const struct or_domain_name *a, const struct or_domain
 struct or_domain_name or_domain_name_make(struct slice value);
 
 /* Appends the address's canonical text, for hash tables: attributes in fixed order, folded to lower
- * case, spaces normalised; of twins the printable one, else the teletex, else the universal one.
- * Equal addresses have one key, except where they share only a twin that is not in the key. The
- * other way round one key may stand for addresses whose teletex twins differ: where that matters,
- * ask or_address_equal() as well. */
+ * case, spaces normalised; of several variants, the first of printable, teletex and universal.
+ * Equal addresses have the same key, unless they match only in another variant. Addresses with the
+ * same key may differ in their teletex variants: if that matters, also call or_address_equal(). */
 int or_address_key(const struct or_address *a, struct buf *out);
 
 /* ---- validity -------------------------------------------------------------------------------- */
@@ -167,8 +164,8 @@ enum or_address_form {
     OR_FORM_POSTAL,
 };
 
-/* Which of the forms of X.402 18.5 the address has. For OR_FORM_INVALID what is missing is
- * appended to why (which may be NULL). Attributes that the form does not have are no error. */
+/* Which of the forms of X.402 18.5 the address has. For OR_FORM_INVALID, the missing attributes are
+ * appended to why (which may be NULL). Extra attributes are not an error. */
 enum or_address_form or_address_form(const struct or_address *a, struct buf *why);
 
 /* Number of violations of X.411's upper bounds and character repertoires; each is appended to why

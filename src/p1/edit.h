@@ -39,7 +39,7 @@ bool p1_is_extension(const struct ber_tlv *field, int64_t number);
 int p1_edit_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
 int p1_edit_extensions(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
 int p1_1984_subject_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
-/* What a SET lacks that has to be there. tag: of its extensions member. */
+/* Adds required members that a SET lacks. tag: of its extensions member. */
 int p1_add_missing(struct p1_editor *e, uint32_t tag, struct buf *out);
 
 /* The SETs that have extensions. */

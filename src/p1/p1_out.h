@@ -8,7 +8,7 @@
 
 enum p1_internal_trace {
     P1_INTERNAL_ALL,     /* pass everything on, add our own: inside the domain */
-    P1_INTERNAL_FLAGGED, /* only elements that tell of redirection or expansion (R2.13) */
+    P1_INTERNAL_FLAGGED, /* only elements that record redirection or expansion (R2.13) */
     P1_INTERNAL_NONE,
 };
 
@@ -28,8 +28,8 @@ struct p1_relay {
     const uint32_t *recipients;
     size_t recipient_count;
     bool drop_others; /* leave out the others (disclosure prohibited) */
-    /* The object decoded: others who are malformed are left out, because the next hop might refuse
-     * all of the copy for them. NULL: nobody is. */
+    /* The decoded object, used to omit other recipients that are malformed: the next hop might
+     * refuse the whole copy because of them. NULL: omit none. */
     const struct mts_envelope *envelope;
     bool strip_bilateral; /* per-domain-bilateral-information */
     enum p1_extensions extensions;

@@ -13,9 +13,8 @@ bool utf8_take(struct slice *text, uint32_t *code);
 /* Writes a character, at most UTF8_MAX octets; the number written. */
 size_t utf8_write(uint32_t code, uint8_t *to);
 
-/* The same for those who go on whatever comes: malformed UTF-8 gives U+FFFD and takes one octet.
- * text must not be empty. */
+/* The same, but malformed UTF-8 yields U+FFFD and consumes one octet. text must not be empty. */
 uint32_t utf8_next(struct slice *text);
-/* Appends a character; what is none becomes U+FFFD. */
+/* Appends a character; an invalid code point becomes U+FFFD. */
 void utf8_put(uint32_t code, struct buf *out);
 bool utf8_valid(struct slice text);

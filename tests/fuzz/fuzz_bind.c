@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MTABindArgument: what is read and is of a kind that we make can be made again and reads the same.
- */
+/* MTABindArgument: any argument of a kind that we send must survive encoding and decoding. */
 /* needs: dep_lib_p1 dep_mutate */
 #include "base/error.h"
 #include "mutate.h"

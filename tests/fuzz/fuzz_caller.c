@@ -4,7 +4,7 @@
 /* A whole MTA with messages for a peer: it calls, and the peer follows a script (mutate.h), see
  * enum step. First octet: the conformance that the MTA calls with, and how many messages it has.
  *
- * Whatever the peer does: what the MTA says are SPDUs; a message leaves the queue only when the
+ * Whatever the peer does: the MTA sends only valid SPDUs; a message leaves the queue only when the
  * peer has taken it over, or with a report. */
 #include "base/error.h"
 #include "hostile.h"

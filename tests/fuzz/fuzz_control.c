@@ -2,9 +2,9 @@
 /* needs: dep_operator */
 /* slow: 4 */
 /* words: src/control/submit.c src/control/queue.c src/conf/schema.c src/connector/x400/ping.c */
-/* Operators and users of a whole MTA, as the API hands it what they want: lines, of which the first
- * octet says what, and the rest is the text. Every request is answered once; what was accepted can
- * be tracked; what is queued can be shown; the store is whole. */
+/* API requests to a whole MTA, one per line: the first octet selects the request, the rest is its
+ * text. Every request must be answered once, accepted messages must be trackable, queued items must
+ * be printable, and the store must stay consistent. */
 #include "../sim/reply.h"
 #include "../unit/connector/pair.h"
 #include "base/error.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_io */
-/* Address and prefix literals: what parses must print, and the print must parse to the same. */
+/* Address and prefix literals: a parsed value must survive printing and parsing again. */
 #include "base/error.h"
 #include "io/io.h"
 

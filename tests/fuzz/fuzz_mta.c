@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_hostile dep_mutate */
 /* slow: 24 */
-/* A whole MTA with its store, called by a peer who binds as it should and then follows a script.
+/* A whole MTA with its store, called by a peer that binds correctly and then follows a script.
  * First octet: the mode of the first association. Then a script (mutate.h), see enum step.
  *
- * Whatever the peer does: what the MTA says are SPDUs; it acknowledges no APDU that it has not
+ * Whatever the peer does: the MTA sends only valid SPDUs; it acknowledges no APDU that it has not
  * received, recognised as a duplicate, or quarantined; and at the end queue and store agree. */
 #include "base/error.h"
 #include "hostile.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_oraddr dep_mutate */
-/* An O/R name from a peer: everything that looks at an address must take it. */
+/* An O/R name from a peer: every function on addresses must cope with it. */
 #include "mutate.h"
 #include "oraddr/attr.h"
 

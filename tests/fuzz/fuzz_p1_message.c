@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MTS-APDUs: any octets decode or are refused; what decodes encodes to the same octets, and
- * everything that an MTA does with it ends in octets that decode again. */
+/* MTS-APDUs: a decoded APDU must encode to the same octets, and every APDU that the MTA derives
+ * from it must decode. */
 /* needs: dep_lib_p1 dep_mutate */
 /* slow: 2 */
 #include "base/error.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The splitter: pieces of any size give what the whole gives; a stored form is the APDU without its
- * content; after an error nothing of the input is lost but segment headers. */
+/* The splitter: the result must not depend on how the input is cut; a stored form is the APDU
+ * without its content; after an error nothing of the input is lost but segment headers. */
 /* needs: dep_lib_p1 dep_mutate */
 #include "base/error.h"
 #include "mts/envelope.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_mta */
-/* What the store has of an item's recipients and their past: what is read is written as octets that
- * read the same. */
+/* An item's stored recipients and history: a decoded record must survive encoding and decoding. */
 #include "base/error.h"
 #include "mta/work.h"
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_session dep_mutate */
-/* A session between a wild user and a wild peer. First octet: bit 0 initiator, bit 1 we answer to
- * the selector "MTA" only. Then a script (mutate.h), see enum step; a record's kind also says which
- * part of a TSDU or SSDU its data are. What we send must be valid SPDUs, and a part must not come
- * without the one before it. */
+/* A session between an arbitrary user and an arbitrary peer. First octet: bit 0 initiator, bit 1 we
+ * answer to the selector "MTA" only. Then a script (mutate.h), see enum step; a record's kind also
+ * says which part of a TSDU or SSDU its data are. We must send only valid SPDUs, and no part may
+ * come without the preceding one. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/session/session.h"

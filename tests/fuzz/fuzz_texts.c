@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_conf dep_lib_mts dep_lib_oraddr dep_lib_x400load */
 /* words: src/conf/week.c src/oraddr/psap.c */
-/* Short texts with a form of their own; the first octet says which. What is read prints as what
- * reads the same. */
+/* Small text formats, selected by the first octet. A parsed value must survive printing and parsing
+ * again. */
 #include "base/error.h"
 #include "ber/ber.h"
 #include "conf/values.h"

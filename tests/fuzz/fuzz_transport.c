@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_transport dep_mutate */
 /* A TCP stream, cut into pieces. First octet: bit 0 initiator, bits 1-3 the TPDU size that we want,
- * the rest the size of the pieces. What is told must stay readable until the next input, and what
- * is sent must read as TPKTs with TPDUs. */
+ * the rest the size of the pieces. Indications must stay readable until the next input, and the
+ * output must be valid TPKTs with TPDUs. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/transport/tpdu.h"

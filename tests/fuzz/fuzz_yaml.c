@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Configuration texts: any octets end in a directory or in errors that can be printed; a directory
- * that was taken prints as YAML that is taken again and changes nothing. */
+/* Configuration texts: any input yields a directory or printable errors. Exporting a valid
+ * directory as YAML and applying that must change nothing. */
 /* needs: dep_lib_conf */
 /* words: src/conf/schema.c src/conf/values.c src/conf/document.c */
 #include "base/error.h"

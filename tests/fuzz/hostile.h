@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A peer of an MTA on the network of tests/unit/connector/pair.h who has a stack that does as it
- * should and says whatever else a script wants: TSDUs of its own, APDUs, ends at any place. It
- * reads along what both say, so that a target can compare what was acknowledged with what was kept.
- */
+/* A scripted peer on the network of tests/unit/connector/pair.h. It has a correct stack, but can
+ * also inject TSDUs and APDUs, or disconnect at any point. It records both directions, so that a
+ * target can compare acknowledged messages with stored ones. */
 #pragma once
 
 #include "../unit/connector/pair.h"

@@ -3,8 +3,8 @@
  * user information each.
  *
  * Each travels on one presentation primitive (P-CONNECT, P-RELEASE, P-U-ABORT), which keeps their
- * order; what is left for ACSE is to build and to read them. Errors are enum x4_error; slices in
- * results point into the octets read or come from the arena. */
+ * order; ACSE only encodes and decodes them. Errors are enum x4_error; slices in results point into
+ * the octets read or come from the arena. */
 #pragma once
 
 #include "ber/ber.h"

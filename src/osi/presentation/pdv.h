@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The User-data of P-DATA (X.226 8.4.2), read as octets come: fully-encoded-data with one or more
  * PDV-lists, each holding a value as single-ASN1-type or one or more as octet-aligned, all in any
- * form that BER allows. What comes out are the tokens of the values, wherever they stood.
+ * form that BER allows. The reader returns the tokens of the values in all these cases.
  *
  * Refused, as elsewhere: simply-encoded-data (there is more than one context), arbitrary bits,
  * values of another context than the one expected. */

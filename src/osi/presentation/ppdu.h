@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The presentation PDUs as descriptor tables, normal mode. What X.410-1984 mode puts in
- * their place are the members of RTSE's APDUs: see presentation.h and rtse/apdu.h. */
+/* The presentation PDUs as descriptor tables, normal mode. X.410-1984 mode replaces them with the
+ * members of RTSE's APDUs: see presentation.h and rtse/apdu.h. */
 #pragma once
 
 #include "ber/ber.h"

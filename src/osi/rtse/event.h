@@ -57,7 +57,7 @@ struct stack_open {
     struct slice bind; /* the TLV of MTABindArgument / MTABindResult; absent: none was sent */
 };
 
-/* Why an open was refused. layer says who refused, and bind_error is judged first. */
+/* Why an open was refused. Check bind_error first, then layer. */
 enum stack_layer {
     STACK_LAYER_TRANSPORT,
     STACK_LAYER_SESSION,
@@ -85,7 +85,7 @@ struct stack_abort {
     enum stack_layer layer;
     bool by_peer;
     int reason;              /* RTAB reason or the layer's own, -1 none */
-    bool transfer_completed; /* RTAB 7: what we were sending is secured at the peer */
+    bool transfer_completed; /* RTAB 7: the peer has secured our APDU */
     const char *text;
     bool unconfirmed; /* we had sent all of it, and every checkpoint was confirmed */
 };

@@ -3,8 +3,8 @@
  * X.410-1984 mode.
  *
  * Sans-I/O: requests come from the RTSE user, rtpm_input() takes primitives of the lower service,
- * rtpm_timeout() an expired timer. What follows is told through the sink, which only notes it; only
- * down() works at once, because what it is given lives no longer than the call.
+ * rtpm_timeout() an expired timer. Results go to the sink, which queues them. Only down() acts at
+ * once, because its argument is valid only during the call.
  *
  * Resumption of activities is not implemented: whatever was interrupted is sent again from the
  * start, an activity resumed by the peer is answered with an exception report, an RTORQ recover

@@ -3,8 +3,7 @@
  * functional units kernel, half-duplex, minor synchronize, activity management, exceptions.
  *
  * Sans-I/O: session_request() takes a primitive from the user, session_input() a transport
- * primitive from below, session_timeout() an expired timer. Each tells what follows through the
- * sink; the sink only notes what it is told and never calls back into the session. */
+ * primitive from below, session_timeout() an expired timer. Results go to the sink. */
 #pragma once
 
 #include "base/gather.h"
@@ -135,8 +134,7 @@ struct s_prim {
 
 const char *s_service_name(enum s_service service); /* "S-ACTIVITY-START" */
 
-/* What the session tells. Called in order; the callee copies nothing it does not need longer, and
- * must not call back into the session from here. */
+/* Output of the session, in order. Callbacks copy what they keep, and must not call the session. */
 struct session_sink {
     void *ctx;
     void (*up)(void *ctx, const struct s_prim *prim);

@@ -71,7 +71,7 @@ enum spm_event {
 enum spm_verdict {
     VERDICT_INVALID,    /* x: A.4.1.2 */
     VERDICT_DISCARD,    /* d */
-    VERDICT_UPDATE,     /* u: update variables, tell nothing; there is a transition */
+    VERDICT_UPDATE,     /* u: update variables, no indication; there is a transition */
     VERDICT_VALID,      /* v: there is a transition */
     VERDICT_DISCONNECT, /* T, S: T-DISCONNECT request, idle (the timer stops on leaving) */
 };

@@ -16,7 +16,7 @@ struct stack_dialect {
 
 /* mode: enum stack_mode. */
 const struct stack_dialect *stack_dialect(enum stack_mode mode);
-/* The mode a responder has to use for this SS-user data of a CN. What is neither counts as normal
+/* The mode a responder has to use for this SS-user data of a CN. Unknown data counts as normal
  * mode, whose provider refuses it. 1984 and 1988 are told apart by stack_x410_mode(). */
 enum stack_mode stack_detect_mode(struct slice connect_data);
 /* applicationProtocol of an RTORQ in X.410 mode. */

@@ -23,7 +23,7 @@ struct external_strip {
     size_t references; /* of what stands in front: TLVs and octets in them */
 };
 
-/* The next octets of the APDU, in one run; what was looked at is taken off the front of *in.
- * X4_EAGAIN: *in is used up. X4_EPROTO, X4_ESYNTAX, X4_ELIMIT: this is no EXTERNAL. Behind the APDU
- * there may be end-of-contents octets: only the reader of the APDU knows where it ends. */
+/* The next octets of the APDU, in one run; consumed octets are removed from *in. X4_EAGAIN: *in is
+ * used up. X4_EPROTO, X4_ESYNTAX, X4_ELIMIT: this is no EXTERNAL. Behind the APDU there may be
+ * end-of-contents octets: only the reader of the APDU knows where it ends. */
 int external_strip(struct external_strip *s, struct slice *in, struct slice *octets);

@@ -30,7 +30,7 @@ enum { STACK_OUTPUT_HIGH = 256 * 1024 };
 
 struct stack_params {
     bool initiator;
-    enum stack_mode mode;           /* initiator; a responder tells it from the CN */
+    enum stack_mode mode;           /* initiator; a responder detects it from the CN */
     struct stack_selectors calling; /* initiator: own selectors */
     struct stack_selectors called;  /* initiator: the peer's. Responder: our own: callers must name
                                      * this T-selector, and no other S- and P-selector */

@@ -2,8 +2,8 @@
 /* Transport over TCP: TPKT (RFC 1006, RFC 2126) and X.224 class 0.
  *
  * Sans-I/O: transport_input() takes octets as TCP delivers them, transport_request() a primitive
- * from the session. What follows is told through the sink, which only notes it. Octets for the
- * peer are appended to the sink's output buffer. */
+ * from the session. Results go to the sink, which queues them. Octets for the peer are appended to
+ * the sink's output buffer. */
 #pragma once
 
 #include "base/buf.h"
@@ -86,8 +86,7 @@ int transport_request(struct transport *t, const struct t_prim *prim);
 void transport_input(struct transport *t, struct slice octets);
 /* TCP ended (FIN, reset, time-out). */
 void transport_closed(struct transport *t);
-/* Who calls is known: from now on TSDUs may be as long as LIMIT_TSDU. A responder's caller is held
- * to LIMIT_TSDU_UNKNOWN before. */
+/* The caller is identified: raises the TSDU limit from LIMIT_TSDU_UNKNOWN to LIMIT_TSDU. */
 void transport_trust(struct transport *t);
 /* Octets of memory that what has come takes. */
 size_t transport_memory(const struct transport *t);

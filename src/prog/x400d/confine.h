@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the process may do from now on. All of it is for good, and for all threads. */
+/* Restricts the process, permanently and in all threads. */
 #pragma once
 
 #include <stdbool.h>

@@ -16,7 +16,7 @@ struct out_options {
     bool show_secrets; /* passwords in clear */
 };
 
-/* Who said it and when; side -1: nobody in particular. */
+/* Sender and time; side -1: neither side. */
 struct out_where {
     unsigned association; /* 0: none */
     int side;             /* 0: the initiator of the association */

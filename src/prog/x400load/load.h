@@ -98,7 +98,7 @@ uint64_t run_expected_reports(const struct load *load);
 /* All sent, and all arrived exactly once and undamaged. */
 bool run_succeeded(const struct load *load);
 
-/* What an association tells the run. */
+/* Callbacks from an association to the run. */
 struct assoc;
 void run_opened(struct load *load, struct assoc *a);
 /* The association is gone. It is opened anew, and the message that was under way sent again; before
