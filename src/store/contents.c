@@ -403,33 +403,27 @@ static void end_transaction(struct contents *c)
     }
 }
 
-/* A read that began after the commit cannot access these blocks; one that began before may. */
-static void rest_freed(struct contents *c, uint64_t readings)
+/* Without memory to remember them, blocks become free at the next start. */
+static void rest_freed(struct contents *c)
 {
-    const struct block_list was = c->resting;
-    const bool is_read = c->held || readings % 2;
-
-    if (!c->held && (!is_read || c->resting_since != readings))
-        mark_all_free(c, &c->resting);
-    if (!is_read) {
-        mark_all_free(c, &c->freed);
-    } else if (c->resting.count == 0) {
-        c->resting = c->freed;
-        c->freed = was;
-        c->freed.count = 0;
-    } else {
-        for (size_t i = 0; i < c->freed.count; i++) {
-            /* without memory to remember them, they become free at the next start */
-            if (append(c, &c->resting, c->freed.blocks[i]))
-                break;
-        }
+    for (size_t i = 0; i < c->freed.count; i++) {
+        if (append(c, &c->resting, c->freed.blocks[i]))
+            break;
     }
-    c->resting_since = readings;
 }
 
-void contents_commit(struct contents *c, uint64_t readings)
+/* A read that began before the commit may access the freed blocks, so they rest until it ends. */
+void contents_commit(struct contents *c, uint64_t readings, bool reading)
 {
-    rest_freed(c, readings);
+    const bool same_read = reading && readings == c->resting_since;
+
+    if (!c->held && !same_read)
+        mark_all_free(c, &c->resting);
+    if (c->held || reading)
+        rest_freed(c);
+    else
+        mark_all_free(c, &c->freed);
+    c->resting_since = readings;
     end_transaction(c);
 }
 

@@ -452,7 +452,9 @@ static int engine_commit(struct engine *engine)
         if (e->backup)
             log_hold(e);
         e->contents.held = atomic_load(&e->hold) == BACKUP_HELD;
-        contents_commit(&e->contents, e->reader.readings);
+        const uint64_t readings = e->reader.readings;
+
+        contents_commit(&e->contents, readings, readings % 2 == 1);
         e->adopted = false;
     }
     return rc;

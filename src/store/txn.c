@@ -34,7 +34,7 @@ void store_abandon(struct store_txn **txn)
     *txn = NULL;
 }
 
-static void fail(struct store_txn *txn, int error)
+static void fail_txn(struct store_txn *txn, int error)
 {
     if (!txn->result)
         txn->result = error;
@@ -48,7 +48,7 @@ static struct op *new_op(struct store_txn *txn, enum op_kind kind)
     if (op)
         op->kind = kind;
     else
-        fail(txn, X4_ENOMEM);
+        fail_txn(txn, X4_ENOMEM);
     return op;
 }
 
@@ -67,7 +67,7 @@ static void add_record(struct store_txn *txn, enum op_kind kind, const struct re
     if (!op)
         return;
     if (record_copy(shape, &txn->arena, record, &op->u))
-        fail(txn, X4_ENOMEM);
+        fail_txn(txn, X4_ENOMEM);
     else
         add(txn, op);
 }
@@ -75,7 +75,7 @@ static void add_record(struct store_txn *txn, enum op_kind kind, const struct re
 static bool check_id(struct store_txn *txn, int64_t id)
 {
     if (id <= 0)
-        fail(txn, X4_EINVAL);
+        fail_txn(txn, X4_EINVAL);
     return id > 0;
 }
 
@@ -83,7 +83,7 @@ static bool check_id(struct store_txn *txn, int64_t id)
 static bool check_key(struct store_txn *txn, struct slice key)
 {
     if (key.len > LIMIT_ORADDR_TEXT)
-        fail(txn, X4_ELIMIT);
+        fail_txn(txn, X4_ELIMIT);
     return key.len <= LIMIT_ORADDR_TEXT;
 }
 
@@ -92,12 +92,12 @@ void store_put_object(struct store_txn *txn, const struct store_object *object)
     if (!check_id(txn, object->id) || !check_key(txn, object->mts_id))
         return;
     if (object->content_len > INT64_MAX) {
-        fail(txn, X4_EINVAL);
+        fail_txn(txn, X4_EINVAL);
         return;
     }
     if (slice_present(object->content) &&
         (object->content.len > LIMIT_CHUNK || object->content.len != object->content_len)) {
-        fail(txn, X4_EINVAL);
+        fail_txn(txn, X4_EINVAL);
         return;
     }
     add_record(txn, OP_PUT_OBJECT, &record_object, object);
@@ -108,7 +108,7 @@ void store_put_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, str
     const struct op_chunk chunk = {.object_id = object_id, .seq = seq, .data = data};
 
     if (data.len == 0 || data.len > LIMIT_CHUNK)
-        fail(txn, X4_EINVAL);
+        fail_txn(txn, X4_EINVAL);
     else if (check_id(txn, object_id))
         add_record(txn, OP_PUT_CHUNK, &record_chunk, &chunk);
 }
@@ -118,7 +118,7 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
     struct op *op = NULL;
 
     if (data->len == 0 || data->len > LIMIT_CHUNK)
-        fail(txn, X4_EINVAL);
+        fail_txn(txn, X4_EINVAL);
     else if (check_id(txn, object_id))
         op = new_op(txn, OP_PUT_CHUNK);
     if (!op)
@@ -129,7 +129,7 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
     if (slice_present(op->u.chunk.data))
         add(txn, op);
     else
-        fail(txn, X4_ENOMEM);
+        fail_txn(txn, X4_ENOMEM);
 }
 
 void store_drop_chunks(struct store_txn *txn, int64_t object_id)
@@ -147,7 +147,7 @@ void store_share_content(struct store_txn *txn, int64_t from, int64_t to)
     struct op *op = new_op(txn, OP_SHARE_CONTENT);
 
     if (from == to)
-        fail(txn, X4_EINVAL);
+        fail_txn(txn, X4_EINVAL);
     if (!op || from == to || !check_id(txn, to))
         return;
     op->u.share = (struct op_share){.from = from, .to = to};

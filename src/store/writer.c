@@ -198,9 +198,9 @@ static void work_once(struct writer *w)
     pthread_mutex_lock(&w->lock);
 }
 
-/* ---- putting off ----------------------------------------------------------------------------- */
+/* ---- lazy transactions ----------------------------------------------------------------------- */
 
-static void put_off(struct writer *w)
+static void set_lazy_deadline(struct writer *w)
 {
     clock_gettime(CLOCK_MONOTONIC, &w->due);
     w->due.tv_nsec += LAZY_MS * MS_NS;
@@ -260,7 +260,7 @@ void writer_submit(struct writer *w, struct store_txn *txn)
 {
     pthread_mutex_lock(&w->lock);
     if (w->queued == 0)
-        put_off(w);
+        set_lazy_deadline(w);
     if (w->queued == 0 || !txn->lazy || w->queued + 1 == LAZY_TXNS_MAX)
         pthread_cond_signal(&w->work);
     list_push_back(&w->queue, &txn->link);

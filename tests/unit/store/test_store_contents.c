@@ -79,7 +79,7 @@ static void chunks_of_one_content_lie_side_by_side(void **state)
     put(g, 2, 0, 'b');
     put(g, 1, 2, 'a');
     put(g, 2, 1, 'b');
-    contents_commit(&g->c, 0);
+    contents_commit(&g->c, 0, false);
     assert_int_equal(block_of(g, 1, 0), 0);
     assert_int_equal(block_of(g, 1, 1), 1);
     assert_int_equal(block_of(g, 2, 0), 2);
@@ -93,7 +93,7 @@ static void undone_is_as_before(void **state)
     uint8_t octet;
 
     put(g, 1, 0, 'a');
-    contents_commit(&g->c, 0);
+    contents_commit(&g->c, 0, false);
     put(g, 1, 0, 'b');
     put(g, 1, 1, 'b');
     assert_int_equal(block_of(g, 1, 0), 1);
@@ -116,11 +116,11 @@ static void dropped_room_is_free_after_the_transaction(void **state)
     struct ground *g = *state;
 
     put(g, 1, 0, 'a');
-    contents_commit(&g->c, 0);
+    contents_commit(&g->c, 0, false);
     assert_int_equal(contents_drop(&g->c, 1), X4_OK);
     put(g, 2, 0, 'b');
     assert_int_equal(block_of(g, 2, 0), 1);
-    contents_commit(&g->c, 0);
+    contents_commit(&g->c, 0, false);
     put(g, 2, 1, 'b');
     put(g, 3, 0, 'c');
     assert_int_equal(block_of(g, 2, 1), 2);
@@ -135,9 +135,9 @@ static uint32_t put_and_free(struct ground *g, int64_t object_id, uint64_t readi
     put(g, object_id, 0, 'x');
     block = block_of(g, object_id, 0);
     adopt(g, object_id);
-    contents_commit(&g->c, readings);
+    contents_commit(&g->c, readings, readings % 2);
     assert_int_equal(contents_free(&g->c, buf_view(&g->blocks)), X4_OK);
-    contents_commit(&g->c, readings);
+    contents_commit(&g->c, readings, readings % 2);
     return block;
 }
 
