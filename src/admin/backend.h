@@ -42,7 +42,8 @@ void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *st
  * but who asked for it. more() appends a little (a blank while it is still looking) and returns
  * whether there is more; an error of out ends the connection before the answer's end. It runs when
  * the client has taken what was there, between everything else. done() releases ctx, whatever
- * happens. */
+ * happens. If more() appends nothing and returns true, neither is called until
+ * admin_reply_resume(). */
 struct admin_pieces {
     const char *content_type;
     bool (*more)(void *ctx, struct buf *out);

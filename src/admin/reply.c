@@ -169,7 +169,7 @@ void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *st
 
 struct pieces {
     struct admin_pieces how;
-    const struct admin *admin;
+    struct admin_reply *reply;
     struct buf out; /* made, but not read yet */
     bool ended;
 };
@@ -182,15 +182,20 @@ static ssize_t read_pieces(void *ctx, uint64_t position, char *to, size_t max)
     (void)position;
     if (p->out.len == 0 && p->ended)
         return MHD_CONTENT_READER_END_OF_STREAM;
-    if (p->admin->stopping) /* parts that more() asks may be gone */
+    if (p->reply->admin->stopping) /* parts that more() asks may be gone */
         return MHD_CONTENT_READER_END_WITH_ERROR;
     if (p->out.len == 0)
         p->ended = !p->how.more(p->how.ctx, &p->out);
     if (p->out.error)
         return MHD_CONTENT_READER_END_WITH_ERROR;
     len = p->out.len < max ? p->out.len : max;
-    if (len == 0)
-        return p->ended ? MHD_CONTENT_READER_END_OF_STREAM : MHD_CONTENT_READER_END_WITH_ERROR;
+    if (len == 0 && p->ended)
+        return MHD_CONTENT_READER_END_OF_STREAM;
+    if (len == 0) {
+        p->reply->suspended = true;
+        MHD_suspend_connection(p->reply->connection);
+        return 0;
+    }
     memcpy(to, p->out.p, len);
     buf_consume(&p->out, len);
     return (ssize_t)len;
@@ -212,7 +217,7 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
 
     if (p) {
         p->how = *pieces;
-        p->admin = reply->admin;
+        p->reply = reply;
         buf_init(&p->out, PIECE_MAX);
         response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK, read_pieces, p,
                                                      end_pieces);

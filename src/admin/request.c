@@ -258,7 +258,7 @@ void admin_reply_resume(struct admin_reply *reply)
 {
     struct request *request = (struct request *)(void *)reply;
 
-    if (request->upload.waiting && reply->suspended) {
+    if ((request->upload.waiting || reply->finished) && reply->suspended) {
         list_remove(&request->link);
         reply->suspended = false;
         admin_resume(reply->admin, reply->connection);

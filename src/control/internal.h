@@ -7,7 +7,8 @@
 enum {
     CONTROL_ARENA = 128 * 1024 * 1024, /* of one request: a decoded envelope */
     CONTROL_TEXT = 512,
-    CONTROL_PORTION = 64 * 1024, /* octets of envelopes read in one portion */
+    CONTROL_AT_ONCE = STORE_PREFETCH_MAX / 2, /* items or entries in one portion */
+    CONTROL_PORTION = 64 * 1024,              /* octets of envelopes read in one portion */
 };
 
 enum { CONTROL_NAMES_AT_ONCE = 512 }; /* recipients read in one portion */
@@ -37,6 +38,24 @@ void control_print(json_t *element, bool *any, struct buf *out);
 typedef json_t *control_element_fn(struct control *c, const struct conf_object *object);
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
                           struct admin_reply *reply);
+/* Adds those of one portion of items to the batch that are not recent. True: it is being read, wait
+ * for its done(). */
+bool control_prefetch(struct control *c, struct store_prefetch *batch, const int64_t *items,
+                      size_t count);
+void control_resume(void *reply); /* a done() for answers in pieces */
+/* A request about one item, or one entry of a mailbox. */
+struct control_request {
+    struct control *c;
+    struct admin_reply *reply;
+    void (*run)(const struct control_request *request);
+    int64_t id;
+    const char *dn; /* of the mailbox; NULL: id is an item */
+    bool content;   /* is needed too */
+    int read;       /* 1 marks the entry as read, 0 as unread, -1 deletes it */
+    struct admin_queue_order order;
+};
+/* Runs the request as soon as what it reads is in memory. */
+void control_when_read(const struct control_request *request);
 /* Searches the queue in steps, between which other events are handled. */
 struct control_search {
     struct control *c;

@@ -7,8 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ENTRIES_AT_ONCE = 16 };
-
 static json_t *mailbox_json(struct control *c, const struct conf_object *o)
 {
     struct store_tally t;
@@ -32,7 +30,8 @@ struct entries {
     int64_t after; /* the last entry that was printed */
     size_t left;
     int portion; /* entries left for this piece */
-    bool begun, any, more;
+    bool begun, any, more, fetching;
+    struct admin_reply *reply;
     struct buf *out;
 };
 
@@ -87,13 +86,21 @@ static bool print_entry(void *ctx, const struct store_delivery *d)
 static bool print_entries(void *ctx, struct buf *out)
 {
     struct entries *e = ctx;
+    struct store_prefetch batch = {.mailbox = slice_str(e->dn),
+                                   .after = e->after,
+                                   .deliveries = CONTROL_AT_ONCE,
+                                   .done = control_resume,
+                                   .ctx = e->reply};
     int error;
 
+    e->fetching = !e->fetching && control_prefetch(e->c, &batch, NULL, 0);
+    if (e->fetching)
+        return true;
     if (!e->begun)
         buf_u8(out, '[');
     e->begun = true;
     e->out = out;
-    e->portion = ENTRIES_AT_ONCE;
+    e->portion = CONTROL_AT_ONCE;
     e->more = false;
     e->c->envelopes = 0;
     error = store_scan_deliveries_after(control_store(e->c), slice_str(e->dn), e->after,
@@ -119,11 +126,13 @@ void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range
 {
     struct entries *e = calloc(1, sizeof(*e));
     const struct admin_pieces pieces = {"application/json", print_entries, entries_printed, e};
-    struct store_tally tally;
-    int error = store_tally_deliveries(control_store(ctx), slice_str(dn), &tally);
+    struct store_tally tally = {.last = 0};
+    int error =
+        range->last ? store_tally_deliveries(control_store(ctx), slice_str(dn), &tally) : X4_OK;
 
     if (e)
         *e = (struct entries){.c = ctx,
+                              .reply = reply,
                               .dn = strdup(dn),
                               .after = range->last ? tally.last - 1 : range->after,
                               .left = range->limit ? range->limit : SIZE_MAX};
@@ -137,16 +146,9 @@ void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range
                       error ? "the store cannot be read" : "out of memory");
 }
 
-/* A requested entry. */
-struct wanted {
-    struct control *c;
-    const char *dn;
-    int64_t id;
-    struct admin_reply *reply;
-};
-
 /* Finds an entry of the mailbox. If there is none, replies with the error. */
-static int find_entry(const struct wanted *w, struct arena *arena, struct store_delivery *out)
+static int find_entry(const struct control_request *w, struct arena *arena,
+                      struct store_delivery *out)
 {
     int error = store_get_delivery(control_store(w->c), w->id, arena, out);
 
@@ -170,24 +172,29 @@ static void hide_others(json_t *whole, int64_t recipient)
         json_object_del(whole, "recipients");
 }
 
-void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+static void show_entry(const struct control_request *q)
 {
     struct store_delivery d;
     struct arena arena;
     json_t *out;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (find_entry(&(struct wanted){ctx, dn, id, reply}, &arena, &d) == X4_OK) {
-        out = control_object_json(ctx, d.object_id);
+    if (find_entry(q, &arena, &d) == X4_OK) {
+        out = control_object_json(q->c, d.object_id);
         if (!out)
             out = json_object();
         show_times(out, &d);
-        hide_results(ctx, out, dn);
+        hide_results(q->c, out, q->dn);
         if (mailbox_recipient_of(d.envelope) != MAILBOX_NO_RECIPIENT)
             hide_others(out, mailbox_recipient_of(d.envelope));
-        admin_reply_json(reply, out);
+        admin_reply_json(q->reply, out);
     }
     arena_free(&arena);
+}
+
+void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, show_entry, id, .dn = dn});
 }
 
 struct reading {
@@ -202,7 +209,7 @@ static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t
     return store_read_content(r->store, r->object, offset, to, len, got);
 }
 
-void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+static void send_content(const struct control_request *q)
 {
     struct admin_stream stream = {
         .content_type = "application/octet-stream", .read = read_content, .done = free};
@@ -213,43 +220,47 @@ void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin
 
     arena_init(&arena, CONTROL_ARENA);
     if (!r) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
-    } else if (find_entry(&(struct wanted){ctx, dn, id, reply}, &arena, &d) != X4_OK) {
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    } else if (find_entry(q, &arena, &d) != X4_OK) {
         free(r);
-    } else if (store_get_object(control_store(ctx), d.object_id, &arena, &object)) {
-        admin_reply_error(reply, X4_EIO, "the object of entry %lld cannot be read", (long long)id);
+    } else if (store_get_object(control_store(q->c), d.object_id, &arena, &object)) {
+        admin_reply_error(q->reply, X4_EIO, "the object of entry %lld cannot be read",
+                          (long long)q->id);
         free(r);
     } else {
-        *r = (struct reading){control_store(ctx), d.object_id};
+        *r = (struct reading){control_store(q->c), d.object_id};
         stream.length = object.content_len;
         stream.ctx = r;
-        admin_reply_stream(reply, &stream);
+        admin_reply_stream(q->reply, &stream);
     }
     arena_free(&arena);
 }
 
-/* read: 1 marks the entry as read, 0 as unread, -1 deletes it. */
-static void change_entry(struct control *c, const char *dn, int64_t id, int read,
-                         struct admin_reply *reply)
+void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, send_content, id, dn, .content = true});
+}
+
+static void change_entry(const struct control_request *q)
 {
     struct store_delivery d;
     struct arena arena;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (find_entry(&(struct wanted){c, dn, id, reply}, &arena, &d) == X4_OK) {
+    if (find_entry(q, &arena, &d) == X4_OK) {
         struct control_wait *w =
-            control_wait_new(reply, json_pack("{s:I}", "entry", (json_int_t)id));
-        struct store_txn *txn = w ? store_begin(control_store(c)) : NULL;
+            control_wait_new(q->reply, json_pack("{s:I}", "entry", (json_int_t)q->id));
+        struct store_txn *txn = w ? store_begin(control_store(q->c)) : NULL;
 
         if (!txn) {
             if (w)
                 control_wait_cancel(w);
-            admin_reply_error(reply, X4_ENOMEM, "out of memory");
+            admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
         } else {
-            if (read < 0)
-                store_delete_delivery(txn, id, d.object_id);
+            if (q->read < 0)
+                store_delete_delivery(txn, q->id, d.object_id);
             else
-                store_set_read(txn, id, read > 0);
+                store_set_read(txn, q->id, q->read > 0);
             store_commit(&txn, control_wait_done, w);
         }
     }
@@ -258,11 +269,11 @@ static void change_entry(struct control *c, const char *dn, int64_t id, int read
 
 void control_mailbox_delete(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
 {
-    change_entry(ctx, dn, id, -1, reply);
+    control_when_read(&(struct control_request){ctx, reply, change_entry, id, dn, .read = -1});
 }
 
 void control_mailbox_mark(void *ctx, const char *dn, int64_t id, bool read,
                           struct admin_reply *reply)
 {
-    change_entry(ctx, dn, id, read, reply);
+    control_when_read(&(struct control_request){ctx, reply, change_entry, id, dn, .read = read});
 }

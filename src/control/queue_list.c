@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ITEMS_AT_ONCE = 16, SECOND_MS = 1000 };
+enum { SECOND_MS = 1000 };
 
 /* ---- what it waits for ----------------------------------------------------------------------- */
 
@@ -146,27 +146,31 @@ static void put_columns(struct shown *q, json_t *out)
     json_decref(connector);
 }
 
-void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
+static void show_item(const struct control_request *r)
 {
-    struct control *c = ctx;
-    const struct mta_item *item = mta_find_item(control_mta(c), id);
+    const struct mta_item *item = mta_find_item(control_mta(r->c), r->id);
     struct store_item row = {.id = 0};
-    struct shown shown = {.c = c, .item = item, .row = &row};
+    struct shown shown = {.c = r->c, .item = item, .row = &row};
     struct arena arena;
     json_t *body;
 
     if (!item) {
-        admin_reply_error(reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)id);
+        admin_reply_error(r->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)r->id);
         return;
     }
-    body = control_object_json(c, item->object_id);
+    body = control_object_json(r->c, item->object_id);
     if (!body)
         body = json_pack("{s:s}", "problem", "the envelope cannot be read");
     arena_init(&arena, CONTROL_ARENA);
-    store_get_item(control_store(c), id, &arena, &row);
+    store_get_item(control_store(r->c), r->id, &arena, &row);
     put_columns(&shown, body);
     arena_free(&arena);
-    admin_reply_json(reply, body);
+    admin_reply_json(r->reply, body);
+}
+
+void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, show_item, .id = id});
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */
@@ -174,7 +178,8 @@ void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
 struct listing {
     struct control *c;
     struct control_search search;
-    bool searched;
+    struct admin_reply *reply;
+    bool searched, fetching;
     size_t at; /* index in the search result */
     bool any;  /* items have been printed */
 };
@@ -207,13 +212,18 @@ static void print_item(struct listing *l, int64_t id, struct buf *out)
 static bool list_on(void *ctx, struct buf *out)
 {
     struct listing *l = ctx;
-    const size_t end = l->at + ITEMS_AT_ONCE;
+    const size_t end = l->at + CONTROL_AT_ONCE;
+    struct store_prefetch batch = {.done = control_resume, .ctx = l->reply};
 
     if (!l->searched) {
         l->searched = !control_search_step(&l->search);
         buf_text(out, l->searched ? "{\"items\":[" : " ");
         return true;
     }
+    l->fetching = !l->fetching && control_prefetch(l->c, &batch, l->search.mta.ids + l->at,
+                                                   l->search.mta.count - l->at);
+    if (l->fetching)
+        return true;
     l->c->envelopes = 0;
     while (l->at < l->search.mta.count && l->at < end && l->c->envelopes < CONTROL_PORTION)
         print_item(l, l->search.mta.ids[l->at++], out);
@@ -245,5 +255,6 @@ void control_queue(void *ctx, const struct admin_queue_filter *filter, struct ad
         return;
     }
     l->c = ctx;
+    l->reply = reply;
     admin_reply_pieces(reply, &pieces);
 }

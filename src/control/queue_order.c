@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 enum {
-    ORDERS_AT_ONCE = 16,
     ORDERS_PENDING = 4 * 1024 * 1024, /* pause while more octets wait for the disk */
     BEHIND_MS = 20,
 };
@@ -134,13 +133,14 @@ static int carry_out(struct control *c, const struct admin_queue_order *order, c
     return error;
 }
 
-static void order_one(struct control *c, const struct admin_queue_order *order,
-                      struct admin_reply *reply)
+static void order_one(const struct control_request *r)
 {
+    const struct admin_queue_order *order = &r->order;
+    struct admin_reply *reply = r->reply;
     struct control_wait *wait =
         control_wait_new(reply, json_pack("{s:I}", "item", (json_int_t)order->item));
     const struct mta_done done = {.fn = control_wait_done, .ctx = wait};
-    int error = wait ? carry_out(c, order, admin_reply_user(reply), done) : X4_ENOMEM;
+    int error = wait ? carry_out(r->c, order, admin_reply_user(reply), done) : X4_ENOMEM;
 
     if (!error)
         return;
@@ -161,7 +161,7 @@ struct control_orders {
     struct control_search search;
     bool searched;
     size_t begun;
-    size_t waiting; /* orders that wait for the disk */
+    size_t waiting; /* orders and reads that wait for the disk */
     json_int_t done, refused;
     char user[CONTROL_TEXT];
 };
@@ -200,7 +200,7 @@ static void item_done(void *ctx, int result)
 
 static void order_portion(struct control_orders *o)
 {
-    size_t end = o->begun + ORDERS_AT_ONCE;
+    size_t end = o->begun + CONTROL_AT_ONCE;
 
     o->c->envelopes = 0;
     while (o->begun < o->search.mta.count && o->begun < end && o->c->envelopes < CONTROL_PORTION) {
@@ -215,21 +215,36 @@ static void order_portion(struct control_orders *o)
     }
 }
 
+static void portion_read(void *ctx)
+{
+    struct control_orders *o = ctx;
+
+    o->waiting--;
+    if (o->reply)
+        order_portion(o);
+    if (o->reply && o->begun < o->search.mta.count)
+        mta_io(o->c->p.mta)->ops->timer_set(o->timer, 0);
+    end_if_done(o);
+}
+
 /* Works in portions, so that other events are handled in between and the disk can catch up. */
 static void order_on(void *ctx)
 {
     struct control_orders *o = ctx;
     const struct io_ops *ops = mta_io(o->c->p.mta)->ops;
-    const bool behind = store_pending(control_store(o->c)) > ORDERS_PENDING;
+    struct store_prefetch batch = {.done = portion_read, .ctx = o};
 
-    if (!o->searched)
+    if (!o->searched) {
         o->searched = !control_search_step(&o->search);
-    else if (!behind)
-        order_portion(o);
-    if (o->searched && o->begun == o->search.mta.count)
-        end_if_done(o);
-    else
-        ops->timer_set(o->timer, behind ? BEHIND_MS : 0);
+        ops->timer_set(o->timer, 0);
+    } else if (store_pending(control_store(o->c)) > ORDERS_PENDING) {
+        ops->timer_set(o->timer, BEHIND_MS);
+    } else {
+        o->waiting++;
+        if (!control_prefetch(o->c, &batch, o->search.mta.ids + o->begun,
+                              o->search.mta.count - o->begun))
+            portion_read(o);
+    }
 }
 
 static void order_many(struct control *c, const struct admin_queue_order *order,
@@ -287,7 +302,8 @@ void control_queue_do(void *ctx, const struct admin_queue_order *order, struct a
     if (!has_known_codes(order, reply))
         return;
     if (order->item)
-        order_one(ctx, order, reply);
+        control_when_read(
+            &(struct control_request){ctx, reply, order_one, order->item, .order = *order});
     else
         order_many(ctx, order, reply);
 }

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 
-enum { CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
+enum { PERIOD_MS = 300 * 1000, CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
 
 static void expire(struct mta *mta, struct mta_item *item)
 {
@@ -46,8 +46,9 @@ static size_t expire_some(struct mta *mta, size_t most)
             mta_ages_put(&mta->ages, item, end_of(mta, item));
             continue;
         }
-        mta_ages_put(&mta->ages, item,
-                     now + MTA_HOUSEKEEPING_MS); /* look again later if it still exists */
+        if (item->place != MTA_PLACE_TAKEN && mta_batch_must_wait(mta, item, true))
+            break;
+        mta_ages_put(&mta->ages, item, now + MTA_HOUSEKEEPING_MS); /* in case it stays */
         if (item->place != MTA_PLACE_TAKEN) {
             expire(mta, item);
             returned++;
@@ -85,7 +86,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 
 bool mta_batch_is_full(const struct mta *mta)
 {
-    return mta->batch_octets > MTA_BATCH_OCTETS;
+    return mta->batch_reading || mta->batch_octets > MTA_BATCH_OCTETS;
 }
 
 void mta_run_batch(void *ctx)
@@ -103,7 +104,7 @@ void mta_run_batch(void *ctx)
     left -= mta_queue_redecide(mta, mta->deferred, left);
     left -= redecide_orphans(mta, left);
     left -= leave_what_fails(mta, left);
-    if (left == 0 || mta_batch_is_full(mta))
+    if (!mta->batch_reading && (left == 0 || mta_batch_is_full(mta)))
         mta->io->ops->timer_set(mta->batch, 0);
 }
 
@@ -171,8 +172,12 @@ void mta_housekeeping(void *ctx)
     struct mta *mta = ctx;
     int64_t now = mta_wall(mta);
     int64_t next = now + MTA_HOUSEKEEPING_MS;
+    const uint32_t period = 1 + (uint32_t)(mta->io->ops->now(mta->io) / PERIOD_MS);
 
     mta->housekeeping_at = 0;
+    if (period != mta->period)
+        store_age(mta->store);
+    mta->period = period;
     tell_failed(mta);
     mta_retry_deletes(mta);
     if (mta->loop_cache.second != now / MTA_SECOND_MS)

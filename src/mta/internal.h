@@ -82,6 +82,8 @@ struct mta {
     struct io_timer *batch; /* runs the next batch */
     unsigned batch_waits;   /* delays of the next batch */
     size_t batch_octets;    /* of envelopes read in this batch */
+    bool batch_reading;     /* the next batch waits for its items to be read */
+    uint32_t period;        /* from 1; what was read in an earlier one may have left the memory */
     struct io_timer *housekeeping;
     int64_t housekeeping_at; /* wall clock time of the next run, 0: not set */
     bool no_room;            /* the disk is nearly full */
@@ -143,7 +145,10 @@ void mta_housekeeping_by(struct mta *mta, int64_t wall_ms);
  * time has come, and those whose connector was removed. More batches follow by themselves, and
  * after a crash too. */
 void mta_run_batch(void *mta);
-/* Has this batch read so much that others must have their turn? */
+/* Must the batch wait until this item has been read? It then runs again by itself. expired: the
+ * item comes from mta_ages_next(), not from the ready items of its queue. */
+bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired);
+/* Has this batch read so much that others must have their turn, or does it wait for items? */
 bool mta_batch_is_full(const struct mta *mta);
 /* Checks the free space on the disk. */
 void mta_check_room(struct mta *mta);

@@ -28,6 +28,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->store = params->store;
     mta->log = params->log;
     mta->route_changes = 1;
+    mta->period = 1;
     list_init(&mta->deciding);
     list_init(&mta->failed);
     list_init(&mta->unfinished_deletes);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Taking items to send them. What has waited for long is read from the disk by another thread
- * first, so that the event loop does not wait for it. */
+/* Before old items are sent or processed in a batch, they are read from the disk by another thread
+ * so that the event loop does not wait for it. */
 #include "mta/internal.h"
 
 static void prefetched(void *ctx)
@@ -12,32 +12,56 @@ static void prefetched(void *ctx)
     mta_kick(queue);
 }
 
-/* Lets another thread read the item and those behind it. */
-static bool prefetch(struct mta *mta, struct mta_item *item)
+static void prefetched_for_batch(void *ctx)
 {
-    struct mta_queue *queue = item->queue;
-    struct store_prefetch batch = {.done = prefetched, .ctx = queue};
+    struct mta *mta = ctx;
 
-    for (struct list *at = &item->in_place;
-         at != &queue->ready[item->rank] && batch.count < STORE_PREFETCH_MAX; at = at->next) {
-        struct mta_item *next = LIST_ITEM(at, struct mta_item, in_place);
+    mta->batch_reading = false;
+    mta->io->ops->timer_set(mta->batch, 0);
+}
 
-        next->prefetched = true;
-        batch.pairs[batch.count].item_id = next->id;
-        batch.pairs[batch.count++].object_id = next->object_id;
+static struct mta_item *next_due(const struct mta *mta, const struct mta_item *item)
+{
+    return item->by_age.next == &mta->ages.due
+               ? NULL
+               : LIST_ITEM(item->by_age.next, struct mta_item, by_age);
+}
+
+/* Lets another thread read the item and those behind it. False: there is nothing to wait for. */
+static bool prefetch(struct mta *mta, struct mta_item *item, enum mta_purpose purpose, bool expired)
+{
+    struct store_prefetch batch;
+
+    if (store_is_recent(mta->store, item->object_id) || item->fetched[purpose] == mta->period) {
+        item->fetched[purpose] = 0; /* much may be read before the next use */
+        return false;
     }
-    queue->reading = store_prefetch(mta->store, &batch);
-    queue->coming += queue->reading;
-    return queue->reading;
+    if (purpose == MTA_FOR_SENDING)
+        batch = (struct store_prefetch){.content = true, .done = prefetched, .ctx = item->queue};
+    else
+        batch = (struct store_prefetch){.done = prefetched_for_batch, .ctx = mta};
+    while (item && batch.count < STORE_PREFETCH_MAX) {
+        item->fetched[purpose] = mta->period;
+        batch.pairs[batch.count].item_id = item->id;
+        batch.pairs[batch.count++].object_id = item->object_id;
+        item = expired ? next_due(mta, item) : mta_queue_after(item);
+    }
+    return store_prefetch(mta->store, &batch);
+}
+
+bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
+{
+    mta->batch_reading = mta->batch_reading || prefetch(mta, item, MTA_FOR_BATCH, expired);
+    return mta->batch_reading;
 }
 
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst)
 {
     struct mta_item *item = queue->reading ? NULL : mta_queue_first(queue, worst);
 
-    if (!item ||
-        (!item->prefetched && !store_is_recent(mta->store, item->object_id) && prefetch(mta, item)))
+    if (!item)
         return NULL;
-    item->prefetched = false; /* the next attempt may be hours away */
-    return mta_queue_take(queue, worst);
+    queue->reading = prefetch(mta, item, MTA_FOR_SENDING, false);
+    queue->coming += queue->reading;
+    return queue->reading ? NULL : mta_queue_take(queue, worst);
 }

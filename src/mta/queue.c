@@ -75,8 +75,22 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
     item->place = (uint8_t)where;
 }
 
+struct mta_item *mta_queue_after(const struct mta_item *item)
+{
+    struct list *next = item->in_place.next;
+
+    for (int rank = item->rank; next == &item->queue->ready[rank];) {
+        if (++rank == MTA_RANKS)
+            return NULL;
+        next = item->queue->ready[rank].next;
+    }
+    return LIST_ITEM(next, struct mta_item, in_place);
+}
+
 static void unplace(struct mta_item *item)
 {
+    if (item->queue->rerouting.next == item)
+        item->queue->rerouting.next = mta_queue_after(item);
     if (count_of(item->queue, item->place))
         --*count_of(item->queue, item->place);
     list_remove(&item->in_place);

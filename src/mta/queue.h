@@ -23,6 +23,9 @@ enum mta_place {
     MTA_PLACE_TAKEN
 };
 
+/* Why an item is read ahead, see prefetch.c. */
+enum mta_purpose { MTA_FOR_SENDING, MTA_FOR_BATCH, MTA_PURPOSES };
+
 struct mta_queue;
 
 struct mta_item {
@@ -45,8 +48,8 @@ struct mta_item {
     uint8_t taken_from; /* enum mta_place: before it was taken */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
     uint8_t form;  /* of the copy that it may have, see mta_peer_form(); 0: unknown */
-    uint8_t denials;   /* how often the peer has refused that copy */
-    bool prefetched;   /* it was read from the disk to be sent soon */
+    uint8_t denials;                /* how often the peer has refused that copy */
+    uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
 };
 
@@ -82,9 +85,8 @@ struct mta_seen {
 
 /* Progress of rerouting after a failed open, which goes in batches. */
 struct mta_rerouting {
-    size_t left;   /* ready items still to try */
-    size_t stayed; /* items tried that stay: skip them next time */
-    bool moved;    /* one of them has another route */
+    size_t left;           /* ready items still to try */
+    struct mta_item *next; /* the ready item to go on with; NULL: the first */
     int max_attempts;
     char why[256];
 };
@@ -125,6 +127,8 @@ void mta_queue_move(struct mta_item *item, enum mta_place place);
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst);
 /* Takes it. */
 struct mta_item *mta_queue_take(struct mta_queue *q, enum mta_rank worst);
+/* The ready item that is sent after this one, or NULL. */
+struct mta_item *mta_queue_after(const struct mta_item *item);
 /* Makes waiting items ready whose time has come. Returns how many. */
 size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms);
 /* Transfers and failed opens since the item came. */

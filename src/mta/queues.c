@@ -109,8 +109,7 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
     list_push_back(&mta->queues, &q->link);
     list_push_back(bucket_of(mta, dn), &q->by_dn);
     if (++mta->queue_count > mta->queue_buckets)
-        (void)set_buckets(mta, mta->queue_buckets *
-                                   2); /* out of memory: it stays as it is, and is slower */
+        (void)set_buckets(mta, mta->queue_buckets * 2); /* without memory it is only slower */
     return q;
 }
 

@@ -63,11 +63,16 @@ static bool reroute(struct mta_work *w)
     return true;
 }
 
+static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
+{
+    return (!item->in_doubt || last_resort) && item->no_route != mta->route_changes;
+}
+
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort, const char *why)
 {
     struct mta_work *w;
 
-    if ((item->in_doubt && !last_resort) || item->no_route == mta->route_changes)
+    if (!may_reroute(mta, item, last_resort))
         return false;
     if (mta_work_load(mta, item, &w))
         return false;
@@ -113,72 +118,51 @@ void mta_work_reroute_unfit(struct mta_work *w, const bool *cannot, const struct
 
 /* ---- a connector fails ----------------------------------------------------------------------- */
 
-/* Has the item left the queue? Reports cannot be returned, so they are tried until they expire
- * (R4.8c). */
-static bool after_open_failed(struct mta *mta, struct mta_item *item)
+enum outcome { ITEM_STAYS, ITEM_LEFT, ITEM_NOT_READ };
+
+/* Reports cannot be returned, so they are tried until they expire (R4.8c). */
+static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
 {
     const int max = item->queue->rerouting.max_attempts;
-    const struct mta_failed why = {
-        .reason = MTS_TRANSFER_FAILURE,
-        .diagnostic = MTS_CONGESTION,
-        .text = item->queue->rerouting.why,
-    };
+    const struct mta_failed why = {.reason = MTS_TRANSFER_FAILURE,
+                                   .diagnostic = MTS_CONGESTION,
+                                   .text = item->queue->rerouting.why};
     const int attempts = mta_item_attempts(item);
     const bool last_resort = attempts > (max < MTA_DOUBT_OPENS ? max : MTA_DOUBT_OPENS);
+    const bool give_up = attempts > max && item->kind != STORE_REPORT;
 
+    if ((give_up || may_reroute(mta, item, last_resort)) && mta_batch_must_wait(mta, item, false))
+        return ITEM_NOT_READ;
     if (mta_item_reroute(mta, item, last_resort, why.text))
-        return true;
-    if (attempts <= max || item->kind == STORE_REPORT)
-        return false;
+        return ITEM_LEFT;
+    if (!give_up)
+        return ITEM_STAYS;
     mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
-    return true;
+    return ITEM_LEFT;
 }
 
-/* Tries the next ready items, at most so many. Items that stay are skipped next time. */
-static size_t look_at_some(struct mta *mta, struct mta_queue *q, size_t most)
-{
-    size_t passed = 0;
-    size_t looked = 0;
-
-    for (int rank = 0; rank < MTA_RANKS; rank++) {
-        LIST_EACH_SAFE(it, &q->ready[rank])
-        {
-            if (passed++ < q->rerouting.stayed)
-                continue;
-            if (looked == most || mta_batch_is_full(mta))
-                return looked;
-            looked++;
-            if (after_open_failed(mta, LIST_ITEM(it, struct mta_item, in_place)))
-                q->rerouting.moved = true;
-            else
-                q->rerouting.stayed++;
-        }
-    }
-    q->rerouting.stayed = 0; /* the end: begin again next time */
-    q->rerouting.left = looked;
-    q->rerouting.moved = false;
-    return looked;
-}
-
+/* Walks the ready items to their end, or until MTA_REROUTE_BATCH in a row have stayed. The next
+ * failed open goes on from there. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
 {
-    struct mta_rerouting *l = &q->rerouting;
-    size_t looked = 0;
+    struct mta_rerouting *r = &q->rerouting;
+    size_t tried = 0;
 
-    if (!q->open_retry)
-        l->left = 0;
-    while (l->left && looked < most && !mta_batch_is_full(mta)) {
-        const size_t room = most - looked;
-        const size_t some = look_at_some(mta, q, room < l->left ? room : l->left);
+    if (!q->open_retry || !q->ready_count)
+        r->left = 0;
+    for (; r->left && tried < most && !mta_batch_is_full(mta); tried++) {
+        struct mta_item *item = r->next ? r->next : mta_queue_first(q, MTA_RANK_NON_URGENT);
 
-        looked += some;
-        l->left -= some;
-        if (l->left == 0 && l->moved) { /* other routes work, so all items get a chance */
-            l->left = MTA_REROUTE_BATCH;
-            l->moved = false;
+        r->next = mta_queue_after(item);
+        switch (after_open_failed(mta, item)) {
+        case ITEM_STAYS: r->left--; break;
+        case ITEM_LEFT: r->left = MTA_REROUTE_BATCH; break;
+        case ITEM_NOT_READ: r->next = item; break;
         }
+        if (!r->next)
+            r->left = 0;
     }
-    return looked;
+    return tried;
 }
 
 static bool works(const struct mta_queue *q)
@@ -205,10 +189,7 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_a
                                  const char *text)
 {
     q->open_retry = true;
-    if (q->rerouting.stayed >= q->ready_count)
-        q->rerouting.stayed = 0;
     q->rerouting.left = MTA_REROUTE_BATCH;
-    q->rerouting.moved = false;
     q->rerouting.max_attempts = max_attempts;
     snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
     look_for_ways(mta);
@@ -274,7 +255,9 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
     size_t n = 0;
 
     while (n < most && !mta_batch_is_full(mta) &&
-           (item = mta_queue_take(q, MTA_RANK_NON_URGENT)) != NULL) {
+           (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
+           !mta_batch_must_wait(mta, item, false)) {
+        mta_queue_move(item, MTA_PLACE_TAKEN);
         redecide(mta, item, &in_time, MTA_NO_CALLBACK);
         n++;
     }

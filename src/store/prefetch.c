@@ -7,9 +7,6 @@
 
 #include <stdlib.h>
 
-/* The system reads the rest of a longer content ahead by itself, because it is read in order. */
-enum { CONTENT_OCTETS = 1024 * 1024 };
-
 struct prefetch {
     struct list link;
     struct store_prefetch batch;
@@ -22,7 +19,13 @@ static struct prefetch *first_of(struct list *list)
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
-static void read_one(struct store *store, int64_t item_id, int64_t object_id, uint8_t *octets)
+struct reader {
+    struct store *store;
+    struct store_prefetch *batch;
+    uint8_t *octets;
+};
+
+static void read_one(const struct reader *r, int64_t item_id, int64_t object_id)
 {
     struct store_object object;
     struct store_item item;
@@ -30,22 +33,37 @@ static void read_one(struct store *store, int64_t item_id, int64_t object_id, ui
     size_t got;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    (void)store_get_item(store, item_id, &arena, &item);
-    if (store_get_object(store, object_id, &arena, &object) == X4_OK)
-        (void)store_read_content(store, object_id, 0, octets, CONTENT_OCTETS, &got);
+    (void)store_get_item(r->store, item_id, &arena, &item);
+    if (r->batch->offset == 0)
+        (void)store_get_object(r->store, object_id, &arena, &object);
+    if (r->batch->content)
+        (void)store_read_content(r->store, object_id, r->batch->offset, r->octets, PREFETCH_OCTETS,
+                                 &got);
     arena_free(&arena);
+}
+
+static bool read_delivery(void *ctx, const struct store_delivery *delivery)
+{
+    struct reader *r = ctx;
+
+    read_one(r, 0, delivery->object_id);
+    return --r->batch->deliveries > 0;
 }
 
 /* Called with the lock held, which it releases while it reads. */
 static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octets)
 {
     struct prefetch *next = first_of(&p->wanted);
+    struct reader r = {store, &next->batch, octets};
     bool first;
 
     list_remove(&next->link);
     pthread_mutex_unlock(&p->lock);
     for (unsigned i = 0; store && i < next->batch.count; i++)
-        read_one(store, next->batch.pairs[i].item_id, next->batch.pairs[i].object_id, octets);
+        read_one(&r, next->batch.pairs[i].item_id, next->batch.pairs[i].object_id);
+    if (store && next->batch.deliveries)
+        (void)store_scan_deliveries_after(store, next->batch.mailbox, next->batch.after,
+                                          read_delivery, &r);
     pthread_mutex_lock(&p->lock);
     first = list_empty(&p->read);
     list_push_back(&p->read, &next->link);
@@ -60,7 +78,7 @@ static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octet
 static void *thread_main(void *ctx)
 {
     struct prefetcher *p = ctx;
-    uint8_t *octets = malloc(CONTENT_OCTETS);
+    uint8_t *octets = malloc(PREFETCH_OCTETS);
     struct store *store = NULL;
     char text[ENGINE_TEXT];
 
@@ -104,18 +122,13 @@ int prefetcher_open(struct prefetcher *p, const struct store_params *params)
     return X4_OK;
 }
 
-static bool start(struct prefetcher *p)
-{
-    if (!p->started)
-        p->started = pthread_create(&p->thread, NULL, thread_main, p) == 0;
-    return p->started;
-}
-
 bool prefetcher_add(struct prefetcher *p, const struct store_prefetch *batch)
 {
     struct prefetch *new = p->closing ? NULL : calloc(1, sizeof(*new));
 
-    if (!new || (p->threaded && !start(p))) {
+    if (new && p->threaded && !p->started)
+        p->started = pthread_create(&p->thread, NULL, thread_main, p) == 0;
+    if (!new || (p->threaded && !p->started)) {
         free(new);
         return false;
     }
@@ -147,14 +160,15 @@ unsigned prefetcher_complete(struct prefetcher *p)
 
     while (p->pending > 0 && (next = take_read(p)) != NULL) {
         p->pending--;
-        next->batch.done(next->batch.ctx);
+        if (next->batch.done)
+            next->batch.done(next->batch.ctx);
         free(next);
         n++;
     }
     return n;
 }
 
-void prefetcher_close(struct prefetcher *p)
+void prefetcher_stop(struct prefetcher *p)
 {
     p->closing = true;
     pthread_mutex_lock(&p->lock);
@@ -163,6 +177,7 @@ void prefetcher_close(struct prefetcher *p)
     pthread_mutex_unlock(&p->lock);
     if (p->started)
         pthread_join(p->thread, NULL);
+    p->started = false;
     while (!list_empty(&p->wanted)) {
         struct prefetch *next = first_of(&p->wanted);
 
@@ -170,6 +185,11 @@ void prefetcher_close(struct prefetcher *p)
         list_push_back(&p->read, &next->link);
     }
     prefetcher_complete(p);
+}
+
+void prefetcher_close(struct prefetcher *p)
+{
+    prefetcher_stop(p);
     pthread_cond_destroy(&p->work);
     pthread_mutex_destroy(&p->lock);
     free(p->directory);

@@ -8,6 +8,8 @@
 
 #include <pthread.h>
 
+enum { PREFETCH_OCTETS = 1024 * 1024 }; /* of a content at a time */
+
 struct prefetcher {
     struct store_params params; /* of the second store */
     char *directory;
@@ -29,7 +31,8 @@ struct prefetcher {
 /* X4_ENOMEM. */
 int prefetcher_open(struct prefetcher *p, const struct store_params *params);
 /* Ends the thread, and calls done() for all batches. */
-void prefetcher_close(struct prefetcher *p);
+void prefetcher_stop(struct prefetcher *p);
+void prefetcher_close(struct prefetcher *p); /* stops, and frees */
 /* As store_prefetch(). */
 bool prefetcher_add(struct prefetcher *p, const struct store_prefetch *batch);
 /* Calls done() for the batches that have been read. Returns how many. */

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Objects among the last so many octets are certainly still in memory; up to twice as many are. */
+/* Objects among the last so many octets count as still in memory; up to twice as many do. */
 enum { RECENT_OCTETS = 32 * 1024 * 1024 };
 
 struct store {
@@ -96,11 +96,8 @@ size_t store_pending(const struct store *store)
     return store->pending;
 }
 
-static void count_recent(struct store *store, size_t octets)
+void store_age(struct store *store)
 {
-    store->recent_octets += octets;
-    if (store->recent_octets < RECENT_OCTETS)
-        return;
     store->recent_octets = 0;
     store->recent_after = store->recent_next;
     store->recent_next = store->last_id;
@@ -125,7 +122,9 @@ void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), v
     t->ctx = ctx;
     t->number = ++store->handed;
     store->pending += t->arena.used;
-    count_recent(store, t->arena.used);
+    store->recent_octets += t->arena.used;
+    if (store->recent_octets >= RECENT_OCTETS)
+        store_age(store);
     writer_submit(&store->writer, t);
 }
 
@@ -200,6 +199,18 @@ int store_get_object(struct store *store, int64_t id, struct arena *arena, struc
     return store->engine->ops->get_object(store->engine, id, arena, out);
 }
 
+/* Contents are read in order: a read that passes the middle of one MiB asks for the next. */
+static void read_ahead(struct store *store, int64_t object_id, uint64_t offset, size_t len)
+{
+    const uint64_t ahead = offset + PREFETCH_OCTETS / 2;
+    const uint64_t next = (ahead + len) / PREFETCH_OCTETS * PREFETCH_OCTETS;
+
+    if (next > ahead && store->prefetcher.threaded && !store_is_recent(store, object_id))
+        (void)store_prefetch(
+            store, &(struct store_prefetch){
+                       .pairs = {{0, object_id}}, .count = 1, .content = true, .offset = next});
+}
+
 int store_read_content(struct store *store, int64_t object_id, uint64_t offset, void *to,
                        size_t len, size_t *got)
 {
@@ -207,6 +218,7 @@ int store_read_content(struct store *store, int64_t object_id, uint64_t offset, 
     int rc = store->engine->ops->read_content(store->engine, object_id, &span);
 
     *got = rc ? 0 : span.got;
+    read_ahead(store, object_id, offset, *got);
     return rc;
 }
 
@@ -327,6 +339,11 @@ bool store_is_recent(const struct store *store, int64_t object_id)
 bool store_prefetch(struct store *store, const struct store_prefetch *batch)
 {
     return prefetcher_add(&store->prefetcher, batch);
+}
+
+void store_stop_prefetch(struct store *store)
+{
+    prefetcher_stop(&store->prefetcher);
 }
 
 const char *store_trouble(struct store *store, int *error)

@@ -271,9 +271,11 @@ int store_scan_entries(struct store *store,
 /* The functions above wait for the disk if the system does not have in memory what they read. True:
  * the object was put so recently that it has. */
 bool store_is_recent(const struct store *store, int64_t object_id);
+/* Call this at intervals: what was put before the previous call is no longer recent. */
+void store_age(struct store *store);
 
-/* Items with their objects, to be read by another thread, so that reading them afterwards does not
- * wait for the disk. */
+/* Items or deliveries with their objects, to be read by another thread, so that reading them
+ * afterwards does not wait for the disk. */
 enum { STORE_PREFETCH_MAX = 32 };
 struct store_prefetch {
     struct {
@@ -281,11 +283,18 @@ struct store_prefetch {
         int64_t object_id;
     } pairs[STORE_PREFETCH_MAX];
     unsigned count;
-    void (*done)(void *ctx); /* called by store_dispatch() */
+    struct slice mailbox;    /* must live until done() */
+    int64_t after;           /* its deliveries with higher ids, */
+    unsigned deliveries;     /* at most so many */
+    bool content;            /* also one MiB of each content, */
+    uint64_t offset;         /* from here */
+    void (*done)(void *ctx); /* called by store_dispatch(); may be NULL */
     void *ctx;
 };
 /* False: it will not be done, for lack of memory or because the store is being closed. */
 bool store_prefetch(struct store *store, const struct store_prefetch *batch);
+/* Calls done() of all batches now, and accepts no more. */
+void store_stop_prefetch(struct store *store);
 
 /* ---- backups --------------------------------------------------------------------------------- */
 

@@ -203,6 +203,15 @@ void sim_world_crash(struct sim_world *w, int node, bool power, int64_t down_ms)
     p->start_at = sim_now(w) + (down_ms > 0 ? down_ms : RESTART_MS);
 }
 
+static bool is_reading(const struct mta *mta)
+{
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
+        if (q->reading)
+            return true;
+    }
+    return mta->batch_reading;
+}
+
 /* A store has its turn when something waits for it: first the commits, later the completions; in
  * between the rest of the world goes on. */
 static bool step_store(struct sim_world *w, unsigned i)
@@ -213,7 +222,7 @@ static bool step_store(struct sim_world *w, unsigned i)
 
     if (!n->running)
         return false;
-    if (p->turn == SIM_TURN_NONE && store_pending(n->store) > 0) {
+    if (p->turn == SIM_TURN_NONE && (store_pending(n->store) > 0 || is_reading(n->mta))) {
         p->turn = SIM_TURN_WRITE;
         p->turn_at = sim_now(w) + sim_rng_between(&w->rng, 0, most);
     }

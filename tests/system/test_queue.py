@@ -71,6 +71,16 @@ def test_pages_lose_nothing_and_repeat_nothing(full):
     assert pages(mta, 2, to_paris) == whole[:6]
 
 
+def test_old_items_are_listed_and_shown(full):
+    """After a restart, answers wait until another thread has read the items."""
+    mta, _, _ = full
+    before = pages(mta, 100)
+    mta.stop()
+    mta.start()
+    assert pages(mta, 100) == pages(mta, 2) == before
+    assert get(mta, f'/v1/queue/{before[0]}')['item'] == before[0]
+
+
 def test_the_list_says_who_and_why(full):
     mta, paris, rome = full
     first, *_, last = mta.ctl('queue', 'list')['items']

@@ -332,6 +332,8 @@ static void say_stopped(struct daemon *d)
 
 static void take_apart(struct daemon *d)
 {
+    if (d->store)
+        store_stop_prefetch(d->store); /* requests that wait for it need all parts */
     if (d->mta)
         mta_decide_all(d->mta);
     if (d->store)

@@ -8,3 +8,12 @@ test('control-lists', executable('test_control_lists', 'test_lists.c',
     link_args: '-Wl,--wrap=admin_reply_pieces,--wrap=admin_reply_user,--wrap=admin_reply_error',
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
+reads_wrapped = []
+foreach name : ['store_get_object', 'store_get_item', 'store_get_delivery', 'store_prefetch',
+                'admin_reply_json', 'admin_reply_resume', 'admin_reply_pieces', 'admin_reply_user',
+                'x400_connectors']
+  reads_wrapped += '-Wl,--wrap=' + name
+endforeach
+test('control-reads', executable('test_control_reads', 'test_reads.c', link_args: reads_wrapped,
+    dependencies: [dep_lib_control, dep_mta_test]),
+  suite: 'unit', timeout: 60)

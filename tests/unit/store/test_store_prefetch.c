@@ -75,10 +75,28 @@ static void object_is_recent_until_much_has_been_put(void **state)
     assert_false(store_is_recent(f->store, store_new_id(f->store) - 1));
 }
 
+static void long_content_is_read_ahead(void **state)
+{
+    static uint8_t octets[LIMIT_CHUNK];
+    struct fixture *f = *state;
+    const uint64_t len = 33 * LIMIT_CHUNK; /* just into the third MiB */
+    unsigned done = 0, batches = 0;
+    size_t got;
+
+    put_large(f, 1, 2, len);
+    for (uint64_t at = 0; at < len; at += got)
+        assert_int_equal(store_read_content(f->store, 1, at, octets, sizeof(octets), &got), X4_OK);
+    assert_true(store_prefetch(f->store, &(struct store_prefetch){.done = count, .ctx = &done}));
+    while (done == 0)
+        batches += store_dispatch(f->store);
+    assert_int_equal(batches - done, f->params.threaded ? 2 : 0);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         CASE(caller_is_told_when_all_has_been_read),
+        CASE(long_content_is_read_ahead),
         CASE(closing_ends_what_has_not_been_read),
         CASE(object_is_recent_until_much_has_been_put),
     };

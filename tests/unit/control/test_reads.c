@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The event loop reads only items, deliveries and envelopes that are recent or were read ahead. The
+ * linker puts a check before these reads. */
+#include "control/internal.h"
+
+#include "fixture.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+enum { MANY = 2 * STORE_PREFETCH_MAX + 5, HOUR_MS = 3600 * 1000 };
+
+static struct bench *b;
+static struct control *c;
+static bool fetched[UINT16_MAX + 1]; /* by the low bits of the id */
+static unsigned old_reads, answers;
+static bool suspended;
+static json_t *answer;
+
+#define WRAP(type, name, ...)                                                                      \
+    type __real_##name(__VA_ARGS__);                                                               \
+    type __wrap_##name(__VA_ARGS__);                                                               \
+    type __wrap_##name(__VA_ARGS__)
+
+static void check_read(int64_t id)
+{
+    if (store_is_recent(b->store, id))
+        return;
+    assert_true(fetched[(uint16_t)id]);
+    old_reads++;
+}
+
+#define CHECKED(name)                                                                              \
+    WRAP(int, name, struct store *store, int64_t id, struct arena *arena, void *out)               \
+    {                                                                                              \
+        check_read(id);                                                                            \
+        return __real_##name(store, id, arena, out);                                               \
+    }
+
+CHECKED(store_get_object)
+CHECKED(store_get_item)
+CHECKED(store_get_delivery)
+
+static bool note_delivery(void *ctx, const struct store_delivery *d)
+{
+    struct store_prefetch *batch = ctx;
+
+    fetched[(uint16_t)d->id] = fetched[(uint16_t)d->object_id] = true;
+    return --batch->deliveries > 0;
+}
+
+static void note_batch(void *ctx)
+{
+    struct store_prefetch *batch = ctx;
+
+    for (unsigned i = 0; i < batch->count; i++) {
+        fetched[(uint16_t)batch->pairs[i].item_id] = true;
+        fetched[(uint16_t)batch->pairs[i].object_id] = true;
+    }
+    if (batch->deliveries)
+        store_scan_deliveries_after(b->store, batch->mailbox, batch->after, note_delivery, batch);
+    batch->done(batch->ctx);
+    free(batch);
+}
+
+WRAP(bool, store_prefetch, struct store *store, const struct store_prefetch *batch)
+{
+    struct store_prefetch *copy = malloc(sizeof(*copy));
+
+    assert_non_null(copy);
+    *copy = *batch;
+    return __real_store_prefetch(store, &(struct store_prefetch){.done = note_batch, .ctx = copy});
+}
+
+WRAP(void, admin_reply_json, struct admin_reply *reply, json_t *body)
+{
+    (void)reply;
+    json_decref(answer);
+    answer = body;
+    answers++;
+}
+
+WRAP(void, admin_reply_resume, struct admin_reply *reply)
+{
+    (void)reply;
+    suspended = false;
+}
+
+WRAP(void, admin_reply_pieces, struct admin_reply *reply, const struct admin_pieces *pieces)
+{
+    struct buf out;
+
+    buf_init(&out, 1 << 20);
+    for (size_t len = 0; pieces->more(pieces->ctx, &out); len = out.len) {
+        suspended = out.len == len;
+        if (suspended)
+            bench_settle(b);
+        assert_false(suspended);
+    }
+    pieces->done(pieces->ctx);
+    __wrap_admin_reply_json(reply, json_loadb((const char *)out.p, out.len, 0, NULL));
+    buf_free(&out);
+}
+
+WRAP(const char *, admin_reply_user, const struct admin_reply *reply)
+{
+    (void)reply;
+    return "root";
+}
+
+WRAP(json_t *, x400_connectors, void *x400, const char *dn)
+{
+    (void)x400;
+    (void)dn;
+    return NULL;
+}
+
+/* Time alone makes everything old. */
+static void forget(void)
+{
+    bench_advance(b, HOUR_MS / 4);
+    memset(fetched, 0, sizeof(fetched));
+}
+
+static void fill(const char *to, int64_t deferred_ms)
+{
+    for (int i = 0; i < MANY; i++)
+        bench_submit(b, &(struct letter){.recipients = {to}, .deferred_ms = deferred_ms},
+                     SLICE_LIT("content"));
+    forget();
+}
+
+static int setup(void **state)
+{
+    b = bench_new("");
+    c = control_new(&(struct control_params){.mta = b->mta});
+    control_set_admin(c, (struct admin *)state); /* never looked into */
+    old_reads = answers = 0;
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    control_free(&c);
+    bench_free(&b);
+    return old_reads ? 0 : -1;
+}
+
+static void deferral_and_expiry(void **state)
+{
+    (void)state;
+    fill(BOB, bench_now(b) + HOUR_MS);
+    bench_advance(b, HOUR_MS);
+    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
+    forget();
+    bench_skip(b, INT64_C(1000) * HOUR_MS);
+    forget();
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+}
+
+static void failed_opens(void **state)
+{
+    (void)state;
+    fill(EVA, 0);
+    mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_BERLIN), 9, "down");
+    forget();
+    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
+    mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_PARIS), 0, "down");
+    bench_settle(b);
+    assert_int_equal(mta_item_count(b->mta), 0);
+}
+
+static void removed_connector(void **state)
+{
+    struct conf_errors errors;
+    struct directory *after;
+    char text[256];
+
+    (void)state;
+    fill(EVA, 0);
+    conf_errors_init(&errors, NULL);
+    assert_int_equal(directory_delete(b->directory, TO_BERLIN, &after, &errors), 0);
+    assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), 0);
+    directory_unref(&after);
+    conf_errors_free(&errors);
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
+}
+
+static void queue_and_orders(void **state)
+{
+    (void)state;
+    fill(BOB, 0);
+    control_queue(c, &(struct admin_queue_filter){.limit = MANY}, NULL);
+    assert_int_equal(json_array_size(json_object_get(answer, "items")), MANY);
+    for (enum admin_queue_action a = ADMIN_QUEUE_HOLD; a <= ADMIN_QUEUE_RETURN; a++) {
+        const int64_t id = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NORMAL)->id;
+
+        forget();
+        control_queue_show(c, id, NULL);
+        forget();
+        control_queue_do(c, &(struct admin_queue_order){.item = id, .action = a}, NULL);
+        bench_settle(b);
+    }
+    bench_receive(b, TO_PARIS,
+                  bench_malformed(b, &(struct letter){.originator = BOB, .recipients = {ANN}}));
+    forget();
+    control_queue_do(c, &(struct admin_queue_order){.action = ADMIN_QUEUE_DELETE},
+                     (struct admin_reply *)state);
+    bench_settle(b);
+    assert_int_equal(mta_item_count(b->mta), 0);
+    assert_int_equal(answers, 10);
+}
+
+static void mailboxes(void **state)
+{
+    int64_t id;
+
+    (void)state;
+    fill(JIM, 0);
+    control_mailbox_entries(c, BOX_JIM, &(struct admin_range){.after = 0}, NULL);
+    assert_int_equal(json_array_size(answer), MANY);
+    id = json_integer_value(json_object_get(json_array_get(answer, 3), "entry"));
+    forget();
+    control_mailbox_entry(c, BOX_JIM, id, NULL);
+    forget();
+    control_mailbox_delete(c, BOX_JIM, id, NULL);
+    bench_settle(b);
+    assert_int_equal(answers, 3);
+}
+
+int main(void)
+{
+#define T(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
+    const struct CMUnitTest tests[] = {
+        T(deferral_and_expiry), T(failed_opens), T(removed_connector),
+        T(queue_and_orders),    T(mailboxes),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
