@@ -31,6 +31,8 @@ enum op_kind {
     OP_PUT_EVENT,
     OP_PUT_ENTRY,
     OP_DELETE_ENTRY,
+    OP_PUT_NOTE,
+    OP_DELETE_NOTE,
     OP_EXPIRE,
     OP_BACKUP,
     OP_COUNT
@@ -85,6 +87,7 @@ struct op {
         struct store_track track;
         struct store_event event;
         struct store_entry entry; /* OP_DELETE_ENTRY: dn only */
+        struct store_note note;   /* OP_DELETE_NOTE: topic and key only */
         struct op_expire expire;
         struct store_backup *backup;
     } u;
@@ -196,6 +199,9 @@ struct engine_ops {
                        bool (*each)(void *ctx, const struct store_event *event), void *ctx);
     int (*scan_entries)(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+    /* range->last is present. */
+    int (*scan_notes)(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
 };

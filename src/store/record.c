@@ -43,6 +43,11 @@ const struct record_shape record_event = {
     .slices = {AT(store_event, json)},
     .count = 1,
 };
+const struct record_shape record_note = {
+    .size = sizeof(struct store_note),
+    .slices = {AT(store_note, topic), AT(store_note, key), AT(store_note, json)},
+    .count = 3,
+};
 const struct record_shape record_entry = {
     .size = sizeof(struct store_entry),
     .slices = {AT(store_entry, dn), AT(store_entry, class_name), AT(store_entry, json)},

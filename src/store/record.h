@@ -21,6 +21,7 @@ extern const struct record_shape record_chunk;  /* struct op_chunk */
 extern const struct record_shape record_track;
 extern const struct record_shape record_event;
 extern const struct record_shape record_entry;
+extern const struct record_shape record_note;
 
 /* Copies the record at from to to (both of the shape's size), its octets into the arena.
  * X4_ENOMEM. */

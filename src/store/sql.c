@@ -20,13 +20,18 @@
 #define TRACK_BY_LOCAL_ID "CREATE INDEX track_by_local_id ON track (" LOCAL_ID ", id)"
 #define DELIVERIES_UNREAD "CREATE INDEX deliveries_unread ON deliveries (mailbox) WHERE seen = 0"
 #define EVENTS_GRAVE      "CREATE INDEX events_grave ON events (seq) WHERE " GRAVE
+#define NOTES                                                                                      \
+    ("CREATE TABLE notes (topic TEXT NOT NULL, name TEXT NOT NULL, until_ms BIGINT NOT NULL,"      \
+     " json TEXT NOT NULL, PRIMARY KEY (topic, name))")
+#define NOTES_BY_TIME "CREATE INDEX notes_by_time ON notes (until_ms)"
 
 /* objects: one row per APDU; content is there when it fits one chunk, and comes last, so that
  *     reading the other columns does not touch it.
  * places: longer contents, which lie in the file "contents", see store/contents.h. The numbers of
  *     the blocks, 4 octets each, the first chunk's first. Objects that share a content have the
- * same. items: repeats what a queue scan needs of the object, so that 100,000 are read from compact
- * pages without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.
+ *     same.
+ * items: repeats what a queue scan needs of the object, so that 100,000 are read from compact pages
+ *     without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.
  * track, events: numbered in the order in which they were put. */
 const char *const sql_schema[] = {
     "CREATE TABLE meta (name TEXT NOT NULL PRIMARY KEY, value BIGINT NOT NULL)",
@@ -58,6 +63,8 @@ const char *const sql_schema[] = {
     EVENTS_GRAVE,
     "CREATE TABLE entries (dn TEXT NOT NULL PRIMARY KEY, class_name TEXT NOT NULL,"
     " json TEXT NOT NULL)",
+    NOTES,
+    NOTES_BY_TIME,
     /* epoch: see store_new_id(); fence: counts recoveries after I/O errors */
     "INSERT INTO meta (name, value) VALUES ('epoch', 0), ('fence', 0)",
     NULL,
@@ -76,7 +83,9 @@ static const char *const from_2[] = {
     NULL,
 };
 
-const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2};
+static const char *const from_3[] = {NOTES, NOTES_BY_TIME, NULL};
+
+const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = from_3};
 
 /* ---- statements ------------------------------------------------------------------------------ */
 
@@ -86,6 +95,8 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2};
 #define RANK "CASE priority WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
 #define ITEM_COLUMNS                                                                               \
     "id, object_id, state, attempts, next_ms, expires_ms, queue, recipients, reason"
+#define NOTES_IN_RANGE                                                                             \
+    "SELECT name, until_ms, json FROM notes WHERE topic = $1 AND name >= $2 AND name <= $3"
 
 /* Columns of objects that items repeat, each with a comma before it. */
 #define REPEATED(X)          X(kind) X(priority) X(arrival_ms) X(content_len) X(mts_id) X(source)
@@ -164,6 +175,12 @@ const char *const sql_text[SQL_COUNT] = {
                       " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name,"
                       " json = excluded.json",
     [SQL_DELETE_ENTRY] = "DELETE FROM entries WHERE dn = $1",
+    [SQL_PUT_NOTE] = "INSERT INTO notes (topic, name, until_ms, json) VALUES ($1, $2, $3, $4)"
+                     " ON CONFLICT (topic, name) DO UPDATE SET until_ms = excluded.until_ms,"
+                     " json = excluded.json",
+    [SQL_DELETE_NOTE] = "DELETE FROM notes WHERE topic = $1 AND name = $2",
+    [SQL_EXPIRE_NOTES] = "DELETE FROM notes WHERE (topic, name) IN"
+                         " (SELECT topic, name FROM notes WHERE until_ms < $1 LIMIT $2)",
     /* The newest record stays, so that the numbers continue after it. */
     [SQL_EXPIRE_TRACK] = "DELETE FROM track WHERE time_ms < $1 AND id < (SELECT MAX(id) FROM track)"
                          " AND id IN (SELECT id FROM track ORDER BY id LIMIT $2)",
@@ -206,6 +223,8 @@ const char *const sql_text[SQL_COUNT] = {
         " (SELECT seq, time_ms, number, severity, json FROM events"
         " WHERE " GRAVE " AND severity >= $1 ORDER BY seq DESC LIMIT $2) AS newest ORDER BY seq",
     [SQL_SCAN_ENTRIES] = "SELECT dn, class_name, json FROM entries ORDER BY dn",
+    [SQL_SCAN_NOTES] = NOTES_IN_RANGE " ORDER BY name",
+    [SQL_SCAN_NOTES_BACKWARD] = NOTES_IN_RANGE " ORDER BY name DESC",
 
     [SQL_PAGE_SIZE] = "PRAGMA page_size",
     [SQL_PAGE_COUNT] = "PRAGMA page_count",

@@ -10,7 +10,7 @@
 #define SQL_MARK_KEY       "@KEY"
 #define SQL_MARK_CLUSTERED "@CLUSTERED"
 
-enum { SQL_SCHEMA_VERSION = 3, SQL_OLDEST_VERSION = 2 };
+enum { SQL_SCHEMA_VERSION = 4, SQL_OLDEST_VERSION = 2 };
 
 /* Lists of statements, ending with NULL: sql_schema creates a new store, each step upgrades a store
  * by one version. */
@@ -54,6 +54,9 @@ enum sql_id {
     SQL_PUT_EVENT,
     SQL_PUT_ENTRY,
     SQL_DELETE_ENTRY,
+    SQL_PUT_NOTE,
+    SQL_DELETE_NOTE,
+    SQL_EXPIRE_NOTES,
     SQL_EXPIRE_TRACK,
     SQL_EXPIRE_EVENTS,
     SQL_EXPIRE_DIGESTS,
@@ -73,6 +76,8 @@ enum sql_id {
     SQL_SCAN_GRAVE_AFTER,
     SQL_SCAN_GRAVE_LAST,
     SQL_SCAN_ENTRIES,
+    SQL_SCAN_NOTES,
+    SQL_SCAN_NOTES_BACKWARD,
     /* SQLite's own */
     SQL_PAGE_SIZE,
     SQL_PAGE_COUNT,

@@ -537,6 +537,7 @@ const struct engine_ops engine_sqlite = {
     .scan_track = sqlite_scan_track,
     .scan_track_before = sqlite_scan_track_before,
     .scan_events = sqlite_scan_events,
+    .scan_notes = sqlite_scan_notes,
     .scan_entries = sqlite_scan_entries,
     .check = sqlite_check,
     .free_space = sqlite_free_space,

@@ -131,6 +131,8 @@ int sqlite_scan_track_before(struct engine *engine, int64_t before,
                              bool (*each)(void *ctx, const struct store_track *track), void *ctx);
 int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
                        bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
 int sqlite_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
 int sqlite_check(struct engine *engine, char *text, size_t size);

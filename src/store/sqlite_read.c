@@ -337,6 +337,27 @@ int sqlite_scan_events(struct engine *engine, const struct store_event_filter *r
     return query_end(&q);
 }
 
+int sqlite_scan_notes(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader,
+                                 range->backward ? SQL_SCAN_NOTES_BACKWARD : SQL_SCAN_NOTES);
+    bool go_on = true;
+
+    query_text(&q, range->topic);
+    query_text(&q, range->first);
+    query_text(&q, range->last);
+    while (go_on && query_row(&q)) {
+        const struct store_note note = {.topic = range->topic,
+                                        .key = query_get(&q, 0),
+                                        .until_ms = query_get_int(&q, 1),
+                                        .json = query_get(&q, 2)};
+
+        go_on = each(ctx, &note);
+    }
+    return query_end(&q);
+}
+
 int sqlite_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
 {

@@ -170,6 +170,26 @@ static int delete_entry(struct engine_sqlite *e, const struct op *op)
     return query_run(&q);
 }
 
+static int put_note(struct engine_sqlite *e, const struct op *op)
+{
+    struct query q = query_begin(&e->writer, SQL_PUT_NOTE);
+
+    query_text(&q, op->u.note.topic);
+    query_text(&q, op->u.note.key);
+    query_int(&q, op->u.note.until_ms);
+    query_text(&q, op->u.note.json);
+    return query_run(&q);
+}
+
+static int delete_note(struct engine_sqlite *e, const struct op *op)
+{
+    struct query q = query_begin(&e->writer, SQL_DELETE_NOTE);
+
+    query_text(&q, op->u.note.topic);
+    query_text(&q, op->u.note.key);
+    return query_run(&q);
+}
+
 /* ---- expiry ---------------------------------------------------------------------------------- */
 
 static int expire_table(struct engine_sqlite *e, enum sql_id id, int64_t before)
@@ -195,6 +215,8 @@ int sqlite_expire_portion(struct engine_sqlite *e)
         rc = expire_table(e, SQL_EXPIRE_EVENTS, e->expire.events_before_ms);
     if (!rc)
         rc = expire_table(e, SQL_EXPIRE_DIGESTS, e->expire.now_ms);
+    if (!rc)
+        rc = expire_table(e, SQL_EXPIRE_NOTES, e->expire.now_ms);
     return rc;
 }
 
@@ -233,6 +255,8 @@ static operation *const operations[OP_COUNT] = {
     [OP_PUT_EVENT] = put_event,
     [OP_PUT_ENTRY] = put_entry,
     [OP_DELETE_ENTRY] = delete_entry,
+    [OP_PUT_NOTE] = put_note,
+    [OP_DELETE_NOTE] = delete_note,
     [OP_EXPIRE] = expire,
     [OP_BACKUP] = begin_backup,
 };

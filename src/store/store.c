@@ -325,6 +325,16 @@ int store_scan_events_of(struct store *store, const struct store_event_filter *f
     return store->engine->ops->scan_events(store->engine, filter, each, ctx);
 }
 
+int store_scan_notes(struct store *store, const struct store_note_range *range,
+                     bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+{
+    struct store_note_range closed = *range;
+
+    if (!slice_present(closed.last))
+        closed.last = SLICE_LIT("\xf4\x8f\xbf\xbf"); /* U+10FFFF sorts after any text */
+    return store->engine->ops->scan_notes(store->engine, &closed, each, ctx);
+}
+
 int store_scan_entries(struct store *store,
                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
 {

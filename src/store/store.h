@@ -143,6 +143,14 @@ struct store_entry { /* directory */
     struct slice json;
 };
 
+/* What administration keeps beside the mail: revisions, series of counters, acknowledgements. */
+struct store_note {
+    struct slice topic; /* "revision" */
+    struct slice key;   /* text, unique within the topic; pad numbers so that they sort */
+    int64_t until_ms;   /* store_expire() deletes it after this time; INT64_MAX: never */
+    struct slice json;
+};
+
 /* ---- writing --------------------------------------------------------------------------------- */
 
 /* Transactions are executed and end in the order in which they were committed. One fails as a
@@ -150,7 +158,7 @@ struct store_entry { /* directory */
  *   X4_ENOMEM    out of memory
  *   X4_EINVAL    content and content_len disagree, a chunk is empty or too long, an id is not > 0,
  *                content_len is beyond INT64_MAX
- *   X4_ELIMIT    a DN, digest or MTS identifier is longer than LIMIT_ORADDR_TEXT
+ *   X4_ELIMIT    a DN, digest, key or MTS identifier is longer than LIMIT_ORADDR_TEXT
  *   X4_ENOTFOUND an item, a delivery or a shared content refers to an object that does not exist
  *   X4_EMISSING  the content of a changed object would not have its stated length (an earlier
  *                chunk failed), or would exist twice
@@ -193,9 +201,11 @@ void store_put_track(struct store_txn *txn, const struct store_track *track);
 void store_put_event(struct store_txn *txn, const struct store_event *event);
 void store_put_entry(struct store_txn *txn, const struct store_entry *entry);
 void store_delete_entry(struct store_txn *txn, struct slice dn);
-/* Deletes tracking, events and digests older than these times, except the newest event and tracking
- * record. Large numbers are deleted in parts after the transaction has ended, so that others do not
- * have to wait. */
+void store_put_note(struct store_txn *txn, const struct store_note *note); /* creates or changes */
+void store_delete_note(struct store_txn *txn, struct slice topic, struct slice key);
+/* Deletes tracking, events, digests and notes older than these times, except the newest event and
+ * tracking record. Large numbers are deleted in parts after the transaction has ended, so that
+ * others do not have to wait. */
 void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events_before_ms,
                   int64_t now_ms);
 
@@ -266,6 +276,15 @@ int store_scan_events_of(struct store *store, const struct store_event_filter *f
 /* Ordered by the octets of the DN: parents come before children. */
 int store_scan_entries(struct store *store,
                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
+/* Notes of a topic with first <= key <= last, in the order of the keys' octets or backward. */
+struct store_note_range {
+    struct slice topic;
+    struct slice first, last; /* absent: no limit */
+    bool backward;
+};
+int store_scan_notes(struct store *store, const struct store_note_range *range,
+                     bool (*each)(void *ctx, const struct store_note *note), void *ctx);
+
 /* ---- reading without waiting for the disk ---------------------------------------------------- */
 
 /* The functions above wait for the disk if the system does not have in memory what they read. True:

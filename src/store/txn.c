@@ -237,6 +237,20 @@ void store_delete_entry(struct store_txn *txn, struct slice dn)
         add_record(txn, OP_DELETE_ENTRY, &record_entry, &entry);
 }
 
+void store_put_note(struct store_txn *txn, const struct store_note *note)
+{
+    if (check_key(txn, note->topic) && check_key(txn, note->key))
+        add_record(txn, OP_PUT_NOTE, &record_note, note);
+}
+
+void store_delete_note(struct store_txn *txn, struct slice topic, struct slice key)
+{
+    const struct store_note note = {.topic = topic, .key = key};
+
+    if (check_key(txn, topic) && check_key(txn, key))
+        add_record(txn, OP_DELETE_NOTE, &record_note, &note);
+}
+
 void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events_before_ms,
                   int64_t now_ms)
 {

@@ -258,6 +258,18 @@ static int delete_entry(struct engine_memory *e, const struct op *op)
     return memory_unset(e, key_of_entry(op->u.entry.dn));
 }
 
+static int put_note(struct engine_memory *e, const struct op *op)
+{
+    const struct memory_key key = memory_key_of_note(op->u.note.topic, op->u.note.key);
+
+    return memory_set(e, &key, &record_note, &op->u.note);
+}
+
+static int delete_note(struct engine_memory *e, const struct op *op)
+{
+    return memory_unset(e, memory_key_of_note(op->u.note.topic, op->u.note.key));
+}
+
 /* ---- expiry ---------------------------------------------------------------------------------- */
 
 static int expire_tracks(struct engine_memory *e, int64_t before_ms)
@@ -299,15 +311,22 @@ static int expire_events(struct engine_memory *e, int64_t before_ms)
     return rc;
 }
 
-static int expire_digests(struct engine_memory *e, int64_t now_ms)
+static int64_t until_of(char table, const void *record)
+{
+    return table == 'D' ? ((const struct op_digest *)record)->until_ms
+                        : ((const struct store_note *)record)->until_ms;
+}
+
+/* Digests or notes. */
+static int expire_due(struct engine_memory *e, char table, int64_t now_ms)
 {
     struct kv_entry at = {.value = NULL};
     struct memory_key prefix;
     int rc = X4_OK;
 
-    memory_key_table(&prefix, 'D');
+    memory_key_table(&prefix, table);
     while (!rc && memory_next(e, &prefix, &at)) {
-        if (((const struct op_digest *)at.value)->until_ms >= now_ms)
+        if (until_of(table, at.value) >= now_ms)
             continue;
         rc = kv_set(e->kv, at.key, NULL);
         at.key = SLICE_NONE;
@@ -321,7 +340,9 @@ static int expire(struct engine_memory *e, const struct op *op)
 
     if (!rc)
         rc = expire_events(e, op->u.expire.events_before_ms);
-    return rc ? rc : expire_digests(e, op->u.expire.now_ms);
+    if (!rc)
+        rc = expire_due(e, 'A', op->u.expire.now_ms);
+    return rc ? rc : expire_due(e, 'D', op->u.expire.now_ms);
 }
 
 /* ---- the engine ------------------------------------------------------------------------------ */
@@ -349,6 +370,8 @@ static operation *const operations[OP_COUNT] = {
     [OP_PUT_EVENT] = put_event,
     [OP_PUT_ENTRY] = put_entry,
     [OP_DELETE_ENTRY] = delete_entry,
+    [OP_PUT_NOTE] = put_note,
+    [OP_DELETE_NOTE] = delete_note,
     [OP_EXPIRE] = expire,
     [OP_BACKUP] = backup,
 };
@@ -481,6 +504,7 @@ const struct engine_ops engine_memory = {
     .scan_track = memory_scan_track,
     .scan_track_before = memory_scan_track_before,
     .scan_events = memory_scan_events,
+    .scan_notes = memory_scan_notes,
     .scan_entries = memory_scan_entries,
     .check = memory_check,
     .free_space = memory_free_space,

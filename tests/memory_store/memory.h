@@ -16,6 +16,7 @@
  * - T number: struct store_track
  * - W local part of mts_id, number: int64_t, the track's number
  * - E seq: struct store_event
+ * - A topic, key: struct store_note
  * - N dn: struct store_entry */
 #pragma once
 
@@ -45,7 +46,7 @@ static inline struct engine_memory *memory_of(struct engine *engine)
 }
 
 struct memory_key {
-    uint8_t octets[LIMIT_ORADDR_TEXT + 64];
+    uint8_t octets[2 * LIMIT_ORADDR_TEXT + 64];
     size_t len;
 };
 
@@ -64,6 +65,7 @@ void memory_key_text(struct memory_key *key, struct slice value); /* with its le
 /* The key of what has one number, or two. */
 struct memory_key memory_key_of(char table, int64_t id);
 struct memory_key memory_key_of2(char table, int64_t id, int64_t second);
+struct memory_key memory_key_of_note(struct slice topic, struct slice name);
 
 /* The number at the end of a key. */
 int64_t memory_key_last(struct slice key);
@@ -111,6 +113,8 @@ int memory_scan_track_before(struct engine *engine, int64_t before,
                              bool (*each)(void *ctx, const struct store_track *track), void *ctx);
 int memory_scan_events(struct engine *engine, const struct store_event_filter *range,
                        bool (*each)(void *ctx, const struct store_event *event), void *ctx);
+int memory_scan_notes(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
 int memory_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
 int memory_check(struct engine *engine, char *text, size_t size);

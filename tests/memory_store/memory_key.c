@@ -50,6 +50,16 @@ struct memory_key memory_key_of2(char table, int64_t id, int64_t second)
     return key;
 }
 
+struct memory_key memory_key_of_note(struct slice topic, struct slice name)
+{
+    struct memory_key key;
+
+    memory_key_table(&key, 'A');
+    memory_key_text(&key, topic);
+    memory_key_octets(&key, name);
+    return key;
+}
+
 int64_t memory_key_last(struct slice key)
 {
     uint64_t v = 0;

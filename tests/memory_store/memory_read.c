@@ -273,6 +273,43 @@ int memory_scan_events(struct engine *engine, const struct store_event_filter *r
     return unlock(e, X4_OK);
 }
 
+static bool is_after(struct slice a, struct slice b)
+{
+    const size_t common = a.len < b.len ? a.len : b.len;
+    const int order = common ? memcmp(a.p, b.p, common) : 0;
+
+    return order ? order > 0 : a.len > b.len;
+}
+
+/* The map has no way back, so the notes are collected first. */
+int memory_scan_notes(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+{
+    const struct memory_key topic = memory_key_of_note(range->topic, SLICE_NONE);
+    struct engine_memory *e = memory_of(engine);
+    struct kv_entry at = {.value = NULL};
+    struct store_note note;
+    struct buf found;
+    int rc;
+
+    buf_init(&found, SIZE_MAX / 2);
+    lock(e);
+    while (memory_next(e, &topic, &at)) {
+        note = *(const struct store_note *)at.value;
+        if (!is_after(range->first, note.key) && !is_after(note.key, range->last))
+            buf_append(&found, &note, sizeof(note));
+    }
+    rc = found.error;
+    for (size_t i = 0; !rc && i < found.len; i += sizeof(note)) {
+        memcpy(&note, buf_view(&found).p + (range->backward ? found.len - sizeof(note) - i : i),
+               sizeof(note));
+        if (!each(ctx, &note))
+            break;
+    }
+    buf_free(&found);
+    return unlock(e, rc);
+}
+
 int memory_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
 {

@@ -224,6 +224,51 @@ static void directory_is_in_order_of_names(void **state)
     assert_string_equal(seen.text, "/o=a=c3 /o=a/ou=x=c2 /o=b=c5 ");
 }
 
+static void put_note(struct fixture *f, const char *topic, const char *key, int64_t until_ms)
+{
+    const struct store_note note = {slice_str(topic), slice_str(key), until_ms, slice_str(topic)};
+
+    COMMIT_OK(f, store_put_note(txn, &note));
+}
+
+static bool see_note(void *ctx, const struct store_note *note)
+{
+    buf_printf(ctx, "%.*s%.*s:%d ", SLICE_ARG(note->json), SLICE_ARG(note->key),
+               (int)note->until_ms);
+    return true;
+}
+
+static void assert_notes(struct fixture *f, const char *first, const char *last, bool backward,
+                         const char *expected)
+{
+    const struct store_note_range range = {SLICE_LIT("a"), slice_str(first), slice_str(last),
+                                           backward};
+    struct buf seen;
+
+    buf_init(&seen, BUF_MIN);
+    assert_int_equal(store_scan_notes(f->store, &range, see_note, &seen), X4_OK);
+    assert_string_equal(buf_cstr(&seen), expected);
+    buf_free(&seen);
+}
+
+static void notes_are_kept_by_topic_and_key_until_their_time(void **state)
+{
+    struct fixture *f = *state;
+
+    put_note(f, "a", "2", 5);
+    put_note(f, "a", "ü", 40);
+    put_note(f, "a", "1", 10);
+    put_note(f, "ab", "1", 10);
+    put_note(f, "a", "3", 30);
+    put_note(f, "a", "2", 20);
+    assert_notes(f, NULL, NULL, false, "a1:10 a2:20 a3:30 aü:40 ");
+    assert_notes(f, "2", "3", true, "a3:30 a2:20 ");
+    assert_notes(f, "2", "2", false, "a2:20 ");
+    COMMIT_OK(f, store_delete_note(txn, SLICE_LIT("a"), SLICE_LIT("3")));
+    COMMIT_OK(f, store_expire(txn, 0, 0, 20));
+    assert_notes(f, NULL, NULL, true, "aü:40 a2:20 ");
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -237,6 +282,7 @@ int main(void)
         CASE(event_numbers_go_on_after_expiry_and_failure),
         CASE(many_old_rows_are_dropped_in_portions),
         CASE(directory_is_in_order_of_names),
+        CASE(notes_are_kept_by_topic_and_key_until_their_time),
     };
 
     return RUN_EVERYWHERE(tests);
