@@ -563,8 +563,12 @@ static bool is_in_file(const struct fixture *f, const char *name, const char *te
     bool found;
 
     assert_non_null(file);
-    assert_true(getdelim(&octets, &size, EOF, file) > 0);
-    found = memmem(octets, (size_t)ftell(file), text, strlen(text)) != NULL;
+    assert_int_equal(fseek(file, 0, SEEK_END), 0);
+    size = (size_t)ftell(file);
+    octets = malloc(size);
+    assert_non_null(octets);
+    assert_int_equal(pread(fileno(file), octets, size, 0), size);
+    found = memmem(octets, size, text, strlen(text)) != NULL;
     fclose(file);
     free(octets);
     return found;
