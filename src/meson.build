@@ -1,5 +1,7 @@
 # One static library per layer; a layer's link dependencies repeat src/LAYERS.
 subdir('base')
+subdir('api')
+subdir('filter')
 subdir('log')
 subdir('ber')
 subdir('text')

@@ -17,6 +17,8 @@ struct admin_params {
     gid_t group;        /* its group; members may write. (gid_t)-1: none */
     uid_t owner;        /* this uid, and root, may write. Others may read if the socket's mode
                          * lets them in */
+    bool has_console;
+    uid_t console; /* this uid asks on behalf of people: x400-admin */
     const char *version;
     const struct admin_backend *backend;
     void *backend_ctx;

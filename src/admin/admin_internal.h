@@ -6,6 +6,8 @@
 
 #include "admin/admin.h"
 #include "admin/aside.h"
+#include "api/path.h"
+#include "api/rights.h"
 #include "base/list.h"
 
 #include <microhttpd.h>
@@ -17,14 +19,13 @@ enum {
     ADMIN_TURNED_AWAY = 16, /* besides: those that are being closed because they are too many */
     ADMIN_VIEWERS = 32,     /* of these, of clients that may only look */
     ADMIN_SILENT_MS = 30 * 1000, /* from connecting, or the last answer, to a request's head */
+    ADMIN_USER_MAX = 320,        /* octets of the name of who asks */
     ADMIN_IDLE_S = 120,
     ADMIN_FOLLOW_BUFFER = 256 * 1024,
     ADMIN_FOLLOW_POLL_MS = 1000,
     ADMIN_FOLLOW_ALIVE_MS = 15000,
     ADMIN_UPLOAD_RETRY_MS = 5,
 };
-
-enum admin_right { ADMIN_VIEW, ADMIN_CONTROL };
 
 struct request;
 typedef void admin_handler(struct request *request);
@@ -34,6 +35,7 @@ struct route_param {
     const char *name;
     const char *type; /* of OpenAPI: "string", "integer", "boolean" */
     const char *doc;
+    int64_t min, max; /* of an integer of a CALL; max 0: none */
 };
 enum { ROUTE_PARAMS = 16 };
 
@@ -43,7 +45,7 @@ enum route_answer { ANSWER_JSON, ANSWER_OCTETS, ANSWER_EVENTS, ANSWER_TEXT };
 struct route {
     const char *method;
     const char *path; /* {dn}: steps with '='; {id}: digits */
-    enum admin_right right;
+    unsigned rights;  /* enum api_right: all of them are needed */
     enum route_body body;
     enum route_answer answer;
     admin_handler *handler;
@@ -52,16 +54,11 @@ struct route {
 };
 const struct route *admin_routes(size_t *count);
 
-enum { ROUTE_DN_MAX = CONF_DN_MAX };
-struct route_match {
-    char dn[ROUTE_DN_MAX + 1];
-    int64_t id;
-};
 /* NULL: no such path, or (*other_method) not with this method. */
 const struct route *admin_route_find(const char *method, const char *path,
                                      struct route_match *match, bool *other_method);
-/* Does the path fit the pattern? */
-bool admin_path_fits(const char *pattern, const char *path, struct route_match *match);
+/* {schemas, routes} as JSON, which tools/api-schemas makes of api/types. */
+extern const char admin_schemas[];
 
 /* What a handler is in the middle of. */
 struct admin_reply {
@@ -71,7 +68,7 @@ struct admin_reply {
     unsigned status;
     bool finished;
     bool suspended;
-    char user[32];
+    char user[ADMIN_USER_MAX];
 };
 
 struct upload {
@@ -159,9 +156,11 @@ int64_t admin_clients_next_ms(const struct admin *admin);
 
 /* ---- peer.c ---------------------------------------------------------------------------------- */
 
-/* What the caller on the other end may do; user gets his name. */
-enum admin_right admin_peer_right(const struct admin *admin, struct MHD_Connection *connection,
-                                  char user[32]);
+/* Whether the process on the other end can only look, whatever it asks. */
+bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *connection);
+/* Finds out who asks, for reply->user. False, with a reason for the caller: they lack one of these
+ * rights. */
+bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_t size);
 
 /* ---- reply.c --------------------------------------------------------------------------------- */
 
@@ -193,6 +192,7 @@ int64_t admin_clock_ms(void);
 
 /* ---- handlers -------------------------------------------------------------------------------- */
 
+void admin_call(struct request *request, admin_call_fn *answer);
 admin_handler admin_get_status, admin_get_openapi, admin_get_schema, admin_get_metrics;
 admin_handler admin_get_objects, admin_get_object, admin_put_object, admin_patch_object,
     admin_delete_object, admin_apply, admin_export;

@@ -23,6 +23,8 @@ struct admin_reply;
 
 /* Finish with 200 and this body; takes the reference, also when it is NULL (500: no memory). */
 void admin_reply_json(struct admin_reply *reply, json_t *body);
+/* The same with another status: 202, or an error that has further members. */
+void admin_reply_json_status(struct admin_reply *reply, unsigned status, json_t *body);
 /* Finish with an error: the HTTP status follows from enum x4_error (404 X4_ENOTFOUND, 409
  * X4_ESTATE/X4_EEXIST, 400 X4_EINVAL/X4_ESYNTAX/X4_EBOUNDS, 422 X4_ECONFIG, 503 X4_EBUSY, 507
  * X4_EFULL, 504 X4_ETIMEOUT, 413 X4_ELIMIT, 403 X4_EDENIED, 501 X4_EUNSUPP, else 500). */
@@ -51,7 +53,7 @@ struct admin_pieces {
     void *ctx;
 };
 void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces);
-/* Who asks, for the event log: "root", "uid 1000". Lives as long as the reply. */
+/* Who asks, for the event log: "root", "uid 1000", "ann". Lives as long as the reply. */
 const char *admin_reply_user(const struct admin_reply *reply);
 /* The upload that submit_data() answered with X4_EAGAIN may go on. Optional: without it the data is
  * offered again every few milliseconds. */
@@ -132,7 +134,39 @@ struct admin_event {
     struct slice json; /* one JSON object */
 };
 
+/* The request for a CALL of api/routes.inc; valid during the call. */
+struct admin_query {
+    const struct conf_object *object; /* {dn} of the path, of any class; or NULL */
+    int64_t id;                       /* {id} of the path */
+    json_t *params; /* those given, checked by the types and bounds of the route */
+    json_t *body;   /* an object, if the route has a body */
+};
+typedef void admin_call_fn(void *ctx, const struct admin_query *query, struct admin_reply *reply);
+
+/* NULL: not given. */
+static inline const char *admin_query_text(const struct admin_query *query, const char *name)
+{
+    return json_string_value(json_object_get(query->params, name));
+}
+
+static inline bool admin_query_flag(const struct admin_query *query, const char *name)
+{
+    return json_is_true(json_object_get(query->params, name));
+}
+
+static inline int64_t admin_query_int(const struct admin_query *query, const char *name,
+                                      int64_t absent)
+{
+    const json_t *value = json_object_get(query->params, name);
+
+    return value ? json_integer_value(value) : absent;
+}
+
 struct admin_backend {
+#define ROUTE(...)
+#define CALL(method, path, right, body, answer, name, ...) admin_call_fn *(name);
+#include "api/routes.inc"
+
     /* {mta-name, version, node, started-ms, uptime-s, store: {...}, associations, queued, held,
      * deferred, delivered, calls: {unbound, blocked-sources, refused: {LIMIT: n}, ...}, listeners:
      * [...], problems: [{kind, object, text}], ...}; problems is empty when all is well. */

@@ -9,7 +9,7 @@
 struct client {
     struct list link;
     int fd;
-    enum admin_right right;
+    bool viewer;
     bool asks;         /* a request is worked on */
     int64_t silent_ms; /* since when none is */
 };
@@ -25,19 +25,17 @@ static void arrived(struct admin *admin, struct MHD_Connection *connection, void
     const union MHD_ConnectionInfo *info =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
     struct client *client = calloc(1, sizeof(*client));
-    char user[32];
 
     *context = client;
     if (!client)
         return;
     client->fd = info->connect_fd;
-    client->right = admin_peer_right(admin, connection, user);
+    client->viewer = admin_peer_is_viewer(admin, connection);
     client->silent_ms = admin_clock_ms();
     list_push_back(&admin->clients, &client->link);
     admin->connected++;
-    admin->viewers += client->right == ADMIN_VIEW;
-    if (admin->connected > ADMIN_CONNECTIONS ||
-        (client->right == ADMIN_VIEW && admin->viewers > ADMIN_VIEWERS))
+    admin->viewers += client->viewer;
+    if (admin->connected > ADMIN_CONNECTIONS || (client->viewer && admin->viewers > ADMIN_VIEWERS))
         hang_up(client);
 }
 
@@ -46,7 +44,7 @@ static void left(struct admin *admin, struct client *client)
     if (!client)
         return;
     admin->connected--;
-    admin->viewers -= client->right == ADMIN_VIEW;
+    admin->viewers -= client->viewer;
     list_remove(&client->link);
     free(client);
 }

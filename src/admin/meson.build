@@ -1,7 +1,23 @@
 lib_admin = static_library('admin',
-  ['admin.c', 'aside.c', 'change.c', 'clients.c', 'follow.c', 'handlers.c', 'listing.c', 'metrics.c', 'openapi.c', 'peer.c', 'reply.c',
-   'request.c', 'routes.c', 'submit.c'],
+  [
+    'admin.c',
+    'aside.c',
+    'call.c',
+    'change.c',
+    'clients.c',
+    'follow.c',
+    'handlers.c',
+    'listing.c',
+    'metrics.c',
+    'openapi.c',
+    'peer.c',
+    'reply.c',
+    'request.c',
+    'routes.c',
+    'submit.c',
+    api_schemas,
+  ],
   include_directories: src_inc,
-  dependencies: [dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson, dep_threads])
+  dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson, dep_threads])
 dep_lib_admin = declare_dependency(link_with: lib_admin, include_directories: src_inc,
-  dependencies: [dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson])
+  dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson])

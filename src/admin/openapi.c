@@ -149,7 +149,13 @@ static json_t *parameters(const struct route *route)
     return list;
 }
 
-static json_t *request_body(const struct route *route)
+/* shapes: {body, answer, accepted} of the route, as far as it has them. */
+static json_t *media(const char *type, const json_t *shapes, const char *which)
+{
+    return json_pack("{s:{s:O*}}", type, "schema", json_object_get(shapes, which));
+}
+
+static json_t *request_body(const struct route *route, const json_t *shapes)
 {
     static const char *const types[] = {
         [BODY_NONE] = NULL,
@@ -166,11 +172,11 @@ static json_t *request_body(const struct route *route)
              "application/json with a member content in base64"),
     };
 
-    return json_pack("{s:b, s:s, s:{s:{}}}", "required", 1, "description", docs[route->body],
-                     "content", types[route->body]);
+    return json_pack("{s:b, s:s, s:o}", "required", 1, "description", docs[route->body], "content",
+                     media(types[route->body], shapes, "body"));
 }
 
-static json_t *responses(const struct route *route)
+static json_t *responses(const struct route *route, const json_t *shapes)
 {
     static const char *const types[] = {
         [ANSWER_JSON] = "application/json",
@@ -178,27 +184,53 @@ static json_t *responses(const struct route *route)
         [ANSWER_EVENTS] = "text/event-stream",
         [ANSWER_TEXT] = "text/plain",
     };
+    json_t *all = json_pack("{s:{s:s, s:o}, s:{s:s, s:{s:{s:{s:s}}}}}", "200", "description",
+                            "done", "content", media(types[route->answer], shapes, "answer"),
+                            "default", "description", "an error", "content", "application/json",
+                            "schema", "$ref", "#/components/schemas/error");
 
-    return json_pack("{s:{s:s, s:{s:{}}}, s:{s:s, s:{s:{s:{s:s}}}}}", "200", "description", "done",
-                     "content", types[route->answer], "default", "description", "an error",
-                     "content", "application/json", "schema", "$ref", "#/components/schemas/error");
+    if (json_object_get(shapes, "accepted"))
+        json_object_set_new(all, "202",
+                            json_pack("{s:s, s:o}", "description", "begun", "content",
+                                      media("application/json", shapes, "accepted")));
+    return all;
 }
 
-static void add_route(json_t *paths, const struct route *route)
+static json_t *right_names(unsigned rights)
+{
+    json_t *names = json_array();
+
+    for (unsigned right = 1; right <= rights; right <<= 1) {
+        if (rights & right)
+            json_array_append_new(names, json_string(api_right_name((enum api_right)right)));
+    }
+    return names;
+}
+
+static const json_t *shapes_of(const json_t *types, const struct route *route)
+{
+    char name[128];
+
+    snprintf(name, sizeof(name), "%s %s", route->method, route->path);
+    return json_object_get(json_object_get(types, "routes"), name);
+}
+
+static void add_route(json_t *paths, const struct route *route, const json_t *shapes)
 {
     json_t *path = json_object_get(paths, route->path);
     char method[16];
     json_t *operation = json_pack("{s:s, s:o, s:o}", "summary", route->doc, "parameters",
-                                  parameters(route), "responses", responses(route));
+                                  parameters(route), "responses", responses(route, shapes));
 
     if (!path) {
         json_object_set_new(paths, route->path, json_object());
         path = json_object_get(paths, route->path);
     }
     if (route->body != BODY_NONE)
-        json_object_set_new(operation, "requestBody", request_body(route));
+        json_object_set_new(operation, "requestBody", request_body(route, shapes));
     json_object_set_new(operation, "x-right",
-                        json_string(route->right == ADMIN_VIEW ? "view" : "control"));
+                        json_string(route->rights == API_VIEW ? "view" : "control"));
+    json_object_set_new(operation, "x-rights", right_names(route->rights));
     snprintf(method, sizeof(method), "%s", route->method);
     for (char *p = method; *p; p++)
         *p = (char)(*p | 0x20);
@@ -208,11 +240,14 @@ static void add_route(json_t *paths, const struct route *route)
 json_t *admin_openapi(const char *version)
 {
     json_t *paths = json_object(), *schemas = class_schemas();
+    json_t *types = json_loads(admin_schemas, 0, NULL);
     size_t count;
     const struct route *routes = admin_routes(&count);
 
     for (size_t i = 0; i < count; i++)
-        add_route(paths, &routes[i]);
+        add_route(paths, &routes[i], shapes_of(types, &routes[i]));
+    json_object_update(schemas, json_object_get(types, "schemas"));
+    json_decref(types);
     json_object_set_new(schemas, "error",
                         json_pack("{s:s, s:{s:{s:s}, s:{s:s}, s:{s:s}}, s:[s, s]}", "type",
                                   "object", "properties", "error", "type", "string", "message",

@@ -78,8 +78,13 @@ static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)
 
 void admin_reply_json(struct admin_reply *reply, json_t *body)
 {
+    admin_reply_json_status(reply, MHD_HTTP_OK, body);
+}
+
+void admin_reply_json_status(struct admin_reply *reply, unsigned status, json_t *body)
+{
     if (body)
-        reply_json(reply, MHD_HTTP_OK, body);
+        reply_json(reply, status, body);
     else
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
 }

@@ -105,24 +105,25 @@ static void refuse_long(struct request *request)
                       request->body.max);
 }
 
-static void refuse_caller(struct request *request, const char *method, const char *path)
+/* False after an error reply. */
+static bool admit_caller(struct request *request, const char *method, const char *path)
 {
-    struct admin *admin = request->reply.admin;
-    int64_t wall = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
+    const struct admin_params *params = &request->reply.admin->params;
+    const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
+    char why[2 * ADMIN_USER_MAX];
 
-    LOG_EVENT(admin->params.log, wall, EVENT_ADMIN_DENIED, EV_STR("user", request->reply.user),
-              EV_STR("method", method), EV_STR("path", path));
-    admin_reply_error(&request->reply, X4_EDENIED,
-                      "permission denied: %s has read-only access; only root, the MTA's user and "
-                      "members of the socket's group may do this",
-                      request->reply.user);
+    if (admin_peer_may(&request->reply, request->route->rights | secrets, why, sizeof(why)))
+        return true;
+    LOG_EVENT(params->log, params->wall ? params->wall(params->wall_ctx) : 0, EVENT_ADMIN_DENIED,
+              EV_STR("user", request->reply.user), EV_STR("method", method), EV_STR("path", path));
+    admin_reply_error(&request->reply, X4_EDENIED, "permission denied: %s", why);
+    return false;
 }
 
 /* Everything that can be decided by the first line and the headers. */
 static void begin(struct request *request, const char *method, const char *path)
 {
     struct admin_reply *reply = &request->reply;
-    enum admin_right right = admin_peer_right(reply->admin, reply->connection, reply->user);
     bool other_method;
 
     request->route = admin_route_find(method, path, &request->match, &other_method);
@@ -133,10 +134,8 @@ static void begin(struct request *request, const char *method, const char *path)
                            "this path does not allow this method");
     else if (!request->route)
         admin_reply_error(reply, X4_ENOTFOUND, "there is no such path; see /v1/openapi.json");
-    else if (request->route->right > right ||
-             (right == ADMIN_VIEW && request_flag(request, "secrets")))
-        refuse_caller(request, method, path);
-    else if (request->route->body != BODY_SUBMISSION && is_too_long(request))
+    else if (admit_caller(request, method, path) && request->route->body != BODY_SUBMISSION &&
+             is_too_long(request))
         refuse_long(request);
 }
 

@@ -8,3 +8,10 @@
 int words_index(const char *words, const char *value);
 /* Appends "low, normal or high". */
 void words_print(const char *words, struct buf *out);
+
+/* Edit distance; two exchanged neighbours count as one error. WORDS_FAR for words longer than that.
+ */
+enum { WORDS_FAR = 64 };
+unsigned words_distance(struct slice a, struct slice b);
+/* The word that was probably meant: at most a third of the letters are wrong. Absent: none. */
+struct slice words_nearest(const char *words, struct slice typed);

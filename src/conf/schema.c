@@ -18,6 +18,7 @@ static const char *const schedule_values[] = {"always", "never", "remote-initiat
 static const char *const evidence_values[] = {
     "address",           "mta-name",         "password", "called-tsel",
     "calling-selectors", "called-selectors", NULL};
+static const char *const role_values[] = {"viewer", "operator", "administrator", NULL};
 static const char *const switch_values[] = {"on", "off", NULL};
 static const char *const trace_values[] = {"auto", "send", "strip", NULL};
 static const char *const extension_values[] = {"auto", "all", "explicit", "critical", NULL};
@@ -247,6 +248,18 @@ static const struct conf_attribute mailbox_attributes[] = {
       "Largest content to deliver; 0 = no limit"),
 };
 
+static const struct conf_attribute account_attributes[] = {
+    A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
+    CHOICE("role", ENUM, role_values, "\"viewer\"", LIVE, 0,
+           "A viewer looks; an operator also acts on queues, connectors and events; an "
+           "administrator also changes the directory"),
+    A("contents", BOOL, 0, 0, "false", "", LIVE, 0,
+      "May read mailboxes and the contents of messages"),
+    A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
+      "Hash of the password, as crypt(3) writes it"),
+    A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
+};
+
 static const struct conf_attribute node_attributes[] = {
     A("node-name", TEXT, 1, 64, NULL, "", RESTART, 0,
       "Name of this node in the store's lock and in events; absent = the host name"),
@@ -258,6 +271,9 @@ static const struct conf_attribute node_attributes[] = {
       "Permissions of the control socket, in octal digits"),
     A("socket-group", TEXT, 1, 64, NULL, "", RESTART, 0,
       "Group of the control socket; its members may use the whole API"),
+    A("admin-user", TEXT, 1, 64, NULL, "", RESTART, 0,
+      "User of x400-admin, who may use the API only on behalf of accounts; absent = x400-admin, if "
+      "that user exists"),
     A("user", TEXT, 1, 64, NULL, "", RESTART, 0,
       "User to run as; x400d keeps the permission to open ports below 1024"),
     CHOICE("seccomp", ENUM, switch_values, "\"on\"", RESTART, 0,
@@ -294,6 +310,8 @@ static const struct conf_class classes[CONF_CLASS_COUNT] = {
           "An X.400 connector: the connection to another MTA, with its routes"),
     CLASS(CONF_MAILBOX, "mailbox", "/o=*/ou=*/cn=Recipients/cn=*", mailbox_attributes,
           "A local recipient with a mailbox in the store"),
+    CLASS(CONF_ACCOUNT, "account", "/o=*/cn=Administrators/cn=*", account_attributes,
+          "Somebody who may sign in to the Administrator"),
     CLASS(CONF_NODE, "node", "", node_attributes, "The node file"),
 };
 

@@ -321,4 +321,7 @@ const struct admin_backend control_backend = {
     .events = control_events,
     .ping = ping,
     .metrics = control_metrics,
+#define ROUTE(...)
+#define CALL(method, path, right, body, answer, name, ...) .name = control_##name,
+#include "api/routes.inc"
 };

@@ -92,7 +92,10 @@ void control_wait_cancel(struct control_wait *wait);
 /* All present problems of the MTA: [{kind, object, text}]. Each part adds its own. */
 json_t *control_problems(const struct control *c);
 
-/* The functions of the table, by file. */
+/* The functions of the table. */
+#define ROUTE(...)
+#define CALL(method, path, right, body, answer, name, ...) admin_call_fn control_##name;
+#include "api/routes.inc"
 void control_status(void *ctx, struct admin_reply *reply);
 void control_metrics(void *ctx, struct admin_metrics *out);
 int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size);

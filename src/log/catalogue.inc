@@ -221,7 +221,8 @@ EVENT(START_FAILED, 20059, ERROR, X400,
 EVENT(ADMIN_LISTENING, 20060, INFO, INTERFACE,
       "control socket {socket} is open", "")
 EVENT(ADMIN_DENIED, 20061, WARNING, SECURITY,
-      "permission denied: {method} {path} by user {user}", "Add the user to the control group if this should be allowed.")
+      "permission denied: {method} {path} by user {user}",
+      "If this should be allowed, give the account another role, or add the user to the control group.")
 EVENT(PING, 20062, INFO, ADMIN,
       "test bind to {connector} at {peer}: {detail}", "")
 EVENT(LESS_PROTECTED, 20064, WARNING, SECURITY,

@@ -38,6 +38,16 @@ void admin_reply_error(struct admin_reply *r, int error, const char *format, ...
     free(r);
 }
 
+void admin_reply_json_status(struct admin_reply *r, unsigned status, json_t *body)
+{
+    if (!body || status < 400) {
+        admin_reply_json(r, body);
+        return;
+    }
+    admin_reply_error(r, X4_EINVAL, "%s", json_string_value(json_object_get(body, "message")));
+    json_decref(body);
+}
+
 void admin_reply_stream(struct admin_reply *r, const struct admin_stream *stream)
 {
     if (r->stream)

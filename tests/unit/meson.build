@@ -1,4 +1,5 @@
 subdir('base')
+subdir('filter')
 subdir('ber')
 subdir('osi')
 subdir('oraddr')

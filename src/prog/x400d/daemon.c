@@ -43,19 +43,28 @@ void daemon_print_errors(const struct conf_errors *errors)
 
 /* ---- the node file --------------------------------------------------------------------------- */
 
+static bool user_exists(const struct daemon *d, const char *attribute)
+{
+    const char *name = conf_str(&d->node, attribute);
+
+    if (!name || privileges_user(name) != (uid_t)-1)
+        return true;
+    fprintf(stderr, "%s: %s: this machine has no user %s\n", d->config, attribute, name);
+    return false;
+}
+
 /* A group that is not there would leave the socket to nobody but us, without a word. */
 static bool find_accounts(struct daemon *d)
 {
     const char *group = conf_str(&d->node, "socket-group");
-    const char *user = conf_str(&d->node, "user");
-    bool has_user = privileges_has_user(user);
+    const char *console = conf_str(&d->node, "admin-user");
 
+    d->console = privileges_user(console ? console : "x400-admin");
     d->group = privileges_group(group);
     if (group && d->group == (gid_t)-1)
         fprintf(stderr, "%s: socket-group: this machine has no group %s\n", d->config, group);
-    if (!has_user)
-        fprintf(stderr, "%s: user: this machine has no user %s\n", d->config, user);
-    return has_user && (!group || d->group != (gid_t)-1);
+    return user_exists(d, "user") && user_exists(d, "admin-user") &&
+           (!group || d->group != (gid_t)-1);
 }
 
 int daemon_load(struct daemon *d, const char *path)
@@ -220,6 +229,8 @@ static int open_admin(struct daemon *d)
         .mode = (unsigned)strtoul(conf_str(&d->node, "socket-mode"), NULL, 8),
         .group = d->group,
         .owner = geteuid(),
+        .has_console = d->console != (uid_t)-1,
+        .console = d->console,
         .version = X400D_VERSION,
         .backend = &control_backend,
         .backend_ctx = d->control,

@@ -15,6 +15,7 @@ struct daemon {
     const char *config; /* path of the node file */
     char name[128];     /* this node */
     gid_t group;        /* of the control socket; (gid_t)-1: none */
+    uid_t console;      /* the user of x400-admin; (uid_t)-1: none */
     struct log *log;
     struct io *io;
     struct store *store;

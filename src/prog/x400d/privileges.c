@@ -20,9 +20,11 @@ gid_t privileges_group(const char *name)
     return g ? g->gr_gid : (gid_t)-1;
 }
 
-bool privileges_has_user(const char *name)
+uid_t privileges_user(const char *name)
 {
-    return !name || getpwnam(name);
+    const struct passwd *user = getpwnam(name);
+
+    return user ? user->pw_uid : (uid_t)-1;
 }
 
 /* Of what the process has, only the one right that is needed later stays. */

@@ -11,8 +11,8 @@
 
 /* gid of a group; (gid_t)-1 when name is NULL or unknown. */
 gid_t privileges_group(const char *name);
-/* Does this machine have the user? NULL: yes. */
-bool privileges_has_user(const char *name);
+/* (uid_t)-1: this machine has no such user. */
+uid_t privileges_user(const char *name);
 /* Becomes the user, with its groups, for good; gives up every capability but that one if the
  * process is not root's afterwards, and the chance to gain others by execve(2). NULL: the user
  * stays. X4_EDENIED: not possible; text (size octets) says why. */

@@ -44,7 +44,7 @@ static void paths_are_matched(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct route_match match = {.id = 0};
 
-        assert_int_equal(admin_path_fits(cases[i].pattern, cases[i].path, &match), cases[i].fits);
+        assert_int_equal(api_path_fits(cases[i].pattern, cases[i].path, &match), cases[i].fits);
         if (cases[i].fits) {
             assert_string_equal(match.dn, cases[i].dn);
             assert_int_equal(match.id, cases[i].id);
@@ -62,7 +62,7 @@ static void long_names_are_refused(void **state)
     buf_text(&path, "/v1/objects");
     while (path.len <= strlen("/v1/objects") + ROUTE_DN_MAX)
         buf_text(&path, "/cn=0123456789");
-    assert_false(admin_path_fits("/v1/objects{dn}", buf_cstr(&path), &match));
+    assert_false(api_path_fits("/v1/objects{dn}", buf_cstr(&path), &match));
     buf_free(&path);
 }
 
@@ -76,9 +76,10 @@ static void rights_follow_methods(void **state)
     for (size_t i = 0; i < count; i++) {
         bool looks = strcmp(routes[i].method, "GET") == 0;
         bool private = strncmp(routes[i].path, "/v1/mailboxes{dn}", 17) == 0 ||
+                       strcmp(routes[i].path, "/v1/accounts") == 0 ||
                        strcmp(routes[i].path, "/v1/backup") == 0;
 
-        assert_int_equal(routes[i].right, looks && !private ? ADMIN_VIEW : ADMIN_CONTROL);
+        assert_int_equal(routes[i].rights == API_VIEW, looks && !private);
         assert_int_equal(routes[i].handler == NULL, routes[i].body == BODY_SUBMISSION);
         assert_true(strlen(routes[i].doc) > 5);
     }

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Matches the path of a request against that of a route. */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { ROUTE_DN_MAX = 512 };
+struct route_match {
+    char dn[ROUTE_DN_MAX + 1];
+    int64_t id;
+};
+
+/* In the pattern, {dn} stands for steps that contain '=', and {id} for digits. */
+bool api_path_fits(const char *pattern, const char *path, struct route_match *match);

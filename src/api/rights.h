@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Rights and roles. A route names the rights that it needs; x400-admin and x400d both check them.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+enum api_right {
+    API_VIEW = 1,      /* state, envelopes, events, the directory without passwords */
+    API_CONTENTS = 2,  /* mailboxes and the contents of messages */
+    API_OPERATE = 4,   /* act on queues, connectors and events; submit */
+    API_CONFIGURE = 8, /* change the directory, accounts included; export passwords */
+    API_CONSOLE = 16,  /* x400-admin itself: read the accounts, write the audit */
+    API_MAILBOX = API_CONTENTS | API_OPERATE,
+    API_EVERYTHING = API_VIEW | API_CONTENTS | API_OPERATE | API_CONFIGURE,
+};
+
+/* Rights of "viewer", "operator", "administrator" or "console"; 0: no such role. */
+unsigned api_role_rights(const char *role, bool contents);
+/* Who has the first of these rights, for a refusal: "the role operator". */
+const char *api_right_holder(unsigned rights);
+/* Of one right: "view". */
+const char *api_right_name(enum api_right right);

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Connectors and routes. Rows of api/routes.inc. */
+
+ROUTE(GET, "/v1/connectors", VIEW, NONE, JSON, admin_get_connectors,
+      "Connectors with their state", NO_PARAMS)
+ROUTE(GET, "/v1/connectors{dn}", VIEW, NONE, JSON, admin_get_connector,
+      "State of one connector", NO_PARAMS)
+ROUTE(POST, "/v1/connectors{dn}/open", OPERATE, NONE, JSON, admin_open_connector,
+      "Open an association now", NO_PARAMS)
+ROUTE(POST, "/v1/connectors{dn}/close", OPERATE, NONE, JSON, admin_close_connector,
+      "Release all associations", NO_PARAMS)
+ROUTE(POST, "/v1/connectors{dn}/enable", OPERATE, NONE, JSON, admin_enable_connector,
+      "Set enabled: true", NO_PARAMS)
+ROUTE(POST, "/v1/connectors{dn}/disable", OPERATE, NONE, JSON, admin_disable_connector,
+      "Set enabled: false", NO_PARAMS)
+ROUTE(GET, "/v1/associations", VIEW, NONE, JSON, admin_get_associations, "Open associations",
+      NO_PARAMS)
+ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,
+      "Where a message to this address would go, with every candidate",
+      {"address", "string", "O/R address"})
+ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
+      "Open a test association to a connector or host and return every step", NO_PARAMS)

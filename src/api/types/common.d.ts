@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// The bodies and answers of the API. The page is compiled against these types, tools/api-schemas
+// makes the schemas of the OpenAPI document from them, and the system tests check answers against it.
+declare namespace Api {
+  type Integer = number;
+  /** Milliseconds since 1970 UTC. */
+  type Instant = Integer;
+  /** A number of 64 bits as text, because JavaScript cannot hold it. */
+  type Id = string;
+  /** A distinguished name: /o=Acme/ou=London. */
+  type Dn = string;
+  type Priority = 'urgent' | 'normal' | 'non-urgent';
+
+  /** The wrong term of a filter, as the member "filter" of an error. */
+  interface FilterError {
+    /** Characters before the term. */
+    at: Integer;
+    length: Integer;
+    /** The field or value that may have been meant. */
+    meant: string | null;
+  }
+
+  interface FilterField {
+    name: string;
+    type: 'text' | 'word' | 'number' | 'size' | 'duration' | 'since' | 'until';
+    /** The values of a word. */
+    words: string[];
+    description: string;
+  }
+
+  /** Each file adds its routes. */
+  interface Routes {
+    'GET /v1/openapi.json': { answer: Record<string, unknown> };
+  }
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The filter language of the API, x400ctl and the Administrator:
+ *
+ *     connector:paris priority:urgent,normal -state:held age>10m to:"S=Smith; *" invoice
+ *
+ * All terms must hold. a,b means either, a leading - negates, "..." quotes (\" and \\ inside), and
+ * a word without a field is looked for in all texts. Each list has its own table of fields. */
+#pragma once
+
+#include "base/arena.h"
+
+enum { FILTER_TEXT_MAX = 2048, FILTER_VALUES_MAX = 64 };
+
+enum filter_type {
+    FILTER_TEXT,     /* field:a  contains a, in any case; field=a  is a; * stands for anything */
+    FILTER_WORD,     /* one of the field's words */
+    FILTER_NUMBER,   /* these three also with < <= > >= */
+    FILTER_SIZE,     /* 5M, as octets */
+    FILTER_DURATION, /* 10m, as milliseconds */
+    FILTER_SINCE, /* an instant at or after: -2h, yesterday, 2026-12-01, 2026-12-01T08:00 (UTC) */
+    FILTER_UNTIL, /* an instant before */
+};
+
+struct filter_field {
+    const char *name; /* NULL ends a table */
+    enum filter_type type;
+    const char *words; /* FILTER_WORD: "a|b" */
+    const char *doc;
+};
+
+struct filter_error {
+    size_t at, len; /* the wrong term, in characters */
+    char meant[32]; /* a similar field or word, or "" */
+    char text[512];
+};
+
+struct filter_source {
+    const char *text; /* NULL or empty: everything matches */
+    const struct filter_field *fields;
+    int64_t now_ms;
+};
+
+struct filter;
+struct filter_term;
+
+/* The filter lies in the arena. X4_ESYNTAX with error; X4_ENOMEM. */
+int filter_parse(const struct filter_source *source, struct arena *arena, const struct filter **out,
+                 struct filter_error *error);
+
+/* Whether the row's value of a field (its index in the table) satisfies the term: pass the value to
+ * filter_text() or filter_number(), or each of several until one does. No value: false. */
+typedef bool filter_test_fn(void *row, size_t field, const struct filter_term *term);
+bool filter_text(const struct filter_term *term, struct slice value); /* texts and words */
+bool filter_number(const struct filter_term *term, int64_t value);
+/* Terms are tested in the order of the table, so put cheap fields first. */
+bool filter_matches(const struct filter *filter, filter_test_fn *test, void *row);
+
+/* Whether matching may look at this field. */
+bool filter_uses(const struct filter *filter, size_t field);
+/* No row outside of since <= instant < until matches, so a scan can skip those. */
+void filter_period(const struct filter *filter, int64_t *since_ms, int64_t *until_ms);
+const char *filter_type_name(enum filter_type type);

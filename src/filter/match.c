@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tests rows against a parsed filter. */
+#include "base/ascii.h"
+#include "filter/term.h"
+
+/* The octet in lower case. Besides ASCII, this covers the letters of Latin-1 in UTF-8. */
+static uint8_t folded(struct slice s, size_t at)
+{
+    const uint8_t c = s.p[at];
+
+    if (c >= 0x80 && c <= 0x9e && c != 0x97 && at > 0 && s.p[at - 1] == 0xc3)
+        return c | 0x20;
+    return ascii_lower(c);
+}
+
+/* After a mismatch only the last * takes more, so no pattern needs exponential time. A pattern that
+ * need not match the whole text has an unwritten * at each end. */
+static bool fits(struct slice pattern, struct slice text, bool whole)
+{
+    size_t p = 0, t = 0, star_p = 0, star_t = 0;
+    bool star = !whole;
+
+    while (p < pattern.len || (whole && t < text.len)) {
+        if (p < pattern.len && pattern.p[p] == '*') {
+            star = true;
+            star_p = ++p;
+            star_t = t;
+        } else if (p < pattern.len && t < text.len && folded(pattern, p) == folded(text, t)) {
+            p++;
+            t++;
+        } else if (star && t < text.len) {
+            p = star_p;
+            t = ++star_t;
+        } else {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool filter_text(const struct filter_term *term, struct slice value)
+{
+    for (const struct filter_value *v = term->values; v && slice_present(value); v = v->next) {
+        if (fits(v->text, value, term->whole))
+            return true;
+    }
+    return false;
+}
+
+bool filter_number(const struct filter_term *term, int64_t value)
+{
+    for (const struct filter_value *v = term->values; v; v = v->next) {
+        const unsigned relation = value < v->number   ? FILTER_LESS
+                                  : value > v->number ? FILTER_GREATER
+                                                      : FILTER_EQUAL;
+
+        if (term->relation & relation)
+            return true;
+    }
+    return false;
+}
+
+static bool is_textual(const struct filter_field *field)
+{
+    return field->type == FILTER_TEXT || field->type == FILTER_WORD;
+}
+
+static bool holds(const struct filter *filter, const struct filter_term *term, filter_test_fn *test,
+                  void *row)
+{
+    struct filter_term word = *term;
+
+    if (term->field != FILTER_ANY_FIELD)
+        return test(row, term->field, term);
+    for (size_t i = 0; filter->fields[i].name; i++) {
+        word.whole = filter->fields[i].type == FILTER_WORD; /* "urgent" is not "non-urgent" */
+        if (is_textual(&filter->fields[i]) && test(row, i, &word))
+            return true;
+    }
+    return false;
+}
+
+bool filter_matches(const struct filter *filter, filter_test_fn *test, void *row)
+{
+    for (const struct filter_term *term = filter->terms; term; term = term->next) {
+        if (holds(filter, term, test, row) == term->negated)
+            return false;
+    }
+    return true;
+}
+
+bool filter_uses(const struct filter *filter, size_t field)
+{
+    for (const struct filter_term *term = filter->terms; term; term = term->next) {
+        if (term->field == field ||
+            (term->field == FILTER_ANY_FIELD && is_textual(&filter->fields[field])))
+            return true;
+    }
+    return false;
+}
+
+void filter_period(const struct filter *filter, int64_t *since_ms, int64_t *until_ms)
+{
+    *since_ms = 0;
+    *until_ms = INT64_MAX;
+    for (const struct filter_term *term = filter->terms; term; term = term->next) {
+        const int64_t instant = term->values->number;
+
+        if (term->field == FILTER_ANY_FIELD || term->negated || term->values->next)
+            continue;
+        if (filter->fields[term->field].type == FILTER_SINCE && instant > *since_ms)
+            *since_ms = instant;
+        if (filter->fields[term->field].type == FILTER_UNTIL && instant < *until_ms)
+            *until_ms = instant;
+    }
+}

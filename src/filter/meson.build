@@ -1,0 +1,4 @@
+lib_filter = static_library('filter', ['match.c', 'parse.c', 'quantity.c'],
+  include_directories: src_inc, dependencies: dep_lib_base)
+dep_lib_filter = declare_dependency(link_with: lib_filter, include_directories: src_inc,
+  dependencies: dep_lib_base)

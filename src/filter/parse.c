@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a filter, and says which term is wrong and why. */
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/words.h"
+#include "filter/term.h"
+
+#include <stdio.h>
+
+#define BLANKS  " \t\r\n"
+#define INSTANT "a time such as -2h, yesterday, 2026-12-01 or 2026-12-01T08:00 (UTC)"
+
+static const struct {
+    const char *name, *expected;
+    bool ordered;      /* takes < and > */
+    unsigned relation; /* of ':' */
+} types[] = {
+    [FILTER_TEXT] = {"text", "a text", false, FILTER_EQUAL},
+    [FILTER_WORD] = {"word", "a word", false, FILTER_EQUAL},
+    [FILTER_NUMBER] = {"number", "a number", true, FILTER_EQUAL},
+    [FILTER_SIZE] = {"size", "a size such as 500, 20K or 5M", true, FILTER_EQUAL},
+    [FILTER_DURATION] = {"duration", "a duration such as 30s, 10m, 2h or 1d", true, FILTER_EQUAL},
+    [FILTER_SINCE] = {"since", INSTANT, false, FILTER_GREATER | FILTER_EQUAL},
+    [FILTER_UNTIL] = {"until", INSTANT, false, FILTER_LESS},
+};
+
+static const struct filter_field any_field = {.name = "a term", .type = FILTER_TEXT};
+
+struct parser {
+    const struct filter_source *source;
+    struct arena *arena;
+    struct filter_error *error;
+    const char *term; /* where the present one begins */
+    const char *at;
+    unsigned values;
+};
+
+const char *filter_type_name(enum filter_type type)
+{
+    return types[type].name;
+}
+
+static size_t characters(const char *from, const char *to)
+{
+    size_t count = 0;
+
+    for (; from < to; from++)
+        count += ((uint8_t)*from & 0xc0) != 0x80;
+    return count;
+}
+
+__attribute__((format(printf, 2, 3))) static int refuse_term(struct parser *p, const char *format,
+                                                             ...)
+{
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(p->error->text, sizeof(p->error->text), format, args);
+    va_end(args);
+    p->error->at = characters(p->source->text, p->term);
+    p->error->len = characters(p->term, p->at + strcspn(p->at, BLANKS));
+    return X4_ESYNTAX;
+}
+
+/* typed is none of the words: lists them after the lead, and notes the nearest. */
+static int refuse_word(struct parser *p, const char *lead, const char *words, struct slice typed)
+{
+    const struct slice meant = words_nearest(words, typed);
+    struct buf list;
+    int error = X4_ENOMEM;
+
+    if (slice_present(meant))
+        snprintf(p->error->meant, sizeof(p->error->meant), "%.*s", SLICE_ARG(meant));
+    buf_init(&list, FILTER_TEXT_MAX);
+    words_print(words, &list);
+    if (slice_present(meant))
+        buf_printf(&list, "; did you mean %s?", p->error->meant);
+    if (lead && buf_cstr(&list))
+        error = refuse_term(p, "%s %s", lead, buf_cstr(&list));
+    buf_free(&list);
+    return error;
+}
+
+static int refuse_field(struct parser *p, struct slice name)
+{
+    const struct filter_field *field = p->source->fields;
+    const char *names = field->name;
+
+    while (names && (++field)->name)
+        names = arena_printf(p->arena, "%s|%s", names, field->name);
+    if (!names)
+        return X4_ENOMEM;
+    return refuse_word(p, arena_printf(p->arena, "there is no field %.*s: use", SLICE_ARG(name)),
+                       names, name);
+}
+
+static size_t find_field(const struct filter_field *fields, struct slice name)
+{
+    for (size_t i = 0; fields[i].name; i++) {
+        if (slice_eq_nocase(slice_str(fields[i].name), name))
+            return i;
+    }
+    return FILTER_ANY_FIELD;
+}
+
+/* Reads "field:", "field=", "field>=" and the like, if the term begins with it. */
+static int read_field(struct parser *p, struct filter_term *term)
+{
+    enum { ATTRIBUTE_MAX = 4 }; /* letters of S, OU, PRMD */
+    struct slice name = slice_make(p->at, 0);
+    const struct filter_field *field;
+    char sign;
+
+    while (ascii_is_alpha(name.p[name.len]) || name.p[name.len] == '-')
+        name.len++;
+    sign = p->at[name.len];
+    if (name.len == 0 || !sign || !strchr(":=<>", sign))
+        return X4_OK;
+    term->field = find_field(p->source->fields, name);
+    if (term->field == FILTER_ANY_FIELD) /* S=Smith is part of an address */
+        return sign == '=' && name.len <= ATTRIBUTE_MAX ? X4_OK : refuse_field(p, name);
+    field = &p->source->fields[term->field];
+    p->at += name.len + 1;
+    term->whole = sign == '=' || field->type == FILTER_WORD;
+    term->relation = types[field->type].relation;
+    if (sign != '<' && sign != '>')
+        return field->type == FILTER_DURATION
+                   ? refuse_term(p, "%s takes < or >, as in %s>10m", field->name, field->name)
+                   : X4_OK;
+    if (!types[field->type].ordered)
+        return refuse_term(p, "%s takes no %c: write %s:", field->name, sign, field->name);
+    term->relation = sign == '<' ? FILTER_LESS : FILTER_GREATER;
+    if (*p->at == '=') {
+        term->relation |= FILTER_EQUAL;
+        p->at++;
+    }
+    return X4_OK;
+}
+
+/* Up to a comma or a blank outside of quotes. False: a quote is not closed. */
+static bool read_text(struct parser *p, char *to)
+{
+    bool quoted = false;
+
+    for (; *p->at && (quoted || !strchr("," BLANKS, *p->at)); p->at++) {
+        if (*p->at == '"')
+            quoted = !quoted;
+        else if (quoted && *p->at == '\\' && (p->at[1] == '"' || p->at[1] == '\\'))
+            *to++ = *++p->at;
+        else
+            *to++ = *p->at;
+    }
+    *to = '\0';
+    return !quoted;
+}
+
+static int read_value(struct parser *p, struct filter_term *term)
+{
+    const struct filter_field *field =
+        term->field == FILTER_ANY_FIELD ? &any_field : &p->source->fields[term->field];
+    struct filter_value *value = arena_alloc(p->arena, sizeof(*value));
+    char text[FILTER_TEXT_MAX + 1];
+
+    if (!value)
+        return X4_ENOMEM;
+    if (!read_text(p, text))
+        return refuse_term(p, "the closing quote is missing");
+    /* An empty value would match everything, and orders act on what matches. */
+    if (!*text)
+        return refuse_term(p, "%s needs a value", field->name);
+    if (++p->values > FILTER_VALUES_MAX)
+        return refuse_term(p, "a filter has at most %d values", FILTER_VALUES_MAX);
+    if (field->type == FILTER_WORD && words_index(field->words, text) < 0)
+        return refuse_word(p, arena_printf(p->arena, "%s must be", field->name), field->words,
+                           slice_str(text));
+    if (field->type > FILTER_WORD &&
+        !filter_read_quantity(field->type, text, p->source->now_ms, &value->number))
+        return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);
+    value->text = arena_dup(p->arena, slice_str(text));
+    value->next = term->values;
+    term->values = value;
+    return slice_present(value->text) ? X4_OK : X4_ENOMEM;
+}
+
+static int read_term(struct parser *p, struct filter *filter)
+{
+    struct filter_term *term = arena_alloc(p->arena, sizeof(*term)), **place = &filter->terms;
+    int error;
+
+    if (!term)
+        return X4_ENOMEM;
+    p->term = p->at;
+    term->field = FILTER_ANY_FIELD;
+    term->negated = *p->at == '-';
+    p->at += term->negated;
+    error = read_field(p, term);
+    if (!error)
+        error = read_value(p, term);
+    while (!error && *p->at == ',') {
+        p->at++;
+        error = read_value(p, term);
+    }
+    while (*place && (*place)->field <= term->field)
+        place = &(*place)->next;
+    term->next = *place;
+    *place = term;
+    return error;
+}
+
+int filter_parse(const struct filter_source *source, struct arena *arena, const struct filter **out,
+                 struct filter_error *error)
+{
+    struct parser p = {.source = source, .arena = arena, .error = error};
+    struct filter *filter = arena_alloc(arena, sizeof(*filter));
+
+    *out = NULL;
+    *error = (struct filter_error){.at = 0};
+    if (!filter)
+        return X4_ENOMEM;
+    filter->fields = source->fields;
+    p.term = p.at = source->text ? source->text : "";
+    if (strlen(p.at) > FILTER_TEXT_MAX)
+        return refuse_term(&p, "a filter has at most %d octets", FILTER_TEXT_MAX);
+    for (p.at += strspn(p.at, BLANKS); *p.at; p.at += strspn(p.at, BLANKS)) {
+        const int result = read_term(&p, filter);
+
+        if (result)
+            return result;
+    }
+    *out = filter;
+    return X4_OK;
+}

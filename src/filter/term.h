@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A parsed filter. */
+#pragma once
+
+#include "filter/filter.h"
+
+#define FILTER_ANY_FIELD SIZE_MAX
+
+enum { FILTER_LESS = 1, FILTER_EQUAL = 2, FILTER_GREATER = 4 };
+
+struct filter_value {
+    const struct filter_value *next;
+    struct slice text;
+    int64_t number;
+};
+
+struct filter_term {
+    struct filter_term *next;
+    size_t field;
+    bool negated;
+    bool whole;        /* texts: a part is not enough */
+    unsigned relation; /* numbers: how the row's value may compare with the term's */
+    const struct filter_value *values;
+};
+
+struct filter {
+    const struct filter_field *fields;
+    struct filter_term *terms; /* ordered by field */
+};
+
+/* Reads the value of a field that is neither text nor word. */
+bool filter_read_quantity(enum filter_type type, const char *text, int64_t now_ms, int64_t *out);
