@@ -42,6 +42,8 @@ CASES = (
     *(Case(Quality(trip, 2000), *FAST) for trip in (50, 150, 600)),
     *(Case(Quality(trip, 64), *MODEM) for trip in (50, 150, 600)),
     *(Case(Quality(trip, 20000, 10), *FAST) for trip in (50, 150, 600)),
+    Case(Quality(150, 2000, 10), *FAST),
+    Case(Quality(150, 64, 10), *MODEM),
 )
 QUICK = (Case(Quality(600, 20000), Load(40, KIB), Load(1, 5 * MIB)),)
 
@@ -54,8 +56,18 @@ def enter(namespace: str) -> None:
             raise OSError(ctypes.get_errno(), f'cannot enter {namespace}')
 
 
+def await_sent(log: pathlib.Path, messages: int) -> float:
+    """When the relay has logged that the far end has acknowledged so many."""
+    end = time.monotonic() + x400.TIMEOUT
+    while log.read_bytes().count(b' sent to ') < messages:
+        if time.monotonic() > end:
+            raise RuntimeError(f'x400d has not sent {messages} messages')
+        time.sleep(0.01)
+    return time.monotonic()
+
+
 def over_x400(build: pathlib.Path, directory: pathlib.Path, line: Line, load: Load) -> float:
-    """Seconds from the first octet of the source to the last one at the far end."""
+    """Seconds from the start of the source until the relay logs the last message, as for Postfix."""
     with x400.Relay(build, directory, line=line) as relay:
         sink = subprocess.Popen([*line.on('far'), *map(str, relay.command(
             *relay.taking(), '-m', load.messages, '--wait', 300))], stdout=subprocess.PIPE)
@@ -65,9 +77,10 @@ def over_x400(build: pathlib.Path, directory: pathlib.Path, line: Line, load: Lo
             start = time.monotonic()
             relay.load(*relay.sending(load.messages), '-s', load.size, '-c',
                        min(4, load.messages))
+            end = await_sent(relay.mta.log, load.messages)
             if sink.wait(600):
                 raise RuntimeError(f'x400load: {sink.stdout.read().decode()}')
-            return time.monotonic() - start
+            return end - start
         finally:
             sink.kill()
             sink.wait()
@@ -119,7 +132,7 @@ def shown(cell: dict[str, Any], system: str) -> str:
         return '-'
     if cell['messages'] > 1:
         return f'{cell["messages"] / cell[system]:.1f}/s'
-    return f'{cell[system]:.1f} s'
+    return f'{cell[system]:.2f} s'
 
 
 def text(result: dict[str, Any]) -> str:
