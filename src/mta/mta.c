@@ -140,6 +140,7 @@ static bool load_item(void *ctx, const struct store_queued *row)
     item->rank = (uint8_t)mta_rank_of(row->object.kind, row->object.priority);
     /* it may have been in transfer when the last run ended */
     item->in_doubt = queue != mta->deferred && queue != mta->quarantine;
+    item->too_long_at_start = queue->limit_at_start && item->content_len > queue->limit_at_start;
     item->form = mta_recipients_form(row->item.recipients);
     mta_item_add(mta, item, queue,
                  row->item.state == STORE_HELD       ? MTA_PLACE_HELD
@@ -150,8 +151,17 @@ static bool load_item(void *ctx, const struct store_queued *row)
 
 int mta_load(struct mta *mta)
 {
-    int error = store_scan_items(mta->store, load_item, mta);
+    struct mta_next_hop hop;
+    int error;
 
+    LIST_EACH(it, &mta->queues)
+    {
+        struct mta_queue *queue = LIST_ITEM(it, struct mta_queue, link);
+
+        if (*queue->dn == '/' && mta_describe_next_hop(mta, queue->dn, &hop))
+            queue->limit_at_start = hop.size_limit;
+    }
+    error = store_scan_items(mta->store, load_item, mta);
     if (error == X4_ENOTFOUND)
         error = X4_OK;
     mta_run_batch(mta); /* a crash may have interrupted this */

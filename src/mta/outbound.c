@@ -113,10 +113,11 @@ struct unfit {
     struct mta_failed failed;
 };
 
-/* After a start every item is in doubt; those that no transfer has failed for hardly are. */
+/* After a start every item is in doubt. But one that was above the limit then, and for which no
+ * transfer has failed, was hardly being sent. */
 static bool was_sent(const struct mta_item *item)
 {
-    return item->in_doubt && (item->attempts > 0 || item->refusals > 0);
+    return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
 }
 
 /* The limit may be lower than at the first transfer. An item in doubt is sent again whatever its

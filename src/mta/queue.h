@@ -47,8 +47,9 @@ struct mta_item {
     uint8_t place;      /* enum mta_place */
     uint8_t taken_from; /* enum mta_place: before it was taken */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
-    uint8_t form;  /* of the copy that it may have, see mta_peer_form(); 0: unknown */
-    uint8_t denials;                /* how often the peer has refused that copy */
+    bool too_long_at_start; /* for the size limit of its connector */
+    uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
+    uint8_t denials;        /* how often the peer has refused that copy */
     uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
 };
@@ -97,6 +98,7 @@ struct mta_queue {
     char *dn;                        /* of the connector */
     const struct mta_queue_ops *ops; /* NULL while no connector serves it */
     void *ctx;
+    uint64_t limit_at_start; /* the size limit of the connector then; 0: none */
     struct list ready[MTA_RANKS];
     struct list waiting; /* by next_ms, earliest first */
     struct list held;

@@ -112,10 +112,20 @@ static bool has_ended(const struct case_ *c)
            c->broken > SIM_NO_MEMBER;
 }
 
+/* It was given up in doubt, and its originator has sent it once more. Dropping that copy could lose
+ * the message. */
+static unsigned copies_asked_for(const struct case_ *c)
+{
+    return c->fate->resumed && c->fate->failed && is_true_of_all(c->world, "patience")
+               ? 1 + c->letter->agains
+               : 1;
+}
+
 static bool is_delivered_once(const struct case_ *c)
 {
     if (c->robot)
-        return c->fate->delivered <= 1 || has_other_octets(c->world) || is_denied(c);
+        return c->fate->delivered <= copies_asked_for(c) || has_other_octets(c->world) ||
+               is_denied(c);
     return c->fate->delivered <= (c->probe ? 0u : 1u);
 }
 

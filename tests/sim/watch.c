@@ -45,7 +45,7 @@ static void check_turn(struct sim_world *world, const struct sim_node *n, const 
 
 static bool was_sent(const struct mta_item *item)
 {
-    return item->in_doubt && (item->attempts > 0 || item->refusals > 0);
+    return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
 }
 
 /* Reports are as long as they are, and what the peer may have already is offered again whatever the
