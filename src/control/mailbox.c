@@ -35,9 +35,15 @@ struct entries {
     struct buf *out;
 };
 
+static json_t *id_json(int64_t id)
+{
+    return json_pack("{s:I, s:o}", "entry", (json_int_t)id, "id",
+                     json_sprintf("%lld", (long long)id));
+}
+
 static void show_times(json_t *out, const struct store_delivery *d)
 {
-    json_object_set_new(out, "entry", json_integer((json_int_t)d->id));
+    json_object_update_new(out, id_json(d->id));
     json_object_set_new(out, "delivered-ms", json_integer((json_int_t)d->delivered_ms));
     json_object_set_new(out, "read", json_boolean(d->read));
 }
@@ -248,8 +254,7 @@ static void change_entry(const struct control_request *q)
 
     arena_init(&arena, CONTROL_ARENA);
     if (find_entry(q, &arena, &d) == X4_OK) {
-        struct control_wait *w =
-            control_wait_new(q->reply, json_pack("{s:I}", "entry", (json_int_t)q->id));
+        struct control_wait *w = control_wait_new(q->reply, id_json(q->id));
         struct store_txn *txn = w ? store_begin(control_store(q->c)) : NULL;
 
         if (!txn) {

@@ -1,2 +1,161 @@
 // SPDX-License-Identifier: Apache-2.0
-declare namespace Api {}
+declare namespace Api {
+  type ReportRequest = 'none' | 'non-delivery' | 'delivery';
+
+  /** A global domain identifier. */
+  interface TraceDomain {
+    country: string;
+    admd: string;
+    prmd?: string;
+  }
+
+  interface TraceElement {
+    domain: TraceDomain;
+    /** In the internal trace only. */
+    'mta-name'?: string;
+    'arrival-ms': Instant | null;
+    action: 'relayed' | 'rerouted';
+    /** The domain or MTA that was tried before rerouting. */
+    attempted?: TraceDomain | string;
+    'deferred-ms'?: Instant;
+    redirected?: true;
+    'dl-operation'?: true;
+  }
+
+  interface EnvelopeRecipient {
+    address: string;
+    number: Integer;
+    /** False: another MTA takes care of this recipient. */
+    responsible: boolean;
+    report: ReportRequest;
+    /** The member that cannot be read. */
+    malformed?: string;
+  }
+
+  /** What a report says about one recipient. */
+  interface ReportResult {
+    address: string;
+    number: Integer;
+    delivered: boolean;
+    'delivery-ms'?: Instant | null;
+    reason?: Integer;
+    'reason-text'?: string;
+    diagnostic?: Integer;
+    'diagnostic-text'?: string;
+    supplementary?: string;
+    /** The recipient before a redirection. */
+    intended?: string;
+    /** In the queue: the originator asked for this result, not only its MTA. */
+    'for-originator'?: boolean;
+  }
+
+  /** What a list shows of an envelope. All members are absent if it cannot be read. */
+  interface EnvelopeSummary {
+    kind?: string;
+    'mts-id'?: string;
+    'content-length'?: Integer;
+    originator?: string;
+    priority?: Priority;
+    'content-type'?: string;
+    /** Of a report: the message or probe that it is about. */
+    'subject-mts-id'?: string;
+    results?: ReportResult[];
+  }
+
+  /** The envelope of a message or probe, or a report. */
+  interface Envelope extends EnvelopeSummary {
+    'arrival-ms'?: Instant;
+    /** The connector or mailbox that it came from; empty if it was made here. */
+    source?: string;
+    /** The same as source. */
+    from?: string;
+    recipients?: EnvelopeRecipient[];
+    /** Of a report. */
+    destination?: string;
+    trace?: TraceElement[];
+    'internal-trace'?: TraceElement[];
+    extensions?: string[];
+    'disclose-recipients'?: boolean;
+    'encoded-information-types'?: string[];
+    'deferred-until-ms'?: Instant | null;
+    'content-identifier'?: string;
+    /** Why it is in quarantine. */
+    problem?: string;
+  }
+
+  interface Mailbox {
+    mailbox: Dn;
+    name: string;
+    'display-name'?: string;
+    /** The first of its addresses. */
+    address?: string;
+    entries: Integer;
+    unread: Integer;
+  }
+
+  interface MailboxPage {
+    items: Mailbox[];
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+
+  interface EntryId {
+    id: Id;
+    /** The same as a number of 64 bits. */
+    entry: Integer;
+  }
+
+  interface EntryState extends EntryId {
+    'delivered-ms': Instant;
+    read: boolean;
+  }
+
+  interface EntrySummary extends EntryState, EnvelopeSummary {}
+
+  interface Entry extends EntryState, Envelope {
+    'this-recipient'?: EnvelopeRecipient;
+  }
+
+  interface EntryPage {
+    items: EntrySummary[];
+    /** The cursor of the next page; null at the end. A page of a search can be short or empty before the end. */
+    next: string | null;
+  }
+
+  interface Submission {
+    originator: string;
+    recipients: { address: string; report?: ReportRequest; audited?: boolean }[];
+    priority?: Priority;
+    /** p2, p22, unidentified, external, edi, voice, or an object identifier. */
+    'content-type'?: string;
+    'content-identifier'?: string;
+    'encoded-information-types'?: string[];
+    'content-length'?: Integer;
+    'deferred-until-ms'?: Instant;
+    'latest-delivery-ms'?: Instant;
+    'disclose-recipients'?: boolean;
+    'conversion-prohibited'?: boolean;
+    'alternate-recipient-allowed'?: boolean;
+    'return-content'?: boolean;
+  }
+
+  interface MessageSubmission extends Submission {
+    /** In base64. */
+    content: string;
+  }
+
+  interface Submitted {
+    'mts-id': string;
+  }
+
+  interface Routes {
+    'POST /v1/messages': { body: MessageSubmission; answer: Submitted };
+    'POST /v1/probes': { body: Submission; answer: Submitted };
+    'GET /v1/mailboxes': { answer: Mailbox[] };
+    'GET /v1/mailboxes{dn}': { answer: EntrySummary[] };
+    'GET /v1/mailboxes{dn}/{id}': { answer: Entry };
+    'DELETE /v1/mailboxes{dn}/{id}': { answer: EntryId };
+    'POST /v1/mailboxes{dn}/{id}/read': { answer: EntryId };
+    'POST /v1/mailboxes{dn}/{id}/unread': { answer: EntryId };
+  }
+}
