@@ -24,28 +24,32 @@ static const char *const trace_values[] = {"auto", "send", "strip", NULL};
 static const char *const extension_values[] = {"auto", "all", "explicit", "critical", NULL};
 static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
 
-/* One attribute: name, type, min, max, default as JSON, unit, reload, flags, doc. */
-#define A(n, t, lo, hi, d, u, r, f, text)                                                          \
+/* One attribute: name, type, min, max, default as JSON, unit, reload, flags, doc; then, if it has
+ * them, .page, .group, .label and .example. The rows are in the order of the property pages: .page
+ * begins a page, .group a group within it. */
+#define A(n, t, lo, hi, d, u, r, f, ...)                                                           \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = (u),          \
-        .reload = CONF_##r, .flags = (f), .doc = (text)                                            \
+        .reload = CONF_##r, .flags = (f), .doc = __VA_ARGS__                                       \
     }
-#define CHOICE(n, t, v, d, r, f, text)                                                             \
+#define CHOICE(n, t, v, d, r, f, ...)                                                              \
     {                                                                                              \
         .name = (n), .type = CONF_##t, .values = (v), .def = (d), .unit = "", .reload = CONF_##r,  \
-        .flags = (f), .doc = (text)                                                                \
+        .flags = (f), .doc = __VA_ARGS__                                                           \
     }
-#define REFERENCE(n, c, r, f, text)                                                                \
+#define REFERENCE(n, c, r, f, ...)                                                                 \
     {                                                                                              \
         .name = (n), .type = CONF_DN, .refers = CONF_##c, .unit = "", .reload = CONF_##r,          \
-        .flags = (f), .doc = (text)                                                                \
+        .flags = (f), .doc = __VA_ARGS__                                                           \
     }
 
 /* Attributes that mta-defaults sets for the site and a connector can override. One list serves
- * both, so that they have the same limits and defaults. f: additional flags. */
-#define TRANSFER_ATTRIBUTES(f)                                                                     \
+ * both, so that they have the same limits and defaults. f: additional flags; p: the page that
+ * they begin, or NULL. */
+#define TRANSFER_ATTRIBUTES(f, p)                                                                  \
     A("checkpoint-size", INT, 0, LIMIT_CHECKPOINT_KIB, "30", "KiB", NEXT, f,                       \
-      "Data between two checkpoints of a transfer; 0 = no checkpoints"),                           \
+      "Data between two checkpoints of a transfer; 0 = no checkpoints", .page = (p),               \
+      .group = "Reliable transfer"),                                                               \
         A("window-size", INT, 1, LIMIT_WINDOW, "64", "", NEXT, f,                                  \
           "Maximum number of checkpoints that the receiver has not acknowledged yet"),             \
         A("recovery-timeout", INT, 1, SECONDS_MAX, "60", "s", LIVE, f,                             \
@@ -53,7 +57,8 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "wait is 1 s"),                                                                          \
         A("max-open-retries", INT, 0, 100000, NULL, "", LIVE, f,                                   \
           "Failed attempts to open an association before messages are returned; absent = "         \
-          "unlimited: messages wait until they expire"),                                           \
+          "unlimited: messages wait until they expire",                                            \
+          .group = "Retries"),                                                                     \
         A("max-transfer-retries", INT, 0, 1000, "2", "", LIVE, f,                                  \
           "Failed attempts to transfer a message over an open association before it is returned"), \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
@@ -61,191 +66,231 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \
           "Time between attempts to transfer a message"),                                          \
         A("association-lifetime", INT, 0, SECONDS_MAX, "300", "s", LIVE, f,                        \
-          "How long an idle association is kept open"),                                            \
+          "How long an idle association is kept open", .group = "Associations"),                   \
         A("disconnect-timeout", INT, 1, SECONDS_MAX, "120", "s", NEXT, f,                          \
           "How long to wait for an association to be released"),                                   \
         A("threshold", INT, 1, MESSAGES_MAX, "50", "messages", LIVE, f,                            \
           "Queued messages per association: when there are more, another association is opened"),  \
         A("transfer-timeout-urgent", INT, 1, 1000000, "1000", "s/KiB", NEXT, f,                    \
-          "Time allowed for each KiB of an urgent message"),                                       \
+          "Time allowed for each KiB of an urgent message", .group = "Transfer timeouts",          \
+          .label = "Urgent messages"),                                                             \
         A("transfer-timeout-normal", INT, 1, 1000000, "2000", "s/KiB", NEXT, f,                    \
-          "Time allowed for each KiB of a normal message"),                                        \
+          "Time allowed for each KiB of a normal message", .label = "Normal messages"),            \
         A("transfer-timeout-non-urgent", INT, 1, 1000000, "3000", "s/KiB", NEXT, f,                \
-          "Time allowed for each KiB of a non-urgent message")
+          "Time allowed for each KiB of a non-urgent message", .label = "Non-urgent messages")
+
+#define NOTE                                                                                       \
+    A("note", TEXT, 0, 1024, NULL, "", LIVE, 0, "Free text for the people who run the MTA",        \
+      .page = "Details")
 
 static const struct conf_attribute organization_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
+    NOTE,
 };
 
 static const struct conf_attribute site_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     A("gdi", GDI, 0, 0, NULL, "", LIVE, 0,
-      "Global domain identifier of the site, for servers that have none of their own"),
+      "Global domain identifier of the site, for servers that have none of their own",
+      .label = "Global domain identifier"),
+    NOTE,
 };
 
 static const struct conf_attribute defaults_attributes[] = {
-    TRANSFER_ATTRIBUTES(0),
+    TRANSFER_ATTRIBUTES(0, "Messaging Defaults"),
+    NOTE,
 };
 
 static const struct conf_attribute server_attributes[] = {
     A("mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, CONF_REQUIRED,
-      "Name of this MTA in binds and trace information"),
+      "Name of this MTA in binds and trace information", .example = "LONDON"),
     A("mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
       "Password that this MTA sends in binds; absent = none"),
     A("gdi", GDI, 0, 0, NULL, "", NEXT, 0,
-      "Global domain identifier in trace information and MTS identifiers; absent = the site's"),
+      "Global domain identifier in trace information and MTS identifiers; absent = the site's",
+      .label = "Global domain identifier"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content that this MTA transfers or delivers; larger messages are returned; 0 = no "
       "limit"),
-    A("message-timeout-urgent", INT, 1, AGE_MAX, "2880", "min", LIVE, 0,
-      "Age at which an urgent message is returned"),
-    A("message-timeout-normal", INT, 1, AGE_MAX, "10080", "min", LIVE, 0,
-      "Age at which a normal message is returned"),
-    A("message-timeout-non-urgent", INT, 1, AGE_MAX, "14400", "min", LIVE, 0,
-      "Age at which a non-urgent message is returned"),
     A("returned-content-limit", INT, 0, KIB_MAX, "1024", "KiB", LIVE, 0,
       "Largest content that is returned with a non-delivery report; 0 = never return it"),
     REFERENCE("dead-letter-mailbox", MAILBOX, LIVE, 0,
               "Mailbox for messages that can be neither delivered nor returned; absent = they are "
-              "discarded"),
+              "discarded",
+              .label = "Dead-letter mailbox"),
     A("share-address-space", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Route unknown recipients in the domain, organization and organizational units of a mailbox "
-      "to other MTAs instead of returning the message"),
-    A("max-associations", INT, 1, 100000, "1000", "", LIVE, 0,
-      "Maximum number of associations of all connectors together"),
-    A("max-connections", INT, 1, 100000, "2000", "", LIVE, 0,
-      "Maximum number of TCP connections to all stacks together, from known and unknown hosts"),
-    A("max-unbound", INT, 1, 100000, "256", "", LIVE, 0,
-      "Maximum number of connections without a bind from hosts that no connector lists; a new one "
-      "closes the oldest"),
-    A("max-unbound-per-source", INT, 1, 100000, "32", "", LIVE, 0,
-      "Maximum number of connections without a bind from one IPv4 address or IPv6 /64; for peers "
-      "listed in a connector at least as many as their associations"),
-    A("bind-failures", INT, 0, 100000, "10", "", LIVE, 0,
-      "Failed binds after which connections from the same source are rejected for a "
-      "while; 0 = never"),
-    A("bind-block", INT, 1, SECONDS_MAX, "10", "s", LIVE, 0,
-      "How long connections from such a source are rejected; each further failure doubles it"),
-    A("bind-block-max", INT, 1, SECONDS_MAX, "600", "s", LIVE, 0,
-      "Longest time for which connections from a source are rejected"),
-    A("receive-memory", INT, 1, KIB_MAX, "256", "MiB", LIVE, 0,
-      "Memory for partially received messages; above three quarters of it, new transfers have to "
-      "wait, and above all of it, associations that use most are aborted"),
-    A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
-      "How long opening an association may take, from the TCP connection to the bind"),
-    A("answer-timeout", INT, 1, 3600, "120", "s", NEXT, 0,
-      "How long a peer may take to respond on an open association"),
-    A("stop-timeout", INT, 0, 3600, "30", "s", LIVE, 0,
-      "How long x400d waits for transfers in progress when it stops"),
-    A("minimum-rate", INT, 0, 1000000, "20", "octets/s", LIVE, 0,
-      "Lowest rate at which a peer may send, on average over 5 minutes; slower transfers are "
-      "aborted; 0 = no limit"),
-    A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
-      "Queue length that is reported as a backlog; 0 = never"),
-    A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
-      "Free space below which new messages are refused"),
+      "Other MTAs have recipients with the same domain, organization and units as mailboxes here; "
+      "true = such an address without a mailbox is routed, false = it is returned as unknown"),
+    A("message-timeout-urgent", INT, 1, AGE_MAX, "2880", "min", LIVE, 0,
+      "Age at which an urgent message is returned", .page = "Lifetimes", .group = "Messages",
+      .label = "Urgent messages"),
+    A("message-timeout-normal", INT, 1, AGE_MAX, "10080", "min", LIVE, 0,
+      "Age at which a normal message is returned", .label = "Normal messages"),
+    A("message-timeout-non-urgent", INT, 1, AGE_MAX, "14400", "min", LIVE, 0,
+      "Age at which a non-urgent message is returned", .label = "Non-urgent messages"),
     A("duplicate-memory", INT, 1, 365, "14", "d", LIVE, 0,
       "How long received messages are remembered, to recognise duplicates; a peer may resend a "
-      "message after days"),
+      "message after days",
+      .group = "Records"),
     A("tracking-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long tracking records are kept"),
     A("event-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long events are kept in the store"),
     A("keep-message-events", BOOL, 0, 0, "false", "", LIVE, 0,
       "Also keep the events of each message in the store; they are always in the log, and tracking "
       "has the same information"),
+    A("max-associations", INT, 1, 100000, "1000", "", LIVE, 0,
+      "Maximum number of associations of all connectors together", .page = "Limits",
+      .group = "Connections"),
+    A("max-connections", INT, 1, 100000, "2000", "", LIVE, 0,
+      "Maximum number of TCP connections to all stacks together, from known and unknown hosts"),
+    A("max-unbound", INT, 1, 100000, "256", "", LIVE, 0,
+      "Maximum number of connections without a bind from hosts that no connector lists; a new one "
+      "closes the oldest",
+      .label = "Max unbound connections"),
+    A("max-unbound-per-source", INT, 1, 100000, "32", "", LIVE, 0,
+      "Maximum number of connections without a bind from one IPv4 address or IPv6 /64; for peers "
+      "listed in a connector at least as many as their associations"),
+    A("bind-failures", INT, 0, 100000, "10", "", LIVE, 0,
+      "Failed binds after which connections from the same source are rejected for a while; 0 = "
+      "never",
+      .group = "Failed binds"),
+    A("bind-block", INT, 1, SECONDS_MAX, "10", "s", LIVE, 0,
+      "How long connections from such a source are rejected; each further failure doubles it",
+      .label = "First block"),
+    A("bind-block-max", INT, 1, SECONDS_MAX, "600", "s", LIVE, 0,
+      "Longest time for which connections from a source are rejected", .label = "Longest block"),
+    A("receive-memory", INT, 1, KIB_MAX, "256", "MiB", LIVE, 0,
+      "Memory for partially received messages; above three quarters of it, new transfers have to "
+      "wait, and above all of it, associations that use most are aborted",
+      .group = "Resources"),
+    A("minimum-rate", INT, 0, 1000000, "20", "octets/s", LIVE, 0,
+      "Lowest rate at which a peer may send, on average over 5 minutes; slower transfers are "
+      "aborted; 0 = no limit"),
+    A("minimum-free-disk", INT, 0, KIB_MAX, "10", "MiB", LIVE, 0,
+      "Free space below which new messages are refused"),
+    A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
+      "Queue length that is reported as a backlog; 0 = never"),
+    A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
+      "How long opening an association may take, from the TCP connection to the bind",
+      .page = "Timers"),
+    A("answer-timeout", INT, 1, 3600, "120", "s", NEXT, 0,
+      "How long a peer may take to respond on an open association"),
+    A("stop-timeout", INT, 0, 3600, "30", "s", LIVE, 0,
+      "How long x400d waits for transfers in progress when it stops"),
+    NOTE,
 };
 
 static const struct conf_attribute stack_attributes[] = {
     A("local-addresses", ADDRESSES, 0, 32, "[]", "", REOPEN, 0,
-      "Addresses to listen on and to connect from; none = all"),
+      "Addresses to listen on and to connect from; none = all", .example = "192.0.2.10"),
     A("port", INT, 0, 65535, "102", "", REOPEN, 0,
       "TCP port to listen on; 0 = chosen by the system and shown by x400ctl status"),
-    A("t-selector", SELECTOR, 0, 32, NULL, "octets", LIVE, 0,
-      "Called transport selector that peers must use; absent = any"),
-    A("s-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
-      "Called session selector; peers that call another one are rejected; absent = any"),
-    A("p-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
-      "Called presentation selector; peers that call another one are rejected; absent = any"),
     A("freebind", BOOL, 0, 0, "false", "", REOPEN, 0,
-      "Listen on addresses that this machine does not have yet, as on a standby node of a cluster"),
+      "Listen on addresses that this machine does not have yet, as on a standby node of a cluster",
+      .label = "Listen on absent addresses"),
     A("tpdu-size", INT, 128, LIMIT_TPDU_DEFAULT, "65531", "octets", NEXT, 0,
       "Largest TPDU size to propose and accept"),
+    A("t-selector", SELECTOR, 0, 32, NULL, "octets", LIVE, 0,
+      "Called transport selector that peers must use; absent = any", .page = "Selectors",
+      .label = "T-selector", .example = "X400"),
+    A("s-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
+      "Called session selector; peers that call another one are rejected; absent = any",
+      .label = "S-selector"),
+    A("p-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
+      "Called presentation selector; peers that call another one are rejected; absent = any",
+      .label = "P-selector"),
+    NOTE,
 };
 
 static const struct conf_attribute connector_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
-      "false = messages stay in the queue, and associations from this MTA are rejected"),
+      "false = messages stay in the queue, and associations from the other MTA are rejected"),
     REFERENCE("stack", STACK, LIVE, CONF_REQUIRED,
-              "Transport stack for associations with this MTA"),
+              "Transport stack for associations with the other MTA"),
     A("remote-mta-name", IA5, 1, LIMIT_MTA_NAME, NULL, "", NEXT, CONF_REQUIRED,
-      "Name that the other MTA must send in its bind; case is ignored"),
+      "Name that the other MTA must send in its bind; case is ignored", .example = "PARIS"),
     A("remote-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
       "Password that the other MTA must send in its bind; absent = it must send none"),
-    A("local-mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, 0,
-      "Name to send to this MTA; absent = the server's mta-name"),
-    A("local-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
-      "Password to send to this MTA; absent = the server's mta-password"),
-    A("remote-hosts", HOSTS, 0, 64, "[]", "", LIVE, 0,
-      "Host names, addresses and prefixes of the other MTA: where to connect to, in this order, "
-      "and where its connections may come from"),
-    A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
-    A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, 0,
-      "Address to connect from; absent = one of the stack's"),
-    A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
-      "Called transport selector of the other MTA"),
-    A("outgoing-s-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Called session selector of the other MTA; not used with 1984 and 1988-x410"),
-    A("outgoing-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Called presentation selector of the other MTA; only used with 1988-normal"),
-    A("incoming-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
-      "Calling transport selector of the other MTA; absent = outgoing-t-selector"),
-    A("incoming-s-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Calling session selector of the other MTA; absent = outgoing-s-selector"),
-    A("incoming-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
-      "Calling presentation selector of the other MTA; absent = outgoing-p-selector"),
-    CHOICE("identify-by", FLAGS, evidence_values, "[\"address\",\"mta-name\",\"password\"]", NEXT,
-           0, "What must match for an incoming association to belong to this connector"),
-    CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
-           "Protocol of outgoing associations; incoming ones use the protocol that the peer chose"),
-    A("two-way-alternate", BOOL, 0, 0, "false", "", NEXT, 0,
-      "Both MTAs may send over one association; false = only the one that opened it"),
     CHOICE("schedule", SCHEDULE, schedule_values, "\"always\"", LIVE, 0,
            "When to open associations: always, never (incoming ones are rejected too), never from "
-           "this side (remote-initiated), or at times of the week"),
-    TRANSFER_ATTRIBUTES(CONF_INHERIT),
+           "this side (remote-initiated), or at times of the week",
+           .page = "Schedule", .example = "mon-fri 08:00-18:00"),
+    A("remote-hosts", HOSTS, 0, 64, "[]", "", LIVE, 0,
+      "Host names, addresses and prefixes of the other MTA: where to connect to, in this order, "
+      "and where its connections may come from",
+      .page = "Stack", .example = "mta.example.net"),
+    A("remote-port", INT, 1, 65535, "102", "", NEXT, 0, "TCP port to connect to"),
+    A("local-address", ADDRESS, 0, 0, NULL, "", NEXT, 0,
+      "Address to connect from; absent = one of the stack's", .example = "192.0.2.10"),
+    A("outgoing-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
+      "Called transport selector of the other MTA", .group = "Outgoing associations",
+      .label = "Outgoing T-selector", .example = "X400"),
+    A("outgoing-s-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
+      "Called session selector of the other MTA; not used with 1984 and 1988-x410",
+      .label = "Outgoing S-selector"),
+    A("outgoing-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
+      "Called presentation selector of the other MTA; only used with 1988-normal",
+      .label = "Outgoing P-selector"),
+    A("incoming-t-selector", SELECTOR, 0, 32, NULL, "octets", NEXT, 0,
+      "Calling transport selector of the other MTA; absent = outgoing-t-selector",
+      .group = "Incoming associations", .label = "Incoming T-selector"),
+    A("incoming-s-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
+      "Calling session selector of the other MTA; absent = outgoing-s-selector",
+      .label = "Incoming S-selector"),
+    A("incoming-p-selector", SELECTOR, 0, 16, NULL, "octets", NEXT, 0,
+      "Calling presentation selector of the other MTA; absent = outgoing-p-selector",
+      .label = "Incoming P-selector"),
+    CHOICE("identify-by", FLAGS, evidence_values, "[\"address\",\"mta-name\",\"password\"]", NEXT,
+           0, "What must match for an incoming association to belong to this connector"),
+    A("local-mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, 0,
+      "Name to send to the other MTA; absent = the server's mta-name", .page = "Override"),
+    A("local-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,
+      "Password to send to the other MTA; absent = the server's mta-password"),
+    TRANSFER_ATTRIBUTES(CONF_INHERIT, NULL),
     A("max-associations", INT, 1, 1000, "9", "", LIVE, 0,
-      "Maximum number of simultaneous associations in each direction"),
+      "Maximum number of simultaneous associations in each direction",
+      .group = "Simultaneous associations"),
     A("urgent-associations", INT, 0, 100, "1", "", LIVE, 0,
       "Additional associations, beyond max-associations, for urgent messages and reports"),
+    A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,
+      "O/R addresses that are routed to this connector, each with its cost",
+      .page = "Address Space", .example = "C=FR; A= ; P=BISTRO"),
+    CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
+           "Protocol of outgoing associations; incoming ones use the protocol that the peer chose",
+           .page = "Advanced"),
+    A("two-way-alternate", BOOL, 0, 0, "false", "", NEXT, 0,
+      "Both MTAs may send over one association; false = only the one that opened it",
+      .label = "Two-way alternate"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content to send over this connector; 0 = no limit"),
-    A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,
-      "O/R addresses that are routed to this connector, each with its cost"),
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
       "Global domain identifier of the other MTA; absent = the server's own domain, until the "
-      "trace "
-      "information of messages from there shows a different one"),
+      "trace information of messages from there shows a different one",
+      .label = "Remote domain"),
     CHOICE("internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
-           "Send internal trace information to this MTA, or strip it; auto = strip it if "
+           "Send internal trace information to the other MTA, or strip it; auto = strip it if "
            "remote-gdi is another domain"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
            "and PP), or only critical ones; auto = depends on what the peer has accepted so far"),
     CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
            "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
-    A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information"),
+    A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
+      .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,
       "Other sites of the server's own domain are reached through the domain of this MTA; messages "
-      "that "
-      "have passed one of them are not treated as loops"),
+      "that have passed one of them are not treated as loops"),
+    NOTE,
 };
 
 static const struct conf_attribute mailbox_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE,
-      "O/R addresses of the mailbox; reports show the first"),
+      "O/R addresses of the mailbox; reports show the first", .label = "O/R addresses",
+      .example = "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content to deliver; 0 = no limit"),
+    NOTE,
 };
 
 static const struct conf_attribute account_attributes[] = {
@@ -258,6 +303,7 @@ static const struct conf_attribute account_attributes[] = {
     A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
       "Hash of the password, as crypt(3) writes it"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
+    NOTE,
 };
 
 static const struct conf_attribute node_attributes[] = {

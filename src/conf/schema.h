@@ -74,6 +74,10 @@ struct conf_attribute {
     const char *const *values; /* ENUM, FLAGS: NULL-terminated */
     enum conf_class_id refers; /* DN */
     const char *doc;           /* one line */
+    const char *page;          /* property page that begins here; the first one is "General" */
+    const char *group;         /* heading within the page that begins here */
+    const char *label;         /* NULL: the name with blanks, "Remote MTA name" */
+    const char *example;       /* a value as it is typed; of a list, one item */
 };
 
 struct conf_class {
