@@ -1,2 +1,169 @@
 // SPDX-License-Identifier: Apache-2.0
-declare namespace Api {}
+declare namespace Api {
+  /** Why an association could not be opened. */
+  interface OpenRefusal {
+    /** names, TCP, transport, session, presentation, ACSE, RTSE, MTA, association or "this MTA". */
+    layer: string;
+    /** Who said no: this MTA, the peer, or neither. */
+    side: 'here' | 'there' | 'network';
+    /** For people: "PARIS refuses our name or password". */
+    summary: string;
+    /** Attributes of our connector to check, the likeliest first. */
+    fields: string[];
+    /** What they must agree with, if the peer is an x400d. */
+    'peer-fields': string[];
+    /** Never a password. */
+    expected?: string;
+    got?: string;
+    /** As the layer says it. */
+    text: string;
+  }
+
+  interface Pause {
+    'since-ms': Instant;
+    /** Absent: until it is resumed. */
+    'until-ms'?: Instant;
+    /** Urgent messages, reports and probes are still sent. */
+    'urgent-passes': boolean;
+    user: string;
+  }
+
+  type ConnectorState =
+    | 'connected'
+    | 'idle'
+    | 'opening'
+    | 'retrying'
+    | 'scheduled'
+    | 'paused'
+    | 'disabled';
+
+  interface Connector {
+    connector: Dn;
+    name: string;
+    state: ConnectorState;
+    schedule: string;
+    enabled: boolean;
+    conformance: string;
+    'remote-mta-name': string;
+    associations: Integer;
+    queued: Integer;
+    'queued-octets': Integer;
+    ready: Integer;
+    held: Integer;
+    /** Absent while nothing is queued. */
+    priorities?: ByPriority;
+    /** 0: nothing is queued. */
+    'oldest-ms': Instant;
+    /** 0: not known. */
+    'next-open-ms': Instant;
+    'open-attempts': Integer;
+    'last-error': string;
+    /** The last attempt, if none has succeeded since. */
+    failure?: OpenRefusal;
+    'failing-since-ms'?: Instant;
+    pause?: Pause;
+    /** These count from the start of the MTA. */
+    sent: Integer;
+    received: Integer;
+    refused: Integer;
+  }
+
+  interface Association {
+    association: Integer;
+    /** Empty until the caller is known. */
+    connector: Dn;
+    direction: 'outgoing' | 'incoming';
+    peer: string;
+    local: string;
+    mode: string;
+    dialogue: 'two-way-alternate' | 'monologue';
+    state: 'connecting' | 'opening' | 'open' | 'closing';
+    /** This MTA has it. */
+    turn: boolean;
+    checkpoint: Integer;
+    window: Integer;
+    /** 0: not open yet. */
+    'opened-ms': Instant;
+    /** A duration, unlike other members that end in -ms; idle-s is the same in seconds. */
+    'idle-ms': Integer;
+    'idle-s': Integer;
+    sent: Integer;
+    received: Integer;
+    /** What is being sent. */
+    transfer?: { 'mts-id': string; octets: Integer; of: Integer; 'elapsed-s': number };
+    receiving: boolean;
+  }
+
+  /** A host or a draft decides where the passwords go, so both need the right to configure. */
+  interface PingRequest {
+    connector?: Dn;
+    /** Changes that are not saved, as for PATCH; all attributes if the connector is new. */
+    draft?: Record<string, unknown>;
+    host?: string;
+    port?: Integer;
+  }
+
+  interface Ping {
+    ok: boolean;
+    peer: string;
+    local: string;
+    steps: {
+      layer: string;
+      result: string;
+      /** Since the test began. */
+      'after-s': number;
+      detail?: Record<string, string | Integer>;
+    }[];
+    refused?: OpenRefusal;
+  }
+
+  interface RouteCandidate {
+    connector: Dn;
+    space: string;
+    cost: Integer;
+    /** The address lies in the space. */
+    matched: boolean;
+    /** It does, and the connector could take the message. */
+    usable: boolean;
+    /** The first attribute that does not match; if all do, the last one that the space names. */
+    attribute?: string;
+    why: string;
+    /** Why a usable one is not chosen. */
+    'passed-over'?: string;
+  }
+
+  interface RouteAnswer {
+    address: string;
+    'normal-form': string;
+    /** Those that match, best first, then the nearest others; 64 at most. */
+    candidates: RouteCandidate[];
+    /** A connector or a mailbox. */
+    chosen: Dn | null;
+    mailbox?: Dn;
+    /** Why nothing is chosen. */
+    'no-route'?: string;
+  }
+
+  interface ConnectorAction {
+    connector: Dn;
+    action: string;
+  }
+
+  interface Routes {
+    'GET /v1/connectors': { answer: Connector[] };
+    'GET /v1/connectors{dn}': { answer: Connector };
+    'POST /v1/connectors{dn}/open': { answer: ConnectorAction };
+    'POST /v1/connectors{dn}/close': { answer: ConnectorAction };
+    'POST /v1/connectors{dn}/enable': { answer: Record<string, unknown> };
+    'POST /v1/connectors{dn}/disable': { answer: Record<string, unknown> };
+    /** urgent-passes is true unless given. */
+    'POST /v1/connectors{dn}/pause': {
+      body: { 'until-ms'?: Instant; 'urgent-passes'?: boolean };
+      answer: ConnectorAction;
+    };
+    'POST /v1/connectors{dn}/resume': { answer: ConnectorAction };
+    'GET /v1/associations': { answer: Association[] };
+    'GET /v1/route': { answer: RouteAnswer };
+    'POST /v1/ping': { body: PingRequest; answer: Ping };
+  }
+}

@@ -1,2 +1,161 @@
 // SPDX-License-Identifier: Apache-2.0
-declare namespace Api {}
+declare namespace Api {
+  interface Problem {
+    kind: 'store' | 'listener';
+    /** The path of the store, or the DN of a stack. */
+    object: string;
+    text: string;
+  }
+
+  /** Items that wait for a connector, held ones apart. Reports and probes count as urgent. */
+  interface PriorityCount {
+    count: Integer;
+    /** Older than late-urgent, late-normal or late-non-urgent. */
+    late: Integer;
+    'oldest-ms'?: Instant;
+  }
+
+  interface ByPriority {
+    urgent: PriorityCount;
+    normal: PriorityCount;
+    'non-urgent': PriorityCount;
+  }
+
+  interface Status {
+    'mta-name': string;
+    /** The server object of this MTA. */
+    server: Dn;
+    version: string;
+    node: string;
+    store: string;
+    'now-ms': Instant;
+    /** The machine's time zone, in which schedules are meant. */
+    zone: { name: string; 'offset-s': Integer };
+    'started-ms': Instant;
+    'uptime-s': Integer;
+    /** Of the directory in force. */
+    revision?: Integer;
+    unacknowledged?: { errors: Integer; warnings: Integer };
+    problems: Problem[];
+    listeners: { stack: Dn; local: string }[];
+    calls: {
+      unbound: Integer;
+      sources: Integer;
+      'blocked-sources': Integer;
+      'failed-binds': Integer;
+      untold: Integer;
+      refused: Record<string, Integer>;
+    };
+    /** Below the limit, new messages are refused. */
+    disk: { 'free-mib': Integer; 'limit-mib': Integer };
+    /** Octets that wait to be written. */
+    'store-pending': Integer;
+    associations: Integer;
+    queued: Integer;
+    held: Integer;
+    deferred: Integer;
+    /** Items in quarantine now. */
+    quarantine: Integer;
+    /** Entries of the dead-letter mailbox, counted up to 100. */
+    'dead-letters': Integer;
+    priorities: ByPriority;
+    /** Items in the last tenth of their lifetime. */
+    expiring: Integer;
+    /** When priorities and expiring were counted: a long queue is counted in the background. */
+    'counted-ms'?: Instant;
+    /** This counter and those after it begin at 0 with each start. */
+    received: Integer;
+    submitted: Integer;
+    sent: Integer;
+    delivered: Integer;
+    'non-delivered': Integer;
+    reports: Integer;
+    duplicates: Integer;
+    quarantined: Integer;
+  }
+
+  /** Worst first. What is solved stays in the list for a minute. */
+  type AttentionLevel = 'stopped' | 'late' | 'refused' | 'look' | 'soon' | 'solved';
+
+  /** Something that an operator can do about it. */
+  interface Offer {
+    action:
+      | 'test'
+      | 'edit'
+      | 'queue'
+      | 'reroute'
+      | 'release'
+      | 'enable'
+      | 'resume'
+      | 'events'
+      | 'acknowledge'
+      | 'mailbox'
+      | 'command';
+    /** A filter of the queue or the events, an attribute of the object, or a shell command. */
+    with?: string;
+  }
+
+  interface Attention {
+    /** The same as long as the matter lasts. */
+    id: string;
+    rule: string;
+    level: AttentionLevel;
+    /** The connector, stack, mailbox or server concerned. */
+    object?: Dn;
+    /** A few words that can stand for the state of the MTA. */
+    headline: string;
+    text: string;
+    'since-ms': Instant;
+    'solved-ms'?: Instant;
+    /** Of items or events. */
+    count: Integer;
+    /** Worth a sound until somebody takes it. */
+    alarm: boolean;
+    offers: Offer[];
+    owner?: string;
+    comment?: string;
+  }
+
+  interface Cluster {
+    /** The node that answers. It has the lock of the store. */
+    node: string;
+    'mta-name': string;
+    version: string;
+    store: { path: string; owner: string; 'since-ms': Instant };
+    addresses: {
+      stack: Dn;
+      /** With its port. */
+      address: string;
+      listening: boolean;
+      /** This machine has the address. With freebind a stack listens even if it has not. */
+      here: boolean;
+      why?: string;
+    }[];
+  }
+
+  /** Value i is about the step that begins at from-ms + i * step-s * 1000. */
+  interface Series {
+    'from-ms': Instant;
+    'step-s': Integer;
+    points: Integer;
+    /** Within each step: received, sent; of the whole MTA also submitted, delivered, non-delivered. */
+    counts: Record<string, Integer[]>;
+    /** queued, associations; of the whole MTA also disk-free (MiB; null while the MTA was idle). */
+    levels: Record<
+      string,
+      { min: (Integer | null)[]; mean: (number | null)[]; max: (Integer | null)[] }
+    >;
+  }
+
+  interface Routes {
+    'GET /v1/status': { answer: Status };
+    'GET /v1/cluster': { answer: Cluster };
+    'GET /v1/attention': { answer: Attention[] };
+    /** take: true makes who asks the owner, false leaves it without one. */
+    'POST /v1/attention': {
+      body: { id: string; take?: boolean; comment?: string };
+      answer: { id: string; owner?: string; comment?: string };
+    };
+    'GET /v1/series': { answer: Series };
+  }
+}
