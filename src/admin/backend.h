@@ -82,12 +82,15 @@ enum admin_queue_action {
     ADMIN_QUEUE_RELEASE,
     ADMIN_QUEUE_DELETE, /* without report */
     ADMIN_QUEUE_RETURN, /* non-delivery report with reason and diagnostic */
+    ADMIN_QUEUE_REROUTE,
+    ADMIN_QUEUE_PRIORITY,
 };
 
 struct admin_queue_filter {
     const char *value[QUEUE_FILTER_COUNT]; /* of each of QUEUE_FILTERS; NULL: all */
     unsigned limit;                        /* at most so many, 1..10000 */
     int64_t after;                         /* item ids above this one */
+    const char *sort, *cursor;             /* may be NULL */
 };
 
 /* Which messages tracking is to tell of. */
@@ -111,6 +114,9 @@ struct admin_queue_order {
     int reason;     /* RETURN: X.411 non-delivery-reason-code */
     int diagnostic; /* RETURN: non-delivery-diagnostic-code, -1 = none */
     bool now;       /* RELEASE: also before a deferred delivery time */
+    const char *to; /* REROUTE: DN of a connector; NULL: by the address spaces */
+    bool in_doubt;  /* REROUTE: also if the peer may have it already */
+    int rank;       /* PRIORITY: 0 urgent, 1 normal, 2 non-urgent */
     /* item 0: all that fit at the time of the order; limit and after are not looked at */
     struct admin_queue_filter filter;
 };
@@ -192,8 +198,7 @@ struct admin_backend {
      * window, opened-ms, idle-ms, sent, received, transfer: {mts-id, octets, of}}] */
     void (*associations)(void *ctx, struct admin_reply *reply);
 
-    /* {items: [...], total}: objects with QUEUE_COLUMNS (api/lists.h), in the order of the items'
-     * numbers; total: of those above after */
+    /* A QueuePage (api/types), with the QUEUE_COLUMNS of api/lists.h. */
     void (*queue)(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
     /* One item with envelope: recipients, trace, extensions. */
     void (*queue_show)(void *ctx, int64_t item, struct admin_reply *reply);

@@ -121,7 +121,8 @@ static bool take_filter(struct request *request, struct admin_queue_filter *filt
 
 void admin_get_queue(struct request *request)
 {
-    struct admin_queue_filter filter = {.after = 0};
+    struct admin_queue_filter filter = {.sort = request_param(request, "sort"),
+                                        .cursor = request_param(request, "cursor")};
     int64_t limit = LIMIT_DEFAULT;
 
     if (!request_int(request, "limit", &limit, 1, LIMIT_MAX) ||
@@ -143,7 +144,7 @@ static bool names_some(struct request *request, const struct admin_queue_filter 
     bool some = request_flag(request, "all");
 
     for (size_t i = 0; i < QUEUE_FILTER_COUNT; i++)
-        some |= filter->value[i] != NULL;
+        some |= filter->value[i] && filter->value[i][strspn(filter->value[i], " \t\r\n")];
     if (!some)
         admin_reply_error(&request->reply, X4_EMISSING, "a filter or all must be given");
     return some;

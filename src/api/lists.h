@@ -12,15 +12,19 @@
 
 #define JSON_NUMBER(n) json_integer((json_int_t)(n))
 
-/* Values: control/queue_list.c, with q, a struct shown. */
+/* Values: control/queue_item.c, with q, a struct shown. */
 #define QUEUE_COLUMNS(X)                                                                           \
     X("item", JSON_NUMBER(q->item->id), ">ITEM", table_add_member)                                 \
+    X("id", control_id(q->item->id), NULL, NULL)                                                   \
     X("connector", json_string(q->item->queue->dn), NULL, NULL)                                    \
     X("kind", envelope_member(q, "kind"), "=KIND", table_add_member)                               \
     X("priority", priority_of(q), "=PRIORITY", table_add_member)                                   \
-    X("state", json_string(control_item_state(q->item)), "=STATE", table_add_member)               \
+    X("rank", json_string(control_rank_name(q->item->rank)), NULL, NULL)                           \
+    X("state", json_string(control_place_name(q->item->place)), "=STATE", table_add_member)        \
     X("originator", envelope_member(q, "originator"), "FROM", table_add_member)                    \
-    X("recipient", recipient_of(q), "TO", table_add_member)                                        \
+    X("recipient", json_incref(control_item_recipient(q->envelope, q->row, 0)), "TO",              \
+      table_add_member)                                                                            \
+    X("to", first_recipients(q), NULL, NULL)                                                       \
     X("arrival-ms", envelope_member(q, "arrival-ms"), "=SINCE", table_add_time)                    \
     X("attempts", JSON_NUMBER(mta_item_attempts(q->item)), "+TRIES", table_add_member)             \
     X("next-ms", JSON_NUMBER(q->item->next_ms), NULL, NULL)                                        \
@@ -32,23 +36,28 @@
     X("source", envelope_member(q, "source"), NULL, NULL)                                          \
     X("from", envelope_member(q, "source"), NULL, NULL) /* its name in release 0.1.0 */            \
     X("content-length", envelope_member(q, "content-length"), NULL, NULL)                          \
-    X("recipients", JSON_NUMBER(mta_recipients_count(q->row->recipients)), NULL, NULL)
+    X("recipients", q->listed ? JSON_NUMBER(mta_recipients_count(q->row->recipients)) : NULL,      \
+      NULL, NULL)
 
 /* Which items are listed, or an order is about: parameters of the API and options of x400ctl.
  *
- * X(name, placeholder, words, doc, fits)
+ * X(name, placeholder, words, doc, index)
  *   placeholder  "N", "TIME"... (prog/x400ctl/values.c); CONNECTOR: x400ctl takes short names
  *   words        "a|b": the values there are; NULL: any
- *   fits         control/queue_search.c's function that looks at an item */
+ *   index        in admin_queue_filter.value
+ *
+ * A further criterion is a field of the filter, in control/queue_search.c. */
 #define QUEUE_FILTERS(X)                                                                           \
     X("connector", "CONNECTOR", NULL, "only items of the connector with this name",                \
-      fits_connector)                                                                              \
+      QUEUE_BY_CONNECTOR)                                                                          \
     X("state", "STATE", "ready|held|deferred|sending",                                             \
-      "only items that are ready, held, deferred or sending", fits_state)
+      "only items that are ready, held, deferred or sending", QUEUE_BY_STATE)                      \
+    X("filter", "FILTER", NULL, "only items that match, as in 'to:smith priority:urgent age>10m'", \
+      QUEUE_BY_FILTER)
 
-#define PLUS_ONE(name, placeholder, words, doc, fits) +1
-enum { QUEUE_FILTER_COUNT = 0 QUEUE_FILTERS(PLUS_ONE) };
-#undef PLUS_ONE
+#define INDEX(name, placeholder, words, doc, index) index,
+enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
+#undef INDEX
 
 /* Values: connector/x400/view.c, with c, a struct x400_connector. */
 #define CONNECTOR_COLUMNS(X)                                                                       \

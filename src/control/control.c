@@ -275,6 +275,7 @@ void control_free(struct control **handle)
     *handle = NULL;
     if (!c)
         return;
+    control_end_orders(c);
     if (c->events)
         store_abandon(&c->events);
     mta_io(c->p.mta)->ops->timer_free(&c->event_timer);

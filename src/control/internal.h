@@ -29,6 +29,9 @@ struct store *control_store(const struct control *c);
 
 json_t *control_address(const struct or_address *address);
 json_t *control_text(struct slice s);
+/* A number of 64 bits as text, which JavaScript does not round; and back, 0 if it is none. */
+json_t *control_id(int64_t id);
+int64_t control_read_id(const json_t *text);
 /* The whole envelope of a message or probe, or a report, for queue_show and mailbox_entry. NULL:
  * it cannot be read. */
 json_t *control_object_json(struct control *c, int64_t object_id);
@@ -56,19 +59,6 @@ struct control_request {
 };
 /* Runs the request as soon as what it reads is in memory. */
 void control_when_read(const struct control_request *request);
-/* Searches the queue in steps, between which other events are handled. */
-struct control_search {
-    struct control *c;
-    struct arena arena;
-    const char *value[QUEUE_FILTER_COUNT]; /* of each filter; NULL: any */
-    struct mta_search mta;                 /* what was found */
-};
-int control_search_begin(struct control_search *s, struct control *c,
-                         const struct admin_queue_filter *filter); /* limit 0: all */
-bool control_search_step(struct control_search *s);                /* false: it was the last one */
-void control_search_end(struct control_search *s);
-/* "ready", "held", "deferred", "sending" */
-const char *control_item_state(const struct mta_item *item);
 /* The MTA stops: finishes what is in progress, and drops the rest. */
 void control_end_orders(struct control *c);
 void control_end_submissions(struct control *c);

@@ -21,6 +21,18 @@ json_t *control_text(struct slice s)
     return text;
 }
 
+json_t *control_id(int64_t id)
+{
+    return json_sprintf("%lld", (long long)id);
+}
+
+int64_t control_read_id(const json_t *text)
+{
+    const char *digits = json_string_value(text);
+
+    return digits && !digits[strspn(digits, "0123456789")] ? strtoll(digits, NULL, 10) : 0;
+}
+
 json_t *control_address(const struct or_address *address)
 {
     struct buf text;

@@ -1,238 +1,140 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists the queue or shows one item: what it is, where it is going, and what it waits for. */
-#include "control/internal.h"
+/* A page of the queue. The cursor is the sort key and the id of the last row, so items that come or
+ * go between two pages do not shift the others. */
+#include "control/queue.h"
 
 #include "base/error.h"
+#include "base/words.h"
 
-#include <stdio.h>
+#include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
-enum { SECOND_MS = 1000 };
+#define SORTS "number|priority|age|size|expires"
+enum sort { BY_NUMBER, BY_PRIORITY, BY_AGE, BY_SIZE, BY_EXPIRY };
 
-/* ---- what it waits for ----------------------------------------------------------------------- */
-
-struct waiting {
-    char text[CONTROL_TEXT];
-    const char *why;   /* details, or "" */
-    int64_t until;     /* wall clock, 0: not known */
-    int64_t next_open; /* if the connector could not be opened, else 0 */
+struct position {
+    int64_t key, id;
 };
-
-/* Why the connector has not sent the item yet. */
-static void wait_for_connector(const char *dn, const json_t *connector, struct waiting *w)
-{
-    const char *state = json_string_value(json_object_get(connector, "state"));
-    const char *schedule = json_string_value(json_object_get(connector, "schedule"));
-    const char *what = "sends it in turn";
-
-    w->until = json_integer_value(json_object_get(connector, "next-open-ms"));
-    if (!connector)
-        what = "is no connector of this server";
-    else if (strcmp(state, "disabled") == 0)
-        what = "is disabled";
-    else if (strcmp(state, "retrying") == 0)
-        what = "cannot be opened";
-    else if (strcmp(state, "scheduled") == 0)
-        what = "is closed at this time";
-    else if (strcmp(state, "idle") == 0 && strcmp(schedule, "remote-initiated") == 0)
-        what = "waits until the peer calls";
-    else if (strcmp(state, "idle") == 0 && strcmp(schedule, "never") == 0)
-        what = "is opened by operators only";
-    if (connector && strcmp(state, "retrying") == 0)
-        w->why = json_string_value(json_object_get(connector, "last-error"));
-    snprintf(w->text, sizeof(w->text), "%s %s", conf_dn_leaf(dn), what);
-}
-
-static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
-{
-    const char *state = json_string_value(json_object_get(connector, "state"));
-
-    *w = (struct waiting){.why = ""};
-    if (state && strcmp(state, "retrying") == 0)
-        w->next_open = json_integer_value(json_object_get(connector, "next-open-ms"));
-    switch ((enum mta_place)item->place) {
-    case MTA_PLACE_TAKEN: snprintf(w->text, sizeof(w->text), "is being sent"); break;
-    case MTA_PLACE_HELD: snprintf(w->text, sizeof(w->text), "release"); break;
-    case MTA_PLACE_WAITING:
-        snprintf(w->text, sizeof(w->text), "%s",
-                 *item->queue->dn == '/' ? "a transfer failed" : "its time");
-        w->until = item->next_ms;
-        break;
-    default: wait_for_connector(item->queue->dn, connector, w); break;
-    }
-}
-
-/* ---- columns --------------------------------------------------------------------------------- */
-
-/* An item, and the data for its columns. */
-struct shown {
-    struct control *c;
-    const struct mta_item *item;
-    const struct store_item *row;
-    const json_t *envelope; /* control_object_json(); NULL: it cannot be read */
-    bool listed;            /* false: shown alone, with its envelope */
-    struct waiting waits;
-};
-
-/* When the item will be returned to its originator if nothing changes: at the end of its lifetime,
- * or after as many failed attempts as the connector allows. 0: never, as in quarantine. */
-static int64_t end_of(const struct shown *q)
-{
-    const struct mta_item *item = q->item;
-    const struct conf_object *o = directory_find(mta_directory(q->c->p.mta), item->queue->dn);
-    int64_t left, end;
-
-    if (item->expires_ms == INT64_MAX)
-        return 0;
-    if (!o || !q->waits.next_open || item->kind == STORE_REPORT ||
-        !conf_value(o, "max-open-retries"))
-        return item->expires_ms;
-    left = conf_int(o, "max-open-retries") - mta_item_attempts(item);
-    end = q->waits.next_open + (left > 0 ? left : 0) * conf_int(o, "open-interval") * SECOND_MS;
-    return end < item->expires_ms ? end : item->expires_ms;
-}
-
-static json_t *reason_of(const struct shown *q)
-{
-    return q->row->reason.len ? control_text(q->row->reason) : json_string(q->waits.why);
-}
-
-static json_t *envelope_member(const struct shown *q, const char *name)
-{
-    return json_incref(json_object_get(q->envelope, name));
-}
-
-/* Reports are sent like urgent messages. APDUs in quarantine have no known priority. */
-static json_t *priority_of(const struct shown *q)
-{
-    json_t *priority = envelope_member(q, "priority");
-
-    if (priority)
-        return priority;
-    return json_string(
-        mta_priority_name(q->item->kind == STORE_QUARANTINE ? MTS_NORMAL : MTS_URGENT));
-}
-
-/* The first recipient of the item; for a report, its destination. */
-static json_t *recipient_of(const struct shown *q)
-{
-    const json_t *all = json_object_get(q->envelope, "recipients");
-    const size_t first = mta_recipients_first(q->row->recipients);
-
-    if (json_array_size(all))
-        return json_incref(json_object_get(json_array_get(all, first), "address"));
-    return envelope_member(q, "destination");
-}
-
-/* If the item is shown alone, members of its envelope take precedence, and unknown values are left
- * out. */
-static void put(const struct shown *q, json_t *out, const char *name, json_t *value)
-{
-    if (json_object_get(out, name))
-        json_decref(value);
-    else if (value || q->listed)
-        json_object_set_new(out, name, value ? value : json_string(""));
-}
-
-static void put_columns(struct shown *q, json_t *out)
-{
-    json_t *connector = x400_connectors(q->c->p.x400, q->item->queue->dn);
-
-    find_out(q->item, connector, &q->waits);
-#define PUT(name, value, title, cell) put(q, out, name, value);
-    QUEUE_COLUMNS(PUT)
-#undef PUT
-    json_decref(connector);
-}
-
-static void show_item(const struct control_request *r)
-{
-    const struct mta_item *item = mta_find_item(control_mta(r->c), r->id);
-    struct store_item row = {.id = 0};
-    struct shown shown = {.c = r->c, .item = item, .row = &row};
-    struct arena arena;
-    json_t *body;
-
-    if (!item) {
-        admin_reply_error(r->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)r->id);
-        return;
-    }
-    body = control_object_json(r->c, item->object_id);
-    if (!body)
-        body = json_pack("{s:s}", "problem", "the envelope cannot be read");
-    arena_init(&arena, CONTROL_ARENA);
-    store_get_item(control_store(r->c), r->id, &arena, &row);
-    put_columns(&shown, body);
-    arena_free(&arena);
-    admin_reply_json(r->reply, body);
-}
-
-void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
-{
-    control_when_read(&(struct control_request){ctx, reply, show_item, .id = id});
-}
-
-/* ---- the list -------------------------------------------------------------------------------- */
 
 struct listing {
-    struct control *c;
     struct control_search search;
     struct admin_reply *reply;
-    bool searched, fetching;
-    size_t at; /* index in the search result */
-    bool any;  /* items have been printed */
+    enum sort sort;
+    bool reversed;
+    int64_t after;
+    struct position cursor, worst; /* rows lie between these */
+    size_t total, remaining;       /* matches; those behind the cursor */
+    size_t limit, count, printed;
+    bool searched, fetching, any;
+    struct position best[]; /* twice the limit, so that sorting is rare */
 };
 
-static json_t *item_json(struct control *c, const struct mta_item *item,
-                         const struct store_item *row)
+static int64_t key_of(enum sort sort, const struct mta_item *item)
 {
-    json_t *envelope = control_object_json(c, item->object_id);
-    struct shown shown = {.c = c, .item = item, .row = row, .envelope = envelope, .listed = true};
-    json_t *out = json_object();
+    enum { TIME_BITS = 48 };
 
-    put_columns(&shown, out);
-    json_decref(envelope);
-    return out;
+    switch (sort) {
+    case BY_PRIORITY: return ((int64_t)item->rank << TIME_BITS) + item->arrival_ms;
+    case BY_AGE: return item->arrival_ms;
+    case BY_SIZE: return -(int64_t)item->content_len;
+    case BY_EXPIRY: return item->expires_ms;
+    default: return item->id;
+    }
+}
+
+static int compare_positions(const void *first, const void *second)
+{
+    const struct position *a = first, *b = second;
+
+    return a->key != b->key ? (a->key > b->key) - (a->key < b->key)
+                            : (a->id > b->id) - (a->id < b->id);
+}
+
+static void keep_best(struct listing *l)
+{
+    qsort(l->best, l->count, sizeof(l->best[0]), compare_positions);
+    if (l->count < l->limit)
+        return;
+    l->count = l->limit;
+    l->worst = l->best[l->count - 1];
+}
+
+static void consider(void *ctx, const struct mta_item *item)
+{
+    struct listing *l = ctx;
+    const int64_t key = key_of(l->sort, item);
+    const struct position position = {l->reversed ? -key : key, item->id};
+
+    if (item->id <= l->after)
+        return;
+    l->total++;
+    if (compare_positions(&position, &l->cursor) <= 0)
+        return;
+    l->remaining++;
+    if (compare_positions(&position, &l->worst) > 0)
+        return;
+    l->best[l->count++] = position;
+    if (l->count == 2 * l->limit)
+        keep_best(l);
+}
+
+static void search_on(struct listing *l, struct buf *out)
+{
+    switch (control_search_step(&l->search, control_resume, l->reply)) {
+    case CONTROL_GOES_ON: buf_u8(out, ' '); break;
+    case CONTROL_WAITS: break;
+    case CONTROL_NO_MEMORY: out->error = X4_ENOMEM; break;
+    case CONTROL_DONE:
+        l->searched = true;
+        keep_best(l);
+        buf_text(out, "{\"items\":[");
+        break;
+    }
+}
+
+static void print_end(const struct listing *l, struct buf *out)
+{
+    buf_printf(out, "],\"total\":%zu,\"counts\":", l->total);
+    for (enum mta_place place = MTA_PLACE_READY; place <= MTA_PLACE_TAKEN; place++)
+        buf_printf(out, "%c\"%s\":%zu", place == MTA_PLACE_READY ? '{' : ',',
+                   control_place_name(place), l->search.by_place[place]);
+    if (l->remaining > l->count)
+        buf_printf(out, "},\"next\":\"%" PRId64 "_%" PRId64 "\"}", l->worst.key, l->worst.id);
+    else
+        buf_text(out, "},\"next\":null}");
 }
 
 /* Skips items that have left the queue since the search. */
-static void print_item(struct listing *l, int64_t id, struct buf *out)
-{
-    const struct mta_item *item = mta_find_item(control_mta(l->c), id);
-    struct store_item row;
-    struct arena arena;
-
-    arena_init(&arena, CONTROL_ARENA);
-    if (item && store_get_item(control_store(l->c), id, &arena, &row) == X4_OK)
-        control_print(item_json(l->c, item, &row), &l->any, out);
-    arena_free(&arena);
-}
-
 static bool list_on(void *ctx, struct buf *out)
 {
     struct listing *l = ctx;
-    const size_t end = l->at + CONTROL_AT_ONCE;
+    struct control *c = l->search.c;
     struct store_prefetch batch = {.done = control_resume, .ctx = l->reply};
+    int64_t ids[CONTROL_AT_ONCE] = {0};
+    size_t count = 0;
 
     if (!l->searched) {
-        l->searched = !control_search_step(&l->search);
-        buf_text(out, l->searched ? "{\"items\":[" : " ");
+        search_on(l, out);
         return true;
     }
-    l->fetching = !l->fetching && control_prefetch(l->c, &batch, l->search.mta.ids + l->at,
-                                                   l->search.mta.count - l->at);
+    for (; count < CONTROL_AT_ONCE && l->printed + count < l->count; count++)
+        ids[count] = l->best[l->printed + count].id;
+    l->fetching = !l->fetching && control_prefetch(c, &batch, ids, count);
     if (l->fetching)
         return true;
-    l->c->envelopes = 0;
-    while (l->at < l->search.mta.count && l->at < end && l->c->envelopes < CONTROL_PORTION)
-        print_item(l, l->search.mta.ids[l->at++], out);
-    if (l->at < l->search.mta.count) {
-        buf_u8(out, ' ');
-        return true;
+    c->envelopes = 0;
+    for (size_t i = 0; i < count && c->envelopes < CONTROL_PORTION; i++, l->printed++) {
+        const struct mta_item *item = mta_find_item(control_mta(c), ids[i]);
+        json_t *row = item ? control_item_json(c, item) : NULL;
+
+        if (row)
+            control_print(row, &l->any, out);
     }
-    buf_printf(out, "],\"total\":%zu}", l->search.mta.total);
-    return false;
+    if (l->printed < l->count)
+        buf_u8(out, ' ');
+    else
+        print_end(l, out);
+    return l->printed < l->count;
 }
 
 static void list_done(void *ctx)
@@ -243,18 +145,53 @@ static void list_done(void *ctx)
     free(l);
 }
 
+static bool read_cursor(const char *text, struct position *out)
+{
+    char *end;
+
+    out->key = strtoll(text, &end, 10);
+    if (*end != '_')
+        return false;
+    out->id = strtoll(end + 1, &end, 10);
+    return *end == '\0';
+}
+
+/* False after an error reply. */
+static bool take_order(struct listing *l, const struct admin_queue_filter *filter)
+{
+    const bool reversed = filter->sort && *filter->sort == '-';
+    const int sort = filter->sort ? words_index(SORTS, filter->sort + reversed) : BY_NUMBER;
+
+    if (sort < 0) {
+        admin_reply_error(l->reply, X4_EINVAL, "sort: must be one of %s; a leading - reverses it",
+                          SORTS);
+        return false;
+    }
+    l->sort = (enum sort)sort;
+    l->reversed = reversed;
+    if (!filter->cursor || read_cursor(filter->cursor, &l->cursor))
+        return true;
+    admin_reply_error(l->reply, X4_EINVAL, "cursor: must be the member next of an earlier answer");
+    return false;
+}
+
 void control_queue(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply)
 {
-    struct listing *l = calloc(1, sizeof(*l));
+    struct listing *l = malloc(sizeof(*l) + 2 * sizeof(l->best[0]) * filter->limit);
     const struct admin_pieces pieces = {"application/json", list_on, list_done, l};
 
-    if (!l || control_search_begin(&l->search, ctx, filter)) {
-        if (l)
-            list_done(l);
+    if (!l) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return;
     }
-    l->c = ctx;
-    l->reply = reply;
-    admin_reply_pieces(reply, &pieces);
+    *l = (struct listing){.search = {ctx, consider, l},
+                          .reply = reply,
+                          .after = filter->after,
+                          .cursor = {INT64_MIN, 0},
+                          .worst = {INT64_MAX, INT64_MAX},
+                          .limit = filter->limit};
+    if (control_search_begin(&l->search, filter, reply) && take_order(l, filter))
+        admin_reply_pieces(reply, &pieces);
+    else
+        list_done(l);
 }

@@ -255,4 +255,12 @@ EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
 EVENT(SEED_NOT_READ, 20160, WARNING, CONFIG,
       "changes to site file {file} are not in force, because the store already has a configuration: {detail}",
       "Apply them with x400ctl apply, or remove seed from the node file.")
+EVENT(ORDER_GIVEN, 20170, INFO, ADMIN,
+      "{user} ordered {action} for {count} queued items (filter: {filter}; reason: {comment})", "")
+EVENT(ORDER_STOPPED, 20171, INFO, ADMIN,
+      "{user} stopped the order {action} for {count} queued items", "")
+EVENT(QUEUE_REROUTED, 20172, INFO, ADMIN,
+      "{mts-id}: from {originator} to {to}: moved from {connector} to another connector by {user}", "")
+EVENT(QUEUE_REORDERED, 20173, INFO, ADMIN,
+      "{mts-id}: from {originator} to {to}: queued for {connector} as {priority} by {user}", "")
 /* clang-format on */

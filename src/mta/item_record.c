@@ -30,6 +30,7 @@ static const struct ber_field history_fields[] = {
     BER_FIELD("apdu", struct mta_history, apdu, &ber_type_octet_string, BER_CONTEXT(5),
               BER_OPTIONAL, 0),
     BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(6), BER_DEFAULT, 0),
+    BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -48,9 +49,11 @@ static void put_index(struct buf *out, uint32_t index)
         buf_u8(out, (uint8_t)(index >> (shift - 8)));
 }
 
-size_t mta_recipients_first(struct slice octets)
+size_t mta_recipients_at(struct slice octets, size_t n)
 {
-    return mta_recipients_count(octets) ? index_at(octets, 0) : 0;
+    return n < octets.len / INDEX_OCTETS && index_at(octets, n) != END_OF_INDICES
+               ? index_at(octets, n)
+               : SIZE_MAX;
 }
 
 size_t mta_recipients_count(struct slice octets)
@@ -85,7 +88,7 @@ static bool is_eventful(const struct mta_history *history)
     return history->released_ms.present || history->reroutes > 0 ||
            history->passage != MTA_PASSAGE_OPEN || history->domain || slice_present(history->mta) ||
            slice_present(history->checksum) || history->resend_count > 0 ||
-           slice_present(history->apdu) || history->form > 0;
+           slice_present(history->apdu) || history->form > 0 || history->rank.present;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
@@ -109,18 +112,20 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
     return octets;
 }
 
-uint8_t mta_recipients_form(struct slice octets)
+void mta_recipients_restore(struct slice octets, struct mta_item *item)
 {
-    struct mta_recipients r = {.count = 0};
+    struct mta_recipients r;
     struct arena arena;
 
     if (octets.len == mta_recipients_count(octets) * INDEX_OCTETS)
-        return 0;
+        return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (mta_recipients_read(octets, &arena, &r))
-        r.history.form = 0;
+    if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
+        item->form = (uint8_t)r.history.form;
+        if (r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS)
+            item->rank = (uint8_t)r.history.rank.value;
+    }
     arena_free(&arena);
-    return (uint8_t)r.history.form;
 }
 
 struct slice mta_recipients_note_form(struct arena *arena, struct slice octets, uint8_t form)

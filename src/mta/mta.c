@@ -141,7 +141,7 @@ static bool load_item(void *ctx, const struct store_queued *row)
     /* it may have been in transfer when the last run ended */
     item->in_doubt = queue != mta->deferred && queue != mta->quarantine;
     item->too_long_at_start = queue->limit_at_start && item->content_len > queue->limit_at_start;
-    item->form = mta_recipients_form(row->item.recipients);
+    mta_recipients_restore(row->item.recipients, item);
     mta_item_add(mta, item, queue,
                  row->item.state == STORE_HELD       ? MTA_PLACE_HELD
                  : row->item.state == STORE_DEFERRED ? MTA_PLACE_WAITING

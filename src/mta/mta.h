@@ -123,26 +123,14 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn);
 struct mta_queue *mta_find_queue(const struct mta *mta, const char *dn);
 struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *after);
 struct mta_item *mta_find_item(const struct mta *mta, int64_t id);
-/* Searches items in steps. Items that come or go meanwhile may be found or not. */
-struct mta_item_filter {
-    bool (*fits)(void *ctx, const struct mta_item *item);
+/* Visits all items in steps. Items that come or go meanwhile may be seen or not. */
+struct mta_walk {
+    void (*each)(void *ctx, const struct mta_item *item);
     void *ctx;
-    int64_t after; /* ids above this one */
-    size_t limit;  /* at most so many, the lowest ids */
+    size_t at, size; /* begin with 0 */
 };
-struct mta_search {
-    struct mta_item_filter wanted;
-    int64_t *ids; /* found; sorted at the end */
-    size_t count;
-    size_t total; /* all matching items */
-    size_t at, size;
-    int64_t worst; /* the highest id that still counts, 0: unknown */
-};
-int mta_search_begin(struct mta_search *search,
-                     const struct mta_item_filter *wanted); /* X4_ENOMEM */
-/* Does one step. False: it was the last one. */
-bool mta_search_step(const struct mta *mta, struct mta_search *search);
-void mta_search_end(struct mta_search *search);
+/* False: it was the last step. */
+bool mta_walk_step(const struct mta *mta, struct mta_walk *walk);
 /* Items in all queues. */
 size_t mta_item_count(const struct mta *mta);
 /* A connector starts to serve its queue, or stops (ops NULL). */
@@ -161,6 +149,14 @@ int mta_hold(struct mta *mta, int64_t item, struct mta_done done);
 /* Releases a held item; a waiting one is tried at once. A deferred item still waits for its
  * deferred delivery time (X4_EAGAIN if it does so already), unless now is set. */
 int mta_release(struct mta *mta, int64_t item, bool now, struct mta_done done);
+/* Puts a held item back where it was, with its attempts and the time of the next. */
+int mta_undo_hold(struct mta *mta, int64_t item, struct mta_done done);
+/* Changes its place in the queue; the envelope keeps its priority. */
+int mta_set_rank(struct mta *mta, int64_t item, enum mta_rank rank, struct mta_done done);
+/* Moves an item of a connector to another, or (to NULL) to where its recipients would be routed
+ * now. Recipients without another route stay; X4_EEXIST: all do. The caller decides about items in
+ * doubt. */
+int mta_reroute(struct mta *mta, int64_t item, const char *to, struct mta_done done);
 int mta_delete(struct mta *mta, int64_t item, struct mta_done done);
 /* Originator and recipients of an item: addresses as text, in the arena; "-": unknown. */
 struct mta_correspondents {
@@ -174,8 +170,8 @@ bool mta_quarantine_read(const struct store_object *object, struct arena *arena,
                          struct mts_apdu *out);
 /* Number of recipients of a stored item; 0: a report. */
 size_t mta_recipients_count(struct slice recipients);
-/* Index of the first of them in the envelope. */
-size_t mta_recipients_first(struct slice recipients);
+/* Index of the n-th of them in the envelope; SIZE_MAX for the one after the last. */
+size_t mta_recipients_at(struct slice recipients, size_t n);
 /* Returns the message to its originator with this reason. In quarantine, X4_ESYNTAX: originator or
  * recipients cannot be read; from mta_release(): it still cannot be decoded. */
 int mta_return(struct mta *mta, int64_t item, int64_t reason, int64_t diagnostic,

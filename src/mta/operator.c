@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What operators do with items: hold, release, delete, return. */
+/* What operators do with items: hold, release, reorder, reroute, delete, return. */
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -104,6 +104,118 @@ int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
     mta_queue_move(item, MTA_PLACE_READY);
     mta_kick(item->queue);
     return X4_OK;
+}
+
+int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
+{
+    struct mta_item *item = mta_find_item(mta, id);
+    bool waits;
+    int error;
+
+    if (!item || item->place != MTA_PLACE_HELD || item->queue == mta->quarantine)
+        return X4_ESTATE;
+    if (item->queue == mta->deferred)
+        return release_to_wait(mta, item, done);
+    waits = item->next_ms > mta_wall(mta);
+    error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, "", done);
+    if (error)
+        return error;
+    mta_queue_move(item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY);
+    if (waits)
+        mta_housekeeping_by(mta, item->next_ms);
+    mta_kick(item->queue);
+    return X4_OK;
+}
+
+/* The state is taken from memory, because an earlier order may not be in the store yet. */
+static int save_rank(struct mta *mta, const struct mta_item *item, enum mta_rank rank,
+                     struct arena *arena, struct mta_done done)
+{
+    struct mta_recipients recipients;
+    struct store_item row;
+    struct store_txn *txn;
+    int error = store_get_item(mta->store, item->id, arena, &row);
+
+    if (error || (error = mta_recipients_read(row.recipients, arena, &recipients)))
+        return error;
+    recipients.history.rank = (struct ber_optint){.present = true, .value = rank};
+    recipients.history.form = item->form;
+    row.recipients = mta_recipients_write(arena, &recipients);
+    txn = slice_present(row.recipients) ? store_begin(mta->store) : NULL;
+    if (!txn)
+        return X4_ENOMEM;
+    row.state = mta_item_stored_state(item);
+    row.attempts = item->attempts;
+    row.next_ms = item->next_ms;
+    store_put_item(txn, &row);
+    store_commit(&txn, done.fn, done.ctx);
+    return X4_OK;
+}
+
+int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
+{
+    struct mta_item *item;
+    struct arena arena;
+    enum mta_place place;
+    int error = find_movable(mta, id, &item);
+
+    if (error)
+        return error;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = save_rank(mta, item, rank, &arena, done);
+    arena_free(&arena);
+    if (error)
+        return error;
+    place = item->place;
+    mta_queue_move(item, MTA_PLACE_NONE);
+    item->rank = (uint8_t)rank;
+    mta_queue_move(item, place);
+    mta_kick(item->queue);
+    return X4_OK;
+}
+
+/* False: the recipient has no other route. */
+static bool move_recipient(struct mta_work *w, uint32_t recipient, const char *to)
+{
+    const struct mta_route route =
+        to ? mta_work_route_over(w, recipient, to) : mta_work_find_route(w, recipient, "");
+
+    if (!route.queue || route.queue == w->replaced->queue ||
+        mta_work_is_looping(w, recipient, &route))
+        return false;
+    mta_work_route(w, &route, recipient);
+    return true;
+}
+
+int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done done)
+{
+    struct mta_item *item;
+    struct mta_work *w;
+    bool moved;
+    int error = find_movable(mta, id, &item);
+
+    if (error || (error = mta_work_load(mta, item, &w)))
+        return error;
+    moved = w->kind == STORE_REPORT && move_recipient(w, 0, to);
+    for (size_t i = 0; w->kind != STORE_REPORT && i < w->recipients.count; i++) {
+        if (move_recipient(w, w->recipients.index[i], to))
+            moved = true;
+        else
+            mta_work_keep(w, w->recipients.index[i]);
+    }
+    if (!moved) {
+        error = w->error ? w->error : X4_EEXIST;
+        mta_work_free(&w);
+        return error;
+    }
+    mta_track_order(w, "rerouted", done.user);
+    mta_work_queue(w);
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    store_delete_item(w->txn, item->id, item->object_id);
+    error = mta_work_commit(&w, done.fn, done.ctx);
+    if (error)
+        mta_item_retry_later(mta, item);
+    return error;
 }
 
 int mta_delete(struct mta *mta, int64_t id, struct mta_done done)

@@ -522,9 +522,7 @@ static void save_item(struct mta *mta, const struct mta_item *item, const char *
         row.next_ms = item->next_ms;
         row.reason = slice_str(reason);
         row.recipients = mta_recipients_note_form(&arena, row.recipients, item->form);
-        row.state = item->place == MTA_PLACE_HELD      ? STORE_HELD
-                    : item->place == MTA_PLACE_WAITING ? STORE_DEFERRED
-                                                       : STORE_READY;
+        row.state = mta_item_stored_state(item);
         store_put_item(txn, &row);
         store_commit(&txn, NULL, NULL);
     }

@@ -125,6 +125,13 @@ void mta_queue_move(struct mta_item *item, enum mta_place where)
     place(item->queue, item, where);
 }
 
+enum store_item_state mta_item_stored_state(const struct mta_item *item)
+{
+    return item->place == MTA_PLACE_HELD      ? STORE_HELD
+           : item->place == MTA_PLACE_WAITING ? STORE_DEFERRED
+                                              : STORE_READY;
+}
+
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst)
 {
     for (int rank = 0; rank <= (int)worst; rank++) {

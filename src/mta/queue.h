@@ -133,6 +133,7 @@ struct mta_item *mta_queue_take(struct mta_queue *q, enum mta_rank worst);
 struct mta_item *mta_queue_after(const struct mta_item *item);
 /* Makes waiting items ready whose time has come. Returns how many. */
 size_t mta_queue_wake(struct mta_queue *q, int64_t now_ms);
+enum store_item_state mta_item_stored_state(const struct mta_item *item);
 /* Transfers and failed opens since the item came. */
 int mta_item_attempts(const struct mta_item *item);
 /* Failed opens never return a message; it expires by age. */

@@ -338,6 +338,19 @@ struct mta_route mta_work_find_route(struct mta_work *w, uint32_t recipient, con
     return choice;
 }
 
+struct mta_route mta_work_route_over(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    const struct mta_route_query query = mta_work_route_query(w, recipient, "");
+    struct mta_next_hop hop;
+    struct candidate c = {.hop = &hop, .why = MTA_ROUTE_UNKNOWN};
+
+    if (mta_describe_next_hop(w->mta, dn, &hop))
+        c.why = obstacle(&hop, &query);
+    if (c.why == MTA_ROUTE_FOUND)
+        c.queue = mta_find_queue(w->mta, dn);
+    return route_of(&c);
+}
+
 const void *mta_work_mailbox(struct mta_work *w, const struct or_address *address)
 {
     const void *mailbox;

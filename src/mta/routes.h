@@ -47,5 +47,7 @@ struct mta_route_query mta_work_route_query(const struct mta_work *work, uint32_
  */
 struct mta_route mta_work_find_route(struct mta_work *work, uint32_t recipient,
                                      const char *exclude);
+/* The route over this connector, whatever its address spaces are, if it can take the recipient. */
+struct mta_route mta_work_route_over(struct mta_work *work, uint32_t recipient, const char *dn);
 /* The mailbox of an address, or NULL. Out of memory is the work's error. */
 const void *mta_work_mailbox(struct mta_work *work, const struct or_address *address);

@@ -30,6 +30,7 @@ struct mta_history {
     int64_t resend_count;   /* how often the object was sent again and accepted, see resend.c */
     struct slice apdu;      /* in quarantine: digest of the APDU */
     int64_t form;           /* of the copy that the next hop may have, see mta_peer_form() */
+    struct ber_optint rank; /* enum mta_rank that an operator has given it */
 };
 
 struct mta_recipients {
@@ -42,8 +43,8 @@ struct mta_recipients {
  * into octets. Writing: absent when out of memory. */
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
-/* The form in a history; 0: none. */
-uint8_t mta_recipients_form(struct slice octets);
+/* Gives an item that is being loaded the form and rank of its history. */
+void mta_recipients_restore(struct slice octets, struct mta_item *item);
 /* The same octets with this form; unchanged when out of memory. */
 struct slice mta_recipients_note_form(struct arena *arena, struct slice octets, uint8_t form);
 

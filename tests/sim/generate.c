@@ -450,7 +450,7 @@ static void make_steer(struct making *m, int64_t at)
         struct sim_entry *e = at_node(m, soon_after_a_letter(m, at), "steer");
 
         *sim_arg(e, "nth") = between(m, 0, 5);
-        *sim_arg(e, "action") = between(m, 0, 3);
+        *sim_arg(e, "action") = between(m, 0, 5);
     }
 }
 

@@ -171,7 +171,8 @@ void sim_operate_steer(struct sim_world *w, const struct sim_entry *e)
     struct sim_node *n = sim_running(w, e, "node");
     struct mta_item *item = n ? pick(n, sim_get(e, "nth")) : NULL;
     struct order *o = item ? calloc(1, sizeof(*o)) : NULL;
-    struct admin_queue_order order = {.action = (enum admin_queue_action)(sim_get(e, "action") % 4),
+    struct admin_queue_order order = {.action = (enum admin_queue_action)(sim_get(e, "action") % 6),
+                                      .rank = (int)(sim_get(e, "nth") % MTA_RANKS),
                                       .reason = SIM_RETURN_REASON,
                                       .diagnostic = SIM_RETURN_DIAGNOSTIC};
 

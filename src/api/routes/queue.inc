@@ -5,9 +5,11 @@
 #define SOME_ITEMS QUEUE_FILTERS(QUEUE_PARAMETER) {"all", "boolean", "all items, when no filter is given"}
 
 ROUTE(GET, "/v1/queue", VIEW, NONE, JSON, admin_get_queue,
-      "Messages, probes and reports in the queue, in the order of their numbers",
+      "Messages, probes and reports in the queue",
       QUEUE_FILTERS(QUEUE_PARAMETER){"limit", "integer",
                                "maximum number to return, 1..10000; default 100"},
+      {"sort", "string", "number (default), priority, age, size or expires; a leading - reverses"},
+      {"cursor", "string", "next of the previous page"},
       {"after", "integer", "only items with a higher number"})
 ROUTE(GET, "/v1/queue/{id}", VIEW, NONE, JSON, admin_get_queue_item,
       "One item with its envelope", NO_PARAMS)
@@ -34,3 +36,12 @@ ROUTE(POST, "/v1/queue/return", OPERATE, NONE, JSON, admin_return_item,
       {"diagnostic", "integer", "X.411 non-delivery-diagnostic-code; default none"})
 ROUTE(DELETE, "/v1/queue", OPERATE, NONE, JSON, admin_delete_item,
       "Delete all matching items without reports", SOME_ITEMS)
+CALL(GET, "/v1/queue/fields", VIEW, NONE, JSON, queue_fields, "Fields of the queue's filter", NO_PARAMS)
+CALL(POST, "/v1/queue/orders", OPERATE, JSON, JSON, orders,
+     "Begin a job that holds, releases, deletes, returns, reroutes or reorders many items",
+     {"dry-run", "boolean", "only select the items, and describe them"})
+CALL(GET, "/v1/jobs", VIEW, NONE, JSON, jobs, "Jobs that run, or have ended lately", NO_PARAMS)
+CALL(GET, "/v1/jobs/{id}", VIEW, NONE, JSON, job, "Progress of a job", NO_PARAMS)
+CALL(DELETE, "/v1/jobs/{id}", OPERATE, NONE, JSON, stop_job,
+     "Stop a job; items that it has held for deletion go back to their former state", NO_PARAMS)
+CALL(GET, "/v1/codes", VIEW, NONE, JSON, codes, "Reasons and diagnostics of X.411", NO_PARAMS)

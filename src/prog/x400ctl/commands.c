@@ -25,6 +25,7 @@
 #define FILTER(name, placeholder, words, doc, fits) {name, placeholder, doc, words},
 #define SOME_ITEMS                                                                                 \
     QUEUE_FILTERS(FILTER)                                                                          \
+    DRY_RUN, {"comment", "TEXT", "why, for the event log", NULL},                                  \
     {                                                                                              \
         "all", NULL, "the whole queue", NULL                                                       \
     }
@@ -124,7 +125,9 @@ const struct command commands[] = {
      cmd_queue_list,
      "List messages, probes and reports in the queue",
      "x400ctl queue list --connector to-paris --state held",
-     {QUEUE_FILTERS(FILTER){"limit", "N", "show at most N items (100)", NULL}}},
+     {QUEUE_FILTERS(FILTER){"limit", "N", "show at most N items (100)", NULL},
+      {"sort", "KEY", "number (default), priority, age, size or expires",
+       "number|priority|age|size|expires"}}},
     {"queue show", "ITEM", 1, 1, cmd_queue_show, "One item with its envelope",
      "x400ctl queue show 42", NONE},
     {"queue hold",
@@ -143,6 +146,25 @@ const struct command commands[] = {
      "Release held items; retry others at once",
      "x400ctl queue release 42 43",
      {{"now", NULL, "also before their deferred delivery times", NULL}, SOME_ITEMS}},
+    {"queue reroute",
+     "[ITEM...]",
+     0,
+     ARGS_MAX,
+     cmd_queue_reroute,
+     "Route items anew, or move them to a connector",
+     "x400ctl queue reroute --connector to-paris --to to-berne",
+     {{"to", "CONNECTOR", "this connector, whatever its address spaces are", NULL},
+      {"in-doubt", NULL, "also items that the peer may have already", NULL},
+      SOME_ITEMS}},
+    {"queue priority",
+     "[ITEM...]",
+     0,
+     ARGS_MAX,
+     cmd_queue_priority,
+     "Change the place of items in the queue",
+     "x400ctl queue priority --priority urgent 42",
+     {{"priority", "PRIORITY", "urgent, normal or non-urgent", "urgent|normal|non-urgent"},
+      SOME_ITEMS}},
     {"queue delete",
      "[ITEM...]",
      0,

@@ -232,5 +232,8 @@ command_fn cmd_connector_list, cmd_connector_show, cmd_connector_open, cmd_conne
     cmd_connector_enable, cmd_connector_disable, cmd_associations, cmd_ping, cmd_route;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cmd_queue_delete,
     cmd_queue_return, cmd_track, cmd_events;
+command_fn cmd_queue_reroute, cmd_queue_priority;
+/* Gives the order that the command names, and waits for its end. done: "held". */
+int order_as_job(struct ctl *ctl, const char *done);
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;

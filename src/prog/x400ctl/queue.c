@@ -82,6 +82,7 @@ int cmd_queue_list(struct ctl *ctl)
     buf_init(&path, PATH_MAX_LEN);
     buf_text(&path, "/v1/queue");
     if (put_filters(ctl, &path, &status)) {
+        path_query(&path, "sort", args_option(&ctl->args, "sort"));
         path_query(&path, "limit", args_option(&ctl->args, "limit"));
         status = get_and_show(ctl, buf_cstr(&path) ? buf_cstr(&path) : "/", show_queue);
     }
@@ -167,6 +168,7 @@ static int some_items(struct ctl *ctl, const char *method, const char *behind, c
     return status;
 }
 
+/* method NULL: there is no other way than a job. */
 static int order(struct ctl *ctl, const char *method, const char *behind, const char *done)
 {
     bool some = args_option(&ctl->args, "all");
@@ -175,6 +177,8 @@ static int order(struct ctl *ctl, const char *method, const char *behind, const 
         some |= args_option(&ctl->args, filters[i].name) != NULL;
     if (some == (ctl->args.word_count > 0))
         return complain(EXIT_USAGE, "give either items, or options that select some");
+    if (!method || args_option(&ctl->args, "dry-run") || args_option(&ctl->args, "comment"))
+        return order_as_job(ctl, done);
     return some ? some_items(ctl, method, behind, done) : each_item(ctl, method, behind, done);
 }
 
@@ -193,6 +197,18 @@ int cmd_queue_release(struct ctl *ctl)
 int cmd_queue_delete(struct ctl *ctl)
 {
     return order(ctl, "DELETE", "", "deleted");
+}
+
+int cmd_queue_reroute(struct ctl *ctl)
+{
+    return order(ctl, NULL, NULL, "rerouted");
+}
+
+int cmd_queue_priority(struct ctl *ctl)
+{
+    if (!args_option(&ctl->args, "priority"))
+        return complain(EXIT_USAGE, "--priority is missing");
+    return order(ctl, NULL, NULL, "moved");
 }
 
 int cmd_queue_return(struct ctl *ctl)

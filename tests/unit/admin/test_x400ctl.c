@@ -315,7 +315,8 @@ static void wrong_command_lines_are_explained(void **state)
         {{NULL}, "x400ctl: no command; x400ctl --help lists them\n"},
         {{"frobnicate"}, "x400ctl: frobnicate: no such command; x400ctl --help lists them\n"},
         {{"queue"},
-         "x400ctl: queue: no such command; there is queue list, show, hold, release, delete, "
+         "x400ctl: queue: no such command; there is queue list, show, hold, release, reroute, "
+         "priority, delete, "
          "return\n"},
         {{"queue", "purge"},
          "x400ctl: queue purge: no such command; there is queue list, show, hold, release, delete, "

@@ -1,0 +1,387 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Carries out an order about many items: in portions, so that other events are handled in between
+ * and the disk can catch up.
+ *
+ *     selecting > selected > (holding > waiting >) running > done
+ *                             stopped by the operator: undoing > stopped */
+#include "control/queue.h"
+
+#include "base/error.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    JOBS_MAX = 32,
+    PENDING_MAX = 4 * 1024 * 1024, /* pause while more octets wait for the disk */
+    BEHIND_MS = 20,
+    KEPT_MS = 5 * 60 * 1000, /* a selection, or a job that has ended */
+};
+
+struct job_item {
+    int64_t id;
+    bool held; /* by this job */
+};
+
+static struct job_item *items_of(const struct job *job)
+{
+    return (void *)job->items.p;
+}
+
+const char *job_action_name(enum admin_queue_action action)
+{
+    static const char *const names[] = {"hold",    "release",  "delete", "return",
+                                        "reroute", "priority", NULL};
+
+    return names[action];
+}
+
+static void count_one(json_t *counts, const char *name)
+{
+    json_t *count = json_object_get(counts, name);
+
+    if (count)
+        json_integer_set(count, json_integer_value(count) + 1);
+    else
+        json_object_set_new(counts, name, json_integer(1));
+}
+
+static void continue_in(struct job *job, int64_t ms)
+{
+    mta_io(control_mta(job->c))->ops->timer_set(job->timer, ms);
+}
+
+static bool is_at_rest(const struct job *job)
+{
+    return job->state == JOB_SELECTED || job->state >= JOB_DONE;
+}
+
+static void enter(struct job *job, enum job_state state)
+{
+    job->state = state;
+    job->at = 0;
+    job->due_ms = state == JOB_WAITING ? mta_wall(control_mta(job->c)) + job->delay_ms : 0;
+    if (state >= JOB_DONE)
+        buf_free(&job->items);
+    continue_in(job, is_at_rest(job) ? KEPT_MS : state == JOB_WAITING ? job->delay_ms : 0);
+}
+
+/* The store may still call back after the MTA has gone, so only the job's own memory is left. */
+void job_drop(struct job *job)
+{
+    if (job->timer)
+        mta_io(control_mta(job->c))->ops->timer_free(&job->timer);
+    list_remove(&job->link);
+    job->dropped = true;
+    if (job->waiting)
+        return;
+    control_search_end(&job->search);
+    buf_free(&job->items);
+    json_decref(job->request);
+    json_decref(job->by_connector);
+    json_decref(job->by_priority);
+    json_decref(job->skipped);
+    json_decref(job->refused);
+    free(job);
+}
+
+static void abandon(struct job *job, int error, const char *why)
+{
+    if (job->reply)
+        admin_reply_error(job->reply, error, "%s", why);
+    job_drop(job);
+}
+
+/* One thing less waits for the disk. False: the job has been dropped meanwhile. */
+static bool resume(struct job *job)
+{
+    job->waiting--;
+    if (job->dropped) {
+        job_drop(job);
+        return false;
+    }
+    continue_in(job, 0);
+    return true;
+}
+
+static void on_read(void *ctx)
+{
+    struct job *job = ctx;
+
+    job->reading = false;
+    resume(job);
+}
+
+/* ---- selecting ------------------------------------------------------------------------------- */
+
+static void select_item(void *ctx, const struct mta_item *item)
+{
+    struct job *job = ctx;
+    const int obstacle = job->selected ? control_order_obstacle(job->c, &job->order, item) : X4_OK;
+
+    if (obstacle) {
+        count_one(job->skipped, control_order_refusal(&job->order, obstacle));
+        return;
+    }
+    buf_append(&job->items, &(struct job_item){item->id}, sizeof(struct job_item));
+    count_one(job->by_connector, item->queue->dn);
+    count_one(job->by_priority, control_rank_name(item->rank));
+    if (job->count++ == 0 || item->arrival_ms < job->oldest_ms)
+        job->oldest_ms = item->arrival_ms;
+}
+
+static int compare_items(const void *first, const void *second)
+{
+    const struct job_item *a = first, *b = second;
+
+    return (a->id > b->id) - (a->id < b->id);
+}
+
+static void end_selection(struct job *job)
+{
+    if (job->items.error) {
+        abandon(job, X4_ENOMEM, "out of memory");
+        return;
+    }
+    if (job->count) /* what is released or rerouted keeps its order */
+        qsort(job->items.p, job->count, sizeof(struct job_item), compare_items);
+    enter(job, JOB_SELECTED);
+    if (job->selected)
+        job->selected(job);
+    else
+        job_run(job);
+}
+
+static void select_on(struct job *job)
+{
+    switch (control_search_step(&job->search, on_read, job)) {
+    case CONTROL_GOES_ON: continue_in(job, 0); break;
+    case CONTROL_WAITS: job->waiting++; break;
+    case CONTROL_DONE: end_selection(job); break;
+    case CONTROL_NO_MEMORY: abandon(job, X4_ENOMEM, "out of memory"); break;
+    }
+}
+
+void job_select(struct job *job, const json_t *ids)
+{
+    if (!ids) {
+        job->search = (struct control_search){job->c, select_item, job};
+        if (control_search_begin(&job->search, &job->order.filter, job->reply))
+            continue_in(job, 0);
+        else
+            job_drop(job);
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        const struct mta_item *item =
+            mta_find_item(control_mta(job->c), control_read_id(json_array_get(ids, i)));
+
+        if (item)
+            select_item(job, item);
+        else
+            count_one(job->skipped, control_order_refusal(&job->order, X4_ENOTFOUND));
+    }
+    end_selection(job);
+}
+
+/* ---- passes over the items ------------------------------------------------------------------- */
+
+static void count_result(struct job *job, int result)
+{
+    if (result)
+        count_one(job->refused, control_order_refusal(&job->order, result));
+    job->failed += result != X4_OK;
+    job->done += result == X4_OK;
+}
+
+static void on_carried_out(void *ctx, int result)
+{
+    if (resume(ctx))
+        count_result(ctx, result);
+}
+
+static void on_moved(void *ctx, int result)
+{
+    (void)result; /* in memory it is where it belongs */
+    resume(ctx);
+}
+
+/* True: a callback follows. */
+static bool treat(struct job *job, struct job_item *entry)
+{
+    struct mta *mta = control_mta(job->c);
+    const struct mta_item *item = mta_find_item(mta, entry->id);
+    const struct mta_done moved = {on_moved, job, job->user};
+    int error;
+
+    if (job->state == JOB_HOLDING) {
+        entry->held =
+            item && item->place != MTA_PLACE_HELD && mta_hold(mta, entry->id, moved) == X4_OK;
+        return entry->held;
+    }
+    if (job->state == JOB_UNDOING)
+        return entry->held && mta_undo_hold(mta, entry->id, moved) == X4_OK;
+    job->order.item = entry->id;
+    error = control_order(job->c, &job->order, (struct mta_done){on_carried_out, job, job->user});
+    if (error)
+        count_result(job, error);
+    return !error;
+}
+
+static void treat_portion(struct job *job)
+{
+    struct store_prefetch batch = {.done = on_read, .ctx = job};
+    int64_t ids[CONTROL_AT_ONCE] = {0};
+    size_t count = 0;
+
+    for (; count < CONTROL_AT_ONCE && job->at + count < job->count; count++)
+        ids[count] = items_of(job)[job->at + count].id;
+    job->reading = job->fetched = !job->fetched && control_prefetch(job->c, &batch, ids, count);
+    job->waiting += job->reading;
+    if (job->reading)
+        return;
+    job->c->envelopes = 0;
+    for (size_t i = 0; i < count && job->c->envelopes < CONTROL_PORTION; i++) {
+        job->waiting++;
+        if (!treat(job, &items_of(job)[job->at++]))
+            job->waiting--;
+    }
+    continue_in(job, 0);
+}
+
+static void end_pass(struct job *job)
+{
+    static const enum job_state next[] = {
+        [JOB_HOLDING] = JOB_WAITING, [JOB_RUNNING] = JOB_DONE, [JOB_UNDOING] = JOB_STOPPED};
+
+    enter(job, next[job->state]);
+    if (!job->reply)
+        return;
+    admin_reply_json(job->reply, json_pack("{s:I, s:I}", "done", (json_int_t)job->done, "refused",
+                                           (json_int_t)job->failed));
+    job_drop(job);
+}
+
+static void pass_on(struct job *job)
+{
+    if (job->reading || (job->at == job->count && job->waiting))
+        return;
+    if (job->at == job->count)
+        end_pass(job);
+    else if (store_pending(control_store(job->c)) > PENDING_MAX)
+        continue_in(job, BEHIND_MS);
+    else
+        treat_portion(job);
+}
+
+static void end_delay(struct job *job)
+{
+    enter(job, JOB_RUNNING);
+}
+
+static void on_timer(void *ctx)
+{
+    static void (*const steps[])(struct job *) = {
+        [JOB_SELECTING] = select_on, [JOB_SELECTED] = job_drop, [JOB_HOLDING] = pass_on,
+        [JOB_WAITING] = end_delay,   [JOB_RUNNING] = pass_on,   [JOB_UNDOING] = pass_on,
+        [JOB_DONE] = job_drop,       [JOB_STOPPED] = job_drop,
+    };
+    struct job *job = ctx;
+
+    steps[job->state](job);
+}
+
+void job_run(struct job *job)
+{
+    const struct mta *mta = control_mta(job->c);
+
+    LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
+              EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
+              EV_STR("filter", job->search.value[QUEUE_BY_FILTER]),
+              EV_STR("comment", json_string_value(json_object_get(job->request, "comment"))));
+    enter(job, job->delay_ms ? JOB_HOLDING : JOB_RUNNING);
+}
+
+bool job_stop(struct job *job)
+{
+    if (job->state < JOB_HOLDING || job->state > JOB_RUNNING)
+        return false;
+    job->fetched = false;
+    enter(job, JOB_UNDOING);
+    if (!job->delay_ms)
+        job->at = job->count; /* nothing was held */
+    return true;
+}
+
+/* ---- all jobs -------------------------------------------------------------------------------- */
+
+struct job *job_find(const struct control *c, int64_t id)
+{
+    LIST_EACH(it, &c->orders)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+
+        if (job->id == id && job->state != JOB_SELECTING)
+            return job;
+    }
+    return NULL;
+}
+
+/* Drops the oldest job at rest if there are too many. */
+static bool make_room(struct control *c)
+{
+    struct job *oldest = NULL;
+    size_t count = 0;
+
+    LIST_EACH(it, &c->orders)
+    {
+        struct job *job = LIST_ITEM(it, struct job, link);
+
+        count++;
+        if (!oldest && is_at_rest(job))
+            oldest = job;
+    }
+    if (count < JOBS_MAX || !oldest)
+        return count < JOBS_MAX;
+    job_drop(oldest);
+    return true;
+}
+
+struct job *job_new(struct control *c, const struct admin_queue_order *order,
+                    struct admin_reply *reply)
+{
+    struct io *io = mta_io(control_mta(c));
+    struct job *job = make_room(c) ? malloc(sizeof(*job)) : NULL;
+
+    if (!job) {
+        admin_reply_error(reply, X4_EBUSY,
+                          "too many orders are being carried out; try again later");
+        return NULL;
+    }
+    /* The store's ids are not used again after a restart, so an old selection is never taken for a
+     * new one. */
+    *job = (struct job){.c = c,
+                        .id = store_new_id(control_store(c)),
+                        .order = *order,
+                        .reply = reply,
+                        .by_connector = json_object(),
+                        .by_priority = json_object(),
+                        .skipped = json_object(),
+                        .refused = json_object(),
+                        .timer = io->ops->timer_new(io, on_timer, job)};
+    buf_init(&job->items, CONTROL_ARENA);
+    snprintf(job->user, sizeof(job->user), "%s", admin_reply_user(reply));
+    list_push_back(&c->orders, &job->link);
+    if (job->timer)
+        return job;
+    abandon(job, X4_ENOMEM, "out of memory");
+    return NULL;
+}
+
+void control_end_orders(struct control *c)
+{
+    LIST_EACH_SAFE(it, &c->orders)
+    {
+        abandon(LIST_ITEM(it, struct job, link), X4_EBUSY, "the MTA is stopping");
+    }
+}

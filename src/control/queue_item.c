@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shows a queued item: what it is, where it is going, and what it waits for. */
+#include "control/queue.h"
+
+#include "base/error.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { SECOND_MS = 1000, RECIPIENTS_SHOWN = 3 };
+
+/* ---- what it waits for ----------------------------------------------------------------------- */
+
+struct waiting {
+    char text[CONTROL_TEXT];
+    const char *why;   /* details, or "" */
+    int64_t until;     /* wall clock, 0: not known */
+    int64_t next_open; /* if the connector could not be opened, else 0 */
+};
+
+/* Why the connector has not sent the item yet. */
+static void wait_for_connector(const struct mta_item *item, const json_t *connector,
+                               struct waiting *w)
+{
+    const bool passes =
+        item->rank == MTA_RANK_URGENT &&
+        json_is_true(json_object_get(json_object_get(connector, "pause"), "urgent-passes"));
+    const char *state = json_string_value(json_object_get(connector, "state"));
+    const char *schedule = json_string_value(json_object_get(connector, "schedule"));
+    const char *what = "sends it in turn";
+
+    w->until = json_integer_value(json_object_get(connector, "next-open-ms"));
+    if (!connector)
+        what = "is no connector of this server";
+    else if (strcmp(state, "disabled") == 0)
+        what = "is disabled";
+    else if (strcmp(state, "paused") == 0 && !passes)
+        what = "is paused";
+    else if (strcmp(state, "retrying") == 0)
+        what = "cannot be opened";
+    else if (strcmp(state, "scheduled") == 0)
+        what = "is closed at this time";
+    else if (strcmp(state, "idle") == 0 && strcmp(schedule, "remote-initiated") == 0)
+        what = "waits until the peer calls";
+    else if (strcmp(state, "idle") == 0 && strcmp(schedule, "never") == 0)
+        what = "is opened by operators only";
+    if (connector && strcmp(state, "retrying") == 0)
+        w->why = json_string_value(json_object_get(connector, "last-error"));
+    snprintf(w->text, sizeof(w->text), "%s %s", conf_dn_leaf(item->queue->dn), what);
+}
+
+static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
+{
+    const char *state = json_string_value(json_object_get(connector, "state"));
+
+    *w = (struct waiting){.why = ""};
+    if (state && strcmp(state, "retrying") == 0)
+        w->next_open = json_integer_value(json_object_get(connector, "next-open-ms"));
+    switch ((enum mta_place)item->place) {
+    case MTA_PLACE_TAKEN: snprintf(w->text, sizeof(w->text), "is being sent"); break;
+    case MTA_PLACE_HELD: snprintf(w->text, sizeof(w->text), "release"); break;
+    case MTA_PLACE_WAITING:
+        snprintf(w->text, sizeof(w->text), "%s",
+                 *item->queue->dn == '/' ? "a transfer failed" : "its time");
+        w->until = item->next_ms;
+        break;
+    default: wait_for_connector(item, connector, w); break;
+    }
+}
+
+/* ---- columns --------------------------------------------------------------------------------- */
+
+/* An item, and the data for its columns. */
+struct shown {
+    struct control *c;
+    const struct mta_item *item;
+    const struct store_item *row;
+    const json_t *envelope; /* control_object_json(); NULL: it cannot be read */
+    bool listed;            /* false: shown alone, with its envelope */
+    struct waiting waits;
+};
+
+/* When the item will be returned to its originator if nothing changes: at the end of its lifetime,
+ * or after as many failed attempts as the connector allows. 0: never, as in quarantine. */
+static int64_t end_of(const struct shown *q)
+{
+    const struct mta_item *item = q->item;
+    const struct conf_object *o = directory_find(mta_directory(q->c->p.mta), item->queue->dn);
+    int64_t left, end;
+
+    if (item->expires_ms == INT64_MAX)
+        return 0;
+    if (!o || !q->waits.next_open || item->kind == STORE_REPORT ||
+        !conf_value(o, "max-open-retries"))
+        return item->expires_ms;
+    left = conf_int(o, "max-open-retries") - mta_item_attempts(item);
+    end = q->waits.next_open + (left > 0 ? left : 0) * conf_int(o, "open-interval") * SECOND_MS;
+    return end < item->expires_ms ? end : item->expires_ms;
+}
+
+static json_t *reason_of(const struct shown *q)
+{
+    return q->row->reason.len ? control_text(q->row->reason) : json_string(q->waits.why);
+}
+
+static json_t *envelope_member(const struct shown *q, const char *name)
+{
+    return json_incref(json_object_get(q->envelope, name));
+}
+
+/* Reports are sent like urgent messages. APDUs in quarantine have no known priority. */
+static json_t *priority_of(const struct shown *q)
+{
+    json_t *priority = envelope_member(q, "priority");
+
+    if (priority)
+        return priority;
+    return json_string(
+        mta_priority_name(q->item->kind == STORE_QUARANTINE ? MTS_NORMAL : MTS_URGENT));
+}
+
+static json_t *first_recipients(const struct shown *q)
+{
+    json_t *list = json_array(), *address;
+
+    for (size_t n = 0;
+         n < RECIPIENTS_SHOWN && (address = control_item_recipient(q->envelope, q->row, n)); n++)
+        json_array_append(list, address);
+    return list;
+}
+
+/* If the item is shown alone, members of its envelope take precedence, and unknown values are left
+ * out. */
+static void put(const struct shown *q, json_t *out, const char *name, json_t *value)
+{
+    if (json_object_get(out, name))
+        json_decref(value);
+    else if (value || q->listed)
+        json_object_set_new(out, name, value ? value : json_string(""));
+}
+
+static void put_columns(struct shown *q, json_t *out)
+{
+    json_t *connector = x400_connectors(q->c->p.x400, q->item->queue->dn);
+
+    find_out(q->item, connector, &q->waits);
+#define PUT(name, value, title, cell) put(q, out, name, value);
+    QUEUE_COLUMNS(PUT)
+#undef PUT
+    json_decref(connector);
+}
+
+static void show_item(const struct control_request *r)
+{
+    const struct mta_item *item = mta_find_item(control_mta(r->c), r->id);
+    struct store_item row = {.id = 0};
+    struct shown shown = {.c = r->c, .item = item, .row = &row};
+    struct arena arena;
+    json_t *body;
+
+    if (!item) {
+        admin_reply_error(r->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)r->id);
+        return;
+    }
+    body = control_object_json(r->c, item->object_id);
+    if (!body)
+        body = json_pack("{s:s}", "problem", "the envelope cannot be read");
+    arena_init(&arena, CONTROL_ARENA);
+    store_get_item(control_store(r->c), r->id, &arena, &row);
+    shown.envelope = body;
+    put_columns(&shown, body);
+    arena_free(&arena);
+    admin_reply_json(r->reply, body);
+}
+
+void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, show_item, .id = id});
+}
+
+json_t *control_item_json(struct control *c, const struct mta_item *item)
+{
+    struct store_item row;
+    struct arena arena;
+    json_t *out = NULL;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (store_get_item(control_store(c), item->id, &arena, &row) == X4_OK) {
+        json_t *envelope = control_object_json(c, item->object_id);
+
+        out = json_object();
+        put_columns(&(struct shown){c, item, &row, envelope, .listed = true}, out);
+        json_decref(envelope);
+    }
+    arena_free(&arena);
+    return out;
+}

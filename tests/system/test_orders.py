@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Pages and filters of the queue, and orders about many items."""
+import subprocess
+
+import pytest
+
+from harness.api import Api
+from harness.mta import HANGS, X400LOAD, wait_for
+from harness.site import Place, site
+
+ORDERS, ORDER_GIVEN = '/v1/queue/orders', 20170
+
+pytestmark = pytest.mark.unrecorded('the API is tested')
+
+
+class Scene:
+    """London, whose connectors to Paris and Berne send nothing."""
+
+    def __init__(self, world):
+        self.here, self.paris, self.berne, self.source = map(Place, ('london', 'paris', 'berne', 'source'))
+        others = [self.paris, self.berne, (self.source, {'schedule': 'always'})]
+        self.mta = world.mta(self.here, site(self.here, others, schedule='never')).start()
+        self.api = Api(self.mta)
+
+    def fill(self, count, user='bob', *more):
+        subprocess.run([X400LOAD, '--name', 'source', '--password', 'secret', '--from', self.source.address,
+                        '--originator', self.source.user('load'), '--recipient', self.paris.user(user),
+                        '--to', f'{self.here.address}:{self.here.port}', '-m', str(count), '-c', '4', *more],
+                       check=True, capture_output=True, timeout=HANGS)
+
+    def items(self, **params):
+        return self.api.get('/v1/queue', limit=1000, **params)['items']
+
+    def count(self, text):
+        return self.api.get('/v1/queue', filter=text, limit=1)['total']
+
+    def until(self, job, state):
+        return wait_for(lambda: (now := self.api.get(f'/v1/jobs/{job["job"]}'))['state'] == state and now,
+                        f'the job is {state}')
+
+    def order(self, action, **members):
+        return self.until(self.api.post(ORDERS, {'action': action, **members}), 'done')
+
+
+@pytest.fixture
+def scene(world):
+    return Scene(world)
+
+
+@pytest.mark.parametrize('sort', ['number', 'priority', '-age', 'size'])
+def test_pages_lose_nothing_while_items_leave(scene, sort):
+    scene.fill(30, 'bob', '--priority', 'mixed')
+    whole, seen, cursor = scene.items(sort=sort), [], None
+    while not seen or cursor:
+        page = scene.api.get('/v1/queue', sort=sort, limit=4, cursor=cursor)
+        seen, cursor = seen + [item['id'] for item in page['items']], page['next']
+        scene.api.call('DELETE', f'/v1/queue/{seen[-1]}')
+    assert seen == [str(item['item']) for item in whole] and len(set(seen)) == 30
+    if sort == 'priority':
+        assert [item['rank'] for item in whole] == ['urgent'] * 10 + ['normal'] * 10 + ['non-urgent'] * 10
+
+
+def test_each_field_of_the_filter_selects(scene):
+    scene.fill(40)
+    ann = scene.here.user('ann')
+    sent = scene.mta.send(ann, [scene.berne.user('eva'), scene.berne.user('udo')], 'big', 'x' * 5000,
+                          '--priority', 'urgent', '--content-id', 'INVOICE')
+    scene.order('hold', filter='eva')
+    scene.mta.restart()  # so that envelopes are read ahead
+    one = ['state:held', 'priority:urgent', 'size>4k', 'connector:berne', 'reason:operator', 'from:ann',
+           'to:udo', f'id="{sent}"', 'content-id:invoice', 'expires<6d', '-to:bob', 'udo']
+    every = ['kind:message', 'age<1h', 'attempts:0', 'to:bob,eva']
+    assert {text: scene.count(text) for text in one} == dict.fromkeys(one, 1)
+    assert [(scene.count(text), scene.count(f'-{text}')) for text in every] == [(41, 0)] * len(every)
+    for field in scene.api.get('/v1/queue/fields'):
+        assert any(text.startswith(field['name']) for text in one + every)
+    page = scene.api.get('/v1/queue', state='held')
+    assert page['counts'] == {'ready': 40, 'held': 1, 'deferred': 0, 'sending': 0}
+    assert [item['to'] for item in page['items']] == [[scene.berne.user('eva'), scene.berne.user('udo')]]
+    wrong = scene.api.ask('GET', '/v1/queue', filter='bob conector:x')
+    assert (wrong.status, wrong.body['filter']) == (400, {'at': 4, 'length': 10, 'meant': 'connector'})
+
+
+def test_an_order_touches_what_was_shown_and_runs_once(scene):
+    scene.fill(20, 'eva')
+    scene.fill(5)
+    preview = scene.api.post(ORDERS, {'action': 'return', 'filter': 'to:eva'}, dry_run=1)
+    assert preview['by'] == {'connector': {scene.here.connector(scene.paris): 20}, 'priority': {'normal': 20}}
+    scene.fill(3, 'eva')
+    order = {'action': 'return', 'selection': preview['selection'], 'count': 20, 'comment': 'Eva has left'}
+    assert scene.api.ask('POST', ORDERS, {**order, 'count': 2}).status == 409
+    assert scene.api.ask('POST', ORDERS, {**order, 'action': 'delete'}).status == 404
+    assert scene.order(**order)['done'] == scene.order(**order)['done'] == 20
+    assert [scene.count(text) for text in ('to:eva', 'to:bob', 'kind:report')] == [3, 5, 20]
+    [event] = scene.mta.wait_event(ORDER_GIVEN)
+    assert 'ordered return for 20 queued items (filter: to:eva; reason: Eva has left)' in event['text']
+    assert len(scene.api.get('/v1/jobs')) == 1
+    for kind in ('message', 'report'):
+        row = scene.items(filter=f'kind:{kind}')[0]
+        assert scene.api.get(f'/v1/queue/{row["id"]}')['to'] == row['to'] != []
+
+
+def test_a_delayed_deletion_can_be_undone_and_does_not_outlive_the_mta(scene):
+    scene.fill(40)
+    scene.mta.send(scene.here.user('ann'), [scene.paris.user('eva')], 'later', 'x', '--deferred', '+2h')
+    scene.order('hold', ids=[scene.items()[0]['id']])
+    before = scene.items()
+    order = {'action': 'delete', 'filter': '', 'delay-s': 3600}
+    job = scene.until(scene.api.post(ORDERS, order), 'waiting')
+    assert scene.count('state:held') == 41
+    scene.until(scene.api.call('DELETE', f'/v1/jobs/{job["job"]}'), 'stopped')
+    assert scene.items() == before
+    scene.mta.restart()
+    assert scene.items() == before
+    scene.until(scene.api.post(ORDERS, order), 'waiting')
+    scene.mta.restart()
+    assert scene.count('state:held') == 41
+    assert scene.order(**{**order, 'delay-s': 1})['done'] == 41 and not scene.items()
+
+
+def test_rerouting_leaves_what_is_held_or_in_doubt(scene):
+    scene.fill(2)
+    scene.mta.restart()
+    scene.fill(4)
+    scene.order('hold', ids=[scene.items()[-1]['id']])
+    command = ['queue', 'reroute', '--connector', 'to-paris', '--to', 'to-berne']
+    code, out, _ = scene.mta.run(*command, '--dry-run')
+    assert code == 0 and '3 would be rerouted' in out and '2 skipped: the peer may have it' in out
+    assert scene.count('connector:berne') == 0
+    assert scene.mta.run(*command)[0] == 1 and scene.count('connector:berne') == 3
+    scene.mta.run(*command, '--in-doubt')
+    back = scene.order('reroute', filter='', to=scene.here.connector(scene.source))
+    assert back['refused'] == {'no other connector can take it': 5}
+    assert scene.mta.ctl('queue', 'reroute', '--filter', 'connector:berne')['done'] == 5
+    scene.mta.kill()
+    scene.mta.start()
+    assert scene.count('connector:paris') == scene.count('') == 6
+
+
+def test_an_item_that_is_moved_ahead_goes_first_also_after_a_crash(scene, world):
+    scene.fill(3)
+    last = scene.items()[-1]
+    scene.mta.ctl('queue', 'priority', '--priority', 'urgent', last['id'])
+    scene.mta.kill()
+    scene.mta.start()
+    paris = world.mta(scene.paris, site(scene.paris, [scene.here])).start()
+    scene.mta.ctl('set', 'to-paris', 'schedule=always', 'max-associations=1', 'urgent-associations=0')
+    first = paris.wait_messages('bob', 3)[0]
+    assert (first['mts-id'], first['priority']) == (last['mts-id'], 'normal')
+
+
+def test_wrong_orders_touch_nothing(scene):
+    scene.fill(2)
+    for wrong in ({}, {'filtre': 'x', 'state': 'ready'}, {'filter': None}, {'filter': 'to:'}, {'ids': [1]},
+                  {'ids': [], 'filter': ''}, {'filter': '', 'delay-s': -1}, {'filter': '', 'action': 'burn'},
+                  {'filter': '', 'action': 'return', 'reason': 99}, {'filter': '', 'action': 'priority'},
+                  {'filter': '', 'action': 'reroute', 'to': '(quarantine)'}):
+        assert scene.api.ask('POST', ORDERS, {'action': 'delete', **wrong}).status == 400, wrong
+    for more in ([], ['--comment', 'x']):
+        assert scene.mta.run('queue', 'delete', '--filter', ' ', *more)[0] != 0
+    old, *_ = [scene.api.post(ORDERS, {'action': 'delete', 'filter': ''}, dry_run=1) for _ in range(40)]
+    assert scene.api.ask('POST', ORDERS, {'action': 'delete', 'selection': old['selection']}).status == 404
+    assert scene.count('kind:message') == 2
+    assert {'code': 1, 'name': 'unable-to-transfer'} in scene.api.get('/v1/codes')['reasons']
