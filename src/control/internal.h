@@ -65,6 +65,8 @@ void control_end_submissions(struct control *c);
 /* The same for a change of the directory that is not being committed yet. */
 void control_end_change(struct control *c);
 int control_put_entry(struct store_txn *txn, const struct conf_object *object);
+/* Commits the events that have been collected. */
+void control_flush_events(void *control);
 /* The envelope of a submission, which is read from JSON in portions. */
 struct control_envelope;
 struct control_envelope *control_envelope_new(struct control *c, enum mts_kind kind,

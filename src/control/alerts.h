@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Alerts: the warnings and errors that nobody has acknowledged, grouped by number and connector.
+ * They are kept in memory, so asking is cheap. After a start they are counted in the background. */
+#pragma once
+
+#include "control/control.h"
+
+struct control_alert {
+    const struct event_entry *entry;
+    const char *connector; /* the events' field of that name; NULL: they have none */
+    int64_t count;
+    int64_t first_ms, last_ms;
+    int64_t last_seq;            /* acknowledging this event ends the alert */
+    const char *text;            /* of the last event */
+    const char *owner, *comment; /* who has taken it; or NULL */
+};
+
+/* In the order of their numbers. The alert is valid during the call. */
+void control_each_alert(struct control *c,
+                        void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
+/* {errors, warnings}: the events of all alerts. */
+json_t *control_unacknowledged(struct control *c);
+
+/* Events have been stored. */
+void control_alerts_follow(struct control *c);
+/* The notes about this group (control/event_group.h) have changed. */
+void control_alert_changed(struct control *c, const char *group);
+void control_alerts_free(struct control *c);

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Puts events into the store, and reads them for those who follow. */
+#include "control/internal.h"
+
+#include "base/error.h"
+
+enum { EVENT_DELAY_MS = 100 };
+
+static void events_kept(void *ctx, int result)
+{
+    struct control *c = ctx;
+
+    if (c->admin && result == X4_OK)
+        admin_events_changed(c->admin);
+}
+
+void control_flush_events(void *ctx)
+{
+    struct control *c = ctx;
+
+    if (!c->events)
+        return;
+    store_set_lazy(c->events);
+    store_commit(&c->events, events_kept, c);
+}
+
+/* Events about every message are not stored, because tracking has them, too. This saves two rows
+ * for each message. */
+static bool is_per_message(int number)
+{
+    return number == EVENT_MESSAGE_SENT || number == EVENT_MESSAGE_RECEIVED ||
+           number == EVENT_MAILBOX_DELIVERED || number == EVENT_DELIVERY_REPORTED ||
+           number == EVENT_SUBMITTED || number == EVENT_DELIVERY_REPORT_MADE;
+}
+
+void control_event(void *ctx, const struct event_record *record)
+{
+    struct control *c = ctx;
+    struct store_event event = {
+        .time_ms = record->wall_ms,
+        .number = record->entry->number,
+        .severity = (int)record->entry->severity,
+    };
+
+    if (is_per_message(record->entry->number) && !mta_keeps_message_events(c->p.mta))
+        return;
+    if (!c->events) {
+        c->events = store_begin(control_store(c));
+        mta_io(c->p.mta)->ops->timer_set(c->event_timer, EVENT_DELAY_MS);
+    }
+    event.json = event_json(record);
+    if (c->events && slice_present(event.json))
+        store_put_event(c->events, &event);
+}
+
+struct relay {
+    bool (*each)(void *ctx, const struct admin_event *event);
+    void *ctx;
+    unsigned left;
+};
+
+static bool relay_event(void *ctx, const struct store_event *event)
+{
+    struct relay *r = ctx;
+    const struct admin_event out = {.seq = event->seq, .json = event->json};
+
+    return r->each(r->ctx, &out) && --r->left > 0;
+}
+
+int control_events(void *ctx, const struct admin_event_filter *filter,
+                   bool (*each)(void *each_ctx, const struct admin_event *event), void *each_ctx)
+{
+    const struct store_event_filter wanted = {filter->after, filter->limit, filter->least};
+    struct relay r = {each, each_ctx, filter->limit};
+    int error = store_scan_events_of(control_store(ctx), &wanted, relay_event, &r);
+
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
