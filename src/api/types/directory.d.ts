@@ -1,2 +1,191 @@
 // SPDX-License-Identifier: Apache-2.0
-declare namespace Api {}
+declare namespace Api {
+  /** When a new value takes effect: at once, with the next association, by listening anew. */
+  type Reload = 'live' | 'next' | 'reopen' | 'restart';
+
+  interface AddressSpace {
+    space: string;
+    cost?: Integer;
+  }
+
+  interface DomainIdentifier {
+    country: string;
+    admd?: string;
+    prmd?: string;
+  }
+
+  /** A password reads "***", and keeps its value if it is written so. */
+  type AttributeValue = boolean | Integer | string | string[] | AddressSpace[] | DomainIdentifier;
+  /** By name. In a change, null stands for the default. */
+  type Attributes = Record<string, AttributeValue | null>;
+
+  /** JSON Schema, with what a form needs. "class" has only type and enum. */
+  interface AttributeSchema {
+    type: string;
+    description?: string;
+    default?: AttributeValue;
+    enum?: string[];
+    format?: 'password';
+    minimum?: Integer;
+    maximum?: Integer;
+    minLength?: Integer;
+    maxLength?: Integer;
+    minItems?: Integer;
+    maxItems?: Integer;
+    items?: AttributeSchema;
+    properties?: Record<string, AttributeSchema>;
+    required?: string[];
+    /** As in x400-site(5): "list of hosts". */
+    'x-type'?: string;
+    'x-unit'?: string;
+    'x-reload'?: Reload;
+    /** If it is absent, the mta-defaults of the site decide. */
+    'x-inherited'?: boolean;
+    'x-page'?: string;
+    /** A heading within the page. */
+    'x-group'?: string;
+    'x-order'?: Integer;
+    'x-label'?: string;
+    /** Of a list: one item. */
+    'x-example'?: string;
+    /** The class of the object that it names. */
+    'x-refers'?: string;
+    /** No two objects may have the same item. */
+    'x-unique'?: boolean;
+    'x-max-octets'?: Integer;
+    /** What a schedule may be instead of times. */
+    'x-words'?: string[];
+  }
+
+  interface ClassSchema {
+    type: 'object';
+    description: string;
+    /** The form of its names, in which an asterisk stands for a value. */
+    'x-name': string;
+    properties: Record<string, AttributeSchema>;
+    additionalProperties: false;
+    required?: string[];
+  }
+
+  interface EffectiveValue {
+    value: AttributeValue;
+    /** The DN of the object that sets it, or "built-in". */
+    from: string;
+    /** What would be in force if the object did not set it. */
+    otherwise?: EffectiveValue;
+  }
+
+  interface DirectoryObject {
+    dn: Dn;
+    /** The revision that changed it last; in quotes it is the ETag. */
+    revision: Integer;
+    /** "class", its own attributes and, if effective was asked for, "defaults". */
+    object: Record<string, unknown>;
+    effective?: Record<string, EffectiveValue>;
+  }
+
+  /** The body of a 412. */
+  interface ChangedMeanwhile {
+    error: 'changed';
+    message: string;
+    where: string;
+    /** null: there is no such object, or the condition was about the whole directory. */
+    present: DirectoryObject | null;
+  }
+
+  interface DirectoryNode {
+    dn: Dn;
+    name: string;
+    /** null: a container, such as cn=Recipients. */
+    class: string | null;
+    'has-children': boolean;
+    'display-name'?: string;
+    /** The first O/R address of a mailbox. */
+    address?: string;
+  }
+
+  interface AttributeChange {
+    from: AttributeValue | null;
+    to: AttributeValue | null;
+    /** Of a changed object: the value in force on the side that is null. */
+    default?: AttributeValue;
+    reload: Reload;
+  }
+
+  interface ObjectChange {
+    change: 'added' | 'changed' | 'removed';
+    object: Dn;
+    class: string;
+    attributes: Record<string, AttributeChange>;
+  }
+
+  interface ChangedRoute {
+    /** The connector in whose queue they are. */
+    from: Dn;
+    /** A connector or mailbox; null: there would be no route. */
+    to: Dn | null;
+    count: Integer;
+    /** The oldest of them, each with the first recipient that is concerned. */
+    sample: { id: Id; 'mts-id': string; recipient: string | null }[];
+  }
+
+  /** Queued messages for which routing would decide otherwise after a change. */
+  interface ChangedRoutes {
+    count: Integer;
+    /** Of a very long queue only the oldest messages are examined. */
+    'not-examined': Integer;
+    /** At most 100. */
+    routes: ChangedRoute[];
+  }
+
+  interface ChangeResult {
+    changes: ObjectChange[];
+    warnings: string[];
+    /** The revision in force; after a dry run, the one to name in If-Match of an apply or revert. */
+    revision: Integer;
+    /** Of a dry run that concerns routing while messages are queued. */
+    queued?: ChangedRoutes;
+    /** Of a revert: passwords, and what has been changed again since. */
+    'not-reverted'?: { object: Dn; attribute: string | null; why: string }[];
+  }
+
+  interface Revision {
+    revision: Integer;
+    'time-ms': Instant;
+    user: string;
+    comment: string | null;
+    /** The revision that it took back. */
+    reverts: Integer | null;
+    added: Integer;
+    changed: Integer;
+    removed: Integer;
+    summary: string;
+    /** false: its difference was too large, or has made room for newer ones. */
+    kept: boolean;
+    /** In a list only the first three, or that of the object asked for. */
+    changes: ObjectChange[];
+  }
+
+  interface Routes {
+    'GET /v1/schema': { answer: Record<string, ClassSchema> };
+    'GET /v1/directory': {
+      answer: { items: DirectoryNode[]; next: string | null; total: Integer };
+    };
+    'GET /v1/objects': { answer: { objects: Record<string, Record<string, unknown>> } };
+    'GET /v1/objects{dn}': { answer: DirectoryObject };
+    'PUT /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
+    'PATCH /v1/objects{dn}': { body: Attributes; answer: ChangeResult };
+    'DELETE /v1/objects{dn}': { answer: ChangeResult };
+    'POST /v1/apply': { body: string; answer: ChangeResult };
+    'GET /v1/revisions': { answer: { items: Revision[]; next: string | null } };
+    'GET /v1/revisions/{id}': { answer: Revision };
+    'GET /v1/revisions/compare': {
+      answer: {
+        changes: ObjectChange[];
+        /** false: more objects were changed than the 2,000 that are compared. */
+        complete: boolean;
+      };
+    };
+    'POST /v1/revisions/{id}/revert': { answer: ChangeResult };
+  }
+}
