@@ -192,3 +192,9 @@ void ipm_dump(struct slice content, unsigned indent, struct buf *out);
  * and does not begin with '.'. Errors: X4_ENOTFOUND, those of ipm_parse(). */
 int ipm_extract(struct slice content, size_t i, struct arena *arena, const char **name,
                 struct slice *octets);
+/* That name alone, of a part that has been read. NULL: out of memory. */
+const char *ipm_file_name(const struct ipm_part *part, size_t i, struct arena *arena);
+
+/* Appends a well-formed content with those heading fields and body parts that are complete in the
+ * beginning of a message. Errors: X4_ESYNTAX it does not begin like one, those of the buffer. */
+int ipm_salvage(struct slice beginning, struct buf *out);

@@ -80,6 +80,15 @@ static const char *suffix_of(const struct ipm_part *part)
     }
 }
 
+/* Controls, and invisible characters that change the direction of writing or break the line: with
+ * those a name that ends in "fdp.exe" can be made to look like a PDF file. */
+static bool is_deceptive(uint32_t code)
+{
+    return code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0x61c || code == 0x200e ||
+           code == 0x200f || (code >= 0x2028 && code <= 0x202e) ||
+           (code >= 0x2066 && code <= 0x2069);
+}
+
 /* The last component of the path, without what a file system or a terminal would take amiss. */
 static const char *harmless_name(struct slice name, struct arena *arena)
 {
@@ -99,7 +108,7 @@ static const char *harmless_name(struct slice name, struct arena *arena)
     while (name.len > 0 && text.len <= NAME_MAX_OCTETS) {
         uint32_t code = utf8_next(&name);
 
-        if (code < 0x20 || (code >= 0x7f && code < 0xa0))
+        if (is_deceptive(code))
             code = '_';
         whole = text.len;
         utf8_put(code, &text);
@@ -110,6 +119,13 @@ static const char *harmless_name(struct slice name, struct arena *arena)
         out = arena_str(arena, buf_view(&text));
     buf_free(&text);
     return out;
+}
+
+const char *ipm_file_name(const struct ipm_part *part, size_t i, struct arena *arena)
+{
+    const char *name = harmless_name(part->name, arena);
+
+    return name ? name : arena_printf(arena, "part-%zu.%s", i + 1, suffix_of(part));
 }
 
 int ipm_extract(struct slice content, size_t i, struct arena *arena, const char **name,
@@ -123,8 +139,6 @@ int ipm_extract(struct slice content, size_t i, struct arena *arena, const char 
     if (i >= parsed.part_count)
         return X4_ENOTFOUND;
     *octets = parsed.parts[i].octets;
-    *name = harmless_name(parsed.parts[i].name, arena);
-    if (!*name)
-        *name = arena_printf(arena, "part-%zu.%s", i + 1, suffix_of(&parsed.parts[i]));
+    *name = ipm_file_name(&parsed.parts[i], i, arena);
     return *name ? X4_OK : X4_ENOMEM;
 }

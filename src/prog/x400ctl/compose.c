@@ -2,27 +2,17 @@
 /* The interpersonal message that the options of send describe. */
 #include "prog/x400ctl/ctl.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
-#include "ipm/ipm.h"
 #include "mts/time.h"
 #include "oraddr/oraddr.h"
 #include "text/decode.h"
 #include "text/utf8.h"
+#include "ua/submission.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
-#include <time.h>
 
-enum {
-    PARTS_MAX = 256,
-    IDS_MAX = 64,
-    ID_TEXT = 4096,
-    LOCAL_MAX = 64,
-    SUBJECT_MAX = 256, /* ub-extended-subject-length */
-    ARENA_MAX = 256 * 1024 * 1024
-};
+enum { IDS_MAX = 64, ID_TEXT = 4096 };
 
 /* An IPM identifier as "mailbox read" shows it. */
 struct id_text {
@@ -33,15 +23,15 @@ struct id_text {
 struct draft {
     const struct args *args;
     struct ipm_message message;
-    struct ipm_person originator, blind;
+    struct ipm_person originator;
     struct ipm_person *people[2];
-    struct ipm_new_part part[PARTS_MAX];
-    struct buf data[PARTS_MAX];
-    char delivered[PARTS_MAX][MTS_UTCTIME_LEN + 1];
+    struct ipm_new_part part[UA_PARTS_MAX];
+    struct buf data[UA_PARTS_MAX];
+    char delivered[UA_PARTS_MAX][MTS_UTCTIME_LEN + 1];
     struct id_text reply, ids[IDS_MAX];
     struct ipm_id obsoletes[IDS_MAX], related[IDS_MAX];
     size_t id_count;
-    char identifier[64];
+    char identifier[UA_IDENTIFIER_MAX + 1];
 };
 
 /* ---- heading --------------------------------------------------------------------------------- */
@@ -75,28 +65,6 @@ static struct ipm_people people_of(const struct args *args, const char *option,
     for (size_t i = 0; *items && i < count; i++)
         (*items)[i] = person_of(args, args_each(args, option, i));
     return (struct ipm_people){.items = *items, .count = *items ? count : 0};
-}
-
-/* Unique for the originator (X.420 this-IPM): time and chance. */
-static void make_identifier(char text[64])
-{
-    uint32_t chance[2] = {0, 0};
-    time_t now = time(NULL);
-    struct tm tm;
-
-    gmtime_r(&now, &tm);
-    (void)getrandom(chance, sizeof(chance), 0);
-    snprintf(text, 64, "%04d%02d%02d%02d%02d%02dZ-%08X%08X", tm.tm_year + 1900, tm.tm_mon + 1,
-             tm.tm_mday, tm.tm_hour, tm.tm_min, tm.tm_sec, chance[0], chance[1]);
-}
-
-static bool is_printable(const char *text)
-{
-    for (; *text; text++) {
-        if (!ascii_is_printablestring((uint8_t)*text))
-            return false;
-    }
-    return true;
 }
 
 static bool is_address(const char *text)
@@ -134,12 +102,12 @@ static bool parse_id(const char *option, const char *value, struct id_text *out)
     if (of)
         *of = '\0';
     out->id = (struct ipm_id){.local = out->text, .address = of ? of + 4 : NULL};
-    if (!*out->text || strlen(out->text) > LOCAL_MAX || !is_printable(out->text)) {
+    if (!*out->text || !ua_is_identifier(out->text)) {
         complain(
             0,
             "%s: '%s' is not an identifier: 1 to %d letters, digits, blanks and '()+,-./:=?, as "
             "mailbox read shows it",
-            what, out->text, LOCAL_MAX);
+            what, out->text, UA_IDENTIFIER_MAX);
         return false;
     }
     return !of || value_check(what, "SHOWN ADDRESS", out->id.address);
@@ -175,21 +143,11 @@ static bool set_ids(struct draft *draft, const struct args *args)
            add_ids(draft, args, "related", draft->related, &draft->message.related);
 }
 
-static size_t utf8_length(const char *text)
-{
-    struct slice rest = slice_str(text);
-    size_t n = 0;
-
-    for (; rest.len > 0; n++)
-        utf8_next(&rest);
-    return n;
-}
-
 static bool set_heading(struct draft *draft, const struct args *args)
 {
     struct ipm_message *m = &draft->message;
 
-    make_identifier(draft->identifier);
+    ua_new_identifier(draft->identifier);
     draft->originator.address = args_option(args, "from");
     m->originator = &draft->originator;
     m->this_ipm = (struct ipm_id){.address = draft->originator.address, .local = draft->identifier};
@@ -203,8 +161,8 @@ static bool set_heading(struct draft *draft, const struct args *args)
         complain(0, "--subject: not valid UTF-8");
         return false;
     }
-    if (m->subject && utf8_length(m->subject) > SUBJECT_MAX)
-        complain(0, "--subject: only its first %d characters are sent", SUBJECT_MAX);
+    if (!ua_subject_fits(m->subject))
+        complain(0, "--subject: only its first %d characters are sent", UA_SUBJECT_MAX);
     return set_ids(draft, args);
 }
 
@@ -214,8 +172,8 @@ static struct ipm_new_part *new_part(struct draft *draft, struct buf **data)
 {
     size_t n = draft->message.part_count;
 
-    if (n == PARTS_MAX) {
-        complain(0, "more than %d body parts", PARTS_MAX);
+    if (n == UA_PARTS_MAX) {
+        complain(0, "more than %d body parts", UA_PARTS_MAX);
         return NULL;
     }
     draft->message.parts = draft->part;
@@ -246,19 +204,12 @@ static int add_text(struct draft *draft, const char *text)
 /* A message or a notification, whichever the content is. */
 static int check_forwarded(const char *what, struct ipm_new_part *part)
 {
-    struct ipm_content content;
-    struct arena arena;
-    int error, status = EXIT_DONE;
+    const int error = ua_set_forwarded_kind(part);
 
-    arena_init(&arena, ARENA_MAX);
-    error = ipm_parse(part->data, &arena, &content);
-    if (error)
-        status = complain(EXIT_USAGE, "%s: not the content of an interpersonal message: %s", what,
-                          x4_strerror(error));
-    else
-        part->kind = content.ipn ? IPM_PART_NOTIFICATION : IPM_PART_MESSAGE;
-    arena_free(&arena);
-    return status;
+    if (!error)
+        return EXIT_DONE;
+    return complain(EXIT_USAGE, "%s: not the content of an interpersonal message: %s", what,
+                    x4_strerror(error));
 }
 
 /* As UTF-8, whatever program has saved it. */
@@ -404,7 +355,7 @@ void draft_free(struct draft *draft)
         return;
     for (size_t i = 0; i < sizeof(draft->people) / sizeof(draft->people[0]); i++)
         free(draft->people[i]);
-    for (size_t i = 0; i < PARTS_MAX; i++)
+    for (size_t i = 0; i < UA_PARTS_MAX; i++)
         buf_free(&draft->data[i]);
     free(draft);
 }
@@ -425,17 +376,11 @@ struct draft *draft_new(struct ctl *ctl, int *status)
     return NULL;
 }
 
-int draft_write(struct draft *draft, const char *blind, struct buf *out, bool *needs_p22)
+int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct buf *out)
 {
-    int error;
+    const struct ipm_person person = person_of(draft->args, blind);
+    const int error = ua_compose(&draft->message, blind ? &person : NULL, envelope, out);
 
-    if (blind) {
-        draft->blind = person_of(draft->args, blind);
-        draft->message.bcc = (struct ipm_people){.items = &draft->blind, .count = 1};
-    }
-    *needs_p22 = ipm_content_type(&draft->message) == IPM_CONTENT_P22;
-    error = ipm_compose(&draft->message, out);
-    draft->message.bcc = (struct ipm_people){.count = 0};
     if (!error)
         return EXIT_DONE;
     return complain(EXIT_USAGE, "the message cannot be composed: %s%s", x4_strerror(error),

@@ -221,9 +221,9 @@ struct draft;
 struct draft *draft_new(struct ctl *ctl, int *status);
 void draft_free(struct draft *draft);
 /* Its content as the recipients of --to and --cc get it; or as the one blind copy recipient does,
- * who is named in it beside them. *needs_p22: it is none of 1984. EXIT_DONE, or the exit status
+ * who is named in it beside them. Its types go into the envelope. EXIT_DONE, or the exit status
  * after a message. */
-int draft_write(struct draft *draft, const char *blind, struct buf *out, bool *needs_p22);
+int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct buf *out);
 
 /* ---- commands -------------------------------------------------------------------------------- */
 

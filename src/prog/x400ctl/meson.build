@@ -23,5 +23,5 @@ x400ctl = executable('x400ctl',
   ],
   include_directories: src_inc,
   c_args: '-DX400D_VERSION="@0@"'.format(meson.project_version()),
-  dependencies: [dep_lib_ipm, dep_lib_conf, dep_curl, dep_jansson],
+  dependencies: [dep_lib_ua, dep_lib_conf, dep_curl, dep_jansson],
   install: true)

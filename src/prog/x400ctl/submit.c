@@ -3,7 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/error.h"
-#include "ipm/ipm.h"
+#include "ua/submission.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -17,7 +17,7 @@ static json_t *make_recipient(const struct args *args, const char *address,
 {
     const char *report = args_option(args, "report");
 
-    return json_pack("{s:s, s:s}", "address", address, "report", report ? report : default_report);
+    return ua_recipient(address, report ? report : default_report);
 }
 
 static void add_recipients(json_t *list, const struct args *args, const char *option,
@@ -107,18 +107,15 @@ static int submit(struct ctl *ctl, json_t *envelope, struct upload *upload, stru
 {
     int64_t length = upload->file ? upload->file_len : (int64_t)upload->body.len;
     struct buf line;
-    char *text;
-    int status;
+    int status, error;
 
-    json_object_set_new(envelope, "content-length", json_integer(length));
-    text = json_dumps(envelope, JSON_COMPACT);
     buf_init(&line, CONTENT_MAX);
-    buf_printf(&line, "%s\n", text ? text : "{}");
-    upload->content_type = "application/vnd.x400d.submission";
+    error = ua_envelope_line(envelope, length, &line);
+    upload->content_type = UA_SUBMISSION_TYPE;
     upload->head = buf_view(&line);
-    status = api(ctl, "POST /v1/messages", upload, answer);
+    status = error ? complain(EXIT_TEMPORARY, "%s", x4_strerror(error))
+                   : api(ctl, "POST /v1/messages", upload, answer);
     buf_free(&line);
-    free(text);
     return status;
 }
 
@@ -140,36 +137,17 @@ static int submit_file(struct ctl *ctl, json_t *envelope, const char *path, stru
     return status;
 }
 
-/* MTAs on the way learn from the envelope whether the recipient can read the content. */
-static void set_information_types(json_t *envelope, struct slice content)
-{
-    struct ipm_information_types types = {.count = 0};
-    json_t *list = json_array();
-    struct arena arena;
-
-    arena_init(&arena, CONTENT_MAX);
-    if (ipm_information_types(content, &arena, &types) != X4_OK)
-        types.count = 0;
-    for (size_t i = 0; i < types.count; i++)
-        json_array_append_new(list, json_string(types.names[i]));
-    json_object_set_new(envelope, "encoded-information-types", list);
-    arena_free(&arena);
-}
-
 static int submit_draft(struct ctl *ctl, json_t *envelope, struct draft *draft, const char *blind,
                         struct answer *answer)
 {
     struct upload upload = {.content_type = NULL};
     struct buf content;
-    bool needs_p22 = false;
     int status;
 
     buf_init(&content, CONTENT_MAX);
-    status = draft_write(draft, blind, &content, &needs_p22);
+    status = draft_write(draft, blind, envelope, &content);
     if (status == EXIT_DONE) {
-        set_text(envelope, "content-type", needs_p22 ? "p22" : "p2");
         upload.body = buf_view(&content);
-        set_information_types(envelope, upload.body);
         status = submit(ctl, envelope, &upload, answer);
     }
     buf_free(&content);
@@ -218,8 +196,7 @@ static int send_one(struct sending *s, const char *blind)
     return status;
 }
 
-/* Nobody learns of a blind copy recipient: not from the heading, not from an envelope, not from a
- * report. So he gets a message of his own. */
+/* One submission for the open recipients, and one for each blind copy. */
 static int send_all(struct sending *s)
 {
     const struct args *args = &s->ctl->args;

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What can be read of a message whose end is missing. */
+#include "ipm/ipm.h"
+
+#include "base/error.h"
+#include "ber/walk.h"
+
+/* The complete TLVs at the start of the walk's next node. */
+static struct slice take_complete(struct ber_walk *walk)
+{
+    struct ber_node node;
+    struct ber_tlv tlv;
+    struct slice rest;
+
+    if (!ber_walk_next(walk, &node) || !node.tlv.constructed)
+        return SLICE_LIT("");
+    rest = node.tlv.value;
+    while (ber_next(&rest, &tlv) == X4_OK)
+        continue;
+    return slice_sub(node.tlv.value, 0, node.tlv.value.len - rest.len);
+}
+
+int ipm_salvage(struct slice beginning, struct buf *out)
+{
+    struct ber_walk top = ber_walk(beginning), members;
+    struct slice heading, body;
+    struct ber_node ipm;
+
+    if (!ber_walk_next(&top, &ipm) || ipm.tlv.tag != BER_CONTEXT(0) ||
+        !ber_walk_into(&ipm, &members))
+        return X4_ESYNTAX;
+    heading = take_complete(&members);
+    body = take_complete(&members);
+    ber_put_header(out, BER_CONTEXT(0), true,
+                   ber_header_size(BER_T_SET, heading.len) + heading.len +
+                       ber_header_size(BER_T_SEQUENCE, body.len) + body.len);
+    ber_put_tlv(out, BER_T_SET, true, heading);
+    ber_put_tlv(out, BER_T_SEQUENCE, true, body);
+    return out->error;
+}

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A content as people read it. */
+#include "ua/reading.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "base/limits.h"
+#include "ipm/ipm.h"
+#include "ipm/types.h"
+#include "ua/text.h"
+
+#include <stdlib.h>
+
+/* What one page can usefully show. The rest is in the downloads. */
+enum { TEXT_SHOWN = 256 * 1024, FIELDS_SHOWN = 16 * 1024, ROWS_SHOWN = 2000, NESTING_SHOWN = 8 };
+
+struct reader {
+    struct arena arena;
+    size_t text_left, rows_left; /* a row is a person or a body part */
+    unsigned depth;
+    bool shortened;
+};
+
+static json_t *content_json(struct reader *r, struct slice content, const char *path);
+
+/* If only its beginning can be read, *content becomes that. */
+static int parse(struct slice *content, struct arena *arena, struct ipm_content *out)
+{
+    struct slice salvaged = SLICE_NONE;
+    struct buf made;
+    int error = ipm_parse(*content, arena, out);
+
+    if (!error)
+        return X4_OK;
+    buf_init(&made, content->len + BUF_MIN);
+    if (ipm_salvage(*content, &made) == X4_OK)
+        salvaged = arena_adopt(arena, &made);
+    buf_free(&made);
+    if (!slice_present(salvaged) || ipm_parse(salvaged, arena, out))
+        return error;
+    *content = salvaged;
+    return X4_OK;
+}
+
+static bool take_row(struct reader *r)
+{
+    if (r->rows_left == 0) {
+        r->shortened = true;
+        return false;
+    }
+    r->rows_left--;
+    return true;
+}
+
+static json_t *text_json(struct reader *r, struct slice text)
+{
+    const struct slice shown = slice_sub(text, 0, r->text_left);
+
+    r->text_left -= shown.len;
+    r->shortened |= shown.len < text.len;
+    return ua_text(shown);
+}
+
+/* ---- heading --------------------------------------------------------------------------------- */
+
+static json_t *person_json(const struct ipm_or_descriptor *d)
+{
+    if (!d)
+        return NULL;
+    return json_pack("{s:o*, s:o*}", "address", ua_address(d->formal_name), "name",
+                     ua_text_in(slice_sub(d->free_form_name, 0, LIMIT_ORADDR_TEXT), CHARSET_T61));
+}
+
+static json_t *recipients_json(struct reader *r, struct ber_list list)
+{
+    json_t *out = json_array();
+
+    for (size_t i = 0; i < list.count && take_row(r); i++)
+        json_array_append_new(
+            out, person_json(&BER_ITEM(list, struct ipm_recipient_specifier, i)->recipient));
+    return out;
+}
+
+static json_t *people_json(struct reader *r, struct ber_list list)
+{
+    json_t *out = json_array();
+
+    for (size_t i = 0; i < list.count && take_row(r); i++)
+        json_array_append_new(out, person_json(BER_ITEM(list, struct ipm_or_descriptor, i)));
+    return out;
+}
+
+static json_t *subject_json(const struct ipm_content *c)
+{
+    if (c->heading)
+        return ua_text(slice_sub(slice_str(c->subject), 0, LIMIT_ORADDR_TEXT));
+    switch (c->ipn->choice.which) {
+    case IPM_NOTIFY_RECEIPT: return json_string("Receipt notification");
+    case IPM_NOTIFY_NON_RECEIPT: return json_string("Non-receipt notification");
+    default: return json_string("Notification");
+    }
+}
+
+/* As x400ctl prints them. */
+static json_t *fields_json(struct slice content)
+{
+    struct buf text;
+
+    buf_init(&text, FIELDS_SHOWN);
+    (void)ipm_show(content, IPM_SHOW_HEADINGS, &text); /* as many as fit */
+    return ua_take_text(&text);
+}
+
+static void put_heading(struct reader *r, const struct ipm_heading *h, json_t *out)
+{
+    json_object_set_new(
+        out, "id",
+        json_pack("{s:o, s:o*}", "local",
+                  ua_text(slice_sub(h->this_ipm.user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
+                  "address", ua_address(h->this_ipm.user)));
+    json_object_set_new(out, "to", recipients_json(r, h->primary_recipients));
+    json_object_set_new(out, "cc", recipients_json(r, h->copy_recipients));
+    json_object_set_new(out, "bcc", recipients_json(r, h->blind_copy_recipients));
+    json_object_set_new(out, "reply-to", people_json(r, h->reply_recipients));
+}
+
+/* ---- body ------------------------------------------------------------------------------------ */
+
+static bool is_forwarded(const struct ipm_part *part)
+{
+    return part->kind == IPM_PART_MESSAGE || part->kind == IPM_PART_NOTIFICATION;
+}
+
+static json_t *part_json(struct reader *r, const struct ipm_part *part, size_t i, const char *above)
+{
+    const char *path = arena_printf(&r->arena, "%s%s%zu", above, *above ? "." : "", i + 1);
+    json_t *out =
+        json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*}", "path", path, "type", part->type, "name",
+                  ipm_file_name(part, i, &r->arena), "length", (json_int_t)part->octets.len, "text",
+                  text_json(r, part->text), "problem", part->problem);
+
+    if (out && is_forwarded(part) && r->depth < NESTING_SHOWN) {
+        r->depth++;
+        json_object_set_new(out, "forwarded", content_json(r, part->octets, path));
+        r->depth--;
+    }
+    r->shortened |= !out;
+    return out;
+}
+
+/* EDIFACT and the like are often sent as the bare content. */
+static bool is_plain_text(struct slice s)
+{
+    for (size_t i = 0; i < s.len; i++)
+        if (s.p[i] < ' ' && s.p[i] != '\t' && s.p[i] != '\r' && s.p[i] != '\n')
+            return false;
+    return s.len > 0;
+}
+
+static json_t *content_json(struct reader *r, struct slice content, const char *path)
+{
+    struct slice readable = content;
+    struct ipm_content c;
+    json_t *out, *parts;
+
+    if (parse(&readable, &r->arena, &c))
+        return json_pack("{s:s, s:o*}", "kind", "other", "text",
+                         is_plain_text(content) ? text_json(r, content) : NULL);
+    r->shortened |= readable.p != content.p;
+    parts = json_array();
+    for (size_t i = 0; i < c.part_count && take_row(r); i++)
+        json_array_append_new(parts, part_json(r, &c.parts[i], i, path));
+    out = json_pack("{s:s, s:o*, s:o*, s:o*, s:o}", "kind", c.heading ? "message" : "notification",
+                    "subject", subject_json(&c), "from",
+                    person_json(c.heading ? c.heading->originator : c.ipn->originator), "fields",
+                    r->depth == 0 || !c.heading ? fields_json(readable) : NULL, "parts", parts);
+    if (c.heading)
+        put_heading(r, c.heading, out);
+    return out;
+}
+
+json_t *ua_reading(struct slice content)
+{
+    struct reader r = {.text_left = TEXT_SHOWN, .rows_left = ROWS_SHOWN};
+    json_t *out;
+
+    arena_init(&r.arena, LIMIT_ENVELOPE_ARENA + content.len);
+    out = content_json(&r, content, "");
+    json_object_set_new(out, "shortened", json_boolean(r.shortened));
+    arena_free(&r.arena);
+    return out;
+}
+
+json_t *ua_subject(struct slice content)
+{
+    struct ipm_content c;
+    struct arena arena;
+    json_t *out;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    out = parse(&content, &arena, &c) ? NULL : subject_json(&c);
+    arena_free(&arena);
+    return out ? out : json_null();
+}
+
+bool ua_is_interpersonal(struct slice content)
+{
+    struct ipm_content c;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = parse(&content, &arena, &c);
+    arena_free(&arena);
+    return !error;
+}
+
+int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
+               struct slice *octets)
+{
+    while (ascii_is_digit((uint8_t)*path)) {
+        char *end;
+        const size_t i = strtoul(path, &end, 10) - 1;
+        struct ipm_content c;
+        const int error = parse(&content, arena, &c);
+
+        if (error || i >= c.part_count)
+            return error ? error : X4_ENOTFOUND;
+        content = c.parts[i].octets;
+        if (!*end) {
+            *octets = content;
+            *name = ipm_file_name(&c.parts[i], i, arena);
+            return *name ? X4_OK : X4_ENOMEM;
+        }
+        if (*end != '.' || !is_forwarded(&c.parts[i]))
+            break;
+        path = end + 1;
+    }
+    return X4_ENOTFOUND;
+}

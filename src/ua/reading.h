@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Contents as JSON for the Administrator; web/src/mail.d.ts describes it. Any input gives a result,
+ * also the mere beginning of a content. NULL: out of memory. */
+#pragma once
+
+#include "base/arena.h"
+
+#include <jansson.h>
+
+enum ua_syntax {
+    UA_ANY, /* an IPM if it reads as one, else plain BER */
+    UA_IPM, /* however malformed */
+    UA_APDU,
+};
+/* A list of TreeNode, parents before their children. length: of the whole that in begins. */
+json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax);
+/* A Reading. */
+json_t *ua_reading(struct slice content);
+/* A string; null if it has none, or is not interpersonal. */
+json_t *ua_subject(struct slice content);
+bool ua_is_interpersonal(struct slice content);
+/* As ipm_extract(), by the path that a Reading gives: "2", or "2.1" within a forwarded message. */
+int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
+               struct slice *octets);

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ua/submission.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "text/utf8.h"
+#include "ua/text.h"
+
+#include <sys/random.h>
+#include <time.h>
+
+enum { ARENA_MAX = 2040 * 1024 * 1024 };
+
+void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1])
+{
+    uint32_t chance[2] = {0, 0};
+    time_t now = time(NULL);
+    struct tm tm;
+
+    gmtime_r(&now, &tm);
+    (void)getrandom(chance, sizeof(chance), 0);
+    snprintf(text, UA_IDENTIFIER_MAX + 1, "%04d%02d%02d%02d%02d%02dZ-%08X%08X", tm.tm_year + 1900,
+             tm.tm_mon + 1, tm.tm_mday, tm.tm_hour, tm.tm_min, tm.tm_sec, chance[0], chance[1]);
+}
+
+bool ua_is_identifier(const char *text)
+{
+    size_t len = 0;
+
+    while (text[len] && ascii_is_printablestring((uint8_t)text[len]))
+        len++;
+    return !text[len] && len <= UA_IDENTIFIER_MAX;
+}
+
+bool ua_subject_fits(const char *subject)
+{
+    struct slice rest = slice_str(subject);
+
+    for (int n = 0; n < UA_SUBJECT_MAX && rest.len > 0; n++)
+        utf8_next(&rest);
+    return rest.len == 0;
+}
+
+int ua_set_forwarded_kind(struct ipm_new_part *part)
+{
+    struct ipm_content content;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, ARENA_MAX);
+    error = ipm_parse(part->data, &arena, &content);
+    part->kind = content.ipn ? IPM_PART_NOTIFICATION : IPM_PART_MESSAGE;
+    arena_free(&arena);
+    return error;
+}
+
+json_t *ua_recipient(const char *address, const char *report)
+{
+    return json_pack("{s:s, s:s}", "address", address, "report", report);
+}
+
+/* MTAs on the way learn from the envelope whether the recipient can read the content. */
+static void set_information_types(json_t *envelope, struct slice content)
+{
+    struct ipm_information_types types = {.count = 0};
+    json_t *list = json_array();
+    struct arena arena;
+
+    arena_init(&arena, ARENA_MAX);
+    if (ipm_information_types(content, &arena, &types) != X4_OK)
+        types.count = 0;
+    for (size_t i = 0; i < types.count; i++)
+        json_array_append_new(list, json_string(types.names[i]));
+    json_object_set_new(envelope, "encoded-information-types", list);
+    arena_free(&arena);
+}
+
+int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
+               struct buf *content)
+{
+    struct ipm_message copy = *message;
+    int error;
+
+    copy.bcc = (struct ipm_people){.items = blind, .count = blind ? 1 : 0};
+    error = ipm_compose(&copy, content);
+    if (error)
+        return error;
+    json_object_set_new(envelope, "content-type",
+                        json_string(ipm_content_type(&copy) == IPM_CONTENT_P22 ? "p22" : "p2"));
+    set_information_types(envelope, buf_view(content));
+    return X4_OK;
+}
+
+int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out)
+{
+    json_object_set_new(envelope, "content-length", json_integer(length));
+    ua_put_json(envelope, out);
+    buf_u8(out, '\n');
+    return out->error;
+}

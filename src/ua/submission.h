@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* From an interpersonal message to what POST /v1/messages takes, for x400ctl and x400-admin. */
+#pragma once
+
+#include "ipm/ipm.h"
+
+#include <jansson.h>
+
+#define UA_SUBMISSION_TYPE "application/vnd.x400d.submission"
+
+enum {
+    UA_IDENTIFIER_MAX = 64, /* ub-local-ipm-identifier */
+    UA_SUBJECT_MAX = 256,   /* ub-extended-subject-length, in characters */
+    UA_PARTS_MAX = 256,
+};
+
+/* A this-IPM that is unique for the originator: time and chance. */
+void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1]);
+bool ua_is_identifier(const char *text);
+bool ua_subject_fits(const char *subject);
+/* Sets the kind of a part whose data is a content to forward. Errors: those of ipm_parse(). */
+int ua_set_forwarded_kind(struct ipm_new_part *part);
+
+/* An element of the envelope's recipients. */
+json_t *ua_recipient(const char *address, const char *report);
+/* Writes the content into an empty buffer, and its types into the envelope. blind: NULL, or the
+ * recipient of a blind copy. Nobody may learn of him from a heading, an envelope or a report, so he
+ * gets a submission of his own. Errors: those of ipm_compose(). */
+int ua_compose(const struct ipm_message *message, const struct ipm_person *blind, json_t *envelope,
+               struct buf *content);
+/* Appends the line that goes before a content of this length. */
+int ua_envelope_line(json_t *envelope, int64_t length, struct buf *out);

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ua/text.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+
+json_t *ua_text(struct slice utf8)
+{
+    struct buf safe;
+    json_t *out;
+
+    if (!slice_present(utf8))
+        return NULL;
+    buf_init(&safe, (utf8.len + 1) * UTF8_MAX);
+    utf8_put_safe(utf8, 0, &safe);
+    out = json_string(buf_cstr(&safe));
+    buf_free(&safe);
+    return out;
+}
+
+json_t *ua_take_text(struct buf *utf8)
+{
+    json_t *out = ua_text(buf_view(utf8));
+
+    buf_free(utf8);
+    return out;
+}
+
+json_t *ua_text_in(struct slice octets, enum charset set)
+{
+    struct buf text;
+
+    if (!slice_present(octets))
+        return NULL;
+    buf_init(&text, (octets.len + 1) * UTF8_MAX);
+    charset_to_utf8(octets, set, &text);
+    return ua_take_text(&text);
+}
+
+json_t *ua_address(const struct or_name *name)
+{
+    struct buf text;
+
+    if (!name)
+        return NULL;
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    or_address_print(&name->address, OR_TEXT_B, &text);
+    return ua_take_text(&text);
+}
+
+static int append(const char *text, size_t len, void *ctx)
+{
+    struct buf *out = ctx;
+
+    buf_append(out, text, len);
+    return out->error ? -1 : 0;
+}
+
+void ua_put_json(const json_t *json, struct buf *out)
+{
+    if (json_dump_callback(json, append, out, JSON_COMPACT) != 0 && !out->error)
+        out->error = X4_ENOMEM;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Texts from messages as JSON strings, and JSON as text. */
+#pragma once
+
+#include "ipm/charset.h"
+#include "oraddr/oraddr.h"
+
+#include <jansson.h>
+
+/* These return NULL for what is absent, and without memory. Controls other than tab and line feed
+ * become '?'. */
+json_t *ua_text(struct slice utf8);
+json_t *ua_text_in(struct slice octets, enum charset set);
+/* Frees the buffer. */
+json_t *ua_take_text(struct buf *utf8);
+/* In the form of the API. */
+json_t *ua_address(const struct or_name *name);
+
+/* Appends it in one line. NULL sets the buffer's error. */
+void ua_put_json(const json_t *json, struct buf *out);

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// What x400-admin decodes and composes. The parameter `of` is the path of the octets in x400d's API.
+declare namespace Console {
+  interface TreeNode {
+    depth: number;
+    offset: number;
+    length: number;
+    /** Octets of tags and lengths before the value. */
+    header: number;
+    /** Empty if no table names it. */
+    name: string;
+    type: string;
+    value?: string;
+    problem?: string;
+  }
+
+  interface Tree {
+    /** Parents come before their children. */
+    nodes: TreeNode[];
+    length: number;
+    /** Less than length if only the beginning was decoded. */
+    decoded: number;
+  }
+
+  interface Person {
+    address?: string;
+    name?: string;
+  }
+
+  interface IpmId {
+    local: string;
+    address?: string;
+  }
+
+  interface BodyPart {
+    /** For GET /decode/part?of=...&path=..., which answers with the file. */
+    path: string;
+    type: string;
+    name: string;
+    length: number;
+    text?: string;
+    forwarded?: Reading;
+    problem?: string;
+  }
+
+  interface Reading {
+    kind: 'message' | 'notification' | 'other';
+    /** Something is left out, because the content is long or its end is malformed. */
+    shortened?: boolean;
+    id?: IpmId;
+    subject?: string;
+    from?: Person;
+    to?: Person[];
+    cc?: Person[];
+    bcc?: Person[];
+    'reply-to'?: Person[];
+    /** All fields, as x400ctl prints them. */
+    fields?: string;
+    parts?: BodyPart[];
+    /** Of another content that is plain text. */
+    text?: string;
+  }
+
+  /** The first line of the body; the octets of the attachments follow. A refusal names a field in `where`. */
+  interface Form {
+    /** A mailbox. */
+    from: Api.Dn;
+    to?: string[];
+    cc?: string[];
+    bcc?: string[];
+    subject?: string;
+    text?: string;
+    attachments?: { name: string; length: number }[];
+    priority?: Api.Priority;
+    report?: Api.ReportRequest;
+    'deferred-until-ms'?: Api.Instant;
+    'in-reply-to'?: IpmId;
+    forward?: { mailbox: Api.Dn; id: Api.Id };
+    probe?: boolean;
+  }
+
+  interface Composed {
+    /** The copy for to and cc, then the blind ones in their order. */
+    sent: { 'mts-id': string; blind?: string }[];
+    /** Why the remaining blind copies were not sent. */
+    stopped?: string;
+  }
+
+  interface Routes {
+    /** With syntax=ipm or syntax=apdu where that is known. */
+    'GET /decode/tree': { answer: Tree };
+    'GET /decode/reading': { answer: Reading };
+    /** of=/v1/mailboxes{dn}/heads, with ids. */
+    'GET /decode/subjects': { answer: Record<Api.Id, string | null> };
+    'POST /compose': { body: Blob; answer: Composed };
+  }
+}
