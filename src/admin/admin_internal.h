@@ -15,6 +15,7 @@
 enum {
     ADMIN_BODY_MAX = 16 * 1024 * 1024, /* of a request; a submission's content is streamed */
     ADMIN_ENVELOPE_MAX = 8 * 1024 * 1024,
+    ADMIN_STREAM_BLOCK = 64 * 1024,
     ADMIN_CONNECTIONS = 64,
     ADMIN_TURNED_AWAY = 16, /* besides: those that are being closed because they are too many */
     ADMIN_VIEWERS = 32,     /* of these, of clients that may only look */

@@ -38,8 +38,11 @@ struct admin_stream {
     int (*read)(void *ctx, uint64_t offset, void *to, size_t len, size_t *got);
     void (*done)(void *ctx);
     void *ctx;
+    bool ranges; /* every request gets the same octets, so it may ask for a Range of them */
 };
 void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *stream);
+/* Where the reading of such a stream will begin. */
+uint64_t admin_reply_range_start(const struct admin_reply *reply, uint64_t length);
 /* Finish with text that is made while the client reads it, so that nobody waits for a long answer
  * but who asked for it. more() appends a little (a blank while it is still looking) and returns
  * whether there is more; an error of out ends the connection before the answer's end. It runs when

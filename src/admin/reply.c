@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { STREAM_BLOCK = 64 * 1024, MESSAGE_MAX = 1024, PIECE_MAX = 64 * 1024 * 1024 };
+enum { MESSAGE_MAX = 1024, PIECE_MAX = 64 * 1024 * 1024 };
 
 static const struct {
     int error;
@@ -130,46 +130,6 @@ void admin_reply_errors(struct admin_reply *reply, const struct conf_errors *lis
                          "count", (int)list->count, "errors", all));
 }
 
-static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
-{
-    const struct admin_stream *stream = ctx;
-    size_t got = 0;
-
-    if (stream->read(stream->ctx, position, to, max, &got) != X4_OK || got == 0)
-        return MHD_CONTENT_READER_END_WITH_ERROR; /* before its end: the client must see it */
-    return (ssize_t)got;
-}
-
-static void end_stream(void *ctx)
-{
-    struct admin_stream *stream = ctx;
-
-    stream->done(stream->ctx);
-    free(stream);
-}
-
-void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *stream)
-{
-    struct admin_stream *copy = malloc(sizeof(*copy));
-    struct MHD_Response *response = NULL;
-
-    if (copy && stream->length > 0) {
-        *copy = *stream;
-        response = MHD_create_response_from_callback(stream->length, STREAM_BLOCK, read_stream,
-                                                     copy, end_stream);
-    }
-    if (!response) {
-        free(copy);
-        stream->done(stream->ctx);
-    }
-    if (response)
-        admin_reply_response(reply, MHD_HTTP_OK, response, stream->content_type);
-    else if (stream->length == 0)
-        admin_reply_text(reply, stream->content_type, SLICE_LIT(""));
-    else
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
-}
-
 /* ---- in pieces ------------------------------------------------------------------------------- */
 
 struct pieces {
@@ -224,8 +184,8 @@ void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pi
         p->how = *pieces;
         p->reply = reply;
         buf_init(&p->out, PIECE_MAX);
-        response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK, read_pieces, p,
-                                                     end_pieces);
+        response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, ADMIN_STREAM_BLOCK,
+                                                     read_pieces, p, end_pieces);
     }
     if (response) {
         admin_reply_response(reply, MHD_HTTP_OK, response, pieces->content_type);

@@ -1,28 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Mailboxes, as the API shows them. */
-#include "control/internal.h"
+/* The entries of a mailbox, as the API shows and changes them. */
+#include "control/mailbox.h"
 
 #include "base/error.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static json_t *mailbox_json(struct control *c, const struct conf_object *o)
-{
-    struct store_tally t;
-
-    store_tally_deliveries(control_store(c), slice_str(o->dn), &t);
-    return json_pack("{s:s, s:s, s:s*, s:I, s:I}", "mailbox", o->dn, "name", conf_dn_leaf(o->dn),
-                     "address", conf_item(o, "addresses", 0), "entries", (json_int_t)t.entries,
-                     "unread", (json_int_t)t.unread);
-}
-
-void control_mailboxes(void *ctx, struct admin_reply *reply)
-{
-    control_list_objects(ctx, CONF_MAILBOX, mailbox_json, reply);
-}
-
-/* ---- entries --------------------------------------------------------------------------------- */
 
 struct entries {
     struct control *c;
@@ -64,17 +47,16 @@ static void hide_results(struct control *c, json_t *whole, const char *mailbox)
     }
 }
 
-static bool print_entry(void *ctx, const struct store_delivery *d)
+json_t *control_entry_summary(struct control *c, const char *dn, const struct store_delivery *d)
 {
     static const char *const shown[] = {"kind",           "mts-id",   "originator",
                                         "content-length", "priority", "content-type",
                                         "subject-mts-id", "results"};
-    struct entries *e = ctx;
-    json_t *whole = control_object_json(e->c, d->object_id);
+    json_t *whole = control_object_json(c, d->object_id);
     json_t *out = json_object();
 
     show_times(out, d);
-    hide_results(e->c, whole, e->dn);
+    hide_results(c, whole, dn);
     for (size_t i = 0; whole && i < sizeof(shown) / sizeof(shown[0]); i++) {
         json_t *value = json_object_get(whole, shown[i]);
 
@@ -82,7 +64,14 @@ static bool print_entry(void *ctx, const struct store_delivery *d)
             json_object_set(out, shown[i], value);
     }
     json_decref(whole);
-    control_print(out, &e->any, e->out);
+    return out;
+}
+
+static bool print_entry(void *ctx, const struct store_delivery *d)
+{
+    struct entries *e = ctx;
+
+    control_print(control_entry_summary(e->c, e->dn, d), &e->any, e->out);
     e->after = d->id;
     e->left--;
     e->more = e->left > 0 && (--e->portion == 0 || e->c->envelopes >= CONTROL_PORTION);
@@ -152,9 +141,16 @@ void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range
                       error ? "the store cannot be read" : "out of memory");
 }
 
-/* Finds an entry of the mailbox. If there is none, replies with the error. */
-static int find_entry(const struct control_request *w, struct arena *arena,
-                      struct store_delivery *out)
+const char *control_mailbox_of(const struct admin_query *query, struct admin_reply *reply)
+{
+    if (query->object->class_->id == CONF_MAILBOX)
+        return query->object->dn;
+    admin_reply_error(reply, X4_ENOTFOUND, "there is no mailbox %s", query->object->dn);
+    return NULL;
+}
+
+int control_find_entry(const struct control_request *w, struct arena *arena,
+                       struct store_delivery *out)
 {
     int error = store_get_delivery(control_store(w->c), w->id, arena, out);
 
@@ -185,7 +181,7 @@ static void show_entry(const struct control_request *q)
     json_t *out;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (find_entry(q, &arena, &d) == X4_OK) {
+    if (control_find_entry(q, &arena, &d) == X4_OK) {
         out = control_object_json(q->c, d.object_id);
         if (!out)
             out = json_object();
@@ -203,57 +199,13 @@ void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_r
     control_when_read(&(struct control_request){ctx, reply, show_entry, id, .dn = dn});
 }
 
-struct reading {
-    struct store *store;
-    int64_t object;
-};
-
-static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    const struct reading *r = ctx;
-
-    return store_read_content(r->store, r->object, offset, to, len, got);
-}
-
-static void send_content(const struct control_request *q)
-{
-    struct admin_stream stream = {
-        .content_type = "application/octet-stream", .read = read_content, .done = free};
-    struct reading *r = calloc(1, sizeof(*r));
-    struct store_delivery d;
-    struct store_object object;
-    struct arena arena;
-
-    arena_init(&arena, CONTROL_ARENA);
-    if (!r) {
-        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
-    } else if (find_entry(q, &arena, &d) != X4_OK) {
-        free(r);
-    } else if (store_get_object(control_store(q->c), d.object_id, &arena, &object)) {
-        admin_reply_error(q->reply, X4_EIO, "the object of entry %lld cannot be read",
-                          (long long)q->id);
-        free(r);
-    } else {
-        *r = (struct reading){control_store(q->c), d.object_id};
-        stream.length = object.content_len;
-        stream.ctx = r;
-        admin_reply_stream(q->reply, &stream);
-    }
-    arena_free(&arena);
-}
-
-void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
-{
-    control_when_read(&(struct control_request){ctx, reply, send_content, id, dn, .content = true});
-}
-
 static void change_entry(const struct control_request *q)
 {
     struct store_delivery d;
     struct arena arena;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (find_entry(q, &arena, &d) == X4_OK) {
+    if (control_find_entry(q, &arena, &d) == X4_OK) {
         struct control_wait *w = control_wait_new(q->reply, id_json(q->id));
         struct store_txn *txn = w ? store_begin(control_store(q->c)) : NULL;
 

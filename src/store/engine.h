@@ -114,10 +114,10 @@ struct content_span {
     size_t got;
 };
 
-/* Deliveries to a mailbox with ids above after. */
+/* Deliveries to a mailbox with ids above after; or, if before is not 0, below it and backward. */
 struct delivery_range {
     struct slice mailbox;
-    int64_t after;
+    int64_t after, before;
 };
 
 /* How much of an object's content exists, for content_is_complete(). */

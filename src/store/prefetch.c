@@ -61,7 +61,10 @@ static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octet
     pthread_mutex_unlock(&p->lock);
     for (unsigned i = 0; store && i < next->batch.count; i++)
         read_one(&r, next->batch.pairs[i].item_id, next->batch.pairs[i].object_id);
-    if (store && next->batch.deliveries)
+    if (store && next->batch.deliveries && next->batch.before)
+        (void)store_scan_deliveries_before(store, next->batch.mailbox, next->batch.before,
+                                           read_delivery, &r);
+    else if (store && next->batch.deliveries)
         (void)store_scan_deliveries_after(store, next->batch.mailbox, next->batch.after,
                                           read_delivery, &r);
     pthread_mutex_lock(&p->lock);

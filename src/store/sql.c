@@ -201,6 +201,9 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_HAS_DIGEST] = "SELECT 1 FROM digests WHERE digest = $1",
     [SQL_SCAN_DELIVERIES] = "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
                             " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id",
+    [SQL_SCAN_DELIVERIES_BEFORE] =
+        "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
+        " FROM deliveries WHERE mailbox = $1 AND id < $2 ORDER BY id DESC",
     [SQL_TALLY_DELIVERIES] =
         "SELECT COUNT(*), (SELECT COUNT(*) FROM deliveries WHERE mailbox = $1 AND seen = 0),"
         " COALESCE(MAX(id), 0) FROM deliveries WHERE mailbox = $1",

@@ -242,12 +242,13 @@ int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *r
                            bool (*each)(void *ctx, const struct store_delivery *delivery),
                            void *ctx)
 {
-    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_DELIVERIES);
+    struct query q = query_begin(&sqlite_of(engine)->reader,
+                                 range->before ? SQL_SCAN_DELIVERIES_BEFORE : SQL_SCAN_DELIVERIES);
     struct store_delivery delivery;
     bool go_on = true;
 
     query_text(&q, range->mailbox);
-    query_int(&q, range->after);
+    query_int(&q, range->before ? range->before : range->after);
     while (go_on && query_row(&q)) {
         fill_delivery(&q, &delivery);
         go_on = each(ctx, &delivery);

@@ -250,7 +250,16 @@ int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64
                                 bool (*each)(void *ctx, const struct store_delivery *delivery),
                                 void *ctx)
 {
-    const struct delivery_range range = {mailbox, after};
+    const struct delivery_range range = {mailbox, .after = after};
+
+    return store->engine->ops->scan_deliveries(store->engine, &range, each, ctx);
+}
+
+int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
+                                 bool (*each)(void *ctx, const struct store_delivery *delivery),
+                                 void *ctx)
+{
+    const struct delivery_range range = {mailbox, .before = before};
 
     return store->engine->ops->scan_deliveries(store->engine, &range, each, ctx);
 }

@@ -242,6 +242,10 @@ int store_scan_deliveries(struct store *store, struct slice mailbox,
 int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64_t after,
                                 bool (*each)(void *ctx, const struct store_delivery *delivery),
                                 void *ctx);
+/* Newest first, for ids less than before, which is above 0. */
+int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
+                                 bool (*each)(void *ctx, const struct store_delivery *delivery),
+                                 void *ctx);
 /* Numbers of deliveries, without reading each. */
 struct store_tally {
     int64_t entries, unread;
@@ -304,6 +308,7 @@ struct store_prefetch {
     unsigned count;
     struct slice mailbox;    /* must live until done() */
     int64_t after;           /* its deliveries with higher ids, */
+    int64_t before;          /* or, unless 0, the newest with lower ids, */
     unsigned deliveries;     /* at most so many */
     bool content;            /* also one MiB of each content, */
     uint64_t offset;         /* from here */

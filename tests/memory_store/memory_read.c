@@ -175,17 +175,28 @@ int memory_scan_deliveries(struct engine *engine, const struct delivery_range *r
     struct kv_entry at = {.value = NULL};
     struct memory_key prefix;
     bool go_on = true;
+    struct buf earlier;
+    int64_t id;
+    int rc;
 
     memory_key_table(&prefix, 'M');
     memory_key_text(&prefix, range->mailbox);
+    buf_init(&earlier, SIZE_MAX / 2);
     lock(e);
     while (go_on && memory_next(e, &prefix, &at)) {
-        const int64_t id = *(const int64_t *)at.value;
-
-        if (id > range->after)
+        id = *(const int64_t *)at.value;
+        if (id < range->before)
+            buf_append(&earlier, &id, sizeof(id));
+        else if (!range->before && id > range->after)
             go_on = each(ctx, memory_get(e, 'V', id));
     }
-    return unlock(e, X4_OK);
+    rc = earlier.error;
+    for (size_t end = earlier.len; !rc && go_on && end > 0; end -= sizeof(id)) {
+        memcpy(&id, earlier.p + end - sizeof(id), sizeof(id));
+        go_on = each(ctx, memory_get(e, 'V', id));
+    }
+    buf_free(&earlier);
+    return unlock(e, rc);
 }
 
 static bool tally(void *ctx, const struct store_delivery *delivery)

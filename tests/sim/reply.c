@@ -56,6 +56,13 @@ void admin_reply_stream(struct admin_reply *r, const struct admin_stream *stream
     free(r);
 }
 
+uint64_t admin_reply_range_start(const struct admin_reply *r, uint64_t length)
+{
+    (void)r;
+    (void)length;
+    return 0;
+}
+
 /* All of it at once: a text that is no JSON nobody asks for here. */
 void admin_reply_pieces(struct admin_reply *r, const struct admin_pieces *pieces)
 {

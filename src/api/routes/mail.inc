@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Submission and mailboxes. Rows of api/routes.inc. */
+/* Submission, mailboxes and contents. Rows of api/routes.inc. */
 
 ROUTE(POST, "/v1/messages", OPERATE, SUBMISSION, JSON, NULL,
       "Submit a message; the answer comes when it is on stable storage", NO_PARAMS)
@@ -14,10 +14,32 @@ ROUTE(GET, "/v1/mailboxes{dn}", CONTENTS, NONE, JSON, admin_get_entries,
 ROUTE(GET, "/v1/mailboxes{dn}/{id}", CONTENTS, NONE, JSON, admin_get_entry,
       "One entry with its delivery envelope", NO_PARAMS)
 ROUTE(GET, "/v1/mailboxes{dn}/{id}/content", CONTENTS, NONE, OCTETS, admin_get_content,
-      "The content of an entry, octet for octet", NO_PARAMS)
+      "The content of an entry, octet for octet; takes Range", NO_PARAMS)
 ROUTE(DELETE, "/v1/mailboxes{dn}/{id}", MAILBOX, NONE, JSON, admin_delete_entry,
       "Delete an entry", NO_PARAMS)
 ROUTE(POST, "/v1/mailboxes{dn}/{id}/read", MAILBOX, NONE, JSON, admin_mark_read,
       "Mark an entry as read", NO_PARAMS)
 ROUTE(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, admin_mark_unread,
       "Mark an entry as unread", NO_PARAMS)
+CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search,
+     "A page of mailboxes, in the order of their DNs",
+     {"filter", "string", "see /v1/mailboxes/fields"},
+     {"limit", "integer", "maximum number to return; default 100", 1, 1000},
+     {"cursor", "string", "next of the previous page, or the DN to begin with"})
+CALL(GET, "/v1/mailboxes/fields", VIEW, NONE, JSON, mailbox_fields,
+     "The fields of a filter of mailboxes", NO_PARAMS)
+CALL(GET, "/v1/mailboxes{dn}/entries", CONTENTS, NONE, JSON, entry_search,
+     "A page of entries, newest first; one answer examines at most 5,000",
+     {"filter", "string", "see /v1/mailboxes/entries/fields"},
+     {"limit", "integer", "maximum number to return; default 100", 1, 1000},
+     {"cursor", "integer", "next of the previous page", 1})
+CALL(GET, "/v1/mailboxes/entries/fields", VIEW, NONE, JSON, entry_fields,
+     "The fields of a filter of entries", NO_PARAMS)
+CALL(GET, "/v1/mailboxes{dn}/heads", CONTENTS, NONE, JSON, entry_heads,
+     "The first 8 KiB of the contents of entries, in hexadecimal, by id",
+     {"ids", "string", "up to 100, separated by commas"})
+CALL(GET, "/v1/queue/{id}/content", CONTENTS, NONE, OCTETS, item_content,
+     "The content of an item, octet for octet; takes Range", NO_PARAMS)
+/* CONTENTS, because in a malformed APDU nobody knows where the envelope ends. */
+CALL(GET, "/v1/queue/{id}/envelope", CONTENTS, NONE, OCTETS, item_envelope,
+     "The MTS-APDU of an item without its content, in BER; takes Range", NO_PARAMS)

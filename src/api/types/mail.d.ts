@@ -152,6 +152,11 @@ declare namespace Api {
     'POST /v1/messages': { body: MessageSubmission; answer: Submitted };
     'POST /v1/probes': { body: Submission; answer: Submitted };
     'GET /v1/mailboxes': { answer: Mailbox[] };
+    'GET /v1/mailboxes/search': { answer: MailboxPage };
+    'GET /v1/mailboxes/fields': { answer: FilterField[] };
+    'GET /v1/mailboxes/entries/fields': { answer: FilterField[] };
+    'GET /v1/mailboxes{dn}/entries': { answer: EntryPage };
+    'GET /v1/mailboxes{dn}/heads': { answer: Record<string, string> };
     'GET /v1/mailboxes{dn}': { answer: EntrySummary[] };
     'GET /v1/mailboxes{dn}/{id}': { answer: Entry };
     'DELETE /v1/mailboxes{dn}/{id}': { answer: EntryId };

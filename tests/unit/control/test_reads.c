@@ -60,7 +60,9 @@ static void note_batch(void *ctx)
         fetched[(uint16_t)batch->pairs[i].item_id] = true;
         fetched[(uint16_t)batch->pairs[i].object_id] = true;
     }
-    if (batch->deliveries)
+    if (batch->before)
+        store_scan_deliveries_before(b->store, batch->mailbox, batch->before, note_delivery, batch);
+    else if (batch->deliveries)
         store_scan_deliveries_after(b->store, batch->mailbox, batch->after, note_delivery, batch);
     batch->done(batch->ctx);
     free(batch);
@@ -233,12 +235,29 @@ static void mailboxes(void **state)
     assert_int_equal(answers, 3);
 }
 
+static void pages_and_heads_of_entries(void **state)
+{
+    struct admin_query query = {.object = directory_find(b->directory, BOX_JIM)};
+    const json_t *items;
+
+    (void)state;
+    fill(JIM, 0);
+    control_entry_search(c, &query, NULL);
+    items = json_object_get(answer, "items");
+    assert_int_equal(json_array_size(items), MANY);
+    query.params = json_pack("{s:O}", "ids", json_object_get(json_array_get(items, 3), "id"));
+    forget();
+    control_entry_heads(c, &query, NULL);
+    assert_int_equal(json_object_size(answer), 1);
+    json_decref(query.params);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
     const struct CMUnitTest tests[] = {
         T(deferral_and_expiry), T(failed_opens), T(removed_connector),
-        T(queue_and_orders),    T(mailboxes),
+        T(queue_and_orders),    T(mailboxes),    T(pages_and_heads_of_entries),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -255,6 +255,7 @@ static void dump_text_tables(struct dump *d)
         const struct slice s = slice_make(texts[i], lens[i]);
 
         store_scan_deliveries(d->store, s, add_delivery, d);
+        store_scan_deliveries_before(d->store, s, INT64_MAX, add_delivery, d);
         store_scan_track(d->store, s, add_track, d);
         buf_printf(&d->text, "digest %d\n", store_has_digest(d->store, s));
     }

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Contents and envelopes, octet for octet. Every request for them leaves an event. */
+#include "control/mailbox.h"
+
+#include "base/error.h"
+
+#include <stdlib.h>
+
+struct reading {
+    struct store *store;
+    struct admin_reply *reply;
+    struct admin_stream stream;
+    int64_t object_id;
+    uint8_t envelope[];
+};
+
+static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct reading *r = ctx;
+
+    return store_read_content(r->store, r->object_id, offset, to, len, got);
+}
+
+static int read_envelope(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct reading *r = ctx;
+    const struct slice part =
+        slice_sub(slice_make(r->envelope, (size_t)r->stream.length), (size_t)offset, len);
+
+    memcpy(to, part.p, part.len);
+    *got = part.len;
+    return X4_OK;
+}
+
+static struct reading *reading_new(const struct control_request *q, const struct store_object *o)
+{
+    struct reading *r = malloc(sizeof(*r) + (q->content ? 0 : o->envelope.len));
+
+    if (!r)
+        return NULL;
+    *r = (struct reading){.store = control_store(q->c), .reply = q->reply, .object_id = o->id};
+    r->stream = (struct admin_stream){.content_type = "application/octet-stream",
+                                      .read = q->content ? read_content : read_envelope,
+                                      .done = free,
+                                      .ctx = r,
+                                      .ranges = true};
+    if (q->content) {
+        r->stream.length = o->kind == STORE_PROBE ? 0 : o->content_len; /* a probe only states it */
+    } else if (o->envelope.len > 0) {
+        r->stream.length = o->envelope.len;
+        memcpy(r->envelope, o->envelope.p, o->envelope.len);
+    }
+    return r;
+}
+
+static void begin_stream(void *ctx)
+{
+    const struct reading *r = ctx;
+    const struct admin_stream stream = r->stream; /* the call may free r */
+
+    admin_reply_stream(r->reply, &stream);
+}
+
+/* Only the beginning of the content has been read ahead so far. */
+static bool waits_for_range(struct reading *r)
+{
+    const struct store_prefetch batch = {.pairs = {{0, r->object_id}},
+                                         .count = 1,
+                                         .content = true,
+                                         .offset =
+                                             admin_reply_range_start(r->reply, r->stream.length),
+                                         .done = begin_stream,
+                                         .ctx = r};
+
+    return batch.offset > 0 && !store_is_recent(r->store, r->object_id) &&
+           store_prefetch(r->store, &batch);
+}
+
+static void send_object(const struct control_request *q, int64_t object_id)
+{
+    struct mta *mta = control_mta(q->c);
+    struct store_object object;
+    struct reading *r;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    error = store_get_object(control_store(q->c), object_id, &arena, &object);
+    r = error ? NULL : reading_new(q, &object);
+    if (r) {
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONTENT_READ,
+                  EV_STR("mts-id", arena_str(&arena, object.mts_id)),
+                  EV_STR("user", admin_reply_user(q->reply)),
+                  EV_STR("part", q->content ? "content" : "envelope"),
+                  EV_STR("where", q->dn ? q->dn : "the queue"));
+        if (!q->content || !waits_for_range(r))
+            begin_stream(r);
+    } else {
+        admin_reply_error(q->reply, error ? X4_EIO : X4_ENOMEM,
+                          "the object of %s %lld cannot be read", q->dn ? "entry" : "item",
+                          (long long)q->id);
+    }
+    arena_free(&arena);
+}
+
+static void send_entry(const struct control_request *q)
+{
+    struct store_delivery d;
+    struct arena arena;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (control_find_entry(q, &arena, &d) == X4_OK)
+        send_object(q, d.object_id);
+    arena_free(&arena);
+}
+
+static void send_item(const struct control_request *q)
+{
+    const struct mta_item *item = mta_find_item(control_mta(q->c), q->id);
+
+    if (item)
+        send_object(q, item->object_id);
+    else
+        admin_reply_error(q->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)q->id);
+}
+
+void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, send_entry, id, dn, .content = true});
+}
+
+void control_item_content(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, send_item, query->id, .content = true});
+}
+
+void control_item_envelope(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_when_read(&(struct control_request){ctx, reply, send_item, .id = query->id});
+}
