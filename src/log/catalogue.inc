@@ -229,6 +229,23 @@ EVENT(LESS_PROTECTED, 20064, WARNING, SECURITY,
       "{measure}: {detail}", "See SECURITY in x400d(8).")
 EVENT(SECRETS_SHOWN, 20065, WARNING, SECURITY,
       "configuration exported with passwords by {user}", "")
+EVENT(SIGNED_IN, 20070, INFO, SECURITY,
+      "{user} signed in from {from} as {role}, by {method}", "")
+EVENT(SIGN_IN_REFUSED, 20071, WARNING, SECURITY,
+      "sign-in of {user} from {from} refused: {detail}",
+      "If this repeats, find out who uses that address. x400-admin --password NAME replaces a forgotten password.")
+EVENT(SIGNED_OUT, 20072, INFO, SECURITY,
+      "session of {user} from {from} is over: {detail}", "")
+EVENT(CERTIFICATE_READ, 20074, INFO, SECURITY,
+      "x400-admin now uses the certificate {file}, SHA-256 fingerprint {fingerprint}", "")
+EVENT(CERTIFICATE_ENDS, 20075, WARNING, SECURITY,
+      "the certificate {file} of x400-admin is valid only until {day}",
+      "Replace certificate and key; x400-admin reads them without a restart.")
+EVENT(CONSOLE_FILE, 20076, ERROR, SYSTEM,
+      "x400-admin cannot use {file}: {detail}",
+      "Check the file, its permissions and the free space. x400-admin goes on with what it has in memory.")
+EVENT(AUDIT_LOST, 20077, WARNING, SECURITY,
+      "{count} events of x400-admin are missing here", "They are in the log of x400-admin.")
 EVENT(INTERNAL_ERROR, 20090, ERROR, INTERNAL,
       "internal error in {where}: {detail}", "Report this as a bug, together with the preceding events.")
 EVENT(ASSOCIATION_STEP, 20099, DEBUG, FIELD,

@@ -114,6 +114,8 @@ int log_add_json_file(struct log *log, enum event_severity least, const char *pa
 /* The journal when the machine has one, with each field as X400_NAME=; otherwise syslog(3). ident
  * must stay valid. */
 int log_add_system(struct log *log, enum event_severity least, const char *ident);
+/* By its name in a configuration: "stderr", "system", or a file. */
+int log_add_named(struct log *log, enum event_severity least, const char *to, const char *ident);
 /* Opens the files again, after a rotation. */
 int log_reopen(struct log *log);
 /* Gives each file, stream and system log its own writer thread, so that a blocked sink does not

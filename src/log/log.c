@@ -256,6 +256,15 @@ int log_add_system(struct log *log, enum event_severity least, const char *ident
     return X4_OK;
 }
 
+int log_add_named(struct log *log, enum event_severity least, const char *to, const char *ident)
+{
+    if (strcmp(to, "stderr") == 0)
+        return log_add_text_fd(log, least, STDERR_FILENO);
+    if (strcmp(to, "system") == 0)
+        return log_add_system(log, least, ident);
+    return log_add_json_file(log, least, to);
+}
+
 int log_reopen(struct log *log)
 {
     int result = X4_OK;

@@ -110,15 +110,8 @@ static int open_log(struct daemon *d)
     for (size_t i = 0; i < conf_count(&d->node, "log"); i++) {
         int level;
         const char *to = conf_sink(&d->node, "log", i, &level);
-        enum event_severity least = (enum event_severity)level;
-        int error;
+        int error = log_add_named(d->log, (enum event_severity)level, to, "x400d");
 
-        if (strcmp(to, "stderr") == 0)
-            error = log_add_text_fd(d->log, least, STDERR_FILENO);
-        else if (strcmp(to, "system") == 0)
-            error = log_add_system(d->log, least, "x400d");
-        else
-            error = log_add_json_file(d->log, least, to);
         if (error) {
             snprintf(d->why, sizeof(d->why), "log %s: %s", to,
                      error == X4_ENOMEM ? x4_strerror(error) : strerror(errno));

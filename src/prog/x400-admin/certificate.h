@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* X.509 certificates in files. */
+#pragma once
+
+#include "prog/x400-admin/console.h"
+
+/* Makes a key and a self-signed certificate for the names and addresses of the console. Returns
+ * why it could not, or NULL. */
+const char *certificate_make(const struct console *console, const char *certificate_file,
+                             const char *key_file);
+/* Is it a single certificate that cannot vouch for others? */
+bool certificate_is_leaf(const char *file);

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
+#include "base/error.h"
+#include "prog/x400-admin/audit.h"
+#include "prog/x400-admin/clients.h"
+#include "prog/x400-admin/first_account.h"
+#include "prog/x400-admin/listen.h"
+#include "prog/x400-admin/roster.h"
+#include "prog/x400-admin/state.h"
+#include "prog/x400-admin/tls.h"
+#include "prog/x400-admin/watch.h"
+
+#include <curl/curl.h>
+#include <getopt.h>
+#include <malloc.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_CONFIG = 78 /* EX_CONFIG */ };
+enum { SAVE_EVERY_S = 60 };
+
+static const char usage[] =
+    "usage: x400-admin [-c FILE] [-t | --first-account NAME | --password NAME]\n"
+    "       x400-admin --help | --version\n"
+    "\n"
+    "The web console of x400d.\n"
+    "\n"
+    "  -c, --config FILE         see x400-admin.conf(5); default " DEFAULT_CONFIG "\n"
+    "  -t, --test                check the configuration, and exit\n"
+    "      --first-account NAME  make the first administrator, and exit\n"
+    "      --password NAME       set the password of an account, and exit\n"
+    "  -h, --help                this text\n"
+    "  -V, --version             the version\n"
+    "\n"
+    "x400-admin stays in the foreground. SIGTERM stops it, SIGHUP reopens the log files.\n"
+    "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
+
+struct arguments {
+    const char *config, *first_account, *password;
+    bool test;
+};
+
+/* -1: go on; else the exit status. */
+static int parse(int argc, char **argv, struct arguments *out)
+{
+    static const struct option options[] = {
+        {"config", required_argument, NULL, 'c'},
+        {"test", no_argument, NULL, 't'},
+        {"first-account", required_argument, NULL, 'f'},
+        {"password", required_argument, NULL, 'p'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {NULL, 0, NULL, 0},
+    };
+    int c;
+
+    while ((c = getopt_long(argc, argv, "c:thV", options, NULL)) != -1) {
+        switch (c) {
+        case 'c': out->config = optarg; break;
+        case 't': out->test = true; break;
+        case 'f': out->first_account = optarg; break;
+        case 'p': out->password = optarg; break;
+        case 'h': fputs(usage, stdout); return EXIT_OK;
+        case 'V': puts("x400-admin " X400D_VERSION); return EXIT_OK;
+        default: fputs(usage, stderr); return EXIT_USAGE;
+        }
+    }
+    if (optind < argc || out->test + !!out->first_account + !!out->password > 1) {
+        fputs(usage, stderr);
+        return EXIT_USAGE;
+    }
+    return -1;
+}
+
+/* Before any thread starts, so that only this one gets them. */
+static void block_signals(sigset_t *signals)
+{
+    sigemptyset(signals);
+    sigaddset(signals, SIGTERM);
+    sigaddset(signals, SIGINT);
+    sigaddset(signals, SIGHUP);
+    pthread_sigmask(SIG_BLOCK, signals, NULL);
+}
+
+static void tend_until_stopped(struct console *c, const sigset_t *signals)
+{
+    for (unsigned second = 1;; second++) {
+        const int got = sigtimedwait(signals, NULL, &(struct timespec){.tv_sec = 1});
+
+        if (got == SIGTERM || got == SIGINT)
+            return;
+        if (got == SIGHUP)
+            audit_reopen(c->audit);
+        clients_close_slow(c->clients, clock_ms());
+        roster_sweep(c);
+        if (c->tls)
+            tls_check(c);
+        if (second % SAVE_EVERY_S == 0)
+            state_save(c);
+    }
+}
+
+static int serve(struct console *c)
+{
+    struct MHD_Daemon *servers[CONF_LISTENERS] = {NULL};
+    char urls[CONF_LISTENERS][LISTEN_URL];
+    sigset_t signals;
+    int error;
+
+    block_signals(&signals);
+    error = console_open(c, false);
+    if (error)
+        return error;
+    state_load(c);
+    if (!watch_start(c))
+        error = console_fail(X4_ENOMEM, "cannot start a thread");
+    for (size_t i = 0; !error && i < c->conf.listener_count; i++) {
+        servers[i] = listen_on(c, &c->conf.listeners[i], urls[i]);
+        error = servers[i] ? X4_OK : X4_ENET;
+    }
+    for (size_t i = 0; !error && i < c->conf.listener_count; i++)
+        printf("listening on %s\n", urls[i]);
+    if (!error)
+        tend_until_stopped(c, &signals);
+    c->stopping = true;
+    for (size_t i = 0; i < c->conf.listener_count; i++)
+        http_stop(servers[i]);
+    watch_stop(&c->watch);
+    state_save(c);
+    return error;
+}
+
+static int run(struct console *c, const struct arguments *args)
+{
+    int error = console_configure(c, args->config);
+
+    if (error)
+        return error;
+    if (args->first_account)
+        return first_account_make(c, args->first_account);
+    if (args->password)
+        return first_account_set_password(c, args->password);
+    if (!args->test)
+        return serve(c);
+    error = console_open(c, true);
+    if (!error)
+        puts("the configuration is valid");
+    return error;
+}
+
+int main(int argc, char **argv)
+{
+    struct arguments args = {.config = NULL};
+    struct console console = {.config_file = NULL};
+    const int status = parse(argc, argv, &args);
+    int error;
+
+    if (status >= 0)
+        return status;
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    signal(SIGPIPE, SIG_IGN);
+    mallopt(M_ARENA_MAX, 2); /* the threads are many, and mostly wait */
+    if (curl_global_init(CURL_GLOBAL_DEFAULT))
+        return console_fail(EXIT_FAILED, "libcurl cannot start");
+    error = run(&console, &args);
+    console_close(&console);
+    curl_global_cleanup();
+    if (error == X4_ECONFIG)
+        return EXIT_CONFIG;
+    return error ? EXIT_FAILED : EXIT_OK;
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Who asks. */
+#pragma once
+
+#include "api/path.h"
+#include "api/rights.h"
+
+enum { PERSON_NAME_MAX = 256, DIGEST_TEXT = 65 };
+
+struct person {
+    char account[ROUTE_DN_MAX + 1];
+    char name[PERSON_NAME_MAX + 1];
+    char role[16];
+    unsigned rights; /* enum api_right; 0: nobody has signed in */
+    bool confirmed;  /* has lately given the password again, or has none */
+};

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Signing in and out. */
+#include "prog/x400-admin/signin.h"
+
+#include "prog/x400-admin/audit.h"
+#include "prog/x400-admin/feed.h"
+#include "prog/x400-admin/gate.h"
+#include "prog/x400-admin/identity.h"
+#include "prog/x400-admin/member.h"
+#include "prog/x400-admin/roster.h"
+#include "prog/x400-admin/secret.h"
+#include "prog/x400-admin/sessions.h"
+#include "prog/x400-admin/state.h"
+#include "prog/x400-admin/syntax.h"
+#include "prog/x400-admin/throttle.h"
+#include "prog/x400-admin/watch.h"
+
+#include <inttypes.h>
+#include <microhttpd.h>
+#include <stdio.h>
+
+static json_t *person_json(const struct person *p)
+{
+    json_t *rights = json_array();
+
+    for (unsigned right = API_VIEW; right <= API_CONFIGURE; right <<= 1) {
+        if (p->rights & right)
+            json_array_append_new(rights, json_string(api_right_name((enum api_right)right)));
+    }
+    return json_pack("{s:s, s:s, s:s, s:b, s:o}", "account", p->account, "name", p->name, "role",
+                     p->role, "contents", p->rights & API_CONTENTS, "rights", rights);
+}
+
+static bool mail_flows(const json_t *state)
+{
+    const json_t *worst = json_array_get(json_object_get(state, "attention"), 0);
+
+    return member_true(json_object_get(state, "link"), "up") &&
+           !member_is(worst, "level", "stopped") && !member_is(worst, "level", "late");
+}
+
+json_t *signin_json(const struct request *r)
+{
+    struct console *c = r->console;
+    const bool in = r->person.rights != 0;
+    json_t *state = in || conf_bool(&c->conf.top, "public-status") ? feed_state(c->feed) : NULL;
+    json_t *certified = identity_by_certificate(r), *peers = json_array(), *answer;
+
+    for (size_t i = 0; in && i < c->conf.peer_count; i++)
+        json_array_append_new(peers, json_string(conf_str(&c->conf.peers[i], "name")));
+    answer = json_pack("{s:o?, s:O?, s:o?, s:o, s:b, s:o?}", "account",
+                       in ? person_json(&r->person) : NULL, "mta-name",
+                       json_object_get(json_object_get(state, "status"), "mta-name"), "flows",
+                       state ? json_boolean(mail_flows(state)) : NULL, "peers", peers,
+                       "certificate", certified != NULL, "first-account", roster_first_account(c));
+    json_decref(certified);
+    json_decref(state);
+    return answer;
+}
+
+static void begin_session(struct request *r, const json_t *account, const char *method)
+{
+    const struct sign_in sign_in = {account, r->from, method, clock_wall_ms()};
+    struct console *c = r->console;
+    char token[DIGEST_TEXT];
+
+    roster_end(c, r->session, "the browser signed in anew");
+    secret_token(token);
+    secret_digest(slice_str(token), r->session);
+    if (!sessions_begin(c->sessions, r->session, &sign_in)) {
+        reply_busy(r, "sessions");
+        return;
+    }
+    account_person(account, &r->person);
+    AUDIT(c, EVENT_SIGNED_IN, EV_STR("user", r->person.name), EV_STR("from", r->from),
+          EV_STR("role", r->person.role), EV_STR("method", method));
+    state_save(c);
+    watch_hurry(c->watch);
+    reply_json(r, MHD_HTTP_OK, signin_json(r));
+    identity_set_cookie(r, token, account_has_wall_screen(account, r->from));
+}
+
+void signin_show(struct request *r)
+{
+    json_t *account = r->person.rights ? NULL : identity_by_proxy(r);
+
+    if (account)
+        begin_session(r, account, "proxy");
+    else
+        reply_json(r, MHD_HTTP_OK, signin_json(r));
+    json_decref(account);
+}
+
+/* False after a reply. */
+static bool may_try(struct request *r, const char *source, const char *name)
+{
+    const int64_t wait_ms = throttle_wait_ms(r->console->throttle, source, name, clock_ms());
+    char seconds[24];
+
+    if (wait_ms == 0)
+        return true;
+    snprintf(seconds, sizeof(seconds), "%" PRId64, (wait_ms + 999) / 1000);
+    reply_error(r, MHD_HTTP_TOO_MANY_REQUESTS, "throttled",
+                "too many failed attempts; try again in %s s", seconds);
+    reply_header(r, "Retry-After", seconds);
+    return false;
+}
+
+/* Returns the account; NULL after a reply. An unknown name is not logged: it is often a password
+ * in the wrong field. */
+static json_t *check(struct request *r, const char *source, const json_t *form)
+{
+    const bool by_certificate = member_true(form, "certificate");
+    const char *name = member_text(form, "name");
+    struct console *c = r->console;
+    struct call_result ignored;
+    json_t *account;
+
+    if (watch_is_up(c->watch))
+        roster_refresh(c, &ignored);
+    account = by_certificate ? identity_by_certificate(r)
+                             : accounts_by_name(c->accounts, name, clock_wall_ms());
+    if (by_certificate && account)
+        return account;
+    if (!by_certificate &&
+        password_fits(member_text(form, "password"), member_text(account, "password-hash"))) {
+        throttle_succeeded(c->throttle, source, name);
+        return account;
+    }
+    throttle_failed(c->throttle, source, name, clock_ms());
+    AUDIT(c, EVENT_SIGN_IN_REFUSED,
+          EV_STR("user", account ? member_text(account, "name") : "unknown"),
+          EV_STR("from", r->from),
+          EV_STR("detail",
+                 account ? "wrong password" : "no such account, or it is disabled or expired"));
+    reply_error(r, MHD_HTTP_UNAUTHORIZED, "sign-in", "%s",
+                by_certificate ? "the browser has shown no certificate of an account"
+                               : "the name or the password is wrong");
+    json_decref(account);
+    return NULL;
+}
+
+static json_t *check_in_turn(struct request *r, const json_t *form)
+{
+    char source[IO_ADDR_TEXT];
+    json_t *account = NULL;
+
+    syntax_source(r->from, source);
+    if (!gate_enter(r->console->hashing, source)) {
+        reply_busy(r, "attempts to sign in");
+        return NULL;
+    }
+    if (may_try(r, source, member_text(form, "name")))
+        account = check(r, source, form);
+    gate_leave(r->console->hashing, source);
+    return account;
+}
+
+/* False after a reply. */
+static bool knows_accounts(struct request *r)
+{
+    json_t *list = accounts_all(r->console->accounts);
+    const bool known = list != NULL;
+
+    json_decref(list);
+    if (!known)
+        reply_error(
+            r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
+            "x400d has not answered yet, so no account is known; see the log of x400-admin");
+    return known;
+}
+
+void signin_enter(struct request *r)
+{
+    json_t *form = request_json(r);
+    json_t *account = form && knows_accounts(r) ? check_in_turn(r, form) : NULL;
+    json_t *session = sessions_get(r->console->sessions, r->session);
+
+    if (account && member_true(form, "certificate")) {
+        begin_session(r, account, "certificate");
+    } else if (account && member_is(session, "account", member_text(account, "account"))) {
+        sessions_note(r->console->sessions, r->session, "confirmed-ms", clock_wall_ms());
+        reply_json(r, MHD_HTTP_OK, signin_json(r));
+    } else if (account) {
+        begin_session(r, account, "password");
+    }
+    json_decref(session);
+    json_decref(account);
+    json_decref(form);
+}
+
+void signin_leave(struct request *r)
+{
+    if (*r->session) {
+        roster_end(r->console, r->session, "signed out");
+        state_save(r->console);
+        watch_hurry(r->console->watch);
+    }
+    r->person = (struct person){.rights = 0};
+    reply_json(r, MHD_HTTP_OK, signin_json(r));
+    identity_set_cookie(r, "", false);
+}

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sessions and passwords: one's own, and for an administrator everybody's. */
+#include "conf/directory.h"
+#include "prog/x400-admin/gate.h"
+#include "prog/x400-admin/member.h"
+#include "prog/x400-admin/relay.h"
+#include "prog/x400-admin/roster.h"
+#include "prog/x400-admin/secret.h"
+#include "prog/x400-admin/sessions.h"
+#include "prog/x400-admin/signin.h"
+#include "prog/x400-admin/state.h"
+#include "prog/x400-admin/syntax.h"
+#include "prog/x400-admin/watch.h"
+
+#include <microhttpd.h>
+#include <stdio.h>
+
+static bool may_manage(const struct request *r, const char *account)
+{
+    return (r->person.rights & API_CONFIGURE) || conf_dn_equal(account, r->person.account);
+}
+
+/* The key serves as id: the cookie cannot be made from it. */
+void signin_list(struct request *r)
+{
+    json_t *all = sessions_export(r->console->sessions);
+    json_t *open = json_array(), *last = json_object(), *value;
+    const char *key;
+
+    json_object_foreach(json_object_get(all, "sessions"), key, value)
+    {
+        json_object_del(value, "stamp");
+        json_object_del(value, "confirmed-ms");
+        json_object_set_new(value, "id", json_string(key));
+        json_object_set_new(value, "own", json_boolean(strcmp(key, r->session) == 0));
+        if (may_manage(r, member_text(value, "account")))
+            json_array_append(open, value);
+    }
+    json_object_foreach(json_object_get(all, "last-sign-in"), key, value)
+    {
+        if (may_manage(r, key))
+            json_object_set(last, key, value);
+    }
+    json_decref(all);
+    reply_json(r, MHD_HTTP_OK, json_pack("{s:o, s:o}", "sessions", open, "last-sign-in", last));
+}
+
+void signin_end_other(struct request *r)
+{
+    const char *key = r->path + strlen(r->handler->path);
+    json_t *session = sessions_get(r->console->sessions, key);
+    char why[2 * PERSON_NAME_MAX];
+
+    if (!session) {
+        reply_error(r, MHD_HTTP_NOT_FOUND, "not-found", "there is no such session");
+    } else if (may_manage(r, member_text(session, "account")) || request_may(r, API_CONFIGURE)) {
+        snprintf(why, sizeof(why), "ended by %s", r->person.name);
+        roster_end(r->console, key, why);
+        state_save(r->console);
+        watch_hurry(r->console->watch);
+        signin_list(r);
+    }
+    json_decref(session);
+}
+
+/* False after a reply. */
+static bool hash_in_turn(struct request *r, const char *password, char hash[PASSWORD_HASH_TEXT])
+{
+    bool good = gate_enter(r->console->hashing, r->person.account);
+
+    if (good) {
+        good = password_hash(password, hash);
+        gate_leave(r->console->hashing, r->person.account);
+    }
+    if (!good)
+        reply_busy(r, "passwords");
+    return good;
+}
+
+/* x400d asks for the old password first, as for every change of an account. */
+static void store_hash(struct request *r, const char *account, const char *hash)
+{
+    struct call_params params = {.method = "PATCH"};
+    char body[2 * PASSWORD_HASH_TEXT];
+    struct buf target;
+
+    buf_init(&target, TARGET_MAX);
+    buf_text(&target, "/v1/objects");
+    syntax_escape(&target, account);
+    params.target = buf_cstr(&target);
+    params.length = snprintf(body, sizeof(body), "{\"password-hash\":\"%s\"}", hash);
+    /* Lent for this one attribute, which may_manage() has allowed. */
+    snprintf(r->person.role, sizeof(r->person.role), "administrator");
+    if (params.target && relay_open(r, &params)) {
+        call_write(r->call, slice_str(body));
+        relay_answer_change(r);
+    }
+    buf_free(&target);
+}
+
+void signin_set_password(struct request *r)
+{
+    json_t *form = request_json(r);
+    const char *account = member_text(form, "account"), *password = member_text(form, "password");
+    const char *objection = password_objection(password);
+    json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+    /* Who is meant to come by certificate or proxy must not open another way in. */
+    const bool allowed = may_manage(r, account) && !member_is(own, "password-hash", "");
+    char hash[PASSWORD_HASH_TEXT];
+    struct route_match match;
+
+    if (!api_path_fits("{dn}", account, &match))
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "account must be a distinguished name");
+    else if (objection)
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "%s", objection);
+    else if ((allowed || request_may(r, API_CONFIGURE)) && hash_in_turn(r, password, hash))
+        store_hash(r, account, hash);
+    json_decref(own);
+    json_decref(form);
+}

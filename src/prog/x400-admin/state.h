@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What outlasts a restart: accounts, sessions, and events that x400d has not got yet. */
+#pragma once
+
+#include "prog/x400-admin/console.h"
+
+#include <sys/types.h>
+
+/* A missing or damaged file counts as empty. */
+void state_load(struct console *console);
+/* Writes if something has changed. A failure is an event, and the service goes on. */
+void state_save(struct console *console);
+/* Replaces a file as a whole. False: see errno. */
+bool state_write_file(const char *path, struct slice content, mode_t mode);
