@@ -69,6 +69,7 @@ struct admin_reply {
     unsigned status;
     bool finished;
     bool suspended;
+    bool unconfirmed; /* the person has not lately given the password again */
     char user[ADMIN_USER_MAX];
 };
 
@@ -205,3 +206,7 @@ admin_handler admin_get_route, admin_post_probe, admin_post_ping, admin_get_trac
 admin_handler admin_get_mailboxes, admin_get_entries, admin_get_entry, admin_get_content,
     admin_get_backup, admin_delete_entry, admin_mark_read, admin_mark_unread;
 admin_handler admin_get_events, admin_follow_events;
+
+/* False after the reply that the password must be given again. */
+bool admin_confirm_request(struct request *request);
+bool admin_confirm_change(struct request *request, const struct admin_change *change);

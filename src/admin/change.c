@@ -152,7 +152,7 @@ static void hand_over(void *ctx)
         refuse(request, p->result, &p->errors);
     } else if (json_array_size(p->change.diff) == 0) {
         admin_reply_json(&request->reply, json_pack("{s:[], s:[]}", "changes", "warnings"));
-    } else {
+    } else if (admin_confirm_change(request, &p->change)) {
         const struct admin_change change = p->change;
 
         p->change.prepared = NULL;

@@ -69,7 +69,7 @@ static bool is_name(struct slice name)
 
 /* "name=ann; role=operator; contents=yes", with percent-encoded values. Returns the rights; 0: it
  * is malformed. */
-static unsigned read_person(const char *header, char user[ADMIN_USER_MAX])
+static unsigned read_person(const char *header, struct admin_reply *reply)
 {
     char text[HEADER_MAX], *rest = text, *value;
     struct slice name = SLICE_NONE;
@@ -90,10 +90,12 @@ static unsigned read_person(const char *header, char user[ADMIN_USER_MAX])
             role = value;
         else if (strcmp(key, "contents") == 0)
             contents = strcmp(value, "yes") == 0;
+        else if (strcmp(key, "confirmed") == 0)
+            reply->unconfirmed = strcmp(value, "yes") != 0;
     }
     if (!is_name(name))
         return 0;
-    snprintf(user, ADMIN_USER_MAX, "%.*s", SLICE_ARG(name));
+    snprintf(reply->user, sizeof(reply->user), "%.*s", SLICE_ARG(name));
     return api_role_rights(role, contents);
 }
 
@@ -105,7 +107,7 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
 
     snprintf(reply->user, sizeof(reply->user), "%s", peer.name);
     if (person)
-        has = peer.console ? read_person(person, reply->user) : 0;
+        has = peer.console ? read_person(person, reply) : 0;
     if (!(rights & ~has))
         return true;
     if (person && !peer.console)

@@ -185,7 +185,7 @@ static void dispatch(struct request *request)
     request->dispatched = true;
     if (request->reply.admin->stopping)
         refuse_stopping(request);
-    if (request->reply.finished)
+    if (request->reply.finished || !admin_confirm_request(request))
         return;
     if (request->route->body == BODY_SUBMISSION)
         admin_upload_end(request);

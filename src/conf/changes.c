@@ -89,6 +89,8 @@ void conf_check_changes(const struct directory *before, const struct directory *
     unsigned classes;
 
     sorted_compare(&before->objects, &after->objects, check_change, &c);
+    if (c.changed & 1u << CONF_ACCOUNT)
+        conf_check_administrators(before, after, errors);
     classes = concerned(&c);
     for (struct sorted_at at = sorted_first(&after->objects, classes);
          sorted_get(&after->objects, at); sorted_next(&after->objects, &at, classes))

@@ -159,4 +159,6 @@ void conf_check_object(const struct directory *before, const struct directory *d
         check_server(&c, slot);
     if (slot->object.class_->id == CONF_MTA_DEFAULTS)
         check_defaults(&c, slot);
+    if (slot->object.class_->id == CONF_ACCOUNT)
+        conf_check_account(slot, errors);
 }

@@ -133,6 +133,10 @@ void conf_builder_free(struct builder *b);
 /* Checks one object of a directory, and how it relates to others. before: the previous snapshot. */
 void conf_check_object(const struct directory *before, const struct directory *directory,
                        const struct slot *slot, struct conf_errors *errors);
+void conf_check_account(const struct slot *slot, struct conf_errors *errors);
+/* Where there was an administrator, one must stay. */
+void conf_check_administrators(const struct directory *before, const struct directory *after,
+                               struct conf_errors *errors);
 /* Checks the objects that differ between two snapshots, and those that the changes affect. */
 void conf_check_changes(const struct directory *before, const struct directory *after,
                         struct conf_errors *errors);

@@ -1,5 +1,6 @@
 lib_conf = static_library('conf',
-  ['addresses.c', 'apply.c', 'builder.c', 'changes.c', 'check.c', 'diff.c', 'diff_text.c', 'directory.c',
+  ['accounts.c',
+   'addresses.c', 'apply.c', 'builder.c', 'changes.c', 'check.c', 'diff.c', 'diff_text.c', 'directory.c',
    'dn.c', 'document.c', 'error.c', 'get.c', 'node.c', 'object.c', 'schema.c', 'sorted.c', 'suggest.c',
    'value.c', 'values.c', 'week.c', 'yaml_print.c', 'console.c'],
   include_directories: src_inc,

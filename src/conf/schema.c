@@ -303,6 +303,14 @@ static const struct conf_attribute account_attributes[] = {
     A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
       "Hash of the password, as crypt(3) writes it"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
+    A("expires", IA5, 1, 32, NULL, "", LIVE, 0, "Last day (UTC) on which it may sign in",
+      .example = "2030-12-31"),
+    A("certificates", TEXT, 1, 4000, NULL, "", LIVE, 0,
+      "Client certificates that sign in, separated by semicolons: SHA-256 fingerprints, or "
+      "subjects for which client-ca vouches",
+      .example = "CN=Ann Smith,O=Acme"),
+    A("wall-screens", ADDRESSES, 0, 32, NULL, "", LIVE, 0,
+      "Addresses at which the session of a viewer does not end by itself"),
     NOTE,
 };
 

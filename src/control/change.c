@@ -237,6 +237,7 @@ static void tell_applied(const struct change *ch)
               EV_INT("changed", count[DIRECTORY_CHANGED]),
               EV_INT("removed", count[DIRECTORY_REMOVED]), EV_STR("objects", buf_cstr(&objects)));
     buf_free(&objects);
+    control_audit_accounts(mta, ch->changes, admin_reply_user(ch->reply));
 }
 
 static void change_done(void *ctx, int result)

@@ -1,6 +1,6 @@
 lib_control = static_library('control',
   [
-    'accounts.c',
+    'accounts.c', 'audit.c',
     'backup.c',
     'change.c',
     'control.c',

@@ -236,6 +236,8 @@ EVENT(SIGN_IN_REFUSED, 20071, WARNING, SECURITY,
       "If this repeats, find out who uses that address. x400-admin --password NAME replaces a forgotten password.")
 EVENT(SIGNED_OUT, 20072, INFO, SECURITY,
       "session of {user} from {from} is over: {detail}", "")
+EVENT(ACCOUNT_CHANGED, 20073, INFO, SECURITY,
+      "{user} {detail}", "")
 EVENT(CERTIFICATE_READ, 20074, INFO, SECURITY,
       "x400-admin now uses the certificate {file}, SHA-256 fingerprint {fingerprint}", "")
 EVENT(CERTIFICATE_ENDS, 20075, WARNING, SECURITY,

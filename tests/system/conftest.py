@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Fixtures. Each test has a directory of its own; what it started is ended by process id. When a
 test fails, the end of every log is shown and the directory stays."""
+import contextlib
 import pathlib
 import subprocess
 import sys
@@ -12,6 +13,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).parent), str(pathlib.Path(__file__).p
 
 from differential.asn1ct import oracle  # noqa: E402,F401
 from harness import capture  # noqa: E402
+from harness.console import Console, trust  # noqa: E402
 from harness.mta import Mta, X400CTL, X400D, X400LOAD  # noqa: E402
 from harness.p1client import P1Client  # noqa: E402
 from harness.site import NETWORK, NOBODY, Place, site  # noqa: E402
@@ -48,6 +50,19 @@ def world(tmp_path, request):
     made.end(check=not getattr(request.node, 'failed', True))
     if getattr(request.node, 'failed', True):
         made.show()
+
+
+@pytest.fixture
+def consoles(world):
+    """Starts x400-admin with these settings, before a new MTA whose neighbour never answers."""
+    with contextlib.ExitStack() as stack:
+        def start(name='london', **settings):
+            place = Place(name)
+            mta = trust(world.mta(place, site(place, [Place('berne', country='CH')]))).start()
+            console = Console(mta, **settings)
+            stack.callback(console.stop)
+            return console.start()
+        yield start
 
 
 class World:

@@ -3,3 +3,5 @@
 
 CALL(GET, "/v1/accounts", CONSOLE, NONE, JSON, accounts,
      "Accounts with the hashes of their passwords", NO_PARAMS)
+CALL(POST, "/v1/audit", CONSOLE, JSON, JSON, audit,
+     "Log events of x400-admin, such as who signed in", NO_PARAMS)

@@ -10,9 +10,21 @@ declare namespace Api {
     contents: boolean;
     'password-hash'?: string;
     enabled: boolean;
+    /** The last day, 2030-12-31. */
+    expires?: string;
+    certificates?: string;
+    'wall-screens'?: string[];
+    note?: string;
+  }
+
+  interface Audit {
+    events: { number: Integer; 'time-ms': Instant; fields: Record<string, string> }[];
+    /** Events for which x400-admin had no room. */
+    lost?: Integer;
   }
 
   interface Routes {
     'GET /v1/accounts': { answer: Account[] };
+    'POST /v1/audit': { body: Audit; answer: { logged: Integer } };
   }
 }

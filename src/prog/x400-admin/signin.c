@@ -36,7 +36,7 @@ static bool mail_flows(const json_t *state)
     const json_t *worst = json_array_get(json_object_get(state, "attention"), 0);
 
     return member_true(json_object_get(state, "link"), "up") &&
-           !member_is(worst, "level", "stopped") && !member_is(worst, "level", "late");
+           !member_is(worst, "level", "stopped");
 }
 
 json_t *signin_json(const struct request *r)
