@@ -179,6 +179,14 @@ void admin_reply_status(struct admin_reply *reply, unsigned status, const char *
 /* The change that ran is answered: the next one may. */
 void admin_change_ended(struct request *request);
 
+/* ---- object.c -------------------------------------------------------------------------------- */
+
+/* The snapshot in force. */
+struct directory *request_directory(const struct request *request);
+/* If-Match and If-None-Match, about the object of the path or else the directory. False after 412.
+ */
+bool request_conditions_hold(struct request *request);
+
 /* ---- submit.c -------------------------------------------------------------------------------- */
 
 /* Octets of a submission; takes what it can and says how much is left in *size. */
@@ -197,7 +205,7 @@ int64_t admin_clock_ms(void);
 void admin_call(struct request *request, admin_call_fn *answer);
 admin_handler admin_get_status, admin_get_openapi, admin_get_schema, admin_get_metrics;
 admin_handler admin_get_objects, admin_get_object, admin_put_object, admin_patch_object,
-    admin_delete_object, admin_apply, admin_export;
+    admin_delete_object, admin_apply, admin_export, admin_get_directory, admin_revert;
 admin_handler admin_get_connectors, admin_get_connector, admin_open_connector,
     admin_close_connector, admin_enable_connector, admin_disable_connector;
 admin_handler admin_get_associations, admin_get_queue, admin_get_queue_item, admin_hold_item,

@@ -124,11 +124,22 @@ struct admin_queue_order {
     struct admin_queue_filter filter;
 };
 
+/* Reads the difference of a revision in parts. Begin with revision set and the rest zero. */
+struct admin_difference {
+    int64_t revision;
+    json_t *changes;   /* the part that was read last; NULL at the end */
+    int64_t next, end; /* the backend's */
+};
+
 struct admin_change {
     struct directory *before, *after;
     json_t *diff; /* directory_diff_json() */
     bool dry_run;
-    void *prepared; /* by the backend, or NULL */
+    const char *user, *comment; /* for the revision; comment may be NULL */
+    int64_t time_ms;
+    int64_t reverts;      /* the revision that it takes back; 0: none */
+    json_t *not_reverted; /* of a revert, for the answer */
+    void *prepared;       /* by the backend, or NULL */
     void (*drop)(void *prepared);
 };
 
@@ -192,6 +203,8 @@ struct admin_backend {
      * that would be left without a way. X4_EBUSY when before is no longer in force. What is needed
      * beyond the call is to be referenced; prepared is taken over. */
     void (*change)(void *ctx, const struct admin_change *change, struct admin_reply *reply);
+    /* Replaces difference->changes by the next part. An error comes with text. May be NULL. */
+    int (*difference)(void *ctx, struct admin_difference *difference, char *text, size_t size);
 
     /* A list of objects with CONNECTOR_COLUMNS (api/lists.h); dn NULL: all, else one object. */
     void (*connectors)(void *ctx, const char *dn, struct admin_reply *reply);

@@ -3,18 +3,15 @@
  * and begin anew from what it leaves. What a change comes to is found out aside. */
 #include "admin/admin_internal.h"
 #include "base/error.h"
+#include "conf/history.h"
+#include "text/utf8.h"
 
 #include <stdlib.h>
 
+enum { COMMENT_MAX = 500 }; /* characters */
+
 typedef int change_fn(const struct directory *from, const char *dn, const json_t *json,
                       struct directory **out, struct conf_errors *errors);
-
-static struct directory *present(const struct request *request)
-{
-    const struct admin_params *params = &request->reply.admin->params;
-
-    return params->backend->directory(params->backend_ctx);
-}
 
 static void drop_directory(void *ctx)
 {
@@ -45,7 +42,7 @@ static bool must_wait(struct request *request)
     return true;
 }
 
-static void refuse(struct request *request, int result, const struct conf_errors *errors)
+static void reply_rejected(struct request *request, int result, const struct conf_errors *errors)
 {
     struct admin *admin = request->reply.admin;
     int64_t wall = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0;
@@ -67,8 +64,9 @@ static void refuse(struct request *request, int result, const struct conf_errors
 /* What a request would make of the directory. */
 struct proposal {
     struct request *request;
-    change_fn *fn; /* NULL: the body is a document */
-    json_t *json;  /* for that */
+    change_fn *fn;                    /* NULL: the body is a document */
+    json_t *json;                     /* for fn */
+    struct admin_difference reverted; /* of a revert: the revision, as far as it is read */
     enum directory_mode mode;
     bool is_json;
     struct admin_change change;
@@ -106,7 +104,7 @@ static int make_directory(struct proposal *p)
 }
 
 /* On a thread: a large document takes seconds, and mail does not wait for it. */
-static void look_at(void *ctx)
+static void work_out_change(void *ctx)
 {
     struct proposal *p = ctx;
     const struct admin_params *params = &p->request->reply.admin->params;
@@ -130,6 +128,8 @@ static void proposal_free(void *ctx)
         p->change.drop(p->change.prepared);
     conf_errors_free(&p->errors);
     json_decref(p->change.diff);
+    json_decref(p->change.not_reverted);
+    json_decref(p->reverted.changes);
     json_decref(p->json);
     free(p);
 }
@@ -149,9 +149,12 @@ static void hand_over(void *ctx)
     } else if (*p->why) {
         admin_reply_error(&request->reply, p->result, "%s", p->why);
     } else if (p->result != X4_OK) {
-        refuse(request, p->result, &p->errors);
+        reply_rejected(request, p->result, &p->errors);
     } else if (json_array_size(p->change.diff) == 0) {
-        admin_reply_json(&request->reply, json_pack("{s:[], s:[]}", "changes", "warnings"));
+        admin_reply_json(&request->reply,
+                         json_pack("{s:[], s:[], s:I, s:O*}", "changes", "warnings", "revision",
+                                   (json_int_t)directory_revision(p->change.before), "not-reverted",
+                                   p->change.not_reverted));
     } else if (admin_confirm_change(request, &p->change)) {
         const struct admin_change change = p->change;
 
@@ -161,43 +164,126 @@ static void hand_over(void *ctx)
     aside_do(admin->aside, proposal_free, NULL, p);
 }
 
-/* Takes the reference of json. */
-static void propose(struct request *request, change_fn *fn, json_t *json)
+/* False after an error reply. */
+static bool comment_is_valid(struct request *request, const char *comment)
+{
+    struct slice rest = slice_str(comment ? comment : "");
+    uint32_t code;
+
+    for (unsigned n = 0; rest.len; n++) {
+        if (n < COMMENT_MAX && utf8_take(&rest, &code) && code >= ' ' &&
+            (code < 0x7F || code > 0x9F))
+            continue;
+        admin_reply_error(&request->reply, X4_EINVAL,
+                          "comment: must be one line of UTF-8 with at most %d characters",
+                          COMMENT_MAX);
+        return false;
+    }
+    return true;
+}
+
+/* Makes this request the change that runs. NULL: it waits, or has been refused. */
+static struct proposal *propose(struct request *request, change_fn *fn)
 {
     struct admin *admin = request->reply.admin;
-    struct proposal *p = calloc(1, sizeof(*p));
+    const char *comment = request_param(request, "comment");
+    struct proposal *p;
 
+    if (!comment_is_valid(request, comment) || must_wait(request) ||
+        !request_conditions_hold(request))
+        return NULL;
+    p = calloc(1, sizeof(*p));
     if (!p) {
-        json_decref(json);
         admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");
-        return;
+        return NULL;
     }
     *p = (struct proposal){
         .request = request,
         .fn = fn,
-        .json = json,
         .mode = request_flag(request, "replace") ? DIRECTORY_REPLACE : DIRECTORY_MERGE,
         .is_json = request_is_json(request),
-        .change = {.before = present(request), .dry_run = request_flag(request, "dry-run")},
+        .change = {.before = request_directory(request),
+                   .dry_run = request_flag(request, "dry-run"),
+                   .user = request->reply.user,
+                   .comment = comment && *comment ? comment : NULL,
+                   .time_ms = admin->params.wall ? admin->params.wall(admin->params.wall_ctx) : 0},
     };
     conf_errors_init(&p->errors, fn ? NULL : request_param(request, "file"));
     request->before = directory_ref(p->change.before);
     admin->changing = request;
-    aside_do(admin->aside, look_at, hand_over, p);
+    return p;
+}
+
+/* json is borrowed. */
+static void start_change(struct request *request, change_fn *fn, json_t *json)
+{
+    struct proposal *p = propose(request, fn);
+
+    if (!p)
+        return;
+    p->json = json_incref(json);
+    aside_do(request->reply.admin->aside, work_out_change, hand_over, p);
 }
 
 void admin_apply(struct request *request)
 {
-    if (!must_wait(request))
-        propose(request, NULL, NULL);
+    start_change(request, NULL, NULL);
 }
 
-/* json is borrowed. */
-static void change_object(struct request *request, change_fn *fn, json_t *json)
+/* ---- a revert: the loop reads the revision part by part, the thread makes a document of it ----
+ */
+
+static int apply_document(const struct directory *from, const char *dn, const json_t *json,
+                          struct directory **out, struct conf_errors *errors)
 {
-    if (!must_wait(request))
-        propose(request, fn, json_incref(json));
+    const struct conf_document document = {.root = (json_t *)(uintptr_t)json};
+
+    (void)dn;
+    return directory_apply(from, &document, DIRECTORY_MERGE, out, errors);
 }
+
+static void revert_part(void *ctx)
+{
+    struct proposal *p = ctx;
+
+    for (size_t i = 0; !p->result && i < json_array_size(p->reverted.changes); i++)
+        p->result = conf_change_revert(p->change.before, json_array_get(p->reverted.changes, i),
+                                       json_object_get(p->json, "objects"), p->change.not_reverted);
+}
+
+static void read_part(void *ctx)
+{
+    struct proposal *p = ctx;
+    struct admin *admin = p->request->reply.admin;
+
+    if (!p->result && !admin->stopping)
+        p->result = admin->params.backend->difference(admin->params.backend_ctx, &p->reverted,
+                                                      p->why, sizeof(p->why));
+    if (p->result || admin->stopping)
+        hand_over(p);
+    else if (p->reverted.changes)
+        aside_do(admin->aside, revert_part, read_part, p);
+    else
+        aside_do(admin->aside, work_out_change, hand_over, p);
+}
+
+void admin_revert(struct request *request)
+{
+    struct proposal *p = propose(request, apply_document);
+
+    if (!p)
+        return;
+    p->reverted.revision = p->change.reverts = request->match.id;
+    p->json = json_pack("{s:{}}", "objects");
+    p->change.not_reverted = json_array();
+    if (!p->json || !p->change.not_reverted)
+        p->result = X4_ENOMEM;
+    else if (!request->reply.admin->params.backend->difference)
+        p->result = X4_EUNSUPP;
+    read_part(p);
+}
+
+/* ---- one object ------------------------------------------------------------------------------ */
 
 static int delete_one(const struct directory *from, const char *dn, const json_t *json,
                       struct directory **out, struct conf_errors *errors)
@@ -211,7 +297,7 @@ static void change_by_body(struct request *request, change_fn *fn)
     json_t *json = request_json(request);
 
     if (json && json_is_object(json))
-        change_object(request, fn, json);
+        start_change(request, fn, json);
     else if (json)
         admin_reply_error(&request->reply, X4_EINVAL, "the body must be a JSON object");
     json_decref(json);
@@ -229,12 +315,13 @@ void admin_patch_object(struct request *request)
 
 void admin_delete_object(struct request *request)
 {
-    change_object(request, delete_one, NULL);
+    start_change(request, delete_one, NULL);
 }
 
 static void set_enabled(struct request *request, bool enabled)
 {
-    const struct conf_object *object = directory_find(present(request), request->match.dn);
+    const struct conf_object *object =
+        directory_find(request_directory(request), request->match.dn);
     json_t *changes;
 
     if (!object || object->class_->id != CONF_CONNECTOR) {
@@ -243,7 +330,7 @@ static void set_enabled(struct request *request, bool enabled)
         return;
     }
     changes = json_pack("{s:b}", "enabled", enabled);
-    change_object(request, directory_patch, changes);
+    start_change(request, directory_patch, changes);
     json_decref(changes);
 }
 
@@ -255,18 +342,4 @@ void admin_enable_connector(struct request *request)
 void admin_disable_connector(struct request *request)
 {
     set_enabled(request, false);
-}
-
-void admin_get_object(struct request *request)
-{
-    const struct conf_object *object = directory_find(present(request), request->match.dn);
-
-    if (object)
-        admin_reply_json(
-            &request->reply,
-            json_pack("{s:s, s:o}", "dn", object->dn, "object",
-                      conf_object_json(object, false, request_flag(request, "effective"))));
-    else
-        admin_reply_error(&request->reply, X4_ENOTFOUND, "there is no object %s",
-                          request->match.dn);
 }

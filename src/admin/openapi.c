@@ -2,6 +2,7 @@
 /* The OpenAPI 3 document and /v1/schema, from the tables. */
 #include "admin/admin_internal.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -16,13 +17,18 @@ static json_t *text_type(const char *format)
                   : json_pack("{s:s}", "type", "string");
 }
 
-static json_t *choice_type(const struct conf_attribute *a)
+static json_t *words_of(const struct conf_attribute *a)
 {
     json_t *values = json_array();
 
     for (size_t i = 0; a->values[i]; i++)
         json_array_append_new(values, json_string(a->values[i]));
-    return json_pack("{s:s, s:o}", "type", "string", "enum", values);
+    return values;
+}
+
+static json_t *choice_type(const struct conf_attribute *a)
+{
+    return json_pack("{s:s, s:o}", "type", "string", "enum", words_of(a));
 }
 
 static json_t *space_type(void)
@@ -70,10 +76,65 @@ static json_t *type_of(const struct conf_attribute *a)
     }
 }
 
+/* "Remote MTA name" for remote-mta-name. */
+static json_t *label_of(const struct conf_attribute *a)
+{
+    char label[64];
+
+    if (a->label)
+        return json_string(a->label);
+    snprintf(label, sizeof(label), "%s", a->name);
+    for (char *word = label; *word;) {
+        const size_t len = strcspn(word, "-");
+        const bool acronym =
+            strncmp(word, "mta-", len + 1) == 0 || strncmp(word, "tpdu-", len + 1) == 0;
+
+        for (size_t i = 0; i < len && (acronym || word + i == label); i++)
+            word[i] = (char)toupper((unsigned char)word[i]);
+        word += len;
+        if (*word)
+            *word++ = ' ';
+    }
+    return json_string(label);
+}
+
+/* Where and how the n-th attribute stands on the property pages. */
+static json_t *place_of(const struct conf_class *class_, size_t n)
+{
+    const struct conf_attribute *all = class_->attributes;
+    const char *page = "General", *group = NULL;
+
+    for (size_t i = 0; i <= n; i++) {
+        if (all[i].page)
+            page = all[i].page;
+        if (all[i].page || all[i].group)
+            group = all[i].group;
+    }
+    return json_pack("{s:s, s:s*, s:i, s:o, s:s*}", "x-page", page, "x-group", group, "x-order",
+                     (int)n, "x-label", label_of(&all[n]), "x-example", all[n].example);
+}
+
+static void add_bounds(json_t *schema, const struct conf_attribute *a)
+{
+    if (json_object_get(schema, "items") && a->max) {
+        json_object_set_new(schema, "minItems", json_integer(a->min));
+        json_object_set_new(schema, "maxItems", json_integer(a->max));
+    }
+    if (a->type == CONF_SELECTOR)
+        json_object_set_new(schema, "x-max-octets", json_integer(a->max));
+    if (a->type == CONF_SCHEDULE)
+        json_object_set_new(schema, "x-words", words_of(a));
+    if (a->type == CONF_DN)
+        json_object_set_new(schema, "x-refers", json_string(conf_class(a->refers)->name));
+    if (a->flags & CONF_UNIQUE)
+        json_object_set_new(schema, "x-unique", json_true());
+}
+
 static json_t *attribute_schema(const struct conf_attribute *a)
 {
     json_t *schema = type_of(a);
 
+    add_bounds(schema, a);
     json_object_set_new(schema, "description", json_string(a->doc));
     if (a->def)
         json_object_set_new(schema, "default", json_loads(a->def, JSON_DECODE_ANY, NULL));
@@ -97,6 +158,7 @@ static json_t *class_schema(const struct conf_class *class_)
         const struct conf_attribute *a = &class_->attributes[i];
 
         json_object_set_new(properties, a->name, attribute_schema(a));
+        json_object_update_new(json_object_get(properties, a->name), place_of(class_, i));
         if (a->flags & CONF_REQUIRED)
             json_array_append_new(required, json_string(a->name));
     }

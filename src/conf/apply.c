@@ -88,8 +88,18 @@ static bool needs_attributes(const struct conf_class *class_)
     return false;
 }
 
-static void put_object(struct run *run, const struct conf_spot *spot, const json_t *object)
+/* The store keeps the revision of an object among its attributes. */
+static int64_t take_revision(json_t *stored)
 {
+    const int64_t revision = json_integer_value(json_object_get(stored, "revision"));
+
+    json_object_del(stored, "revision");
+    return revision > 1 ? revision : 1;
+}
+
+static void put_object(struct run *run, const struct conf_spot *spot, json_t *object)
+{
+    const int64_t revision = run->loading ? take_revision(object) : run->from->revision + 1;
     const struct slot *slot = conf_find_slot(run->from, spot->dn, strlen(spot->dn));
     const struct conf_object *old = slot ? &slot->object : NULL;
     const json_t *known = run->loading ? object : NULL;
@@ -119,6 +129,8 @@ static void put_object(struct run *run, const struct conf_spot *spot, const json
         json_decref(json);
     } else {
         entry = conf_entry_new(old ? old->dn : spot->dn, class_, json);
+        if (entry)
+            entry->slot.object.revision = revision;
     }
     if (entry)
         entry->where = spot->where;
@@ -263,6 +275,11 @@ int directory_load(struct directory *directory, const char *dn, const char *clas
         return X4_ENOMEM;
     }
     return json_object_set_new(directory->loading, dn, json) == 0 ? X4_OK : X4_ENOMEM;
+}
+
+void directory_load_revision(struct directory *directory, int64_t revision)
+{
+    directory->revision = revision;
 }
 
 int directory_finish(struct directory *directory, struct conf_errors *errors)

@@ -162,6 +162,7 @@ static struct entry *heir(const struct entry *of, const struct slot *defaults)
 
     if (entry) {
         entry->slot.object.fallback = object->fallback;
+        entry->slot.object.revision = object->revision;
         inherit(entry, defaults);
     }
     return entry;

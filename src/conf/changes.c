@@ -22,18 +22,6 @@ static void check(struct checking *c, struct slot *slot)
     conf_check_object(c->before, c->directory, slot, c->errors);
 }
 
-static bool is_below(const char *dn, const char *above)
-{
-    char begin[CONF_DN_MAX + 1];
-    size_t len = strlen(above);
-
-    if (strlen(dn) <= len || dn[len] != '/')
-        return false;
-    memcpy(begin, dn, len);
-    begin[len] = '\0';
-    return conf_dn_equal(begin, above);
-}
-
 /* Checks the objects below a removed one. */
 static void check_below(struct checking *c, const char *dn)
 {
@@ -42,7 +30,7 @@ static void check_below(struct checking *c, const char *dn)
     struct slot *slot;
 
     sorted_find(objects, dn, conf_slot_compare, &at);
-    for (; (slot = sorted_get(objects, at)) && is_below(slot->object.dn, dn);
+    for (; (slot = sorted_get(objects, at)) && conf_dn_is_below(slot->object.dn, dn);
          sorted_next(objects, &at, ~0u))
         check(c, slot);
 }

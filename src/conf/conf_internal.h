@@ -36,8 +36,6 @@ const char *conf_where_null(const json_t *where);
 
 /* The normal form of a DN that may be relative to base (NULL: may not). NULL after an error. */
 char *conf_dn_normal(const struct conf_spot *spot, const char *base, const char *text);
-/* <0, 0, >0: parents before children, case-insensitive. */
-int conf_dn_compare(const char *a, const char *b);
 /* Does the DN have the class's shape? */
 bool conf_dn_has_shape(const char *dn, const char *shape);
 /* The next step of a name or shape, such as "cn=EX1"; *p goes on behind it. */
@@ -94,7 +92,7 @@ struct entry {
 
 struct directory {
     atomic_uint refs;
-    uint64_t generation;
+    int64_t revision;
     struct sorted objects;              /* struct slot, by DN; the marks are the classes */
     struct sorted addresses;            /* struct address_key */
     struct sorted_at *last;             /* position of the last result of directory_next() */

@@ -68,12 +68,15 @@ static json_t *changed_attributes(const struct conf_object *before, const struct
         const struct conf_attribute *a = &class_->attributes[i];
         const json_t *from = before ? json_object_get(before->json, a->name) : NULL;
         const json_t *to = after ? json_object_get(after->json, a->name) : NULL;
+        const json_t *instead = NULL;
 
         if ((!from && !to) || (from && to && json_equal(from, to)))
             continue;
+        if (before && after && !(from && to))
+            instead = conf_value(from ? after : before, a->name);
         json_object_set_new(result, a->name,
-                            json_pack("{s:o, s:o, s:s}", "from", visible(a, from, false), "to",
-                                      visible(a, to, false), "reload",
+                            json_pack("{s:o, s:o, s:O*, s:s}", "from", visible(a, from, false),
+                                      "to", visible(a, to, false), "default", instead, "reload",
                                       conf_reload_name(a->reload)));
     }
     return result;
@@ -117,6 +120,29 @@ json_t *conf_object_json(const struct conf_object *object, bool secrets, bool ef
     if (effective)
         json_object_set(result, "defaults", defaults);
     json_decref(defaults);
+    return result;
+}
+
+json_t *conf_effective_json(const struct conf_object *object)
+{
+    json_t *result = json_object();
+
+    for (size_t i = 0; i < object->class_->count; i++) {
+        const struct conf_attribute *a = &object->class_->attributes[i];
+        const struct conf_object *from;
+        const json_t *own = json_object_get(object->json, a->name);
+        const json_t *value = conf_default(object, a, &from);
+        json_t *json = NULL;
+
+        if (value)
+            json = json_pack("{s:o, s:s}", "value", visible(a, value, false), "from",
+                             from ? from->dn : "built-in");
+        if (own)
+            json = json_pack("{s:o, s:s, s:o*}", "value", visible(a, own, false), "from",
+                             object->dn, "otherwise", json);
+        if (json)
+            json_object_set_new(result, a->name, json);
+    }
     return result;
 }
 

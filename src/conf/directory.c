@@ -7,6 +7,7 @@
 #include "conf/values.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 /* ---- entries --------------------------------------------------------------------------------- */
@@ -149,7 +150,7 @@ struct directory *conf_directory_after(const struct directory *from)
     struct directory *directory = directory_new(from->fallback);
 
     if (directory)
-        directory->generation = from->generation + 1;
+        directory->revision = from->revision + 1;
     return directory;
 }
 
@@ -180,9 +181,9 @@ size_t directory_size(const struct directory *directory)
     return directory->objects.count;
 }
 
-uint64_t directory_generation(const struct directory *directory)
+int64_t directory_revision(const struct directory *directory)
 {
-    return directory->generation;
+    return directory->revision;
 }
 
 int conf_slot_compare(const void *dn, const void *slot)
@@ -211,6 +212,21 @@ const struct conf_object *directory_find(const struct directory *directory, cons
     return slot ? &slot->object : NULL;
 }
 
+const struct conf_object *directory_find_as_written(const struct directory *directory,
+                                                    const char *text)
+{
+    const struct conf_object *object;
+    struct conf_errors errors;
+    char *dn;
+
+    conf_errors_init(&errors, NULL);
+    dn = conf_dn_normal(&(struct conf_spot){.errors = &errors}, NULL, text);
+    object = dn ? directory_find(directory, dn) : NULL;
+    free(dn);
+    conf_errors_free(&errors);
+    return object;
+}
+
 /* Remembers the last result, so that a loop over all objects needs no search. */
 const struct conf_object *directory_next(const struct directory *directory, enum conf_class_id id,
                                          const struct conf_object *after)
@@ -230,6 +246,20 @@ const struct conf_object *directory_next(const struct directory *directory, enum
     slot = sorted_get(objects, *at);
     if (!slot)
         *at = (struct sorted_at){.page = 0};
+    return slot ? &slot->object : NULL;
+}
+
+const struct conf_object *directory_seek(const struct directory *directory, const char *dn,
+                                         bool beyond)
+{
+    char key[CONF_DN_MAX + 2];
+    const struct slot *slot;
+    struct sorted_at at;
+
+    /* A control character sorts after '/', and before all that a name may contain. */
+    snprintf(key, sizeof(key), "%.*s%s", CONF_DN_MAX, dn, beyond ? "\1" : "");
+    sorted_find(&directory->objects, key, conf_slot_compare, &at);
+    slot = sorted_get(&directory->objects, at);
     return slot ? &slot->object : NULL;
 }
 

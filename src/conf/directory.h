@@ -32,13 +32,20 @@ struct directory *directory_empty(void);
 struct directory *directory_ref(struct directory *directory);
 void directory_unref(struct directory **directory);
 size_t directory_size(const struct directory *directory);
-/* Differs between any two snapshots of a process that were made one from another. */
-uint64_t directory_generation(const struct directory *directory);
+/* One more than that of the snapshot from which it was made; the empty one has 0. */
+int64_t directory_revision(const struct directory *directory);
 
 const struct conf_object *directory_find(const struct directory *directory, const char *dn);
+/* The same for a name as a document may have it, with blanks around its values. */
+const struct conf_object *directory_find_as_written(const struct directory *directory,
+                                                    const char *text);
 /* The objects of a class in the order of their DNs: start with NULL. CONF_CLASS_COUNT: of any. */
 const struct conf_object *directory_next(const struct directory *directory, enum conf_class_id id,
                                          const struct conf_object *after);
+/* The first object whose DN does not sort before this one; with beyond, the first after it and all
+ * that is below it. NULL: none. */
+const struct conf_object *directory_seek(const struct directory *directory, const char *dn,
+                                         bool beyond);
 /* The object that a DN attribute names; NULL when it is absent. */
 const struct conf_object *directory_follow(const struct directory *directory,
                                            const struct conf_object *object, const char *name);
@@ -69,9 +76,11 @@ int directory_patch(const struct directory *from, const char *dn, const json_t *
 int directory_delete(const struct directory *from, const char *dn, struct directory **out,
                      struct conf_errors *errors);
 
-/* Building from the store's entries: json is the object without "class"; stolen. Then check. */
+/* Building from the store's entries: json is the object without "class", and with "revision"
+ * unless that is 1; stolen. Then check. */
 int directory_load(struct directory *directory, const char *dn, const char *class_name,
                    json_t *json);
+void directory_load_revision(struct directory *directory, int64_t revision);
 int directory_finish(struct directory *directory, struct conf_errors *errors);
 
 enum directory_change { DIRECTORY_ADDED, DIRECTORY_CHANGED, DIRECTORY_REMOVED };
@@ -84,7 +93,7 @@ void directory_diff(const struct directory *before, const struct directory *afte
                                  const struct conf_object *after_object),
                     void *ctx);
 /* The same as JSON for people and programs: [{change, object, class, attributes: {name: {from,
- * to, reload}}}]; secrets as "***". NULL: out of memory. */
+ * to, default, reload}}}]; secrets as "***". NULL: out of memory. */
 json_t *directory_diff_json(const struct directory *before, const struct directory *after);
 
 /* The first of these changes in one line: "changed connector to Paris (enabled); added mailbox
@@ -94,9 +103,15 @@ void directory_diff_text(const json_t *diff, struct buf *out);
 /* {class: ..., attributes}; secrets as "***" unless asked for. effective adds what is inherited and
  * defaulted, as a member "defaults". NULL: out of memory. */
 json_t *conf_object_json(const struct conf_object *object, bool secrets, bool effective);
+/* {name: {value, from, otherwise: {value, from}}} of all attributes that have a value. */
+json_t *conf_effective_json(const struct conf_object *object);
 /* {objects: {dn: ...}} in the order of the DNs, parents first. */
 json_t *directory_json(const struct directory *directory, bool secrets);
 /* The last value: "to Paris" of ".../cn=to Paris". */
 const char *conf_dn_leaf(const char *dn);
 /* Same DN, without regard to case? */
 bool conf_dn_equal(const char *a, const char *b);
+/* <0, 0, >0: parents before children, case-insensitive. */
+int conf_dn_compare(const char *a, const char *b);
+/* At any depth? Everything is below "". */
+bool conf_dn_is_below(const char *dn, const char *above);

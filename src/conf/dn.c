@@ -28,6 +28,15 @@ bool conf_dn_equal(const char *a, const char *b)
     return conf_dn_compare(a, b) == 0;
 }
 
+bool conf_dn_is_below(const char *dn, const char *above)
+{
+    while (*above && (*dn == *above || rank(*dn) == rank(*above))) {
+        dn++;
+        above++;
+    }
+    return !*above && *dn == '/';
+}
+
 const char *conf_dn_leaf(const char *dn)
 {
     const char *slash = strrchr(dn, '/');

@@ -6,14 +6,24 @@
 #include <assert.h>
 #include <stdlib.h>
 
+const json_t *conf_default(const struct conf_object *object, const struct conf_attribute *attribute,
+                           const struct conf_object **from)
+{
+    const json_t *value = NULL;
+
+    if ((attribute->flags & CONF_INHERIT) && object->defaults)
+        value = json_object_get(object->defaults->json, attribute->name);
+    *from = value ? object->defaults : NULL;
+    return value ? value : json_object_get(object->fallback, attribute->name);
+}
+
 static const json_t *value_of(const struct conf_object *object,
                               const struct conf_attribute *attribute)
 {
     const json_t *value = json_object_get(object->json, attribute->name);
+    const struct conf_object *from;
 
-    if (!value && (attribute->flags & CONF_INHERIT) && object->defaults)
-        value = json_object_get(object->defaults->json, attribute->name);
-    return value ? value : json_object_get(object->fallback, attribute->name);
+    return value ? value : conf_default(object, attribute, &from);
 }
 
 static const struct conf_attribute *known(const struct conf_object *object, const char *name)

@@ -110,6 +110,7 @@ struct conf_object {
     const json_t *json;                 /* attributes as written; "class" is not among them */
     const struct conf_object *defaults; /* the site's mta-defaults, or NULL */
     const json_t *fallback;             /* the schema's defaults */
+    int64_t revision;                   /* of the directory in which it was last changed */
 };
 
 /* Typed getters. The attribute must be of the class and of the type: anything else is our bug and
@@ -146,6 +147,10 @@ struct conf_gdi {
 bool conf_gdi(const struct conf_object *object, const char *name, struct conf_gdi *out);
 /* The value as it is in force (own, inherited or default), NULL when there is none. */
 const json_t *conf_value(const struct conf_object *object, const char *name);
+/* The value in force if the object has none of its own, or NULL. *from: the object that sets it;
+ * NULL: it is built in. */
+const json_t *conf_default(const struct conf_object *object, const struct conf_attribute *attribute,
+                           const struct conf_object **from);
 
 /* Values of the ENUM and FLAGS attributes, in the order of the table. */
 enum conf_conformance { CONF_1988_NORMAL = 0, CONF_1988_X410 = 1, CONF_1984 = 2 };

@@ -5,6 +5,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "control/change_routes.h"
+#include "control/revision.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +22,8 @@ struct prepared {
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
     unsigned count[DIRECTORY_REMOVED + 1];
+    int64_t revision_part; /* of struct control, once it is committed */
+    bool needs_survey;     /* a dry run that may alter routes */
 };
 
 static void prepared_free(void *ctx)
@@ -54,11 +58,15 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         if (p->txn)
             directory_diff(change->before, change->after, put_change, p);
         error = p->txn ? p->error : X4_ENOMEM;
+        p->revision_part = c->revision_part;
+        if (!error)
+            error = revision_put(p->txn, change, p->count, &p->revision_part);
     }
     if (error && p)
         prepared_free(p);
     if (error)
         return error;
+    p->needs_survey = change->dry_run && route_survey_is_needed(change->diff);
     change->prepared = p;
     change->drop = prepared_free;
     return X4_OK;
@@ -76,6 +84,11 @@ struct change {
     json_t *warnings; /* texts */
     json_t *stranded; /* names of removed connectors that have a queue */
     size_t looked_at; /* of the changes */
+    struct route_survey *survey;
+    json_t *queued;       /* its result */
+    json_t *not_reverted; /* of a revert */
+    int64_t reverts;
+    const char *comment; /* lives as long as the reply */
     struct io_timer *timer;
 };
 
@@ -99,6 +112,7 @@ static void change_free(struct change *ch)
 
     if (ch->c->changing == ch)
         ch->c->changing = NULL;
+    route_survey_free(&ch->survey);
     if (ch->timer)
         ops->timer_free(&ch->timer);
     if (ch->prepared)
@@ -106,6 +120,7 @@ static void change_free(struct change *ch)
     drop(ch->c, drop_json, ch->changes);
     json_decref(ch->warnings);
     json_decref(ch->stranded);
+    drop(ch->c, drop_json, ch->not_reverted);
     free(ch);
 }
 
@@ -117,27 +132,33 @@ static void refuse_change(struct change *ch, int error)
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
+/* The lists of an answer, each of which can be as long as the directory. */
+static const char *const lists[] = {"changes", "warnings", "not-reverted"};
+enum { LISTS = sizeof(lists) / sizeof(*lists) };
+
 struct printing {
     struct control *c;
-    json_t *changes, *warnings;
-    size_t at;
-    bool any;
+    json_t *list[LISTS]; /* the last may be NULL */
+    json_t *rest;
+    size_t which, at;
 };
 
 static bool print_some(void *ctx, struct buf *out)
 {
     struct printing *p = ctx;
-    const size_t count = json_array_size(p->changes);
+    const json_t *list = p->list[p->which];
+    bool any = p->at > 0;
 
-    buf_text(out, p->at ? "" : "{\"changes\":[");
-    for (size_t n = 0; n < PRINTED_AT_ONCE && p->at < count; n++, p->at++)
-        control_print(json_incref(json_array_get(p->changes, p->at)), &p->any, out);
-    if (p->at < count)
+    if (!any)
+        buf_printf(out, "%s\"%s\":[", p->which ? "]," : "{", lists[p->which]);
+    for (size_t n = 0; n < PRINTED_AT_ONCE && p->at < json_array_size(list); n++, p->at++)
+        control_print(json_incref(json_array_get(list, p->at)), &any, out);
+    if (p->at < json_array_size(list))
         return true;
-    buf_text(out, "],\"warnings\":");
-    p->any = false;
-    control_print(json_incref(p->warnings), &p->any, out);
-    buf_u8(out, '}');
+    p->at = 0;
+    if (++p->which < LISTS && p->list[p->which])
+        return true;
+    control_print_rest(p->rest, out);
     return false;
 }
 
@@ -145,9 +166,15 @@ static void printed(void *ctx)
 {
     struct printing *p = ctx;
 
-    drop(p->c, drop_json, p->changes);
-    json_decref(p->warnings);
+    for (size_t i = 0; i < LISTS; i++)
+        drop(p->c, drop_json, p->list[i]);
+    json_decref(p->rest);
     free(p);
+}
+
+static json_int_t revision_in_force(const struct change *ch)
+{
+    return directory_revision(mta_directory(ch->c->p.mta));
 }
 
 static void answer(struct change *ch)
@@ -160,7 +187,11 @@ static void answer(struct change *ch)
         return;
     }
     *p = (struct printing){
-        .c = ch->c, .changes = json_incref(ch->changes), .warnings = json_incref(ch->warnings)};
+        .c = ch->c,
+        .list = {json_incref(ch->changes), json_incref(ch->warnings),
+                 json_incref(ch->not_reverted)},
+        .rest = json_pack("{s:I, s:O*}", "revision", revision_in_force(ch), "queued", ch->queued),
+    };
     admin_reply_pieces(ch->reply, &pieces);
     change_free(ch);
 }
@@ -235,7 +266,12 @@ static void tell_applied(const struct change *ch)
     LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_APPLIED,
               EV_STR("user", admin_reply_user(ch->reply)), EV_INT("added", count[DIRECTORY_ADDED]),
               EV_INT("changed", count[DIRECTORY_CHANGED]),
-              EV_INT("removed", count[DIRECTORY_REMOVED]), EV_STR("objects", buf_cstr(&objects)));
+              EV_INT("removed", count[DIRECTORY_REMOVED]), EV_STR("objects", buf_cstr(&objects)),
+              EV_INT("revision", revision_in_force(ch)), EV_STR("comment", ch->comment));
+    if (ch->reverts)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_REVERTED,
+                  EV_STR("user", admin_reply_user(ch->reply)), EV_INT("reverted", ch->reverts),
+                  EV_INT("revision", revision_in_force(ch)));
     buf_free(&objects);
     control_audit_accounts(mta, ch->changes, admin_reply_user(ch->reply));
 }
@@ -248,6 +284,7 @@ static void change_done(void *ctx, int result)
         refuse_change(ch, result);
         return;
     }
+    ch->c->revision_part = ch->prepared->revision_part;
     tell_stranded(ch);
     put_in_force(ch);
     tell_applied(ch);
@@ -299,6 +336,16 @@ static bool look_at_next(struct change *ch)
     return true;
 }
 
+static void survey_routes(struct change *ch)
+{
+    if (!ch->survey)
+        ch->survey = route_survey_new(ch->c, ch->prepared->settings);
+    if (!ch->survey || route_survey_step(ch->survey, ch->timer, &ch->queued))
+        refuse_change(ch, X4_ENOMEM);
+    else if (ch->queued)
+        answer(ch);
+}
+
 static void look_on(void *ctx)
 {
     struct change *ch = ctx;
@@ -309,6 +356,8 @@ static void look_on(void *ctx)
         ch->committing = !ch->dry_run;
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
+        else if (ch->prepared->needs_survey && mta_item_count(ch->c->p.mta) > 0)
+            survey_routes(ch);
         else
             answer(ch);
         return;
@@ -333,8 +382,11 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
 
     if (!error && (c->changing || order->before != mta_directory(c->p.mta)))
         error = X4_EBUSY;
-    if (!error && !prepared.prepared)
+    if (!error && !prepared.prepared) {
+        prepared.user = admin_reply_user(reply);
+        prepared.time_ms = mta_wall(c->p.mta);
         error = control_prepare(c, &prepared, text, sizeof(text));
+    }
     if (error) {
         if (prepared.prepared)
             drop(c, prepared.drop, prepared.prepared);
@@ -347,6 +399,9 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
                           .prepared = prepared.prepared,
                           .dry_run = order->dry_run,
                           .changes = json_incref(order->diff),
+                          .not_reverted = json_incref(order->not_reverted),
+                          .reverts = order->reverts,
+                          .comment = order->comment ? order->comment : "",
                           .warnings = json_array(),
                           .stranded = json_array(),
                           .timer = io->ops->timer_new(io, look_on, ch)};

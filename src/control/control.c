@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "control/revision.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,9 +73,22 @@ static struct directory *directory(void *ctx)
     return mta_directory(((struct control *)ctx)->p.mta);
 }
 
+/* As directory_load() takes it. */
+static char *entry_text(const struct conf_object *o)
+{
+    json_t *json = json_object();
+    char *text = NULL;
+
+    if (json_object_update(json, (json_t *)(uintptr_t)o->json) == 0 &&
+        (o->revision == 1 || json_object_set_new(json, "revision", json_integer(o->revision)) == 0))
+        text = json_dumps(json, JSON_COMPACT);
+    json_decref(json);
+    return text;
+}
+
 int control_put_entry(struct store_txn *txn, const struct conf_object *o)
 {
-    char *text = json_dumps(o->json, JSON_COMPACT);
+    char *text = entry_text(o);
     const struct store_entry entry = {
         .dn = slice_str(o->dn),
         .class_name = slice_str(o->class_->name),
@@ -179,9 +193,13 @@ struct control *control_new(const struct control_params *params)
 {
     struct control *c = calloc(1, sizeof(*c));
     struct io *io = mta_io(params->mta);
+    struct revision_head head;
 
-    if (!c)
+    if (!c || revision_read_head(mta_store(params->mta), &head)) {
+        free(c);
         return NULL;
+    }
+    c->revision_part = head.part;
     c->p = *params;
     list_init(&c->submissions);
     list_init(&c->orders);
@@ -223,6 +241,7 @@ const struct admin_backend control_backend = {
     .directory = directory,
     .prepare = control_prepare,
     .change = control_change,
+    .difference = control_difference,
     .connectors = connectors,
     .connector_do = connector_do,
     .associations = associations,

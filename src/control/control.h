@@ -21,7 +21,7 @@ struct control_params {
 /* In one line: "in order", or the first of its problems and how many there are. */
 void control_describe(const struct control *control, char *text, size_t size);
 
-/* NULL: out of memory. */
+/* NULL: out of memory, or the store cannot be read. */
 struct control *control_new(const struct control_params *params);
 void control_free(struct control **control);
 extern const struct admin_backend control_backend; /* its ctx is the struct control */

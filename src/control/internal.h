@@ -20,6 +20,7 @@ struct control {
     struct io_timer *event_timer;
     struct list submissions; /* uploads */
     struct list orders;      /* orders about many items, in progress */
+    int64_t revision_part;   /* see struct revision_head */
     struct change *changing; /* change of the directory in progress; or NULL */
     size_t envelopes;        /* octets of envelopes read in the present portion */
 };
@@ -37,6 +38,8 @@ int64_t control_read_id(const json_t *text);
 json_t *control_object_json(struct control *c, int64_t object_id);
 /* Appends an element of a list; *any: one has been printed. Takes the reference. */
 void control_print(json_t *element, bool *any, struct buf *out);
+/* Ends the list with which an answer began, and the answer with these further members. */
+void control_print_rest(const json_t *members, struct buf *out);
 /* Replies with a list that has an element for each object of a class; NULL: the object has none. */
 typedef json_t *control_element_fn(struct control *c, const struct conf_object *object);
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
@@ -93,6 +96,7 @@ void control_audit_accounts(const struct mta *mta, const json_t *diff, const cha
 void control_status(void *ctx, struct admin_reply *reply);
 void control_metrics(void *ctx, struct admin_metrics *out);
 int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size);
+int control_difference(void *ctx, struct admin_difference *d, char *text, size_t size);
 void control_change(void *ctx, const struct admin_change *order, struct admin_reply *reply);
 void control_queue(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
 void control_queue_show(void *ctx, int64_t item, struct admin_reply *reply);

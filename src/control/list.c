@@ -10,7 +10,7 @@ enum { OBJECTS_AT_ONCE = 64 };
 
 void control_print(json_t *element, bool *any, struct buf *out)
 {
-    char *text = element ? json_dumps(element, JSON_COMPACT) : NULL;
+    char *text = element ? json_dumps(element, JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
 
     json_decref(element);
     if (!text) {
@@ -76,4 +76,15 @@ void control_list_objects(struct control *c, enum conf_class_id id, control_elem
                               .class_ = id,
                               .element = element};
     admin_reply_pieces(reply, &pieces);
+}
+
+void control_print_rest(const json_t *members, struct buf *out)
+{
+    char *text = json_dumps(members, JSON_COMPACT | JSON_EMBED);
+
+    if (text)
+        buf_printf(out, "],%s}", text);
+    else
+        out->error = X4_ENOMEM;
+    conf_json_text_free(text);
 }

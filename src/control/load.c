@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loads the directory from the store. */
-#include "control/internal.h"
+#include "control/revision.h"
 
 #include "base/error.h"
 
@@ -36,6 +36,7 @@ int control_load_directory(struct store *store, struct directory **out, struct c
 {
     struct loading l = {.directory = directory_empty()};
     int error = l.directory ? store_scan_entries(store, load_entry, &l) : X4_ENOMEM;
+    struct revision_head head;
 
     *out = NULL;
     if (!error)
@@ -43,7 +44,11 @@ int control_load_directory(struct store *store, struct directory **out, struct c
     if (!error && l.count == 0)
         error = X4_ENOTFOUND;
     if (!error)
+        error = revision_read_head(store, &head);
+    if (!error) {
+        directory_load_revision(l.directory, head.revision);
         error = directory_finish(l.directory, errors);
+    }
     if (!error)
         *out = l.directory;
     else if (l.directory)

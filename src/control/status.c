@@ -80,6 +80,7 @@ void control_status(void *ctx, struct admin_reply *reply)
         const char *name;
         json_int_t value;
     } numbers[] = {
+        {"revision", directory_revision(mta_directory(mta))},
         {"started-ms", c->p.started_ms},
         {"uptime-s", (mta_wall(mta) - c->p.started_ms) / SECOND_MS},
         {"store-pending", (json_int_t)store_pending(control_store(c))},

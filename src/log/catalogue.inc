@@ -282,6 +282,8 @@ EVENT(QUEUE_REROUTED, 20172, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: moved from {connector} to another connector by {user}", "")
 EVENT(QUEUE_REORDERED, 20173, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: queued for {connector} as {priority} by {user}", "")
+EVENT(CONFIG_REVERTED, 20180, INFO, CONFIG,
+      "revision {reverted} of the configuration taken back by {user} in revision {revision}", "")
 EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading its {part} in {where}", "")
 EVENT(HEADS_READ, 20211, INFO, SECURITY,

@@ -221,6 +221,17 @@ static enum mta_no_route obstacle(const struct mta_next_hop *hop,
     }
 }
 
+static struct mta_queue *queue_for(struct mta *mta, const struct mta_next_hop *hop,
+                                   const struct mta_route_query *query)
+{
+    struct mta_queue *q;
+
+    if (!query->stand_in)
+        return mta_queue_of(mta, hop->dn);
+    q = mta_find_queue(mta, hop->dn);
+    return q && (hop->closed || activation_of(q, hop) != MTA_NEVER) ? q : query->stand_in;
+}
+
 static struct candidate best_of(struct mta *mta, const struct route_candidates *all,
                                 const struct mta_route_query *query)
 {
@@ -234,7 +245,7 @@ static struct candidate best_of(struct mta *mta, const struct route_candidates *
             break; /* less specific */
         c.why = obstacle(hop, query);
         if (c.why == MTA_ROUTE_FOUND) {
-            c.queue = mta_queue_of(mta, hop->dn);
+            c.queue = queue_for(mta, hop, query);
             c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
         }
         if (c.why == MTA_ROUTE_NOMEM)
@@ -310,6 +321,17 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
     if (!works_at_present(&best))
         route.queue = NULL;
     return route;
+}
+
+const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query)
+{
+    struct mta_queue idle = {.count = 0};
+    struct mta_route_query supposed = *query;
+    struct candidate best;
+
+    supposed.stand_in = &idle;
+    best = best_route(mta, &supposed);
+    return best.queue ? best.hop->dn : NULL;
 }
 
 struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t recipient,

@@ -14,6 +14,7 @@ struct mta_route_query {
     const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
     uint32_t recipient;                  /* index in the envelope */
     bool must_work;                      /* only routes that work at present are wanted */
+    struct mta_queue *stand_in;          /* see mta_suppose_route(); else NULL */
 };
 
 /* Why there is no route. Of several reasons the last one in this list is given. */
@@ -39,6 +40,9 @@ struct mta_route {
 struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *query);
 /* The same, unless its connector does not send at present. */
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query);
+/* The DN of the best connector, or NULL, under settings that the connectors do not know yet. One
+ * that is new or has been closed counts as working, and no queue is made for it. */
+const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query);
 
 /* The query for one recipient of a work, or for its report. */
 struct mta_route_query mta_work_route_query(const struct mta_work *work, uint32_t recipient,

@@ -125,14 +125,14 @@ declare namespace Api {
     /** A connector or mailbox; null: there would be no route. */
     to: Dn | null;
     count: Integer;
-    /** The oldest of them, each with the first recipient that is concerned. */
+    /** Five of them, each with the first recipient that is concerned. */
     sample: { id: Id; 'mts-id': string; recipient: string | null }[];
   }
 
   /** Queued messages for which routing would decide otherwise after a change. */
   interface ChangedRoutes {
     count: Integer;
-    /** Of a very long queue only the oldest messages are examined. */
+    /** Of a very long queue only 20,000 messages are examined. */
     'not-examined': Integer;
     /** At most 100. */
     routes: ChangedRoute[];
@@ -182,7 +182,7 @@ declare namespace Api {
     'GET /v1/revisions/compare': {
       answer: {
         changes: ObjectChange[];
-        /** false: more objects were changed than the 2,000 that are compared. */
+        /** false: these are the first 2,000 objects; or none, because a difference is not kept. */
         complete: boolean;
       };
     };

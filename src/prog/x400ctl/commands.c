@@ -18,6 +18,10 @@
     {                                                                                              \
         "dry-run", NULL, "only show what would change", NULL                                       \
     }
+#define REVISION_COMMENT                                                                           \
+    {                                                                                              \
+        "comment", "TEXT", "why; kept with the revision", NULL                                     \
+    }
 #define FORCE(doc)                                                                                 \
     {                                                                                              \
         "force", NULL, (doc), NULL                                                                 \
@@ -66,6 +70,7 @@ const struct command commands[] = {
      "Apply a site file (- is standard input), all of it or nothing",
      "x400ctl apply --dry-run site.yaml",
      {DRY_RUN,
+      REVISION_COMMENT,
       {"replace", NULL, "remove objects that the file does not name", NULL},
       FORCE("also remove connectors with queued messages and mailboxes with entries")}},
     {"backup", "FILE", 1, 1, cmd_backup, "Back up the running MTA to a file (- is standard output)",
@@ -93,7 +98,7 @@ const struct command commands[] = {
      cmd_set,
      "Change or list attributes; an empty value restores the default",
      "x400ctl set to-paris window-size=8 'remote-hosts=[mta.example, 192.0.2.0/24]'",
-     {CLASS("class of the object, if others have the same name"), DRY_RUN}},
+     {CLASS("class of the object, if others have the same name"), DRY_RUN, REVISION_COMMENT}},
     {"delete",
      "NAME",
      1,
@@ -101,8 +106,33 @@ const struct command commands[] = {
      cmd_delete,
      "Remove an object",
      "x400ctl delete --dry-run to-paris",
-     {CLASS("class of the object, if others have the same name"), DRY_RUN,
+     {CLASS("class of the object, if others have the same name"), DRY_RUN, REVISION_COMMENT,
       FORCE("remove also a connector with queued messages, or a mailbox with entries")}},
+    {"revisions",
+     "",
+     0,
+     0,
+     cmd_revisions,
+     "Changes of the configuration, newest first",
+     "x400ctl revisions --object to-paris",
+     {{"object", "NAME", "only those of this object", NULL},
+      CLASS("class of the object, if others have the same name"),
+      {"search", "TEXT", "only those with this text in user, change or comment", NULL},
+      {"limit", "N", "show at most N revisions (50)", NULL}}},
+    {"revision show", "REVISION", 1, 1, cmd_revision_show, "One revision with its difference",
+     "x400ctl revision show 41", NONE},
+    {"revision compare", "REVISION [REVISION]", 1, 2, cmd_revision_compare,
+     "What has changed from a revision to a later one, or until now",
+     "x400ctl revision compare 38 41", NONE},
+    {"revision revert",
+     "REVISION",
+     1,
+     1,
+     cmd_revision_revert,
+     "Take a revision back; later changes stay",
+     "x400ctl revision revert --dry-run 41",
+     {DRY_RUN, REVISION_COMMENT,
+      FORCE("also remove connectors with queued messages and mailboxes with entries")}},
 
     {"connector list", "", 0, 0, cmd_connector_list, "Connectors with their state",
      "x400ctl connector list", NONE},

@@ -47,57 +47,6 @@ int cmd_status(struct ctl *ctl)
     return status;
 }
 
-static void show_attributes(const json_t *attributes)
-{
-    const char *name;
-    json_t *change;
-
-    json_object_foreach((json_t *)(uintptr_t)attributes, name, change)
-    {
-        const char *reload = text_member(change, "reload");
-        struct buf from, to;
-
-        buf_init(&from, PATH_MAX_LEN);
-        buf_init(&to, PATH_MAX_LEN);
-        value_text(json_object_get(change, "from"), &from);
-        value_text(json_object_get(change, "to"), &to);
-        printf("    %s: ", name);
-        print_safe(stdout, from.len && buf_cstr(&from) ? buf_cstr(&from) : "(default)");
-        printf(" -> ");
-        print_safe(stdout, to.len && buf_cstr(&to) ? buf_cstr(&to) : "(default)");
-        printf("%s\n", reload && strcmp(reload, "restart") == 0 ? "   (after a restart)" : "");
-        buf_free(&from);
-        buf_free(&to);
-    }
-}
-
-static void show_changes(const json_t *json)
-{
-    static const struct {
-        const char *change, *mark;
-    } marks[] = {{"added", "+"}, {"changed", "*"}, {"removed", "-"}};
-    const json_t *changes = json_object_get(json, "changes");
-    const json_t *warnings = json_object_get(json, "warnings");
-    size_t i;
-    json_t *item;
-
-    json_array_foreach(changes, i, item)
-    {
-        const char *change = text_member(item, "change");
-        const char *mark = "?";
-
-        for (size_t m = 0; change && m < sizeof(marks) / sizeof(marks[0]); m++)
-            if (strcmp(marks[m].change, change) == 0)
-                mark = marks[m].mark;
-        printf("%s %s (%s)\n", mark, text_member(item, "object"), text_member(item, "class"));
-        if (*mark == '*')
-            show_attributes(json_object_get(item, "attributes"));
-    }
-    if (json_array_size(changes) == 0)
-        printf("nothing to change\n");
-    json_array_foreach(warnings, i, item) printf("warning: %s\n", json_string_value(item));
-}
-
 static bool removes(const json_t *changes)
 {
     size_t i;
@@ -152,7 +101,8 @@ static bool has_null(struct slice text)
 /* May the change take objects away, and has nobody said that this is meant? */
 static bool is_careless(const struct args *args, const struct upload *upload)
 {
-    bool may_remove = args->command->run == cmd_delete || args_option(args, "replace") ||
+    bool may_remove = args->command->run == cmd_delete ||
+                      args->command->run == cmd_revision_revert || args_option(args, "replace") ||
                       (args->command->run == cmd_apply && has_null(upload->body));
 
     return may_remove && !args_option(args, "force") && !args_option(args, "dry-run");
@@ -171,6 +121,7 @@ int change(struct ctl *ctl, struct buf *request, const struct upload *upload)
         return status;
     if (args_option(&ctl->args, "dry-run"))
         path_query(request, "dry-run", "1");
+    path_query(request, "comment", args_option(&ctl->args, "comment"));
     if (!buf_cstr(request))
         return complain(EXIT_USAGE, "the name is too long");
     status = api(ctl, buf_cstr(request), upload, &answer);

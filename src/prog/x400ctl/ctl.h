@@ -137,6 +137,7 @@ bool mailbox_path(struct ctl *ctl, const char *mailbox, const char *entry, struc
 bool object_request(struct ctl *ctl, const char *method, struct buf *request, int *status);
 /* A change of the configuration: the request with its flags, its answer shown. */
 int change(struct ctl *ctl, struct buf *request, const struct upload *upload);
+void show_changes(const json_t *json);
 /* METHOD on the path of a mailbox that the command's first word names, or of its entry; the answer
  * is the caller's. */
 int on_entry(struct ctl *ctl, const char *method, const char *entry, const char *behind,
@@ -228,6 +229,7 @@ int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct
 /* ---- commands -------------------------------------------------------------------------------- */
 
 command_fn cmd_backup, cmd_status, cmd_apply, cmd_export, cmd_show, cmd_set, cmd_delete;
+command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
 command_fn cmd_connector_list, cmd_connector_show, cmd_connector_open, cmd_connector_close,
     cmd_connector_enable, cmd_connector_disable, cmd_associations, cmd_ping, cmd_route;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cmd_queue_delete,

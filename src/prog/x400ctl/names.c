@@ -2,60 +2,23 @@
 /* Which object a short name means. */
 #include "prog/x400ctl/ctl.h"
 
-#include "base/ascii.h"
-#include "conf/directory.h"
+#include "conf/search.h"
 
 #include <string.h>
 
-enum { SHOWN = 8, SHOWN_MAX = 4000 };
-
-/* Case does not matter, nor what stands between words. */
-static uint8_t loose(uint8_t c)
-{
-    return c == '-' || c == '_' ? ' ' : ascii_lower(c);
-}
-
-/* The ways in which a name may mean an object, the strictest first. */
-static bool is_leaf(const char *dn, const char *name)
-{
-    return slice_eq_nocase(slice_str(conf_dn_leaf(dn)), slice_str(name));
-}
-
-static bool is_tail(const char *dn, const char *name)
-{
-    size_t len = strlen(dn), tail = strlen(name);
-
-    return tail < len && dn[len - tail - 1] == '/' &&
-           slice_eq_nocase(slice_str(dn + len - tail), slice_str(name));
-}
-
-/* "to-paris" for "to Paris" */
-static bool is_loose_leaf(const char *dn, const char *name)
-{
-    const char *leaf = conf_dn_leaf(dn);
-
-    while (*leaf && loose((uint8_t)*leaf) == loose((uint8_t)*name)) {
-        leaf++;
-        name++;
-    }
-    return !*leaf && !*name;
-}
-
-typedef bool meaning(const char *dn, const char *name);
-static meaning *const meanings[] = {is_leaf, is_tail, is_loose_leaf};
-enum { MEANINGS = sizeof(meanings) / sizeof(meanings[0]) };
+enum { CANDIDATES = 1000, SHOWN = 8, SHOWN_MAX = 4000 };
 
 size_t find_names(const json_t *objects, const char *name, const char **dn, struct buf *list)
 {
     size_t found = 0;
 
-    for (size_t i = 0; i < MEANINGS && found == 0; i++) {
+    for (unsigned fit = CONF_FIT_LEAF; fit > CONF_FIT_NONE && found == 0; fit--) {
         const char *key;
         json_t *object;
 
         json_object_foreach((json_t *)(uintptr_t)objects, key, object)
         {
-            if (!meanings[i](key, name))
+            if (conf_name_fit(key, name) != fit)
                 continue;
             *dn = key;
             if (found++ < SHOWN)
@@ -65,17 +28,45 @@ size_t find_names(const json_t *objects, const char *name, const char **dn, stru
     return found;
 }
 
-static int not_found(const json_t *objects, const char *kind, const char *name)
+/* Asks for the objects that a name may mean, or without a name for the first ones. *objects: {DN:
+ * {class}}, the caller's in any case. */
+static int look_up(struct ctl *ctl, const char *kind, const char *name, json_t **objects)
 {
+    struct answer answer;
+    struct buf request;
+    json_t *item;
+    size_t i;
+    int status;
+
+    buf_init(&request, PATH_MAX_LEN);
+    buf_printf(&request, "GET /v1/directory?limit=%d", name ? CANDIDATES : SHOWN + 1);
+    path_query(&request, "class", kind);
+    path_query(&request, "name", name);
+    status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
+    *objects = json_object();
+    json_array_foreach(json_object_get(answer.json, "items"), i, item)
+    {
+        json_object_set(*objects, text_member(item, "dn"), item);
+    }
+    buf_free(&request);
+    answer_free(&answer);
+    return status;
+}
+
+static int not_found(struct ctl *ctl, const char *kind, const char *name)
+{
+    json_t *objects = NULL;
     struct buf list;
     const char *key;
     json_t *object;
     size_t n = 0;
 
+    if (kind)
+        look_up(ctl, kind, NULL, &objects);
     buf_init(&list, SHOWN_MAX);
-    json_object_foreach((json_t *)(uintptr_t)objects, key, object)
+    json_object_foreach(objects, key, object)
     {
-        if (kind && n++ < SHOWN)
+        if (n++ < SHOWN)
             buf_printf(&list, "%s%s", list.len ? ", " : "", conf_dn_leaf(key));
     }
     if (!kind)
@@ -84,14 +75,14 @@ static int not_found(const json_t *objects, const char *kind, const char *name)
         complain(0, "there is no %s %s%s%s%s", kind, name, list.len ? "; there is " : "",
                  buf_cstr(&list) ? buf_cstr(&list) : "", n > SHOWN ? ", ..." : "");
     buf_free(&list);
+    json_decref(objects);
     return EXIT_REFUSED;
 }
 
 bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn, int *status)
 {
-    const json_t *objects;
-    struct answer answer;
-    struct buf request, list;
+    json_t *objects;
+    struct buf list;
     const char *match = NULL;
     size_t found;
 
@@ -100,12 +91,8 @@ bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn
         buf_text(dn, name);
         return true;
     }
-    buf_init(&request, SHOWN_MAX);
     buf_init(&list, SHOWN_MAX);
-    buf_text(&request, "GET /v1/objects");
-    path_query(&request, "class", kind);
-    *status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-    objects = json_object_get(answer.json, "objects");
+    *status = look_up(ctl, kind, name, &objects);
     found = *status == EXIT_DONE ? find_names(objects, name, &match, &list) : 0;
     if (found == 1)
         buf_text(dn, match);
@@ -114,10 +101,9 @@ bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn
                            name, kind ? "" : "--class or ", buf_cstr(&list) ? buf_cstr(&list) : "",
                            found > SHOWN ? "\n  ..." : "");
     else if (*status == EXIT_DONE)
-        *status = not_found(objects, kind, name);
+        *status = not_found(ctl, kind, name);
     buf_free(&list);
-    buf_free(&request);
-    answer_free(&answer);
+    json_decref(objects);
     return *status == EXIT_DONE;
 }
 

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What routing would decide for a queued item under settings that are prepared but not in force. */
+#pragma once
+
+#include "mta/mta.h"
+
+/* Valid during the call. */
+struct mta_route_change {
+    const struct mta_item *item;
+    const char *mts_id;
+    const struct or_address *recipient; /* the first one that would go elsewhere */
+    const char *to;                     /* DN of a connector or mailbox; NULL: no route */
+};
+
+struct mta_foresight {
+    struct mta_settings *settings;
+    void (*changed)(void *ctx, const struct mta_route_change *change);
+    void *ctx;
+    size_t octets; /* of the envelopes read so far */
+};
+
+/* Does it wait in the queue of a connector? */
+bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item);
+/* Calls changed() if the item would go elsewhere; one that has left is no error. No settings may be
+ * in preparation meanwhile. */
+int mta_foresee(struct mta *mta, int64_t item, struct mta_foresight *foresight);
