@@ -477,7 +477,7 @@ static void snapshots_do_not_change(void **state)
     (void)state;
     assert_non_null(directory_find(old, ANN));
     assert_null(directory_find(now, ANN));
-    assert_true(directory_revision(now) != directory_generation(old));
+    assert_true(directory_revision(now) != directory_revision(old));
     directory_unref(&old);
     assert_string_equal(conf_str(directory_find(now, SERVER), "mta-name"), "EX1");
     directory_unref(&now);
