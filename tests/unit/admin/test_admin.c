@@ -201,7 +201,7 @@ static void a_faulty_site_file_changes_nothing(void **state)
     error = json_array_get(json_object_get(answer.json, "errors"), 0);
     assert_string_equal(text_of(error, "text"),
                         "site.yaml:4: " SITE "/cn=Configuration/cn=Connections/cn=to Paris: stack: "
-                        "missing: Transport stack for associations with this MTA");
+                        "missing: Transport stack for associations with the other MTA");
     assert_int_equal(json_integer_value(json_object_get(answer.json, "count")), 3);
     assert_int_equal(directory_size(s->fake.directory), 6);
     assert_int_equal(s->fake.changes, 0);
