@@ -128,6 +128,13 @@ static const struct conf_attribute server_attributes[] = {
       "Age at which a normal message is returned", .label = "Normal messages"),
     A("message-timeout-non-urgent", INT, 1, AGE_MAX, "14400", "min", LIVE, 0,
       "Age at which a non-urgent message is returned", .label = "Non-urgent messages"),
+    A("report-overdue-urgent", INT, 1, 86400, "300", "s", LIVE, 0,
+      "A requested delivery report is overdue this long after an urgent message that was submitted "
+      "here has been sent"),
+    A("report-overdue-normal", INT, 1, 86400, "1800", "s", LIVE, 0,
+      "The same for a normal message"),
+    A("report-overdue-non-urgent", INT, 1, 86400, "14400", "s", LIVE, 0,
+      "The same for a non-urgent message"),
     A("duplicate-memory", INT, 1, 365, "14", "d", LIVE, 0,
       "How long received messages are remembered, to recognise duplicates; a peer may resend a "
       "message after days",

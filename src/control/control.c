@@ -3,6 +3,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "control/alerts.h"
+#include "control/overdue.h"
 #include "control/revision.h"
 
 #include <stdio.h>
@@ -221,6 +223,8 @@ void control_free(struct control **handle)
     control_end_orders(c);
     if (c->events)
         store_abandon(&c->events);
+    control_alerts_free(c);
+    control_overdue_free(c);
     mta_io(c->p.mta)->ops->timer_free(&c->event_timer);
     free(c);
 }

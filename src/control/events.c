@@ -3,6 +3,7 @@
 #include "control/internal.h"
 
 #include "base/error.h"
+#include "control/alerts.h"
 
 enum { EVENT_DELAY_MS = 100 };
 
@@ -12,6 +13,7 @@ static void events_kept(void *ctx, int result)
 
     if (c->admin && result == X4_OK)
         admin_events_changed(c->admin);
+    control_alerts_follow(c);
 }
 
 void control_flush_events(void *ctx)
@@ -70,7 +72,8 @@ static bool relay_event(void *ctx, const struct store_event *event)
 int control_events(void *ctx, const struct admin_event_filter *filter,
                    bool (*each)(void *each_ctx, const struct admin_event *event), void *each_ctx)
 {
-    const struct store_event_filter wanted = {filter->after, filter->limit, filter->least};
+    const struct store_event_filter wanted = {
+        .after = filter->after, .limit = filter->limit, .least = filter->least};
     struct relay r = {each, each_ctx, filter->limit};
     int error = store_scan_events_of(control_store(ctx), &wanted, relay_event, &r);
 

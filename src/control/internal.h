@@ -18,6 +18,8 @@ struct control {
     struct admin *admin;
     struct store_txn *events; /* collected, and committed together by the timer */
     struct io_timer *event_timer;
+    struct alerts *alerts;
+    struct report_watch *reports;
     struct list submissions; /* uploads */
     struct list orders;      /* orders about many items, in progress */
     int64_t revision_part;   /* see struct revision_head */

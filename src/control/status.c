@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The status of the MTA: figures and problems. */
+#include "control/alerts.h"
 #include "control/internal.h"
 
 #include <stdio.h>
@@ -100,6 +101,7 @@ void control_status(void *ctx, struct admin_reply *reply)
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         json_object_set_new(body, numbers[i].name, json_integer(numbers[i].value));
     json_decref(associations);
+    json_object_set_new(body, "unacknowledged", control_unacknowledged(c));
     admin_reply_json(reply, body);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "control/track_message.h"
 
 #include <string.h>
 
@@ -20,24 +21,12 @@ struct story {
     json_t *records;
 };
 
-static bool is_wanted(const struct mts_identifier *wanted, struct slice mts_id)
-{
-    struct mts_identifier id;
-    struct arena arena;
-    bool is;
-
-    arena_init(&arena, LIMIT_ORADDR_TEXT * 2);
-    is = mts_identifier_parse(mts_id, &arena, &id) == X4_OK && mts_identifier_matches(wanted, &id);
-    arena_free(&arena);
-    return is;
-}
-
 static bool list_record(void *ctx, const struct store_track *t)
 {
     struct story *s = ctx;
     json_t *detail;
 
-    if (!is_wanted(&s->wanted, t->mts_id))
+    if (!track_is_of(&s->wanted, t->mts_id))
         return true;
     detail = json_loadb((const char *)t->detail.p, t->detail.len, 0, NULL);
     json_array_append_new(
@@ -137,124 +126,10 @@ static bool has_parts(const struct pattern *p, const char *address)
     return true;
 }
 
-/* ---- what became of them --------------------------------------------------------------------- */
-
-/* What a tracking record means for its recipients. A later record replaces an earlier one, unless
- * that has a higher rank: a report may be recorded before the transfer of its subject. */
-static const struct meaning {
-    const char *action, *outcome;
-    int rank;
-    const char *detail[2]; /* members that explain it */
-} meanings[] = {
-    {"held", "held", 0, {"user"}},
-    {"released", "on-its-way", 0, {"user"}},
-    {"transfer-out", "sent", 1, {"connector"}},
-    {"delivered", "delivered", 2, {"mailbox"}},
-    {"dead-letter", "dead-letter", 2, {"mailbox"}},
-    {"not-delivered", "not-delivered", 2, {"reason", "diagnostic"}},
-    {"reported-delivered", "delivered", 2, {NULL}},
-    {"reported-failed", "not-delivered", 2, {"reason", "diagnostic"}},
-    {"returned", "returned", 3, {"user"}},
-    {"deleted", "deleted", 3, {"user"}},
-};
-
-static const struct meaning *meaning_of(struct slice action)
-{
-    for (size_t i = 0; i < sizeof(meanings) / sizeof(meanings[0]); i++) {
-        if (slice_eq(action, slice_str(meanings[i].action)))
-            return &meanings[i];
-    }
-    return NULL;
-}
-
-static json_t *explanation(const struct meaning *m, const json_t *detail)
-{
-    const char *first =
-        json_string_value(json_object_get(detail, m->detail[0] ? m->detail[0] : ""));
-    const char *second =
-        json_string_value(json_object_get(detail, m->detail[1] ? m->detail[1] : ""));
-
-    if (first && second)
-        return json_sprintf("%s/%s", first, second);
-    return first ? json_string(first) : NULL;
-}
-
-static bool is_arrival(const struct store_track *t)
-{
-    return slice_eq(t->action, SLICE_LIT("submitted")) ||
-           slice_eq(t->action, SLICE_LIT("transfer-in"));
-}
-
-/* A message for the reply, while its records are read. */
-struct told {
-    json_t *message, *recipients;
-    json_t *by_address; /* index of recipients: there may be 32767 */
-    struct slice mts_id;
-};
-
-static json_t *find_recipient(const struct told *t, const char *address)
-{
-    json_t *r = json_object_get(t->by_address, address);
-
-    if (r)
-        return r;
-    r = json_pack("{s:s, s:s, s:i}", "address", address, "outcome", "on-its-way", "rank", 0);
-    json_object_set(t->by_address, address, r);
-    json_array_append_new(t->recipients, r);
-    return r;
-}
-
-static void note_outcome(json_t *recipient, const struct meaning *m, const struct store_track *t,
-                         const json_t *detail)
-{
-    json_t *why = explanation(m, detail);
-
-    if (json_integer_value(json_object_get(recipient, "rank")) > m->rank) {
-        json_decref(why);
-        return;
-    }
-    json_object_set_new(recipient, "rank", json_integer(m->rank));
-    json_object_set_new(recipient, "outcome", json_string(m->outcome));
-    json_object_set_new(recipient, "time-ms", json_integer((json_int_t)t->time_ms));
-    json_object_del(recipient, "detail");
-    if (why)
-        json_object_set_new(recipient, "detail", why);
-}
-
-static bool read_outcome(void *ctx, const struct store_track *t)
-{
-    struct told *told = ctx;
-    const struct meaning *m = meaning_of(t->action);
-    json_t *detail, *names;
-    const char *name;
-    size_t i;
-    json_t *r;
-
-    if ((!m && !is_arrival(t)) || !slice_eq(t->mts_id, told->mts_id))
-        return true;
-    detail = json_loadb((const char *)t->detail.p, t->detail.len, 0, NULL);
-    names = json_object_get(detail, "recipients");
-    if (!m) {
-        json_array_foreach(names, i, r) find_recipient(told, json_string_value(r));
-        json_decref(detail);
-        return true;
-    }
-    name = json_string_value(json_object_get(detail, "address"));
-    if (!name) /* deliveries recorded by the first release */
-        name = json_string_value(json_object_get(detail, "mailbox"));
-    json_array_foreach(names, i, r)
-        note_outcome(find_recipient(told, json_string_value(r)), m, t, detail);
-    if (name && !names)
-        note_outcome(find_recipient(told, name), m, t, detail);
-    for (i = 0; !name && !names && i < json_array_size(told->recipients); i++)
-        note_outcome(json_array_get(told->recipients, i), m, t, detail);
-    json_decref(detail);
-    return true;
-}
-
 /* ---- the search ------------------------------------------------------------------------------ */
 
 struct search {
+    struct control *c;
     struct store *store;
     const struct admin_track_filter *filter;
     struct pattern originator, recipient;
@@ -282,7 +157,8 @@ static bool is_found(const struct search *s, const struct store_track *t, json_t
 {
     const char *kind;
 
-    if (!is_arrival(t) || t->time_ms < s->filter->since_ms || t->time_ms >= s->filter->until_ms)
+    if (!track_is_arrival(t) || t->time_ms < s->filter->since_ms ||
+        t->time_ms >= s->filter->until_ms)
         return false;
     *detail = json_loadb((const char *)t->detail.p, t->detail.len, 0, NULL);
     kind = json_string_value(json_object_get(*detail, "kind"));
@@ -322,29 +198,15 @@ static bool is_first(const struct search *s, const struct store_track *t)
     return first.number == t->number;
 }
 
-static void list_message(struct search *s, const struct store_track *t, const json_t *detail)
+static void list_message(struct search *s, const struct store_track *t)
 {
-    static const char *const copied[] = {"kind", "originator", "from", "user", "content-length"};
-    struct told told = {.message = json_object(),
-                        .recipients = json_array(),
-                        .by_address = json_object(),
-                        .mts_id = t->mts_id};
-    size_t i;
-    json_t *r;
+    struct track_message m;
 
-    json_object_set_new(told.message, "mts-id", control_text(t->mts_id));
-    json_object_set_new(told.message, "time-ms", json_integer((json_int_t)t->time_ms));
-    for (i = 0; i < sizeof(copied) / sizeof(copied[0]); i++) {
-        if (json_object_get(detail, copied[i]))
-            json_object_set(told.message, copied[i], json_object_get(detail, copied[i]));
-    }
-    if (json_object_get(detail, "from")) /* name in release 0.1.0 */
-        json_object_set(told.message, "source", json_object_get(detail, "from"));
-    store_scan_track(s->store, t->mts_id, read_outcome, &told);
-    json_decref(told.by_address);
-    json_array_foreach(told.recipients, i, r) json_object_del(r, "rank");
-    json_object_set_new(told.message, "recipients", told.recipients);
-    json_array_append_new(s->messages, told.message);
+    track_message_begin(&m, s->c, t->mts_id);
+    for (int work = 0; !track_message_read(&m, &work);)
+        work = 0;
+    json_array_append(s->messages, m.json);
+    track_message_end(&m);
 }
 
 static bool look_at(void *ctx, const struct store_track *t)
@@ -360,7 +222,7 @@ static bool look_at(void *ctx, const struct store_track *t)
     }
     if (is_found(s, t, &detail)) {
         if (is_first(s, t))
-            list_message(s, t, detail);
+            list_message(s, t);
         json_decref(detail);
     }
     return true;
@@ -369,7 +231,7 @@ static bool look_at(void *ctx, const struct store_track *t)
 void control_track_search(void *ctx, const struct admin_track_filter *filter,
                           struct admin_reply *reply)
 {
-    struct search s = {.store = control_store(ctx), .filter = filter};
+    struct search s = {.c = ctx, .store = control_store(ctx), .filter = filter};
     int64_t before = filter->before;
     struct arena arena;
     struct buf why;

@@ -284,6 +284,12 @@ EVENT(QUEUE_REORDERED, 20173, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: queued for {connector} as {priority} by {user}", "")
 EVENT(CONFIG_REVERTED, 20180, INFO, CONFIG,
       "revision {reverted} of the configuration taken back by {user} in revision {revision}", "")
+EVENT(ACKNOWLEDGED, 20200, INFO, ADMIN,
+      "events {events} acknowledged by {user}: {comment}", "")
+EVENT(ALERT_SILENCED, 20201, INFO, ADMIN,
+      "events {events} acknowledged by {user}, and no alert for {seconds} s: {comment}", "")
+EVENT(ALERT_TAKEN, 20202, INFO, ADMIN,
+      "events {events} {action} by {user}: {comment}", "")
 EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading its {part} in {where}", "")
 EVENT(HEADS_READ, 20211, INFO, SECURITY,

@@ -9,6 +9,7 @@
 enum {
     NAMES_MOST = 100, /* in one record; more recipients need more records */
     MALFORMED_DEPTH = 8,
+    PEER_TEXT_MOST = 256,
 };
 
 /* ---- names ----------------------------------------------------------------------------------- */
@@ -147,6 +148,20 @@ void mta_work_track(struct mta_work *w, const char *action, json_t *detail)
     mta_track(w->mta, w->txn, w->mts_id, action, detail);
 }
 
+/* The positions among a record's recipients of those with a report request. */
+static void add_report_requests(json_t *record, const json_t *reports, size_t from)
+{
+    json_t *positions = json_array();
+
+    for (size_t i = 0; i < NAMES_MOST && from + i < json_array_size(reports); i++) {
+        if (json_is_true(json_array_get(reports, from + i)))
+            json_array_append_new(positions, json_integer((json_int_t)i));
+    }
+    if (json_array_size(positions))
+        json_object_set(record, "report-requests", positions);
+    json_decref(positions);
+}
+
 void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
                           json_t *detail)
 {
@@ -159,19 +174,52 @@ void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct m
         for (size_t i = from; i < count && i < from + NAMES_MOST; i++)
             json_array_append(names, json_array_get(t->recipients, i));
         json_object_set_new(record, "recipients", names);
+        if (t->reports)
+            add_report_requests(record, t->reports, from);
         mta_track(mta, txn, t->mts_id, t->action, record);
     }
     json_decref(detail);
 }
 
-/* Tracks the recipients of a work. */
-static void track_with_recipients(struct mta_work *w, const char *action, json_t *detail)
+static json_t *list_report_requests(struct mta_work *w, const struct mts_envelope *env)
 {
-    const struct mta_tracked t = {
-        .mts_id = w->mts_id, .action = action, .recipients = mta_work_list_recipients(w)};
+    json_t *list = json_array();
+
+    for (uint32_t i = 0; i < env->recipients.count; i++) {
+        const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
+
+        if (mta_work_is_responsible(w, i))
+            json_array_append_new(list,
+                                  json_boolean(ber_bit(&r->indicators, MTS_ORIGINATOR_REPORT)));
+    }
+    return list;
+}
+
+/* Tracks the recipients of a work. Takes ownership of detail and reports. */
+static void track_with_recipients(struct mta_work *w, const char *action, json_t *detail,
+                                  json_t *reports)
+{
+    const struct mta_tracked t = {.mts_id = w->mts_id,
+                                  .action = action,
+                                  .recipients = mta_work_list_recipients(w),
+                                  .reports = reports};
 
     mta_track_recipients(w->mta, w->txn, &t, detail);
     json_decref(t.recipients);
+    json_decref(reports);
+}
+
+/* Peers do not always keep to the characters and the length that X.411 allows. */
+static json_t *peer_text(struct slice octets)
+{
+    struct buf text;
+    json_t *json;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    event_escape(&text, slice_sub(octets, 0, PEER_TEXT_MOST));
+    json = json_string(buf_cstr(&text));
+    buf_free(&text);
+    return json;
 }
 
 /* The results in a report are tracked for its subject. */
@@ -191,11 +239,12 @@ static void track_results(struct mta_work *w)
 
         mta_track(w->mta, w->txn, buf_cstr(&subject),
                   delivered ? "reported-delivered" : "reported-failed",
-                  json_pack("{s:s, s:s*, s:s*, s:s}", "address",
+                  json_pack("{s:s, s:s*, s:s*, s:s, s:o*}", "address",
                             print_name(w, &r->actual, r->unread), "reason",
                             delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
                             diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
-                            w->mts_id));
+                            w->mts_id, "detail",
+                            r->supplementary.len ? peer_text(r->supplementary) : NULL));
     }
     buf_free(&subject);
 }
@@ -205,13 +254,19 @@ static void track_results(struct mta_work *w)
 void mta_track_arrival(struct mta_work *w, const char *user)
 {
     const bool submitted = *w->source == '\0';
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    json_t *detail =
+        json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from", submitted ? NULL : w->source, "user",
+                  user, "kind", mta_kind_name(w->kind), "content-length",
+                  (json_int_t)w->content_len, "originator", env ? mta_work_originator(w) : NULL);
 
-    track_with_recipients(w, submitted ? "submitted" : "transfer-in",
-                          json_pack("{s:s*, s:s*, s:s, s:I, s:s*}", "from",
-                                    submitted ? NULL : w->source, "user", user, "kind",
-                                    mta_kind_name(w->kind), "content-length",
-                                    (json_int_t)w->content_len, "originator",
-                                    w->kind == STORE_REPORT ? NULL : mta_work_originator(w)));
+    if (env && env->priority != MTS_NORMAL)
+        json_object_set_new(detail, "priority", json_string(mta_priority_name((int)env->priority)));
+    if (env && env->content_identifier.len)
+        json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
+    /* The report on a relayed message may take another way back, so none is awaited. */
+    track_with_recipients(w, submitted ? "submitted" : "transfer-in", detail,
+                          env && submitted ? list_report_requests(w, env) : NULL);
     if (w->kind == STORE_REPORT)
         track_results(w);
 }
@@ -240,5 +295,6 @@ void mta_track_order(struct mta_work *w, const char *action, const char *user)
 {
     if (user && w->mts_id)
         track_with_recipients(
-            w, action, json_pack("{s:s, s:s}", "user", user, "connector", w->replaced->queue->dn));
+            w, action, json_pack("{s:s, s:s}", "user", user, "connector", w->replaced->queue->dn),
+            NULL);
 }

@@ -25,6 +25,7 @@ void mta_track_order(struct mta_work *work, const char *action, const char *user
 struct mta_tracked {
     const char *mts_id, *action;
     json_t *recipients; /* of strings */
+    json_t *reports;    /* for each, whether a delivery report was requested; may be NULL */
 };
 /* The same without a work. Writes as many records as the recipients need. Takes ownership of
  * detail. */

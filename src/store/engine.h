@@ -191,7 +191,7 @@ struct engine_ops {
     int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*get_delivery)(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);
-    int (*scan_track)(struct engine *engine, struct slice local_id,
+    int (*scan_track)(struct engine *engine, struct slice local_id, int64_t after,
                       bool (*each)(void *ctx, const struct store_track *track), void *ctx);
     int (*scan_track_before)(struct engine *engine, int64_t before,
                              bool (*each)(void *ctx, const struct store_track *track), void *ctx);

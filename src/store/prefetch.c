@@ -50,6 +50,14 @@ static bool read_delivery(void *ctx, const struct store_delivery *delivery)
     return --r->batch->deliveries > 0;
 }
 
+static bool read_event(void *ctx, const struct store_event *event)
+{
+    struct reader *r = ctx;
+
+    (void)event;
+    return --r->batch->events.limit > 0;
+}
+
 /* Called with the lock held, which it releases while it reads. */
 static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octets)
 {
@@ -64,6 +72,8 @@ static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octet
     if (store && next->batch.deliveries && next->batch.before)
         (void)store_scan_deliveries_before(store, next->batch.mailbox, next->batch.before,
                                            read_delivery, &r);
+    if (store && next->batch.events.limit)
+        (void)store_scan_events_of(store, &next->batch.events, read_event, &r);
     else if (store && next->batch.deliveries)
         (void)store_scan_deliveries_after(store, next->batch.mailbox, next->batch.after,
                                           read_delivery, &r);

@@ -210,7 +210,7 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_GET_DELIVERY] = "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
                          " FROM deliveries WHERE id = $1",
     [SQL_SCAN_TRACK] = "SELECT id, time_ms, mts_id, action, detail FROM track"
-                       " WHERE " LOCAL_ID " = $1 ORDER BY id",
+                       " WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id",
     [SQL_SCAN_TRACK_BEFORE] = "SELECT id, time_ms, mts_id, action, detail FROM track"
                               " WHERE id < $1 ORDER BY id DESC",
     [SQL_SCAN_EVENTS_AFTER] = "SELECT seq, time_ms, number, severity, json FROM events"
@@ -225,6 +225,10 @@ const char *const sql_text[SQL_COUNT] = {
         "SELECT seq, time_ms, number, severity, json FROM"
         " (SELECT seq, time_ms, number, severity, json FROM events"
         " WHERE " GRAVE " AND severity >= $1 ORDER BY seq DESC LIMIT $2) AS newest ORDER BY seq",
+    [SQL_SCAN_EVENTS_BEFORE] = "SELECT seq, time_ms, number, severity, json FROM events"
+                               " WHERE seq < $1 ORDER BY seq DESC",
+    [SQL_SCAN_GRAVE_BEFORE] = "SELECT seq, time_ms, number, severity, json FROM events"
+                              " WHERE " GRAVE " AND severity >= $1 AND seq < $2 ORDER BY seq DESC",
     [SQL_SCAN_ENTRIES] = "SELECT dn, class_name, json FROM entries ORDER BY dn",
     [SQL_SCAN_NOTES] = NOTES_IN_RANGE " ORDER BY name",
     [SQL_SCAN_NOTES_BACKWARD] = NOTES_IN_RANGE " ORDER BY name DESC",

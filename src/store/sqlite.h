@@ -125,7 +125,7 @@ int sqlite_scan_deliveries(struct engine *engine, const struct delivery_range *r
 int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int sqlite_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);
-int sqlite_scan_track(struct engine *engine, struct slice local_id,
+int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
                       bool (*each)(void *ctx, const struct store_track *track), void *ctx);
 int sqlite_scan_track_before(struct engine *engine, int64_t before,
                              bool (*each)(void *ctx, const struct store_track *track), void *ctx);

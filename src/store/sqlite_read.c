@@ -295,12 +295,13 @@ static int read_track(struct query *q, bool (*each)(void *ctx, const struct stor
     return query_end(q);
 }
 
-int sqlite_scan_track(struct engine *engine, struct slice local_id,
+int sqlite_scan_track(struct engine *engine, struct slice local_id, int64_t after,
                       bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_TRACK);
 
     query_text(&q, local_id);
+    query_int(&q, after);
     return read_track(&q, each, ctx);
 }
 
@@ -316,16 +317,19 @@ int sqlite_scan_track_before(struct engine *engine, int64_t before,
 int sqlite_scan_events(struct engine *engine, const struct store_event_filter *range,
                        bool (*each)(void *ctx, const struct store_event *event), void *ctx)
 {
-    const bool newest = range->after == 0 && range->limit > 0;
+    enum { AFTER, LAST, BEFORE, WAYS };
+    const int way = range->before ? BEFORE : range->after == 0 && range->limit > 0 ? LAST : AFTER;
+    const int64_t bounds[WAYS] = {range->after, range->limit, range->before};
     const bool grave = range->least >= SQL_GRAVE;
-    static const enum sql_id statements[2][2] = {{SQL_SCAN_EVENTS_AFTER, SQL_SCAN_EVENTS_LAST},
-                                                 {SQL_SCAN_GRAVE_AFTER, SQL_SCAN_GRAVE_LAST}};
-    struct query q = query_begin(&sqlite_of(engine)->reader, statements[grave][newest]);
+    static const enum sql_id statements[2][WAYS] = {
+        {SQL_SCAN_EVENTS_AFTER, SQL_SCAN_EVENTS_LAST, SQL_SCAN_EVENTS_BEFORE},
+        {SQL_SCAN_GRAVE_AFTER, SQL_SCAN_GRAVE_LAST, SQL_SCAN_GRAVE_BEFORE}};
+    struct query q = query_begin(&sqlite_of(engine)->reader, statements[grave][way]);
     bool go_on = true;
 
     if (grave)
         query_int(&q, range->least);
-    query_int(&q, newest ? (int64_t)range->limit : range->after);
+    query_int(&q, bounds[way]);
     while (go_on && query_row(&q)) {
         const struct store_event event = {.seq = query_get_int(&q, 0),
                                           .time_ms = query_get_int(&q, 1),

@@ -286,7 +286,13 @@ struct slice store_local_id(struct slice mts_id)
 int store_scan_track(struct store *store, struct slice mts_id,
                      bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
-    return store->engine->ops->scan_track(store->engine, store_local_id(mts_id), each, ctx);
+    return store_scan_track_after(store, mts_id, 0, each, ctx);
+}
+
+int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
+                           bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+{
+    return store->engine->ops->scan_track(store->engine, store_local_id(mts_id), after, each, ctx);
 }
 
 int store_scan_track_before(struct store *store, int64_t before,

@@ -261,6 +261,9 @@ struct slice store_local_id(struct slice mts_id);
  * which they were put. */
 int store_scan_track(struct store *store, struct slice mts_id,
                      bool (*each)(void *ctx, const struct store_track *track), void *ctx);
+/* The same, for numbers greater than after. */
+int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
+                           bool (*each)(void *ctx, const struct store_track *track), void *ctx);
 /* Records of all messages with number < before, newest first. */
 int store_scan_track_before(struct store *store, int64_t before,
                             bool (*each)(void *ctx, const struct store_track *track), void *ctx);
@@ -274,6 +277,7 @@ struct store_event_filter {
     int64_t after;
     unsigned limit;
     int least;
+    int64_t before; /* not 0: instead those with seq < before, newest first */
 };
 int store_scan_events_of(struct store *store, const struct store_event_filter *filter,
                          bool (*each)(void *ctx, const struct store_event *event), void *ctx);
@@ -306,13 +310,14 @@ struct store_prefetch {
         int64_t object_id;
     } pairs[STORE_PREFETCH_MAX];
     unsigned count;
-    struct slice mailbox;    /* must live until done() */
-    int64_t after;           /* its deliveries with higher ids, */
-    int64_t before;          /* or, unless 0, the newest with lower ids, */
-    unsigned deliveries;     /* at most so many */
-    bool content;            /* also one MiB of each content, */
-    uint64_t offset;         /* from here */
-    void (*done)(void *ctx); /* called by store_dispatch(); may be NULL */
+    struct slice mailbox;             /* must live until done() */
+    int64_t after;                    /* its deliveries with higher ids, */
+    int64_t before;                   /* or, unless 0, the newest with lower ids, */
+    unsigned deliveries;              /* at most so many */
+    bool content;                     /* also one MiB of each content, */
+    uint64_t offset;                  /* from here */
+    struct store_event_filter events; /* also these, if it has a limit */
+    void (*done)(void *ctx);          /* called by store_dispatch(); may be NULL */
     void *ctx;
 };
 /* False: it will not be done, for lack of memory or because the store is being closed. */

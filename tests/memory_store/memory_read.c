@@ -214,7 +214,7 @@ int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
     return memory_scan_deliveries(engine, &(struct delivery_range){.mailbox = mailbox}, tally, out);
 }
 
-int memory_scan_track(struct engine *engine, struct slice local_id,
+int memory_scan_track(struct engine *engine, struct slice local_id, int64_t after,
                       bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
     struct engine_memory *e = memory_of(engine);
@@ -225,8 +225,12 @@ int memory_scan_track(struct engine *engine, struct slice local_id,
     memory_key_table(&prefix, 'W');
     memory_key_text(&prefix, local_id);
     lock(e);
-    while (go_on && memory_next(e, &prefix, &at))
-        go_on = each(ctx, memory_get(e, 'T', *(const int64_t *)at.value));
+    while (go_on && memory_next(e, &prefix, &at)) {
+        const int64_t number = *(const int64_t *)at.value;
+
+        if (number > after)
+            go_on = each(ctx, memory_get(e, 'T', number));
+    }
     return unlock(e, X4_OK);
 }
 
@@ -262,6 +266,22 @@ static int64_t before_newest(const struct engine_memory *e, const struct store_e
     return seq;
 }
 
+static int scan_events_before(struct engine_memory *e, const struct store_event_filter *range,
+                              bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+{
+    bool go_on = true;
+
+    lock(e);
+    for (int64_t seq = range->before > e->last_event ? e->last_event : range->before - 1;
+         go_on && seq > 0; seq--) {
+        const struct store_event *event = memory_get(e, 'E', seq);
+
+        if (event && event->severity >= range->least)
+            go_on = each(ctx, event);
+    }
+    return unlock(e, X4_OK);
+}
+
 int memory_scan_events(struct engine *engine, const struct store_event_filter *range,
                        bool (*each)(void *ctx, const struct store_event *event), void *ctx)
 {
@@ -271,6 +291,8 @@ int memory_scan_events(struct engine *engine, const struct store_event_filter *r
     struct memory_key prefix;
     bool go_on = true;
 
+    if (range->before)
+        return scan_events_before(e, range, each, ctx);
     memory_key_table(&prefix, 'E');
     lock(e);
     if (after == 0 && range->limit > 0)

@@ -1,2 +1,161 @@
 // SPDX-License-Identifier: Apache-2.0
-declare namespace Api {}
+declare namespace Api {
+  type Severity = 'debug' | 'info' | 'warning' | 'error';
+
+  interface EventKind {
+    number: Integer;
+    name: string;
+    severity: Severity;
+    category: string;
+    /** In the catalogue with {field} placeholders. */
+    text: string;
+    /** What the operator should do. */
+    action?: string;
+  }
+
+  interface LoggedEvent extends EventKind {
+    /** Counts the events of a store from 1. */
+    seq: Integer;
+    /** ISO 8601, in UTC. */
+    time: string;
+    fields: Record<string, string | Integer | boolean>;
+  }
+
+  /** Who acknowledged or took events. */
+  interface EventNote {
+    user: string;
+    'time-ms': Instant;
+    comment?: string;
+    'up-to'?: Integer;
+    'quiet-until-ms'?: Instant;
+  }
+
+  interface Event extends LoggedEvent {
+    'time-ms': Instant;
+    /** The field item, as text. */
+    'item-id'?: Id;
+    acknowledged?: EventNote;
+    taken?: EventNote;
+    /** Until then, similar events count as acknowledged. */
+    'quiet-until-ms'?: Instant;
+  }
+
+  /** Similar events: those with the same number and connector. */
+  interface EventGroup {
+    count: Integer;
+    unacknowledged: Integer;
+    'first-ms': Instant;
+    last: Event;
+  }
+
+  interface TrackDetail {
+    kind?: string;
+    originator?: string;
+    /** Absent if normal. */
+    priority?: Priority;
+    'content-id'?: string;
+    'content-length'?: Integer;
+    /** At most 100; more need more records. */
+    recipients?: string[];
+    /** Positions in recipients of those for whom a submission asked for a delivery report. */
+    'report-requests'?: Integer[];
+    address?: string;
+    /** The number of that address in the envelope. */
+    recipient?: Integer;
+    from?: Dn;
+    connector?: Dn;
+    mailbox?: Dn;
+    user?: string;
+    reason?: string;
+    diagnostic?: string;
+    detail?: string;
+    why?: string;
+    /** MTS identifiers: of the report on this message, and of the subject of this report. */
+    report?: string;
+    subject?: string;
+  }
+
+  interface TrackRecord {
+    'mts-id': string;
+    'time-ms': Instant;
+    action: string;
+    detail: TrackDetail;
+  }
+
+  type TrackOutcome =
+    | 'on-its-way'
+    | 'held'
+    | 'sent'
+    | 'delivered'
+    | 'not-delivered'
+    | 'returned'
+    | 'deleted'
+    | 'dead-letter';
+
+  interface TrackedRecipient {
+    address: string;
+    outcome: TrackOutcome;
+    'time-ms'?: Instant;
+    /** The connector, mailbox, operator, or reason/diagnostic. */
+    detail?: string;
+    connector?: Dn;
+    /** Names of X.411. */
+    reason?: string;
+    diagnostic?: string;
+    /** What the MTA that gave up added in words. */
+    why?: string;
+    /** MTS identifier of the report that another MTA sent. */
+    report?: string;
+    'report-requested'?: true;
+    /** Since when the report is overdue. */
+    'overdue-ms'?: Instant;
+  }
+
+  interface TrackedMessage {
+    'mts-id': string;
+    'time-ms': Instant;
+    kind?: string;
+    priority: Priority;
+    originator?: string;
+    'content-id'?: string;
+    'content-length'?: Integer;
+    /** The connector that it came from; source is the same. */
+    from?: Dn;
+    source?: Dn;
+    /** Who submitted it. */
+    user?: string;
+    recipients: TrackedRecipient[];
+    /** Beyond the 1000 that a search lists. */
+    'more-recipients'?: Integer;
+  }
+
+  /** An answer also ends when the MTA has searched long enough: go on while next is a number. */
+  interface Routes {
+    'GET /v1/track': {
+      answer: TrackRecord[] | { messages: TrackedMessage[]; next: Integer | null };
+    };
+    'GET /v1/track/search': {
+      answer: { items: TrackedMessage[]; 'retention-days': Integer; next: Integer | null };
+    };
+    'GET /v1/track/fields': { answer: FilterField[] };
+    'GET /v1/events': { answer: LoggedEvent[] };
+    'GET /v1/events/search': { answer: { items: Event[]; newest: Integer; next: Integer | null } };
+    /** A group may appear again in the next answer: add them up. */
+    'GET /v1/events/groups': {
+      answer: { items: EventGroup[]; newest: Integer; next: Integer | null };
+    };
+    'GET /v1/events/fields': { answer: FilterField[] };
+    'GET /v1/events/catalogue': { answer: EventKind[] };
+    'GET /v1/events/{id}': { answer: Event };
+    /** events: the seq of each. quiet-s: no alert for similar ones for so long; 0 ends that. */
+    'POST /v1/events/ack': {
+      body: { events: Integer[]; comment?: string; 'quiet-s'?: Integer };
+      answer: { groups: Integer };
+    };
+    /** take: false gives them back. */
+    'POST /v1/events/take': {
+      body: { events: Integer[]; comment?: string; take?: boolean };
+      answer: { groups: Integer };
+    };
+  }
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Similar events: those with the same number and connector. Operators acknowledge such a group up
+ * to one of its events, so an acknowledgement is one note in the store however many it covers. */
+#pragma once
+
+#include "control/control.h"
+
+/* A group is known by a text: the number in five digits, a blank, and the connector as it is
+ * written in the event's JSON. */
+enum { EVENT_GROUP_MAX = 2 * EVENT_VALUE_MAX };
+void event_group_of(const struct store_event *event, char group[EVENT_GROUP_MAX]);
+
+enum event_note {
+    EVENT_NOTE_ACKNOWLEDGED, /* {user, time-ms, comment, up-to}: one for each acknowledgement */
+    EVENT_NOTE_QUIET,        /* {user, time-ms, comment, quiet-until-ms} */
+    EVENT_NOTE_TAKEN,        /* {user, time-ms, comment} */
+};
+
+/* The latest note of that kind; NULL: none. */
+json_t *event_group_note(struct store *store, const char *group, enum event_note kind);
+struct event_group_change {
+    const char *group;
+    enum event_note kind;
+    json_t *note; /* is taken over */
+    int64_t keep_until_ms;
+};
+int event_group_put(struct store_txn *txn, const struct event_group_change *change);
+void event_group_give_back(struct store_txn *txn, const char *group);
+
+/* Which events of a group need nobody any more. */
+struct event_mark {
+    int64_t up_to;
+    int64_t quiet_until_ms;
+};
+struct event_mark event_group_mark(struct store *store, const char *group);
+bool event_mark_covers(const struct event_mark *mark, const struct store_event *event);
+/* The note that acknowledged the event; NULL: none has. */
+json_t *event_acknowledgement(struct store *store, const struct store_event *event);

@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Messages by filter, newest first. An index by address would be paid for by every relayed message,
+ * so the search reads the arrivals of its period. Only where one may match does it read the other
+ * records of that message. */
+#include "base/error.h"
+#include "base/limits.h"
+#include "control/filter.h"
+#include "control/internal.h"
+#include "control/track_message.h"
+#include "filter/term.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { PORTIONS_MOST = 1000, LIMIT_DEFAULT = 100, RECIPIENTS_MOST = 1000 };
+
+enum field { SINCE, UNTIL, ID, OVERDUE, KIND, PRIORITY, CONTENT_ID, FROM, TO, OUTCOME, FIELDS };
+
+static const struct filter_field fields[FIELDS + 1] = {
+    [SINCE] = {"since", FILTER_SINCE, NULL, "arrived at or after this time"},
+    [UNTIL] = {"until", FILTER_UNTIL, NULL, "arrived before this time"},
+    [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier"},
+    [OVERDUE] = {"overdue", FILTER_WORD, "yes|no",
+                 "a requested delivery report has not come in time"},
+    [KIND] = {"kind", FILTER_WORD, "message|probe", "message or probe"},
+    [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of the envelope"},
+    [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
+    [FROM] = {"from", FILTER_TEXT, NULL, "O/R address of the originator"},
+    [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
+    [OUTCOME] = {"outcome", FILTER_WORD,
+                 "on-its-way|held|sent|delivered|not-delivered|returned|deleted|dead-letter",
+                 "outcome for any recipient"},
+};
+
+struct search {
+    struct control *c;
+    struct arena arena;
+    const struct filter *filter;
+    struct mts_identifier wanted; /* the parameter mts-id, */
+    struct buf key;               /* and its text; empty: none */
+    int64_t cursor;               /* the last record looked at */
+    int64_t since_ms, room;
+    int work, portions;
+    bool at_end, any;
+    struct track_message message; /* being read */
+    bool listed_elsewhere;
+};
+
+/* ---- the filter ------------------------------------------------------------------------------ */
+
+static bool fits(const struct filter_term *term, const json_t *object, const char *name)
+{
+    return filter_text(term, slice_str(json_string_value(json_object_get(object, name))));
+}
+
+static bool fits_address(const struct filter_term *term, const json_t *address)
+{
+    return filter_text(term, slice_str(json_string_value(address)));
+}
+
+/* What an arrival and a whole message have in common. */
+static bool test_envelope(const json_t *json, size_t field, const struct filter_term *term)
+{
+    const json_t *r;
+    size_t i;
+
+    if (field == FROM)
+        return fits_address(term, json_object_get(json, "originator"));
+    if (field == PRIORITY && !json_object_get(json, "priority"))
+        return filter_text(term, SLICE_LIT("normal"));
+    if (field != TO && field != OUTCOME)
+        return fits(term, json, fields[field].name);
+    json_array_foreach(json_object_get(json, "recipients"), i, r)
+    {
+        if (field == OUTCOME
+                ? fits(term, r, "outcome")
+                : fits_address(term, json_is_string(r) ? r : json_object_get(r, "address")))
+            return true;
+    }
+    return false;
+}
+
+struct arrival {
+    struct search *s;
+    const struct store_track *record;
+    json_t *detail;
+};
+
+/* What the arrival cannot tell is taken to hold. A bare word is not looked for there, or every
+ * message would have to be read. */
+static bool test_arrival(void *ctx, size_t field, const struct filter_term *term)
+{
+    struct arrival *a = ctx;
+
+    if (field == SINCE || field == UNTIL)
+        return filter_number(term, a->record->time_ms);
+    if (field == ID)
+        return filter_text(term, a->record->mts_id);
+    if (term->field == OVERDUE && !track_requests_report(a->record))
+        return filter_text(term, SLICE_LIT("no"));
+    if (field == OVERDUE || field == OUTCOME)
+        return term->field == field && !term->negated;
+    if (!a->detail)
+        a->detail = track_detail(a->record, &a->s->work);
+    return test_envelope(a->detail, field, term);
+}
+
+static bool test_message(void *ctx, size_t field, const struct filter_term *term)
+{
+    const struct track_message *m = ctx;
+
+    switch (field) {
+    case SINCE:
+    case UNTIL: return !term->negated; /* the arrival has decided */
+    case ID: return filter_text(term, slice_str(m->mts_id));
+    case OVERDUE:
+        return term->field == field && filter_text(term, slice_str(m->overdue_ms ? "yes" : "no"));
+    case OUTCOME: return term->field == field && test_envelope(m->json, field, term);
+    default: return test_envelope(m->json, field, term);
+    }
+}
+
+static bool may_match(struct search *s, const struct store_track *t)
+{
+    struct arrival a = {.s = s, .record = t};
+    const bool may = track_is_arrival(t) &&
+                     !slice_find(t->detail, SLICE_LIT("\"kind\":\"report\"")) &&
+                     (!s->key.len || track_is_of(&s->wanted, t->mts_id)) &&
+                     filter_matches(s->filter, test_arrival, &a);
+
+    json_decref(a.detail);
+    return may;
+}
+
+/* ---- the search ------------------------------------------------------------------------------ */
+
+/* A message has several arrivals if it came in several copies, or has many recipients. It is listed
+ * at the first that may match, so it appears once whatever the pages are. */
+static bool is_listed_here(void *ctx, const struct store_track *t)
+{
+    struct search *s = ctx;
+
+    s->listed_elsewhere = t->number < s->cursor && may_match(s, t);
+    return !s->listed_elsewhere;
+}
+
+static bool look_at(void *ctx, const struct store_track *t)
+{
+    struct search *s = ctx;
+
+    if (t->time_ms < s->since_ms && !s->key.len)
+        return false;
+    s->cursor = t->number;
+    if (may_match(s, t)) {
+        track_message_begin(&s->message, s->c, t->mts_id);
+        s->message.watch = is_listed_here;
+        s->message.ctx = s;
+    }
+    s->at_end = !s->message.c && ++s->work < TRACK_PORTION; /* unless another record follows */
+    return s->at_end;
+}
+
+static int find_next(struct search *s)
+{
+    struct store *store = control_store(s->c);
+
+    s->at_end = true;
+    if (s->key.len)
+        return store_scan_track_after(store, buf_view(&s->key), s->cursor, look_at, s);
+    return store_scan_track_before(store, s->cursor, look_at, s);
+}
+
+static int list_message(struct search *s, struct buf *out)
+{
+    struct track_message *m = &s->message;
+    const int error = m->error;
+    size_t count = json_array_size(m->recipients);
+
+    if (!error && !s->listed_elsewhere && json_object_get(m->json, "time-ms") &&
+        filter_matches(s->filter, test_message, m)) {
+        if (count > RECIPIENTS_MOST)
+            json_object_set_new(m->json, "more-recipients",
+                                json_integer((json_int_t)(count - RECIPIENTS_MOST)));
+        while (count > RECIPIENTS_MOST)
+            json_array_remove(m->recipients, --count);
+        control_print(json_incref(m->json), &s->any, out);
+        s->room--;
+    }
+    track_message_end(m);
+    return error;
+}
+
+static bool is_complete(const struct search *s)
+{
+    return !s->message.c && (s->at_end || s->room == 0 || s->portions > PORTIONS_MOST);
+}
+
+static bool more(void *ctx, struct buf *out)
+{
+    struct search *s = ctx;
+    int error = X4_OK;
+
+    buf_text(out, s->portions++ ? " " : "{\"items\":[");
+    for (s->work = 0; !error && s->work < TRACK_PORTION && !is_complete(s);) {
+        if (!s->message.c)
+            error = find_next(s);
+        else if (track_message_read(&s->message, &s->work))
+            error = list_message(s, out);
+    }
+    if (error)
+        out->error = error;
+    if (!is_complete(s))
+        return true;
+    buf_printf(out, "],\"retention-days\":%" PRId64 ",\"next\":",
+               (int64_t)conf_int(mta_server(s->c->p.mta), "tracking-retention"));
+    if (s->at_end)
+        buf_text(out, "null}");
+    else
+        buf_printf(out, "%" PRId64 "}", s->cursor);
+    return false;
+}
+
+static void end(void *ctx)
+{
+    struct search *s = ctx;
+
+    track_message_end(&s->message);
+    buf_free(&s->key);
+    arena_free(&s->arena);
+    free(s);
+}
+
+/* False after an error reply. */
+static bool read_query(struct search *s, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *mts_id = admin_query_text(query, "mts-id");
+    int64_t until_ms;
+
+    s->filter = control_filter(s->c, admin_query_text(query, "filter"), fields, &s->arena, reply);
+    if (!s->filter)
+        return false;
+    if (mts_id && mts_identifier_read(slice_str(arena_str(&s->arena, slice_str(mts_id))), &s->arena,
+                                      &s->wanted)) {
+        admin_reply_error(reply, X4_ESYNTAX, "mts-id: '%.200s' is not an MTS identifier", mts_id);
+        return false;
+    }
+    filter_period(s->filter, &s->since_ms, &until_ms);
+    s->room = admin_query_int(query, "limit", LIMIT_DEFAULT);
+    s->cursor = admin_query_int(query, "cursor", 0);
+    if (mts_id)
+        mts_identifier_print(&s->wanted, &s->key);
+    else if (!s->cursor)
+        s->cursor = store_first_track_since(control_store(s->c), until_ms);
+    return true;
+}
+
+void control_track_messages(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct search *s = calloc(1, sizeof(*s));
+
+    if (!s) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    s->c = ctx;
+    arena_init(&s->arena, CONTROL_ARENA);
+    buf_init(&s->key, LIMIT_ORADDR_TEXT);
+    if (read_query(s, query, reply))
+        admin_reply_pieces(reply, &(struct admin_pieces){"application/json", more, end, s});
+    else
+        end(s);
+}
+
+void control_track_fields(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    (void)ctx;
+    (void)query;
+    admin_reply_json(reply, control_filter_fields(fields));
+}
