@@ -8,8 +8,7 @@
 
 #include <stdlib.h>
 
-/* Work is measured in entries counted; a portion takes about a millisecond. */
-enum { WORK_AT_ONCE = 10000, WORK_TO_MATCH = 10, WORK_TO_COUNT = 150 };
+enum { WORK_OF_A_STEP = 16 }; /* work is measured in entries counted */
 
 enum { NAME, ADDRESS, ENTRIES, UNREAD };
 static const struct filter_field fields[] = {
@@ -21,24 +20,14 @@ static const struct filter_field fields[] = {
 };
 
 struct row {
-    struct control *c;
     const struct conf_object *mailbox;
-    bool counted;
     struct store_tally tally;
 };
 
-static const struct store_tally *tally_of(struct row *row)
-{
-    if (!row->counted)
-        store_tally_deliveries(control_store(row->c), slice_str(row->mailbox->dn), &row->tally);
-    row->counted = true;
-    return &row->tally;
-}
-
-static json_t *row_json(struct row *row)
+static json_t *row_json(const struct row *row)
 {
     const struct conf_object *o = row->mailbox;
-    const struct store_tally *t = tally_of(row);
+    const struct store_tally *t = &row->tally;
 
     return json_pack("{s:s, s:s, s:s*, s:s*, s:I, s:I}", "mailbox", o->dn, "name",
                      conf_dn_leaf(o->dn), "display-name", conf_str(o, "display-name"), "address",
@@ -48,7 +37,10 @@ static json_t *row_json(struct row *row)
 
 static json_t *mailbox_json(struct control *c, const struct conf_object *o)
 {
-    return row_json(&(struct row){.c = c, .mailbox = o});
+    struct row row = {.mailbox = o};
+
+    store_tally_deliveries(control_store(c), slice_str(o->dn), &row.tally);
+    return row_json(&row);
 }
 
 void control_mailboxes(void *ctx, struct admin_reply *reply)
@@ -71,8 +63,8 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
             if (filter_text(term, slice_str(text)))
                 return true;
         return false;
-    case ENTRIES: return filter_number(term, tally_of(row)->entries);
-    default: return filter_number(term, tally_of(row)->unread);
+    case ENTRIES: return filter_number(term, row->tally.entries);
+    default: return filter_number(term, row->tally.unread);
     }
 }
 
@@ -81,7 +73,7 @@ struct search {
     struct arena arena;
     struct directory *directory;
     const struct filter *filter;
-    const struct conf_object *next; /* to be looked at; NULL: the end */
+    struct row row; /* to be looked at; without a mailbox at the end */
     int64_t left;
     bool begun, any;
 };
@@ -98,25 +90,37 @@ void control_end_page(json_t *next, struct buf *out)
     json_decref(next);
 }
 
+static bool needs_counting(struct search *s)
+{
+    return !s->row.tally.complete &&
+           (filter_uses(s->filter, ENTRIES) || filter_uses(s->filter, UNREAD) ||
+            filter_matches(s->filter, test_field, &s->row));
+}
+
 static bool print_mailboxes(void *ctx, struct buf *out)
 {
     struct search *s = ctx;
+    struct row *row = &s->row;
 
     buf_text(out, s->begun ? " " : "{\"items\":[");
     s->begun = true;
-    for (int64_t work = 0; s->next; s->next = directory_next(s->directory, CONF_MAILBOX, s->next)) {
-        struct row row = {.c = s->c, .mailbox = s->next};
-
-        if (work >= WORK_AT_ONCE)
+    for (int64_t work = 0; row->mailbox; work += WORK_OF_A_STEP) {
+        if (work >= STORE_TALLY_STEP)
             return true;
-        if (filter_matches(s->filter, test_field, &row)) {
+        if (needs_counting(s)) {
+            if (store_tally_step(control_store(s->c), slice_str(row->mailbox->dn), &row->tally))
+                out->error = X4_EIO;
+            work += row->tally.entries;
+            continue;
+        }
+        if (row->tally.complete && filter_matches(s->filter, test_field, row)) {
             if (s->left-- == 0)
                 break;
-            control_print(row_json(&row), &s->any, out);
+            control_print(row_json(row), &s->any, out);
         }
-        work += row.counted ? WORK_TO_COUNT + row.tally.entries : WORK_TO_MATCH;
+        *row = (struct row){.mailbox = directory_next(s->directory, CONF_MAILBOX, row->mailbox)};
     }
-    control_end_page(s->next ? json_string(s->next->dn) : json_null(), out);
+    control_end_page(row->mailbox ? json_string(row->mailbox->dn) : json_null(), out);
     return false;
 }
 
@@ -142,15 +146,9 @@ void control_mailbox_search(void *ctx, const struct admin_query *query, struct a
                          .directory = directory_ref(mta_directory(control_mta(ctx))),
                          .left = admin_query_int(query, "limit", CONTROL_MAILBOX_PAGE)};
     arena_init(&s->arena, CONTROL_ARENA);
-    s->next = cursor ? directory_find(s->directory, cursor)
-                     : directory_next(s->directory, CONF_MAILBOX, NULL);
-    if (cursor && !s->next) {
-        admin_reply_error(reply, X4_ESTATE, "cursor: this mailbox no longer exists; start again");
-        end_search(s);
-        return;
-    }
-    if (s->next && s->next->class_->id != CONF_MAILBOX)
-        s->next = directory_next(s->directory, CONF_MAILBOX, s->next);
+    s->row.mailbox = directory_seek(s->directory, cursor ? cursor : "", false);
+    if (s->row.mailbox && s->row.mailbox->class_->id != CONF_MAILBOX)
+        s->row.mailbox = directory_next(s->directory, CONF_MAILBOX, s->row.mailbox);
     s->filter = control_filter(ctx, admin_query_text(query, "filter"), fields, &s->arena, reply);
     if (s->filter)
         admin_reply_pieces(

@@ -188,6 +188,7 @@ struct engine_ops {
     int (*scan_deliveries)(struct engine *engine, const struct delivery_range *range,
                            bool (*each)(void *ctx, const struct store_delivery *delivery),
                            void *ctx);
+    /* Adds up to STORE_TALLY_STEP of those after out->last. */
     int (*tally_deliveries)(struct engine *engine, struct slice mailbox, struct store_tally *out);
     int (*get_delivery)(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);

@@ -205,8 +205,10 @@ const char *const sql_text[SQL_COUNT] = {
         "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
         " FROM deliveries WHERE mailbox = $1 AND id < $2 ORDER BY id DESC",
     [SQL_TALLY_DELIVERIES] =
-        "SELECT COUNT(*), (SELECT COUNT(*) FROM deliveries WHERE mailbox = $1 AND seen = 0),"
-        " COALESCE(MAX(id), 0) FROM deliveries WHERE mailbox = $1",
+        "SELECT entries, (SELECT COUNT(*) FROM deliveries"
+        " WHERE mailbox = $1 AND seen = 0 AND id > $2 AND id <= newest), newest"
+        " FROM (SELECT COUNT(*) AS entries, COALESCE(MAX(id), $2) AS newest FROM (SELECT id"
+        " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id LIMIT $3) AS ids) AS portion",
     [SQL_GET_DELIVERY] = "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
                          " FROM deliveries WHERE id = $1",
     [SQL_SCAN_TRACK] = "SELECT id, time_ms, mts_id, action, detail FROM track"

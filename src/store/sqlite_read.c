@@ -261,9 +261,13 @@ int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
     struct query q = query_begin(&sqlite_of(engine)->reader, SQL_TALLY_DELIVERIES);
 
     query_text(&q, mailbox);
-    if (query_row(&q))
-        *out =
-            (struct store_tally){query_get_int(&q, 0), query_get_int(&q, 1), query_get_int(&q, 2)};
+    query_int(&q, out->last);
+    query_int(&q, STORE_TALLY_STEP);
+    if (query_row(&q)) {
+        out->entries += query_get_int(&q, 0);
+        out->unread += query_get_int(&q, 1);
+        out->last = query_get_int(&q, 2);
+    }
     return query_end(&q);
 }
 

@@ -266,8 +266,21 @@ int store_scan_deliveries_before(struct store *store, struct slice mailbox, int6
 
 int store_tally_deliveries(struct store *store, struct slice mailbox, struct store_tally *out)
 {
+    int rc = X4_OK;
+
     *out = (struct store_tally){.entries = 0};
-    return store->engine->ops->tally_deliveries(store->engine, mailbox, out);
+    while (!out->complete)
+        rc = store_tally_step(store, mailbox, out);
+    return rc;
+}
+
+int store_tally_step(struct store *store, struct slice mailbox, struct store_tally *tally)
+{
+    const int64_t before = tally->entries;
+    const int rc = store->engine->ops->tally_deliveries(store->engine, mailbox, tally);
+
+    tally->complete = rc || tally->entries - before < STORE_TALLY_STEP;
+    return rc;
 }
 
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,

@@ -250,8 +250,12 @@ int store_scan_deliveries_before(struct store *store, struct slice mailbox, int6
 struct store_tally {
     int64_t entries, unread;
     int64_t last; /* id of the newest, 0: none */
+    bool complete;
 };
 int store_tally_deliveries(struct store *store, struct slice mailbox, struct store_tally *out);
+/* The same in steps of about a millisecond: begin with zeros, repeat until it is complete. */
+enum { STORE_TALLY_STEP = 4096 };
+int store_tally_step(struct store *store, struct slice mailbox, struct store_tally *tally);
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
                        struct store_delivery *out);
 /* The part after the first ';' of an MTS identifier in text form, "EX1.1]"; the whole text if there

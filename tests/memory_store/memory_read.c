@@ -206,12 +206,13 @@ static bool tally(void *ctx, const struct store_delivery *delivery)
     t->entries++;
     t->unread += !delivery->read;
     t->last = delivery->id;
-    return true;
+    return t->entries % STORE_TALLY_STEP != 0;
 }
 
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
 {
-    return memory_scan_deliveries(engine, &(struct delivery_range){.mailbox = mailbox}, tally, out);
+    return memory_scan_deliveries(engine, &(struct delivery_range){mailbox, .after = out->last},
+                                  tally, out);
 }
 
 int memory_scan_track(struct engine *engine, struct slice local_id, int64_t after,
