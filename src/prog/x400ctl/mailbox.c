@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ARENA_MAX = 256 * 1024 * 1024 };
+enum { ARENA_MAX = 256 * 1024 * 1024, PAGE_ROWS = 1000 };
 
 static void show_mailboxes(const json_t *json)
 {
@@ -143,11 +143,60 @@ int on_entry(struct ctl *ctl, const char *method, const char *entry, const char 
     return status;
 }
 
+/* Follows the cursors of a list until it has enough rows. */
+static int fetch_pages(struct ctl *ctl, const char *path, json_t *rows)
+{
+    const int64_t limit = args_int(&ctl->args, "limit", INT64_MAX);
+    struct answer page = {.status = 0};
+    struct buf request;
+    int64_t left = limit;
+    int status;
+
+    buf_init(&request, PATH_MAX_LEN);
+    do {
+        buf_reset(&request);
+        buf_printf(&request, "GET %s?limit=%" PRId64, path, left < PAGE_ROWS ? left : PAGE_ROWS);
+        path_query(&request, "filter", args_option(&ctl->args, "filter"));
+        path_query(&request, "cursor", text_member(page.json, "next"));
+        if (!buf_cstr(&request)) {
+            status = complain(EXIT_USAGE, "the filter is too long");
+            break;
+        }
+        answer_free(&page);
+        status = api(ctl, buf_cstr(&request), NULL, &page);
+        json_array_extend(rows, json_object_get(page.json, "items"));
+        left = limit - (int64_t)json_array_size(rows);
+    } while (status == EXIT_DONE && left > 0 && text_member(page.json, "next"));
+    answer_free(&page);
+    buf_free(&request);
+    return status;
+}
+
+static int list_matching(struct ctl *ctl)
+{
+    const bool entries = ctl->args.word_count > 0;
+    json_t *rows = json_array();
+    struct buf path = {.p = NULL};
+    int status = EXIT_USAGE;
+
+    if (!entries || entry_request(ctl, NULL, "/entries", &path, &status))
+        status = fetch_pages(ctl, entries ? buf_cstr(&path) : "/v1/mailboxes/search", rows);
+    if (status == EXIT_DONE && !ctl->json && json_array_size(rows) == 0)
+        printf("nothing matches\n");
+    else if (status == EXIT_DONE)
+        finish(ctl, rows, entries ? show_entries : show_mailboxes);
+    buf_free(&path);
+    json_decref(rows);
+    return status;
+}
+
 int cmd_mailbox_list(struct ctl *ctl)
 {
     struct answer answer;
     int status;
 
+    if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "limit"))
+        return list_matching(ctl);
     if (ctl->args.word_count == 0)
         return get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
     status = on_entry(ctl, "GET", NULL, "", &answer);
