@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "ua/text.h"
 
+enum { FORM_LINE_MAX = 256 * 1024 };
 #define DEFERRAL_MAX_MS (INT64_C(3650) * 24 * 3600 * 1000)
 
 static const struct member {
@@ -179,6 +180,15 @@ static bool check_deferral(struct ua_form *f)
     if (json_integer_value(until) - f->now_ms > DEFERRAL_MAX_MS)
         return refuse(f, field, "at most ten years from now");
     return true;
+}
+
+json_t *ua_form_split(struct slice body, struct slice *octets)
+{
+    const uint8_t *end = slice_find(slice_sub(body, 0, FORM_LINE_MAX), SLICE_LIT("\n"));
+    const size_t len = end ? (size_t)(end - body.p) : 0;
+
+    *octets = slice_from(body, len + 1);
+    return json_loadb((const char *)body.p, len, JSON_REJECT_DUPLICATES, NULL);
 }
 
 bool ua_form_read(struct ua_form *f)

@@ -26,6 +26,8 @@ struct ua_form {
     char delivered[MTS_UTCTIME_LEN + 1];
 };
 
+/* The first line of a body as JSON, and the octets after it. NULL: it has no such line. */
+json_t *ua_form_split(struct slice body, struct slice *octets);
 /* False: field and why tell what is wrong. */
 bool ua_form_read(struct ua_form *form);
 /* The number of submissions: one for to and cc, if there are any, and one for each blind copy. */

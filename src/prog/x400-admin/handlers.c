@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All that x400-admin answers. The first row that fits counts. */
 #include "prog/x400-admin/live.h"
+#include "prog/x400-admin/mail.h"
 #include "prog/x400-admin/page.h"
 #include "prog/x400-admin/relay.h"
 #include "prog/x400-admin/signin.h"
@@ -15,6 +16,11 @@ static const struct handler handlers[] = {
     {"DELETE", "/sessions/", API_VIEW, FORM_MAX, signin_end_other},
     {"POST", "/password", API_VIEW, FORM_MAX, signin_set_password},
     {"GET", "/live", API_VIEW, 0, live_follow},
+    {"GET", "/decode/tree", API_CONTENTS, 0, decode_tree},
+    {"GET", "/decode/reading", API_CONTENTS, 0, decode_reading},
+    {"GET", "/decode/part", API_CONTENTS, 0, decode_part},
+    {"GET", "/decode/subjects", API_CONTENTS, 0, decode_subjects},
+    {"POST", "/compose", API_OPERATE, COMPOSE_BODY_MAX, compose_and_submit},
     {NULL, "/api/", API_VIEW, UINT64_MAX, relay_end, relay_begin, relay_take},
     {"GET", "/peers/", API_VIEW, 0, relay_to_peer},
     {"GET", "/", 0, 0, page_serve},

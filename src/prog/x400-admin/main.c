@@ -6,7 +6,9 @@
 #include "prog/x400-admin/first_account.h"
 #include "prog/x400-admin/listen.h"
 #include "prog/x400-admin/roster.h"
+#include "prog/x400-admin/sandbox.h"
 #include "prog/x400-admin/state.h"
+#include "prog/x400-admin/task.h"
 #include "prog/x400-admin/tls.h"
 #include "prog/x400-admin/watch.h"
 
@@ -108,6 +110,8 @@ static int serve(struct console *c)
     sigset_t signals;
     int error;
 
+    if (!sandbox_start(task_serve))
+        return console_fail(X4_ENOMEM, "cannot start a process");
     block_signals(&signals);
     error = console_open(c, false);
     if (error)

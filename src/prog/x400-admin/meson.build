@@ -3,12 +3,16 @@ console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
   '-DDEFAULT_PAGE="@0@"'.format(get_option('prefix') / get_option('datadir') / 'x400d/page')]
 console_deps = [dep_lib_api, dep_lib_conf, dep_lib_io, dep_lib_log,
   dep_crypt, dep_curl, dep_gnutls, dep_microhttpd, dep_threads]
+console_args += dep_seccomp.found() ? ['-DHAVE_SECCOMP'] : []
+console_deps += [dep_lib_ua, dep_seccomp]
+console_mail = ['compose.c', 'decode.c', 'sandbox.c', 'task.c', 'task_serve.c']
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
   ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'clock.c', 'console.c',
    'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'http.c', 'identity.c', 'listen.c',
    'live.c', 'page.c', 'relay.c', 'request.c', 'roster.c', 'routes.c', 'secret.c', 'sessions.c',
    'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c', 'tls.c', 'watch.c'],
+  console_mail,
   c_args: console_args, dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)
 x400_admin = executable('x400-admin', 'main.c', c_args: console_args,

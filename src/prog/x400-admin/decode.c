@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* /decode: octets pass from x400d to a sandbox, and its result to the browser, piece by piece. */
+#include "prog/x400-admin/mail.h"
+
+#include "prog/x400-admin/sandbox.h"
+#include "prog/x400-admin/syntax.h"
+#include "prog/x400-admin/task.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { BEGINNING = 1024 * 1024 /* is decoded of what exceeds TASK_INPUT_MAX */, TEXT_MAX = 4096 };
+
+static bool is_source(const char *path, enum task_kind kind)
+{
+    struct route_match match;
+
+    if (kind == TASK_SUBJECTS)
+        return api_path_fits("/v1/mailboxes{dn}/heads", path, &match);
+    return api_path_fits("/v1/mailboxes{dn}/{id}/content", path, &match) ||
+           api_path_fits("/v1/queue/{id}/content", path, &match) ||
+           api_path_fits("/v1/queue/{id}/envelope", path, &match);
+}
+
+static ssize_t read_result(void *ctx, void *to, size_t max)
+{
+    const ssize_t got = read(*(const int *)ctx, to, max);
+
+    return got > 0 ? got : -1; /* the length is known, so nobody asks beyond the end */
+}
+
+static void end_result(void *ctx)
+{
+    close(*(const int *)ctx);
+    free(ctx);
+}
+
+/* RFC 6266. Escaped here, so that not even a sandbox that was taken over can write a header. */
+static void name_download(struct request *request, const char *name)
+{
+    struct buf value;
+
+    buf_init(&value, TEXT_MAX);
+    buf_text(&value, "attachment; filename*=UTF-8''");
+    syntax_escape(&value, name);
+    reply_header(request, "Content-Disposition",
+                 buf_cstr(&value) ? buf_cstr(&value) : "attachment");
+    buf_free(&value);
+}
+
+/* True: the reply has taken over fd. */
+static bool answer(struct request *request, int fd, bool is_file)
+{
+    struct task_result result;
+    int *kept;
+
+    task_next_result(fd, &result);
+    if (result.error) {
+        task_refuse(request, &result);
+        return false;
+    }
+    kept = malloc(sizeof(*kept));
+    if (!kept) {
+        reply_error(request, 500, "internal", "out of memory");
+        return false;
+    }
+    *kept = fd;
+    reply_stream(request, 200, is_file ? "application/octet-stream" : "application/json",
+                 &(struct reply_stream){(int64_t)result.length, read_result, end_result, kept});
+    if (is_file)
+        name_download(request, result.text);
+    return true;
+}
+
+static void decode(struct request *request, enum task_kind kind, const char *argument,
+                   const char *query)
+{
+    const char *source = request_parameter(request, "of");
+    struct task task;
+    int fd;
+
+    if (!source || !is_source(source, kind)) {
+        reply_error(request, 400, "invalid", "of: not the path of a content in the API");
+        return;
+    }
+    fd = task_open(request);
+    if (fd < 0)
+        return;
+    memset(&task, 0, sizeof(task)); /* its padding leaves the process too */
+    task.kind = kind;
+    snprintf(task.argument, sizeof(task.argument), "%s", argument ? argument : "");
+    if (task_fetch(request, source, query)) {
+        task.length = task_fetched_length(request);
+        sandbox_write(fd, slice_make(&task, sizeof(task)));
+        if (task_feed(request, fd, task.length > TASK_INPUT_MAX ? BEGINNING : TASK_INPUT_MAX) &&
+            answer(request, fd, kind == TASK_PART))
+            return;
+    }
+    close(fd);
+}
+
+void decode_tree(struct request *request)
+{
+    decode(request, TASK_TREE, request_parameter(request, "syntax"), "");
+}
+
+void decode_reading(struct request *request)
+{
+    decode(request, TASK_READING, NULL, "");
+}
+
+void decode_part(struct request *request)
+{
+    decode(request, TASK_PART, request_parameter(request, "path"), "");
+}
+
+void decode_subjects(struct request *request)
+{
+    const char *ids = request_parameter(request, "ids");
+    struct buf query;
+
+    buf_init(&query, TEXT_MAX);
+    buf_text(&query, "?ids=");
+    syntax_escape(&query, ids ? ids : "");
+    decode(request, TASK_SUBJECTS, NULL, buf_cstr(&query) ? buf_cstr(&query) : "");
+    buf_free(&query);
+}
