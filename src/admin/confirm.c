@@ -7,7 +7,8 @@ enum { DELETE_FREELY = 100 };
 
 static bool has_text(const json_t *object, const char *name, const char *text)
 {
-    return slice_eq(slice_str(json_string_value(json_object_get(object, name))), slice_str(text));
+    return slice_eq_nocase(slice_str(json_string_value(json_object_get(object, name))),
+                           slice_str(text));
 }
 
 static bool is_route(const struct request *request, const char *method, const char *path)
@@ -21,8 +22,7 @@ static bool deletes_many(const struct request *request)
     json_t *order =
         json_loadb((const char *)buf_view(&request->body).p, request->body.len, 0, NULL);
     const json_int_t count = json_integer_value(json_object_get(order, "count"));
-    const bool deletes =
-        !json_string_value(json_object_get(order, "action")) || has_text(order, "action", "delete");
+    const bool deletes = has_text(order, "action", "delete");
 
     json_decref(order);
     return deletes && (count < 1 || count > DELETE_FREELY);

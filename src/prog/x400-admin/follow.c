@@ -4,10 +4,7 @@
 #include "prog/x400-admin/call.h"
 #include "prog/x400-admin/console.h"
 #include "prog/x400-admin/feed.h"
-#include "prog/x400-admin/member.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -40,7 +37,6 @@ static void pass_event(struct follower *f, const char *data)
     char *text;
 
     json_object_set_new(event, "seq", json_integer(f->seq));
-    json_object_set_new(event, "id", json_sprintf("%" PRId64, f->seq));
     text = json_dumps(event, JSON_COMPACT);
     if (text)
         feed_add_event(f->console->feed, slice_str(text));
@@ -65,7 +61,7 @@ static void take_lines(struct follower *f, struct buf *text)
 }
 
 /* Always from now on: x400d may have come back with another store, in which the last number means
- * nothing. The page loads its lists anew when the link returns. */
+ * nothing. */
 static void follow(struct follower *f)
 {
     const struct call_params params = {.method = "GET", .target = "/v1/events/stream"};

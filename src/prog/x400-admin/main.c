@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
 #include "base/error.h"
+#include "confine/confine.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/clients.h"
 #include "prog/x400-admin/first_account.h"
@@ -18,9 +19,10 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 enum { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_CONFIG = 78 /* EX_CONFIG */ };
-enum { SAVE_EVERY_S = 60 };
+enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384 };
 
 static const char usage[] =
     "usage: x400-admin [-c FILE] [-t | --first-account NAME | --password NAME]\n"
@@ -85,6 +87,18 @@ static void block_signals(sigset_t *signals)
     pthread_sigmask(SIG_BLOCK, signals, NULL);
 }
 
+static void confine(const struct console *c)
+{
+    char why[256] = "switched off";
+
+    confine_files(OPEN_FILES);
+    confine_memory(false);
+    if (geteuid() == 0)
+        fputs("warning: x400-admin runs as root; see SECURITY in x400-admin(8)\n", stderr);
+    if (!conf_bool(&c->conf.top, "seccomp") || confine_calls("x400-admin", why, sizeof(why)))
+        fprintf(stderr, "warning: system calls are not filtered: %s\n", why);
+}
+
 static void tend_until_stopped(struct console *c, const sigset_t *signals)
 {
     for (unsigned second = 1;; second++) {
@@ -116,6 +130,7 @@ static int serve(struct console *c)
     error = console_open(c, false);
     if (error)
         return error;
+    confine(c);
     state_load(c);
     if (!watch_start(c))
         error = console_fail(X4_ENOMEM, "cannot start a thread");
@@ -131,7 +146,8 @@ static int serve(struct console *c)
     for (size_t i = 0; i < c->conf.listener_count; i++)
         http_stop(servers[i]);
     watch_stop(&c->watch);
-    state_save(c);
+    if (!error)
+        state_save(c);
     return error;
 }
 

@@ -1,7 +1,7 @@
 console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
   '-DDEFAULT_CONFIG="@0@"'.format(get_option('prefix') / get_option('sysconfdir') / 'x400d/admin.yaml'),
   '-DDEFAULT_PAGE="@0@"'.format(get_option('prefix') / get_option('datadir') / 'x400d/page')]
-console_deps = [dep_lib_api, dep_lib_conf, dep_lib_io, dep_lib_log,
+console_deps = [dep_lib_api, dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_log,
   dep_crypt, dep_curl, dep_gnutls, dep_microhttpd, dep_threads]
 console_args += dep_seccomp.found() ? ['-DHAVE_SECCOMP'] : []
 console_deps += [dep_lib_ua, dep_seccomp]

@@ -2,7 +2,6 @@
 #include "prog/x400-admin/relay.h"
 
 #include "prog/x400-admin/admit.h"
-#include "prog/x400-admin/member.h"
 #include "prog/x400-admin/roster.h"
 #include "prog/x400-admin/routes.h"
 #include "prog/x400-admin/syntax.h"

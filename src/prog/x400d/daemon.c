@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "base/heap.h"
-#include "prog/x400d/confine.h"
-#include "prog/x400d/privileges.h"
+#include "confine/confine.h"
+#include "confine/privileges.h"
 #include "prog/x400d/site.h"
 
 #include <errno.h>
@@ -418,7 +418,7 @@ static void confine(struct daemon *d)
         tell_less(d, "user", "runs as root");
     if (conf_bool(&d->node, "core-dumps"))
         tell_less(d, "core-dumps", "core files will contain passwords and messages");
-    if (conf_enum(&d->node, "seccomp") == CONF_OFF || confine_calls(text, sizeof(text)))
+    if (conf_enum(&d->node, "seccomp") == CONF_OFF || confine_calls("x400d", text, sizeof(text)))
         tell_less(d, "seccomp", text);
 }
 

@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/heap.h"
-#include "prog/x400d/confine.h"
+#include "confine/confine.h"
 
 #include <fcntl.h>
 #include <getopt.h>

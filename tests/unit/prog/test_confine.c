@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/error.h"
-#include "prog/x400d/confine.h"
+#include "confine/confine.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -196,7 +196,7 @@ static _Noreturn void be_child(const struct act *act, int err)
 
     dup2(err, STDERR_FILENO);
     confine_memory(false);
-    if (confine_calls(text, sizeof(text)) != X4_OK) {
+    if (confine_calls("x400d", text, sizeof(text)) != X4_OK) {
         dprintf(STDERR_FILENO, "%s\n", text);
         _exit(NOT_CONFINED);
     }

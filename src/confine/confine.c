@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400d/confine.h"
+#include "confine/confine.h"
 
 #include <sys/prctl.h>
 #include <sys/resource.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The system calls of the daemon, by what they serve. ALLOW: with any arguments. FATAL: nothing in
- * the daemon makes it, nor may a library on its behalf; what is in neither list fails with EPERM.
+/* The system calls of both daemons, by what they serve. ALLOW: with any arguments. FATAL: nothing
+ * in them makes it, nor may a library on its behalf; what is in neither list fails with EPERM.
  * The list is what the system tests were seen to use, and what the same functions of libc use on
  * other machines. Some with restricted arguments are in confine.c. */
 
@@ -22,7 +22,7 @@ ALLOW(brk) ALLOW(munmap) ALLOW(mremap) ALLOW(madvise) ALLOW(membarrier)
 ALLOW(futex) ALLOW(set_robust_list) ALLOW(rseq) ALLOW(set_tid_address)
 ALLOW(sched_yield) ALLOW(sched_getaffinity) ALLOW(gettid) ALLOW(exit) ALLOW(exit_group)
 ALLOW(rt_sigaction) ALLOW(rt_sigprocmask) ALLOW(rt_sigreturn) ALLOW(sigaltstack)
-ALLOW(restart_syscall)
+ALLOW(restart_syscall) ALLOW(rt_sigtimedwait)
 
 /* the network, the control socket, the resolver, the journal */
 ALLOW(connect) ALLOW(bind) ALLOW(listen) ALLOW(accept) ALLOW(accept4) ALLOW(shutdown)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400d/privileges.h"
+#include "confine/privileges.h"
 
 #include "base/error.h"
 

@@ -14,8 +14,8 @@ void confine_memory(bool shown);
 /* Raises the soft limit of open files toward wanted, as far as the hard limit lets it. */
 void confine_files(unsigned long wanted);
 
-/* Only the system calls of an MTA (confine_calls.inc). Others fail with EPERM; one that only an
- * intruder makes, such as execve(2), is not made: a line on stderr names it, and SIGSYS ends the
+/* Only the system calls of our daemons (confine_calls.inc). Others fail with EPERM; one that only
+ * an intruder makes, such as execve(2), is not made: a line on stderr names it, and SIGSYS ends the
  * process. X4_OK; X4_EUNSUPP: built without libseccomp; X4_EDENIED: the kernel refuses, text says
  * why. */
-int confine_calls(char *text, size_t size);
+int confine_calls(const char *program, char *text, size_t size);

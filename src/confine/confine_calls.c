@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The filter of system calls, by libseccomp. */
 #include "base/error.h"
-#include "prog/x400d/confine.h"
+#include "confine/confine.h"
 
 #include <errno.h>
 #include <sched.h>
@@ -17,6 +17,8 @@
 #include <unistd.h>
 
 /* ---- the end of an intruder ------------------------------------------------------------------ */
+
+static char head[64]; /* of the last line */
 
 static size_t put_number(char *at, unsigned number)
 {
@@ -35,10 +37,9 @@ static size_t put_number(char *at, unsigned number)
  * is unblocked then, and has its default action. */
 static void forbidden(int signum, siginfo_t *info, void *context)
 {
-    static const char head[] = "x400d: killed: forbidden system call ";
     static const char tail[] = " (scmp_sys_resolver shows its name)\n";
     char line[sizeof(head) + sizeof(tail) + 16];
-    size_t n = sizeof(head) - 1;
+    size_t n = strlen(head);
     const struct sigaction fallback = {.sa_handler = SIG_DFL};
     ssize_t written;
 
@@ -70,7 +71,7 @@ struct rule {
 #define ALLOW(name) {SCMP_SYS(name), SCMP_ACT_ALLOW},
 #define FATAL(name) {SCMP_SYS(name), SCMP_ACT_TRAP},
 static const struct rule rules[] = {
-#include "prog/x400d/confine_calls.inc"
+#include "confine/confine_calls.inc"
 };
 #undef ALLOW
 #undef FATAL
@@ -101,6 +102,7 @@ static void add_sockets(struct filter *f)
 
     for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
         add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(socket), SCMP_A0(SCMP_CMP_EQ, families[i]));
+    add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(socketpair), SCMP_A0(SCMP_CMP_EQ, AF_UNIX));
 }
 
 /* Of terminals only what stdio asks: nothing is typed into the terminal of who started us. */
@@ -148,7 +150,7 @@ static void add_restricted(struct filter *f)
     add_when(f, SCMP_ACT_ALLOW, SCMP_SYS(prlimit64), SCMP_A2(SCMP_CMP_EQ, 0));
 }
 
-int confine_calls(char *text, size_t size)
+int confine_calls(const char *program, char *text, size_t size)
 {
     struct filter f = {.context = seccomp_init(SCMP_ACT_ERRNO(EPERM))};
 
@@ -156,6 +158,7 @@ int confine_calls(char *text, size_t size)
         snprintf(text, size, "out of memory");
         return X4_ENOMEM;
     }
+    snprintf(head, sizeof(head), "%s: killed: forbidden system call ", program);
     f.error = seccomp_attr_set(f.context, SCMP_FLTATR_CTL_TSYNC, 1);
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
         add(&f, rules[i].action, rules[i].call, 0, NULL);
