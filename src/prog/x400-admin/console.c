@@ -109,12 +109,24 @@ static int make_parts(struct console *c)
     return console_fail(X4_ENOMEM, "out of memory");
 }
 
+static int test_files(struct console *c)
+{
+    for (size_t i = 0; i <= c->conf.peer_count; i++) {
+        const char *file = i ? conf_str(&c->conf.peers[i - 1], "certificate")
+                             : conf_str(&c->conf.top, "client-ca");
+
+        if (file && access(file, R_OK))
+            return console_fail(X4_ECONFIG, "%s: %s", file, strerror(errno));
+    }
+    return conf_str(&c->conf.top, "certificate") ? tls_open(c) : X4_OK;
+}
+
 int console_open(struct console *c, bool only_test)
 {
     int error = read_proxy_secret(c);
 
     if (error || only_test)
-        return error || !conf_str(&c->conf.top, "certificate") ? error : tls_open(c);
+        return error ? error : test_files(c);
     if ((mkdir(c->state, 0700) && errno != EEXIST) || access(c->state, W_OK | X_OK))
         return console_fail(X4_ECONFIG, "state %s: %s", c->state, strerror(errno));
     error = audit_open(c);

@@ -6,3 +6,5 @@ test('x400load', executable('test_x400load', 'test_x400load.c',
     dependencies: [dep_lib_x400load, dep_cmocka]), suite: 'unit', timeout: 60)
 test('wipe', executable('test_wipe', 'test_wipe.c', link_args: '-Wl,--wrap=free',
     dependencies: [dep_lib_base, dep_cmocka]), suite: 'unit')
+test('console', executable('test_console', 'test_console.c',
+    dependencies: [dep_lib_console, dep_cmocka]), suite: 'unit')
