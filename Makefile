@@ -6,7 +6,7 @@ PREFIX ?= /usr/local
 FUZZ_SECONDS ?= 20
 # What is installed: tests need not be built for that.
 program = src/prog/$(1)/$(1)
-PROGRAMS = $(foreach name,x400d x400ctl x400dump x400load,$(call program,$(name)))
+PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
 # Files for "make lint"; none: all. With LINTED=yes "make test" also reads what has changed.
@@ -21,10 +21,11 @@ MESON_ASAN = -Db_sanitize=address,undefined -Db_lundef=false -Dwerror=false
 # The tests also count which lines they run.
 MESON_TESTED = $(MESON_ASAN) -Db_coverage=true
 
-.PHONY: help build demo test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build demo demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message and its delivery report"
+	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
 	@echo "make test     build and run every test"
 	@echo "make build    build into build/"
 	@echo "make asan     unit, scenario, interop and fuzz-replay tests under ASan and UBSan"
@@ -51,6 +52,9 @@ demo:
 	tools/setup build
 	ninja -C build $(call program,x400d) $(call program,x400ctl)
 	examples/demo/run build
+
+demo-web: build
+	examples/demo/web build
 
 test:
 	tools/deps build test $(if $(LINTED),lint)

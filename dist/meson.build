@@ -4,17 +4,21 @@ paths = configuration_data({
   'sbindir': prefix / get_option('sbindir'),
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
-configure_file(input: 'x400d.service.in', output: 'x400d.service', configuration: paths,
-  install: true, install_dir: prefix / 'lib/systemd/system')
+foreach unit : ['x400d.service', 'x400-admin.service']
+  configure_file(input: unit + '.in', output: unit, configuration: paths,
+    install: true, install_dir: prefix / 'lib/systemd/system')
+endforeach
 install_data('x400d.sysusers', rename: 'x400d.conf', install_dir: prefix / 'lib/sysusers.d')
 install_data('x400d.tmpfiles', rename: 'x400d.conf', install_dir: prefix / 'lib/tmpfiles.d')
 install_data('x400d.logrotate', rename: 'x400d',
   install_dir: get_option('sysconfdir') / 'logrotate.d', install_mode: 'rw-r--r--')
 install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/cluster-site.yaml',
+  '../examples/admin.yaml',
   install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
-install_data('../examples/demo/run', install_mode: 'rwxr-xr-x',
+install_data('../examples/demo/run', '../examples/demo/web', install_mode: 'rwxr-xr-x',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
 install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',
+  '../examples/demo/berne.yaml', '../examples/demo/common.sh',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
 install_data('x400ctl.bash', rename: 'x400ctl',
   install_dir: prefix / get_option('datadir') / 'bash-completion/completions')

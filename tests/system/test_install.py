@@ -7,32 +7,41 @@ import re
 import shutil
 import stat
 import subprocess
+import types
 import xml.etree.ElementTree
 
 import pytest
 
+from harness.console import Client
 from harness.mta import BUILD, HANGS, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM, DATA = 0o755, 0o644
 EXAMPLES = 'share/doc/x400d/examples'
 MANUALS = ('man1/x400ctl.1', 'man1/x400dump.1', 'man1/x400load.1', 'man5/x400-site.5',
-           'man5/x400d.conf.5', 'man7/ocf_x400d_x400d.7', 'man8/x400d.8')
+           'man5/x400d.conf.5', 'man7/ocf_x400d_x400d.7', 'man8/x400d.8',
+           'man5/x400-admin.conf.5', 'man8/x400-admin.8')
 BELOW_PREFIX = {
     'sbin/x400d': PROGRAM,
+    'sbin/x400-admin': PROGRAM,
     'bin/x400ctl': PROGRAM,
     'bin/x400dump': PROGRAM,
     'bin/x400load': PROGRAM,
     'lib/systemd/system/x400d.service': DATA,
+    'lib/systemd/system/x400-admin.service': DATA,
     'lib/sysusers.d/x400d.conf': DATA,
     'lib/tmpfiles.d/x400d.conf': DATA,
     'share/bash-completion/completions/x400ctl': DATA,
     'share/x400d/demo/run': PROGRAM,
+    'share/x400d/demo/web': PROGRAM,
+    'share/x400d/demo/common.sh': DATA,
+    'share/x400d/demo/berne.yaml': DATA,
     'share/x400d/demo/london.yaml': DATA,
     'share/x400d/demo/paris.yaml': DATA,
-    **{f'{EXAMPLES}/{name}': DATA for name in ('node.yaml', 'site.yaml', 'cluster-site.yaml')},
+    **{f'{EXAMPLES}/{name}': DATA for name in ('node.yaml', 'site.yaml', 'cluster-site.yaml', 'admin.yaml')},
     **{f'share/man/{page}': DATA for page in MANUALS},
 }
+PROGRAMS = [name for name in BELOW_PREFIX if 'bin/' in name]
 
 
 def run(*command, **options):
@@ -104,7 +113,7 @@ def test_nothing_leads_back_to_the_build(tree):
         assert not re.search(rb'@[a-z]+@', octets), path
 
 
-@pytest.mark.parametrize('program', ['sbin/x400d', 'bin/x400ctl', 'bin/x400dump', 'bin/x400load'])
+@pytest.mark.parametrize('program', PROGRAMS)
 def test_programs_run(tree, program):
     name = pathlib.Path(program).name
     version = run('meson', 'introspect', '--projectinfo', BUILD)
@@ -206,6 +215,24 @@ def test_demo_runs_with_the_installed_programs(tree):
     assert 'Done: the message went over, the report came back' in done.stdout
 
 
+def test_web_demo_runs_with_the_installed_programs(tree, tmp_path_factory):
+    path = ':'.join([str(tree.path('sbin')), str(tree.path('bin')), os.environ['PATH']])
+    scratch = tmp_path_factory.mktemp('web')
+    with subprocess.Popen([tree.path('share/x400d/demo/web')], stdout=subprocess.PIPE, text=True,
+                          env={**os.environ, 'PATH': path, 'TMPDIR': str(scratch)}) as demo:
+        try:
+            _, url, _, name, _, password = ''.join(demo.stdout.readline() for _ in range(4)).split()
+            [certificate] = scratch.glob('*/london-console/certificate.pem')
+            client = Client(types.SimpleNamespace(url=url, port=int(url.split(':')[2]), certificate=certificate))
+            assert client.sign_in(name, password).body['peers'] == ['PARIS', 'BERNE']
+            wait_for(lambda: 'password differs' in str(client.ask('GET', '/peers/BERNE/v1/events').body),
+                     'Berne tells why it refuses')
+            wait_for(lambda: client.get('/session')['flows'] is False, 'London says that mail waits')
+        finally:
+            demo.terminate()
+    assert demo.returncode == 0 and not list(scratch.iterdir())
+
+
 def test_uninstall_leaves_nothing_behind(tree, tmp_path):
     root = shutil.copytree(tree.root, tmp_path / 'root')
     kept = root / 'etc/x400d/site.yaml'
@@ -228,7 +255,7 @@ def test_packages_that_the_programs_need(tree):
     if not shutil.which('dpkg') or not shutil.which('objdump'):
         pytest.skip('dpkg or objdump is not installed')
     needed = set()
-    for program in ('sbin/x400d', 'bin/x400ctl', 'bin/x400dump', 'bin/x400load'):
+    for program in PROGRAMS:
         needed |= set(re.findall(r'NEEDED +(\S+)', run('objdump', '-p', tree.path(program)).stdout))
     owners = {run('dpkg', '-S', f'*/{library}').stdout.split(':')[0] for library in needed}
     assert owners - {'libc6'} == packages('run')

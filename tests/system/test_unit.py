@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 from harness import systemd
-from harness.mta import BUILD, HANGS, X400D, wait_for
+from harness.mta import BUILD, HANGS, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # What x400d does before its own filter is in force.
@@ -27,12 +27,12 @@ def run(*command):
     return subprocess.run(command, capture_output=True, text=True, timeout=HANGS, check=False)
 
 
-@pytest.fixture
-def unit(tmp_path):
-    """The unit file with a daemon that exists."""
-    text = (ROOT / 'dist/x400d.service.in').read_text()
-    text = text.replace('@sbindir@/x400d', str(X400D)).replace('@sysconfdir@', '/etc')
-    path = tmp_path / 'x400d.service'
+@pytest.fixture(params=['x400d', 'x400-admin'])
+def unit(tmp_path, request):
+    """A unit file with a daemon that exists."""
+    text = (ROOT / f'dist/{request.param}.service.in').read_text()
+    text = text.replace('@sbindir@', str(BUILD / 'src/prog' / request.param)).replace('@sysconfdir@', '/etc')
+    path = tmp_path / f'{request.param}.service'
     path.write_text(text)
     return path
 
@@ -76,7 +76,8 @@ def test_unit_lets_the_daemon_do_its_work(unit):
     allowed = allowed_by(unit)
     assert len(own) > 100 and 'read' in allowed
     other_machines = {'fcntl64', 'fstatat64'}
-    assert not (own | AT_START) - allowed - other_machines
+    not_needed = {'capset', 'chown', 'fchown', 'fchownat'} if unit.stem == 'x400-admin' else set()
+    assert not (own | AT_START) - allowed - other_machines - not_needed
     assert 'ptrace' in fatal
     assert not (fatal & allowed) - MAY_STAY
 
@@ -137,6 +138,29 @@ def test_service_runs_and_leaves_its_directory(service):
     assert service.run('x400ctl', 'status').returncode == 0
     assert service.run('systemctl', 'stop', 'x400d').returncode == 0
     assert service.run('stat', '-c', '%U', '/run/x400d').stdout == 'x400d\n'
+
+
+SIGN_IN_AND_ASK = """
+import ssl, urllib.request as u
+tls = ssl.create_default_context(cafile='/var/lib/x400-admin/certificate.pem')
+web = u.build_opener(u.ProxyHandler({}), u.HTTPSHandler(context=tls), u.HTTPCookieProcessor())
+web.addheaders = [('X-X400', '1')]
+web.open('https://localhost:8443/session', b'{"name": "ann", "password": "correct horse"}')
+print(web.open('https://localhost:8443/api/v1/status').read())
+"""
+
+
+def test_console_needs_one_command_and_tells_the_next(service):
+    def journal():
+        return service.run('journalctl', '--no-pager', '-u', 'x400-admin').stdout
+    assert service.run('systemctl', 'enable', '--now', 'x400-admin').returncode == 0
+    wait_for(lambda: 'listening on https://127.0.0.1:8443' in journal(), 'it listens')
+    assert 'x400-admin --first-account NAME' in journal() and 'warning' not in journal()
+    assert service.run('x400-admin', '--first-account', 'ann', text_input='correct horse').returncode == 0
+    done = service.run('python3', '-c', SIGN_IN_AND_ASK)
+    assert '"mta-name":"EX1"' in done.stdout, done.stderr
+    service.run('systemctl', 'stop', 'x400-admin')
+    assert service.property('x400-admin', 'Result') == 'success'
 
 
 def test_configuration_error_is_told_once(service):

@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: Apache-2.0
+# What both demos need: the programs, a scratch directory, and MTAs that end with the script.
+# shellcheck shell=sh disable=SC2034 # the demos use these variables
+if [ $# -gt 0 ]; then
+    build=$(cd "$1" && pwd)
+    x400d=$build/src/prog/x400d/x400d
+    x400ctl=$build/src/prog/x400ctl/x400ctl
+    x400admin=$build/src/prog/x400-admin/x400-admin
+else
+    PATH=$PATH:/usr/local/sbin:/usr/sbin
+    x400d=$(command -v x400d)
+    x400ctl=$(command -v x400ctl)
+    x400admin=x400-admin
+    build=
+fi
+here=$(cd "$(dirname "$0")" && pwd)
+scratch=$(mktemp -d "${TMPDIR:-/tmp}/x400-demo.XXXXXX")
+port=$(shuf -i 20000-29999 -n 1)
+ann="/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"
+bob="/G=Bob/S=Martin/O=Paris/PRMD=BISTRO/ADMD= /C=FR/"
+daemons=
+
+finish() {
+    status=$?
+    for pid in $daemons; do
+        kill "$pid" 2>/dev/null || true
+        wait "$pid" 2>/dev/null || true
+    done
+    if [ $status -ne 0 ]; then
+        echo "The demo failed. What the MTAs said:"
+        tail -n 20 "$scratch"/*/log
+    fi
+    rm -rf "$scratch"
+    exit $status
+}
+trap finish EXIT
+trap 'exit 130' INT TERM
+
+ctl() { # MTA COMMAND...
+    mta=$1
+    shift
+    "$x400ctl" --socket "$scratch/$mta/control" "$@"
+}
+# Runs a command every tenth of a second until it succeeds.
+until_true() {
+    tries=200
+    until "$@" >/dev/null 2>&1; do
+        tries=$((tries - 1))
+        [ $tries -gt 0 ] || return 1
+        sleep 0.1
+    done
+}
+launch() { # MTA [LINE OF THE NODE FILE]
+    mkdir "$scratch/$1"
+    sed "s/@PORT@/$port/" "$here/$1.yaml" >"$scratch/$1/site.yaml"
+    cat >"$scratch/$1/node.yaml" <<END
+node-name: $1
+store: $scratch/$1/store
+socket: $scratch/$1/control
+seed: $scratch/$1/site.yaml
+log: [{to: stderr, level: info}]
+${2:-}
+END
+    "$x400d" -c "$scratch/$1/node.yaml" </dev/null >"$scratch/$1/log" 2>&1 &
+    daemons="$daemons $!"
+    until_true ctl "$1" status
+}
