@@ -163,6 +163,8 @@ bool admin_peer_is_viewer(const struct admin *admin, struct MHD_Connection *conn
 /* Finds out who asks, for reply->user. False, with a reason for the caller: they lack one of these
  * rights. */
 bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_t size);
+/* The same; false after an event and an error reply. */
+bool request_admit(struct request *request, unsigned rights, const char *method, const char *path);
 
 /* ---- reply.c --------------------------------------------------------------------------------- */
 

@@ -104,6 +104,12 @@ struct admin_track_filter {
     unsigned limit; /* at most so many messages, 1..1000 */
 };
 
+struct admin_route_query {
+    const char *address;
+    const char *source; /* DN of the connector that the message comes from, or NULL */
+    int64_t size;       /* octets of its content */
+};
+
 /* Part of a list, in the order of the numbers in it. */
 struct admin_range {
     int64_t after;  /* numbers above this one */
@@ -223,7 +229,7 @@ struct admin_backend {
 
     /* {address, normal-form, candidates: [{connector|mailbox, space, cost, matched, usable,
      * why}], chosen} */
-    void (*route)(void *ctx, const char *address, struct admin_reply *reply);
+    void (*route)(void *ctx, const struct admin_route_query *query, struct admin_reply *reply);
 
     /* Submission. envelope: {originator, recipients: [{address, report: "none"|"non-delivery"|
      * "delivery", ...}], priority: "urgent"|"normal"|"non-urgent", content-type: "p2"|"p22"|
@@ -270,10 +276,11 @@ struct admin_backend {
     int (*events)(void *ctx, const struct admin_event_filter *filter,
                   bool (*each)(void *each_ctx, const struct admin_event *event), void *each_ctx);
 
-    /* A test bind. params: {connector: DN} or {host, port, mode, t-selector, ...}. Finishes with
-     * {ok, steps: [{layer, offered: {...}, answered: {...}, result}], refused: {layer, field,
-     * text}}. */
+    /* A test bind. params: {connector: DN} or {host, port}. Finishes with a Ping. */
     void (*ping)(void *ctx, const json_t *params, struct admin_reply *reply);
+    /* The same for a connector of a directory that is not in force. */
+    void (*ping_draft)(void *ctx, struct directory *draft, const char *dn,
+                       struct admin_reply *reply);
 
     void (*metrics)(void *ctx, struct admin_metrics *out);
 };

@@ -194,10 +194,11 @@ void admin_delete_item(struct request *request)
 
 void admin_get_route(struct request *request)
 {
-    const char *address = needed(request, "address");
+    struct admin_route_query query = {.address = needed(request, "address"),
+                                      .source = request_param(request, "source")};
 
-    if (address)
-        BACKEND(request)->route(CTX(request), address, &request->reply);
+    if (query.address && request_int(request, "size", &query.size, 0, INT64_MAX))
+        BACKEND(request)->route(CTX(request), &query, &request->reply);
 }
 
 typedef void take_json(void *ctx, const json_t *json, struct admin_reply *reply);
@@ -216,11 +217,6 @@ static void pass_object(struct request *request, take_json *fn)
 void admin_post_probe(struct request *request)
 {
     pass_object(request, BACKEND(request)->probe);
-}
-
-void admin_post_ping(struct request *request)
-{
-    pass_object(request, BACKEND(request)->ping);
 }
 
 static void search_track(struct request *request)

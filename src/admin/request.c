@@ -105,14 +105,13 @@ static void refuse_long(struct request *request)
                       request->body.max);
 }
 
-/* False after an error reply. */
-static bool admit_caller(struct request *request, const char *method, const char *path)
+bool request_admit(struct request *request, unsigned rights, const char *method, const char *path)
 {
     const struct admin_params *params = &request->reply.admin->params;
     const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
     char why[2 * ADMIN_USER_MAX];
 
-    if (admin_peer_may(&request->reply, request->route->rights | secrets, why, sizeof(why)))
+    if (admin_peer_may(&request->reply, rights | secrets, why, sizeof(why)))
         return true;
     LOG_EVENT(params->log, params->wall ? params->wall(params->wall_ctx) : 0, EVENT_ADMIN_DENIED,
               EV_STR("user", request->reply.user), EV_STR("method", method), EV_STR("path", path));
@@ -134,8 +133,8 @@ static void begin(struct request *request, const char *method, const char *path)
                            "this path does not allow this method");
     else if (!request->route)
         admin_reply_error(reply, X4_ENOTFOUND, "there is no such path; see /v1/openapi.json");
-    else if (admit_caller(request, method, path) && request->route->body != BODY_SUBMISSION &&
-             is_too_long(request))
+    else if (request_admit(request, request->route->rights, method, path) &&
+             request->route->body != BODY_SUBMISSION && is_too_long(request))
         refuse_long(request);
 }
 

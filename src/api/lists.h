@@ -73,10 +73,14 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("queued", JSON_NUMBER(c->queue->count), ">QUEUED", table_add_member)                         \
     X("queued-octets", JSON_NUMBER(c->queue->octets), NULL, NULL)                                  \
     X("ready", JSON_NUMBER(c->queue->ready_count), NULL, NULL)                                     \
+    X("held", JSON_NUMBER(c->queue->held_count), NULL, NULL)                                       \
     X("oldest-ms", JSON_NUMBER(mta_queue_oldest(c->queue)), "=OLDEST", table_add_time)             \
     X("next-open-ms", JSON_NUMBER(next_open(c)), "=NEXT OPEN", table_add_time)                     \
     X("open-attempts", JSON_NUMBER(c->open_attempts), NULL, NULL)                                  \
     X("last-error", json_string(c->last_error), "+LAST ERROR", table_add_member)                   \
+    X("failure", json_incref(c->failure), NULL, NULL)                                              \
+    X("failing-since-ms", c->failure ? JSON_NUMBER(c->failing_since) : NULL, NULL, NULL)           \
+    X("pause", x400_is_paused(c) ? json_incref(c->pause.json) : NULL, NULL, NULL)                  \
     X("sent", JSON_NUMBER(c->sent), NULL, NULL)                                                    \
     X("received", JSON_NUMBER(c->received), NULL, NULL)                                            \
     X("refused", JSON_NUMBER(c->refused), NULL, NULL)

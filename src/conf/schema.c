@@ -77,7 +77,16 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
         A("transfer-timeout-normal", INT, 1, 1000000, "2000", "s/KiB", NEXT, f,                    \
           "Time allowed for each KiB of a normal message", .label = "Normal messages"),            \
         A("transfer-timeout-non-urgent", INT, 1, 1000000, "3000", "s/KiB", NEXT, f,                \
-          "Time allowed for each KiB of a non-urgent message", .label = "Non-urgent messages")
+          "Time allowed for each KiB of a non-urgent message", .label = "Non-urgent messages"),    \
+        A("late-urgent", INT, 0, AGE_MAX, "5", "min", LIVE, f,                                     \
+          "Age at which a queued urgent message, report or probe needs attention; 0 = never",      \
+          .group = "Late after", .label = "Urgent messages"),                                      \
+        A("late-normal", INT, 0, AGE_MAX, "30", "min", LIVE, f,                                    \
+          "Age at which a queued normal message needs attention; 0 = never",                       \
+          .label = "Normal messages"),                                                             \
+        A("late-non-urgent", INT, 0, AGE_MAX, "240", "min", LIVE, f,                               \
+          "Age at which a queued non-urgent message needs attention; 0 = never",                   \
+          .label = "Non-urgent messages")
 
 #define NOTE                                                                                       \
     A("note", TEXT, 0, 1024, NULL, "", LIVE, 0, "Free text for the people who run the MTA",        \
@@ -176,6 +185,8 @@ static const struct conf_attribute server_attributes[] = {
       "Free space below which new messages are refused"),
     A("queue-alarm", INT, 0, MESSAGES_MAX, "1000", "messages", LIVE, 0,
       "Queue length that is reported as a backlog; 0 = never"),
+    A("held-alarm", INT, 0, AGE_MAX, "60", "min", LIVE, 0,
+      "Age at which a held message needs attention; 0 = never"),
     A("open-timeout", INT, 1, 3600, "60", "s", NEXT, 0,
       "How long opening an association may take, from the TCP connection to the bind",
       .page = "Timers"),

@@ -6,6 +6,9 @@
 #include "control/alerts.h"
 #include "control/overdue.h"
 #include "control/revision.h"
+#include "control/attention.h"
+#include "control/census.h"
+#include "control/series.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -116,79 +119,6 @@ int control_put_entries(struct store_txn *txn, const struct directory *d)
     return error;
 }
 
-/* ---- connectors ------------------------------------------------------------------------------ */
-
-/* NULL: the connector belongs to another server. */
-static json_t *connector_json(struct control *c, const struct conf_object *o)
-{
-    return x400_connectors(c->p.x400, o->dn);
-}
-
-static void connectors(void *ctx, const char *dn, struct admin_reply *reply)
-{
-    struct control *c = ctx;
-    json_t *body;
-
-    if (!dn) {
-        control_list_objects(c, CONF_CONNECTOR, connector_json, reply);
-        return;
-    }
-    body = x400_connectors(c->p.x400, dn);
-    if (body)
-        admin_reply_json(reply, body);
-    else
-        admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
-}
-
-static void connector_do(void *ctx, const char *dn, enum admin_connector_action action,
-                         struct admin_reply *reply)
-{
-    struct control *c = ctx;
-    bool open = action == ADMIN_CONNECTOR_OPEN;
-    int error = open ? x400_open_now(c->p.x400, dn) : x400_close_all(c->p.x400, dn);
-
-    if (error) {
-        admin_reply_error(reply, error,
-                          error == X4_ENOTFOUND ? "%s: no such connector of this server"
-                          : error == X4_EBUSY
-                              ? "%s: its limit of associations is reached"
-                              : "%s: disabled, or its schedule does not allow it now",
-                          dn);
-        return;
-    }
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONNECTOR_STATE, EV_STR("connector", dn),
-              EV_STR("action", open ? "opened" : "closed"),
-              EV_STR("user", admin_reply_user(reply)));
-    admin_reply_json(
-        reply, json_pack("{s:s, s:s}", "connector", dn, "action", open ? "opening" : "closing"));
-}
-
-static void associations(void *ctx, struct admin_reply *reply)
-{
-    admin_reply_json(reply, x400_associations(((struct control *)ctx)->p.x400));
-}
-
-static void ping_done(void *ctx, json_t *result)
-{
-    admin_reply_json(ctx, result);
-}
-
-static void ping(void *ctx, const json_t *params, struct admin_reply *reply)
-{
-    struct control *c = ctx;
-    const char *dn = json_string_value(json_object_get(params, "connector"));
-    int error = x400_ping(c->p.x400, params, ping_done, reply);
-
-    if (error == X4_ENOTFOUND && dn)
-        admin_reply_error(reply, error, "%s: no such connector of this server", dn);
-    else if (error == X4_ENOTFOUND)
-        admin_reply_error(reply, error, "there is no connector whose MTA names the test could use");
-    else if (error == X4_EINVAL)
-        admin_reply_error(reply, error, "host must be a name or an address, and port 1 to 65535");
-    else if (error)
-        admin_reply_error(reply, error, "%s", x4_strerror(error));
-}
-
 /* ---- the whole ------------------------------------------------------------------------------- */
 
 struct control *control_new(const struct control_params *params)
@@ -210,7 +140,24 @@ struct control *control_new(const struct control_params *params)
         free(c);
         return NULL;
     }
+    c->census = census_new(params->mta);
+    if (!c->census)
+        control_free(&c);
     return c;
+}
+
+int control_watch(struct control *c)
+{
+    c->attention = attention_new(c);
+    c->series = series_new(c->p.mta);
+    census_refresh(c->census);
+    return c->attention && c->series ? x400_load_pauses(c->p.x400) : X4_ENOMEM;
+}
+
+void control_save_series(struct control *c)
+{
+    if (c->series)
+        series_flush(c->series);
 }
 
 void control_free(struct control **handle)
@@ -226,6 +173,9 @@ void control_free(struct control **handle)
     control_alerts_free(c);
     control_overdue_free(c);
     mta_io(c->p.mta)->ops->timer_free(&c->event_timer);
+    attention_free(&c->attention);
+    series_free(&c->series);
+    census_free(&c->census);
     free(c);
 }
 
@@ -246,9 +196,9 @@ const struct admin_backend control_backend = {
     .prepare = control_prepare,
     .change = control_change,
     .difference = control_difference,
-    .connectors = connectors,
-    .connector_do = connector_do,
-    .associations = associations,
+    .connectors = control_connectors,
+    .connector_do = control_connector_do,
+    .associations = control_associations,
     .queue = control_queue,
     .queue_show = control_queue_show,
     .queue_do = control_queue_do,
@@ -268,7 +218,8 @@ const struct admin_backend control_backend = {
     .track = control_track,
     .track_search = control_track_search,
     .events = control_events,
-    .ping = ping,
+    .ping = control_ping,
+    .ping_draft = control_ping_draft,
     .metrics = control_metrics,
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) .name = control_##name,

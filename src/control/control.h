@@ -23,6 +23,11 @@ void control_describe(const struct control *control, char *text, size_t size);
 
 /* NULL: out of memory, or the store cannot be read. */
 struct control *control_new(const struct control_params *params);
+/* After mta_load(), before the first request: restores pauses, and begins to record series and to
+ * look for what needs attention. */
+int control_watch(struct control *control);
+/* At the stop, while connectors and store are still there. */
+void control_save_series(struct control *control);
 void control_free(struct control **control);
 extern const struct admin_backend control_backend; /* its ctx is the struct control */
 

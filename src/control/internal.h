@@ -15,6 +15,9 @@ enum { CONTROL_NAMES_AT_ONCE = 512 }; /* recipients read in one portion */
 
 struct control {
     struct control_params p;
+    struct census *census;
+    struct attention *attention; /* these two from control_watch() on */
+    struct series *series;
     struct admin *admin;
     struct store_txn *events; /* collected, and committed together by the timer */
     struct io_timer *event_timer;
@@ -103,7 +106,14 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
 void control_queue(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
 void control_queue_show(void *ctx, int64_t item, struct admin_reply *reply);
 void control_queue_do(void *ctx, const struct admin_queue_order *order, struct admin_reply *reply);
-void control_route(void *ctx, const char *address, struct admin_reply *reply);
+void control_connectors(void *ctx, const char *dn, struct admin_reply *reply);
+void control_connector_do(void *ctx, const char *dn, enum admin_connector_action action,
+                          struct admin_reply *reply);
+void control_associations(void *ctx, struct admin_reply *reply);
+void control_ping(void *ctx, const json_t *params, struct admin_reply *reply);
+void control_ping_draft(void *ctx, struct directory *draft, const char *dn,
+                        struct admin_reply *reply);
+void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply);
 void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply *reply);
 int control_submit_data(void *ctx, void *submission, struct slice octets);
 void control_submit_end(void *ctx, void *submission, struct admin_reply *reply);

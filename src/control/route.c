@@ -12,41 +12,46 @@ static json_t *explained_json(const struct mta_route_explained *e)
     for (size_t i = 0; i < e->count; i++) {
         const struct mta_candidate *c = &e->candidate[i];
 
-        json_array_append_new(list, json_pack("{s:s, s:s, s:i, s:b, s:b, s:s}", "connector",
-                                              c->connector, "space", c->space ? c->space : "",
-                                              "cost", c->cost, "matched", c->usable, "usable",
-                                              c->usable, "why", c->why ? c->why : ""));
+        json_array_append_new(list,
+                              json_pack("{s:s, s:s, s:i, s:b, s:b, s:s*, s:s, s:s*}", "connector",
+                                        c->connector, "space", c->space ? c->space : "", "cost",
+                                        c->cost, "matched", c->matched, "usable", c->usable,
+                                        "attribute", *c->attribute ? c->attribute : NULL, "why",
+                                        c->why ? c->why : "", "passed-over", c->passed_over));
     }
     return list;
 }
 
-void control_route(void *ctx, const char *address, struct admin_reply *reply)
+static bool is_connector(struct mta *mta, const char *dn)
 {
-    struct mta_route_explained e;
+    const struct conf_object *o = directory_find(mta_directory(mta), dn);
+
+    return o && o->class_->id == CONF_CONNECTOR;
+}
+
+void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
+{
     struct or_address parsed;
+    const struct mta_route_question question = {&parsed, query->source, (uint64_t)query->size};
+    struct mta_route_explained e;
     struct arena arena;
     struct buf why;
-    json_t *body;
 
     arena_init(&arena, CONTROL_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
-    if (or_address_check(slice_str(address), &arena, &parsed, &why)) {
+    if (or_address_check(slice_str(query->address), &arena, &parsed, &why))
         admin_reply_error(reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(&why)));
-    } else if (mta_route_explain(control_mta(ctx), &parsed, &arena, &e)) {
+    else if (query->source && !is_connector(control_mta(ctx), query->source))
+        admin_reply_error(reply, X4_ENOTFOUND, "source: there is no connector %s", query->source);
+    else if (mta_route_explain(control_mta(ctx), &question, &arena, &e))
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
-    } else {
-        body = json_pack("{s:s, s:o, s:o}", "address", address, "normal-form",
-                         control_address(&parsed), "candidates", explained_json(&e));
-        if (e.mailbox)
-            json_object_set_new(body, "chosen", json_string(e.mailbox));
-        else
-            json_object_set_new(body, "chosen",
-                                e.chosen >= 0 ? json_string(e.candidate[e.chosen].connector)
-                                              : json_null());
-        if (e.mailbox)
-            json_object_set_new(body, "mailbox", json_string(e.mailbox));
-        admin_reply_json(reply, body);
-    }
+    else
+        admin_reply_json(reply,
+                         json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*}", "address", query->address,
+                                   "normal-form", control_address(&parsed), "candidates",
+                                   explained_json(&e), "chosen",
+                                   e.chosen >= 0 ? e.candidate[e.chosen].connector : e.mailbox,
+                                   "mailbox", e.mailbox, "no-route", e.no_route));
     buf_free(&why);
     arena_free(&arena);
 }

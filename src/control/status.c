@@ -3,7 +3,10 @@
 #include "control/alerts.h"
 #include "control/internal.h"
 
+#include "control/census.h"
+
 #include <stdio.h>
+#include <time.h>
 
 enum { SECOND_MS = 1000, MIB = 1024 * 1024 };
 
@@ -63,13 +66,47 @@ void control_describe(const struct control *c, char *text, size_t size)
     json_decref(list);
 }
 
+static json_t *zone_json(int64_t now_ms)
+{
+    const time_t now = (time_t)(now_ms / SECOND_MS);
+    struct tm local = {.tm_zone = "UTC"};
+
+    localtime_r(&now, &local);
+    return json_pack("{s:s, s:i}", "name", local.tm_zone, "offset-s", (int)local.tm_gmtoff);
+}
+
+static void add_machine(const struct control *c, json_t *body)
+{
+    const struct conf_object *server = mta_server(c->p.mta);
+    const int64_t now = mta_wall(c->p.mta);
+
+    json_object_update_new(
+        body, json_pack("{s:s, s:I, s:o, s:{s:I, s:I}}", "server", server->dn, "now-ms",
+                        (json_int_t)now, "zone", zone_json(now), "disk", "free-mib",
+                        (json_int_t)(store_free_space(control_store(c)) / MIB), "limit-mib",
+                        (json_int_t)conf_int(server, "minimum-free-disk")));
+}
+
+static void add_census(const struct control *c, json_t *body)
+{
+    const struct mta_census *total = census_total(c->census);
+
+    census_refresh(c->census);
+    json_object_update_new(
+        body,
+        json_pack("{s:I, s:I, s:I, s:o}", "quarantine", (json_int_t)mta_quarantine_count(c->p.mta),
+                  "dead-letters", (json_int_t)census_dead_letters(c->census), "expiring",
+                  (json_int_t)total->expiring, "priorities", census_json(total)));
+    if (census_time(c->census))
+        json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
+}
+
 void control_status(void *ctx, struct admin_reply *reply)
 {
     struct control *c = ctx;
     struct mta *mta = c->p.mta;
     const struct mta_counters *n = mta_counters(mta);
     json_int_t queued = 0, held = 0, waiting = 0;
-    json_t *associations = x400_associations(c->p.x400);
     json_t *body =
         json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
                   conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
@@ -85,7 +122,7 @@ void control_status(void *ctx, struct admin_reply *reply)
         {"started-ms", c->p.started_ms},
         {"uptime-s", (mta_wall(mta) - c->p.started_ms) / SECOND_MS},
         {"store-pending", (json_int_t)store_pending(control_store(c))},
-        {"associations", (json_int_t)json_array_size(associations)},
+        {"associations", x400_association_count(c->p.x400)},
         {"queued", queued},
         {"held", held},
         {"deferred", waiting},
@@ -100,9 +137,24 @@ void control_status(void *ctx, struct admin_reply *reply)
     };
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         json_object_set_new(body, numbers[i].name, json_integer(numbers[i].value));
-    json_decref(associations);
     json_object_set_new(body, "unacknowledged", control_unacknowledged(c));
+    add_census(c, body);
+    add_machine(c, body);
     admin_reply_json(reply, body);
+}
+
+/* x400d does not run without the lock of the store, so whoever answers has had it since its start.
+ */
+void control_cluster(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+
+    (void)query;
+    admin_reply_json(reply, json_pack("{s:s, s:s, s:s, s:{s:s, s:s, s:I}, s:o}", "node", c->p.node,
+                                      "mta-name", conf_str(mta_server(c->p.mta), "mta-name"),
+                                      "version", c->p.version, "store", "path", c->p.store_path,
+                                      "owner", c->p.node, "since-ms", (json_int_t)c->p.started_ms,
+                                      "addresses", x400_addresses(c->p.x400)));
 }
 
 static void call_metrics(struct control *c, struct admin_metrics *out)

@@ -284,6 +284,12 @@ EVENT(QUEUE_REORDERED, 20173, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: queued for {connector} as {priority} by {user}", "")
 EVENT(CONFIG_REVERTED, 20180, INFO, CONFIG,
       "revision {reverted} of the configuration taken back by {user} in revision {revision}", "")
+EVENT(ATTENTION, 20190, INFO, ADMIN,
+      "needs attention ({level}): {matter}: {detail}", "")
+EVENT(ATTENTION_SOLVED, 20191, INFO, ADMIN,
+      "solved after {seconds} s: {matter}", "")
+EVENT(ATTENTION_NOTED, 20192, INFO, ADMIN,
+      "{user} {action}: {matter} (comment: {comment})", "")
 EVENT(ACKNOWLEDGED, 20200, INFO, ADMIN,
       "events {events} acknowledged by {user}: {comment}", "")
 EVENT(ALERT_SILENCED, 20201, INFO, ADMIN,

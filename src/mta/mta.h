@@ -133,6 +133,7 @@ struct mta_walk {
 bool mta_walk_step(const struct mta *mta, struct mta_walk *walk);
 /* Items in all queues. */
 size_t mta_item_count(const struct mta *mta);
+size_t mta_quarantine_count(const struct mta *mta);
 /* A connector starts to serve its queue, or stops (ops NULL). */
 void mta_serve(struct mta_queue *queue, const struct mta_queue_ops *ops, void *ctx);
 
@@ -183,18 +184,26 @@ struct mta_candidate {
     const char *connector; /* DN */
     const char *space;     /* the matching address space */
     int cost;
-    bool usable;
-    const char *why; /* text */
+    bool matched, usable;
+    const char *attribute;   /* that decided about the match; "": none */
+    const char *why;         /* text */
+    const char *passed_over; /* why a usable one is not chosen; else NULL */
 };
 enum { MTA_CANDIDATES = 64 };
 struct mta_route_explained {
     const char *mailbox; /* DN, if the recipient is local */
     struct mta_candidate candidate[MTA_CANDIDATES];
     size_t count;
-    int chosen; /* index, -1: none */
+    int chosen;           /* index, -1: none */
+    const char *no_route; /* why there is neither mailbox nor connector; else NULL */
 };
-int mta_route_explain(struct mta *mta, const struct or_address *address, struct arena *arena,
-                      struct mta_route_explained *out);
+struct mta_route_question {
+    const struct or_address *to;
+    const char *from; /* DN of the connector that the message comes from, or NULL */
+    uint64_t content_len;
+};
+int mta_route_explain(struct mta *mta, const struct mta_route_question *question,
+                      struct arena *arena, struct mta_route_explained *out);
 
 /* ---- submission ------------------------------------------------------------------------------ */
 

@@ -59,6 +59,7 @@ enum mta_rank mta_rank_of(enum store_kind kind, int priority);
 /* When does a connector send? */
 enum mta_activation {
     MTA_ACTIVE,      /* now */
+    MTA_PAUSED,      /* after a pause */
     MTA_LATER,       /* at other times of the week */
     MTA_WHEN_CALLED, /* when the peer has opened an association */
     MTA_NEVER,       /* only after an operator has changed something */
@@ -92,6 +93,19 @@ struct mta_rerouting {
     char why[256];
 };
 
+/* What only a look at every item can tell. control/census.c counts it. */
+struct mta_census {
+    struct {
+        size_t count, late;
+        int64_t oldest_ms;
+    } rank[MTA_RANKS]; /* without held items */
+    size_t held_long;
+    size_t expiring;
+    int64_t expiring_by_ms;     /* when the last of those expires */
+    int64_t late_ms[MTA_RANKS]; /* the ages that count as late; 0: none */
+    bool has_limits;            /* late_ms has been read */
+};
+
 struct mta_queue {
     struct list link;                /* in mta->queues */
     struct list by_dn;               /* in the MTA's hash table */
@@ -116,6 +130,7 @@ struct mta_queue {
     struct mta_seen seen;
     bool wanted;     /* items in other queues could take this route if it worked */
     bool open_retry; /* the last open failed: prefer other routes */
+    struct mta_census census, counting; /* the last whole one, and the one in progress */
 };
 
 void mta_queue_init(struct mta_queue *q);

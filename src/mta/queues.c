@@ -119,3 +119,8 @@ struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *
 
     return next == &mta->queues ? NULL : LIST_ITEM(next, struct mta_queue, link);
 }
+
+size_t mta_quarantine_count(const struct mta *mta)
+{
+    return mta->quarantine->count;
+}

@@ -387,6 +387,7 @@ const void *mta_work_mailbox(struct mta_work *w, const struct or_address *addres
 static const char *explain_state(const struct mta_queue *q, const struct mta_next_hop *t)
 {
     static const char *const states[] = {[MTA_ACTIVE] = "",
+                                         [MTA_PAUSED] = "; paused",
                                          [MTA_LATER] = "; closed at this time of the week",
                                          [MTA_WHEN_CALLED] = "; waits until the peer calls",
                                          [MTA_NEVER] = "; closed by an operator"};
@@ -396,39 +397,101 @@ static const char *explain_state(const struct mta_queue *q, const struct mta_nex
                                                      : states[activation];
 }
 
-int mta_route_explain(struct mta *mta, const struct or_address *address, struct arena *arena,
+static const char *explain_obstacle(enum mta_no_route why)
+{
+    switch (why) {
+    case MTA_ROUTE_NOT_SHARED: return "no such mailbox, and share-address-space is false";
+    case MTA_ROUTE_BACK: return "the message would go back to where it came from";
+    case MTA_ROUTE_TOO_LONG: return "the message is longer than message-size-limit";
+    default: return "no address space matches";
+    }
+}
+
+/* The criterion of best_of() and better() by which it lost. */
+static const char *explain_loss(const struct candidate *c, const struct candidate *best)
+{
+    if (c->row->group != best->row->group)
+        return "less specific";
+    if (c->activation != best->activation || c->queue->open_retry != best->queue->open_retry)
+        return "does not send at present";
+    if (c->row->cost != best->row->cost)
+        return "costs more";
+    if (c->hop->to_1984 != best->hop->to_1984)
+        return "speaks 1984 P1";
+    return "as good: the shorter queue is chosen";
+}
+
+struct explaining {
+    struct mta *mta;
+    struct arena *arena;
+    struct mta_route_query query;
+    struct candidate best;
+    bool unassigned;
+};
+
+static void explain_row(const struct explaining *e, const struct route_reason *r,
+                        struct mta_route_explained *out)
+{
+    struct candidate c = {.row = &r->row, .hop = &e->mta->settings->next_hops[r->row.target]};
+    struct mta_candidate *shown = &out->candidate[out->count++];
+
+    c.queue = mta_find_queue(e->mta, c.hop->dn);
+    c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : obstacle(c.hop, &e->query);
+    *shown = (struct mta_candidate){
+        .connector = c.hop->dn,
+        .space = arena_str(e->arena, r->row.space),
+        .cost = (int)r->row.cost,
+        .matched = r->verdict != ROUTE_REJECTED,
+        .usable = r->verdict == ROUTE_CANDIDATE && c.why == MTA_ROUTE_FOUND,
+        .attribute = r->attribute,
+        .why = r->text,
+    };
+    if (shown->matched && c.why != MTA_ROUTE_FOUND)
+        shown->why = explain_obstacle(c.why);
+    if (!shown->usable || !c.queue || !e->best.queue)
+        return;
+    c.activation = activation_of(c.queue, c.hop);
+    shown->why = arena_printf(e->arena, "%s%s", r->text, explain_state(c.queue, c.hop));
+    if (out->mailbox)
+        shown->passed_over = "a mailbox has the address";
+    else if (c.queue == e->best.queue)
+        out->chosen = (int)out->count - 1;
+    else
+        shown->passed_over = explain_loss(&c, &e->best);
+}
+
+int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struct arena *arena,
                       struct mta_route_explained *out)
 {
+    struct explaining e = {
+        .mta = mta,
+        .arena = arena,
+        .query = {.to = q->to,
+                  .from = q->from ? q->from : "",
+                  .exclude = "",
+                  .content_len = q->content_len},
+    };
     const void *mailbox;
-    const struct mta_route_query query = {.to = address, .from = "", .exclude = ""};
-    const struct mta_route best = mta_find_route(mta, &query);
-    bool unassigned;
+    struct route_candidates matching;
     struct route_explanation all;
-    int error = mta->local.find(mta->local.ctx, address, &mailbox);
+    int error = mta->local.find(mta->local.ctx, q->to, &mailbox);
 
     *out = (struct mta_route_explained){.chosen = -1};
+    if (!error && !mailbox)
+        error = is_unassigned(mta, q->to, &e.unassigned);
     if (!error)
-        error = route_explain(mta->settings->routes, address, arena, &all);
-    unassigned = !mailbox && best.why == MTA_ROUTE_NOT_SHARED;
+        error = route_lookup(mta->settings->routes, q->to, arena, &matching);
+    if (!error)
+        error = route_explain(mta->settings->routes, q->to, arena, &all);
+    if (error)
+        return error;
+    e.best = e.unassigned ? (struct candidate){.why = MTA_ROUTE_NOT_SHARED}
+                          : best_of(mta, &matching, &e.query);
     if (mailbox)
         out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
-    for (size_t i = 0; !error && i < all.count && out->count < MTA_CANDIDATES; i++) {
-        const struct route_reason *r = &all.items[i];
-        const struct mta_next_hop *t = &mta->settings->next_hops[r->row.target];
-        const struct mta_queue *q = mta_find_queue(mta, t->dn);
-        struct mta_candidate *c = &out->candidate[out->count++];
-
-        *c = (struct mta_candidate){
-            .connector = t->dn,
-            .space = arena_str(arena, r->row.space),
-            .cost = (int)r->row.cost,
-            .usable = r->verdict == ROUTE_CANDIDATE && !unassigned,
-            .why = unassigned ? "no such mailbox, and share-address-space is false" : r->text,
-        };
-        if (c->usable && q && q == best.queue && out->chosen < 0 && !mailbox)
-            out->chosen = (int)out->count - 1;
-        if (c->usable && q)
-            c->why = arena_printf(arena, "%s%s", r->text, explain_state(q, t));
-    }
-    return error;
+    else if (!e.best.queue)
+        out->no_route = explain_obstacle(e.best.why);
+    for (size_t i = 0; i < all.count && out->count < MTA_CANDIDATES; i++)
+        explain_row(&e, &all.items[i], out);
+    return e.best.why == MTA_ROUTE_NOMEM ? X4_ENOMEM : X4_OK;
 }

@@ -118,7 +118,11 @@ static int explain_row(struct explainer *e, const struct route_row *row, struct 
             buf_text(&e->text, "; another address space of this connector fits better");
     }
     out->text = arena_str(e->q.arena, buf_view(&e->text));
-    return out->text ? X4_OK : X4_ENOMEM;
+    buf_reset(&e->text);
+    if (row->count)
+        put_label(&e->text, failed ? failed : &row->tests[row->count - 1]);
+    out->attribute = arena_str(e->q.arena, buf_view(&e->text));
+    return out->text && out->attribute ? X4_OK : X4_ENOMEM;
 }
 
 /* ---- all of them ----------------------------------------------------------------------------- */

@@ -72,6 +72,8 @@ struct route_reason {
     unsigned agreed; /* attributes that matched before one did not */
     /* "C exact, A any, P exact" or "P is \"ORG\", the address space wants \"ACME\"" */
     const char *text;
+    /* "P": the one that does not match, else the last that the row names; "": it names none */
+    const char *attribute;
 };
 
 struct route_explanation {

@@ -205,7 +205,9 @@ static void take(struct desk *d, char kind, const char *text)
     case 'o':
     case 'k':
     case 'x': with_entry(d, kind, text); break;
-    case 'r': control_backend.route(d->control, text, ask(d)); break;
+    case 'r':
+        control_backend.route(d->control, &(struct admin_route_query){.address = text}, ask(d));
+        break;
     case 't': track(d, text); break;
     case 'c': change(d, text); break;
     case 'w': wait_seconds(d, *text & 0x7f); break;

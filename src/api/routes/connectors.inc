@@ -13,10 +13,16 @@ ROUTE(POST, "/v1/connectors{dn}/enable", OPERATE, NONE, JSON, admin_enable_conne
       "Set enabled: true", NO_PARAMS)
 ROUTE(POST, "/v1/connectors{dn}/disable", OPERATE, NONE, JSON, admin_disable_connector,
       "Set enabled: false", NO_PARAMS)
+CALL(POST, "/v1/connectors{dn}/pause", OPERATE, JSON, JSON, pause,
+     "Send nothing, or only what is urgent, for a time", NO_PARAMS)
+CALL(POST, "/v1/connectors{dn}/resume", OPERATE, NONE, JSON, resume_connector, "End a pause",
+     NO_PARAMS)
 ROUTE(GET, "/v1/associations", VIEW, NONE, JSON, admin_get_associations, "Open associations",
       NO_PARAMS)
 ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,
       "Where a message to this address would go, with every candidate",
-      {"address", "string", "O/R address"})
+      {"address", "string", "O/R address"},
+      {"source", "string", "as if it came from the connector with this DN"},
+      {"size", "integer", "as if its content had so many octets"})
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
-      "Open a test association to a connector or host and return every step", NO_PARAMS)
+      "Open a test association to a connector, draft or host and return every step", NO_PARAMS)

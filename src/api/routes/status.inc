@@ -3,6 +3,18 @@
 
 ROUTE(GET, "/v1/status", VIEW, NONE, JSON, admin_get_status,
       "State of the MTA: version, uptime, listeners, counts", NO_PARAMS)
+CALL(GET, "/v1/cluster", VIEW, NONE, JSON, cluster,
+     "The node that has the store, and whether it has the addresses of the stacks", NO_PARAMS)
+CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, "What needs an operator, worst first",
+     NO_PARAMS)
+CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend,
+     "Take one of these matters, give it back, or comment on it", NO_PARAMS)
+CALL(GET, "/v1/series", VIEW, NONE, JSON, series, "Traffic and queue lengths over time",
+     {"of", "string", "names of the series, separated by commas; all unless given"},
+     {"connector", "string", "of the connector with this DN, not of the whole MTA"},
+     {"from", "integer", "milliseconds since 1970; 6 hours before the end unless given"},
+     {"to", "integer", "milliseconds since 1970; now unless given"},
+     {"points", "integer", "at most so many steps (300)", 2, 1000})
 ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, "This description",
       NO_PARAMS)
 ROUTE(GET, "/metrics", VIEW, NONE, TEXT, admin_get_metrics, "Counters for Prometheus",

@@ -154,8 +154,8 @@ declare namespace Api {
     'GET /v1/connectors{dn}': { answer: Connector };
     'POST /v1/connectors{dn}/open': { answer: ConnectorAction };
     'POST /v1/connectors{dn}/close': { answer: ConnectorAction };
-    'POST /v1/connectors{dn}/enable': { answer: Record<string, unknown> };
-    'POST /v1/connectors{dn}/disable': { answer: Record<string, unknown> };
+    'POST /v1/connectors{dn}/enable': { answer: ChangeResult };
+    'POST /v1/connectors{dn}/disable': { answer: ChangeResult };
     /** urgent-passes is true unless given. */
     'POST /v1/connectors{dn}/pause': {
       body: { 'until-ms'?: Instant; 'urgent-passes'?: boolean };

@@ -88,10 +88,11 @@ declare namespace Api {
       | 'enable'
       | 'resume'
       | 'events'
+      | 'track'
       | 'acknowledge'
       | 'mailbox'
       | 'command';
-    /** A filter of the queue or the events, an attribute of the object, or a shell command. */
+    /** A filter, an attribute of the object, the seq of an event, or a shell command. */
     with?: string;
   }
 

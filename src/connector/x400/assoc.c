@@ -87,7 +87,7 @@ static void connected(void *ctx)
                             offers_two_way(a->connector));
     a->stack = a->line.stack;
     if (error) {
-        x400_connector_failed(a->connector, a, false, x4_strerror(error));
+        x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_LOCAL, x4_strerror(error)));
         link_end(&a->line);
     }
 }
@@ -101,7 +101,7 @@ static void disconnected(void *ctx, int error, const char *text)
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CONNECT_FAILED,
                   EV_STR("connector", a->connector->dn), EV_STR("peer", a->peer_text),
                   EV_STR("local", *a->local_text ? a->local_text : "any"), EV_STR("detail", text));
-        x400_connector_failed(a->connector, a, false, text);
+        x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_TCP, text));
     } else if (error && !a->ticket.unbound) { /* before the bind, no_bind() logs */
         LOG_EVENT(
             a->x->log, x400_wall(a->x), EVENT_CONNECTION_LOST, EV_INT("association", a->number),
@@ -197,7 +197,7 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
     int error;
 
     if (!a) {
-        x400_connector_failed(c, NULL, false, x4_strerror(X4_ENOMEM));
+        x400_connector_failed(c, NULL, x400_failure(X400_CAUSE_LOCAL, x4_strerror(X4_ENOMEM)));
         return;
     }
     a->initiator = true;
@@ -211,7 +211,7 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
         io_addr_print(source, false, a->local_text);
     error = link_connect(&a->line, &params);
     if (error) {
-        x400_connector_failed(c, a, false, x4_strerror(error));
+        x400_connector_failed(c, a, x400_failure(X400_CAUSE_TCP, x4_strerror(error)));
         x400_assoc_free(a);
     }
 }
@@ -261,8 +261,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
         if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
             a->connector->monologue_only = true; /* next attempt when this association is freed */
         else
-            x400_connector_failed(a->connector, a, !r->transient && r->bind_error != P1_BIND_BUSY,
-                                  r->text);
+            x400_connector_failed(a->connector, a, x400_failure_of_refusal(r));
     } else {
         /* X.228 lets peers try to recover their old associations: this is no failed bind. */
         no_bind(a, EVENT_REMOTE_OPEN_REFUSED, r->layer, r->text, !(r->recover && a->ticket.known));
@@ -301,7 +300,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
                   EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(ab->layer)),
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)
-        x400_connector_failed(a->connector, a, false, ab->text);
+        x400_connector_failed(a->connector, a, x400_failure_of_abort(ab));
     x400_send_lost(a, loss_by(a, ab), ab->text);
 }
 

@@ -91,31 +91,41 @@ int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile
 
 /* ---- the result, as initiator ---------------------------------------------------------------- */
 
-static const char *wrong_name(struct slice name, struct buf *space)
+static struct x400_failure wrong_name(struct slice name, struct buf *space)
 {
-    if (name.len == 0)
-        return "the responding MTA sent no name; perhaps it does not know this MTA";
-    buf_text(space, "the responding MTA has the name ");
+    static const char lead[] = "the responding MTA has the name ";
+    struct x400_failure f =
+        x400_failure(X400_CAUSE_THEIR_NAME, "the responding MTA has another name");
+
+    buf_text(space, lead);
     event_escape(space, name);
-    return buf_cstr(space) ? buf_cstr(space) : "the responding MTA has another name";
+    if (name.len == 0) {
+        f.text = "the responding MTA sent no name; perhaps it does not know this MTA";
+    } else if (buf_cstr(space)) {
+        f.text = buf_cstr(space);
+        f.got = f.text + strlen(lead);
+    }
+    return f;
 }
 
-const char *x400_result_problem(const struct x400_profile *p, struct slice bind, struct buf *space)
+struct x400_failure x400_result_problem(const struct x400_profile *p, struct slice bind,
+                                        struct buf *space)
 {
     struct arena arena;
     struct p1_bind got = {.credentials = P1_CREDENTIALS_NONE}; /* RTOAC may have no user data */
-    const char *problem = NULL;
+    struct x400_failure problem = x400_failure(X400_CAUSE_THEIR_PASSWORD, NULL);
 
     arena_init(&arena, BIND_ARENA);
     if (slice_present(bind) && p1_bind_parse(bind, &arena, &got))
-        problem = "the bind result cannot be decoded";
+        problem = x400_failure(X400_CAUSE_RESULT, "the bind result cannot be decoded");
     else if (got.credentials == P1_CREDENTIALS_NONE)
-        problem = p->remote_password ? "the bind result carries no credentials" : NULL;
+        problem.text = p->remote_password ? "the bind result carries no credentials" : NULL;
     else if (!p1_name_equal(got.mta_name, slice_str(p->remote_name), false))
         problem = wrong_name(got.mta_name, space);
     else if (p->remote_password && !p1_password_equal(got.password, slice_str(p->remote_password)))
-        problem = "the responding MTA sent another password (case matters)";
+        problem.text = "the responding MTA sent another password (case matters)";
     arena_wipe(&arena);
+    problem.permanent = true;
     return problem;
 }
 
@@ -142,17 +152,17 @@ static void remember(struct x400_assoc *a, const struct stack_open *open)
 
 void x400_opened(struct x400_assoc *a, const struct stack_open *open)
 {
-    const char *problem;
+    struct x400_failure problem;
     struct buf space;
 
     buf_init(&space, LIMIT_EVENT_TEXT);
     problem = x400_result_problem(&a->connector->profile, open->bind, &space);
-    if (problem) {
+    if (problem.text) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
                   EV_STR("mta-name", a->connector->profile.remote_name),
                   EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->dn),
-                  EV_STR("detail", problem));
-        x400_connector_failed(a->connector, a, true, problem);
+                  EV_STR("detail", problem.text));
+        x400_connector_failed(a->connector, a, problem);
         a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */
         a->abort_why = "the responding MTA is not the expected one";
         stack_abort(a->stack, RTAB_LOCAL, x400_now(a->x));

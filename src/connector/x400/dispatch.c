@@ -104,9 +104,11 @@ static void call(struct x400_connector *c, bool urgent)
     if (count == 0) {
         if (x400_names_are_asked(c))
             return;
-        x400_connector_failed(c, NULL, false,
-                              c->profile.host_count ? "no address of the remote hosts is known"
-                                                    : "remote-hosts is empty");
+        x400_connector_failed(
+            c, NULL,
+            x400_failure(X400_CAUSE_NO_ADDRESS, c->profile.host_count
+                                                    ? "no address of the remote hosts is known"
+                                                    : "remote-hosts is empty"));
         return;
     }
     addr = x400_address_at(&c->profile, c->host_at % count);
@@ -147,7 +149,7 @@ static size_t messages_for_each(const struct x400_connector *c)
 static unsigned wanted(const struct x400_connector *c)
 {
     const struct x400_profile *p = &c->profile;
-    size_t ready = c->queue->ready_count;
+    size_t ready = x400_sendable(c);
     size_t n = 1 + ready / messages_for_each(c);
 
     if (ready == 0)
@@ -186,7 +188,7 @@ static void end_an_idle_one(struct x400 *x)
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
         if (a->initiator && a->state == X400_OPEN && stack_is_idle(a->stack) &&
-            a->connector->queue->ready_count == 0) {
+            x400_sendable(a->connector) == 0) {
             x400_assoc_finish(a);
             return;
         }
@@ -224,6 +226,8 @@ enum mta_activation x400_connector_activation(struct x400_connector *c)
 
     if (!p->enabled || p->schedule == CONF_NEVER)
         return MTA_NEVER;
+    if (x400_is_paused(c))
+        return MTA_PAUSED;
     if (p->schedule == CONF_ALWAYS || has_open(c))
         return MTA_ACTIVE;
     if (p->schedule == CONF_REMOTE_INITIATED)
@@ -252,7 +256,7 @@ static void open_more(struct x400_connector *c)
     if (first_is_opening(c))
         return;
     urgent = have >= c->profile.max_associations && urgent_waits(c);
-    needed = urgent || (c->open_attempts ? c->queue->ready_count > 0 : have < wanted(c));
+    needed = urgent || (c->open_attempts ? x400_sendable(c) > 0 : have < wanted(c));
     if (!needed || !has_room(c, urgent) || is_limited(c))
         return;
     call(c, urgent);
@@ -277,7 +281,7 @@ static void use_open(struct x400_connector *c)
     {
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
-        if (!c->queue->ready_count)
+        if (!x400_sendable(c))
             return;
         if (a->state != X400_OPEN)
             continue;
@@ -310,7 +314,7 @@ static int64_t next_wake_up(struct x400_connector *c)
 
     if (wait > 0)
         return wait;
-    if (!c->queue->ready_count)
+    if (!x400_sendable(c))
         return NO_WAKE_UP;
     if (x400_off_hours(c)) { /* at short intervals, because the system clock may be set */
         wait = x400_hours_change(c) - x400_now(c->x);
@@ -319,10 +323,22 @@ static int64_t next_wake_up(struct x400_connector *c)
     return c->profile.two_way ? X400_TURN_TIMEOUT_MS + 1 : NO_WAKE_UP;
 }
 
+/* The same with the end of a pause: at short intervals, because the system clock may be set. */
+static int64_t or_end_of_pause(const struct x400_connector *c, int64_t wait)
+{
+    int64_t left;
+
+    if (!c->pause.json)
+        return wait;
+    left = c->pause.until_ms - x400_wall(c->x);
+    left = left < 0 ? 0 : left < HOURS_LOOK_MS ? left : HOURS_LOOK_MS;
+    return wait == NO_WAKE_UP || left < wait ? left : wait;
+}
+
 /* Replaces a pending kick. False: there is nothing to wait for, and the timer is unchanged. */
 static bool set_wake_up(struct x400_connector *c)
 {
-    const int64_t wait = next_wake_up(c);
+    const int64_t wait = or_end_of_pause(c, next_wake_up(c));
 
     if (wait != NO_WAKE_UP)
         c->x->io->ops->timer_set(c->timer, wait);
@@ -337,7 +353,11 @@ void x400_dispatch(void *ctx)
         x400_connector_drop_if_done(c);
         return;
     }
-    if (!c->queue->ready_count) {
+    if (c->pause.json && !x400_is_paused(c)) {
+        json_decref(c->pause.json);
+        c->pause.json = NULL;
+    }
+    if (!x400_sendable(c)) {
         give_turns_back(c);
         /* With nothing to send, we cannot find out whether the peer is back. So after the delay it
          * counts as usable: otherwise messages with another route would never try it. */
@@ -347,7 +367,7 @@ void x400_dispatch(void *ctx)
     }
     set_wake_up(c); /* first, so that a kick from the calls below takes precedence */
     use_open(c);
-    if (c->queue->ready_count)
+    if (x400_sendable(c))
         open_more(c);
     if (x400_next_attempt(c) > x400_now(c->x) || x400_off_hours(c))
         set_wake_up(c); /* except while we may not call */
@@ -374,16 +394,28 @@ static void note_failure(struct x400_connector *c, int64_t delay, const char *te
     mta_queue_open_failed(c->x->mta, c->queue, max, text);
 }
 
-void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a, bool permanent,
-                           const char *text)
+/* A removed connector has no valid profile; one with an open association passes mail. */
+static void keep_failure(struct x400_connector *c, const struct x400_failure *failure)
 {
+    if (c->removed || has_open(c))
+        return;
+    if (!c->failure)
+        c->failing_since = x400_wall(c->x);
+    json_decref(c->failure);
+    c->failure = x400_failure_json(failure, &c->profile);
+}
+
+void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
+                           struct x400_failure failure)
+{
+    const char *text = failure.text;
     const char *peer = a ? a->peer_text : "-";
     const char *local = a && *a->local_text ? a->local_text : "any";
     const struct x400_profile *p = &c->profile;
     unsigned count = address_count(p);
     const unsigned attempt = c->open_attempts + 1;
     const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
-    int64_t delay = p->open_interval_ms * (permanent ? PERMANENT_FACTOR : 1);
+    int64_t delay = p->open_interval_ms * (failure.permanent ? PERMANENT_FACTOR : 1);
 
     snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
     c->host_at++;
@@ -399,6 +431,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_RETRY, EV_STR("connector", c->dn),
               EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
               EV_INT("limit", limit));
+    keep_failure(c, &failure);
     note_failure(c, delay, text);
     x400_names_doubt(c);
     set_wake_up(c);
@@ -450,6 +483,8 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     c->retry_at = 0;
     c->hinted = c->hinted && c->breaks;
     *c->last_error = '\0';
+    json_decref(c->failure);
+    c->failure = NULL;
     mta_queue_end_open_retry(c->queue);
     x400_connector_kick(c);
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/limits.h"
+#include "connector/x400/failure.h"
 #include "connector/x400/guard.h"
 #include "connector/x400/identify.h"
 #include "connector/x400/profile.h"
@@ -43,6 +44,12 @@ struct x400_stack {
     bool changed; /* its object is a different one than before */
 };
 
+struct x400_pause {
+    json_t *json;     /* as the API shows it; NULL: there is none */
+    int64_t until_ms; /* wall; INT64_MAX: until it is resumed */
+    bool urgent_passes;
+};
+
 struct x400_connector {
     struct list link;
     char *dn;
@@ -68,6 +75,9 @@ struct x400_connector {
     bool hinted;  /* an early attempt was made because the peer connected to us */
     bool limited; /* waits for the server to be below max-associations (event 20019) */
     char last_error[X400_TEXT];
+    json_t *failure;       /* of the last attempt; NULL: one has succeeded since */
+    int64_t failing_since; /* wall */
+    struct x400_pause pause;
     uint64_t sent, received, opened, refused;
 };
 
@@ -177,6 +187,8 @@ int64_t x400_now(const struct x400 *x);
 int64_t x400_wall(const struct x400 *x);
 const char *x400_mode_name(enum stack_mode mode);
 const char *x400_layer_name(enum stack_layer layer);
+/* NULL: the queue has no connector. */
+struct x400_connector *x400_serving(const struct mta_queue *queue);
 struct x400_connector *x400_find(const struct x400 *x, const char *dn);
 /* NULL: there is none with this name (a ping may go without). */
 struct x400_stack *x400_stack_of(const struct x400 *x, const char *dn);
@@ -332,13 +344,22 @@ void x400_ask_again(struct x400_assoc *a, bool lost);
 void x400_accept(struct x400_assoc *a, const struct stack_open *open);
 /* OPENED: is it the MTA that we wanted? */
 void x400_opened(struct x400_assoc *a, const struct stack_open *open);
-/* Checks the bind result: NULL if it is from the expected MTA, else the reason, perhaps in
+/* Checks the bind result: without a text if it is from the expected MTA. Texts may lie in
  * space. */
-const char *x400_result_problem(const struct x400_profile *p, struct slice bind, struct buf *space);
+struct x400_failure x400_result_problem(const struct x400_profile *p, struct slice bind,
+                                        struct buf *space);
 /* Opens an association after TCP has connected. number: of the session connection. An enum
  * x4_error. */
 int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
                     uint32_t number, bool two_way);
+
+/* ---- pauses (pause.c) ------------------------------------------------------------------------ */
+
+bool x400_is_paused(const struct x400_connector *c);
+/* Ready items that may be sent. During a pause all urgent ones count as one. */
+size_t x400_sendable(const struct x400_connector *c);
+/* The connector is removed: a later one of its name shall not be paused. */
+void x400_forget_pause(struct x400_connector *c);
 
 /* ---- connectors (dispatch.c) ----------------------------------------------------------------- */
 
@@ -350,10 +371,9 @@ int64_t x400_hours_change(struct x400_connector *c);
 enum mta_activation x400_connector_activation(struct x400_connector *c);
 /* Looks at the queue soon, on the event loop. */
 void x400_connector_kick(struct x400_connector *c);
-/* An attempt to open failed (a: NULL if no connection was tried); permanent: the reason will not
- * disappear by itself. */
-void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a, bool permanent,
-                           const char *text);
+/* An attempt to open failed (a: NULL if no connection was tried). */
+void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
+                           struct x400_failure failure);
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
 /* Lets connectors try again that had to wait because of the server's limit. */
 void x400_kick_limited(struct x400 *x);

@@ -437,3 +437,48 @@ void x400_add_problems(const struct x400 *x, json_t *problems)
             add_problem(problems, s, &wanted[i]);
     }
 }
+
+/* Without freebind the system binds only to addresses that the machine has. The socket is closed
+ * before the event loop could accept anything. */
+static bool is_here(const struct x400_listener *l)
+{
+    struct io *io = l->stack->x->io;
+    struct io_listen_params params = {.freebind = false};
+    struct io_listener *trial = NULL;
+    char text[X400_TEXT];
+
+    io_addr_print(&l->wanted, false, text);
+    if (is_every_address(&l->wanted))
+        return true;
+    if (io_addr_parse(text, 0, &params.local) ||
+        io->ops->listen(io, &params, &trial, text, sizeof(text)))
+        return false;
+    io->ops->listener_free(&trial);
+    return true;
+}
+
+json_t *x400_addresses(const struct x400 *x)
+{
+    json_t *list = json_array();
+
+    LIST_EACH(it, &x->stacks)
+    {
+        const struct x400_stack *s = LIST_ITEM(it, struct x400_stack, link);
+
+        LIST_EACH(lt, &s->listeners)
+        {
+            const struct x400_listener *l = LIST_ITEM(lt, struct x400_listener, link);
+            const bool listening = l->io || l->shares;
+            char wanted[IO_ADDR_TEXT];
+
+            if (!listening && !*l->why)
+                continue; /* an address family that this machine lacks */
+            io_addr_print(&l->wanted, true, wanted);
+            json_array_append_new(list,
+                                  json_pack("{s:s, s:s, s:b, s:b, s:s*}", "stack", s->dn, "address",
+                                            listening ? l->text : wanted, "listening", listening,
+                                            "here", is_here(l), "why", listening ? NULL : l->why));
+        }
+    }
+    return list;
+}

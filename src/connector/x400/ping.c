@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 enum {
+    SECOND_MS = 1000,
     PING_TIMEOUT_MS = 30 * 1000, /* for name resolution, and for each address */
     PING_CONNECT_MS = 10 * 1000, /* for the TCP connection */
     PING_TARGETS = 16,
@@ -27,28 +28,38 @@ struct x400_ping {
     struct io_lookup *lookup;    /* under way, or NULL */
     struct io_addr target[PING_TARGETS];
     unsigned count, at;
+    bool draft;
+    unsigned next_host;         /* of profile */
+    char unresolved[PING_TEXT]; /* why the last name has no address */
     struct link line;
-    int64_t deadline;       /* monotonic */
-    char failed[PING_TEXT]; /* the addresses that did not answer, and why */
+    int64_t began, deadline; /* monotonic */
+    char failed[PING_TEXT];  /* the addresses that did not answer, and why */
     char peer[IO_ADDR_TEXT], local[IO_ADDR_TEXT];
     json_t *steps;
     json_t *refused;
-    bool ok;
+    bool ok, over;
     x400_ping_fn *done;
     void *ctx;
 };
 
 static void step(struct x400_ping *p, const char *layer, json_t *detail, const char *result)
 {
-    json_array_append_new(p->steps, json_pack("{s:s, s:o*, s:s}", "layer", layer, "detail", detail,
-                                              "result", result));
+    json_array_append_new(p->steps, json_pack("{s:s, s:o*, s:s, s:f}", "layer", layer, "detail",
+                                              detail, "result", result, "after-s",
+                                              (double)(x400_now(p->x) - p->began) / SECOND_MS));
 }
 
-static void refuse_ping(struct x400_ping *p, const char *layer, const char *text)
+static void conclude(struct x400_ping *p, struct x400_failure failure)
 {
-    step(p, layer, NULL, text);
-    if (!p->refused)
-        p->refused = json_pack("{s:s, s:s}", "layer", layer, "text", text);
+    if (!p->over)
+        p->refused = x400_failure_json(&failure, &p->profile);
+    p->over = true;
+}
+
+static void refuse_ping(struct x400_ping *p, struct x400_failure failure)
+{
+    step(p, x400_failure_layer(&failure), NULL, failure.text);
+    conclude(p, failure);
 }
 
 static void finish(struct x400_ping *p)
@@ -74,7 +85,7 @@ void x400_pings_free(struct x400 *x)
     while (!list_empty(&x->pings)) {
         struct x400_ping *p = LIST_ITEM(x->pings.next, struct x400_ping, link);
 
-        refuse_ping(p, "this MTA", "it is being stopped");
+        refuse_ping(p, x400_failure(X400_CAUSE_LOCAL, "it is being stopped"));
         finish(p);
     }
 }
@@ -89,14 +100,14 @@ static json_t *open_json(const struct stack_open *o)
 
 static void opened(struct x400_ping *p, const struct stack_open *open)
 {
-    const char *problem;
+    struct x400_failure problem;
     struct buf space;
 
     step(p, "association", open_json(open), "opened");
     buf_init(&space, LIMIT_EVENT_TEXT);
     problem = x400_result_problem(&p->profile, open->bind, &space);
-    if (problem) {
-        refuse_ping(p, "MTA", problem);
+    if (problem.text) {
+        refuse_ping(p, problem);
     } else {
         step(p, "MTA", NULL, "name and password are as expected");
         p->ok = true;
@@ -111,12 +122,8 @@ static void handle(void *ctx, const struct stack_event *ev)
 
     switch (ev->type) {
     case STACK_EV_OPENED: opened(p, &ev->u.open); break;
-    case STACK_EV_REFUSED:
-        refuse_ping(p, x400_layer_name(ev->u.refusal.layer), ev->u.refusal.text);
-        break;
-    case STACK_EV_ABORTED:
-        refuse_ping(p, x400_layer_name(ev->u.abort.layer), ev->u.abort.text);
-        break;
+    case STACK_EV_REFUSED: refuse_ping(p, x400_failure_of_refusal(&ev->u.refusal)); break;
+    case STACK_EV_ABORTED: refuse_ping(p, x400_failure_of_abort(&ev->u.abort)); break;
     case STACK_EV_CLOSED: step(p, "association", NULL, "released"); break;
     default: break;
     }
@@ -127,11 +134,11 @@ static int64_t look(void *ctx)
     struct x400_ping *p = ctx;
 
     if (x400_now(p->x) >= p->deadline) {
-        refuse_ping(p,
-                    p->line.stack ? "association"
-                    : p->lookup   ? "names"
-                                  : "TCP",
-                    "no answer in time");
+        const enum x400_cause cause = p->line.stack ? X400_CAUSE_NO_ANSWER
+                                      : p->lookup   ? X400_CAUSE_NO_ADDRESS
+                                                    : X400_CAUSE_TCP;
+
+        refuse_ping(p, x400_failure(cause, "no answer in time"));
         link_end(&p->line);
     }
     return p->deadline;
@@ -146,7 +153,7 @@ static void connected(void *ctx)
         io_addr_print(&local, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
     if (x400_start_open(p->x, &p->line, &p->profile, ++p->x->last_number, p->profile.two_way)) {
-        refuse_ping(p, "this MTA", "out of memory");
+        refuse_ping(p, x400_failure(X400_CAUSE_LOCAL, "out of memory"));
         link_end(&p->line);
     }
 }
@@ -184,7 +191,7 @@ static void call_next(struct x400_ping *p)
             return;
         not_connected(p, x4_strerror(error));
     }
-    p->refused = json_pack("{s:s, s:s}", "layer", "TCP", "text", p->failed);
+    conclude(p, x400_failure(X400_CAUSE_TCP, p->failed));
     link_end(&p->line);
 }
 
@@ -201,7 +208,7 @@ static void ended(void *ctx)
 {
     struct x400_ping *p = ctx;
 
-    if (p->line.stack || p->refused)
+    if (p->line.stack || p->over)
         finish(p);
     else
         call_next(p);
@@ -218,22 +225,19 @@ static void take_target(struct x400_ping *p, const struct io_addr *addr)
         p->target[p->count++] = *addr;
 }
 
+static void gather(struct x400_ping *p);
+
 static void resolved(void *ctx, int error, const struct io_addr *addrs, unsigned count)
 {
     struct x400_ping *p = ctx;
-    char text[PING_TEXT];
 
     p->lookup = NULL;
     for (unsigned i = 0; i < count; i++)
         take_target(p, &addrs[i]);
-    if (p->count) {
-        call_next(p);
-        return;
-    }
-    snprintf(text, sizeof(text), "host name %s cannot be resolved: %s", p->host,
-             x4_strerror(error));
-    refuse_ping(p, "names", text);
-    link_end(&p->line);
+    if (!count)
+        snprintf(p->unresolved, sizeof(p->unresolved), "host name %s cannot be resolved: %s",
+                 p->host, x4_strerror(error));
+    gather(p);
 }
 
 static int look_up(struct x400_ping *p, uint16_t port)
@@ -244,20 +248,30 @@ static int look_up(struct x400_ping *p, uint16_t port)
     return p->x->io->ops->resolve(p->x->io, &params, &p->lookup);
 }
 
-/* Calls the connector's addresses that are known at present. */
-static int call_connector(struct x400_ping *p)
+/* Collects the addresses of the remaining hosts, then calls them. A connector in force is tested
+ * with the addresses that it knows at present; the names of a draft are looked up. */
+static void gather(struct x400_ping *p)
 {
-    const struct io_addr *addr;
+    while (p->next_host < p->profile.host_count) {
+        const struct x400_host *h = &p->profile.host[p->next_host++];
 
-    for (unsigned i = 0; (addr = x400_address_at(&p->profile, i)) != NULL; i++)
-        take_target(p, addr);
+        for (unsigned i = 0; h->callable && i < h->found_count; i++)
+            take_target(p, &h->found[i]);
+        if (!p->draft || h->is_prefix)
+            continue;
+        memcpy(p->host, h->name, sizeof(p->host));
+        if (look_up(p, p->profile.remote_port) == X4_OK)
+            return;
+    }
     if (p->count) {
         call_next(p);
-    } else {
-        refuse_ping(p, "names", "no address of the connector's remote-hosts is known");
-        link_end(&p->line);
+        return;
     }
-    return X4_OK;
+    refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS,
+                                *p->unresolved
+                                    ? p->unresolved
+                                    : "no address of the connector's remote-hosts is known"));
+    link_end(&p->line);
 }
 
 static int begin_ping(struct x400_ping *p, const json_t *params)
@@ -267,8 +281,11 @@ static int begin_ping(struct x400_ping *p, const json_t *params)
     uint16_t number = port ? (uint16_t)json_integer_value(port) : PING_PORT;
     struct io_addr addr;
 
-    if (!host)
-        return call_connector(p);
+    if (!host) {
+        gather(p);
+        return X4_OK;
+    }
+    p->profile.host_count = 0;
     snprintf(p->host, sizeof(p->host), "%s", host);
     if (io_addr_parse(host, number, &addr))
         return look_up(p, number);
@@ -309,14 +326,17 @@ static bool params_are_right(const json_t *params)
     return !port || (number >= 1 && number <= PING_PORT_MAX);
 }
 
-static struct x400_ping *ping_new(struct x400 *x, const struct x400_connector *c)
+static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, x400_ping_fn *done,
+                                  void *ctx)
 {
     struct x400_ping *p = calloc(1, sizeof(*p));
 
     if (!p)
         return NULL;
     p->x = x;
-    p->profile = c->profile;
+    p->done = done;
+    p->ctx = ctx;
+    p->began = x400_now(x);
     p->steps = json_array();
     p->deadline = x400_now(x) + PING_TIMEOUT_MS;
     if (link_init(&p->line, x->io, &link_user, p) || !p->steps) {
@@ -325,7 +345,7 @@ static struct x400_ping *ping_new(struct x400 *x, const struct x400_connector *c
         free(p);
         return NULL;
     }
-    p->directory = directory_ref(mta_directory(x->mta));
+    p->directory = directory_ref(directory);
     list_push_back(&x->pings, &p->link);
     link_wake(&p->line); /* starts the timer for the deadline */
     return p;
@@ -341,15 +361,34 @@ int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ct
         return X4_EINVAL;
     if (!c)
         return X4_ENOTFOUND;
-    p = ping_new(x, c);
+    p = ping_new(x, mta_directory(x->mta), done, ctx);
     if (!p)
         return X4_ENOMEM;
-    p->done = done;
-    p->ctx = ctx;
+    p->profile = c->profile;
     error = begin_ping(p, params);
     if (error) {
-        refuse_ping(p, "names", x4_strerror(error));
+        refuse_ping(p, x400_failure(X400_CAUSE_NO_ADDRESS, x4_strerror(error)));
         link_end(&p->line);
     }
+    return X4_OK;
+}
+
+int x400_ping_draft(struct x400 *x, struct directory *draft, const char *dn, x400_ping_fn *done,
+                    void *ctx)
+{
+    const struct conf_object *o = directory_find(draft, dn);
+    const struct conf_object *stack =
+        o && o->class_->id == CONF_CONNECTOR ? directory_follow(draft, o, "stack") : NULL;
+    struct x400_ping *p;
+
+    if (!stack || !x400_stack_of(x, stack->dn))
+        return X4_ENOTFOUND;
+    p = ping_new(x, draft, done, ctx);
+    if (!p)
+        return X4_ENOMEM;
+    p->draft = true;
+    x400_profile_load(&p->profile, draft, o, directory_above(draft, stack, CONF_SERVER),
+                      mta_identity(x->mta));
+    gather(p);
     return X4_OK;
 }

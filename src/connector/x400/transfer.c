@@ -60,15 +60,14 @@ static void begin_transfer(struct x400_assoc *a)
  * queue of them is processed in portions. */
 void x400_send_next(struct x400_assoc *a)
 {
-    const enum mta_rank worst = x400_worst_rank(a);
     struct mta_item *item;
     int others = 0;
 
     if (!a->connector || a->connector->removed || !a->connector->profile.enabled ||
-        (a->initiator && x400_off_hours(a->connector)))
+        !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)))
         return;
     while (x400_assoc_can_send(a) && !x400_peer_comes_first(a) && others < OTHERS_AT_ONCE &&
-           (item = mta_out_take(a->x->mta, a->connector->queue, worst)) != NULL) {
+           (item = mta_out_take(a->x->mta, a->connector->queue, x400_worst_rank(a))) != NULL) {
         if (open_out(a, item) == MTA_OUT_READY)
             begin_transfer(a);
         else

@@ -12,7 +12,7 @@ enum {
 
 enum mta_rank x400_worst_rank(const struct x400_assoc *a)
 {
-    return a->urgent ? MTA_RANK_URGENT : MTA_RANK_NON_URGENT;
+    return a->urgent || x400_is_paused(a->connector) ? MTA_RANK_URGENT : MTA_RANK_NON_URGENT;
 }
 
 /* Priority of the most urgent message that we could send over this association; INT64_MAX: none. */
@@ -22,6 +22,8 @@ static int64_t own_priority(const struct x400_assoc *a)
                                                 [MTA_RANK_NORMAL] = PLEASE_NORMAL,
                                                 [MTA_RANK_NON_URGENT] = PLEASE_NON_URGENT};
 
+    if (!x400_sendable(a->connector))
+        return INT64_MAX;
     for (int rank = 0; rank <= (int)x400_worst_rank(a); rank++) {
         if (!list_empty(&a->connector->queue->ready[rank]))
             return priority[rank];
@@ -57,7 +59,7 @@ void x400_pass_turn(struct x400_assoc *a)
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)
         return;
     a->peer_wants_turn = false;
-    if (a->connector->queue->ready_count)
+    if (x400_sendable(a->connector))
         x400_connector_kick(a->connector); /* to ask for it again */
 }
 

@@ -4,6 +4,8 @@
 
 #include "api/lists.h"
 
+enum { SECOND_MS = 1000 };
+
 static const char *const state_names[] = {[X400_CONNECTING] = "connecting",
                                           [X400_OPENING] = "opening",
                                           [X400_OPEN] = "open",
@@ -13,6 +15,8 @@ static const char *connector_state(struct x400_connector *c)
 {
     if (!c->profile.enabled)
         return "disabled";
+    if (x400_is_paused(c))
+        return "paused";
     LIST_EACH(it, &c->associations)
     {
         if (LIST_ITEM(it, struct x400_assoc, in_connector)->state == X400_OPEN)
@@ -39,6 +43,8 @@ static json_int_t open_count(const struct x400_connector *c)
 /* Time of the next attempt to open an association, by the wall clock; 0: not known. */
 static int64_t next_open(struct x400_connector *c)
 {
+    if (x400_is_paused(c) && !x400_sendable(c))
+        return c->pause.until_ms == INT64_MAX ? 0 : c->pause.until_ms;
     if (x400_next_attempt(c) > x400_now(c->x))
         return x400_wall(c->x) + x400_next_attempt(c) - x400_now(c->x);
     return x400_off_hours(c) ? c->times.until : 0;
@@ -74,19 +80,47 @@ json_t *x400_connectors(struct x400 *x, const char *dn)
     return list;
 }
 
+bool x400_figures(const struct mta_queue *queue, struct x400_figures *out)
+{
+    struct x400_connector *c = x400_serving(queue);
+
+    if (!c)
+        return false;
+    *out = (struct x400_figures){
+        .sent = c->sent,
+        .received = c->received,
+        .associations = (unsigned)open_count(c),
+        .activation = x400_connector_activation(c),
+        .enabled = c->profile.enabled,
+        .paused = x400_is_paused(c),
+        .sendable = x400_sendable(c) > 0,
+        .failure = c->failure,
+        .failing_since_ms = c->failing_since,
+    };
+    return true;
+}
+
+unsigned x400_association_count(const struct x400 *x)
+{
+    return x->association_count;
+}
+
 static json_t *transfer_json(const struct x400_assoc *a)
 {
+    const int64_t began = a->out_deadline - a->out_limit_ms;
+
     if (!a->out)
         return NULL;
-    return json_pack("{s:s, s:I, s:I}", "mts-id", mta_out_mts_id(a->out), "octets",
-                     (json_int_t)a->out_offset, "of", (json_int_t)mta_out_len(a->out));
+    return json_pack("{s:s, s:I, s:I, s:f}", "mts-id", mta_out_mts_id(a->out), "octets",
+                     (json_int_t)a->out_offset, "of", (json_int_t)mta_out_len(a->out), "elapsed-s",
+                     (double)(x400_now(a->x) - began) / SECOND_MS);
 }
 
 static json_t *assoc_json(const struct x400_assoc *a)
 {
     return json_pack(
         "{s:I, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:b, s:i, s:i, s:I, s:I, s:I, s:I, "
-        "s:o*}",
+        "s:o*, s:I, s:b}",
         "association", (json_int_t)a->number, "connector", a->connector ? a->connector->dn : "",
         "direction", a->initiator ? "outgoing" : "incoming", "peer", a->peer_text, "local",
         a->local_text, "mode", a->state >= X400_OPEN ? x400_mode_name(a->mode) : "", "dialogue",
@@ -94,7 +128,8 @@ static json_t *assoc_json(const struct x400_assoc *a)
         a->stack && a->state >= X400_OPEN && stack_has_turn(a->stack), "checkpoint",
         (int)a->checkpoint_kib, "window", (int)a->window, "opened-ms", (json_int_t)a->opened_ms,
         "idle-ms", (json_int_t)(x400_now(a->x) - a->idle_since), "sent", (json_int_t)a->sent,
-        "received", (json_int_t)a->received, "transfer", transfer_json(a));
+        "received", (json_int_t)a->received, "transfer", transfer_json(a), "idle-s",
+        (json_int_t)((x400_now(a->x) - a->idle_since) / SECOND_MS), "receiving", a->in != NULL);
 }
 
 json_t *x400_associations(const struct x400 *x)

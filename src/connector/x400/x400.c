@@ -54,12 +54,15 @@ static enum mta_activation activation(void *ctx)
 
 static const struct mta_queue_ops queue_ops = {.kick = kicked, .activation = activation};
 
+struct x400_connector *x400_serving(const struct mta_queue *q)
+{
+    return q && q->ops == &queue_ops ? q->ctx : NULL;
+}
+
 /* Finds it by its queue, which refers to the connector until that is removed. */
 struct x400_connector *x400_find(const struct x400 *x, const char *dn)
 {
-    const struct mta_queue *q = mta_find_queue(x->mta, dn);
-
-    return q && q->ops == &queue_ops ? q->ctx : NULL;
+    return x400_serving(mta_find_queue(x->mta, dn));
 }
 
 struct x400 *x400_new(struct mta *mta)
@@ -196,6 +199,8 @@ static void connector_free(struct x400_connector *c)
     x400_names_drop(c);
     c->x->io->ops->timer_free(&c->timer);
     list_remove(&c->link);
+    json_decref(c->failure);
+    json_decref(c->pause.json);
     free(c->dn);
     free(c);
 }
@@ -210,6 +215,7 @@ void x400_connector_drop_if_done(struct x400_connector *c)
 static void remove_connector(struct x400_connector *c)
 {
     c->removed = true;
+    x400_forget_pause(c);
     x400_names_drop(c);
     if (c->queue->ctx == c)
         mta_serve(c->queue, NULL, NULL);

@@ -28,6 +28,21 @@ void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx);
 json_t *x400_listeners(const struct x400 *x);
 /* Adds {kind, object, text} for each address on which a stack should listen, but does not. */
 void x400_add_problems(const struct x400 *x, json_t *problems);
+/* The member "addresses" of a Cluster. */
+json_t *x400_addresses(const struct x400 *x);
+/* What is looked at every second, without the cost of JSON. */
+struct x400_figures {
+    uint64_t sent, received;
+    unsigned associations;
+    enum mta_activation activation;
+    bool enabled, paused;
+    bool sendable;         /* something is ready, and no pause keeps it back */
+    const json_t *failure; /* an OpenRefusal; NULL: it is not known to fail */
+    int64_t failing_since_ms;
+};
+/* False: no connector serves the queue. */
+bool x400_figures(const struct mta_queue *queue, struct x400_figures *out);
+unsigned x400_association_count(const struct x400 *x);
 /* One object per connector as in admin/backend.h; dn NULL: all, as an array. NULL: no such. */
 json_t *x400_connectors(struct x400 *x, const char *dn);
 json_t *x400_associations(const struct x400 *x);
@@ -39,6 +54,11 @@ void x400_count_calls(const struct x400 *x, struct guard_counters *out);
  * allowed). */
 int x400_open_now(struct x400 *x, const char *dn);
 int x400_close_all(struct x400 *x, const char *dn);
+/* pause: a Pause of the API, borrowed; NULL resumes. It takes effect when it is durable, and then
+ * done is called. X4_ENOTFOUND, X4_ENOMEM: it is not. */
+int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done done);
+/* Reads the pauses from the store, after the first x400_configure(). */
+int x400_load_pauses(struct x400 *x);
 
 /* A test bind: params is {connector} or {host, port}; with a host, a name or an address, the first
  * connector lends names and selectors. All addresses are tried in turn. Finishes with {ok, steps,
@@ -46,3 +66,7 @@ int x400_close_all(struct x400 *x, const char *dn);
  * X4_EINVAL: no such port, or no host name; X4_ENOMEM. Then done is not called. */
 typedef void x400_ping_fn(void *ctx, json_t *result);
 int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ctx);
+/* The same for a connector of a directory that is not in force. X4_ENOTFOUND: it has no such
+ * connector on a stack of this server. */
+int x400_ping_draft(struct x400 *x, struct directory *draft, const char *dn, x400_ping_fn *done,
+                    void *ctx);

@@ -30,7 +30,7 @@ static void show_connector(const json_t *json)
 
 /* METHOD on the connector that the command names, with something behind its path. */
 static int on_connector(struct ctl *ctl, const char *method, const char *behind,
-                        void (*show)(const json_t *json))
+                        const struct upload *upload, void (*show)(const json_t *json))
 {
     struct answer answer = {.status = 0};
     struct buf dn, request;
@@ -42,7 +42,7 @@ static int on_connector(struct ctl *ctl, const char *method, const char *behind,
         buf_printf(&request, "%s /v1/connectors", method);
         path_dn(&request, buf_cstr(&dn));
         buf_text(&request, behind);
-        status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
+        status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", upload, &answer);
         if (status == EXIT_DONE)
             finish(ctl, answer.json, show);
         answer_free(&answer);
@@ -54,7 +54,7 @@ static int on_connector(struct ctl *ctl, const char *method, const char *behind,
 
 int cmd_connector_show(struct ctl *ctl)
 {
-    return on_connector(ctl, "GET", "", show_connector);
+    return on_connector(ctl, "GET", "", NULL, show_connector);
 }
 
 static void show_done(const json_t *json)
@@ -70,22 +70,45 @@ static void show_done(const json_t *json)
 
 int cmd_connector_open(struct ctl *ctl)
 {
-    return on_connector(ctl, "POST", "/open", show_done);
+    return on_connector(ctl, "POST", "/open", NULL, show_done);
 }
 
 int cmd_connector_close(struct ctl *ctl)
 {
-    return on_connector(ctl, "POST", "/close", show_done);
+    return on_connector(ctl, "POST", "/close", NULL, show_done);
 }
 
 int cmd_connector_enable(struct ctl *ctl)
 {
-    return on_connector(ctl, "POST", "/enable", show_done);
+    return on_connector(ctl, "POST", "/enable", NULL, show_done);
 }
 
 int cmd_connector_disable(struct ctl *ctl)
 {
-    return on_connector(ctl, "POST", "/disable", show_done);
+    return on_connector(ctl, "POST", "/disable", NULL, show_done);
+}
+
+int cmd_connector_pause(struct ctl *ctl)
+{
+    struct upload upload = {.content_type = "application/json"};
+    struct buf body;
+    int status;
+
+    buf_init(&body, PATH_MAX_LEN);
+    buf_printf(&body, "{\"urgent-passes\": %s",
+               args_option(&ctl->args, "urgent-too") ? "false" : "true");
+    if (args_option(&ctl->args, "until"))
+        buf_printf(&body, ", \"until-ms\": %lld", (long long)args_time(&ctl->args, "until"));
+    buf_text(&body, "}");
+    upload.body = buf_view(&body);
+    status = on_connector(ctl, "POST", "/pause", &upload, show_done);
+    buf_free(&body);
+    return status;
+}
+
+int cmd_connector_resume(struct ctl *ctl)
+{
+    return on_connector(ctl, "POST", "/resume", NULL, show_done);
 }
 
 static void show_associations(const json_t *json)
@@ -139,6 +162,22 @@ static void show_route(const json_t *json)
     printf("\n");
 }
 
+/* False after a message. */
+static bool add_source(struct ctl *ctl, struct buf *request, int *status)
+{
+    const char *name = args_option(&ctl->args, "source");
+    struct buf dn;
+    bool found;
+
+    if (!name)
+        return true;
+    buf_init(&dn, PATH_MAX_LEN);
+    found = resolve_connector(ctl, name, &dn, status);
+    path_query(request, "source", buf_cstr(&dn));
+    buf_free(&dn);
+    return found;
+}
+
 int cmd_route(struct ctl *ctl)
 {
     struct answer answer;
@@ -150,6 +189,11 @@ int cmd_route(struct ctl *ctl)
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "GET /v1/route");
     path_query(&request, "address", ctl->args.word[0]);
+    path_query(&request, "size", args_option(&ctl->args, "size"));
+    if (!add_source(ctl, &request, &status)) {
+        buf_free(&request);
+        return status;
+    }
     status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, &answer) : EXIT_USAGE;
     if (status == EXIT_DONE) {
         finish(ctl, answer.json, show_route);
@@ -160,6 +204,24 @@ int cmd_route(struct ctl *ctl)
         answer_free(&answer);
     buf_free(&request);
     return status;
+}
+
+static void show_refusal(const json_t *refused)
+{
+    static const char *const titles[][2] = {{"fields", "check here"},
+                                            {"peer-fields", "check there"}};
+    json_t *shown = json_deep_copy(refused);
+
+    for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++) {
+        json_t *fields = json_object_get(refused, titles[i][0]);
+
+        json_object_del(shown, titles[i][0]);
+        if (json_array_size(fields))
+            json_object_set(shown, titles[i][1], fields);
+    }
+    printf("refused:\n");
+    print_object(shown, 2);
+    json_decref(shown);
 }
 
 static void show_ping(const json_t *json)
@@ -185,8 +247,7 @@ static void show_ping(const json_t *json)
         }
     }
     if (json_is_object(refused)) {
-        printf("refused:\n");
-        print_object(refused, 2);
+        show_refusal(refused);
     } else {
         printf("%s\n", json_is_true(json_object_get(json, "ok")) ? "ok" : "failed");
     }

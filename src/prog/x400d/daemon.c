@@ -340,6 +340,8 @@ static void take_apart(struct daemon *d)
         store_stop_prefetch(d->store); /* requests that wait for it need all parts */
     if (d->mta)
         mta_decide_all(d->mta);
+    if (d->control)
+        control_save_series(d->control);
     if (d->store)
         store_flush(d->store); /* finishes what clients and peers wait for */
     if (d->x400)
@@ -382,6 +384,8 @@ static int start(struct daemon *d)
         error = open_admin(d);
     if (!error)
         error = mta_load(d->mta);
+    if (!error)
+        error = control_watch(d->control);
     if (!error)
         error = watch_signals(d);
     if (!error)

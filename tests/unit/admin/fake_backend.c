@@ -275,8 +275,10 @@ static void fake_queue_do(void *ctx, const struct admin_queue_order *order,
         admin_reply_error(reply, X4_ENOTFOUND, "there is no item %" PRId64, order->item);
 }
 
-static void fake_route(void *ctx, const char *address, struct admin_reply *reply)
+static void fake_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
 {
+    const char *address = query->address;
+
     SAY((struct fake *)ctx, "route %s", address);
     if (strchr(address, '?'))
         admin_reply_error(reply, X4_ESYNTAX, "address: '?' is not a label");

@@ -17,3 +17,7 @@ endforeach
 test('control-reads', executable('test_control_reads', 'test_reads.c', link_args: reads_wrapped,
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
+test('control-watch', executable('test_control_watch', ['test_watch.c', '../../sim/reply.c'],
+    link_args: '-Wl,--wrap=store_put_note,--wrap=mta_walk_step',
+    dependencies: [dep_lib_control, dep_pair, dep_cmocka]),
+  suite: 'unit', timeout: 120)

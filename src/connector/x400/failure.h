@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Why an association could not be opened, and which attributes an operator should check. */
+#pragma once
+
+#include "connector/x400/profile.h"
+
+enum x400_cause {
+    X400_CAUSE_LOCAL,
+    X400_CAUSE_NO_ADDRESS,
+    X400_CAUSE_TCP,
+    X400_CAUSE_NO_ANSWER,
+    X400_CAUSE_TRANSPORT,
+    X400_CAUSE_SESSION,
+    X400_CAUSE_PRESENTATION,
+    X400_CAUSE_ACSE,
+    X400_CAUSE_RTSE,
+    X400_CAUSE_BUSY,
+    X400_CAUSE_CREDENTIALS,
+    X400_CAUSE_DIALOGUE,
+    X400_CAUSE_BIND,
+    X400_CAUSE_RESULT,
+    X400_CAUSE_THEIR_NAME,
+    X400_CAUSE_THEIR_PASSWORD,
+};
+
+struct x400_failure {
+    enum x400_cause cause;
+    const char *text;
+    bool permanent;    /* the reason will not disappear by itself */
+    const char *layer; /* that reported it; NULL: the usual one of the cause */
+    const char *got;   /* X400_CAUSE_THEIR_NAME: the name */
+};
+
+struct x400_failure x400_failure(enum x400_cause cause, const char *text);
+struct x400_failure x400_failure_of_refusal(const struct stack_refusal *refusal);
+struct x400_failure x400_failure_of_abort(const struct stack_abort *abort);
+const char *x400_failure_layer(const struct x400_failure *failure);
+/* An OpenRefusal of the API. */
+json_t *x400_failure_json(const struct x400_failure *failure, const struct x400_profile *profile);

@@ -1,0 +1,359 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Matters: findings over time. One begins when a rule first holds, and is forgotten a minute after
+ * it has ceased to. Owner and comment are notes in the store, so they outlast a restart. */
+#include "control/attention.h"
+
+#include "base/error.h"
+#include "control/internal.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    LOOK_MS = 30 * 1000, /* while nobody asks */
+    FADE_MS = 60 * 1000,
+    RETURN_MS = 5 * 60 * 1000, /* for a stored matter to show again after a start */
+    LISTED_MAX = 100,
+    MATTERS_MAX = 8192,
+    COMMENT_MAX = 500,
+    ID_MAX = CONF_DN_MAX + 64,
+};
+#define TOPIC SLICE_LIT("attention")
+
+struct matter {
+    struct finding finding; /* the last one; without a text: known from the store only */
+    bool found;             /* by the last look */
+    int64_t since_ms, solved_ms;
+    int64_t forget_at; /* monotonic; unless it is found again */
+    json_t *note;      /* {id, owner, comment}, or NULL */
+    char id[];
+};
+
+struct attention {
+    struct control *c;
+    struct io *io;
+    struct io_timer *timer;
+    struct arena arenas[2]; /* texts of the last look, and of the next one */
+    unsigned looks;
+    size_t count;
+    struct matter *by_id[MATTERS_MAX];
+    const struct matter *by_rank[MATTERS_MAX];
+};
+
+static const char *const levels[] = {
+    [ATTENTION_STOPPED] = "stopped", [ATTENTION_LATE] = "late", [ATTENTION_REFUSED] = "refused",
+    [ATTENTION_LOOK] = "look",       [ATTENTION_SOON] = "soon", [ATTENTION_SOLVED] = "solved"};
+
+/* *at: where it is, or would be. */
+static struct matter *find(const struct attention *a, const char *id, size_t *at)
+{
+    size_t end = a->count;
+
+    for (*at = 0; *at < end;) {
+        const size_t middle = (*at + end) / 2;
+
+        if (strcmp(a->by_id[middle]->id, id) < 0)
+            *at = middle + 1;
+        else
+            end = middle;
+    }
+    return *at < a->count && strcmp(a->by_id[*at]->id, id) == 0 ? a->by_id[*at] : NULL;
+}
+
+static struct matter *find_or_add(struct attention *a, const char *id)
+{
+    size_t at;
+    struct matter *m = find(a, id, &at);
+
+    if (m || a->count == MATTERS_MAX)
+        return m;
+    m = calloc(1, sizeof(*m) + strlen(id) + 1);
+    if (!m)
+        return NULL;
+    memcpy(m->id, id, strlen(id) + 1);
+    memmove(&a->by_id[at + 1], &a->by_id[at], (a->count++ - at) * sizeof(struct matter *));
+    a->by_id[at] = m;
+    return m;
+}
+
+static const char *noted(const json_t *note, const char *name, const char *otherwise)
+{
+    const char *text = json_string_value(json_object_get(note, name));
+
+    return text ? text : otherwise;
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+static void found(void *ctx, const struct finding *f)
+{
+    struct attention *a = ctx;
+    struct mta *mta = a->c->p.mta;
+    char id[ID_MAX];
+    struct matter *m;
+
+    snprintf(id, sizeof(id), "%s:%s%s", f->rule, f->part ? f->part : "",
+             f->object ? f->object : "");
+    m = find_or_add(a, id);
+    if (!m || m->found)
+        return;
+    if (!m->since_ms) {
+        m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
+        if (!f->in_log)
+            LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION,
+                      EV_STR("level", levels[f->level]), EV_STR("matter", f->headline),
+                      EV_STR("detail", f->text));
+    }
+    m->finding = *f;
+    m->found = true;
+    m->solved_ms = 0;
+}
+
+static const char *copy(struct arena *arena, const char *text)
+{
+    return text ? arena_str(arena, slice_str(text)) : NULL;
+}
+
+/* Keeps what is still shown of a matter that was not found. False: it is to be forgotten. */
+static bool fade(struct attention *a, struct matter *m, struct arena *arena)
+{
+    const struct finding last = m->finding;
+    const int64_t now = a->io->ops->now(a->io);
+
+    if (last.in_log)
+        return false;
+    if (last.text && !m->solved_ms) {
+        m->solved_ms = mta_wall(a->c->p.mta);
+        m->forget_at = now + FADE_MS;
+    }
+    m->finding = (struct finding){
+        .rule = last.rule,
+        .level = ATTENTION_SOLVED,
+        .object = copy(arena, last.object),
+        .headline = copy(arena, last.headline),
+        .text = copy(arena, last.text),
+        .count = last.count,
+    };
+    return now < m->forget_at;
+}
+
+/* The end is logged only now, so that a matter that comes and goes does not fill the log. */
+static void forget(struct attention *a, struct matter *m)
+{
+    struct mta *mta = a->c->p.mta;
+    struct store_txn *txn = m->note ? store_begin(mta_store(mta)) : NULL;
+
+    if (m->solved_ms)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION_SOLVED,
+                  EV_STR("matter", m->finding.headline),
+                  EV_INT("seconds", (m->solved_ms - m->since_ms) / 1000));
+    if (txn) {
+        store_delete_note(txn, TOPIC, slice_str(m->id));
+        store_commit(&txn, NULL, NULL);
+    }
+    json_decref(m->note);
+    free(m);
+}
+
+static void look(void *ctx)
+{
+    struct attention *a = ctx;
+    struct arena *old = &a->arenas[a->looks++ % 2];
+    struct arena *arena = &a->arenas[a->looks % 2];
+    size_t kept = 0;
+
+    for (size_t i = 0; i < a->count; i++)
+        a->by_id[i]->found = false;
+    attention_find(a->c, arena, found, a);
+    for (size_t i = 0; i < a->count; i++) {
+        struct matter *m = a->by_id[i];
+
+        if (m->found || fade(a, m, arena))
+            a->by_id[kept++] = m;
+        else
+            forget(a, m);
+    }
+    a->count = kept;
+    arena_free(old);
+    arena_init(old, CONTROL_ARENA);
+    a->io->ops->timer_set(a->timer, LOOK_MS);
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static int worst_first(const void *x, const void *y)
+{
+    const struct matter *a = *(const struct matter *const *)x;
+    const struct matter *b = *(const struct matter *const *)y;
+
+    if (a->finding.level != b->finding.level)
+        return a->finding.level < b->finding.level ? -1 : 1;
+    if (a->finding.in_log != b->finding.in_log)
+        return a->finding.in_log ? 1 : -1;
+    if (a->finding.urgent != b->finding.urgent)
+        return a->finding.urgent ? -1 : 1;
+    if (a->since_ms != b->since_ms)
+        return a->since_ms < b->since_ms ? -1 : 1;
+    return strcmp(a->id, b->id);
+}
+
+static json_t *matter_json(const struct matter *m)
+{
+    const struct finding *f = &m->finding;
+    json_t *offers = json_array();
+
+    for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
+        json_array_append_new(offers, json_pack("{s:s, s:s*}", "action", f->offers[i].action,
+                                                "with", f->offers[i].with));
+    return json_pack("{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*}", "id",
+                     m->id, "rule", f->rule, "level", levels[f->level], "object", f->object,
+                     "headline", f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms,
+                     "solved-ms", m->solved_ms ? json_integer(m->solved_ms) : NULL, "count",
+                     (json_int_t)f->count, "alarm", f->alarm, "offers", offers, "owner",
+                     noted(m->note, "owner", f->owner), "comment",
+                     noted(m->note, "comment", f->comment));
+}
+
+/* Stands for those that are not listed; first is the worst of them. */
+static json_t *rest_json(const struct matter *first, size_t count)
+{
+    return json_pack("{s:s, s:s, s:s, s:s, s:o, s:I, s:I, s:b, s:[]}", "id", "more", "rule", "more",
+                     "level", levels[first->finding.level], "headline", "More", "text",
+                     json_sprintf("and %zu more", count), "since-ms", (json_int_t)first->since_ms,
+                     "count", (json_int_t)count, "alarm", false, "offers");
+}
+
+void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct attention *a = ((struct control *)ctx)->attention;
+    json_t *list = json_array();
+    size_t count = 0;
+
+    (void)query;
+    look(a);
+    for (size_t i = 0; i < a->count; i++) {
+        if (a->by_id[i]->finding.text)
+            a->by_rank[count++] = a->by_id[i];
+    }
+    qsort(a->by_rank, count, sizeof(struct matter *), worst_first);
+    for (size_t i = 0; i < count && i < LISTED_MAX; i++)
+        json_array_append_new(list, matter_json(a->by_rank[i]));
+    if (count > LISTED_MAX)
+        json_array_append_new(list, rest_json(a->by_rank[LISTED_MAX], count - LISTED_MAX));
+    admin_reply_json(reply, list);
+}
+
+/* ---- owners and comments --------------------------------------------------------------------- */
+
+/* The note is in force even if the disk refuses it: a full disk is a matter that people take. */
+static void keep_note(struct attention *a, const struct matter *m, struct admin_reply *reply)
+{
+    json_t *stored = json_pack("{s:I, s:O}", "since-ms", (json_int_t)m->since_ms, "note", m->note);
+    char *text = json_dumps(stored, JSON_COMPACT);
+    struct control_wait *wait = text ? control_wait_new(reply, json_incref(m->note)) : NULL;
+    struct store_txn *txn = wait ? store_begin(control_store(a->c)) : NULL;
+
+    if (txn) {
+        store_put_note(txn,
+                       &(struct store_note){TOPIC, slice_str(m->id), INT64_MAX, slice_str(text)});
+        store_commit(&txn, control_wait_done, wait);
+    } else if (wait) {
+        control_wait_done(wait, X4_ENOMEM);
+    } else {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    }
+    if (text)
+        conf_json_text_free(text);
+    json_decref(stored);
+}
+
+void control_attend(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const char *id, *owner, *comment = NULL;
+    const char *user = admin_reply_user(reply);
+    int take = -1;
+    struct matter *m;
+    json_t *before;
+    size_t at;
+
+    if (json_unpack(query->body, "{s:s, s?b, s?s !}", "id", &id, "take", &take, "comment",
+                    &comment) ||
+        (comment && strlen(comment) > COMMENT_MAX)) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "expected are id, take (true or false) and a comment of up to %d octets",
+                          COMMENT_MAX);
+        return;
+    }
+    m = find(c->attention, id, &at);
+    if (!m || !m->finding.text) {
+        admin_reply_error(reply, X4_ENOTFOUND, "this no longer needs attention");
+        return;
+    }
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_ATTENTION_NOTED, EV_STR("user", user),
+              EV_STR("action", take < 0 ? "commented on"
+                               : take   ? "took"
+                                        : "gave back"),
+              EV_STR("matter", m->finding.headline), EV_STR("comment", comment));
+    before = m->note;
+    owner = take < 0 ? noted(before, "owner", NULL) : take ? user : NULL;
+    comment = comment ? comment : noted(before, "comment", "");
+    m->note = json_pack("{s:s, s:s*, s:s*}", "id", id, "owner", owner, "comment",
+                        *comment ? comment : NULL);
+    json_decref(before);
+    keep_note(c->attention, m, reply);
+}
+
+static bool load_note(void *ctx, const struct store_note *row)
+{
+    struct attention *a = ctx;
+    json_t *stored = json_loadb((const char *)row->json.p, row->json.len, 0, NULL);
+    json_t *note = json_object_get(stored, "note");
+    const char *id = noted(note, "id", NULL);
+    struct matter *m = id ? find_or_add(a, id) : NULL;
+
+    if (m && !m->note) {
+        m->note = json_incref(note);
+        m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
+        m->forget_at = a->io->ops->now(a->io) + RETURN_MS;
+    }
+    json_decref(stored);
+    return true;
+}
+
+struct attention *attention_new(struct control *c)
+{
+    struct attention *a = calloc(1, sizeof(*a));
+
+    if (!a)
+        return NULL;
+    a->c = c;
+    a->io = mta_io(c->p.mta);
+    a->timer = a->io->ops->timer_new(a->io, look, a);
+    if (!a->timer) {
+        free(a);
+        return NULL;
+    }
+    arena_init(&a->arenas[0], CONTROL_ARENA);
+    arena_init(&a->arenas[1], CONTROL_ARENA);
+    store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note, a);
+    a->io->ops->timer_set(a->timer, LOOK_MS);
+    return a;
+}
+
+void attention_free(struct attention **handle)
+{
+    struct attention *a = *handle;
+
+    *handle = NULL;
+    if (!a)
+        return;
+    for (size_t i = 0; i < a->count; i++) {
+        json_decref(a->by_id[i]->note);
+        free(a->by_id[i]);
+    }
+    arena_free(&a->arenas[0]);
+    arena_free(&a->arenas[1]);
+    a->io->ops->timer_free(&a->timer);
+    free(a);
+}

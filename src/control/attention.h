@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What needs an operator. attention_rules.c finds what is wrong at present; attention.c remembers
+ * since when, and who has taken it. */
+#pragma once
+
+#include "control/control.h"
+
+enum attention_level {
+    ATTENTION_STOPPED,
+    ATTENTION_LATE,
+    ATTENTION_REFUSED,
+    ATTENTION_LOOK,
+    ATTENTION_SOON,
+    ATTENTION_SOLVED
+};
+enum { ATTENTION_OFFERS = 3 };
+
+struct finding {
+    const char *rule;
+    enum attention_level level;
+    bool alarm;
+    bool in_log;        /* it is about events, and needs none of its own */
+    const char *object; /* DN, or NULL */
+    const char *part;   /* tells several findings of one rule and object apart; or NULL */
+    const char *headline, *text;
+    int64_t since_ms; /* 0: since it was first found */
+    size_t count;
+    bool urgent; /* urgent mail is affected */
+    struct finding_offer {
+        const char *action; /* NULL: none */
+        const char *with;
+    } offers[ATTENTION_OFFERS];
+    const char *owner, *comment; /* of events that have been taken */
+};
+
+/* Tests all rules. Texts are made in the arena. */
+typedef void finding_fn(void *ctx, const struct finding *finding);
+void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
+
+struct attention;
+struct attention *attention_new(struct control *c); /* NULL: out of memory */
+void attention_free(struct attention **attention);

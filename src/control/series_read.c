@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Adds the rows of a period up to a few points, some blocks at a time. */
+#include "control/series.h"
+
+#include "base/error.h"
+#include "control/internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { SECOND_MS = 1000, PERIOD_S = 6 * 3600, POINTS = 300, BLOCKS_AT_ONCE = 2, SLACK_S = 2 };
+#define VALUE_MAX (INT64_C(1) << 44) /* more can only be damage, and might overflow */
+
+struct period {
+    int scale;
+    int64_t from_s, step_s, points, now_s;
+};
+
+struct reading {
+    struct store *store;
+    struct period period;
+    unsigned kinds; /* bits, by index in series_kinds */
+    char next[SERIES_KEY + 1], last[SERIES_KEY];
+    char open[SERIES_KEY]; /* the block that was taken from memory */
+    int left;              /* blocks of this portion */
+    struct series_row point[];
+};
+
+static void add_row(struct reading *r, int64_t block, int64_t index, const struct series_row *row)
+{
+    const struct series_scale *scale = &series_scales[r->period.scale];
+    const int64_t after_s = (block * scale->rows + index) * scale->row_s - r->period.from_s;
+
+    if (after_s >= 0 && after_s / r->period.step_s < r->period.points)
+        series_row_add(&r->point[after_s / r->period.step_s], row);
+}
+
+static int64_t number_at(const json_t *list, size_t at)
+{
+    const int64_t value = json_integer_value(json_array_get(list, at));
+
+    return value > 0 && value < VALUE_MAX ? value : 0;
+}
+
+static bool add_note(void *ctx, const struct store_note *note)
+{
+    struct reading *r = ctx;
+    json_t *rows = slice_eq(note->key, slice_str(r->open))
+                       ? NULL
+                       : json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    int64_t block;
+
+    snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
+    block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, NULL, 10); /* it begins like r->last */
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        struct series_row row;
+
+        for (size_t k = 0; k < SERIES_COLUMNS; k++)
+            row.column[k] = number_at(json_array_get(rows, i), k + 1);
+        add_row(r, block, number_at(json_array_get(rows, i), 0), &row);
+    }
+    json_decref(rows);
+    return --r->left > 0;
+}
+
+/* In the time that no row covers, a level was zero; of the disk nothing is known then. */
+static void print_level(const struct reading *r, int64_t at, enum series_column column, int part,
+                        struct buf *out)
+{
+    const struct period *p = &r->period;
+    const int64_t *level = &r->point[at].column[column];
+    const int64_t covered = r->point[at].column[SERIES_SECONDS];
+    const int64_t so_far = p->now_s - (p->from_s + at * p->step_s);
+    int64_t length = so_far < p->step_s ? so_far : p->step_s;
+
+    if (column == SERIES_DISK_FREE || length <= covered + SLACK_S)
+        length = covered;
+    if (column == SERIES_DISK_FREE && !level[SERIES_MAX])
+        buf_text(out, "null");
+    else if (part == SERIES_MAX || length == 0)
+        buf_printf(out, "%" PRId64, level[SERIES_MAX]);
+    else if (part == SERIES_MIN)
+        buf_printf(out, "%" PRId64, covered < length ? 0 : level[SERIES_MIN]);
+    else
+        buf_printf(out, "%.7g", (double)level[SERIES_AREA] / (double)length);
+}
+
+static void print_values(const struct reading *r, const struct series_kind *kind, int part,
+                         struct buf *out)
+{
+    for (int64_t i = 0; i < r->period.points; i++) {
+        buf_text(out, i ? "," : "[");
+        if (kind->is_level)
+            print_level(r, i, kind->column, part, out);
+        else
+            buf_printf(out, "%" PRId64, r->point[i].column[kind->column]);
+    }
+    buf_text(out, "]");
+}
+
+static void print_kinds(const struct reading *r, bool levels, struct buf *out)
+{
+    static const char *const parts[] = {
+        [SERIES_MIN] = "{\"min\":", [SERIES_MAX] = ",\"max\":", [SERIES_AREA] = ",\"mean\":"};
+    const char *comma = "";
+
+    for (unsigned i = 0; i < SERIES_KINDS; i++) {
+        if (!(r->kinds & 1u << i) || series_kinds[i].is_level != levels)
+            continue;
+        buf_printf(out, "%s\"%s\":", comma, series_kinds[i].name);
+        comma = ",";
+        for (int part = 0; part < (levels ? SERIES_LEVEL : 1); part++) {
+            buf_text(out, levels ? parts[part] : "");
+            print_values(r, &series_kinds[i], part, out);
+        }
+        buf_text(out, levels ? "}" : "");
+    }
+}
+
+static bool read_more(void *ctx, struct buf *out)
+{
+    struct reading *r = ctx;
+    char first[sizeof(r->next)];
+    struct store_note_range range = {.topic = SERIES_TOPIC, .last = slice_str(r->last)};
+    int error;
+
+    memcpy(first, r->next, sizeof(first));
+    range.first = slice_str(first);
+    r->left = BLOCKS_AT_ONCE;
+    error = store_scan_notes(r->store, &range, add_note, r);
+    buf_text(out, " ");
+    if (error && error != X4_ENOTFOUND)
+        out->error = error;
+    if (r->left == 0)
+        return true;
+    buf_printf(
+        out, "{\"from-ms\":%" PRId64 ",\"step-s\":%" PRId64 ",\"points\":%" PRId64 ",\"counts\":{",
+        r->period.from_s * SECOND_MS, r->period.step_s, r->period.points);
+    print_kinds(r, false, out);
+    buf_text(out, "},\"levels\":{");
+    print_kinds(r, true, out);
+    buf_text(out, "}}");
+    return false;
+}
+
+/* Steps begin at multiples of their length, so a plot keeps its shape while it moves on. False: no
+ * part of the period is kept. */
+static bool choose_period(const struct admin_query *query, int64_t now_ms, struct period *p)
+{
+    const struct series_scale *minutes = &series_scales[0], *hours = &series_scales[1];
+    const int64_t wanted_to = admin_query_int(query, "to", now_ms);
+    const int64_t to = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
+    const int64_t steps = admin_query_int(query, "points", POINTS) - 1;
+    int64_t from = admin_query_int(query, "from", (to - PERIOD_S) * SECOND_MS) / SECOND_MS;
+    int64_t row_s;
+
+    p->now_s = now_ms / SECOND_MS;
+    if (from < p->now_s - hours->kept_s)
+        from = p->now_s - hours->kept_s;
+    if (from < 0 || from >= to)
+        return false;
+    p->scale = from < p->now_s - minutes->kept_s || (to - from) / steps > hours->row_s / 2;
+    row_s = series_scales[p->scale].row_s;
+    p->step_s = ((to - from - 1) / (steps * row_s) + 1) * row_s;
+    p->from_s = from - from % p->step_s;
+    p->points = (to - p->from_s) / p->step_s + 1;
+    return true;
+}
+
+/* 0: a name is not known. */
+static unsigned choose_kinds(const char *names, bool whole)
+{
+    unsigned kinds = 0;
+
+    do {
+        const size_t len = names ? strcspn(names, ",") : 0;
+        unsigned named = 0;
+
+        for (unsigned i = 0; i < SERIES_KINDS; i++) {
+            if ((whole || series_kinds[i].column < SERIES_SUBMITTED) &&
+                (!names || slice_eq(slice_make(names, len), slice_str(series_kinds[i].name))))
+                named |= 1u << i;
+        }
+        if (!named)
+            return 0;
+        kinds |= named;
+        names = names && names[len] ? names + len + 1 : NULL;
+    } while (names);
+    return kinds;
+}
+
+static void begin(struct control *c, const char *dn, struct reading *r)
+{
+    const struct period *p = &r->period;
+    const struct series_scale *scale = &series_scales[p->scale];
+    const int64_t block_s = scale->rows * scale->row_s;
+    const struct series_block *open = series_open_block(c->series, p->scale, dn);
+
+    r->store = control_store(c);
+    series_key(p->scale, dn, p->from_s / block_s, 0, r->next);
+    series_key(p->scale, dn, (p->from_s + p->points * p->step_s) / block_s + 1, 0, r->last);
+    if (!open)
+        return;
+    memcpy(r->open, open->key, sizeof(r->open));
+    for (int64_t i = 0; i < scale->rows; i++)
+        add_row(r, open->number, i, &open->row[i]);
+}
+
+void control_series(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const char *dn = admin_query_text(query, "connector");
+    const unsigned kinds = choose_kinds(admin_query_text(query, "of"), !dn);
+    struct period period;
+    struct reading *r;
+
+    if (dn && (*dn != '/' || !mta_find_queue(c->p.mta, dn))) {
+        admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
+    } else if (!kinds) {
+        admin_reply_error(reply, X4_EINVAL,
+                          "of: there are received, sent, associations and queued; of the whole MTA "
+                          "also submitted, delivered, non-delivered and disk-free");
+    } else if (!choose_period(query, mta_wall(c->p.mta), &period)) {
+        admin_reply_error(reply, X4_EINVAL, "from: must be before to, within the last 400 days");
+    } else if (!(r = calloc(1, sizeof(*r) + (size_t)period.points * sizeof(*r->point)))) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+    } else {
+        r->period = period;
+        r->kinds = kinds;
+        begin(c, dn ? dn : "", r);
+        admin_reply_pieces(reply, &(struct admin_pieces){"application/json", read_more, free, r});
+    }
+}
