@@ -7,8 +7,6 @@ import re
 import socket
 import urllib.parse
 
-import jsonschema
-
 from harness.mta import HANGS
 
 Answer = collections.namedtuple('Answer', 'status headers body')
@@ -76,6 +74,7 @@ class Api:
                 for method, operation in methods.items()]
 
     def check(self, method, path, answer):
+        import jsonschema  # only here: the benchmarks use this module without it
         pattern = re.sub(r'/\d+(?=/|$)', '/{id}', re.sub(r'(/[^/=]*=[^/]*)+', '{dn}', path))
         [operation] = [o for m, p, o in self.operations() if (m, p) == (method, pattern)]
         media = operation['responses'][str(answer.status)]['content'].get('application/json', {})
