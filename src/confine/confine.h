@@ -11,6 +11,10 @@
  */
 void confine_memory(bool shown);
 
+/* Where whoever started it has closed the standard descriptors, files and sockets would get their
+ * numbers, and what is said on standard error would go there. */
+void confine_standard_files(void);
+
 /* Raises the soft limit of open files toward wanted, as far as the hard limit lets it. */
 void confine_files(unsigned long wanted);
 

@@ -37,12 +37,14 @@ def test_configuration(tmp_path, text, complaint):
     (tmp_path / 'admin.yaml').write_text(text)
     done = subprocess.run([X400ADMIN, '-t', '-c', tmp_path / 'admin.yaml'], capture_output=True, text=True,
                           timeout=HANGS, check=False)
-    assert done.returncode == (78 if complaint else 0) and re.search(complaint or '^$', done.stderr), done.stderr
+    assert done.returncode == (78 if complaint else 0)
+    assert re.search(complaint or '^$', done.stderr), done.stderr
 
 
 def test_the_manual_has_every_key():
     keys = re.findall(r'(?:KEY|PATH|NEEDED|NESTED)\("([a-z-]+)"', (ROOT / 'src/conf/console.c').read_text())
-    assert sorted(keys) == sorted(re.findall(r'^\.It Ic (\S+)', (ROOT / 'man/x400-admin.conf.5').read_text(), re.M))
+    manual = (ROOT / 'man/x400-admin.conf.5').read_text()
+    assert sorted(keys) == sorted(re.findall(r'^\.It Ic (\S+)', manual, re.M))
 
 
 def test_the_page_is_served_and_nothing_beside_it(consoles, tmp_path):
@@ -56,7 +58,8 @@ def test_the_page_is_served_and_nothing_beside_it(consoles, tmp_path):
         assert client.refusal('GET', path) == (400, 'syntax')
     for path, cache in (('/', 'no-cache'), ('/main-7QZ2K4XA.js', 'immutable'), ('/session', 'no-store')):
         headers = client.ask('GET', path).headers
-        assert cache in headers['Cache-Control'] and "default-src 'none'" in headers['Content-Security-Policy']
+        assert cache in headers['Cache-Control']
+        assert "default-src 'none'" in headers['Content-Security-Policy']
         assert headers['X-Content-Type-Options'] == 'nosniff' and headers['Strict-Transport-Security']
 
 
@@ -81,8 +84,10 @@ def test_malformed_and_oversized_requests(consoles):
     head = f' HTTP/1.1\r\nHost: localhost\r\nX-X400: 1\r\nCookie: {ada.headers["Cookie"]}\r\n'
     for request, status in (
             ('GET / HTTP/1.1\r\n', 400), (f'GET /{head}Host: other.example\r\n', 400), (f'GET *{head}', 400),
-            (f'TRACE /{head}', 405), (f'GET /{"a" * 17000}{head}', 400), (f'GET /api/v1/status?a b{head}', 400),
-            (f'GET /{head}X: {"a" * 50000}\r\n', 431), (f'GET /api/v1/status{head}Range: a\rX400-As: b\r\n', 400),
+            (f'TRACE /{head}', 405), (f'GET /{"a" * 17000}{head}', 400),
+            (f'GET /api/v1/status?a b{head}', 400),
+            (f'GET /{head}X: {"a" * 50000}\r\n', 431),
+            (f'GET /api/v1/status{head}Range: a\rX400-As: b\r\n', 400),
             (f'POST /session{head}Content-Length: 1\r\nTransfer-Encoding: chunked\r\n', 400),
             (f'POST /session{head}Content-Length: -1\r\n', 400),
             (f'POST /session{head}Content-Length: 99999999999\r\n', 413),
@@ -93,7 +98,8 @@ def test_malformed_and_oversized_requests(consoles):
     for body in (bytes(5000), iter([bytes(3000)] * 3)):
         assert ada.refusal('POST', '/session', body) == (413, 'too-large')
     for body in (b'', b'[]', b'[' * 4000, b'{"name":"\xff"}', b'{"name":"ada\\u0000"}'):
-        assert ada.refusal('POST', '/session', body) == ada.refusal('POST', '/password', body) == (400, 'syntax')
+        assert ada.refusal('POST', '/session', body) == (400, 'syntax')
+        assert ada.refusal('POST', '/password', body) == (400, 'syntax')
     assert ada.name() == 'ada'
 
 
@@ -105,7 +111,8 @@ def test_who_trickles_is_cut_off(consoles):
     console = consoles(tls=False, request_timeout=1)
     with dial(console) as silent, dial(console) as head, dial(console) as body:
         head.sendall(b'GET / HTTP/1.1\r\nX: ')
-        body.sendall(b'POST /session HTTP/1.1\r\nHost: localhost\r\nX-X400: 1\r\nContent-Length: 4000\r\n\r\n')
+        body.sendall(b'POST /session HTTP/1.1\r\nHost: localhost\r\nX-X400: 1\r\n'
+                     b'Content-Length: 4000\r\n\r\n')
 
         def trickle():
             for line in (head, body):

@@ -131,7 +131,8 @@ def test_the_stream_tells_changes_and_events_and_resumes(consoles):
     vera = console.person('vera')
     with vera.open('GET', '/live') as stream:
         number, event, state = next(frames(stream))
-        assert (event, set(state)) == ('snapshot', {'link', 'status', 'connectors', 'associations', 'attention'})
+        assert event == 'snapshot'
+        assert set(state) == {'link', 'status', 'connectors', 'associations', 'attention'}
         [connector] = state['connectors']
         console.mta.ctl('connector', 'disable', connector)
         change = until(frames(stream), 'change', lambda data: 'connectors' in data)['connectors'][connector]
@@ -172,7 +173,8 @@ def test_an_account_has_only_so_many_streams(consoles):
 def test_a_peer_is_read_by_certificate_and_never_changed(consoles, tmp_path):
     paris = consoles('paris')
     peers = {'Paris 1': paris.certificate, 'impostor': tmp_path / 'london/console/certificate.pem'}
-    london = consoles(peers=[{'name': name, 'url': paris.url, 'certificate': file} for name, file in peers.items()])
+    london = consoles(peers=[{'name': name, 'url': paris.url, 'certificate': file}
+                             for name, file in peers.items()])
     ada, there = london.person('ada', 'administrator', contents=True), '/peers/Paris%201/v1'
     assert ada.get('/session')['peers'] == list(peers)
     assert 'no account with our certificate' in ada.ask('GET', f'{there}/status').body['message']
@@ -181,7 +183,8 @@ def test_a_peer_is_read_by_certificate_and_never_changed(consoles, tmp_path):
     assert ada.refusal('GET', '/peers/impostor/v1/status') == (502, 'peer-down')
     assert ada.refusal('GET', '/peers/Rome/v1/status') == (404, 'not-found')
     assert ada.refusal('POST', f'{there}/queue/1/hold') == (405, 'method')
-    assert ada.refusal('GET', f'{there}/backup') == ada.refusal('GET', f'{there}/export?secrets') == (403, 'denied')
+    assert ada.refusal('GET', f'{there}/backup') == (403, 'denied')
+    assert ada.refusal('GET', f'{there}/export?secrets') == (403, 'denied')
     program = Client(paris, certificate=(london.certificate, london.state / 'key.pem'))
     assert program.refusal('POST', '/api/v1/queue/1/hold') == (403, 'denied')
     paris.stop()

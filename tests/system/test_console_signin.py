@@ -33,7 +33,8 @@ def test_first_start_and_first_account(consoles):
     kept = (console.state / 'state.json').read_text() + console.log.read_text()
     assert cookie.split('__Host-x400=')[1] not in kept and PASSWORD not in kept
     assert {(console.state / name).stat().st_mode & 0o077 for name in ('state.json', 'key.pem')} == {0}
-    assert console.mta.wait_event(SIGNED_IN)[0]['text'] == 'ann signed in from 127.0.0.1 as administrator, by password'
+    [event] = console.mta.wait_event(SIGNED_IN)
+    assert event['text'] == 'ann signed in from 127.0.0.1 as administrator, by password'
     ann.ask('DELETE', '/session')
     assert ann.refusal('GET', '/api/v1/status', headers={'Cookie': cookie}) == (401, 'signed-out')
     assert console.run('--password', 'ann', typed='another one').returncode == 0
@@ -123,14 +124,16 @@ def test_what_takes_the_password_again(consoles):
     revision = ada.get('/api/v1/status')['revision']
     site_file, delete = f'objects: {{{ACCOUNTS}eve: {{}}}}'.encode(), {'action': 'delete', 'filter': ''}
     guarded = [('POST', f'/api/v1/revisions/{revision}/revert'), ('POST', '/api/v1/apply', site_file),
-               ('PUT', OBJECTS + 'vera', {'role': 'operator'}), ('PATCH', OBJECTS + 'vera', {'contents': True}),
+               ('PUT', OBJECTS + 'vera', {'role': 'operator'}),
+               ('PATCH', OBJECTS + 'vera', {'contents': True}),
                ('DELETE', OBJECTS + 'vera'), ('GET', '/api/v1/export?%73ecrets'), ('GET', '/api/v1/backup'),
                ('DELETE', '/api/v1/queue?all'), ('POST', '/api/v1/queue/orders?dry-run=0', delete)]
     for request in guarded:
         assert ada.refusal(*request) == AGAIN, request
     assert ada.refusal('POST', '/api/v1/queue/orders', {**delete, 'action': 'DELETE', 'count': 101}) == AGAIN
     assert ada.refusal('POST', '/api/v1/queue/orders', {**delete, 'count': 100}) == (409, 'wrong-state')
-    for request in (('POST', '/api/v1/apply?dry-run', site_file), ('POST', '/api/v1/queue/orders?dry-run', delete),
+    for request in (('POST', '/api/v1/apply?dry-run', site_file),
+                    ('POST', '/api/v1/queue/orders?dry-run', delete),
                     ('PATCH', '/api/v1/objects/o=Test', {'display-name': 'Test'}), ('GET', '/api/v1/export')):
         assert ada.ask(*request).status == 200, request
     assert ada.sign_in('ada', 'wrong').status == 401 and ada.refusal(*guarded[0]) == AGAIN
@@ -148,7 +151,8 @@ def test_the_last_administrator_stays_and_accounts_make_sense(consoles):
         answer = api.ask(*request)
         assert answer.status == 422 and 'last administrator' in answer.body['message'], request
     console.account('bob', 'administrator')
-    for name, value in (('expires', '2090-02-30'), ('password-hash', 'my plain password'), ('wall-screens', '::1')):
+    for name, value in (('expires', '2090-02-30'), ('password-hash', 'my plain password'),
+                        ('wall-screens', '::1')):
         assert f': {name}: ' in api.ask('PATCH', ada, {name: value}).body['message']
     api.call('DELETE', ada)
 
@@ -170,10 +174,12 @@ def make_certificate(path, subject, issuer=None):
     if not shutil.which('openssl'):
         pytest.skip('openssl is not installed')
     files = path.with_suffix('.pem'), path.with_suffix('.key')
-    subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes',
+    subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
+                    '-nodes',
                     '-days', '2', '-subj', subject, '-addext', 'subjectAltName=IP:127.0.0.1',
                     '-out', files[0], '-keyout', files[1],
-                    *(['-CA', issuer[0], '-CAkey', issuer[1]] if issuer else [])], capture_output=True, check=True)
+                    *(['-CA', issuer[0], '-CAkey', issuer[1]] if issuer else [])], capture_output=True,
+                   check=True)
     return files
 
 
@@ -181,10 +187,12 @@ def test_a_subject_counts_only_if_the_authority_vouches(consoles, tmp_path):
     authority = make_certificate(tmp_path / 'ca', '/CN=CA')
     console = consoles(client_ca=authority[0])
     console.person('ann', certificates='CN=Other ; CN=Ann Smith,O=Acme')
-    ann, eve = (Client(console, certificate=make_certificate(tmp_path / 'client', '/O=Acme/CN=Ann Smith', issuer))
+    subject = '/O=Acme/CN=Ann Smith'
+    ann, eve = (Client(console, certificate=make_certificate(tmp_path / 'client', subject, issuer))
                 for issuer in (authority, None))
     assert ann.get('/session')['certificate'] and ann.name() is None
-    statuses = [client.ask('POST', '/session', {'certificate': True}).status for client in (ann, eve, Client(console))]
+    statuses = [client.ask('POST', '/session', {'certificate': True}).status
+                for client in (ann, eve, Client(console))]
     assert statuses == [200, 401, 401]
     assert (ann.name(), Client(console, headers=ann.headers).name()) == ('ann', None)
 
@@ -206,7 +214,8 @@ def test_a_new_certificate_is_used_and_a_broken_one_is_not(consoles, tmp_path):
 def test_only_the_proxy_is_believed(consoles, tmp_path):
     (tmp_path / 'secret').write_text('sixteen characters\n')
     console = consoles(listen=['127.0.0.1:0', tmp_path / 'web'],
-                       proxy={'from': '127.0.0.3', 'header': 'X-Remote-User', 'secret-file': tmp_path / 'secret'})
+                       proxy={'from': '127.0.0.3', 'header': 'X-Remote-User',
+                              'secret-file': tmp_path / 'secret'})
     console.person('ann')
     told = {'X-Remote-User': 'ann', 'X-X400-Proxy': 'sixteen characters', 'X-Forwarded-For': '::1, 192.0.2.7'}
     proxy = Client(console, '127.0.0.3', headers=told)

@@ -223,7 +223,8 @@ def test_web_demo_runs_with_the_installed_programs(tree, tmp_path_factory):
         try:
             _, url, _, name, _, password = ''.join(demo.stdout.readline() for _ in range(4)).split()
             [certificate] = scratch.glob('*/london-console/certificate.pem')
-            client = Client(types.SimpleNamespace(url=url, port=int(url.split(':')[2]), certificate=certificate))
+            client = Client(types.SimpleNamespace(url=url, port=int(url.split(':')[2]),
+                                                  certificate=certificate))
             assert client.sign_in(name, password).body['peers'] == ['PARIS', 'BERNE']
             wait_for(lambda: 'password differs' in str(client.ask('GET', '/peers/BERNE/v1/events').body),
                      'Berne tells why it refuses')

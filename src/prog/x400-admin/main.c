@@ -178,6 +178,7 @@ int main(int argc, char **argv)
 
     if (status >= 0)
         return status;
+    confine_standard_files();
     setvbuf(stdout, NULL, _IOLBF, 0);
     signal(SIGPIPE, SIG_IGN);
     mallopt(M_ARENA_MAX, 2); /* the threads are many, and mostly wait */

@@ -6,7 +6,6 @@
 #include "base/heap.h"
 #include "confine/confine.h"
 
-#include <fcntl.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -62,19 +61,6 @@ static int parse(int argc, char **argv, struct arguments *out)
     return -1;
 }
 
-/* Where whoever started it has closed the standard descriptors, files and sockets would get their
- * numbers, and what is said on standard error would go there. */
-static void have_standard_files(void)
-{
-    int fd;
-
-    do
-        fd = open("/dev/null", O_RDWR);
-    while (fd >= 0 && fd <= STDERR_FILENO);
-    if (fd >= 0)
-        close(fd);
-}
-
 int main(int argc, char **argv)
 {
     struct arguments args = {.config = NULL};
@@ -82,7 +68,7 @@ int main(int argc, char **argv)
     int status;
     int error;
 
-    have_standard_files();
+    confine_standard_files();
     status = parse(argc, argv, &args);
     if (status >= 0)
         return status;

@@ -88,12 +88,14 @@ class Client:
     def __init__(self, console, source='127.0.0.1', certificate=None, headers=None):
         self.console, self.source = console, source
         self.headers = {'X-X400': '1', **(headers or {})}
-        self.tls = ssl.create_default_context(cafile=console.certificate) if console.url.startswith('https') else None
+        secure = console.url.startswith('https')
+        self.tls = ssl.create_default_context(cafile=console.certificate) if secure else None
         if certificate:
             self.tls.load_cert_chain(*certificate)
 
     def connect(self):
-        where = {'host': '127.0.0.1', 'port': self.console.port, 'timeout': HANGS, 'source_address': (self.source, 0)}
+        where = {'host': '127.0.0.1', 'port': self.console.port, 'timeout': HANGS,
+                 'source_address': (self.source, 0)}
         connection = (http.client.HTTPSConnection(**where, context=self.tls) if self.tls
                       else http.client.HTTPConnection(**where))
         connection.connect()
