@@ -2,6 +2,7 @@ lib_control = static_library('control',
   [
     'accounts.c',
     'acknowledge.c',
+    'address_filter.c',
     'alerts.c',
     'attention.c',
     'attention_rules.c',

@@ -4,6 +4,7 @@
  * records of that message. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "control/address_filter.h"
 #include "control/filter.h"
 #include "control/internal.h"
 #include "control/track_message.h"
@@ -55,7 +56,7 @@ static bool fits(const struct filter_term *term, const json_t *object, const cha
 
 static bool fits_address(const struct filter_term *term, const json_t *address)
 {
-    return filter_text(term, slice_str(json_string_value(address)));
+    return control_address_fits(term, json_string_value(address));
 }
 
 /* What an arrival and a whole message have in common. */
@@ -102,6 +103,9 @@ static bool test_arrival(void *ctx, size_t field, const struct filter_term *term
         return term->field == field && !term->negated;
     if (!a->detail)
         a->detail = track_detail(a->record, &a->s->work);
+    if (field == TO && !term->negated &&
+        json_array_size(json_object_get(a->detail, "recipients")) == MTA_TRACKED_NAMES)
+        return true; /* the list goes on in the next record */
     return test_envelope(a->detail, field, term);
 }
 

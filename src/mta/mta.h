@@ -117,6 +117,7 @@ int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifi
  */
 const char *mta_kind_name(enum store_kind kind);
 const char *mta_priority_name(int priority);
+enum { MTA_TRACKED_NAMES = 100 }; /* in one tracking record; more recipients need more records */
 
 /* The queue of a connector; made if there is none. NULL: out of memory. */
 struct mta_queue *mta_queue_of(struct mta *mta, const char *dn);

@@ -7,7 +7,6 @@
 #include "base/limits.h"
 
 enum {
-    NAMES_MOST = 100, /* in one record; more recipients need more records */
     MALFORMED_DEPTH = 8,
     PEER_TEXT_MOST = 256,
 };
@@ -153,7 +152,7 @@ static void add_report_requests(json_t *record, const json_t *reports, size_t fr
 {
     json_t *positions = json_array();
 
-    for (size_t i = 0; i < NAMES_MOST && from + i < json_array_size(reports); i++) {
+    for (size_t i = 0; i < MTA_TRACKED_NAMES && from + i < json_array_size(reports); i++) {
         if (json_is_true(json_array_get(reports, from + i)))
             json_array_append_new(positions, json_integer((json_int_t)i));
     }
@@ -167,11 +166,11 @@ void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct m
 {
     const size_t count = json_array_size(t->recipients);
 
-    for (size_t from = 0; from == 0 || from < count; from += NAMES_MOST) {
+    for (size_t from = 0; from == 0 || from < count; from += MTA_TRACKED_NAMES) {
         json_t *record = json_copy(detail);
         json_t *names = json_array();
 
-        for (size_t i = from; i < count && i < from + NAMES_MOST; i++)
+        for (size_t i = from; i < count && i < from + MTA_TRACKED_NAMES; i++)
             json_array_append(names, json_array_get(t->recipients, i));
         json_object_set_new(record, "recipients", names);
         if (t->reports)

@@ -238,5 +238,6 @@ command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cm
 command_fn cmd_queue_reroute, cmd_queue_priority;
 /* Gives the order that the command names, and waits for its end. done: "held". */
 int order_as_job(struct ctl *ctl, const char *done);
+command_fn cmd_events_ack, cmd_events_explain;
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* queue, events. */
+/* queue: its list, and orders. */
 #include "prog/x400ctl/ctl.h"
 
 #include "api/lists.h"
@@ -7,7 +7,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* "to Paris cannot be opened, next try 15:31: connection refused" */
 static void table_add_waiting(struct table *table, const json_t *item, const char *name)
@@ -222,90 +221,5 @@ int cmd_queue_return(struct ctl *ctl)
     path_query(&behind, "diagnostic", args_option(&ctl->args, "diagnostic"));
     status = order(ctl, "POST", buf_cstr(&behind) ? buf_cstr(&behind) : "", "returned");
     buf_free(&behind);
-    return status;
-}
-
-struct watching {
-    struct ctl *ctl;
-    int least; /* severity */
-    int64_t after;
-};
-
-static const char *const severities[] = {"debug", "info", "warning", "error", NULL};
-
-static int severity_of(const char *name)
-{
-    for (int i = 0; name && severities[i]; i++)
-        if (strcmp(severities[i], name) == 0)
-            return i;
-    return -1;
-}
-
-/* One line for each event. */
-static bool show_event(void *ctx, int64_t seq, const json_t *event)
-{
-    struct watching *w = ctx;
-    const char *severity = text_member(event, "severity");
-
-    if (seq > w->after)
-        w->after = seq;
-    if (severity_of(severity) < w->least)
-        return true;
-    if (w->ctl->json) {
-        json_dumpf(event, stdout, JSON_COMPACT);
-        printf("\n");
-    } else {
-        char when[32];
-        int before;
-
-        event_time_text(text_member(event, "time"), when);
-        before = printf("%s %-7s %5" PRId64 " ", when, severity, int_member(event, "number"));
-        print_wrapped(text_member(event, "text") ? text_member(event, "text") : "", before);
-    }
-    fflush(stdout);
-    return !ferror(stdout);
-}
-
-static int show_stored(struct watching *w)
-{
-    const struct args *args = &w->ctl->args;
-    struct answer answer;
-    struct buf request;
-    size_t i;
-    json_t *event;
-    int status;
-
-    buf_init(&request, PATH_MAX_LEN);
-    buf_text(&request, "GET /v1/events");
-    path_query(&request, "after", args_option(args, "after"));
-    path_query(&request, "limit", args_option(args, "limit"));
-    path_query(&request, "severity", args_option(args, "severity"));
-    status = api(w->ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-    if (status == EXIT_DONE && w->ctl->json && !args_option(args, "follow")) {
-        print_json(answer.json);
-    } else {
-        json_array_foreach(answer.json, i, event) show_event(w, int_member(event, "seq"), event);
-    }
-    answer_free(&answer);
-    buf_free(&request);
-    return status;
-}
-
-int cmd_events(struct ctl *ctl)
-{
-    struct watching w = {.ctl = ctl};
-    char path[64];
-    int status;
-
-    w.least = args_word(&ctl->args, "severity", 0);
-    status = show_stored(&w);
-    while (status == EXIT_DONE && args_option(&ctl->args, "follow")) {
-        snprintf(path, sizeof(path), "/v1/events/stream?after=%" PRId64, w.after);
-        status = api_follow(ctl, path, show_event, &w);
-        if (ferror(stdout))
-            return EXIT_REFUSED;
-        if (status == EXIT_DONE)
-            sleep(1); /* the daemon ended the stream: it may come back */
-    }
     return status;
 }

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "conf/directory.h"
+#include "oraddr/readable.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -17,8 +18,16 @@ enum { GAP = 2, NARROW = 8, CUT_WIDTH = 3, INDENT = 4 }; /* columns on the scree
 
 static char *cell_copy(const char *text)
 {
-    char *copy = strdup(text && *text ? text : "-");
+    struct buf readable;
+    char *copy;
 
+    buf_init(&readable, CELL_MAX);
+    if (text && strchr(text, '(') && isatty(STDOUT_FILENO))
+        or_text_readable(slice_str(text), &readable);
+    if (readable.len && buf_cstr(&readable))
+        text = buf_cstr(&readable);
+    copy = strdup(text && *text ? text : "-");
+    buf_free(&readable);
     for (char *p = copy; p && *p; p++)
         if ((unsigned char)*p < 0x20 || *p == 0x7F)
             *p = '?';

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "oraddr/oraddr.h"
+#include "prog/x400ctl/search.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -156,14 +157,6 @@ static bool past_time(const char *option, const char *text, int64_t *ms)
     return false;
 }
 
-static void query_int(struct buf *request, const char *name, int64_t value)
-{
-    char text[24];
-
-    snprintf(text, sizeof(text), "%" PRId64, value);
-    path_query(request, name, text);
-}
-
 static void show_messages(const json_t *json)
 {
     struct table table;
@@ -199,9 +192,10 @@ static int search(struct ctl *ctl, const struct buf *query, size_t wanted, json_
 
         buf_init(&request, PATH_MAX_LEN);
         buf_slice(&request, buf_view(query));
-        query_int(&request, "limit", missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
+        path_query_int(&request, "limit",
+                       missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
         if (before)
-            query_int(&request, "before", before);
+            path_query_int(&request, "before", before);
         status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
         if (status == EXIT_DONE)
             json_array_extend(messages, json_object_get(answer.json, "messages"));
@@ -255,9 +249,9 @@ static int track_people(struct ctl *ctl)
     buf_text(&query, "GET /v1/track");
     path_query(&query, "originator", args_option(args, "from"));
     path_query(&query, "recipient", args_option(args, "to"));
-    query_int(&query, "since-ms", since_ms);
+    path_query_int(&query, "since-ms", since_ms);
     if (until)
-        query_int(&query, "until-ms", until_ms);
+        path_query_int(&query, "until-ms", until_ms);
     status = find_newest(ctl, &query, (size_t)args_int(args, "limit", LIMIT), found);
     if (status == EXIT_DONE) {
         finish(ctl, found, show_messages);
@@ -271,13 +265,42 @@ static int track_people(struct ctl *ctl)
     return status;
 }
 
+static int track_filtered(struct ctl *ctl)
+{
+    static const char *const terms[] = {"from", "to", "since", "until"};
+    struct search wanted = {.path = "/v1/track/search",
+                            .filter = args_option(&ctl->args, "filter"),
+                            .limit = (size_t)args_int(&ctl->args, "limit", LIMIT) + 1};
+    json_t *messages, *found;
+    bool more;
+    int status;
+
+    for (size_t i = 0; i < sizeof(terms) / sizeof(terms[0]); i++) {
+        if (args_option(&ctl->args, terms[i]))
+            return complain(EXIT_USAGE, "--%s: with --filter, write %s:... in the filter", terms[i],
+                            terms[i]);
+    }
+    status = search_all(ctl, &wanted, &messages);
+    more = json_array_size(messages) == wanted.limit && json_array_remove(messages, 0) == 0;
+    found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
+    if (status == EXIT_DONE) {
+        finish(ctl, found, show_messages);
+        if (more && !ctl->json)
+            complain(0, "there are older messages: add until:... to the filter, or raise --limit");
+        status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
+    }
+    json_decref(messages);
+    json_decref(found);
+    return status;
+}
+
 int cmd_track(struct ctl *ctl)
 {
-    static const char *const searching[] = {"from", "to", "since", "until", "limit"};
+    static const char *const searching[] = {"from", "to", "since", "until", "limit", "filter"};
     const struct args *args = &ctl->args;
 
     if (args->word_count == 0)
-        return track_people(ctl);
+        return args_option(args, "filter") ? track_filtered(ctl) : track_people(ctl);
     for (size_t i = 0; i < sizeof(searching) / sizeof(searching[0]); i++) {
         if (args_option(args, searching[i]))
             return complain(EXIT_USAGE, "--%s cannot be used with an identifier", searching[i]);
