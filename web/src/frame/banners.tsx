@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// What concerns every page: outages, a switch of the cluster, a wrong clock.
+import { effect, signal } from '@preact/signals';
+import { clockOffset } from '../clock';
+import { live, paused, silentSince } from '../live';
+import { duration } from '../time';
+import { Button, Command, Notice, Text, Time } from '../ui';
+
+const CLOCK_TOLERANCE_MS = 30_000;
+/** Nobody dismisses a banner on a wall screen. */
+const RESTART_SHOWN_MS = 600_000;
+
+const restart = signal<{ from: string; to: string; ms: number } | null>(null);
+let known: Api.Status | undefined;
+effect(() => {
+  const status = live.status.value;
+  if (!status) return;
+  const ms = status['started-ms'];
+  if (known && known['started-ms'] !== ms)
+    restart.value = { from: known.node, to: status.node, ms };
+  if (status['now-ms'] - ms > RESTART_SHOWN_MS) restart.value = null;
+  known = status;
+});
+
+function Outage() {
+  const link = live.link.value;
+  if (silentSince.value) {
+    return (
+      <Notice tone="warn">
+        <strong>
+          No news since <Time ms={silentSince.value} />, trying again.
+        </strong>{' '}
+        x400-admin does not answer; mail may still flow.
+      </Notice>
+    );
+  }
+  if (link && !link.up) {
+    return (
+      <Notice tone="bad" actions={<Command>systemctl status x400d</Command>}>
+        <strong title={link.why}>
+          x400d does not answer since <Time ms={link['since-ms']} />.
+        </strong>{' '}
+        {live.status.value ? (
+          'This is its last known state.'
+        ) : (
+          <a href="/cluster">Is another node active?</a>
+        )}
+      </Notice>
+    );
+  }
+  if (!restart.value) return null;
+  const { from, to, ms } = restart.value;
+  return (
+    <Notice
+      tone="ok"
+      actions={
+        <Button kind="quiet" small onClick={() => (restart.value = null)}>
+          Dismiss
+        </Button>
+      }
+    >
+      <Text>
+        {from === to ? 'x400d started again' : `The cluster switched from ${from} to ${to}`}
+      </Text>{' '}
+      at <Time ms={ms} />. This page is live again.
+    </Notice>
+  );
+}
+
+export function Banners() {
+  const offset = clockOffset.value;
+  return (
+    <section class="frame-banners" aria-label="Notices">
+      <Outage />
+      {Math.abs(offset) > CLOCK_TOLERANCE_MS && (
+        <Notice tone="warn">
+          The clock of this computer is {duration(Math.abs(offset))}{' '}
+          {offset > 0 ? 'behind' : 'ahead of'} the MTA’s. Times here are the MTA’s.
+        </Notice>
+      )}
+      {paused.value && (
+        <Notice
+          tone="off"
+          actions={
+            <Button kind="quiet" small onClick={() => (paused.value = false)}>
+              Go on
+            </Button>
+          }
+        >
+          Lists are paused. Mail is not.
+        </Notice>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dialogs of the account's menu.
+import { useState } from 'preact/hooks';
+import { call } from '../api';
+import { nameOf } from '../format';
+import { activeKeys } from '../keys';
+import { prefer, preferences } from '../preferences';
+import { session } from '../session';
+import { Checkbox, Dialog, Section, SelectField, TextField, toast } from '../ui';
+import './dialogs.css';
+import { THEMES } from './sign-in';
+
+interface Closable {
+  onClose: () => void;
+}
+
+const SWITCHES = [
+  ['localTime', 'Local time instead of UTC'],
+  ['dayTimeGroup', 'UTC as DDHHMM'],
+  ['singleKeys', 'Single letters are shortcuts'],
+  ['sound', 'Sound when mail stops or urgent mail is late'],
+] as const;
+
+export function PreferencesDialog({ onClose }: Closable) {
+  return (
+    <Dialog title="Preferences" onClose={onClose} footer={<small>Kept in this browser</small>}>
+      <SelectField
+        label="Theme"
+        options={THEMES}
+        value={preferences.value.theme}
+        onChange={(theme) => prefer({ theme })}
+      />
+      {SWITCHES.map(([name, label]) => (
+        <Checkbox
+          key={name}
+          label={label}
+          value={preferences.value[name]}
+          onChange={(on) => prefer({ [name]: on })}
+        />
+      ))}
+    </Dialog>
+  );
+}
+
+export function KeyList({ onClose }: Closable) {
+  const list = (pages: boolean) =>
+    Object.entries(activeKeys())
+      .filter(([key]) => key.startsWith('g ') === pages)
+      .map(([key, [description]]) => (
+        <div key={key} class="row">
+          <span class="grow">{description}</span>
+          {key.split(' ').map((part) => (
+            <kbd key={part}>{part}</kbd>
+          ))}
+        </div>
+      ));
+  return (
+    <Dialog
+      title="Keys"
+      wide
+      onClose={onClose}
+      footer={
+        <a href="/help" onClick={onClose}>
+          Manual
+        </a>
+      }
+    >
+      <div class="key-list">
+        <Section title="On this page">{list(false)}</Section>
+        <Section title="Go to">{list(true)}</Section>
+      </div>
+      <p class="dim">In a list the arrows move, with Shift they select, and Enter opens.</p>
+    </Dialog>
+  );
+}
+
+export function SetPassword({ account, onClose }: Closable & { account: Api.Dn }) {
+  const [password, setPassword] = useState('');
+  const [repeated, setRepeated] = useState('');
+  const [error, setError] = useState<string>();
+  async function run() {
+    setError(password === repeated ? undefined : 'The two passwords differ.');
+    if (password !== repeated) return;
+    await call('POST /password', { body: { account, password } });
+    toast(`${nameOf(account)} has a new password.`);
+    onClose();
+  }
+  const secret = { type: 'password', autocomplete: 'new-password', required: true };
+  return (
+    <Dialog
+      title={`Password of ${nameOf(account)}`}
+      onClose={onClose}
+      submit={{ label: 'Set password', run }}
+    >
+      <TextField
+        {...secret}
+        label="New password"
+        minLength={8}
+        hint="8 characters or more. All sessions of the account end."
+        value={password}
+        onChange={setPassword}
+      />
+      <TextField
+        {...secret}
+        label="Once more"
+        value={repeated}
+        onChange={setRepeated}
+        error={error}
+      />
+    </Dialog>
+  );
+}
+
+export function OwnPassword({ onClose }: Closable) {
+  return <SetPassword account={session.value?.account?.account ?? ''} onClose={onClose} />;
+}

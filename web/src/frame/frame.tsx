@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// What surrounds every page.
+import { computed, signal, useSignalEffect } from '@preact/signals';
+import { now } from '../clock';
+import { useKeys, type Keys } from '../keys';
+import { live, paused, stale } from '../live';
+import { PAGES } from '../pages';
+import { prefer, preferences } from '../preferences';
+import { back, navigate, segments, wall } from '../router';
+import { session } from '../session';
+import { visible } from '../text';
+import { formatTime } from '../time';
+import { headTitle, Menu, State, Text, Toasts } from '../ui';
+import { Banners } from './banners';
+import { KeyList, OwnPassword, PreferencesDialog } from './dialogs';
+import { Navigation, unsolved } from './navigation';
+import { Outlet } from './outlet';
+import { Palette } from './palette';
+import { signOut } from './sign-in';
+
+const layer = signal<'palette' | 'keys' | 'preferences' | 'password' | null>(null);
+const show = (name: typeof layer.value) => () => (layer.value = name);
+const mtaName = computed(
+  () => live.status.value?.['mta-name'] ?? session.value?.['mta-name'] ?? 'x400d',
+);
+
+const COMMANDS = [
+  { label: 'Preferences', run: show('preferences') },
+  { label: 'Keys', run: show('keys') },
+  { label: 'Wall screen', run: () => navigate('/now?wall') },
+  { label: 'Change password', run: show('password') },
+  { label: 'Sign out', run: signOut },
+];
+
+const KEYS: Keys = {
+  'Ctrl k': ['Find anything', show('palette')],
+  '?': ['Keys and help', show('keys')],
+  Escape: ['Back', back],
+  u: ['Swap UTC and local time', () => prefer({ localTime: !preferences.value.localTime })],
+  p: ['Pause lists, or go on', () => (paused.value = !paused.value)],
+  ...Object.fromEntries(
+    PAGES.map(({ key, title, path }) => [`g ${key}`, [title, () => navigate(`/${path}`)]]),
+  ),
+};
+
+function Clock() {
+  const { localTime: local, dayTimeGroup } = preferences.value;
+  const ms = now.value;
+  return (
+    <span role="timer">
+      <strong>{formatTime(ms, ms, { local, dayTimeGroup })}</strong>{' '}
+      <small>
+        {local && 'local, '}
+        {formatTime(ms, ms, { local: !local, precision: 'minute' })}
+        {!local && ' local'}
+      </small>
+    </span>
+  );
+}
+
+function ActiveNode() {
+  const node = live.status.value?.node;
+  if (!node) return null;
+  return (
+    <State tone={stale.value ? 'off' : 'ok'}>
+      <Text>{`${stale.value ? 'last seen' : 'active'} on ${node}`}</Text>
+    </State>
+  );
+}
+
+function Header() {
+  const { name = '', role = '' } = session.value?.account ?? {};
+  return (
+    <header class="frame-top">
+      <button class="button frame-skip" onClick={() => document.querySelector('main')?.focus()}>
+        Skip to the page
+      </button>
+      <a class="frame-name clip" href="/now">
+        <Text>{mtaName.value}</Text>
+      </a>
+      <span class="grow clip">
+        <ActiveNode />
+      </span>
+      <button class="button frame-find" onClick={show('palette')}>
+        Find anything <kbd>Ctrl K</kbd>
+      </button>
+      <Clock />
+      <Menu kind="quiet" label={`${visible(name)} · ${role}`} items={COMMANDS} />
+    </header>
+  );
+}
+
+export function Frame() {
+  useKeys(KEYS);
+  useSignalEffect(() => {
+    const title = headTitle.value || PAGES.find(({ path }) => path === segments.value[0])?.title;
+    const mark = stale.value ? '!' : unsolved.value.length;
+    document.title = visible(`${mark ? `(${mark}) ` : ''}${title ?? ''} · ${mtaName.value}`);
+  });
+  return (
+    <>
+      <div class={`frame ${wall.value ? 'wall' : ''} ${stale.value ? 'stale' : ''}`}>
+        <Header />
+        <Banners />
+        <Navigation />
+        <Outlet />
+      </div>
+      <Toasts />
+      {layer.value === 'palette' && <Palette commands={COMMANDS} onClose={show(null)} />}
+      {layer.value === 'keys' && <KeyList onClose={show(null)} />}
+      {layer.value === 'preferences' && <PreferencesDialog onClose={show(null)} />}
+      {layer.value === 'password' && <OwnPassword onClose={show(null)} />}
+    </>
+  );
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import { computed } from '@preact/signals';
+import { count } from '../format';
+import { live } from '../live';
+import { PAGES } from '../pages';
+import { segments } from '../router';
+import { State } from '../ui';
+
+export const unsolved = computed(() =>
+  live.attention.value.filter(({ level }) => level !== 'solved'),
+);
+
+const anyStopped = (matters: Api.Attention[]) => matters.some(({ level }) => level === 'stopped');
+
+function Alarm({ n, bad }: { n: number; bad: boolean }) {
+  return n ? <State tone={bad ? 'bad' : 'warn'}>{count(n)}</State> : null;
+}
+
+function Count({ path }: { path: string }) {
+  switch (path) {
+    case 'now':
+      return <Alarm n={unsolved.value.length} bad={anyStopped(unsolved.value)} />;
+    case 'connectors': {
+      const matters = unsolved.value.filter(
+        ({ object }) => object && live.connectorsByDn.value[object],
+      );
+      return (
+        <Alarm n={new Set(matters.map(({ object }) => object)).size} bad={anyStopped(matters)} />
+      );
+    }
+    case 'queue': {
+      const queued = live.status.value?.queued;
+      return queued ? <span class="dim">{count(queued)}</span> : null;
+    }
+    case 'events': {
+      const { errors = 0, warnings = 0 } = live.status.value?.unacknowledged ?? {};
+      return <Alarm n={errors + warnings} bad={errors > 0} />;
+    }
+    default:
+      return null;
+  }
+}
+
+export function Navigation() {
+  return (
+    <nav class="frame-pages" aria-label="Pages">
+      {PAGES.map(({ path, title }) => (
+        <a
+          key={path}
+          href={`/${path}`}
+          aria-current={segments.value[0] === path ? 'page' : undefined}
+        >
+          {title} <Count path={path} />
+        </a>
+      ))}
+    </nav>
+  );
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// Ctrl K: one box that finds anything.
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { Found } from '../pages';
+import { useLoad } from '../resource';
+import { navigate } from '../router';
+import { attempt, Modal, Text, type MenuItem } from '../ui';
+import { findAtOnce, findInMta } from './finders';
+
+const LINES = 14;
+
+export function Palette({ commands, onClose }: { commands: MenuItem[]; onClose: () => void }) {
+  const [typed, setTyped] = useState('');
+  const [active, setActive] = useState(0);
+  const [entered, setEntered] = useState(false);
+  const text = typed.trim();
+  const asked = useLoad(text || null, (signal) => findInMta(text, signal));
+  // Late answers only add lines below, so Enter takes what the operator saw.
+  const found = [...findAtOnce(text, commands), ...((asked.view === text && asked.data) || [])]
+    .filter(
+      ({ href }, index, all) => !href || all.findIndex((other) => other.href === href) === index,
+    )
+    .slice(0, LINES);
+  function take({ href, run }: Found) {
+    onClose();
+    if (href) navigate(href);
+    // Once the dialog has given back the focus.
+    if (run) setTimeout(() => attempt(run));
+  }
+  useLayoutEffect(() => {
+    if (entered && found[active]) take(found[active]);
+  }, [entered, found.length]);
+  useLayoutEffect(
+    () => void document.getElementById(`found-${active}`)?.scrollIntoView({ block: 'nearest' }),
+    [active],
+  );
+  function type(value: string) {
+    setTyped(value);
+    setActive(0);
+    setEntered(false);
+  }
+  function onKeyDown(event: KeyboardEvent) {
+    const step = { ArrowDown: 1, ArrowUp: found.length - 1 }[event.key];
+    if (step) setActive((active + step) % found.length || 0);
+    else if (event.key === 'Enter') setEntered(true);
+    else return;
+    event.preventDefault();
+  }
+  return (
+    <Modal title="Find anything" class="palette" onClose={onClose}>
+      <input
+        role="combobox"
+        aria-label="Find anything"
+        aria-controls="found"
+        aria-expanded={found.length > 0}
+        aria-activedescendant={found[active] && `found-${active}`}
+        placeholder="Name, O/R address, MTS identifier, event number, command"
+        autocomplete="off"
+        spellcheck={false}
+        value={typed}
+        onInput={(event) => type(event.currentTarget.value)}
+        onKeyDown={onKeyDown}
+      />
+      <div id="found" class="popup" role="listbox" aria-label="Found" hidden={!found.length}>
+        {found.map((line, index) => (
+          <div
+            key={index}
+            id={`found-${index}`}
+            role="option"
+            aria-selected={index === active}
+            onClick={() => take(line)}
+          >
+            <span class="clip">
+              <Text>{line.title}</Text>
+            </span>
+            <small class="grow clip">
+              <Text>{line.detail}</Text>
+            </small>
+            <small>{line.kind}</small>
+          </div>
+        ))}
+      </div>
+      <div role="status">
+        {asked.loading ? 'Searching' : '↑ ↓ choose · Enter opens · Esc closes'}
+      </div>
+    </Modal>
+  );
+}

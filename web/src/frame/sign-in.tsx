@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { asApiError, call, type Body } from '../api';
+import { prefer, preferences } from '../preferences';
+import { adoptSession, passwordQuestion, session } from '../session';
+import { refreshSession, tellTabs } from '../stream';
+import { Button, Command, Dialog, Menu, Modal, State, Text, TextField } from '../ui';
+
+export const THEMES = [
+  ['system', 'System'],
+  ['light', 'Light'],
+  ['dark', 'Dark'],
+] as const;
+
+export async function signOut(): Promise<void> {
+  await call('DELETE /session');
+  tellTabs({ kind: 'signed-out' });
+  location.reload();
+}
+
+function useSignIn(done?: (given: true) => void) {
+  const [password, setPassword] = useState('');
+  const [error, setError] = useState<string>();
+  const [busy, setBusy] = useState(false);
+  async function prove(body: Body<'POST /session'>) {
+    setError(undefined);
+    setBusy(true);
+    try {
+      adoptSession(await call('POST /session', { body }));
+      tellTabs({ kind: 'session' });
+      done?.(true);
+    } catch (thrown) {
+      setError(asApiError(thrown).message);
+      document.querySelector<HTMLInputElement>('#own-password')?.select();
+    }
+    setBusy(false);
+  }
+  return {
+    busy,
+    submit: (name: string) => prove({ name, password }),
+    field: (
+      <TextField
+        id="own-password"
+        label="Password"
+        type="password"
+        autocomplete="current-password"
+        required
+        autofocus={Boolean(session.value?.account)}
+        value={password}
+        onChange={setPassword}
+        error={error}
+      />
+    ),
+    certificate: session.value?.certificate && (
+      <Button onClick={() => prove({ certificate: true })}>Use my certificate</Button>
+    ),
+  };
+}
+
+function SignInForm({ title, note }: { title: string; note: string }) {
+  const [name, setName] = useState(session.value?.account?.name ?? '');
+  const { busy, submit, field, certificate } = useSignIn();
+  useLayoutEffect(() => document.getElementById('own-name')?.focus(), []);
+  function onSubmit(event: Event) {
+    event.preventDefault();
+    void submit(name);
+  }
+  return (
+    <form class="sign-in stack" onSubmit={onSubmit}>
+      <div>
+        <h1>{title}</h1>
+        <p class="dim">{note}</p>
+      </div>
+      <TextField
+        id="own-name"
+        label="Name"
+        autocomplete="username"
+        autocapitalize="none"
+        required
+        value={name}
+        onChange={setName}
+      />
+      {field}
+      <Button type="submit" kind="primary" disabled={busy}>
+        Sign in
+      </Button>
+      {certificate}
+    </form>
+  );
+}
+
+export function SignInPage() {
+  const { 'mta-name': mta, 'first-account': command, flows } = session.value ?? {};
+  useEffect(() => {
+    const timer = setInterval(refreshSession, command ? 1000 : 10_000);
+    return () => clearInterval(timer);
+  }, [command]);
+  const themes = THEMES.map(([theme, label]) => ({ label, run: () => prefer({ theme }) }));
+  return (
+    <main class="sign-in-page">
+      {command ? (
+        <div class="sign-in stack">
+          <h1>There is no account yet</h1>
+          <p>Make the first one in a shell on the machine of the MTA:</p>
+          <Command>{command}</Command>
+          <p class="dim">This page then asks you to sign in.</p>
+        </div>
+      ) : (
+        <SignInForm title="Sign in" note="x400d Administrator" />
+      )}
+      <div class="row">
+        <strong>
+          <Text>{mta}</Text>
+        </strong>
+        {flows != null && (
+          <State tone={flows ? 'ok' : 'warn'}>{flows ? 'Mail flows' : 'Mail waits'}</State>
+        )}
+        <div class="actions">
+          <Menu kind="quiet" small label={`Theme: ${preferences.value.theme}`} items={themes} />
+        </div>
+      </div>
+    </main>
+  );
+}
+
+export function SignInLayer() {
+  return (
+    <Modal title="Sign in again">
+      <SignInForm title="Your session has ended" note="Sign in to go on where you were." />
+    </Modal>
+  );
+}
+
+function PasswordDialog({ answer }: { answer: (given: boolean) => void }) {
+  const { submit, field, certificate } = useSignIn(answer);
+  const name = session.value?.account?.name ?? '';
+  return (
+    <Dialog
+      title="Confirm that it is you"
+      onClose={() => answer(false)}
+      submit={{ label: 'Confirm', run: () => submit(name) }}
+      footer={certificate}
+    >
+      <p class="dim">
+        This step needs the password of <Text>{name}</Text> once more.
+      </p>
+      {field}
+    </Dialog>
+  );
+}
+
+export function PasswordAgain() {
+  return passwordQuestion.value && <PasswordDialog answer={passwordQuestion.value} />;
+}

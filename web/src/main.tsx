@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+import '../style/tokens.css';
+import '../style/base.css';
+import '../style/controls.css';
+import '../style/layout.css';
+import '../style/grid.css';
+import '../style/frame.css';
+import { render } from 'preact';
+import { Frame } from './frame/frame';
+import { PasswordAgain, SignInLayer, SignInPage } from './frame/sign-in';
+import { navigate } from './router';
+import { session, signedIn } from './session';
+import { refreshSession, startStream } from './stream';
+
+function Administrator() {
+  if (!session.value?.account) return <SignInPage />;
+  return (
+    <>
+      <Frame />
+      {signedIn.value ? <PasswordAgain /> : <SignInLayer />}
+    </>
+  );
+}
+
+if (location.pathname === '/') navigate(`/now${location.search}`, { replace: true });
+startStream();
+void refreshSession().then(() => render(<Administrator />, document.body));

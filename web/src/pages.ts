@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pages, in the order of the navigation. Each is loaded apart from the frame.
+import type { ComponentType } from 'preact';
+
+export interface PageProps {
+  /** The decoded parts of the URL's path after the page's own. */
+  path: string[];
+}
+
+/** A line of the palette. */
+export interface Found {
+  kind: string;
+  title: string;
+  detail?: string;
+  href?: string;
+  run?: () => unknown;
+}
+
+export type Finder = (text: string, signal: AbortSignal) => Found[] | Promise<Found[]>;
+
+export interface PageModule {
+  default: ComponentType<PageProps>;
+  find?: Finder;
+}
+
+export interface Page {
+  path: string;
+  title: string;
+  /** After "g". */
+  key: string;
+  load: () => Promise<PageModule>;
+}
+
+const page = (path: string, title: string, key: string, load: Page['load']): Page => ({
+  path,
+  title,
+  key,
+  load,
+});
+
+export const PAGES: Page[] = [
+  // page('now', 'Now', 'n', () => import('./pages/now/now')),
+
+  // page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
+
+  // page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
+
+  // page('track', 'Track', 't', () => import('./pages/track/track')),
+
+  // page('route', 'Routes', 'r', () => import('./pages/route/route')),
+
+  // page('events', 'Events', 'e', () => import('./pages/events/events')),
+
+  // page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
+
+  // page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
+
+  // page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
+
+  page('help', 'Help', 'h', () => import('./pages/help/help')),
+];

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ButtonHTMLAttributes } from 'preact';
+import { useState } from 'preact/hooks';
+import { whyNot, type Need } from '../session';
+import { attempt } from './toast';
+
+export interface ButtonProps extends Omit<ButtonHTMLAttributes, 'onClick' | 'disabled' | 'class'> {
+  kind?: 'primary' | 'danger' | 'quiet';
+  small?: boolean;
+  /** Without these rights it is disabled and says who has them. */
+  need?: Need;
+  /** A text is the reason. */
+  disabled?: boolean | string;
+  /** Until its promise is settled the button is busy; a rejection becomes a toast. */
+  onClick?: (event: MouseEvent) => unknown;
+}
+
+/** Disabled by aria-disabled, so that it keeps the focus and the keyboard can reach the reason. */
+export function Button({ kind, small, need, disabled, onClick, title, ...rest }: ButtonProps) {
+  const [busy, setBusy] = useState(false);
+  const refusal = whyNot(need) ?? disabled;
+  function click(event: MouseEvent) {
+    if (refusal || busy) return event.preventDefault();
+    const result = onClick?.(event);
+    if (!(result instanceof Promise)) return;
+    setBusy(true);
+    void attempt(() => result).then(() => setBusy(false));
+  }
+  return (
+    <button
+      type="button"
+      class={`button ${kind ?? ''} ${small ? 'small' : ''}`}
+      aria-disabled={refusal || busy ? true : undefined}
+      aria-busy={busy || undefined}
+      title={typeof refusal === 'string' ? refusal : title}
+      onClick={click}
+      {...rest}
+    />
+  );
+}

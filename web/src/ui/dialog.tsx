@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { asApiError, type ApiError } from '../api';
+import { Button, type ButtonProps } from './button';
+import { ErrorNotice } from './loaded';
+import { Text } from './values';
+
+interface ModalProps {
+  title: string;
+  /** Absent: it cannot be left. */
+  onClose?: () => void;
+  class?: string;
+  children?: ComponentChildren;
+}
+
+/** A bare layer, open as long as it is drawn. The focus returns to where it was. */
+export function Modal({ title, onClose, children, class: name }: ModalProps) {
+  const element = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const dialog = element.current;
+    dialog?.showModal();
+    const first = ['[autofocus]', 'input, select, textarea', '.primary[type=submit]'];
+    first
+      .map((selector) => dialog?.querySelector<HTMLElement>(selector))
+      .find(Boolean)
+      ?.focus();
+    return () => dialog?.close();
+  }, []);
+  function closed() {
+    if (!element.current) return;
+    if (onClose) onClose();
+    else element.current.showModal();
+  }
+  return (
+    <dialog ref={element} class={name} aria-label={title} onClose={closed}>
+      {children}
+    </dialog>
+  );
+}
+
+interface DialogProps extends Omit<ModalProps, 'class'> {
+  onClose: () => void;
+  wide?: boolean;
+  /** The main button, also Enter. If `run` fails the dialog shows why; closing is up to `run`. */
+  submit?: Pick<ButtonProps, 'kind' | 'need' | 'disabled'> & { label: string; run: () => unknown };
+  /** At the left of the buttons. */
+  footer?: ComponentChildren;
+}
+
+export function Dialog({ title, onClose, wide, submit, footer, children }: DialogProps) {
+  const [busy, setBusy] = useState(false);
+  const [error, setError] = useState<ApiError>();
+  async function run(event: Event) {
+    event.preventDefault();
+    event.stopPropagation();
+    setBusy(true);
+    setError(undefined);
+    try {
+      await submit?.run();
+    } catch (thrown) {
+      setError(asApiError(thrown));
+    }
+    setBusy(false);
+  }
+  return (
+    <Modal title={title} onClose={onClose} class={wide ? 'wide' : undefined}>
+      <form onSubmit={run}>
+        <div class="dialog-body stack">
+          <h2>
+            <Text>{title}</Text>
+          </h2>
+          {children}
+          <ErrorNotice error={error} />
+        </div>
+        <div class="dialog-foot row">
+          {footer}
+          <div class="actions">
+            <Button onClick={onClose}>{submit ? 'Cancel' : 'Close'}</Button>
+            {submit && (
+              <Button
+                type="submit"
+                kind={submit.kind ?? 'primary'}
+                need={submit.need}
+                disabled={busy || submit.disabled}
+              >
+                {submit.label}
+              </Button>
+            )}
+          </div>
+        </div>
+      </form>
+    </Modal>
+  );
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+// The columns of a grid: widths, head and cells.
+import type { ComponentChildren } from 'preact';
+import { param, setParams } from '../router';
+import type { Selection } from './selection';
+import { Text } from './values';
+
+export interface Column<T> {
+  title: string;
+  /** A string is shown as <Text>. */
+  cell: (row: T) => ComponentChildren;
+  /** In px; with `grow` the least. Absent: 100, growing. */
+  width?: number;
+  /** Its share of the room that is left. */
+  grow?: number;
+  numeric?: boolean;
+  /** Its title sets the parameter `sort` of the URL to this, then to "-" and this. */
+  sort?: string;
+  /** Left out, last first, if there is no room. */
+  optional?: boolean;
+}
+
+const TICK_WIDTH = 32;
+const least = ({ width = 100 }: { width?: number }) => width;
+
+export function fitColumns<T>(all: readonly Column<T>[], room: number, ticks: boolean) {
+  let columns = all;
+  const needed = () => columns.reduce((sum, column) => sum + least(column), ticks ? TICK_WIDTH : 0);
+  for (const spare of all.filter((column) => column.optional).reverse()) {
+    if (needed() > room) columns = columns.filter((column) => column !== spare);
+  }
+  const tracks = columns.map(
+    (column) => `minmax(${least(column)}px, ${column.grow ?? (column.width ? 0 : 1)}fr)`,
+  );
+  if (ticks) tracks.unshift(`${TICK_WIDTH}px`);
+  return { columns, style: { '--columns': tracks.join(' '), '--least': `${needed()}px` } };
+}
+
+export function HeadRow<T>({
+  columns,
+  selection,
+}: {
+  columns: readonly Column<T>[];
+  selection?: Selection;
+}) {
+  const sorted = param('sort');
+  return (
+    <div role="row" aria-rowindex={1} class="grid-head">
+      {selection && (
+        <div role="columnheader" class="grid-tick">
+          <label>
+            <input
+              type="checkbox"
+              checked={selection.all}
+              indeterminate={selection.ids.length > 0}
+              onChange={selection.all ? selection.clear : selection.selectAll}
+            />
+            <span class="unseen">Select all</span>
+          </label>
+        </div>
+      )}
+      {columns.map(({ title, numeric, sort }) => (
+        <div
+          key={title}
+          role="columnheader"
+          class={numeric ? 'numeric' : undefined}
+          aria-sort={
+            sorted === sort ? 'ascending' : sorted === `-${sort}` ? 'descending' : undefined
+          }
+        >
+          {sort ? (
+            <button
+              type="button"
+              onClick={() => setParams({ sort: sorted === sort ? `-${sort}` : sort })}
+            >
+              {title}
+            </button>
+          ) : (
+            title || <span class="unseen">Actions</span>
+          )}
+        </div>
+      ))}
+    </div>
+  );
+}
+
+function titleIfCut({ currentTarget: cell }: { currentTarget: HTMLElement }): void {
+  cell.title = cell.scrollWidth > cell.clientWidth ? cell.innerText : '';
+}
+
+export function Cells<T>({ columns, row }: { columns: readonly Column<T>[]; row: T }) {
+  return (
+    <>
+      {columns.map(({ title, numeric, cell }) => {
+        const value = cell(row);
+        return (
+          <div
+            key={title}
+            role="gridcell"
+            class={numeric ? 'numeric' : undefined}
+            onMouseEnter={titleIfCut}
+          >
+            {typeof value === 'string' ? <Text>{value}</Text> : value}
+          </div>
+        );
+      })}
+    </>
+  );
+}
+
+export function Tick({ checked, toggle }: { checked: boolean; toggle: (range: boolean) => void }) {
+  return (
+    <div role="gridcell" class="grid-tick">
+      <label>
+        <input
+          type="checkbox"
+          aria-label="Select"
+          tabIndex={-1}
+          checked={checked}
+          onClick={(event) => toggle(event.shiftKey)}
+        />
+      </label>
+    </div>
+  );
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+// A list of any length: only the rows in sight are drawn.
+import { signal } from '@preact/signals';
+import type { ComponentChildren, RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { count } from '../format';
+import { useKeys } from '../keys';
+import { paused } from '../live';
+import { navigate } from '../router';
+import { useCursor, type Cursor } from './grid-cursor';
+import { keepOrder, type Line } from './grid-order';
+import { Cells, fitColumns, HeadRow, Tick, type Column } from './grid-row';
+import type { Selection } from './selection';
+
+export interface GridProps<T> {
+  label: string;
+  columns: readonly Column<T>[];
+  rows: readonly T[];
+  id: (row: T) => string;
+  /** Where a click or Enter leads. */
+  href?: (row: T) => string;
+  onOpen?: (row: T) => void;
+  /** The id of the row whose detail is open. */
+  current?: string;
+  selection?: Selection;
+  /** The row with the cursor, for the page's own keys. */
+  onCursor?: (row: T | undefined) => void;
+  /**
+   * The question that the rows answer (Resource.view). While it stays the same and the operator is
+   * at work in the grid, rows keep their places. Absent: they are always shown as given.
+   */
+  view?: string;
+  /** The end of the rows has come into sight. */
+  onMore?: () => void;
+  total?: number;
+  /** The page's main list: it takes the height that is left, and the keys j, k, x, a. */
+  main?: boolean;
+  empty?: ComponentChildren;
+}
+
+const ROW_HEIGHT = 26; // --row
+const SPARE_ROWS = 8;
+const PRINTED_ROWS = 2000;
+
+const printing = signal(false);
+addEventListener('beforeprint', () => (printing.value = true));
+addEventListener('afterprint', () => (printing.value = false));
+
+function useSight(grid: RefObject<HTMLElement>) {
+  const [top, setTop] = useState(0);
+  const [width, setWidth] = useState(Infinity);
+  useLayoutEffect(() => {
+    const element = grid.current;
+    if (!element) return;
+    const measure = () => setWidth(element.clientWidth || Infinity);
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    measure();
+    observer.observe(element);
+    element.onscroll = () => setTop(Math.floor(element.scrollTop / ROW_HEIGHT));
+    return () => observer.disconnect();
+  }, []);
+  if (printing.value) return { width, from: 0, to: PRINTED_ROWS };
+  return { width, from: top - SPARE_ROWS, to: top + innerHeight / ROW_HEIGHT + SPARE_ROWS };
+}
+
+function useLines<T>(grid: RefObject<HTMLElement>, { rows, id, view, selection }: GridProps<T>) {
+  const shown = useRef({ view, lines: [] as Line<T>[] });
+  const [resets, setResets] = useState(0);
+  const atWork = Boolean(
+    paused.value ||
+    selection?.ids.length ||
+    grid.current?.scrollTop ||
+    grid.current?.querySelector('[role=rowgroup]:is(:hover, :focus-within)'),
+  );
+  const order = useMemo(() => {
+    const steady = atWork && view !== undefined && view === shown.current.view;
+    return keepOrder(
+      steady ? shown.current.lines : [],
+      rows.map((row) => ({ id: id(row), row })),
+    );
+  }, [rows, view, atWork, resets]);
+  shown.current = { view, lines: order.lines };
+  useLayoutEffect(() => void grid.current?.scrollTo(0, 0), [view, resets]);
+  function showNew() {
+    shown.current.lines = [];
+    setResets(resets + 1);
+  }
+  return { ...order, showNew };
+}
+
+function Row<T>(props: GridProps<T> & { line: Line<T>; index: number; cursor: Cursor }) {
+  const { line, index, cursor, selection, href, onOpen } = props;
+  function open(event: MouseEvent | KeyboardEvent) {
+    event.preventDefault();
+    if (!href) onOpen?.(line.row);
+    else if (event.ctrlKey || event.metaKey) window.open(href(line.row));
+    else navigate(href(line.row));
+  }
+  function onClick(event: MouseEvent) {
+    const control = (event.target as Element).closest('a, button, label, input, [role=row] dialog');
+    if (!control && !getSelection()?.toString()) open(event);
+  }
+  function onKeyDown(event: KeyboardEvent) {
+    if (event.target !== event.currentTarget) return;
+    if (event.key === 'Enter') open(event);
+    else cursor.onKeyDown(event);
+  }
+  return (
+    <div
+      role="row"
+      aria-rowindex={index + 2}
+      aria-selected={selection?.has(line.id)}
+      aria-current={line.id === props.current || undefined}
+      class={`${line.gone ? 'gone' : ''} ${href || onOpen ? 'opens' : ''}`}
+      style={{ top: `${index * ROW_HEIGHT}px` }}
+      tabIndex={index === Math.max(0, cursor.index) ? 0 : -1}
+      onFocusIn={() => cursor.setId(line.id)}
+      onClick={onClick}
+      onKeyDown={onKeyDown}
+    >
+      {selection && (
+        <Tick checked={selection.has(line.id)} toggle={(range) => cursor.toggle(index, range)} />
+      )}
+      <Cells columns={props.columns} row={line.row} />
+    </div>
+  );
+}
+
+export function Grid<T>(props: GridProps<T>) {
+  const { label, selection, main } = props;
+  const grid = useRef<HTMLDivElement>(null);
+  const { lines, waiting, showNew } = useLines(grid, props);
+  const { width, from, to } = useSight(grid);
+  const cursor = useCursor(
+    grid,
+    useMemo(() => lines.map((line) => line.id), [lines]),
+    selection,
+  );
+  const { columns, style } = fitColumns(props.columns, width, Boolean(selection));
+  const atEnd = lines.length > 0 && to >= lines.length && !printing.value;
+  useKeys(main ? cursor.keys : {});
+  useEffect(() => {
+    if (atEnd) props.onMore?.();
+  }, [atEnd, lines.length]);
+  useLayoutEffect(() => void props.onCursor?.(lines[cursor.index]?.row), [lines[cursor.index]?.id]);
+  // The row with the cursor is drawn even out of sight, or it would lose the focus.
+  const drawn = (index: number) =>
+    (index >= from && index < to) || index === Math.max(0, cursor.index);
+  return (
+    <div class={main ? 'grid main' : 'grid'}>
+      {waiting > 0 && (
+        <button type="button" class="grid-new button small primary" onClick={showNew}>
+          {count(waiting)} new
+        </button>
+      )}
+      <div
+        ref={grid}
+        role="grid"
+        aria-label={label}
+        aria-rowcount={Math.max(props.total ?? 0, lines.length) + 1}
+        aria-multiselectable={selection && true}
+        hidden={!lines.length}
+        style={style}
+      >
+        <HeadRow columns={columns} selection={selection} />
+        <div role="rowgroup" style={{ height: `${lines.length * ROW_HEIGHT}px` }}>
+          {lines.flatMap((line, index) =>
+            drawn(index) ? (
+              <Row key={line.id} {...props} {...{ columns, line, index, cursor }} />
+            ) : (
+              []
+            ),
+          )}
+        </div>
+      </div>
+      {!lines.length && props.empty}
+    </div>
+  );
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+import { signal } from '@preact/signals';
+import { useEffect, useRef } from 'preact/hooks';
+import { asApiError } from '../api';
+import { useKeys } from '../keys';
+import { Shape, type Tone } from './state';
+import { Text } from './values';
+
+interface ToastOptions {
+  tone?: Tone;
+  /** Offered as a button and as the key z. */
+  undo?: () => unknown;
+  seconds?: number;
+}
+
+interface Toast extends ToastOptions {
+  text: string;
+  close: () => void;
+}
+
+const toasts = signal<Toast[]>([]);
+
+/** Says what was done. Returns a function that takes the notice away. */
+export function toast(text: string, options: ToastOptions = {}): () => void {
+  const close = () => {
+    toasts.value = toasts.peek().filter((other) => other.close !== close);
+  };
+  const kept = toasts.peek().filter((other) => other.undo || other.text !== text);
+  toasts.value = [...kept.slice(-4), { ...options, text, close }];
+  return close;
+}
+
+/** Runs an act of the operator; if it fails, a toast says why. */
+export async function attempt(act: () => unknown): Promise<void> {
+  try {
+    await act();
+  } catch (error) {
+    toast(asApiError(error).message, { tone: 'bad', seconds: 30 });
+  }
+}
+
+function ToastLine({ text, tone = 'ok', undo, seconds = undo ? 20 : 5, close }: Toast) {
+  const element = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const timer = setInterval(() => {
+      if (!element.current?.matches(':hover, :focus-within')) close();
+    }, seconds * 1000);
+    return () => clearInterval(timer);
+  }, []);
+  function takeBack() {
+    close();
+    if (undo) void attempt(undo);
+  }
+  useKeys(undo ? { z: ['Undo', takeBack] } : {});
+  return (
+    <div class="toast" ref={element}>
+      <Shape tone={tone} />
+      <span class="grow">
+        <Text>{text}</Text>
+      </span>
+      {undo && (
+        <button class="button small" onClick={takeBack}>
+          Undo
+        </button>
+      )}
+      <button class="button small quiet" aria-label="Dismiss" onClick={close}>
+        ×
+      </button>
+    </div>
+  );
+}
+
+export function Toasts() {
+  return (
+    <div class="toasts" role="status" aria-atomic="false">
+      {toasts.value.map((item) => (
+        <ToastLine key={item} {...item} />
+      ))}
+    </div>
+  );
+}
