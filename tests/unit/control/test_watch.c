@@ -223,8 +223,8 @@ static void test_series_add_up_over_hours_and_days(void **state)
     pair_advance(p, 2 * HOUR);
     submit(3, MTS_NORMAL);
     pair_advance(p, 2 * MINUTE);
-    assert_series("sent", 6, "[4,0,0,0,3]"); /* by minute */
-    assert_series("sent", 4, "[4,0,3]");     /* by hour */
+    assert_series("sent", 14, "[4,0,0,0,0,0,0,0,0,0,0,0,3]"); /* by minute */
+    assert_series("sent", 4, "[4,0,3]");                      /* by hour */
     pair_advance(p, 23 * HOUR);
     submit(1, MTS_NORMAL);
     assert_series("sent", 3, "[7,1]");
