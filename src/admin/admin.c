@@ -194,6 +194,7 @@ void admin_free(struct admin **admin)
     admin_follow_run(a, true);
     aside_free(&a->aside);
     MHD_run(a->daemon);
+    json_decref(a->keys);
     release(a);
 }
 

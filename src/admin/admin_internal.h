@@ -85,6 +85,8 @@ struct request {
     struct route_match match;
     struct buf body;
     struct upload upload;
+    uint32_t digest; /* of the envelope, */
+    json_t *claim;   /* and the entry in admin->keys: see idempotency.c */
     bool dispatched;
     struct list link;         /* among admin->waiting or admin->stalled */
     struct directory *before; /* of a change that runs */
@@ -118,6 +120,7 @@ struct admin {
     unsigned connected; /* all clients */
     struct list followers;
     int64_t next_poll_ms;
+    json_t *keys; /* of submissions; may be NULL */
     bool stopping;
 };
 
@@ -195,6 +198,14 @@ bool request_conditions_hold(struct request *request);
 void admin_upload_data(struct request *request, const char *data, size_t *size);
 void admin_upload_end(struct request *request);
 void admin_upload_abandon(struct request *request);
+
+/* ---- idempotency.c --------------------------------------------------------------------------- */
+
+void admin_key_note_envelope(struct request *request, const json_t *envelope);
+/* Right before the backend is asked to send it. False: it must not, and the request is answered. */
+bool admin_key_claim(struct request *request);
+/* The request is being answered; NULL: with an error. */
+void admin_key_settle(struct request *request, json_t *answer);
 
 /* ---- follow.c -------------------------------------------------------------------------------- */
 

@@ -214,9 +214,18 @@ static void pass_object(struct request *request, take_json *fn)
     json_decref(json);
 }
 
+static void probe_once(void *ctx, const json_t *envelope, struct admin_reply *reply)
+{
+    struct request *request = (struct request *)(void *)reply;
+
+    admin_key_note_envelope(request, envelope);
+    if (admin_key_claim(request))
+        BACKEND(request)->probe(ctx, envelope, reply);
+}
+
 void admin_post_probe(struct request *request)
 {
-    pass_object(request, BACKEND(request)->probe);
+    pass_object(request, probe_once);
 }
 
 static void search_track(struct request *request)

@@ -120,7 +120,7 @@ bool request_admit(struct request *request, unsigned rights, const char *method,
 }
 
 /* Everything that can be decided by the first line and the headers. */
-static void begin(struct request *request, const char *method, const char *path)
+static void begin_request(struct request *request, const char *method, const char *path)
 {
     struct admin_reply *reply = &request->reply;
     bool other_method;
@@ -235,7 +235,7 @@ enum MHD_Result admin_handle(void *ctx, struct MHD_Connection *connection, const
             return MHD_NO;
         *con_cls = request;
         admin_client_asks(connection, true);
-        begin(request, method, url);
+        begin_request(request, method, url);
         return request->reply.finished ? answer(request) : MHD_YES;
     }
     if (*data_size > 0) {

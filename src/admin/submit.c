@@ -18,12 +18,13 @@ static void *backend_ctx(const struct request *request)
 }
 
 /* Hands the envelope to the backend; the reply is finished when there is no submission after. */
-static void begin(struct request *request, const json_t *envelope)
+static void begin_submission(struct request *request, const json_t *envelope)
 {
     if (!json_is_object(envelope)) {
         admin_reply_error(&request->reply, X4_ESYNTAX, "the envelope must be a JSON object");
         return;
     }
+    admin_key_note_envelope(request, envelope);
     request->upload.submission =
         backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
 }
@@ -35,7 +36,7 @@ static void begin_with_line(struct request *request)
                                   JSON_REJECT_DUPLICATES, &error);
 
     if (envelope)
-        begin(request, envelope);
+        begin_submission(request, envelope);
     else
         admin_reply_error(&request->reply, X4_ESYNTAX,
                           "the first line must be the envelope as JSON: %s", error.text);
@@ -140,7 +141,7 @@ static void submit_json(struct request *request)
         admin_reply_error(&request->reply, X4_ESYNTAX, "content is missing, or not base64");
     } else if (envelope) {
         json_object_del(envelope, "content");
-        begin(request, envelope);
+        begin_submission(request, envelope);
         if (request->upload.submission && content.len > 0)
             give_content(request, buf_view(&content), &left);
     }
@@ -159,6 +160,8 @@ void admin_upload_end(struct request *request)
 
     if (request_is_json(request))
         submit_json(request);
+    if (!request->reply.finished && request->upload.submission && !admin_key_claim(request))
+        admin_upload_abandon(request);
     if (request->reply.finished)
         return;
     submission = request->upload.submission;

@@ -4,6 +4,7 @@
 #include "control/queue.h"
 
 #include "base/error.h"
+#include "control/address_filter.h"
 
 enum { STEPS_AT_ONCE = 64 };
 
@@ -56,7 +57,7 @@ static bool recipient_fits(const struct candidate *q, const struct filter_term *
     const json_t *address;
 
     for (size_t n = 0; (address = control_item_recipient(q->envelope, q->row, n)); n++) {
-        if (filter_text(term, slice_str(json_string_value(address))))
+        if (control_address_fits(term, json_string_value(address)))
             return true;
     }
     return false;
@@ -88,7 +89,8 @@ static bool connector_fits(const struct candidate *q, const struct filter_term *
       filter_number(term, mta_item_attempts(q->item))) \
     X(CONNECTOR, "connector", TEXT, NULL, "name of the connector", connector_fits(q, term)) \
     X(REASON, "reason", TEXT, NULL, "why it is held or deferred", filter_text(term, q->row->reason)) \
-    X(FROM, "from", TEXT, NULL, "originator", member_fits(q, term, "originator")) \
+    X(FROM, "from", TEXT, NULL, "originator", \
+      control_address_fits(term, json_string_value(json_object_get(q->envelope, "originator")))) \
     X(TO, "to", TEXT, NULL, "any recipient", recipient_fits(q, term)) \
     X(ID, "id", TEXT, NULL, "MTS identifier", member_fits(q, term, "mts-id")) \
     X(CONTENT_ID, "content-id", TEXT, NULL, "content identifier", \

@@ -162,3 +162,17 @@ def test_wrong_orders_touch_nothing(scene):
     assert scene.api.ask('POST', ORDERS, {'action': 'delete', 'selection': old['selection']}).status == 404
     assert scene.count('kind:message') == 2
     assert {'code': 1, 'name': 'unable-to-transfer'} in scene.api.get('/v1/codes')['reasons']
+
+
+@pytest.mark.parametrize('path, more', [('/v1/messages', {'content': 'MAA='}), ('/v1/probes', {})])
+def test_a_submission_with_a_key_is_sent_once(scene, path, more):
+    body = {'originator': scene.here.user('ann'), 'recipients': [{'address': scene.paris.user('bob')}],
+            'content-type': 'p2', **more}
+
+    def ask(key, **changes):
+        return scene.api.ask('POST', path, {**body, **changes}, {'Idempotency-Key': key})
+
+    assert ask('a', originator='nobody').status == ask('a' * 200).status == 400
+    assert ask('a').body == ask('a').body != ask('b').body
+    assert ask('a', priority='urgent').status == 409
+    assert scene.count('') == 2
