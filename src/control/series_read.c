@@ -144,6 +144,16 @@ static bool read_more(void *ctx, struct buf *out)
     return false;
 }
 
+/* A divisor or a multiple of an hour, or of a day. */
+static int64_t round_step(const struct series_scale *scale, int64_t least_s)
+{
+    int64_t rows = (least_s - 1) / scale->row_s + 1;
+
+    while (scale->rows % rows && rows % scale->rows)
+        rows++;
+    return rows * scale->row_s;
+}
+
 /* Steps begin at multiples of their length, so a plot keeps its shape while it moves on. False: no
  * part of the period is kept. */
 static bool choose_period(const struct admin_query *query, int64_t now_ms, struct period *p)
@@ -153,7 +163,6 @@ static bool choose_period(const struct admin_query *query, int64_t now_ms, struc
     const int64_t to = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
     const int64_t steps = admin_query_int(query, "points", POINTS) - 1;
     int64_t from = admin_query_int(query, "from", (to - PERIOD_S) * SECOND_MS) / SECOND_MS;
-    int64_t row_s;
 
     p->now_s = now_ms / SECOND_MS;
     if (from < p->now_s - hours->kept_s)
@@ -161,8 +170,7 @@ static bool choose_period(const struct admin_query *query, int64_t now_ms, struc
     if (from < 0 || from >= to)
         return false;
     p->scale = from < p->now_s - minutes->kept_s || (to - from) / steps > hours->row_s / 2;
-    row_s = series_scales[p->scale].row_s;
-    p->step_s = ((to - from - 1) / (steps * row_s) + 1) * row_s;
+    p->step_s = round_step(&series_scales[p->scale], (to - from - 1) / steps + 1);
     p->from_s = from - from % p->step_s;
     p->points = (to - p->from_s) / p->step_s + 1;
     return true;
