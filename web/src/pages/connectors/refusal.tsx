@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Why an association was not opened: who said no, and what to check at both ends.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { useLoad } from '../../resource';
+import { session } from '../../session';
+import { Facts, quoteValue, Text, Time } from '../../ui';
+import './connectors.css';
+
+const SIDES = { here: 'This MTA', there: 'The peer', network: 'Nobody: there was no connection' };
+
+/** What the peer has logged about the address and port of our test, if its Administrator is known. */
+export function usePeerEvent(mtaName: string, ping?: Api.Ping): Api.Event | undefined {
+  const peer = session.value?.peers.find((name) => name.toLowerCase() === mtaName.toLowerCase());
+  const local = ping?.refused?.side === 'there' ? ping.local : '';
+  const query = { filter: `since:-10m ${quoteValue(local)}`, limit: 1 };
+  const [found, setFound] = useState('');
+  // The peer stores its events a moment after it has refused.
+  const { data, loading } = useLoad(
+    peer && local ? local : null,
+    async (signal) => {
+      const [event] = (await call('GET /v1/events/search', { peer, query, signal })).items;
+      if (event) setFound(local);
+      return event;
+    },
+    { every: found === local ? 0 : 1000 },
+  );
+  return loading ? undefined : data;
+}
+
+interface RefusalProps {
+  refusal: Api.OpenRefusal;
+  href: (attribute: string) => string;
+  onFollow?: () => void;
+  peerEvent?: Api.Event;
+}
+
+export function RefusalFacts({ refusal, href, onFollow, peerEvent }: RefusalProps) {
+  const links = refusal.fields.map((field) => (
+    <a key={field} href={href(field)} onClick={onFollow}>
+      {field}
+    </a>
+  ));
+  const theirs = refusal['peer-fields'].map((field) => <span key={field}>{field}</span>);
+  return (
+    <Facts
+      facts={{
+        'Refused by': SIDES[refusal.side],
+        Expected: refusal.expected,
+        Got: refusal.got,
+        'Check here': links.length > 0 && <span class="refusal-fields">{links}</span>,
+        'Check at the peer': theirs.length > 0 && <span class="refusal-fields">{theirs}</span>,
+        Detail: refusal.text,
+        'The peer logged': peerEvent && (
+          <>
+            <Time ms={peerEvent['time-ms']} />{' '}
+            <Text>{`event ${peerEvent.number}: ${peerEvent.text}`}</Text>
+          </>
+        ),
+      }}
+    />
+  );
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// Test connection: opens an association, binds, releases it, and shows how far it got.
+import { useEffect, useState } from 'preact/hooks';
+import { asApiError, call, type ApiError } from '../../api';
+import { nameOf } from '../../format';
+import { live } from '../../live';
+import { Button, Dialog, ErrorNotice, Facts, Notice, State, Text } from '../../ui';
+import { fieldHref } from './links';
+import { RefusalFacts, usePeerEvent } from './refusal';
+
+type Draft = Api.PingRequest['draft'];
+interface Outcome {
+  ping?: Api.Ping;
+  error?: ApiError;
+}
+
+/** A test may take half a minute, and a browser has only six connections. */
+const AT_ONCE = 3;
+const STAGES = {
+  TCP: ['names', 'TCP'],
+  Transport: ['transport'],
+  Session: ['session'],
+  RTSE: ['presentation', 'ACSE', 'RTSE'],
+  'MTA bind': ['MTA'],
+};
+
+function Stages({ ping: { refused, steps } }: { ping: Api.Ping }) {
+  const connected = steps.some((step) => step.result === 'connected');
+  const failed = Object.values(STAGES).findIndex((layers) => layers.includes(refused?.layer ?? ''));
+  // After a silence, only TCP is known to have worked.
+  const passed = !refused ? Infinity : failed < 0 ? Number(connected) : failed;
+  return (
+    <ol class="test-stages">
+      {Object.keys(STAGES).map((name, i) => (
+        <li key={name}>
+          <State tone={i < passed ? 'ok' : i === failed ? 'bad' : 'off'}>{name}</State>
+          <span class="dim">{i < passed ? 'ok' : i === failed ? 'failed' : 'not reached'}</span>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function Agreed({ ping }: { ping: Api.Ping }) {
+  const opened = ping.steps.find((step) => step.result === 'opened');
+  const { mode, dialogue, checkpoint, window } = opened?.detail ?? {};
+  return (
+    <Facts
+      facts={{
+        Connection: `${ping.local} to ${ping.peer}`,
+        'Open after': opened && `${Math.max(1, Math.round(opened['after-s'] * 1000))} ms`,
+        Agreed: `${mode}, ${dialogue}, checkpoints of ${checkpoint} KiB, window ${window}`,
+      }}
+    />
+  );
+}
+
+function Result({
+  dn,
+  draft,
+  ping,
+  error,
+  onClose,
+}: Outcome & { dn: Api.Dn; draft?: Draft; onClose: () => void }) {
+  const peer = String(
+    draft?.['remote-mta-name'] ?? live.connectorsByDn.peek()[dn]?.['remote-mta-name'] ?? 'The peer',
+  );
+  const peerEvent = usePeerEvent(peer, ping);
+  if (error) return <ErrorNotice error={error} />;
+  if (!ping)
+    return (
+      <Notice tone="busy">
+        Calling <Text>{peer}</Text>…
+      </Notice>
+    );
+  const { refused } = ping;
+  const href = (field: string) => (draft ? `#${field}` : fieldHref(dn, field));
+  return (
+    <div class="stack">
+      <Notice tone={refused ? 'bad' : 'ok'}>
+        <strong>
+          <Text>{refused?.summary ?? `The test passed: ${peer} accepts us`}</Text>
+        </strong>
+      </Notice>
+      <Stages ping={ping} />
+      {refused ? (
+        <RefusalFacts refusal={refused} href={href} onFollow={onClose} peerEvent={peerEvent} />
+      ) : (
+        <Agreed ping={ping} />
+      )}
+    </div>
+  );
+}
+
+function useTests(dns: readonly Api.Dn[], draft: Draft, round: number) {
+  const [outcomes, setOutcomes] = useState<Record<Api.Dn, Outcome>>({});
+  useEffect(() => {
+    const abort = new AbortController();
+    const { signal } = abort;
+    const left = dns.values();
+    async function work() {
+      for (const connector of left) {
+        const outcome = await call('POST /v1/ping', { body: { connector, draft }, signal }).then(
+          (ping) => ({ ping }),
+          (error) => ({ error: asApiError(error) }),
+        );
+        if (signal.aborted) return;
+        setOutcomes((old) => ({ ...old, [connector]: outcome }));
+      }
+    }
+    setOutcomes({});
+    for (let i = 0; i < AT_ONCE; i++) void work();
+    return () => abort.abort();
+  }, [round]);
+  return outcomes;
+}
+
+function Summary({ dn, outcome }: { dn: Api.Dn; outcome?: Outcome }) {
+  const why = outcome?.error?.message ?? outcome?.ping?.refused?.summary;
+  return (
+    <summary>
+      <State tone={!outcome ? 'busy' : why ? 'bad' : 'ok'}>
+        <Text>{nameOf(dn)}</Text>
+      </State>{' '}
+      <Text>{why ?? (outcome ? 'passed' : 'calling…')}</Text>
+    </summary>
+  );
+}
+
+/** Tests as soon as it is shown. */
+export function TestDialog({
+  dns,
+  draft,
+  onClose,
+}: {
+  dns: readonly Api.Dn[];
+  draft?: Draft;
+  onClose: () => void;
+}) {
+  const [round, setRound] = useState(0);
+  const outcomes = useTests(dns, draft, round);
+  const result = (dn: Api.Dn) => <Result key={dn} {...{ dn, draft, onClose }} {...outcomes[dn]} />;
+  const again = (
+    <Button disabled={dns.some((dn) => !outcomes[dn])} onClick={() => setRound(round + 1)}>
+      Test again
+    </Button>
+  );
+  const title =
+    dns.length > 1 ? `Test of ${dns.length} connectors` : `Test of “${dns.map(nameOf).join()}”`;
+  return (
+    <Dialog wide title={draft ? `${title}, not saved yet` : title} onClose={onClose} footer={again}>
+      {dns.length === 1
+        ? dns.map(result)
+        : dns.map((dn) => (
+            <details key={dn} class="test-one">
+              <Summary dn={dn} outcome={outcomes[dn]} />
+              {result(dn)}
+            </details>
+          ))}
+    </Dialog>
+  );
+}
+
+/** `draft`: changes that are not saved, or all attributes of a new connector. */
+export function TestConnection({ dn, draft }: { dn: Api.Dn; draft?: Draft }) {
+  const [open, setOpen] = useState(false);
+  const changes = Object.keys(draft ?? {}).length ? draft : undefined;
+  return (
+    <>
+      <Button need={changes ? 'configure' : 'operate'} onClick={() => setOpen(true)}>
+        Test connection
+      </Button>
+      {open && <TestDialog dns={[dn]} draft={changes} onClose={() => setOpen(false)} />}
+    </>
+  );
+}

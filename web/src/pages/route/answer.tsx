@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+// Where an address goes: a sentence, then every candidate.
+import { nameOf, withQuery } from '../../format';
+import { connectorHref, live } from '../../live';
+import { navigate } from '../../router';
+import { visible } from '../../text';
+import { Button, Menu, Notice, Section, State, Text, Time } from '../../ui';
+import { health, passesMail } from '../connectors/health';
+import { fieldHref, objectHref } from '../connectors/links';
+
+interface Props {
+  answer: Api.RouteAnswer;
+}
+
+export const spacesHref = (dn: Api.Dn): string => fieldHref(dn, 'address-spaces');
+
+export function Space({ connector, space }: { connector: Api.Dn; space: string }) {
+  return (
+    <a href={spacesHref(connector)} title="Edit this address space">
+      <Text>{space || 'every address'}</Text>
+    </a>
+  );
+}
+
+function NoRoute({ answer }: Props) {
+  const nearestFirst = new Set(
+    [...answer.candidates, ...live.connectors.value].map((c) => c.connector),
+  );
+  const items = [...nearestFirst]
+    .slice(0, 12)
+    .map((dn) => ({ label: visible(nameOf(dn)), run: () => navigate(spacesHref(dn)) }));
+  const add = items.length > 0 && !answer.candidates[0]?.matched && (
+    <Menu need="configure" label="Add a space to" items={items} />
+  );
+  return (
+    <Notice tone="bad" actions={add}>
+      <p class="route-sentence">It would be returned: {answer['no-route']}.</p>
+      <p class="dim">
+        <Text>{answer['normal-form']}</Text>
+      </p>
+    </Notice>
+  );
+}
+
+function Sentence({ answer }: Props) {
+  const { chosen, mailbox, 'normal-form': to } = answer;
+  if (!chosen) return <NoRoute answer={answer} />;
+  const connector = live.connectorsByDn.value[chosen];
+  const waits = connector && !passesMail(connector);
+  const probe = (
+    <Button need="operate" onClick={() => navigate(withQuery('/mailboxes', { to }))}>
+      Send a probe
+    </Button>
+  );
+  return (
+    <Notice tone={waits ? 'warn' : 'ok'} actions={probe}>
+      <p class="route-sentence">
+        {mailbox ? 'It is delivered to the mailbox' : 'It leaves by the connector'}{' '}
+        <a href={objectHref(chosen)}>
+          <Text>{nameOf(chosen)}</Text>
+        </a>
+        .
+      </p>
+      {waits && (
+        <p>
+          It would wait there ({health(connector).word})
+          {connector['next-open-ms'] > 0 && (
+            <>
+              , at least until <Time ms={connector['next-open-ms']} precision="minute" />
+            </>
+          )}
+          .
+        </p>
+      )}
+      <p class="dim">
+        <Text>{to}</Text>
+      </p>
+    </Notice>
+  );
+}
+
+function Outcome({ candidate, answer }: Props & { candidate: Api.RouteCandidate }) {
+  if (!candidate.matched)
+    return (
+      <span class="dim">
+        <Text>{`${candidate.attribute} differs`}</Text>
+      </span>
+    );
+  if (!candidate.usable) return <State tone="off">ruled out</State>;
+  return candidate.connector === answer.chosen ? (
+    <State tone="ok">chosen</State>
+  ) : (
+    <State tone="idle">possible</State>
+  );
+}
+
+export function Answer({ answer }: Props) {
+  const title = answer.candidates[0]?.matched ? 'Candidates' : 'Nearest address spaces';
+  return (
+    <>
+      <Sentence answer={answer} />
+      {answer.candidates.length > 0 && !answer.mailbox && (
+        <Section title={title} actions={<a href="/route">Routing table</a>}>
+          <table class="route-candidates" aria-label={title}>
+            <thead>
+              <tr>
+                <th>Outcome</th>
+                <th>Connector</th>
+                <th>Address space</th>
+                <th class="numeric">Cost</th>
+                <th>Why</th>
+              </tr>
+            </thead>
+            <tbody>
+              {answer.candidates.map((c, i) => (
+                <tr key={i}>
+                  <td>
+                    <Outcome candidate={c} answer={answer} />
+                  </td>
+                  <td>
+                    <a href={connectorHref(c.connector)}>
+                      <Text>{nameOf(c.connector)}</Text>
+                    </a>
+                  </td>
+                  <td>
+                    <Space {...c} />
+                  </td>
+                  <td class="numeric">{c.cost}</td>
+                  <td>
+                    <Text>{[c.why, c['passed-over']].filter(Boolean).join('; ')}</Text>
+                  </td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </Section>
+      )}
+    </>
+  );
+}

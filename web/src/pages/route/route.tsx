@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Where would this address go?
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { param, setParams } from '../../router';
+import { visible } from '../../text';
+import { Button, Loaded, PageHead, SelectField, TextField } from '../../ui';
+import { Answer } from './answer';
+import './route.css';
+import { RoutingTable } from './table';
+
+const asked = () => ({ to: param('to'), source: param('source'), kib: param('kib') });
+
+function Question({ error }: { error?: string }) {
+  const [form, setForm] = useState(asked);
+  useLayoutEffect(() => setForm(asked()), Object.values(asked()));
+  const sources = live.connectors.value.map((c) => [c.connector, visible(c.name)] as const);
+  function submit(event: Event) {
+    event.preventDefault();
+    setParams(form);
+  }
+  return (
+    <form class="route-question" onSubmit={submit}>
+      <TextField
+        label="O/R address"
+        placeholder="G=Bob; S=Dupont; P=BISTRO; A= ; C=FR"
+        spellcheck={false}
+        error={error}
+        value={form.to}
+        onChange={(to) => setForm({ ...form, to })}
+      />
+      <SelectField
+        label="Coming from"
+        options={[['', 'a mailbox here'], ...sources]}
+        value={form.source}
+        onChange={(source) => setParams({ ...form, source })}
+      />
+      <TextField
+        label="Size in KiB"
+        type="number"
+        min={0}
+        max={2 ** 32}
+        value={form.kib}
+        onChange={(kib) => setForm({ ...form, kib })}
+      />
+      <Button type="submit" kind="primary">
+        Find route
+      </Button>
+    </form>
+  );
+}
+
+export default function Routes() {
+  const { to, source, kib } = asked();
+  const query = { address: to, source, size: kib && Number(kib) * 1024 };
+  const route = useApi('GET /v1/route', to ? { query } : null, {
+    every: 10_000,
+    on: [live.revision.value],
+  });
+  const wrong = route.error?.status === 400 ? route.error.message : undefined;
+  return (
+    <>
+      <PageHead title="Routes" note="Where would a message to this address go?" />
+      <Question error={wrong} />
+      {to && !wrong ? (
+        <Loaded resource={route}>{(answer) => <Answer answer={answer} />}</Loaded>
+      ) : (
+        <RoutingTable />
+      )}
+    </>
+  );
+}

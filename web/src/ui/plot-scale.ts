@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// The arithmetic of plots. Paths are in a box of 100 by 100, which is stretched to fit.
+export type Values = readonly (number | null)[];
+
+/** The top of the axis: round, and its half is a whole number. */
+export function roundTop(values: Values): number {
+  const most = Math.max(2, ...values.map((value) => value ?? 0));
+  const power = 10 ** Math.floor(Math.log10(most));
+  return power * ([1, 2, 4, 6, 8].find((factor) => factor * power >= most) ?? 10);
+}
+
+/** A value holds for its whole step, so the line is a stair. Unknown values leave a gap. */
+export function stairs(values: Values, top: number, filled = false): string {
+  const at = (part: number) => Number((100 * part).toFixed(2));
+  return values
+    .map((value, i) => {
+      if (value === null) return '';
+      const [left, right, y] = [
+        at(i / values.length),
+        at((i + 1) / values.length),
+        at(1 - value / top),
+      ];
+      const start = values[i - 1] == null ? `M${left} ${filled ? 100 : y}` : '';
+      return `${start}V${y}H${right}${filled && values[i + 1] == null ? 'V100Z' : ''}`;
+    })
+    .join('');
+}
