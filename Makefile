@@ -21,13 +21,14 @@ MESON_ASAN = -Db_sanitize=address,undefined -Db_lundef=false -Dwerror=false
 # The tests also count which lines they run.
 MESON_TESTED = $(MESON_ASAN) -Db_coverage=true
 
-.PHONY: help build demo demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message and its delivery report"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
 	@echo "make test     build and run every test"
 	@echo "make build    build into build/"
+	@echo "make page     the web page of x400-admin, with packages from npm"
 	@echo "make asan     unit, scenario, interop and fuzz-replay tests under ASan and UBSan"
 	@echo "make lint     what reads the source: FILES, or all of it"
 	@echo "make fuzz     every fuzz target, or FUZZ_TARGETS, for FUZZ_SECONDS=$(FUZZ_SECONDS)"
@@ -38,6 +39,7 @@ help:
 	@echo "make install  programs, man pages, systemd unit, OCF agent; PREFIX=$(PREFIX) DESTDIR="
 	@echo "make uninstall  removes these; configuration and store stay"
 	@echo "make deb      Debian packages, into build-deb/"
+	@echo "make dist     a source archive that builds without npm, into build/"
 	@echo "make fresh    proves in a fresh Debian 12 that packages, installation and demo work"
 	@echo "make deps     only install the packages for all of these"
 	@echo "make clean    remove the build directories"
@@ -47,17 +49,22 @@ build:
 	tools/setup build
 	ninja -C build
 
+page:
+	tools/deps page
+	tools/build-page build/web/page
+
 demo:
 	tools/deps build
 	tools/setup build
 	ninja -C build $(call program,x400d) $(call program,x400ctl)
 	examples/demo/run build
 
-demo-web: build
+demo-web: page build
 	examples/demo/web build
 
 test:
 	tools/deps build test $(if $(LINTED),lint)
+	-tools/deps page npm browser
 	tools/setup build
 	tools/setup build-asan $(MESON_TESTED)
 	$(if $(LINTED),CC=clang tools/setup build-clang)
@@ -72,7 +79,7 @@ asan:
 	tools/run-tests - build-asan
 
 lint:
-	tools/deps build lint
+	tools/deps build lint npm
 	CC=clang tools/setup build-clang
 	tools/lint build-clang $(FILES)
 
@@ -102,23 +109,29 @@ sim-long: build
 
 install:
 	tools/deps build
+	-tools/deps page
 	tools/setup build-release $(MESON_RELEASE) --prefix=$(PREFIX) --sysconfdir=/etc
-	ninja -C build-release $(PROGRAMS)
+	ninja -C build-release $(PROGRAMS) web/page
 	meson install -C build-release --no-rebuild
 
 uninstall:
 	tools/uninstall build-release
 
 deb:
-	tools/deps build deb
+	tools/deps build deb page
 	tools/build-deb build-deb
+
+dist:
+	tools/deps build page
+	tools/setup build
+	meson dist -C build --no-tests
 
 fresh: deb
 	tools/deps fresh
 	tools/prove-fresh
 
 deps:
-	tools/deps build test lint fuzz
+	tools/deps build test lint fuzz page npm browser
 
 clean:
 	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-release

@@ -37,6 +37,7 @@ subdir('tools')
 subdir('dist')
 subdir('man')
 subdir('cluster')
+subdir('web')
 if dep_cmocka.found()
   subdir('tests')
 endif

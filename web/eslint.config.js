@@ -17,5 +17,5 @@ export default [
       ],
     },
   },
-  { files: ['src/**'], rules: { 'max-lines-per-function': ['error', 80] } },
+  { files: ['**/src/**'], rules: { 'max-lines-per-function': ['error', 80] } },
 ];
