@@ -43,7 +43,7 @@ export const PAGES: Page[] = [
 
   // page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
 
-  // page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
+  page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
 
   // page('track', 'Track', 't', () => import('./pages/track/track')),
 

@@ -3,7 +3,7 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from '../api';
 import { useKeys } from '../keys';
 import { param, setParams } from '../router';
-import { suggest, terms, toggleTerm, type Suggestion } from './filter-terms';
+import { suggest, hasTerms, toggleTerm, type Suggestion } from './filter-terms';
 import { Text } from './values';
 
 const TYPING_MS = 350;
@@ -103,7 +103,7 @@ function Chips(props: {
           type="button"
           class="chip"
           title={term}
-          aria-pressed={terms(props.text).includes(term)}
+          aria-pressed={hasTerms(props.text, term)}
           onClick={() => props.set(toggleTerm(props.text, term))}
         >
           {label}

@@ -8,9 +8,13 @@ export function quoteValue(value: string): string {
   return /^\w[\w.-]*$/.test(value) ? value : `"${value.replace(/["\\]/g, '\\$&')}"`;
 }
 
-export function toggleTerm(filter: string, term: string): string {
-  const all = terms(filter);
-  return (all.includes(term) ? all.filter((other) => other !== term) : [...all, term]).join(' ');
+export const hasTerms = (filter: string, wanted: string): boolean =>
+  terms(wanted).every((term) => terms(filter).includes(term));
+
+/** `toggled` may be several terms. */
+export function toggleTerm(filter: string, toggled: string): string {
+  const rest = terms(filter).filter((term) => !terms(toggled).includes(term));
+  return (hasTerms(filter, toggled) ? rest : [...rest, toggled]).join(' ');
 }
 
 /** What follows "field:", as it is written, or "". */

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+// Queues: all that waits, in one list.
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { count, nameOf, plural } from '../../format';
+import { live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi, useLoad } from '../../resource';
+import { param, setParams, url, withParams } from '../../router';
+import { iso } from '../../time';
+import {
+  Button,
+  CopyAsCtl,
+  downloadCsv,
+  Empty,
+  FilterBox,
+  Grid,
+  Loaded,
+  PageHead,
+  SelectionBar,
+  Split,
+  Tabs,
+  useSelection,
+} from '../../ui';
+import { COLUMNS } from './item';
+import { Jobs, queueChanges, WORDS } from './jobs';
+import { OrderButtons, OrderDialog } from './orders';
+
+const PAGE_ROWS = 100;
+const MOST_ROWS = 10_000; // of one answer
+const STATES = { ready: 'Ready', deferred: 'Deferred', held: 'Held', sending: 'Sending' };
+const CHIPS = {
+  'Urgent and late': 'priority:urgent age>10m',
+  'Older than 1 h': 'age>1h',
+  'Expiring soon': 'expires<12h',
+  Large: 'size>5M',
+  Reports: 'kind:report',
+  Quarantine: 'kind:quarantine',
+};
+
+type Question = { filter: string; state?: Api.ItemState; sort: string };
+
+const keyOf = <T extends object>(table: T, name: string) =>
+  Object.hasOwn(table, name) ? (name as keyof T) : undefined;
+
+/** The MTA looks at every item for each answer, so the dearer an answer, the rarer the question. */
+function useQueue(question: Question) {
+  const view = JSON.stringify(question);
+  const [wanted, setWanted] = useState({ view, limit: PAGE_ROWS });
+  const [tookSeconds, setTookSeconds] = useState(0);
+  const limit = wanted.view === view ? wanted.limit : PAGE_ROWS;
+  const seconds = Math.max(
+    3,
+    Math.round((live.status.value?.queued ?? 0) / 5000),
+    60 * tookSeconds,
+  );
+  async function load(signal: AbortSignal) {
+    const began = performance.now();
+    const page = await call('GET /v1/queue', { query: { ...question, limit }, signal });
+    setTookSeconds(Math.floor((performance.now() - began) / 1000));
+    return page;
+  }
+  const list = useLoad(view, load, { every: seconds * 1000, on: [limit, queueChanges.value] });
+  function more() {
+    if (list.data?.next) setWanted({ view, limit: Math.min(2 * limit, MOST_ROWS) });
+  }
+  return { list, more, answered: list.view === view };
+}
+
+async function exportCsv(question: Question) {
+  let items: Api.QueueItem[] = [];
+  for (let cursor: string | null = ''; cursor !== null;) {
+    const page: Api.QueuePage = await call('GET /v1/queue', {
+      query: { ...question, cursor, limit: MOST_ROWS },
+    });
+    items = items.concat(page.items);
+    cursor = page.next;
+  }
+  const members = [
+    'mts-id',
+    'kind',
+    'priority',
+    'state',
+    'originator',
+    'recipient',
+    'recipients',
+    'content-length',
+    'waits-for',
+    'reason',
+  ] as const;
+  const rows = items.map((item) => [
+    iso(item['arrival-ms']),
+    nameOf(item.connector),
+    ...members.map((name) => item[name]),
+  ]);
+  downloadCsv('queue.csv', [['arrival', 'connector', ...members], ...rows]);
+}
+
+function StateTabs({ counts, state }: { counts?: Api.QueuePage['counts']; state?: string }) {
+  const tab = (id: string, label: string, n?: number) => ({
+    id,
+    label,
+    count: n,
+    href: withParams({ state: id }),
+  });
+  const all = counts && Object.values(counts).reduce((sum, n) => sum + n);
+  const tabs = Object.entries(STATES).map(([id, label]) =>
+    tab(id, label, counts?.[id as Api.ItemState]),
+  );
+  return <Tabs label="State" current={state ?? ''} tabs={[tab('', 'All', all), ...tabs]} />;
+}
+
+function Nothing({ narrowed }: { narrowed: boolean }) {
+  const queued = live.status.value?.queued;
+  if (!narrowed || !queued) {
+    return (
+      <Empty title="No messages wait" action={<a href="/track">Track what has passed</a>}>
+        Messages appear here until the next MTA has taken them.
+      </Empty>
+    );
+  }
+  return (
+    <Empty
+      title={`None of ${count(queued)} match`}
+      action={<Button onClick={() => setParams({ q: null, state: null })}>Show all</Button>}
+    />
+  );
+}
+
+function List({ open }: { open?: Api.Id }) {
+  const matching = { filter: param('q'), state: keyOf(STATES, param('state')) };
+  const { filter, state } = matching;
+  const question = { ...matching, sort: param('sort') || 'age' };
+  const { list, more, answered } = useQueue(question);
+  const fields = useApi('GET /v1/queue/fields').data;
+  const selection = useSelection(JSON.stringify(matching));
+  const [cursor, setCursor] = useState<Api.Id>();
+  const total = (answered && list.data?.total) || 0;
+  const linked = keyOf(WORDS, param('order'));
+  const queued = live.status.value?.queued;
+  return (
+    <>
+      <PageHead title="Queues" note={queued ? plural(queued, 'message') : undefined}>
+        <CopyAsCtl
+          args={[
+            'queue',
+            'list',
+            ...(filter ? ['--filter', filter] : []),
+            ...(state ? ['--state', state] : []),
+          ]}
+        />
+        <Button kind="quiet" small disabled={!total} onClick={() => exportCsv(question)}>
+          Export CSV
+        </Button>
+      </PageHead>
+      <FilterBox
+        placeholder="to:smith connector:paris age>10m"
+        {...{ fields }}
+        chips={CHIPS}
+        error={list.error}
+      />
+      <StateTabs counts={list.data?.counts} state={state} />
+      <Loaded resource={list}>
+        {(page) => (
+          <Grid
+            main
+            label="Queued messages"
+            columns={COLUMNS}
+            rows={page.items}
+            id={(item) => item.id}
+            href={(item) => `/queue/${item.id}${url.value.search}`}
+            current={open}
+            selection={open ? undefined : selection}
+            onCursor={(item) => setCursor(item?.id)}
+            view={list.view}
+            onMore={more}
+            total={page.total}
+            empty={<Nothing narrowed={Boolean(filter || state)} />}
+          />
+        )}
+      </Loaded>
+      {!open && Boolean(list.data?.total || queued) && (
+        <SelectionBar {...{ selection, total }}>
+          <OrderButtons
+            target={selection.all ? matching : { ids: [...selection.ids] }}
+            count={selection.all ? total : selection.ids.length}
+            cursor={cursor}
+            onBegun={selection.clear}
+          />
+        </SelectionBar>
+      )}
+      {linked && (
+        <OrderDialog
+          action={linked}
+          target={matching}
+          onClose={() => setParams({ order: null }, { replace: true })}
+        />
+      )}
+    </>
+  );
+}
+
+export default function Queues({ path: [id] }: PageProps) {
+  return (
+    <>
+      <Jobs />
+      <Split detail={undefined /* mail: id && <Message key={id} id={id} /> */}>
+        <List open={id} />
+      </Split>
+    </>
+  );
+}

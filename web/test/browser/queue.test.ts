@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { task, test, until, type Mta } from '../harness';
+
+const STILL = { 'open-interval': 600 };
+
+const list = (mta: Mta, filter = '') =>
+  mta.api<Api.QueuePage>(`GET /v1/queue?limit=200&filter=${filter}`);
+const total = async (mta: Mta, filter = '') => (await list(mta, filter)).total;
+const states = async (mta: Mta) => (await list(mta)).items.map(({ id, state }) => [id, state]);
+
+/** All that is queued has arrived 20 minutes earlier. */
+async function age(mta: Mta) {
+  const sql = ['objects', 'items'].map(
+    (table) => `UPDATE ${table} SET arrival_ms = arrival_ms - 1200000;`,
+  );
+  const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
+  await mta.stop();
+  execFileSync('/usr/bin/python3', [
+    '-c',
+    program,
+    `${mta.directory}/store/store.db`,
+    sql.join(''),
+  ]);
+  await mta.start();
+}
+
+task(6, async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.fill({ to: paris.user('Old'), count: 9, priority: 'mixed' });
+  await age(london);
+  await london.fill({ to: paris.user('New'), count: 9, priority: 'mixed' });
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('g q');
+  await otto.sees(otto.row('S=New'));
+  await otto.check('queue');
+  await otto.click('Urgent and late');
+  for (const person of [otto, await world.signIn(admin, 'vera', otto.page.url())]) {
+    await person.sees(person.link('All 3'));
+    assert.equal(await person.row('S=').count(), 3);
+    assert.equal(await person.row(/waitsurgent.*S=Old/).count(), 3);
+  }
+});
+
+task(7, async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.fill({ to: paris.user('Bob'), count: 9900 });
+  await london.fill({ to: paris.user('Eva'), count: 100 });
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('g q');
+  await otto.type('to:eva', otto.field('Filter'));
+  await otto.click('All 100 that match');
+  await otto.click('Return 100…');
+  await otto.type('Eva has left');
+  await otto.check('queue-return');
+  await otto.click('Return 100 messages');
+  await otto.sees('100 messages returned.');
+  assert.deepEqual(
+    [await total(london, 'kind:report'), await total(london, 'to:bob'), await total(london)],
+    [100, 9900, 10_000],
+  );
+  const audit = 'otto ordered return for 100 queued items (filter: to:eva; reason: Eva has left)';
+  await until('the audit', async () =>
+    JSON.stringify(await london.api('GET /v1/events/search?filter=number:20170')).includes(audit),
+  );
+});
+
+task(8, async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.fill({ to: paris.user('Bob'), count: 120 });
+  await london.send(paris.user('Eva'), 'Later', '--deferred', '+2h');
+  await london.api(`POST /v1/queue/${(await list(london)).items[0]?.id}/hold`);
+  const before = await states(london);
+  const otto = await world.signIn(admin, 'otto', '/queue');
+  await otto.click('All 121 that match');
+  await otto.click('Delete 121…');
+  assert.ok(await otto.button('Delete 121 messages').isDisabled());
+  await otto.type('121', otto.field('Type 121 to confirm'));
+  await otto.click('Delete 121 messages');
+  await otto.confirmPassword();
+  await otto.sees(otto.link('Held 121'));
+  world.startCounting();
+  await otto.click('Undo');
+  await otto.sees('Stopped: 0 messages deleted.');
+  assert.deepEqual(await states(london), before);
+});
+
+task(9, async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.fill({ to: paris.user('Oldest'), count: 1, priority: 'non-urgent' });
+  await london.fill({ to: paris.user('Bob'), count: 20 });
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('g q');
+  await otto.sees(otto.row('Oldest'));
+  await otto.press('j');
+  await otto.press('h');
+  await otto.focusIsOn(otto.row(/held.*Oldest/));
+  assert.equal(await total(london, 'state:held'), 1);
+});
+
+task(10, async (world) => {
+  const [london, paris, berne] = [
+    await world.mta('London'),
+    await world.mta('Paris'),
+    await world.mta('Berne'),
+  ];
+  await london.connect(paris, STILL).connect(berne, { schedule: 'never' }).start();
+  await london.fill({ to: paris.user('Bob'), count: 30 });
+  await london.api(`POST /v1/queue/${(await list(london)).items[0]?.id}/hold`);
+  const otto = await world.signIn(await world.console(london), 'otto');
+  await otto.press('g q');
+  await otto.click('All 30 that match');
+  await otto.click('Reroute 30…');
+  await otto.act('choose', () => otto.field('Move to').selectOption('to Berne'));
+  await otto.sees('1 left out: it is held');
+  await otto.click('Reroute 29 messages');
+  await otto.sees('29 messages rerouted.');
+  assert.deepEqual([await total(london, 'connector:berne'), await total(london)], [29, 30]);
+});
+
+test('a viewer reads a long queue to its end, and can order nothing', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  const vera = await world.signIn(admin, 'vera', '/queue');
+  await vera.sees('No messages wait');
+  await vera.check('queue-empty');
+  await london.fill({ to: paris.user('Bob'), count: 250 });
+  await london.send(paris.user('Last'));
+  await vera.click('All 251 that match');
+  assert.ok(await vera.button('Hold 251').isDisabled());
+  await vera.open('/queue');
+  await until('the last row', async () => {
+    await vera.role('grid').evaluate((grid) => grid.scrollTo(0, grid.scrollHeight));
+    return vera.row('S=Last').isVisible();
+  });
+  assert.ok((await vera.row('S=').count()) < 100);
+  const [file] = await Promise.all([vera.page.waitForEvent('download'), vera.click('Export CSV')]);
+  assert.equal(
+    readFileSync(await file.path(), 'utf8')
+      .trim()
+      .split('\n').length,
+    252,
+  );
+  await vera.type('conector:paris', vera.field('Filter'));
+  await vera.sees('there is no field conector');
+});
