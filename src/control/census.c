@@ -9,7 +9,7 @@ enum {
     MINUTE_MS = 60 * 1000,
     FEW_ITEMS = 2048,
     STEPS_AT_ONCE = 32, /* of mta_walk_step(): about as many items, */
-    PACE_MS = 40,       /* this often */
+    PACE_MS = 80,       /* this often */
     LAST_PART = 10,     /* an item in the last tenth of its lifetime is expiring */
     DEAD_LETTERS_MS = 3000,
 };

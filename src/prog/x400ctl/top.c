@@ -107,6 +107,9 @@ static int draw_attention(const struct top *t, int lines)
 {
     const json_t *list = json_object_get(t->view, "attention");
     const size_t count = json_array_size(list), shown = rows_in(lines - 2, count);
+    const json_t *last = json_array_get(list, count - 1);
+    const size_t unlisted =
+        strcmp(text_of(last, "rule"), "more") == 0 ? (size_t)int_member(last, "count") - 1 : 0;
     char since[CELL];
 
     if (!shown)
@@ -122,7 +125,7 @@ static int draw_attention(const struct top *t, int lines)
                     object ? ": " : "", text_of(m, "text"), *owner ? "; taken by " : "", owner);
     }
     if (shown < count)
-        screen_line(SCREEN_PLAIN, "and %zu more", count - shown);
+        screen_line(SCREEN_PLAIN, "and %zu more", count - shown + unlisted);
     screen_line(SCREEN_PLAIN, "%s", "");
     return (int)shown + 2 + (shown < count);
 }
