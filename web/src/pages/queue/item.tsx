@@ -12,25 +12,14 @@ const TONES: Record<Api.ItemState, Tone> = {
 };
 
 export function ItemState({ item }: { item: Api.ItemPlace }) {
-  if (item.connector === '(quarantine)') return <State tone="bad">unreadable</State>;
+  if (item.connector === '(quarantine)') return <State tone="bad">faulty</State>;
   if (item.state === 'ready' && item['until-ms']) return <State tone="warn">waits</State>;
   return <State tone={TONES[item.state]}>{item.state}</State>;
 }
 
-export function WaitsFor({ item }: { item: Api.ItemPlace }) {
-  const { state, reason, 'until-ms': until } = item;
-  const own = (state === 'held' || item.connector === '(deferred)') && reason;
-  return (
-    <>
-      <Text>{own || item['waits-for']}</Text>
-      {until > 0 && (
-        <span class="dim">
-          {' '}
-          · next <Time ms={until} />
-        </span>
-      )}
-    </>
-  );
+export function whyItWaits(item: Api.ItemPlace): string {
+  const ownReason = item.state === 'held' || item.connector === '(deferred)';
+  return (ownReason && item.reason) || item['waits-for'];
 }
 
 function Rank({ kind, rank, priority }: Api.QueueItem) {
@@ -61,23 +50,24 @@ function Recipients({ to, recipients }: Api.QueueItem) {
 }
 
 export const COLUMNS: Column<Api.QueueItem>[] = [
-  { title: 'State', width: 100, cell: (item) => <ItemState item={item} /> },
-  { title: 'Priority', width: 96, sort: 'priority', cell: Rank },
-  { title: 'From', width: 120, grow: 2, cell: (item) => shortAddress(item.originator) },
-  { title: 'To', width: 120, grow: 2, cell: Recipients },
+  { title: 'State', width: 92, cell: (item) => <ItemState item={item} /> },
+  { title: 'Priority', width: 90, sort: 'priority', cell: Rank },
+  { title: 'From', width: 110, grow: 2, cell: (item) => shortAddress(item.originator) },
+  { title: 'To', width: 110, grow: 2, cell: Recipients },
   {
     title: 'Age',
-    width: 88,
+    width: 84,
     sort: 'age',
     numeric: true,
     cell: (item) => <Age ms={item['arrival-ms']} />,
   },
+  { title: 'Why it waits', width: 190, grow: 2, optional: true, cell: whyItWaits },
   {
-    title: 'Why it waits',
-    width: 220,
-    grow: 2,
+    title: 'Next try',
+    width: 84,
+    grow: 1,
     optional: true,
-    cell: (item) => <WaitsFor item={item} />,
+    cell: (item) => <Time ms={item['until-ms']} />,
   },
   {
     title: 'Size',

@@ -154,7 +154,7 @@ function List({ open }: { open?: Api.Id }) {
         </Button>
       </PageHead>
       <FilterBox
-        placeholder="to:smith connector:paris age>10m"
+        placeholder="Filter, as in to:smith connector:paris age>10m"
         {...{ fields }}
         chips={CHIPS}
         error={list.error}
