@@ -177,6 +177,8 @@ def test_a_peer_is_read_by_certificate_and_never_changed(consoles, tmp_path):
                              for name, file in peers.items()])
     ada, there = london.person('ada', 'administrator', contents=True), '/peers/Paris%201/v1'
     assert ada.get('/session')['peers'] == list(peers)
+    assert ada.get('/session')['peer-urls']['Paris 1'] == paris.url
+    assert 'Paris' not in json.dumps(Client(london).get('/session'))
     assert 'no account with our certificate' in ada.ask('GET', f'{there}/status').body['message']
     paris.account('london', 'administrator', certificates=fingerprint(london.certificate))
     wait_for(lambda: ada.ask('GET', f'{there}/status').body.get('mta-name') == 'paris', 'Paris answers')

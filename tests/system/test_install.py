@@ -94,6 +94,7 @@ def test_every_file_is_there_and_no_other(tree):
     wanted = {tree.path(name): mode for name, mode in BELOW_PREFIX.items()}
     wanted[tree.agent()] = PROGRAM
     wanted[tree.below_etc('logrotate.d/x400d')] = DATA
+    wanted.update({tree.path(f'share/x400d/page/{file.name}'): DATA for file in BUILD.glob('web/page/*')})
     assert tree.files() == set(wanted)
     for path, mode in wanted.items():
         assert stat.S_IMODE(path.stat().st_mode) == mode, path
@@ -278,4 +279,4 @@ def test_make_names_the_places():
     assert re.search(r'tools/setup .* --prefix=/opt/x --sysconfdir=/etc$', shown.stdout, re.M)
     built = re.search(r'^ninja -C build-release (.*)$', shown.stdout, re.M)[1].split()
     assert sorted(pathlib.Path(path).name for path in built) == \
-        sorted(pathlib.Path(name).name for name in BELOW_PREFIX if 'bin/' in name)
+        sorted(pathlib.Path(name).name for name in [*PROGRAMS, 'page'])

@@ -141,12 +141,14 @@ def test_service_runs_and_leaves_its_directory(service):
 
 
 SIGN_IN_AND_ASK = """
-import ssl, urllib.request as u
+import json, ssl, urllib.request as u
 tls = ssl.create_default_context(cafile='/var/lib/x400-admin/certificate.pem')
 web = u.build_opener(u.ProxyHandler({}), u.HTTPSHandler(context=tls), u.HTTPCookieProcessor())
 web.addheaders = [('X-X400', '1')]
 web.open('https://localhost:8443/session', b'{"name": "ann", "password": "correct horse"}')
-print(web.open('https://localhost:8443/api/v1/status').read())
+box = '/v1/mailboxes/o=Acme/ou=London/cn=Recipients/cn=ann'
+[entry] = json.load(web.open(f'https://localhost:8443/api{box}'))
+print(web.open(f'https://localhost:8443/decode/reading?of={box}/{entry["id"]}/content').read())
 """
 
 
@@ -157,8 +159,10 @@ def test_console_needs_one_command_and_tells_the_next(service):
     wait_for(lambda: 'listening on https://127.0.0.1:8443' in journal(), 'it listens')
     assert 'x400-admin --first-account NAME' in journal() and 'warning' not in journal()
     assert service.run('x400-admin', '--first-account', 'ann', text_input='correct horse').returncode == 0
+    ann = 'C=GB; A= ; P=ACME; O=London; CN=ann'
+    service.run('x400ctl', 'send', '--from', ann, '--to', ann, '--subject', 'Lunch', '--text', 'At noon?')
     done = service.run('python3', '-c', SIGN_IN_AND_ASK)
-    assert '"mta-name":"EX1"' in done.stdout, done.stderr
+    assert 'At noon?' in done.stdout, done.stderr
     service.run('systemctl', 'stop', 'x400-admin')
     assert service.property('x400-admin', 'Result') == 'success'
 

@@ -20,6 +20,8 @@ declare namespace Console {
     'mta-name': string | null;
     flows: boolean | null;
     peers: string[];
+    /** Of their consoles, by name; only when signed in. */
+    'peer-urls'?: Record<string, string>;
     /** The browser has shown the certificate of an account. */
     certificate: boolean;
     /** While there is no account: the command that makes the first one. */

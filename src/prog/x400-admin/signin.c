@@ -39,6 +39,15 @@ static bool mail_flows(const json_t *state)
            !member_is(worst, "level", "stopped");
 }
 
+static json_t *peer_urls(const struct conf_console *conf)
+{
+    json_t *urls = json_object();
+
+    for (const struct conf_object *p = conf->peers; p < conf->peers + conf->peer_count; p++)
+        json_object_set_new(urls, conf_str(p, "name"), json_string(conf_str(p, "url")));
+    return urls;
+}
+
 json_t *signin_json(const struct request *r)
 {
     struct console *c = r->console;
@@ -53,6 +62,8 @@ json_t *signin_json(const struct request *r)
                        json_object_get(json_object_get(state, "status"), "mta-name"), "flows",
                        state ? json_boolean(mail_flows(state)) : NULL, "peers", peers,
                        "certificate", certified != NULL, "first-account", roster_first_account(c));
+    if (in)
+        json_object_set_new(answer, "peer-urls", peer_urls(&c->conf));
     json_decref(certified);
     json_decref(state);
     return answer;
