@@ -63,9 +63,11 @@ static bool reroute(struct mta_work *w)
     return true;
 }
 
+/* Another MTA would only return an expired item, although it may have arrived in time. */
 static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool last_resort)
 {
-    return (!item->in_doubt || last_resort) && item->no_route != mta->route_changes;
+    return (!item->in_doubt || (last_resort && item->expires_ms > mta_wall(mta))) &&
+           item->no_route != mta->route_changes;
 }
 
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort, const char *why)

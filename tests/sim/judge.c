@@ -153,13 +153,22 @@ static bool is_in_doubt(const struct case_ *c)
     return may_fail(c) && c->fate->reason == MTS_TRANSFER_FAILURE;
 }
 
+/* One MTA has given up a copy in doubt, and the next, which had it, has returned it for a reason of
+ * its own. Only the originator's MTA could drop the second report, and that is a robot. */
+static bool has_failed_in_two_places(const struct case_ *c)
+{
+    return is_true_of_all(c->world, "patience") && c->fate->transfer_failures > 0 &&
+           c->fate->transfer_failures < c->fate->reported_failed;
+}
+
 static bool is_reported_once(const struct case_ *c)
 {
     /* nor does a robot know a result that it has been told */
     if (sim_robot_at(c->world, sim_get(c->letter->entry, "node")) &&
         (has_other_octets(c->world) || is_denied(c)))
         return true;
-    return c->fate->reported_delivered <= 1 && c->fate->reported_failed <= 1 + c->fate->resumed &&
+    return c->fate->reported_delivered <= 1 &&
+           c->fate->reported_failed <= 1 + c->fate->resumed + has_failed_in_two_places(c) &&
            (!c->fate->reported_delivered || !c->fate->reported_failed || is_in_doubt(c));
 }
 

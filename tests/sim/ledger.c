@@ -452,6 +452,7 @@ void sim_ledger_taken(struct sim_world *w, const struct sim_taken *t)
         f->reported_delivered++;
     } else {
         f->reported_failed++;
+        f->transfer_failures += t->reason == MTS_TRANSFER_FAILURE;
         f->reason = t->reason;
         f->diagnostic = t->diagnostic;
     }

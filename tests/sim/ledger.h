@@ -18,6 +18,7 @@ enum sim_letter_state {
 struct sim_fate {
     unsigned delivered;
     unsigned reported_delivered, reported_failed;
+    unsigned transfer_failures; /* of the failures that a robot was told */
     int64_t reason, diagnostic; /* of the last report of a failure */
     bool failed;                /* an MTA has given it up */
     unsigned resumed;           /* how often one has taken up a copy that came later */
