@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "control/track_message.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -17,53 +18,76 @@ enum {
 /* ---- one message ----------------------------------------------------------------------------- */
 
 struct story {
+    struct store *store;
+    struct arena arena;
     struct mts_identifier wanted;
-    json_t *records;
+    struct buf key;
+    int64_t after;
+    int work;
+    bool any;
+    struct buf *out;
 };
 
 static bool list_record(void *ctx, const struct store_track *t)
 {
     struct story *s = ctx;
-    json_t *detail;
 
-    if (!track_is_of(&s->wanted, t->mts_id))
+    if (track_is_of(&s->wanted, t->mts_id)) {
+        json_t *detail = track_detail(t, &s->work);
+
+        control_print(json_pack("{s:I, s:o, s:o, s:o}", "time-ms", (json_int_t)t->time_ms, "action",
+                                control_text(t->action), "detail", detail ? detail : json_object(),
+                                "mts-id", control_text(t->mts_id)),
+                      &s->any, s->out);
+    }
+    s->after = t->number;
+    return ++s->work < TRACK_PORTION;
+}
+
+static bool list_records(void *ctx, struct buf *out)
+{
+    struct story *s = ctx;
+    int error;
+
+    buf_text(out, s->after ? " " : "[");
+    s->out = out;
+    s->work = 0;
+    error = store_scan_track_after(s->store, buf_view(&s->key), s->after, list_record, s);
+    if (error)
+        out->error = error;
+    if (s->work >= TRACK_PORTION)
         return true;
-    detail = json_loadb((const char *)t->detail.p, t->detail.len, 0, NULL);
-    json_array_append_new(
-        s->records, json_pack("{s:I, s:o, s:o, s:o}", "time-ms", (json_int_t)t->time_ms, "action",
-                              control_text(t->action), "detail", detail ? detail : json_object(),
-                              "mts-id", control_text(t->mts_id)));
-    return true;
+    buf_u8(out, ']');
+    return false;
+}
+
+static void end_story(void *ctx)
+{
+    struct story *s = ctx;
+
+    buf_free(&s->key);
+    arena_free(&s->arena);
+    free(s);
 }
 
 void control_track(void *ctx, const char *mts_id, struct admin_reply *reply)
 {
-    struct story s = {.records = NULL};
-    struct arena arena;
-    struct buf key;
-    int error;
+    struct story *s = calloc(1, sizeof(*s));
 
-    arena_init(&arena, CONTROL_ARENA);
-    buf_init(&key, LIMIT_ORADDR_TEXT);
-    error = mts_identifier_read(slice_str(mts_id), &arena, &s.wanted);
-    if (error) {
-        admin_reply_error(reply, error,
-                          "mts-id: '%.200s' is not an MTS identifier such as [/PRMD=ACME/ADMD= "
-                          "/C=GB/;EX1.1], c=GB;a= ;p=ACME;l=EX1.1 or EX1.1",
-                          mts_id);
-    } else {
-        mts_identifier_print(&s.wanted, &key);
-        s.records = json_array();
-        error = store_scan_track(control_store(ctx), buf_view(&key), list_record, &s);
-        if (error && error != X4_ENOTFOUND) {
-            json_decref(s.records);
-            admin_reply_error(reply, error, "the store cannot be read");
-        } else {
-            admin_reply_json(reply, s.records);
-        }
+    if (!s) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
     }
-    buf_free(&key);
-    arena_free(&arena);
+    s->store = control_store(ctx);
+    arena_init(&s->arena, CONTROL_ARENA);
+    buf_init(&s->key, LIMIT_ORADDR_TEXT);
+    if (!track_read_id(mts_id, &s->arena, &s->wanted, reply)) {
+        end_story(s);
+        return;
+    }
+    mts_identifier_print(&s->wanted, &s->key);
+    admin_reply_pieces(reply,
+                       &(struct admin_pieces){"application/json", list_records, end_story, s});
 }
 
 /* ---- whose messages -------------------------------------------------------------------------- */

@@ -23,6 +23,20 @@ bool track_requests_report(const struct store_track *record)
            slice_find(record->detail, SLICE_LIT("\"report-requests\":"));
 }
 
+bool track_read_id(const char *text, struct arena *arena, struct mts_identifier *out,
+                   struct admin_reply *reply)
+{
+    const char *copy = arena_str(arena, slice_str(text));
+    const int error = copy ? mts_identifier_read(slice_str(copy), arena, out) : X4_ENOMEM;
+
+    if (error)
+        admin_reply_error(reply, error,
+                          "mts-id: '%.200s' is not an MTS identifier such as [/PRMD=ACME/ADMD= "
+                          "/C=GB/;EX1.1], c=GB;a= ;p=ACME;l=EX1.1 or EX1.1",
+                          text);
+    return !error;
+}
+
 bool track_is_of(const struct mts_identifier *wanted, struct slice mts_id)
 {
     struct mts_identifier id;

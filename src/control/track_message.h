@@ -31,6 +31,9 @@ void track_message_end(struct track_message *m);
 bool track_is_arrival(const struct store_track *record);
 /* Of a submission that asked for a delivery report. */
 bool track_requests_report(const struct store_track *record);
+/* The parameter mts-id, into the arena. False after an error reply. */
+bool track_read_id(const char *text, struct arena *arena, struct mts_identifier *out,
+                   struct admin_reply *reply);
 /* wanted may lack its domain. */
 bool track_is_of(const struct mts_identifier *wanted, struct slice mts_id);
 json_t *track_detail(const struct store_track *record, int *work);

@@ -243,11 +243,8 @@ static bool read_query(struct search *s, const struct admin_query *query, struct
     s->filter = control_filter(s->c, admin_query_text(query, "filter"), fields, &s->arena, reply);
     if (!s->filter)
         return false;
-    if (mts_id && mts_identifier_read(slice_str(arena_str(&s->arena, slice_str(mts_id))), &s->arena,
-                                      &s->wanted)) {
-        admin_reply_error(reply, X4_ESYNTAX, "mts-id: '%.200s' is not an MTS identifier", mts_id);
+    if (mts_id && !track_read_id(mts_id, &s->arena, &s->wanted, reply))
         return false;
-    }
     filter_period(s->filter, &s->since_ms, &until_ms);
     s->room = admin_query_int(query, "limit", LIMIT_DEFAULT);
     s->cursor = admin_query_int(query, "cursor", 0);

@@ -187,6 +187,7 @@ def test_a_message_with_many_records_is_one_row(mta):
         assert (message['mts-id'], message['more-recipients']) == (sent, 50)
         assert {r['outcome'] for r in message['recipients']} == {'not-delivered'}
     assert tracked(api, '-to:u1049x') == []
+    assert [r['action'] for r in mta.ctl('track', sent)] == ['submitted'] * 11 + ['not-delivered'] * 1050
 
 
 def test_a_report_is_overdue_until_it_comes(world):
@@ -200,6 +201,9 @@ def test_a_report_is_overdue_until_it_comes(world):
                            '--report', report)
     wait_for(lambda: late in tracked(api, 'overdue:yes'), 'the limit')
     assert tracked(api, 'overdue:yes') == [late] and tracked(Api(paris), 'overdue:yes') == []
+    [matter] = wait_for(lambda: [m for m in api.get('/v1/attention') if m['rule'] == 'report-overdue'],
+                        'attention')
+    assert matter['count'] == 1
     paris.ctl('queue', 'return', *[item['item'] for item in paris.queue()])
     wait_for(lambda: not tracked(api, 'overdue:yes'), 'the report')
 
