@@ -45,11 +45,11 @@ export const PAGES: Page[] = [
 
   page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
 
-  // page('track', 'Track', 't', () => import('./pages/track/track')),
+  page('track', 'Track', 't', () => import('./pages/track/track')),
 
   // page('route', 'Routes', 'r', () => import('./pages/route/route')),
 
-  // page('events', 'Events', 'e', () => import('./pages/events/events')),
+  page('events', 'Events', 'e', () => import('./pages/events/events')),
 
   // page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
 

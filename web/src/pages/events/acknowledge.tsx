@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useState } from 'preact/hooks';
+import { call } from '../../api';
+import { plural } from '../../format';
+import { Button, Dialog, SelectField, Text, TextField, toast } from '../../ui';
+import { notesChanged } from './follow';
+
+/** What the operator saw when deciding: the last event of each group. */
+export interface Seen {
+  events: number[];
+  count?: number;
+  text?: string;
+}
+
+const AT_ONCE = 100;
+const QUIET = [
+  ['', 'Alert again'],
+  ['3600', "Don't alert for 1 hour"],
+  ['28800', "Don't alert for 8 hours"],
+  ['86400', "Don't alert for 24 hours"],
+] as const;
+
+export function AcknowledgeDialog({
+  seen,
+  onClose,
+  onDone,
+}: {
+  seen: Seen;
+  onClose: () => void;
+  onDone?: () => void;
+}) {
+  const [comment, setComment] = useState('');
+  const [quiet, setQuiet] = useState<string>('');
+  const what = seen.count ? plural(seen.count, 'event') : 'these events';
+  async function run() {
+    for (let from = 0; from < seen.events.length; from += AT_ONCE) {
+      const events = seen.events.slice(from, from + AT_ONCE);
+      await call('POST /v1/events/ack', {
+        body: { events, comment, 'quiet-s': Number(quiet) || undefined },
+      });
+    }
+    notesChanged.value++;
+    toast(`Acknowledged ${what}`);
+    onDone?.();
+    onClose();
+  }
+  return (
+    <Dialog
+      title={`Acknowledge ${what}`}
+      onClose={onClose}
+      submit={{ label: 'Acknowledge', need: 'operate', run }}
+    >
+      {seen.text && (
+        <p class="card">
+          <Text>{seen.text}</Text>
+        </p>
+      )}
+      <p class="dim">
+        This includes all earlier events with the same number and connector, but none that came
+        after you looked.
+      </p>
+      <TextField
+        label="Comment"
+        hint="For the log book and the shift report"
+        maxLength={300}
+        value={comment}
+        onChange={setComment}
+      />
+      <SelectField label="If it happens again" options={QUIET} value={quiet} onChange={setQuiet} />
+    </Dialog>
+  );
+}
+
+/** A button for the group that ends with the event `seq`. */
+export function Acknowledge({ seq, count, text }: { seq: number; count?: number; text?: string }) {
+  const [seen, setSeen] = useState<Seen>();
+  return (
+    <>
+      <Button small need="operate" onClick={() => setSeen({ events: [seq], count, text })}>
+        Acknowledge
+      </Button>
+      {seen && <AcknowledgeDialog seen={seen} onClose={() => setSeen(undefined)} />}
+    </>
+  );
+}

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useRef, useState } from 'preact/hooks';
+import { count, nameOf, plural, withQuery } from '../../format';
+import { useKeys } from '../../keys';
+import { paused } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import { param, setParams, url, withParams } from '../../router';
+import {
+  Button,
+  CopyAsCtl,
+  Empty,
+  FilterBox,
+  Grid,
+  Loaded,
+  PageHead,
+  SelectionBar,
+  Split,
+  Tabs,
+  Text,
+  Time,
+  useSelection,
+  type Column,
+} from '../../ui';
+import { AcknowledgeDialog, type Seen } from './acknowledge';
+import { Catalogue, CatalogueEntry } from './catalogue';
+import { EventDetail } from './event';
+import './events.css';
+import { notesChanged, useEvents, type Rows } from './follow';
+import { ShiftReport } from './report';
+import { exportEvents, groupKey } from './search';
+import { sentence, Severity } from './words';
+
+type Row = Api.EventGroup;
+
+const CHIPS = {
+  'Not acknowledged': 'acked:no',
+  Errors: 'severity:error',
+  'Warnings and errors': '-severity:info',
+  'By operators': 'user:*',
+  'Last 12 hours': 'since:-12h',
+};
+
+const sum = (rows: readonly Row[], member: 'count' | 'unacknowledged' = 'count') =>
+  rows.reduce((total, row) => total + row[member], 0);
+
+function seenIn(rows: readonly Row[]): Seen {
+  const open = rows.filter((row) => row.unacknowledged);
+  const text = open.length === 1 && open[0] ? sentence(open[0].last) : undefined;
+  return { events: open.map((row) => row.last.seq), count: sum(open, 'unacknowledged'), text };
+}
+
+function What({ last }: Row) {
+  return (
+    <span class={last.acknowledged && 'dim'}>
+      {last.taken && (
+        <>
+          <span class="badge">
+            <Text>{`${last.taken.user} has it`}</Text>
+          </span>{' '}
+        </>
+      )}
+      <Text>{sentence(last)}</Text>
+    </span>
+  );
+}
+
+function columns(grouped: boolean, acknowledge: (seen: Seen) => void): Column<Row>[] {
+  const times: Column<Row> = {
+    title: 'Count',
+    width: 66,
+    numeric: true,
+    cell: (row) => count(row.count),
+  };
+  const acknowledged = (row: Row) =>
+    row.unacknowledged ? (
+      <Button small kind="quiet" need="operate" onClick={() => acknowledge(seenIn([row]))}>
+        Acknowledge
+      </Button>
+    ) : (
+      row.last.acknowledged && `by ${row.last.acknowledged.user}`
+    );
+  return [
+    {
+      title: grouped ? 'Last' : 'Time',
+      width: 132,
+      cell: ({ last }) => <Time ms={last['time-ms']} />,
+    },
+    { title: 'Severity', width: 86, cell: ({ last }) => <Severity of={last} /> },
+    { title: 'No.', width: 58, numeric: true, cell: ({ last }) => last.number },
+    ...(grouped ? [times] : []),
+    { title: 'What happened', width: 280, grow: 1, cell: What },
+    { title: 'Acknowledged', width: 122, optional: true, cell: acknowledged },
+    {
+      title: 'Connector',
+      width: 150,
+      optional: true,
+      cell: ({ last }) => nameOf(String(last.fields.connector ?? '')),
+    },
+  ];
+}
+
+/** While the lists are paused, news waits. What the operator asks for does not. */
+function useStill(fresh: Rows, view?: string): Rows {
+  const question = `${view} ${fresh.next}`;
+  const held = useRef({ question, fresh, shown: fresh, notes: notesChanged.peek() });
+  const acknowledged = held.current.notes !== notesChanged.peek() && held.current.fresh !== fresh;
+  if (!paused.value || held.current.question !== question || acknowledged)
+    held.current = { question, fresh, shown: fresh, notes: notesChanged.peek() };
+  held.current.fresh = fresh;
+  return held.current.shown;
+}
+
+function Totals({ rows, news, more }: { rows: Rows; news: number; more: () => void }) {
+  const of = (severity: Api.Severity) =>
+    sum(rows.items.filter((row) => row.last.severity === severity));
+  return (
+    <div class="row">
+      <span class="dim">
+        {plural(of('error'), 'error')}, {plural(of('warning'), 'warning')}, {count(of('info'))} for
+        information{rows.next && ' so far'}
+      </span>
+      {rows.next && (
+        <Button small kind="quiet" onClick={more}>
+          Search further back
+        </Button>
+      )}
+      <div class="actions">
+        {news > 0 && <span class="badge">{count(news)} new</span>}
+        <Button small kind="quiet" onClick={() => (paused.value = !paused.value)}>
+          {paused.value ? 'Follow again' : 'Pause'}
+        </Button>
+      </div>
+    </div>
+  );
+}
+
+function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: string }) {
+  const { view, loadMore } = props.list;
+  const { grouped } = props.fresh;
+  const rows = useStill(props.fresh, view);
+  const selection = useSelection(view);
+  const [seen, setSeen] = useState<Seen>();
+  const id = ({ last }: Row) => (grouped ? groupKey(last) : String(last.seq));
+  const chosen = seenIn(rows.items.filter((row) => selection.has(id(row))));
+  const current = rows.items.find(({ last }) => String(last.seq) === props.seq);
+  const empty = (
+    <Empty title="No event matches" action={<a href={withParams({ q: '' })}>Show all events</a>}>
+      New ones appear by themselves. The way of each message is under Track.
+    </Empty>
+  );
+  return (
+    <>
+      <Totals rows={rows} news={sum(props.fresh.items) - sum(rows.items)} more={loadMore} />
+      <Grid
+        main
+        label="Events"
+        columns={columns(grouped, setSeen)}
+        rows={rows.items}
+        {...{ id, view, selection, empty }}
+        href={({ last }) => `/events/${last.seq}${url.value.search}`}
+        current={current && id(current)}
+        onMore={grouped ? undefined : loadMore}
+      />
+      {(selection.all || selection.ids.length > 0) && (
+        <SelectionBar selection={selection} total={rows.items.length}>
+          <Button need="operate" disabled={!chosen.count} onClick={() => setSeen(chosen)}>
+            Acknowledge {plural(chosen.count ?? 0, 'event')}
+          </Button>
+        </SelectionBar>
+      )}
+      {seen && (
+        <AcknowledgeDialog
+          seen={seen}
+          onClose={() => setSeen(undefined)}
+          onDone={selection.clear}
+        />
+      )}
+    </>
+  );
+}
+
+function LogBook({ seq }: { seq?: string }) {
+  const q = param('q');
+  const grouped = !param('each');
+  const list = useEvents(q, grouped);
+  const fields = useApi('GET /v1/events/fields').data;
+  const tabs = [
+    { id: 'groups', label: 'Grouped', href: withQuery('/events', { q }) },
+    { id: 'each', label: 'One by one', href: withQuery('/events', { q, each: 1 }) },
+    { id: 'catalogue', label: 'Catalogue', href: '/events/number' },
+  ];
+  useKeys({ f: ['Events grouped, or one by one', () => setParams({ each: grouped && 1 })] });
+  return (
+    <Split detail={seq && <EventDetail key={seq} seq={seq} />}>
+      <PageHead title="Events">
+        <CopyAsCtl args={['events', ...(grouped ? ['--groups'] : []), '--filter', q]} />
+        <Button onClick={() => exportEvents('events.csv', q)}>Export CSV</Button>
+        <a class="button" href="/events/report">
+          Shift report
+        </a>
+      </PageHead>
+      <Tabs label="Views of events" tabs={tabs} current={grouped ? 'groups' : 'each'} />
+      <FilterBox
+        fields={fields}
+        error={list.error}
+        chips={CHIPS}
+        placeholder="connector:paris since:-2h, or any word"
+      />
+      <Loaded resource={list}>{(fresh) => <List {...{ list, fresh, seq }} />}</Loaded>
+    </Split>
+  );
+}
+
+export default function Events({ path: [first, number] }: PageProps) {
+  if (first === 'report') return <ShiftReport />;
+  if (first === 'number')
+    return number ? <CatalogueEntry key={number} number={number} /> : <Catalogue />;
+  return <LogBook seq={first} />;
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps events up to date. The MTA is asked only for what is new, unless acknowledgements change.
+import { signal } from '@preact/signals';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { call, type Answer } from '../../api';
+import type { Query } from '../../format';
+import { eventListeners, recoveries, useLiveEvents } from '../../live';
+import { useLoad } from '../../resource';
+import { collect, joinGroups } from './search';
+import { isOpen } from './words';
+
+const PAGE = 200;
+const GATHER_MS = 500;
+/** So that a period such as since:-1h moves on, and an open page does not grow for ever. */
+const AFRESH_MS = 300_000;
+const NOTE_EVENTS = ['ACKNOWLEDGED', 'ALERT_SILENCED', 'ALERT_TAKEN'];
+
+/** Changes when anybody has acknowledged or taken events. */
+export const notesChanged = signal(0);
+eventListeners.add((event) => NOTE_EVENTS.includes(event.name) && notesChanged.value++);
+
+/** Calls `react` soon after new events, once for many. */
+function useNews(react: () => void): void {
+  const timer = useRef(0);
+  useEffect(() => () => clearTimeout(timer.current), []);
+  useLiveEvents(() => {
+    timer.current ||= window.setTimeout(() => {
+      timer.current = 0;
+      react();
+    }, GATHER_MS);
+  });
+}
+
+export type Rows = Answer<'GET /v1/events/groups'> & { grouped: boolean };
+
+/** A single event is a group of one. */
+async function askFor(grouped: boolean, query: Query, signal: AbortSignal): Promise<Rows> {
+  if (grouped) return { ...(await call('GET /v1/events/groups', { query, signal })), grouped };
+  const found = await call('GET /v1/events/search', { query, signal });
+  const items = found.items.map((last) => ({
+    count: 1,
+    unacknowledged: Number(isOpen(last)),
+    'first-ms': last['time-ms'],
+    last,
+  }));
+  return { ...found, items, grouped };
+}
+
+export function useEvents(filter: string, grouped: boolean, page = PAGE) {
+  const question = `${grouped} ${filter}`;
+  const version = `${question} ${notesChanged.value} ${recoveries.value}`;
+  const [more, setMore] = useState({ question, wanted: page });
+  const known = useRef<{ version: string; at: number; rows: Rows; more: unknown }>();
+
+  async function load(signal: AbortSignal): Promise<Rows> {
+    const limit = grouped ? null : page;
+    const ask = (cursor?: number, after?: number) =>
+      askFor(grouped, { filter, limit, cursor, after }, signal);
+    const last = known.current;
+    const old = last?.version === version && Date.now() - last.at < AFRESH_MS ? last : undefined;
+    let rows = await ask(undefined, old?.rows.newest);
+    const continues = old && !rows.next;
+    if (continues)
+      rows = { ...rows, items: rows.items.concat(old.rows.items), next: old.rows.next };
+    if (!continues || old.more !== more)
+      rows = await collect(ask, more.question === question ? more.wanted : page, rows);
+    if (grouped) rows = { ...rows, items: joinGroups(rows.items) };
+    known.current = { version, at: continues ? old.at : Date.now(), rows, more };
+    return rows;
+  }
+
+  const list = useLoad(question, load, { on: [version, more], every: AFRESH_MS });
+  useNews(list.reload);
+  function loadMore() {
+    if (list.data?.next) setMore({ question, wanted: list.data.items.length + page });
+  }
+  return { ...list, loadMore };
+}

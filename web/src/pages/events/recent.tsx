@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import { Loaded, Text, Time } from '../../ui';
+import './events.css';
+import { useEvents } from './follow';
+import { listHref, sentence, Severity } from './words';
+
+/** The newest events that match, kept up to date. */
+export function RecentEvents({ filter, limit = 5 }: { filter: string; limit?: number }) {
+  return (
+    <Loaded resource={useEvents(filter, false, limit)}>
+      {({ items, next }) => (
+        <div class="events-recent">
+          {items.slice(0, limit).map(({ last: event }) => (
+            <a key={event.seq} class="events-line" href={`/events/${event.seq}`}>
+              <Time ms={event['time-ms']} /> <Severity of={event} />{' '}
+              <span class="numeric">{event.number}</span>{' '}
+              <span class="events-brief">
+                <Text>{sentence(event)}</Text>
+              </span>
+            </a>
+          ))}
+          {!items.length && <p class="dim">No such events.</p>}
+          {(next || items.length > limit) && (
+            <p>
+              <a href={listHref(filter)}>Show all</a>
+            </p>
+          )}
+        </div>
+      )}
+    </Loaded>
+  );
+}

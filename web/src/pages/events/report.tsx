@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// The shift report. It prints on one page, because it has at most LINES lines of fixed height.
+import { useState } from 'preact/hooks';
+import { now } from '../../clock';
+import { count, withQuery } from '../../format';
+import { live } from '../../live';
+import { useLoad } from '../../resource';
+import { param, setParams } from '../../router';
+import { iso } from '../../time';
+import {
+  Button,
+  downloadCsv,
+  Loaded,
+  Notice,
+  PageHead,
+  Section,
+  State,
+  Text,
+  TextField,
+  Time,
+} from '../../ui';
+import { loadShift, minuteText, type Part } from './shift';
+import { listHref } from './words';
+
+const LINES = 32;
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+
+/** How many lines each part may show: what short ones leave goes to the others. */
+function share(parts: readonly Part[]): number {
+  let most = LINES;
+  while (parts.reduce((sum, { lines }) => sum + Math.min(lines.length, most), 0) > LINES) most--;
+  return most;
+}
+
+function Lines({ part: { title, filter, lines, cut }, most }: { part: Part; most: number }) {
+  const rest = Math.max(0, lines.length - most);
+  return (
+    <Section title={title}>
+      <table class="events-shift">
+        <tbody>
+          {lines.slice(0, most).map(({ ms, tone, label, text, note }, index) => (
+            <tr key={index}>
+              <td>
+                <Time ms={ms} precision="minute" />
+              </td>
+              <td>{tone ? <State tone={tone}>{label}</State> : <Text>{label}</Text>}</td>
+              <td>
+                <Text>{text}</Text>
+              </td>
+              <td class="dim numeric">
+                <Text>{note}</Text>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {!lines.length && !cut && <p class="dim">None.</p>}
+      {(rest > 0 || cut) && (
+        <a href={listHref(filter)}>{cut ? 'More' : `${count(rest)} more`} in the log book</a>
+      )}
+    </Section>
+  );
+}
+
+function exportShift({ figures, parts }: Awaited<ReturnType<typeof loadShift>>): void {
+  downloadCsv('shift-report.csv', [
+    ['part', 'time', 'subject', 'text', 'note'],
+    ...Object.entries(figures).map(([name, value]) => ['Traffic', '', name, value, '']),
+    ...parts.flatMap(({ title, lines, cut }) => [
+      ...lines.map(({ ms, label, text, note }) => [title, iso(ms), label, text, note]),
+      ...(cut ? [[title, '', '', 'More in the log book', '']] : []),
+    ]),
+  ]);
+}
+
+function Period({ from, to, end }: { from: number; to: number; end: number }) {
+  const field = (name: string, label: string, ms: number) => (
+    <TextField
+      type="datetime-local"
+      label={label}
+      value={minuteText(ms)}
+      onChange={(text) => text && setParams({ [name]: text }, { replace: true })}
+    />
+  );
+  return (
+    <div class="row control events-period">
+      {field('from', 'From (UTC)', from)}
+      {field('to', 'To (UTC)', to)}
+      {[8, 12, 24].map((hours) => (
+        <a
+          key={hours}
+          class="button quiet"
+          href={withQuery('/events/report', { from: minuteText(end - hours * HOUR_MS) })}
+        >
+          Last {hours} h
+        </a>
+      ))}
+    </div>
+  );
+}
+
+export function ShiftReport() {
+  // The clock is up to a second behind.
+  const [end] = useState(() => Math.ceil((now.peek() + 2000) / MINUTE_MS) * MINUTE_MS);
+  const to = Date.parse(`${param('to')}Z`) || end;
+  const from = Date.parse(`${param('from')}Z`) || to - 8 * HOUR_MS;
+  const shift = useLoad(from < to ? `${from} ${to}` : null, (signal) =>
+    loadShift(from, to, signal),
+  );
+  const period = [from, to].map((ms) => minuteText(ms).replace('T', ' ')).join(' to ');
+  return (
+    <div class="stack events-report">
+      <PageHead
+        title="Shift report"
+        note={`${live.status.value?.['mta-name'] ?? ''} · ${period} UTC`}
+      >
+        <Button disabled={!shift.data} onClick={() => shift.data && exportShift(shift.data)}>
+          Export CSV
+        </Button>
+        <Button kind="primary" disabled={!shift.data} onClick={() => print()}>
+          Print
+        </Button>
+      </PageHead>
+      <Period {...{ from, to, end }} />
+      {from >= to && <Notice tone="bad">The shift must end after it begins.</Notice>}
+      <Loaded resource={shift}>
+        {({ figures, parts }) => (
+          <>
+            <dl class="card events-figures">
+              {Object.entries(figures).map(([name, value]) => (
+                <div key={name}>
+                  <dt class="dim">{name}</dt>
+                  <dd>{count(value)}</dd>
+                </div>
+              ))}
+            </dl>
+            {parts.map((part) => (
+              <Lines key={part.title} part={part} most={share(parts)} />
+            ))}
+            <div class="events-signatures">
+              <span>Handed over by</span>
+              <span>Taken over by</span>
+            </div>
+          </>
+        )}
+      </Loaded>
+    </div>
+  );
+}

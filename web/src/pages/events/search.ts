@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// Searches of events and tracking, whose answers end where the MTA has looked long enough.
+import { call } from '../../api';
+import { count } from '../../format';
+import type { Cell } from '../../text';
+import { iso } from '../../time';
+import { downloadCsv, toast } from '../../ui';
+
+export interface Found<T> {
+  items: T[];
+  /** null: these are all. */
+  next: number | null;
+}
+
+/** Each is about a second of the MTA's time; going further is the operator's decision. */
+const ANSWERS_MOST = 10;
+export const EXPORTED_MOST = 10_000;
+
+/** Asks until there are `wanted` items. The other members are those of the first answer. */
+export async function collect<A extends Found<unknown>>(
+  ask: (cursor?: number) => Promise<A>,
+  wanted: number,
+  begun?: A,
+): Promise<A> {
+  let found = begun ?? (await ask());
+  for (let n = 1; n < ANSWERS_MOST && found.next && found.items.length < wanted; n++) {
+    const { items, next } = await ask(found.next);
+    found = { ...found, items: found.items.concat(items), next };
+  }
+  return found;
+}
+
+export function findEvents(filter: string, wanted: number, signal?: AbortSignal) {
+  const limit = Math.min(wanted, 1000);
+  return collect(
+    (cursor) => call('GET /v1/events/search', { query: { filter, limit, cursor }, signal }),
+    wanted,
+  );
+}
+
+export const groupKey = (event: Api.Event) => `${event.number} ${event.fields.connector ?? ''}`;
+
+/** Adds up the parts that groups have in several answers, which are given newest first. */
+export function joinGroups(parts: readonly Api.EventGroup[]): Api.EventGroup[] {
+  const groups = new Map<string, Api.EventGroup>();
+  for (const part of parts) {
+    const newer = groups.get(groupKey(part.last));
+    groups.set(groupKey(part.last), {
+      count: part.count + (newer?.count ?? 0),
+      unacknowledged: part.unacknowledged + (newer?.unacknowledged ?? 0),
+      'first-ms': part['first-ms'],
+      last: (newer ?? part).last,
+    });
+  }
+  return [...groups.values()];
+}
+
+export function exportFound<T>(
+  name: string,
+  found: Found<T>,
+  head: string[],
+  rows: (item: T) => Cell[][],
+): void {
+  downloadCsv(name, [head, ...found.items.flatMap(rows)]);
+  if (found.next)
+    toast(`The file has only the newest ${count(found.items.length)}. Use until: for older ones.`);
+}
+
+export async function exportEvents(name: string, filter: string): Promise<void> {
+  const head =
+    'seq time severity number category connector mts-id user text acknowledged-by comment';
+  exportFound(name, await findEvents(filter, EXPORTED_MOST), head.split(' '), (event) => {
+    const { seq, severity, number, category, fields, text, acknowledged: note } = event;
+    const about = [fields.connector, fields['mts-id'], fields.user];
+    return [
+      [
+        seq,
+        iso(event['time-ms']),
+        severity,
+        number,
+        category,
+        ...about,
+        text,
+        note?.user,
+        note?.comment,
+      ],
+    ];
+  });
+}

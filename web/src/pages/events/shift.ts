@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// What happened in a period, for the shift report.
+import { call } from '../../api';
+import { count, nameOf } from '../../format';
+import { live } from '../../live';
+import { duration, iso } from '../../time';
+import type { Tone } from '../../ui';
+import { collect, findEvents, joinGroups } from './search';
+import { sentence, TONES } from './words';
+
+export interface Line {
+  ms: number;
+  tone?: Tone;
+  label: string;
+  text: string;
+  note: string;
+}
+
+export interface Part {
+  title: string;
+  /** Of the events behind it. */
+  filter: string;
+  lines: Line[];
+  /** The search ended early. */
+  cut: boolean;
+}
+
+const READ_MOST = 2000;
+const STOPS = 'number:9298,9299,20190,20191';
+const COMMENTS = 'number:20192,20200,20201,20202';
+/** Without submissions, refusals, sessions and reading, which change nothing. */
+const ACTS = `user:* -${COMMENTS} -number:20035,20061,20070,20071,20072,20210,20211`;
+
+export const minuteText = (ms: number) => iso(ms).slice(0, 16);
+
+/** Each matter with how long it lasted. The events are given newest first. */
+function stops(events: readonly Api.Event[], fromMs: number): Line[] {
+  const lines: Line[] = [];
+  const open = new Map<unknown, Line>();
+  for (const event of [...events].reverse()) {
+    const { matter, level, detail, seconds } = event.fields;
+    const ms = event['time-ms'];
+    if (event.name === 'ATTENTION') {
+      const line: Line = {
+        ms,
+        tone: level === 'stopped' ? 'bad' : 'warn',
+        label: String(level),
+        text: `${matter}: ${detail}`,
+        note: 'not solved',
+      };
+      open.set(matter, line);
+      lines.push(line);
+    } else if (event.name === 'ATTENTION_SOLVED') {
+      const lasted = Number(seconds) * 1000;
+      const line = open.get(matter) ?? {
+        ms: ms - lasted,
+        label: 'earlier',
+        text: String(matter),
+        note: '',
+      };
+      line.note = `solved in ${duration(lasted)}`;
+      if (!open.delete(matter)) lines.push(line);
+    } else {
+      open.forEach((line) => (line.note = 'until the restart'));
+      open.clear();
+      lines.push({ ms, label: 'x400d', text: sentence(event), note: '' });
+    }
+  }
+  for (const { level, object, text, 'since-ms': ms } of live.attention.peek()) {
+    if (ms < fromMs && (level === 'stopped' || level === 'late'))
+      lines.push({
+        ms,
+        tone: 'bad',
+        label: level,
+        text: object ? `${nameOf(object)}: ${text}` : text,
+        note: 'not solved',
+      });
+  }
+  const unsolved = (line: Line) => Number(line.note === 'not solved');
+  return lines.sort((a, b) => unsolved(b) - unsolved(a) || b.ms - a.ms);
+}
+
+function warnings(groups: Api.EventGroup[]): Line[] {
+  const weight = (group: Api.EventGroup) =>
+    2 * Number(group.last.severity === 'error') + Number(group.unacknowledged > 0);
+  return groups
+    .sort((a, b) => weight(b) - weight(a) || b.count - a.count)
+    .map(({ last, count: times, unacknowledged }) => ({
+      ms: last['time-ms'],
+      tone: TONES[last.severity],
+      label: `${last.number} × ${count(times)}`,
+      text: sentence(last),
+      note: unacknowledged ? `${count(unacknowledged)} open` : 'acknowledged',
+    }));
+}
+
+/** An order about many messages leaves an event for each: they become one line. */
+function acts(events: readonly Api.Event[]): Line[] {
+  const runs: { event: Api.Event; more: number }[] = [];
+  for (const event of events) {
+    const run = runs.at(-1);
+    if (
+      event.fields['mts-id'] &&
+      run?.event.number === event.number &&
+      run.event.fields.user === event.fields.user
+    )
+      run.more++;
+    else runs.push({ event, more: 0 });
+  }
+  return runs.map(({ event, more }) => ({
+    ms: event['time-ms'],
+    label: String(event.fields.user),
+    text: sentence(event),
+    note: more ? `and ${count(more)} more` : '',
+  }));
+}
+
+function comments(events: readonly Api.Event[]): Line[] {
+  const lines = events.map((event) => {
+    const { user, comment, matter, events: group } = event.fields;
+    const note = matter ? String(matter) : `event ${parseInt(String(group))}`;
+    return { ms: event['time-ms'], label: String(user), text: String(comment ?? ''), note };
+  });
+  return lines.filter(({ text }, index) => text && text !== lines[index - 1]?.text);
+}
+
+export async function loadShift(from: number, to: number, signal: AbortSignal) {
+  const period = `since:${minuteText(from)} until:${minuteText(to)}`;
+  async function part(
+    title: string,
+    terms: string,
+    make: (events: Api.Event[]) => Line[],
+  ): Promise<Part> {
+    const filter = `${terms} ${period}`;
+    const { items, next } = await findEvents(filter, READ_MOST, signal);
+    return { title, filter, lines: make(items), cut: Boolean(next) };
+  }
+  async function grave(): Promise<Part> {
+    const filter = `-severity:info ${period}`;
+    const { items, next } = await collect(
+      (cursor) => call('GET /v1/events/groups', { query: { filter, cursor }, signal }),
+      READ_MOST,
+    );
+    return {
+      title: 'Errors and warnings',
+      filter,
+      lines: warnings(joinGroups(items)),
+      cut: Boolean(next),
+    };
+  }
+  const [series, ...parts] = await Promise.all([
+    call('GET /v1/series', { query: { from, to: to - 1, points: 1000 }, signal }),
+    part('Stops and delays', STOPS, (events) => stops(events, from)),
+    grave(),
+    part('Acts by operators', ACTS, acts),
+    part('Comments', COMMENTS, comments),
+  ]);
+  const total = (name: string) => series.counts[name]?.reduce((a, b) => a + b, 0) ?? 0;
+  const figures = {
+    Received: total('received'),
+    Submitted: total('submitted'),
+    Sent: total('sent'),
+    Delivered: total('delivered'),
+    'Not delivered': total('non-delivered'),
+    'Most queued': Math.max(0, ...(series.levels.queued?.max.map(Number) ?? [])),
+  };
+  return { figures, parts };
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+// What became of one message, why, and where to mend it.
+import { count, encodePath, nameOf, size, withQuery } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { withParams } from '../../router';
+import { iso } from '../../time';
+import {
+  Button,
+  Copy,
+  downloadCsv,
+  Facts,
+  Loaded,
+  PageHead,
+  quoteValue,
+  Section,
+  State,
+  Text,
+  Time,
+} from '../../ui';
+import { RecentEvents } from '../events/recent';
+import { sentence } from '../events/words';
+import { hotlineText, useHistory, type History, type Result } from './history';
+import { Steps } from './timeline';
+import { causeOf, isWaiting, localId, outcomeOf, stepOf } from './words';
+
+const RECIPIENTS_MOST = 50;
+
+/** The period keeps the MTA from reading all its events; it allows for clocks that differ. */
+function eventFilter({ steps: [first], message }: History): string {
+  const since = iso((first?.['time-ms'] ?? 0) - 600_000).slice(0, 16);
+  return `id=${quoteValue(message?.['mts-id'] ?? first?.['mts-id'] ?? '')} since:${since}`;
+}
+
+function Mend({ result }: { result: Result }) {
+  const { place } = causeOf(result);
+  if (place === 'route')
+    return (
+      <a href={withQuery('/route', { to: result.address })}>Check the route of this address</a>
+    );
+  if (!place || result.peer || result.report) return null;
+  if (place === 'connectors') return <a href="/connectors">Check the connectors</a>;
+  return (
+    <a href={`/directory${encodePath(live.status.value?.server ?? '')}#${place}`}>Open {place}</a>
+  );
+}
+
+function Why({ result }: { result: Result }) {
+  const { text, advice } = causeOf(result);
+  const { outcome, detail, report, mta, peer, why, reason, diagnostic } = result;
+  const ordered = outcome === 'returned';
+  const who = report
+    ? 'Another MTA reported this.'
+    : `${mta} gave up${peer ? ', so it is mended there' : ''}.`;
+  return (
+    <div class="track-why">
+      <strong>
+        <Text>{text}</Text>
+      </strong>
+      <p>
+        <Text>{ordered ? `${detail} returned it at ${mta}.` : `${who} ${advice}`}</Text>
+      </p>
+      <small>
+        <Text>{[reason, diagnostic, why].filter(Boolean).join(' · ')}</Text>
+      </small>
+      {!ordered && <Mend result={result} />}
+    </div>
+  );
+}
+
+function Recipient({ result, mtsId }: { result: Result; mtsId: string }) {
+  const [tone, word] = outcomeOf(result);
+  const awaited = result['report-requested']
+    ? 'The report has not come yet.'
+    : 'No delivery report is awaited here.';
+  return (
+    <li>
+      <State tone={tone}>{word}</State>
+      <div>
+        <Text>{result.address}</Text>
+        {result.reason && tone === 'bad' && <Why result={result} />}
+        {result.outcome === 'sent' && (
+          <p class="dim">
+            <Text>{`Over “${nameOf(result.connector ?? '')}”. ${awaited}`}</Text>
+          </p>
+        )}
+        {isWaiting(result) && (
+          <p class="dim">
+            {result.peer ? (
+              <Text>{`In the queue of ${result.mta}`}</Text>
+            ) : (
+              <a href={withQuery('/queue', { q: `id=${quoteValue(mtsId)}` })}>
+                Show it in the queue
+              </a>
+            )}
+          </p>
+        )}
+      </div>
+      <Time ms={result['time-ms']} />
+    </li>
+  );
+}
+
+function Summary({ message, results }: { message: Api.TrackedMessage; results: Result[] }) {
+  const delivered = (result: Result) => Number(result.outcome === 'delivered');
+  const shown = [...results].sort((a, b) => delivered(a) - delivered(b)).slice(0, RECIPIENTS_MOST);
+  const rest = results.length - shown.length + (message['more-recipients'] ?? 0);
+  const facts = {
+    From: message.originator,
+    'MTS identifier': message['mts-id'],
+    'Content identifier': message['content-id'],
+    'Priority and size': `${message.priority} ${message.kind ?? ''}, ${size(message['content-length'] ?? 0)}`,
+  };
+  return (
+    <>
+      <Facts facts={facts} />
+      <Section title="Recipients">
+        <ul class="track-recipients">
+          {shown.map((result) => (
+            <Recipient key={result.address} result={result} mtsId={message['mts-id']} />
+          ))}
+        </ul>
+        {rest > 0 && <p class="dim">{count(rest)} more are in the CSV file.</p>}
+      </Section>
+    </>
+  );
+}
+
+function PeerEvents({ peer, filter, steps }: { peer: string; filter: string; steps: number }) {
+  const items = useApi(
+    'GET /v1/events/search',
+    { peer, query: { filter, limit: 5 } },
+    { on: [steps], every: 10_000 },
+  ).data?.items;
+  if (!items?.length) return null;
+  return (
+    <Section title={`Events at ${peer}`}>
+      {items.map((event) => (
+        <p key={event.seq}>
+          <span class="dim">{event.number}</span> <Text>{sentence(event)}</Text>
+        </p>
+      ))}
+    </Section>
+  );
+}
+
+function exportSteps({ steps }: History): void {
+  downloadCsv('message.csv', [
+    ['time', 'mta', 'mts-id', 'action', 'recipient', 'text'],
+    ...steps.flatMap((step) =>
+      (step.detail.recipients ?? [step.detail.address]).map((address) => [
+        iso(step['time-ms']),
+        step.mta,
+        step['mts-id'],
+        step.action,
+        address,
+        stepOf(step)[1],
+      ]),
+    ),
+  ]);
+}
+
+export function TrackedMessage({ mtsId }: { mtsId: string }) {
+  const found = useHistory(mtsId);
+  const known = found.data?.steps.length ? found.data : undefined;
+  const subject = known?.steps[0]?.detail.subject;
+  return (
+    <>
+      <PageHead title={localId(mtsId)} up={{ href: withParams({ id: '' }), label: 'Track' }}>
+        {known && <Copy label="Copy for their hotline" text={() => hotlineText(known)} />}
+        {known && <Button onClick={() => exportSteps(known)}>Export CSV</Button>}
+      </PageHead>
+      <Loaded resource={found}>
+        {(history) => (
+          <>
+            {history.message && <Summary message={history.message} results={history.results} />}
+            {subject && (
+              <a href={withParams({ id: subject })}>This is a report: track its message</a>
+            )}
+            <Section title="Its way">
+              <Steps history={history} />
+            </Section>
+            {history.all.map(({ mta, peer, records }) =>
+              !records.length ? null : peer ? (
+                <PeerEvents
+                  key={mta}
+                  peer={peer}
+                  filter={eventFilter(history)}
+                  steps={records.length}
+                />
+              ) : (
+                <Section key={mta} title={`Events at ${mta}`}>
+                  <RecentEvents filter={eventFilter(history)} />
+                </Section>
+              ),
+            )}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

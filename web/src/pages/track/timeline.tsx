@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+// One time line over this MTA and its peers, with a lane for each.
+import { count, plural } from '../../format';
+import { duration } from '../../time';
+import { Empty, Loaded, Notice, Shape, Text, Time } from '../../ui';
+import { useHistory, type History } from './history';
+import './track.css';
+import { stepOf } from './words';
+
+const STEPS_MOST = 200;
+
+const elapsed = (ms: number) => (ms < 10_000 ? `${(ms / 1000).toFixed(3)} s` : duration(ms));
+
+export function Retention({ days }: { days?: number }) {
+  return (
+    <>
+      Tracking is kept for {plural(days ?? 0, 'day')}. Times in a filter are UTC, by the MTA's
+      clock.
+    </>
+  );
+}
+
+function Lanes({ steps }: Pick<History, 'steps'>) {
+  const lanes = [...new Set(steps.map(({ mta }) => mta))];
+  const begin = steps[0]?.['time-ms'] ?? 0;
+  return (
+    <table class="track-line" aria-label="Time line">
+      <thead>
+        <tr>
+          <th>Time</th>
+          {lanes.map((mta) => (
+            <th key={mta} class="track-lane">
+              <Text>{mta}</Text>
+            </th>
+          ))}
+          <th class="track-what">What happened</th>
+          <th class="numeric">After</th>
+        </tr>
+      </thead>
+      <tbody>
+        {steps.slice(0, STEPS_MOST).map((step, index) => {
+          const [tone, text] = stepOf(step);
+          return (
+            <tr key={index}>
+              <td>
+                <Time ms={step['time-ms']} precision="ms" />
+              </td>
+              {lanes.map((mta) => (
+                <td key={mta} class="track-lane">
+                  {mta === step.mta && (
+                    <span role="img" aria-label={`at ${mta}`}>
+                      <Shape tone={tone} />
+                    </span>
+                  )}
+                </td>
+              ))}
+              <td class="track-what">
+                <Text>{text}</Text>
+              </td>
+              <td class="numeric dim">{index > 0 && elapsed(step['time-ms'] - begin)}</td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  );
+}
+
+export function Steps({ history: { all, steps } }: { history: History }) {
+  return (
+    <>
+      {steps.length ? (
+        <Lanes steps={steps} />
+      ) : (
+        <Empty title="Nothing is known about this message">
+          <Retention days={all[0]?.days} />
+        </Empty>
+      )}
+      {steps.length > STEPS_MOST && (
+        <p class="dim">{count(steps.length - STEPS_MOST)} more steps are in the CSV file.</p>
+      )}
+      {steps.some(({ mta }) => mta !== steps[0]?.mta) && (
+        <small>Each MTA has its own clock, and notes “sent” when the next one has confirmed.</small>
+      )}
+      {all.map(
+        ({ mta, failure }) =>
+          failure && (
+            <Notice key={mta} tone="warn">
+              <Text>{`${mta} could not be asked: ${failure}`}</Text>
+            </Notice>
+          ),
+      )}
+    </>
+  );
+}
+
+/** With `follow` it grows by itself until every recipient has a final outcome. */
+export function TimeLine({ mtsId, follow = false }: { mtsId: string; follow?: boolean }) {
+  return (
+    <Loaded resource={useHistory(mtsId, follow)}>{(history) => <Steps history={history} />}</Loaded>
+  );
+}

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useRef } from 'preact/hooks';
+import { shortAddress } from '../../address';
+import { call, type Answer } from '../../api';
+import { count, plural, size } from '../../format';
+import { useApi, useLoad } from '../../resource';
+import { param, withParams } from '../../router';
+import { session } from '../../session';
+import { iso } from '../../time';
+import {
+  Button,
+  CopyAsCtl,
+  Empty,
+  FilterBox,
+  Grid,
+  Loaded,
+  PageHead,
+  Shape,
+  Split,
+  State,
+  Tabs,
+  termValue,
+  Text,
+  Time,
+  withTerm,
+  type Column,
+} from '../../ui';
+import { collect, EXPORTED_MOST, exportFound } from '../events/search';
+import { TrackedMessage } from './message';
+import { Retention } from './timeline';
+import { localId, outcomeOf } from './words';
+
+type Message = Api.TrackedMessage;
+type Found = Answer<'GET /v1/track/search'>;
+
+const PAGE = 100;
+const NAMES_MOST = 4;
+const WORST_FIRST = ['bad', 'warn', 'off', 'busy', 'idle', 'ok'];
+const CHIPS = {
+  'Last hour': 'since:-1h',
+  'Since yesterday': 'since:yesterday',
+  Urgent: 'priority:urgent',
+  Waiting: 'outcome:on-its-way,held',
+  'Not delivered': 'outcome:not-delivered,returned,deleted',
+};
+
+function recipients(message: Message) {
+  const rest = message.recipients.length + (message['more-recipients'] ?? 0) - NAMES_MOST;
+  return (
+    <>
+      {message.recipients.slice(0, NAMES_MOST).map((recipient) => {
+        const [tone, word] = outcomeOf(recipient);
+        return (
+          <span key={recipient.address} class="track-name">
+            <span role="img" aria-label={word} title={word}>
+              <Shape tone={tone} />
+            </span>{' '}
+            <Text>{shortAddress(recipient.address)}</Text>
+          </span>
+        );
+      })}
+      {rest > 0 && `+${count(rest)}`}
+    </>
+  );
+}
+
+function worstOutcome(message: Message) {
+  const all = message.recipients.map(outcomeOf);
+  const [worst] = all.sort(([a], [b]) => WORST_FIRST.indexOf(a) - WORST_FIRST.indexOf(b));
+  if (!worst) return null;
+  const same = all.filter(([, word]) => word === worst[1]).length;
+  return (
+    <State tone={worst[0]}>{same < all.length ? `${count(same)} ${worst[1]}` : worst[1]}</State>
+  );
+}
+
+const COLUMNS: Column<Message>[] = [
+  { title: 'Arrived', width: 132, cell: (m) => <Time ms={m['time-ms']} /> },
+  { title: 'From', width: 100, grow: 1, cell: (m) => shortAddress(m.originator ?? '') },
+  { title: 'To', width: 160, grow: 2, cell: recipients },
+  { title: 'Outcome', width: 144, cell: worstOutcome },
+  {
+    title: 'Priority',
+    width: 90,
+    optional: true,
+    cell: (m) => (m.kind === 'probe' ? 'probe' : m.priority),
+  },
+  { title: 'Content identifier', width: 140, optional: true, cell: (m) => m['content-id'] },
+  {
+    title: 'Size',
+    width: 80,
+    numeric: true,
+    optional: true,
+    cell: (m) => size(m['content-length'] ?? 0),
+  },
+  { title: 'MTS identifier', width: 220, optional: true, cell: (m) => localId(m['mts-id']) },
+];
+
+/** A pasted MTS identifier is no filter, but it is clear what it means. */
+const isIdentifier = (text: string) => /^\s*(\[.*;.*\]|c=.*;l=\S+)\s*$/i.test(text);
+
+function asker(q: string, peer: string, limit: number, signal?: AbortSignal) {
+  const wanted = isIdentifier(q) ? { 'mts-id': q.trim() } : { filter: q };
+  return (cursor?: number) =>
+    call('GET /v1/track/search', { query: { ...wanted, limit, cursor }, peer, signal });
+}
+
+async function exportMessages(q: string, peer: string): Promise<void> {
+  const head = 'arrived mts-id content-id priority octets originator recipient outcome at detail';
+  const found = await collect(asker(q, peer, 1000), EXPORTED_MOST);
+  exportFound('tracking.csv', found, head.split(' '), (m) => {
+    const about = [
+      iso(m['time-ms']),
+      m['mts-id'],
+      m['content-id'],
+      m.priority,
+      m['content-length'],
+      m.originator,
+    ];
+    const rows = m.recipients.map((r) => [
+      ...about,
+      r.address,
+      r.outcome,
+      iso(r['time-ms'] ?? NaN),
+      r.detail,
+    ]);
+    return m['more-recipients']
+      ? [...rows, [...about, `${m['more-recipients']} more`, '', '', '']]
+      : rows;
+  });
+}
+
+function useMessages(q: string, peer: string) {
+  const question = `${peer} ${q}`;
+  const goOn = useRef<{ question?: string; found: Found }>();
+  const list = useLoad(question, (signal) => {
+    const begun = goOn.current?.question === question ? goOn.current.found : undefined;
+    goOn.current = undefined;
+    return collect(asker(q, peer, PAGE, signal), (begun?.items.length ?? 0) + 1, begun);
+  });
+  function loadMore() {
+    if (!list.data?.next) return;
+    goOn.current = { question: list.view, found: list.data };
+    list.reload();
+  }
+  return { ...list, loadMore };
+}
+
+function Nothing({ q, found }: { q: string; found: Found }) {
+  if (q === 'overdue:yes' && !found.next)
+    return (
+      <Empty title="No report is overdue">
+        Messages appear here if they were submitted with a request for a delivery report, were sent
+        on, and no report has come in time.
+      </Empty>
+    );
+  const action = q ? (
+    <a href="/track">Show all messages</a>
+  ) : (
+    <a href="/mailboxes">Send a test message</a>
+  );
+  return (
+    <Empty title={q ? 'No message matches' : 'No message has passed yet'} action={action}>
+      <Retention days={found['retention-days']} />
+    </Empty>
+  );
+}
+
+function Views({ q, peer }: { q: string; peer: string }) {
+  const href = (overdue: string, peer = '') =>
+    withParams({ q: withTerm(q, 'overdue', overdue), peer, id: '' });
+  const tabs = [
+    { id: 'here', label: 'Messages', href: href('') },
+    { id: 'overdue', label: 'Overdue reports', href: href('yes') },
+    ...(session.value?.peers ?? []).map((name) => ({
+      id: `at ${name}`,
+      label: `At ${name}`,
+      href: href('', name),
+    })),
+  ];
+  const own = termValue(q, 'overdue') === 'yes' ? 'overdue' : 'here';
+  return <Tabs label="Views of tracking" tabs={tabs} current={peer ? `at ${peer}` : own} />;
+}
+
+export default function Track() {
+  const [q, peer, id] = [param('q'), param('peer'), param('id')];
+  const list = useMessages(q, peer);
+  const fields = useApi('GET /v1/track/fields').data;
+  const note =
+    list.data && plural(list.data.items.length, 'message') + (list.data.next ? ' so far' : '');
+  return (
+    <Split detail={id && <TrackedMessage key={id} mtsId={id} />}>
+      <PageHead title="Track" note={list.loading ? 'searching…' : note}>
+        <CopyAsCtl args={isIdentifier(q) ? ['track', q] : ['track', '--filter', q]} />
+        <Button onClick={list.reload}>Refresh</Button>
+        <Button onClick={() => exportMessages(q, peer)}>Export CSV</Button>
+      </PageHead>
+      <Views q={q} peer={peer} />
+      <FilterBox
+        fields={fields}
+        error={list.error}
+        chips={CHIPS}
+        placeholder="from:ann to:bob since:yesterday, or an MTS identifier"
+      />
+      <Loaded resource={list}>
+        {(found) => (
+          <>
+            <Grid
+              main
+              label="Messages"
+              columns={COLUMNS}
+              rows={found.items}
+              id={(m) => m['mts-id']}
+              href={(m) => withParams({ id: m['mts-id'] })}
+              current={id}
+              view={list.view}
+              onMore={list.loadMore}
+              empty={<Nothing q={q} found={found} />}
+            />
+            {found.next && (
+              <Button kind="quiet" onClick={list.loadMore}>
+                Search further back
+              </Button>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Split>
+  );
+}
