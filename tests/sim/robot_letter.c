@@ -317,8 +317,8 @@ void sim_robot_take(struct sim_robot *robot, struct slice apdu)
 void sim_visit_take(struct sim_visit *v)
 {
     sim_robot_take(v->robot, buf_view(&v->apdu));
-    v->confirmed = true;
-    stack_receive_secured(v->peer.stack, sim_peer_now(&v->peer));
+    v->confirmed =
+        stack_receive_secured(v->peer.stack, sim_peer_now(&v->peer)) == X4_OK && v->peer.conn;
 }
 
 /* The letter is known by its content-identifier, which is among the first octets. */
