@@ -59,3 +59,9 @@ def test_only_the_console_reads_hashes(mta):
     assert hashed not in json.dumps(ann.get(path))
     [account] = Api(mta, 'name=x400-admin; role=console').get('/v1/accounts')
     assert (account['name'], account['role'], account['password-hash']) == ('ann', 'viewer', hashed)
+
+
+def test_every_answer_in_json_is_described(mta):
+    media = {(method, path): operation['responses']['200']['content'].get('application/json')
+             for method, path, operation in Api(mta).operations()}
+    assert [route for route, described in media.items() if described == {}] == []
