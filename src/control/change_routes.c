@@ -117,8 +117,9 @@ static json_t *route_of(struct route_survey *s, const char *from, const char *to
             return route;
     }
     if (i < ROUTES_SHOWN)
-        s->failed |= json_array_append_new(routes, json_pack("{s:s, s:s?, s:i, s:[]}", "from", from,
-                                                             "to", to, "count", 0, "sample")) != 0;
+        s->failed |=
+            json_array_append_new(routes, json_pack("{s:s, s:s?, s:i, s:[], s:[]}", "from", from,
+                                                    "to", to, "count", 0, "sample", "ids")) != 0;
     return json_array_get(routes, i);
 }
 
@@ -132,6 +133,8 @@ static void note_change(void *ctx, const struct mta_route_change *change)
     if (!route)
         return;
     count_up(route, "count", 1);
+    s->failed |=
+        json_array_append_new(json_object_get(route, "ids"), control_id(change->item->id)) != 0;
     if (json_array_size(sample) < SAMPLE)
         json_array_append_new(sample,
                               json_pack("{s:o, s:o, s:o?}", "id", control_id(change->item->id),

@@ -53,9 +53,9 @@ export const PAGES: Page[] = [
 
   // page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
 
-  // page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
+  page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
 
-  // page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
+  page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
 
   page('help', 'Help', 'h', () => import('./pages/help/help')),
 ];

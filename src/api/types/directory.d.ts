@@ -93,6 +93,15 @@ declare namespace Api {
     present: DirectoryObject | null;
   }
 
+  /** The member "errors" of a 422 is a list of these. */
+  interface ConfigurationError {
+    line?: Integer;
+    column?: Integer;
+    object: string;
+    attribute: string;
+    message: string;
+  }
+
   interface DirectoryNode {
     dn: Dn;
     name: string;
@@ -125,6 +134,8 @@ declare namespace Api {
     /** A connector or mailbox; null: there would be no route. */
     to: Dn | null;
     count: Integer;
+    /** All of them, for an order to route them anew. */
+    ids: Id[];
     /** Five of them, each with the first recipient that is concerned. */
     sample: { id: Id; 'mts-id': string; recipient: string | null }[];
   }

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// Changes: the revisions of the configuration, and site files.
+import { useRef, useState } from 'preact/hooks';
+import { count } from '../../format';
+import { useKeys } from '../../keys';
+import { live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import { param, setParams } from '../../router';
+import { Button, Empty, Facts, Loaded, Notice, PageHead, Split, Time } from '../../ui';
+import { Difference } from './difference';
+import { History, NOT_KEPT } from './history';
+import { RevertDialog } from './review';
+import { ApplyFile, Export } from './site-file';
+
+const OBJECTS_LOADED = 2000;
+const REVISIONS_KEPT = 1000;
+
+function Comparison({ from, to }: { from: number; to: number }) {
+  const compared = useApi('GET /v1/revisions/compare', { query: { from, to } });
+  return (
+    <Loaded resource={compared}>
+      {({ changes, complete }) => (
+        <>
+          <h3>
+            From #{from} to #{to}
+          </h3>
+          {!complete && (
+            <Notice tone="warn">
+              {changes.length
+                ? 'More objects differ than can be compared.'
+                : 'The changes between them are too old or too large to compare.'}
+            </Notice>
+          )}
+          {complete && !changes.length && <Empty title="No difference" />}
+          <Difference changes={changes} />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function CompareWith({ id }: { id: number }) {
+  const newest = Math.max(id, live.revision.value ?? id);
+  const others = Array.from(
+    { length: Math.min(newest, REVISIONS_KEPT) },
+    (_, age) => newest - age,
+  ).filter((n) => n !== id && n !== id - 1);
+  return (
+    <select
+      aria-label="Compare with"
+      value={param('with')}
+      onChange={(event) => setParams({ with: event.currentTarget.value })}
+    >
+      <option value="">the one before</option>
+      {others.map((n) => (
+        <option key={n} value={n}>
+          #{n}
+          {n === newest && ' (in force)'}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function Revision({ revision }: { revision: Api.Revision }) {
+  const { revision: id, reverts, kept, changes } = revision;
+  const [reverting, setReverting] = useState(false);
+  const other = Number(param('with'));
+  const total = revision.added + revision.changed + revision.removed;
+  return (
+    <>
+      <div class="row">
+        <h2>Revision #{id}</h2>
+        <div class="actions">
+          <Button need="configure" disabled={!kept && NOT_KEPT} onClick={() => setReverting(true)}>
+            Revert
+          </Button>
+          <a class="button" href="/changes">
+            Close
+          </a>
+        </div>
+      </div>
+      <Facts
+        facts={{
+          By: revision.user,
+          At: <Time ms={revision['time-ms']} age />,
+          Comment: revision.comment,
+          'Takes back': reverts && <a href={`/changes/${reverts}`}>#{reverts}</a>,
+          Summary: !kept && revision.summary,
+          'Compare with': <CompareWith id={id} />,
+        }}
+      />
+      {!other && changes.length < total && (
+        <Notice tone="warn">
+          {kept
+            ? `The first ${count(changes.length)} of ${count(total)} objects; x400ctl revision show ${id} has all`
+            : NOT_KEPT}
+          .
+        </Notice>
+      )}
+      {other ? (
+        <Comparison key={other} from={Math.min(id, other)} to={Math.max(id, other)} />
+      ) : (
+        <Difference changes={changes} />
+      )}
+      {reverting && <RevertDialog id={id} onClose={() => setReverting(false)} />}
+    </>
+  );
+}
+
+export default function Changes({ path: [id] }: PageProps) {
+  const shown = useApi(
+    'GET /v1/revisions/{id}',
+    id ? { path: { id }, query: { limit: OBJECTS_LOADED } } : null,
+  );
+  const search = useRef<HTMLInputElement>(null);
+  useKeys({ '/': ['Search the changes', () => search.current?.focus()] });
+  return (
+    <>
+      <PageHead title="Changes" note={live.revision.value && `#${live.revision.value} is in force`}>
+        <ApplyFile />
+        <Export />
+      </PageHead>
+      <Split
+        detail={
+          id && <Loaded resource={shown}>{(revision) => <Revision revision={revision} />}</Loaded>
+        }
+      >
+        <input
+          ref={search}
+          class="control"
+          type="search"
+          aria-label="Search the changes"
+          placeholder="Search by person, object, attribute or comment"
+          value={param('q')}
+          onInput={(event) => setParams({ q: event.currentTarget.value }, { replace: true })}
+        />
+        <History search={param('q')} current={Number(id)} />
+      </Split>
+    </>
+  );
+}

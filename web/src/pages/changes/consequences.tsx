@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a dry run says beside the difference: errors, warnings, and queued mail that is concerned.
+import type { ApiError } from '../../api';
+import { count, nameOf, plural } from '../../format';
+import { ErrorNotice, Notice, Text } from '../../ui';
+import { errorsOf } from '../directory/draft';
+import { HIDDEN } from '../directory/values';
+
+const WARNINGS_SHOWN = 10;
+
+/** `source` is the text of a site file, whose wrong lines are then shown. */
+export function Refusal({ error, source }: { error?: ApiError; source?: string }) {
+  const errors = errorsOf(error);
+  if (!errors.length) return <ErrorNotice error={error} />;
+  const lines = source?.split('\n');
+  return (
+    <>
+      <Notice tone="bad">
+        {plural(Number(error?.body.count ?? errors.length), 'error')}. Nothing was changed.
+      </Notice>
+      {errors.map(({ line = 0, column, object, attribute, message }, at) => {
+        const text = lines?.[line - 1]
+          ?.trimEnd()
+          .slice(0, 300)
+          .replace(/(passw[^:]*:).*/i, `$1 ${HIDDEN}`);
+        return (
+          <div key={at} class="changes-error">
+            <p>
+              {line > 0 && (
+                <b>
+                  Line {line}, column {column}:{' '}
+                </b>
+              )}
+              <Text>{[nameOf(object), attribute, message].filter(Boolean).join(': ')}</Text>
+            </p>
+            {text && (
+              <pre class="card">
+                <Text>{text}</Text>
+              </pre>
+            )}
+          </div>
+        );
+      })}
+    </>
+  );
+}
+
+export function notReverted(result: Api.ChangeResult): string[] {
+  return (result['not-reverted'] ?? []).map(
+    ({ object, attribute, why }) =>
+      `Not taken back: ${attribute ? `${attribute} of ` : ''}${nameOf(object)}: ${why}.`,
+  );
+}
+
+/** Revisions hold no passwords, so such a change cannot be taken back in full. */
+export function losesPassword({ changes }: Api.ChangeResult): boolean {
+  return changes.some(({ attributes }) =>
+    Object.values(attributes).some(({ from }) => from === HIDDEN),
+  );
+}
+
+export function Warnings({ plan }: { plan: Api.ChangeResult }) {
+  const all = [...notReverted(plan), ...plan.warnings.map(nameOf)];
+  if (losesPassword(plan))
+    all.unshift('The old password is not kept, so it cannot be brought back.');
+  if (!all.length) return null;
+  return (
+    <Notice tone="warn">
+      {all.slice(0, WARNINGS_SHOWN).map((text) => (
+        <p key={text}>
+          <Text>{text}</Text>
+        </p>
+      ))}
+      {all.length > WARNINGS_SHOWN && `and ${count(all.length - WARNINGS_SHOWN)} more`}
+    </Notice>
+  );
+}
+
+export function QueuedMail({ queued }: { queued?: Api.ChangedRoutes }) {
+  if (!queued) return null;
+  const listed = queued.routes.reduce((sum, route) => sum + route.count, 0);
+  return (
+    <div class="card stack">
+      <h3>
+        {queued.count ? plural(queued.count, 'queued message') : 'No queued message'} would go
+        another way
+      </h3>
+      {queued.routes.map(({ from, to, count: all, sample }) => (
+        <div key={`${from} ${to}`} class="changes-route">
+          <p>
+            {count(all)} from{' '}
+            <b>
+              <Text>{nameOf(from)}</Text>
+            </b>{' '}
+            →{' '}
+            {to ? (
+              <b>
+                <Text>{nameOf(to)}</Text>
+              </b>
+            ) : (
+              <b class="bad">no route</b>
+            )}
+          </p>
+          {sample.map(({ id, recipient, 'mts-id': mtsId }) => (
+            <a key={id} href={`/queue/${id}`} target="message">
+              <Text>{recipient}</Text>{' '}
+              <small>
+                <Text>{mtsId.replace(/^.*;|\]$/g, '')}</Text>
+              </small>
+            </a>
+          ))}
+          {all > sample.length && <small>and {count(all - sample.length)} more</small>}
+        </div>
+      ))}
+      {queued.count > listed && <small>{count(queued.count - listed)} more on other routes.</small>}
+      {queued['not-examined'] > 0 && (
+        <small>{count(queued['not-examined'])} further messages were not examined.</small>
+      )}
+    </div>
+  );
+}
+
+/** Those that have a new route and would stay where they are; mail of a removed connector moves by itself. */
+export function movable(plan?: Api.ChangeResult): Api.Id[] {
+  const removed = (dn: Api.Dn) =>
+    plan?.changes.some(({ change, object }) => change === 'removed' && object === dn);
+  return (
+    plan?.queued?.routes.filter(({ from, to }) => to && !removed(from)).flatMap(({ ids }) => ids) ??
+    []
+  );
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// A difference between two configurations, by object.
+import { useState } from 'preact/hooks';
+import { count, nameOf, plural } from '../../format';
+import { Button, Text } from '../../ui';
+import { parentOf } from '../directory/names';
+import { TAKES_EFFECT, useSchema } from '../directory/schema';
+import { HIDDEN, valueText } from '../directory/values';
+import './changes.css';
+
+const OBJECTS_AT_ONCE = 50;
+const ITEMS_SHOWN = 20;
+const TONES = { added: 'ok', changed: 'busy', removed: 'bad' };
+
+type Which = 'from' | 'to';
+
+export function sideText(
+  change: Api.AttributeChange,
+  which: Which,
+  field?: Api.AttributeSchema,
+): string {
+  const value = change[which] ?? change.default;
+  if (value === HIDDEN) return which === 'to' ? 'a new password' : 'a password';
+  const text =
+    field?.['x-refers'] && value
+      ? `${nameOf(String(value))} in ${nameOf(parentOf(String(value)))}`
+      : valueText(value);
+  const unit = typeof value === 'number' && field?.['x-unit'];
+  return [text, unit, change[which] === null && text !== 'none' && '(default)']
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** Of a list, the items that the other side lacks are marked; of a long one only those are shown. */
+function Side({
+  change,
+  which,
+  field,
+}: {
+  change: Api.AttributeChange;
+  which: Which;
+  field?: Api.AttributeSchema;
+}) {
+  const Mark = which === 'to' ? 'ins' : 'del';
+  const [value, other] = [change[which], change[which === 'to' ? 'from' : 'to']];
+  if (!Array.isArray(value) || !value.length)
+    return (
+      <Mark>
+        <Text>{sideText(change, which, field)}</Text>
+      </Mark>
+    );
+  const common = new Set(Array.isArray(other) ? other.map(valueText) : []);
+  const shown = value
+    .map(valueText)
+    .filter((item) => value.length <= ITEMS_SHOWN || !common.has(item))
+    .slice(0, ITEMS_SHOWN);
+  return (
+    <>
+      {shown.map((item, at) => (
+        <div key={at}>
+          {common.has(item) ? (
+            <Text>{item}</Text>
+          ) : (
+            <Mark>
+              <Text>{item}</Text>
+            </Mark>
+          )}
+        </div>
+      ))}
+      {shown.length < value.length && <small>{plural(value.length - shown.length, 'other')}</small>}
+    </>
+  );
+}
+
+function ObjectRows({ change, schema }: { change: Api.ObjectChange; schema?: Api.ClassSchema }) {
+  return (
+    <tbody>
+      <tr class="changes-object">
+        <th colSpan={4} scope="rowgroup" title={change.object}>
+          <b>
+            <Text>{nameOf(change.object)}</Text>
+          </b>{' '}
+          <span class="dim">{change.class}</span>{' '}
+          <span class={TONES[change.change]}>{change.change}</span>
+        </th>
+      </tr>
+      {Object.entries(change.attributes).map(([name, values]) => {
+        const side = (which: Which) => (
+          <Side change={values} which={which} field={schema?.properties[name]} />
+        );
+        return (
+          <tr key={name}>
+            <th scope="row">
+              <code>{name}</code>
+            </th>
+            {change.change === 'changed' && (
+              <>
+                <td>{side('from')}</td>
+                <td>{side('to')}</td>
+                <td class="dim">{TAKES_EFFECT[values.reload]}</td>
+              </>
+            )}
+            {change.change === 'added' && (
+              <>
+                <td />
+                <td colSpan={2}>{side('to')}</td>
+              </>
+            )}
+            {change.change === 'removed' && <td colSpan={3}>{side('from')}</td>}
+          </tr>
+        );
+      })}
+    </tbody>
+  );
+}
+
+export function Difference({ changes }: { changes: readonly Api.ObjectChange[] }) {
+  const classes = useSchema().data;
+  const [shown, setShown] = useState(OBJECTS_AT_ONCE);
+  const totals = Object.keys(TONES).map(
+    (kind) => `${count(changes.filter(({ change }) => change === kind).length)} ${kind}`,
+  );
+  if (!changes.length) return null;
+  return (
+    <>
+      {changes.length > 1 && (
+        <p>
+          {plural(changes.length, 'object')}: {totals.join(', ')}
+        </p>
+      )}
+      <table class="changes-table">
+        <thead>
+          <tr>
+            <th>Attribute</th>
+            <th>Before</th>
+            <th>After</th>
+            <th>Takes effect</th>
+          </tr>
+        </thead>
+        {changes.slice(0, shown).map((change) => (
+          <ObjectRows key={change.object} change={change} schema={classes?.[change.class]} />
+        ))}
+      </table>
+      {changes.length > shown && (
+        <Button onClick={() => setShown(shown * 2)}>
+          Show more of the other {count(changes.length - shown)}
+        </Button>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every change of the configuration passes this dialog: dry run, Apply, Undo.
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { asApiError, call, type ApiError } from '../../api';
+import { plural, type Query } from '../../format';
+import { useLoad } from '../../resource';
+import {
+  attempt,
+  Checkbox,
+  Copy,
+  Dialog,
+  Empty,
+  Notice,
+  Skeleton,
+  TextField,
+  toast,
+} from '../../ui';
+import { losesPassword, movable, notReverted, QueuedMail, Refusal, Warnings } from './consequences';
+import { Difference } from './difference';
+
+export const ifMatch = (revision?: number) =>
+  revision ? { 'If-Match': `"${revision}"` } : undefined;
+
+interface ReviewProps {
+  title: string;
+  /** Sends the change: first as a dry run, then with the revision that the dry run saw. */
+  change: (query: Query, seen?: number) => Promise<Api.ChangeResult>;
+  /** The dry run is repeated when this changes. */
+  question?: string;
+  /** The same for the shell. */
+  command: string;
+  label?: string;
+  danger?: boolean;
+  /** Why it cannot be applied yet. */
+  blocked?: string | false;
+  /** Said if there is no difference. */
+  nothing?: string;
+  /** The text of a site file. */
+  source?: string;
+  /** For a form that marks its fields; the dialog then opens only when the dry run has answered. */
+  onRefused?: (error: ApiError) => void;
+  onApplied?: () => void;
+  onClose: () => void;
+  children?: ComponentChildren;
+}
+
+function tell(done: string, result: Api.ChangeResult, undo?: () => unknown): void {
+  const [warning, ...more] = [...notReverted(result), ...result.warnings];
+  if (!warning) toast(done, { undo });
+  else
+    toast(`${done} ${warning}${more.length ? ` (and ${more.length} more)` : ''}`, {
+      tone: 'warn',
+      seconds: 60,
+      undo,
+    });
+}
+
+function tellApplied(result: Api.ChangeResult): void {
+  async function undo() {
+    const back = await call('POST /v1/revisions/{id}/revert', { path: { id: result.revision } });
+    tell(back.changes.length ? 'Taken back.' : 'Nothing was changed.', back);
+  }
+  if (!result.changes.length) tell('Nothing was changed.', result);
+  else tell('Applied.', result, losesPassword(result) ? undefined : undo);
+}
+
+function useReview({ change, question = '', onRefused, onApplied, onClose }: ReviewProps) {
+  const [overtaken, setOvertaken] = useState(0);
+  const dry = useLoad(`${overtaken} ${question}`, () => change({ 'dry-run': true }));
+  const plan = dry.error || dry.loading ? undefined : dry.data;
+  const [open, setOpen] = useState(!onRefused);
+  useEffect(() => {
+    if (dry.error) onRefused?.(dry.error);
+    if (!dry.loading) setOpen(true);
+  }, [dry.error, dry.loading]);
+  async function apply(comment: string, ids: Api.Id[]) {
+    try {
+      tellApplied(await change({ comment }, plan?.revision));
+    } catch (error) {
+      if (asApiError(error).status !== 412) throw error;
+      return setOvertaken(overtaken + 1);
+    }
+    onClose();
+    onApplied?.();
+    if (!ids.length) return;
+    await attempt(async () => {
+      await call('POST /v1/queue/orders', { body: { action: 'reroute', ids, comment } });
+      toast(`Routing ${plural(ids.length, 'message')} anew; see Queues.`);
+    });
+  }
+  return { dry, plan, open, overtaken, apply };
+}
+
+export function Review(props: ReviewProps) {
+  const { title, label = 'Apply', nothing = 'This changes nothing', blocked, onClose } = props;
+  const { dry, plan, open, overtaken, apply } = useReview(props);
+  const [comment, setComment] = useState('');
+  const [reroute, setReroute] = useState(false);
+  const ids = movable(plan);
+  const empty = plan?.changes.length === 0;
+  if (!open) return null;
+  return (
+    <Dialog
+      wide
+      title={title}
+      onClose={onClose}
+      footer={<Copy label="Copy as x400ctl" text={props.command} />}
+      submit={{
+        label,
+        kind: props.danger ? 'danger' : 'primary',
+        need: 'configure',
+        disabled: blocked || !plan || (empty && nothing),
+        run: () => apply(comment, reroute ? ids : []),
+      }}
+    >
+      {overtaken > 0 && (
+        <Notice tone="warn">Not applied: another change came first. Please look again.</Notice>
+      )}
+      {props.children}
+      {dry.loading && <Skeleton />}
+      <Refusal error={dry.error} source={props.source} />
+      {plan && <Warnings plan={plan} />}
+      {empty && <Empty title={nothing} />}
+      {plan && !blocked && <Difference changes={plan.changes} />}
+      <QueuedMail queued={plan?.queued} />
+      {ids.length > 0 && (
+        <Checkbox
+          label={`Route ${plural(ids.length, 'message')} anew now; otherwise they wait where they are`}
+          value={reroute}
+          onChange={setReroute}
+        />
+      )}
+      {!empty && !dry.error && (
+        <TextField
+          label="Comment"
+          placeholder="Why? Kept with the revision"
+          maxLength={500}
+          value={comment}
+          onChange={setComment}
+        />
+      )}
+    </Dialog>
+  );
+}
+
+export function RevertDialog({ id, onClose }: { id: number; onClose: () => void }) {
+  return (
+    <Review
+      title={`Revert #${id}`}
+      label={`Revert #${id}`}
+      nothing="There is nothing to take back"
+      command={`x400ctl revision revert ${id}`}
+      onClose={onClose}
+      change={(query, seen) =>
+        call('POST /v1/revisions/{id}/revert', { path: { id }, query, headers: ifMatch(seen) })
+      }
+    />
+  );
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// What can be done with a node of the directory as a whole.
+import { call } from '../../api';
+import { nameOf } from '../../format';
+import { navigate } from '../../router';
+import { shellCommand } from '../../text';
+import { copy, type MenuItem } from '../../ui';
+import { ifMatch, Review } from '../changes/review';
+import { duplicateHref, fitsShape, newHref } from './names';
+import type { Schema } from './schema';
+import { asYaml, ownValues } from './values';
+import { useRef } from 'preact/hooks';
+
+const read = (dn: Api.Dn) => call('GET /v1/objects{dn}', { path: { dn } });
+
+/** undefined: a container. */
+export function classOf(dn: Api.Dn, classes: Schema): string | undefined {
+  const all = Object.entries(classes);
+  // cn=Servers has the form of an mta-defaults' name, too.
+  const leadsOn = (shape: string) =>
+    fitsShape(dn, shape, true) && !shape.split('/')[dn.split('/').length - 1]?.endsWith('*');
+  if (all.some(([, schema]) => leadsOn(schema['x-name']))) return;
+  return all.find(([, schema]) => fitsShape(dn, schema['x-name']))?.[0];
+}
+
+/** One for each class that has a place below the node. */
+export function newItems(dn: Api.Dn, classes: Schema): MenuItem[] {
+  return Object.entries(classes)
+    .filter(([, schema]) => fitsShape(dn, schema['x-name'], true))
+    .map(([name]) => ({
+      label: `New ${name}`,
+      need: 'configure',
+      run: () => navigate(newHref(name, dn)),
+    }));
+}
+
+export function nodeItems(dn: Api.Dn, classes: Schema, onDelete: (dn: Api.Dn) => void): MenuItem[] {
+  const className = classOf(dn, classes);
+  const common = [...newItems(dn, classes), { label: 'Copy DN', run: () => copy(dn) }];
+  if (!className) return common;
+  return [
+    ...common,
+    { label: 'Copy as YAML', run: async () => copy(asYaml(dn, ownValues(await read(dn)))) },
+    { label: 'Duplicate', need: 'configure', run: () => navigate(duplicateHref(className, dn)) },
+    { label: 'Delete…', need: 'configure', danger: true, run: () => onDelete(dn) },
+  ];
+}
+
+export function DeleteDialog({
+  dn,
+  ...handlers
+}: {
+  dn: Api.Dn;
+  onApplied?: () => void;
+  onClose: () => void;
+}) {
+  const seen = useRef<number>();
+  return (
+    <Review
+      title={`Delete ${nameOf(dn)}`}
+      label="Delete this object"
+      danger
+      command={shellCommand(['x400ctl', 'delete', dn])}
+      {...handlers}
+      change={async (query) => {
+        if (query['dry-run']) seen.current = (await read(dn)).revision;
+        return call('DELETE /v1/objects{dn}', {
+          path: { dn },
+          query,
+          headers: ifMatch(seen.current),
+        });
+      }}
+    />
+  );
+}

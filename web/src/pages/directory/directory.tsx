@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+// The directory: the tree, and beside it an object's property pages, a container's table or a search.
+import { useRef, useState } from 'preact/hooks';
+import { nameOf } from '../../format';
+import { useKeys } from '../../keys';
+import { connectorHref, live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import { navigate, param, setParams } from '../../router';
+import { Button, Empty, Loaded, Menu, PageHead, Text, type MenuItem } from '../../ui';
+import { TestConnection } from '../connectors/test';
+import { classOf, DeleteDialog, newItems, nodeItems } from './actions';
+import { isWithin, objectHref, parentOf, sameDn } from './names';
+import { NewObject } from './new-object';
+import { Properties } from './properties';
+import { useSchema, type Schema } from './schema';
+import { ObjectTable } from './table';
+import { Tree } from './tree';
+import './directory.css';
+
+/** Where an object of a class is seen at work. */
+const AT_WORK: Record<string, (dn: Api.Dn) => [label: string, href: string]> = {
+  connector: (dn) => ['Status', connectorHref(dn)],
+  server: () => ['Queues', '/queue'],
+  mailbox: (dn) => ['Entries', `/mailboxes/${encodeURIComponent(dn)}`],
+  account: (dn) => ['Password and sessions', `/accounts/${encodeURIComponent(nameOf(dn))}`],
+};
+
+function ConnectorsOf({ stack }: { stack: Api.Dn }) {
+  const all = useApi(
+    'GET /v1/objects',
+    { query: { class: 'connector' } },
+    { on: [live.revision.value] },
+  );
+  return (
+    <Loaded resource={all}>
+      {({ objects }) => {
+        const users = Object.keys(objects).filter((dn) =>
+          sameDn(String(objects[dn]?.stack), stack),
+        );
+        if (!users.length) return <Empty title="No connector uses this stack" />;
+        return users.map((dn) => (
+          <a key={dn} href={objectHref(dn)}>
+            <Text>{nameOf(dn)}</Text>
+          </a>
+        ));
+      }}
+    </Loaded>
+  );
+}
+
+function Container({ dn, classes }: { dn: Api.Dn; classes: Schema }) {
+  const items = newItems(dn, classes);
+  const [only] = items.length === 1 ? items : [];
+  const create = only ? (
+    <Button need="configure" onClick={only.run}>
+      {only.label}
+    </Button>
+  ) : (
+    items.length > 0 && <Menu label="New" items={items} />
+  );
+  return (
+    <>
+      <PageHead title={nameOf(dn) || 'Directory'}>{create}</PageHead>
+      <ObjectTable
+        query={dn ? { parent: dn } : { search: ' ' }}
+        empty={<Empty title="Nothing is here yet" action={create} />}
+      />
+    </>
+  );
+}
+
+function Content({
+  dn,
+  tab,
+  classes,
+  menu,
+}: {
+  dn: Api.Dn;
+  tab?: string;
+  classes: Schema;
+  menu: MenuItem[];
+}) {
+  const className = classOf(dn, classes);
+  if (param('q')) {
+    const empty = (
+      <Empty
+        title="No object has these words"
+        action={<Button onClick={() => setParams({ q: null })}>Clear</Button>}
+      >
+        Names, addresses, hosts and notes are searched.
+      </Empty>
+    );
+    return (
+      <>
+        <PageHead title="Search" />
+        <ObjectTable query={{ search: param('q') }} empty={empty} />
+      </>
+    );
+  }
+  if (param('new')) return <NewObject className={param('new')} />;
+  if (!className || param('all')) return <Container dn={dn} classes={classes} />;
+  const [label, href] = AT_WORK[className]?.(dn) ?? [];
+  return (
+    <>
+      <PageHead title={nameOf(dn)} note={className}>
+        {href && (
+          <a class="button" href={href}>
+            {label}
+          </a>
+        )}
+        <Menu label="More" items={menu} />
+      </PageHead>
+      <Properties
+        dn={dn}
+        tab={tab}
+        href={(id) => objectHref(dn, id)}
+        actions={(draft) => className === 'connector' && <TestConnection dn={dn} draft={draft} />}
+        after={
+          className === 'stack'
+            ? [{ id: 'connectors', title: 'Connectors', content: <ConnectorsOf stack={dn} /> }]
+            : []
+        }
+      />
+    </>
+  );
+}
+
+export default function Directory({ path }: PageProps) {
+  const steps = path.flatMap((part) => part.split('/')).filter(Boolean);
+  const dn = ['', ...steps.filter((step) => step.includes('='))].join('/');
+  const tab = steps.find((step) => !step.includes('='));
+  const schema = useSchema();
+  const [doomed, setDoomed] = useState<Api.Dn>();
+  const search = useRef<HTMLInputElement>(null);
+  useKeys({ '/': ['Search the directory', () => search.current?.focus()] });
+  const classes = schema.data;
+  if (!classes)
+    return (
+      <>
+        <PageHead title="Directory" />
+        <Loaded resource={schema}>{() => null}</Loaded>
+      </>
+    );
+  const menu = (node: Api.Dn) => nodeItems(node, classes, setDoomed);
+  return (
+    <div class="directory">
+      <div class="directory-side control">
+        <input
+          ref={search}
+          type="search"
+          aria-label="Search the directory"
+          placeholder="Search"
+          maxLength={120}
+          value={param('q')}
+          onInput={(event) =>
+            setParams({ q: event.currentTarget.value }, { replace: Boolean(param('q')) })
+          }
+        />
+        <Tree current={dn} menu={menu} />
+      </div>
+      <div class="stack grow">
+        <Content {...{ dn, tab, classes }} menu={menu(dn)} />
+      </div>
+      {doomed && (
+        <DeleteDialog
+          dn={doomed}
+          onClose={() => setDoomed(undefined)}
+          onApplied={() => isWithin(dn, doomed) && navigate(objectHref(parentOf(doomed)))}
+        />
+      )}
+    </div>
+  );
+}

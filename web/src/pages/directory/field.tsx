@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+// One attribute on a property page: its widget, its meaning, and where its value comes from.
+import type { ComponentType } from 'preact';
+import { Button, HelpLink, Text } from '../../ui';
+import type { Draft } from './draft';
+import { objectHref } from './names';
+import { TAKES_EFFECT, type Attribute } from './schema';
+import { ownValues, same, tidy, valueText, type Value } from './values';
+import { ListWidget } from './widgets/lists';
+import { ScheduleWidget } from './widgets/schedule';
+import * as simple from './widgets/simple';
+import type { WidgetProps } from './widgets/widget';
+
+function widgetOf(attribute: Attribute): ComponentType<WidgetProps> {
+  if (attribute.format === 'password') return simple.PasswordWidget;
+  if (attribute['x-refers']) return simple.ObjectWidget;
+  if (attribute['x-words']) return ScheduleWidget;
+  if (attribute['x-max-octets']) return simple.SelectorWidget;
+  if (attribute.enum) return simple.ChoiceWidget;
+  if (attribute.items) return attribute.items.enum ? simple.FlagsWidget : ListWidget;
+  const byType = {
+    boolean: simple.SwitchWidget,
+    integer: simple.NumberWidget,
+    object: simple.DomainWidget,
+  };
+  return byType[attribute.type as keyof typeof byType] ?? simple.TextWidget;
+}
+
+export interface Subject {
+  /** Absent: it is new. */
+  object?: Api.DirectoryObject;
+  /** Of a new one: the mta-defaults of its site. */
+  defaults?: Api.DirectoryObject;
+  draft: Draft;
+}
+
+function defaultOf(
+  attribute: Attribute,
+  { object, defaults }: Subject,
+): Api.EffectiveValue | undefined {
+  const effective = (object ?? (attribute['x-inherited'] ? defaults : undefined))?.effective?.[
+    attribute.name
+  ];
+  if (effective) return effective.from === object?.dn ? effective.otherwise : effective;
+  if (attribute.default !== undefined) return { value: attribute.default, from: 'built-in' };
+}
+
+export function AttributeField({ attribute, ...subject }: Subject & { attribute: Attribute }) {
+  const { name, label, description } = attribute;
+  const { draft, object } = subject;
+  const saved = ownValues(object)[name] ?? null;
+  const value = name in draft.typed ? (draft.typed[name] ?? null) : saved;
+  const setHere = tidy(value, attribute) !== null;
+  const otherwise = defaultOf(attribute, subject);
+  const changed = object && name in draft.changes;
+  const error = draft.errors[name];
+  const Widget = widgetOf(attribute);
+  const control = { id: name, 'aria-describedby': `${name}-note`, 'aria-invalid': Boolean(error) };
+  const onChange = (next: Value | undefined) =>
+    draft.set(name, same(next, saved) || next === String(saved ?? '') ? undefined : next);
+  function reset() {
+    onChange(null);
+    document.getElementById(name)?.focus();
+  }
+  return (
+    <div
+      class="directory-field"
+      data-changed={changed}
+      data-wide={
+        Widget === ScheduleWidget || attribute.items?.type === 'object' || attribute['x-unique']
+      }
+    >
+      <div class="directory-label">
+        <label for={name} data-needed={attribute.needed}>
+          {label}
+        </label>
+        <code>{name}</code>
+      </div>
+      <div>
+        <div class="row directory-widget">
+          <Widget {...{ attribute, control, value, saved, onChange }} fallback={otherwise?.value} />
+          {otherwise && Widget !== ListWidget && (
+            <small class="actions">
+              <span>
+                {otherwise.from === 'built-in' ? (
+                  'default'
+                ) : (
+                  <a href={`${objectHref(otherwise.from)}#${name}`}>site’s default</a>
+                )}
+                {setHere && ` is ${valueText(otherwise.value)}`}
+              </span>
+              {setHere && (
+                <Button small need="configure" aria-label={`Reset ${label}`} onClick={reset}>
+                  Reset
+                </Button>
+              )}
+            </small>
+          )}
+        </div>
+        <div id={`${name}-note`} class="field-note">
+          {error && (
+            <div class="bad" role="alert">
+              <Text>{error}</Text>
+            </div>
+          )}
+          {attribute.needed && <span class="unseen">Needed. </span>}
+          {description !== label && `${description}. `}
+          {changed && <b>Takes effect: {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.</b>}
+        </div>
+      </div>
+      <HelpLink page="x400-site.5" entry={name} />
+    </div>
+  );
+}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+// The form for an object that does not exist yet, empty or as a copy of another.
+import { signal } from '@preact/signals';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { call, type ApiError } from '../../api';
+import { nameOf } from '../../format';
+import { connectorHref, live } from '../../live';
+import { useLoad } from '../../resource';
+import { back, navigate, param, withParams } from '../../router';
+import { visible } from '../../text';
+import { Button, Copy, Empty, Loaded, PageHead, SelectField, TextField } from '../../ui';
+import { Review } from '../changes/review';
+import { TestConnection } from '../connectors/test';
+import { draftOf, fieldErrors } from './draft';
+import { Form, showFirstError } from './form';
+import { isWithin, nameBelow, objectHref, ownerShape } from './names';
+import { attributesOf, useSchema, type Attribute, type Schema } from './schema';
+import { applyCommand, asYaml, ownValues } from './values';
+
+/** Hardly a connector works without these, so a new one has them on its first page. */
+const FIRST_PAGE = ['remote-hosts', 'remote-port', 'address-spaces'];
+const NAME_OCTETS = 64;
+
+/** What was typed as the name, by draft. */
+const names = signal<Record<string, string | undefined>>({});
+
+const read = (dn: Api.Dn) =>
+  call('GET /v1/objects{dn}', { path: { dn }, query: { effective: true } });
+
+async function allOf(className: string, parent?: Api.Dn): Promise<Api.Dn[]> {
+  const { items } = await call('GET /v1/directory', {
+    query: { class: className, parent, limit: 1000 },
+  });
+  return items.map(({ dn }) => dn);
+}
+
+/** Where it can be put, and the values with which its form begins. */
+async function prepare(classes: Schema, schema: Api.ClassSchema, like: Api.Dn) {
+  const owner = Object.keys(classes).find(
+    (name) => classes[name]?.['x-name'] === ownerShape(schema['x-name']),
+  );
+  const original = like ? ownValues(await read(like)) : {};
+  const values: Api.Attributes = {};
+  for (const { name, needed, format, 'x-refers': refers, 'x-unique': unique } of attributesOf(
+    schema,
+  )) {
+    const candidates = refers && needed ? await allOf(refers) : [];
+    const value = original[name] ?? (candidates.length === 1 ? candidates[0] : undefined);
+    if (value !== undefined && format !== 'password' && !unique) values[name] = value;
+  }
+  return { owners: owner ? await allOf(owner) : [''], values };
+}
+
+function whatIsWrong(name: string): string | undefined {
+  if (!name) return 'This is needed.';
+  if (name.includes('/')) return 'A name cannot contain a slash.';
+  if (new TextEncoder().encode(name).length > NAME_OCTETS)
+    return `A name has at most ${NAME_OCTETS} octets.`;
+}
+
+function forNewObject(attribute: Attribute): Attribute {
+  return FIRST_PAGE.includes(attribute.name)
+    ? { ...attribute, tab: 'general', 'x-page': 'General' }
+    : attribute;
+}
+
+function useName(id: string, owners: Api.Dn[], shape: string) {
+  const near = param('near') || param('like') || (live.status.peek()?.server ?? '');
+  const [owner, setOwner] = useState(
+    owners.find((dn) => isWithin(near, dn) || isWithin(dn, near)) ?? owners[0] ?? '',
+  );
+  const [error, setError] = useState<string>();
+  const typed = names.value[id] ?? '';
+  function set(text?: string) {
+    names.value = { ...names.value, [id]: text };
+    setError(undefined);
+  }
+  function refuse(why?: string) {
+    setError(why);
+    if (why) document.getElementById('name')?.focus();
+    return Boolean(why);
+  }
+  const fields = (
+    <div class="directory-name">
+      <TextField
+        id="name"
+        label="Name"
+        form="properties"
+        value={typed}
+        onChange={set}
+        error={error}
+      />
+      {owners.length > 1 && (
+        <SelectField
+          label="In"
+          value={owner}
+          onChange={setOwner}
+          options={owners.map((dn) => [dn, visible(nameOf(dn))])}
+        />
+      )}
+    </div>
+  );
+  return {
+    text: typed.trim(),
+    dn: nameBelow(owner, shape, typed.trim() || 'new'),
+    owner,
+    fields,
+    set,
+    refuse,
+  };
+}
+
+interface NewFormProps extends Awaited<ReturnType<typeof prepare>> {
+  id: string;
+  className: string;
+  schema: Api.ClassSchema;
+}
+
+function NewForm({ id, className, schema, owners, values }: NewFormProps) {
+  const draft = draftOf(id, schema);
+  const { dn, ...name } = useName(id, owners, schema['x-name']);
+  const [reviewing, setReviewing] = useState(false);
+  const defaults = useLoad(name.owner, async () => {
+    const [first] = await allOf('mta-defaults', name.owner);
+    return first ? read(first) : undefined;
+  }).data;
+  useLayoutEffect(() => {
+    for (const [attribute, value] of Object.entries({ ...values, ...draft.typed }))
+      draft.set(attribute, value);
+    document.getElementById('name')?.focus();
+  }, []);
+  const attributes = attributesOf(schema).map(forNewObject);
+  const href = (tab: string) => withParams({ tab });
+  const yaml = asYaml(dn, draft.changes, schema);
+  function leave(go: () => void) {
+    draft.discard();
+    name.set();
+    go();
+  }
+  function refused(error: ApiError) {
+    const errors = fieldErrors(error, dn);
+    if (error.status === 412) name.refuse(error.message);
+    else if (!errors) return;
+    setReviewing(false);
+    draft.mark(errors ?? {});
+    showFirstError(errors ?? {}, attributes, href);
+  }
+  const bar = (
+    <>
+      <Button type="submit" form="properties" kind="primary" need="configure">
+        Review
+      </Button>
+      <Button onClick={() => leave(back)}>Discard</Button>
+      {className === 'connector' && <TestConnection dn={dn} draft={draft.changes} />}
+      <div class="actions">
+        <Copy label="Copy as YAML" text={yaml} />
+      </div>
+    </>
+  );
+  return (
+    <>
+      {name.fields}
+      <Form
+        {...{ attributes, href, draft, defaults, bar }}
+        tab={param('tab')}
+        onSubmit={() => setReviewing(!name.refuse(whatIsWrong(name.text)))}
+      />
+      {reviewing && (
+        <Review
+          title={`Create ${name.text}`}
+          command={applyCommand(yaml)}
+          change={(query) =>
+            call('PUT /v1/objects{dn}', {
+              path: { dn },
+              query,
+              body: draft.changes,
+              headers: { 'If-None-Match': '*' },
+            })
+          }
+          onRefused={refused}
+          onApplied={() => leave(() => showCreated(dn))}
+          onClose={() => setReviewing(false)}
+        />
+      )}
+    </>
+  );
+}
+
+function showCreated(dn: Api.Dn): void {
+  navigate(location.pathname.startsWith('/connectors') ? connectorHref(dn) : objectHref(dn), {
+    replace: true,
+  });
+}
+
+/** The URL's parameter `like` names an object to copy, `near` one beside which to put it. */
+export function NewObject({ className }: { className: string }) {
+  const classes = useSchema();
+  const schema = Object.entries(classes.data ?? {}).find(([name]) => name === className)?.[1];
+  const like = param('like');
+  const id = `new ${className} ${like}`;
+  const start = useLoad(
+    schema ? id : null,
+    async () => schema && prepare(classes.data ?? {}, schema, like),
+  );
+  return (
+    <>
+      <PageHead
+        title={`New ${className}`}
+        note={like && `like ${visible(nameOf(like))}, without passwords and O/R addresses`}
+      />
+      {schema ? (
+        <Loaded resource={start}>
+          {(data) =>
+            data &&
+            start.view === id && <NewForm key={id} {...{ id, className, schema }} {...data} />
+          }
+        </Loaded>
+      ) : (
+        <Loaded resource={classes}>{() => <Empty title="There is no such class" />}</Loaded>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+// The property pages of an object, for every page that shows one.
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { call, type ApiError } from '../../api';
+import { nameOf, plural } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { whyNot } from '../../session';
+import { Button, Copy, Facts, Loaded, Notice, Section, Text } from '../../ui';
+import { History } from '../changes/history';
+import { ifMatch, Review } from '../changes/review';
+import { ChangedNotice, Conflict, threeWays, type Side } from './conflict';
+import { draftBase, draftOf, fieldErrors, type Draft } from './draft';
+import { Form, showFirstError, type TabbedProps } from './form';
+import { attributesOf, useSchema } from './schema';
+import { asYaml, ownValues, setCommand } from './values';
+
+interface PropertiesProps extends TabbedProps {
+  dn: Api.Dn;
+  /** Further buttons beside Review; they get the unsaved changes. */
+  actions?: (draft: Api.Attributes) => ComponentChildren;
+}
+
+interface Edited {
+  object: Api.DirectoryObject;
+  schema: Api.ClassSchema;
+  draft: Draft;
+}
+
+const draftYaml = ({ object, draft, schema }: Edited) =>
+  asYaml(object.dn, { ...ownValues(object), ...draft.changes }, schema);
+
+function Details({ object }: Pick<Edited, 'object'>) {
+  return (
+    <>
+      <Facts
+        facts={{
+          Class: String(object.object.class),
+          DN: (
+            <>
+              <Text>{object.dn}</Text> <Copy text={object.dn} />
+            </>
+          ),
+        }}
+      />
+      <Section title="Revisions">
+        <History object={object.dn} />
+      </Section>
+    </>
+  );
+}
+
+function Removed(edited: Edited) {
+  const yaml = draftYaml(edited);
+  return (
+    <>
+      <Notice
+        tone="bad"
+        actions={
+          <>
+            <Copy label="Copy as YAML" text={yaml} />
+            <Button small onClick={edited.draft.discard}>
+              Discard
+            </Button>
+          </>
+        }
+      >
+        <Text>{nameOf(edited.object.dn)}</Text> was deleted while you were editing it. This is your
+        draft.
+      </Notice>
+      <pre class="card">
+        <Text lines>{yaml}</Text>
+      </pre>
+      <History object={edited.object.dn} />
+    </>
+  );
+}
+
+function ReviewDraft({
+  object,
+  schema,
+  draft,
+  href,
+  reload,
+  onClose,
+}: Edited & Pick<TabbedProps, 'href'> & { reload: () => void; onClose: () => void }) {
+  // A choice holds only against the revision for which it was made.
+  const [choices, setChoices] = useState<Record<string, Side>>({});
+  const choice = (name: string) => choices[`${object.revision} ${name}`];
+  const lines = threeWays(draft.base ?? object, object, draft.changes);
+  const meeting = lines.filter(({ meets }) => meets);
+  const body = Object.fromEntries(
+    Object.entries(draft.changes).filter(([name]) => choice(name) !== 'theirs'),
+  );
+  function refused(error: ApiError) {
+    const errors = fieldErrors(error, object.dn);
+    if (error.status === 412) reload();
+    if (!errors) return;
+    draft.mark(errors);
+    onClose();
+    showFirstError(errors, attributesOf(schema), href);
+  }
+  function applied() {
+    draft.discard();
+    reload();
+  }
+  return (
+    <Review
+      title={`Change ${nameOf(object.dn)}`}
+      label={lines.length && !meeting.length ? 'Keep both and apply' : 'Apply'}
+      question={JSON.stringify([object.revision, body])}
+      change={(query) =>
+        call('PATCH /v1/objects{dn}', {
+          path: { dn: object.dn },
+          query,
+          body,
+          headers: ifMatch(object.revision),
+        })
+      }
+      blocked={meeting.some(({ name }) => !choice(name)) && 'Choose theirs or yours'}
+      command={setCommand(object.dn, body, schema)}
+      onRefused={refused}
+      onApplied={applied}
+      onClose={onClose}
+    >
+      {lines.length > 0 && (
+        <>
+          <ChangedNotice object={object} />
+          <Conflict
+            {...{ lines, schema, choice }}
+            onChoose={(name, side) =>
+              setChoices({ ...choices, [`${object.revision} ${name}`]: side })
+            }
+          />
+          {meeting.length > 0 && <p>Where you both changed the same, choose theirs or yours.</p>}
+        </>
+      )}
+    </Review>
+  );
+}
+
+function Editor({
+  actions,
+  reload,
+  schema,
+  ...form
+}: Omit<PropertiesProps, 'dn'> & Edited & { reload: () => void }) {
+  const { object, draft, href } = form;
+  const [reviewing, setReviewing] = useState(false);
+  const changed = Object.keys(draft.changes).length;
+  const bar = (
+    <>
+      <Button
+        type="submit"
+        form="properties"
+        kind="primary"
+        need="configure"
+        disabled={!changed && 'Nothing is changed'}
+      >
+        Review
+      </Button>
+      {changed > 0 && <Button onClick={draft.discard}>Discard</Button>}
+      {actions?.(draft.changes)}
+      <span class="dim" role="status">
+        {changed ? plural(changed, 'change') : whyNot('configure')}
+      </span>
+      <div class="actions">
+        {changed > 0 && (
+          <Copy label="Copy as x400ctl" text={() => setCommand(object.dn, draft.changes, schema)} />
+        )}
+        <Copy label="Copy as YAML" text={() => draftYaml({ object, draft, schema })} />
+      </div>
+    </>
+  );
+  return (
+    <>
+      {changed > 0 && !reviewing && draft.base?.revision !== object.revision && (
+        <ChangedNotice object={object} />
+      )}
+      <Form
+        {...form}
+        attributes={attributesOf(schema)}
+        bar={bar}
+        details={<Details object={object} />}
+        onSubmit={() => setReviewing(changed > 0)}
+      />
+      {reviewing && (
+        <ReviewDraft
+          {...{ object, schema, draft, href, reload }}
+          onClose={() => setReviewing(false)}
+        />
+      )}
+    </>
+  );
+}
+
+function PropertiesOf({ dn, ...rest }: PropertiesProps) {
+  const classes = useSchema();
+  const loaded = useApi(
+    'GET /v1/objects{dn}',
+    { path: { dn }, query: { effective: true } },
+    { on: [live.revision.value] },
+  );
+  const gone = loaded.error?.status === 404;
+  const object = (gone ? undefined : loaded.data) ?? draftBase(dn);
+  const schema = classes.data?.[String(object?.object.class)];
+  if (!object || !schema) {
+    // What the embedding page knows by itself is worth most while x400d is lost.
+    if (loaded.error?.outage && rest.before?.[0]) return <>{rest.before[0].content}</>;
+    return (
+      <>
+        <Loaded<unknown> resource={object ? classes : loaded}>{() => null}</Loaded>
+        {gone && <History object={dn} />}
+      </>
+    );
+  }
+  const edited = { object, schema, draft: draftOf(dn, schema, object) };
+  return gone ? <Removed {...edited} /> : <Editor {...rest} {...edited} reload={loaded.reload} />;
+}
+
+export const Properties = (props: PropertiesProps) => <PropertiesOf key={props.dn} {...props} />;

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// The classes and their property pages, as x400d describes them.
+import { call } from '../../api';
+import { recoveries } from '../../live';
+import { useLoad, type Resource } from '../../resource';
+
+export type Schema = Record<string, Api.ClassSchema>;
+
+export interface Attribute extends Api.AttributeSchema {
+  name: string;
+  label: string;
+  /** The id of its tab. */
+  tab: string;
+  needed: boolean;
+}
+
+export const TAKES_EFFECT: Record<Api.Reload, string> = {
+  live: 'at once',
+  next: 'from the next association',
+  reopen: 'the stack listens anew',
+  restart: 'after a restart',
+};
+
+/** It holds until an outage, after which another version may answer. */
+let known: { schema: Schema; outages: number } | undefined;
+
+export function useSchema(): Resource<Schema> {
+  const resource = useLoad('schema', async () => {
+    const outages = recoveries.peek();
+    if (known?.outages !== outages) known = { schema: await call('GET /v1/schema'), outages };
+    return known.schema;
+  });
+  return { ...resource, data: resource.data ?? known?.schema };
+}
+
+/** Nobody types a hash: an account gets its password on the page Accounts. */
+export function attributesOf(schema: Api.ClassSchema): Attribute[] {
+  return Object.entries(schema.properties)
+    .filter(([name]) => name !== 'class' && name !== 'password-hash')
+    .map(([name, field]) => ({
+      ...field,
+      name,
+      label: field['x-label'] ?? name,
+      tab: (field['x-page'] ?? '').toLowerCase().replaceAll(' ', '-'),
+      needed: schema.required?.includes(name) ?? false,
+    }))
+    .sort((a, b) => (a['x-order'] ?? 0) - (b['x-order'] ?? 0));
+}

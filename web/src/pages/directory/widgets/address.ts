@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// O/R addresses and patterns as parts, for the builder. x400d alone decides what is valid.
+export const PARTS: Record<string, string> = {
+  C: 'Country',
+  A: 'ADMD',
+  P: 'PRMD',
+  O: 'Organization',
+  OU1: 'Unit 1',
+  OU2: 'Unit 2',
+  OU3: 'Unit 3',
+  OU4: 'Unit 4',
+  S: 'Surname',
+  G: 'Given name',
+  I: 'Initials',
+  CN: 'Common name',
+};
+const ALIASES: Record<string, string> = { ADMD: 'A', PRMD: 'P', OU: 'OU1' };
+
+/** undefined: it has more than the builder can show, and must be edited as text. */
+export function partsOf(text: string): Record<string, string> | undefined {
+  const parts: Record<string, string> = {};
+  if (/[$\\{"]|;;/.test(text)) return;
+  for (const piece of text.split(text.startsWith('/') ? '/' : ';').filter((each) => each.trim())) {
+    const [, written = '', value = ''] = /^\s*(\w+)\s*=([^=]*)$/.exec(piece) ?? [];
+    const key = ALIASES[written.toUpperCase()] ?? written.toUpperCase();
+    if (!(key in PARTS) || key in parts) return;
+    parts[key] = value.trimStart() || ' ';
+  }
+  return parts;
+}
+
+export function addressOf(parts: Record<string, string>): string {
+  return Object.keys(PARTS)
+    .filter((key) => parts[key])
+    .map((key) => `${key}=${parts[key]}`)
+    .join('; ');
+}
+
+/** Who a pattern is for, in words; "" if that is not plain. */
+export function audience(pattern: string): string {
+  const named = Object.entries(partsOf(pattern) ?? {}).filter(([, value]) => value !== '*');
+  const words = named.map(([key, value]) => `${PARTS[key]} ${value.trim() || 'blank'}`);
+  return words.length ? `Everybody with ${words.join(', ')}` : '';
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+// Widgets for lists. Each ends with an empty row, so that adding an item is only typing it.
+import { useState } from 'preact/hooks';
+import { count } from '../../../format';
+import { Button, Text } from '../../../ui';
+import { addressOf, audience, PARTS, partsOf } from './address';
+import { example, typing, type WidgetProps } from './widget';
+
+const ROWS_SHOWN = 50;
+
+function AddressBuilder({ text, onChange }: { text: string; onChange: (text: string) => void }) {
+  const parts = partsOf(text);
+  if (!parts) return <small class="card">This address has other parts: edit it as text.</small>;
+  return (
+    <div class="card row">
+      {Object.entries(PARTS).map(([key, label]) => (
+        <label key={key} class="directory-part">
+          <small>{label}</small>
+          <input
+            {...typing(parts[key] ?? '', (typed) =>
+              onChange(addressOf({ ...parts, [key]: typed })),
+            )}
+          />
+        </label>
+      ))}
+    </div>
+  );
+}
+
+interface RowProps extends Pick<WidgetProps, 'attribute'> {
+  control?: WidgetProps['control'];
+  label: string;
+  item: Api.AddressSpace;
+  onChange: (item: Api.AddressSpace) => void;
+  onRemove?: () => void;
+  onRaise?: () => void;
+}
+
+function Row({ attribute, control, label, item, onChange, onRemove, onRaise }: RowProps) {
+  const [building, setBuilding] = useState(false);
+  const costs = attribute.items?.type === 'object';
+  const setText = (space: string) => onChange({ ...item, space });
+  const setCost = (typed: string) =>
+    onChange({ ...item, cost: parseInt(typed) >= 0 ? parseInt(typed) : undefined });
+  return (
+    <div class="directory-item">
+      <div class="row">
+        <input
+          class="grow"
+          aria-label={label}
+          placeholder={example(attribute)}
+          {...control}
+          {...typing(item.space, setText)}
+        />
+        {costs && (
+          <label class="check dim">
+            Cost{' '}
+            <input
+              class="directory-cost"
+              inputMode="numeric"
+              placeholder="1"
+              {...typing(String(item.cost ?? ''), setCost)}
+            />
+          </label>
+        )}
+        {(costs || attribute['x-type'] === 'list of O/R addresses') && (
+          <Button small aria-pressed={building} onClick={() => setBuilding(!building)}>
+            Parts
+          </Button>
+        )}
+        {!costs && (
+          <Button
+            small
+            kind="quiet"
+            aria-label={`Move up: ${label}`}
+            disabled={!onRaise}
+            onClick={onRaise}
+          >
+            ↑
+          </Button>
+        )}
+        <Button
+          small
+          kind="quiet"
+          aria-label={`Remove: ${label}`}
+          disabled={!onRemove}
+          onClick={onRemove}
+        >
+          ×
+        </Button>
+      </div>
+      {building && <AddressBuilder text={item.space} onChange={setText} />}
+      {costs && item.space && (
+        <small>
+          <Text>{audience(item.space)}</Text>
+        </small>
+      )}
+      {attribute['x-type'] === 'list of hosts' && item.space.includes('/') && (
+        <small>A prefix: calls may come from there, but none go there</small>
+      )}
+    </div>
+  );
+}
+
+/** Hosts, IP addresses, O/R addresses, and address spaces with their costs. */
+export function ListWidget({ attribute, control, value, onChange }: WidgetProps) {
+  const [search, setSearch] = useState('');
+  const [touched, setTouched] = useState(-1);
+  const costs = attribute.items?.type === 'object';
+  const items = ((value ?? []) as (string | Api.AddressSpace)[]).map((item) =>
+    typeof item === 'string' ? { space: item } : item,
+  );
+  const rows =
+    items.at(-1)?.space === '' || items.length === attribute.maxItems
+      ? items
+      : [...items, { space: '' }];
+  function splice(at: number, removed: number, ...added: Api.AddressSpace[]) {
+    const next = [...items.slice(0, at), ...added, ...items.slice(at + removed)];
+    setTouched(at);
+    onChange(costs ? next : next.map(({ space }) => space));
+  }
+  const found = new Set(
+    rows
+      .filter(({ space }) => space.toLowerCase().includes(search.toLowerCase()))
+      .slice(0, ROWS_SHOWN),
+  );
+  return (
+    <div class="directory-list">
+      {(search || items.length > ROWS_SHOWN) && (
+        <input
+          type="search"
+          aria-label={`Find in ${attribute.label}`}
+          placeholder={`Find among ${count(items.length)}; ${ROWS_SHOWN} are shown`}
+          {...typing(search, setSearch)}
+        />
+      )}
+      {rows.map((item, at) => {
+        const above = item.space && items[at - 1];
+        if (!found.has(item) && at !== touched && at < items.length) return null;
+        return (
+          <Row
+            key={at}
+            attribute={attribute}
+            control={at ? undefined : control}
+            label={`${attribute.label} ${at + 1}`}
+            item={item}
+            onChange={(next) => splice(at, 1, next)}
+            onRemove={at < items.length ? () => splice(at, 1) : undefined}
+            onRaise={above ? () => splice(at - 1, 2, item, above) : undefined}
+          />
+        );
+      })}
+    </div>
+  );
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ControlProps } from '../../../ui';
+import type { Attribute } from '../schema';
+import type { Value } from '../values';
+
+export interface WidgetProps {
+  attribute: Attribute;
+  /** For the widget's main control. */
+  control: ControlProps;
+  /** As typed, or else as saved; null: the default. */
+  value: Value;
+  saved: Value;
+  /** What is in force while `value` is null. */
+  fallback?: Api.AttributeValue;
+  /** undefined: as saved. */
+  onChange: (value: Value | undefined) => void;
+}
+
+/** Properties of an <input> that shows `value` and reports each key. */
+export function typing(value: string, onChange: (text: string) => void) {
+  return {
+    value,
+    autocomplete: 'off',
+    spellcheck: false,
+    onInput: (event: { currentTarget: { value: string } }) => onChange(event.currentTarget.value),
+  };
+}
+
+export const example = ({ 'x-example': text }: Attribute) => text && `e.g. ${text}`;
