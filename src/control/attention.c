@@ -99,7 +99,7 @@ static void found(void *ctx, const struct finding *f)
         return;
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
-        if (!f->in_log)
+        if (!f->event)
             LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION,
                       EV_STR("level", levels[f->level]), EV_STR("matter", f->headline),
                       EV_STR("detail", f->text));
@@ -120,7 +120,7 @@ static bool fade(struct attention *a, struct matter *m, struct arena *arena)
     const struct finding last = m->finding;
     const int64_t now = a->io->ops->now(a->io);
 
-    if (last.in_log)
+    if (last.event)
         return false;
     if (last.text && !m->solved_ms) {
         m->solved_ms = mta_wall(a->c->p.mta);
@@ -188,8 +188,8 @@ static int worst_first(const void *x, const void *y)
 
     if (a->finding.level != b->finding.level)
         return a->finding.level < b->finding.level ? -1 : 1;
-    if (a->finding.in_log != b->finding.in_log)
-        return a->finding.in_log ? 1 : -1;
+    if (!a->finding.event != !b->finding.event)
+        return a->finding.event ? 1 : -1;
     if (a->finding.urgent != b->finding.urgent)
         return a->finding.urgent ? -1 : 1;
     if (a->since_ms != b->since_ms)
@@ -200,18 +200,21 @@ static int worst_first(const void *x, const void *y)
 static json_t *matter_json(const struct matter *m)
 {
     const struct finding *f = &m->finding;
+    json_t *event = f->event ? json_pack("{s:i, s:s}", "number", (int)f->event->number, "severity",
+                                         event_severity_name(f->event->severity))
+                             : NULL;
     json_t *offers = json_array();
 
     for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
         json_array_append_new(offers, json_pack("{s:s, s:s*}", "action", f->offers[i].action,
                                                 "with", f->offers[i].with));
-    return json_pack("{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*}", "id",
-                     m->id, "rule", f->rule, "level", levels[f->level], "object", f->object,
+    return json_pack("{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*}",
+                     "id", m->id, "rule", f->rule, "level", levels[f->level], "object", f->object,
                      "headline", f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms,
                      "solved-ms", m->solved_ms ? json_integer(m->solved_ms) : NULL, "count",
                      (json_int_t)f->count, "alarm", f->alarm, "offers", offers, "owner",
                      noted(m->note, "owner", f->owner), "comment",
-                     noted(m->note, "comment", f->comment));
+                     noted(m->note, "comment", f->comment), "event", event);
 }
 
 /* Stands for those that are not listed; first is the worst of them. */

@@ -19,9 +19,9 @@ struct finding {
     const char *rule;
     enum attention_level level;
     bool alarm;
-    bool in_log;        /* it is about events, and needs none of its own */
-    const char *object; /* DN, or NULL */
-    const char *part;   /* tells several findings of one rule and object apart; or NULL */
+    const struct event_entry *event; /* that it is about, and so needs none of its own; or NULL */
+    const char *object;              /* DN, or NULL */
+    const char *part; /* tells several findings of one rule and object apart; or NULL */
     const char *headline, *text;
     int64_t since_ms; /* 0: since it was first found */
     size_t count;

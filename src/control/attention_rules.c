@@ -302,7 +302,7 @@ static void describe_alert(const struct subject *s, struct finding *f)
     const struct control_alert *a = s->alert;
     const char *terms = TEXT("number:%d acked:no", (int)a->entry->number);
 
-    f->in_log = true;
+    f->event = a->entry;
     f->object = a->connector && *a->connector == '/' ? TEXT("%s", a->connector) : NULL;
     f->part = TEXT("%d", (int)a->entry->number);
     f->text = TEXT("%s", a->text ? a->text : "");

@@ -54,7 +54,8 @@ def test_a_stopped_connector_is_taken_and_solved(line):
     assert api.get('/v1/queue', filter=stopped['offers'][2]['with'])['total'] == 1
     assert api.get('/v1/connectors')[0]['failing-since-ms'] == stopped['since-ms']
     assert api.get('/v1/status')['priorities']['normal']['count'] == 1
-    assert {'action': 'edit', 'with': 'remote-mta-password'} in matter(Api(line.paris), 'refused', 'refused')['offers']
+    refused = matter(Api(line.paris), 'refused', 'refused')
+    assert {'action': 'edit', 'with': 'remote-mta-password'} in refused['offers']
     assert 'check here' in line.london.run('ping', line.dn)[1]
 
     api.post('/v1/attention', {'id': stopped['id'], 'take': True})
@@ -71,12 +72,14 @@ def test_a_stopped_connector_is_taken_and_solved(line):
 
 def test_a_full_disk_and_a_missing_address(world):
     place = Place('london')
-    mta = world.mta(place, site(place, stack={'local-addresses': [place.address, '192.0.2.1'], 'freebind': False}))
+    stack = {'local-addresses': [place.address, '192.0.2.1'], 'freebind': False}
+    mta = world.mta(place, site(place, stack=stack))
     api = Api(mta.start())
     assert matter(api, 'listener', 'stopped')['object'] == place.stack
     mta.ctl('set', place.stack, 'freebind=true')
     matter(api, 'listener', 'solved')
-    assert {a['address'].split(':')[0]: (a['listening'], a['here']) for a in api.get('/v1/cluster')['addresses']} \
+    addresses = api.get('/v1/cluster')['addresses']
+    assert {a['address'].split(':')[0]: (a['listening'], a['here']) for a in addresses} \
         == {place.address: (True, True), '192.0.2.1': (True, False)}
     free = api.get('/v1/status')['disk']['free-mib']
     mta.ctl('set', place.server, f'minimum-free-disk={free * 2 // 3}')
@@ -101,7 +104,8 @@ def test_each_refusal_of_a_draft_names_its_field_and_side(line):
         with socket.socket() as deaf:
             deaf.bind(('127.0.0.1', 0))
             port = {'remote-port': deaf.getsockname()[1]} if layer == 'TCP' else {}
-            answer = line.api.post('/v1/ping', {'connector': line.dn, 'draft': {**right, **port, field: value}})
+            draft = {**right, **port, field: value}
+            answer = line.api.post('/v1/ping', {'connector': line.dn, 'draft': draft})
         refused = answer['refused']
         assert (refused['fields'][0], refused['layer'], refused['side']) == (field, layer, side)
         assert 'hidden' not in json.dumps(answer) and 'secret' not in json.dumps(answer)
@@ -158,7 +162,8 @@ def test_series_go_on_after_a_restart(line):
 
 def test_wrong_requests_are_refused(line):
     for path, body, status in (
-            (f'{line.path}/pause', {'until-ms': 1}, 400), (f'{line.path}/pause', {'until-ms': 2 ** 63 - 1}, 400),
+            (f'{line.path}/pause', {'until-ms': 1}, 400),
+            (f'{line.path}/pause', {'until-ms': 2 ** 63 - 1}, 400),
             (f'{line.path}/pause', {'until': 1}, 400), ('/v1/connectors/o=Test/pause', {}, 404),
             ('/v1/attention', {'id': 'none'}, 404), ('/v1/attention', {'id': 'x', 'comment': 'x' * 501}, 400),
             ('/v1/ping', {'draft': {}}, 400), ('/v1/ping', {'connector': '/o=Test', 'draft': {}}, 404),
@@ -177,9 +182,11 @@ def test_routes_by_source_and_size(world):
 
     def route(**params):
         answer = Api(mta).get('/v1/route', address=paris.user('bob'), **params)
-        return answer, [(c['matched'], c['usable'], c['attribute'], c.get('passed-over')) for c in answer['candidates']]
+        return answer, [(c['matched'], c['usable'], c['attribute'], c.get('passed-over'))
+                        for c in answer['candidates']]
 
-    assert route()[1] == [(True, True, 'P', None), (True, True, 'C', 'less specific'), (False, False, 'C', None)]
+    assert route()[1] == [(True, True, 'P', None), (True, True, 'C', 'less specific'),
+                          (False, False, 'C', None)]
     for params in ({'size': 1025}, {'source': here.connector(paris)}):
         answer, candidates = route(**params)
         assert (answer['chosen'], candidates[0]) == (here.connector(rome), (True, False, 'P', None))
@@ -199,8 +206,8 @@ def test_top_follows_the_mta_and_restores_the_terminal(line, by_signal):
             shown.extend(os.read(master, 65536))
         return text in shown
 
-    with subprocess.Popen([X400CTL, '--socket', line.london.socket, 'top'], stdin=slave, stdout=slave, stderr=slave,
-                          env={**os.environ, 'TERM': 'xterm'}) as top:
+    with subprocess.Popen([X400CTL, '--socket', line.london.socket, 'top'], stdin=slave, stdout=slave,
+                          stderr=slave, env={**os.environ, 'TERM': 'xterm'}) as top:
         try:
             wait_for(lambda: shows(b'to paris'), 'the first picture')
             line.london.stop()

@@ -113,6 +113,8 @@ declare namespace Api {
     /** Worth a sound until somebody takes it. */
     alarm: boolean;
     offers: Offer[];
+    /** If it is about events that nobody has acknowledged. */
+    event?: { number: Integer; severity: Severity };
     owner?: string;
     comment?: string;
   }
