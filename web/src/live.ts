@@ -56,5 +56,5 @@ export function connectorHref(dn: Api.Dn): string {
   const twin = Object.keys(connectorsByDn.peek()).some(
     (other) => other !== dn && other.endsWith(`=${name}`),
   );
-  return `/connectors/${encodeURIComponent(twin ? dn : name)}`;
+  return `/connectors/${encodeURIComponent(twin || name === 'new' ? dn : name)}`;
 }

@@ -8,6 +8,7 @@ import '../style/frame.css';
 import { render } from 'preact';
 import { Frame } from './frame/frame';
 import { PasswordAgain, SignInLayer, SignInPage } from './frame/sign-in';
+import './pages/now/sound';
 import { navigate } from './router';
 import { session, signedIn } from './session';
 import { refreshSession, startStream } from './stream';

@@ -39,15 +39,15 @@ const page = (path: string, title: string, key: string, load: Page['load']): Pag
 });
 
 export const PAGES: Page[] = [
-  // page('now', 'Now', 'n', () => import('./pages/now/now')),
+  page('now', 'Now', 'n', () => import('./pages/now/now')),
 
-  // page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
+  page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
 
   page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
 
   page('track', 'Track', 't', () => import('./pages/track/track')),
 
-  // page('route', 'Routes', 'r', () => import('./pages/route/route')),
+  page('route', 'Routes', 'r', () => import('./pages/route/route')),
 
   page('events', 'Events', 'e', () => import('./pages/events/events')),
 

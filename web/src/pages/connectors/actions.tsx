@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an operator can do with one connector, or with several.
+import { useState } from 'preact/hooks';
+import { asApiError, call } from '../../api';
+import { now, timeText } from '../../clock';
+import { nameOf, plural } from '../../format';
+import { live } from '../../live';
+import { preferences } from '../../preferences';
+import { Button, Checkbox, Dialog, Menu, TextField, toast, type MenuItem } from '../../ui';
+import { OrderDialog } from '../queue/orders';
+import { queueFilter } from './links';
+
+type Dns = readonly Api.Dn[];
+const MINUTE_MS = 60_000;
+const DONE = {
+  open: 'Trying',
+  close: 'Closing the associations of',
+  enable: 'Enabled',
+  disable: 'Disabled',
+  resume: 'Resumed',
+};
+
+export const named = (dns: Dns): string =>
+  dns.length === 1 ? `“${dns.map(nameOf).join()}”` : plural(dns.length, 'connector');
+
+/** Goes on after a refusal. Returns those with which it worked, and throws if there is none. */
+async function withEach(dns: Dns, request: (dn: Api.Dn) => Promise<unknown>): Promise<Dns> {
+  const done: Api.Dn[] = [];
+  let refusal = '';
+  for (const dn of dns) {
+    await request(dn).then(
+      () => done.push(dn),
+      (error) => (refusal = asApiError(error).message.replace(dn, () => nameOf(dn))),
+    );
+  }
+  if (!done.length) throw new Error(refusal);
+  if (refusal)
+    toast(`${dns.length - done.length} refused. ${refusal}`, { tone: 'bad', seconds: 30 });
+  return done;
+}
+
+export async function act(action: keyof typeof DONE, dns: Dns): Promise<void> {
+  const done = await withEach(dns, (dn) =>
+    call(`POST /v1/connectors{dn}/${action}`, { path: { dn } }),
+  );
+  toast(`${DONE[action]} ${named(done)}`, {
+    undo: action === 'disable' ? () => act('enable', done) : undefined,
+  });
+}
+
+async function pause(dns: Dns, until: number | undefined, urgentPasses = true): Promise<void> {
+  const before = live.connectorsByDn.peek();
+  const body = { 'until-ms': until && Math.round(until), 'urgent-passes': urgentPasses };
+  const done = await withEach(dns, (dn) =>
+    call('POST /v1/connectors{dn}/pause', { path: { dn }, body }),
+  );
+  const undo = done.some((dn) => before[dn]?.pause) ? undefined : () => act('resume', done);
+  toast(`Paused ${named(done)}${until ? ` until ${timeText(until, 'minute')}` : ''}`, { undo });
+}
+
+function PauseDialog({ dns, onClose }: { dns: Dns; onClose: () => void }) {
+  const [until, setUntil] = useState('');
+  const [urgentPasses, setUrgentPasses] = useState(true);
+  const [error, setError] = useState<string>();
+  const local = preferences.value.localTime;
+  async function run() {
+    const ms = until ? Date.parse(local ? until : `${until}Z`) : undefined;
+    if (ms !== undefined && !(ms > now.peek())) return setError('Choose a time in the future.');
+    await pause(dns, ms, urgentPasses);
+    onClose();
+  }
+  return (
+    <Dialog title={`Pause ${named(dns)}`} onClose={onClose} submit={{ label: 'Pause', run }}>
+      <TextField
+        label={`Until (${local ? 'local time' : 'UTC'})`}
+        type="datetime-local"
+        hint="Empty: until somebody resumes it. Mail is still received."
+        value={until}
+        onChange={setUntil}
+        error={error}
+      />
+      <Checkbox
+        label="Urgent messages, reports and probes still pass"
+        value={urgentPasses}
+        onChange={setUrgentPasses}
+      />
+    </Dialog>
+  );
+}
+
+/** With `counted` the buttons say how many connectors they are about. */
+export function ConnectorActions(props: {
+  connectors: readonly Api.Connector[];
+  counted?: boolean;
+  onTest: () => void;
+}) {
+  const [dialog, setDialog] = useState<'pause' | 'reroute'>();
+  const close = () => setDialog(undefined);
+  const those = (test: (connector: Api.Connector) => unknown) =>
+    props.connectors.filter(test).map((c) => c.connector);
+  const [all, paused, enabled, disabled, open, queued] = [
+    those(() => true),
+    those((c) => c.pause),
+    those((c) => c.enabled),
+    those((c) => !c.enabled),
+    those((c) => c.associations),
+    those((c) => c.queued),
+  ];
+  const label = (verb: string, dns: Dns) =>
+    props.counted && dns.length ? `${verb} ${dns.length}` : verb;
+  const common = { need: 'operate', disabled: !all.length && 'Select connectors first' } as const;
+  const pauses: MenuItem[] = [
+    { label: 'For 10 minutes, urgent passes', run: () => pause(all, now.peek() + 10 * MINUTE_MS) },
+    { label: 'For 1 hour, urgent passes', run: () => pause(all, now.peek() + 60 * MINUTE_MS) },
+    { label: 'Until…', run: () => setDialog('pause') },
+  ];
+  const more: MenuItem[] = [
+    {
+      label: 'Route mail anew…',
+      disabled: !queued.length && 'No mail waits',
+      run: () => setDialog('reroute'),
+    },
+    {
+      label: 'Close associations',
+      disabled: !open.length && 'None is open',
+      run: () => act('close', open),
+    },
+    {
+      label: label('Disable', enabled),
+      danger: true,
+      disabled: !enabled.length,
+      run: () => act('disable', enabled),
+    },
+  ];
+  return (
+    <>
+      {disabled.length > 0 && (
+        <Button {...common} kind="primary" onClick={() => act('enable', disabled)}>
+          {label('Enable', disabled)}
+        </Button>
+      )}
+      {paused.length > 0 && (
+        <Button {...common} kind="primary" onClick={() => act('resume', paused)}>
+          {label('Resume', paused)}
+        </Button>
+      )}
+      <Button {...common} title="Open a test association; no mail is sent" onClick={props.onTest}>
+        {label('Test', all)}
+      </Button>
+      <Button {...common} title="Do not wait for the next try" onClick={() => act('open', all)}>
+        {label('Try', all)} now
+      </Button>
+      <Menu {...common} label={label('Pause', all)} items={pauses} />
+      <Menu {...common} label="More" items={more} />
+      {dialog === 'pause' && <PauseDialog dns={all} onClose={close} />}
+      {dialog === 'reroute' && (
+        <OrderDialog
+          action="reroute"
+          target={all.length === 1 ? { connector: all[0] } : { filter: queueFilter(...all) }}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}

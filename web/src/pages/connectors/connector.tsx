@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// One connector: its state in front of its property pages.
+import { useComputed } from '@preact/signals';
+import { useRef, useState } from 'preact/hooks';
+import { nameOf } from '../../format';
+import { connectorHref, live } from '../../live';
+import { Empty, PageHead, Skeleton } from '../../ui';
+import { Properties } from '../directory/properties';
+import { Jobs } from '../queue/jobs';
+import { ConnectorActions } from './actions';
+import { ConnectorState } from './columns';
+import { Status } from './status';
+import { TestConnection, TestDialog } from './test';
+
+const UP = { href: '/connectors', label: 'Connectors' };
+
+/** A DN, a name, or its spelling for x400ctl: "to-paris". */
+function resolve(name: string): Api.Dn | undefined {
+  if (name.startsWith('/')) return name;
+  const loose = (text: string) => text.toLowerCase().replaceAll(' ', '-');
+  const all = live.connectors.value;
+  return (all.find((c) => c.name === name) ?? all.find((c) => loose(c.name) === loose(name)))
+    ?.connector;
+}
+
+function Head({ dn }: { dn: Api.Dn }) {
+  const [testing, setTesting] = useState(false);
+  const connector = live.connectorsByDn.value[dn];
+  return (
+    <>
+      <PageHead
+        title={nameOf(dn)}
+        up={UP}
+        note={connector && <ConnectorState connector={connector} />}
+      >
+        {connector && <ConnectorActions connectors={[connector]} onTest={() => setTesting(true)} />}
+      </PageHead>
+      {testing && <TestDialog dns={[dn]} onClose={() => setTesting(false)} />}
+    </>
+  );
+}
+
+function Missing({ name }: { name: string }) {
+  return (
+    <>
+      <PageHead title={name} up={UP} />
+      {live.status.value ? (
+        <Empty
+          title="This MTA has no such connector"
+          action={<a href={UP.href}>All connectors</a>}
+        />
+      ) : (
+        <Skeleton />
+      )}
+    </>
+  );
+}
+
+/** Draw it with `name` as its key. */
+export function Connector({ name, tab }: { name: string; tab?: string }) {
+  // The DN is kept when the connector is deleted, so that a draft is not lost.
+  const known = useRef<Api.Dn>();
+  const dn = useComputed(() => resolve(name)).value ?? known.current;
+  known.current = dn;
+  if (!dn) return <Missing name={name} />;
+  return (
+    <>
+      <Head dn={dn} />
+      <Jobs />
+      <Properties
+        dn={dn}
+        tab={tab}
+        href={(id) => `${connectorHref(dn)}/${id}`}
+        before={[{ id: 'status', title: 'Status', content: <Status dn={dn} /> }]}
+        actions={(draft) => <TestConnection dn={dn} draft={draft} />}
+      />
+    </>
+  );
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useState } from 'preact/hooks';
+import { count } from '../../format';
+import { connectorHref, live } from '../../live';
+import type { PageProps } from '../../pages';
+import { navigate, param } from '../../router';
+import {
+  Button,
+  Empty,
+  FilterBox,
+  Grid,
+  PageHead,
+  SelectionBar,
+  Skeleton,
+  useSelection,
+} from '../../ui';
+import { NewObject } from '../directory/new-object';
+import { Jobs } from '../queue/jobs';
+import { ConnectorActions } from './actions';
+import { ALL_COLUMNS, sorted } from './columns';
+import { Connector } from './connector';
+import { health, passesMail } from './health';
+import { TestDialog } from './test';
+
+function matches(connector: Api.Connector, filter: string): boolean {
+  const text = [
+    connector.name,
+    connector['remote-mta-name'],
+    health(connector).word,
+    connector.failure?.summary,
+  ]
+    .join(' ')
+    .toLowerCase();
+  return filter
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => text.includes(word));
+}
+
+function List() {
+  const [filter, sort] = [param('q'), param('sort')];
+  const all = live.connectors.value;
+  const rows = sorted(
+    all.filter((connector) => matches(connector, filter)),
+    sort,
+  );
+  const selection = useSelection(filter);
+  const selected = rows.filter((connector) => selection.has(connector.connector));
+  const [testing, setTesting] = useState<Api.Dn[]>();
+  const empty = all.length ? (
+    <Empty
+      title={`None of ${count(all.length)} match`}
+      action={<a href="/connectors">Clear the filter</a>}
+    />
+  ) : (
+    <Empty title="No connectors yet">A connector exchanges mail with one other MTA.</Empty>
+  );
+  return (
+    <>
+      <PageHead
+        title="Connectors"
+        note={
+          all.length > 0 &&
+          `${count(all.filter(passesMail).length)} of ${count(all.length)} pass mail`
+        }
+      >
+        <Button
+          need="configure"
+          kind={all.length ? undefined : 'primary'}
+          onClick={() => navigate('/connectors/new')}
+        >
+          New connector
+        </Button>
+      </PageHead>
+      <Jobs />
+      {all.length > 0 && <FilterBox placeholder="Name, peer or state" />}
+      <Grid
+        main
+        label="Connectors"
+        columns={ALL_COLUMNS}
+        rows={rows}
+        id={(c) => c.connector}
+        href={(c) => connectorHref(c.connector)}
+        selection={selection}
+        view={`${sort} ${filter}`}
+        empty={live.status.value ? empty : <Skeleton />}
+      />
+      {all.length > 0 && (
+        <SelectionBar selection={selection} total={rows.length}>
+          <ConnectorActions
+            counted
+            connectors={selected}
+            onTest={() => setTesting(selected.map((c) => c.connector))}
+          />
+        </SelectionBar>
+      )}
+      {testing && <TestDialog dns={testing} onClose={() => setTesting(undefined)} />}
+    </>
+  );
+}
+
+export default function Connectors({ path: [name, tab] }: PageProps) {
+  if (name === 'new') return <NewObject className="connector" />;
+  return name ? <Connector key={name} name={name} tab={tab} /> : <List />;
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+// The Status tab of a connector.
+import { count, size, withQuery } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { param, withParams } from '../../router';
+import { duration } from '../../time';
+import {
+  Age,
+  Grid,
+  Loaded,
+  Notice,
+  quoteValue,
+  Section,
+  State,
+  Text,
+  Time,
+  type Column,
+} from '../../ui';
+import { Plot } from '../../ui/plot';
+import { RecentEvents } from '../events/recent';
+import { health } from './health';
+import { eventFilter, fieldHref, queueHref } from './links';
+import { RefusalFacts } from './refusal';
+import { HOUR_MS, useSeries } from './series';
+import { TestConnection } from './test';
+
+interface Props {
+  connector: Api.Connector;
+}
+
+const RANGES = new Map([
+  ['1h', 1],
+  ['6h', 6],
+  ['24h', 24],
+  ['7d', 7 * 24],
+  ['31d', 31 * 24],
+  ['365d', 365 * 24],
+]);
+
+function Closed({ connector: c }: Props) {
+  if (!c.enabled) return <>Disabled: mail waits, and the peer is refused.</>;
+  if (c.pause) {
+    const { user, 'until-ms': until, 'urgent-passes': passes } = c.pause;
+    return (
+      <>
+        Paused by <Text>{user}</Text> until{' '}
+        {until ? <Time ms={until} precision="minute" age /> : 'it is resumed'}.{' '}
+        {passes ? 'Urgent mail still passes.' : 'Urgent mail waits too.'}
+      </>
+    );
+  }
+  return (
+    <>
+      Closed by its <a href={fieldHref(c.connector, 'schedule')}>schedule</a>
+      {c['next-open-ms'] > 0 && (
+        <>
+          {' '}
+          until <Time ms={c['next-open-ms']} precision="minute" age />
+        </>
+      )}
+      .
+    </>
+  );
+}
+
+function Situation({ connector: c }: Props) {
+  const { tone, word } = health(c);
+  return (
+    <>
+      {tone === 'off' && (
+        <Notice tone="off">
+          <Closed connector={c} />
+        </Notice>
+      )}
+      {c.failure && (
+        <div class="connector-failure" data-tone={tone}>
+          <p>
+            <strong>
+              <Text>{c.failure.summary}</Text>
+            </strong>{' '}
+            since <Time ms={c['failing-since-ms']} precision="minute" />.
+            {tone !== 'off' && c['next-open-ms'] > 0 && (
+              <>
+                {' '}
+                Next try <Time ms={c['next-open-ms']} precision="minute" age />.
+              </>
+            )}
+          </p>
+          <RefusalFacts refusal={c.failure} href={(field) => fieldHref(c.connector, field)} />
+        </div>
+      )}
+      {word === 'idle' && c.sent + c.received === 0 && (
+        <Notice tone="idle" actions={<TestConnection dn={c.connector} />}>
+          Nothing has been sent or received since the MTA started.
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function Figures({ connector: c }: Props) {
+  const link = (n = 0, terms = '') =>
+    n ? <a href={queueHref(c.connector, terms)}>{count(n)}</a> : 0;
+  const of = (priority: Api.Priority) =>
+    link(c.priorities?.[priority].count, `priority:${priority} -state:held`);
+  const figures = {
+    Queued: link(c.queued),
+    Urgent: of('urgent'),
+    Normal: of('normal'),
+    'Non-urgent': of('non-urgent'),
+    Held: link(c.held, 'state:held'),
+    Oldest: c.queued ? <Age ms={c['oldest-ms']} /> : '–',
+    Volume: c.queued ? size(c['queued-octets']) : '–',
+  };
+  return (
+    <dl class="connector-figures">
+      {Object.entries(figures).map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+function History({ dn }: { dn: Api.Dn }) {
+  const hours = RANGES.get(param('range')) ?? 6;
+  const series = useSeries(hours * HOUR_MS, 121, dn);
+  const filter = `${eventFilter(dn)} severity:warning,error since:-${hours}h`;
+  const events = useApi(
+    'GET /v1/events/search',
+    { query: { filter, limit: 200 } },
+    { every: 30_000 },
+  );
+  const marks = events.data?.items.map((event) => ({
+    ms: event['time-ms'],
+    label: `event ${event.number}`,
+  }));
+  const ranges = [...RANGES].map(([range, length]) => (
+    <a
+      key={range}
+      class="connector-range"
+      href={withParams({ range })}
+      aria-current={length === hours}
+    >
+      {range.replace(/\D/, ' $&')}
+    </a>
+  ));
+  function plots({ counts, levels, 'from-ms': fromMs, 'step-s': step }: Api.Series) {
+    const axis = { fromMs, stepMs: step * 1000, marks };
+    const level = (name: string) => [
+      { label: 'most', values: levels[name]?.max ?? [] },
+      { label: 'mean', values: levels[name]?.mean ?? [] },
+    ];
+    return (
+      <div class="connector-plots">
+        <Plot {...axis} title="Queued" lines={level('queued')} />
+        <Plot
+          {...axis}
+          title={`Messages per ${step < 3600 ? `${step / 60} min` : `${step / 3600} h`}`}
+          lines={[
+            { label: 'out', values: counts.sent ?? [] },
+            { label: 'in', values: counts.received ?? [] },
+          ]}
+        />
+        <Plot {...axis} title="Associations" lines={level('associations')} />
+      </div>
+    );
+  }
+  return (
+    <Section title="History" actions={ranges}>
+      <Loaded resource={series}>{plots}</Loaded>
+    </Section>
+  );
+}
+
+function activity({ transfer, receiving, 'idle-s': idle }: Api.Association) {
+  if (!transfer) return receiving ? 'receiving' : `idle for ${duration(idle * 1000)}`;
+  const { octets, of, 'elapsed-s': elapsed } = transfer;
+  const speed = elapsed >= 1 ? `, ${size(octets / elapsed)}/s` : '';
+  return (
+    <a href={withQuery('/track', { q: `id:${quoteValue(transfer['mts-id'])}` })}>
+      {Math.floor((100 * octets) / of)} % of {size(of)}
+      {speed}
+    </a>
+  );
+}
+
+const ASSOCIATIONS: Column<Api.Association>[] = [
+  { title: 'No.', width: 56, numeric: true, cell: (a) => a.association },
+  {
+    title: 'State',
+    width: 116,
+    cell: (a) => <State tone={a.state === 'open' ? 'ok' : 'busy'}>{a.state}</State>,
+  },
+  { title: 'Caller', width: 64, cell: (a) => (a.direction === 'outgoing' ? 'we' : 'peer') },
+  { title: 'Peer', width: 170, grow: 1, cell: (a) => a.peer },
+  { title: 'Turn', width: 60, cell: (a) => a.state === 'open' && (a.turn ? 'ours' : 'theirs') },
+  { title: 'In', width: 64, numeric: true, cell: (a) => count(a.received) },
+  { title: 'Out', width: 64, numeric: true, cell: (a) => count(a.sent) },
+  { title: 'Transfer', width: 200, grow: 1, cell: activity },
+  { title: 'Local', width: 170, grow: 1, optional: true, cell: (a) => a.local },
+  { title: 'Mode', width: 240, optional: true, cell: (a) => a.mode && `${a.mode}, ${a.dialogue}` },
+];
+
+export function Status({ dn }: { dn: Api.Dn }) {
+  const connector = live.connectorsByDn.value[dn];
+  if (!connector) return <Notice tone="off">This connector does not run on this server.</Notice>;
+  const associations = live.associations.value.filter((a) => a.connector === dn);
+  return (
+    <div class="stack">
+      <Situation connector={connector} />
+      <Figures connector={connector} />
+      <History dn={dn} />
+      <Section title="Associations">
+        <Grid
+          label="Associations"
+          columns={ASSOCIATIONS}
+          rows={associations}
+          id={(a) => String(a.association)}
+          empty={<p class="dim">None is open.</p>}
+        />
+      </Section>
+      <Section title="Events">
+        <RecentEvents filter={eventFilter(dn)} limit={8} />
+      </Section>
+    </div>
+  );
+}

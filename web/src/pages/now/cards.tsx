@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// The traffic of the last ten minutes, each figure over a line of six hours.
+import { count, size, withQuery } from '../../format';
+import { Sparkline } from '../../ui/plot';
+import type { Values } from '../../ui/plot-scale';
+import { fieldHref } from '../connectors/links';
+import { HOUR_MS, useSeries } from '../connectors/series';
+
+const MIB = 1024 * 1024;
+const TRAFFIC = [
+  { title: 'In', of: ['received', 'submitted'], filter: '' },
+  { title: 'Out', of: ['sent', 'delivered'], filter: ' outcome:sent,delivered' },
+  { title: 'Not delivered', of: ['non-delivered'], filter: ' outcome:not-delivered,returned' },
+];
+
+const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
+
+function added(series: Api.Series | undefined, names: readonly string[]): number[] {
+  return Array.from({ length: series?.points ?? 0 }, (_, i) =>
+    total(names.map((name) => series?.counts[name]?.[i] ?? 0)),
+  );
+}
+
+function Card(props: {
+  title: string;
+  figure: string;
+  note: string;
+  href: string;
+  values: Values;
+}) {
+  return (
+    <a class="now-card" href={props.href} title="The line shows the last 6 hours">
+      <span>{props.title}</span>
+      <span>
+        <b>{props.figure}</b> <small>{props.note}</small>
+      </span>
+      <Sparkline values={props.values} />
+    </a>
+  );
+}
+
+export function Cards({ status: { disk, server } }: { status: Api.Status }) {
+  const recent = useSeries(HOUR_MS / 6, 11).data;
+  const history = useSeries(6 * HOUR_MS, 73).data;
+  return (
+    <div class="now-cards">
+      {TRAFFIC.map(({ title, of, filter }) => (
+        <Card
+          key={title}
+          title={title}
+          figure={recent ? count(total(added(recent, of))) : '–'}
+          note="in 10 min"
+          href={withQuery('/track', { q: `since:-10m${filter}` })}
+          values={added(history, of)}
+        />
+      ))}
+      <Card
+        title="Disk"
+        figure={size(disk['free-mib'] * MIB)}
+        note="free"
+        href={fieldHref(server, 'minimum-free-disk')}
+        values={history?.levels['disk-free']?.min ?? []}
+      />
+    </div>
+  );
+}

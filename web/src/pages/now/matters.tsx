@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// A table of what needs an operator.
+import { useRef, useState } from 'preact/hooks';
+import { call } from '../../api';
+import { count, nameOf } from '../../format';
+import { paused } from '../../live';
+import { session } from '../../session';
+import { visible } from '../../text';
+import { Age, Button, Dialog, Menu, Section, State, Text, TextField, Time } from '../../ui';
+import { keepOrder, type Line } from '../../ui/grid-order';
+import { objectHref } from '../connectors/links';
+import { Offer, type ShowDialog } from './offers';
+import { LEVEL_TONES } from './verdict';
+
+interface RowProps {
+  matter: Api.Attention;
+  show: ShowDialog;
+}
+
+function CommentDialog({ matter, show }: RowProps) {
+  const [comment, setComment] = useState(matter.comment ?? '');
+  async function run() {
+    await call('POST /v1/attention', { body: { id: matter.id, comment } });
+    show(null);
+  }
+  return (
+    <Dialog
+      title={matter.headline}
+      onClose={() => show(null)}
+      submit={{ label: 'Save comment', run }}
+    >
+      <TextField
+        label="Comment"
+        hint="Your colleagues see it here and in the events."
+        maxLength={160}
+        value={comment}
+        onChange={setComment}
+      />
+    </Dialog>
+  );
+}
+
+function Owner({ matter, show }: RowProps) {
+  const take = (take: boolean) => call('POST /v1/attention', { body: { id: matter.id, take } });
+  const mine = matter.owner === session.value?.account?.name;
+  if (!matter.owner)
+    return (
+      <Button
+        small
+        kind="quiet"
+        need="operate"
+        title="Tell your colleagues that you see to it"
+        onClick={() => take(true)}
+      >
+        Take it
+      </Button>
+    );
+  const items = [
+    { label: 'Comment…', run: () => show(<CommentDialog matter={matter} show={show} />) },
+    { label: mine ? 'Give it back' : 'Take it over', run: () => take(!mine) },
+  ];
+  return <Menu small kind="quiet" need="operate" label="Taken" items={items} />;
+}
+
+function Row({ matter, show, gone }: RowProps & { gone?: boolean }) {
+  const { object, owner, comment, text, event } = matter;
+  const level = gone ? 'solved' : matter.level;
+  const sentence = event && object ? text.replaceAll(object, () => `“${nameOf(object)}”`) : text;
+  return (
+    <tr class={level === 'solved' ? 'solved' : undefined}>
+      <td>
+        {event && level === 'look' ? (
+          <State tone={event.severity === 'warning' ? 'warn' : 'bad'}>{event.severity}</State>
+        ) : (
+          <State tone={LEVEL_TONES[level]}>{level}</State>
+        )}
+      </td>
+      <td>
+        <div
+          class={event ? 'matter-event' : undefined}
+          title={event ? visible(sentence) : undefined}
+        >
+          {event ? (
+            <b>
+              {event.number}
+              {matter.count > 1 && ` × ${count(matter.count)}`}:{' '}
+            </b>
+          ) : (
+            object && (
+              <>
+                <a href={objectHref(object)}>
+                  <Text>{nameOf(object)}</Text>
+                </a>
+                :{' '}
+              </>
+            )
+          )}
+          <Text>{sentence}</Text>
+        </div>
+        {(owner || comment) && (
+          <div class="dim">
+            <Text>{[owner && `Taken by ${owner}`, comment].filter(Boolean).join(': ')}</Text>
+          </div>
+        )}
+      </td>
+      <td>
+        <Time ms={matter['since-ms']} precision="minute" />{' '}
+        {level !== 'solved' && (
+          <span class="dim matter-age">
+            (<Age ms={matter['since-ms']} />)
+          </span>
+        )}
+      </td>
+      <td>
+        {level !== 'solved' && matter.rule !== 'more' && (
+          <div class="actions">
+            {matter.offers.map((offer) => (
+              <Offer key={offer.action} {...{ matter, offer, show }} />
+            ))}
+            {!event && <Owner matter={matter} show={show} />}
+          </div>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+/** Under the pointer rows keep their places. New ones are never held back, but go last. */
+function useSteadyOrder(matters: readonly Api.Attention[], steady: boolean) {
+  const shown = useRef<Line<Api.Attention>[]>([]);
+  const fresh = matters.map((row) => ({ id: row.id, row }));
+  const { lines } = keepOrder(steady ? shown.current : [], fresh);
+  shown.current = [...lines, ...fresh.filter((line) => !lines.includes(line))];
+  return shown.current;
+}
+
+export function Matters(props: {
+  title: string;
+  matters: readonly Api.Attention[];
+  foldAt: number;
+  show: ShowDialog;
+}) {
+  const table = useRef<HTMLTableElement>(null);
+  const lines = useSteadyOrder(
+    props.matters,
+    paused.value || Boolean(table.current?.matches(':hover')),
+  );
+  const [unfolded, setUnfolded] = useState(false);
+  if (!props.matters.length) return null;
+  const fold = lines.length > props.foldAt && (
+    <Button small kind="quiet" onClick={() => setUnfolded(!unfolded)}>
+      {unfolded ? 'Show fewer' : `Show all ${lines.length}`}
+    </Button>
+  );
+  return (
+    <Section title={props.title} actions={fold}>
+      <table ref={table} class="matters" aria-label={props.title}>
+        <thead>
+          <tr>
+            <th>State</th>
+            <th>What</th>
+            <th>Since</th>
+            <th>
+              <span class="unseen">Actions</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {lines.slice(0, unfolded ? undefined : props.foldAt).map(({ id, row, gone }) => (
+            <Row key={id} matter={row} gone={gone} show={props.show} />
+          ))}
+        </tbody>
+      </table>
+    </Section>
+  );
+}

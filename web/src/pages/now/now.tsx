@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// The start page: does mail flow, and what needs me?
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { count } from '../../format';
+import { connectorHref, live, liveState, silentSince } from '../../live';
+import { param } from '../../router';
+import { Grid, Section, Shape, Text } from '../../ui';
+import { COLUMNS, sorted } from '../connectors/columns';
+import { passesMail } from '../connectors/health';
+import { Jobs } from '../queue/jobs';
+import { Cards } from './cards';
+import { FirstSteps } from './first-steps';
+import { Matters } from './matters';
+import './now.css';
+import { SoundButton } from './sound';
+import { verdict } from './verdict';
+
+const FOLD_AT = 20;
+
+function Verdict() {
+  const { tone, headline, detail } = verdict(liveState.value, silentSince.value !== null);
+  return (
+    <div class="verdict" data-tone={tone}>
+      <Shape tone={tone} />
+      <div class="grow">
+        <h1 aria-live="polite">
+          <Text>{headline}</Text>
+        </h1>
+        <p>{detail}</p>
+      </div>
+      <div class="actions">
+        <SoundButton />
+        <a class="button" href="/events/report">
+          Shift report
+        </a>
+      </div>
+    </div>
+  );
+}
+
+function Connectors() {
+  const all = sorted(live.connectors.value, param('sort'));
+  const rows = all.filter((connector, i) => i < FOLD_AT || !passesMail(connector));
+  return (
+    <Section title="Connectors">
+      <Grid
+        label="Connectors"
+        columns={COLUMNS}
+        rows={rows}
+        id={(c) => c.connector}
+        href={(c) => connectorHref(c.connector)}
+        view={param('sort')}
+      />
+      {rows.length < all.length && (
+        <a href="/connectors">and {count(all.length - rows.length)} more that pass mail</a>
+      )}
+    </Section>
+  );
+}
+
+export default function Now() {
+  const [dialog, show] = useState<ComponentChildren>(null);
+  const status = live.status.value;
+  const matters = live.attention.value;
+  const present = matters.filter((matter) => matter.rule !== 'events');
+  return (
+    <>
+      <Verdict />
+      <Jobs />
+      {status && (
+        <div class="stack">
+          <Matters
+            title={present[0]?.level === 'solved' ? 'Just solved' : 'Needs you'}
+            matters={present}
+            foldAt={8}
+            show={show}
+          />
+          {!live.connectors.value.length && <FirstSteps status={status} />}
+          <Cards status={status} />
+          {live.connectors.value.length > 0 && <Connectors />}
+          <Matters
+            title="Not acknowledged"
+            matters={matters.filter((matter) => matter.rule === 'events')}
+            foldAt={5}
+            show={show}
+          />
+        </div>
+      )}
+      {dialog}
+    </>
+  );
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// What can be done about a matter, as buttons and links.
+import type { ComponentChildren } from 'preact';
+import { nameOf, withQuery } from '../../format';
+import { Button, copy } from '../../ui';
+import { act } from '../connectors/actions';
+import { fieldHref } from '../connectors/links';
+import { TestDialog } from '../connectors/test';
+import { Acknowledge } from '../events/acknowledge';
+import { OrderDialog } from '../queue/orders';
+
+/** Dialogs belong to the page, because their row may be solved while they are open. */
+export type ShowDialog = (dialog: ComponentChildren) => void;
+
+/** "local-mta-password" is checked as "password". */
+const subjectOf = (attribute: string) =>
+  attribute === 'two-way-alternate' ? 'dialogue mode' : attribute.replace(/^.*-/, '');
+
+export function Offer({
+  matter,
+  offer,
+  show,
+}: {
+  matter: Api.Attention;
+  offer: Api.Offer;
+  show: ShowDialog;
+}) {
+  const { action, with: text = '' } = offer;
+  const dn = matter.object ?? '';
+  const close = () => show(null);
+  const link = (label: string, href: string) => (
+    <a class="button small" href={href}>
+      {label}
+    </a>
+  );
+  const button = (label: string, run: () => unknown) => (
+    <Button small need="operate" onClick={run}>
+      {label}
+    </Button>
+  );
+  switch (action) {
+    case 'test':
+      return button('Test now', () => show(<TestDialog dns={[dn]} onClose={close} />));
+    case 'edit':
+      return link(`Check ${subjectOf(text)}`, fieldHref(dn, text));
+    case 'queue':
+    case 'events':
+    case 'track':
+      return link('Show', withQuery(`/${action}`, { q: text }));
+    case 'mailbox':
+      return link('Show', `/mailboxes/${encodeURIComponent(nameOf(dn))}`);
+    case 'reroute':
+    case 'release':
+      return button(action === 'release' ? 'Release' : 'Route anew', () =>
+        show(<OrderDialog action={action} target={{ filter: text }} onClose={close} />),
+      );
+    case 'enable':
+      return button('Enable', () => act(action, [dn]));
+    case 'resume':
+      return button('Resume', () => act(action, [dn]));
+    case 'acknowledge':
+      return <Acknowledge seq={Number(text)} count={matter.count} text={matter.text} />;
+    case 'command':
+      return (
+        <Button small title={text} onClick={() => copy(text)}>
+          Copy command
+        </Button>
+      );
+  }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+// Now, Connectors and Routes.
+import assert from 'node:assert/strict';
+import { HOSTILE, HOSTILE_SHOWN, shared, task, test, until } from '../harness';
+
+/** Paris refuses our password, Oslo is disabled, and Berne could take mail for France. */
+const troubled = shared(async (world) => {
+  const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
+  const [berne, oslo] = [await world.mta('Berne'), await world.mta('Oslo')];
+  await paris.seed(paris.server, { 'bind-failures': 100 }).connect(london).start();
+  await london
+    .connect(paris, { 'local-mta-password': 'wrong', 'open-interval': 600 })
+    .connect(berne, {
+      'address-spaces': [berne.space, { space: 'C=FR', cost: 10 }],
+      schedule: 'never',
+    })
+    .connect(oslo, { enabled: false })
+    .start();
+  await london.fill({ to: paris.user('bob'), count: 40, priority: 'mixed' });
+  await london.send(oslo.user('bob'));
+  return { london, paris, admin: await world.console(london, { peers: [paris] }) };
+});
+
+task(2, async (world) => {
+  const { london, paris, admin } = await world.pair();
+  const vera = await world.signIn(admin, 'vera');
+  const says = (headline: string) => vera.sees(vera.role('heading', headline));
+  await says('Mail flows');
+  await vera.sees('Nothing needs you.');
+  await london.ctl('connector', 'pause', 'to-paris');
+  await london.send(paris.user('bob'));
+  await says('Mail to Paris waits');
+  await london.ctl('connector', 'resume', 'to-paris');
+  await says('Mail to Paris is stopped');
+  await paris.start();
+  await says('Mail flows');
+  await vera.sees(vera.row(/solved.*cannot be reached/));
+  await vera.check('now-flows');
+  await london.ctl('set', london.server, `minimum-free-disk=${64 * 1024 * 1024}`);
+  await says('The store takes no mail');
+  await london.kill();
+  await says('x400d does not answer');
+  await vera.check('now-down');
+});
+
+task(3, async (world) => {
+  const vera = await world.signIn((await troubled()).admin, 'vera');
+  const first = vera.role('table').first().getByRole('row').nth(1);
+  await vera.sees(
+    first.filter({ hasText: /stopped.*to Paris: PARIS refuses our name or password.*\d\d:\d\dZ/ }),
+  );
+  for (const name of ['Test now', 'Route anew', 'Take it', 'Enable'])
+    assert.ok(await vera.button(name).first().isDisabled(), name);
+});
+
+task(4, async (world) => {
+  const ada = await world.signIn((await troubled()).admin);
+  await ada.click('Test now');
+  await ada.sees(/event 48: .*the password differs/);
+  await ada.check('test-refused');
+  await ada.click('local-mta-password');
+  await ada.sees(ada.page.locator('#local-mta-password:focus-within'));
+});
+
+task(11, async (world) => {
+  const { london, paris, admin } = await world.pair();
+  await paris.start();
+  const otto = await world.signIn(admin, 'otto');
+  await otto.click('to Paris');
+  await otto.click('Pause');
+  await otto.click(/^For 1 hour/);
+  await otto.sees(/Paused by otto until .*\d\d:\d\dZ \(in 59 min\)\. Urgent mail still passes/);
+  await london.send(paris.user('bob'));
+  const urgent = await london.send(paris.user('bob'), 'Fire', '--priority', 'urgent');
+  await until('one is sent', async () => (await london.api<Api.Status>('GET /v1/status')).sent);
+  await otto.sees(otto.row(`${paris.address}:${paris.port}`).filter({ hasText: 'idle for' }));
+  await otto.check('connector-paused');
+  const arrived = await paris.ctl<{ 'mts-id': string }[]>('mailbox', 'list', paris.mailbox('bob'));
+  assert.deepEqual(
+    arrived.map((entry) => entry['mts-id']),
+    [urgent],
+  );
+});
+
+task(12, async (world) => {
+  const { paris, admin } = await troubled();
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('Control+k');
+  await otto.type(paris.user('bob'));
+  await otto.press('Enter');
+  await otto.sees('It leaves by the connector to Paris.');
+  await otto.sees(otto.row(/possible.*to Berne.*less specific/));
+  await otto.sees(otto.row(/C differs.*to Oslo/));
+  await otto.check('route');
+});
+
+test('routes: the table, a wrong address, another source, no route', async (world) => {
+  const { paris, admin } = await troubled();
+  const ada = await world.signIn(admin, 'ada', '/route');
+  const address = ada.field('O/R address');
+  await ada.sees(ada.row(/C=FR10to Berne/));
+  await ada.type(HOSTILE, address);
+  await ada.press('Enter');
+  await ada.sees(address.and(ada.page.locator('[aria-invalid=true]')));
+  await ada.check('route-table');
+  await ada.type(paris.user('bob'), address);
+  await ada.field('Coming from').selectOption('to Paris');
+  await ada.sees('It leaves by the connector to Berne.');
+  await ada.type('S=Sato; A= ; C=JP', address);
+  await ada.press('Enter');
+  await ada.sees('It would be returned: no address space matches.');
+  await ada.sees(ada.button('Add a space to'));
+});
+
+test('a stop rings until it is taken, and a comment stays text', async (world) => {
+  const otto = await world.signIn((await troubled()).admin, 'otto');
+  const { page } = otto;
+  await page.clock.install();
+  await page.evaluate('window.tones = 0; OscillatorNode.prototype.stop = () => tones++; 0');
+  await otto.click('Sound is off');
+  await page.clock.fastForward(6000);
+  await until('it rings again', () => page.evaluate('tones >= 4'));
+  await otto.click(otto.button('Take it').first());
+  await otto.click('Taken');
+  await otto.click('Comment…');
+  await otto.type(HOSTILE);
+  await otto.press('Enter');
+  await otto.sees(`Taken by otto: ${HOSTILE_SHOWN}`);
+  await otto.check('now');
+  const before = await page.evaluate('tones');
+  await page.clock.fastForward(6000);
+  assert.equal(await page.evaluate('tones'), before);
+});
+
+test('ticked connectors are tested together; a plot is read by keys', async (world) => {
+  const otto = await world.signIn((await troubled()).admin, 'otto', '/connectors');
+  for (const name of ['to Paris', 'to Oslo'])
+    await otto.click(otto.row(name).getByRole('checkbox'));
+  await otto.check('connectors');
+  await otto.click('Test 2');
+  await otto.sees('OSLO cannot be reached');
+  await otto.sees('PARIS refuses our name or password');
+  await otto.open('/connectors/to-paris');
+  const plot = otto.role('slider', 'Queued');
+  await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 40,"]')));
+  await otto.check('connector');
+  await plot.press('Home');
+  await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 0,"]')));
+});
+
+test('a new MTA shows the first steps', async (world) => {
+  const london = await (await world.mta('London')).start();
+  const ada = await world.signIn(await world.console(london));
+  await ada.sees(`It listens on ${london.address}:${london.port}.`);
+  await ada.check('now-new');
+  await ada.click('New connector');
+  await ada.sees(ada.role('heading', 'New connector'));
+});
