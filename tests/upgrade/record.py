@@ -49,7 +49,7 @@ def classes(openapi: Json) -> Json:
     return {name: {'required': schema.get('required', []),
                    'attributes': {attribute: {key: facts[key] for key in kept if key in facts}
                                   for attribute, facts in schema['properties'].items()}}
-            for name, schema in openapi['components']['schemas'].items() if name != 'error'}
+            for name, schema in openapi['components']['schemas'].items() if 'x-name' in schema}
 
 
 def help_of(program: pathlib.Path, *words: str) -> str:

@@ -76,6 +76,7 @@ static void rights_follow_methods(void **state)
     for (size_t i = 0; i < count; i++) {
         bool looks = strcmp(routes[i].method, "GET") == 0;
         bool private = strncmp(routes[i].path, "/v1/mailboxes{dn}", 17) == 0 ||
+                       strncmp(routes[i].path, "/v1/queue/{id}/", 15) == 0 ||
                        strcmp(routes[i].path, "/v1/accounts") == 0 ||
                        strcmp(routes[i].path, "/v1/backup") == 0;
 

@@ -316,11 +316,10 @@ static void wrong_command_lines_are_explained(void **state)
         {{"frobnicate"}, "x400ctl: frobnicate: no such command; x400ctl --help lists them\n"},
         {{"queue"},
          "x400ctl: queue: no such command; there is queue list, show, hold, release, reroute, "
-         "priority, delete, "
-         "return\n"},
+         "priority, delete, return\n"},
         {{"queue", "purge"},
-         "x400ctl: queue purge: no such command; there is queue list, show, hold, release, delete, "
-         "return\n"},
+         "x400ctl: queue purge: no such command; there is queue list, show, hold, release, "
+         "reroute, priority, delete, return\n"},
         {{"queue", "show"},
          "x400ctl: usage: x400ctl queue show ITEM; see x400ctl queue show --help\n"},
         {{"queue", "show", "1", "2"},
