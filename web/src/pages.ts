@@ -51,7 +51,7 @@ export const PAGES: Page[] = [
 
   page('events', 'Events', 'e', () => import('./pages/events/events')),
 
-  // page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
+  page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
 
   page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
 

@@ -22,6 +22,7 @@ import {
   Tabs,
   useSelection,
 } from '../../ui';
+import { Message } from '../message/message';
 import { COLUMNS } from './item';
 import { Jobs, queueChanges, WORDS } from './jobs';
 import { OrderButtons, OrderDialog } from './orders';
@@ -204,7 +205,7 @@ export default function Queues({ path: [id] }: PageProps) {
   return (
     <>
       <Jobs />
-      <Split detail={undefined /* mail: id && <Message key={id} id={id} /> */}>
+      <Split detail={id && <Message key={id} id={id} />}>
         <List open={id} />
       </Split>
     </>

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+// The fields of the form for a message.
+import { useId, useState } from 'preact/hooks';
+import type { Refusal } from '../../api';
+import { size } from '../../format';
+import { useApi } from '../../resource';
+import { visible } from '../../text';
+import { Button, Field, quoteValue, SelectField, Text, TextField } from '../../ui';
+import { REPORT_REQUESTS } from '../message/recipients';
+import type { Draft } from './draft';
+
+/** Those that can show a refusal. */
+export const FIELDS = [
+  'from',
+  'to',
+  'cc',
+  'bcc',
+  'subject',
+  'text',
+  'attachments',
+  'deferred-until-ms',
+];
+
+const PRIORITIES = (['urgent', 'normal', 'non-urgent'] as const).map(
+  (word) => [word, word] as const,
+);
+const REPORTS = Object.entries(REPORT_REQUESTS) as [Api.ReportRequest, string][];
+
+interface Props {
+  draft: Draft;
+  edit: (change: Partial<Draft>) => void;
+  refusal?: Refusal;
+}
+
+const errorOf = ({ refusal }: Props, field: string) =>
+  refusal?.where === field ? refusal.message : undefined;
+
+function Sender(props: Props) {
+  const { from } = props.draft;
+  const id = useId();
+  const boxes = useApi('GET /v1/mailboxes/search', {
+    query: { filter: from && quoteValue(from), limit: 20 },
+  });
+  return (
+    <>
+      <TextField
+        label="From mailbox"
+        list={id}
+        value={from}
+        onChange={(from) => props.edit({ from })}
+        error={errorOf(props, 'from')}
+      />
+      <datalist id={id}>
+        {boxes.data?.items.map((box) => (
+          <option key={box.mailbox} value={box.name} label={box.address} />
+        ))}
+      </datalist>
+    </>
+  );
+}
+
+function Lines(
+  props: Props & {
+    label: string;
+    name: 'to' | 'cc' | 'bcc' | 'text';
+    placeholder?: string;
+    hint?: string;
+  },
+) {
+  const { draft, name, placeholder } = props;
+  const rows = name === 'text' ? 6 : Math.min(5, draft[name].split('\n').length);
+  return (
+    <Field label={props.label} hint={props.hint} error={errorOf(props, name)}>
+      {(control) => (
+        <textarea
+          {...control}
+          {...{ rows, placeholder }}
+          spellcheck={false}
+          autofocus={name === (draft.to ? 'text' : 'to')}
+          value={draft[name]}
+          onInput={(event) => props.edit({ [name]: event.currentTarget.value })}
+        />
+      )}
+    </Field>
+  );
+}
+
+function Attachments(props: Props) {
+  const { files } = props.draft;
+  function attach(input: HTMLInputElement) {
+    props.edit({ files: [...files, ...(input.files ?? [])] });
+    input.value = '';
+  }
+  return (
+    <Field label="Attachments" error={errorOf(props, 'attachments')}>
+      {(control) => (
+        <div class="row">
+          <span class="button mailboxes-attach">
+            Add files…
+            <input
+              {...control}
+              type="file"
+              multiple
+              onChange={(event) => attach(event.currentTarget)}
+            />
+          </span>
+          {files.map((file, index) => (
+            <span key={index} class="command">
+              <Text>{file.name}</Text>
+              <small>{size(file.size)}</small>
+              <Button
+                kind="quiet"
+                small
+                aria-label={`Remove ${visible(file.name)}`}
+                onClick={() => props.edit({ files: files.filter((other) => other !== file) })}
+              >
+                ×
+              </Button>
+            </span>
+          ))}
+        </div>
+      )}
+    </Field>
+  );
+}
+
+export function ComposeFields(props: Props) {
+  const { draft, edit } = props;
+  const [copies, setCopies] = useState(Boolean(draft.cc || draft.bcc));
+  return (
+    <div class="mailboxes-form">
+      <Sender {...props} />
+      <Lines
+        {...props}
+        label="To"
+        name="to"
+        placeholder="O/R addresses or names of mailboxes, one a line"
+      />
+      {copies ? (
+        <>
+          <Lines {...props} label="Cc" name="cc" />
+          <Lines
+            {...props}
+            label="Bcc"
+            name="bcc"
+            placeholder="Each gets a copy of which nobody else learns"
+          />
+        </>
+      ) : (
+        <Button kind="quiet" small onClick={() => setCopies(true)}>
+          Add Cc or Bcc
+        </Button>
+      )}
+      <TextField
+        label="Subject"
+        value={draft.subject}
+        onChange={(subject) => edit({ subject })}
+        error={errorOf(props, 'subject')}
+      />
+      <Lines
+        {...props}
+        label="Text"
+        name="text"
+        hint={
+          draft.about?.forward && 'The forwarded message follows unchanged, with its attachments.'
+        }
+      />
+      <Attachments {...props} />
+      <div class="mailboxes-options">
+        <SelectField
+          label="Priority"
+          options={PRIORITIES}
+          value={draft.priority}
+          onChange={(priority) => edit({ priority })}
+        />
+        <SelectField
+          label="Report"
+          options={REPORTS}
+          value={draft.report}
+          onChange={(report) => edit({ report })}
+        />
+        <TextField
+          label="Not before (UTC)"
+          type="datetime-local"
+          max="9999-12-31T00:00"
+          value={draft.deferred}
+          onChange={(deferred) => edit({ deferred })}
+          error={errorOf(props, 'deferred-until-ms')}
+        />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// The form for a message, and the way of what it has sent.
+import { useState } from 'preact/hooks';
+import { asApiError, type ApiError } from '../../api';
+import { plural } from '../../format';
+import { param, setParams } from '../../router';
+import { Button, Dialog, ErrorNotice, Section, toast } from '../../ui';
+import { trackLink } from '../message/envelope';
+import { TimeLine } from '../track/timeline';
+import { ComposeFields, FIELDS } from './compose-fields';
+import { composing, lines, mailboxChanges, submit, type Draft } from './draft';
+
+/** By how they began. Closing the form, perhaps by a slip of the finger, loses nothing. */
+const unsent = new Map<string, Draft>();
+
+function Form({ start }: { start: Draft }) {
+  const key = JSON.stringify(start);
+  const [draft, setDraft] = useState(unsent.get(key) ?? start);
+  const [error, setError] = useState<ApiError>();
+  const close = () => (composing.value = null);
+  function edit(change: Partial<Draft>) {
+    const next = { ...draft, ...change };
+    unsent.set(key, next);
+    setDraft(next);
+  }
+  function showSent({ sent, stopped }: Console.Composed, probe: boolean) {
+    const blind = sent.filter((copy) => copy.blind).length;
+    if (stopped) {
+      const missing = lines(draft.bcc).slice(blind).join(', ');
+      throw new Error(
+        `Sent to all but ${missing}: ${stopped}. Sending it again unchanged reaches only those.`,
+      );
+    }
+    if (probe)
+      edit({}); // the message may follow, or another probe with a new key
+    else unsent.delete(key);
+    if (blind) toast(`${plural(blind, 'blind copy', 'blind copies')} sent.`);
+    mailboxChanges.value++;
+    setParams({ sent: sent[0]?.['mts-id'] });
+    close();
+  }
+  async function send(probe: boolean) {
+    setError(undefined);
+    try {
+      showSent(await submit(draft, probe), probe);
+    } catch (thrown) {
+      setError(asApiError(thrown));
+    }
+  }
+  const footer = (
+    <>
+      <Button
+        need="operate"
+        title="Asks whether it could be delivered; no recipient sees it"
+        onClick={() => send(true)}
+      >
+        Probe only
+      </Button>
+      {unsent.has(key) && (
+        <Button kind="quiet" onClick={() => unsent.delete(key) && close()}>
+          Discard draft
+        </Button>
+      )}
+    </>
+  );
+  return (
+    <Dialog
+      wide
+      title={draft.title}
+      onClose={close}
+      footer={footer}
+      submit={{ label: 'Send', need: 'operate', run: () => send(false) }}
+    >
+      <ComposeFields draft={draft} edit={edit} refusal={error?.body} />
+      {!FIELDS.includes(error?.body.where ?? '') && <ErrorNotice error={error} />}
+    </Dialog>
+  );
+}
+
+export const Compose = () => composing.value && <Form start={composing.value} />;
+
+export function Sent() {
+  const id = param('sent');
+  if (!id) return null;
+  const actions = (
+    <>
+      <small>{trackLink(id)}</small>
+      <Button small onClick={() => setParams({ sent: null })}>
+        Hide
+      </Button>
+    </>
+  );
+  return (
+    <div class="mailboxes-sent">
+      <Section title="Just sent" actions={actions}>
+        <TimeLine key={id} mtsId={id} follow />
+      </Section>
+    </div>
+  );
+}

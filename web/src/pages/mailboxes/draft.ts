@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+// What is typed into the form, how it starts, and how it is sent.
+import { signal } from '@preact/signals';
+import { ApiError, call } from '../../api';
+import { size } from '../../format';
+import { loadMailbox } from './names';
+
+/** x400-admin takes 16 MiB, the text included. */
+const FILES_MAX = 15 * 1024 * 1024;
+
+export interface Draft {
+  title: string;
+  /** The name of a mailbox. */
+  from: string;
+  /** Addresses or names of mailboxes, one a line. */
+  to: string;
+  cc: string;
+  bcc: string;
+  subject: string;
+  text: string;
+  files: File[];
+  priority: Api.Priority;
+  report: Api.ReportRequest;
+  /** As <input type=datetime-local> has it, in UTC. */
+  deferred: string;
+  about?: Pick<Console.Form, 'in-reply-to' | 'forward'>;
+}
+
+/** How the open form began. */
+export const composing = signal<Draft | null>(null);
+/** Counts up whenever this tab has changed a mailbox. */
+export const mailboxChanges = signal(0);
+
+export function writeNew(from: string, start?: Partial<Draft>): void {
+  composing.value = {
+    title: 'New message',
+    from,
+    to: '',
+    cc: '',
+    bcc: '',
+    subject: '',
+    text: '',
+    files: [],
+    priority: 'normal',
+    report: 'non-delivery',
+    deferred: '',
+    ...start,
+  };
+}
+
+export function writeTest(from: string, to = ''): void {
+  writeNew(from, {
+    title: 'Send a test message',
+    to,
+    subject: 'Test',
+    text: 'This is a test. Please ignore it.',
+    report: 'delivery',
+  });
+}
+
+const prefixed = (prefix: string, subject = '') =>
+  subject.toLowerCase().startsWith(prefix.toLowerCase()) ? subject : `${prefix} ${subject}`;
+
+const addresses = (people: readonly (Console.Person | undefined)[] = []) =>
+  people.flatMap((person) => person?.address ?? []);
+
+/** To those whom the heading names for replies (X.420 7.2.13), else to its originator. */
+export function writeReply(
+  from: string,
+  entry: Api.Entry,
+  reading: Console.Reading,
+  toAll = false,
+): void {
+  const to = [addresses(reading['reply-to']), addresses([reading.from])].find(
+    (list) => list.length,
+  ) ?? [entry.originator];
+  const served = [...to, entry['this-recipient']?.address];
+  const others = [...addresses(reading.to), ...addresses(reading.cc)].filter(
+    (address) => !served.includes(address),
+  );
+  const quoted = reading.parts
+    ?.find((part) => part.text)
+    ?.text?.trimEnd()
+    .replace(/^/gm, '> ');
+  writeNew(from, {
+    title: 'Reply',
+    to: to.join('\n'),
+    cc: toAll ? [...new Set(others)].join('\n') : '',
+    subject: prefixed('Re:', reading.subject),
+    text: quoted ? `${quoted}\n\n` : '',
+    about: { 'in-reply-to': reading.id },
+  });
+}
+
+export function writeForward(
+  from: string,
+  forward: Console.Form['forward'],
+  subject?: string,
+): void {
+  writeNew(from, { title: 'Forward', subject: prefixed('Fwd:', subject), about: { forward } });
+}
+
+export const lines = (text: string): string[] =>
+  text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter(Boolean);
+
+async function recipients(draft: Draft, field: 'to' | 'cc' | 'bcc'): Promise<string[]> {
+  const found = [];
+  for (const line of lines(draft[field]))
+    found.push(/[=@]/.test(line) ? line : ((await loadMailbox(line, field)).address ?? line));
+  return found;
+}
+
+/** An unchanged draft keeps its key, so pressing Send again after a lost answer sends nothing twice. */
+const keys = new WeakMap<Draft, string>();
+
+export async function submit(draft: Draft, probe: boolean): Promise<Console.Composed> {
+  const { files, priority } = draft;
+  if (new Blob(files).size > FILES_MAX) {
+    const message = `At most ${size(FILES_MAX)} together; x400ctl send takes more.`;
+    throw new ApiError(413, { error: 'too-large', message, where: 'attachments' }, 'POST /compose');
+  }
+  const form: Console.Form = {
+    from: (await loadMailbox(draft.from.trim(), 'from')).mailbox,
+    to: await recipients(draft, 'to'),
+    cc: await recipients(draft, 'cc'),
+    bcc: await recipients(draft, 'bcc'),
+    subject: draft.subject || undefined,
+    text: draft.text.replace(/\r?\n/g, '\r\n'),
+    attachments: files.map((file) => ({ name: file.name, length: file.size })),
+    priority,
+    report: probe ? 'delivery' : draft.report,
+    'deferred-until-ms': draft.deferred ? Date.parse(`${draft.deferred}Z`) : undefined,
+    probe,
+    ...draft.about,
+  };
+  if (!keys.has(draft)) keys.set(draft, crypto.randomUUID());
+  return call('POST /compose', {
+    raw: new Blob([JSON.stringify(form), '\n', ...files]),
+    headers: {
+      'Content-Type': 'application/octet-stream',
+      'Idempotency-Key': `${keys.get(draft)}${probe ? '-probe' : ''}`,
+    },
+  });
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+// The entries of a mailbox, newest first.
+import { useState } from 'preact/hooks';
+import { shortAddress } from '../../address';
+import { call } from '../../api';
+import { count, size, withQuery } from '../../format';
+import { useApi, useLoad } from '../../resource';
+import { param, setParams } from '../../router';
+import {
+  Button,
+  Empty,
+  ErrorNotice,
+  FilterBox,
+  Grid,
+  Loaded,
+  State,
+  Text,
+  Time,
+  useSelection,
+  type Column,
+  type Selection,
+} from '../../ui';
+import { whyNotDelivered } from '../message/envelope';
+import { mailboxChanges, writeTest } from './draft';
+import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
+import { mailboxHref } from './names';
+import { usePaging } from './paging';
+
+type Row = Api.EntrySummary;
+type Subjects = Record<Api.Id, string | null>;
+
+const CHIPS = {
+  Unread: 'read:no',
+  Messages: 'kind:message',
+  Reports: 'kind:report',
+  'Not delivered': 'outcome:not-delivered',
+};
+
+/** Each is asked for once, because asking leaves an event. */
+function useSubjects(dn: Api.Dn, rows: readonly Row[]) {
+  const [subjects, setSubjects] = useState<Subjects>({});
+  const ids = rows
+    .filter((row) => row.kind === 'message' && !(row.id in subjects))
+    .map((row) => row.id)
+    .join();
+  const { error } = useLoad(ids || null, async (signal) => {
+    const more = await call('GET /decode/subjects', {
+      query: { of: `/v1/mailboxes${dn}/heads`, ids },
+      signal,
+    });
+    setSubjects((known) => ({ ...known, ...more }));
+  });
+  return { subjects, error: error?.outage ? undefined : error };
+}
+
+const worstResult = ({ results }: Row) =>
+  results?.find((result) => !result.delivered) ?? results?.[0];
+
+function Subject({ row, subject }: { row: Row; subject?: string | null }) {
+  const result = worstResult(row);
+  if (result?.delivered) return <State tone="ok">Delivered</State>;
+  if (result)
+    return (
+      <>
+        <State tone="bad">Not delivered</State> {whyNotDelivered(result)}
+      </>
+    );
+  return (
+    <>
+      {row.priority === 'urgent' && (
+        <>
+          <State tone="warn">urgent</State>{' '}
+        </>
+      )}
+      {subject ? (
+        <Text>{subject}</Text>
+      ) : (
+        subject !== undefined && <span class="dim">({row['content-type']} message)</span>
+      )}
+    </>
+  );
+}
+
+function Sender({ row }: { row: Row }) {
+  const others = (row.results?.length ?? 0) - 1;
+  return (
+    <span class={row.read ? 'mailboxes-sender' : 'mailboxes-sender mailboxes-unread'}>
+      {!row.read && <span class="unseen">unread </span>}
+      {row.results && 'Report on '}
+      <Text>{shortAddress(row.originator ?? worstResult(row)?.address ?? '')}</Text>
+      {others > 0 && ` +${count(others)}`}
+    </span>
+  );
+}
+
+const columns = (subjects: Subjects): Column<Row>[] => [
+  { title: 'From', grow: 2, cell: (row) => <Sender row={row} /> },
+  { title: 'Subject', grow: 3, cell: (row) => <Subject row={row} subject={subjects[row.id]} /> },
+  {
+    title: 'Size',
+    width: 76,
+    numeric: true,
+    optional: true,
+    cell: ({ 'content-length': length }) => (length ? size(length) : ''),
+  },
+  {
+    title: 'Delivered',
+    width: 140,
+    numeric: true,
+    cell: (row) => <Time ms={row['delivered-ms']} />,
+  },
+];
+
+/** "All" are the rows that are shown now, never entries that arrive before the click on Delete. */
+function useTicks(view: string | undefined, rows: readonly Row[]): Selection {
+  const selection = useSelection(view);
+  return {
+    ...selection,
+    all: rows.length > 0 && rows.every((row) => selection.has(row.id)),
+    selectAll: () => selection.set(rows.map((row) => row.id)),
+  };
+}
+
+function Ticked({ dn, selection: { ids, clear } }: { dn: Api.Dn; selection: Selection }) {
+  return (
+    <div class="selection-bar row">
+      <span class="dim" role="status">
+        {count(ids.length)} selected
+      </span>
+      <div class="actions">
+        <Button need={CHANGE} onClick={() => changeEntries('read', dn, ids).then(clear)}>
+          Mark read
+        </Button>
+        <Button need={CHANGE} onClick={() => changeEntries('unread', dn, ids).then(clear)}>
+          Mark unread
+        </Button>
+        <DeleteEntries dn={dn} ids={ids} onDone={clear} />
+      </div>
+    </div>
+  );
+}
+
+export function Entries({
+  name,
+  box,
+  current,
+}: {
+  name: string;
+  box: Api.Mailbox;
+  current?: Api.Id;
+}) {
+  const [dn, q] = [box.mailbox, param('q')];
+  const fields = useApi('GET /v1/mailboxes/entries/fields');
+  const { list, pager } = usePaging(
+    q,
+    (query, signal) => call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query, signal }),
+    [mailboxChanges.value, q && box.entries],
+  );
+  const { subjects, error } = useSubjects(dn, list.data?.items ?? []);
+  const selection = useTicks(list.view, list.data?.items ?? []);
+  const empty = box.entries ? (
+    <Empty
+      title={`None of ${count(box.entries)} match`}
+      action={q && <Button onClick={() => setParams({ q: null })}>Show all</Button>}
+    >
+      The filter looks at envelopes, not at subjects or texts.
+    </Empty>
+  ) : (
+    <Empty
+      title="This mailbox is empty"
+      action={
+        <Button need="operate" onClick={() => writeTest(name, box.address)}>
+          Send a test message to it
+        </Button>
+      }
+    />
+  );
+  return (
+    <>
+      <FilterBox
+        placeholder="from:smith since:-2h"
+        fields={fields.data}
+        error={list.error}
+        chips={CHIPS}
+      />
+      <ErrorNotice error={error} />
+      <Loaded resource={list}>
+        {({ items }) => (
+          <Grid
+            main
+            label="Entries"
+            columns={columns(subjects)}
+            rows={items}
+            id={(row) => row.id}
+            href={(row) => withQuery(`${mailboxHref(name)}/${row.id}`, { q })}
+            view={list.view}
+            {...{ current, selection, empty }}
+          />
+        )}
+      </Loaded>
+      {selection.ids.length > 0 && <Ticked dn={dn} selection={selection} />}
+      {pager}
+    </>
+  );
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+// /mailboxes/NAME/ENTRY: a delivered message or report.
+import { useEffect } from 'preact/hooks';
+import { withQuery } from '../../format';
+import { useApi } from '../../resource';
+import { navigate, param, withParams } from '../../router';
+import { may } from '../../session';
+import { attempt, Button, Facts, Loaded, Tabs, Time } from '../../ui';
+import { EnvelopeFacts, hasContent, Results, Trace, trackLink } from '../message/envelope';
+import '../message/message.css';
+import { Octets, syntaxOf } from '../message/octets';
+import { Download, Reading, useReading } from '../message/reading';
+import { writeForward, writeReply } from './draft';
+import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
+import { mailboxHref } from './names';
+
+interface Place {
+  /** As in the URL. */
+  name: string;
+  dn: Api.Dn;
+  id: Api.Id;
+}
+
+const contentOf = ({ dn, id }: Place) => `/v1/mailboxes${dn}/${id}/content`;
+
+function Actions(props: Place & { entry: Api.Entry; reading?: Console.Reading }) {
+  const { name, dn, id, entry, reading } = props;
+  const list = withQuery(mailboxHref(name), { q: param('q') });
+  const leave = () => navigate(list, { replace: true });
+  const why = 'Only for interpersonal messages';
+  const reply = (label: string, toAll: boolean) => (
+    <Button
+      need="operate"
+      disabled={reading?.kind !== 'message' && why}
+      onClick={() => reading && writeReply(name, entry, reading, toAll)}
+    >
+      {label}
+    </Button>
+  );
+  return (
+    <div class="row">
+      <a class="button quiet" href={list}>
+        ‹ Entries
+      </a>
+      <div class="actions">
+        {entry.kind === 'message' && (
+          <>
+            {reply('Reply', false)}
+            {(reading?.to?.length ?? 0) + (reading?.cc?.length ?? 0) > 1 &&
+              reply('Reply to all', true)}
+            <Button
+              need="operate"
+              disabled={!reading?.parts && why}
+              onClick={() => writeForward(name, { mailbox: dn, id }, reading?.subject)}
+            >
+              Forward
+            </Button>
+          </>
+        )}
+        {hasContent(entry) && (
+          <Download source={contentOf(props)} name={`${id}-content.ber`} label="Export" />
+        )}
+        <Button need={CHANGE} onClick={() => changeEntries('unread', dn, [id]).then(leave)}>
+          Mark unread
+        </Button>
+        <DeleteEntries dn={dn} ids={[id]} onDone={leave} />
+      </div>
+    </div>
+  );
+}
+
+function Opened(props: Place & { entry: Api.Entry }) {
+  const { dn, id, entry } = props;
+  const source = contentOf(props);
+  const reading = useReading(hasContent(entry) ? source : null);
+  const reportOn = entry['subject-mts-id'];
+  useEffect(() => {
+    if (!entry.read && may(CHANGE)) void attempt(() => changeEntries('read', dn, [id]));
+  }, []);
+  const tabs = [
+    { id: '', label: reportOn ? 'Report' : 'Message' },
+    { id: 'envelope', label: 'Envelope' },
+    ...(hasContent(entry) ? [{ id: 'octets', label: 'Octets' }] : []),
+  ].map((one) => ({ ...one, href: withParams({ tab: one.id }) }));
+  const tab = tabs.find((one) => one.id === param('tab'))?.id ?? '';
+  const delivered = entry['delivered-ms'];
+  return (
+    <>
+      <Actions {...props} reading={reading.data} />
+      <Tabs label="Entry" tabs={tabs} current={tab} />
+      {!tab && reportOn && (
+        <>
+          <Results results={entry.results} />
+          <Facts
+            facts={{ 'Report on': trackLink(reportOn), Arrived: <Time ms={delivered} age /> }}
+          />
+          {hasContent(entry) && <h2>Returned message</h2>}
+        </>
+      )}
+      {!tab && (
+        <Loaded resource={reading}>
+          {(data) => (
+            <Reading
+              reading={data}
+              source={source}
+              originator={entry.originator}
+              delivered={reportOn ? undefined : delivered}
+            />
+          )}
+        </Loaded>
+      )}
+      {tab === 'envelope' && (
+        <>
+          <EnvelopeFacts envelope={entry} to={entry['this-recipient']?.address} />
+          <Trace envelope={entry} />
+        </>
+      )}
+      {tab === 'octets' && <Octets source={source} syntax={syntaxOf(entry)} />}
+    </>
+  );
+}
+
+export function Entry(place: Place) {
+  const entry = useApi('GET /v1/mailboxes{dn}/{id}', { path: { dn: place.dn, id: place.id } });
+  return <Loaded resource={entry}>{(data) => <Opened {...place} entry={data} />}</Loaded>;
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+// /mailboxes, /mailboxes/NAME and /mailboxes/NAME/ENTRY.
+import { useEffect } from 'preact/hooks';
+import { shortAddress } from '../../address';
+import { call } from '../../api';
+import { count, encodePath, nameOf, plural } from '../../format';
+import { live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi, useLoad } from '../../resource';
+import { param, setParams } from '../../router';
+import { whyNot } from '../../session';
+import {
+  Button,
+  Empty,
+  FilterBox,
+  Grid,
+  Loaded,
+  PageHead,
+  Split,
+  Text,
+  type Column,
+} from '../../ui';
+import { Compose, Sent } from './compose';
+import { mailboxChanges, writeNew, writeTest } from './draft';
+import { Entries } from './entries';
+import { Entry } from './entry';
+import './mailboxes.css';
+import { findMailboxes, loadMailbox, mailboxHref } from './names';
+import { usePaging } from './paging';
+
+const COLUMNS: Column<Api.Mailbox>[] = [
+  {
+    title: 'Name',
+    cell: (box) => (
+      <>
+        <Text>{box.name}</Text>{' '}
+        <small>
+          <Text>{box['display-name']}</Text>
+        </small>
+      </>
+    ),
+  },
+  { title: 'Address', grow: 2, cell: (box) => shortAddress(box.address) },
+  {
+    title: 'Unread',
+    width: 84,
+    numeric: true,
+    cell: (box) => box.unread > 0 && <strong>{count(box.unread)}</strong>,
+  },
+  { title: 'Entries', width: 84, numeric: true, cell: (box) => count(box.entries) },
+];
+
+function AllMailboxes() {
+  const q = param('q');
+  const fields = useApi('GET /v1/mailboxes/fields');
+  const { list, pager } = usePaging(
+    q,
+    (query, signal) => call('GET /v1/mailboxes/search', { query, signal }),
+    [mailboxChanges.value, live.revision.value],
+  );
+  const first = list.data?.items[0];
+  // The page Routes leads here with an address to try.
+  useEffect(() => {
+    if (!first || !param('to')) return;
+    writeTest(first.name, param('to'));
+    setParams({ to: null }, { replace: true });
+  }, [first]);
+  const empty = q ? (
+    <Empty
+      title="No mailbox matches"
+      action={<Button onClick={() => setParams({ q: null })}>Show all</Button>}
+    />
+  ) : (
+    <Empty
+      title="This MTA has no mailboxes"
+      action={<a href="/directory">Add one in the directory</a>}
+    >
+      A test message needs one, for its report.
+    </Empty>
+  );
+  return (
+    <>
+      <PageHead title="Mailboxes">
+        <Button
+          kind="primary"
+          need="operate"
+          disabled={!first && 'Needs a mailbox to send from'}
+          onClick={() => first && writeTest(first.name)}
+        >
+          Send test
+        </Button>
+      </PageHead>
+      <Sent />
+      <FilterBox
+        placeholder="Name or address"
+        fields={fields.data}
+        error={list.error}
+        chips={{ 'With unread': 'unread>0', 'Not empty': 'entries>0' }}
+      />
+      <Loaded resource={list}>
+        {({ items }) => (
+          <Grid
+            main
+            label="Mailboxes"
+            columns={COLUMNS}
+            rows={items}
+            id={(box) => box.mailbox}
+            href={(box) => mailboxHref(box.name)}
+            view={list.view}
+            empty={empty}
+          />
+        )}
+      </Loaded>
+      {pager}
+    </>
+  );
+}
+
+function Inside({ name, box, id }: { name: string; box: Api.Mailbox; id?: Api.Id }) {
+  const refusal = whyNot('contents');
+  if (refusal) return <Empty title="Your account may not read mail">{refusal}.</Empty>;
+  return (
+    <Split detail={id && <Entry key={id} name={name} dn={box.mailbox} id={id} />}>
+      <Entries name={name} box={box} current={id} />
+    </Split>
+  );
+}
+
+function Mailbox({ name, id }: { name: string; id?: Api.Id }) {
+  const found = useLoad(name, (signal) => findMailboxes(name, signal), {
+    on: [live.revision.value],
+  });
+  const question = found.data && found.data.length <= 1 ? (found.data[0] ?? name) : null;
+  const resource = useLoad(question, () => loadMailbox(question ?? name), {
+    every: 3000,
+    on: [mailboxChanges.value],
+  });
+  const box = resource.data;
+  return (
+    <>
+      <PageHead
+        title={box?.name ?? nameOf(name)}
+        up={{ href: '/mailboxes', label: 'Mailboxes' }}
+        note={box && `${plural(box.entries, 'entry', 'entries')}, ${count(box.unread)} unread`}
+      >
+        {box && (
+          <>
+            <a class="button quiet" href={`/directory${encodePath(box.mailbox)}`}>
+              Properties
+            </a>
+            <Button need="operate" onClick={() => writeTest(name)}>
+              Send test
+            </Button>
+            <Button kind="primary" need="operate" onClick={() => writeNew(name)}>
+              New message
+            </Button>
+          </>
+        )}
+      </PageHead>
+      <Sent />
+      {question ? (
+        <Loaded resource={resource}>{(data) => <Inside name={name} box={data} id={id} />}</Loaded>
+      ) : (
+        <Loaded resource={found}>
+          {(twins) => (
+            <Empty
+              title="Several mailboxes have this name"
+              action={twins.map((dn) => (
+                <a key={dn} href={mailboxHref(dn)}>
+                  <Text>{dn}</Text>
+                </a>
+              ))}
+            />
+          )}
+        </Loaded>
+      )}
+    </>
+  );
+}
+
+export default function Mailboxes({ path: [name, id] }: PageProps) {
+  return (
+    <>
+      {name ? <Mailbox key={name} name={name} id={id} /> : <AllMailboxes />}
+      <Compose />
+    </>
+  );
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an envelope or a report says, for items of the queue and entries of mailboxes alike.
+import { shortAddress } from '../../address';
+import { nameOf, size, withQuery } from '../../format';
+import { Copy, Empty, Facts, Grid, Notice, Section, Text, Time, type Column } from '../../ui';
+
+export const hasContent = (envelope: Api.Envelope): boolean =>
+  envelope.kind !== 'probe' && Boolean(envelope['content-length']);
+
+export const trackLink = (id: string) => (
+  <a href={withQuery('/track', { id })}>
+    <Text>{id}</Text>
+  </a>
+);
+
+export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: string }) {
+  const {
+    'mts-id': id,
+    'subject-mts-id': subject,
+    'deferred-until-ms': deferred,
+    source,
+  } = envelope;
+  const content = [size(envelope['content-length'] ?? 0), envelope['content-type']];
+  const facts = {
+    From: shortAddress(envelope.originator),
+    To: shortAddress(to || envelope.destination),
+    'MTS identifier': id && (
+      <>
+        {trackLink(id)} <Copy text={id} />
+      </>
+    ),
+    'Report on': subject && trackLink(subject),
+    Arrived: (
+      <>
+        <Time ms={envelope['arrival-ms']} age />{' '}
+        {source && (
+          <>
+            over <Text>{nameOf(source)}</Text>
+          </>
+        )}
+      </>
+    ),
+    'Deferred until': deferred && <Time ms={deferred} age />,
+    Priority: envelope.priority,
+    Content: content.filter(Boolean).join(', '),
+    'Content identifier': envelope['content-identifier'],
+    'Information types': envelope['encoded-information-types']?.join(', '),
+    Extensions: envelope.extensions?.join(', '),
+  };
+  return <Facts facts={facts} />;
+}
+
+export const whyNotDelivered = (result: Api.ReportResult): string =>
+  (result['diagnostic-text'] ?? result['reason-text'] ?? '').replaceAll('-', ' ');
+
+export function Results({ results = [] }: { results?: readonly Api.ReportResult[] }) {
+  return results.map((result) => (
+    <Notice key={result.number} tone={result.delivered ? 'ok' : 'warn'}>
+      <strong>{result.delivered ? 'Delivered' : 'Not delivered'}</strong> to{' '}
+      <Text>{shortAddress(result.address)}</Text>
+      {result.intended && (
+        <>
+          {' '}
+          in the place of <Text>{shortAddress(result.intended)}</Text>
+        </>
+      )}
+      {result['delivery-ms'] && (
+        <>
+          {' '}
+          at <Time ms={result['delivery-ms']} />
+        </>
+      )}
+      {!result.delivered && (
+        <div>
+          {whyNotDelivered(result)}{' '}
+          <small>
+            reason {result.reason}, diagnostic {result.diagnostic ?? 'none'}
+          </small>
+        </div>
+      )}
+      <div class="dim">
+        <Text>{result.supplementary}</Text>
+      </div>
+    </Notice>
+  ));
+}
+
+function place(where: Api.TraceDomain | string): string {
+  if (typeof where === 'string') return where;
+  return `C=${where.country}; A=${where.admd}${where.prmd ? `; P=${where.prmd}` : ''}`;
+}
+
+function Action({ step }: { step: Api.TraceElement }) {
+  return (
+    <>
+      {step.action}
+      {step.attempted && (
+        <>
+          {' '}
+          after trying <Text>{place(step.attempted)}</Text>
+        </>
+      )}
+      {step.redirected && ', redirected'}
+      {step['dl-operation'] && ', list expanded'}
+      {step['deferred-ms'] && (
+        <>
+          , deferred until <Time ms={step['deferred-ms']} />
+        </>
+      )}
+    </>
+  );
+}
+
+const STEP_COLUMNS: Column<Api.TraceElement>[] = [
+  { title: 'Arrived', width: 150, cell: (step) => <Time ms={step['arrival-ms']} /> },
+  {
+    title: 'At',
+    cell: (step) => [step['mta-name'], place(step.domain)].filter(Boolean).join(' in '),
+  },
+  { title: 'Action', cell: (step) => <Action step={step} /> },
+];
+
+function Steps({ title, steps }: { title: string; steps?: Api.TraceElement[] }) {
+  if (!steps?.length) return null;
+  return (
+    <Section title={title}>
+      <Grid
+        label={title}
+        columns={STEP_COLUMNS}
+        rows={steps}
+        id={(step) => String(steps.indexOf(step))}
+      />
+    </Section>
+  );
+}
+
+export function Trace({ envelope }: { envelope: Api.Envelope }) {
+  if (!envelope.trace?.length) return <Empty title="No trace can be read" />;
+  return (
+    <>
+      <Steps title="Domains passed" steps={envelope.trace} />
+      <Steps title="MTAs passed" steps={envelope['internal-trace']} />
+    </>
+  );
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+// /queue/ID: one item of the queue.
+import { shortAddress } from '../../address';
+import { count, withQuery } from '../../format';
+import { useApi } from '../../resource';
+import { param, setParams, withParams } from '../../router';
+import { Button, Empty, Loaded, PageHead, Section, Tabs } from '../../ui';
+import { queueChanges } from '../queue/jobs';
+import { OrderButtons } from '../queue/orders';
+import { TimeLine } from '../track/timeline';
+import { EnvelopeFacts, hasContent, Trace } from './envelope';
+import './message.css';
+import { Octets, syntaxOf } from './octets';
+import { Download, Reading, useReading } from './reading';
+import { Recipients } from './recipients';
+import { Summary } from './summary';
+
+interface Shown {
+  item: Api.QueueEntry;
+}
+
+function History({ item: { 'mts-id': id } }: Shown) {
+  return id ? (
+    <Section title="What happened to it">
+      <TimeLine mtsId={id} follow />
+    </Section>
+  ) : null;
+}
+
+function Overview({ item }: Shown) {
+  const others = (item.recipients?.length ?? 1) - 1;
+  return (
+    <>
+      <Summary item={item} />
+      <EnvelopeFacts
+        envelope={item}
+        to={item.to[0] && shortAddress(item.to[0]) + (others > 0 ? ` and ${count(others)} more` : '')}
+      />
+      <History item={item} />
+    </>
+  );
+}
+
+function Content({ item }: Shown) {
+  const source = `/v1/queue/${item.id}/content`;
+  const reading = useReading(hasContent(item) ? source : null);
+  if (!hasContent(item))
+    return <Empty title="It has no content">Its envelope is under Octets.</Empty>;
+  return (
+    <Loaded resource={reading}>
+      {(data) => <Reading reading={data} source={source} originator={item.originator} />}
+    </Loaded>
+  );
+}
+
+function ItemOctets({ item }: Shown) {
+  const part = param('of') === 'envelope' || !hasContent(item) ? 'envelope' : 'content';
+  const source = `/v1/queue/${item.id}/${part}`;
+  return (
+    <>
+      <div class="row">
+        <Button
+          aria-pressed={part === 'content'}
+          disabled={!hasContent(item) && 'It has none'}
+          onClick={() => setParams({ of: null })}
+        >
+          Of the content
+        </Button>
+        <Button aria-pressed={part === 'envelope'} onClick={() => setParams({ of: 'envelope' })}>
+          Of the envelope
+        </Button>
+        <div class="actions">
+          <Download source={source} name={`${item.id}-${part}.ber`} label={`Download ${part}`} />
+        </div>
+      </div>
+      <Octets key={source} source={source} syntax={part === 'envelope' ? 'apdu' : syntaxOf(item)} />
+    </>
+  );
+}
+
+const TABS = [
+  { id: '', label: 'Summary', View: Overview },
+  { id: 'recipients', label: 'Recipients', View: Recipients },
+  { id: 'trace', label: 'Trace', View: ({ item }: Shown) => <Trace envelope={item} /> },
+  { id: 'content', label: 'Content', View: Content },
+  { id: 'octets', label: 'Octets', View: ItemOctets },
+] as const;
+
+function titleOf({ kind = 'message', priority = 'normal' }: Api.Envelope = {}): string {
+  const words =
+    kind === 'quarantine'
+      ? 'malformed message'
+      : priority === 'normal'
+        ? kind
+        : `${priority} ${kind}`;
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+export function Message({ id }: { id: Api.Id }) {
+  const resource = useApi(
+    'GET /v1/queue/{id}',
+    { path: { id } },
+    { every: 3000, on: [queueChanges.value] },
+  );
+  const item = resource.data;
+  const gone = resource.error?.status === 404;
+  const tab = TABS.find((one) => one.id === param('tab')) ?? TABS[0];
+  const tabs = TABS.map((one) => ({
+    ...one,
+    href: withParams({ tab: one.id, of: null }),
+    count: one.id === 'recipients' ? (item?.recipients ?? item?.results)?.length : undefined,
+  }));
+  const list = withQuery('/queue', { q: param('q'), state: param('state'), sort: param('sort') });
+  return (
+    <>
+      <PageHead title={titleOf(item)} up={{ href: list, label: 'Queues' }}>
+        {item && !gone && <OrderButtons target={{ ids: [id] }} count={1} />}
+      </PageHead>
+      {gone ? (
+        <>
+          <Empty
+            title="It is no longer in this queue"
+            action={!item && <a href="/track">Track a message</a>}
+          >
+            It was sent, rerouted, returned or deleted.
+          </Empty>
+          {item && <History item={item} />}
+        </>
+      ) : (
+        <Loaded resource={resource}>
+          {(data) => (
+            <>
+              <Tabs label="Message" tabs={tabs} current={tab.id} />
+              <tab.View item={data} />
+            </>
+          )}
+        </Loaded>
+      )}
+    </>
+  );
+}

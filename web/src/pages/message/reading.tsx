@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+// A content as people read it.
+import { shortAddress } from '../../address';
+import { apiUrl } from '../../api';
+import { encodePath, size } from '../../format';
+import { useApi } from '../../resource';
+import { may } from '../../session';
+import { Button, Empty, Facts, Notice, State, Text, Time } from '../../ui';
+
+export const useReading = (source: string | null) =>
+  useApi('GET /decode/reading', source ? { query: { of: source } } : null);
+
+/** A link, so that the browser streams it to the disk whatever its size. */
+export function Download({ source, name, label }: { source: string; name: string; label: string }) {
+  if (!may('contents')) return <Button need="contents">{label}</Button>;
+  return (
+    <a class="button" href={apiUrl(encodePath(source))} download={name}>
+      {label}
+    </a>
+  );
+}
+
+function people(list?: readonly Console.Person[]) {
+  if (!list?.length) return null;
+  return list.map(({ name, address }, index) => (
+    <div key={index}>
+      <Text>{name}</Text>{' '}
+      <span class={name && 'dim'}>
+        <Text>{shortAddress(address)}</Text>
+      </span>
+    </div>
+  ));
+}
+
+function Part({ part, source }: { part: Console.BodyPart; source: string }) {
+  const isShown = part.text !== undefined || part.forwarded;
+  return (
+    <div class={part.forwarded ? 'stack message-forwarded' : 'stack'}>
+      {part.forwarded && <Reading reading={part.forwarded} source={source} />}
+      {part.text && (
+        <div class="message-text">
+          <Text lines>{part.text}</Text>
+        </div>
+      )}
+      <div class={isShown ? 'row message-part control' : 'row card'}>
+        <a href={apiUrl('/decode/part', { query: { of: source, path: part.path } })} download="">
+          <Text>{part.name}</Text>
+        </a>
+        <small>
+          {size(part.length)}, {part.type}
+        </small>
+        {part.problem && <State tone="warn">{part.problem}</State>}
+      </div>
+    </div>
+  );
+}
+
+interface Props {
+  reading: Console.Reading;
+  source: string;
+  /** Of the envelope. A heading may name anybody. */
+  originator?: string;
+  delivered?: Api.Instant;
+}
+
+export function Reading({ reading, source, originator, delivered }: Props) {
+  const { kind, from, fields, text } = reading;
+  const facts = {
+    Subject: reading.subject && (
+      <strong>
+        <Text>{reading.subject}</Text>
+      </strong>
+    ),
+    From: people(from && [from]),
+    'Sent by': originator !== from?.address && shortAddress(originator),
+    To: people(reading.to),
+    Cc: people(reading.cc),
+    Bcc: people(reading.bcc),
+    'Reply to': people(reading['reply-to']),
+    Delivered: delivered && <Time ms={delivered} age />,
+  };
+  return (
+    <div class="stack message-reading">
+      {reading.shortened && (
+        <Notice tone="warn">
+          Not all of it is shown: it is too long for this page, or its end is malformed. The
+          downloaded content has all of it.
+        </Notice>
+      )}
+      <Facts facts={facts} />
+      {kind === 'other' && !text && (
+        <Empty title="This cannot be shown as a message">
+          It is of another type, encrypted or malformed. Its structure is under Octets.
+        </Empty>
+      )}
+      {text && (
+        <pre class="message-text">
+          <Text lines>{text}</Text>
+        </pre>
+      )}
+      {reading.parts?.map((part) => (
+        <Part key={part.path} part={part} source={source} />
+      ))}
+      {fields && (
+        <details open={kind === 'notification'}>
+          <summary class="dim">All fields</summary>
+          <pre class="card">
+            <Text lines>{fields}</Text>
+          </pre>
+        </details>
+      )}
+    </div>
+  );
+}

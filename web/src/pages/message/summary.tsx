@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Why an item is in the queue, and what will happen to it.
+import { nameOf } from '../../format';
+import { live } from '../../live';
+import { Notice, Text, Time, type Tone } from '../../ui';
+import { connectorLink } from './recipients';
+
+function Situation({ item }: { item: Api.QueueEntry }) {
+  const { connector, state, 'waits-for': waits } = item;
+  const until = <Time ms={item['until-ms']} />;
+  const since = <Time ms={item['arrival-ms']} />;
+  if (connector === '(quarantine)')
+    return <>Is in quarantine since {since}, because it cannot be decoded</>;
+  if (state === 'held') return <>Is held until an operator releases it</>;
+  if (!connector.startsWith('/')) return <>Is deferred until {until}</>;
+  const link = connectorLink(connector);
+  if (state === 'sending') return <>Is being sent over {link}</>;
+  if (!waits.startsWith(`${nameOf(connector)} `))
+    return (
+      <>
+        Failed over {link} and is tried again at {until}
+      </>
+    );
+  return (
+    <>
+      Waits since {since} for {link}, which {waits.slice(nameOf(connector).length + 1)}
+    </>
+  );
+}
+
+const TONES: Record<Api.ItemState, Tone> = {
+  ready: 'idle',
+  sending: 'busy',
+  held: 'off',
+  deferred: 'off',
+};
+
+export function Summary({ item }: { item: Api.QueueEntry }) {
+  const connector = live.connectors.value.find((one) => one.connector === item.connector);
+  const failure =
+    item.state === 'ready' && connector?.state === 'retrying' && connector.failure?.summary;
+  const why = failure || item.reason;
+  return (
+    <Notice tone={why && item.state === 'ready' ? 'warn' : TONES[item.state]}>
+      <Situation item={item} />
+      {why && (
+        <>
+          {' '}
+          (<Text>{why}</Text>)
+        </>
+      )}
+      {item['expires-ms'] > 0 && item.state !== 'sending' && (
+        <>
+          ; {item.kind === 'report' ? 'given up' : 'returned'} at <Time ms={item['expires-ms']} />{' '}
+          if nothing changes
+        </>
+      )}
+      .
+    </Notice>
+  );
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pages Mailboxes and Message.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta, type Operator } from '../harness';
+
+const entries = (mta: Mta, user: string) =>
+  mta.api<Api.EntrySummary[]>(`GET /v1/mailboxes${mta.mailbox(user)}`);
+const firstItem = async (mta: Mta) => (await mta.api<Api.QueuePage>('GET /v1/queue')).items[0]?.id;
+const selected = (who: Operator, hasText: string) =>
+  who.page.getByRole('treeitem', { selected: true }).filter({ hasText });
+
+function marks(who: Operator, text: string) {
+  const letters = who.page.locator('.message-letters mark:not(.message-tag)');
+  return until(
+    `${text} is marked`,
+    async () => (await letters.allTextContents()).join('') === text,
+  );
+}
+
+function logs(mta: Mta, number: number, user: string) {
+  return until(`event ${number}`, async () => {
+    const events = await mta.api<Api.LoggedEvent[]>('GET /v1/events');
+    return events.some((event) => event.number === number && event.text.includes(user));
+  });
+}
+
+async function download(who: Operator, link: string | RegExp) {
+  const [file] = await Promise.all([who.page.waitForEvent('download'), who.click(link)]);
+  return { name: file.suggestedFilename(), octets: readFileSync(await file.path()) };
+}
+
+task(23, async (world) => {
+  const { paris, admin } = await world.pair();
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('g m');
+  await otto.click('Send test');
+  await otto.type(paris.user('bob'));
+  await otto.click('Send');
+  const line = otto.role('region', 'Just sent');
+  await otto.sees(line.getByText(/submitted/i));
+  await otto.seesNo(line.getByText('Report: delivered'));
+  await paris.start();
+  await otto.sees(line.getByText('Report: delivered'));
+  assert.equal((await entries(paris, 'bob')).length, 1);
+  await otto.check('mail-sent');
+});
+
+task(24, async (world) => {
+  const { london, paris, admin } = await world.pair();
+  await london.send(paris.user('bob'), 'Lunch');
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('g q');
+  await otto.click(otto.row('bob').getByText('S=ann'));
+  await otto.click('Octets');
+  await otto.click(otto.role('treeitem', /^subject/));
+  await marks(otto, 'Lunch');
+  await logs(london, 20210, 'otto');
+  await otto.check('mail-octets');
+
+  const vera = await world.signIn(admin, 'vera', otto.page.url());
+  await vera.sees(vera.role('alert').getByText(/contents/));
+  await logs(london, 20061, 'vera');
+  assert.ok(await vera.button('Download content').isDisabled());
+  await vera.open('/mailboxes/ann');
+  await vera.sees('may not read mail');
+  assert.ok(await vera.button('New message').isDisabled());
+});
+
+test('a queued message, from its summary to its last octet', async (world) => {
+  const { london, paris, admin } = await world.pair();
+  const file = `${world.directory}/plan.bin`;
+  writeFileSync(file, Buffer.alloc(3 << 20).fill('Z', (3 << 20) - 1));
+  await london.send(
+    paris.user('bob'),
+    HOSTILE,
+    '--cc',
+    london.user('bob'),
+    '--priority',
+    'urgent',
+    '--attach',
+    file,
+  );
+  const otto = await world.signIn(admin, 'otto', `/queue/${await firstItem(london)}`);
+  await otto.sees(/Waits since .* for to Paris, which cannot be opened.* if nothing changes/);
+  await otto.check('mail-summary');
+  await otto.click(/^Recipients/);
+  await otto.sees(otto.row('mailbox bob'));
+  await otto.check('mail-recipients');
+  await otto.click('Trace');
+  await otto.sees(otto.row('LONDON in C=GB'));
+  await otto.click('Content');
+  await otto.sees(HOSTILE_SHOWN);
+  await otto.click('Octets');
+  await otto.click(otto.page.locator('.message-letters').getByText('<').first());
+  await otto.sees(selected(otto, 'subject'));
+  await otto.press('End');
+  await otto.sees(otto.page.locator('.message-letters [aria-current]').getByText('Z'));
+  await otto.click('Of the envelope');
+  await otto.click(otto.role('treeitem', /^envelope/));
+  await otto.press('ArrowRight');
+  await otto.sees(selected(otto, 'message-identifier'));
+  assert.ok((await download(otto, 'Download envelope')).octets.includes('PARIS'));
+  await otto.click('Summary');
+  await otto.click('Hold');
+  await otto.sees('Is held');
+  await paris.start();
+  await otto.click('Release');
+  await otto.sees('no longer in this queue');
+});
+
+test('hostile mail is written, read, answered and forwarded', async (world) => {
+  const { london, admin } = await world.pair();
+  const otto = await world.signIn(admin, 'otto', '/mailboxes/ann');
+  await otto.sees('This mailbox is empty');
+  await otto.click('New message');
+  await otto.type('S=Smith; X=1');
+  await otto.type(`${HOSTILE}\u0007`, otto.field('Subject'));
+  await otto.type('<b>At noon?</b>\nAnn', otto.field('Text'));
+  const buffer = Buffer.from('<script>alert(1)</script>');
+  await otto
+    .field('Attachments')
+    .setInputFiles({ name: '<i>\r\n\u202efdp.html', mimeType: 'text/html', buffer });
+  await otto.click('Send');
+  await otto.focusIsOn(otto.field('To').and(otto.page.locator('[aria-invalid=true]')));
+  await otto.check('mail-form');
+  await otto.press('Escape');
+  await otto.click('New message');
+  await otto.type('bob', otto.field('To'));
+  await otto.click('Send');
+  await otto.sees('Just sent');
+
+  await otto.open('/mailboxes/bob');
+  await otto.click(otto.row(`${HOSTILE_SHOWN}?`));
+  await otto.sees('<b>At noon?</b>');
+  await otto.sees('1 entry, 0 unread');
+  assert.deepEqual(await download(otto, '<i>___fdp.html'), {
+    name: '_i____fdp.html',
+    octets: buffer,
+  });
+  assert.ok((await download(otto, 'Export')).octets.includes(buffer));
+  await otto.click('Reply');
+  await otto.click('Send');
+  await otto.click('Forward');
+  await otto.type('ann');
+  await otto.click('Send');
+  await otto.seesNo(otto.role('dialog'));
+
+  await otto.open('/mailboxes/ann');
+  await otto.sees(otto.row(`Re: ${HOSTILE_SHOWN}`));
+  await otto.click(otto.row('Fwd:'));
+  assert.deepEqual((await download(otto, /fdp.html/)).octets, buffer);
+  await otto.check('mail-entry');
+  assert.equal(await otto.page.locator('main :is(img, b, i)').count(), 0);
+  await london.stop();
+  await otto.click('Octets');
+  await otto.sees('Not available now');
+  await otto.check('mail-stopped');
+  await london.start();
+  await otto.sees(otto.role('tree'));
+});
+
+test('entries are paged and filtered, and the very one is deleted', async (world) => {
+  const { london, admin } = await world.pair();
+  await london.fill({ to: london.user('ann'), count: 100 });
+  for (const subject of ['first', 'second', 'third'])
+    await london.send(london.user('ann'), subject);
+  await london.send(london.user('nobody'), 'Lost', '--return-content');
+  const before = await entries(london, 'ann');
+  const otto = await world.signIn(admin, 'otto', '/mailboxes');
+  await otto.click(otto.row('ann'));
+  await otto.click(otto.row('second').getByRole('checkbox'));
+  await otto.check('mail-entries');
+  await otto.click('Delete…');
+  await otto.click('Delete 1 entry');
+  await otto.sees('103 entries');
+  assert.deepEqual(
+    await entries(london, 'ann'),
+    before.filter((_, index) => index !== 101),
+  );
+  await otto.click('Next');
+  await otto.sees(otto.page.locator('[aria-rowcount="4"]'));
+  await otto.click('Not delivered');
+  await otto.click(otto.row('nobody'));
+  await otto.sees(/Not delivered to .*nobody/);
+  await otto.sees('Lost');
+  await otto.check('mail-report');
+});
