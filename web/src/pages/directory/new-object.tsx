@@ -64,13 +64,13 @@ function forNewObject(attribute: Attribute): Attribute {
     : attribute;
 }
 
-function useName(id: string, owners: Api.Dn[], shape: string) {
+function useName(id: string, owners: Api.Dn[], shape: string, suggested: string) {
   const near = param('near') || param('like') || (live.status.peek()?.server ?? '');
   const [owner, setOwner] = useState(
     owners.find((dn) => isWithin(near, dn) || isWithin(dn, near)) ?? owners[0] ?? '',
   );
   const [error, setError] = useState<string>();
-  const typed = names.value[id] ?? '';
+  const typed = names.value[id] ?? suggested;
   function set(text?: string) {
     names.value = { ...names.value, [id]: text };
     setError(undefined);
@@ -118,7 +118,8 @@ interface NewFormProps extends Awaited<ReturnType<typeof prepare>> {
 
 function NewForm({ id, className, schema, owners, values }: NewFormProps) {
   const draft = draftOf(id, schema);
-  const { dn, ...name } = useName(id, owners, schema['x-name']);
+  const peer = draft.changes['remote-mta-name'];
+  const { dn, ...name } = useName(id, owners, schema['x-name'], peer ? `to ${String(peer)}` : '');
   const [reviewing, setReviewing] = useState(false);
   const defaults = useLoad(name.owner, async () => {
     const [first] = await allOf('mta-defaults', name.owner);
