@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta, type Operator } from '../harness';
 
-const revisions = async (mta: Mta) => (await mta.api<{ items: Api.Revision[] }>('GET /v1/revisions')).items;
+const revisions = async (mta: Mta) =>
+  (await mta.api<{ items: Api.Revision[] }>('GET /v1/revisions')).items;
 
 async function drop(operator: Operator, text: string): Promise<void> {
   await operator.sees(operator.page.locator('.changes-history, .empty'));
@@ -19,7 +20,14 @@ async function drop(operator: Operator, text: string): Promise<void> {
 task(20, async (world) => {
   const { london, admin } = await world.pair();
   const file = (limit: string) =>
-    ['objects:', ...['cy', 'bob'].flatMap((user) => [`  ${london.mailbox(user)}:`, `    addresses: ["${london.user(user)}"]`]), `    message-size-limit: ${limit}`].join('\n');
+    [
+      'objects:',
+      ...['cy', 'bob'].flatMap((user) => [
+        `  ${london.mailbox(user)}:`,
+        `    addresses: ["${london.user(user)}"]`,
+      ]),
+      `    message-size-limit: ${limit}`,
+    ].join('\n');
   const ada = await world.signIn(admin, 'ada', '/changes');
   await ada.check('changes-none');
   await drop(ada, file('much'));
@@ -41,7 +49,11 @@ task(20, async (world) => {
 task(21, async (world) => {
   const { london, paris, admin } = await world.pair();
   const object = `/v1/objects${london.connector(paris)}`;
-  await london.api(`PATCH ${object}?comment=slow line`, { 'window-size': 8 }, { 'X400-As': 'name=alan; role=administrator' });
+  await london.api(
+    `PATCH ${object}?comment=slow line`,
+    { 'window-size': 8 },
+    { 'X400-As': 'name=alan; role=administrator' },
+  );
   await london.api(`PATCH ${object}`, { threshold: 5 });
   const ada = await world.signIn(admin);
   await ada.press('g v');
@@ -53,7 +65,9 @@ task(21, async (world) => {
   await ada.check('changes');
   const now = (await london.api<Api.DirectoryObject>(`GET ${object}`)).object;
   assert.deepEqual([now['window-size'], now.threshold], [undefined, 5]);
-  await until('both are in the audit', async () => /applied by alan.*taken back by ada/.test(JSON.stringify(await london.api('GET /v1/events'))));
+  await until('both are in the audit', async () =>
+    /applied by alan.*taken back by ada/.test(JSON.stringify(await london.api('GET /v1/events'))),
+  );
 });
 
 test('an export applies again, but only as it was reviewed', async (world) => {

@@ -4,12 +4,20 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { HOSTILE, HOSTILE_SHOWN, task, test, until, type Mta } from '../harness';
 
-const read = async (mta: Mta, dn: Api.Dn) => (await mta.api<Api.DirectoryObject>(`GET /v1/objects${dn}`)).object;
-const delivers = (mta: Mta) => until('the message is delivered', async () => (await mta.api<Api.Status>('GET /v1/status')).delivered > 0);
+const read = async (mta: Mta, dn: Api.Dn) =>
+  (await mta.api<Api.DirectoryObject>(`GET /v1/objects${dn}`)).object;
+const delivers = (mta: Mta) =>
+  until(
+    'the message is delivered',
+    async () => (await mta.api<Api.Status>('GET /v1/status')).delivered > 0,
+  );
 
 task(5, async (world) => {
   // With so long an interval, only the change can make it try again.
-  const { london, paris, admin } = await world.pair({ 'local-mta-password': 'wrong', 'open-interval': 3600 });
+  const { london, paris, admin } = await world.pair({
+    'local-mta-password': 'wrong',
+    'open-interval': 3600,
+  });
   await paris.start();
   await london.send(paris.user('bob'));
   const ada = await world.signIn(admin);
@@ -26,7 +34,11 @@ task(5, async (world) => {
 });
 
 task(13, async (world) => {
-  const [london, paris, berne] = [await world.mta('London'), await world.mta('Paris'), await world.mta('Berne')];
+  const [london, paris, berne] = [
+    await world.mta('London'),
+    await world.mta('Paris'),
+    await world.mta('Berne'),
+  ];
   await london.connect(paris, { schedule: 'never' }).connect(berne, { schedule: 'never' }).start();
   for (const user of ['bob', 'eve', 'bob']) await london.send(paris.user(user));
   const ada = await world.signIn(await world.console(london));
@@ -39,8 +51,12 @@ task(13, async (world) => {
   await ada.check('review');
   await ada.click(ada.field(/^Route 2 messages anew/));
   await ada.click('Apply');
-  const queued = async (other: Mta) => (await london.api<Api.Connector>(`GET /v1/connectors${london.connector(other)}`)).queued;
-  await until('those two have moved', async () => (await queued(berne)) === 2 && (await queued(paris)) === 1);
+  const queued = async (other: Mta) =>
+    (await london.api<Api.Connector>(`GET /v1/connectors${london.connector(other)}`)).queued;
+  await until(
+    'those two have moved',
+    async () => (await queued(berne)) === 2 && (await queued(paris)) === 1,
+  );
 });
 
 task(19, async (world) => {
@@ -77,7 +93,7 @@ task(22, async (world) => {
   await alan.click('Review');
   await alan.click('Apply');
   world.startCounting();
-  await ada.sees(/alan.* changed to Paris while you were editing/);
+  await ada.sees(/alan.* changed this connector while you were editing/);
   await ada.check('override');
   await ada.click('Review');
   await ada.click('Keep both and apply');
@@ -157,32 +173,49 @@ test('what the widgets write, x400d reads', async (world) => {
   writeFileSync(`${world.directory}/copied.yaml`, await ada.clipboard());
   await ada.click('Copy as x400ctl');
   await until('it is copied', async () => (await ada.clipboard()).startsWith('x400ctl'));
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${await ada.clipboard()}`], { encoding: 'utf8' });
-  const byCommand = await london.ctl<Api.ChangeResult>(...words.trim().split('\n').slice(1), '--dry-run');
-  const byFile = await london.ctl<Api.ChangeResult>('apply', '--dry-run', `${world.directory}/copied.yaml`);
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${await ada.clipboard()}`], {
+    encoding: 'utf8',
+  });
+  const byCommand = await london.ctl<Api.ChangeResult>(
+    ...words.trim().split('\n').slice(1),
+    '--dry-run',
+  );
+  const byFile = await london.ctl<Api.ChangeResult>(
+    'apply',
+    '--dry-run',
+    `${world.directory}/copied.yaml`,
+  );
   await ada.click('Review');
   await ada.click('Apply');
   await ada.sees('Applied.');
   const { changes } = await london.api<Api.Revision>('GET /v1/revisions/2');
   assert.deepEqual([byCommand.changes, byFile.changes], [changes, changes]);
-  assert.deepEqual(Object.fromEntries(Object.entries(changes[0]?.attributes ?? {}).map(([name, { to }]) => [name, to])), {
-    enabled: false,
-    'remote-mta-password': null,
-    schedule: 'mon-fri 08:00-18:00, sat 00:00-01:15, sun 00:00-00:15',
-    'remote-hosts': ['192.0.2.0/24', paris.address],
-    'outgoing-t-selector': '0x583400',
-    'identify-by': ['address', 'mta-name'],
-    'open-interval': null,
-    'address-spaces': [{ space: `${paris.space}; O=Bistro`, cost: 7 }],
-    conformance: '1984',
-    'remote-gdi': { country: 'FR', admd: ' ' },
-  });
+  assert.deepEqual(
+    Object.fromEntries(
+      Object.entries(changes[0]?.attributes ?? {}).map(([name, { to }]) => [name, to]),
+    ),
+    {
+      enabled: false,
+      'remote-mta-password': null,
+      schedule: 'mon-fri 08:00-18:00, sat 00:00-01:15, sun 00:00-00:15',
+      'remote-hosts': ['192.0.2.0/24', paris.address],
+      'outgoing-t-selector': '0x583400',
+      'identify-by': ['address', 'mta-name'],
+      'open-interval': null,
+      'address-spaces': [{ space: `${paris.space}; O=Bistro`, cost: 7 }],
+      conformance: '1984',
+      'remote-gdi': { country: 'FR', admd: ' ' },
+    },
+  );
 });
 
 test('tree, table, duplicate and delete; a viewer only looks', async (world) => {
   const london = await world.mta('London');
-  for (let n = 1000; n < 1600; n++) london.seed(london.mailbox(`u${n}`), { addresses: [london.user(`u${n}`)] });
-  const admin = await world.console(await london.seed(london.mailbox(HOSTILE), { addresses: [london.user('x')] }).start());
+  for (let n = 1000; n < 1600; n++)
+    london.seed(london.mailbox(`u${n}`), { addresses: [london.user(`u${n}`)] });
+  const admin = await world.console(
+    await london.seed(london.mailbox(HOSTILE), { addresses: [london.user('x')] }).start(),
+  );
   const ada = await world.signIn(admin, 'ada', '/directory');
   await ada.sees(ada.role('treeitem', 'TCP'));
   await ada.press('/ Tab End ArrowUp ArrowLeft ArrowLeft');

@@ -12,15 +12,30 @@ void test('the grid keeps every minute of a schedule', () => {
     'sun 22:00-02:00': 'mon 00:00-02:00, sun 22:00-24:00',
     'sat-mon': 'mon, sat-sun',
   };
-  for (const [text, expected] of Object.entries(printed)) assert.equal(printWeek(parseWeek(text) ?? assert.fail(text)), expected);
-  for (const wrong of ['', 'mon,', 'may', 'mon 24:00-01:00', 'mon 08:00-24:01']) assert.equal(parseWeek(wrong), undefined);
+  for (const [text, expected] of Object.entries(printed))
+    assert.equal(printWeek(parseWeek(text) ?? assert.fail(text)), expected);
+  for (const wrong of ['', 'mon,', 'may', 'mon 24:00-01:00', 'mon 08:00-24:01'])
+    assert.equal(parseWeek(wrong), undefined);
 });
 
 void test('the address builder leaves alone what it cannot show', () => {
-  assert.equal(addressOf(partsOf('/S=Smith/PRMD=ACME/ADMD= /C=GB/') ?? {}), 'C=GB; A= ; P=ACME; S=Smith');
-  for (const other of ['C=GB; DDA:x=y', '/OU=a/OU=b/', '/S=a$/b/', 'Smith']) assert.equal(partsOf(other), undefined);
+  assert.equal(
+    addressOf(partsOf('/S=Smith/PRMD=ACME/ADMD= /C=GB/') ?? {}),
+    'C=GB; A= ; P=ACME; S=Smith',
+  );
+  for (const other of ['C=GB; DDA:x=y', '/OU=a/OU=b/', '/S=a$/b/', 'Smith'])
+    assert.equal(partsOf(other), undefined);
 });
 
 void test('numbers in a larger unit', () => {
-  assert.deepEqual([meaning(600, 's'), meaning(100, 'min'), meaning(59, 's'), meaning(0, 'KiB'), meaning(NaN, 'd')], ['= 10 min', '≈ 1.7 h', '', '', '']);
+  assert.deepEqual(
+    [
+      meaning(600, 's'),
+      meaning(100, 'min'),
+      meaning(59, 's'),
+      meaning(0, 'KiB'),
+      meaning(NaN, 'd'),
+    ],
+    ['= 10 min', '≈ 1.7 h', '', '', ''],
+  );
 });

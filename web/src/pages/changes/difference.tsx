@@ -10,7 +10,7 @@ import './changes.css';
 
 const OBJECTS_AT_ONCE = 50;
 const ITEMS_SHOWN = 20;
-const TONES = { added: 'ok', changed: 'busy', removed: 'bad' };
+const TONES = { added: 'ok', changed: 'warn', removed: 'bad' };
 
 type Which = 'from' | 'to';
 

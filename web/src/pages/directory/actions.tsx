@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What can be done with a node of the directory as a whole.
+import { useRef } from 'preact/hooks';
 import { call } from '../../api';
 import { nameOf } from '../../format';
 import { navigate } from '../../router';
@@ -9,7 +10,6 @@ import { ifMatch, Review } from '../changes/review';
 import { duplicateHref, fitsShape, newHref } from './names';
 import type { Schema } from './schema';
 import { asYaml, ownValues } from './values';
-import { useRef } from 'preact/hooks';
 
 const read = (dn: Api.Dn) => call('GET /v1/objects{dn}', { path: { dn } });
 
@@ -57,7 +57,7 @@ export function DeleteDialog({
   const seen = useRef<number>();
   return (
     <Review
-      title={`Delete ${nameOf(dn)}`}
+      title={`Delete “${nameOf(dn)}”`}
       label="Delete this object"
       danger
       command={shellCommand(['x400ctl', 'delete', dn])}

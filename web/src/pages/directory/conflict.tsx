@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Somebody else has changed the object since the draft began: then, theirs and yours.
-import { nameOf } from '../../format';
 import { useApi } from '../../resource';
 import { Notice, Text, Time } from '../../ui';
 import { HIDDEN, ownValues, same, valueText, type Value } from './values';
@@ -42,7 +41,7 @@ export function ChangedNotice({ object }: { object: Api.DirectoryObject }) {
   });
   return (
     <Notice tone="warn">
-      <Text>{data?.user ?? 'Somebody'}</Text> changed <Text>{nameOf(object.dn)}</Text> while you
+      <Text>{data?.user ?? 'Somebody'}</Text> changed this {String(object.object.class)} while you
       were editing it
       {data && (
         <>
@@ -70,7 +69,7 @@ export function Conflict({ lines, schema, choice, onChoose }: ConflictProps) {
   function shown(line: Line, which: Side | 'then') {
     const value = line[which];
     const secret = schema.properties[line.name]?.format === 'password';
-    return <Text>{value == null ? 'default' : valueText(secret ? HIDDEN : value)}</Text>;
+    return <Text>{value == null ? 'not set' : valueText(secret ? HIDDEN : value)}</Text>;
   }
   function cell(line: Line, side: Side) {
     if (!line.meets)

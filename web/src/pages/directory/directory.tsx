@@ -10,7 +10,7 @@ import { navigate, param, setParams } from '../../router';
 import { Button, Empty, Loaded, Menu, PageHead, Text, type MenuItem } from '../../ui';
 import { TestConnection } from '../connectors/test';
 import { classOf, DeleteDialog, newItems, nodeItems } from './actions';
-import { isWithin, objectHref, parentOf, sameDn } from './names';
+import { isWithin, newHref, objectHref, parentOf, sameDn } from './names';
 import { NewObject } from './new-object';
 import { Properties } from './properties';
 import { useSchema, type Schema } from './schema';
@@ -18,9 +18,10 @@ import { ObjectTable } from './table';
 import { Tree } from './tree';
 import './directory.css';
 
-/** Where an object of a class is seen at work. */
-const AT_WORK: Record<string, (dn: Api.Dn) => [label: string, href: string]> = {
+/** Where one usually goes on from an object of a class. */
+const NEXT_STEP: Record<string, (dn: Api.Dn) => [label: string, href: string]> = {
   connector: (dn) => ['Status', connectorHref(dn)],
+  site: (dn) => ['New connector', newHref('connector', dn)],
   server: () => ['Queues', '/queue'],
   mailbox: (dn) => ['Entries', `/mailboxes/${encodeURIComponent(dn)}`],
   account: (dn) => ['Password and sessions', `/accounts/${encodeURIComponent(nameOf(dn))}`],
@@ -100,7 +101,7 @@ function Content({
   }
   if (param('new')) return <NewObject className={param('new')} />;
   if (!className || param('all')) return <Container dn={dn} classes={classes} />;
-  const [label, href] = AT_WORK[className]?.(dn) ?? [];
+  const [label, href] = NEXT_STEP[className]?.(dn) ?? [];
   return (
     <>
       <PageHead title={nameOf(dn)} note={className}>

@@ -26,6 +26,15 @@ function widgetOf(attribute: Attribute): ComponentType<WidgetProps> {
   return byType[attribute.type as keyof typeof byType] ?? simple.TextWidget;
 }
 
+/** The schema speaks of site files; a form has switches and empty fields. */
+function inFormWords(description = ''): string {
+  return description
+    .replace(/^false =/, 'Off =')
+    .replace('false =', 'off =')
+    .replace('true =', 'on =')
+    .replace('absent =', 'empty =');
+}
+
 export interface Subject {
   /** Absent: it is new. */
   object?: Api.DirectoryObject;
@@ -104,8 +113,8 @@ export function AttributeField({ attribute, ...subject }: Subject & { attribute:
             </div>
           )}
           {attribute.needed && <span class="unseen">Needed. </span>}
-          {description !== label && `${description}. `}
-          {changed && <b>Takes effect: {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.</b>}
+          {description !== label && `${inFormWords(description)}. `}
+          {changed && <b>Takes effect {TAKES_EFFECT[attribute['x-reload'] ?? 'live']}.</b>}
         </div>
       </div>
       <HelpLink page="x400-site.5" entry={name} />

@@ -168,7 +168,7 @@ function NewForm({ id, className, schema, owners, values }: NewFormProps) {
       />
       {reviewing && (
         <Review
-          title={`Create ${name.text}`}
+          title={`Create “${name.text}”`}
           command={applyCommand(yaml)}
           change={(query) =>
             call('PUT /v1/objects{dn}', {

@@ -66,8 +66,7 @@ function Removed(edited: Edited) {
           </>
         }
       >
-        <Text>{nameOf(edited.object.dn)}</Text> was deleted while you were editing it. This is your
-        draft.
+        This object was deleted while you were editing it. This is your draft.
       </Notice>
       <pre class="card">
         <Text lines>{yaml}</Text>
@@ -107,7 +106,7 @@ function ReviewDraft({
   }
   return (
     <Review
-      title={`Change ${nameOf(object.dn)}`}
+      title={`Change “${nameOf(object.dn)}”`}
       label={lines.length && !meeting.length ? 'Keep both and apply' : 'Apply'}
       question={JSON.stringify([object.revision, body])}
       change={(query) =>

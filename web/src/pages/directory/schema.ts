@@ -16,8 +16,8 @@ export interface Attribute extends Api.AttributeSchema {
 
 export const TAKES_EFFECT: Record<Api.Reload, string> = {
   live: 'at once',
-  next: 'from the next association',
-  reopen: 'the stack listens anew',
+  next: 'with the next association',
+  reopen: 'at once, by listening anew',
   restart: 'after a restart',
 };
 

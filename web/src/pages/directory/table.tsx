@@ -23,6 +23,10 @@ const COLUMNS: Column<Api.DirectoryNode>[] = [
   { title: 'Address or DN', cell: (row) => row.address ?? row.dn, width: 260, grow: 4 },
 ];
 
+/** A column that is the same in every row only takes room from the addresses. */
+const telling = (rows: Api.DirectoryNode[]) =>
+  COLUMNS.filter(({ cell }) => rows.length === 1 || new Set(rows.map(cell)).size > 1);
+
 export function ObjectTable({ query, empty }: { query: Query; empty: ComponentChildren }) {
   const question = JSON.stringify(query);
   const [asked, setAsked] = useState({ question, rows: PAGE });
@@ -49,7 +53,7 @@ export function ObjectTable({ query, empty }: { query: Query; empty: ComponentCh
             <Grid
               main
               label="Objects"
-              columns={COLUMNS}
+              columns={telling(items)}
               rows={items}
               total={total}
               id={(row) => row.dn}

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Widgets for attributes with one value.
+import { useState } from 'preact/hooks';
 import { nameOf, plural } from '../../../format';
 import { live } from '../../../live';
 import { useApi } from '../../../resource';
@@ -8,7 +9,6 @@ import { Button } from '../../../ui';
 import { objectHref, parentOf } from '../names';
 import { HIDDEN, meaning } from '../values';
 import { example, typing, type WidgetProps } from './widget';
-import { useState } from 'preact/hooks';
 
 const LONG_TEXT = 1000;
 const MOST_RADIOS = 4;
