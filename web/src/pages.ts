@@ -57,5 +57,7 @@ export const PAGES: Page[] = [
 
   page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
 
+  page('cluster', 'Cluster', 'l', () => import('./pages/cluster/cluster')),
+  page('accounts', 'Accounts', 'a', () => import('./pages/accounts/accounts')),
   page('help', 'Help', 'h', () => import('./pages/help/help')),
 ];

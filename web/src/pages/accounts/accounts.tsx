@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who may sign in, who has, and what they did.
+import { useState } from 'preact/hooks';
+import { now } from '../../clock';
+import { nameOf, withQuery } from '../../format';
+import { SetPassword } from '../../frame/dialogs';
+import { live } from '../../live';
+import type { PageProps } from '../../pages';
+import { useApi } from '../../resource';
+import { param } from '../../router';
+import { may, session } from '../../session';
+import { iso } from '../../time';
+import {
+  Button,
+  Empty,
+  Grid,
+  Loaded,
+  PageHead,
+  quoteValue,
+  Section,
+  sortRows,
+  State,
+  Text,
+  Time,
+  type Column,
+} from '../../ui';
+import { Properties } from '../directory/properties';
+import { RecentEvents } from '../events/recent';
+import { NewAccount } from './new-account';
+import { Sessions } from './sessions';
+
+/** With the attributes that its object sets. */
+interface Account extends Partial<Api.Account> {
+  dn: Api.Dn;
+  name: string;
+  href: string;
+  last?: Console.Sessions['last-sign-in'][Api.Dn];
+  signedIn: boolean;
+}
+
+const actsOf = (name: string) => withQuery('/events', { q: `user=${quoteValue(name)}` });
+
+function AccountState({ enabled, expires, signedIn }: Account) {
+  if (enabled === false) return <State tone="off">disabled</State>;
+  if (expires && expires < iso(now.peek()).slice(0, 10)) return <State tone="off">expired</State>;
+  return signedIn ? <State tone="ok">signed in</State> : <State tone="idle">enabled</State>;
+}
+
+const COLUMNS: Column<Account>[] = [
+  {
+    title: 'Name',
+    sort: 'name',
+    cell: (account) => (
+      <>
+        <Text>{account.name}</Text>{' '}
+        <span class="dim">
+          <Text>{account['display-name']}</Text>
+        </span>
+      </>
+    ),
+  },
+  { title: 'State', width: 100, cell: (account) => <AccountState {...account} /> },
+  { title: 'Role', width: 116, sort: 'role', cell: ({ role }) => role ?? 'viewer' },
+  {
+    title: 'Contents',
+    width: 80,
+    cell: ({ contents }) => (contents ? 'yes' : <span class="dim">no</span>),
+  },
+  {
+    title: 'Last sign-in',
+    width: 240,
+    grow: 1,
+    sort: 'last',
+    cell: ({ last }) =>
+      last && (
+        <>
+          <Time ms={last['time-ms']} /> <span class="dim">from {last.from}</span>
+        </>
+      ),
+  },
+  { title: '', width: 56, numeric: true, cell: ({ name }) => <a href={actsOf(name)}>Acts</a> },
+];
+
+const SORT_KEYS = {
+  name: ({ name }: Account) => name,
+  role: ({ role }: Account) => role ?? 'viewer',
+  last: ({ last }: Account) => last?.['time-ms'] ?? 0,
+};
+
+function accountsOf(objects: Record<Api.Dn, object>, sessions?: Console.Sessions): Account[] {
+  return Object.entries(objects).map(([dn, attributes]) => ({
+    ...attributes,
+    dn,
+    name: nameOf(dn),
+    href: `/accounts/${encodeURIComponent(nameOf(dn))}`,
+    last: sessions?.['last-sign-in'][dn],
+    signedIn: sessions?.sessions.some(({ account }) => account === dn) ?? false,
+  }));
+}
+
+function OneAccount({ name, account, tab }: { name: string; account?: Account; tab?: string }) {
+  const [asking, setAsking] = useState(false);
+  const up = { href: '/accounts', label: 'Accounts' };
+  if (!account)
+    return (
+      <>
+        <PageHead title={name} up={up} />
+        <Empty title="There is no such account" />
+      </>
+    );
+  const own = account.dn === session.value?.account?.account;
+  return (
+    <>
+      <PageHead title={name} up={up} note={<AccountState {...account} />}>
+        <a class="button" href={actsOf(name)}>
+          Acts
+        </a>
+        <Button need={own ? 'view' : 'configure'} onClick={() => setAsking(true)}>
+          Set password
+        </Button>
+      </PageHead>
+      <Properties dn={account.dn} tab={tab} href={(id) => `${account.href}/${id}`} />
+      {asking && <SetPassword account={account.dn} onClose={() => setAsking(false)} />}
+    </>
+  );
+}
+
+export default function Accounts({ path: [name, tab] }: PageProps) {
+  const [creating, setCreating] = useState(false);
+  const list = useApi(
+    'GET /v1/objects',
+    { query: { class: 'account' } },
+    { on: [live.revision.value] },
+  );
+  const sessions = useApi('GET /sessions', {}, { every: 5000 });
+  const accounts = sortRows(
+    accountsOf(list.data?.objects ?? {}, sessions.data),
+    param('sort') || 'name',
+    SORT_KEYS,
+  );
+  if (name && list.data)
+    return <OneAccount name={name} tab={tab} account={accounts.find((one) => one.name === name)} />;
+  return (
+    <>
+      <PageHead title="Accounts">
+        <Button need="configure" onClick={() => setCreating(true)}>
+          New account
+        </Button>
+      </PageHead>
+      <Loaded resource={list}>
+        {() => (
+          <Grid
+            label="Accounts"
+            columns={COLUMNS}
+            rows={accounts}
+            id={({ dn }) => dn}
+            href={({ href }) => href}
+          />
+        )}
+      </Loaded>
+      <Section title={may('configure') ? 'Sessions' : 'Your sessions'}>
+        <Sessions resource={sessions} />
+      </Section>
+      <Section title="Audit">
+        <RecentEvents filter="user:*" limit={10} />
+      </Section>
+      {creating && <NewAccount onClose={() => setCreating(false)} />}
+    </>
+  );
+}

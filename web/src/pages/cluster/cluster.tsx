@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which node runs the MTA, when that changed, and how the other MTAs are.
+import { live } from '../../live';
+import { useApi, useLoad } from '../../resource';
+import { session } from '../../session';
+import { duration } from '../../time';
+import {
+  Empty,
+  Grid,
+  Loaded,
+  Notice,
+  PageHead,
+  Section,
+  State,
+  Text,
+  Time,
+  type Column,
+} from '../../ui';
+import './cluster.css';
+import { ActiveNode, OtherNode } from './nodes';
+import { askPeers, type Peer } from './peers';
+import { loadStarts, type Start } from './starts';
+
+const STARTS_SHOWN = 10;
+
+function PeerLink({ name, label = name }: { name: string; label?: string }) {
+  return (
+    <a href={session.value?.['peer-urls']?.[name]}>
+      <Text>{label}</Text>
+    </a>
+  );
+}
+
+const PEER_COLUMNS: Column<Peer>[] = [
+  { title: 'Name', width: 130, cell: ({ name }) => <PeerLink name={name} /> },
+  {
+    title: 'State',
+    width: 240,
+    grow: 1,
+    cell: ({ tone, headline, detail }) => (
+      <>
+        <State tone={tone}>
+          <Text>{headline}</Text>
+        </State>{' '}
+        <span class="dim">
+          · <Text>{detail}</Text>
+        </span>
+      </>
+    ),
+  },
+  { title: 'Node', width: 120, cell: ({ status }) => status?.node },
+  { title: 'Version', width: 80, cell: ({ status }) => status?.version },
+];
+
+const START_COLUMNS: Column<Start>[] = [
+  { title: 'When', width: 130, grow: 0.6, cell: ({ ms }) => <Time ms={ms} /> },
+  {
+    title: 'What',
+    width: 240,
+    grow: 1,
+    cell: ({ from, node }) =>
+      from && from !== node ? `Switched from ${from} to ${node}` : `Started on ${node}`,
+  },
+  {
+    title: 'Before',
+    width: 200,
+    grow: 1,
+    cell: ({ from, pauseMs }) =>
+      pauseMs === undefined
+        ? from && <State tone="warn">no orderly stop</State>
+        : `stopped for ${duration(pauseMs)}`,
+  },
+  { title: 'Version', width: 80, cell: ({ version }) => version },
+];
+
+/** On a node without x400d. If it has never run here, any peer may be the active node. */
+function ActiveElsewhere({ peers }: { peers: Peer[] }) {
+  const ours = live.status.value?.server;
+  return (
+    <>
+      {peers.map(
+        ({ name, status }) =>
+          status &&
+          (!ours || ours === status.server) && (
+            <Notice
+              key={name}
+              tone="idle"
+              actions={<PeerLink name={name} label="Open its Administrator" />}
+            >
+              <Text>{`${status['mta-name']} is active on ${status.node}.`}</Text>
+            </Notice>
+          ),
+      )}
+    </>
+  );
+}
+
+export default function Cluster() {
+  const names = session.value?.peers ?? [];
+  const cluster = useApi('GET /v1/cluster', {}, { every: 5000 });
+  const peers = useLoad(names.join(), (signal) => askPeers(names, signal), {
+    every: 10_000,
+    on: [live.link.value?.up],
+  });
+  const events = useLoad('starts', loadStarts, { on: [cluster.data?.store['since-ms']] });
+  const starts = events.data ?? [];
+  const others = starts.filter(
+    (start) =>
+      start.node !== cluster.data?.node && start === starts.find(({ node }) => node === start.node),
+  );
+  const noPeers = (
+    <Empty title="No other console is known">
+      Name other MTAs and nodes under <a href="/help/x400-admin.conf.5#peers">peers</a> in
+      admin.yaml to see their state here, and to track messages beyond this MTA.
+    </Empty>
+  );
+  return (
+    <>
+      <PageHead title="Cluster" />
+      {live.link.value?.up === false && <ActiveElsewhere peers={peers.data ?? []} />}
+      <Loaded resource={cluster}>
+        {(active) => (
+          <div class="cluster-nodes">
+            <ActiveNode cluster={active} />
+            {others.map((start) => (
+              <OtherNode
+                key={start.node}
+                start={start}
+                peer={peers.data?.find(({ name }) => name === start.node)}
+              />
+            ))}
+            {events.data && !others.length && (
+              <Empty
+                title="No other node has run this MTA lately"
+                action={<a href="/help/ocf_x400d_x400d.7#EXAMPLES">How to add one</a>}
+              >
+                With a shared disk and Pacemaker, a second node takes over when this one fails.
+              </Empty>
+            )}
+          </div>
+        )}
+      </Loaded>
+      <Section title="Other MTAs and nodes">
+        <Loaded resource={peers}>
+          {(rows) => (
+            <Grid
+              label="Peers"
+              columns={PEER_COLUMNS}
+              rows={rows}
+              id={({ name }) => name}
+              empty={noPeers}
+            />
+          )}
+        </Loaded>
+      </Section>
+      <Section title="Starts and switches">
+        <Loaded resource={events}>
+          {(rows) => (
+            <Grid
+              label="Starts"
+              columns={START_COLUMNS}
+              rows={rows.slice(0, STARTS_SHOWN)}
+              id={({ seq }) => String(seq)}
+              href={({ seq }) => `/events/${seq}`}
+              empty={<Empty title="None among the recent events" />}
+            />
+          )}
+        </Loaded>
+      </Section>
+    </>
+  );
+}

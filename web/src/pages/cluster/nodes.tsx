@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// A card for each node that runs this MTA or has run it.
+import type { ComponentChildren } from 'preact';
+import { stale } from '../../live';
+import { shellCommand } from '../../text';
+import { Command, Facts, State, Text, Time, type Tone } from '../../ui';
+import type { Peer } from './peers';
+import type { Start } from './starts';
+
+function Card(props: { node: string; tone: Tone; state: string; children: ComponentChildren }) {
+  return (
+    <section class="card stack" aria-label={`Node ${props.node}`}>
+      <div class="row">
+        <h2 class="grow">
+          <Text>{props.node}</Text>
+        </h2>
+        <State tone={props.tone}>{props.state}</State>
+      </div>
+      {props.children}
+    </section>
+  );
+}
+
+function Address({ address, listening, here, why }: Api.Cluster['addresses'][number]) {
+  return (
+    <div>
+      <Text>{address}</Text>{' '}
+      {listening ? (
+        <State tone={here ? 'ok' : 'warn'}>{here ? 'here' : 'not on this machine'}</State>
+      ) : (
+        <State tone="bad">
+          <Text>{why ?? 'not listening'}</Text>
+        </State>
+      )}
+    </div>
+  );
+}
+
+export function ActiveNode({
+  cluster: { node, store, version, addresses },
+}: {
+  cluster: Api.Cluster;
+}) {
+  return (
+    <Card
+      node={node}
+      tone={stale.value ? 'off' : 'ok'}
+      state={stale.value ? 'was active' : 'active'}
+    >
+      <Facts
+        facts={{
+          Since: <Time ms={store['since-ms']} age />,
+          Version: version,
+          Listens: addresses.length
+            ? addresses.map((one) => <Address key={one.address} {...one} />)
+            : 'nowhere',
+          Store: store.path,
+          Lock: store.owner,
+        }}
+      />
+    </Card>
+  );
+}
+
+/** `peer` is its console, if that is among the peers under the node's name. */
+export function OtherNode({ start, peer }: { start: Start; peer?: Peer }) {
+  const [tone, state]: [Tone, string] = !peer
+    ? ['off', 'not active']
+    : peer.status
+      ? ['ok', 'active']
+      : peer.dormant
+        ? ['off', 'standby']
+        : ['bad', 'does not answer'];
+  return (
+    <Card node={start.node} tone={tone} state={state}>
+      <Facts facts={{ 'Last start': <Time ms={start.ms} age />, 'Version then': start.version }} />
+      {!peer?.status && (
+        <div class="section control">
+          <span class="dim">To move the MTA there, if its group is mta-all:</span>
+          <Command>
+            {shellCommand(['crm', 'resource', 'move', 'mta-all', start.node, 'force'])}
+          </Command>
+          <Command>crm resource clear mta-all</Command>
+        </div>
+      )}
+    </Card>
+  );
+}
