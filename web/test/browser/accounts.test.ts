@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict';
+import { HOSTILE, HOSTILE_SHOWN, PASSWORD, shared, test } from '../harness';
+
+const site = shared((world) => world.pair());
+
+test('a new account can sign in, and replaces no other', async (world) => {
+  const { london, admin } = await site();
+  await london.api(`PATCH /v1/objects${london.account('alan')}`, {
+    'display-name': HOSTILE,
+    expires: '2020-01-01',
+  });
+  const ada = await world.signIn(admin, 'ada', '/accounts');
+  await ada.sees(ada.row(HOSTILE_SHOWN).getByText('expired'));
+  await ada.check('accounts');
+  await ada.click('New account');
+  await ada.type('vera');
+  await ada.field('Role').selectOption('operator');
+  await ada.type('first secret', ada.field('First password'));
+  await ada.press('Enter');
+  await ada.sees('An account has this name already');
+  await ada.focusIsOn(ada.field('Name'));
+  await ada.check('account-new');
+  await ada.type('nina');
+  await ada.press('Enter');
+  await ada.confirmPassword();
+  await ada.sees('nina has an account');
+
+  const nina = await (await world.visitor(admin)).open('/accounts/nina');
+  await nina.type('nina');
+  await nina.type('first secret', nina.field('Password'));
+  await nina.press('Enter');
+  await nina.sees('nina · operator');
+
+  await ada.click(ada.role('grid', 'Accounts').getByText('nina'));
+  await ada.sees(ada.link('General'));
+  await ada.check('account');
+  await ada.click('Set password');
+  await ada.type('second secret');
+  await ada.type('second secrte', ada.field('Once more'));
+  await ada.press('Enter');
+  await ada.sees('The two passwords differ');
+  await ada.type('second secret');
+  await ada.press('Enter');
+  await nina.sees('Your session has ended');
+  await nina.type('second secret');
+  await nina.press('Enter');
+  await nina.seesNo('Your session has ended');
+});
+
+test('an ended session goes on where it was', async (world) => {
+  const { london, paris, admin } = await site();
+  await london.send(paris.user('bob'));
+  const vera = await world.signIn(admin, 'vera', '/accounts');
+  assert.ok(await vera.button('New account').isDisabled());
+  assert.equal(
+    await vera.button('New account').getAttribute('title'),
+    'Needs the role administrator',
+  );
+  await vera.press('g q');
+  await vera.click(vera.role('checkbox', 'Select'));
+
+  const ada = await world.signIn(admin, 'ada', '/accounts');
+  await ada.click(ada.row('vera').getByRole('button', { name: 'End session' }));
+  await vera.sees('Your session has ended');
+  await vera.press('Escape');
+  await vera.type(PASSWORD, vera.field('Password'));
+  await vera.check('sign-in-again');
+  await vera.press('Enter');
+  await vera.seesNo('Your session has ended');
+  await london.send(paris.user('ann'));
+  await vera.sees(vera.link('Queues 2'));
+  await vera.sees('1 selected');
+});

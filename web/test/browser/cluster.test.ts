@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict';
+import { task, test } from '../harness';
+
+task(25, async (world) => {
+  const { london, paris, admin } = await world.pair();
+  await london.send(paris.user('bob'));
+  const first = await world.signIn(admin);
+  const queue = await first.newTab('/queue?q=to:bob');
+  const form = await first.newTab('/connectors/to%20Paris/general');
+  const tabs = [queue, form];
+  while (tabs.length < 9) tabs.push(await first.newTab('/cluster'));
+  const name = form.page.getByLabel('Remote MTA name').first();
+  await form.type('LUTETIA', name);
+  world.startCounting();
+
+  // The node fails with both programs; the other takes over store and addresses.
+  await Promise.all([admin.kill(), london.kill()]);
+  for (const tab of [first, ...tabs]) await tab.sees('No news since');
+  await admin.start();
+  await queue.sees('x400d does not answer since');
+  await queue.sees(queue.row('bob'));
+  await london.start('node-b');
+  for (const tab of [first, ...tabs]) await tab.sees('The cluster switched from node-a to node-b');
+
+  await first.page.close(); // it had the stream
+  await london.send(paris.user('bobby'));
+  for (const tab of tabs) await tab.sees(tab.link('Queues 2'));
+  await queue.sees(queue.row('bobby'));
+  assert.equal(await queue.role('combobox').inputValue(), 'to:bob');
+  assert.equal(await name.inputValue(), 'LUTETIA');
+});
+
+test('nodes, switches and other MTAs', async (world) => {
+  const { london, paris } = await world.pair();
+  await london.kill();
+  await london.start('node-b');
+  await london.stop();
+  await london.start('node-b');
+  const admin = await world.console(london, { peers: [await paris.start()] });
+  const vera = await world.signIn(admin, 'vera', '/cluster');
+  await vera.sees(
+    vera.role('region', 'Node node-b').getByText(`${london.address}:${london.port} here`),
+  );
+  await vera.sees(vera.row('Switched from node-a to node-b').getByText('no orderly stop'));
+  await vera.sees(vera.row('Started on node-b').getByText('stopped for'));
+  await vera.sees(vera.row('PARIS').getByText('Mail flows'));
+  await vera.click(vera.button('Copy').first());
+  await vera.sees('Copied');
+  assert.equal(await vera.clipboard(), 'crm resource move mta-all node-a force');
+  await vera.check('cluster');
+  await paris.kill();
+  await london.kill();
+  await vera.sees('was active');
+  await vera.sees(vera.row('PARIS').getByText('x400d does not run'));
+  await vera.check('cluster-down');
+});
+
+test('a standby node leads to the active one', async (world) => {
+  const [here, there] = [await world.mta('London'), await world.mta('London')];
+  const admin = await world.console(await here.start(), { peers: [await there.start('node-b')] });
+  const vera = await world.signIn(admin, 'vera', '/cluster');
+  await here.stop();
+  await vera.sees('LONDON is active on node-b');
+  const href = await vera.link('Open its Administrator').getAttribute('href');
+  assert.equal(new URL(href ?? '').hostname, there.address);
+});
