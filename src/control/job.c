@@ -221,6 +221,11 @@ static bool treat(struct job *job, struct job_item *entry)
     }
     if (job->state == JOB_UNDOING)
         return entry->held && mta_undo_hold(mta, entry->id, moved) == X4_OK;
+    if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* a later release prevails */
+        count_one(job->refused, "it was not held when the delay ended");
+        job->failed++;
+        return false;
+    }
     job->order.item = entry->id;
     error = control_order(job->c, &job->order, (struct mta_done){on_carried_out, job, job->user});
     if (error)

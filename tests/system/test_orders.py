@@ -149,6 +149,15 @@ def test_an_item_that_is_moved_ahead_goes_first_also_after_a_crash(scene, world)
     assert (first['mts-id'], first['priority']) == (last['mts-id'], 'normal')
 
 
+def test_a_delayed_deletion_spares_what_is_released_meanwhile(scene):
+    scene.fill(3)
+    saved = scene.items()[1]['id']
+    job = scene.until(scene.api.post(ORDERS, {'action': 'delete', 'filter': '', 'delay-s': 4}), 'waiting')
+    scene.api.post(f'/v1/queue/{saved}/release')
+    assert scene.until(job, 'done')['refused'] == {'it was not held when the delay ended': 1}
+    assert [item['id'] for item in scene.items()] == [saved]
+
+
 def test_wrong_orders_touch_nothing(scene):
     scene.fill(2)
     for wrong in ({}, {'filtre': 'x', 'state': 'ready'}, {'filter': None}, {'filter': 'to:'}, {'ids': [1]},
