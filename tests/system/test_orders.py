@@ -158,6 +158,13 @@ def test_a_delayed_deletion_spares_what_is_released_meanwhile(scene):
     assert [item['id'] for item in scene.items()] == [saved]
 
 
+def test_a_misspelt_dry_run_is_not_carried_out(scene):
+    scene.fill(1)
+    order = {'action': 'delete', 'filter': ''}
+    for value, status in (('True', 400), ('yes', 400), ('true', 200), ('', 200), ('false', 202), ('0', 202)):
+        assert scene.api.ask('POST', ORDERS, order, dry_run=value).status == status, value
+
+
 def test_wrong_orders_touch_nothing(scene):
     scene.fill(2)
     for wrong in ({}, {'filtre': 'x', 'state': 'ready'}, {'filter': None}, {'filter': 'to:'}, {'ids': [1]},
