@@ -162,26 +162,43 @@ static void select_on(struct job *job)
     }
 }
 
-void job_select(struct job *job, const json_t *ids)
+static void select_named(struct job *job, const json_t *ids)
 {
-    if (!ids) {
-        job->search = (struct control_search){job->c, select_item, job};
-        if (control_search_begin(&job->search, &job->order.filter, job->reply))
-            continue_in(job, 0);
-        else
-            job_drop(job);
+    const size_t count = json_array_size(ids);
+    struct job_item *named = calloc(count + 1, sizeof(*named));
+
+    if (!named) {
+        abandon(job, X4_ENOMEM, "out of memory");
         return;
     }
-    for (size_t i = 0; i < json_array_size(ids); i++) {
-        const struct mta_item *item =
-            mta_find_item(control_mta(job->c), control_read_id(json_array_get(ids, i)));
+    for (size_t i = 0; i < count; i++)
+        named[i].id = control_read_id(json_array_get(ids, i));
+    qsort(named, count, sizeof(*named), compare_items);
+    for (size_t i = 0; i < count; i++) {
+        const struct mta_item *item = mta_find_item(control_mta(job->c), named[i].id);
 
+        if (i > 0 && named[i].id == named[i - 1].id)
+            continue;
         if (item)
             select_item(job, item);
         else
             count_one(job->skipped, control_order_refusal(&job->order, X4_ENOTFOUND));
     }
+    free(named);
     end_selection(job);
+}
+
+void job_select(struct job *job, const json_t *ids)
+{
+    if (ids) {
+        select_named(job, ids);
+        return;
+    }
+    job->search = (struct control_search){job->c, select_item, job};
+    if (control_search_begin(&job->search, &job->order.filter, job->reply))
+        continue_in(job, 0);
+    else
+        job_drop(job);
 }
 
 /* ---- passes over the items ------------------------------------------------------------------- */

@@ -165,6 +165,13 @@ def test_a_misspelt_dry_run_is_not_carried_out(scene):
         assert scene.api.ask('POST', ORDERS, order, dry_run=value).status == status, value
 
 
+def test_an_item_that_is_named_twice_counts_once(scene):
+    scene.fill(2)
+    first, second = [item['id'] for item in scene.items()]
+    job = scene.order('return', ids=[first, second, first, f'0{second}'])
+    assert (job['done'], job['of'], job['refused']) == (2, 2, {})
+
+
 def test_wrong_orders_touch_nothing(scene):
     scene.fill(2)
     for wrong in ({}, {'filtre': 'x', 'state': 'ready'}, {'filter': None}, {'filter': 'to:'}, {'ids': [1]},
