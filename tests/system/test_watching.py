@@ -56,6 +56,7 @@ def test_a_stopped_connector_is_taken_and_solved(line):
     assert api.get('/v1/status')['priorities']['normal']['count'] == 1
     refused = matter(Api(line.paris), 'refused', 'refused')
     assert {'action': 'edit', 'with': 'remote-mta-password'} in refused['offers']
+    assert Api(line.paris).get('/v1/events/search', filter=refused['offers'][0]['with'])['items']
     assert 'check here' in line.london.run('ping', line.dn)[1]
 
     api.post('/v1/attention', {'id': stopped['id'], 'take': True})
@@ -86,6 +87,15 @@ def test_a_full_disk_and_a_missing_address(world):
     matter(api, 'disk', 'soon')
     mta.ctl('set', place.server, f'minimum-free-disk={free * 3 // 2}')
     matter(api, 'store', 'stopped')
+
+
+def test_dead_letters_need_a_look(line):
+    paris = line.paris.place
+    line.paris.ctl('set', paris.server, f'dead-letter-mailbox={paris.mailbox("ann")}')
+    line.paris.ctl('set', paris.connector(line.london.place), 'address-spaces=C=JP')
+    line.london.send(line.london.place.user('ann'), [paris.user('nobody')])
+    dead = matter(Api(line.paris), 'dead-letters', 'look')
+    assert (dead['object'], dead['count']) == (paris.mailbox('ann'), len(line.paris.entries('ann')))
 
 
 def test_each_refusal_of_a_draft_names_its_field_and_side(line):

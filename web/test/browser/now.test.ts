@@ -116,9 +116,10 @@ test('a stop rings until it is taken, and a comment stays text', async (world) =
   const otto = await world.signIn((await troubled()).admin, 'otto');
   const { page } = otto;
   await page.clock.install();
+  await otto.open('/now'); // timers from before could not be cleared
   await page.evaluate('window.tones = 0; OscillatorNode.prototype.stop = () => tones++; 0');
   await otto.click('Sound is off');
-  await page.clock.fastForward(6000);
+  await page.clock.fastForward(4000);
   await until('it rings again', () => page.evaluate('tones >= 4'));
   await otto.click(otto.button('Take it').first());
   await otto.click('Taken');
@@ -128,7 +129,7 @@ test('a stop rings until it is taken, and a comment stays text', async (world) =
   await otto.sees(`Taken by otto: ${HOSTILE_SHOWN}`);
   await otto.check('now');
   const before = await page.evaluate('tones');
-  await page.clock.fastForward(6000);
+  await page.clock.fastForward(4000);
   assert.equal(await page.evaluate('tones'), before);
 });
 

@@ -92,6 +92,7 @@ function PauseDialog({ dns, onClose }: { dns: Dns; onClose: () => void }) {
 export function ConnectorActions(props: {
   connectors: readonly Api.Connector[];
   counted?: boolean;
+  more?: readonly MenuItem[];
   onTest: () => void;
 }) {
   const [dialog, setDialog] = useState<'pause' | 'reroute'>();
@@ -151,7 +152,7 @@ export function ConnectorActions(props: {
         {label('Try', all)} now
       </Button>
       <Menu {...common} label={label('Pause', all)} items={pauses} />
-      <Menu {...common} label="More" items={more} />
+      <Menu {...common} label="More" items={[...more, ...(props.more ?? [])]} />
       {dialog === 'pause' && <PauseDialog dns={all} onClose={close} />}
       {dialog === 'reroute' && (
         <OrderDialog

@@ -4,7 +4,10 @@ import { useComputed } from '@preact/signals';
 import { useRef, useState } from 'preact/hooks';
 import { nameOf } from '../../format';
 import { connectorHref, live } from '../../live';
-import { Empty, PageHead, Skeleton } from '../../ui';
+import { navigate } from '../../router';
+import { Empty, PageHead, Skeleton, type MenuItem } from '../../ui';
+import { DeleteDialog } from '../directory/actions';
+import { duplicateHref } from '../directory/names';
 import { Properties } from '../directory/properties';
 import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
@@ -25,6 +28,11 @@ function resolve(name: string): Api.Dn | undefined {
 
 function Head({ dn }: { dn: Api.Dn }) {
   const [testing, setTesting] = useState(false);
+  const [deleting, setDeleting] = useState(false);
+  const more: MenuItem[] = [
+    { label: 'Duplicate', need: 'configure', run: () => navigate(duplicateHref('connector', dn)) },
+    { label: 'Delete…', need: 'configure', danger: true, run: () => setDeleting(true) },
+  ];
   const connector = live.connectorsByDn.value[dn];
   return (
     <>
@@ -33,8 +41,17 @@ function Head({ dn }: { dn: Api.Dn }) {
         up={UP}
         note={connector && <ConnectorState connector={connector} />}
       >
-        {connector && <ConnectorActions connectors={[connector]} onTest={() => setTesting(true)} />}
+        {connector && (
+          <ConnectorActions connectors={[connector]} more={more} onTest={() => setTesting(true)} />
+        )}
       </PageHead>
+      {deleting && (
+        <DeleteDialog
+          dn={dn}
+          onApplied={() => navigate(UP.href)}
+          onClose={() => setDeleting(false)}
+        />
+      )}
       {testing && <TestDialog dns={[dn]} onClose={() => setTesting(false)} />}
     </>
   );

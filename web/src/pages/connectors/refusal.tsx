@@ -5,6 +5,7 @@ import { call } from '../../api';
 import { useLoad } from '../../resource';
 import { session } from '../../session';
 import { Facts, quoteValue, Text, Time } from '../../ui';
+import { sentence } from '../events/words';
 import './connectors.css';
 
 const SIDES = { here: 'This MTA', there: 'The peer', network: 'Nobody: there was no connection' };
@@ -54,7 +55,7 @@ export function RefusalFacts({ refusal, href, onFollow, peerEvent }: RefusalProp
         'The peer logged': peerEvent && (
           <>
             <Time ms={peerEvent['time-ms']} />{' '}
-            <Text>{`event ${peerEvent.number}: ${peerEvent.text}`}</Text>
+            <Text>{`event ${peerEvent.number}: ${sentence(peerEvent)}`}</Text>
           </>
         ),
       }}

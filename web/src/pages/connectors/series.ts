@@ -20,6 +20,6 @@ export function useSeries(
         signal,
       });
     },
-    { every: Math.max(5000, spanMs / 1000) },
+    { every: Math.max(5000, spanMs / 5000) },
   );
 }

@@ -7,7 +7,7 @@ import { prefer, preferences } from '../../preferences';
 import { signedIn } from '../../session';
 import { Button } from '../../ui/button';
 
-const REPEAT_MS = 6000;
+const REPEAT_MS = 4000;
 let audio: AudioContext | undefined;
 /** Browsers keep a page silent until it has been touched. */
 const blocked = signal(false);

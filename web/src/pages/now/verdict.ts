@@ -63,7 +63,11 @@ export function verdict(
     return {
       tone,
       headline: flow(connectors),
-      detail: open[0] ? `${open[0].headline}.` : 'Nothing needs you.',
+      detail: open[0]
+        ? `${open[0].headline}.`
+        : connectors.length
+          ? 'Nothing needs you.'
+          : 'Mail reaches only the mailboxes here.',
     };
   }
   const tone = worst.level === 'stopped' ? 'bad' : 'warn';
