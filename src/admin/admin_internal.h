@@ -132,6 +132,8 @@ void admin_resume(struct admin *admin, struct MHD_Connection *connection);
 /* NULL: not given. */
 const char *request_param(const struct request *request, const char *name);
 bool request_flag(const struct request *request, const char *name);
+/* "yes" must not pass for no. False after an error reply. */
+bool request_check_flag(struct request *request, const char *name);
 /* The default when absent; false after an error reply when it is not in min..max. */
 bool request_int(struct request *request, const char *name, int64_t *value, int64_t min,
                  int64_t max);

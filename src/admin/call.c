@@ -3,16 +3,6 @@
 #include "admin/admin_internal.h"
 #include "base/error.h"
 
-/* "dry-run=yes" must not pass for no. False after an error reply. */
-static bool check_flag(struct request *request, const char *name, const char *text)
-{
-    if (!text || request_flag(request, name) || strcmp(text, "0") == 0 ||
-        strcmp(text, "false") == 0)
-        return true;
-    admin_reply_error(&request->reply, X4_EINVAL, "%s: must be true, false, 1 or 0", name);
-    return false;
-}
-
 /* False after an error reply. */
 static bool take_param(struct request *request, const struct route_param *param, json_t *params)
 {
@@ -21,7 +11,7 @@ static bool take_param(struct request *request, const struct route_param *param,
     int64_t number = 0;
     json_t *value;
 
-    if (is_flag && !check_flag(request, param->name, text))
+    if (is_flag && !request_check_flag(request, param->name))
         return false;
     if (is_flag)
         value = json_boolean(request_flag(request, param->name));

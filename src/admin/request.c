@@ -23,6 +23,17 @@ bool request_flag(const struct request *request, const char *name)
     return !value || size == 0 || strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
 }
 
+bool request_check_flag(struct request *request, const char *name)
+{
+    const char *text = request_param(request, name);
+
+    if (!text || request_flag(request, name) || strcmp(text, "0") == 0 ||
+        strcmp(text, "false") == 0)
+        return true;
+    admin_reply_error(&request->reply, X4_EINVAL, "%s: must be true, false, 1 or 0", name);
+    return false;
+}
+
 bool request_int(struct request *request, const char *name, int64_t *value, int64_t min,
                  int64_t max)
 {
@@ -119,6 +130,27 @@ bool request_admit(struct request *request, unsigned rights, const char *method,
     return false;
 }
 
+static bool has_dry_run(const struct route *route)
+{
+    for (size_t i = 0; i < ROUTE_PARAMS && route->params[i].name; i++) {
+        if (strcmp(route->params[i].name, "dry-run") == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Whoever asks for a dry run must never get the real thing. False after an error reply. */
+static bool check_dry_run(struct request *request)
+{
+    if (strcmp(request->route->method, "GET") == 0)
+        return true;
+    if (!request_flag(request, "dry-run") || has_dry_run(request->route))
+        return request_check_flag(request, "dry-run");
+    admin_reply_error(&request->reply, X4_EINVAL,
+                      "dry-run: this request has none; nothing was done");
+    return false;
+}
+
 /* Everything that can be decided by the first line and the headers. */
 static void begin_request(struct request *request, const char *method, const char *path)
 {
@@ -134,7 +166,8 @@ static void begin_request(struct request *request, const char *method, const cha
     else if (!request->route)
         admin_reply_error(reply, X4_ENOTFOUND, "there is no such path; see /v1/openapi.json");
     else if (request_admit(request, request->route->rights, method, path) &&
-             request->route->body != BODY_SUBMISSION && is_too_long(request))
+             check_dry_run(request) && request->route->body != BODY_SUBMISSION &&
+             is_too_long(request))
         refuse_long(request);
 }
 

@@ -199,3 +199,11 @@ def test_a_submission_with_a_key_is_sent_once(scene, path, more):
     assert ask('a').body == ask('a').body != ask('b').body
     assert ask('a', priority='urgent').status == 409
     assert scene.count('') == 2
+
+
+def test_a_dry_run_that_cannot_be_made_changes_nothing(scene):
+    scene.fill(1)
+    mailbox = f'/v1/objects{scene.here.mailbox("ann")}'
+    assert scene.api.ask('DELETE', '/v1/queue', filter='bob', dry_run=1).status == 400
+    assert scene.api.ask('DELETE', mailbox, dry_run='yes').status == 400
+    assert scene.count('') == 1 and scene.api.get(mailbox)

@@ -10,9 +10,9 @@ ROUTE(POST, "/v1/connectors{dn}/open", OPERATE, NONE, JSON, admin_open_connector
 ROUTE(POST, "/v1/connectors{dn}/close", OPERATE, NONE, JSON, admin_close_connector,
       "Release all associations", NO_PARAMS)
 ROUTE(POST, "/v1/connectors{dn}/enable", OPERATE, NONE, JSON, admin_enable_connector,
-      "Set enabled: true", NO_PARAMS)
+      "Set enabled: true", DRY_RUN)
 ROUTE(POST, "/v1/connectors{dn}/disable", OPERATE, NONE, JSON, admin_disable_connector,
-      "Set enabled: false", NO_PARAMS)
+      "Set enabled: false", DRY_RUN)
 CALL(POST, "/v1/connectors{dn}/pause", OPERATE, JSON, JSON, pause,
      "Send nothing, or only what is urgent, for a time", NO_PARAMS)
 CALL(POST, "/v1/connectors{dn}/resume", OPERATE, NONE, JSON, resume_connector, "End a pause",
