@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The API of a running x400d. Every answer is checked against the OpenAPI document that it serves."""
 import collections
+import contextlib
 import http.client
 import json
 import re
@@ -61,7 +62,8 @@ class Api:
         with socket.socket(socket.AF_UNIX) as connection.sock:
             connection.sock.settimeout(HANGS)
             connection.sock.connect(self.socket)
-            connection.request(method, f'{urllib.parse.quote(path)}?{query}', body, headers)
+            with contextlib.suppress(BrokenPipeError):  # a refusal does not wait for the body
+                connection.request(method, f'{urllib.parse.quote(path)}?{query}', body, headers)
             with connection.getresponse() as got:
                 kind = got.headers['Content-Type']
                 data = b'' if kind == 'text/event-stream' else got.read()
