@@ -27,6 +27,22 @@ static void print_with_semicolons(struct slice text, struct buf *out)
     arena_free(&arena);
 }
 
+/* As the Administrator's lists show it. */
+static void print_without_blank_admd(struct slice text, struct buf *out)
+{
+    const struct slice blank = SLICE_LIT("; A= ;");
+    const uint8_t *found;
+
+    print_with_semicolons(text, out);
+    found = slice_find(buf_view(out), blank);
+    if (found) {
+        const size_t at = (size_t)(found - out->p), gap = blank.len - 1;
+
+        out->len -= gap;
+        memmove(out->p + at, found + gap, out->len - at);
+    }
+}
+
 static bool fits_as(const struct filter_term *term, const char *address,
                     void (*print)(struct slice text, struct buf *out))
 {
@@ -44,5 +60,6 @@ bool control_address_fits(const struct filter_term *term, const char *address)
 {
     return address && (filter_text(term, slice_str(address)) ||
                        (strchr(address, '(') && fits_as(term, address, or_text_readable)) ||
-                       (has_semicolon(term) && fits_as(term, address, print_with_semicolons)));
+                       (has_semicolon(term) && (fits_as(term, address, print_with_semicolons) ||
+                                                fits_as(term, address, print_without_blank_admd))));
 }

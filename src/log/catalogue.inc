@@ -25,7 +25,7 @@ EVENT(ASSOCIATION_LIMIT, 57, WARNING, X400,
       "Raise max-associations if the peer and the line can handle more.")
 EVENT(DELIVERY_FAILED, 62, WARNING, X400,
       "{mts-id}: delivery from {originator} to {to} failed: {reason}/{diagnostic}: {detail}",
-      "")
+      "Track the message; if the address is right, check the mailboxes and address spaces.")
 EVENT(REPORT_UNROUTABLE, 141, WARNING, X400,
       "{mts-id}: the report on {subject-mts-id} cannot be sent to {destination}: {detail}",
       "Check the address spaces with: x400ctl route ADDRESS")
@@ -63,7 +63,8 @@ EVENT(OPEN_FAILED, 289, WARNING, X400,
       "connection to {connector} could not be opened (remote {peer}, local {local}, attempt {attempt}): {detail}",
       "Try: x400ctl ping CONNECTOR")
 EVENT(NON_DELIVERY, 290, WARNING, X400,
-      "{mts-id}: non-delivery report {report-mts-id} on {to} generated for {originator} (recipients: {recipients}): {reason}/{diagnostic}: {detail}", "")
+      "{mts-id}: non-delivery report {report-mts-id} on {to} generated for {originator} (recipients: {recipients}): {reason}/{diagnostic}: {detail}",
+      "Track the message: the events before this one give the cause.")
 EVENT(OPEN_RETRY, 301, INFO, X400,
       "next attempt to open {connector} in {seconds} s (attempt {attempt})", "")
 EVENT(QUEUE_BACKLOG, 659, WARNING, RESOURCE,
@@ -78,7 +79,8 @@ EVENT(REMOTE_OPEN_REFUSED, 1293, WARNING, X400,
       "association from {peer} to {local} refused by {layer}: {detail}",
       "The peer does not follow the protocol: capture its traffic and read it with x400dump.")
 EVENT(ASSOCIATION_ABORTED, 1294, WARNING, X400,
-      "association {association} with {connector} ({peer}) ended abnormally: {layer}: {detail}", "")
+      "association {association} with {connector} ({peer}) ended abnormally: {layer}: {detail}",
+      "Unfinished transfers are repeated. If it happens often, compare with the peer's log.")
 EVENT(STORE_FATAL, 2143, ERROR, INTERNAL,
       "fatal store error, terminating: {detail}",
       "Check the disk; restore the store if it is damaged.")
@@ -113,7 +115,8 @@ EVENT(CONFIG_REJECTED, 20001, WARNING, CONFIG,
 EVENT(CONFIG_SEEDED, 20002, INFO, CONFIG,
       "initial configuration loaded from {file}: {added} objects", "")
 EVENT(CONFIG_STRANDED, 20003, WARNING, CONFIG,
-      "connector {connector} was removed with {count} messages in its queue: rerouting them", "")
+      "connector {connector} was removed with {count} messages in its queue: rerouting them",
+      "Check that the messages have found another connector: x400ctl queue list")
 EVENT(STACK_LISTENING, 20010, INFO, CONFIG,
       "stack {stack} listens on {local}", "")
 EVENT(STACK_LISTEN_FAILED, 20011, ERROR, SYSTEM,
@@ -146,11 +149,14 @@ EVENT(ASSOCIATION_CLOSED, 20021, INFO, X400,
 EVENT(CONNECTOR_RECOVERED, 20022, INFO, X400,
       "{connector} is connected again after {attempts} failed attempts", "")
 EVENT(TRANSFER_FAILED, 20023, WARNING, X400,
-      "{mts-id}: transfer over association {association} with {connector} failed: {detail}", "")
+      "{mts-id}: transfer over association {association} with {connector} failed: {detail}",
+      "If the same message fails again and again, hold it and ask the peer's operator.")
 EVENT(TRANSFER_REFUSED, 20024, WARNING, X400,
-      "{mts-id}: transfer from {connector} temporarily refused: {detail}", "")
+      "{mts-id}: transfer from {connector} temporarily refused: {detail}",
+      "The peer will try again; remove the cause, such as a full disk.")
 EVENT(TRANSFER_TIMEOUT, 20025, WARNING, X400,
-      "{mts-id}: transfer over association {association} with {connector} took longer than {seconds} s", "")
+      "{mts-id}: transfer over association {association} with {connector} took longer than {seconds} s",
+      "If the line is really that slow, raise the transfer timeouts of the connector.")
 EVENT(CONNECTOR_STATE, 20026, INFO, ADMIN,
       "connector {connector} {action} by {user}", "")
 EVENT(TURN_WITHHELD, 20029, WARNING, X400,
@@ -172,9 +178,11 @@ EVENT(SUBMITTED, 20035, INFO, X400,
 EVENT(PROBE_ANSWERED, 20036, INFO, X400,
       "{mts-id}: probe for {to} answered: {mailbox} can receive the message", "")
 EVENT(CRITICAL_UNSUPPORTED, 20037, WARNING, X400,
-      "{mts-id}: extension {extension} is critical for {function} and not supported", "")
+      "{mts-id}: extension {extension} is critical for {function} and not supported",
+      "Ask the originator to send it without this extension.")
 EVENT(CONTENT_TOO_LONG, 20038, WARNING, X400,
-      "{mts-id}: content of {content-length} octets exceeds the limit of {limit} octets for {connector}", "")
+      "{mts-id}: content of {content-length} octets exceeds the limit of {limit} octets for {connector}",
+      "Raise message-size-limit if such messages may pass.")
 EVENT(DEAD_LETTER, 20039, WARNING, X400,
       "{mts-id}: {kind} can be neither delivered nor returned, saved in dead-letter mailbox {mailbox}: {detail}", "Examine it: x400ctl mailbox list")
 EVENT(QUEUE_HELD, 20040, INFO, ADMIN,
@@ -182,7 +190,8 @@ EVENT(QUEUE_HELD, 20040, INFO, ADMIN,
 EVENT(QUEUE_RELEASED, 20041, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}, released in queue {connector} by {user}", "")
 EVENT(QUEUE_DELETED, 20042, WARNING, ADMIN,
-      "{mts-id}: from {originator} to {to}, deleted from queue {connector} by {user} without a report", "")
+      "{mts-id}: from {originator} to {to}, deleted from queue {connector} by {user} without a report",
+      "Inform the originator, who gets no report.")
 EVENT(QUEUE_RETURNED, 20043, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}, returned to its originator from queue {connector} by {user}: {reason}/{diagnostic}", "")
 EVENT(RECEIVE_TIMEOUT, 20044, WARNING, X400,
@@ -228,7 +237,8 @@ EVENT(PING, 20062, INFO, ADMIN,
 EVENT(LESS_PROTECTED, 20064, WARNING, SECURITY,
       "{measure}: {detail}", "See SECURITY in x400d(8).")
 EVENT(SECRETS_SHOWN, 20065, WARNING, SECURITY,
-      "configuration exported with passwords by {user}", "")
+      "configuration exported with passwords by {user}",
+      "If this was not intended, change the passwords.")
 EVENT(SIGNED_IN, 20070, INFO, SECURITY,
       "{user} signed in from {from} as {role}, by {method}", "")
 EVENT(SIGN_IN_REFUSED, 20071, WARNING, SECURITY,

@@ -166,6 +166,7 @@ def test_messages_are_found_with_their_outcomes(world):
     wait_for(lambda: tracked(api, 'outcome:delivered outcome:not-delivered'), 'both reports')
     for text, found in [('', [local, mixed]), ('from:ann to:bob', [mixed]), ('-to:nobody', [local]),
                         ('to:"S=bob; O=Test; P=PARIS"', [mixed]), ('invoice', [mixed]), ('until:-1h', []),
+                        ('to:"P=PARIS; C=FR" to:"P=PARIS; A= ; C=FR"', [mixed]),
                         ('priority:normal since:-1h', [local]), ('-outcome:not-delivered', [local]),
                         (f'id="{local}"', [local]), ('overdue:yes', []), ('overdue:no', [local, mixed])]:
         assert tracked(api, text, limit=1) == found, text
