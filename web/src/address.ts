@@ -9,7 +9,15 @@ export function shortAddress(address = ''): string {
     .filter((attribute) => attribute !== 'ADMD= ')
     .map((attribute) => attribute.replace(/\$(.)/gs, '$1').replace(/^([PA])[RD]MD=/, '$1='))
     .map((attribute) =>
-      attribute.startsWith('RFC-822=') ? attribute.replace('(a)', '@') : attribute,
+      attribute.startsWith('DD.RFC-822=') ? attribute.replace('(a)', '@') : attribute,
     )
     .join('; ');
+}
+
+/** "Ann Smith", for a sentence or where several share a cell. */
+export function personOf(address: string): string {
+  const short = shortAddress(address);
+  const value = (label: string) => new RegExp(`(?:^|; )${label}=([^;]*)`).exec(short)?.[1];
+  const name = [value('G'), value('S')].filter(Boolean).join(' ');
+  return name || (value('CN') ?? value('DD.RFC-822') ?? short);
 }

@@ -82,6 +82,7 @@ function Remedies({ event }: { event: Api.Event }) {
   const [owner = '', ...attributes] = SETTINGS[event.number]?.split(' ') ?? [];
   const dn = String((owner === 'server' ? live.status.value?.server : event.fields[owner]) ?? '');
   const connector = String(event.fields.connector ?? '');
+  const to = event.fields.to ?? event.fields.destination;
   const message = fieldHref('mts-id', String(event.fields['mts-id']));
   return (
     <div class="row events-links">
@@ -91,6 +92,7 @@ function Remedies({ event }: { event: Api.Event }) {
             Open {name}
           </a>
         ))}
+      {to && isGrave(event) && <a href={fieldHref('to', String(to))}>Check the route</a>}
       {message && <a href={message}>Track the message</a>}
       {isDn(connector) && (
         <>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef, useState } from 'preact/hooks';
+import { timeText } from '../../clock';
 import { count, nameOf, plural, withQuery } from '../../format';
 import { useKeys } from '../../keys';
 import { paused } from '../../live';
@@ -60,12 +61,15 @@ function What({ last }: Row) {
           </span>{' '}
         </>
       )}
-      <Text>{sentence(last)}</Text>
+      <span title={last.text}>
+        <Text>{sentence(last)}</Text>
+      </span>
     </span>
   );
 }
 
-function columns(grouped: boolean, acknowledge: (seen: Seen) => void): Column<Row>[] {
+function columns({ grouped, items }: Rows, acknowledge: (seen: Seen) => void): Column<Row>[] {
+  const withDate = timeText(items.at(-1)?.last['time-ms'] ?? 0).includes(' ');
   const times: Column<Row> = {
     title: 'Count',
     width: 66,
@@ -83,7 +87,7 @@ function columns(grouped: boolean, acknowledge: (seen: Seen) => void): Column<Ro
   return [
     {
       title: grouped ? 'Last' : 'Time',
-      width: 132,
+      width: withDate ? 142 : 88,
       cell: ({ last }) => <Time ms={last['time-ms']} />,
     },
     { title: 'Severity', width: 86, cell: ({ last }) => <Severity of={last} /> },
@@ -155,7 +159,7 @@ function List(props: { list: ReturnType<typeof useEvents>; fresh: Rows; seq?: st
       <Grid
         main
         label="Events"
-        columns={columns(grouped, setSeen)}
+        columns={columns(rows, setSeen)}
         rows={rows.items}
         {...{ id, view, selection, empty }}
         href={({ last }) => `/events/${last.seq}${url.value.search}`}

@@ -36,7 +36,8 @@ export const minuteText = (ms: number) => iso(ms).slice(0, 16);
 /** Each matter with how long it lasted. The events are given newest first. */
 function stops(events: readonly Api.Event[], fromMs: number): Line[] {
   const lines: Line[] = [];
-  const open = new Map<unknown, Line>();
+  // Several matters can have the same headline.
+  const open = new Map<unknown, Line[]>();
   for (const event of [...events].reverse()) {
     const { matter, level, detail, seconds } = event.fields;
     const ms = event['time-ms'];
@@ -48,20 +49,21 @@ function stops(events: readonly Api.Event[], fromMs: number): Line[] {
         text: `${matter}: ${detail}`,
         note: 'not solved',
       };
-      open.set(matter, line);
+      open.set(matter, [...(open.get(matter) ?? []), line]);
       lines.push(line);
     } else if (event.name === 'ATTENTION_SOLVED') {
       const lasted = Number(seconds) * 1000;
-      const line = open.get(matter) ?? {
+      const begun = open.get(matter)?.shift();
+      const line = begun ?? {
         ms: ms - lasted,
         label: 'earlier',
         text: String(matter),
         note: '',
       };
       line.note = `solved in ${duration(lasted)}`;
-      if (!open.delete(matter)) lines.push(line);
+      if (!begun) lines.push(line);
     } else {
-      open.forEach((line) => (line.note = 'until the restart'));
+      for (const line of [...open.values()].flat()) line.note = 'until the restart';
       open.clear();
       lines.push({ ms, label: 'x400d', text: sentence(event), note: '' });
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How an event is worded and linked.
-import { shortAddress } from '../../address';
+import { personOf } from '../../address';
 import { nameOf, withQuery } from '../../format';
 import { quoteValue, State, Text, type Tone } from '../../ui';
 import { localId } from '../track/words';
@@ -31,9 +31,10 @@ export function sentence({ text, fields }: Api.Event): string {
   let short = text.startsWith(subject) ? text.slice(subject.length) : text;
   for (const [name, value] of Object.entries(fields)) {
     if (typeof value !== 'string') continue;
-    if (name.endsWith('mts-id')) short = short.replace(value, () => localId(value));
+    if (name === 'report-mts-id') short = short.replace(` ${value}`, '');
+    else if (name.endsWith('mts-id')) short = short.replace(value, () => localId(value));
     else if (name === 'to' || name === 'originator')
-      short = short.replace(value, () => value.replace(/^\/.*\//, shortAddress));
+      short = short.replace(value, () => value.replace(/^\/.*\//, personOf));
     else if (isDn(value) && name !== 'objects')
       short = short.replace(value, () => `“${nameOf(value)}”`);
   }

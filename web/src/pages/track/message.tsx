@@ -51,14 +51,14 @@ function Why({ result }: { result: Result }) {
   const ordered = outcome === 'returned';
   const who = report
     ? 'Another MTA reported this.'
-    : `${mta} gave up${peer ? ', so it is mended there' : ''}.`;
+    : `It was refused ${peer ? `at ${mta}: ask the operator there` : 'here'}.`;
   return (
     <div class="track-why">
       <strong>
         <Text>{text}</Text>
       </strong>
       <p>
-        <Text>{ordered ? `${detail} returned it at ${mta}.` : `${who} ${advice}`}</Text>
+        <Text>{ordered ? `${detail} returned it at ${mta}.` : `${advice} ${who}`}</Text>
       </p>
       <small>
         <Text>{[reason, diagnostic, why].filter(Boolean).join(' · ')}</Text>
@@ -136,7 +136,7 @@ function PeerEvents({ peer, filter, steps }: { peer: string; filter: string; ste
   return (
     <Section title={`Events at ${peer}`}>
       {items.map((event) => (
-        <p key={event.seq}>
+        <p key={event.seq} class="track-event">
           <span class="dim">{event.number}</span> <Text>{sentence(event)}</Text>
         </p>
       ))}

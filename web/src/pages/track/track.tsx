@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useRef } from 'preact/hooks';
-import { shortAddress } from '../../address';
+import { personOf } from '../../address';
 import { call, type Answer } from '../../api';
 import { count, plural, size } from '../../format';
 import { useApi, useLoad } from '../../resource';
 import { param, withParams } from '../../router';
 import { session } from '../../session';
+import { visible } from '../../text';
 import { iso } from '../../time';
 import {
   Button,
@@ -51,11 +52,11 @@ function recipients(message: Message) {
       {message.recipients.slice(0, NAMES_MOST).map((recipient) => {
         const [tone, word] = outcomeOf(recipient);
         return (
-          <span key={recipient.address} class="track-name">
+          <span key={recipient.address} class="track-name" title={visible(recipient.address)}>
             <span role="img" aria-label={word} title={word}>
               <Shape tone={tone} />
             </span>{' '}
-            <Text>{shortAddress(recipient.address)}</Text>
+            <Text>{personOf(recipient.address)}</Text>
           </span>
         );
       })}
@@ -75,8 +76,8 @@ function worstOutcome(message: Message) {
 }
 
 const COLUMNS: Column<Message>[] = [
-  { title: 'Arrived', width: 132, cell: (m) => <Time ms={m['time-ms']} /> },
-  { title: 'From', width: 100, grow: 1, cell: (m) => shortAddress(m.originator ?? '') },
+  { title: 'Arrived', width: 142, cell: (m) => <Time ms={m['time-ms']} /> },
+  { title: 'From', width: 100, grow: 1, cell: (m) => personOf(m.originator ?? '') },
   { title: 'To', width: 160, grow: 2, cell: recipients },
   { title: 'Outcome', width: 144, cell: worstOutcome },
   {

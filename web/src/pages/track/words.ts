@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tracking in words.
-import { shortAddress } from '../../address';
+import { personOf } from '../../address';
 import { count, nameOf, size } from '../../format';
 import type { Tone } from '../../ui';
 
@@ -101,7 +101,7 @@ export function causeOf({ reason, diagnostic }: { reason?: string; diagnostic?: 
 }
 
 function people({ address, recipients = [] }: Api.TrackDetail): string {
-  const names = (address ? [address] : recipients).slice(0, 3).map(shortAddress).join(', ');
+  const names = (address ? [address] : recipients).slice(0, 3).map(personOf).join(', ');
   return recipients.length > 3 ? `${names} and ${count(recipients.length - 3)} more` : names;
 }
 

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import {
+  HOSTILE,
+  HOSTILE_SHOWN,
+  shared,
+  task,
+  test,
+  until,
+  type Mta,
+  type Operator,
+  type World,
+} from '../harness';
+
+const NOWHERE = '/S=Meier/O=Bank/ADMD= /C=DE/';
+
+const tracked = async (mta: Mta, filter: string) =>
+  (await mta.api<{ items: unknown[] }>(`GET /v1/track/search?filter=${filter}`)).items.length;
+
+async function makeTrackingOneDayOlder(mta: Mta): Promise<void> {
+  const script =
+    'import sqlite3, sys; db = sqlite3.connect(sys.argv[1]); db.execute(sys.argv[2]); db.commit()';
+  await mta.stop();
+  execFileSync('python3', [
+    '-c',
+    script,
+    `${mta.directory}/store/store.db`,
+    'UPDATE track SET time_ms = time_ms - 86400000',
+  ]);
+  await mta.start();
+}
+
+/** Yesterday Ann wrote to Bob, and to Carl, whom Paris does not know. Today there is other mail. */
+const offices = shared(async (world) => {
+  const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
+  await Promise.all([london.connect(paris).start(), paris.connect(london).start()]);
+  const more = ['--to', paris.user('carl'), '--report', 'delivery', '--content-id', '=Invoice 7'];
+  const mtsId = await london.send(paris.user('bob'), 'Invoice', ...more);
+  await until('the reports', () => tracked(london, 'outcome:delivered outcome:not-delivered'));
+  for (const mta of [london, paris]) await makeTrackingOneDayOlder(mta);
+  await london.send(paris.user('bob'));
+  await london.send(london.user('bob'));
+  return { london, paris, mtsId, admin: await world.console(london, { peers: [paris] }) };
+});
+
+async function findYesterdays(world: World): Promise<Operator> {
+  const otto = await world.signIn((await offices()).admin, 'otto');
+  await otto.press('g t');
+  await otto.click(otto.field('Filter'));
+  await otto.type('from:ann to:bob since:-2d until:-12h');
+  await otto.sees(/^1 message$/);
+  return otto;
+}
+
+async function exported(operator: Operator): Promise<string> {
+  const [file] = await Promise.all([
+    operator.page.waitForEvent('download'),
+    operator.click('Export CSV'),
+  ]);
+  return readFileSync(await file.path(), 'utf8');
+}
+
+task(14, async (world) => {
+  const otto = await findYesterdays(world);
+  await otto.sees(otto.role('gridcell', /^delivered bob ?not delivered carl$/));
+  await otto.check('track');
+});
+
+task(15, async (world) => {
+  const otto = await findYesterdays(world);
+  world.startCounting();
+  await otto.click(otto.row('carl'));
+  await otto.sees(otto.role('row', /at LONDON Submitted/));
+  await otto.sees(otto.role('row', /at PARIS Delivered to mailbox “bob”/));
+  await otto.sees(otto.role('row', /at LONDON Report put into mailbox “ann”/));
+});
+
+task(16, async (world) => {
+  const otto = await findYesterdays(world);
+  world.startCounting();
+  await otto.click(otto.row('carl'));
+  await otto.sees(/^The address is unknown$/);
+  await otto.sees('It was refused at PARIS');
+  await otto.sees(otto.role('region', 'Events at PARIS').getByText('non-delivery report'));
+  assert.match((await otto.link(/Check the route/).getAttribute('href')) ?? '', /route\?to=.*carl/);
+  await otto.check('track-message');
+});
+
+task(17, async (world) => {
+  const { london, admin } = await offices();
+  await london.fill({ to: NOWHERE, count: 144 });
+  const [vera, otto] = [await world.signIn(admin, 'vera'), await world.signIn(admin, 'otto')];
+  const alert = (who: Operator) =>
+    who.page
+      .locator('tr, li')
+      .filter({ hasText: 'no route from' })
+      .filter({ hasText: /144 (times|events)|× ?144|144 ?×/ });
+  await vera.sees(alert(vera));
+  await otto.click(alert(otto).getByRole('button', { name: 'Acknowledge' }));
+  await otto.sees('Acknowledge 144 events');
+  await otto.type('The bank has been told');
+  await otto.press('Enter');
+  await vera.seesNo(alert(vera).getByRole('button', { name: 'Acknowledge' }));
+  const [group] = await london.ctl<Api.EventGroup[]>(
+    'events',
+    '--groups',
+    '--filter',
+    'number:142 acked:yes',
+  );
+  assert.deepEqual(
+    [group?.count, group?.last.acknowledged?.user, group?.last.acknowledged?.comment],
+    [144, 'otto', 'The bank has been told'],
+  );
+});
+
+task(18, async (world) => {
+  const { london, admin } = await offices();
+  const stranger = await (await world.mta('Rome')).connect(london).start();
+  await assert.rejects(stranger.ctl('ping', 'to London'));
+  const otto = await world.signIn(admin, 'otto');
+  await otto.press('Control+k');
+  await otto.type('9301');
+  await otto.press('Enter');
+  await otto.sees("Add the peer's address to remote-hosts");
+  await otto.sees(otto.role('region', 'Latest cases').getByText(stranger.address));
+  await otto.check('events-number');
+});
+
+test('tracking is exported and copied, and shown while a peer is down', async (world) => {
+  const { admin, paris, mtsId } = await offices();
+  const vera = await world.signIn(admin, 'vera', '/track?q=overdue:yes');
+  await vera.sees('No report is overdue');
+  await vera.type(mtsId, vera.field('Filter'));
+  await vera.sees(vera.row('carl'));
+  assert.match(await exported(vera), /"'=Invoice 7".*S=carl.*"not-delivered"/);
+  await paris.stop();
+  await vera.click(vera.row('carl'));
+  await vera.sees('PARIS could not be asked');
+  await vera.click('Copy for their hotline');
+  await vera.sees('Copied');
+  assert.ok(
+    (await vera.clipboard()).includes(`${paris.user('carl')}, not delivered, unable-to-transfer`),
+  );
+});
+
+test('the log book follows, pauses, and acknowledges only what was seen', async (world) => {
+  const { london, admin } = await world.pair();
+  const otto = await world.signIn(admin, 'otto', '/events?q=number:142');
+  await otto.sees('No event matches');
+  await otto.check('events-none');
+  await london.send(NOWHERE);
+  await otto.sees('1 warning,');
+  await otto.click('Pause');
+  await london.send(NOWHERE);
+  await otto.sees('1 new');
+  await otto.sees('1 warning,');
+  await otto.click('Follow again');
+  await otto.click('Acknowledge');
+  await london.send(NOWHERE);
+  await otto.sees('3 warnings,');
+  await otto.type(HOSTILE);
+  await otto.check('events-acknowledge');
+  await otto.press('Enter');
+  await otto.sees('Acknowledged 2 events');
+  await otto.press('f');
+  await otto.sees(otto.row('by otto').nth(1));
+  assert.equal(await otto.button('Acknowledge').count(), 1);
+  assert.ok((await exported(otto)).includes(`"'${HOSTILE_SHOWN}"`));
+  await otto.click(otto.row('by otto').first());
+  await otto.sees(HOSTILE_SHOWN);
+  await otto.click(otto.role('region', 'Similar events').getByRole('link').first());
+  await otto.click('Take it');
+  await otto.sees('Taken by otto');
+  await otto.check('events-one');
+
+  const vera = await world.signIn(admin, 'vera', '/events');
+  await vera.sees('otto has it');
+  assert.ok(await vera.button('Acknowledge').first().isDisabled());
+  await vera.check('events');
+  await london.stop();
+  await vera.click('Catalogue');
+  await vera.sees('Not available now');
+  await vera.check('events-down');
+  await london.start();
+  await vera.sees(vera.row('credentials of MTA'));
+});
+
+test('the report of a busy shift prints on one page', async (world) => {
+  const { london, paris, admin } = await world.pair();
+  await london.send(paris.user('bob'));
+  const latest = async (filter: string) =>
+    (await london.ctl<Api.Event[]>('events', '--filter', filter)).at(-1);
+  const { seq } = await until('a failed call', () => latest('number:289'));
+  for (let n = 1; n <= 40; n++) {
+    await london.api('POST /v1/events/ack', {
+      events: [seq],
+      comment: `call ${n}: ${HOSTILE.repeat(3)}`,
+    });
+    await london.api(`PATCH /v1/objects${london.server}`, { 'queue-alarm': 100 + n });
+  }
+  await until('the stop is in the log book', () => latest('number:20190'));
+  await until('the last comment too', () => latest('"call 40"'));
+  const vera = await world.signIn(admin, 'vera', '/events/report');
+  await vera.sees(vera.row(/stopped.*Paris.*not solved/));
+  await vera.sees(`call 40: ${HOSTILE_SHOWN}`);
+  await vera.sees('more in the log book');
+  await vera.check('events-report');
+  assert.match(await exported(vera), /"Submitted",1,.*"call 1: /s);
+  for (const format of ['A4', 'Letter']) {
+    const path = process.env.SHOTS && `${process.env.SHOTS}/events-report.pdf`;
+    const pdf = await vera.page.pdf({
+      format,
+      path,
+      margin: { top: '1cm', bottom: '1cm', left: '1cm', right: '1cm' },
+    });
+    assert.equal(pdf.toString('latin1').match(/\/Type \/Page\b/g)?.length, 1, format);
+  }
+});
