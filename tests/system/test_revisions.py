@@ -18,8 +18,10 @@ class London:
     """An MTA whose connectors never call, so that mail stays queued."""
 
     def __init__(self, world):
-        self.place, self.paris, self.berne = Place('london'), Place('paris', password='first-word'), Place('berne')
-        self.mta = world.mta(self.place, site(self.place, [self.paris, self.berne], schedule='never')).start()
+        self.place, self.berne = Place('london'), Place('berne')
+        self.paris = Place('paris', password='first-word')
+        self.mta = world.mta(self.place, site(self.place, [self.paris, self.berne], schedule='never'))
+        self.mta.start()
         self.api = Api(self.mta)
         self.to_paris, self.to_berne = self.place.connector(self.paris), self.place.connector(self.berne)
 
@@ -36,7 +38,8 @@ class London:
         return self.api.post(f'/v1/revisions/{revision}/revert', **more)
 
     def add_mailboxes(self, count):
-        objects = {self.place.mailbox(f'u{n}'): {'addresses': [self.place.user(f'u{n}')]} for n in range(count)}
+        objects = {self.place.mailbox(f'u{n}'): {'addresses': [self.place.user(f'u{n}')]}
+                   for n in range(count)}
         return self.mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())['revision']
 
     def stored(self, query):
@@ -54,7 +57,8 @@ def test_schema_and_origin_of_values(here):
     fields = here.api.get('/v1/schema')['connector']['properties']
     assert list(dict.fromkeys(f['x-page'] for f in fields.values() if 'x-page' in f))[:6] == [
         'General', 'Schedule', 'Stack', 'Override', 'Address Space', 'Advanced']
-    assert (fields['stack']['x-refers'], fields['remote-mta-name']['x-label']) == ('stack', 'Remote MTA name')
+    assert fields['stack']['x-refers'] == 'stack'
+    assert fields['remote-mta-name']['x-label'] == 'Remote MTA name'
     assert (fields['remote-hosts']['maxItems'], fields['outgoing-t-selector']['x-max-octets']) == (64, 32)
     defaults = f'{here.place.base}/cn=Configuration/cn=Defaults'
     here.write('PUT', defaults, {'window-size': 5, 'open-interval': 7})
@@ -96,7 +100,8 @@ def test_no_update_is_lost(here):
     seen = {'If-Match': here.api.ask('GET', path).headers['ETag']}
     here.set(here.to_berne, {'window-size': 3})
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
-        answers = list(pool.map(lambda n: here.api.ask('PATCH', path, {'window-size': n}, seen), range(1, 7)))
+        answers = list(pool.map(lambda n: here.api.ask('PATCH', path, {'window-size': n}, seen),
+                                range(1, 7)))
     assert sorted(a.status for a in answers) == [200] + [412] * 5
     assert {a.body['present']['object']['window-size'] for a in answers if a.status == 412} == {
         here.read(here.to_paris)['window-size']}
@@ -115,14 +120,16 @@ def test_no_update_is_lost(here):
 
 
 def test_revert_leaves_later_changes(here):
-    here.mta.ctl('set', 'to-paris', 'window-size=8', 'threshold=9', 'open-interval=', '--comment', 'slow line')
+    here.mta.ctl('set', 'to-paris', 'window-size=8', 'threshold=9', 'open-interval=',
+                 '--comment', 'slow line')
     here.set(here.to_paris, {'threshold': 10, 'note': 'x'})
     assert 'comment: slow line' in here.mta.run('revision', 'show', 2)[1]
     assert 'threshold: it has been changed again' in here.mta.run('revision', 'revert', 2, '--dry-run')[1]
     assert here.mta.ctl('status')['revision'] == 3
     assert [left['attribute'] for left in here.revert(2)['not-reverted']] == ['threshold']
     now = here.read(here.to_paris)
-    assert [now.get(name) for name in ('window-size', 'threshold', 'open-interval', 'note')] == [None, 10, 1, 'x']
+    assert [now.get(name) for name in ('window-size', 'threshold', 'open-interval', 'note')] == [
+        None, 10, 1, 'x']
     assert here.api.get('/v1/revisions/4')['reverts'] == 2
     here.mta.wait_event(20180)
     assert here.revert(2)['changes'] == []
@@ -141,7 +148,8 @@ def test_revert_leaves_later_changes(here):
 
 def test_wrong_requests_make_no_revision(here):
     for comment in ('two\nlines', 'x' * 501, b'\xff'):
-        assert here.api.ask('PATCH', f'/v1/objects{here.to_paris}', {'note': 'x'}, comment=comment).status == 400
+        answer = here.api.ask('PATCH', f'/v1/objects{here.to_paris}', {'note': 'x'}, comment=comment)
+        assert answer.status == 400
     assert here.api.ask('PATCH', f'/v1/objects{here.to_paris}', {'revision': 7}).status == 422
     for number in (0, 1, 2):
         assert here.api.ask('GET', f'/v1/revisions/{number}').status == 404
@@ -211,7 +219,7 @@ def test_dry_run_names_messages_that_would_go_elsewhere(here):
     assert [r['to'] for r in foreseen('PUT', to_rome, connector(here.place, rome, **for_bob))] == [to_rome]
     assert {r['to']: r['count'] for r in foreseen('PUT', local, {'addresses': [eve]})} == {local: 21, None: 1}
     assert foreseen('PATCH', here.to_berne, {'address-spaces': ['C=CH']}) == []
-    assert '22 queued: to paris -> (no route)' in ''.join(here.mta.run('delete', 'to-paris', '--dry-run')[1:])
+    assert '22 queued: to paris -> (no route)' in here.mta.run('delete', 'to-paris', '--dry-run')[1]
     assert [item['connector'] for item in here.mta.queue()] == [here.to_paris] * 22
 
 

@@ -88,7 +88,7 @@ export function QueuedMail({ queued }: { queued?: Api.ChangedRoutes }) {
       {queued.routes.map(({ from, to, count: all, sample }) => (
         <div key={`${from} ${to}`} class="changes-route">
           <p>
-            {count(all)} from{' '}
+            {plural(all, 'message')}:{' '}
             <b>
               <Text>{nameOf(from)}</Text>
             </b>{' '}

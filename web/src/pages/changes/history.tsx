@@ -16,7 +16,7 @@ function changeText({ change, class: className, attributes }: Api.ObjectChange):
     .map(([name, values]) =>
       Array.isArray(values.from ?? values.to)
         ? name
-        : `${name} ${sideText(values, 'from')} → ${sideText(values, 'to')}`,
+        : `${name}: ${sideText(values, 'from')} → ${sideText(values, 'to')}`,
     )
     .join(', ');
 }

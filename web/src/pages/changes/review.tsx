@@ -126,7 +126,7 @@ export function Review(props: ReviewProps) {
       <QueuedMail queued={plan?.queued} />
       {ids.length > 0 && (
         <Checkbox
-          label={`Route ${plural(ids.length, 'message')} anew now; otherwise they wait where they are`}
+          label={`Route ${plural(ids.length, 'message')} anew with this change`}
           value={reroute}
           onChange={setReroute}
         />

@@ -29,7 +29,8 @@ export function valueText(value?: Value | Api.AddressSpace): string {
   if (value == null) return 'none';
   if (Array.isArray(value)) return value.map(valueText).join(', ') || 'none';
   if (typeof value !== 'object') return String(value);
-  if ('space' in value) return `${value.space} (cost ${value.cost ?? 1})`;
+  if ('space' in value)
+    return (value.cost ?? 1) === 1 ? value.space : `${value.space} (cost ${value.cost})`;
   return `C=${value.country}; A=${value.admd ?? ' '}${value.prmd ? `; P=${value.prmd}` : ''}`;
 }
 
@@ -68,7 +69,10 @@ export function setCommand(dn: Api.Dn, changes: Api.Attributes, schema: Api.Clas
     ([name, value]) =>
       `${name}=${value && typeof value === 'object' ? JSON.stringify(value) : (value ?? '')}`,
   );
-  return shellCommand(['x400ctl', 'set', dn, ...words]);
+  const hint = words.some((word) => word.endsWith(`=${HIDDEN}`))
+    ? ` # write the password in place of ${HIDDEN}`
+    : '';
+  return shellCommand(['x400ctl', 'set', dn, ...words]) + hint;
 }
 
 export const applyCommand = (yaml: string): string => `x400ctl apply - <<'END'\n${yaml}END`;
