@@ -3,6 +3,7 @@
 #include "control/mailbox.h"
 
 #include "base/error.h"
+#include "control/address_filter.h"
 #include "control/filter.h"
 
 #include <stdlib.h>
@@ -59,6 +60,11 @@ static bool test_member(const json_t *object, const char *name, const struct fil
     return text && filter_text(term, slice_str(text));
 }
 
+static bool test_address(const json_t *object, const char *name, const struct filter_term *term)
+{
+    return control_address_fits(term, json_string_value(json_object_get(object, name)));
+}
+
 static bool test_results(const json_t *summary, size_t field, const struct filter_term *term)
 {
     const json_t *results = json_object_get(summary, "results");
@@ -69,7 +75,7 @@ static bool test_results(const json_t *summary, size_t field, const struct filte
             json_is_true(json_object_get(result, "delivered")) ? "delivered" : "not-delivered";
 
         if (field == OUTCOME ? filter_text(term, slice_str(outcome))
-                             : test_member(result, "address", term))
+                             : test_address(result, "address", term))
             return true;
     }
     return false;
@@ -90,7 +96,7 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
         return filter_number(term, json_integer_value(json_object_get(summary, "content-length")));
     case OUTCOME: return test_results(summary, field, term);
     case FROM:
-        return test_member(summary, "originator", term) || test_results(summary, field, term);
+        return test_address(summary, "originator", term) || test_results(summary, field, term);
     default:
         return test_member(summary, "mts-id", term) || test_member(summary, "subject-mts-id", term);
     }

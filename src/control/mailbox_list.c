@@ -4,6 +4,7 @@
 #include "control/mailbox.h"
 
 #include "base/error.h"
+#include "control/address_filter.h"
 #include "control/filter.h"
 
 #include <stdlib.h>
@@ -60,7 +61,7 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
                (text && filter_text(term, slice_str(text)));
     case ADDRESS:
         for (size_t i = 0; (text = conf_item(row->mailbox, "addresses", i)); i++)
-            if (filter_text(term, slice_str(text)))
+            if (control_address_fits(term, text))
                 return true;
         return false;
     case ENTRIES: return filter_number(term, row->tally.entries);

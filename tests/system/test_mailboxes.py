@@ -25,12 +25,14 @@ def envelope(mta, to='bob', sender='ann', **more):
 
 
 def submit(mta, content=b'x', **more):
-    return Api(mta).post('/v1/messages', envelope(mta, content=base64.b64encode(content).decode(), **more))['mts-id']
+    body = envelope(mta, content=base64.b64encode(content).decode(), **more)
+    return Api(mta).post('/v1/messages', body)['mts-id']
 
 
 def pages(mta, path, **params):
     page = Api(mta).get(path, **params)
-    return [page['items']] + (pages(mta, path, **{**params, 'cursor': page['next']}) if page['next'] else [])
+    rest = pages(mta, path, **{**params, 'cursor': page['next']}) if page['next'] else []
+    return [page['items'], *rest]
 
 
 def test_pages_of_entries_lose_nothing_while_the_mailbox_changes(world):
@@ -57,13 +59,15 @@ def test_entries_by_filter(world):
     for path in (f'{entries[0]}/read', f'{entries[1]}/read', f'{entries[1]}/unread'):
         api.post(path)
     assert [api.get(e)['read'] for e in entries] == [True, False, False]
-    cases = {'read:no': [lost, urgent], 'kind:report': [lost], 'priority:urgent': [urgent], 'size>2K': [urgent],
-             'outcome:not-delivered': [lost], 'outcome:delivered': [], 'from:ann': [urgent, plain], 'nobody': [lost],
+    cases = {'read:no': [lost, urgent], 'kind:report': [lost], 'priority:urgent': [urgent],
+             'size>2K': [urgent], 'outcome:not-delivered': [lost], 'outcome:delivered': [],
+             'from:"S=ann; O=Test"': [urgent, plain], 'nobody': [lost],
              f'id="{lost}"': [lost], 'since:-1h': [lost, urgent, plain], 'until:-1h': []}
     for text, wanted in cases.items():
         found = mta.ctl('mailbox', 'list', 'bob', '--filter', text)
         assert [e.get('subject-mts-id', e['mts-id']) for e in found] == wanted, text
-    assert all(any(text.startswith(f['name']) for text in cases) for f in api.get('/v1/mailboxes/entries/fields'))
+    for field in api.get('/v1/mailboxes/entries/fields'):
+        assert any(text.startswith(field['name']) for text in cases)
     assert api.ask('GET', f'{box(mta)}/entries', filter='knid:report').body['filter']['meant'] == 'kind'
 
 
@@ -110,8 +114,9 @@ def test_contents_by_range(world):
             answer = api.ask('GET', path, headers={'Range': f'bytes={text}'})
             return answer.status, answer.headers['Content-Range'], answer.body
 
-        for text, first, last in (('0-0', 0, 0), ('65000-140000', 65000, 140000), ('199990-', 199990, 199999),
-                                  ('-7', 199993, 199999), ('-300000', 0, 199999), ('9-' + '9' * 30, 9, 199999)):
+        for text, first, last in (('0-0', 0, 0), ('65000-140000', 65000, 140000),
+                                  ('199990-', 199990, 199999), ('-7', 199993, 199999),
+                                  ('-300000', 0, 199999), ('9-' + '9' * 30, 9, 199999)):
             assert ask(text) == (206, f'bytes {first}-{last}/200000', content[first:last + 1]), text
         for text in ('200000-', '-0', '9' * 30 + '-'):
             assert ask(text)[:2] == (416, 'bytes */200000'), text
