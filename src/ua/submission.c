@@ -8,6 +8,7 @@
 
 #include <sys/random.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { ARENA_MAX = 2040 * 1024 * 1024 };
 
@@ -18,7 +19,10 @@ void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1])
     struct tm tm;
 
     gmtime_r(&now, &tm);
-    (void)getrandom(chance, sizeof(chance), 0);
+    if (getrandom(chance, sizeof(chance), 0) < 0) {
+        chance[0] = (uint32_t)getpid();
+        chance[1] = (uint32_t)clock();
+    }
     snprintf(text, UA_IDENTIFIER_MAX + 1, "%04d%02d%02d%02d%02d%02dZ-%08X%08X", tm.tm_year + 1900,
              tm.tm_mon + 1, tm.tm_mday, tm.tm_hour, tm.tm_min, tm.tm_sec, chance[0], chance[1]);
 }

@@ -155,10 +155,10 @@ static json_t *node_json(const struct tree *t, const struct ber_node *node, json
     const bool goes_on = node->error == X4_ETRUNC && offset + node->raw.len == t->in.len &&
                          t->unread > 0 && node->missing <= t->unread;
     const uint64_t further = node->missing ? node->missing : t->unread;
+    const uint64_t length = node->raw.len + (goes_on ? further : 0);
 
     return json_pack("{s:i, s:I, s:I, s:I, s:o, s:o, s:o*, s:s*}", "depth", (int)node->depth,
-                     "offset", (json_int_t)offset, "length",
-                     (json_int_t)(node->raw.len + (goes_on ? further : 0)), "header",
+                     "offset", (json_int_t)offset, "length", (json_int_t)length, "header",
                      (json_int_t)(node->tlv.value.p - node->raw.p), "name", name_json(node), "type",
                      type_json(node), "value", value, "problem",
                      node->error && !goes_on ? x4_strerror(node->error) : NULL);

@@ -4,12 +4,13 @@ import json
 import os
 import pathlib
 import signal
+import subprocess
 import time
 import urllib.parse
 
 import pytest
 
-from harness.console import Console, trust
+from harness.console import X400ADMIN, Console, trust
 from harness.mta import wait_for
 from harness.site import Place, site
 
@@ -47,13 +48,15 @@ class Desk:
     def send_file(self, option, octets, *more):
         file = self.mta.directory / 'file'
         file.write_bytes(octets)
-        self.mta.ctl('send', '--from', self.place.user('ann'), '--to', self.place.user('bob'), *more, option, file)
+        self.mta.ctl('send', '--from', self.place.user('ann'), '--to', self.place.user('bob'),
+                     *more, option, file)
 
 
 @pytest.fixture
 def desk(world):
     place = Place('london')
-    console = Console(trust(world.mta(place, site(place, users=('ann', 'bob', 'cat', 'dan')))).start()).start()
+    mta = world.mta(place, site(place, users=('ann', 'bob', 'cat', 'dan')))
+    console = Console(trust(mta).start()).start()
     try:
         yield Desk(console)
     finally:
@@ -71,9 +74,11 @@ def test_a_message_is_read_answered_and_forwarded(desk):
     second = desk.decode('reading')
     assert f'In reply to:  {first["id"]["local"]}' in second['fields']
     assert desk.decode('part', path=second['parts'][0]['forwarded']['parts'][1]['path']) == files[0][1]
-    assert {'"Заказ"', '"plan.bin"', desk.place.user('ann')} <= {n.get('value') for n in desk.decode('tree')['nodes']}
+    values = {node.get('value') for node in desk.decode('tree')['nodes']}
+    assert {'"Заказ"', '"plan.bin"', desk.place.user('ann')} <= values
     subjects = {entry['id']: 'Заказ', desk.last()['id']: None}
-    assert desk.decode('subjects', f'/v1/mailboxes{entry["mailbox"]}/heads', ids=','.join(subjects)) == subjects
+    heads = f'/v1/mailboxes{entry["mailbox"]}/heads'
+    assert desk.decode('subjects', heads, ids=','.join(subjects)) == subjects
     for path in ('', '0', '2', '1.', '1.2.1', '9' * 30):
         assert desk.client.ask('GET', desk.target('part', path=path)).status == 404, path
 
@@ -107,11 +112,12 @@ def test_probe_and_deferral(desk):
 
 def test_a_refusal_names_the_field_and_nothing_is_sent(desk):
     desk.send_file('--content', b'UNB+', '--content-type', 'unidentified')
-    wrong = [('to', []), ('to', 'bob'), ('cc', [1]), ('bcc', ['é' * 300]), ('bcc', [desk.place.user('cat')] * 101),
+    wrong = [('to', []), ('to', 'bob'), ('cc', [1]), ('bcc', ['é' * 300]),
+             ('bcc', [desk.place.user('cat')] * 101),
              ('from', desk.place.server), ('from', 'ann'), ('subject', 'é' * 257), ('text', 'x' * MIB),
              ('priority', 'high'), ('report', ''), ('deferred-until-ms', 5), ('deferred-until-ms', 2 ** 62),
-             ('attachments', [{'name': 'a', 'length': -1}]), ('in-reply-to', {'local': '<>'}), ('bbc', []),
-             ('forward', {}), ('forward', desk.last())]
+             ('attachments', [{'name': 'a', 'length': -1}]), ('in-reply-to', {'local': '<>'}),
+             ('bbc', []), ('forward', {}), ('forward', desk.last())]
     for field, value in wrong:
         answer = desk.compose(**{field: value})
         assert (answer.status, answer.body.get('where')) == (400, field), answer.body
@@ -135,7 +141,8 @@ def test_contents_need_the_right_and_leave_an_event(desk):
 def test_a_hostile_file_name_stays_a_name(desk):
     desk.compose([('../..\\.<b>"\r\nX-Set: 1;\u202efdp.exe', b'<script>')])
     headers = desk.client.ask('GET', desk.target('part', path=1)).headers
-    assert headers['Content-Disposition'] == "attachment; filename*=UTF-8''%3Cb%3E%22__X-Set%3A%201%3B_fdp.exe"
+    escaped = '%3Cb%3E%22__X-Set%3A%201%3B_fdp.exe'
+    assert headers['Content-Disposition'] == f"attachment; filename*=UTF-8''{escaped}"
     assert (headers['Content-Type'], headers['X-Set']) == ('application/octet-stream', None)
 
 
@@ -155,7 +162,7 @@ def test_any_octets_give_a_tree(desk):
 def test_of_a_long_content_the_beginning_is_decoded(desk):
     desk.send_file('--attach', bytes(33 * MIB), '--subject', 'long', '--text', 'see file')
     reading, tree = desk.decode('reading'), desk.decode('tree')
-    assert (reading['subject'], reading['parts'][0]['text'], reading['shortened']) == ('long', 'see file', True)
+    assert (reading['subject'], reading['parts'][0]['text']) == ('long', 'see file') and reading['shortened']
     assert (tree['decoded'], tree['nodes'][-1]['length'] - tree['nodes'][-1]['header']) == (MIB, 33 * MIB)
     assert not any('problem' in node for node in tree['nodes'])
 
@@ -171,6 +178,8 @@ def test_the_decoder_is_confined_and_its_death_costs_one_request(desk):
         [child] = wait_for(lambda: children(maker), 'the decoder runs')
         limits = ' '.join(pathlib.Path(f'/proc/{child}/limits').read_text().split())
         assert 'Max cpu time 3 3' in limits and 'Max open files 0 0' in limits
+        sanitized = 'libasan' in subprocess.check_output(['ldd', X400ADMIN], text=True)
+        assert sanitized or f'Max data size {160 * MIB}' in limits
         assert 'Seccomp:\t2' in pathlib.Path(f'/proc/{child}/status').read_text()
         os.kill(child, signal.SIGKILL)
     assert len(desk.decode('part', path=1)) == 31 * MIB
