@@ -35,7 +35,7 @@ task(23, async (world) => {
   const otto = await world.signIn(admin, 'otto');
   await otto.press('g m');
   await otto.click('Send test');
-  await otto.type(paris.user('bob'));
+  await otto.type('S=bob; O=Acme; P=PARIS; C=FR');
   await otto.click('Send');
   const line = otto.role('region', 'Just sent');
   await otto.sees(line.getByText(/submitted/i));
@@ -113,6 +113,7 @@ test('hostile mail is written, read, answered and forwarded', async (world) => {
   const { london, admin } = await world.pair();
   const otto = await world.signIn(admin, 'otto', '/mailboxes/ann');
   await otto.sees('This mailbox is empty');
+  await otto.check('mail-empty');
   await otto.click('New message');
   await otto.type('S=Smith; X=1');
   await otto.type(`${HOSTILE}\u0007`, otto.field('Subject'));

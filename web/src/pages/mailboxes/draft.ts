@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import { ApiError, call } from '../../api';
 import { size } from '../../format';
+import { visible } from '../../text';
 import { loadMailbox } from './names';
 
 /** x400-admin takes 16 MiB, the text included. */
@@ -58,13 +59,19 @@ export function writeTest(from: string, to = ''): void {
   });
 }
 
+/** A field cannot mark invisible characters, so what others wrote enters it with those spelt out. */
 const prefixed = (prefix: string, subject = '') =>
-  subject.toLowerCase().startsWith(prefix.toLowerCase()) ? subject : `${prefix} ${subject}`;
+  visible(
+    subject.toLowerCase().startsWith(prefix.toLowerCase()) ? subject : `${prefix} ${subject}`,
+  );
+
+/** Some gateways write identifiers that X.420 forbids. Their messages can still be answered. */
+const isLegal = (id?: Console.IpmId) => id && /^[a-z\d '()+,\-./:=?]{0,64}$/i.test(id.local);
 
 const addresses = (people: readonly (Console.Person | undefined)[] = []) =>
   people.flatMap((person) => person?.address ?? []);
 
-/** To those whom the heading names for replies (X.420 7.2.13), else to its originator. */
+/** To those whom the heading names for replies, else to its originator. */
 export function writeReply(
   from: string,
   entry: Api.Entry,
@@ -87,8 +94,8 @@ export function writeReply(
     to: to.join('\n'),
     cc: toAll ? [...new Set(others)].join('\n') : '',
     subject: prefixed('Re:', reading.subject),
-    text: quoted ? `${quoted}\n\n` : '',
-    about: { 'in-reply-to': reading.id },
+    text: quoted ? `${visible(quoted, true)}\n\n` : '',
+    about: { 'in-reply-to': isLegal(reading.id) ? reading.id : undefined },
   });
 }
 

@@ -58,11 +58,11 @@ const worstResult = ({ results }: Row) =>
 
 function Subject({ row, subject }: { row: Row; subject?: string | null }) {
   const result = worstResult(row);
-  if (result?.delivered) return <State tone="ok">Delivered</State>;
+  if (result?.delivered) return <State tone="ok">Report: delivered</State>;
   if (result)
     return (
       <>
-        <State tone="bad">Not delivered</State> {whyNotDelivered(result)}
+        <State tone="bad">Report: not delivered</State> <small>{whyNotDelivered(result)}</small>
       </>
     );
   return (
@@ -86,7 +86,6 @@ function Sender({ row }: { row: Row }) {
   return (
     <span class={row.read ? 'mailboxes-sender' : 'mailboxes-sender mailboxes-unread'}>
       {!row.read && <span class="unseen">unread </span>}
-      {row.results && 'Report on '}
       <Text>{shortAddress(row.originator ?? worstResult(row)?.address ?? '')}</Text>
       {others > 0 && ` +${count(others)}`}
     </span>
@@ -178,7 +177,7 @@ export function Entries({
   return (
     <>
       <FilterBox
-        placeholder="from:smith since:-2h"
+        placeholder="Filter, as in from:smith since:-2h"
         fields={fields.data}
         error={list.error}
         chips={CHIPS}

@@ -3,6 +3,7 @@
 import { shortAddress } from '../../address';
 import { nameOf, size, withQuery } from '../../format';
 import { Copy, Empty, Facts, Grid, Notice, Section, Text, Time, type Column } from '../../ui';
+import { causeOf } from '../track/words';
 
 export const hasContent = (envelope: Api.Envelope): boolean =>
   envelope.kind !== 'probe' && Boolean(envelope['content-length']);
@@ -51,11 +52,11 @@ export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: s
 }
 
 export const whyNotDelivered = (result: Api.ReportResult): string =>
-  (result['diagnostic-text'] ?? result['reason-text'] ?? '').replaceAll('-', ' ');
+  causeOf({ reason: result['reason-text'], diagnostic: result['diagnostic-text'] }).text;
 
 export function Results({ results = [] }: { results?: readonly Api.ReportResult[] }) {
   return results.map((result) => (
-    <Notice key={result.number} tone={result.delivered ? 'ok' : 'warn'}>
+    <Notice key={result.number} tone={result.delivered ? 'ok' : 'bad'}>
       <strong>{result.delivered ? 'Delivered' : 'Not delivered'}</strong> to{' '}
       <Text>{shortAddress(result.address)}</Text>
       {result.intended && (

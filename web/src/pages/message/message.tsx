@@ -34,7 +34,9 @@ function Overview({ item }: Shown) {
       <Summary item={item} />
       <EnvelopeFacts
         envelope={item}
-        to={item.to[0] && shortAddress(item.to[0]) + (others > 0 ? ` and ${count(others)} more` : '')}
+        to={
+          item.to[0] && shortAddress(item.to[0]) + (others > 0 ? ` and ${count(others)} more` : '')
+        }
       />
       <History item={item} />
     </>
@@ -48,7 +50,14 @@ function Content({ item }: Shown) {
     return <Empty title="It has no content">Its envelope is under Octets.</Empty>;
   return (
     <Loaded resource={reading}>
-      {(data) => <Reading reading={data} source={source} originator={item.originator} />}
+      {(data) => (
+        <>
+          <Reading reading={data} source={source} originator={item.originator} />
+          <div>
+            <Download source={source} name={`${item.id}-content.ber`} label="Download content" />
+          </div>
+        </>
+      )}
     </Loaded>
   );
 }

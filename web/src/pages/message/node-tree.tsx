@@ -14,7 +14,7 @@ function Label({ node }: { node: Node }) {
   const innermostFault = node.problem && !node.children.at(-1)?.problem;
   return (
     <span class="clip">
-      {node.name} {(!node.name || !node.value) && <span class="dim">{node.type} </span>}
+      {node.name} {(!node.name || !node.value) && <small>{node.type} </small>}
       {innermostFault && (
         <>
           <State tone="bad">{node.problem}</State>{' '}

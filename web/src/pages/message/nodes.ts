@@ -30,7 +30,7 @@ export const nodeAt = (nodes: readonly Node[], offset: number): Node | undefined
 export function openAtFirst(nodes: readonly Node[]): Set<number> {
   const fault = nodes.find((node) => node.problem && !node.children.at(-1)?.problem);
   const outline = nodes.filter(
-    ({ depth, value, children }) => depth < 2 || (depth < 4 && !value && children.length <= 4),
+    ({ depth, value, children }) => depth < 2 || (depth < 5 && !value && children.length <= 4),
   );
   return new Set([...outline, ...(fault ? ancestors(fault) : [])].map((node) => node.index));
 }

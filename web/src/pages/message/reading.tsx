@@ -36,6 +36,7 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
   const isShown = part.text !== undefined || part.forwarded;
   return (
     <div class={part.forwarded ? 'stack message-forwarded' : 'stack'}>
+      {part.forwarded && <small>Forwarded</small>}
       {part.forwarded && <Reading reading={part.forwarded} source={source} />}
       {part.text && (
         <div class="message-text">
@@ -44,7 +45,11 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
       )}
       <div class={isShown ? 'row message-part control' : 'row card'}>
         <a href={apiUrl('/decode/part', { query: { of: source, path: part.path } })} download="">
-          <Text>{part.name}</Text>
+          {isShown ? (
+            `Download ${part.forwarded ? 'forwarded message' : 'text'}`
+          ) : (
+            <Text>{part.name}</Text>
+          )}
         </a>
         <small>
           {size(part.length)}, {part.type}
