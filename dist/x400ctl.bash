@@ -79,7 +79,8 @@ _x400ctl_complete() {
     if grep -qxF -- "$command ${words[1]-}" <<<"$commands"; then
         command+=" ${words[1]}"
         taken=2
-    elif ! grep -qxF -- "$command" <<<"$commands"; then
+    elif ! grep -qxF -- "$command" <<<"$commands" ||
+        [[ $previous == events && $command == events && $current != -* ]]; then
         if [[ -z $command ]]; then
             word=$(cut -d ' ' -f 1 <<<"$commands" | sort -u)
         else

@@ -70,12 +70,14 @@ def test_events_are_found_by_filter_and_page(mta):
     paged = [e['seq'] for e in everything(api, '/v1/events/search', limit=2)]
     assert paged == [e['seq'] for e in reversed(api.get('/v1/events')) if e['seq'] <= paged[0]]
     for text, count in [('connector:paris', 6), (f'connector="{PARIS}"', 6), ('connector:test', 0),
-                        ('1290 refused', 9), ('number:1290 -connector:paris', 3), ('number:1290 until:-1h', 0),
+                        ('1290 refused', 9), ('number:1290 -connector:paris', 3),
+                        ('number:1290 until:-1h', 0),
                         ('number:9298 -acked:no', 2), ('number:9298 -severity:warning', 2),
                         ('number:9298 acked:no', 0), ('number:1290 category:service since:-1h', 9)]:
         assert len(events(api, text)) == len(mta.ctl('events', '--filter', text)) == count, text
     groups = api.get('/v1/events/groups', filter='number:1290')
-    assert [(g['last']['fields']['connector'], g['count']) for g in groups['items']] == [(PARIS, 6), (ROME, 3)]
+    assert [(g['last']['fields']['connector'], g['count']) for g in groups['items']] == [
+        (PARIS, 6), (ROME, 3)]
     assert api.get('/v1/events/groups', filter='number:1290', after=groups['newest'])['items'] == []
     assert api.ask('GET', '/v1/events/search', filter='numbr:1').body['filter']['meant'] == 'number'
     assert 'acked' in [f['name'] for f in api.get('/v1/events/fields')]
@@ -165,7 +167,8 @@ def test_messages_are_found_with_their_outcomes(world):
     local = london.send(here.user('bob'), [here.user('ann')])
     wait_for(lambda: tracked(api, 'outcome:delivered outcome:not-delivered'), 'both reports')
     for text, found in [('', [local, mixed]), ('from:ann to:bob', [mixed]), ('-to:nobody', [local]),
-                        ('to:"S=bob; O=Test; P=PARIS"', [mixed]), ('invoice', [mixed]), ('until:-1h', []),
+                        ('to:"S=bob; O=Test; P=PARIS"', [mixed]), ('invoice', [mixed]),
+                        ('until:-1h', []),
                         ('to:"P=PARIS; C=FR" to:"P=PARIS; A= ; C=FR"', [mixed]),
                         ('priority:normal since:-1h', [local]), ('-outcome:not-delivered', [local]),
                         (f'id="{local}"', [local]), ('overdue:yes', []), ('overdue:no', [local, mixed])]:
