@@ -149,7 +149,8 @@ def test_a_wrong_acknowledgement_changes_nothing(mta):
     seq, info = (events(api, f'number:{n}', 1)[0]['seq'] for n in (UNROUTABLE, 9298))
     for status, body in [(400, {'events': []}), (400, {'events': ['1']}), (400, {'events': [seq] * 101}),
                          (404, {'events': [seq, 2**63 - 1]}), (404, {'events': [-2**63]}),
-                         (409, {'events': [seq, info]}), (400, {'comment': 'x' * 1001}), (400, {'comment': 1}),
+                         (409, {'events': [seq, info]}), (400, {'comment': 'x' * 1001}),
+                         (400, {'comment': 1}),
                          (400, {'quiet-s': -1}), (400, {'quiet-s': 2**62}), (400, {'quiet': 1})]:
         assert api.ask('POST', '/v1/events/ack', {'events': [seq], **body}).status == status, body
     assert events(api, 'number:142 acked:yes') == []
