@@ -364,7 +364,8 @@ def test_an_originator_sees_the_results_that_he_asked_for(world):
 
 
 COMPLETIONS = [
-    (['que'], 'queue'), (['queue', 're'], 'release return'), (['connector', 'show', ''], 'to-paris'),
+    (['que'], 'queue'), (['queue', 're'], 'release reroute return'),
+    (['connector', 'show', ''], 'to-paris'),
     (['show', 'a'], 'ann'), (['queue', 'release', '--n'], '--now'),
     (['send', '--priority', ''], 'urgent normal non-urgent'),
     (['probe', '--report', 'd'], 'delivery'), (['mailbox', 'read', 'ann', ''], 'first last'),

@@ -49,7 +49,7 @@ task(3, async (world) => {
   await vera.sees(
     first.filter({ hasText: /stopped.*to Paris: PARIS refuses our name or password.*\d\d:\d\dZ/ }),
   );
-  for (const name of ['Test now', 'Route anew', 'Take it', 'Enable'])
+  for (const name of ['Test now', 'Reroute', 'Take it', 'Enable'])
     assert.ok(await vera.button(name).first().isDisabled(), name);
 });
 

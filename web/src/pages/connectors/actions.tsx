@@ -117,7 +117,7 @@ export function ConnectorActions(props: {
   ];
   const more: MenuItem[] = [
     {
-      label: 'Route mail anew…',
+      label: 'Reroute its mail…',
       disabled: !queued.length && 'No mail waits',
       run: () => setDialog('reroute'),
     },

@@ -51,7 +51,7 @@ export function Offer({
       return link('Show', `/mailboxes/${encodeURIComponent(nameOf(dn))}`);
     case 'reroute':
     case 'release':
-      return button(action === 'release' ? 'Release' : 'Route anew', () =>
+      return button(action === 'release' ? 'Release' : 'Reroute', () =>
         show(<OrderDialog action={action} target={{ filter: text }} onClose={close} />),
       );
     case 'enable':
