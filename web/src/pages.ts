@@ -40,23 +40,14 @@ const page = (path: string, title: string, key: string, load: Page['load']): Pag
 
 export const PAGES: Page[] = [
   page('now', 'Now', 'n', () => import('./pages/now/now')),
-
   page('connectors', 'Connectors', 'c', () => import('./pages/connectors/connectors')),
-
   page('queue', 'Queues', 'q', () => import('./pages/queue/queue')),
-
   page('track', 'Track', 't', () => import('./pages/track/track')),
-
   page('route', 'Routes', 'r', () => import('./pages/route/route')),
-
   page('events', 'Events', 'e', () => import('./pages/events/events')),
-
   page('mailboxes', 'Mailboxes', 'm', () => import('./pages/mailboxes/mailboxes')),
-
   page('directory', 'Directory', 'd', () => import('./pages/directory/directory')),
-
   page('changes', 'Changes', 'v', () => import('./pages/changes/changes')),
-
   page('cluster', 'Cluster', 'l', () => import('./pages/cluster/cluster')),
   page('accounts', 'Accounts', 'a', () => import('./pages/accounts/accounts')),
   page('help', 'Help', 'h', () => import('./pages/help/help')),

@@ -29,13 +29,7 @@ declare namespace Api {
   }
 
   type ConnectorState =
-    | 'connected'
-    | 'idle'
-    | 'opening'
-    | 'retrying'
-    | 'scheduled'
-    | 'paused'
-    | 'disabled';
+    'connected' | 'idle' | 'opening' | 'retrying' | 'scheduled' | 'paused' | 'disabled';
 
   interface Connector {
     connector: Dn;

@@ -38,7 +38,8 @@ function Outage() {
     return (
       <Notice tone="bad" actions={<Command>systemctl status x400d</Command>}>
         <strong title={link.why}>
-          x400d does not answer since <Time ms={link['since-ms']} />.
+          x400d does not answer (since <Time ms={link['since-ms']} />
+          ).
         </strong>{' '}
         {live.status.value ? (
           'This is its last known state.'

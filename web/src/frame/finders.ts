@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the palette offers for a text.
 import { call } from '../api';
-import { encodePath, nameOf, withQuery } from '../format';
+import { nameOf, withQuery } from '../format';
 import { activeKeys } from '../keys';
 import { connectorHref, live } from '../live';
 import { PAGES, type Finder, type Found } from '../pages';
+import { objectHref } from '../pages/connectors/links';
 import { quoteValue, type MenuItem } from '../ui';
 
 const TYPING_MS = 120;
@@ -33,8 +34,7 @@ function recognise(text: string): Found[] {
         href: withQuery('/route', { to: text }),
       },
     ];
-  if (/^\/o=/.test(text))
-    return [{ kind: 'object', title: nameOf(text), href: `/directory${encodePath(text)}` }];
+  if (/^\/o=/.test(text)) return [{ kind: 'object', title: nameOf(text), href: objectHref(text) }];
   return [];
 }
 
@@ -65,7 +65,7 @@ const findObjects: Finder = async (search, signal) => {
     kind: kind ?? 'container',
     title: nameOf(dn),
     detail: dn,
-    href: dn in live.connectorsByDn.peek() ? connectorHref(dn) : `/directory${encodePath(dn)}`,
+    href: objectHref(dn),
   }));
 };
 

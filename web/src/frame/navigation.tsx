@@ -6,8 +6,9 @@ import { PAGES } from '../pages';
 import { segments } from '../router';
 import { State } from '../ui';
 
+/** Events have their own count. */
 export const unsolved = computed(() =>
-  live.attention.value.filter(({ level }) => level !== 'solved'),
+  live.attention.value.filter((matter) => matter.level !== 'solved' && matter.rule !== 'events'),
 );
 
 const anyStopped = (matters: Api.Attention[]) => matters.some(({ level }) => level === 'stopped');

@@ -47,7 +47,7 @@ export function Palette({ commands, onClose }: { commands: MenuItem[]; onClose: 
     event.preventDefault();
   }
   return (
-    <Modal title="Find anything" class="palette" onClose={onClose}>
+    <Modal title="Find anything" class="palette" light onClose={onClose}>
       <input
         role="combobox"
         aria-label="Find anything"

@@ -11,11 +11,13 @@ interface ModalProps {
   /** Absent: it cannot be left. */
   onClose?: () => void;
   class?: string;
+  /** A click beside it closes it: for layers in which nothing can be lost. */
+  light?: boolean;
   children?: ComponentChildren;
 }
 
 /** A bare layer, open as long as it is drawn. The focus returns to where it was. */
-export function Modal({ title, onClose, children, class: name }: ModalProps) {
+export function Modal({ title, onClose, children, light, class: name }: ModalProps) {
   const element = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     const dialog = element.current;
@@ -33,13 +35,19 @@ export function Modal({ title, onClose, children, class: name }: ModalProps) {
     else element.current.showModal();
   }
   return (
-    <dialog ref={element} class={name} aria-label={title} onClose={closed}>
+    <dialog
+      ref={element}
+      class={name}
+      aria-label={title}
+      onClose={closed}
+      onClick={(event) => light && event.target === element.current && onClose?.()}
+    >
       {children}
     </dialog>
   );
 }
 
-interface DialogProps extends Omit<ModalProps, 'class'> {
+interface DialogProps extends Omit<ModalProps, 'class' | 'light'> {
   onClose: () => void;
   wide?: boolean;
   /** The main button, also Enter. If `run` fails the dialog shows why; closing is up to `run`. */

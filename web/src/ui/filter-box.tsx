@@ -3,6 +3,7 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ApiError } from '../api';
 import { useKeys } from '../keys';
 import { param, setParams } from '../router';
+import { Button } from './button';
 import { suggest, hasTerms, toggleTerm, type Suggestion } from './filter-terms';
 import { Text } from './values';
 
@@ -114,13 +115,8 @@ function Chips(props: {
 }
 
 /** Edits the parameter `q` of the URL. */
-export function FilterBox({
-  label = 'Filter',
-  fields = [],
-  error,
-  chips,
-  ...props
-}: FilterBoxProps) {
+export function FilterBox(props: FilterBoxProps) {
+  const { label = 'Filter', fields = [], error, chips } = props;
   const id = useId();
   const input = useRef<HTMLInputElement>(null);
   const { text, settled, type, finish } = useDraft();
@@ -175,14 +171,9 @@ export function FilterBox({
         />
         {wrong && <Underline text={text} term={wrong} scrolled={scrolled} />}
         {text ? (
-          <button
-            type="button"
-            class="button small quiet"
-            aria-label="Clear"
-            onClick={() => finish('')}
-          >
+          <Button kind="quiet" small aria-label="Clear" onClick={() => finish('')}>
             ×
-          </button>
+          </Button>
         ) : (
           <kbd aria-hidden="true">/</kbd>
         )}

@@ -22,18 +22,20 @@ export interface Column<T> {
 
 const TICK_WIDTH = 32;
 const least = ({ width = 100 }: { width?: number }) => width;
+const readable = ({ width = 150 }: { width?: number }) => width;
 
 export function fitColumns<T>(all: readonly Column<T>[], room: number, ticks: boolean) {
   let columns = all;
-  const needed = () => columns.reduce((sum, column) => sum + least(column), ticks ? TICK_WIDTH : 0);
+  const needed = (width: (column: Column<T>) => number) =>
+    columns.reduce((sum, column) => sum + width(column), ticks ? TICK_WIDTH : 0);
   for (const spare of all.filter((column) => column.optional).reverse()) {
-    if (needed() > room) columns = columns.filter((column) => column !== spare);
+    if (needed(readable) > room) columns = columns.filter((column) => column !== spare);
   }
   const tracks = columns.map(
     (column) => `minmax(${least(column)}px, ${column.grow ?? (column.width ? 0 : 1)}fr)`,
   );
   if (ticks) tracks.unshift(`${TICK_WIDTH}px`);
-  return { columns, style: { '--columns': tracks.join(' '), '--least': `${needed()}px` } };
+  return { columns, style: { '--columns': tracks.join(' '), '--least': `${needed(least)}px` } };
 }
 
 export function HeadRow<T>({

@@ -6,7 +6,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import { count } from '../format';
 import { useKeys } from '../keys';
 import { paused } from '../live';
-import { navigate } from '../router';
+import { navigate, wall } from '../router';
 import { useCursor, type Cursor } from './grid-cursor';
 import { keepOrder, type Line } from './grid-order';
 import { Cells, fitColumns, HeadRow, Tick, type Column } from './grid-row';
@@ -66,12 +66,15 @@ function useSight(grid: RefObject<HTMLElement>) {
 function useLines<T>(grid: RefObject<HTMLElement>, { rows, id, view, selection }: GridProps<T>) {
   const shown = useRef({ view, lines: [] as Line<T>[] });
   const [resets, setResets] = useState(0);
-  const atWork = Boolean(
-    paused.value ||
-    selection?.ids.length ||
-    grid.current?.scrollTop ||
-    grid.current?.querySelector('[role=rowgroup]:is(:hover, :focus-within)'),
-  );
+  // On a wall screen the pointer may rest on a row for days.
+  const atWork =
+    !wall.value &&
+    Boolean(
+      paused.value ||
+      selection?.ids.length ||
+      grid.current?.scrollTop ||
+      grid.current?.querySelector('[role=rowgroup]:is(:hover, :focus-within)'),
+    );
   const order = useMemo(() => {
     const steady = atWork && view !== undefined && view === shown.current.view;
     return keepOrder(

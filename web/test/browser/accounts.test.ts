@@ -46,6 +46,11 @@ test('a new account can sign in, and replaces no other', async (world) => {
   await nina.type('second secret');
   await nina.press('Enter');
   await nina.seesNo('Your session has ended');
+
+  await ada.click('Delete…');
+  await ada.click('Delete this object');
+  await nina.sees('Your session has ended');
+  await ada.sees(ada.role('grid', 'Accounts').filter({ hasNotText: 'nina' }));
 });
 
 test('an ended session goes on where it was', async (world) => {

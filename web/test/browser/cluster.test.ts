@@ -18,7 +18,7 @@ task(25, async (world) => {
   await Promise.all([admin.kill(), london.kill()]);
   for (const tab of [first, ...tabs]) await tab.sees('No news since');
   await admin.start();
-  await queue.sees('x400d does not answer since');
+  await queue.sees('x400d does not answer (since');
   await queue.sees(queue.row('bob'));
   await london.start('node-b');
   for (const tab of [first, ...tabs]) await tab.sees('The cluster switched from node-a to node-b');

@@ -7,7 +7,7 @@ import { SetPassword } from '../../frame/dialogs';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
-import { param } from '../../router';
+import { navigate, param } from '../../router';
 import { may, session } from '../../session';
 import { iso } from '../../time';
 import {
@@ -24,6 +24,7 @@ import {
   Time,
   type Column,
 } from '../../ui';
+import { DeleteDialog } from '../directory/actions';
 import { Properties } from '../directory/properties';
 import { RecentEvents } from '../events/recent';
 import { NewAccount } from './new-account';
@@ -100,6 +101,7 @@ function accountsOf(objects: Record<Api.Dn, object>, sessions?: Console.Sessions
 
 function OneAccount({ name, account, tab }: { name: string; account?: Account; tab?: string }) {
   const [asking, setAsking] = useState(false);
+  const [deleting, setDeleting] = useState(false);
   const up = { href: '/accounts', label: 'Accounts' };
   if (!account)
     return (
@@ -118,8 +120,18 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
         <Button need={own ? 'view' : 'configure'} onClick={() => setAsking(true)}>
           Set password
         </Button>
+        <Button kind="danger" need="configure" onClick={() => setDeleting(true)}>
+          Delete…
+        </Button>
       </PageHead>
       <Properties dn={account.dn} tab={tab} href={(id) => `${account.href}/${id}`} />
+      {deleting && (
+        <DeleteDialog
+          dn={account.dn}
+          onClose={() => setDeleting(false)}
+          onApplied={() => navigate(up.href)}
+        />
+      )}
       {asking && <SetPassword account={account.dn} onClose={() => setAsking(false)} />}
     </>
   );

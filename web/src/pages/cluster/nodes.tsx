@@ -55,7 +55,7 @@ export function ActiveNode({
             ? addresses.map((one) => <Address key={one.address} {...one} />)
             : 'nowhere',
           Store: store.path,
-          Lock: store.owner,
+          'Locked by': store.owner,
         }}
       />
     </Card>
