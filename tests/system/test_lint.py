@@ -3,6 +3,7 @@
 import pathlib
 import shutil
 import subprocess
+import tempfile
 
 import pytest
 
@@ -33,6 +34,18 @@ def test_fault_is_found(tmp_path, name, text, linter, wrong):
     assert any(line.startswith(f'lint: {linter}') and line.endswith('failed') for line in said), said
     assert any(wrong in line for line in said)
     assert said[-1].endswith(' 1 failed')
+
+
+def test_fault_of_the_page_is_found():
+    if not (ROOT / 'web/node_modules/eslint').exists():
+        pytest.skip('the npm packages are not installed')
+    with tempfile.TemporaryDirectory(dir=ROOT / 'web/test') as directory:
+        file = pathlib.Path(directory, 'bad.ts')
+        file.write_text('document.body.innerHTML  = location.hash\n')
+        status, said = lint(file)
+    assert status == 1
+    assert {'lint: eslint: failed', 'lint: prettier: failed'} <= set(said)
+    assert any('must never become markup' in line for line in said)
 
 
 @pytest.mark.parametrize('path, why', [('src/nowhere.c', 'no such file'),
