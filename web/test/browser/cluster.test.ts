@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from 'node:assert/strict';
-import { task, test } from '../harness';
+import { task, test, until } from '../harness';
 
 task(25, async (world) => {
   const { london, paris, admin } = await world.pair();
@@ -33,6 +33,10 @@ task(25, async (world) => {
 
 test('nodes, switches and other MTAs', async (world) => {
   const { london, paris } = await world.pair();
+  await until('the start is stored', async () => {
+    const events = await london.api<Api.LoggedEvent[]>('GET /v1/events');
+    return events.some(({ number }) => number === 9298);
+  });
   await london.kill();
   await london.start('node-b');
   await london.stop();
