@@ -14,10 +14,17 @@ export function shortAddress(address = ''): string {
     .join('; ');
 }
 
+function valuesOf(address: string, ...labels: string[]): string[] {
+  const short = shortAddress(address);
+  return labels.flatMap((label) => new RegExp(`(?:^|; )${label}=([^;]+)`).exec(short)?.[1] ?? []);
+}
+
 /** "Ann Smith", for a sentence or where several share a cell. */
 export function personOf(address: string): string {
-  const short = shortAddress(address);
-  const value = (label: string) => new RegExp(`(?:^|; )${label}=([^;]*)`).exec(short)?.[1];
-  const name = [value('G'), value('S')].filter(Boolean).join(' ');
-  return name || (value('CN') ?? value('DD.RFC-822') ?? short);
+  const [other = shortAddress(address)] = valuesOf(address, 'CN', 'DD.RFC-822');
+  return valuesOf(address, 'G', 'S').join(' ') || other;
 }
+
+/** "Acme, LONDON, GB" */
+export const domainOf = (address: string): string =>
+  valuesOf(address, 'O', 'P', 'A', 'C').join(', ');

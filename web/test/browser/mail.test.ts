@@ -51,7 +51,7 @@ task(24, async (world) => {
   await london.send(paris.user('bob'), 'Lunch');
   const otto = await world.signIn(admin, 'otto');
   await otto.press('g q');
-  await otto.click(otto.row('bob').getByText('S=ann'));
+  await otto.click(otto.row('bob').getByText('ann', { exact: true }));
   await otto.click('Octets');
   await otto.click(otto.role('treeitem', /^subject/));
   await marks(otto, 'Lunch');

@@ -34,13 +34,13 @@ task(6, async (world) => {
   await london.fill({ to: paris.user('New'), count: 9, priority: 'mixed' });
   const otto = await world.signIn(admin, 'otto');
   await otto.press('g q');
-  await otto.sees(otto.row('S=New'));
+  await otto.sees(otto.row('New'));
   await otto.check('queue');
   await otto.click('Urgent and late');
   for (const person of [otto, await world.signIn(admin, 'vera', otto.page.url())]) {
     await person.sees(person.link('All 3'));
-    assert.equal(await person.row('S=').count(), 3);
-    assert.equal(await person.row(/waitsurgent.*S=Old/).count(), 3);
+    assert.equal(await person.row('Smith').count(), 3);
+    assert.equal(await person.row(/waitsurgent.*Old/).count(), 3);
   }
 });
 
@@ -132,9 +132,9 @@ test('a viewer reads a long queue to its end, and can order nothing', async (wor
   await vera.open('/queue');
   await until('the last row', async () => {
     await vera.role('grid').evaluate((grid) => grid.scrollTo(0, grid.scrollHeight));
-    return vera.row('S=Last').isVisible();
+    return vera.row('Last').isVisible();
   });
-  assert.ok((await vera.row('S=').count()) < 100);
+  assert.ok((await vera.row('Smith').count()) < 100);
   const [file] = await Promise.all([vera.page.waitForEvent('download'), vera.click('Export CSV')]);
   assert.equal(
     readFileSync(await file.path(), 'utf8')

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The entries of a mailbox, newest first.
 import { useState } from 'preact/hooks';
-import { shortAddress } from '../../address';
 import { call } from '../../api';
 import { count, size, withQuery } from '../../format';
 import { useApi, useLoad } from '../../resource';
@@ -20,6 +19,7 @@ import {
   type Column,
   type Selection,
 } from '../../ui';
+import { Correspondent } from '../correspondent';
 import { whyNotDelivered } from '../message/envelope';
 import { mailboxChanges, writeTest } from './draft';
 import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
@@ -86,7 +86,7 @@ function Sender({ row }: { row: Row }) {
   return (
     <span class={row.read ? 'mailboxes-sender' : 'mailboxes-sender mailboxes-unread'}>
       {!row.read && <span class="unseen">unread </span>}
-      <Text>{shortAddress(row.originator ?? worstResult(row)?.address ?? '')}</Text>
+      <Correspondent address={row.originator ?? worstResult(row)?.address} />
       {others > 0 && ` +${count(others)}`}
     </span>
   );

@@ -2,7 +2,8 @@
 // How a queued item is shown in a line.
 import { shortAddress } from '../../address';
 import { nameOf, size } from '../../format';
-import { Age, State, Text, Time, type Column, type Tone } from '../../ui';
+import { Age, Relative, State, type Column, type Tone } from '../../ui';
+import { Correspondent } from '../correspondent';
 
 const TONES: Record<Api.ItemState, Tone> = {
   ready: 'idle',
@@ -44,7 +45,7 @@ function Recipients({ to, recipients }: Api.QueueItem) {
           </span>{' '}
         </>
       )}
-      <Text>{shortAddress(to[0])}</Text>
+      <Correspondent address={to[0]} />
     </>
   );
 }
@@ -52,7 +53,12 @@ function Recipients({ to, recipients }: Api.QueueItem) {
 export const COLUMNS: Column<Api.QueueItem>[] = [
   { title: 'State', width: 92, cell: (item) => <ItemState item={item} /> },
   { title: 'Priority', width: 90, sort: 'priority', cell: Rank },
-  { title: 'From', width: 110, grow: 2, cell: (item) => shortAddress(item.originator) },
+  {
+    title: 'From',
+    width: 110,
+    grow: 2,
+    cell: (item) => <Correspondent address={item.originator} />,
+  },
   { title: 'To', width: 110, grow: 2, cell: Recipients },
   {
     title: 'Age',
@@ -67,7 +73,7 @@ export const COLUMNS: Column<Api.QueueItem>[] = [
     width: 84,
     grow: 1,
     optional: true,
-    cell: (item) => <Time ms={item['until-ms']} />,
+    cell: (item) => item['until-ms'] > 0 && <Relative ms={item['until-ms']} />,
   },
   {
     title: 'Size',

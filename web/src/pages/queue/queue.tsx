@@ -150,7 +150,7 @@ function List({ open }: { open?: Api.Id }) {
             ...(state ? ['--state', state] : []),
           ]}
         />
-        <Button kind="quiet" small disabled={!total} onClick={() => exportCsv(question)}>
+        <Button disabled={!total} onClick={() => exportCsv(question)}>
           Export CSV
         </Button>
       </PageHead>
