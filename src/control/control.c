@@ -4,10 +4,10 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/alerts.h"
-#include "control/overdue.h"
-#include "control/revision.h"
 #include "control/attention.h"
 #include "control/census.h"
+#include "control/overdue.h"
+#include "control/revision.h"
 #include "control/series.h"
 
 #include <stdio.h>

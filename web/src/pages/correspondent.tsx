@@ -11,7 +11,7 @@ export function Correspondent({ address = '' }: { address?: string }) {
       <Text>{person}</Text>{' '}
       {person !== whole && (
         <span class="dim">
-          <Text>{domainOf(address)}</Text>
+          · <Text>{domainOf(address)}</Text>
         </span>
       )}
     </span>

@@ -11,26 +11,19 @@ const list = (mta: Mta, filter = '') =>
 const total = async (mta: Mta, filter = '') => (await list(mta, filter)).total;
 const states = async (mta: Mta) => (await list(mta)).items.map(({ id, state }) => [id, state]);
 
-/** All that is queued has arrived 20 minutes earlier. */
-async function age(mta: Mta) {
-  const sql = ['objects', 'items'].map(
-    (table) => `UPDATE ${table} SET arrival_ms = arrival_ms - 1200000;`,
-  );
+/** Changes all that is queued behind the MTA's back. */
+async function tamper(mta: Mta, objects: string, items = objects) {
+  const sql = `UPDATE objects SET ${objects}; UPDATE items SET ${items};`;
   const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
   await mta.stop();
-  execFileSync('/usr/bin/python3', [
-    '-c',
-    program,
-    `${mta.directory}/store/store.db`,
-    sql.join(''),
-  ]);
+  execFileSync('/usr/bin/python3', ['-c', program, `${mta.directory}/store/store.db`, sql]);
   await mta.start();
 }
 
 task(6, async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   await london.fill({ to: paris.user('Old'), count: 9, priority: 'mixed' });
-  await age(london);
+  await tamper(london, 'arrival_ms = arrival_ms - 20 * 60000');
   await london.fill({ to: paris.user('New'), count: 9, priority: 'mixed' });
   const otto = await world.signIn(admin, 'otto');
   await otto.press('g q');
@@ -144,4 +137,23 @@ test('a viewer reads a long queue to its end, and can order nothing', async (wor
   );
   await vera.type('conector:paris', vera.field('Filter'));
   await vera.sees('there is no field conector');
+});
+
+test('Now leads to what is in quarantine, and to rerouting', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.send(paris.user('Bob'));
+  await tamper(
+    london,
+    "kind = 3, envelope = x'a003'",
+    "kind = 3, queue = '(quarantine)', state = 1",
+  );
+  await london.send(paris.user('Eva'));
+  const otto = await world.signIn(admin, 'otto');
+  await otto.click('Reroute');
+  await otto.click('Reroute 1 message');
+  await otto.sees('0 messages rerouted. 1 left out: no other connector can take it.');
+  await otto.click(otto.row('quarantine').getByRole('link', { name: 'Show' }));
+  await otto.click(otto.row('faulty').getByText('faulty'));
+  await otto.sees('because it cannot be decoded');
+  await otto.check('quarantine');
 });

@@ -24,8 +24,8 @@ import {
 } from '../../ui';
 import { Message } from '../message/message';
 import { COLUMNS } from './item';
-import { Jobs, queueChanges, WORDS } from './jobs';
-import { OrderButtons, OrderDialog } from './orders';
+import { Jobs, queueChanges } from './jobs';
+import { OrderButtons } from './orders';
 
 const PAGE_ROWS = 100;
 const MOST_ROWS = 10_000; // of one answer
@@ -137,7 +137,6 @@ function List({ open }: { open?: Api.Id }) {
   const selection = useSelection(JSON.stringify(matching));
   const [cursor, setCursor] = useState<Api.Id>();
   const total = (answered && list.data?.total) || 0;
-  const linked = keyOf(WORDS, param('order'));
   const queued = live.status.value?.queued;
   return (
     <>
@@ -189,13 +188,6 @@ function List({ open }: { open?: Api.Id }) {
             onBegun={selection.clear}
           />
         </SelectionBar>
-      )}
-      {linked && (
-        <OrderDialog
-          action={linked}
-          target={matching}
-          onClose={() => setParams({ order: null }, { replace: true })}
-        />
       )}
     </>
   );
