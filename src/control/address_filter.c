@@ -7,10 +7,10 @@
 #include "oraddr/oraddr.h"
 #include "oraddr/readable.h"
 
-static bool has_semicolon(const struct filter_term *term)
+static bool mentions(const struct filter_term *term, const char *text)
 {
     for (const struct filter_value *v = term->values; v; v = v->next) {
-        if (slice_find(v->text, SLICE_LIT(";")))
+        if (slice_find(v->text, slice_str(text)))
             return true;
     }
     return false;
@@ -43,6 +43,24 @@ static void print_without_blank_admd(struct slice text, struct buf *out)
     }
 }
 
+static struct slice value_after(struct slice text, struct slice label)
+{
+    const uint8_t *found = slice_find(text, label);
+    const struct slice rest =
+        slice_from(text, found ? (size_t)(found - text.p) + label.len : text.len);
+    const uint8_t *end = slice_find(rest, SLICE_LIT("/"));
+
+    return slice_sub(rest, 0, end ? (size_t)(end - rest.p) : rest.len);
+}
+
+/* "Ann Smith" */
+static void print_name(struct slice text, struct buf *out)
+{
+    buf_slice(out, value_after(text, SLICE_LIT("/G=")));
+    buf_u8(out, ' ');
+    buf_slice(out, value_after(text, SLICE_LIT("/S=")));
+}
+
 static bool fits_as(const struct filter_term *term, const char *address,
                     void (*print)(struct slice text, struct buf *out))
 {
@@ -60,6 +78,7 @@ bool control_address_fits(const struct filter_term *term, const char *address)
 {
     return address && (filter_text(term, slice_str(address)) ||
                        (strchr(address, '(') && fits_as(term, address, or_text_readable)) ||
-                       (has_semicolon(term) && (fits_as(term, address, print_with_semicolons) ||
+                       (mentions(term, " ") && fits_as(term, address, print_name)) ||
+                       (mentions(term, ";") && (fits_as(term, address, print_with_semicolons) ||
                                                 fits_as(term, address, print_without_blank_admd))));
 }

@@ -207,3 +207,9 @@ def test_a_dry_run_that_cannot_be_made_changes_nothing(scene):
     assert scene.api.ask('DELETE', '/v1/queue', filter='bob', dry_run=1).status == 400
     assert scene.api.ask('DELETE', mailbox, dry_run='yes').status == 400
     assert scene.count('') == 1 and scene.api.get(mailbox)
+
+
+def test_a_name_is_found_as_lists_show_it(scene):
+    for given in ('/G=Clara/I=M', '/G=Urs', ''):
+        scene.mta.send(scene.here.user('ann'), [given + scene.paris.user('Keller')])
+    assert [scene.count(f'to:"{name}"') for name in ('clara keller', 'G=Urs; S=Keller', 'kell')] == [1, 1, 3]
