@@ -163,8 +163,9 @@ def test_unreadable_directory_is_not_taken_for_an_empty_one(world):
     mta.stop()
     database = mta.store / 'store.db'
     whole = database.read_bytes()
-    assert whole.count(b'4711') == 1
-    page = whole.index(b'4711') // 8192 * 8192
+    entry = b'"queue-alarm":4711'  # the revision has the number too
+    assert whole.count(entry) == 1
+    page = whole.index(entry) // 8192 * 8192
     database.write_bytes(whole[:page] + b'\xff' * 8192 + whole[page + 8192:])
     status, said = start(mta.config)
     assert status == FAILED
