@@ -232,6 +232,27 @@ static int claim_contents(struct engine_sqlite *e)
     return rc || !room_is_gone(e) ? rc : contents_trim(&e->contents, 1);
 }
 
+static int upgrade_and_start(struct engine_sqlite *e, int64_t now_ms)
+{
+    int64_t version;
+    int rc = schema_version(&e->writer, &version);
+
+    if (!rc && version != SQL_SCHEMA_VERSION)
+        rc = upgrade(&e->writer, version);
+    return rc ? rc : start_epoch(e, now_ms);
+}
+
+/* The last run may have used the log up to its last block. After a checkpoint it starts anew. */
+static int first_commits(struct engine_sqlite *e, int64_t now_ms)
+{
+    int rc = upgrade_and_start(e, now_ms);
+
+    if (rc != X4_EFULL)
+        return rc;
+    rc = log_checkpoint(e);
+    return rc ? rc : upgrade_and_start(e, now_ms);
+}
+
 static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
 {
     int64_t version;
@@ -250,10 +271,8 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
         return refuse_version(version, e->path, text);
     if (!rc && version)
         rc = claim_contents(e);
-    if (!rc && version != SQL_SCHEMA_VERSION)
-        rc = upgrade(&e->writer, version);
     if (!rc)
-        rc = start_epoch(e, now_ms);
+        rc = first_commits(e, now_ms);
     if (!rc)
         rc = room_open(e);
     if (rc)

@@ -140,6 +140,18 @@ def fill_queue(mta, to):
     return taken
 
 
+def test_start_when_the_log_has_no_room_for_one_more_page(world, disk):
+    london, paris = Place('london'), Place('paris', country='FR')
+    own = disk('london', 'tmpfs', 12 * MIB)
+    mta = world.mta(london, site(london, [paris], server={'minimum-free-disk': 0}), prefix=own.prefix).start()
+    sent = [mta.send(london.user('ann'), [paris.user('bob')]) for _ in range(5)]
+    mta.kill()
+    log = own.path / 'store.db-wal'
+    log.write_bytes(log.read_bytes())  # without the blocks that were allocated behind its end
+    own.fill()
+    assert [item['mts-id'] for item in mta.start().queue()] == sent
+
+
 @pytest.mark.parametrize('kind, end', [('tmpfs', 'kill'), ('ext4', 'stop')])
 def test_queue_that_filled_the_disk_goes_out(world, disk, kind, end):
     """It starts again, though others have taken the last block, sends what it has, and then takes
