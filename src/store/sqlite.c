@@ -263,6 +263,12 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
         return rc;
     }
     rc = open_writer(e);
+    if (rc == X4_EFULL) {
+        /* SQLite truncates the log's index, and a full disk may not give its blocks back. */
+        conn_close(&e->writer);
+        room_release_spare(e);
+        rc = open_writer(e);
+    }
     if (!rc)
         rc = schema_version(&e->writer, &version);
     if (!rc)

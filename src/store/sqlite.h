@@ -77,6 +77,8 @@ int log_wipe(struct engine_sqlite *e);
 /* ---- sqlite_room.c: room on the disk */
 /* At opening. */
 int room_open(struct engine_sqlite *e);
+/* Frees the blocks that are allocated behind the end of the log. */
+void room_release_spare(struct engine_sqlite *e);
 /* Before a commit: X4_EFULL if the database has no space for what is in the log, or if a message
  * would take the last space, which is reserved for outgoing mail. */
 int room_reserve(struct engine_sqlite *e);

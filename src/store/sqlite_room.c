@@ -109,16 +109,35 @@ bool room_is_gone(const struct engine_sqlite *e)
     return free_on_disk(e) < AHEAD;
 }
 
+static int open_log_file(const struct engine_sqlite *e)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s-wal", e->path);
+    return e->files->open(e->files->ctx, path, true);
+}
+
+void room_release_spare(struct engine_sqlite *e)
+{
+    const struct store_files *files = e->files;
+    const int file = open_log_file(e);
+    int64_t size;
+
+    if (file < 0)
+        return;
+    size = files->size(files->ctx, file);
+    if (size >= 0 && files->truncate(files->ctx, file, size) >= 0)
+        (void)files->sync(files->ctx, file);
+    files->close(files->ctx, file);
+}
+
 /* Keeps the log's blocks allocated when it is closed, if possible. */
 static void keep_log_blocks(struct engine_sqlite *e)
 {
     const struct store_files *files = e->files;
     const int64_t half = free_on_disk(e) / 2; /* the rest is for the database */
-    char path[PATH_MAX];
-    int file;
+    const int file = open_log_file(e);
 
-    snprintf(path, sizeof(path), "%s-wal", e->path);
-    file = files->open(files->ctx, path, true);
     if (file < 0)
         return;
     (void)files->allocate(files->ctx, file, 0, half < LOG_LEAST ? half : LOG_LEAST);

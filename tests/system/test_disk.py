@@ -127,6 +127,25 @@ def test_what_was_not_done_is_not_told(world, disk):
     assert told['fields']['mts-id'] == sent
 
 
+def take_spare_blocks(own):
+    """Those that are allocated behind the end of the log."""
+    log = own.path / 'store.db-wal'
+    os.truncate(log, log.stat().st_size)
+    own.shell('sync -f "$0"')
+
+
+def test_spare_blocks_of_the_log_go_to_its_index(world, disk):
+    london = Place('london')
+    own = disk('london', 'ext4')
+    mta = world.mta(london, site(london), prefix=own.prefix).start()
+    mta.restart()  # the first run has emptied the log, for the passwords of the seed
+    mta.kill()
+    (own.path / 'store.db-shm').unlink()
+    filling = own.fill()
+    os.truncate(filling, filling.stat().st_size - 12 * 1024)
+    assert mta.start().queue() == []
+
+
 def fill_queue(mta, to):
     """Sends until nothing is taken any more; what was taken."""
     taken = []
@@ -146,8 +165,7 @@ def test_start_when_the_log_has_no_room_for_one_more_page(world, disk):
     mta = world.mta(london, site(london, [paris], server={'minimum-free-disk': 0}), prefix=own.prefix).start()
     sent = [mta.send(london.user('ann'), [paris.user('bob')]) for _ in range(5)]
     mta.kill()
-    log = own.path / 'store.db-wal'
-    log.write_bytes(log.read_bytes())  # without the blocks that were allocated behind its end
+    take_spare_blocks(own)
     own.fill()
     assert [item['mts-id'] for item in mta.start().queue()] == sent
 
@@ -187,6 +205,7 @@ def test_full_disk_is_no_signal(world, disk):
     mta = world.mta(london, site(london), prefix=own.prefix).start()
     mta.kill()
     (own.path / 'store.db-shm').unlink()
+    take_spare_blocks(own)
     filling = own.fill()
     os.truncate(filling, filling.stat().st_size - 12 * 1024)
     mta.spawn()
