@@ -131,7 +131,7 @@ test('the harness notices what it is there for', async (world) => {
     const image = Object.assign(new Image(2000, 10), { src });
     document.querySelector('main')?.append(image);
   }, other.url);
-  await assert.rejects(vera.check('faulty'), /image-alt.*MAIN: \d+ px/s);
+  await assert.rejects(vera.check('faulty'), /dark: image-alt.*light: image-alt.*MAIN: \d+ px/s);
   await vera.page.goto(`${other.url}/licenses.txt`);
   await vera.page.close();
   const faults = world.faults.splice(0).join();

@@ -6,8 +6,11 @@ import { WAIT } from './process';
 
 let browser: Promise<Browser> | undefined;
 
+/** The same engine without a window's tabs and bars, which would be built anew for each profile. */
+const PROGRAM = 'chromium-headless-shell';
+
 function launch(): Promise<Browser> {
-  const onPath = process.env.PATH?.split(':').map((directory) => `${directory}/chromium`);
+  const onPath = process.env.PATH?.split(':').map((directory) => `${directory}/${PROGRAM}`);
   return chromium.launch({
     executablePath: process.env.CHROMIUM ?? onPath?.find(existsSync),
     // No name resolves and no address but loopback, so nothing can leave the machine.

@@ -16,15 +16,17 @@ const SMALL = { width: 1024, height: 768 };
 const LARGE = { width: 1600, height: 1000 };
 /** What is left of SMALL at a zoom of 200 %. */
 const ZOOMED = { width: 512, height: 384 };
+const SCHEMES = ['dark', 'light'] as const;
 
 type Name = string | RegExp;
 
 /** Runs in the page. */
-async function violations(only?: string[]): Promise<string[]> {
+async function violations(): Promise<string[]> {
   const result = await axe.run({
-    ...(only ? { runOnly: only } : { rules: { 'target-size': { enabled: true } } }),
+    rules: { 'target-size': { enabled: true } },
     resultTypes: ['violations'],
     preload: false,
+    selectors: false,
   });
   return result.violations.map(
     ({ id, nodes: [node] }) => `${id}: ${node?.html} ${node?.failureSummary}`,
@@ -131,10 +133,11 @@ export class Operator {
     if (!(await page.evaluate(() => 'axe' in window))) {
       await page.evaluate(readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8'));
     }
-    await page.emulateMedia({ colorScheme: 'dark' });
-    const found = await page.evaluate(violations, ['color-contrast', 'link-in-text-block']);
-    await page.emulateMedia({ colorScheme: 'light' });
-    found.push(...(await page.evaluate(violations, undefined)));
+    const found: string[] = [];
+    for (const colorScheme of SCHEMES) {
+      await page.emulateMedia({ colorScheme });
+      found.push(...(await page.evaluate(violations)).map((text) => `${colorScheme}: ${text}`));
+    }
     for (const size of [ZOOMED, SMALL]) {
       await this.resize(size);
       found.push(...(await page.evaluate(tooWide, size === SMALL)));
@@ -147,7 +150,7 @@ export class Operator {
   async shoot(prefix: string): Promise<void> {
     for (const size of [LARGE, SMALL]) {
       await this.resize(size);
-      for (const colorScheme of ['dark', 'light'] as const) {
+      for (const colorScheme of SCHEMES) {
         await this.page.emulateMedia({ colorScheme });
         await this.page.screenshot({
           path: `${prefix}-${size.width}-${colorScheme}.png`,
