@@ -85,7 +85,7 @@ struct request {
     struct route_match match;
     struct buf body;
     struct upload upload;
-    uint32_t digest; /* of the envelope, */
+    uint64_t digest; /* of envelope and content, */
     json_t *claim;   /* and the entry in admin->keys: see idempotency.c */
     bool dispatched;
     struct list link;         /* among admin->waiting or admin->stalled */
@@ -204,6 +204,7 @@ void admin_upload_abandon(struct request *request);
 /* ---- idempotency.c --------------------------------------------------------------------------- */
 
 void admin_key_note_envelope(struct request *request, const json_t *envelope);
+void admin_key_note_content(struct request *request, struct slice octets);
 /* Right before the backend is asked to send it. False: it must not, and the request is answered. */
 bool admin_key_claim(struct request *request);
 /* The request is being answered; NULL: with an error. */

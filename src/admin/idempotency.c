@@ -17,27 +17,35 @@ static const char *key_of(const struct request *request)
 /* FNV-1a: it only has to notice a client's mistake. */
 static int add_to_digest(const char *text, size_t len, void *ctx)
 {
-    uint32_t *digest = ctx;
+    uint64_t digest = *(uint64_t *)ctx;
 
     for (size_t i = 0; i < len; i++)
-        *digest = (*digest ^ (uint8_t)text[i]) * 16777619U;
+        digest = (digest ^ (uint8_t)text[i]) * UINT64_C(0x100000001b3);
+    *(uint64_t *)ctx = digest;
     return 0;
 }
 
 void admin_key_note_envelope(struct request *request, const json_t *envelope)
 {
-    request->digest = 2166136261U + request->route->body; /* a probe is not its message */
+    /* A probe is not its message. */
+    request->digest = UINT64_C(0xcbf29ce484222325) + request->route->body;
     if (key_of(request))
         json_dump_callback(envelope, add_to_digest, &request->digest, JSON_SORT_KEYS);
+}
+
+void admin_key_note_content(struct request *request, struct slice octets)
+{
+    if (key_of(request))
+        add_to_digest((const char *)octets.p, octets.len, &request->digest);
 }
 
 static void answer_again(struct request *request, const json_t *first)
 {
     json_t *answer = json_object_get(first, "answer");
 
-    if (json_integer_value(json_object_get(first, "digest")) != request->digest)
+    if (json_integer_value(json_object_get(first, "digest")) != (json_int_t)request->digest)
         admin_reply_error(&request->reply, X4_EEXIST,
-                          "this Idempotency-Key was used with another envelope");
+                          "this Idempotency-Key was used with another envelope or content");
     else if (!answer)
         admin_reply_error(&request->reply, X4_EBUSY,
                           "the first request with this Idempotency-Key has not ended yet");

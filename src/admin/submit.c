@@ -60,7 +60,9 @@ static void give_content(struct request *request, struct slice octets, size_t *l
     if (result == X4_EAGAIN) {
         *left = octets.len;
         request->upload.waiting = true;
-    } else if (result != X4_OK) {
+    } else if (result == X4_OK) {
+        admin_key_note_content(request, octets);
+    } else {
         admin_upload_abandon(request);
         admin_reply_error(&request->reply, result, "the content was not accepted: %s",
                           x4_strerror(result));

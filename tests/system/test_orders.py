@@ -198,6 +198,7 @@ def test_a_submission_with_a_key_is_sent_once(scene, path, more):
     assert ask('a', originator='nobody').status == ask('a' * 200).status == 400
     assert ask('a').body == ask('a').body != ask('b').body
     assert ask('a', priority='urgent').status == 409
+    assert not more or ask('a', content='MQA=').status == 409
     assert scene.count('') == 2
 
 

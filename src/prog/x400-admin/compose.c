@@ -7,6 +7,7 @@
 #include "prog/x400-admin/member.h"
 #include "prog/x400-admin/relay.h"
 #include "prog/x400-admin/sandbox.h"
+#include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/task.h"
 #include "ua/form.h"
 #include "ua/text.h"
@@ -64,6 +65,22 @@ static bool fetch_forwarded(struct request *request, const json_t *forward, stru
            refuse(request, "forward", "it is too long; use x400ctl send --forward-entry");
 }
 
+/* A repeated request must give the same content, or x400d would refuse its key. */
+static void choose_identifier(const struct request *request, char out[UA_IDENTIFIER_MAX + 1])
+{
+    const char *key = request_header(request, "Idempotency-Key");
+    char digest[DIGEST_TEXT], text[DIGEST_TEXT + PATH_TEXT + KEY_TEXT];
+
+    if (!key) {
+        ua_new_identifier(out);
+        return;
+    }
+    secret_digest(buf_view(&request->body), digest);
+    snprintf(text, sizeof(text), "%s\n%s\n%s", digest, request->person.account, key);
+    secret_digest(slice_str(text), digest);
+    snprintf(out, UA_IDENTIFIER_MAX + 1, "%.32s", digest);
+}
+
 static bool give_input(struct request *request, int fd, const json_t *form)
 {
     const json_t *forward = json_object_get(form, "forward");
@@ -72,7 +89,7 @@ static bool give_input(struct request *request, int fd, const json_t *form)
     memset(&task, 0, sizeof(task)); /* its padding leaves the process too */
     task.kind = TASK_COMPOSE;
     task.now_ms = clock_wall_ms();
-    ua_new_identifier(task.identifier);
+    choose_identifier(request, task.identifier);
     if (!find_originator(request, form, &task) ||
         (forward && !fetch_forwarded(request, forward, &task)))
         return false;
