@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """x400-admin decodes and composes messages, in confined processes."""
+import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -94,10 +96,25 @@ def test_blind_copies_stay_blind_and_are_sent_once(desk):
     assert first == again
 
 
+def submit(desk, key, content):
+    envelope = {'originator': desk.place.user('ann'), 'recipients': [{'address': desk.place.user('dan')}]}
+    return desk.client.ask('POST', '/api/v1/messages', json.dumps(envelope).encode() + b'\n' + content,
+                           {'Idempotency-Key': key})
+
+
+def test_a_key_is_refused_for_another_content(desk):
+    texts = ('at noon', 'at nine', 'at noon')
+    assert [desk.compose(text=t, headers={'Idempotency-Key': 'k'}).status for t in texts] == [200, 409, 200]
+    long = os.urandom(8 * MIB)
+    assert [submit(desk, 'k', long + end).status for end in (b'a', b'b', b'', b'a')] == [200, 409, 409, 200]
+    assert len(desk.mta.entries('bob')) == len(desk.mta.entries('dan')) == 1
+
+
 def test_copies_that_left_are_named_when_a_later_one_is_refused(desk):
-    first, other = (desk.compose(bcc=[desk.place.user(user)], headers={'Idempotency-Key': 'k'}).body
-                    for user in ('cat', 'dan'))
-    assert other['sent'] == first['sent'][:1] and 'Idempotency-Key' in other['stopped']
+    submit(desk, '1-k', b'takes the key of the second copy')
+    answer = desk.compose(bcc=[desk.place.user('cat')], headers={'Idempotency-Key': 'k'}).body
+    assert answer['sent'] == [{'mts-id': desk.mta.entries('bob')[0]['mts-id']}]
+    assert 'Idempotency-Key' in answer['stopped']
 
 
 def test_probe_and_deferral(desk):
@@ -167,19 +184,41 @@ def test_of_a_long_content_the_beginning_is_decoded(desk):
     assert not any('problem' in node for node in tree['nodes'])
 
 
+def test_slow_downloads_hold_nobody_up(desk):
+    octets = os.urandom(12 * MIB)  # more than the sockets take
+    desk.send_file('--attach', octets, '--subject', 'long')
+    part = desk.target('part', path=1)
+    with contextlib.ExitStack() as stack:
+        unread = [stack.enter_context(desk.client.open('GET', part)) for _ in range(4)]
+        assert [download.status for download in unread] == [200] * 4
+        assert desk.decode('reading')['subject'] == 'long' and desk.compose().status == 200
+        assert desk.client.ask('GET', part).status == 429
+        assert desk.console.person('vera', contents=True).get(part) == unread[0].read() == octets
+    wait_for(lambda: desk.client.ask('GET', part).status == 200, 'the places are free again')
+
+
 def children(pid):
     return [int(child) for child in pathlib.Path(f'/proc/{pid}/task/{pid}/children').read_text().split()]
+
+
+def filters(pid):
+    return int(pathlib.Path(f'/proc/{pid}/status').read_text().split('Seccomp_filters:')[1].split()[0])
 
 
 def test_the_decoder_is_confined_and_its_death_costs_one_request(desk):
     desk.send_file('--attach', bytes(31 * MIB))
     [maker] = children(desk.console.process.pid)
-    with desk.client.open('GET', desk.target('part', path=1)):  # it lives until this is read
+    part = desk.target('part', path=1)
+    with concurrent.futures.ThreadPoolExecutor() as pool, contextlib.ExitStack() as stack:
+        desk.mta.process.send_signal(signal.SIGSTOP)  # the decoder lives until it has the content
+        stack.callback(desk.mta.process.send_signal, signal.SIGCONT)
+        asked = pool.submit(desk.client.ask, 'GET', part)
         [child] = wait_for(lambda: children(maker), 'the decoder runs')
+        wait_for(lambda: filters(child) > filters(maker), 'its system calls are filtered')
         limits = ' '.join(pathlib.Path(f'/proc/{child}/limits').read_text().split())
         assert 'Max cpu time 3 3' in limits and 'Max open files 0 0' in limits
         sanitized = 'libasan' in subprocess.check_output(['ldd', X400ADMIN], text=True)
         assert sanitized or f'Max data size {160 * MIB}' in limits
-        assert 'Seccomp:\t2' in pathlib.Path(f'/proc/{child}/status').read_text()
         os.kill(child, signal.SIGKILL)
+    assert asked.result().status == 413
     assert len(desk.decode('part', path=1)) == 31 * MIB

@@ -25,6 +25,8 @@ static const struct gate_limits hashing = {.places = 2, .share = 1, .wait_ms = 1
 static const struct gate_limits mta_calls = {.places = 24, .share = 8, .wait_ms = 10000};
 static const struct gate_limits peer_calls = {.places = 64, .share = 4, .wait_ms = 10000};
 static const struct gate_limits streams = {.places = 192, .share = SESSIONS_PER_ACCOUNT};
+/* Each holds up to 32 MiB. Nobody waits for a place, because a sandbox would wait with them. */
+static const struct gate_limits downloads = {.places = 8, .share = 4};
 
 int console_fail(int error, const char *format, ...)
 {
@@ -103,8 +105,9 @@ static int make_parts(struct console *c)
     c->mta_calls = gate_new(&mta_calls);
     c->peer_calls = gate_new(&peer_calls);
     c->streams = gate_new(&streams);
+    c->downloads = gate_new(&downloads);
     if (c->accounts && c->sessions && c->throttle && c->clients && c->feed && c->hashing &&
-        c->mta_calls && c->peer_calls && c->streams)
+        c->mta_calls && c->peer_calls && c->streams && c->downloads)
         return X4_OK;
     return console_fail(X4_ENOMEM, "out of memory");
 }
@@ -137,6 +140,7 @@ int console_open(struct console *c, bool only_test)
 
 void console_close(struct console *c)
 {
+    gate_free(&c->downloads);
     gate_free(&c->streams);
     gate_free(&c->peer_calls);
     gate_free(&c->mta_calls);

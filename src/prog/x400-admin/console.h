@@ -23,7 +23,7 @@ struct console {
     struct clients *clients;
     struct feed *feed;
     struct watch *watch;
-    struct gate *hashing, *mta_calls, *peer_calls, *streams;
+    struct gate *hashing, *mta_calls, *peer_calls, *streams, *downloads;
     atomic_size_t held; /* octets of bodies in memory */
     atomic_bool stopping;
 };

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* /decode: octets pass from x400d to a sandbox, and its result to the browser, piece by piece. */
+/* /decode: octets pass from x400d to a sandbox, piece by piece. Its result waits in memory, so
+ * that a slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail.h"
 
+#include "prog/x400-admin/console.h"
+#include "prog/x400-admin/gate.h"
 #include "prog/x400-admin/sandbox.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/task.h"
@@ -10,6 +13,14 @@
 #include <unistd.h>
 
 enum { BEGINNING = 1024 * 1024 /* is decoded of what exceeds TASK_INPUT_MAX */, TEXT_MAX = 4096 };
+enum { SHORT_RESULT = 320 * 1024 }; /* a message with the longest text that is shown */
+
+struct download {
+    struct gate *gate; /* in which it has a place; NULL: it is short */
+    char owner[ROUTE_DN_MAX + 1];
+    struct slice unsent;
+    uint8_t octets[];
+};
 
 static bool is_source(const char *path, enum task_kind kind)
 {
@@ -22,17 +33,39 @@ static bool is_source(const char *path, enum task_kind kind)
            api_path_fits("/v1/queue/{id}/envelope", path, &match);
 }
 
-static ssize_t read_result(void *ctx, void *to, size_t max)
+static ssize_t read_download(void *ctx, void *to, size_t max)
 {
-    const ssize_t got = read(*(const int *)ctx, to, max);
+    struct download *d = ctx;
+    const struct slice piece = slice_sub(d->unsent, 0, max);
 
-    return got > 0 ? got : -1; /* the length is known, so nobody asks beyond the end */
+    memcpy(to, piece.p, piece.len);
+    d->unsent = slice_from(d->unsent, piece.len);
+    return (ssize_t)piece.len;
 }
 
-static void end_result(void *ctx)
+static void end_download(void *ctx)
 {
-    close(*(const int *)ctx);
-    free(ctx);
+    struct download *d = ctx;
+
+    if (d->gate)
+        gate_leave(d->gate, d->owner);
+    free(d);
+}
+
+/* NULL: there is no room for it now. */
+static struct download *new_download(const struct request *request, size_t length)
+{
+    struct download *d = malloc(sizeof(*d) + length);
+
+    if (!d)
+        return NULL;
+    d->gate = length > SHORT_RESULT ? request->console->downloads : NULL;
+    d->unsent = (struct slice){.p = d->octets, .len = length};
+    snprintf(d->owner, sizeof(d->owner), "%s", request->person.account);
+    if (!d->gate || gate_enter(d->gate, d->owner))
+        return d;
+    free(d);
+    return NULL;
 }
 
 /* RFC 6266. Escaped here, so that not even a sandbox that was taken over can write a header. */
@@ -48,28 +81,29 @@ static void name_download(struct request *request, const char *name)
     buf_free(&value);
 }
 
-/* True: the reply has taken over fd. */
-static bool answer(struct request *request, int fd, bool is_file)
+static void answer(struct request *request, int fd, bool is_file)
 {
     struct task_result result;
-    int *kept;
+    struct download *d;
 
     task_next_result(fd, &result);
-    if (result.error) {
-        task_refuse(request, &result);
-        return false;
+    if (result.error || result.length > TASK_INPUT_MAX) {
+        task_refuse(request, result.error ? &result : &task_too_much);
+        return;
     }
-    kept = malloc(sizeof(*kept));
-    if (!kept) {
-        reply_error(request, 500, "internal", "out of memory");
-        return false;
+    d = new_download(request, (size_t)result.length);
+    if (!d) {
+        reply_busy(request, "long downloads");
+    } else if (!sandbox_read(fd, d->octets, d->unsent.len)) {
+        end_download(d);
+        task_refuse(request, &task_too_much);
+    } else {
+        reply_stream(
+            request, 200, is_file ? "application/octet-stream" : "application/json",
+            &(struct reply_stream){(int64_t)result.length, read_download, end_download, d});
+        if (is_file)
+            name_download(request, result.text);
     }
-    *kept = fd;
-    reply_stream(request, 200, is_file ? "application/octet-stream" : "application/json",
-                 &(struct reply_stream){(int64_t)result.length, read_result, end_result, kept});
-    if (is_file)
-        name_download(request, result.text);
-    return true;
 }
 
 static void decode(struct request *request, enum task_kind kind, const char *argument,
@@ -92,9 +126,8 @@ static void decode(struct request *request, enum task_kind kind, const char *arg
     if (task_fetch(request, source, query)) {
         task.length = task_fetched_length(request);
         sandbox_write(fd, slice_make(&task, sizeof(task)));
-        if (task_feed(request, fd, task.length > TASK_INPUT_MAX ? BEGINNING : TASK_INPUT_MAX) &&
-            answer(request, fd, kind == TASK_PART))
-            return;
+        if (task_feed(request, fd, task.length > TASK_INPUT_MAX ? BEGINNING : TASK_INPUT_MAX))
+            answer(request, fd, kind == TASK_PART);
     }
     close(fd);
 }

@@ -18,7 +18,7 @@
 enum {
     AT_ONCE = 3,
     CPU_S = 3,
-    LIFE_S = 600, /* it lives while a browser downloads */
+    LIFE_S = 600, /* it lives while x400d takes the copies of a new message */
     SILENCE_S = 30,
     MEMORY = 160 * 1024 * 1024, /* joining segments and forwarding copy a content several times */
     ONLY_FD = 0,

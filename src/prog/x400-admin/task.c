@@ -10,6 +10,11 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+const struct task_result task_too_much = {
+    .error = X4_ELIMIT,
+    .text = "this message takes more time or memory than the Administrator allows; use x400ctl or "
+            "x400dump"};
+
 int task_open(struct request *request)
 {
     const int fd = sandbox_open();
@@ -73,9 +78,7 @@ void task_next_result(int fd, struct task_result *result)
     shutdown(fd, SHUT_WR);
     if (!sandbox_read(fd, result, sizeof(*result)) || result->length > INT32_MAX ||
         result->error == X4_ENOMEM)
-        *result = (struct task_result){.error = X4_ELIMIT,
-                                       .text = "this message takes more time or memory than the "
-                                               "Administrator allows; use x400ctl or x400dump"};
+        *result = task_too_much;
     result->field[sizeof(result->field) - 1] = '\0';
     result->text[sizeof(result->text) - 1] = '\0';
 }

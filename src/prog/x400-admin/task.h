@@ -24,6 +24,8 @@ struct task_result {
     char field[64];  /* of a form that is refused */
     char text[1024]; /* why it is refused, a file's name, or the recipient of a blind copy */
 };
+/* Stands for the result of a sandbox that has met one of its limits. */
+extern const struct task_result task_too_much;
 
 /* In the sandbox (task_serve.c). */
 void task_serve(int fd);
