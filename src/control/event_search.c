@@ -11,7 +11,7 @@
 
 /* Work is measured in events that are read and passed over, about a microsecond each. */
 enum { PORTION = 1000, COST_OF_PARSING = 10, COST_OF_NOTES = 30 };
-enum { PORTIONS_MOST = 1000, GROUPS_MOST = 500, MARKS_MOST = 2048, LIMIT_DEFAULT = 100 };
+enum { WORK_MOST = 1000 * PORTION, GROUPS_MOST = 500, MARKS_MOST = 2048, LIMIT_DEFAULT = 100 };
 
 enum field { SINCE, UNTIL, NUMBER, SEVERITY, CATEGORY, ACKED, CONNECTOR, ID, USER, TEXT, FIELDS };
 
@@ -34,13 +34,15 @@ struct group {
 
 struct search {
     struct control *c;
+    struct admin_reply *reply;
     struct arena arena;
     const struct filter *filter;
     struct store_event_filter range;
     int64_t after, since_ms, newest;
     int64_t room; /* for items */
-    int work, portions;
-    bool at_end, full, any;
+    int work, all_work;
+    int ahead; /* events that have been read ahead */
+    bool begun, at_end, full, any;
     struct buf *out;
     json_t *marks; /* [up-to, quiet-until-ms] by group */
 
@@ -185,13 +187,18 @@ static bool count_event(struct search *s)
     return true;
 }
 
+static bool is_too_old(const struct search *s, const struct store_event *event)
+{
+    return event->seq <= s->after || event->time_ms < s->since_ms;
+}
+
 static bool look_at(void *ctx, const struct store_event *event)
 {
     struct search *s = ctx;
 
     if (event->seq > s->newest)
         s->newest = event->seq;
-    if (event->seq <= s->after || event->time_ms < s->since_ms)
+    if (is_too_old(s, event))
         return false;
     s->event = event;
     if (filter_matches(s->filter, test, s))
@@ -200,8 +207,51 @@ static bool look_at(void *ctx, const struct store_event *event)
     s->parsed = NULL;
     if (!s->full)
         s->range.before = event->seq;
-    s->at_end = !s->full && ++s->work < PORTION; /* unless another event follows */
+    s->ahead--;
+    s->at_end = !s->full && ++s->work < PORTION && s->ahead; /* unless another event follows */
     return s->at_end;
+}
+
+/* ---- reading ahead, on another thread -------------------------------------------------------- */
+
+struct scout {
+    const struct search *s;
+    struct store *store;
+    json_t *groups; /* whose notes it has read */
+    int left;
+};
+
+static bool pass_event(void *ctx, const struct store_event *event)
+{
+    struct scout *scout = ctx;
+    char group[EVENT_GROUP_MAX];
+
+    if (event->severity >= SEVERITY_WARNING) {
+        event_group_of(event, group);
+        if (!json_object_get(scout->groups, group)) {
+            json_object_set_new_nocheck(scout->groups, group, json_true());
+            (void)event_group_mark(scout->store, group);
+            json_decref(event_acknowledgement(scout->store, event));
+            json_decref(event_group_note(scout->store, group, EVENT_NOTE_TAKEN));
+        }
+    }
+    return --scout->left > 0 && !is_too_old(scout->s, event);
+}
+
+static void scan_ahead(struct store *store, void *ctx)
+{
+    struct scout scout = {ctx, store, json_object(), PORTION};
+
+    (void)store_scan_events_of(store, &scout.s->range, pass_event, &scout);
+    json_decref(scout.groups);
+}
+
+static bool must_wait(struct search *s)
+{
+    if (s->ahead || s->at_end || s->full)
+        return false;
+    s->ahead = PORTION;
+    return control_scan_ahead(s->c, scan_ahead, s, s->reply);
 }
 
 /* ---- the answer ------------------------------------------------------------------------------ */
@@ -214,7 +264,8 @@ static void read_portion(struct search *s)
     error = store_scan_events_of(control_store(s->c), &s->range, look_at, s);
     if (error)
         s->out->error = error;
-    if (++s->portions == PORTIONS_MOST)
+    s->all_work += s->work;
+    if (s->all_work >= WORK_MOST)
         s->full = true;
 }
 
@@ -240,7 +291,10 @@ static bool more(void *ctx, struct buf *out)
 {
     struct search *s = ctx;
 
-    buf_text(out, s->portions ? " " : "{\"items\":[");
+    if (must_wait(s))
+        return true;
+    buf_text(out, s->begun ? " " : "{\"items\":[");
+    s->begun = true;
     s->out = out;
     s->work = 0;
     if (!s->at_end && !s->full) {
@@ -282,6 +336,7 @@ static void begin(struct control *c, const struct admin_query *query, bool group
         return;
     }
     s->c = c;
+    s->reply = reply;
     arena_init(&s->arena, CONTROL_ARENA);
     s->filter = control_filter(c, admin_query_text(query, "filter"), fields, &s->arena, reply);
     if (!s->filter) {

@@ -54,6 +54,9 @@ void control_list_objects(struct control *c, enum conf_class_id id, control_elem
 bool control_prefetch(struct control *c, struct store_prefetch *batch, const int64_t *items,
                       size_t count);
 void control_resume(void *reply); /* a done() for answers in pieces */
+/* For answers in pieces. True: scan() is reading ahead, wait until the reply is resumed. */
+bool control_scan_ahead(struct control *c, store_scan_fn *scan, void *ctx,
+                        struct admin_reply *reply);
 /* A request about one item, or one entry of a mailbox. */
 struct control_request {
     struct control *c;

@@ -15,7 +15,8 @@ bool control_prefetch(struct control *c, struct store_prefetch *batch, const int
             batch->pairs[batch->count++].object_id = item->object_id;
         }
     }
-    if (!batch->count && (!batch->deliveries || store_is_recent(control_store(c), batch->after)))
+    if (!batch->count && !batch->scan &&
+        (!batch->deliveries || store_is_recent(control_store(c), batch->after)))
         return false;
     return c->admin && store_prefetch(control_store(c), batch); /* only the API can wait */
 }
@@ -23,6 +24,15 @@ bool control_prefetch(struct control *c, struct store_prefetch *batch, const int
 void control_resume(void *reply)
 {
     admin_reply_resume(reply);
+}
+
+bool control_scan_ahead(struct control *c, store_scan_fn *scan, void *ctx,
+                        struct admin_reply *reply)
+{
+    struct store_prefetch batch = {
+        .scan = scan, .scan_ctx = ctx, .done = control_resume, .ctx = reply};
+
+    return control_prefetch(c, &batch, NULL, 0);
 }
 
 static void run_request(void *ctx)

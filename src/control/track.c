@@ -7,24 +7,27 @@
 #include "base/limits.h"
 #include "control/track_message.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 enum {
     RECORDS_MOST = 5000, /* read for one reply; the client asks for the rest */
-    PARTS_MOST = 32,     /* of a wanted address */
+    RECORDS_AT_ONCE = 100,
+    PARTS_MOST = 32, /* of a wanted address */
 };
 
 /* ---- one message ----------------------------------------------------------------------------- */
 
 struct story {
-    struct store *store;
+    struct control *c;
+    struct admin_reply *reply;
     struct arena arena;
     struct mts_identifier wanted;
     struct buf key;
     int64_t after;
     int work;
-    bool any;
+    bool any, fetching;
     struct buf *out;
 };
 
@@ -44,15 +47,27 @@ static bool list_record(void *ctx, const struct store_track *t)
     return ++s->work < TRACK_PORTION;
 }
 
+static void read_story_ahead(struct store *store, void *ctx)
+{
+    const struct story *s = ctx;
+
+    (void)store_scan_track_after(store, buf_view(&s->key), s->after, track_pass,
+                                 &(int){TRACK_PORTION});
+}
+
 static bool list_records(void *ctx, struct buf *out)
 {
     struct story *s = ctx;
     int error;
 
+    s->fetching = !s->fetching && control_scan_ahead(s->c, read_story_ahead, s, s->reply);
+    if (s->fetching)
+        return true;
     buf_text(out, s->after ? " " : "[");
     s->out = out;
     s->work = 0;
-    error = store_scan_track_after(s->store, buf_view(&s->key), s->after, list_record, s);
+    error =
+        store_scan_track_after(control_store(s->c), buf_view(&s->key), s->after, list_record, s);
     if (error)
         out->error = error;
     if (s->work >= TRACK_PORTION)
@@ -78,7 +93,8 @@ void control_track(void *ctx, const char *mts_id, struct admin_reply *reply)
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return;
     }
-    s->store = control_store(ctx);
+    s->c = ctx;
+    s->reply = reply;
     arena_init(&s->arena, CONTROL_ARENA);
     buf_init(&s->key, LIMIT_ORADDR_TEXT);
     if (!track_read_id(mts_id, &s->arena, &s->wanted, reply)) {
@@ -128,8 +144,10 @@ static int read_pattern(const char *wanted, struct arena *arena, struct pattern 
 
     *out = (struct pattern){.count = 0};
     if (!wanted || !strchr(wanted, '=')) {
-        add_part(out, wanted);
-        return X4_OK;
+        const char *copy = arena_str(arena, slice_str(wanted ? wanted : ""));
+
+        add_part(out, copy);
+        return copy ? X4_OK : X4_ENOMEM;
     }
     error = or_address_parse(slice_str(wanted), arena, &address, why);
     if (error)
@@ -155,11 +173,16 @@ static bool has_parts(const struct pattern *p, const char *address)
 struct search {
     struct control *c;
     struct store *store;
-    const struct admin_track_filter *filter;
+    struct admin_reply *reply;
+    struct arena arena;
     struct pattern originator, recipient;
-    json_t *messages;
-    unsigned looked_at;
-    int64_t next; /* 0: there are no more */
+    int64_t since_ms, until_ms;
+    int64_t before;   /* the last record looked at; 0: none */
+    json_t *messages; /* NULL: this is a copy that reads ahead */
+    unsigned looked_at, room;
+    bool fetching;
+    bool interrupted; /* at the end of a portion */
+    int64_t next;     /* 0: there are no more */
 };
 
 static bool names_recipient(const struct search *s, const json_t *detail)
@@ -181,8 +204,7 @@ static bool is_found(const struct search *s, const struct store_track *t, json_t
 {
     const char *kind;
 
-    if (!track_is_arrival(t) || t->time_ms < s->filter->since_ms ||
-        t->time_ms >= s->filter->until_ms)
+    if (!track_is_arrival(t) || t->time_ms < s->since_ms || t->time_ms >= s->until_ms)
         return false;
     *detail = json_loadb((const char *)t->detail.p, t->detail.len, 0, NULL);
     kind = json_string_value(json_object_get(*detail, "kind"));
@@ -226,6 +248,11 @@ static void list_message(struct search *s, const struct store_track *t)
 {
     struct track_message m;
 
+    s->room--;
+    if (!s->messages) {
+        (void)store_scan_track(s->store, t->mts_id, track_pass, &(int){INT_MAX});
+        return;
+    }
     track_message_begin(&m, s->c, t->mts_id);
     for (int work = 0; !track_message_read(&m, &work);)
         work = 0;
@@ -238,9 +265,9 @@ static bool look_at(void *ctx, const struct store_track *t)
     struct search *s = ctx;
     json_t *detail;
 
-    if (t->time_ms < s->filter->since_ms)
+    if (t->time_ms < s->since_ms)
         return false;
-    if (s->looked_at++ == RECORDS_MOST || json_array_size(s->messages) == s->filter->limit) {
+    if (s->looked_at++ == RECORDS_MOST || s->room == 0) {
         s->next = t->number + 1;
         return false;
     }
@@ -249,39 +276,85 @@ static bool look_at(void *ctx, const struct store_track *t)
             list_message(s, t);
         json_decref(detail);
     }
-    return true;
+    s->before = t->number;
+    s->interrupted = s->looked_at % RECORDS_AT_ONCE == 0;
+    return !s->interrupted;
+}
+
+static int scan_portion(struct search *s)
+{
+    if (!s->before)
+        s->before = store_first_track_since(s->store, s->until_ms);
+    s->interrupted = false;
+    return store_scan_track_before(s->store, s->before, look_at, s);
+}
+
+static void scan_ahead(struct store *store, void *ctx)
+{
+    struct search copy = *(const struct search *)ctx;
+
+    copy.store = store;
+    copy.messages = NULL;
+    (void)scan_portion(&copy);
+}
+
+static void end_search(struct search *s)
+{
+    json_decref(s->messages);
+    arena_free(&s->arena);
+    free(s);
+}
+
+static void search_on(void *ctx)
+{
+    struct search *s = ctx;
+    struct store_prefetch batch = {.scan = scan_ahead, .scan_ctx = s, .done = search_on, .ctx = s};
+    int error;
+
+    do {
+        s->fetching = !s->fetching; /* before the other thread copies it */
+        if (s->fetching && control_prefetch(s->c, &batch, NULL, 0))
+            return;
+        error = scan_portion(s);
+    } while (!error && s->interrupted);
+    if (error && error != X4_ENOTFOUND)
+        admin_reply_error(s->reply, error, "the store cannot be read");
+    else
+        admin_reply_json(s->reply,
+                         json_pack("{s:O, s:o}", "messages", s->messages, "next",
+                                   s->next ? json_integer((json_int_t)s->next) : json_null()));
+    end_search(s);
 }
 
 void control_track_search(void *ctx, const struct admin_track_filter *filter,
                           struct admin_reply *reply)
 {
-    struct search s = {.c = ctx, .store = control_store(ctx), .filter = filter};
-    int64_t before = filter->before;
-    struct arena arena;
+    struct search *s = malloc(sizeof(*s));
     struct buf why;
     int error;
 
-    arena_init(&arena, CONTROL_ARENA);
+    if (!s) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *s = (struct search){.c = ctx,
+                         .store = control_store(ctx),
+                         .reply = reply,
+                         .since_ms = filter->since_ms,
+                         .until_ms = filter->until_ms,
+                         .before = filter->before,
+                         .messages = json_array(),
+                         .room = filter->limit};
+    arena_init(&s->arena, CONTROL_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
-    error = read_pattern(filter->originator, &arena, &s.originator, &why);
+    error = read_pattern(filter->originator, &s->arena, &s->originator, &why);
     if (!error)
-        error = read_pattern(filter->recipient, &arena, &s.recipient, &why);
+        error = read_pattern(filter->recipient, &s->arena, &s->recipient, &why);
     if (error) {
         admin_reply_error(reply, error, "%.*s", SLICE_ARG(buf_view(&why)));
+        end_search(s);
     } else {
-        s.messages = json_array();
-        if (!before)
-            before = store_first_track_since(s.store, filter->until_ms);
-        error = store_scan_track_before(s.store, before, look_at, &s);
-        if (error && error != X4_ENOTFOUND) {
-            json_decref(s.messages);
-            admin_reply_error(reply, error, "the store cannot be read");
-        } else {
-            admin_reply_json(reply,
-                             json_pack("{s:o, s:o}", "messages", s.messages, "next",
-                                       s.next ? json_integer((json_int_t)s.next) : json_null()));
-        }
+        search_on(s);
     }
     buf_free(&why);
-    arena_free(&arena);
 }

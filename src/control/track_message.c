@@ -248,6 +248,12 @@ static bool add_record(void *ctx, const struct store_track *t)
     return !p->interrupted;
 }
 
+bool track_pass(void *left, const struct store_track *record)
+{
+    (void)record;
+    return --*(int *)left > 0;
+}
+
 void track_message_begin(struct track_message *m, struct control *c, struct slice mts_id)
 {
     *m = (struct track_message){

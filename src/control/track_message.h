@@ -28,6 +28,8 @@ void track_message_begin(struct track_message *m, struct control *c, struct slic
 bool track_message_read(struct track_message *m, int *work);
 void track_message_end(struct track_message *m);
 
+/* For scans that read ahead: passes over as many records as the int at left says. */
+bool track_pass(void *left, const struct store_track *record);
 bool track_is_arrival(const struct store_track *record);
 /* Of a submission that asked for a delivery report. */
 bool track_requests_report(const struct store_track *record);

@@ -35,13 +35,18 @@ static const struct filter_field fields[FIELDS + 1] = {
 
 struct search {
     struct control *c;
+    struct admin_reply *reply;
     struct arena arena;
     const struct filter *filter;
     struct mts_identifier wanted; /* the parameter mts-id, */
     struct buf key;               /* and its text; empty: none */
-    int64_t cursor;               /* the last record looked at */
-    int64_t since_ms, room;
+    int64_t cursor;               /* the last record looked at; 0: none */
+    int64_t since_ms, until_ms, room;
     int work, portions;
+    int ahead;      /* records beyond the cursor that have been read ahead */
+    int whole;      /* records beyond the cursor whose messages have been read ahead too */
+    bool in_memory; /* the message is one of those */
+    bool fetching;  /* the next records of the message */
     bool at_end, any;
     struct track_message message; /* being read */
     bool listed_elsewhere;
@@ -136,6 +141,66 @@ static bool may_match(struct search *s, const struct store_track *t)
     return may;
 }
 
+/* ---- reading ahead, on another thread -------------------------------------------------------- */
+
+static int scan_from_cursor(const struct search *s, struct store *store,
+                            bool (*each)(void *ctx, const struct store_track *t), void *ctx)
+{
+    if (s->key.len)
+        return store_scan_track_after(store, buf_view(&s->key), s->cursor, each, ctx);
+    return store_scan_track_before(
+        store, s->cursor ? s->cursor : store_first_track_since(store, s->until_ms), each, ctx);
+}
+
+static void read_records_ahead(struct store *store, void *ctx)
+{
+    (void)scan_from_cursor(ctx, store, track_pass, &(int){TRACK_PORTION});
+}
+
+struct scout {
+    struct search *s;
+    struct store *store;
+    int records, messages; /* that it may still read */
+};
+
+static bool pass_message(void *ctx, const struct store_track *t)
+{
+    struct scout *scout = ctx;
+
+    if (track_is_arrival(t)) {
+        (void)store_scan_track(scout->store, t->mts_id, track_pass, &scout->records);
+        scout->messages--;
+    }
+    if (--scout->records <= 0)
+        return false;
+    scout->s->whole++;
+    return scout->messages > 0;
+}
+
+/* Also the next few: where most may match, a trip for each would take longer than the search. */
+static void read_message_ahead(struct store *store, void *ctx)
+{
+    struct search *s = ctx;
+    struct scout scout = {s, store, TRACK_PORTION, STORE_PREFETCH_MAX};
+
+    (void)store_scan_track_after(store, slice_str(s->message.mts_id), s->message.after, track_pass,
+                                 &scout.records);
+    if (!s->whole && !s->key.len) /* two scans by identifier cannot be nested */
+        (void)scan_from_cursor(s, store, pass_message, &scout);
+}
+
+static bool must_wait(struct search *s)
+{
+    if (s->message.c) {
+        s->fetching = !s->fetching && !s->in_memory;
+        return s->fetching && control_scan_ahead(s->c, read_message_ahead, s, s->reply);
+    }
+    if (s->ahead)
+        return false;
+    s->ahead = TRACK_PORTION;
+    return control_scan_ahead(s->c, read_records_ahead, s, s->reply);
+}
+
 /* ---- the search ------------------------------------------------------------------------------ */
 
 /* A message has several arrivals if it came in several copies, or has many recipients. It is listed
@@ -160,18 +225,18 @@ static bool look_at(void *ctx, const struct store_track *t)
         s->message.watch = is_listed_here;
         s->message.ctx = s;
     }
-    s->at_end = !s->message.c && ++s->work < TRACK_PORTION; /* unless another record follows */
+    s->ahead--;
+    s->in_memory = s->whole > 0;
+    s->whole -= s->in_memory;
+    /* Unless another record follows: */
+    s->at_end = !s->message.c && ++s->work < TRACK_PORTION && s->ahead;
     return s->at_end;
 }
 
 static int find_next(struct search *s)
 {
-    struct store *store = control_store(s->c);
-
     s->at_end = true;
-    if (s->key.len)
-        return store_scan_track_after(store, buf_view(&s->key), s->cursor, look_at, s);
-    return store_scan_track_before(store, s->cursor, look_at, s);
+    return scan_from_cursor(s, control_store(s->c), look_at, s);
 }
 
 static int list_message(struct search *s, struct buf *out)
@@ -199,17 +264,30 @@ static bool is_complete(const struct search *s)
     return !s->message.c && (s->at_end || s->room == 0 || s->portions > PORTIONS_MOST);
 }
 
+static void next_portion(struct search *s, struct buf *out)
+{
+    buf_text(out, s->portions++ ? " " : "{\"items\":[");
+    s->work = 0;
+}
+
+/* Returns as soon as it has written something, because only an empty piece can wait. */
 static bool more(void *ctx, struct buf *out)
 {
     struct search *s = ctx;
+    const size_t len = out->len;
     int error = X4_OK;
 
-    buf_text(out, s->portions++ ? " " : "{\"items\":[");
-    for (s->work = 0; !error && s->work < TRACK_PORTION && !is_complete(s);) {
+    if (!s->portions)
+        next_portion(s, out);
+    while (!error && !out->error && out->len == len && !is_complete(s)) {
+        if (must_wait(s))
+            return true;
         if (!s->message.c)
             error = find_next(s);
         else if (track_message_read(&s->message, &s->work))
             error = list_message(s, out);
+        if (s->work >= TRACK_PORTION)
+            next_portion(s, out);
     }
     if (error)
         out->error = error;
@@ -238,20 +316,17 @@ static void end(void *ctx)
 static bool read_query(struct search *s, const struct admin_query *query, struct admin_reply *reply)
 {
     const char *mts_id = admin_query_text(query, "mts-id");
-    int64_t until_ms;
 
     s->filter = control_filter(s->c, admin_query_text(query, "filter"), fields, &s->arena, reply);
     if (!s->filter)
         return false;
     if (mts_id && !track_read_id(mts_id, &s->arena, &s->wanted, reply))
         return false;
-    filter_period(s->filter, &s->since_ms, &until_ms);
+    filter_period(s->filter, &s->since_ms, &s->until_ms);
     s->room = admin_query_int(query, "limit", LIMIT_DEFAULT);
     s->cursor = admin_query_int(query, "cursor", 0);
     if (mts_id)
         mts_identifier_print(&s->wanted, &s->key);
-    else if (!s->cursor)
-        s->cursor = store_first_track_since(control_store(s->c), until_ms);
     return true;
 }
 
@@ -264,6 +339,7 @@ void control_track_messages(void *ctx, const struct admin_query *query, struct a
         return;
     }
     s->c = ctx;
+    s->reply = reply;
     arena_init(&s->arena, CONTROL_ARENA);
     buf_init(&s->key, LIMIT_ORADDR_TEXT);
     if (read_query(s, query, reply))

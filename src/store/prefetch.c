@@ -72,11 +72,13 @@ static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octet
     if (store && next->batch.deliveries && next->batch.before)
         (void)store_scan_deliveries_before(store, next->batch.mailbox, next->batch.before,
                                            read_delivery, &r);
-    if (store && next->batch.events.limit)
-        (void)store_scan_events_of(store, &next->batch.events, read_event, &r);
     else if (store && next->batch.deliveries)
         (void)store_scan_deliveries_after(store, next->batch.mailbox, next->batch.after,
                                           read_delivery, &r);
+    if (store && next->batch.events.limit)
+        (void)store_scan_events_of(store, &next->batch.events, read_event, &r);
+    if (store && next->batch.scan)
+        next->batch.scan(store, next->batch.scan_ctx);
     pthread_mutex_lock(&p->lock);
     first = list_empty(&p->read);
     list_push_back(&p->read, &next->link);

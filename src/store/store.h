@@ -308,6 +308,8 @@ void store_age(struct store *store);
 /* Items or deliveries with their objects, to be read by another thread, so that reading them
  * afterwards does not wait for the disk. */
 enum { STORE_PREFETCH_MAX = 32 };
+/* Runs on that thread, with its store, or not at all. */
+typedef void store_scan_fn(struct store *store, void *ctx);
 struct store_prefetch {
     struct {
         int64_t item_id;
@@ -321,6 +323,8 @@ struct store_prefetch {
     bool content;                     /* also one MiB of each content, */
     uint64_t offset;                  /* from here */
     struct store_event_filter events; /* also these, if it has a limit */
+    store_scan_fn *scan;              /* also what this reads; may be NULL */
+    void *scan_ctx;                   /* is the other thread's until done() */
     void (*done)(void *ctx);          /* called by store_dispatch(); may be NULL */
     void *ctx;
 };

@@ -11,7 +11,8 @@ test('control-lists', executable('test_control_lists', 'test_lists.c',
 reads_wrapped = []
 foreach name : ['store_get_object', 'store_get_item', 'store_get_delivery', 'store_prefetch',
                 'admin_reply_json', 'admin_reply_resume', 'admin_reply_pieces', 'admin_reply_user',
-                'x400_connectors']
+                'store_scan_events_of', 'store_scan_track_before', 'store_scan_track_after',
+                'store_scan_track', 'x400_connectors']
   reads_wrapped += '-Wl,--wrap=' + name
 endforeach
 test('control-reads', executable('test_control_reads', 'test_reads.c', link_args: reads_wrapped,

@@ -44,6 +44,74 @@ CHECKED(store_get_object)
 CHECKED(store_get_item)
 CHECKED(store_get_delivery)
 
+/* Events and tracking records, by their numbers. An index has pages of its own. */
+enum way { EVENTS, TRACK_BY_TIME, TRACK_BY_ID, WAYS };
+static bool scanned[WAYS][UINT16_MAX + 1];
+static bool searching, reading_ahead;
+
+typedef bool row_fn(void *ctx, const struct store_track *track);
+typedef bool event_fn(void *ctx, const struct store_event *event);
+struct scan {
+    enum way way;
+    void *ctx;
+    row_fn *track;
+    event_fn *event;
+};
+
+static void check_row(enum way way, int64_t number)
+{
+    scanned[way][(uint16_t)number] |= reading_ahead;
+    assert_true(!searching || scanned[way][(uint16_t)number]);
+    old_reads += searching;
+}
+
+static bool check_track(void *ctx, const struct store_track *track)
+{
+    const struct scan *scan = ctx;
+
+    check_row(scan->way, track->number);
+    return scan->track(scan->ctx, track);
+}
+
+static bool check_event(void *ctx, const struct store_event *event)
+{
+    const struct scan *scan = ctx;
+
+    check_row(scan->way, event->seq);
+    return scan->event(scan->ctx, event);
+}
+
+#define DECLARE(name) __typeof__(name) __real_##name, __wrap_##name
+DECLARE(store_scan_events_of);
+DECLARE(store_scan_track_before);
+DECLARE(store_scan_track_after);
+DECLARE(store_scan_track);
+
+int __wrap_store_scan_events_of(struct store *store, const struct store_event_filter *filter,
+                                event_fn *each, void *ctx)
+{
+    return __real_store_scan_events_of(store, filter, check_event,
+                                       &(struct scan){EVENTS, ctx, NULL, each});
+}
+
+int __wrap_store_scan_track_before(struct store *store, int64_t before, row_fn *each, void *ctx)
+{
+    return __real_store_scan_track_before(store, before, check_track,
+                                          &(struct scan){TRACK_BY_TIME, ctx, each});
+}
+
+int __wrap_store_scan_track_after(struct store *store, struct slice id, int64_t after, row_fn *each,
+                                  void *ctx)
+{
+    return __real_store_scan_track_after(store, id, after, check_track,
+                                         &(struct scan){TRACK_BY_ID, ctx, each});
+}
+
+int __wrap_store_scan_track(struct store *store, struct slice id, row_fn *each, void *ctx)
+{
+    return __real_store_scan_track(store, id, check_track, &(struct scan){TRACK_BY_ID, ctx, each});
+}
+
 static bool note_delivery(void *ctx, const struct store_delivery *d)
 {
     struct store_prefetch *batch = ctx;
@@ -64,6 +132,10 @@ static void note_batch(void *ctx)
         store_scan_deliveries_before(b->store, batch->mailbox, batch->before, note_delivery, batch);
     else if (batch->deliveries)
         store_scan_deliveries_after(b->store, batch->mailbox, batch->after, note_delivery, batch);
+    reading_ahead = true;
+    if (batch->scan)
+        batch->scan(b->store, batch->scan_ctx);
+    reading_ahead = false;
     batch->done(batch->ctx);
     free(batch);
 }
@@ -125,6 +197,7 @@ static void forget(void)
 {
     bench_advance(b, HOUR_MS / 4);
     memset(fetched, 0, sizeof(fetched));
+    memset(scanned, 0, sizeof(scanned));
 }
 
 static void fill(const char *to, int64_t deferred_ms)
@@ -141,6 +214,7 @@ static int setup(void **state)
     c = control_new(&(struct control_params){.mta = b->mta});
     control_set_admin(c, (struct admin *)state); /* never looked into */
     old_reads = answers = 0;
+    searching = false;
     return 0;
 }
 
@@ -252,12 +326,75 @@ static void pages_and_heads_of_entries(void **state)
     json_decref(query.params);
 }
 
+enum { ROWS = 2500 }; /* several portions */
+
+/* Takes the reference of params. */
+static const json_t *search(admin_call_fn *call, json_t *params)
+{
+    forget();
+    searching = true;
+    call(c, &(struct admin_query){.params = params}, NULL);
+    json_decref(params);
+    return json_object_get(answer, "items");
+}
+
+static void searches_of_events(void **state)
+{
+    struct store_txn *txn = store_begin(b->store);
+    const json_t *group;
+
+    (void)state;
+    for (int i = 0; i < ROWS; i++)
+        store_put_event(txn, &(struct store_event){.time_ms = bench_now(b),
+                                                   .number = i % 50 ? 1 : 2,
+                                                   .severity = SEVERITY_WARNING,
+                                                   .json = SLICE_LIT("{}")});
+    store_commit(&txn, NULL, NULL);
+    assert_int_equal(
+        json_array_size(search(control_event_search, json_pack("{s:s}", "filter", "number:2"))),
+        ROWS / 50);
+    group = json_array_get(search(control_event_groups, NULL), 0);
+    assert_int_equal(json_integer_value(json_object_get(group, "count")), ROWS - ROWS / 50);
+}
+
+static void searches_of_tracking(void **state)
+{
+    struct store_txn *txn;
+    char id[256];
+
+    (void)state;
+    fill(JIM, 0);
+    snprintf(id, sizeof(id), "%s",
+             json_string_value(json_object_get(
+                 json_array_get(search(control_track_messages, NULL), 3), "mts-id")));
+    txn = store_begin(b->store);
+    for (int i = 0; i < ROWS; i++)
+        store_put_track(txn, &(struct store_track){.time_ms = bench_now(b),
+                                                   .mts_id = slice_str(id),
+                                                   .action = SLICE_LIT("held"),
+                                                   .detail = SLICE_LIT("{}")});
+    store_commit(&txn, NULL, NULL);
+    assert_int_equal(json_array_size(search(control_track_messages, NULL)), MANY);
+    assert_int_equal(
+        json_array_size(search(control_track_messages, json_pack("{s:s}", "mts-id", id))), 1);
+    forget();
+    control_track(c, id, NULL);
+    assert_true(json_array_size(answer) > ROWS);
+    forget();
+    control_track_search(c, &(struct admin_track_filter){.until_ms = INT64_MAX, .limit = MANY},
+                         NULL);
+    bench_settle(b);
+    assert_int_equal(json_array_size(json_object_get(answer, "messages")), MANY);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
     const struct CMUnitTest tests[] = {
-        T(deferral_and_expiry), T(failed_opens), T(removed_connector),
-        T(queue_and_orders),    T(mailboxes),    T(pages_and_heads_of_entries),
+        T(deferral_and_expiry), T(failed_opens),
+        T(removed_connector),   T(queue_and_orders),
+        T(mailboxes),           T(pages_and_heads_of_entries),
+        T(searches_of_events),  T(searches_of_tracking),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

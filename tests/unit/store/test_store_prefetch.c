@@ -2,6 +2,8 @@
 /* Reading from the disk on another thread, over every engine. */
 #include "fixture.h"
 
+#include "store/engine.h"
+
 static void count(void *ctx)
 {
     ++*(unsigned *)ctx;
@@ -92,10 +94,41 @@ static void long_content_is_read_ahead(void **state)
     assert_int_equal(batches - done, f->params.threaded ? 2 : 0);
 }
 
+static const struct store *scanned;
+
+static void find_item(struct store *store, void *id)
+{
+    struct store_item item;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (store_get_item(store, *(const int64_t *)id, &arena, &item) == X4_OK)
+        scanned = store;
+    arena_free(&arena);
+}
+
+static void scan_reads_through_another_store(void **state)
+{
+    struct fixture *f = *state;
+    int64_t id = 2;
+    unsigned done = 0;
+    const struct store_prefetch batch = {
+        .scan = find_item, .scan_ctx = &id, .done = count, .ctx = &done};
+
+    scanned = NULL;
+    assert_int_equal(put_message(f, 1, id, "old"), X4_OK);
+    assert_true(store_prefetch(f->store, &batch));
+    while (done == 0)
+        store_dispatch(f->store);
+    assert_ptr_not_equal(scanned, f->store);
+    assert_int_equal(scanned != NULL, f->params.threaded && f->params.engine == &engine_sqlite);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         CASE(caller_is_told_when_all_has_been_read),
+        CASE(scan_reads_through_another_store),
         CASE(long_content_is_read_ahead),
         CASE(closing_ends_what_has_not_been_read),
         CASE(object_is_recent_until_much_has_been_put),
