@@ -4,11 +4,12 @@
 /* words: src/control/submit.c src/control/queue.c src/conf/schema.c src/connector/x400/ping.c */
 /* API requests to a whole MTA, one per line: the first octet selects the request, the rest is its
  * text. Every request must be answered once, accepted messages must be trackable, queued items must
- * be printable, and the store must stay consistent. */
+ * be printable, and the store must stay consistent. The request 'a' reaches every CALL of
+ * api/routes.inc. */
 #include "../sim/reply.h"
 #include "../unit/connector/pair.h"
 #include "base/error.h"
-#include "control/control.h"
+#include "control/internal.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,11 +20,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 #define FIRST (INT64_C(1) << 32) /* identifiers of the store are not below */
 
 enum { SECOND = 1000, LINE_OCTETS = 4096, LINES_MAX = 64, PIECE = 64, ALL = 10000, END_S = 600 };
+enum { PARAMS_MAX = 16 };
 
 struct desk {
     struct sim_net *net;
     struct site site;
     struct control *control;
+    bool watched; /* as in x400d; only for CALLs, because it takes time */
     unsigned asked, answered;
     char mts_id[256]; /* of the last submission that was accepted */
     json_t *body;     /* of the last answer, NULL: an error */
@@ -191,6 +194,85 @@ static void with_entry(struct desk *d, char kind, const char *text)
     }
 }
 
+static const struct call {
+    const char *name, *path, *body;
+    admin_call_fn *answer;
+    struct param {
+        const char *name, *type, *doc;
+        int64_t min, max;
+    } params[PARAMS_MAX];
+} calls[] = {
+#define ROUTE(...)
+#define CALL(method, path, right, body, answer, name, doc, ...)                                    \
+    {#name, path, #body, control_##name, {__VA_ARGS__}},
+#include "api/routes.inc"
+};
+
+/* Those that admin/call.c would let pass. */
+static json_t *checked_params(const struct call *call, const json_t *given)
+{
+    json_t *params = json_object();
+
+    for (const struct param *p = call->params; p < call->params + PARAMS_MAX && p->name; p++) {
+        json_t *value = json_object_get(given, p->name);
+        const int64_t number = json_integer_value(value);
+        const bool in_bounds =
+            json_is_integer(value) && number >= p->min && (!p->max || number <= p->max);
+
+        if (strcmp(p->type, "boolean") == 0)
+            json_object_set_new(params, p->name, json_boolean(json_is_true(value)));
+        else if (strcmp(p->type, "integer") == 0 ? in_bounds : json_is_string(value))
+            json_object_set(params, p->name, value);
+    }
+    return params;
+}
+
+/* "WHICH PARAMETERS BODY": an {id}, or as {dn} m for the mailbox and c for the connector; then
+ * JSON. */
+static void with_call(struct desk *d, const struct call *call, const char *text)
+{
+    const char *json = text + strcspn(text, " ");
+    const bool has_dn = strstr(call->path, "{dn}"), has_body = strcmp(call->body, "JSON") == 0;
+    json_error_t end;
+    json_t *given = json_loads(json, JSON_DISABLE_EOF_CHECK, &end);
+    struct admin_query query = {.id = strtoll(text, NULL, 10),
+                                .params = checked_params(call, given)};
+
+    if (has_dn)
+        query.object = directory_find(mta_directory(d->site.mta),
+                                      *text == 'm' ? d->site.mailbox : d->site.connector);
+    if (has_body && given)
+        query.body = json_loads(json + end.position, JSON_REJECT_DUPLICATES, NULL);
+    if (query.id >= 0 && (!has_dn || query.object) && (!has_body || json_is_object(query.body)))
+        call->answer(d->control, &query, ask(d));
+    json_decref(query.params);
+    json_decref(query.body);
+    json_decref(given);
+}
+
+static void keep_event(void *ctx, const struct event_record *record)
+{
+    const struct desk *d = ctx;
+
+    if (d->watched)
+        control_event(d->control, record);
+}
+
+static void with_name(struct desk *d, const char *text)
+{
+    const struct slice name = slice_make(text, strcspn(text, " "));
+
+    if (!d->watched)
+        require(!log_add_callback(d->site.log, SEVERITY_INFO, keep_event, d) &&
+                    !control_watch(d->control),
+                "the watch begins");
+    d->watched = true;
+    for (size_t i = 0; text[name.len] && i < sizeof(calls) / sizeof(calls[0]); i++) {
+        if (slice_eq(name, slice_str(calls[i].name)))
+            with_call(d, &calls[i], text + name.len + 1);
+    }
+}
+
 static void take(struct desk *d, char kind, const char *text)
 {
     switch (kind) {
@@ -208,6 +290,7 @@ static void take(struct desk *d, char kind, const char *text)
     case 'r':
         control_backend.route(d->control, &(struct admin_route_query){.address = text}, ask(d));
         break;
+    case 'a': with_name(d, text); break;
     case 't': track(d, text); break;
     case 'c': change(d, text); break;
     case 'w': wait_seconds(d, *text & 0x7f); break;
@@ -271,6 +354,7 @@ static void close_desk(struct desk *d)
     show_all(d);
     require(d->asked == d->answered, "every request is answered once");
     json_decref(d->body);
+    d->watched = false;
     control_free(&d->control);
     site_close(&d->site);
     sim_net_free(&d->net);
