@@ -210,12 +210,7 @@ int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done don
     }
     mta_track_order(w, "rerouted", done.user);
     mta_work_queue(w);
-    mta_queue_move(item, MTA_PLACE_TAKEN);
-    store_delete_item(w->txn, item->id, item->object_id);
-    error = mta_work_commit(&w, done.fn, done.ctx);
-    if (error)
-        mta_item_retry_later(mta, item);
-    return error;
+    return mta_work_replace(&w, done);
 }
 
 int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
@@ -234,13 +229,8 @@ int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
         w = mta_work_new(mta, item->object_id);
     if (!w)
         return X4_ENOMEM;
-    mta_queue_move(item, MTA_PLACE_TAKEN);
     w->replaced = item;
-    store_delete_item(w->txn, item->id, item->object_id);
-    error = mta_work_commit(&w, done.fn, done.ctx);
-    if (error)
-        mta_item_retry_later(mta, item);
-    return error;
+    return mta_work_replace(&w, done);
 }
 
 int mta_return(struct mta *mta, int64_t id, int64_t reason, int64_t diagnostic,

@@ -66,8 +66,6 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
 /* All recipients of an item fail. */
 static void return_work(struct mta_work *w, int64_t reason, int64_t diagnostic, const char *text)
 {
-    struct mta_item *item = w->replaced;
-
     if (w->kind == STORE_MESSAGE || w->kind == STORE_PROBE) {
         for (size_t i = 0; i < w->recipients.count; i++)
             mta_work_fail(w, w->recipients.index[i], reason, diagnostic, text);
@@ -77,7 +75,6 @@ static void return_work(struct mta_work *w, int64_t reason, int64_t diagnostic, 
                   EV_STR("detail", text)); /* no report on a report: I4 */
         mta_work_dead_letter(w, 0, text);
     }
-    store_delete_item(w->txn, item->id, item->object_id);
 }
 
 int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
@@ -97,10 +94,7 @@ int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_fai
                   EV_STR("connector", item->queue->dn));
     mta_track_order(w, "returned", done.user);
     return_work(w, why->reason, why->diagnostic, why->text);
-    error = mta_work_commit(&w, done.fn, done.ctx);
-    if (error)
-        mta_item_retry_later(mta, item);
-    return error;
+    return mta_work_replace(&w, done);
 }
 
 /* ---- making the copy ------------------------------------------------------------------------- */
@@ -246,7 +240,6 @@ static void claim_passages(struct mta_work *w)
     mta_work_queue(w);
     if (!is_report)
         mta_work_report(w);
-    store_delete_item(w->txn, w->replaced->id, w->object_id);
 }
 
 /* Can a copy be made for this peer? If not, *decided is true, and w has the decisions that replace
@@ -389,7 +382,7 @@ static void came(void *ctx, int result)
 static int commit_instead(struct mta_work **w)
 {
     struct mta_queue *queue = (*w)->replaced->queue;
-    int error = mta_work_commit(w, came, queue);
+    int error = mta_work_replace(w, (struct mta_done){.fn = came, .ctx = queue});
 
     queue->coming += !error;
     return error;
@@ -409,8 +402,8 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         error = check_peer(w, &peer, &p2, &decided);
     if (error || decided) {
         mta_p2_free(&p2);
-        if (!error && commit_instead(&w) == X4_OK)
-            return MTA_OUT_DIVERTED;
+        if (!error)
+            return commit_instead(&w) == X4_OK ? MTA_OUT_DIVERTED : MTA_OUT_FAILED;
         mta_work_free(&w);
         mta_item_retry_later(mta, item);
         return MTA_OUT_FAILED;

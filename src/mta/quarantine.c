@@ -45,22 +45,6 @@ static int load(struct mta *mta, struct mta_item *item, struct mta_work **out, b
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
-/* Commits the work and deletes the item. */
-static int commit(struct mta_work *w, const char *order, struct mta_done done)
-{
-    struct mta *mta = w->mta;
-    struct mta_item *item = w->replaced;
-    int error;
-
-    mta_track_order(w, order, done.user);
-    mta_queue_move(item, MTA_PLACE_TAKEN);
-    store_delete_item(w->txn, item->id, item->object_id);
-    error = mta_work_commit(&w, done.fn, done.ctx);
-    if (error)
-        mta_item_retry_later(mta, item);
-    return error;
-}
-
 int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
     struct mta_work *w;
@@ -79,7 +63,8 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
     mta_work_put_object(w, SLICE_NONE);
     while (!mta_decide(w))
         ;
-    return commit(w, "released", done);
+    mta_track_order(w, "released", done.user);
+    return mta_work_replace(&w, done);
 }
 
 int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
@@ -104,5 +89,6 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
             mta_work_fail(w, i, why->reason, why->diagnostic, why->text);
     }
     mta_work_report(w);
-    return commit(w, "returned", done);
+    mta_track_order(w, "returned", done.user);
+    return mta_work_replace(&w, done);
 }

@@ -86,11 +86,7 @@ bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort, 
     }
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
               EV_STR("connector", item->queue->dn), EV_STR("detail", why));
-    if (item->place != MTA_PLACE_TAKEN)
-        mta_queue_move(item, MTA_PLACE_TAKEN);
-    store_delete_item(w->txn, item->id, item->object_id);
-    if (mta_work_commit(&w, NULL, NULL))
-        mta_item_retry_later(mta, item);
+    mta_work_replace(&w, MTA_NO_CALLBACK);
     return true;
 }
 
@@ -115,7 +111,6 @@ void mta_work_reroute_unfit(struct mta_work *w, const bool *cannot, const struct
     }
     mta_work_queue(w);
     mta_work_report(w);
-    store_delete_item(w->txn, w->replaced->id, w->object_id);
 }
 
 /* ---- a connector fails ----------------------------------------------------------------------- */
@@ -235,11 +230,7 @@ static int redecide(struct mta *mta, struct mta_item *item, const struct ber_opt
         mta_work_queue(w);
         mta_work_report(w);
     }
-    store_delete_item(w->txn, item->id, item->object_id);
-    error = mta_work_commit(&w, done.fn, done.ctx);
-    if (error)
-        mta_item_retry_later(mta, item);
-    return error;
+    return mta_work_replace(&w, done);
 }
 
 int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done)

@@ -534,16 +534,22 @@ void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
     mta_work_free(work);
 }
 
-int mta_work_commit(struct mta_work **work, mta_done_fn *done, void *ctx)
+int mta_work_replace(struct mta_work **work, struct mta_done done)
 {
-    struct mta_pending *p = (*work)->error ? NULL : calloc(1, sizeof(*p));
+    struct mta_work *w = *work;
+    struct mta_item *item = w->replaced;
+    struct mta_pending *p = w->error ? NULL : calloc(1, sizeof(*p));
 
+    if (item->place != MTA_PLACE_TAKEN)
+        mta_queue_move(item, MTA_PLACE_TAKEN);
     if (!p) {
+        mta_item_retry_later(w->mta, item);
         mta_work_free(work);
         return X4_ENOMEM;
     }
-    p->done = done;
-    p->ctx = ctx;
+    store_delete_item(w->txn, item->id, item->object_id);
+    p->done = done.fn;
+    p->ctx = done.ctx;
     list_init(&p->link);
     mta_work_commit_as(work, p);
     return X4_OK;

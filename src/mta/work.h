@@ -177,10 +177,11 @@ struct mta_pending {
     void *ctx;
 };
 /* Commits the transaction. When it is durable, the new items enter their queues and done is called.
- * Consumes *work. X4_ENOMEM: done will not be called. */
-int mta_work_commit(struct mta_work **work, mta_done_fn *done, void *ctx);
-/* The same with a pending that the caller made (calloc), which must have done and ctx. */
+ * Consumes *work, and pending (calloc), which must have done and ctx. */
 void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
+/* The same for the work on an item, which is deleted with it, or tried again later if the commit
+ * fails. X4_ENOMEM: done will not be called. */
+int mta_work_replace(struct mta_work **work, struct mta_done done);
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);

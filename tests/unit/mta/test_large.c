@@ -11,6 +11,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
@@ -53,7 +54,8 @@ static void every_next_hop_has_its_copy(void **state)
         mta_work_route(w, &(struct mta_route){.queue = hop(b, i)}, 0);
     mta_work_queue(w);
     assert_int_equal(w->outcome_count, 0);
-    assert_int_equal(mta_work_commit(&w, NULL, NULL), X4_OK);
+    assert_int_equal(w->error, X4_OK);
+    mta_work_commit_as(&w, calloc(1, sizeof(struct mta_pending)));
     bench_settle(b);
     for (int i = 0; i < HOPS; i++)
         assert_int_equal(hop(b, i)->count, 1);
