@@ -122,20 +122,57 @@ void mta_recipients_restore(struct slice octets, struct mta_item *item)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
         item->form = (uint8_t)r.history.form;
-        if (r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS)
+        item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;
+        if (item->ranked)
             item->rank = (uint8_t)r.history.rank.value;
     }
     arena_free(&arena);
 }
 
-struct slice mta_recipients_note_form(struct arena *arena, struct slice octets, uint8_t form)
+int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
+                  struct store_item *row, struct mta_recipients *recipients)
 {
-    struct mta_recipients r;
-    struct slice noted;
+    int error = store_get_item(mta->store, item->id, arena, row);
 
-    if (mta_recipients_read(octets, arena, &r) || r.history.form == form)
-        return octets;
-    r.history.form = form;
-    noted = mta_recipients_write(arena, &r);
-    return slice_present(noted) ? noted : octets;
+    if (error || (error = mta_recipients_read(row->recipients, arena, recipients)))
+        return error;
+    recipients->history.rank = (struct ber_optint){.present = item->ranked, .value = item->rank};
+    return X4_OK;
+}
+
+static const char *usual_reason(const struct mta *mta, const struct mta_item *item,
+                                enum store_item_state state)
+{
+    if (state == STORE_HELD)
+        return "held by the operator";
+    return state == STORE_DEFERRED && item->queue == mta->deferred ? "deferred delivery" : "";
+}
+
+int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_state state,
+                     const char *reason, struct store_txn **txn)
+{
+    struct mta_recipients recipients;
+    struct store_item row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mta_item_read(mta, item, &arena, &row, &recipients);
+    if (!error) {
+        recipients.history.form = item->form;
+        row.recipients = mta_recipients_write(&arena, &recipients);
+        *txn = slice_present(row.recipients) ? store_begin(mta->store) : NULL;
+        error = *txn ? X4_OK : X4_ENOMEM;
+    }
+    if (!error) {
+        if (reason || row.state != state)
+            row.reason = slice_str(reason ? reason : usual_reason(mta, item, state));
+        row.state = state;
+        row.attempts = item->attempts;
+        row.next_ms = item->next_ms;
+        store_put_item(*txn, &row);
+        item->rewritten = true;
+    }
+    arena_free(&arena);
+    return error;
 }

@@ -3,7 +3,6 @@
 #include "mta/track.h"
 
 #include "base/error.h"
-#include "base/limits.h"
 #include "mta/quarantine.h"
 #include "mta/resend.h"
 
@@ -32,29 +31,16 @@ static void track_order(struct mta *mta, struct store_txn *txn, const struct mta
 }
 
 static int save_state(struct mta *mta, struct mta_item *item, enum store_item_state state,
-                      const char *reason, struct mta_done done)
+                      struct mta_done done)
 {
-    struct arena arena;
-    struct store_item row;
     struct store_txn *txn;
-    int error;
+    int error = mta_item_rewrite(mta, item, state, NULL, &txn);
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = store_get_item(mta->store, item->id, &arena, &row);
-    txn = error ? NULL : store_begin(mta->store);
-    if (!error && !txn)
-        error = X4_ENOMEM;
-    if (!error) {
-        row.state = state;
-        row.attempts = item->attempts;
-        row.next_ms = item->next_ms;
-        row.reason = slice_str(reason);
-        store_put_item(txn, &row);
-        track_order(mta, txn, item, state, done.user);
-        store_commit(&txn, done.fn, done.ctx);
-    }
-    arena_free(&arena);
-    return error;
+    if (error)
+        return error;
+    track_order(mta, txn, item, state, done.user);
+    store_commit(&txn, done.fn, done.ctx);
+    return X4_OK;
 }
 
 int mta_hold(struct mta *mta, int64_t id, struct mta_done done)
@@ -63,7 +49,7 @@ int mta_hold(struct mta *mta, int64_t id, struct mta_done done)
     int error = find_movable(mta, id, &item);
 
     if (!error)
-        error = save_state(mta, item, STORE_HELD, "held by the operator", done);
+        error = save_state(mta, item, STORE_HELD, done);
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_HELD);
@@ -76,7 +62,7 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
     int error = X4_EAGAIN;
 
     if (item->place == MTA_PLACE_HELD)
-        error = save_state(mta, item, STORE_DEFERRED, "deferred delivery", done);
+        error = save_state(mta, item, STORE_DEFERRED, done);
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_WAITING);
@@ -98,7 +84,7 @@ int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
     item->attempts = 0;
     item->open_base = item->queue->open_failures;
     item->next_ms = 0;
-    error = save_state(mta, item, STORE_READY, "", done);
+    error = save_state(mta, item, STORE_READY, done);
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_READY);
@@ -117,7 +103,7 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
     if (item->queue == mta->deferred)
         return release_to_wait(mta, item, done);
     waits = item->next_ms > mta_wall(mta);
-    error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, "", done);
+    error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, done);
     if (error)
         return error;
     mta_queue_move(item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY);
@@ -127,49 +113,23 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
     return X4_OK;
 }
 
-/* The state is taken from memory, because an earlier order may not be in the store yet. */
-static int save_rank(struct mta *mta, const struct mta_item *item, enum mta_rank rank,
-                     struct arena *arena, struct mta_done done)
-{
-    struct mta_recipients recipients;
-    struct store_item row;
-    struct store_txn *txn;
-    int error = store_get_item(mta->store, item->id, arena, &row);
-
-    if (error || (error = mta_recipients_read(row.recipients, arena, &recipients)))
-        return error;
-    recipients.history.rank = (struct ber_optint){.present = true, .value = rank};
-    recipients.history.form = item->form;
-    row.recipients = mta_recipients_write(arena, &recipients);
-    txn = slice_present(row.recipients) ? store_begin(mta->store) : NULL;
-    if (!txn)
-        return X4_ENOMEM;
-    row.state = mta_item_stored_state(item);
-    row.attempts = item->attempts;
-    row.next_ms = item->next_ms;
-    store_put_item(txn, &row);
-    store_commit(&txn, done.fn, done.ctx);
-    return X4_OK;
-}
-
 int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
 {
-    struct mta_item *item;
-    struct arena arena;
-    enum mta_place place;
+    struct mta_item *item, wanted;
+    struct store_txn *txn;
     int error = find_movable(mta, id, &item);
 
     if (error)
         return error;
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = save_rank(mta, item, rank, &arena, done);
-    arena_free(&arena);
+    wanted = *item; /* the item stays as it is after an error */
+    wanted.rank = (uint8_t)rank;
+    wanted.ranked = true;
+    error = mta_item_rewrite(mta, &wanted, mta_item_stored_state(item), NULL, &txn);
     if (error)
         return error;
-    place = item->place;
-    mta_queue_move(item, MTA_PLACE_NONE);
-    item->rank = (uint8_t)rank;
-    mta_queue_move(item, place);
+    store_commit(&txn, done.fn, done.ctx);
+    item->ranked = item->rewritten = true;
+    mta_queue_set_rank(item, rank);
     mta_kick(item->queue);
     return X4_OK;
 }

@@ -39,7 +39,7 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
     w->replaced = item;
     error = store_get_object(mta->store, item->object_id, w->arena, &object);
     if (!error)
-        error = store_get_item(mta->store, item->id, w->arena, &row);
+        error = mta_item_read(mta, item, w->arena, &row, &w->recipients);
     if (!error) {
         mta->batch_octets += object.envelope.len;
         w->stored = object.envelope;
@@ -47,8 +47,7 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
         w->content_len = object.content_len;
         w->kind = object.kind;
         w->source = arena_str(w->arena, object.source);
-        error =
-            w->source ? mta_recipients_read(row.recipients, w->arena, &w->recipients) : X4_ENOMEM;
+        error = w->source ? X4_OK : X4_ENOMEM;
         w->next_history = w->recipients.history;
     }
     if (!error && object.kind != STORE_QUARANTINE)
@@ -457,6 +456,11 @@ struct mta_item *mta_out_item(const struct mta_out *o)
     return o->item;
 }
 
+enum mta_rank mta_out_urgency(const struct mta_out *o)
+{
+    return mta_rank_of((enum store_kind)o->item->kind, o->priority);
+}
+
 const char *mta_out_mts_id(const struct mta_out *o)
 {
     return o->mts_id;
@@ -502,24 +506,12 @@ void mta_out_sent(struct mta_out **out)
     out_free(out);
 }
 
-static void save_item(struct mta *mta, const struct mta_item *item, const char *reason)
+static void save_item(struct mta *mta, struct mta_item *item, const char *reason)
 {
-    struct arena arena;
-    struct store_item row;
     struct store_txn *txn;
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (store_get_item(mta->store, item->id, &arena, &row) == X4_OK &&
-        (txn = store_begin(mta->store)) != NULL) {
-        row.attempts = item->attempts;
-        row.next_ms = item->next_ms;
-        row.reason = slice_str(reason);
-        row.recipients = mta_recipients_note_form(&arena, row.recipients, item->form);
-        row.state = mta_item_stored_state(item);
-        store_put_item(txn, &row);
+    if (mta_item_rewrite(mta, item, mta_item_stored_state(item), reason, &txn) == X4_OK)
         store_commit(&txn, NULL, NULL);
-    }
-    arena_free(&arena);
 }
 
 /* There were too many attempts over this connector. */

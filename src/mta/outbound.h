@@ -45,6 +45,8 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
 uint64_t mta_out_len(const struct mta_out *out);
 int mta_out_read(struct mta_out *out, uint64_t offset, void *to, size_t len, size_t *got);
 struct mta_item *mta_out_item(const struct mta_out *out);
+/* By the envelope, whatever place an operator has given the item. */
+enum mta_rank mta_out_urgency(const struct mta_out *out);
 const char *mta_out_mts_id(const struct mta_out *out);
 uint64_t mta_out_content_len(const struct mta_out *out);
 

@@ -2,6 +2,7 @@
 #include "mta/queue.h"
 
 #include "base/error.h"
+#include "mta/ready.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -20,8 +21,10 @@ void mta_queue_init(struct mta_queue *q)
     *q = (struct mta_queue){.count = 0};
     list_init(&q->link);
     list_init(&q->by_dn);
-    for (int rank = 0; rank < MTA_RANKS; rank++)
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
         list_init(&q->ready[rank]);
+        buf_init(&q->marks[rank], MTA_MARKS_OCTETS);
+    }
     list_init(&q->waiting);
     list_init(&q->held);
     list_init(&q->taken);
@@ -38,20 +41,6 @@ static void put_waiting(struct mta_queue *q, struct mta_item *item)
     list_push_front(before, &item->in_place);
 }
 
-/* Ready items are in order of arrival, also when they come back from a failed attempt. Refused ones
- * go last, since the peer may refuse them again and keep the others waiting. */
-static void put_ready(struct mta_queue *q, struct mta_item *item)
-{
-    struct list *head = &q->ready[item->rank];
-    bool first = !item->refusals && !list_empty(head) &&
-                 item->arrival_ms < LIST_ITEM(head->next, struct mta_item, in_place)->arrival_ms;
-
-    if (first)
-        list_push_front(head, &item->in_place);
-    else
-        list_push_back(head, &item->in_place);
-}
-
 /* NULL: this place has no counter. */
 static size_t *count_of(struct mta_queue *q, enum mta_place place)
 {
@@ -66,7 +55,7 @@ static void place(struct mta_queue *q, struct mta_item *item, enum mta_place whe
     if (count_of(q, where))
         ++*count_of(q, where);
     switch (where) {
-    case MTA_PLACE_READY: put_ready(q, item); break;
+    case MTA_PLACE_READY: mta_ready_add(item); break;
     case MTA_PLACE_WAITING: put_waiting(q, item); break;
     case MTA_PLACE_HELD: list_push_back(&q->held, &item->in_place); break;
     case MTA_PLACE_TAKEN: list_push_back(&q->taken, &item->in_place); break;
@@ -93,7 +82,10 @@ static void unplace(struct mta_item *item)
         item->queue->rerouting.next = mta_queue_after(item);
     if (count_of(item->queue, item->place))
         --*count_of(item->queue, item->place);
-    list_remove(&item->in_place);
+    if (item->place == MTA_PLACE_READY)
+        mta_ready_remove(item);
+    else
+        list_remove(&item->in_place);
     item->place = MTA_PLACE_NONE;
 }
 
@@ -123,6 +115,17 @@ void mta_queue_move(struct mta_item *item, enum mta_place where)
         item->taken_from = item->place;
     unplace(item);
     place(item->queue, item, where);
+}
+
+void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank)
+{
+    const bool ready = item->place == MTA_PLACE_READY;
+
+    if (ready)
+        unplace(item);
+    item->rank = (uint8_t)rank;
+    if (ready)
+        place(item->queue, item, MTA_PLACE_READY);
 }
 
 enum store_item_state mta_item_stored_state(const struct mta_item *item)

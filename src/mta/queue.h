@@ -5,6 +5,7 @@
  * or taken (a connector is sending it). */
 #pragma once
 
+#include "base/buf.h"
 #include "base/list.h"
 #include "store/store.h"
 
@@ -36,6 +37,7 @@ struct mta_item {
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
+    int64_t turn_ms; /* sorts the ready list: the arrival, or later after a refusal */
     int64_t next_ms;
     int64_t expires_ms;
     uint64_t content_len;
@@ -46,6 +48,8 @@ struct mta_item {
     uint8_t rank;       /* enum mta_rank */
     uint8_t place;      /* enum mta_place */
     uint8_t taken_from; /* enum mta_place: before it was taken */
+    bool ranked;        /* by an operator */
+    bool rewritten;     /* its row has changed since it was made or loaded */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
     bool too_long_at_start; /* for the size limit of its connector */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
@@ -114,7 +118,8 @@ struct mta_queue {
     void *ctx;
     uint64_t limit_at_start; /* the size limit of the connector then; 0: none */
     struct list ready[MTA_RANKS];
-    struct list waiting; /* by next_ms, earliest first */
+    struct buf marks[MTA_RANKS]; /* index of each ready list, see ready.c */
+    struct list waiting;         /* by next_ms, earliest first */
     struct list held;
     struct list taken;
     size_t count; /* all items */
@@ -140,6 +145,7 @@ void mta_queue_put(struct mta_queue *q, struct mta_item *item, enum mta_place pl
 void mta_queue_remove(struct mta_item *item);
 /* Moves it within its queue. */
 void mta_queue_move(struct mta_item *item, enum mta_place place);
+void mta_queue_set_rank(struct mta_item *item, enum mta_rank rank);
 /* The next item to send of at least that urgency, or NULL. */
 struct mta_item *mta_queue_first(const struct mta_queue *q, enum mta_rank worst);
 /* Takes it. */

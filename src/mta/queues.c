@@ -59,8 +59,10 @@ static void free_list(struct list *items)
 
 static void queue_free(struct mta_queue *q)
 {
-    for (int rank = 0; rank < MTA_RANKS; rank++)
+    for (int rank = 0; rank < MTA_RANKS; rank++) {
         free_list(&q->ready[rank]);
+        buf_free(&q->marks[rank]);
+    }
     free_list(&q->waiting);
     free_list(&q->held);
     free_list(&q->taken);

@@ -321,9 +321,9 @@ struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, stru
     item->arrival_ms = w->arrival_ms;
     item->content_len = w->content_len;
     item->kind = (uint8_t)w->kind;
-    item->rank = w->replaced && w->recipients.history.rank.present
-                     ? w->replaced->rank
-                     : (uint8_t)mta_rank_of(w->kind, mta_work_priority(w));
+    item->ranked = w->replaced && w->replaced->ranked;
+    item->rank =
+        item->ranked ? w->replaced->rank : (uint8_t)mta_rank_of(w->kind, mta_work_priority(w));
     if (stays_in(w, queue)) {
         item->attempts =
             w->replaced->attempts + (int)(queue->open_failures - w->replaced->open_base);

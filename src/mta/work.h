@@ -45,8 +45,13 @@ int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_rec
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
 /* Gives an item that is being loaded the form and rank of its history. */
 void mta_recipients_restore(struct slice octets, struct mta_item *item);
-/* The same octets with this form; unchanged when out of memory. */
-struct slice mta_recipients_note_form(struct arena *arena, struct slice octets, uint8_t form);
+/* Reads an item's row. The rank is that in memory: the order may not be in the store yet. */
+int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
+                  struct store_item *row, struct mta_recipients *recipients);
+/* Begins a transaction that writes the row as the item is in memory, but in this state. Without a
+ * reason, the row keeps its own as long as it keeps its state. */
+int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_state state,
+                     const char *reason, struct store_txn **txn);
 
 /* ---- the work (work.c) ----------------------------------------------------------------------- */
 

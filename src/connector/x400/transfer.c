@@ -22,8 +22,7 @@ static int64_t time_limit_ms(const struct x400_assoc *a)
     static const enum mts_priority by_rank[] = {[MTA_RANK_URGENT] = MTS_URGENT,
                                                 [MTA_RANK_NORMAL] = MTS_NORMAL,
                                                 [MTA_RANK_NON_URGENT] = MTS_NON_URGENT};
-    const struct mta_item *item = mta_out_item(a->out);
-    int64_t per_kib = a->connector->profile.timeout_ms_per_kib[by_rank[item->rank]];
+    int64_t per_kib = a->connector->profile.timeout_ms_per_kib[by_rank[mta_out_urgency(a->out)]];
 
     return per_kib * (int64_t)(mta_out_len(a->out) / KIB + 1);
 }

@@ -313,7 +313,7 @@ static void test_states(void **state)
 
 /* A peer confirms now and then, well before he would be given up, but the whole takes too long: the
  * transfer is discarded, the association stays. */
-static void test_transfer_that_takes_too_long(void **state)
+static void transfer_takes_too_long(enum mta_rank rank)
 {
     enum { LIMIT = 15 * (9000 / 1024 + 1) };
     const struct pair_options options = {
@@ -321,11 +321,18 @@ static void test_transfer_that_takes_too_long(void **state)
     const struct parcel letter = {.octets = 9000, .priority = MTS_URGENT};
     struct pair *pair = pair_new(&options);
     struct puppet p = {.packets = PUPPET_ALL, .refuses_checkpoints = true, .checkpoint_kib = 1};
+    const struct mta_item *item;
     int64_t began;
 
-    (void)state;
     puppet_listen(&p, pair);
+    site_change(&pair->a, "{\"schedule\": \"never\"}");
     site_send(&pair->a, &letter);
+    pair_settle(pair);
+    item = mta_queue_first(mta_find_queue(pair->a.mta, pair->a.connector), MTA_RANK_URGENT);
+    if (rank != item->rank)
+        assert_int_equal(mta_set_rank(pair->a.mta, item->id, rank, (struct mta_done){.fn = NULL}),
+                         0);
+    site_change(&pair->a, "{\"schedule\": \"always\"}");
     pair_settle(pair);
     began = p.mark_ms;
     while (!site_events(&pair->a, 20025) && sim_time(pair->net) < HOUR) {
@@ -339,6 +346,18 @@ static void test_transfer_that_takes_too_long(void **state)
     assert_int_equal(site_associations(&pair->a), 1);
     puppet_end(&p);
     pair_free(&pair);
+}
+
+static void test_transfer_that_takes_too_long(void **state)
+{
+    (void)state;
+    transfer_takes_too_long(MTA_RANK_URGENT);
+}
+
+static void test_priority_order_keeps_the_time_limit(void **state)
+{
+    (void)state;
+    transfer_takes_too_long(MTA_RANK_NORMAL);
 }
 
 /* Several peers begin TSDUs as long as they may be, and stop. Together they get what there is; who
@@ -451,10 +470,12 @@ static void test_room_is_not_taken_for_ever(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_states), cmocka_unit_test(test_transfer_that_takes_too_long),
-        cmocka_unit_test(test_memory_of_all), cmocka_unit_test(test_room_for_those_who_began),
-        cmocka_unit_test(test_room_is_not_taken_for_ever)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_states),
+                                       cmocka_unit_test(test_transfer_that_takes_too_long),
+                                       cmocka_unit_test(test_priority_order_keeps_the_time_limit),
+                                       cmocka_unit_test(test_memory_of_all),
+                                       cmocka_unit_test(test_room_for_those_who_began),
+                                       cmocka_unit_test(test_room_is_not_taken_for_ever)};
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,7 +4,7 @@ dep_mta_test = declare_dependency(
   include_directories: include_directories('.'), dependencies: mta_test_needs)
 wrapped = {'hidden_loops': '-Wl,--wrap=store_commit'}
 foreach name : ['dead_letters', 'dedup', 'digest', 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
-                'peers', 'portions', 'prefetch', 'quarantine', 'recipients', 'reroute', 'resend', 'track']
+                'order', 'peers', 'portions', 'prefetch', 'quarantine', 'recipients', 'reroute', 'resend', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: dep_mta_test),

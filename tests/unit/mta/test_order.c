@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The order in which items are sent, and what operators' orders do to it. */
+#include "fixture.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+enum { MANY = 1000, STRIDE = 377 }; /* no common divisor: i * STRIDE % MANY shuffles */
+
+static const struct mta_done nobody;
+
+static struct mta_item *first_of(struct bench *b, const char *connector)
+{
+    return mta_queue_first(mta_find_queue(b->mta, connector), MTA_RANK_NON_URGENT);
+}
+
+/* Three arrive in each millisecond. */
+static void fill(struct bench *b, int64_t *ids, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        bench_skip(b, i % 3 == 0);
+        bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
+    }
+    for (const struct mta_item *item = first_of(b, TO_BERLIN); item; item = mta_queue_after(item))
+        *ids++ = item->id;
+}
+
+static void assert_order(struct bench *b, const int64_t *ids, size_t count)
+{
+    const struct mta_item *item = first_of(b, TO_BERLIN);
+
+    for (size_t i = 0; i < count; i++, item = mta_queue_after(item)) {
+        assert_non_null(item);
+        assert_int_equal(item->id, ids[i]);
+    }
+    assert_null(item);
+}
+
+static void released_items_have_their_old_places(void **state)
+{
+    struct bench *b = *state;
+    int64_t ids[MANY] = {0};
+
+    fill(b, ids, MANY);
+    for (size_t i = 0; i < MANY / 2; i++)
+        assert_int_equal(mta_hold(b->mta, ids[i * STRIDE % MANY], nobody), 0);
+    for (size_t i = 0; i < MANY / 2; i++)
+        assert_int_equal(mta_release(b->mta, ids[i * STRIDE % MANY], false, nobody), 0);
+    assert_order(b, ids, MANY);
+}
+
+static void a_new_rank_is_in_order_of_arrival(void **state)
+{
+    struct bench *b = *state;
+    int64_t ids[MANY] = {0};
+
+    fill(b, ids, MANY);
+    for (size_t i = 0; i < MANY; i++)
+        assert_int_equal(mta_set_rank(b->mta, ids[i * STRIDE % MANY], MTA_RANK_URGENT, nobody), 0);
+    assert_order(b, ids, MANY);
+}
+
+static void a_refused_item_goes_behind_those_that_wait(void **state)
+{
+    struct bench *b = *state;
+    int64_t ids[3] = {0};
+    struct mta_item *item;
+
+    fill(b, ids, 3);
+    item = mta_queue_take(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NORMAL);
+    item->refusals = 1;
+    mta_queue_move(item, MTA_PLACE_READY);
+    assert_int_equal(mta_hold(b->mta, ids[2], nobody), 0);
+    assert_int_equal(mta_undo_hold(b->mta, ids[2], nobody), 0);
+    assert_order(b, (int64_t[]){ids[1], ids[2], ids[0]}, 3);
+}
+
+static void orders_before_a_commit_all_last(void **state)
+{
+    struct bench *b = *state;
+    struct store_item row;
+    int64_t ids[2] = {0};
+
+    fill(b, ids, 2);
+    assert_int_equal(mta_hold(b->mta, ids[1], nobody), 0);
+    for (size_t i = 0; i < 2; i++)
+        assert_int_equal(mta_set_rank(b->mta, ids[i], MTA_RANK_URGENT, nobody), 0);
+    assert_int_equal(mta_hold(b->mta, ids[0], nobody), 0);
+    bench_advance(b, 1000);
+    bench_restart(b);
+    for (size_t i = 0; i < 2; i++) {
+        assert_int_equal(mta_find_item(b->mta, ids[i])->rank, MTA_RANK_URGENT);
+        assert_int_equal(mta_find_item(b->mta, ids[i])->place, MTA_PLACE_HELD);
+        assert_int_equal(store_get_item(b->store, ids[i], &b->arena, &row), 0);
+        assert_string_equal(arena_str(&b->arena, row.reason), "held by the operator");
+    }
+}
+
+static void a_rank_follows_a_reroute_before_its_commit(void **state)
+{
+    struct bench *b = *state;
+    int64_t id = 0;
+
+    fill(b, &id, 1);
+    assert_int_equal(mta_set_rank(b->mta, id, MTA_RANK_URGENT, nobody), 0);
+    assert_int_equal(mta_reroute(b->mta, id, TO_PARIS, nobody), 0);
+    bench_settle(b);
+    assert_int_equal(first_of(b, TO_PARIS)->rank, MTA_RANK_URGENT);
+    bench_restart(b);
+    assert_int_equal(first_of(b, TO_PARIS)->rank, MTA_RANK_URGENT);
+}
+
+int main(void)
+{
+#define T(fn) cmocka_unit_test_setup_teardown(fn, bench_setup, bench_teardown)
+    const struct CMUnitTest tests[] = {
+        T(released_items_have_their_old_places),       T(a_new_rank_is_in_order_of_arrival),
+        T(a_refused_item_goes_behind_those_that_wait), T(orders_before_a_commit_all_last),
+        T(a_rank_follows_a_reroute_before_its_commit),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
