@@ -7,6 +7,7 @@
 #include "control/attention.h"
 #include "control/census.h"
 #include "control/overdue.h"
+#include "control/queue_texts.h"
 #include "control/revision.h"
 #include "control/series.h"
 
@@ -176,6 +177,7 @@ void control_free(struct control **handle)
     attention_free(&c->attention);
     series_free(&c->series);
     census_free(&c->census);
+    queue_texts_forget(c);
     free(c);
 }
 

@@ -21,6 +21,7 @@ struct control {
     struct admin *admin;
     struct store_txn *events; /* collected, and committed together by the timer */
     struct io_timer *event_timer;
+    struct queue_cache *queue_cache;
     struct alerts *alerts;
     struct report_watch *reports;
     struct list submissions; /* uploads */

@@ -20,8 +20,21 @@ struct control_search {
     const struct filter *filter;
     int64_t now_ms;
     struct mta_walk walk;
-    struct buf unread; /* ids of items whose envelope decides */
-    bool walked, fetching;
+    bool walked;
+    size_t tests;                     /* of addresses, in this step */
+    struct buf unread;                /* id_heap of the items that have to be read */
+    int64_t portion[CONTROL_AT_ONCE]; /* the next of them, which are read ahead together */
+    size_t portion_at, portion_count;
+
+    /* The item that is being tested. With many recipients, that takes several steps. */
+    struct queue_texts *texts;
+    struct arena item_arena;
+    struct control_scan {
+        const struct filter_value *values; /* identify the term */
+        size_t next;                       /* recipient */
+        bool found;
+    } scans[FILTER_VALUES_MAX];
+    size_t scan_count;
 };
 enum control_step { CONTROL_GOES_ON, CONTROL_WAITS, CONTROL_DONE, CONTROL_NO_MEMORY };
 
@@ -36,9 +49,6 @@ void control_search_end(struct control_search *s);
 const char *control_place_name(enum mta_place place);
 #define CONTROL_RANKS "urgent|normal|non-urgent"
 const char *control_rank_name(enum mta_rank rank);
-/* The address of the item's n-th recipient, or of a report's destination; borrowed. NULL: no more.
- */
-json_t *control_item_recipient(const json_t *envelope, const struct store_item *row, size_t n);
 
 /* ---- queue_item.c ---------------------------------------------------------------------------- */
 

@@ -120,12 +120,24 @@ static json_t *priority_of(const struct shown *q)
         mta_priority_name(q->item->kind == STORE_QUARANTINE ? MTS_NORMAL : MTS_URGENT));
 }
 
+/* The address of the item's n-th recipient, or a report's destination; borrowed. NULL: no more. */
+static json_t *recipient_at(const json_t *envelope, const struct store_item *row, size_t n)
+{
+    const json_t *all = json_object_get(envelope, "recipients");
+    const size_t index = mta_recipients_at(row->recipients, n);
+
+    if (!all)
+        return n == 0 ? json_object_get(envelope, "destination") : NULL;
+    /* An item in quarantine lists none. */
+    return json_object_get(json_array_get(all, n == 0 && index == SIZE_MAX ? 0 : index), "address");
+}
+
 static json_t *first_recipients(const struct shown *q)
 {
     json_t *list = json_array(), *address;
 
-    for (size_t n = 0;
-         n < RECIPIENTS_SHOWN && (address = control_item_recipient(q->envelope, q->row, n)); n++)
+    for (size_t n = 0; n < RECIPIENTS_SHOWN && (address = recipient_at(q->envelope, q->row, n));
+         n++)
         json_array_append(list, address);
     return list;
 }

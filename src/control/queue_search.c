@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the queued items that a request selects. Most terms of a filter are decided by what is in
- * memory; only the items that pass those have their envelopes read. */
+ * memory; only the items that pass those have their envelopes read, in the order of their ids, in
+ * which they lie in the store. */
 #include "control/queue.h"
 
 #include "base/error.h"
 #include "control/address_filter.h"
+#include "control/id_heap.h"
+#include "control/queue_texts.h"
+#include "filter/term.h"
 
-enum { STEPS_AT_ONCE = 64 };
+enum { STEPS_AT_ONCE = 64, TESTS_AT_ONCE = 1024 };
 
 const char *control_place_name(enum mta_place place)
 {
@@ -26,41 +30,45 @@ const char *control_rank_name(enum mta_rank rank)
     return names[rank];
 }
 
-json_t *control_item_recipient(const json_t *envelope, const struct store_item *row, size_t n)
-{
-    const json_t *all = json_object_get(envelope, "recipients");
-    const size_t index = mta_recipients_at(row->recipients, n);
-
-    if (!all)
-        return n == 0 ? json_object_get(envelope, "destination") : NULL;
-    /* An item in quarantine lists none. */
-    return json_object_get(json_array_get(all, n == 0 && index == SIZE_MAX ? 0 : index), "address");
-}
-
 /* ---- the fields of the filter ---------------------------------------------------------------- */
 
 struct candidate {
+    struct control_search *search;
     const struct mta_item *item;
-    int64_t now_ms;
-    const struct store_item *row; /* NULL: not read, nor is the envelope */
-    const json_t *envelope;
-    bool must_read;
+    struct queue_texts *texts; /* NULL: not read, and not needed so far */
+    bool cached;               /* they come from the cache */
+    bool undecided;            /* it has to be read, or needs another step */
 };
 
-static bool member_fits(const struct candidate *q, const struct filter_term *term, const char *name)
+static bool address_fits(struct candidate *q, const struct filter_term *term, const char *address)
 {
-    return filter_text(term, slice_str(json_string_value(json_object_get(q->envelope, name))));
+    q->undecided = q->search->tests++ >= TESTS_AT_ONCE;
+    return !q->undecided && control_address_fits(term, address);
 }
 
-static bool recipient_fits(const struct candidate *q, const struct filter_term *term)
+static struct control_scan *scan_of(struct control_search *s, const struct filter_term *term)
 {
-    const json_t *address;
-
-    for (size_t n = 0; (address = control_item_recipient(q->envelope, q->row, n)); n++) {
-        if (control_address_fits(term, json_string_value(address)))
-            return true;
+    for (size_t i = 0; i < s->scan_count; i++) {
+        if (s->scans[i].values == term->values)
+            return &s->scans[i];
     }
-    return false;
+    s->scans[s->scan_count] = (struct control_scan){.values = term->values};
+    return &s->scans[s->scan_count++];
+}
+
+/* Goes on where the last step has stopped. */
+static bool recipient_fits(struct candidate *q, const struct filter_term *term)
+{
+    struct control_scan *scan = scan_of(q->search, term);
+
+    for (; !scan->found && scan->next < q->texts->count; scan->next++) {
+        const char *address = queue_texts_recipient(q->texts, scan->next, &q->search->item_arena);
+
+        scan->found = address_fits(q, term, address);
+        if (q->undecided)
+            break;
+    }
+    return scan->found;
 }
 
 static bool connector_fits(const struct candidate *q, const struct filter_term *term)
@@ -80,21 +88,21 @@ static bool connector_fits(const struct candidate *q, const struct filter_term *
     X(KIND, "kind", WORD, "message|report|probe|quarantine", "what it is", \
       filter_text(term, slice_str(mta_kind_name(q->item->kind)))) \
     X(AGE, "age", DURATION, NULL, "time since it arrived", \
-      filter_number(term, q->now_ms - q->item->arrival_ms)) \
+      filter_number(term, q->search->now_ms - q->item->arrival_ms)) \
     X(EXPIRES, "expires", DURATION, NULL, "time until its lifetime ends", \
-      filter_number(term, q->item->expires_ms - q->now_ms)) \
+      filter_number(term, q->item->expires_ms - q->search->now_ms)) \
     X(SIZE, "size", SIZE, NULL, "length of the content", \
       filter_number(term, (int64_t)q->item->content_len)) \
     X(ATTEMPTS, "attempts", NUMBER, NULL, "failed attempts", \
       filter_number(term, mta_item_attempts(q->item))) \
     X(CONNECTOR, "connector", TEXT, NULL, "name of the connector", connector_fits(q, term)) \
-    X(REASON, "reason", TEXT, NULL, "why it is held or deferred", filter_text(term, q->row->reason)) \
-    X(FROM, "from", TEXT, NULL, "originator", \
-      control_address_fits(term, json_string_value(json_object_get(q->envelope, "originator")))) \
+    X(REASON, "reason", TEXT, NULL, "why it is held or deferred", \
+      filter_text(term, slice_str(q->texts->reason))) \
+    X(FROM, "from", TEXT, NULL, "originator", address_fits(q, term, q->texts->originator)) \
     X(TO, "to", TEXT, NULL, "any recipient", recipient_fits(q, term)) \
-    X(ID, "id", TEXT, NULL, "MTS identifier", member_fits(q, term, "mts-id")) \
+    X(ID, "id", TEXT, NULL, "MTS identifier", filter_text(term, slice_str(q->texts->mts_id))) \
     X(CONTENT_ID, "content-id", TEXT, NULL, "content identifier", \
-      member_fits(q, term, "content-identifier"))
+      filter_text(term, slice_str(q->texts->content_id)))
 
 #define AS_NUMBER(id, name, type, words, doc, test) BY_##id,
 #define AS_ROW(id, name, type, words, doc, test) {name, FILTER_##type, words, doc},
@@ -104,12 +112,21 @@ enum { FIELDS(AS_NUMBER) };
 static const struct filter_field fields[] = {FIELDS(AS_ROW) {NULL}};
 /* clang-format on */
 
+static bool find_text(struct candidate *q, size_t field)
+{
+    if (!q->texts) {
+        q->texts = queue_texts_cached(q->search->c, q->item);
+        q->cached = true;
+    }
+    return q->texts && !(field == BY_REASON && q->cached && q->item->rewritten);
+}
+
 static bool field_fits(void *ctx, size_t field, const struct filter_term *term)
 {
     struct candidate *q = ctx;
 
-    q->must_read |= field >= BY_REASON && !q->row;
-    if (q->must_read)
+    q->undecided |= field >= BY_REASON && !find_text(q, field);
+    if (q->undecided)
         return false;
     switch (field) {
         FIELDS(AS_CASE)
@@ -126,19 +143,18 @@ void control_queue_fields(void *ctx, const struct admin_query *query, struct adm
 
 /* ---- the search ------------------------------------------------------------------------------ */
 
-static void judge(struct control_search *s, struct candidate *q)
+/* False: it is undecided. */
+static bool judge(struct control_search *s, const struct mta_item *item)
 {
+    struct candidate q = {.search = s, .item = item, .texts = s->texts};
     const char *state = s->value[QUEUE_BY_STATE];
-    const bool matches = filter_matches(s->filter, field_fits, q);
 
-    if (q->must_read) {
-        buf_append(&s->unread, &q->item->id, sizeof(q->item->id));
-    } else if (matches) {
-        s->by_place[q->item->place]++;
-        if (!state ||
-            slice_eq_nocase(slice_str(control_place_name(q->item->place)), slice_str(state)))
-            s->found(s->ctx, q->item);
+    if (filter_matches(s->filter, field_fits, &q) && !q.undecided) {
+        s->by_place[item->place]++;
+        if (!state || slice_eq_nocase(slice_str(control_place_name(item->place)), slice_str(state)))
+            s->found(s->ctx, item);
     }
+    return !q.undecided;
 }
 
 static void judge_unread(void *ctx, const struct mta_item *item)
@@ -146,31 +162,32 @@ static void judge_unread(void *ctx, const struct mta_item *item)
     struct control_search *s = ctx;
     const char *dn = s->value[QUEUE_BY_CONNECTOR];
 
-    if (!dn || conf_dn_equal(item->queue->dn, dn))
-        judge(s, &(struct candidate){.item = item, .now_ms = s->now_ms});
+    s->scan_count = 0;
+    if ((!dn || conf_dn_equal(item->queue->dn, dn)) && !judge(s, item))
+        id_heap_push(&s->unread, item->id);
 }
 
-static void read_and_judge(struct control_search *s, int64_t id)
+/* False: it needs another step. */
+static bool read_and_judge(struct control_search *s, int64_t id)
 {
     const struct mta_item *item = mta_find_item(control_mta(s->c), id);
-    struct store_item row;
-    struct arena arena;
 
-    arena_init(&arena, CONTROL_ARENA);
-    if (item && store_get_item(control_store(s->c), id, &arena, &row) == X4_OK) {
-        json_t *envelope = control_object_json(s->c, item->object_id);
-
-        if (envelope)
-            judge(s, &(struct candidate){item, s->now_ms, &row, envelope});
-        json_decref(envelope);
+    if (item && !s->texts) {
+        s->scan_count = 0;
+        s->texts = queue_texts_read(s->c, item, &s->item_arena);
     }
-    arena_free(&arena);
+    if (item && s->texts && !judge(s, item))
+        return false;
+    s->texts = NULL;
+    arena_reset(&s->item_arena);
+    return true;
 }
 
 bool control_search_begin(struct control_search *s, const struct admin_queue_filter *filter,
                           struct admin_reply *reply)
 {
     arena_init(&s->arena, CONTROL_ARENA);
+    arena_init(&s->item_arena, CONTROL_ARENA);
     buf_init(&s->unread, CONTROL_ARENA);
     s->walk = (struct mta_walk){.each = judge_unread, .ctx = s};
     s->now_ms = mta_wall(control_mta(s->c));
@@ -187,27 +204,27 @@ bool control_search_begin(struct control_search *s, const struct admin_queue_fil
 
 static enum control_step read_some(struct control_search *s, struct store_prefetch *batch)
 {
-    int64_t ids[CONTROL_AT_ONCE];
-    const struct slice next = slice_sub(buf_view(&s->unread), 0, sizeof(ids));
-    const size_t count = next.len / sizeof(ids[0]);
-    size_t n = 0;
-
-    memcpy(ids, next.p, next.len);
-    s->fetching = !s->fetching && control_prefetch(s->c, batch, ids, count);
-    if (s->fetching)
-        return CONTROL_WAITS;
     s->c->envelopes = 0;
-    while (n < count && s->c->envelopes < CONTROL_PORTION)
-        read_and_judge(s, ids[n++]);
-    buf_consume(&s->unread, n * sizeof(ids[0]));
-    return CONTROL_GOES_ON;
+    for (; s->portion_at < s->portion_count; s->portion_at++) {
+        if (s->c->envelopes >= CONTROL_PORTION || !read_and_judge(s, s->portion[s->portion_at]))
+            return CONTROL_GOES_ON;
+    }
+    if (!s->unread.len)
+        return CONTROL_DONE;
+    s->portion_at = s->portion_count = 0;
+    while (s->unread.len && s->portion_count < CONTROL_AT_ONCE)
+        s->portion[s->portion_count++] = id_heap_pop(&s->unread);
+    return control_prefetch(s->c, batch, s->portion, s->portion_count) ? CONTROL_WAITS
+                                                                       : CONTROL_GOES_ON;
 }
 
 enum control_step control_search_step(struct control_search *s, void (*read)(void *ctx), void *ctx)
 {
-    if (s->unread.len)
+    s->tests = 0;
+    if (s->walked)
         return read_some(s, &(struct store_prefetch){.done = read, .ctx = ctx});
-    for (int i = 0; i < STEPS_AT_ONCE && !s->walked; i++)
+    /* Stops early, because a cached item for which no tests are left would be read again. */
+    for (int i = 0; i < STEPS_AT_ONCE && !s->walked && s->tests < TESTS_AT_ONCE / 4; i++)
         s->walked = !mta_walk_step(control_mta(s->c), &s->walk);
     if (s->unread.error)
         return CONTROL_NO_MEMORY;
@@ -217,5 +234,6 @@ enum control_step control_search_step(struct control_search *s, void (*read)(voi
 void control_search_end(struct control_search *s)
 {
     buf_free(&s->unread);
+    arena_free(&s->item_arena);
     arena_free(&s->arena);
 }

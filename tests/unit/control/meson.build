@@ -8,6 +8,10 @@ test('control-lists', executable('test_control_lists', 'test_lists.c',
     link_args: '-Wl,--wrap=admin_reply_pieces,--wrap=admin_reply_user,--wrap=admin_reply_error',
     dependencies: [dep_lib_control, dep_mta_test]),
   suite: 'unit', timeout: 60)
+test('control-search', executable('test_control_search', 'test_search.c',
+    link_args: '-Wl,--wrap=control_address_fits,--wrap=or_address_print,--wrap=store_get_item',
+    dependencies: [dep_lib_control, dep_mta_test]),
+  suite: 'unit', timeout: 60)
 reads_wrapped = []
 foreach name : ['store_get_object', 'store_get_item', 'store_get_delivery', 'store_prefetch',
                 'admin_reply_json', 'admin_reply_resume', 'admin_reply_pieces', 'admin_reply_user',
