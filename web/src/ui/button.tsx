@@ -2,7 +2,7 @@
 import type { ButtonHTMLAttributes } from 'preact';
 import { useState } from 'preact/hooks';
 import { whyNot, type Need } from '../session';
-import { attempt } from './toast';
+import { attempt, toast } from './toast';
 
 export interface ButtonProps extends Omit<ButtonHTMLAttributes, 'onClick' | 'disabled' | 'class'> {
   kind?: 'primary' | 'danger' | 'quiet';
@@ -15,11 +15,17 @@ export interface ButtonProps extends Omit<ButtonHTMLAttributes, 'onClick' | 'dis
   onClick?: (event: MouseEvent) => unknown;
 }
 
+/** A title shows to the mouse alone, so a key or a finger gets the reason as a toast. */
+export function sayWhyNot(refusal: ButtonProps['disabled']): void {
+  if (refusal && refusal !== true) toast(refusal, { tone: 'off' });
+}
+
 /** Disabled by aria-disabled, so that it keeps the focus and the keyboard can reach the reason. */
 export function Button({ kind, small, need, disabled, onClick, title, ...rest }: ButtonProps) {
   const [busy, setBusy] = useState(false);
   const refusal = whyNot(need) ?? disabled;
   function click(event: MouseEvent) {
+    sayWhyNot(refusal);
     if (refusal || busy) return event.preventDefault();
     const result = onClick?.(event);
     if (!(result instanceof Promise)) return;

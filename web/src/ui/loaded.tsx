@@ -39,10 +39,13 @@ export function Loaded<T>(props: {
 }) {
   const { data, error, loading, reload } = props.resource;
   // After "not found" or "not allowed", old data would be taken for the answer.
-  const shown = data !== undefined && error?.status !== 404 && error?.status !== 403;
+  const final = error?.status === 404 || error?.status === 403;
+  const shown = data !== undefined && !final;
   return (
     <>
-      {error && !error.outage && !error.body.filter && <ErrorNotice error={error} retry={reload} />}
+      {error && !error.outage && !error.body.filter && (
+        <ErrorNotice error={error} retry={final ? undefined : reload} />
+      )}
       {shown && props.children(data)}
       {!shown && loading && <Skeleton />}
       {!shown && error?.outage && (

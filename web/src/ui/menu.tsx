@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { whyNot, type Need } from '../session';
-import { Button, type ButtonProps } from './button';
+import { Button, sayWhyNot, type ButtonProps } from './button';
 import { attempt } from './toast';
 
 export interface MenuItem {
@@ -59,7 +59,7 @@ export function MenuPopup({ items, at, onClose }: PopupProps) {
       {items.map(({ label, run, need, disabled, danger }) => {
         const refusal = whyNot(need) ?? disabled;
         function choose() {
-          if (refusal) return;
+          if (refusal) return sayWhyNot(refusal);
           close();
           void attempt(run);
         }

@@ -89,8 +89,10 @@ test('a queued message, from its summary to its last octet', async (world) => {
   await otto.check('mail-recipients');
   await otto.click('Trace');
   await otto.sees(otto.row('LONDON in C=GB'));
+  await otto.check('mail-trace');
   await otto.click('Content');
   await otto.sees(HOSTILE_SHOWN);
+  await otto.check('mail-content');
   await otto.click('Octets');
   await otto.click(otto.page.locator('.message-letters').getByText('<').first());
   await otto.sees(selected(otto, 'subject'));

@@ -122,6 +122,8 @@ test('a viewer reads a long queue to its end, and can order nothing', async (wor
   await london.send(paris.user('Last'));
   await vera.click('All 251 that match');
   assert.ok(await vera.button('Hold 251').isDisabled());
+  await vera.button('Hold 251').press('Enter');
+  await vera.sees(/^Needs .*operator/);
   await vera.open('/queue');
   await until('the last row', async () => {
     await vera.role('grid').evaluate((grid) => grid.scrollTo(0, grid.scrollHeight));
@@ -137,6 +139,20 @@ test('a viewer reads a long queue to its end, and can order nothing', async (wor
   );
   await vera.type('conector:paris', vera.field('Filter'));
   await vera.sees('there is no field conector');
+});
+
+test('Try now opens the failed connectors of the messages that match', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  await london.send(paris.user('bob'));
+  const otto = await world.signIn(admin, 'otto', '/queue?q=to:eva');
+  await otto.click('Try now');
+  await otto.sees('None of these messages waits');
+  await paris.start();
+  await otto.click('Show all');
+  await otto.sees(otto.row('cannot be opened'));
+  await otto.press('t');
+  await otto.sees('Trying “to Paris”');
+  await until('it has left', async () => (await total(london)) === 0);
 });
 
 test('Now leads to what is in quarantine, and to rerouting', async (world) => {

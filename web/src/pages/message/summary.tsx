@@ -3,6 +3,7 @@
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { Notice, Text, Time, type Tone } from '../../ui';
+import { TryNow } from '../queue/try-now';
 import { connectorLink } from './recipients';
 
 function Situation({ item }: { item: Api.QueueEntry }) {
@@ -41,7 +42,10 @@ export function Summary({ item }: { item: Api.QueueEntry }) {
     item.state === 'ready' && connector?.state === 'retrying' && connector.failure?.summary;
   const why = failure || item.reason;
   return (
-    <Notice tone={why && item.state === 'ready' ? 'warn' : TONES[item.state]}>
+    <Notice
+      tone={why && item.state === 'ready' ? 'warn' : TONES[item.state]}
+      actions={failure && <TryNow small target={{ ids: [item.id] }} />}
+    >
       <Situation item={item} />
       {why && (
         <>

@@ -2,6 +2,7 @@
 // How a queued item is shown in a line.
 import { shortAddress } from '../../address';
 import { nameOf, size } from '../../format';
+import { visible } from '../../text';
 import { Age, Relative, State, type Column, type Tone } from '../../ui';
 import { Correspondent } from '../correspondent';
 
@@ -40,7 +41,7 @@ function Recipients({ to, recipients }: Api.QueueItem) {
     <>
       {recipients > 1 && (
         <>
-          <span class="badge" title={to.map(shortAddress).join('\n')}>
+          <span class="badge" title={to.map((one) => visible(shortAddress(one))).join('\n')}>
             {recipients}
           </span>{' '}
         </>
@@ -55,11 +56,11 @@ export const COLUMNS: Column<Api.QueueItem>[] = [
   { title: 'Priority', width: 90, sort: 'priority', cell: Rank },
   {
     title: 'From',
-    width: 110,
+    width: 104,
     grow: 2,
     cell: (item) => <Correspondent address={item.originator} />,
   },
-  { title: 'To', width: 110, grow: 2, cell: Recipients },
+  { title: 'To', width: 104, grow: 2, cell: Recipients },
   {
     title: 'Age',
     width: 84,
@@ -67,7 +68,7 @@ export const COLUMNS: Column<Api.QueueItem>[] = [
     numeric: true,
     cell: (item) => <Age ms={item['arrival-ms']} />,
   },
-  { title: 'Why it waits', width: 190, grow: 2, optional: true, cell: whyItWaits },
+  { title: 'Why it waits', width: 202, grow: 2, optional: true, cell: whyItWaits },
   {
     title: 'Next try',
     width: 84,

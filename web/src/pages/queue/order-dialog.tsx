@@ -24,7 +24,7 @@ const TYPED_ABOVE = 100;
 
 const EFFECTS: Record<Api.OrderAction, string> = {
   hold: 'They stay in the queue until they are released or expire.',
-  release: 'Held messages go on, and those that wait for another attempt are tried at once.',
+  release: 'Held messages go on, and those whose transfer has failed are ready again.',
   reroute: 'Recipients that no other connector can take stay where they are.',
   priority: 'This changes their place in this queue. The envelopes keep their priority.',
   return: 'The originators get non-delivery reports. This cannot be undone.',

@@ -26,6 +26,7 @@ import { Message } from '../message/message';
 import { COLUMNS } from './item';
 import { Jobs, queueChanges } from './jobs';
 import { OrderButtons } from './orders';
+import { TryNow } from './try-now';
 
 const PAGE_ROWS = 100;
 const MOST_ROWS = 10_000; // of one answer
@@ -149,6 +150,7 @@ function List({ open }: { open?: Api.Id }) {
             ...(state ? ['--state', state] : []),
           ]}
         />
+        {!open && <TryNow target={matching} />}
         <Button disabled={!total} onClick={() => exportCsv(question)}>
           Export CSV
         </Button>
@@ -179,6 +181,11 @@ function List({ open }: { open?: Api.Id }) {
           />
         )}
       </Loaded>
+      {list.data?.next && list.data.items.length >= MOST_ROWS && (
+        <small>
+          The list ends after {count(MOST_ROWS)} rows. Filters, orders and the export reach all.
+        </small>
+      )}
       {!open && Boolean(list.data?.total || queued) && (
         <SelectionBar {...{ selection, total }}>
           <OrderButtons

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import { useKeys } from '../../keys';
+import { live } from '../../live';
+import { may } from '../../session';
+import { attempt, Button, toast } from '../../ui';
+import { act } from '../connectors/actions';
+import { preview } from './jobs';
+import type { Target } from './order-dialog';
+
+const NONE = 'None of these messages waits for the next try of a connector';
+
+/** Opens those connectors of the items that have failed. Schedules and pauses stay in force. */
+export function TryNow({ target, small }: { target: Target; small?: boolean }) {
+  const failed = live.connectors.value.filter(({ state }) => state === 'retrying');
+  async function run() {
+    const { by } = await preview({ action: 'release', ...target });
+    const theirs = failed.map(({ connector }) => connector).filter((dn) => by.connector[dn]);
+    if (theirs.length) await act('open', theirs);
+    else toast(NONE, { tone: 'off' });
+  }
+  useKeys(may('operate') ? { t: ['Try now', () => attempt(run)] } : {});
+  return (
+    <Button
+      small={small}
+      need="operate"
+      disabled={!failed.length && NONE}
+      title="Key: t"
+      onClick={run}
+    >
+      Try now
+    </Button>
+  );
+}
