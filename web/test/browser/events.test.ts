@@ -185,6 +185,7 @@ test('the log book follows, pauses, and acknowledges only what was seen', async 
   await vera.check('events-down');
   await london.start();
   await vera.sees(vera.row('credentials of MTA'));
+  await vera.check('events-catalogue');
 });
 
 test('the report of a busy shift prints on one page', async (world) => {
@@ -217,4 +218,11 @@ test('the report of a busy shift prints on one page', async (world) => {
     });
     assert.equal(pdf.toString('latin1').match(/\/Type \/Page\b/g)?.length, 1, format);
   }
+  const from = vera.field('From (UTC)');
+  await vera.type('2002-01-01T00:00', from);
+  await from.press('Backspace');
+  await vera.type('2001-01-01T00:00', vera.field('To (UTC)'));
+  await vera.sees('The shift must end after it begins');
+  assert.equal(await from.inputValue(), '', 'a half-typed time is left alone');
+  assert.equal(await vera.field('To (UTC)').getAttribute('aria-invalid'), 'true');
 });

@@ -171,7 +171,8 @@ export function EventDetail({ seq }: { seq: string }) {
               <Text>{sentence(event)}</Text>
             </p>
             <p class="dim">
-              <Time ms={event['time-ms']} precision="ms" age /> · {event.category} · #{event.seq}
+              <Time ms={event['time-ms']} precision="ms" age /> · {event.category} · #{event.seq} ·{' '}
+              <a href={`/events/number/${event.number}`}>{event.number} in the catalogue</a>
             </p>
             {isGrave(event) && <Handling event={event} />}
             <WhatToDo of={event}>

@@ -7,6 +7,7 @@ import { paused } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
 import { param, setParams, url, withParams } from '../../router';
+import { visible } from '../../text';
 import {
   Button,
   CopyAsCtl,
@@ -61,7 +62,7 @@ function What({ last }: Row) {
           </span>{' '}
         </>
       )}
-      <span title={last.text}>
+      <span title={visible(last.text)}>
         <Text>{sentence(last)}</Text>
       </span>
     </span>

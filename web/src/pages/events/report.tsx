@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The shift report. It prints on one page, because it has at most LINES lines of fixed height.
-import { useState } from 'preact/hooks';
+// The shift report. It prints on one page, because its entries share LINES lines of fixed height.
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { now } from '../../clock';
 import { count, withQuery } from '../../format';
 import { live } from '../../live';
@@ -31,6 +31,12 @@ function share(parts: readonly Part[]): number {
   let most = LINES;
   while (parts.reduce((sum, { lines }) => sum + Math.min(lines.length, most), 0) > LINES) most--;
   return most;
+}
+
+/** The fewer the entries, the more lines each may take on paper. */
+function linesEach(parts: readonly Part[] = []): number {
+  const entries = parts.flatMap(({ lines }) => lines).length;
+  return Math.max(1, Math.floor(LINES / (entries || 1)));
 }
 
 function Lines({ part: { title, filter, lines, cut }, most }: { part: Part; most: number }) {
@@ -74,19 +80,31 @@ function exportShift({ figures, parts }: Awaited<ReturnType<typeof loadShift>>):
   ]);
 }
 
-function Period({ from, to, end }: { from: number; to: number; end: number }) {
-  const field = (name: string, label: string, ms: number) => (
+/** A half-typed time has the value "". It stays in the field, and the report keeps its period. */
+function Limit(props: { name: string; label: string; ms: number; wrong: boolean }) {
+  const [text, setText] = useState('');
+  useLayoutEffect(() => setText(minuteText(props.ms)), [props.ms]);
+  function change(typed: string) {
+    setText(typed);
+    if (typed) setParams({ [props.name]: typed }, { replace: true });
+  }
+  return (
     <TextField
       type="datetime-local"
-      label={label}
-      value={minuteText(ms)}
-      onChange={(text) => text && setParams({ [name]: text }, { replace: true })}
+      label={props.label}
+      max="9999-12-31T23:59"
+      aria-invalid={props.wrong || !text}
+      value={text}
+      onChange={change}
     />
   );
+}
+
+function Period({ from, to, end }: { from: number; to: number; end: number }) {
   return (
     <div class="row control events-period">
-      {field('from', 'From (UTC)', from)}
-      {field('to', 'To (UTC)', to)}
+      <Limit name="from" label="From (UTC)" ms={from} wrong={from >= to} />
+      <Limit name="to" label="To (UTC)" ms={to} wrong={from >= to} />
       {[8, 12, 24].map((hours) => (
         <a
           key={hours}
@@ -110,7 +128,7 @@ export function ShiftReport() {
   );
   const period = [from, to].map((ms) => minuteText(ms).replace('T', ' ')).join(' to ');
   return (
-    <div class="stack events-report">
+    <div class="stack events-report" style={{ '--lines': String(linesEach(shift.data?.parts)) }}>
       <PageHead
         title="Shift report"
         note={`${live.status.value?.['mta-name'] ?? ''} · ${period} UTC`}

@@ -25,10 +25,14 @@ export function Severity({ of }: { of: Api.EventKind }) {
   );
 }
 
+const NO_DETAIL = /: -$| \(filter: -; reason: -\)$/;
+
 /** Its text for one line: names in place of DNs and addresses, and what happened first. */
 export function sentence({ text, fields }: Api.Event): string {
   const subject = `${fields['mts-id'] ?? ''}: `;
-  let short = text.startsWith(subject) ? text.slice(subject.length) : text;
+  let short = text.startsWith(subject)
+    ? `${text.slice(subject.length).replace(NO_DETAIL, '')} · ${fields['mts-id']}`
+    : text;
   for (const [name, value] of Object.entries(fields)) {
     if (typeof value !== 'string') continue;
     if (name === 'report-mts-id') short = short.replace(` ${value}`, '');
@@ -38,7 +42,7 @@ export function sentence({ text, fields }: Api.Event): string {
     else if (isDn(value) && name !== 'objects')
       short = short.replace(value, () => `“${nameOf(value)}”`);
   }
-  return short.replace(/\/o=[^/]+(\/(ou|cn)=[^/=]+)*\/cn=/g, '').replace(/: -$/, '');
+  return short.replace(/\/o=[^/]+(\/(ou|cn)=[^/=]+)*\/cn=/g, '').replace(NO_DETAIL, '');
 }
 
 /** The filter of its group. */
