@@ -87,10 +87,14 @@ test('an export applies again, but only as it was reviewed', async (world) => {
   await ada.click('Apply and remove');
   await ada.sees('Applied.');
 
-  const vera = await world.signIn(admin, 'vera', '/changes/3');
+  const vera = await world.signIn(admin, 'vera', '/changes?q=bob');
+  await vera.click('#3');
+  await vera.sees('Revision #3');
   await vera.sees(HOSTILE_SHOWN);
   assert.ok(await vera.button('Revert').isDisabled());
   await vera.field('Compare with').selectOption('1');
   await vera.sees('1 added, 1 changed');
   await vera.check('revision');
+  await vera.click('Close');
+  assert.equal(await vera.field('Search the changes').inputValue(), 'bob');
 });

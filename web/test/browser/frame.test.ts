@@ -72,6 +72,15 @@ test('keys, preferences, a wrong clock and the wall screen', async (world) => {
   assert.equal(await ground(), 'rgb(255, 255, 255)');
 });
 
+test('the wall screen and the list of mailboxes pass the checks of every page', async (world) => {
+  const otto = await world.signIn((await site()).admin, 'otto', '/mailboxes');
+  await otto.sees(otto.row('bob'));
+  await otto.check('mailboxes');
+  await otto.open('/now?wall');
+  await otto.sees('to Paris');
+  await otto.check('wall');
+});
+
 test('a grid draws what is in sight, and moves nothing under the operator', async (world) => {
   const { london, paris, admin } = await site();
   const otto = await world.signIn(admin, 'otto', '/queue?sort=priority');

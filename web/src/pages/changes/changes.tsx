@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes: the revisions of the configuration, and site files.
 import { useRef, useState } from 'preact/hooks';
-import { count } from '../../format';
+import { count, withQuery } from '../../format';
 import { useKeys } from '../../keys';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
@@ -76,7 +76,7 @@ function Revision({ revision }: { revision: Api.Revision }) {
           <Button need="configure" disabled={!kept && NOT_KEPT} onClick={() => setReverting(true)}>
             Revert
           </Button>
-          <a class="button" href="/changes">
+          <a class="button" href={withQuery('/changes', { q: param('q') })}>
             Close
           </a>
         </div>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Revisions, newest first: of the whole directory, or of one object.
 import { useState } from 'preact/hooks';
-import { nameOf, plural } from '../../format';
+import { nameOf, plural, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { Button, Empty, Loaded, Text, Time } from '../../ui';
@@ -23,10 +23,12 @@ function changeText({ change, class: className, attributes }: Api.ObjectChange):
 
 function Line({
   revision,
+  search,
   current,
   onRevert,
 }: {
   revision: Api.Revision;
+  search?: string;
   current: boolean;
   onRevert: () => void;
 }) {
@@ -34,7 +36,7 @@ function Line({
   const others = revision.added + revision.changed + revision.removed - changes.length;
   return (
     <li aria-current={current}>
-      <a href={`/changes/${id}`}>#{id}</a>
+      <a href={withQuery(`/changes/${id}`, { q: search })}>#{id}</a>
       <div class="grow">
         {changes.map((change) => (
           <div key={change.object} class="clip">
@@ -103,6 +105,7 @@ export function History({
                   <Line
                     key={item.revision}
                     revision={item}
+                    search={search}
                     current={item.revision === current}
                     onRevert={() => setReverting(item.revision)}
                   />
