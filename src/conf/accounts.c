@@ -31,11 +31,14 @@ void conf_check_account(const struct slot *slot, struct conf_errors *errors)
 {
     const struct conf_object *account = &slot->object;
     const char *expires = conf_str(account, "expires"), *hash = conf_str(account, "password-hash");
+    const char *key = conf_str(account, "totp-secret");
 
     if (expires && !is_day(expires))
         wrong(slot, "expires", "must be a day such as 2030-12-31", errors);
     if (hash && *hash != '$')
         wrong(slot, "password-hash", "must be a hash such as $y$..., not the password", errors);
+    if (key && key[strspn(key, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")])
+        wrong(slot, "totp-secret", "must be base 32: A to Z and 2 to 7, without padding", errors);
     if (conf_count(account, "wall-screens") > 0 &&
         (!has_role(account, "viewer") || conf_bool(account, "contents")))
         wrong(slot, "wall-screens", "only for a viewer who may not read contents", errors);

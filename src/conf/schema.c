@@ -320,6 +320,8 @@ static const struct conf_attribute account_attributes[] = {
       "May read mailboxes and the contents of messages"),
     A("password-hash", IA5, 13, 255, NULL, "", LIVE, CONF_SECRET,
       "Hash of the password, as crypt(3) writes it"),
+    A("totp-secret", IA5, 26, 128, NULL, "", LIVE, CONF_SECRET,
+      "Key of the one-time codes (RFC 6238) that must accompany the password, in base 32"),
     A("enabled", BOOL, 0, 0, "true", "", LIVE, 0, "May sign in"),
     A("expires", IA5, 1, 32, NULL, "", LIVE, 0, "Last day (UTC) on which it may sign in",
       .example = "2030-12-31"),

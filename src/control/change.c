@@ -41,6 +41,8 @@ static void put_change(void *ctx, enum directory_change change, const struct con
     struct prepared *p = ctx;
 
     p->count[change]++;
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
+        control_forget_account(p->txn, before->dn);
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
     else if (!p->error)

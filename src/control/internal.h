@@ -100,6 +100,8 @@ json_t *control_problems(const struct control *c);
 #define ROUTE(...)
 #define CALL(method, path, right, body, answer, name, ...) admin_call_fn control_##name;
 #include "api/routes.inc"
+/* Deletes its notes, so that a later account of that name does not inherit them. */
+void control_forget_account(struct store_txn *txn, const char *dn);
 /* An event for each account in a difference of directories; the revision has those beyond 100. */
 void control_audit_accounts(const struct mta *mta, const json_t *diff, const char *user);
 void control_status(void *ctx, struct admin_reply *reply);

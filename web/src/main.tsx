@@ -6,6 +6,7 @@ import '../style/layout.css';
 import '../style/grid.css';
 import '../style/frame.css';
 import { render } from 'preact';
+import { watchActivity } from './activity';
 import { Frame } from './frame/frame';
 import { PasswordAgain, SignInLayer, SignInPage } from './frame/sign-in';
 import './pages/now/sound';
@@ -25,4 +26,5 @@ function Administrator() {
 
 if (location.pathname === '/') navigate(`/now${location.search}`, { replace: true });
 startStream();
+watchActivity();
 void refreshSession().then(() => render(<Administrator />, document.body));

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Kept in the browser, and the same in all its tabs.
-import { effect, signal } from '@preact/signals';
+// Kept with the account. The browser remembers only the theme of its sign-in page.
+import { computed, effect, signal, untracked } from '@preact/signals';
+import { call } from './api';
+import { recoveries } from './live';
+import { session, signedIn } from './session';
 
 export interface Preferences {
   theme: 'system' | 'light' | 'dark';
@@ -18,26 +21,68 @@ const DEFAULTS: Preferences = {
   sound: false,
 };
 
-function stored(): Preferences {
+type Changes = Partial<Preferences>;
+
+function storedTheme(): Preferences['theme'] {
   try {
-    return { ...DEFAULTS, ...(JSON.parse(localStorage.getItem('preferences') ?? '{}') as object) };
+    const theme = localStorage.getItem('theme');
+    return theme === 'light' || theme === 'dark' ? theme : 'system';
   } catch {
-    return DEFAULTS;
+    return 'system';
   }
 }
 
-export const preferences = signal(stored());
+const browserTheme = signal(storedTheme());
+const tabs = new BroadcastChannel('preferences');
+/** They hold at once, and wait here while x400d cannot store them. */
+export const unsaved = signal<Changes | null>(null);
+let saving = false;
 
-export function prefer(changes: Partial<Preferences>): void {
-  preferences.value = { ...preferences.value, ...changes };
+export const preferences = computed<Preferences>(() => ({
+  ...DEFAULTS,
+  theme: browserTheme.value,
+  ...session.value?.account?.preferences,
+  ...unsaved.value,
+}));
+
+function adopt(account: Console.Account | null): void {
+  if (session.value && account?.account === session.value.account?.account)
+    session.value = { ...session.value, account };
+}
+
+/** One request at a time, so that the last choice is the one that stays. */
+async function save(): Promise<void> {
+  const body = unsaved.value;
+  if (saving || !body) return;
+  saving = true;
+  const answer = await call('PATCH /preferences', { body }).catch(() => null);
+  saving = false;
+  if (!answer) return;
+  adopt(answer.account);
+  tabs.postMessage(answer.account);
+  if (unsaved.value === body) unsaved.value = null;
+  else await save();
+}
+
+export function prefer(changes: Changes): void {
+  unsaved.value = { ...unsaved.value, ...changes };
+  void save();
+}
+
+/** Before sign-in, and for accounts that have chosen none. */
+export function setBrowserTheme(theme: Preferences['theme']): void {
+  browserTheme.value = theme;
   try {
-    localStorage.setItem('preferences', JSON.stringify(preferences.value));
+    localStorage.setItem('theme', theme);
   } catch {
-    // Without storage they last as long as the tab.
+    // Without storage it lasts as long as the tab.
   }
 }
 
-addEventListener('storage', () => (preferences.value = stored()));
+tabs.onmessage = ({ data }: MessageEvent<Console.Account | null>) => adopt(data);
+effect(() => {
+  if (recoveries.value > 0 && signedIn.value) void untracked(save);
+});
 effect(() => {
   document.documentElement.dataset.theme = preferences.value.theme;
 });

@@ -11,6 +11,9 @@ declare namespace Console {
     role: Api.Role;
     contents: boolean;
     rights: Right[];
+    /** It has a second factor. */
+    totp: boolean;
+    preferences?: Api.Preferences;
   }
 
   interface Session {
@@ -24,6 +27,8 @@ declare namespace Console {
     'peer-urls'?: Record<string, string>;
     /** The browser has shown the certificate of an account. */
     certificate: boolean;
+    /** Some account has a second factor, so the form needs a field for the code. */
+    totp: boolean;
     /** While there is no account: the command that makes the first one. */
     'first-account': string | null;
   }
@@ -36,6 +41,7 @@ declare namespace Console {
     from: string;
     method: Method;
     'since-ms': Api.Instant;
+    /** The last act of the person. */
     'used-ms': Api.Instant;
     /** It does not end by itself. */
     wall: boolean;
@@ -59,7 +65,7 @@ declare namespace Console {
   /** The member `error` of a refusal, beside those of x400d. */
   type Refusal =
     | 'signed-out' // 401
-    | 'sign-in' // 401: wrong name, password or certificate
+    | 'sign-in' // 401: wrong name, password, code or certificate
     | 'password-again' // 403: POST /session, then repeat; good for 5 min
     | 'denied' // 403
     | 'forged' // 403, 421
@@ -71,13 +77,21 @@ declare namespace Console {
   interface Routes {
     'GET /session': { answer: Session };
     'POST /session': {
-      body: { name: string; password: string } | { certificate: true };
+      body: { name: string; password: string; code?: string } | { certificate: true };
       answer: Session;
     };
     'DELETE /session': { answer: Session };
+    /** A person has acted: the idle time begins anew. */
+    'POST /session/activity': { answer: Session };
     'GET /sessions': { answer: Sessions };
     'DELETE /sessions/{id}': { answer: Sessions };
     /** One's own, or as administrator anybody's; 8 characters or more. Ends the account's sessions. */
     'POST /password': { body: { account: Api.Dn; password: string }; answer: object };
+    /** A new key in base 32; nothing changes yet. */
+    'POST /totp/secret': { answer: { secret: string } };
+    /** Makes it one's own second factor, if the code fits. Ends the account's sessions. */
+    'POST /totp': { body: { secret: string; code: string }; answer: object };
+    /** One's own; those left out stay. */
+    'PATCH /preferences': { body: Api.Preferences; answer: Session };
   }
 }

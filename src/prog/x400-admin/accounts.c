@@ -67,13 +67,13 @@ json_t *accounts_all(struct accounts *a)
     return list;
 }
 
-bool accounts_have_certificates(struct accounts *a)
+bool accounts_have(struct accounts *a, const char *attribute)
 {
     json_t *list = accounts_all(a);
     bool found = false;
 
     for (size_t i = 0; !found && i < json_array_size(list); i++)
-        found = !member_is(json_array_get(list, i), "certificates", "");
+        found = !member_is(json_array_get(list, i), attribute, "");
     json_decref(list);
     return found;
 }
@@ -168,8 +168,9 @@ void account_stamp(const json_t *account, char stamp[DIGEST_TEXT])
     char text[2 * PASSWORD_HASH_TEXT];
 
     secret_digest(slice_str(member_text(account, "certificates")), stamp);
-    snprintf(text, sizeof(text), "%s %s %d %s", stamp, member_text(account, "role"),
-             member_true(account, "contents"), member_text(account, "password-hash"));
+    snprintf(text, sizeof(text), "%s %s %d %s%s", stamp, member_text(account, "role"),
+             member_true(account, "contents"), member_text(account, "password-hash"),
+             member_text(account, "totp-secret"));
     secret_digest(slice_str(text), stamp);
 }
 

@@ -19,7 +19,8 @@ uint64_t accounts_ticket(struct accounts *accounts);
 bool accounts_set(struct accounts *accounts, json_t *list, uint64_t ticket);
 /* A new reference; NULL: not known yet. */
 json_t *accounts_all(struct accounts *accounts);
-bool accounts_have_certificates(struct accounts *accounts);
+/* Whether any has this attribute, which is a text. */
+bool accounts_have(struct accounts *accounts, const char *attribute);
 
 /* The one account that fits and may sign in now, as a new reference, or NULL. A name may be a DN.
  */

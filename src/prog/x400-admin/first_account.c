@@ -56,26 +56,36 @@ static int read_password(char hash[PASSWORD_HASH_TEXT])
     return password_hash(password, hash) ? X4_OK : console_fail(X4_ENOMEM, "out of memory");
 }
 
-/* Adds the password to the attributes, whose reference it takes. */
-static int write_account(struct console *c, const char *method, const char *dn, json_t *attributes)
+/* Takes the reference of the attributes. */
+static int write_object(struct console *c, const char *method, const char *dn, json_t *attributes)
 {
-    char hash[PASSWORD_HASH_TEXT];
-    json_t *answer = NULL;
     struct buf target;
+    json_t *answer;
 
     buf_init(&target, TARGET_MAX);
     buf_text(&target, "/v1/objects");
     syntax_escape(&target, dn);
-    if (!read_password(hash) &&
-        !json_object_set_new(attributes, "password-hash", json_string(hash)))
-        answer = ask(c, method, buf_cstr(&target), json_incref(attributes));
-    json_decref(attributes);
+    answer = ask(c, method, buf_cstr(&target), attributes);
     buf_free(&target);
     if (!answer)
         return X4_EINVAL;
     json_decref(answer);
-    printf("%s has the new password\n", dn);
     return X4_OK;
+}
+
+/* The same, and adds the password to them. */
+static int write_account(struct console *c, const char *method, const char *dn, json_t *attributes)
+{
+    char hash[PASSWORD_HASH_TEXT];
+    int error = X4_EINVAL;
+
+    if (!read_password(hash) &&
+        !json_object_set_new(attributes, "password-hash", json_string(hash)))
+        error = write_object(c, method, dn, json_incref(attributes));
+    json_decref(attributes);
+    if (!error)
+        printf("%s has the new password\n", dn);
+    return error;
 }
 
 /* The DN of the account with this name, or else, if wanted, of any administrator. */
@@ -128,16 +138,41 @@ int first_account_make(struct console *c, const char *name)
     return error;
 }
 
-int first_account_set_password(struct console *c, const char *name)
+static int set_password(struct console *c, const char *dn)
+{
+    return write_account(c, "PATCH", dn, json_object());
+}
+
+static int remove_totp(struct console *c, const char *dn)
+{
+    const int error = write_object(c, "PATCH", dn, json_pack("{s:n}", "totp-secret"));
+
+    if (!error)
+        printf("%s signs in without a code\n", dn);
+    return error;
+}
+
+static int change_account(struct console *c, const char *name,
+                          int (*change)(struct console *, const char *dn))
 {
     json_t *listing = ask(c, "GET", "/v1/objects?class=account", NULL);
     const char *dn = find(listing, name, false);
     int error = X4_ENET;
 
     if (dn)
-        error = write_account(c, "PATCH", dn, json_object());
+        error = change(c, dn);
     else if (listing)
         error = console_fail(X4_ENOTFOUND, "there is no account %s", name);
     json_decref(listing);
     return error;
+}
+
+int first_account_set_password(struct console *c, const char *name)
+{
+    return change_account(c, name, set_password);
+}
+
+int first_account_remove_totp(struct console *c, const char *name)
+{
+    return change_account(c, name, remove_totp);
 }

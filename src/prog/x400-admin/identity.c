@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/identity.h"
 
-#include "prog/x400-admin/live.h"
 #include "prog/x400-admin/member.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/sessions.h"
@@ -106,7 +105,8 @@ static void find_session(struct request *r, const char *token)
         memcpy(r->session, key, sizeof(key));
         account_person(account, &r->person);
         r->person.confirmed |= member_int(session, "confirmed-ms") > now - SESSION_CONFIRMED_MS;
-        if (r->handler->rights && r->handler->answer != live_follow)
+        /* Nobody touches a wall screen, but it must not be displaced as the stalest session. */
+        if (member_true(session, "wall"))
             sessions_note(sessions, key, "used-ms", now);
     }
     json_decref(account);

@@ -26,6 +26,7 @@ enum { SAVE_EVERY_S = 60, OPEN_FILES = 16384 };
 
 static const char usage[] =
     "usage: x400-admin [-c FILE] [-t | --first-account NAME | --password NAME]\n"
+    "       x400-admin [-c FILE] --remove-totp NAME\n"
     "       x400-admin --help | --version\n"
     "\n"
     "The web console of x400d.\n"
@@ -34,6 +35,7 @@ static const char usage[] =
     "  -t, --test                check the configuration, and exit\n"
     "      --first-account NAME  make the first administrator, and exit\n"
     "      --password NAME       set the password of an account, and exit\n"
+    "      --remove-totp NAME    remove the second factor of an account, and exit\n"
     "  -h, --help                this text\n"
     "  -V, --version             the version\n"
     "\n"
@@ -41,7 +43,7 @@ static const char usage[] =
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
 
 struct arguments {
-    const char *config, *first_account, *password;
+    const char *config, *first_account, *password, *remove_totp;
     bool test;
 };
 
@@ -53,6 +55,7 @@ static int parse(int argc, char **argv, struct arguments *out)
         {"test", no_argument, NULL, 't'},
         {"first-account", required_argument, NULL, 'f'},
         {"password", required_argument, NULL, 'p'},
+        {"remove-totp", required_argument, NULL, 'r'},
         {"help", no_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'V'},
         {NULL, 0, NULL, 0},
@@ -65,12 +68,14 @@ static int parse(int argc, char **argv, struct arguments *out)
         case 't': out->test = true; break;
         case 'f': out->first_account = optarg; break;
         case 'p': out->password = optarg; break;
+        case 'r': out->remove_totp = optarg; break;
         case 'h': fputs(usage, stdout); return EXIT_OK;
         case 'V': puts("x400-admin " X400D_VERSION); return EXIT_OK;
         default: fputs(usage, stderr); return EXIT_USAGE;
         }
     }
-    if (optind < argc || out->test + !!out->first_account + !!out->password > 1) {
+    if (optind < argc ||
+        out->test + !!out->first_account + !!out->password + !!out->remove_totp > 1) {
         fputs(usage, stderr);
         return EXIT_USAGE;
     }
@@ -161,6 +166,8 @@ static int run(struct console *c, const struct arguments *args)
         return first_account_make(c, args->first_account);
     if (args->password)
         return first_account_set_password(c, args->password);
+    if (args->remove_totp)
+        return first_account_remove_totp(c, args->remove_totp);
     if (!args->test)
         return serve(c);
     error = console_open(c, true);

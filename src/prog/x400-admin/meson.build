@@ -11,7 +11,7 @@ lib_console = static_library('console',
   ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'clock.c', 'console.c',
    'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'http.c', 'identity.c', 'listen.c',
    'live.c', 'page.c', 'relay.c', 'request.c', 'roster.c', 'routes.c', 'secret.c', 'sessions.c',
-   'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c', 'tls.c', 'watch.c'],
+   'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c', 'tls.c', 'totp.c', 'watch.c'],
   console_mail,
   c_args: console_args, dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)

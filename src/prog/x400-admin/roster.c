@@ -5,6 +5,8 @@
 #include "prog/x400-admin/member.h"
 #include "prog/x400-admin/sessions.h"
 #include "prog/x400-admin/state.h"
+#include "prog/x400-admin/syntax.h"
+#include "prog/x400-admin/watch.h"
 
 #include <stdio.h>
 
@@ -45,6 +47,35 @@ void roster_refresh(struct console *c, struct call_result *result)
         roster_sweep(c);
         state_save(c);
     }
+}
+
+void roster_note(struct console *c, const char *dn, json_t *notes, struct call_result *result)
+{
+    struct call_params params = {.method = "PATCH", .patience_s = 5};
+    struct buf target;
+
+    buf_init(&target, TARGET_MAX);
+    buf_text(&target, "/v1/accounts");
+    syntax_escape(&target, dn);
+    params.target = buf_cstr(&target);
+    *result = (struct call_result){.why = "out of memory"};
+    if (params.target)
+        json_decref(call_json(c, &params, json_incref(notes), result));
+    json_decref(notes);
+    buf_free(&target);
+}
+
+/* One must be able to sign in while x400d is down or its disk is full, so our own record decides.
+ */
+bool roster_spend_code(struct console *c, const char *dn, const char *secret, int64_t step)
+{
+    struct call_result ignored;
+
+    if (!sessions_spend_code(c->sessions, secret, step))
+        return false;
+    if (watch_is_up(c->watch))
+        roster_note(c, dn, json_pack("{s:I}", "totp-step", (json_int_t)step), &ignored);
+    return true;
 }
 
 json_t *roster_first_account(struct console *c)

@@ -7,6 +7,11 @@
 
 /* Asks x400d for the accounts, and ends the sessions that their changes concern. */
 void roster_refresh(struct console *console, struct call_result *result);
+/* Has x400d keep Api.AccountNotes, whose reference it takes. */
+void roster_note(struct console *console, const char *dn, json_t *notes,
+                 struct call_result *result);
+/* Uses up one-time codes, here and for the other consoles of the MTA. False: they were already. */
+bool roster_spend_code(struct console *console, const char *dn, const char *secret, int64_t step);
 /* Ends the sessions that are over. */
 void roster_sweep(struct console *console);
 /* Ends one, with an event. The caller saves the state. */

@@ -17,12 +17,17 @@ static void print_hex(const uint8_t octets[OCTETS], char text[DIGEST_TEXT])
 }
 
 /* Here and below: to go on without the result would let anybody in. */
+void secret_random(uint8_t *octets, size_t count)
+{
+    if (gnutls_rnd(GNUTLS_RND_KEY, octets, count) < 0)
+        abort();
+}
+
 void secret_token(char token[DIGEST_TEXT])
 {
     uint8_t octets[OCTETS];
 
-    if (gnutls_rnd(GNUTLS_RND_KEY, octets, sizeof(octets)) < 0)
-        abort();
+    secret_random(octets, sizeof(octets));
     print_hex(octets, token);
 }
 

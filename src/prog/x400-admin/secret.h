@@ -7,6 +7,7 @@
 
 enum { PASSWORD_HASH_TEXT = 384 };
 
+void secret_random(uint8_t *octets, size_t count);
 /* 256 bits as hex digits: random ones, and SHA-256. */
 void secret_token(char token[DIGEST_TEXT]);
 void secret_digest(struct slice octets, char digest[DIGEST_TEXT]);

@@ -2,14 +2,17 @@
 #include "prog/x400-admin/sessions.h"
 
 #include "prog/x400-admin/member.h"
+#include "prog/x400-admin/secret.h"
 
 #include <pthread.h>
 #include <stdlib.h>
 
+enum { SPENT_STEPS_KEPT = 2880 }; /* a day, in case the clock is set back */
+
 struct sessions {
     pthread_mutex_t lock;
     int64_t idle_ms, longest_ms;
-    json_t *open, *last;
+    json_t *open, *last, *spent;
 };
 
 struct sessions *sessions_new(int64_t idle_ms, int64_t longest_ms)
@@ -17,7 +20,11 @@ struct sessions *sessions_new(int64_t idle_ms, int64_t longest_ms)
     struct sessions *s = malloc(sizeof(*s));
 
     if (s)
-        *s = (struct sessions){PTHREAD_MUTEX_INITIALIZER, idle_ms, longest_ms, json_object(),
+        *s = (struct sessions){PTHREAD_MUTEX_INITIALIZER,
+                               idle_ms,
+                               longest_ms,
+                               json_object(),
+                               json_object(),
                                json_object()};
     return s;
 }
@@ -28,6 +35,7 @@ void sessions_free(struct sessions **sessions)
         return;
     json_decref((*sessions)->open);
     json_decref((*sessions)->last);
+    json_decref((*sessions)->spent);
     free(*sessions);
     *sessions = NULL;
 }
@@ -112,7 +120,7 @@ const char *sessions_why_over(const struct sessions *s, const json_t *session,
         return "the account is removed, disabled or expired";
     account_stamp(account, stamp);
     if (!member_is(session, "stamp", stamp))
-        return "password, certificates or rights have changed";
+        return "password, second factor, certificates or rights have changed";
     if (member_true(session, "wall"))
         return account_has_wall_screen(account, member_text(session, "from"))
                    ? NULL
@@ -122,13 +130,34 @@ const char *sessions_why_over(const struct sessions *s, const json_t *session,
     return member_int(session, "used-ms") <= now_ms - s->idle_ms ? "idle for too long" : NULL;
 }
 
+bool sessions_spend_code(struct sessions *s, const char *secret, int64_t step)
+{
+    char digest[DIGEST_TEXT];
+    const char *key;
+    json_t *spent;
+    void *next;
+    bool fresh;
+
+    secret_digest(slice_str(secret), digest);
+    pthread_mutex_lock(&s->lock);
+    json_object_foreach_safe(s->spent, next, key, spent)
+    {
+        if (json_integer_value(spent) < step - SPENT_STEPS_KEPT)
+            json_object_del(s->spent, key);
+    }
+    fresh = step > member_int(s->spent, digest) &&
+            json_object_set_new(s->spent, digest, json_integer(step)) == 0;
+    pthread_mutex_unlock(&s->lock);
+    return fresh;
+}
+
 json_t *sessions_export(struct sessions *s)
 {
     json_t *all;
 
     pthread_mutex_lock(&s->lock);
-    all = json_pack("{s:o, s:o}", "sessions", json_deep_copy(s->open), "last-sign-in",
-                    json_deep_copy(s->last));
+    all = json_pack("{s:o, s:o, s:o}", "sessions", json_deep_copy(s->open), "last-sign-in",
+                    json_deep_copy(s->last), "spent-codes", json_deep_copy(s->spent));
     pthread_mutex_unlock(&s->lock);
     return all;
 }
@@ -138,5 +167,6 @@ void sessions_import(struct sessions *s, const json_t *all)
     pthread_mutex_lock(&s->lock);
     json_object_update(s->open, json_object_get(all, "sessions"));
     json_object_update(s->last, json_object_get(all, "last-sign-in"));
+    json_object_update(s->spent, json_object_get(all, "spent-codes"));
     pthread_mutex_unlock(&s->lock);
 }

@@ -28,6 +28,10 @@ bool sessions_end(struct sessions *sessions, const char *key);
 const char *sessions_why_over(const struct sessions *sessions, const json_t *session,
                               const json_t *account, int64_t now_ms);
 
-/* A copy of all: {sessions: {KEY: session}, last-sign-in: {DN: {time-ms, from}}}. */
+/* Uses up the one-time codes of a secret up to this step. False: they were already. */
+bool sessions_spend_code(struct sessions *sessions, const char *secret, int64_t step);
+
+/* A copy of all: {sessions: {KEY: session}, last-sign-in: {DN: {time-ms, from}},
+ * spent-codes: {DIGEST OF SECRET: step}}. */
 json_t *sessions_export(struct sessions *sessions);
 void sessions_import(struct sessions *sessions, const json_t *all);

@@ -13,22 +13,28 @@
 #include "prog/x400-admin/state.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/throttle.h"
+#include "prog/x400-admin/totp.h"
 #include "prog/x400-admin/watch.h"
 
 #include <inttypes.h>
 #include <microhttpd.h>
 #include <stdio.h>
 
-static json_t *person_json(const struct person *p)
+static json_t *person_json(struct console *c, const struct person *p)
 {
-    json_t *rights = json_array();
+    json_t *account = accounts_by_name(c->accounts, p->account, clock_wall_ms());
+    json_t *rights = json_array(), *person;
 
     for (unsigned right = API_VIEW; right <= API_CONFIGURE; right <<= 1) {
         if (p->rights & right)
             json_array_append_new(rights, json_string(api_right_name((enum api_right)right)));
     }
-    return json_pack("{s:s, s:s, s:s, s:b, s:o}", "account", p->account, "name", p->name, "role",
-                     p->role, "contents", p->rights & API_CONTENTS, "rights", rights);
+    person = json_pack("{s:s, s:s, s:s, s:b, s:o, s:b, s:o*}", "account", p->account, "name",
+                       p->name, "role", p->role, "contents", p->rights & API_CONTENTS, "rights",
+                       rights, "totp", !member_is(account, "totp-secret", ""), "preferences",
+                       json_deep_copy(json_object_get(account, "preferences")));
+    json_decref(account);
+    return person;
 }
 
 static bool mail_flows(const json_t *state)
@@ -58,10 +64,11 @@ json_t *signin_json(const struct request *r)
     for (size_t i = 0; in && i < c->conf.peer_count; i++)
         json_array_append_new(peers, json_string(conf_str(&c->conf.peers[i], "name")));
     answer = json_pack("{s:o?, s:O?, s:o?, s:o, s:b, s:o?}", "account",
-                       in ? person_json(&r->person) : NULL, "mta-name",
+                       in ? person_json(c, &r->person) : NULL, "mta-name",
                        json_object_get(json_object_get(state, "status"), "mta-name"), "flows",
                        state ? json_boolean(mail_flows(state)) : NULL, "peers", peers,
                        "certificate", certified != NULL, "first-account", roster_first_account(c));
+    json_object_set_new(answer, "totp", json_boolean(accounts_have(c->accounts, "totp-secret")));
     if (in)
         json_object_set_new(answer, "peer-urls", peer_urls(&c->conf));
     json_decref(certified);
@@ -117,12 +124,44 @@ static bool may_try(struct request *r, const char *source, const char *name)
     return false;
 }
 
+/* The password is given again within a session, which begins no new one. */
+static bool is_confirmation(const struct request *r, const json_t *account)
+{
+    return *r->session && member_is(account, "account", r->person.account);
+}
+
+/* For the audit; NULL: password and code are right. A wrong password uses up no code. */
+static const char *why_refused(struct request *r, const json_t *account, const json_t *form)
+{
+    const char *secret = member_text(account, "totp-secret");
+    const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
+
+    if (!password_fits(member_text(form, "password"), member_text(account, "password-hash")))
+        return "wrong password";
+    if (!*secret || is_confirmation(r, account))
+        return NULL;
+    if (!step)
+        return "right password, but a wrong one-time code or none";
+    if (step <= member_int(account, "totp-step") ||
+        !roster_spend_code(r->console, member_text(account, "account"), secret, step))
+        return "right password, but the one-time code is used up";
+    return NULL;
+}
+
+/* It depends neither on the account nor on the cause. */
+static const char *refusal(const struct request *r)
+{
+    return !*r->session && accounts_have(r->console->accounts, "totp-secret")
+               ? "the name, the password or the code is wrong"
+               : "the name or the password is wrong";
+}
+
 /* Returns the account; NULL after a reply. An unknown name is not logged: it is often a password
  * in the wrong field. */
 static json_t *check(struct request *r, const char *source, const json_t *form)
 {
     const bool by_certificate = member_true(form, "certificate");
-    const char *name = member_text(form, "name");
+    const char *name = member_text(form, "name"), *why;
     struct console *c = r->console;
     struct call_result ignored;
     json_t *account;
@@ -133,8 +172,8 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
                              : accounts_by_name(c->accounts, name, clock_wall_ms());
     if (by_certificate && account)
         return account;
-    if (!by_certificate &&
-        password_fits(member_text(form, "password"), member_text(account, "password-hash"))) {
+    why = by_certificate ? "no certificate" : why_refused(r, account, form);
+    if (!why) {
         throttle_succeeded(c->throttle, source, name);
         return account;
     }
@@ -142,11 +181,9 @@ static json_t *check(struct request *r, const char *source, const json_t *form)
     AUDIT(c, EVENT_SIGN_IN_REFUSED,
           EV_STR("user", account ? member_text(account, "name") : "unknown"),
           EV_STR("from", r->from),
-          EV_STR("detail",
-                 account ? "wrong password" : "no such account, or it is disabled or expired"));
+          EV_STR("detail", account ? why : "no such account, or it is disabled or expired"));
     reply_error(r, MHD_HTTP_UNAUTHORIZED, "sign-in", "%s",
-                by_certificate ? "the browser has shown no certificate of an account"
-                               : "the name or the password is wrong");
+                by_certificate ? "the browser has shown no certificate of an account" : refusal(r));
     json_decref(account);
     return NULL;
 }
@@ -181,21 +218,25 @@ static bool knows_accounts(struct request *r)
     return known;
 }
 
+void signin_stay(struct request *r)
+{
+    sessions_note(r->console->sessions, r->session, "used-ms", clock_wall_ms());
+    reply_json(r, MHD_HTTP_OK, signin_json(r));
+}
+
 void signin_enter(struct request *r)
 {
     json_t *form = request_json(r);
     json_t *account = form && knows_accounts(r) ? check_in_turn(r, form) : NULL;
-    json_t *session = sessions_get(r->console->sessions, r->session);
 
     if (account && member_true(form, "certificate")) {
         begin_session(r, account, "certificate");
-    } else if (account && member_is(session, "account", member_text(account, "account"))) {
+    } else if (account && is_confirmation(r, account)) {
         sessions_note(r->console->sessions, r->session, "confirmed-ms", clock_wall_ms());
-        reply_json(r, MHD_HTTP_OK, signin_json(r));
+        signin_stay(r);
     } else if (account) {
         begin_session(r, account, "password");
     }
-    json_decref(session);
     json_decref(account);
     json_decref(form);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sessions and passwords: one's own, and for an administrator everybody's. */
+/* Sessions and passwords: one's own, and for an administrator everybody's. One's own second
+ * factor and preferences. */
 #include "conf/directory.h"
 #include "prog/x400-admin/gate.h"
 #include "prog/x400-admin/member.h"
@@ -10,6 +11,7 @@
 #include "prog/x400-admin/signin.h"
 #include "prog/x400-admin/state.h"
 #include "prog/x400-admin/syntax.h"
+#include "prog/x400-admin/totp.h"
 #include "prog/x400-admin/watch.h"
 
 #include <microhttpd.h>
@@ -77,8 +79,10 @@ static bool hash_in_turn(struct request *r, const char *password, char hash[PASS
     return good;
 }
 
-/* x400d asks for the old password first, as for every change of an account. */
-static void store_hash(struct request *r, const char *account, const char *hash)
+/* x400d asks for the old password first, as for every change of an account. The value needs no
+ * escapes in JSON. */
+static void store_secret(struct request *r, const char *account, const char *name,
+                         const char *value)
 {
     struct call_params params = {.method = "PATCH"};
     char body[2 * PASSWORD_HASH_TEXT];
@@ -88,8 +92,8 @@ static void store_hash(struct request *r, const char *account, const char *hash)
     buf_text(&target, "/v1/objects");
     syntax_escape(&target, account);
     params.target = buf_cstr(&target);
-    params.length = snprintf(body, sizeof(body), "{\"password-hash\":\"%s\"}", hash);
-    /* Lent for this one attribute, which may_manage() has allowed. */
+    params.length = snprintf(body, sizeof(body), "{\"%s\":\"%s\"}", name, value);
+    /* Lent for this one attribute, which the caller has allowed. */
     snprintf(r->person.role, sizeof(r->person.role), "administrator");
     if (params.target && relay_open(r, &params)) {
         call_write(r->call, slice_str(body));
@@ -114,7 +118,76 @@ void signin_set_password(struct request *r)
     else if (objection)
         reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid", "%s", objection);
     else if ((allowed || request_may(r, API_CONFIGURE)) && hash_in_turn(r, password, hash))
-        store_hash(r, account, hash);
+        store_secret(r, account, "password-hash", hash);
     json_decref(own);
     json_decref(form);
+}
+
+/* False after a reply. Whoever has a session and the password still cannot replace the factor. */
+static bool may_enrol(struct request *r)
+{
+    json_t *own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+
+    if (member_is(own, "password-hash", ""))
+        reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
+                    "codes go with a password, and this account has none");
+    else if (!member_is(own, "totp-secret", ""))
+        reply_error(r, MHD_HTTP_CONFLICT, "wrong-state",
+                    "this account has a second factor; an administrator can remove it");
+    else if (!r->person.confirmed)
+        reply_error(r, MHD_HTTP_FORBIDDEN, "password-again",
+                    "give your password again to add a second factor");
+    json_decref(own);
+    return !r->status;
+}
+
+/* Nothing is kept until a code shows that the secret has reached an authenticator. */
+void signin_offer_totp(struct request *r)
+{
+    char secret[TOTP_SECRET_TEXT];
+
+    if (!may_enrol(r))
+        return;
+    totp_new_secret(secret);
+    reply_json(r, MHD_HTTP_OK, json_pack("{s:s}", "secret", secret));
+}
+
+void signin_set_totp(struct request *r)
+{
+    json_t *form = may_enrol(r) ? request_json(r) : NULL;
+    const char *secret = member_text(form, "secret");
+    const int64_t step = totp_step(secret, member_text(form, "code"), clock_wall_ms());
+
+    if (step) {
+        /* If it is used up already, an attempt to store the secret is being repeated. */
+        (void)roster_spend_code(r->console, r->person.account, secret, step);
+        store_secret(r, r->person.account, "totp-secret", secret);
+    } else if (form) {
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "invalid",
+                    "the code does not fit; check the key and the clock of the device");
+    }
+    json_decref(form);
+}
+
+/* The request names no account, so nobody can set another's. */
+void signin_set_preferences(struct request *r)
+{
+    json_t *changes = request_json(r), *own;
+    struct call_result result;
+
+    if (!changes)
+        return;
+    own = accounts_by_name(r->console->accounts, r->person.account, clock_wall_ms());
+    json_object_update_missing(changes, json_object_get(own, "preferences"));
+    json_decref(own);
+    roster_note(r->console, r->person.account, json_pack("{s:o}", "preferences", changes), &result);
+    if (result.status == MHD_HTTP_OK) {
+        roster_refresh(r->console, &result);
+        reply_json(r, MHD_HTTP_OK, signin_json(r));
+    } else if (result.status == MHD_HTTP_BAD_REQUEST) {
+        reply_error(r, result.status, "invalid", "%s", result.why);
+    } else {
+        reply_error(r, MHD_HTTP_SERVICE_UNAVAILABLE, "mta-down",
+                    "x400d has not stored the preferences: %s", result.why);
+    }
 }

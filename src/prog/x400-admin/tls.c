@@ -197,7 +197,7 @@ struct credentials *tls_attach(struct console *console, gnutls_session_t session
     pthread_mutex_unlock(&console->tls->lock);
     gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->gnutls);
     /* Only if it can be of use: browsers put the question to their user. */
-    if (accounts_have_certificates(console->accounts))
+    if (accounts_have(console->accounts, "certificates"))
         gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUEST);
     return c;
 }

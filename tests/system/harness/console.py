@@ -128,8 +128,8 @@ class Client:
         answer = self.ask(*request, **more)
         return answer.status, answer.body['error'] if answer.status >= 400 else None
 
-    def sign_in(self, name, password=PASSWORD):
-        return self.ask('POST', '/session', {'name': name, 'password': password})
+    def sign_in(self, name, password=PASSWORD, **more):
+        return self.ask('POST', '/session', {'name': name, 'password': password, **more})
 
     def name(self):
         """Who is signed in, or None."""

@@ -6,6 +6,7 @@
 #include "prog/x400-admin/sessions.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/throttle.h"
+#include "prog/x400-admin/totp.h"
 
 #include <setjmp.h>
 #include <stdio.h>
@@ -209,6 +210,60 @@ static void hosts_and_sources_are_read(void **state)
     assert_false(syntax_forwarded_for("192.0.2.1, unknown", text));
 }
 
+#define RFC_SECRET "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ" /* "12345678901234567890" */
+
+/* RFC 6238, appendix B, SHA-1. Six digits are the last of its eight. */
+static void codes_are_those_of_the_rfc(void **state)
+{
+    static const struct {
+        int64_t seconds, step;
+        const char *code;
+    } vectors[] = {
+        {59, 1, "94287082"},
+        {1111111109, 0x23523EC, "07081804"},
+        {1111111111, 0x23523ED, "14050471"},
+        {1234567890, 0x273EF07, "89005924"},
+        {2000000000, 0x3F940AA, "69279037"},
+        {20000000000, 0x27BC86AA, "65353130"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(vectors) / sizeof(vectors[0]); i++)
+        assert_int_equal(totp_step(RFC_SECRET, vectors[i].code + 2, vectors[i].seconds * 1000),
+                         vectors[i].step);
+}
+
+static void code_must_be_whole_and_within_a_step(void **state)
+{
+    static const char *const wrong[] = {"", "5924", "00592", "0059240", "005924 0", "005925", NULL};
+    const int64_t begin = INT64_C(1234567890000);
+    char endless[1000] = "";
+
+    (void)state;
+    assert_false(totp_step(RFC_SECRET, "005924", begin - MINUTE / 2 - 1));
+    assert_true(totp_step(RFC_SECRET, "005924", begin - MINUTE / 2));
+    assert_true(totp_step(RFC_SECRET, " 005 924 ", begin + MINUTE - 1));
+    assert_false(totp_step(RFC_SECRET, "005924", begin + MINUTE));
+    for (const char *const *code = wrong; *code; code++)
+        assert_false(totp_step(RFC_SECRET, *code, begin));
+    assert_false(totp_step(RFC_SECRET "\"", "005924", begin));
+    memset(endless, 'B', sizeof(endless) - 1);
+    assert_false(totp_step(endless, endless, begin));
+}
+
+static void code_uses_up_earlier_ones_of_its_secret(void **state)
+{
+    struct sessions *s = sessions_new(MINUTE, MINUTE);
+
+    (void)state;
+    assert_true(sessions_spend_code(s, "A", 10));
+    assert_true(sessions_spend_code(s, "B", 12));
+    assert_false(sessions_spend_code(s, "A", 10));
+    assert_false(sessions_spend_code(s, "A", 9));
+    assert_true(sessions_spend_code(s, "A", 11));
+    sessions_free(&s);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -219,6 +274,9 @@ int main(void)
         cmocka_unit_test(account_displaces_only_its_own_sessions),
         cmocka_unit_test(wait_doubles_up_to_a_quarter_of_an_hour),
         cmocka_unit_test(source_waits_despite_successes_and_a_full_table),
+        cmocka_unit_test(codes_are_those_of_the_rfc),
+        cmocka_unit_test(code_must_be_whole_and_within_a_step),
+        cmocka_unit_test(code_uses_up_earlier_ones_of_its_secret),
         cmocka_unit_test(gate_keeps_places_for_others),
         cmocka_unit_test(feed_gives_patches_or_else_a_snapshot),
         cmocka_unit_test(hosts_and_sources_are_read),

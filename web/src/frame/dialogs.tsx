@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../api';
 import { nameOf } from '../format';
 import { activeKeys } from '../keys';
-import { prefer, preferences } from '../preferences';
+import { prefer, preferences, unsaved } from '../preferences';
 import { session } from '../session';
 import { Checkbox, Dialog, Section, SelectField, TextField, toast } from '../ui';
 import './dialogs.css';
@@ -23,7 +23,11 @@ const SWITCHES = [
 
 export function PreferencesDialog({ onClose }: Closable) {
   return (
-    <Dialog title="Preferences" onClose={onClose} footer={<small>Kept in this browser</small>}>
+    <Dialog
+      title="Preferences"
+      onClose={onClose}
+      footer={<small>{unsaved.value ? 'Not stored yet' : 'Kept with your account'}</small>}
+    >
       <SelectField
         label="Theme"
         options={THEMES}

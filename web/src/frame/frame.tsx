@@ -16,9 +16,10 @@ import { KeyList, OwnPassword, PreferencesDialog } from './dialogs';
 import { Navigation, unsolved } from './navigation';
 import { Outlet } from './outlet';
 import { Palette } from './palette';
+import { OwnSecondFactor } from './second-factor';
 import { signOut } from './sign-in';
 
-const layer = signal<'palette' | 'keys' | 'preferences' | 'password' | null>(null);
+const layer = signal<'palette' | 'keys' | 'preferences' | 'password' | 'factor' | null>(null);
 const show = (name: typeof layer.value) => () => (layer.value = name);
 const mtaName = computed(
   () => live.status.value?.['mta-name'] ?? session.value?.['mta-name'] ?? 'x400d',
@@ -29,6 +30,7 @@ const COMMANDS = [
   { label: 'Keys', run: show('keys') },
   { label: 'Wall screen', run: () => navigate('/now?wall') },
   { label: 'Change password', run: show('password') },
+  { label: 'Second factor', run: show('factor') },
   { label: 'Sign out', run: signOut },
 ];
 
@@ -109,6 +111,7 @@ export function Frame() {
       {layer.value === 'palette' && <Palette commands={COMMANDS} onClose={show(null)} />}
       {layer.value === 'keys' && <KeyList onClose={show(null)} />}
       {layer.value === 'preferences' && <PreferencesDialog onClose={show(null)} />}
+      {layer.value === 'factor' && <OwnSecondFactor onClose={show(null)} />}
       {layer.value === 'password' && <OwnPassword onClose={show(null)} />}
     </>
   );

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { asApiError, call, type Body } from '../api';
-import { prefer, preferences } from '../preferences';
+import { preferences, setBrowserTheme } from '../preferences';
 import { adoptSession, passwordQuestion, session } from '../session';
 import { refreshSession, tellTabs } from '../stream';
 import { Button, Command, Dialog, Menu, Modal, State, Text, TextField } from '../ui';
+import { CodeField } from './second-factor';
 
 export const THEMES = [
   ['system', 'System'],
@@ -30,6 +31,7 @@ function useSignIn(done?: (given: true) => void) {
       tellTabs({ kind: 'session' });
       done?.(true);
     } catch (thrown) {
+      await refreshSession(); // the form may need a code by now
       setError(asApiError(thrown).message);
       document.querySelector<HTMLInputElement>('#own-password')?.select();
     }
@@ -37,7 +39,7 @@ function useSignIn(done?: (given: true) => void) {
   }
   return {
     busy,
-    submit: (name: string) => prove({ name, password }),
+    submit: (name: string, code?: string) => prove({ name, password, code }),
     field: (
       <TextField
         id="own-password"
@@ -59,11 +61,12 @@ function useSignIn(done?: (given: true) => void) {
 
 function SignInForm({ title, note }: { title: string; note: string }) {
   const [name, setName] = useState(session.value?.account?.name ?? '');
+  const [code, setCode] = useState('');
   const { busy, submit, field, certificate } = useSignIn();
   useLayoutEffect(() => document.getElementById('own-name')?.focus(), []);
   function onSubmit(event: Event) {
     event.preventDefault();
-    void submit(name);
+    void submit(name, code).then(() => setCode(''));
   }
   return (
     <form class="sign-in stack" onSubmit={onSubmit}>
@@ -81,6 +84,13 @@ function SignInForm({ title, note }: { title: string; note: string }) {
         onChange={setName}
       />
       {field}
+      {session.value?.totp && (
+        <CodeField
+          hint="If you have a second factor. Each code works once."
+          value={code}
+          onChange={setCode}
+        />
+      )}
       <Button type="submit" kind="primary" disabled={busy}>
         Sign in
       </Button>
@@ -95,7 +105,7 @@ export function SignInPage() {
     const timer = setInterval(refreshSession, command ? 1000 : 10_000);
     return () => clearInterval(timer);
   }, [command]);
-  const themes = THEMES.map(([theme, label]) => ({ label, run: () => prefer({ theme }) }));
+  const themes = THEMES.map(([theme, label]) => ({ label, run: () => setBrowserTheme(theme) }));
   return (
     <main class="sign-in-page">
       {command ? (
@@ -125,7 +135,7 @@ export function SignInPage() {
 
 export function SignInLayer() {
   return (
-    <Modal title="Sign in again">
+    <Modal title="Sign in again" class="covering">
       <SignInForm title="Your session has ended" note="Sign in to go on where you were." />
     </Modal>
   );

@@ -55,6 +55,7 @@ test('keys, preferences, a wrong clock and the wall screen', async (world) => {
   await vera.field('Theme').selectOption('dark');
   await vera.click(vera.field('UTC as DDHHMM'));
   await vera.click(vera.field('Single letters are shortcuts'));
+  await vera.sees('Kept with your account');
   await vera.click('Close');
   await vera.focusIsOn(vera.button('vera · viewer'));
   await vera.press('g q');
@@ -70,6 +71,14 @@ test('keys, preferences, a wrong clock and the wall screen', async (world) => {
   assert.equal(await ground(), 'rgb(16, 22, 28)');
   await vera.page.emulateMedia({ media: 'print' });
   assert.equal(await ground(), 'rgb(255, 255, 255)');
+
+  const elsewhere = await world.signIn((await site()).admin, 'vera', '/cluster');
+  await elsewhere.sees(elsewhere.role('timer').getByText(/^\d{6}$/));
+  // The following tests share the account.
+  await elsewhere.page.request.patch('/preferences', {
+    data: { theme: 'system', dayTimeGroup: false, singleKeys: true },
+    headers: { 'X-X400': '1' },
+  });
 });
 
 test('the wall screen and the list of mailboxes pass the checks of every page', async (world) => {

@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { now } from '../../clock';
 import { nameOf, withQuery } from '../../format';
 import { SetPassword } from '../../frame/dialogs';
+import { RemoveSecondFactor } from '../../frame/second-factor';
 import { live } from '../../live';
 import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
@@ -68,6 +69,11 @@ const COLUMNS: Column<Account>[] = [
     cell: ({ contents }) => (contents ? 'yes' : <span class="dim">no</span>),
   },
   {
+    title: 'Code',
+    width: 56,
+    cell: (account) => (account['totp-secret'] ? 'yes' : <span class="dim">no</span>),
+  },
+  {
     title: 'Last sign-in',
     width: 240,
     grow: 1,
@@ -102,6 +108,7 @@ function accountsOf(objects: Record<Api.Dn, object>, sessions?: Console.Sessions
 function OneAccount({ name, account, tab }: { name: string; account?: Account; tab?: string }) {
   const [asking, setAsking] = useState(false);
   const [deleting, setDeleting] = useState(false);
+  const [removing, setRemoving] = useState(false);
   const up = { href: '/accounts', label: 'Accounts' };
   if (!account)
     return (
@@ -120,6 +127,11 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
         <Button need={own ? 'view' : 'configure'} onClick={() => setAsking(true)}>
           Set password
         </Button>
+        {account['totp-secret'] && (
+          <Button need="configure" onClick={() => setRemoving(true)}>
+            Second factor…
+          </Button>
+        )}
         <Button kind="danger" need="configure" onClick={() => setDeleting(true)}>
           Delete…
         </Button>
@@ -132,6 +144,7 @@ function OneAccount({ name, account, tab }: { name: string; account?: Account; t
           onApplied={() => navigate(up.href)}
         />
       )}
+      {removing && <RemoveSecondFactor account={account.dn} onClose={() => setRemoving(false)} />}
       {asking && <SetPassword account={account.dn} onClose={() => setAsking(false)} />}
     </>
   );

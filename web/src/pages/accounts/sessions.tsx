@@ -14,7 +14,7 @@ export function Sessions({ resource }: { resource: Resource<Console.Sessions> })
     { title: 'From', cell: ({ from }) => from },
     { title: 'By', cell: ({ method }) => method },
     { title: 'Since', cell: (one) => <Time ms={one['since-ms']} /> },
-    { title: 'Last request', cell: (one) => <Relative ms={one['used-ms']} /> },
+    { title: 'Last act', cell: (one) => <Relative ms={one['used-ms']} /> },
     {
       title: '',
       width: 110,

@@ -33,10 +33,10 @@ export function useSchema(): Resource<Schema> {
   return { ...resource, data: resource.data ?? known?.schema };
 }
 
-/** Nobody types a hash: an account gets its password on the page Accounts. */
+/** Nobody types a hash or a key: an account gets them on the page Accounts. */
 export function attributesOf(schema: Api.ClassSchema): Attribute[] {
   return Object.entries(schema.properties)
-    .filter(([name]) => name !== 'class' && name !== 'password-hash')
+    .filter(([name]) => !['class', 'password-hash', 'totp-secret'].includes(name))
     .map(([name, field]) => ({
       ...field,
       name,

@@ -2,6 +2,7 @@
 // Two tones, repeated on every page while mail is stopped or urgent mail is late, until somebody
 // takes the matter.
 import { computed, effect, signal } from '@preact/signals';
+import { endedUnnoticed } from '../../activity';
 import { live, stale } from '../../live';
 import { prefer, preferences } from '../../preferences';
 import { signedIn } from '../../session';
@@ -15,7 +16,8 @@ const blocked = signal(false);
 const lossSilenced = signal(false);
 
 const ringing = computed(() => {
-  if (!preferences.value.sound || !signedIn.value) return false;
+  if (!preferences.value.sound) return false;
+  if (!signedIn.value) return endedUnnoticed.value;
   if (stale.value) return !lossSilenced.value;
   return live.attention.value.some((matter) => matter.alarm && !matter.owner);
 });

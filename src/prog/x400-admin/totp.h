@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One-time codes (RFC 6238) as every authenticator makes them: HMAC-SHA-1, 30 s, six digits.
+ * Secrets are in base 32 (RFC 4648, 6). No I/O. */
+#pragma once
+
+#include <stdint.h>
+
+enum {
+    TOTP_SECRET_TEXT = 33, /* of a new one: 160 bits, as RFC 4226, 4 recommends */
+    TOTP_DRIFT = 1,        /* steps by which a code may be early or late */
+};
+
+void totp_new_secret(char secret[TOTP_SECRET_TEXT]);
+/* The time step whose code was typed, spaces aside; 0: none that counts now, or a bad secret. */
+int64_t totp_step(const char *secret, const char *typed, int64_t wall_ms);

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// One-time codes: a person adds them, an administrator removes them.
+import type { ComponentProps } from 'preact';
+import { useState } from 'preact/hooks';
+import { asApiError, call } from '../api';
+import { nameOf } from '../format';
+import { QR_OCTETS, qrCode } from '../qr';
+import { may, session } from '../session';
+import { Command, Dialog, Text, TextField, toast } from '../ui';
+
+interface Closable {
+  onClose: () => void;
+}
+
+export function CodeField(props: Omit<ComponentProps<typeof TextField>, 'label'>) {
+  return <TextField label="Code" autocomplete="one-time-code" inputMode="numeric" {...props} />;
+}
+
+/** The label only names the entry in the app, so a long one can be cut. */
+function keyUri(label: string, secret: string): string {
+  const uri = `otpauth://totp/${encodeURIComponent(label)}?secret=${secret}&issuer=x400d`;
+  return uri.length <= QR_OCTETS ? uri : keyUri(label.replace(/.$/su, ''), secret);
+}
+
+/** Black on white in both themes, with the margin that scanners need. */
+function QrCode({ text }: { text: string }) {
+  const rows = qrCode(text);
+  const size = rows.length + 8;
+  const squares = rows.flatMap((row, y) =>
+    row.map((dark, x) => (dark ? `M${x + 4} ${y + 4}h1v1h-1z` : '')),
+  );
+  return (
+    <svg
+      role="img"
+      aria-label="The key, to scan"
+      viewBox={`0 0 ${size} ${size}`}
+      width={4 * size}
+      height={4 * size}
+      shape-rendering="crispEdges"
+    >
+      <rect width={size} height={size} fill="#fff" />
+      <path d={squares.join('')} fill="#000" />
+    </svg>
+  );
+}
+
+function Enrol({ secret, onClose }: Closable & { secret: string }) {
+  const [code, setCode] = useState('');
+  const [error, setError] = useState<string>();
+  const label = [session.value?.account?.name, session.value?.['mta-name']].join('@');
+  async function run() {
+    setError(undefined);
+    try {
+      await call('POST /totp', { body: { secret, code } });
+      toast('You have a second factor. Sign in with the next code.');
+      onClose();
+    } catch (thrown) {
+      setError(asApiError(thrown).message);
+    }
+  }
+  return (
+    <Dialog title="Second factor" onClose={onClose} submit={{ label: 'Add second factor', run }}>
+      <p>Scan this with an authenticator app, or give it the key below.</p>
+      <QrCode text={keyUri(label, secret)} />
+      <Command>{secret.replace(/.{4}\B/g, '$& ')}</Command>
+      <CodeField
+        required
+        hint={error ? undefined : 'From the app. You then sign in anew, with its next code.'}
+        value={code}
+        onChange={setCode}
+        error={error}
+      />
+    </Dialog>
+  );
+}
+
+export function RemoveSecondFactor({ account, onClose }: Closable & { account: Api.Dn }) {
+  async function run() {
+    await call('PATCH /v1/objects{dn}', { path: { dn: account }, body: { 'totp-secret': null } });
+    toast(`${nameOf(account)} signs in without a code.`);
+    onClose();
+  }
+  return (
+    <Dialog
+      title={`Second factor of ${nameOf(account)}`}
+      onClose={onClose}
+      submit={{ label: 'Remove second factor', kind: 'danger', need: 'configure', run }}
+    >
+      <p>
+        <Text>{nameOf(account)}</Text> signs in with a password and a code.{' '}
+        {may('configure')
+          ? 'Removing the second factor ends all sessions of the account. The password is then enough, until a new device is set up.'
+          : 'For a new device, ask an administrator to remove the second factor.'}
+      </p>
+    </Dialog>
+  );
+}
+
+export function OwnSecondFactor({ onClose }: Closable) {
+  const [secret, setSecret] = useState<string>();
+  const own = session.value?.account;
+  if (own?.totp) return <RemoveSecondFactor account={own.account} onClose={onClose} />;
+  if (secret) return <Enrol secret={secret} onClose={onClose} />;
+  const run = async () => setSecret((await call('POST /totp/secret')).secret);
+  return (
+    <Dialog title="Second factor" onClose={onClose} submit={{ label: 'Set up', run }}>
+      <p>
+        With a second factor, your password alone no longer signs in. It also takes a code from an
+        authenticator app, which needs no network.
+      </p>
+    </Dialog>
+  );
+}
