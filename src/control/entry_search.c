@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entries of a mailbox that match a filter, newest first. */
+/* The entries of a mailbox that match a filter: first a page of them, then their number. */
 #include "control/mailbox.h"
 
 #include "base/error.h"
@@ -31,8 +31,12 @@ struct search {
     struct arena arena;
     const struct filter *filter;
     char dn[CONF_DN_MAX + 1];
-    int64_t before; /* the last entry that was examined */
-    int64_t left;   /* rows of the page */
+    bool oldest_first, filtered;
+    int64_t last;  /* the last entry that was examined; 0: none */
+    json_t *next;  /* NULL until the page is done */
+    int64_t total; /* -1: not wanted */
+    struct store_tally tally;
+    int64_t left; /* rows of the page */
     int examined;
     int portion; /* entries left for this piece */
     enum { AT_END, PORTION_DONE, PAGE_DONE } stop;
@@ -107,27 +111,31 @@ static bool examine_entry(void *ctx, const struct store_delivery *delivery)
     struct search *s = ctx;
     struct row row = {.s = s, .delivery = delivery};
 
-    if (s->left == 0 || s->examined == EXAMINED_MAX) {
+    if (!s->next && (s->left == 0 || s->examined++ == EXAMINED_MAX)) {
         s->stop = PAGE_DONE;
         return false;
     }
-    if (filter_matches(s->filter, test_field, &row)) {
+    if (s->next) {
+        s->total += filter_matches(s->filter, test_field, &row);
+    } else if (filter_matches(s->filter, test_field, &row)) {
         control_print(json_incref(summary_of(&row)), &s->any, s->out);
         s->left--;
     }
     json_decref(row.summary);
-    s->examined++;
-    s->before = delivery->id;
+    s->last = delivery->id;
     if (--s->portion == 0 || s->c->envelopes >= CONTROL_PORTION)
         s->stop = PORTION_DONE;
     return s->stop == AT_END;
 }
 
-static bool print_entries(void *ctx, struct buf *out)
+/* True: there is more to do. */
+static bool examine_portion(struct search *s, struct buf *out)
 {
-    struct search *s = ctx;
+    const int64_t before = s->last ? s->last : INT64_MAX;
+    struct store *store = control_store(s->c);
     struct store_prefetch batch = {.mailbox = slice_str(s->dn),
-                                   .before = s->before,
+                                   .after = s->last,
+                                   .before = s->oldest_first ? 0 : before,
                                    .deliveries = CONTROL_AT_ONCE,
                                    .done = control_resume,
                                    .ctx = s->reply};
@@ -142,14 +150,42 @@ static bool print_entries(void *ctx, struct buf *out)
     s->portion = CONTROL_AT_ONCE;
     s->stop = AT_END;
     s->c->envelopes = 0;
-    error = store_scan_deliveries_before(control_store(s->c), batch.mailbox, s->before,
-                                         examine_entry, s);
+    error = s->oldest_first
+                ? store_scan_deliveries_after(store, batch.mailbox, s->last, examine_entry, s)
+                : store_scan_deliveries_before(store, batch.mailbox, before, examine_entry, s);
     if (error)
         out->error = error; /* else the client would take the list for complete */
-    if (s->stop == PORTION_DONE)
-        return true;
-    control_end_page(s->stop == AT_END ? json_null() : json_sprintf("%lld", (long long)s->before),
-                     out);
+    return s->stop == PORTION_DONE;
+}
+
+/* Likewise. Without a filter the index is enough. */
+static bool count_portion(struct search *s, struct buf *out)
+{
+    if (s->filtered)
+        return examine_portion(s, out);
+    buf_text(out, " ");
+    if (store_tally_step(control_store(s->c), slice_str(s->dn), &s->tally))
+        out->error = X4_EIO;
+    s->total = s->tally.entries;
+    return !s->tally.complete;
+}
+
+static bool print_entries(void *ctx, struct buf *out)
+{
+    struct search *s = ctx;
+
+    if (s->next) {
+        if (count_portion(s, out))
+            return true;
+    } else {
+        if (examine_portion(s, out))
+            return true;
+        s->next = s->stop == AT_END ? json_null() : json_sprintf("%lld", (long long)s->last);
+        s->last = 0;
+        if (s->next && s->total == 0)
+            return true;
+    }
+    control_end_page(json_incref(s->next), s->total, out);
     return false;
 }
 
@@ -157,6 +193,7 @@ static void end_search(void *ctx)
 {
     struct search *s = ctx;
 
+    json_decref(s->next);
     arena_free(&s->arena);
     free(s);
 }
@@ -164,9 +201,11 @@ static void end_search(void *ctx)
 void control_entry_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const char *dn = control_mailbox_of(query, reply);
+    const char *filter = admin_query_text(query, "filter"), *sort = admin_query_text(query, "sort");
     struct search *s;
+    bool reversed;
 
-    if (!dn)
+    if (!dn || control_read_sort(sort, "delivered", &reversed, reply) < 0)
         return;
     s = malloc(sizeof(*s));
     if (!s) {
@@ -175,11 +214,14 @@ void control_entry_search(void *ctx, const struct admin_query *query, struct adm
     }
     *s = (struct search){.c = ctx,
                          .reply = reply,
-                         .before = admin_query_int(query, "cursor", INT64_MAX),
+                         .oldest_first = sort && !reversed,
+                         .filtered = filter && *filter,
+                         .last = admin_query_int(query, "cursor", 0),
+                         .total = admin_query_flag(query, "total") ? 0 : -1,
                          .left = admin_query_int(query, "limit", CONTROL_MAILBOX_PAGE)};
     snprintf(s->dn, sizeof(s->dn), "%s", dn);
     arena_init(&s->arena, CONTROL_ARENA);
-    s->filter = control_filter(ctx, admin_query_text(query, "filter"), fields, &s->arena, reply);
+    s->filter = control_filter(ctx, filter, fields, &s->arena, reply);
     if (s->filter)
         admin_reply_pieces(
             reply, &(struct admin_pieces){"application/json", print_entries, end_search, s});

@@ -2,6 +2,7 @@
 #include "control/filter.h"
 
 #include "base/error.h"
+#include "base/words.h"
 #include "control/internal.h"
 
 enum { BAD_REQUEST = 400 };
@@ -50,4 +51,17 @@ json_t *control_filter_fields(const struct filter_field *fields)
                                               filter_type_name(f->type), "words",
                                               words_json(f->words), "description", f->doc));
     return list;
+}
+
+int control_read_sort(const char *text, const char *sorts, bool *reversed,
+                      struct admin_reply *reply)
+{
+    int sort;
+
+    *reversed = text && *text == '-';
+    sort = text ? words_index(sorts, text + *reversed) : 0;
+    if (sort < 0)
+        admin_reply_error(reply, X4_EINVAL, "sort: must be one of %s; a leading - reverses it",
+                          sorts);
+    return sort;
 }

@@ -13,5 +13,6 @@ int control_find_entry(const struct control_request *w, struct arena *arena,
                        struct store_delivery *out);
 /* An EntrySummary; reads the envelope. */
 json_t *control_entry_summary(struct control *c, const char *dn, const struct store_delivery *d);
-/* Ends the items of a page with the cursor of the next one; takes its reference. */
-void control_end_page(json_t *next, struct buf *out);
+/* Ends the items of a page with the cursor of the next one; takes its reference.
+ * total -1: none. */
+void control_end_page(json_t *next, int64_t total, struct buf *out);

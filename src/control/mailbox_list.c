@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lists of mailboxes. Counting the entries of one is what takes time, so it is done only for those
- * that are shown, unless the filter asks for a count. */
+ * that are shown, unless filter or order need a count. All work is done in portions. */
 #include "control/mailbox.h"
 
 #include "base/error.h"
@@ -8,6 +8,7 @@
 #include "control/filter.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 enum { WORK_OF_A_STEP = 16 }; /* work is measured in entries counted */
 
@@ -36,19 +37,6 @@ static json_t *row_json(const struct row *row)
                      (json_int_t)t->unread);
 }
 
-static json_t *mailbox_json(struct control *c, const struct conf_object *o)
-{
-    struct row row = {.mailbox = o};
-
-    store_tally_deliveries(control_store(c), slice_str(o->dn), &row.tally);
-    return row_json(&row);
-}
-
-void control_mailboxes(void *ctx, struct admin_reply *reply)
-{
-    control_list_objects(ctx, CONF_MAILBOX, mailbox_json, reply);
-}
-
 static bool test_field(void *ctx, size_t field, const struct filter_term *term)
 {
     struct row *row = ctx;
@@ -69,60 +57,186 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
     }
 }
 
+#define SORTS "dn|name|entries|unread"
+enum sort { BY_DN, BY_NAME, BY_ENTRIES, BY_UNREAD };
+
+/* A cursor is the position of a page's first row: the DN, after the count if that is the order. */
+struct position {
+    int64_t count;
+    const char *name, *dn; /* name: "" unless that is the order */
+    bool reversed;
+};
+
+struct candidate {
+    struct position at;
+    struct row row;
+};
+
 struct search {
     struct control *c;
     struct arena arena;
     struct directory *directory;
     const struct filter *filter;
-    struct row row; /* to be looked at; without a mailbox at the end */
-    int64_t left;
+    enum sort sort;
+    bool reversed;
+    bool counts_first;      /* filter or order need the tally */
+    bool ends_early;        /* the directory has the wanted order, and no total is wanted */
+    struct position cursor; /* without a DN: none */
+    struct row row;         /* to be looked at; without a mailbox at the end */
+    int64_t total;          /* -1: not wanted */
+    int64_t work;           /* of this portion */
     bool begun, any;
+    bool full; /* best[limit] is the first row after the page so far */
+    size_t limit, count, printed;
+    struct candidate best[]; /* room for two pages, so that sorting is rare */
 };
 
-void control_end_page(json_t *next, struct buf *out)
+static size_t room_for(size_t limit)
 {
-    char *text = json_dumps(next, JSON_ENCODE_ANY);
-
-    if (text)
-        buf_printf(out, "],\"next\":%s}", text);
-    else
-        out->error = X4_ENOMEM;
-    conf_json_text_free(text);
-    json_decref(next);
+    return 2 * (limit + 1);
 }
 
-static bool needs_counting(struct search *s)
+static int compare_positions(const void *x, const void *y)
 {
-    return !s->row.tally.complete &&
-           (filter_uses(s->filter, ENTRIES) || filter_uses(s->filter, UNREAD) ||
-            filter_matches(s->filter, test_field, &s->row));
+    const struct position *a = x, *b = y;
+    int order = (a->count < b->count) - (a->count > b->count);
+
+    order = order ? order : strcasecmp(a->name, b->name);
+    order = order ? order : conf_dn_compare(a->dn, b->dn);
+    return a->reversed ? -order : order;
 }
 
-static bool print_mailboxes(void *ctx, struct buf *out)
+static struct position position_of(const struct search *s, const char *dn, int64_t count)
+{
+    return (struct position){s->sort >= BY_ENTRIES ? count : 0,
+                             s->sort == BY_NAME ? conf_dn_leaf(dn) : "", dn, s->reversed};
+}
+
+static void keep_best(struct search *s)
+{
+    qsort(s->best, s->count, sizeof(*s->best), compare_positions);
+    s->full = s->count > s->limit;
+    if (s->full)
+        s->count = s->limit + 1;
+}
+
+static void consider(struct search *s)
+{
+    const struct store_tally *t = &s->row.tally;
+    const struct position at =
+        position_of(s, s->row.mailbox->dn, s->sort == BY_UNREAD ? t->unread : t->entries);
+
+    if (!filter_matches(s->filter, test_field, &s->row))
+        return;
+    if (s->total >= 0)
+        s->total++;
+    if ((s->cursor.dn && compare_positions(&at, &s->cursor) < 0) ||
+        (s->full && compare_positions(&at, &s->best[s->limit].at) > 0))
+        return;
+    s->best[s->count++] = (struct candidate){at, s->row};
+    if (s->count == room_for(s->limit))
+        keep_best(s);
+}
+
+/* Takes a step, and completes the tally of the row unless it is NULL. False: the portion is over.
+ */
+static bool work_on(struct search *s, struct row *row, struct buf *out)
+{
+    if (s->work >= STORE_TALLY_STEP)
+        return false;
+    s->work += WORK_OF_A_STEP;
+    if (!row || row->tally.complete)
+        return true;
+    if (store_tally_step(control_store(s->c), slice_str(row->mailbox->dn), &row->tally))
+        out->error = X4_EIO;
+    s->work += WORK_OF_A_STEP + row->tally.entries;
+    return row->tally.complete;
+}
+
+static void begin_portion(struct search *s, const char *opening, struct buf *out)
+{
+    buf_text(out, s->begun ? " " : opening);
+    s->begun = true;
+    s->work = 0;
+}
+
+static void advance(struct search *s)
+{
+    s->row = (struct row){.mailbox = directory_next(s->directory, CONF_MAILBOX, s->row.mailbox)};
+}
+
+void control_end_page(json_t *next, int64_t total, struct buf *out)
+{
+    json_t *rest =
+        json_pack("{s:o, s:o*}", "next", next, "total", total < 0 ? NULL : json_integer(total));
+
+    control_print_rest(rest, out);
+    json_decref(rest);
+}
+
+static json_t *next_cursor(const struct search *s)
+{
+    const struct position *at = &s->best[s->limit].at;
+
+    if (!s->full)
+        return json_null();
+    return s->sort >= BY_ENTRIES ? json_sprintf("%lld%s", (long long)at->count, at->dn)
+                                 : json_string(at->dn);
+}
+
+static bool print_page(void *ctx, struct buf *out)
 {
     struct search *s = ctx;
-    struct row *row = &s->row;
 
-    buf_text(out, s->begun ? " " : "{\"items\":[");
-    s->begun = true;
-    for (int64_t work = 0; row->mailbox; work += WORK_OF_A_STEP) {
-        if (work >= STORE_TALLY_STEP)
+    begin_portion(s, "{\"items\":[", out);
+    while (s->row.mailbox) {
+        if (!work_on(s, s->counts_first ? &s->row : NULL, out))
             return true;
-        if (needs_counting(s)) {
-            if (store_tally_step(control_store(s->c), slice_str(row->mailbox->dn), &row->tally))
-                out->error = X4_EIO;
-            work += row->tally.entries;
-            continue;
-        }
-        if (row->tally.complete && filter_matches(s->filter, test_field, row)) {
-            if (s->left-- == 0)
-                break;
-            control_print(row_json(row), &s->any, out);
-        }
-        *row = (struct row){.mailbox = directory_next(s->directory, CONF_MAILBOX, row->mailbox)};
+        consider(s);
+        advance(s);
+        if (s->ends_early && s->count > s->limit)
+            s->row.mailbox = NULL;
+        if (!s->row.mailbox)
+            keep_best(s);
     }
-    control_end_page(row->mailbox ? json_string(row->mailbox->dn) : json_null(), out);
+    for (; s->printed < s->count && s->printed < s->limit; s->printed++) {
+        if (!work_on(s, &s->best[s->printed].row, out))
+            return true;
+        control_print(row_json(&s->best[s->printed].row), &s->any, out);
+    }
+    control_end_page(next_cursor(s), s->total, out);
     return false;
+}
+
+static bool print_all(void *ctx, struct buf *out)
+{
+    struct search *s = ctx;
+
+    begin_portion(s, "[", out);
+    for (; s->row.mailbox; advance(s)) {
+        if (!work_on(s, &s->row, out))
+            return true;
+        control_print(row_json(&s->row), &s->any, out);
+    }
+    buf_text(out, "]");
+    return false;
+}
+
+/* At the first mailbox. NULL after an error reply. */
+static struct search *begin_search(struct control *c, size_t limit, struct admin_reply *reply)
+{
+    struct search *s = calloc(1, sizeof(*s) + room_for(limit) * sizeof(*s->best));
+
+    if (!s) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    s->c = c;
+    s->limit = limit;
+    s->directory = directory_ref(mta_directory(control_mta(c)));
+    arena_init(&s->arena, CONTROL_ARENA);
+    advance(s);
+    return s;
 }
 
 static void end_search(void *ctx)
@@ -134,27 +248,62 @@ static void end_search(void *ctx)
     free(s);
 }
 
-void control_mailbox_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_mailboxes(void *ctx, struct admin_reply *reply)
+{
+    struct search *s = begin_search(ctx, 0, reply);
+
+    if (s)
+        admin_reply_pieces(reply,
+                           &(struct admin_pieces){"application/json", print_all, end_search, s});
+}
+
+static bool read_cursor(struct search *s, const char *text)
+{
+    const char *kept = arena_str(&s->arena, slice_str(text));
+    char *dn = NULL;
+    const int64_t count = kept ? strtoll(kept, &dn, 10) : 0;
+
+    if (!dn || *dn != '/' || (dn > kept) != (s->sort >= BY_ENTRIES))
+        return false;
+    s->cursor = position_of(s, dn, count);
+    if (s->ends_early)
+        s->row.mailbox = directory_seek(s->directory, dn, false);
+    if (s->row.mailbox && s->row.mailbox->class_->id != CONF_MAILBOX)
+        advance(s);
+    return true;
+}
+
+/* False after an error reply. */
+static bool read_query(struct search *s, const struct admin_query *query, struct admin_reply *reply)
 {
     const char *cursor = admin_query_text(query, "cursor");
-    struct search *s = malloc(sizeof(*s));
+    const int sort = control_read_sort(admin_query_text(query, "sort"), SORTS, &s->reversed, reply);
 
-    if (!s) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
-        return;
-    }
-    *s = (struct search){.c = ctx,
-                         .directory = directory_ref(mta_directory(control_mta(ctx))),
-                         .left = admin_query_int(query, "limit", CONTROL_MAILBOX_PAGE)};
-    arena_init(&s->arena, CONTROL_ARENA);
-    s->row.mailbox = directory_seek(s->directory, cursor ? cursor : "", false);
-    if (s->row.mailbox && s->row.mailbox->class_->id != CONF_MAILBOX)
-        s->row.mailbox = directory_next(s->directory, CONF_MAILBOX, s->row.mailbox);
-    s->filter = control_filter(ctx, admin_query_text(query, "filter"), fields, &s->arena, reply);
-    if (s->filter)
-        admin_reply_pieces(
-            reply, &(struct admin_pieces){"application/json", print_mailboxes, end_search, s});
-    else
+    if (sort < 0)
+        return false;
+    s->filter = control_filter(s->c, admin_query_text(query, "filter"), fields, &s->arena, reply);
+    if (!s->filter)
+        return false;
+    s->sort = (enum sort)sort;
+    s->total = admin_query_flag(query, "total") ? 0 : -1;
+    s->ends_early = sort == BY_DN && !s->reversed && s->total < 0;
+    s->counts_first =
+        sort >= BY_ENTRIES || filter_uses(s->filter, ENTRIES) || filter_uses(s->filter, UNREAD);
+    if (!cursor || !*cursor || read_cursor(s, cursor))
+        return true;
+    admin_reply_error(reply, X4_EINVAL, "cursor: must be next of a page with the same sort");
+    return false;
+}
+
+void control_mailbox_search(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct search *s =
+        begin_search(ctx, (size_t)admin_query_int(query, "limit", CONTROL_MAILBOX_PAGE), reply);
+
+    if (s && read_query(s, query, reply))
+        admin_reply_pieces(reply,
+                           &(struct admin_pieces){"application/json", print_page, end_search, s});
+    else if (s)
         end_search(s);
 }
 

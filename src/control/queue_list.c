@@ -4,7 +4,7 @@
 #include "control/queue.h"
 
 #include "base/error.h"
-#include "base/words.h"
+#include "control/filter.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -159,16 +159,11 @@ static bool read_cursor(const char *text, struct position *out)
 /* False after an error reply. */
 static bool take_order(struct listing *l, const struct admin_queue_filter *filter)
 {
-    const bool reversed = filter->sort && *filter->sort == '-';
-    const int sort = filter->sort ? words_index(SORTS, filter->sort + reversed) : BY_NUMBER;
+    const int sort = control_read_sort(filter->sort, SORTS, &l->reversed, l->reply);
 
-    if (sort < 0) {
-        admin_reply_error(l->reply, X4_EINVAL, "sort: must be one of %s; a leading - reverses it",
-                          SORTS);
+    if (sort < 0)
         return false;
-    }
     l->sort = (enum sort)sort;
-    l->reversed = reversed;
     if (!filter->cursor || read_cursor(filter->cursor, &l->cursor))
         return true;
     admin_reply_error(l->reply, X4_EINVAL, "cursor: must be the member next of an earlier answer");

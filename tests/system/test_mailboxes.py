@@ -46,6 +46,9 @@ def test_pages_of_entries_lose_nothing_while_the_mailbox_changes(world):
     [second] = pages(mta, f'{box(mta)}/entries', limit=20, cursor=first['next'])
     assert [e['mts-id'] for e in first['items'] + second] == sent[::-1]
     assert api.get(box(mta))[0] == second[-1]
+    assert sum(pages(mta, f'{box(mta)}/entries', sort='delivered', limit=17), []) == api.get(box(mta))
+    assert pages(mta, f'{box(mta)}/entries', sort='-delivered') == [api.get(box(mta))[::-1]]
+    assert api.ask('GET', f'{box(mta)}/entries', sort='name').status == 400
     assert api.ask('GET', f'/v1/mailboxes{mta.place.server}/entries').status == 404
 
 
@@ -80,6 +83,9 @@ def test_a_long_search_goes_on_with_its_cursor(world):
                        ' FROM deliveries LIMIT 1', [(n, n > 1) for n in range(1, 6000)])
     mta.start()
     assert [len(page) for page in pages(mta, f'{box(mta)}/entries', filter='read:no')] == [1, 1]
+    for params, total in (({}, 6000), ({'filter': 'read:no'}, 2), ({'filter': 'read:yes', 'cursor': 9}, 5998)):
+        page = Api(mta).get(f'{box(mta)}/entries', total='true', limit=1, **params)
+        assert (len(page['items']), page['total']) == (1, total)
     assert len(mta.ctl('mailbox', 'list', 'bob', '--limit', '1001')) == 1001
     for listed in (mta.ctl('mailbox', 'list'), mta.ctl('mailbox', 'list', '--limit', '2')):
         assert [(m['entries'], m['unread']) for m in listed] == [(0, 0), (6000, 2)]
@@ -97,6 +103,25 @@ def test_pages_of_mailboxes(world):
     cursor = api.get('/v1/mailboxes/search', limit=2)['next']
     mta.ctl('delete', mta.place.mailbox(users[2]))
     assert api.get('/v1/mailboxes/search', cursor=cursor)['items'][0]['name'] == users[3]
+
+
+def test_mailboxes_sorted_and_counted(world):
+    mta = world.single(users=['ann', 'Bob'] + [f'user{n:02}' for n in range(30)])
+    api, path = Api(mta), '/v1/mailboxes/search'
+    for user in ('user29', 'user29', 'user29', 'user07', 'user07', 'user20'):
+        submit(mta, to=user)
+    for entry in api.get(box(mta, 'user29')):
+        api.post(f'{box(mta, "user29")}/{entry["id"]}/read')
+    boxes = api.get('/v1/mailboxes')
+    for sort, key in {'dn': boxes.index, 'name': lambda m: m['name'].lower(),
+                      'entries': lambda m: -m['entries'], 'unread': lambda m: -m['unread']}.items():
+        assert sum(pages(mta, path, sort=sort, limit=2), []) == sorted(boxes, key=key), sort
+        assert sum(pages(mta, path, sort=f'-{sort}', limit=5), []) == sorted(boxes, key=key)[::-1], sort
+    assert [m['name'] for m in mta.ctl('mailbox', 'list', '--sort', 'unread')[:2]] == ['user07', 'user20']
+    for text, total in (('', 32), ('name:user1', 10), ('entries>1', 2), ('nobody', 0)):
+        assert api.get(path, filter=text, total='true', limit=1, cursor=boxes[20]['mailbox'])['total'] == total
+    for wrong in ({'sort': 'size'}, {'sort': '-'}, {'cursor': '3/o=x'}, {'sort': 'unread', 'cursor': '/o=x'}):
+        assert api.ask('GET', path, **wrong).status == 400, wrong
 
 
 def test_contents_by_range(world):

@@ -22,15 +22,19 @@ ROUTE(POST, "/v1/mailboxes{dn}/{id}/read", MAILBOX, NONE, JSON, admin_mark_read,
 ROUTE(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, admin_mark_unread,
       "Mark an entry as unread", NO_PARAMS)
 CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search,
-     "A page of mailboxes, in the order of their DNs",
+     "A page of mailboxes",
      {"filter", "string", "see /v1/mailboxes/fields"},
+     {"sort", "string", "dn (default), name, entries or unread (most first); a leading - reverses"},
+     {"total", "boolean", "also count all that match"},
      {"limit", "integer", "maximum number to return; default 100", 1, 1000},
      {"cursor", "string", "next of the previous page, or the DN to begin with"})
 CALL(GET, "/v1/mailboxes/fields", VIEW, NONE, JSON, mailbox_fields,
      "The fields of a filter of mailboxes", NO_PARAMS)
 CALL(GET, "/v1/mailboxes{dn}/entries", CONTENTS, NONE, JSON, entry_search,
-     "A page of entries, newest first; one answer examines at most 5,000",
+     "A page of entries, for which at most 5,000 are examined",
      {"filter", "string", "see /v1/mailboxes/entries/fields"},
+     {"sort", "string", "-delivered (default: newest first) or delivered"},
+     {"total", "boolean", "also count all that match"},
      {"limit", "integer", "maximum number to return; default 100", 1, 1000},
      {"cursor", "integer", "next of the previous page", 1})
 CALL(GET, "/v1/mailboxes/entries/fields", VIEW, NONE, JSON, entry_fields,

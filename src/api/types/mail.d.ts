@@ -95,6 +95,8 @@ declare namespace Api {
 
   interface MailboxPage {
     items: Mailbox[];
+    /** Of all pages, if it was asked for. */
+    total?: Integer;
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
@@ -118,6 +120,8 @@ declare namespace Api {
 
   interface EntryPage {
     items: EntrySummary[];
+    /** Of all pages, if it was asked for. */
+    total?: Integer;
     /** The cursor of the next page; null at the end. A page of a search can be short or empty before the end. */
     next: string | null;
   }

@@ -285,6 +285,8 @@ const struct command commands[] = {
      "Mailboxes, or entries of one",
      "x400ctl mailbox list ann --filter read:no",
      {{"filter", "FILTER", "only those that match; entries newest first", NULL},
+      {"sort", "KEY", "mailboxes by name, entries or unread; entries by delivered",
+       "name|entries|unread|delivered"},
       {"limit", "N", "show at most N; of entries the newest", NULL}}},
     {"mailbox read",
      "MAILBOX ENTRY",

@@ -157,6 +157,7 @@ static int fetch_pages(struct ctl *ctl, const char *path, json_t *rows)
         buf_reset(&request);
         buf_printf(&request, "GET %s?limit=%" PRId64, path, left < PAGE_ROWS ? left : PAGE_ROWS);
         path_query(&request, "filter", args_option(&ctl->args, "filter"));
+        path_query(&request, "sort", args_option(&ctl->args, "sort"));
         path_query(&request, "cursor", text_member(page.json, "next"));
         if (!buf_cstr(&request)) {
             status = complain(EXIT_USAGE, "the filter is too long");
@@ -195,7 +196,8 @@ int cmd_mailbox_list(struct ctl *ctl)
     struct answer answer;
     int status;
 
-    if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "limit"))
+    if (args_option(&ctl->args, "filter") || args_option(&ctl->args, "sort") ||
+        args_option(&ctl->args, "limit"))
         return list_matching(ctl);
     if (ctl->args.word_count == 0)
         return get_and_show(ctl, "/v1/mailboxes", show_mailboxes);

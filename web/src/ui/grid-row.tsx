@@ -16,6 +16,8 @@ export interface Column<T> {
   numeric?: boolean;
   /** Its title sets the parameter `sort` of the URL to this, then to "-" and this. */
   sort?: string;
+  /** Without the "-", that order has the greatest first. */
+  descends?: boolean;
   /** Left out, last first, if there is no room. */
   optional?: boolean;
 }
@@ -61,13 +63,17 @@ export function HeadRow<T>({
           </label>
         </div>
       )}
-      {columns.map(({ title, numeric, sort }) => (
+      {columns.map(({ title, numeric, sort, descends = false }) => (
         <div
           key={title}
           role="columnheader"
           class={numeric ? 'numeric' : undefined}
           aria-sort={
-            sorted === sort ? 'ascending' : sorted === `-${sort}` ? 'descending' : undefined
+            sorted.replace(/^-/, '') !== sort
+              ? undefined
+              : sorted.startsWith('-') === descends
+                ? 'ascending'
+                : 'descending'
           }
         >
           {sort ? (

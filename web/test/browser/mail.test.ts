@@ -189,3 +189,24 @@ test('entries are paged and filtered, and the very one is deleted', async (world
   await otto.sees('Lost');
   await otto.check('mail-report');
 });
+
+test('mailboxes are sorted and counted over all pages', async (world) => {
+  const london = await world.mta('London');
+  for (let n = 100; n < 220; n++)
+    london.seed(london.mailbox(`user${n}`), { addresses: [london.user(`user${n}`)] });
+  await london.start();
+  for (const subject of ['First', 'Second']) await london.send(london.user('user219'), subject);
+  const ada = await world.signIn(await world.console(london), 'ada', '/mailboxes');
+  const top = ada.role('row').nth(1);
+  await ada.sees('1–100 of 122');
+  await ada.click('Next');
+  await ada.sees('101–122 of 122');
+  await ada.click(ada.button('Unread'));
+  await ada.sees(top.filter({ hasText: 'user219' }));
+  assert.equal(await ada.role('columnheader', /Unread/).getAttribute('aria-sort'), 'descending');
+  await ada.check('mailboxes-sorted');
+  await ada.open('/mailboxes/user219');
+  await ada.sees(top.getByText('Second'));
+  await ada.click(ada.button('Delivered'));
+  await ada.sees(top.getByText('First'));
+});

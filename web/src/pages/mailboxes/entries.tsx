@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The entries of a mailbox, newest first.
+// The entries of a mailbox.
 import { useState } from 'preact/hooks';
 import { call } from '../../api';
 import { count, size, withQuery } from '../../format';
@@ -104,6 +104,7 @@ const columns = (subjects: Subjects): Column<Row>[] => [
   },
   {
     title: 'Delivered',
+    sort: 'delivered',
     width: 140,
     numeric: true,
     cell: (row) => <Time ms={row['delivered-ms']} />,
@@ -148,12 +149,12 @@ export function Entries({
   box: Api.Mailbox;
   current?: Api.Id;
 }) {
-  const [dn, q] = [box.mailbox, param('q')];
+  const [dn, q, sort] = [box.mailbox, param('q'), param('sort')];
   const fields = useApi('GET /v1/mailboxes/entries/fields');
   const { list, pager } = usePaging(
-    q,
+    { filter: q, sort },
     (query, signal) => call('GET /v1/mailboxes{dn}/entries', { path: { dn }, query, signal }),
-    [mailboxChanges.value, q && box.entries],
+    [mailboxChanges.value, box.entries],
   );
   const { subjects, error } = useSubjects(dn, list.data?.items ?? []);
   const selection = useTicks(list.view, list.data?.items ?? []);
@@ -191,7 +192,7 @@ export function Entries({
             columns={columns(subjects)}
             rows={items}
             id={(row) => row.id}
-            href={(row) => withQuery(`${mailboxHref(name)}/${row.id}`, { q })}
+            href={(row) => withQuery(`${mailboxHref(name)}/${row.id}`, { q, sort })}
             view={list.view}
             {...{ current, selection, empty }}
           />

@@ -25,7 +25,7 @@ const contentOf = ({ dn, id }: Place) => `/v1/mailboxes${dn}/${id}/content`;
 
 function Actions(props: Place & { entry: Api.Entry; reading?: Console.Reading }) {
   const { name, dn, id, entry, reading } = props;
-  const list = withQuery(mailboxHref(name), { q: param('q') });
+  const list = withQuery(mailboxHref(name), { q: param('q'), sort: param('sort') });
   const leave = () => navigate(list, { replace: true });
   const why = 'Only for interpersonal messages';
   const reply = (label: string, toAll: boolean) => (

@@ -31,6 +31,7 @@ import { usePaging } from './paging';
 const COLUMNS: Column<Api.Mailbox>[] = [
   {
     title: 'Name',
+    sort: 'name',
     cell: (box) => (
       <>
         <Text>{box.name}</Text>{' '}
@@ -43,18 +44,27 @@ const COLUMNS: Column<Api.Mailbox>[] = [
   { title: 'Address', grow: 2, cell: (box) => shortAddress(box.address) },
   {
     title: 'Unread',
+    sort: 'unread',
+    descends: true,
     width: 84,
     numeric: true,
     cell: (box) => box.unread > 0 && <strong>{count(box.unread)}</strong>,
   },
-  { title: 'Entries', width: 84, numeric: true, cell: (box) => count(box.entries) },
+  {
+    title: 'Entries',
+    sort: 'entries',
+    descends: true,
+    width: 84,
+    numeric: true,
+    cell: (box) => count(box.entries),
+  },
 ];
 
 function AllMailboxes() {
   const q = param('q');
   const fields = useApi('GET /v1/mailboxes/fields');
   const { list, pager } = usePaging(
-    q,
+    { filter: q, sort: param('sort') },
     (query, signal) => call('GET /v1/mailboxes/search', { query, signal }),
     [mailboxChanges.value, live.revision.value],
   );

@@ -10,21 +10,23 @@ const ROWS = 100;
 interface Page<T> {
   items: T[];
   next: string | null;
+  total?: number;
 }
 
-/** Only the unfiltered list reloads by itself: a search may examine 100,000 rows. */
+/** Only the plain list reloads by itself: a search may examine 100,000 rows. */
 export function usePaging<T>(
-  filter: string,
+  { filter, sort }: { filter: string; sort: string },
   load: (query: Query, signal: AbortSignal) => Promise<Page<T>>,
   on: readonly unknown[],
 ) {
-  const [turned, setTurned] = useState({ filter, cursors: [] as string[] });
-  const cursors = turned.filter === filter ? turned.cursors : [];
+  const view = JSON.stringify([filter, sort]);
+  const [turned, setTurned] = useState({ view, cursors: [] as string[] });
+  const cursors = turned.view === view ? turned.cursors : [];
   async function fill(signal: AbortSignal): Promise<Page<T>> {
     const page: Page<T> = { items: [], next: cursors.at(-1) ?? null };
     do {
       const part = await load(
-        { filter, cursor: page.next, limit: ROWS - page.items.length },
+        { filter, sort, cursor: page.next, limit: ROWS - page.items.length },
         signal,
       );
       page.items.push(...part.items);
@@ -32,25 +34,37 @@ export function usePaging<T>(
     } while (page.next && page.items.length < ROWS);
     return page;
   }
-  const list = useLoad(JSON.stringify([filter, cursors.at(-1)]), fill, {
-    every: filter ? 0 : 3000,
+  const list = useLoad(JSON.stringify([view, cursors.at(-1)]), fill, {
+    every: filter || sort ? 0 : 3000,
     on,
   });
   const next = list.data?.next;
-  const pager = (next || cursors.length > 0) && (
+  const paged = Boolean(next) || cursors.length > 0;
+  // Asked for apart, so that the rows do not wait for it.
+  const counted = useLoad(
+    paged ? `total ${filter}` : null,
+    async (signal) => ({ filter, ...(await load({ filter, total: true, limit: 1 }, signal)) }),
+    { on },
+  ).data;
+  const total = counted?.filter === filter ? counted.total : undefined;
+  const before = cursors.length * ROWS;
+  const pager = paged && (
     <div class="row control">
       <Button
         small
         disabled={!cursors.length}
-        onClick={() => setTurned({ filter, cursors: cursors.slice(0, -1) })}
+        onClick={() => setTurned({ view, cursors: cursors.slice(0, -1) })}
       >
         Previous
       </Button>
-      <small>Page {count(cursors.length + 1)}</small>
+      <small>
+        {count(before + 1)}–{count(before + (list.data?.items.length || 1))}
+        {total !== undefined && ` of ${count(total)}`}
+      </small>
       <Button
         small
         disabled={!next || list.loading}
-        onClick={() => next && setTurned({ filter, cursors: [...cursors, next] })}
+        onClick={() => next && setTurned({ view, cursors: [...cursors, next] })}
       >
         Next
       </Button>
