@@ -60,6 +60,7 @@ static const struct conf_attribute peer_keys[] = {
     NEEDED("name", TEXT, 64, "the name of its MTA or node"),
     NEEDED("url", IA5, 300, "the address of its x400-admin, such as https://mta.example:8443"),
     PATH("certificate", NULL),
+    KEY("standby", BOOL, 0, 0, "false", ""),
 };
 static const struct conf_class top_class = CLASS("x400-admin", top_keys);
 static const struct conf_class session_class = CLASS("session", session_keys);

@@ -4,6 +4,7 @@
 #include "control/attention.h"
 
 #include "base/error.h"
+#include "conf/console.h"
 #include "control/internal.h"
 
 #include <stdio.h>
@@ -13,6 +14,9 @@ enum {
     LOOK_MS = 30 * 1000, /* while nobody asks */
     FADE_MS = 60 * 1000,
     RETURN_MS = 5 * 60 * 1000, /* for a stored matter to show again after a start */
+    OBSERVED_S = 60,           /* for which the word of a console counts */
+    CONSOLES_MAX = 8,
+    OBSERVATION_MAX = 64 * 1024,
     LISTED_MAX = 100,
     MATTERS_MAX = 8192,
     COMMENT_MAX = 500,
@@ -34,6 +38,7 @@ struct attention {
     struct io *io;
     struct io_timer *timer;
     struct arena arenas[2]; /* texts of the last look, and of the next one */
+    json_t *consoles;       /* their observations, each with a monotonic "until" */
     unsigned looks;
     size_t count;
     struct matter *by_id[MATTERS_MAX];
@@ -81,6 +86,54 @@ static const char *noted(const json_t *note, const char *name, const char *other
     const char *text = json_string_value(json_object_get(note, name));
 
     return text ? text : otherwise;
+}
+
+/* ---- what consoles observe ------------------------------------------------------------------- */
+
+/* Those that are too old, and that of this certificate unless it is NULL. */
+static void drop_observations(struct attention *a, const json_t *certificate)
+{
+    for (size_t i = json_array_size(a->consoles); i-- > 0;) {
+        const json_t *o = json_array_get(a->consoles, i);
+
+        if (json_integer_value(json_object_get(o, "until")) <= a->io->ops->now(a->io) ||
+            json_equal(json_object_get(o, "certificate"), certificate))
+            json_array_remove(a->consoles, i);
+    }
+}
+
+static bool is_observation(json_t *body)
+{
+    const json_t *peers = json_object_get(body, "peers");
+    bool good = json_unpack_ex(body, NULL, JSON_VALIDATE_ONLY, "{s:s, s:I, s:[] !}", "certificate",
+                               "ends-ms", "peers") == 0 &&
+                json_array_size(peers) <= CONF_PEERS;
+
+    for (size_t i = 0; good && i < json_array_size(peers); i++)
+        good =
+            json_unpack_ex(json_array_get(peers, i), NULL, JSON_VALIDATE_ONLY,
+                           "{s:s, s:b, s?s, s?I !}", "name", "standby", "missing", "ahead-s") == 0;
+    return good && json_dumpb(body, NULL, 0, JSON_COMPACT) <= OBSERVATION_MAX;
+}
+
+void control_observe(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct attention *a = ((struct control *)ctx)->attention;
+    json_t *kept;
+
+    if (!is_observation(query->body)) {
+        admin_reply_error(reply, X4_EINVAL, "expected are certificate, ends-ms and up to %d peers",
+                          CONF_PEERS);
+        return;
+    }
+    drop_observations(a, json_object_get(query->body, "certificate"));
+    if (json_array_size(a->consoles) == CONSOLES_MAX)
+        json_array_remove(a->consoles, 0);
+    kept = json_deep_copy(query->body);
+    json_object_set_new(kept, "until",
+                        json_integer(a->io->ops->now(a->io) + OBSERVED_S * INT64_C(1000)));
+    json_array_append_new(a->consoles, kept);
+    admin_reply_json(reply, json_pack("{s:i}", "valid-s", OBSERVED_S));
 }
 
 /* ---- looking --------------------------------------------------------------------------------- */
@@ -164,7 +217,8 @@ static void look(void *ctx)
 
     for (size_t i = 0; i < a->count; i++)
         a->by_id[i]->found = false;
-    attention_find(a->c, arena, found, a);
+    drop_observations(a, NULL);
+    attention_find(a->c, a->consoles, arena, found, a);
     for (size_t i = 0; i < a->count; i++) {
         struct matter *m = a->by_id[i];
 
@@ -337,6 +391,7 @@ struct attention *attention_new(struct control *c)
         free(a);
         return NULL;
     }
+    a->consoles = json_array();
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
     store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note, a);
@@ -355,6 +410,7 @@ void attention_free(struct attention **handle)
         json_decref(a->by_id[i]->note);
         free(a->by_id[i]);
     }
+    json_decref(a->consoles);
     arena_free(&a->arenas[0]);
     arena_free(&a->arenas[1]);
     a->io->ops->timer_free(&a->timer);

@@ -33,9 +33,10 @@ struct finding {
     const char *owner, *comment; /* of events that have been taken */
 };
 
-/* Tests all rules. Texts are made in the arena. */
+/* Tests all rules. consoles: their latest observations. Texts are made in the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);
-void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
+void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
+                    finding_fn *found, void *ctx);
 
 struct attention;
 struct attention *attention_new(struct control *c); /* NULL: out of memory */

@@ -10,6 +10,7 @@
 #include "control/queue.h"
 
 enum { MINUTE_MS = 60 * 1000, HOUR_MIN = 60, MIB = 1024 * 1024 };
+enum { DAY_MS = 24 * HOUR_MIN * MINUTE_MS, CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
 
 /* What a rule looks at. */
 struct subject {
@@ -22,6 +23,8 @@ struct subject {
     const char *name;
     struct x400_figures connector;
     const struct control_alert *alert; /* EACH_ALERT */
+    const json_t *console;             /* EACH_CONSOLE: what it has observed */
+    const json_t *peer;                /* EACH_PEER: of a console */
 };
 
 #define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
@@ -136,6 +139,58 @@ static bool disk_fills(const struct subject *s, struct finding *f)
                    left, limit);
     offer(f, "edit", "tracking-retention");
     return left >= limit && left < 2 * limit;
+}
+
+/* ---- consoles and their peers ---------------------------------------------------------------- */
+
+static bool certificate_ends(const struct subject *s, struct finding *f)
+{
+    const int64_t end = json_integer_value(json_object_get(s->console, "ends-ms"));
+    const int64_t now = mta_wall(s->c->p.mta);
+    const int64_t days = end > now ? (end - now - 1) / DAY_MS + 1 : 0;
+    const char *when =
+        days ? TEXT("ends within %lld day%s", (long long)days, plural((size_t)days)) : "has ended";
+
+    if (days > CERTIFICATE_DAYS || !when)
+        return false;
+    f->part = TEXT("%s", member(s->console, "certificate"));
+    f->headline = TEXT("The console's certificate %s", days ? "ends soon" : when);
+    f->text = TEXT("The certificate %s %s. Replace it and its key; x400-admin needs no restart",
+                   member(s->console, "certificate"), when);
+    return true;
+}
+
+static bool clocks_differ(const struct subject *s, struct finding *f)
+{
+    const double ahead = json_number_value(json_object_get(s->peer, "ahead-s"));
+    const double seconds = ahead < 0 ? -ahead : ahead, minutes = seconds / 60;
+    const char *name = member(s->peer, "name");
+
+    f->part = TEXT("%s", name);
+    f->headline = "Clocks differ";
+    f->text = TEXT("The clock of %s is %.0f %s %s ours, so mail may expire early or late. Check "
+                   "the time service on both machines",
+                   name, minutes < 2 ? seconds : minutes, minutes < 2 ? "s" : "min",
+                   ahead < 0 ? "behind" : "ahead of");
+    offer(f, "command", "timedatectl status");
+    return seconds > CLOCK_TOLERANCE_S;
+}
+
+/* Nodes may share one list of peers, which then has the active node too. */
+static bool standby_missing(const struct subject *s, struct finding *f)
+{
+    const char *name = member(s->peer, "name"), *why = member(s->peer, "missing");
+
+    if (!*why || !json_is_true(json_object_get(s->peer, "standby")) ||
+        strcmp(name, s->c->p.node) == 0)
+        return false;
+    f->part = TEXT("%s", name);
+    f->headline = "A standby node is missing";
+    f->text = TEXT("The console of %s does not answer (%s). Check that this node could take over",
+                   name, why);
+    offer(f, "cluster", NULL);
+    offer(f, "command", "crm_mon -1");
+    return true;
 }
 
 /* ---- connectors ------------------------------------------------------------------------------ */
@@ -338,7 +393,7 @@ static bool not_acknowledged(const struct subject *s, struct finding *f)
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-enum scope { ONCE, EACH_PROBLEM, EACH_QUEUE, EACH_ALERT };
+enum scope { ONCE, EACH_PROBLEM, EACH_QUEUE, EACH_ALERT, EACH_CONSOLE, EACH_PEER };
 
 static const struct rule {
     const char *name;
@@ -363,6 +418,9 @@ static const struct rule {
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
     {"events", EACH_ALERT, ATTENTION_LOOK, false, not_acknowledged},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
+    {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
+    {"clock", EACH_PEER, ATTENTION_SOON, false, clocks_differ},
+    {"standby", EACH_PEER, ATTENTION_SOON, false, standby_missing},
 };
 
 static void test_rules(const struct subject *s, enum scope scope)
@@ -396,7 +454,8 @@ static void test_alert(void *ctx, const struct control_alert *alert)
     test_rules(s, EACH_ALERT);
 }
 
-void attention_find(struct control *c, struct arena *arena, finding_fn *found, void *ctx)
+void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
+                    finding_fn *found, void *ctx)
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
     json_t *problems = control_problems(c);
@@ -406,6 +465,13 @@ void attention_find(struct control *c, struct arena *arena, finding_fn *found, v
         test_rules(&s, EACH_PROBLEM);
     json_decref(problems);
     test_rules(&s, ONCE);
+    for (size_t i = 0; (s.console = json_array_get(consoles, i)) != NULL; i++) {
+        const json_t *peers = json_object_get(s.console, "peers");
+
+        test_rules(&s, EACH_CONSOLE);
+        for (size_t k = 0; (s.peer = json_array_get(peers, k)) != NULL; k++)
+            test_rules(&s, EACH_PEER);
+    }
     while ((s.queue = mta_next_queue(c->p.mta, s.queue)) != NULL) {
         if (!s.queue->count || !x400_figures(s.queue, &s.connector))
             continue;

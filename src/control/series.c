@@ -12,7 +12,9 @@ enum {
     MINUTE_S = 60,
     HOUR_S = 3600,
     DAY_S = 24 * HOUR_S,
-    SAMPLE_MS = 10 * SECOND_MS,
+    SAMPLE_S = 10,
+    SAMPLE_MS = SAMPLE_S * SECOND_MS,
+    RECENT_BLOCKS = 8, /* more than an hour, as a client's hour may begin a little earlier */
     SUBJECTS_AT_ONCE = 16,
     BLOCK_TEXT = 64 * 1024,
     MIB = 1024 * 1024,
@@ -26,8 +28,10 @@ const struct series_kind series_kinds[SERIES_KINDS] = {
 };
 
 const struct series_scale series_scales[SERIES_SCALES] = {
-    {'m', MINUTE_S, 60, INT64_C(31) * DAY_S},
-    {'h', HOUR_S, 24, INT64_C(400) * DAY_S},
+    [SERIES_MINUTES] = {'m', MINUTE_S, 60, INT64_C(31) * DAY_S},
+    [SERIES_HOURS] = {'h', HOUR_S, 24, INT64_C(400) * DAY_S},
+    [SERIES_RECENT] = {'s', SAMPLE_S, SERIES_ROWS,
+                       (int64_t)(RECENT_BLOCKS - 1) * SERIES_ROWS *SAMPLE_S},
 };
 
 struct subject {
@@ -36,12 +40,14 @@ struct subject {
     struct series_row last;        /* counters and levels as they were read, */
     int64_t last_s;                /* at this time */
     bool changed, unsaved; /* since the blocks were stored: something happened; they have grown */
-    struct series_block *block[SERIES_SCALES]; /* NULL while all is zero */
+    struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
+    struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring by their numbers */
 };
 
 struct series {
     struct mta *mta;
     struct io_timer *timer;
+    int64_t started_ms;
     struct subject whole; /* followed by one for each queue, in their order */
     struct subject *tail;
     struct subject *turn; /* the next one of this round */
@@ -102,7 +108,7 @@ static void save(struct series *s, struct subject *subject)
 
     if (!txn)
         return;
-    for (int i = 0; i < SERIES_SCALES; i++) {
+    for (int i = 0; i < SERIES_STORED; i++) {
         const struct series_scale *scale = &series_scales[i];
         const struct series_block *b = subject->block[i];
         struct store_note note = {.topic = SERIES_TOPIC};
@@ -182,10 +188,25 @@ static bool measure(struct series *s, struct subject *subject, struct series_row
     return any;
 }
 
+static void remember(struct subject *subject, int64_t at_s, const struct series_row *row)
+{
+    const int64_t number = at_s / SAMPLE_S / SERIES_ROWS;
+    struct series_block **b = &subject->recent[number % RECENT_BLOCKS];
+
+    if (*b && (*b)->number != number) {
+        free(*b);
+        *b = NULL;
+    }
+    if (row && !*b && (*b = calloc(1, sizeof(**b))) != NULL)
+        (*b)->number = number;
+    if (row && *b)
+        series_row_add(&(*b)->row[at_s / SAMPLE_S % SERIES_ROWS], row);
+}
+
 static void record(struct series *s, struct subject *subject, int64_t at_s,
                    const struct series_row *row)
 {
-    for (int i = 0; i < SERIES_SCALES; i++) {
+    for (int i = 0; i < SERIES_STORED; i++) {
         const struct series_scale *scale = &series_scales[i];
         const int64_t number = at_s / scale->row_s / scale->rows;
         struct series_block **b = &subject->block[i];
@@ -204,6 +225,7 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
             series_row_add(&(*b)->row[at_s / scale->row_s % scale->rows], row);
     }
     subject->unsaved |= row != NULL;
+    remember(subject, at_s, row);
 }
 
 /* Blocks are stored after a minute in which something has changed, else at the end of the hour. */
@@ -250,7 +272,7 @@ static void tick(void *ctx)
                                    s->turn ? 1 : SAMPLE_MS - mta_wall(s->mta) % SAMPLE_MS);
 }
 
-const struct series_block *series_open_block(struct series *s, int scale, const char *dn)
+void series_each_open(struct series *s, int scale, const char *dn, series_block_fn *each, void *ctx)
 {
     const struct mta_queue *q = mta_find_queue(s->mta, dn);
     struct subject *subject = &s->whole;
@@ -259,9 +281,37 @@ const struct series_block *series_open_block(struct series *s, int scale, const 
     while (subject && subject->queue != q)
         subject = subject->next;
     if (!subject || (*dn && !q))
-        return NULL;
+        return;
     sample(s, subject);
-    return subject->block[scale];
+    if (scale != SERIES_RECENT && subject->block[scale])
+        each(ctx, subject->block[scale]);
+    for (int i = 0; scale == SERIES_RECENT && i < RECENT_BLOCKS; i++) {
+        if (subject->recent[i])
+            each(ctx, subject->recent[i]);
+    }
+}
+
+static bool note_found(void *ctx, const struct store_note *note)
+{
+    (void)note;
+    *(bool *)ctx = true;
+    return false;
+}
+
+bool series_remembers(struct series *s, const char *dn, int64_t from_s)
+{
+    char first[SERIES_KEY], last[SERIES_KEY];
+    struct store_note_range range = {.topic = SERIES_TOPIC};
+    bool earlier = false;
+
+    if (from_s * SECOND_MS >= s->started_ms)
+        return true;
+    series_key(SERIES_MINUTES, dn, from_s / HOUR_S, 0, first);
+    series_key(SERIES_MINUTES, dn, s->started_ms / SECOND_MS / HOUR_S, s->started_ms - 1, last);
+    range.first = slice_str(first);
+    range.last = slice_str(last);
+    store_scan_notes(mta_store(s->mta), &range, note_found, &earlier);
+    return !earlier;
 }
 
 struct series *series_new(struct mta *mta)
@@ -272,6 +322,7 @@ struct series *series_new(struct mta *mta)
     if (!s)
         return NULL;
     s->mta = mta;
+    s->started_ms = mta_wall(mta);
     s->tail = &s->whole;
     s->timer = io->ops->timer_new(io, tick, s);
     if (!s->timer) {
@@ -300,8 +351,10 @@ void series_free(struct series **handle)
         return;
     for (struct subject *subject = &s->whole, *next; subject; subject = next) {
         next = subject->next;
-        for (int i = 0; i < SERIES_SCALES; i++)
+        for (int i = 0; i < SERIES_STORED; i++)
             free(subject->block[i]);
+        for (int i = 0; i < RECENT_BLOCKS; i++)
+            free(subject->recent[i]);
         if (subject->queue)
             free(subject);
     }

@@ -6,7 +6,9 @@
  *     key   SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED
  *     JSON  [[number of the row, its columns without trailing zeros]...]
  * Rows can be added up. So a restart or a changed clock just opens another note for the same block,
- * and recording never reads. */
+ * and recording never reads.
+ *
+ * The last hour also has rows of 10 s, whose blocks are only in memory. */
 #pragma once
 
 #include "control/control.h"
@@ -33,17 +35,18 @@ struct series_row {
 };
 void series_row_add(struct series_row *to, const struct series_row *row);
 
-enum { SERIES_KINDS = 8, SERIES_SCALES = 2, SERIES_ROWS = 60, SERIES_KEY = 64 };
+enum { SERIES_KINDS = 8, SERIES_ROWS = 60, SERIES_KEY = 64 };
 extern const struct series_kind {
     const char *name;
     enum series_column column;
     bool is_level; /* else a count */
 } series_kinds[SERIES_KINDS];
 
+enum { SERIES_MINUTES, SERIES_HOURS, SERIES_STORED, SERIES_RECENT = SERIES_STORED, SERIES_SCALES };
 extern const struct series_scale {
     char letter;
     int64_t row_s, rows, kept_s;
-} series_scales[SERIES_SCALES]; /* minutes, hours */
+} series_scales[SERIES_SCALES];
 
 #define SERIES_TOPIC SLICE_LIT("series")
 /* dn "": the whole MTA. */
@@ -60,5 +63,10 @@ struct series *series_new(struct mta *mta); /* NULL: out of memory */
 /* Stores what is only in memory. */
 void series_flush(struct series *series);
 void series_free(struct series **series);
-/* The block that is being filled, up to this moment; it is newer than its note. NULL: none. */
-const struct series_block *series_open_block(struct series *series, int scale, const char *dn);
+/* The blocks in memory, up to this moment. Of a stored scale that is the one that is being filled,
+ * which is newer than its note. */
+typedef void series_block_fn(void *ctx, const struct series_block *block);
+void series_each_open(struct series *series, int scale, const char *dn, series_block_fn *each,
+                      void *ctx);
+/* False: SERIES_RECENT lacks what an earlier run may have recorded since then. */
+bool series_remembers(struct series *series, const char *dn, int64_t from_s);

@@ -128,7 +128,8 @@ static bool read_more(void *ctx, struct buf *out)
     memcpy(first, r->next, sizeof(first));
     range.first = slice_str(first);
     r->left = BLOCKS_AT_ONCE;
-    error = store_scan_notes(r->store, &range, add_note, r);
+    error =
+        r->period.scale == SERIES_RECENT ? X4_OK : store_scan_notes(r->store, &range, add_note, r);
     buf_text(out, " ");
     if (error && error != X4_ENOTFOUND)
         out->error = error;
@@ -154,23 +155,38 @@ static int64_t round_step(const struct series_scale *scale, int64_t least_s)
     return rows * scale->row_s;
 }
 
+static bool scale_fits(int scale, int coarser, int64_t age_s, int64_t step_s)
+{
+    return age_s <= series_scales[scale].kept_s && step_s <= series_scales[coarser].row_s / 2;
+}
+
 /* Steps begin at multiples of their length, so a plot keeps its shape while it moves on. False: no
  * part of the period is kept. */
-static bool choose_period(const struct admin_query *query, int64_t now_ms, struct period *p)
+static bool choose_period(struct control *c, const char *dn, const struct admin_query *query,
+                          struct period *p)
 {
-    const struct series_scale *minutes = &series_scales[0], *hours = &series_scales[1];
+    const struct series_scale *hours = &series_scales[SERIES_HOURS];
+    const int64_t now_ms = mta_wall(c->p.mta);
     const int64_t wanted_to = admin_query_int(query, "to", now_ms);
     const int64_t to = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
     const int64_t steps = admin_query_int(query, "points", POINTS) - 1;
     int64_t from = admin_query_int(query, "from", (to - PERIOD_S) * SECOND_MS) / SECOND_MS;
+    int64_t least_s;
 
     p->now_s = now_ms / SECOND_MS;
     if (from < p->now_s - hours->kept_s)
         from = p->now_s - hours->kept_s;
     if (from < 0 || from >= to)
         return false;
-    p->scale = from < p->now_s - minutes->kept_s || (to - from) / steps > hours->row_s / 2;
-    p->step_s = round_step(&series_scales[p->scale], (to - from - 1) / steps + 1);
+    least_s = (to - from - 1) / steps + 1;
+    if (scale_fits(SERIES_RECENT, SERIES_MINUTES, p->now_s - from, least_s) &&
+        series_remembers(c->series, dn, from))
+        p->scale = SERIES_RECENT;
+    else if (scale_fits(SERIES_MINUTES, SERIES_HOURS, p->now_s - from, least_s))
+        p->scale = SERIES_MINUTES;
+    else
+        p->scale = SERIES_HOURS;
+    p->step_s = round_step(&series_scales[p->scale], least_s);
     p->from_s = from - from % p->step_s;
     p->points = (to - p->from_s) / p->step_s + 1;
     return true;
@@ -198,21 +214,25 @@ static unsigned choose_kinds(const char *names, bool whole)
     return kinds;
 }
 
+static void add_open(void *ctx, const struct series_block *block)
+{
+    struct reading *r = ctx;
+
+    memcpy(r->open, block->key, sizeof(r->open));
+    for (int64_t i = 0; i < series_scales[r->period.scale].rows; i++)
+        add_row(r, block->number, i, &block->row[i]);
+}
+
 static void begin(struct control *c, const char *dn, struct reading *r)
 {
     const struct period *p = &r->period;
     const struct series_scale *scale = &series_scales[p->scale];
     const int64_t block_s = scale->rows * scale->row_s;
-    const struct series_block *open = series_open_block(c->series, p->scale, dn);
 
     r->store = control_store(c);
     series_key(p->scale, dn, p->from_s / block_s, 0, r->next);
     series_key(p->scale, dn, (p->from_s + p->points * p->step_s) / block_s + 1, 0, r->last);
-    if (!open)
-        return;
-    memcpy(r->open, open->key, sizeof(r->open));
-    for (int64_t i = 0; i < scale->rows; i++)
-        add_row(r, open->number, i, &open->row[i]);
+    series_each_open(c->series, p->scale, dn, add_open, r);
 }
 
 void control_series(void *ctx, const struct admin_query *query, struct admin_reply *reply)
@@ -229,7 +249,7 @@ void control_series(void *ctx, const struct admin_query *query, struct admin_rep
         admin_reply_error(reply, X4_EINVAL,
                           "of: there are received, sent, associations and queued; of the whole MTA "
                           "also submitted, delivered, non-delivered and disk-free");
-    } else if (!choose_period(query, mta_wall(c->p.mta), &period)) {
+    } else if (!choose_period(c, dn ? dn : "", query, &period)) {
         admin_reply_error(reply, X4_EINVAL, "from: must be before to, within the last 400 days");
     } else if (!(r = calloc(1, sizeof(*r) + (size_t)period.points * sizeof(*r->point)))) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");

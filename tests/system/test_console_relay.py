@@ -3,14 +3,18 @@
 import concurrent.futures
 import contextlib
 import http.client
+import http.server
 import itertools
 import json
 import os
 import pathlib
 import pwd
 import random
+import ssl
 import subprocess
 import sys
+import threading
+import time
 
 import pytest
 
@@ -60,6 +64,11 @@ def test_the_console_cannot_log_events_of_the_mta(consoles):
     assert api.post('/v1/audit', {'events': [event]}) == {'logged': 1}
     for events in ([{**event, 'number': 48}], [event] * 101, [1], 'none'):
         assert api.ask('POST', '/v1/audit', {'events': events}).status == 400
+    peer = {'name': 'b', 'standby': True}
+    for peers, status in (([peer], 200), ([peer] * 65, 400), ([{**peer, 'ahead-s': '1'}], 400), ([1], 400),
+                          ({}, 400), ([{**peer, 'missing': 'x' * 70_000}], 400)):
+        observed = {'certificate': 'c', 'ends-ms': 1, 'peers': peers}
+        assert api.ask('POST', '/v1/observations', observed).status == status
 
 
 def test_the_admin_user_may_do_nothing_in_its_own_name(world):
@@ -132,7 +141,7 @@ def test_the_stream_tells_changes_and_events_and_resumes(consoles):
     with vera.open('GET', '/live') as stream:
         number, event, state = next(frames(stream))
         assert event == 'snapshot'
-        assert set(state) == {'link', 'status', 'connectors', 'associations', 'attention'}
+        assert set(state) == {'link', 'status', 'connectors', 'associations', 'attention', 'peers'}
         [connector] = state['connectors']
         console.mta.ctl('connector', 'disable', connector)
         change = until(frames(stream), 'change', lambda data: 'connectors' in data)['connectors'][connector]
@@ -191,6 +200,38 @@ def test_a_peer_is_read_by_certificate_and_never_changed(consoles, tmp_path):
     assert program.refusal('POST', '/api/v1/queue/1/hold') == (403, 'denied')
     paris.stop()
     assert ada.refusal('GET', f'{there}/status') == (502, 'peer-down')
+
+
+class SlowClock(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response_only(200)
+        self.send_header('Date', self.date_time_string(time.time() - 600))
+        self.end_headers()
+
+
+def test_a_wrong_clock_and_a_missing_standby_need_attention(consoles):
+    def soon(rule):
+        return [m for m in otto.get('/api/v1/attention') if m['rule'] == rule and m['level'] == 'soon']
+    standby = consoles('paris')
+    standby.mta.stop()
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(standby.certificate, standby.state / 'key.pem')
+    with http.server.HTTPServer(('127.0.0.1', 0), SlowClock) as rome:
+        rome.socket = tls.wrap_socket(rome.socket, server_side=True)
+        threading.Thread(target=rome.handle_request, daemon=True).start()
+        london = consoles(peers=[
+            {'name': 'node-b', 'url': standby.url, 'certificate': standby.certificate, 'standby': True},
+            {'name': 'ROME', 'url': f'https://127.0.0.1:{rome.server_port}',
+             'certificate': standby.certificate}])
+        otto = london.person('otto', 'operator')
+        [clock] = wait_for(lambda: soon('clock'), 'the clock is noticed')
+    assert 'ROME is 10 min behind ours' in clock['text'] and not soon('standby') + soon('certificate')
+    standby.stop()
+    london.stop()
+    otto = london.start().person('otto', 'operator')  # sooner than its next round
+    [missing] = wait_for(lambda: soon('standby'), 'the node is missed')
+    assert 'node-b does not answer (Connection refused)' in missing['text']
+    assert otto.ask('POST', '/api/v1/attention', {'id': missing['id'], 'take': True}).body['owner'] == 'otto'
 
 
 def test_system_calls_are_filtered(consoles):

@@ -12,6 +12,7 @@ export interface LiveState {
   connectors?: Record<Api.Dn, Answer<'GET /v1/connectors'>[number]>;
   associations?: Answer<'GET /v1/associations'>;
   attention?: Api.Attention[];
+  peers?: Api.ObservedPeer[];
 }
 
 export const liveState = signal<LiveState>({});

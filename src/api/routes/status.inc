@@ -9,6 +9,8 @@ CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, "What needs an operator,
      NO_PARAMS)
 CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend,
      "Take one of these matters, give it back, or comment on it", NO_PARAMS)
+CALL(POST, "/v1/observations", CONSOLE, JSON, JSON, observe,
+     "What x400-admin knows of its certificate and its peers; counts for a minute", NO_PARAMS)
 CALL(GET, "/v1/series", VIEW, NONE, JSON, series, "Traffic and queue lengths over time",
      {"of", "string", "names of the series, separated by commas; all unless given"},
      {"connector", "string", "of the connector with this DN, not of the whole MTA"},

@@ -91,6 +91,7 @@ declare namespace Api {
       | 'track'
       | 'acknowledge'
       | 'mailbox'
+      | 'cluster'
       | 'command';
     /** A filter, an attribute of the object, the seq of an event, or a shell command. */
     with?: string;
@@ -117,6 +118,17 @@ declare namespace Api {
     event?: { number: Integer; severity: Severity };
     owner?: string;
     comment?: string;
+  }
+
+  /** The console of another MTA or node, as x400-admin sees it. */
+  interface ObservedPeer {
+    name: string;
+    /** It is a node that can take this MTA over. */
+    standby: boolean;
+    /** Why it does not answer. */
+    missing?: string;
+    /** Its clock less ours. */
+    'ahead-s'?: Integer;
   }
 
   interface Cluster {
@@ -158,6 +170,11 @@ declare namespace Api {
     'POST /v1/attention': {
       body: { id: string; take?: boolean; comment?: string };
       answer: { id: string; owner?: string; comment?: string };
+    };
+    /** certificate: the file, which also tells several consoles apart. */
+    'POST /v1/observations': {
+      body: { certificate: string; 'ends-ms': Instant; peers: ObservedPeer[] };
+      answer: { 'valid-s': Integer };
     };
     'GET /v1/series': { answer: Series };
   }

@@ -177,6 +177,16 @@ const char *tls_key_file(const struct tls *tls)
     return tls->key;
 }
 
+int64_t tls_ends_ms(struct tls *tls)
+{
+    int64_t end;
+
+    pthread_mutex_lock(&tls->lock);
+    end = gnutls_x509_crt_get_expiration_time(tls->present->own);
+    pthread_mutex_unlock(&tls->lock);
+    return end * 1000;
+}
+
 bool tls_has_name(struct tls *tls, const char *host)
 {
     bool has;

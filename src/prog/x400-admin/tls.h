@@ -15,6 +15,7 @@ void tls_check(struct console *console);
 
 const char *tls_certificate_file(const struct tls *tls);
 const char *tls_key_file(const struct tls *tls);
+int64_t tls_ends_ms(struct tls *tls);
 bool tls_has_name(struct tls *tls, const char *host);
 
 /* Before the handshake. The result is released after the session's end. */

@@ -5,8 +5,10 @@
 #include "prog/x400-admin/feed.h"
 #include "prog/x400-admin/follow.h"
 #include "prog/x400-admin/member.h"
+#include "prog/x400-admin/peers.h"
 #include "prog/x400-admin/roster.h"
 #include "prog/x400-admin/state.h"
+#include "prog/x400-admin/tls.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +22,7 @@ struct watch {
     pthread_cond_t changed;
     pthread_t threads[2];
     size_t thread_count;
+    struct peers *peers;
     uint64_t begun, finished; /* rounds */
     bool hurry;
     atomic_uint readers;
@@ -70,6 +73,22 @@ static bool ask_parts(struct watch *w, json_t *state, struct call_result *result
     return true;
 }
 
+/* x400d judges these facts, so that its matters have owners and events, and x400ctl shows them.
+ * False: x400d is gone. */
+static bool tell_observed(struct console *c, json_t *peers, struct call_result *result)
+{
+    const struct call_params params = {
+        .method = "POST", .target = "/v1/observations", .patience_s = PATIENCE_S};
+
+    if (!c->tls) /* then there are no peers either */
+        return true;
+    json_decref(call_json(c, &params,
+                          json_pack("{s:s, s:I, s:O}", "certificate", tls_certificate_file(c->tls),
+                                    "ends-ms", (json_int_t)tls_ends_ms(c->tls), "peers", peers),
+                          result));
+    return result->status != 0;
+}
+
 static void tell_link(struct watch *w, const char *why)
 {
     const char *control = conf_str(&w->console->conf.top, "control");
@@ -88,13 +107,15 @@ static void make_round(struct watch *w)
 {
     struct console *c = w->console;
     json_t *old = feed_state(c->feed), *state = json_copy(old);
+    json_t *peers = peers_observed(w->peers);
     struct call_result result;
     bool up;
 
     roster_refresh(c, &result);
     if (result.status == 200 && audit_deliver(c))
         state_save(c);
-    up = result.status == 200 && ask_parts(w, state, &result);
+    up = result.status == 200 && tell_observed(c, peers, &result) && ask_parts(w, state, &result);
+    json_object_set_new(state, "peers", peers);
     if ((up != w->up || !w->since_ms) && !c->stopping) {
         tell_link(w, up ? NULL : result.why);
         w->since_ms = clock_wall_ms();
@@ -139,6 +160,9 @@ bool watch_start(struct console *c)
         return false;
     *w = (struct watch){c, PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER};
     c->watch = w;
+    w->peers = peers_start(c);
+    if (!w->peers)
+        return false;
     feed_set_state(c->feed,
                    json_pack("{s:{}, s:[], s:[]}", "connectors", "associations", "attention"));
     w->thread_count += pthread_create(&w->threads[w->thread_count], NULL, follow_events, c) == 0;
@@ -154,6 +178,7 @@ void watch_stop(struct watch **watch)
     watch_hurry(*watch);
     for (size_t i = 0; i < (*watch)->thread_count; i++)
         pthread_join((*watch)->threads[i], NULL);
+    peers_stop(&(*watch)->peers);
     free(*watch);
     *watch = NULL;
 }

@@ -2,6 +2,7 @@
 /* Attention, pauses and series over hours and days of virtual time. */
 #include "../connector/pair.h"
 #include "control/control.h"
+#include "mta/internal.h"
 #include "reply.h"
 
 #include <setjmp.h>
@@ -218,8 +219,8 @@ static void test_series_add_up_over_hours_and_days(void **state)
     pair_advance(p, 90 * SECOND);
     site_change(&p->a, "{\"enabled\": true}");
     pair_advance(p, 20 * SECOND);
-    assert_series("queued", 300, "{\"min\":[0,4,0],\"max\":[4,4,0],\"mean\":[2,4,0]}");
-    assert_series("sent", 300, "[0,0,4]");
+    assert_series("queued", 4, "{\"min\":[0,4,0],\"max\":[4,4,0],\"mean\":[2,4,0]}");
+    assert_series("sent", 4, "[0,0,4]");
     pair_advance(p, 2 * HOUR);
     submit(3, MTS_NORMAL);
     pair_advance(p, 2 * MINUTE);
@@ -228,6 +229,79 @@ static void test_series_add_up_over_hours_and_days(void **state)
     pair_advance(p, 23 * HOUR);
     submit(1, MTS_NORMAL);
     assert_series("sent", 3, "[7,1]");
+}
+
+/* "step: second=count ..." of what was sent in the last hour; seconds since midnight. */
+static void assert_last_hour(const char *expected)
+{
+    json_int_t from = mta_wall(p->a.mta) - HOUR, step;
+    json_t *sent;
+    struct buf text;
+
+    ask(control_backend.series, json_pack("{s:I, s:i}", "from", from, "points", 361));
+    assert_int_equal(json_unpack(answer, "{s:I, s:I, s:{s:o}}", "from-ms", &from, "step-s", &step,
+                                 "counts", "sent", &sent),
+                     0);
+    buf_init(&text, 1024);
+    buf_printf(&text, "%lld:", step);
+    for (size_t i = 0; i < json_array_size(sent); i++, from += step * SECOND) {
+        const json_int_t count = json_integer_value(json_array_get(sent, i));
+
+        if (count)
+            buf_printf(&text, " %lld=%lld", (from - MIDNIGHT) / SECOND, count);
+    }
+    assert_string_equal(buf_cstr(&text), expected);
+    buf_free(&text);
+}
+
+static void test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic(void **state)
+{
+    (void)state;
+    start("", "");
+    pair_advance(p, 12 * SECOND);
+    submit(2, MTS_NORMAL);
+    pair_advance(p, 20 * SECOND);
+    submit(3, MTS_NORMAL);
+    pair_advance(p, 59 * MINUTE);
+    assert_last_hour("10: 10=2 30=3");
+    pair_advance(p, 21 * MINUTE); /* once round the ring */
+    submit(1, MTS_NORMAL);
+    pair_advance(p, 2 * MINUTE);
+    assert_last_hour("10: 4830=1");
+    control_free(&control);
+    p->a.mta->counters.sent = 0; /* as after a restart */
+    watch();
+    assert_last_hour("60: 4800=1");
+    pair_advance(p, HOUR + SECOND);
+    assert_last_hour("10:");
+}
+
+static void observe(const char *certificate, int64_t ends_ms, const char *peers)
+{
+    ask(control_backend.observe,
+        json_pack("{s:s, s:I, s:o}", "certificate", certificate, "ends-ms", (json_int_t)ends_ms,
+                  "peers", json_loads(peers, 0, NULL)));
+}
+
+static void test_what_consoles_observe_counts_for_a_minute(void **state)
+{
+    (void)state;
+    start("", "");
+    observe("one", MIDNIGHT + INT64_C(21) * 24 * HOUR + SECOND,
+            "[{\"name\": \"PARIS\", \"standby\": false, \"missing\": \"refused\"},"
+            " {\"name\": \"a\", \"standby\": true, \"missing\": \"refused\"},"
+            " {\"name\": \"b\", \"standby\": true, \"ahead-s\": 30}]");
+    assert_attention("");
+    pair_advance(p, SECOND);
+    observe("two", INT64_MAX,
+            "[{\"name\": \"PARIS\", \"standby\": false, \"ahead-s\": -31},"
+            " {\"name\": \"b\", \"standby\": true, \"missing\": \"refused\"}]");
+    assert_attention("soon certificate 1, soon clock 1, soon standby 1");
+    observe("one", INT64_MIN, "[]");
+    observe("two", INT64_MAX, "[]");
+    assert_attention("soon certificate 1, solved clock 1, solved standby 1");
+    pair_advance(p, MINUTE);
+    assert_attention("solved certificate 1");
 }
 
 static void test_nothing_is_written_while_nothing_happens(void **state)
@@ -252,6 +326,9 @@ int main(void)
         cmocka_unit_test_teardown(test_a_pause_lets_urgent_mail_pass_and_ends_by_itself, end),
         cmocka_unit_test_teardown(test_a_full_pause_only_receives, end),
         cmocka_unit_test_teardown(test_series_add_up_over_hours_and_days, end),
+        cmocka_unit_test_teardown(test_the_last_hour_is_by_ten_seconds_unless_that_hides_traffic,
+                                  end),
+        cmocka_unit_test_teardown(test_what_consoles_observe_counts_for_a_minute, end),
         cmocka_unit_test_teardown(test_nothing_is_written_while_nothing_happens, end),
     };
 

@@ -48,7 +48,7 @@ export function Plot({ title, fromMs, stepMs, lines, marks = [] }: PlotProps) {
   const stepOf = (ms: number) => Math.floor((ms - fromMs) / stepMs);
   const index = Math.max(0, Math.min(points - 1, stepOf(cursorMs.value ?? Infinity)));
   const left = (step: number) => ({ left: `${(100 * (step + 0.5)) / points}%` });
-  const when = timeText(fromMs + index * stepMs, 'minute');
+  const when = timeText(fromMs + index * stepMs, stepMs < 60_000 ? undefined : 'minute');
   const marked = marks.find((mark) => stepOf(mark.ms) === index)?.label;
   const spoken = lines.map(({ label, values }) => `${label} ${valueText(values[index])}`);
   const leave = () => (cursorMs.value = null);

@@ -69,3 +69,22 @@ test('a standby node leads to the active one', async (world) => {
   const href = await vera.link('Open its Administrator').getAttribute('href');
   assert.equal(new URL(href ?? '').hostname, there.address);
 });
+
+test('a missing standby node needs attention', async (world) => {
+  const [london, idle] = [await world.mta('London'), await world.mta('London')];
+  const { url, certificate } = await world.console(await idle.start(), { tls: true });
+  await idle.stop();
+  const nodes = [
+    { name: 'node-b', url, certificate, standby: true },
+    { name: 'node-c', url: `https://${idle.address}:${idle.port}`, standby: true },
+  ];
+  const otto = await world.signIn(await world.console(await london.start(), { nodes }), 'otto');
+  await otto.sees(otto.role('heading', 'A standby node is missing'));
+  await otto.check('now-standby');
+  await otto.click(otto.row('node-c').getByRole('link', { name: 'Show' }));
+  await otto.sees(otto.role('region', 'Node node-b').getByText('standby'));
+  await otto.sees(otto.role('region', 'Node node-c').getByText('Connection refused'));
+  await otto.sees(otto.row('node-b').getByText('as ours'));
+  await otto.sees(otto.row('node-b').getByText('Its console runs'));
+  await otto.check('cluster-standby');
+});

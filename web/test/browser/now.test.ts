@@ -147,6 +147,11 @@ test('ticked connectors are tested together; a plot is read by keys', async (wor
   await otto.check('connector');
   await plot.press('Home');
   await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 0,"]')));
+  await otto.click(otto.link('1 h'));
+  await otto.sees(otto.role('slider', 'Messages per 10 s'));
+  await otto.sees(plot.and(otto.page.locator('[aria-valuetext*="most 40,"]')));
+  await otto.click(otto.link('10 min'));
+  await otto.sees(plot.and(otto.page.locator('[aria-valuemax="60"], [aria-valuemax="59"]')));
 });
 
 test('a new MTA shows the first steps', async (world) => {

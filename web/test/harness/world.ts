@@ -24,14 +24,21 @@ export class World {
     return mta;
   }
 
-  /** Started, with these keys of admin.yaml. Each of the peers gets a console too. */
+  /** Started, with these keys of admin.yaml. Each of the peers gets a console too; nodes have theirs. */
   async console(
     mta: Mta,
-    { peers = [], ...settings }: Attributes & { peers?: Mta[] } = {},
+    {
+      peers = [],
+      nodes = [],
+      ...settings
+    }: Attributes & { peers?: Mta[]; nodes?: Attributes[] } = {},
   ): Promise<AdminConsole> {
     const far = await Promise.all(peers.map((peer) => this.console(peer, { tls: true })));
-    const known = far.map(({ mta, url, certificate }) => ({ name: mta.mtaName, url, certificate }));
-    const near = new AdminConsole(mta, { ...settings, ...(far.length && { peers: known }) });
+    const known = [
+      ...far.map(({ mta, url, certificate }) => ({ name: mta.mtaName, url, certificate })),
+      ...nodes,
+    ];
+    const near = new AdminConsole(mta, { ...settings, ...(known.length && { peers: known }) });
     this.daemons.push(near);
     await near.start();
     for (const peer of peers) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which node runs the MTA, when that changed, and how the other MTAs are.
-import { live } from '../../live';
+import { live, liveState } from '../../live';
 import { useApi, useLoad } from '../../resource';
 import { session } from '../../session';
 import { duration } from '../../time';
@@ -22,6 +22,7 @@ import { askPeers, type Peer } from './peers';
 import { loadStarts, type Start } from './starts';
 
 const STARTS_SHOWN = 10;
+const CLOCK_PRECISION_S = 2;
 
 function PeerLink({ name, label = name }: { name: string; label?: string }) {
   return (
@@ -31,24 +32,41 @@ function PeerLink({ name, label = name }: { name: string; label?: string }) {
   );
 }
 
+const observedAs = (name: string) => liveState.value.peers?.find((peer) => peer.name === name);
+
+function PeerState({ name, status, tone, headline, detail }: Peer) {
+  // A node that has never been active answers, but knows no accounts.
+  const observed = observedAs(name);
+  const reticent = !status && tone === 'bad' && observed?.standby && !observed.missing;
+  return (
+    <>
+      <State tone={reticent ? 'off' : tone}>
+        <Text>{reticent ? 'Its console runs' : headline}</Text>
+      </State>{' '}
+      <span class="dim">
+        · <Text>{detail}</Text>
+      </span>
+    </>
+  );
+}
+
+function Clock({ name }: { name: string }) {
+  const ahead = observedAs(name)?.['ahead-s'];
+  if (ahead === undefined) return null;
+  if (Math.abs(ahead) <= CLOCK_PRECISION_S) return <>as ours</>;
+  return <>{`${duration(Math.abs(ahead) * 1000)} ${ahead > 0 ? 'ahead' : 'behind'}`}</>;
+}
+
 const PEER_COLUMNS: Column<Peer>[] = [
   { title: 'Name', width: 130, cell: ({ name }) => <PeerLink name={name} /> },
   {
     title: 'State',
     width: 240,
     grow: 1,
-    cell: ({ tone, headline, detail }) => (
-      <>
-        <State tone={tone}>
-          <Text>{headline}</Text>
-        </State>{' '}
-        <span class="dim">
-          · <Text>{detail}</Text>
-        </span>
-      </>
-    ),
+    cell: (peer) => <PeerState {...peer} />,
   },
-  { title: 'Node', width: 120, cell: ({ status }) => status?.node },
+  { title: 'Clock', width: 120, cell: ({ name }) => <Clock name={name} /> },
+  { title: 'Node', width: 100, cell: ({ status }) => status?.node },
   { title: 'Version', width: 80, cell: ({ status }) => status?.version },
 ];
 
@@ -104,10 +122,9 @@ export default function Cluster() {
   });
   const events = useLoad('starts', loadStarts, { on: [cluster.data?.store['since-ms']] });
   const starts = events.data ?? [];
-  const others = starts.filter(
-    (start) =>
-      start.node !== cluster.data?.node && start === starts.find(({ node }) => node === start.node),
-  );
+  const standbys = liveState.value.peers?.filter(({ standby }) => standby) ?? [];
+  const nodes = new Set([...starts.map(({ node }) => node), ...standbys.map(({ name }) => name)]);
+  const others = [...nodes].filter((node) => node !== cluster.data?.node);
   const noPeers = (
     <Empty title="No other console is known">
       Name other MTAs and nodes under <a href="/help/x400-admin.conf.5#peers">peers</a> in
@@ -122,11 +139,13 @@ export default function Cluster() {
         {(active) => (
           <div class="cluster-nodes">
             <ActiveNode cluster={active} />
-            {others.map((start) => (
+            {others.map((node) => (
               <OtherNode
-                key={start.node}
-                start={start}
-                peer={peers.data?.find(({ name }) => name === start.node)}
+                key={node}
+                node={node}
+                start={starts.find((start) => start.node === node)}
+                peer={peers.data?.find(({ name }) => name === node)}
+                observed={observedAs(node)}
               />
             ))}
             {events.data && !others.length && (

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A card for each node that runs this MTA or has run it.
+// A card for each node that runs this MTA, has run it or stands by.
 import type { ComponentChildren } from 'preact';
 import { stale } from '../../live';
 import { shellCommand } from '../../text';
@@ -62,24 +62,36 @@ export function ActiveNode({
   );
 }
 
-/** `peer` is its console, if that is among the peers under the node's name. */
-export function OtherNode({ start, peer }: { start: Start; peer?: Peer }) {
-  const [tone, state]: [Tone, string] = !peer
-    ? ['off', 'not active']
-    : peer.status
-      ? ['ok', 'active']
-      : peer.dormant
-        ? ['off', 'standby']
-        : ['bad', 'does not answer'];
+interface Other {
+  node: string;
+  start?: Start;
+  /** These two if its console is among the peers under the node's name. */
+  peer?: Peer;
+  observed?: Api.ObservedPeer;
+}
+
+function stateOf({ peer, observed }: Other): [Tone, string] {
+  if (observed?.missing) return ['bad', 'does not answer'];
+  if (peer?.status) return ['ok', 'active'];
+  return ['off', observed ? 'standby' : 'not active'];
+}
+
+export function OtherNode(other: Other) {
+  const { node, start, observed } = other;
+  const [tone, state] = stateOf(other);
   return (
-    <Card node={start.node} tone={tone} state={state}>
-      <Facts facts={{ 'Last start': <Time ms={start.ms} age />, 'Version then': start.version }} />
-      {!peer?.status && (
+    <Card node={node} tone={tone} state={state}>
+      <Facts
+        facts={{
+          'Last start': start ? <Time ms={start.ms} age /> : 'none among the recent events',
+          ...(start && { 'Version then': start.version }),
+          ...(observed?.missing && { 'Its console': <Text>{observed.missing}</Text> }),
+        }}
+      />
+      {tone === 'off' && (
         <div class="section control">
           <span class="dim">To move the MTA there, if its group is mta-all:</span>
-          <Command>
-            {shellCommand(['crm', 'resource', 'move', 'mta-all', start.node, 'force'])}
-          </Command>
+          <Command>{shellCommand(['crm', 'resource', 'move', 'mta-all', node, 'force'])}</Command>
           <Command>crm resource clear mta-all</Command>
         </div>
       )}

@@ -6,8 +6,6 @@ import { verdict, type Verdict } from '../now/verdict';
 export interface Peer extends Verdict {
   name: string;
   status?: Api.Status;
-  /** Its console answers, but its x400d does not run: as on a standby node. */
-  dormant?: boolean;
 }
 
 /** Peers that do not answer must not take all six connections of the browser. */
@@ -29,7 +27,6 @@ async function askPeer(name: string, signal: AbortSignal): Promise<Peer> {
           tone: 'off',
           headline: 'x400d does not run',
           detail: 'Standby, or stopped',
-          dormant: true,
         }
       : { name, tone: 'bad', headline: 'No answer', detail: message };
   }

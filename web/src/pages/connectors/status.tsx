@@ -30,6 +30,7 @@ interface Props {
 }
 
 const RANGES = new Map([
+  ['10min', 1 / 6],
   ['1h', 1],
   ['6h', 6],
   ['24h', 24],
@@ -125,10 +126,12 @@ function Figures({ connector: c }: Props) {
   );
 }
 
+const stepText = (s: number) => (s < 60 ? `${s} s` : s < 3600 ? `${s / 60} min` : `${s / 3600} h`);
+
 function History({ dn }: { dn: Api.Dn }) {
   const hours = RANGES.get(param('range')) ?? 6;
-  const series = useSeries(hours * HOUR_MS, 121, dn);
-  const filter = `${eventFilter(dn)} severity:warning,error since:-${hours}h`;
+  const series = useSeries(hours * HOUR_MS, hours <= 1 ? 361 : 121, dn); // an hour by 10 s
+  const filter = `${eventFilter(dn)} severity:warning,error since:-${hours * 60}m`;
   const events = useApi(
     'GET /v1/events/search',
     { query: { filter, limit: 200 } },
@@ -159,7 +162,7 @@ function History({ dn }: { dn: Api.Dn }) {
         <Plot {...axis} title="Queued" lines={level('queued')} />
         <Plot
           {...axis}
-          title={`Messages per ${step < 3600 ? `${step / 60} min` : `${step / 3600} h`}`}
+          title={`Messages per ${stepText(step)}`}
           lines={[
             { label: 'out', values: counts.sent ?? [] },
             { label: 'in', values: counts.received ?? [] },

@@ -40,7 +40,7 @@ function Card(props: {
 }
 
 export function Cards({ status: { disk, server } }: { status: Api.Status }) {
-  const recent = useSeries(HOUR_MS / 6, 11).data;
+  const recent = useSeries(HOUR_MS / 6, 61).data;
   const history = useSeries(6 * HOUR_MS, 73).data;
   return (
     <div class="now-cards">

@@ -47,6 +47,8 @@ export function Offer({
     case 'events':
     case 'track':
       return link('Show', withQuery(`/${action}`, { q: text }));
+    case 'cluster':
+      return link('Show', '/cluster');
     case 'mailbox':
       return link('Show', `/mailboxes/${encodeURIComponent(nameOf(dn))}`);
     case 'reroute':

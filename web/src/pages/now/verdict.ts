@@ -77,6 +77,9 @@ export function verdict(
       headline: worst.headline,
       detail: 'Mail for this MTA may be waiting at its peers.',
     };
+  // Such a matter may last for weeks, and must not hide whether mail flows.
+  if (worst.level === 'soon')
+    return { tone, headline: worst.headline, detail: `${flow(connectors)}.` };
   const stopped = open.filter((matter) => matter.rule === 'cannot-open');
   const several = stopped.length > 1;
   const concerned = (several ? stopped : [worst]).flatMap(
