@@ -83,7 +83,8 @@ def test_a_long_search_goes_on_with_its_cursor(world):
                        ' FROM deliveries LIMIT 1', [(n, n > 1) for n in range(1, 6000)])
     mta.start()
     assert [len(page) for page in pages(mta, f'{box(mta)}/entries', filter='read:no')] == [1, 1]
-    for params, total in (({}, 6000), ({'filter': 'read:no'}, 2), ({'filter': 'read:yes', 'cursor': 9}, 5998)):
+    for params, total in (({}, 6000), ({'filter': 'read:no'}, 2),
+                          ({'filter': 'read:yes', 'cursor': 9}, 5998)):
         page = Api(mta).get(f'{box(mta)}/entries', total='true', limit=1, **params)
         assert (len(page['items']), page['total']) == (1, total)
     assert len(mta.ctl('mailbox', 'list', 'bob', '--limit', '1001')) == 1001
@@ -119,7 +120,8 @@ def test_mailboxes_sorted_and_counted(world):
         assert sum(pages(mta, path, sort=f'-{sort}', limit=5), []) == sorted(boxes, key=key)[::-1], sort
     assert [m['name'] for m in mta.ctl('mailbox', 'list', '--sort', 'unread')[:2]] == ['user07', 'user20']
     for text, total in (('', 32), ('name:user1', 10), ('entries>1', 2), ('nobody', 0)):
-        assert api.get(path, filter=text, total='true', limit=1, cursor=boxes[20]['mailbox'])['total'] == total
+        page = api.get(path, filter=text, total='true', limit=1, cursor=boxes[20]['mailbox'])
+        assert page['total'] == total
     for wrong in ({'sort': 'size'}, {'sort': '-'}, {'cursor': '3/o=x'}, {'sort': 'unread', 'cursor': '/o=x'}):
         assert api.ask('GET', path, **wrong).status == 400, wrong
 
