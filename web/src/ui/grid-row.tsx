@@ -43,11 +43,12 @@ export function fitColumns<T>(all: readonly Column<T>[], room: number, ticks: bo
 export function HeadRow<T>({
   columns,
   selection,
+  sorted = param('sort'),
 }: {
   columns: readonly Column<T>[];
   selection?: Selection;
+  sorted?: string;
 }) {
-  const sorted = param('sort');
   return (
     <div role="row" aria-rowindex={1} class="grid-head">
       {selection && (

@@ -23,6 +23,8 @@ export interface GridProps<T> {
   /** The id of the row whose detail is open. */
   current?: string;
   selection?: Selection;
+  /** The order of the rows, for a list that has one even without `sort` in the URL. */
+  sorted?: string;
   /** The row with the cursor, for the page's own keys. */
   onCursor?: (row: T | undefined) => void;
   /**
@@ -165,7 +167,7 @@ export function Grid<T>(props: GridProps<T>) {
         hidden={!lines.length}
         style={style}
       >
-        <HeadRow columns={columns} selection={selection} />
+        <HeadRow columns={columns} selection={selection} sorted={props.sorted} />
         <div role="rowgroup" style={{ height: `${lines.length * ROW_HEIGHT}px` }}>
           {lines.flatMap((line, index) =>
             drawn(index) ? (

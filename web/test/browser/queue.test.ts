@@ -137,6 +137,9 @@ test('a viewer reads a long queue to its end, and can order nothing', async (wor
       .split('\n').length,
     252,
   );
+  assert.equal(await vera.role('columnheader', 'Age').getAttribute('aria-sort'), 'descending');
+  await vera.click('Age');
+  await vera.sees(vera.row('Last').and(vera.page.locator('[aria-rowindex="2"]')));
   await vera.type('conector:paris', vera.field('Filter'));
   await vera.sees('there is no field conector');
 });

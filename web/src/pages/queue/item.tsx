@@ -53,7 +53,7 @@ function Recipients({ to, recipients }: Api.QueueItem) {
 
 export const COLUMNS: Column<Api.QueueItem>[] = [
   { title: 'State', width: 92, cell: (item) => <ItemState item={item} /> },
-  { title: 'Priority', width: 90, sort: 'priority', cell: Rank },
+  { title: 'Priority', width: 90, sort: 'priority', descends: true, cell: Rank },
   {
     title: 'From',
     width: 104,
@@ -65,6 +65,7 @@ export const COLUMNS: Column<Api.QueueItem>[] = [
     title: 'Age',
     width: 84,
     sort: 'age',
+    descends: true,
     numeric: true,
     cell: (item) => <Age ms={item['arrival-ms']} />,
   },
@@ -80,6 +81,7 @@ export const COLUMNS: Column<Api.QueueItem>[] = [
     title: 'Size',
     width: 80,
     sort: 'size',
+    descends: true,
     numeric: true,
     optional: true,
     cell: (item) => size(item['content-length']),

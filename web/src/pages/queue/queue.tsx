@@ -169,6 +169,7 @@ function List({ open }: { open?: Api.Id }) {
             label="Queued messages"
             columns={COLUMNS}
             rows={page.items}
+            sorted={question.sort}
             id={(item) => item.id}
             href={(item) => `/queue/${item.id}${url.value.search}`}
             current={open}
