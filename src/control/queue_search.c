@@ -202,13 +202,21 @@ bool control_search_begin(struct control_search *s, const struct admin_queue_fil
     return s->filter != NULL;
 }
 
+static void judge_portion(void *ctx)
+{
+    struct control_search *s = ctx;
+
+    s->c->envelopes = 0;
+    while (s->portion_at < s->portion_count && s->c->envelopes < CONTROL_PORTION &&
+           read_and_judge(s, s->portion[s->portion_at]))
+        s->portion_at++;
+}
+
 static enum control_step read_some(struct control_search *s, struct store_prefetch *batch)
 {
-    s->c->envelopes = 0;
-    for (; s->portion_at < s->portion_count; s->portion_at++) {
-        if (s->c->envelopes >= CONTROL_PORTION || !read_and_judge(s, s->portion[s->portion_at]))
-            return CONTROL_GOES_ON;
-    }
+    store_read_together(control_store(s->c), judge_portion, s);
+    if (s->portion_at < s->portion_count)
+        return CONTROL_GOES_ON;
     if (!s->unread.len)
         return CONTROL_DONE;
     s->portion_at = s->portion_count = 0;

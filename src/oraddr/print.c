@@ -319,16 +319,18 @@ static void put_attr(struct printer *p, enum or_text_form form, enum or_attr att
     struct or_attributes part = {.count = 0};
     const struct or_attribute *items = range(p->in, attr, &part.count);
     bool reversed = form == OR_TEXT_B && (attr == OR_OU || attr == OR_DDA);
-    struct or_group *groups = arena_array(&p->arena, part.count, sizeof(*groups));
+    struct or_group *groups;
     size_t count = 0;
 
+    if (!items)
+        return;
+    groups = arena_array(&p->arena, part.count, sizeof(*groups));
     part.items = arena_array(&p->arena, part.count, sizeof(*part.items));
     if (!groups || !part.items) {
         p->error = X4_ENOMEM;
         return;
     }
-    if (part.count)
-        memcpy(part.items, items, part.count * sizeof(*items));
+    memcpy(part.items, items, part.count * sizeof(*items));
     for (size_t pos = 0; or_group_next(&part, &pos, &groups[count]);)
         count++;
     if (form == OR_TEXT_B && attr == OR_PD_A && count) {

@@ -182,6 +182,7 @@ struct engine_ops {
                       struct store_object *out);
     int (*read_content)(struct engine *engine, int64_t object_id, struct content_span *span);
     int (*get_item)(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
+    void (*read_together)(struct engine *engine, void (*read)(void *ctx), void *ctx); /* or NULL */
     int (*scan_items)(struct engine *engine,
                       bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
     int (*has_digest)(struct engine *engine, struct slice digest, bool *out);

@@ -42,6 +42,14 @@ static void read_one(const struct reader *r, int64_t item_id, int64_t object_id)
     arena_free(&arena);
 }
 
+static void read_pairs(void *ctx)
+{
+    const struct reader *r = ctx;
+
+    for (unsigned i = 0; i < r->batch->count; i++)
+        read_one(r, r->batch->pairs[i].item_id, r->batch->pairs[i].object_id);
+}
+
 static bool read_delivery(void *ctx, const struct store_delivery *delivery)
 {
     struct reader *r = ctx;
@@ -67,8 +75,10 @@ static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octet
 
     list_remove(&next->link);
     pthread_mutex_unlock(&p->lock);
-    for (unsigned i = 0; store && i < next->batch.count; i++)
-        read_one(&r, next->batch.pairs[i].item_id, next->batch.pairs[i].object_id);
+    if (store && next->batch.content) /* may take long, and a lock keeps the log from shrinking */
+        read_pairs(&r);
+    else if (store && next->batch.count)
+        store_read_together(store, read_pairs, &r);
     if (store && next->batch.deliveries && next->batch.before)
         (void)store_scan_deliveries_before(store, next->batch.mailbox, next->batch.before,
                                            read_delivery, &r);

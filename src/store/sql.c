@@ -235,6 +235,7 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_SCAN_NOTES] = NOTES_IN_RANGE " ORDER BY name",
     [SQL_SCAN_NOTES_BACKWARD] = NOTES_IN_RANGE " ORDER BY name DESC",
 
+    [SQL_ANY_ROW] = "SELECT 1 FROM sqlite_master WHERE rowid > 0",
     [SQL_PAGE_SIZE] = "PRAGMA page_size",
     [SQL_PAGE_COUNT] = "PRAGMA page_count",
     [SQL_FREE_PAGES] = "PRAGMA freelist_count",

@@ -82,6 +82,7 @@ enum sql_id {
     SQL_SCAN_NOTES,
     SQL_SCAN_NOTES_BACKWARD,
     /* SQLite's own */
+    SQL_ANY_ROW,
     SQL_PAGE_SIZE,
     SQL_PAGE_COUNT,
     SQL_FREE_PAGES,

@@ -553,6 +553,7 @@ const struct engine_ops engine_sqlite = {
     .text = engine_text,
     .get_object = sqlite_get_object,
     .read_content = sqlite_read_content,
+    .read_together = sqlite_read_together,
     .get_item = sqlite_get_item,
     .scan_items = sqlite_scan_items,
     .has_digest = sqlite_has_digest,

@@ -117,6 +117,7 @@ int content_claim_all(struct engine_sqlite *e);
 int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
 int sqlite_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
+void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx);
 int sqlite_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
 int sqlite_scan_items(struct engine *engine,
                       bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);

@@ -28,6 +28,16 @@ static int look_up(struct engine *engine, const struct lookup *how, int64_t id, 
     return rc ? rc : found;
 }
 
+/* SQLite keeps its lock while any statement is open. If this one fails, each takes its own. */
+void sqlite_read_together(struct engine *engine, void (*read)(void *ctx), void *ctx)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_ANY_ROW);
+
+    (void)query_row(&q);
+    read(ctx);
+    (void)query_end(&q);
+}
+
 /* ---- objects and contents -------------------------------------------------------------------- */
 
 /* The columns that items repeat, in the order of sql.c. */

@@ -227,6 +227,14 @@ int store_get_item(struct store *store, int64_t id, struct arena *arena, struct 
     return store->engine->ops->get_item(store->engine, id, arena, out);
 }
 
+void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx)
+{
+    if (store->engine->ops->read_together)
+        store->engine->ops->read_together(store->engine, read, ctx);
+    else
+        read(ctx);
+}
+
 int store_scan_items(struct store *store,
                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx)
 {

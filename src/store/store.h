@@ -229,6 +229,9 @@ int store_get_object(struct store *store, int64_t id, struct arena *arena,
 int store_read_content(struct store *store, int64_t object_id, uint64_t offset, void *to,
                        size_t len, size_t *got);
 int store_get_item(struct store *store, int64_t id, struct arena *arena, struct store_item *out);
+/* Calls read(), which may do what the callback of a scan may. Its lookups share one lock of the
+ * database, which costs more than a lookup does. */
+void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx);
 /* Urgent first, then normal, then non-urgent; within each by arrival. */
 int store_scan_items(struct store *store,
                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);

@@ -83,13 +83,15 @@ def bench(arguments, scratch, say):
         admin = console.Console(relay.mta).start()
         ends.callback(admin.stop)
         clients = [admin.person(f'viewer{n}') for n in range(BROWSERS)]
+        unread = seconds_for(clients[0], FILTERS[-1])
         pages = {text: statistics.median(seconds_for(clients[0], text) for _ in range(3)) for text in FILTERS}
         ratios = compare(relay, clients, queued, 1 if arguments.quick else arguments.rounds, say)
         memory = measure.memory_kib(admin.process.pid)
     rows = [[f'first page of {queued:,}, filter "{text}"', f'{took:.3f} s'] for text, took in pages.items()]
+    rows.append(['the same the first time, which reads every envelope', f'{unread:.3f} s'])
     for name, values in zip(('messages/s', 'CPU of x400d'), zip(*ratios)):
         rows.append([f'{name} with {BROWSERS} browsers, to without',
                      f'{statistics.median(values):.3f} ({min(values):.3f} to {max(values):.3f})'])
     rows.append(['memory of x400-admin', f'{memory / 1024:.0f} MiB'])
-    result = {'machine': measure.machine(), 'pages': pages, 'ratios': ratios, 'kib': memory}
+    result = {'machine': measure.machine(), 'pages': pages, 'unread': unread, 'ratios': ratios, 'kib': memory}
     return result, '\n'.join(measure.table(['', 'median'], rows))

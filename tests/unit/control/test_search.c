@@ -33,7 +33,10 @@ WRAP(int, or_address_print, const struct or_address *a, enum or_text_form form, 
     return __real_or_address_print(a, form, out);
 }
 
-WRAP(int, store_get_item, struct store *store, int64_t id, struct arena *arena, void *out)
+int __real_store_get_item(struct store *store, int64_t id, struct arena *arena, void *out);
+int __wrap_store_get_item(struct store *store, int64_t id, struct arena *arena, void *out);
+
+int __wrap_store_get_item(struct store *store, int64_t id, struct arena *arena, void *out)
 {
     reads++;
     reads_backwards += id < last_read;
