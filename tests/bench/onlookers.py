@@ -35,9 +35,14 @@ def refresh(client, stop, first, every):
         pause = every
 
 
+def period(queued):
+    """Seconds between two requests of one page, as in web/src/pages/queue."""
+    return max(3, queued / 5000)
+
+
 @contextlib.contextmanager
 def looking(clients, queued):
-    every = max(3, queued / 5000)  # as in web/src/pages/queue
+    every = period(queued)
     stop, threads = threading.Event(), []
     for n, client in enumerate(clients):
         threads += [threading.Thread(target=follow, args=(client, stop)),
@@ -73,6 +78,15 @@ def compare(relay, clients, queued, rounds, say):
     return ratios
 
 
+def core_shares(pids, clients, queued):
+    """The part of one core that each process uses while nothing but the browsers keeps it busy. That is
+    what relaying loses to them, without the noise of the disk."""
+    with looking(clients, queued):
+        start, before = time.monotonic(), [measure.cpu_seconds(pid) for pid in pids]
+        time.sleep(period(queued))  # in which each browser asks once
+        return [(measure.cpu_seconds(pid) - used) / (time.monotonic() - start) for pid, used in zip(pids, before)]
+
+
 def bench(arguments, scratch, say):
     relay = sizes.fresh(arguments.build, scratch, 'console')
     from harness import console  # it looks for the programs when imported
@@ -85,6 +99,7 @@ def bench(arguments, scratch, say):
         clients = [admin.person(f'viewer{n}') for n in range(BROWSERS)]
         unread = seconds_for(clients[0], FILTERS[-1])
         pages = {text: statistics.median(seconds_for(clients[0], text) for _ in range(3)) for text in FILTERS}
+        shares = core_shares([relay.pid, admin.process.pid], clients, queued)
         ratios = compare(relay, clients, queued, 1 if arguments.quick else arguments.rounds, say)
         memory = measure.memory_kib(admin.process.pid)
     rows = [[f'first page of {queued:,}, filter "{text}"', f'{took:.3f} s'] for text, took in pages.items()]
@@ -92,6 +107,9 @@ def bench(arguments, scratch, say):
     for name, values in zip(('messages/s', 'CPU of x400d'), zip(*ratios)):
         rows.append([f'{name} with {BROWSERS} browsers, to without',
                      f'{statistics.median(values):.3f} ({min(values):.3f} to {max(values):.3f})'])
+    for name, share in zip(('x400d', 'x400-admin'), shares):
+        rows.append([f'part of a core that {name} uses for {BROWSERS} browsers', f'{share:.2%}'])
     rows.append(['memory of x400-admin', f'{memory / 1024:.0f} MiB'])
-    result = {'machine': measure.machine(), 'pages': pages, 'unread': unread, 'ratios': ratios, 'kib': memory}
+    result = {'machine': measure.machine(), 'pages': pages, 'unread': unread, 'ratios': ratios,
+              'shares': shares, 'kib': memory}
     return result, '\n'.join(measure.table(['', 'median'], rows))
