@@ -22,7 +22,7 @@ static void show_content(struct show *s, const struct ipm_content *content);
 
 static void label(struct show *s, const char *name)
 {
-    buf_printf(s->out, "%*s%-*s", (int)s->indent, "", LABEL_WIDTH, name);
+    buf_printf(s->out, "%*s%-*s ", (int)s->indent, "", LABEL_WIDTH - 1, name);
 }
 
 static void put_text(struct show *s, struct slice utf8)
@@ -143,6 +143,18 @@ static void show_text(struct show *s, const char *name, struct slice utf8)
 
 /* ---- heading -------------------------------------------------------------------------------- */
 
+/* False: it is malformed. */
+static bool show_languages(struct show *s, struct slice value)
+{
+    struct ber_list codes;
+
+    if (!value.len || ber_decode(&ipm_type_languages, value, s->arena, &codes, NULL, NULL))
+        return false;
+    for (size_t i = 0; i < codes.count; i++)
+        show_text(s, i ? "" : "Language:", *BER_ITEM(codes, struct slice, i));
+    return true;
+}
+
 static void show_extensions(struct show *s, const struct ber_list *list)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -152,6 +164,8 @@ static void show_extensions(struct show *s, const struct ber_list *list)
 
         if (slice_eq(e->type, ipm_oid_extended_subject))
             continue; /* shown as the subject */
+        if (slice_eq(e->type, ipm_oid_languages) && show_languages(s, e->value))
+            continue;
         label(s, "Extension:");
         if (info)
             buf_text(s->out, info->name);

@@ -328,7 +328,7 @@ static void shows_messages(void **state)
                                    "Expires:      26-11-22 17:00:00Z\n"
                                    "Importance:   high\n"
                                    "Sensitivity:  personal\n"
-                                   "Extension:    languages\n"
+                                   "Language:     de\n"
                                    "\n"
                                    "[1] ia5-text\n"
                                    "bell ? and tab\t.\n"
