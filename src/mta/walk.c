@@ -2,7 +2,14 @@
 /* Visits all items in steps. */
 #include "mta/internal.h"
 
-enum { BUCKETS_AT_ONCE = 64 };
+enum { BUCKETS_AT_ONCE = 64, AHEAD = 16, CACHE_LINE = 64 };
+
+/* Items lie all over the heap, so a walk spends its time waiting for memory. */
+static void ask_for(const struct list *link)
+{
+    for (size_t at = 0; at < sizeof(struct mta_item); at += CACHE_LINE)
+        __builtin_prefetch((const char *)link + at);
+}
 
 /* The table may double between two steps. The items of a bucket are then spread over those whose
  * numbers have the same low bits, so none is missed and none is seen twice. */
@@ -14,6 +21,8 @@ bool mta_walk_step(const struct mta *mta, struct mta_walk *walk)
         walk->size = t->size;
     for (int n = 0; n < BUCKETS_AT_ONCE && walk->at < walk->size; n++, walk->at++) {
         for (size_t bucket = walk->at; bucket < t->size; bucket += walk->size) {
+            ask_for(t->bucket[(bucket + AHEAD) % t->size].next);
+            ask_for(t->bucket[(bucket + AHEAD) % t->size].prev);
             LIST_EACH(it, &t->bucket[bucket])
             {
                 walk->each(walk->ctx, LIST_ITEM(it, struct mta_item, by_id));
