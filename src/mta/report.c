@@ -186,7 +186,7 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
     mta_derive_put(subject, report, with_content);
     mta->counters.reports_made++;
     tell(subject, p, which, report);
-    mta_work_track(report, "report-made", json_pack("{s:s}", "subject", subject->mts_id));
+    mta_track_report_made(report);
     if (!mta_decide_report(report))
         dead_letter_subject(subject);
     mta_derive_end(subject, report);

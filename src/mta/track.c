@@ -248,6 +248,45 @@ static void track_results(struct mta_work *w)
     buf_free(&subject);
 }
 
+/* "/PRMD=p/ADMD=a/C=c/ 261224120000Z relayed", with the time as it came. */
+static void print_last_trace(const struct ber_list *trace, struct buf *out)
+{
+    const struct mts_trace_element *last;
+
+    if (!trace->count)
+        return;
+    last = BER_ITEM(*trace, struct mts_trace_element, trace->count - 1);
+    mts_gdi_print(&last->gdi, out);
+    buf_u8(out, ' ');
+    event_escape(out, last->info.arrival_time);
+    buf_text(out, last->info.routing_action == MTS_REROUTED ? " rerouted" : " relayed");
+}
+
+static void move_text(json_t *detail, const char *name, struct buf *text)
+{
+    if (text->len)
+        json_object_set_new(detail, name, json_string(buf_cstr(text)));
+    buf_reset(text);
+}
+
+/* Completes what air navigation must log of an object (ICAO Doc 9880 IIB, 3.2.3). */
+static json_t *describe(const struct mta_work *w, json_t *detail)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    struct buf text;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    if (env)
+        mts_content_type_print(&env->content_type, &text);
+    else
+        mts_identifier_print(&w->apdu.report.content.subject, &text);
+    move_text(detail, env ? "content-type" : "subject", &text);
+    print_last_trace(env ? &env->trace : &w->apdu.report.envelope.trace, &text);
+    move_text(detail, "last-trace", &text);
+    buf_free(&text);
+    return detail;
+}
+
 /* ---- what happens ---------------------------------------------------------------------------- */
 
 void mta_track_arrival(struct mta_work *w, const char *user)
@@ -264,10 +303,37 @@ void mta_track_arrival(struct mta_work *w, const char *user)
     if (env && env->content_identifier.len)
         json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
     /* The report on a relayed message may take another way back, so none is awaited. */
-    track_with_recipients(w, submitted ? "submitted" : "transfer-in", detail,
+    track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, detail),
                           env && submitted ? list_report_requests(w, env) : NULL);
     if (w->kind == STORE_REPORT)
         track_results(w);
+}
+
+static void track_made(struct mta_work *w, bool delivered)
+{
+    const struct ber_list *all = &w->apdu.report.content.recipients;
+    const struct mta_tracked t = {w->mts_id, "report-made", json_array()};
+
+    for (size_t i = 0; i < all->count; i++) {
+        const struct mts_reported_recipient *r = BER_ITEM(*all, struct mts_reported_recipient, i);
+
+        if (delivered == (r->last_trace.report_type.which == MTS_REPORT_DELIVERY))
+            json_array_append_new(t.recipients, json_string(print_name(w, &r->actual, r->unread)));
+    }
+    if (json_array_size(t.recipients)) {
+        json_t *detail =
+            json_pack("{s:s, s:s}", "report-type", delivered ? "delivery" : "non-delivery",
+                      "destination", mta_work_recipient(w, 0));
+
+        mta_track_recipients(w->mta, w->txn, &t, describe(w, detail));
+    }
+    json_decref(t.recipients);
+}
+
+void mta_track_report_made(struct mta_work *report)
+{
+    track_made(report, true);
+    track_made(report, false);
 }
 
 void mta_track_delivered(struct mta_work *w, uint32_t recipient, const char *mailbox)

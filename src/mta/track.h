@@ -18,6 +18,7 @@ void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const
 void mta_work_track(struct mta_work *work, const char *action, json_t *detail);
 /* The object was received, or submitted by this user of the API. */
 void mta_track_arrival(struct mta_work *work, const char *user);
+void mta_track_report_made(struct mta_work *report);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
 /* An operator's order about the item; user NULL: no order, nothing is written. */

@@ -37,6 +37,8 @@ extern const struct ber_type ber_type_global_domain_identifier;
 struct mts_gdi mts_gdi_make(const char *country, const char *admd, const char *prmd);
 /* By or_domain_name_equal(), part by part; an absent PRMD equals only an absent one (R8.3). */
 bool mts_gdi_equal(const struct mts_gdi *a, const struct mts_gdi *b);
+/* Appends "/PRMD=p/ADMD=a/C=c/", quoted as in an MTS identifier. */
+void mts_gdi_print(const struct mts_gdi *gdi, struct buf *out);
 
 /* An MTA: its management domain and its name in it. */
 struct mts_identity {

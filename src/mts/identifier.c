@@ -31,13 +31,19 @@ static void print_domain(const char *key, const struct or_domain_name *name, str
     print_value(name->value, out);
 }
 
+void mts_gdi_print(const struct mts_gdi *gdi, struct buf *out)
+{
+    print_domain("PRMD", &gdi->prmd, out);
+    print_domain("ADMD", &gdi->admd, out);
+    print_domain("C", &gdi->country, out);
+    buf_u8(out, '/');
+}
+
 void mts_identifier_print(const struct mts_identifier *id, struct buf *out)
 {
     buf_u8(out, '[');
-    print_domain("PRMD", &id->gdi.prmd, out);
-    print_domain("ADMD", &id->gdi.admd, out);
-    print_domain("C", &id->gdi.country, out);
-    buf_text(out, "/;");
+    mts_gdi_print(&id->gdi, out);
+    buf_u8(out, ';');
     print_value(id->local, out);
     buf_u8(out, ']');
 }

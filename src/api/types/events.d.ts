@@ -55,6 +55,12 @@ declare namespace Api {
     priority?: Priority;
     'content-id'?: string;
     'content-length'?: Integer;
+    'content-type'?: string;
+    /** Domain, arrival time and routing action of the last element of the trace. */
+    'last-trace'?: string;
+    /** Of a report that was made here; recipients are those that it reports with this type. */
+    'report-type'?: 'delivery' | 'non-delivery';
+    destination?: string;
     /** At most 100; more need more records. */
     recipients?: string[];
     /** Positions in recipients of those for whom a submission asked for a delivery report. */
@@ -119,6 +125,8 @@ declare namespace Api {
     originator?: string;
     'content-id'?: string;
     'content-length'?: Integer;
+    'content-type'?: string;
+    'last-trace'?: string;
     /** The connector that it came from; source is the same. */
     from?: Dn;
     source?: Dn;

@@ -107,7 +107,8 @@ function asker(q: string, peer: string, limit: number, signal?: AbortSignal) {
 }
 
 async function exportMessages(q: string, peer: string): Promise<void> {
-  const head = 'arrived mts-id content-id priority octets originator recipient outcome at detail';
+  const head =
+    'arrived mts-id content-id priority content-type octets last-trace originator recipient outcome at detail';
   const found = await collect(asker(q, peer, 1000), EXPORTED_MOST);
   exportFound('tracking.csv', found, head.split(' '), (m) => {
     const about = [
@@ -115,7 +116,9 @@ async function exportMessages(q: string, peer: string): Promise<void> {
       m['mts-id'],
       m['content-id'],
       m.priority,
+      m['content-type'],
       m['content-length'],
+      m['last-trace'],
       m.originator,
     ];
     const rows = m.recipients.map((r) => [
