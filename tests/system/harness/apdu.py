@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """P1 APDUs for the test client: messages and probes with plain envelopes (X.411, Figure 2)."""
+import collections
 import time
 
-from .ber import bits, ia5, integer, printable, tlv
+from .ber import bits, ia5, integer, oid, printable, tlv
 
-MESSAGE, PROBE = 0xa0, 0xa2
+MESSAGE, REPORT, PROBE = 0xa0, 0xa1, 0xa2
+FOR_TRANSFER, FOR_DELIVERY = '010', '001'  # criticality
 P2, P22 = 2, 22
 
 
@@ -56,9 +58,26 @@ def trace(originator, when=None):
     return tlv(0x69, tlv(0x30, domain(originator), tlv(0x31, utc(when, 0x80), integer(0, 0x82))))
 
 
-def recipient(text, number, report):
+def extension(kind, value=None, critical=''):
+    """kind: the number of a standard extension, or an object identifier."""
+    return tlv(0x30, integer(kind, 0x80) if isinstance(kind, int) else oid(kind, 0x83),
+               bits(critical, 0x81) if critical else b'', tlv(0xa2, value) if value else b'')
+
+
+def extensions(*fields):
+    """A member of an envelope or of a recipient."""
+    return tlv(0xa3, *fields)
+
+
+# A recipient with further members, or with its own per-recipient-indicators.
+To = collections.namedtuple('To', 'address more indicators', defaults=((), None))
+
+
+def recipient(to, number, report):
     """Responsible; originating MTA asks for a report and so does the originator, when report."""
-    return tlv(0x31, orname(text), integer(number, 0x80), bits('11110000' if report else '10010000', 0x81))
+    to = to if isinstance(to, To) else To(to)
+    indicators = to.indicators or ('11110000' if report else '10010000')
+    return tlv(0x31, orname(to.address), integer(number, 0x80), bits(indicators, 0x81), *to.more)
 
 
 def recipients(addresses, report):
@@ -77,13 +96,13 @@ def ipm(originator, addresses, subject, body):
     return tlv(0xa0, heading, tlv(0x30, text))
 
 
-def message(originator, addresses, local_id, content, report=False, content_type=P22, when=None):
+def message(originator, addresses, local_id, content, report=False, content_type=P22, when=None, more=()):
     envelope = tlv(0x31, mts_id(originator, local_id), orname(originator),
                    integer(content_type, 0x46), trace(originator, when),
-                   recipients(addresses, report))
+                   recipients(addresses, report), *more)
     return tlv(MESSAGE, envelope, tlv(0x04, content))
 
 
-def probe(originator, addresses, local_id, size=1000):
+def probe(originator, addresses, local_id, size=1000, more=()):
     return tlv(PROBE, mts_id(originator, local_id), orname(originator), integer(P22, 0x46),
-               integer(size, 0x80), trace(originator), recipients(addresses, True))
+               integer(size, 0x80), trace(originator), recipients(addresses, True), *more)

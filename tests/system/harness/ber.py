@@ -66,6 +66,9 @@ class Element:
         """Contents of a string, primitive or constructed."""
         return b''.join(m.octets() for m in self.members) if self.tag & 0x20 else self.value
 
+    def encoded(self):
+        return tlv(self.tag, self.value)
+
     def number(self):
         return int.from_bytes(self.value, 'big', signed=True)
 

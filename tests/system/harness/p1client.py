@@ -89,18 +89,19 @@ RTTR_FORMS = {
 class Transport:
     """RFC 1006, class 0."""
 
-    def __init__(self, host, port, source=None, tsel=b'', timeout=HANGS):
+    def __init__(self, host, port, source=None, tsel=b'', timeout=HANGS, options=b''):
         self.socket = socket.create_connection((host, port), timeout,
                                                (source, 0) if source else None)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.input = b''
         selectors = item(0xc2, tsel) if tsel else b''
-        request = b'\xe0\0\0\x12\x34\0' + selectors + b'\xc0\x01\x0b'
+        request = b'\xe0\0\0\x12\x34\0' + selectors + b'\xc0\x01\x0b' + options
         self.packet(bytes([len(request)]) + request)
         confirm = self.read_packet()
         if confirm[1] & 0xf0 != 0xd0:
             raise P1Error(f'no CC: {confirm.hex()}')
-        size = dict(items(confirm[7:])).get(0xc0, b'\x0b')
+        self.confirmed = dict(items(confirm[7:]))
+        size = self.confirmed.get(0xc0, b'\x0b')
         self.room = (1 << size[0]) - 3
 
     def packet(self, octets):
@@ -153,6 +154,7 @@ class P1Client:
         self.form = form  # of RTTR_FORMS, in normal mode
         self.checkpoint = checkpoint  # KiB; what the responder chose, after bind()
         self.window = 3
+        self.dialogue = integer(0, 0x82)  # monologue
         self.activity = 0
         self.responder = None
         self.transport = self.connect_transport(host, port, **transport)
@@ -182,7 +184,7 @@ class P1Client:
     def connect(self, name, password, ssel, called_psel):
         argument = b'\x05\0' if name is None else tlv(
             0xa1, ber.ia5(name, 0x80), tlv(0xa1, ber.ia5(password or '')))
-        request = [integer(self.checkpoint, 0x80), integer(self.window, 0x81), integer(0, 0x82)]
+        request = [integer(self.checkpoint, 0x80), integer(self.window, 0x81), self.dialogue]
         if self.mode == NORMAL:
             data = self.connect_normal(request, argument, called_psel)
         else:

@@ -19,9 +19,13 @@ def fresh_address():
     return f'{_NETWORK}.{n // 200 % 200}.{1 + n % 200}'
 
 
+def family(address):
+    return socket.AF_INET6 if ':' in address else socket.AF_INET
+
+
 def free_port(address):
     """A port that the kernel calls free on that address."""
-    with socket.socket() as s:
+    with socket.socket(family(address)) as s:
         s.bind((address, 0))
         return s.getsockname()[1]
 

@@ -9,7 +9,7 @@ import warnings
 
 import pytest
 
-sys.path[:0] = [str(pathlib.Path(__file__).parent), str(pathlib.Path(__file__).parents[1])]
+sys.path[:0] = [str(pathlib.Path(__file__).parent / 'system'), str(pathlib.Path(__file__).parent)]
 
 from differential.asn1ct import oracle  # noqa: E402,F401
 from harness import capture  # noqa: E402
@@ -22,6 +22,7 @@ from harness.site import NETWORK, NOBODY, Place, site  # noqa: E402
 def pytest_configure(config):
     config.addinivalue_line('markers', 'unrecorded(why): what this test does on the wire is not '
                             'shown to tshark')
+    config.addinivalue_line('markers', 'element(name...): shows these of conformance/elements.tsv')
 
 
 def pytest_collection_modifyitems(items):

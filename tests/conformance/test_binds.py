@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Opening associations."""
+import json
+
+import pytest
+from harness.ber import integer
+from harness.mta import wait_for
+from harness.p1client import MODES, NORMAL, P1Error, item
+from harness.site import Place, fresh_address
+
+element = pytest.mark.element
+PI_OPTIONS, EXPEDITED = 0xc6, 1
+
+
+def told(bed, *words):
+    """Waits for a warning that has all these words."""
+    def found():
+        lines = [json.dumps(event) for event in bed.iut.events() if event['severity'] in ('warning', 'error')]
+        return any(all(word in line for word in words) for line in lines)
+    wait_for(found, f'a warning with {words}')
+
+
+@element('A-T13', 'Access management')
+@pytest.mark.parametrize('mode', MODES)
+def test_wrong_callers_are_refused(bed, mode):
+    one, two, three = bed.start(mode=mode)
+    stranger = fresh_address()
+    for source, name, password in ((one.place.address, 'amhsland-1', 'wrong'),
+                                   (two.place.address, 'intruder', 'secret'),
+                                   (stranger, 'amhsland-3', 'secret')):
+        with pytest.raises(P1Error, match='bind error 2' if mode == NORMAL else 'reason 2'):
+            with one.client(source=source) as client:
+                client.bind(name, password)
+        told(bed, source, name)
+    three.send([bed.user('ann')])
+    assert len(bed.iut.messages('ann')) == 1
+
+
+@element('A-T13')
+def test_wrong_mta_answers(bed):
+    one, two, _ = bed.start({bed.connector(2): {'remote-mta-name': 'expected'}})
+    one.send([two.user('bob')])
+    told(bed, 'expected', 'amhsland-2')
+    assert two.take() == [] and len(bed.iut.queue()) == 1
+
+
+@element('A-T13')
+@pytest.mark.parametrize('mode', MODES)
+def test_dialogue_modes(bed, mode):
+    one, two, _ = bed.start({bed.connector(2): {'two-way-alternate': True}}, mode)
+
+    def call(tester, dialogue):
+        with tester.client() as client:
+            client.dialogue = dialogue
+            client.bind(tester.place.name, 'secret')
+            client.transfer(tester.message([bed.user('ann')]))
+            client.release()
+
+    with pytest.raises(P1Error, match='bind error 3' if mode == NORMAL else 'reason 3'):
+        call(one, integer(1, 0x82))
+    told(bed, 'amhsland-1', 'two-way')
+    call(one, b'')  # the default is monologue
+    call(two, integer(1, 0x82))
+    assert len(bed.iut.messages('ann')) == 2
+
+
+@element('A-T14')
+@pytest.mark.parametrize('version', [4, 6])
+def test_ip_versions_and_expedited_data(bed, version):
+    if version == 6:
+        try:
+            bed.here, *bed.lands = (Place(p.name, '::1', country='XX') for p in (bed.here, *bed.lands))
+        except OSError:
+            pytest.skip('needs IPv6 on the loopback interface')
+    one, two, _ = bed.start()
+    with one.client(options=item(PI_OPTIONS, bytes([EXPEDITED]))) as client:
+        assert not client.transport.confirmed.get(PI_OPTIONS, b'\0')[0] & EXPEDITED  # declined
+        client.bind('amhsland-1', 'secret')
+        client.transfer(one.message([two.user('bob')]))
+        client.release()
+    [], [got], [] = bed.outcome()
+    assert got.responsible == [two.user('bob')]
