@@ -63,6 +63,7 @@ def test_guessing_is_throttled_also_in_parallel_and_locks_nobody_else_out(consol
         statuses = pool.map(lambda n: guesser.sign_in('ann', str(n)).status, range(12))
     assert sorted(statuses) == [401] * 5 + [429] * 7
     assert int(guesser.sign_in('ANN').headers['Retry-After']) > 0
+    assert guesser.sign_in('/o=Test/cn=Administrators/cn=ann').status == 429
     assert Client(console).sign_in('ann').status == 200
 
 

@@ -2,6 +2,7 @@
 #include "prog/x400-admin/throttle.h"
 
 #include "base/ascii.h"
+#include "conf/directory.h"
 #include "prog/x400-admin/secret.h"
 
 #include <pthread.h>
@@ -41,12 +42,12 @@ void throttle_free(struct throttle **throttle)
     *throttle = NULL;
 }
 
-/* name NULL: the source as a whole. */
+/* name NULL: the source as a whole. An account's name and its DN count together. */
 static uint64_t key_of(const char *source, const char *name)
 {
     char text[2 * PERSON_NAME_MAX], digest[DIGEST_TEXT];
 
-    snprintf(text, sizeof(text), "%s%s%s", source, name ? " " : "", name ? name : "");
+    snprintf(text, sizeof(text), "%s%s%s", source, name ? " " : "", name ? conf_dn_leaf(name) : "");
     for (char *p = text; *p; p++)
         *p = (char)ascii_lower((uint8_t)*p);
     secret_digest(slice_str(text), digest);
