@@ -279,7 +279,7 @@ struct admin_backend {
     /* A test bind. params: {connector: DN} or {host, port}. Finishes with a Ping. */
     void (*ping)(void *ctx, const json_t *params, struct admin_reply *reply);
     /* The same for a connector of a directory that is not in force. */
-    void (*ping_draft)(void *ctx, struct directory *draft, const char *dn,
+    void (*ping_draft)(void *ctx, struct directory *draft, const json_t *params,
                        struct admin_reply *reply);
 
     void (*metrics)(void *ctx, struct admin_metrics *out);

@@ -5,6 +5,8 @@
 
 #include <stdlib.h>
 
+enum { TAG_MAX = 64 };
+
 struct draft {
     struct request *request;
     json_t *body;
@@ -50,7 +52,7 @@ static void hand_over(void *ctx)
     else if (d->result)
         admin_reply_error(reply, d->result, "draft: %s", x4_strerror(d->result));
     else
-        admin->params.backend->ping_draft(admin->params.backend_ctx, d->after, d->dn, reply);
+        admin->params.backend->ping_draft(admin->params.backend_ctx, d->after, d->body, reply);
     aside_do(admin->aside, draft_free, NULL, d);
 }
 
@@ -87,12 +89,16 @@ static void test(struct request *request, json_t *body)
 {
     const struct admin_params *params = &request->reply.admin->params;
     const bool draft = json_object_get(body, "draft") != NULL;
+    const json_t *tag = json_object_get(body, "tag");
 
     /* A bind carries our password in the clear, so whoever chooses the host can read it. */
     if ((draft || json_object_get(body, "host")) &&
         !request_admit(request, API_CONFIGURE, "POST", "/v1/ping"))
         return;
-    if (draft)
+    if (tag && (!json_is_string(tag) || json_string_length(tag) > TAG_MAX))
+        admin_reply_error(&request->reply, X4_EINVAL, "tag: must be text of at most %d octets",
+                          TAG_MAX);
+    else if (draft)
         test_draft(request, body);
     else
         params->backend->ping(params->backend_ctx, body, &request->reply);

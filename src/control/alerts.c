@@ -27,7 +27,7 @@ struct group {
     struct tally counted;
     struct tally shown; /* stays while the group is counted again, so that no alert flickers */
     bool recounting;
-    json_t *words; /* {text, connector, taken} of the last event shown */
+    json_t *words; /* {text, connector, peer, mta-name, taken} of the last event shown */
     char key[];
 };
 
@@ -139,8 +139,10 @@ static void read_words(struct control *c, struct group *g)
     json_t *row = event_row_at(c, g->shown.last_seq, NULL);
 
     json_decref(g->words);
-    g->words = json_pack("{s:O, s:s*, s:O*}", "text", json_object_get(row, "text"), "connector",
-                         event_row_field(row, "connector"), "taken", json_object_get(row, "taken"));
+    g->words = json_pack("{s:O, s:s*, s:s*, s:s*, s:O*}", "text", json_object_get(row, "text"),
+                         "connector", event_row_field(row, "connector"), "peer",
+                         event_row_field(row, "peer"), "mta-name", event_row_field(row, "mta-name"),
+                         "taken", json_object_get(row, "taken"));
     json_decref(row);
 }
 
@@ -281,6 +283,8 @@ static struct control_alert alert_of(const struct group *g)
         .last_ms = g->shown.last_ms,
         .last_seq = g->shown.last_seq,
         .text = g->words ? text_in(g->words, "text") : g->entry->name,
+        .peer = text_in(g->words, "peer"),
+        .mta_name = text_in(g->words, "mta-name"),
         .owner = text_in(taken, "user"),
         .comment = text_in(taken, "comment"),
     };

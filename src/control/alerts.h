@@ -12,6 +12,7 @@ struct control_alert {
     int64_t first_ms, last_ms;
     int64_t last_seq;            /* acknowledging this event ends the alert */
     const char *text;            /* of the last event */
+    const char *peer, *mta_name; /* its fields; or NULL */
     const char *owner, *comment; /* who has taken it; or NULL */
 };
 

@@ -9,6 +9,8 @@
 #include "control/overdue.h"
 #include "control/queue.h"
 
+#include <stdio.h>
+
 enum { MINUTE_MS = 60 * 1000, HOUR_MIN = 60, MIB = 1024 * 1024 };
 enum { DAY_MS = 24 * HOUR_MIN * MINUTE_MS, CERTIFICATE_DAYS = 21, CLOCK_TOLERANCE_S = 30 };
 
@@ -369,15 +371,38 @@ static void describe_alert(const struct subject *s, struct finding *f)
     offer(f, "acknowledge", TEXT("%lld", (long long)a->last_seq));
 }
 
+/* What remote-hosts lacks for the last caller, or NULL. Anybody can claim a name, so it is a
+ * prefix: that is never called, as an address would be, with our password. */
+static const char *missing_host(const struct subject *s, const char *connector)
+{
+    const struct control_alert *a = s->alert;
+    const char *port = a->peer ? strrchr(a->peer, ':') : NULL;
+    char text[IO_ADDR_TEXT];
+    struct io_addr caller;
+
+    if (a->entry->number != EVENT_NO_CONNECTOR || !connector || !port)
+        return NULL;
+    snprintf(text, sizeof(text), "%.*s", (int)(port - a->peer), a->peer);
+    if (io_addr_parse(text, 0, &caller) ||
+        !x400_lacks_address(s->c->p.x400, connector, &caller, slice_str(a->mta_name)))
+        return NULL;
+    io_addr_print(&caller, false, text);
+    return TEXT("%s/%s", text, strchr(text, ':') ? "128" : "32");
+}
+
 static bool peer_refused(const struct subject *s, struct finding *f)
 {
     const char *field = refused_for(s->alert);
+    const char *host;
 
     if (!field)
         return false;
     describe_alert(s, f);
     f->headline = "A peer was refused";
-    if (f->object && *field)
+    host = missing_host(s, f->object);
+    if (host)
+        offer(f, "add-host", host);
+    else if (f->object && *field)
         offer(f, "edit", field);
     return true;
 }

@@ -70,7 +70,7 @@ void control_associations(void *ctx, struct admin_reply *reply)
     admin_reply_json(reply, x400_associations(((struct control *)ctx)->p.x400));
 }
 
-static void ping_done(void *ctx, json_t *result)
+static void answer(void *ctx, json_t *result)
 {
     admin_reply_json(ctx, result);
 }
@@ -79,7 +79,7 @@ void control_ping(void *ctx, const json_t *params, struct admin_reply *reply)
 {
     struct control *c = ctx;
     const char *dn = json_string_value(json_object_get(params, "connector"));
-    int error = x400_ping(c->p.x400, params, ping_done, reply);
+    int error = x400_ping(c->p.x400, params, answer, reply);
 
     if (error == X4_ENOTFOUND && dn)
         admin_reply_error(reply, error, "%s: no such connector of this server", dn);
@@ -98,14 +98,46 @@ static void refuse(struct admin_reply *reply, int error, const char *dn)
                                             : x4_strerror(error));
 }
 
-void control_ping_draft(void *ctx, struct directory *draft, const char *dn,
+void control_ping_draft(void *ctx, struct directory *draft, const json_t *params,
                         struct admin_reply *reply)
 {
     const struct control *c = ctx;
-    const int error = x400_ping_draft(c->p.x400, draft, dn, ping_done, reply);
+    const int error = x400_ping_draft(c->p.x400, draft, params, answer, reply);
 
     if (error)
-        refuse(reply, error, dn);
+        refuse(reply, error, json_string_value(json_object_get(params, "connector")));
+}
+
+void control_pings(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+
+    (void)query;
+    admin_reply_json(reply, x400_pings(c->p.x400));
+}
+
+void control_host_names(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    json_t *names = x400_host_names(c->p.x400, query->object->dn);
+
+    if (names)
+        admin_reply_json(reply, names);
+    else
+        refuse(reply, X4_ENOTFOUND, query->object->dn);
+}
+
+void control_resolve(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const int error = x400_resolve(c->p.x400, admin_query_text(query, "name"), answer, reply);
+
+    if (error == X4_EINVAL)
+        admin_reply_error(reply, error, "name: must be a host name");
+    else if (error == X4_EBUSY)
+        admin_reply_error(reply, error, "too many names are being looked up");
+    else if (error)
+        admin_reply_error(reply, error, "%s", x4_strerror(error));
 }
 
 struct pausing {

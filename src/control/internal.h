@@ -117,7 +117,7 @@ void control_connector_do(void *ctx, const char *dn, enum admin_connector_action
                           struct admin_reply *reply);
 void control_associations(void *ctx, struct admin_reply *reply);
 void control_ping(void *ctx, const json_t *params, struct admin_reply *reply);
-void control_ping_draft(void *ctx, struct directory *draft, const char *dn,
+void control_ping_draft(void *ctx, struct directory *draft, const json_t *params,
                         struct admin_reply *reply);
 void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply);
 void *control_submit_begin(void *ctx, const json_t *envelope, struct admin_reply *reply);

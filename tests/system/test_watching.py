@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Status, attention, series, pauses, test binds and routes, as the API and x400ctl show them."""
+import concurrent.futures
 import json
 import os
 import pty
@@ -134,6 +135,44 @@ def test_an_operator_cannot_choose_where_passwords_go(line):
     for body in (host, {'connector': line.dn, **host}, {'connector': line.dn, 'draft': {}}):
         assert operator.ask('POST', '/v1/ping', body).status == 403
         assert line.api.post('/v1/ping', body)['ok']
+
+
+def test_a_ping_is_seen_while_it_waits(line):
+    with concurrent.futures.ThreadPoolExecutor() as pool, socket.create_server(('127.0.0.1', 0)) as mute:
+        body = {'host': '127.0.0.1', 'port': mute.getsockname()[1], 'tag': 'mine'}
+        answer = pool.submit(line.api.post, '/v1/ping', body)
+        [seen] = wait_for(lambda: [p for p in line.api.get('/v1/pings') if p['steps']], 'it is connected')
+    assert (seen['tag'], seen['waits-for']) == ('mine', 'transport')
+    assert seen['steps'] == answer.result()['steps'][:1]
+    assert line.api.get('/v1/pings') == []
+    for tag in (1, 'x' * 65):
+        assert line.api.ask('POST', '/v1/ping', {'connector': line.dn, 'tag': tag}).status == 400
+
+
+def test_host_names_are_resolved(line):
+    found = line.api.get('/v1/resolve', name='localhost')
+    assert '127.0.0.1' in found['addresses']
+    line.london.ctl('set', line.dn, 'remote-hosts=[127.0.0.0/8, localhost]')
+    wait_for(lambda: line.api.get(f'{line.path}/names') == [found], 'the connector knows the same')
+    for name in (None, '', 'a b', 'x' * 300):
+        assert line.api.ask('GET', '/v1/resolve', name=name).status == 400
+    assert line.api.ask('GET', '/v1/connectors/o=Test/names').status == 404
+
+
+def test_only_the_missing_address_of_a_known_name_is_offered(line):
+    def offered(action, value):
+        offer = {'action': action, 'with': value}
+        wait_for(lambda: offer in matter(line.api, 'refused', 'refused')['offers'], f'{action} is offered')
+
+    call = {'connector': line.paris.place.connector(line.london.place)}
+    prefix = f'{line.paris.place.address}/32'
+    line.london.ctl('set', line.dn, 'remote-hosts=[127.0.0.1]')
+    Api(line.paris).post('/v1/ping', {**call, 'draft': {'local-mta-name': 'stranger'}})
+    offered('edit', 'remote-hosts')
+    Api(line.paris).post('/v1/ping', call)
+    offered('add-host', prefix)
+    line.london.ctl('set', line.dn, f'remote-hosts=[127.0.0.1, {prefix}]')
+    offered('edit', 'remote-hosts')
 
 
 def test_a_pause_outlasts_a_crash_but_not_its_connector(line):

@@ -95,20 +95,43 @@ declare namespace Api {
     draft?: Record<string, unknown>;
     host?: string;
     port?: Integer;
+    /** Up to 64 octets, by which to find this test among those under way. */
+    tag?: string;
+  }
+
+  interface PingStep {
+    layer: string;
+    result: string;
+    /** Since the test began. */
+    'after-s': number;
+    detail?: Record<string, string | Integer>;
   }
 
   interface Ping {
     ok: boolean;
     peer: string;
     local: string;
-    steps: {
-      layer: string;
-      result: string;
-      /** Since the test began. */
-      'after-s': number;
-      detail?: Record<string, string | Integer>;
-    }[];
+    steps: PingStep[];
     refused?: OpenRefusal;
+  }
+
+  interface PingProgress {
+    connector: Dn;
+    tag?: string;
+    /** bind: the one answer of all layers from session to MTA. */
+    'waits-for': 'names' | 'TCP' | 'transport' | 'bind' | 'release';
+    /** The name that is being looked up, or the address that is being called. */
+    peer: string;
+    steps: PingStep[];
+    refused?: OpenRefusal;
+  }
+
+  interface HostName {
+    name: string;
+    /** Empty without an error: the first lookup is under way. */
+    addresses: string[];
+    /** Why the last lookup failed. A connector goes on with the addresses that it had. */
+    error?: string;
   }
 
   interface RouteCandidate {
@@ -159,5 +182,8 @@ declare namespace Api {
     'GET /v1/associations': { answer: Association[] };
     'GET /v1/route': { answer: RouteAnswer };
     'POST /v1/ping': { body: PingRequest; answer: Ping };
+    'GET /v1/pings': { answer: PingProgress[] };
+    'GET /v1/connectors{dn}/names': { answer: HostName[] };
+    'GET /v1/resolve': { answer: HostName };
   }
 }

@@ -82,6 +82,7 @@ declare namespace Api {
     action:
       | 'test'
       | 'edit'
+      | 'add-host'
       | 'queue'
       | 'reroute'
       | 'release'
@@ -93,7 +94,7 @@ declare namespace Api {
       | 'mailbox'
       | 'cluster'
       | 'command';
-    /** A filter, an attribute of the object, the seq of an event, or a shell command. */
+    /** A filter, an attribute of the object, a host, the seq of an event, or a shell command. */
     with?: string;
   }
 

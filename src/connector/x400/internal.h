@@ -172,6 +172,8 @@ struct x400 {
     uint64_t receiving; /* octets set aside for receptions */
     struct io_timer *room_timer;
     struct x400_ahead ahead;
+    struct list questions; /* of x400_resolve() */
+    unsigned question_count;
     struct io_timer *names_timer;
     int64_t names_at;              /* monotonic; when it fires */
     int64_t doubted_at;            /* monotonic; when all names were doubted last */
@@ -393,6 +395,8 @@ const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
 int x400_connector_call(struct x400_connector *c);
 /* Ends all pings. */
 void x400_pings_free(struct x400 *x);
+/* Ends all lookups of x400_resolve(). */
+void x400_questions_free(struct x400 *x);
 /* Frees a connector that was removed from the directory, after its last association. */
 void x400_connector_drop_if_done(struct x400_connector *c);
 void x400_dispatch(void *connector);

@@ -115,6 +115,7 @@ static void note_time(const struct x400_connector *c, struct x400_host *h)
 static void no_answer(struct x400_connector *c, struct x400_host *h, int error)
 {
     note_time(c, h);
+    h->error = error;
     if (h->unanswered++ == 0)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_NAME_FAILED, EV_STR("host", h->name),
                   EV_STR("connector", c->dn), EV_STR("detail", x4_strerror(error)));
@@ -126,6 +127,7 @@ static void take_answer(struct x400_connector *c, struct x400_host *h, const str
     if (h->found_count == 0)
         c->retry_at = 0; /* there was no address to call until now */
     h->unanswered = 0;
+    h->error = X4_OK;
     note_time(c, h);
     take_addresses(h, addrs, count);
 }

@@ -35,10 +35,11 @@ struct x400_ping {
     int64_t began, deadline; /* monotonic */
     char failed[PING_TEXT];  /* the addresses that did not answer, and why */
     char peer[IO_ADDR_TEXT], local[IO_ADDR_TEXT];
+    json_t *tag; /* of the request, or NULL */
     json_t *steps;
     json_t *refused;
-    bool ok, over;
-    x400_ping_fn *done;
+    bool opened, ok, over;
+    x400_answer_fn *done;
     void *ctx;
 };
 
@@ -77,6 +78,7 @@ static void finish(struct x400_ping *p)
     directory_unref(&p->directory);
     p->done(p->ctx, json_pack("{s:b, s:s, s:s, s:o, s:o*}", "ok", p->ok, "peer", p->peer, "local",
                               p->local, "steps", p->steps, "refused", p->refused));
+    json_decref(p->tag);
     free(p);
 }
 
@@ -103,6 +105,7 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     struct x400_failure problem;
     struct buf space;
 
+    p->opened = true;
     step(p, "association", open_json(open), "opened");
     buf_init(&space, LIMIT_EVENT_TEXT);
     problem = x400_result_problem(&p->profile, open->bind, &space);
@@ -326,8 +329,8 @@ static bool params_are_right(const json_t *params)
     return !port || (number >= 1 && number <= PING_PORT_MAX);
 }
 
-static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, x400_ping_fn *done,
-                                  void *ctx)
+static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, const json_t *params,
+                                  x400_answer_fn *done, void *ctx)
 {
     struct x400_ping *p = calloc(1, sizeof(*p));
 
@@ -345,13 +348,14 @@ static struct x400_ping *ping_new(struct x400 *x, struct directory *directory, x
         free(p);
         return NULL;
     }
+    p->tag = json_copy(json_object_get(params, "tag"));
     p->directory = directory_ref(directory);
     list_push_back(&x->pings, &p->link);
     link_wake(&p->line); /* starts the timer for the deadline */
     return p;
 }
 
-int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ctx)
+int x400_ping(struct x400 *x, const json_t *params, x400_answer_fn *done, void *ctx)
 {
     const struct x400_connector *c = connector_for(x, params);
     struct x400_ping *p;
@@ -361,7 +365,7 @@ int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ct
         return X4_EINVAL;
     if (!c)
         return X4_ENOTFOUND;
-    p = ping_new(x, mta_directory(x->mta), done, ctx);
+    p = ping_new(x, mta_directory(x->mta), params, done, ctx);
     if (!p)
         return X4_ENOMEM;
     p->profile = c->profile;
@@ -373,9 +377,10 @@ int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ct
     return X4_OK;
 }
 
-int x400_ping_draft(struct x400 *x, struct directory *draft, const char *dn, x400_ping_fn *done,
-                    void *ctx)
+int x400_ping_draft(struct x400 *x, struct directory *draft, const json_t *params,
+                    x400_answer_fn *done, void *ctx)
 {
+    const char *dn = json_string_value(json_object_get(params, "connector"));
     const struct conf_object *o = directory_find(draft, dn);
     const struct conf_object *stack =
         o && o->class_->id == CONF_CONNECTOR ? directory_follow(draft, o, "stack") : NULL;
@@ -383,7 +388,7 @@ int x400_ping_draft(struct x400 *x, struct directory *draft, const char *dn, x40
 
     if (!stack || !x400_stack_of(x, stack->dn))
         return X4_ENOTFOUND;
-    p = ping_new(x, draft, done, ctx);
+    p = ping_new(x, draft, params, done, ctx);
     if (!p)
         return X4_ENOMEM;
     p->draft = true;
@@ -391,4 +396,32 @@ int x400_ping_draft(struct x400 *x, struct directory *draft, const char *dn, x40
                       mta_identity(x->mta));
     gather(p);
     return X4_OK;
+}
+
+/* ---- progress -------------------------------------------------------------------------------- */
+
+/* The layers from session to MTA ask in one PDU, and are answered in one. */
+static const char *awaited(const struct x400_ping *p)
+{
+    if (p->opened)
+        return "release";
+    if (p->line.stack)
+        return stack_has_transport(p->line.stack) ? "bind" : "transport";
+    return p->lookup ? "names" : "TCP";
+}
+
+json_t *x400_pings(const struct x400 *x)
+{
+    json_t *list = json_array();
+
+    LIST_EACH(it, &x->pings)
+    {
+        const struct x400_ping *p = LIST_ITEM(it, struct x400_ping, link);
+
+        json_array_append_new(list, json_pack("{s:s, s:O*, s:s, s:s, s:o, s:O*}", "connector",
+                                              p->profile.object->dn, "tag", p->tag, "waits-for",
+                                              awaited(p), "peer", p->lookup ? p->host : p->peer,
+                                              "steps", json_copy(p->steps), "refused", p->refused));
+    }
+    return list;
 }

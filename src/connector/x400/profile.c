@@ -158,6 +158,7 @@ void x400_profile_keep_addresses(struct x400_profile *p, const struct x400_profi
             h->asked = old->asked;
             h->asked_at = old->asked_at;
             h->unanswered = old->unanswered;
+            h->error = old->error;
         }
     }
 }

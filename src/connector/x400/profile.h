@@ -9,7 +9,8 @@
 
 enum {
     X400_HOSTS = 64,
-    X400_ADDRESSES = 32, /* of a stack */
+    X400_HOST_ADDRESSES = 8, /* of one name */
+    X400_ADDRESSES = 32,     /* of a stack */
 };
 
 /* Selector octets as configured; absent when len is 0 and present is false. */
@@ -30,11 +31,12 @@ struct x400_host {
     bool is_prefix; /* an address or CIDR range */
     bool callable;  /* a name or one single address */
     struct io_prefix prefix;
-    struct io_addr found[8]; /* of a name: its addresses when last looked up */
+    struct io_addr found[X400_HOST_ADDRESSES]; /* of a name: its addresses when last looked up */
     unsigned found_count;
     bool asked;          /* has been looked up; false: to be looked up at once */
     int64_t asked_at;    /* monotonic: when that was done */
     unsigned unanswered; /* consecutive lookups without an answer */
+    int error;           /* of the last lookup */
 };
 
 struct x400_profile {

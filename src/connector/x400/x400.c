@@ -79,6 +79,7 @@ struct x400 *x400_new(struct mta *mta)
     list_init(&x->connectors);
     list_init(&x->associations);
     list_init(&x->pings);
+    list_init(&x->questions);
     x->ahead.octets = malloc(X400_AHEAD);
     if (!x->ahead.octets || x400_calls_init(x) || x400_receive_limit_init(x) ||
         x400_listen_init(x) || x400_names_init(x))
@@ -453,6 +454,7 @@ void x400_free(struct x400 **handle)
         return;
     x->draining = true;
     x400_pings_free(x);
+    x400_questions_free(x);
     while (!list_empty(&x->associations))
         x400_assoc_free(LIST_ITEM(x->associations.next, struct x400_assoc, link));
     while (!list_empty(&x->connectors))

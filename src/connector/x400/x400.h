@@ -60,13 +60,25 @@ int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done do
 /* Reads the pauses from the store, after the first x400_configure(). */
 int x400_load_pauses(struct x400 *x);
 
+typedef void x400_answer_fn(void *ctx, json_t *result);
+
+/* The names in a connector's remote-hosts, each a HostName of the API. NULL: no such connector. */
+json_t *x400_host_names(const struct x400 *x, const char *dn);
+/* Looks a name up, and finishes with a HostName. X4_EINVAL: it is no host name; X4_EBUSY: too many
+ * at once; X4_ENOMEM. Then done is not called. */
+int x400_resolve(struct x400 *x, const char *name, x400_answer_fn *done, void *ctx);
+/* Is the connector for the MTA of this name, but refuses it at this address? */
+bool x400_lacks_address(const struct x400 *x, const char *dn, const struct io_addr *caller,
+                        struct slice mta_name);
+
 /* A test bind: params is {connector} or {host, port}; with a host, a name or an address, the first
  * connector lends names and selectors. All addresses are tried in turn. Finishes with {ok, steps,
  * refused}. The connector's limits and retry state are not touched. X4_ENOTFOUND: no connector;
  * X4_EINVAL: no such port, or no host name; X4_ENOMEM. Then done is not called. */
-typedef void x400_ping_fn(void *ctx, json_t *result);
-int x400_ping(struct x400 *x, const json_t *params, x400_ping_fn *done, void *ctx);
+int x400_ping(struct x400 *x, const json_t *params, x400_answer_fn *done, void *ctx);
 /* The same for a connector of a directory that is not in force. X4_ENOTFOUND: it has no such
  * connector on a stack of this server. */
-int x400_ping_draft(struct x400 *x, struct directory *draft, const char *dn, x400_ping_fn *done,
-                    void *ctx);
+int x400_ping_draft(struct x400 *x, struct directory *draft, const json_t *params,
+                    x400_answer_fn *done, void *ctx);
+/* The tests that are under way, each a PingProgress of the API. */
+json_t *x400_pings(const struct x400 *x);

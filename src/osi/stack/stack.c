@@ -345,6 +345,11 @@ bool stack_has_turn(const struct stack *st)
            st->rtpm.state == RT_ENDING || st->rtpm.state == RT_DISCARDING;
 }
 
+bool stack_has_transport(const struct stack *st)
+{
+    return transport_is_open(st->transport);
+}
+
 bool stack_is_open(const struct stack *st)
 {
     return st->rtpm.state >= RT_READY_TURN && st->rtpm.state <= RT_REPORTED;

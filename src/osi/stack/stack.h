@@ -111,6 +111,7 @@ void stack_abort(struct stack *st, int rtab_reason, int64_t now); /* reason of R
 unsigned stack_checkpoint_kib(const struct stack *st);
 unsigned stack_window(const struct stack *st);
 bool stack_has_turn(const struct stack *st);
+bool stack_has_transport(const struct stack *st); /* the transport connection is open */
 bool stack_is_open(const struct stack *st);
 /* Is there nothing in transfer in either direction? */
 bool stack_is_idle(const struct stack *st);

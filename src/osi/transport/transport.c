@@ -589,3 +589,8 @@ int transport_request(struct transport *t, const struct t_prim *prim)
         return X4_ESTATE;
     return requests[prim->service].handler(t, prim);
 }
+
+bool transport_is_open(const struct transport *t)
+{
+    return t->state == T_OPEN;
+}

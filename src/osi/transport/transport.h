@@ -94,3 +94,5 @@ size_t transport_memory(const struct transport *t);
 bool transport_is_unfinished(const struct transport *t);
 /* The TPDU size in force, octets: header of the TPDU and user data, without the TPKT header. */
 unsigned transport_tpdu_size(const struct transport *t);
+/* Is the connection confirmed, and not ended? */
+bool transport_is_open(const struct transport *t);

@@ -743,6 +743,48 @@ static void test_ping_tries_all_addresses(void **state)
     pair_free(&p);
 }
 
+static void assert_has(json_t *json, const char *part)
+{
+    struct answer a = {.count = 0};
+
+    answered(&a, json);
+    if (!strstr(a.text, part))
+        fail_msg("%s is not in %s", part, a.text);
+}
+
+static void test_names_are_shown_as_they_are_used(void **state)
+{
+    struct pair *p = pair_of("remote-hosts: [10.0.0.7, paris.example]", "");
+
+    (void)state;
+    pair_advance(p, SECOND);
+    site_change(&p->a, "{\"window-size\": 3}");
+    assert_has(x400_host_names(p->a.x400, p->a.connector),
+               "[{\"name\": \"paris.example\", \"addresses\": [], \"error\": \"no such host\"}]");
+    sim_name(p->net, "paris.example", "10.0.0.2");
+    pair_advance(p, MINUTE);
+    assert_has(x400_host_names(p->a.x400, p->a.connector), "[\"10.0.0.2\"]}]");
+    pair_free(&p);
+}
+
+static void test_lookups_are_bounded_in_number_and_time(void **state)
+{
+    struct pair *p = pair_of("", "");
+    struct answer a = {.count = 0};
+
+    (void)state;
+    sim_resolve_delay(p->net, 5 * MINUTE);
+    for (int i = 0; i < 16; i++)
+        assert_int_equal(x400_resolve(p->a.x400, "paris.example", answered, &a), X4_OK);
+    assert_int_equal(x400_resolve(p->a.x400, "paris.example", answered, &a), X4_EBUSY);
+    pair_advance(p, 11 * SECOND);
+    assert_int_equal(a.count, 16);
+    assert_non_null(strstr(a.text, "no answer from the name server"));
+    assert_int_equal(x400_resolve(p->a.x400, "paris.example", answered, &a), X4_OK);
+    pair_free(&p);
+    assert_int_equal(a.count, 17);
+}
+
 static void test_ping_checks_what_it_is_asked(void **state)
 {
     static const char *const wrong[] = {
@@ -828,6 +870,8 @@ int main(void)
         cmocka_unit_test(test_ping_offers_the_tpdu_size),
         cmocka_unit_test(test_ping_host),
         cmocka_unit_test(test_ping_tries_all_addresses),
+        cmocka_unit_test(test_names_are_shown_as_they_are_used),
+        cmocka_unit_test(test_lookups_are_bounded_in_number_and_time),
         cmocka_unit_test(test_ping_checks_what_it_is_asked),
         cmocka_unit_test(test_ping_outlives),
     };
