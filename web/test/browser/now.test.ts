@@ -109,7 +109,10 @@ test('routes: the table, a wrong address, another source, no route', async (worl
   await ada.type('S=Sato; A= ; C=JP', address);
   await ada.press('Enter');
   await ada.sees('It would be returned: no address space matches.');
-  await ada.sees(ada.button('Add a space to'));
+  await ada.click('Add a space to');
+  await ada.click(ada.role('menuitem', 'to Oslo'));
+  assert.equal(await ada.field('Address spaces 2').inputValue(), 'C=JP; A= ');
+  await ada.sees('1 change');
 });
 
 test('a stop rings until it is taken, and a comment stays text', async (world) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { meaning } from '../../src/pages/directory/values';
-import { addressOf, partsOf } from '../../src/pages/directory/widgets/address';
+import { addressOf, domainOf, partsOf, sampleOf } from '../../src/pages/directory/widgets/address';
 import { parseWeek, printWeek } from '../../src/pages/directory/widgets/week';
 
 void test('the grid keeps every minute of a schedule', () => {
@@ -38,4 +38,10 @@ void test('numbers in a larger unit', () => {
     ],
     ['= 10 min', '≈ 1.7 h', '', '', ''],
   );
+});
+
+void test('from a space to an address in it, and back to its domain', () => {
+  assert.equal(sampleOf('*'), 'C=ZZ; A= ; S=Anybody');
+  assert.equal(sampleOf('X400:c=US;a=*;p=AC*;o=R%D'), 'C=US; A= ; P=ACX; O=RXD; S=Anybody');
+  assert.equal(domainOf('/S=a$/C$=x/PRMD=A$/S/ADMD= /C=DK/'), 'C=DK; A= ; P=A/S');
 });

@@ -12,6 +12,7 @@ import { Properties } from '../directory/properties';
 import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
 import { ConnectorState } from './columns';
+import { connectedSitesTab } from './sites';
 import { Status } from './status';
 import { TestConnection, TestDialog } from './test';
 
@@ -89,6 +90,7 @@ export function Connector({ name, tab }: { name: string; tab?: string }) {
         tab={tab}
         href={(id) => `${connectorHref(dn)}/${id}`}
         before={[{ id: 'status', title: 'Status', content: <Status dn={dn} /> }]}
+        after={[connectedSitesTab(dn)]}
         actions={(draft) => <TestConnection dn={dn} draft={draft} />}
       />
     </>

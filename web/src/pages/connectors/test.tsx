@@ -5,41 +5,21 @@ import { asApiError, call, type ApiError } from '../../api';
 import { nameOf } from '../../format';
 import { live } from '../../live';
 import { Button, Dialog, ErrorNotice, Facts, Notice, State, Text } from '../../ui';
+import { sameDn } from '../directory/names';
 import { fieldHref } from './links';
 import { RefusalFacts, usePeerEvent } from './refusal';
+import { doing, Stages, Steps, stepTime } from './test-steps';
 
 type Draft = Api.PingRequest['draft'];
 interface Outcome {
+  progress?: Api.PingProgress;
   ping?: Api.Ping;
   error?: ApiError;
 }
 
 /** A test may take half a minute, and a browser has only six connections. */
 const AT_ONCE = 3;
-const STAGES = {
-  TCP: ['names', 'TCP'],
-  Transport: ['transport'],
-  Session: ['session'],
-  RTSE: ['presentation', 'ACSE', 'RTSE'],
-  'MTA bind': ['MTA'],
-};
-
-function Stages({ ping: { refused, steps } }: { ping: Api.Ping }) {
-  const connected = steps.some((step) => step.result === 'connected');
-  const failed = Object.values(STAGES).findIndex((layers) => layers.includes(refused?.layer ?? ''));
-  // After a silence, only TCP is known to have worked.
-  const passed = !refused ? Infinity : failed < 0 ? Number(connected) : failed;
-  return (
-    <ol class="test-stages">
-      {Object.keys(STAGES).map((name, i) => (
-        <li key={name}>
-          <State tone={i < passed ? 'ok' : i === failed ? 'bad' : 'off'}>{name}</State>
-          <span class="dim">{i < passed ? 'ok' : i === failed ? 'failed' : 'not reached'}</span>
-        </li>
-      ))}
-    </ol>
-  );
-}
+const PROGRESS_MS = 300;
 
 function Agreed({ ping }: { ping: Api.Ping }) {
   const opened = ping.steps.find((step) => step.result === 'opened');
@@ -48,7 +28,7 @@ function Agreed({ ping }: { ping: Api.Ping }) {
     <Facts
       facts={{
         Connection: `${ping.local} to ${ping.peer}`,
-        'Open after': opened && `${Math.max(1, Math.round(opened['after-s'] * 1000))} ms`,
+        'Open after': opened && stepTime(opened),
         Agreed: `${mode}, ${dialogue}, checkpoints of ${checkpoint} KiB, window ${window}`,
       }}
     />
@@ -58,6 +38,7 @@ function Agreed({ ping }: { ping: Api.Ping }) {
 function Result({
   dn,
   draft,
+  progress,
   ping,
   error,
   onClose,
@@ -69,9 +50,13 @@ function Result({
   if (error) return <ErrorNotice error={error} />;
   if (!ping)
     return (
-      <Notice tone="busy">
-        Calling <Text>{peer}</Text>…
-      </Notice>
+      <div class="stack">
+        <Notice tone="busy">
+          <Text>{`Calling ${peer}${progress ? `: ${doing(progress)}` : ''}…`}</Text>
+        </Notice>
+        <Stages progress={progress} />
+        <Steps steps={progress?.steps} />
+      </div>
     );
   const { refused } = ping;
   const href = (field: string) => (draft ? `#${field}` : fieldHref(dn, field));
@@ -82,15 +67,18 @@ function Result({
           <Text>{refused?.summary ?? `The test passed: ${peer} accepts us`}</Text>
         </strong>
       </Notice>
-      <Stages ping={ping} />
+      <Stages ping={ping} progress={progress} />
       {refused ? (
         <RefusalFacts refusal={refused} href={href} onFollow={onClose} peerEvent={peerEvent} />
       ) : (
         <Agreed ping={ping} />
       )}
+      <Steps {...ping} />
     </div>
   );
 }
+
+const isOver = (outcome?: Outcome) => Boolean(outcome?.ping ?? outcome?.error);
 
 function useTests(dns: readonly Api.Dn[], draft: Draft, round: number) {
   const [outcomes, setOutcomes] = useState<Record<Api.Dn, Outcome>>({});
@@ -98,18 +86,36 @@ function useTests(dns: readonly Api.Dn[], draft: Draft, round: number) {
     const abort = new AbortController();
     const { signal } = abort;
     const left = dns.values();
+    const tag = crypto.getRandomValues(new Uint32Array(2)).join('-');
+    function note(dn: Api.Dn, news: Outcome) {
+      if (!signal.aborted) setOutcomes((old) => ({ ...old, [dn]: { ...old[dn], ...news } }));
+    }
     async function work() {
       for (const connector of left) {
-        const outcome = await call('POST /v1/ping', { body: { connector, draft }, signal }).then(
+        const outcome = await call('POST /v1/ping', {
+          body: { connector, draft, tag },
+          signal,
+        }).then(
           (ping) => ({ ping }),
           (error) => ({ error: asApiError(error) }),
         );
         if (signal.aborted) return;
-        setOutcomes((old) => ({ ...old, [connector]: outcome }));
+        note(connector, outcome);
+      }
+    }
+    async function watch() {
+      while (!signal.aborted) {
+        await new Promise((resolve) => setTimeout(resolve, PROGRESS_MS));
+        // What goes wrong is told by the test's own answer.
+        for (const progress of await call('GET /v1/pings', { signal }).catch(() => [])) {
+          const dn = dns.find((each) => sameDn(each, progress.connector));
+          if (dn && progress.tag === tag) note(dn, { progress });
+        }
       }
     }
     setOutcomes({});
-    for (let i = 0; i < AT_ONCE; i++) void work();
+    void Promise.all(Array.from({ length: AT_ONCE }, work)).then(() => abort.abort());
+    void watch();
     return () => abort.abort();
   }, [round]);
   return outcomes;
@@ -119,10 +125,15 @@ function Summary({ dn, outcome }: { dn: Api.Dn; outcome?: Outcome }) {
   const why = outcome?.error?.message ?? outcome?.ping?.refused?.summary;
   return (
     <summary>
-      <State tone={!outcome ? 'busy' : why ? 'bad' : 'ok'}>
+      <State tone={!isOver(outcome) ? 'busy' : why ? 'bad' : 'ok'}>
         <Text>{nameOf(dn)}</Text>
       </State>{' '}
-      <Text>{why ?? (outcome ? 'passed' : 'calling…')}</Text>
+      <Text>
+        {why ??
+          (outcome?.ping
+            ? 'passed'
+            : `${outcome?.progress ? doing(outcome.progress) : 'calling'}…`)}
+      </Text>
     </summary>
   );
 }
@@ -141,7 +152,7 @@ export function TestDialog({
   const outcomes = useTests(dns, draft, round);
   const result = (dn: Api.Dn) => <Result key={dn} {...{ dn, draft, onClose }} {...outcomes[dn]} />;
   const again = (
-    <Button disabled={dns.some((dn) => !outcomes[dn])} onClick={() => setRound(round + 1)}>
+    <Button disabled={dns.some((dn) => !isOver(outcomes[dn]))} onClick={() => setRound(round + 1)}>
       Test again
     </Button>
   );

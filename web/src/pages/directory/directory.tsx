@@ -8,8 +8,10 @@ import type { PageProps } from '../../pages';
 import { useApi } from '../../resource';
 import { navigate, param, setParams } from '../../router';
 import { Button, Empty, Loaded, Menu, PageHead, Text, type MenuItem } from '../../ui';
+import { connectedSitesTab } from '../connectors/sites';
 import { TestConnection } from '../connectors/test';
 import { classOf, DeleteDialog, newItems, nodeItems } from './actions';
+import type { ExtraTab } from './form';
 import { isWithin, newHref, objectHref, parentOf, sameDn } from './names';
 import { NewObject } from './new-object';
 import { Properties } from './properties';
@@ -49,6 +51,11 @@ function ConnectorsOf({ stack }: { stack: Api.Dn }) {
     </Loaded>
   );
 }
+
+const EXTRA_TABS: Record<string, (dn: Api.Dn) => ExtraTab[]> = {
+  connector: (dn) => [connectedSitesTab(dn)],
+  stack: (dn) => [{ id: 'connectors', title: 'Connectors', content: <ConnectorsOf stack={dn} /> }],
+};
 
 function Container({ dn, classes }: { dn: Api.Dn; classes: Schema }) {
   const items = newItems(dn, classes);
@@ -117,11 +124,7 @@ function Content({
         tab={tab}
         href={(id) => objectHref(dn, id)}
         actions={(draft) => className === 'connector' && <TestConnection dn={dn} draft={draft} />}
-        after={
-          className === 'stack'
-            ? [{ id: 'connectors', title: 'Connectors', content: <ConnectorsOf stack={dn} /> }]
-            : []
-        }
+        after={EXTRA_TABS[className]?.(dn)}
       />
     </>
   );

@@ -87,7 +87,11 @@ export function AttributeField({ attribute, ...subject }: Subject & { attribute:
       </div>
       <div>
         <div class="row directory-widget">
-          <Widget {...{ attribute, control, value, saved, onChange }} fallback={otherwise?.value} />
+          <Widget
+            {...{ attribute, control, value, saved, onChange }}
+            dn={object?.dn}
+            fallback={otherwise?.value}
+          />
           {otherwise && Widget !== ListWidget && (
             <small class="actions">
               <span>

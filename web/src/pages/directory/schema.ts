@@ -24,12 +24,14 @@ export const TAKES_EFFECT: Record<Api.Reload, string> = {
 /** It holds until an outage, after which another version may answer. */
 let known: { schema: Schema; outages: number } | undefined;
 
+export async function loadSchema(): Promise<Schema> {
+  const outages = recoveries.peek();
+  if (known?.outages !== outages) known = { schema: await call('GET /v1/schema'), outages };
+  return known.schema;
+}
+
 export function useSchema(): Resource<Schema> {
-  const resource = useLoad('schema', async () => {
-    const outages = recoveries.peek();
-    if (known?.outages !== outages) known = { schema: await call('GET /v1/schema'), outages };
-    return known.schema;
-  });
+  const resource = useLoad('schema', loadSchema);
   return { ...resource, data: resource.data ?? known?.schema };
 }
 

@@ -5,6 +5,7 @@ import { nameOf, withQuery } from '../../format';
 import { Button, copy } from '../../ui';
 import { act } from '../connectors/actions';
 import { fieldHref } from '../connectors/links';
+import { proposeItem } from '../connectors/propose';
 import { TestDialog } from '../connectors/test';
 import { Acknowledge } from '../events/acknowledge';
 import { OrderDialog } from '../queue/orders';
@@ -43,6 +44,12 @@ export function Offer({
       return button('Test now', () => show(<TestDialog dns={[dn]} onClose={close} />));
     case 'edit':
       return link(`Check ${subjectOf(text)}`, fieldHref(dn, text));
+    case 'add-host':
+      return (
+        <Button small need="configure" onClick={() => proposeItem(dn, 'remote-hosts', text)}>
+          Add this address
+        </Button>
+      );
     case 'queue':
     case 'events':
     case 'track':

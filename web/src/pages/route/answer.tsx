@@ -7,6 +7,8 @@ import { visible } from '../../text';
 import { Button, Menu, Notice, Section, State, Text, Time } from '../../ui';
 import { health, passesMail } from '../connectors/health';
 import { fieldHref, objectHref } from '../connectors/links';
+import { proposeItem } from '../connectors/propose';
+import { domainOf } from '../directory/widgets/address';
 
 interface Props {
   answer: Api.RouteAnswer;
@@ -26,9 +28,11 @@ function NoRoute({ answer }: Props) {
   const nearestFirst = new Set(
     [...answer.candidates, ...live.connectors.value].map((c) => c.connector),
   );
-  const items = [...nearestFirst]
-    .slice(0, 12)
-    .map((dn) => ({ label: visible(nameOf(dn)), run: () => navigate(spacesHref(dn)) }));
+  const space = domainOf(answer['normal-form']);
+  const items = [...nearestFirst].slice(0, 12).map((dn) => ({
+    label: visible(nameOf(dn)),
+    run: () => proposeItem(dn, 'address-spaces', { space }),
+  }));
   const add = items.length > 0 && !answer.candidates[0]?.matched && (
     <Menu need="configure" label="Add a space to" items={items} />
   );

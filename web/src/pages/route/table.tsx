@@ -31,7 +31,7 @@ const COLUMNS: Column<Row>[] = [
   { title: 'State', cell: (row) => <LiveState dn={row.connector} /> },
 ];
 
-function rowsOf([connector, object]: [Api.Dn, Record<string, unknown>]): Row[] {
+export function rowsOf([connector, object]: [Api.Dn, Record<string, unknown>]): Row[] {
   const spaces = [object['address-spaces'] ?? []].flat() as (
     string | { space: string; cost?: number }
   )[];

@@ -42,3 +42,24 @@ export function audience(pattern: string): string {
   const words = named.map(([key, value]) => `${PARTS[key]} ${value.trim() || 'blank'}`);
   return words.length ? `Everybody with ${words.join(', ')}` : '';
 }
+
+/** An address within the pattern that is unlikely to be anybody's; undefined if that is not plain. */
+export function sampleOf(pattern: string): string | undefined {
+  const parts = partsOf(pattern.trim() === '*' ? '' : pattern.replace(/^X400:/i, ''));
+  if (!parts) return;
+  const filled = Object.entries(parts)
+    .filter(([, value]) => value !== '*')
+    .map(([key, value]) => [key, value.replace(/[*%]/g, 'X')] as const);
+  return addressOf({ C: 'ZZ', A: ' ', S: 'Anybody', ...Object.fromEntries(filled) });
+}
+
+/** The address space of the management domain of an address in normal form. */
+export function domainOf(address: string): string {
+  const pieces: string[] = address.match(/(\$.|[^/])+/g) ?? []; // "$" quotes a character
+  const part = (key: string) =>
+    pieces
+      .find((piece) => piece.startsWith(key))
+      ?.slice(key.length)
+      .replace(/\$(.)/g, '$1') ?? '';
+  return addressOf({ C: part('C='), A: part('ADMD='), P: part('PRMD=') });
+}

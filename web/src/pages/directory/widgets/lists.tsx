@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Widgets for lists. Each ends with an empty row, so that adding an item is only typing it.
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { count } from '../../../format';
 import { Button, Text } from '../../../ui';
 import { addressOf, audience, PARTS, partsOf } from './address';
+import { HostNote, useHostNames } from './host';
 import { example, typing, type WidgetProps } from './widget';
 
 const ROWS_SHOWN = 50;
@@ -30,13 +32,14 @@ function AddressBuilder({ text, onChange }: { text: string; onChange: (text: str
 interface RowProps extends Pick<WidgetProps, 'attribute'> {
   control?: WidgetProps['control'];
   label: string;
+  note: ComponentChildren;
   item: Api.AddressSpace;
   onChange: (item: Api.AddressSpace) => void;
   onRemove?: () => void;
   onRaise?: () => void;
 }
 
-function Row({ attribute, control, label, item, onChange, onRemove, onRaise }: RowProps) {
+function Row({ attribute, control, label, note, item, onChange, onRemove, onRaise }: RowProps) {
   const [building, setBuilding] = useState(false);
   const costs = attribute.items?.type === 'object';
   const setText = (space: string) => onChange({ ...item, space });
@@ -95,18 +98,18 @@ function Row({ attribute, control, label, item, onChange, onRemove, onRaise }: R
           <Text>{audience(item.space)}</Text>
         </small>
       )}
-      {attribute['x-type'] === 'list of hosts' && item.space.includes('/') && (
-        <small>A prefix: calls may come from there, but none go there</small>
-      )}
+      {note}
     </div>
   );
 }
 
 /** Hosts, IP addresses, O/R addresses, and address spaces with their costs. */
-export function ListWidget({ attribute, control, value, onChange }: WidgetProps) {
+export function ListWidget({ dn, attribute, control, value, saved, onChange }: WidgetProps) {
   const [search, setSearch] = useState('');
   const [touched, setTouched] = useState(-1);
   const costs = attribute.items?.type === 'object';
+  const hosts = attribute['x-type'] === 'list of hosts';
+  const names = useHostNames(dn, hosts ? ((saved ?? []) as string[]) : []);
   const items = ((value ?? []) as (string | Api.AddressSpace)[]).map((item) =>
     typeof item === 'string' ? { space: item } : item,
   );
@@ -144,6 +147,7 @@ export function ListWidget({ attribute, control, value, onChange }: WidgetProps)
             control={at ? undefined : control}
             label={`${attribute.label} ${at + 1}`}
             item={item}
+            note={hosts && <HostNote host={item.space.trim()} known={names} />}
             onChange={(next) => splice(at, 1, next)}
             onRemove={at < items.length ? () => splice(at, 1) : undefined}
             onRaise={above ? () => splice(at - 1, 2, item, above) : undefined}

@@ -4,6 +4,8 @@ import type { Attribute } from '../schema';
 import type { Value } from '../values';
 
 export interface WidgetProps {
+  /** Absent: the object is new. */
+  dn?: Api.Dn;
   attribute: Attribute;
   /** For the widget's main control. */
   control: ControlProps;
