@@ -161,7 +161,7 @@ struct x400 {
     struct io *io;
     struct log *log;
     struct directory *followed; /* by stacks and connectors; NULL: none yet */
-    struct list stacks, connectors, associations, pings;
+    struct list stacks, connectors, associations, pings, questions;
     unsigned association_count; /* all, also those of callers not yet known */
     unsigned joined_count;      /* those that belong to a connector */
     uint32_t last_number;
@@ -172,8 +172,7 @@ struct x400 {
     uint64_t receiving; /* octets set aside for receptions */
     struct io_timer *room_timer;
     struct x400_ahead ahead;
-    struct list questions; /* of x400_resolve() */
-    unsigned question_count;
+    unsigned question_count; /* lookups of x400_resolve() */
     struct io_timer *names_timer;
     int64_t names_at;              /* monotonic; when it fires */
     int64_t doubted_at;            /* monotonic; when all names were doubted last */
@@ -393,9 +392,8 @@ void x400_connector_lost(struct x400_connector *c);
 const struct io_addr *x400_address_at(const struct x400_profile *p, unsigned n);
 /* Opens one more association now. X4_EBUSY: limit reached. */
 int x400_connector_call(struct x400_connector *c);
-/* Ends all pings. */
+/* End all pings, and all lookups of x400_resolve(). */
 void x400_pings_free(struct x400 *x);
-/* Ends all lookups of x400_resolve(). */
 void x400_questions_free(struct x400 *x);
 /* Frees a connector that was removed from the directory, after its last association. */
 void x400_connector_drop_if_done(struct x400_connector *c);
