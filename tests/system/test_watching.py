@@ -150,12 +150,12 @@ def test_a_ping_is_seen_while_it_waits(line):
 
 
 def test_host_names_are_resolved(line):
-    found = line.api.get('/v1/resolve', name='localhost')
+    found = line.api.post('/v1/resolve', name='localhost')
     assert '127.0.0.1' in found['addresses']
     line.london.ctl('set', line.dn, 'remote-hosts=[127.0.0.0/8, localhost]')
     wait_for(lambda: line.api.get(f'{line.path}/names') == [found], 'the connector knows the same')
     for name in (None, '', 'a b', 'x' * 300):
-        assert line.api.ask('GET', '/v1/resolve', name=name).status == 400
+        assert line.api.ask('POST', '/v1/resolve', name=name).status == 400
     assert line.api.ask('GET', '/v1/connectors/o=Test/names').status == 404
 
 

@@ -26,9 +26,9 @@ ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,
       {"size", "integer", "as if its content had so many octets"})
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
       "Open a test association to a connector, draft or host and return every step", NO_PARAMS)
-CALL(GET, "/v1/pings", OPERATE, NONE, JSON, pings,
+CALL(GET, "/v1/pings", VIEW, NONE, JSON, pings,
      "Test associations that are under way, with their steps so far", NO_PARAMS)
 CALL(GET, "/v1/connectors{dn}/names", VIEW, NONE, JSON, host_names,
      "The names in remote-hosts, with the addresses that are in use for them", NO_PARAMS)
-CALL(GET, "/v1/resolve", CONFIGURE, NONE, JSON, resolve,
+CALL(POST, "/v1/resolve", CONFIGURE, NONE, JSON, resolve,
      "Look up a host name as a connector would", {"name", "string", "host name"})

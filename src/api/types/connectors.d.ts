@@ -184,6 +184,6 @@ declare namespace Api {
     'POST /v1/ping': { body: PingRequest; answer: Ping };
     'GET /v1/pings': { answer: PingProgress[] };
     'GET /v1/connectors{dn}/names': { answer: HostName[] };
-    'GET /v1/resolve': { answer: HostName };
+    'POST /v1/resolve': { answer: HostName };
   }
 }

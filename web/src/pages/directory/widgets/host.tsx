@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an entry of a host list means to x400d, which resolves the names.
 import { useEffect, useState } from 'preact/hooks';
+import { call } from '../../../api';
 import { live } from '../../../live';
-import { useApi } from '../../../resource';
+import { useApi, useLoad } from '../../../resource';
 import { may } from '../../../session';
 import { State, Text } from '../../../ui';
 
@@ -43,7 +44,9 @@ function Lookup({ name }: { name: string }) {
     const timer = setTimeout(() => setTyped(true), TYPING_MS);
     return () => clearTimeout(timer);
   }, []);
-  const { data, error } = useApi('GET /v1/resolve', typed ? { query: { name } } : null);
+  const { data, error } = useLoad(typed ? name : null, (signal) =>
+    call('POST /v1/resolve', { query: { name }, signal }),
+  );
   if (error?.status === 400) return <State tone="bad">This is no host name</State>;
   return error ? <Text>{`Not looked up: ${error.message}`}</Text> : <Resolution {...data} />;
 }
