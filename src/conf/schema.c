@@ -431,7 +431,7 @@ const struct conf_class *conf_class_find(const char *name)
 const struct conf_attribute *conf_attribute_find(const struct conf_class *class_, const char *name)
 {
     for (size_t i = 0; i < class_->count; i++)
-        if (strcmp(class_->attributes[i].name, name) == 0)
+        if (*class_->attributes[i].name == *name && strcmp(class_->attributes[i].name, name) == 0)
             return &class_->attributes[i];
     return NULL;
 }

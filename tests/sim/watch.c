@@ -160,20 +160,19 @@ static void check_server(struct sim_world *world, const struct sim_node *n,
                          const struct sim_watch *w)
 {
     const struct conf_object *server = mta_server(n->mta);
-    const unsigned most = (unsigned)conf_int(server, "max-associations");
-    const unsigned connections = (unsigned)conf_int(server, "max-connections");
+    const unsigned now = joined(n->x400);
     const struct x400_assoc *last =
         list_empty(&n->x400->associations)
             ? NULL
             : LIST_ITEM(n->x400->associations.prev, struct x400_assoc, link);
     const bool called = last && !last->initiator && last->number > w->server.known;
 
-    if (joined(n->x400) > most && joined(n->x400) > w->server.joined)
-        sim_violated(world, "limits", 0, "%s has %u associations, and may have %u", n->name,
-                     joined(n->x400), most);
-    if (called && n->x400->association_count > connections)
+    if (now > w->server.joined && now > conf_int(server, "max-associations"))
+        sim_violated(world, "limits", 0, "%s has %u associations, and may have %u", n->name, now,
+                     (unsigned)conf_int(server, "max-associations"));
+    if (called && n->x400->association_count > conf_int(server, "max-connections"))
         sim_violated(world, "limits", 0, "%s takes a call as the %u. connection of %u", n->name,
-                     n->x400->association_count, connections);
+                     n->x400->association_count, (unsigned)conf_int(server, "max-connections"));
 }
 
 /* ---- times: nothing begins when it may not, and what may begin does -------------------------- */
@@ -226,8 +225,10 @@ static void check_waiting(struct sim_world *world, const struct sim_node *n,
 static void remember_connectors(struct sim_world *world, const struct sim_node *n,
                                 struct sim_watch *w)
 {
-    const struct sim_watch before = *w;
+    struct sim_watch before; /* only what is used: this runs after every step */
 
+    before.connector_count = w->connector_count;
+    memcpy(before.connector, w->connector, w->connector_count * sizeof(w->connector[0]));
     w->connector_count = 0;
     LIST_EACH(it, &n->x400->connectors)
     {
