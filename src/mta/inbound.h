@@ -35,3 +35,48 @@ void mta_in_forget(struct mta_pending *pending);
 void mta_in_drop(struct mta_in **in);
 /* The MTS-identifier of a submission as text; valid until mta_in_end(). */
 const char *mta_in_mts_id(const struct mta_in *in);
+
+/* ---- resumption ------------------------------------------------------------------------------ */
+
+enum { MTA_IN_NAME = 256 }; /* octets of each slice below; with more, nothing is kept */
+
+/* What a peer calls a transfer when it resumes it. Opaque here, and valid for one connector. */
+struct mta_in_key {
+    struct slice connection, activity;
+};
+
+struct mta_in_keeping {
+    struct mta_in_key key;
+    struct slice note; /* for mta_in_scan_kept() */
+    unsigned window;   /* checkpoints that the peer may send before it waits */
+    /* X4_OK: confirm this checkpoint and those before it. They are durable, unless the reception
+     * cannot be kept within the limits. Otherwise drop the reception: X4_EINVAL, the peer has
+     * changed the octets and must send them anew; X4_ESTATE, it has resumed it elsewhere; or an
+     * error of the store. Never called from inside a function here, nor after *in is consumed. */
+    void (*secured)(void *ctx, uint32_t checkpoint, int result);
+    void *ctx;
+};
+
+/* Before the first octet: makes the reception resumable, and forgets an earlier one with this key.
+ * Copies *how. Nothing is written for an APDU that ends before the peer needs a confirmation. */
+void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how);
+/* After mta_in_keep() or mta_in_resume(): a checkpoint with this serial number follows the octets
+ * that were put. */
+void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint);
+/* Like mta_in_drop(), but what is durable stays for mta_in_resume(). */
+void mta_in_suspend(struct mta_in **in);
+/* Instead of mta_in_keep(): the new reception goes on after a checkpoint of the one called old,
+ * which need not have been suspended. From now on both old and how->key name it. Octets that we
+ * have already are compared; mta_in_end() reports X4_EINVAL if the parts do not fit together.
+ * After an error, drop the reception:
+ *   X4_EEXIST     the APDU was completed and accepted
+ *   X4_EBUSY      it was completed and is being stored: the peer should ask again later
+ *   X4_ENOTFOUND  no such reception; X4_EINVAL: no such checkpoint; X4_EIO, X4_ENOMEM */
+int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
+                  const struct mta_in_keeping *how);
+/* Octets of the APDU that the peer has sent, including those before it resumed. */
+uint64_t mta_in_offset(const struct mta_in *in);
+/* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key,
+ * newest first, until each() returns false. */
+void mta_in_scan_kept(const struct mta *mta, struct slice connection,
+                      bool (*each)(void *ctx, const char *connector, struct slice note), void *ctx);
