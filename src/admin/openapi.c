@@ -51,6 +51,12 @@ static json_t *sink_type(void)
                      "type", "string", "level", "type", "string", "required", "to");
 }
 
+static json_t *assignment_type(void)
+{
+    return json_pack("{s:s, s:{s:{s:s}, s:{s:s}}, s:[s, s]}", "type", "object", "properties",
+                     "space", "type", "string", "to", "type", "string", "required", "space", "to");
+}
+
 static json_t *type_of(const struct conf_attribute *a)
 {
     switch (a->type) {
@@ -62,8 +68,11 @@ static json_t *type_of(const struct conf_attribute *a)
     case CONF_FLAGS: return list_of(choice_type(a));
     case CONF_ADDRESSES:
     case CONF_HOSTS:
+    case CONF_RECIPIENTS:
+    case CONF_SENDERS:
     case CONF_ORADDRS: return list_of(text_type(NULL));
     case CONF_SPACES: return list_of(space_type());
+    case CONF_ASSIGNMENTS: return list_of(assignment_type());
     case CONF_SINKS: return list_of(sink_type());
     case CONF_GDI: return gdi_type();
     case CONF_IA5:

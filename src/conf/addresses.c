@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "conf/conf_internal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { UNIT_END = 1 }; /* sorts before anything that may follow */
@@ -44,6 +45,16 @@ void conf_address_key(char *text)
 
     if (len > 0)
         text[len - 1] = UNIT_END;
+}
+
+void conf_plain_key(const char *text, char *key, size_t size)
+{
+    char *end;
+
+    snprintf(key, size, "%s", text);
+    end = strchr(key, UNIT_END);
+    if (end)
+        *end = ';';
 }
 
 int conf_address_compare(const void *a, const void *b)

@@ -60,6 +60,8 @@ static unsigned concerned(const struct checking *c)
     for (int id = 0; id < CONF_NODE; id++) {
         const struct conf_class *class_ = conf_class((enum conf_class_id)id);
 
+        if ((c->removed & 1u << id) && conf_class_receives(class_))
+            classes |= CONF_MARK_PARTIES;
         for (size_t i = 0; i < class_->count; i++) {
             const struct conf_attribute *a = &class_->attributes[i];
 

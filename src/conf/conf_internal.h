@@ -84,6 +84,7 @@ struct entry {
     struct entry *defaults; /* of slot.object.defaults, NULL: none */
     struct address_key *keys;
     size_t key_count;
+    struct party_index *parties; /* a list, see parties.c */
     /* used only while a snapshot is made, or two are compared: */
     const json_t *where;
     struct entry *next; /* of a list of entries */
@@ -145,8 +146,33 @@ int conf_index_addresses(const struct directory *before, struct directory *after
 int conf_address_compare(const void *a, const void *b);
 /* Turns a key of or_address_key() into the text of an address_key. */
 void conf_address_key(char *text);
+/* And back. */
+void conf_plain_key(const char *text, char *key, size_t size);
 
 /* The object of a DN of len octets, NULL: none. */
 struct slot *conf_find_slot(const struct directory *directory, const char *dn, size_t len);
 /* Compares a DN with that of a slot, for sorted_find(). */
 int conf_slot_compare(const void *dn, const void *slot);
+
+/* ---- recipients and senders ------------------------------------------------------------------ */
+
+/* Marks in directory.objects, besides the classes: it names recipients or senders; has members. */
+#define CONF_MARK_PARTIES (1u << CONF_CLASS_COUNT)
+#define CONF_MARK_MEMBERS (2u << CONF_CLASS_COUNT)
+unsigned conf_party_marks(const struct entry *entry);
+bool conf_index_parties(struct entry *entry); /* false: out of memory */
+void conf_free_parties(struct entry *entry);
+
+bool conf_type_names_parties(enum conf_type type);
+bool conf_class_receives(const struct conf_class *class_);
+/* The n-th recipient or sender in a value of such a type; NULL: no more. */
+const char *conf_party_item(const json_t *value, size_t n);
+bool conf_party_is_name(const char *item);
+/* The mailbox or list of this name in the site of the DN near. */
+const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
+                                            const char *name, const struct conf_object *except);
+/* The normal form of one item, or NULL after an error. */
+json_t *conf_normal_party(const struct conf_spot *spot, enum conf_type type, const json_t *value,
+                          const char *base);
+void conf_check_parties(const struct directory *before, const struct directory *directory,
+                        const struct slot *slot, struct conf_errors *errors);

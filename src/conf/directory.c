@@ -25,6 +25,7 @@ void conf_entry_unref(struct entry *entry)
     for (size_t i = 0; i < entry->key_count; i++)
         free(entry->keys[i].text);
     free(entry->keys);
+    conf_free_parties(entry);
     conf_entry_unref(entry->defaults);
     free(entry->dn);
     json_decref(entry->json);
@@ -70,7 +71,7 @@ struct entry *conf_entry_new(const char *dn, const struct conf_class *class_, js
         .object = {.dn = entry->dn, .class_ = class_, .json = json},
         .entry = entry,
     };
-    if (!entry->dn || !json || !make_keys(entry)) {
+    if (!entry->dn || !json || !make_keys(entry) || !conf_index_parties(entry)) {
         conf_entry_unref(entry);
         return NULL;
     }
@@ -95,9 +96,11 @@ static void drop_slot(void *item)
     conf_entry_unref(((struct slot *)item)->entry);
 }
 
-static unsigned class_bit(const void *item)
+static unsigned marks_of(const void *item)
 {
-    return 1u << ((const struct slot *)item)->object.class_->id;
+    const struct slot *slot = item;
+
+    return 1u << slot->object.class_->id | conf_party_marks(slot->entry);
 }
 
 static void take_address(void *item)
@@ -110,7 +113,7 @@ static void drop_address(void *item)
     conf_entry_unref(((struct address_key *)item)->slot->entry);
 }
 
-static const struct sorted_kind slots = {compare_slots, take_slot, drop_slot, class_bit};
+static const struct sorted_kind slots = {compare_slots, take_slot, drop_slot, marks_of};
 static const struct sorted_kind addresses = {conf_address_compare, take_address, drop_address,
                                              NULL};
 

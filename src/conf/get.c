@@ -64,6 +64,14 @@ const char *conf_str(const struct conf_object *object, const char *name)
     return json_string_value(conf_value(object, name));
 }
 
+bool conf_time(const struct conf_object *object, const char *name, bool end, int64_t *ms)
+{
+    const char *text = conf_str(object, name);
+
+    assert(known(object, name)->type == CONF_TIME);
+    return text && conf_parse_time(text, end, ms);
+}
+
 static int index_of(const struct conf_attribute *attribute, const char *text)
 {
     for (int i = 0; attribute->values[i]; i++)

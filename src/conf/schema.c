@@ -88,6 +88,17 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
           "Age at which a queued non-urgent message needs attention; 0 = never",                   \
           .label = "Non-urgent messages")
 
+/* Of connectors, lists and mailboxes; see mta/restrict.h. */
+#define RESTRICTIONS                                                                               \
+    A("accept-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                         \
+      "Only these may send: mailboxes, lists with their members, and address spaces; none = "      \
+      "everybody",                                                                                 \
+      .page = "Delivery Restrictions", .label = "Accept messages from",                            \
+      .example = "C=GB; P=ACME"),                                                                  \
+        A("reject-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
+          "These may not send, even if accept-from has them", .label = "Reject messages from",     \
+          .example = "C=GB; P=ACME; O=Sales")
+
 #define NOTE                                                                                       \
     A("note", TEXT, 0, 1024, NULL, "", LIVE, 0, "Free text for the people who run the MTA",        \
       .page = "Details")
@@ -397,6 +408,11 @@ static const char *const type_names[CONF_TYPE_COUNT] = {
     [CONF_ENUM] = "one of",
     [CONF_FLAGS] = "list of",
     [CONF_SCHEDULE] = "times of the week or",
+    [CONF_TIME] = "time",
+    [CONF_RECIPIENT] = "recipient",
+    [CONF_RECIPIENTS] = "list of recipients",
+    [CONF_SENDERS] = "list of senders",
+    [CONF_ASSIGNMENTS] = "list of address spaces with recipients",
     [CONF_DN] = "name of object",
     [CONF_SELECTOR] = "selector",
     [CONF_ADDRESS] = "IP address",

@@ -35,6 +35,7 @@ enum conf_type {
     CONF_ENUM,      /* one of values */
     CONF_FLAGS,     /* list of different ones of values */
     CONF_SCHEDULE,  /* one of values, or times of the week (conf/week.h) */
+    CONF_TIME,      /* 2030-12-24, or 2030-12-24 18:00; UTC, unless +01:00 follows */
     CONF_DN,        /* of an object of class refers */
     CONF_SELECTOR,  /* text, or 0x and hex digits; min..max octets */
     CONF_ADDRESS,   /* one IPv4 or IPv6 address */
@@ -46,6 +47,12 @@ enum conf_type {
     CONF_MODE,      /* permissions in octal digits */
     CONF_PATH,      /* absolute file name */
     CONF_SINKS,     /* list of {to: stderr|system|FILE, level: debug|info|warning|error} */
+
+    /* see conf/parties.h */
+    CONF_RECIPIENT,   /* a mailbox or list by name, or an O/R address */
+    CONF_RECIPIENTS,  /* list of them, min..max */
+    CONF_SENDERS,     /* list of mailboxes, lists (with their members) and address spaces */
+    CONF_ASSIGNMENTS, /* list of {space: O/R address pattern, to: recipient} */
     CONF_TYPE_COUNT
 };
 
@@ -120,6 +127,8 @@ int64_t conf_int(const struct conf_object *object, const char *name);
 bool conf_bool(const struct conf_object *object, const char *name);
 /* IA5, TEXT, DN, ADDRESS, PATH, SCHEDULE; NULL when absent and without default. */
 const char *conf_str(const struct conf_object *object, const char *name);
+/* Milliseconds since 1970. A day alone is its beginning, or its end. False: absent. */
+bool conf_time(const struct conf_object *object, const char *name, bool end, int64_t *ms);
 /* Index into values. */
 int conf_enum(const struct conf_object *object, const char *name);
 /* The text of an ENUM. */

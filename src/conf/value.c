@@ -224,6 +224,18 @@ static json_t *normal_schedule(const struct task *task, const json_t *value)
     return json_string(choice < 0 ? text : values[choice]);
 }
 
+static json_t *normal_time(const struct task *task, const json_t *value)
+{
+    const char *text = json_string_value(value);
+    char buffer[128];
+    int64_t ms;
+
+    if (!text || count_characters(text, true) < 0 || !conf_parse_time(text, false, &ms))
+        return REFUSE(task, "%s is not a time such as 2030-12-24 or 2030-12-24 18:00 +01:00",
+                      shown(task, value, buffer));
+    return json_string(text);
+}
+
 static json_t *normal_dn(const struct task *task, const json_t *value)
 {
     const char *text = json_string_value(value);
@@ -487,6 +499,16 @@ static json_t *normal_sinks(const struct task *task, const json_t *value)
     return normal_list(task, value, normal_sink);
 }
 
+static json_t *normal_party(const struct task *task, const json_t *value)
+{
+    return conf_normal_party(&task->spot, task->attribute->type, value, task->base);
+}
+
+static json_t *normal_parties(const struct task *task, const json_t *value)
+{
+    return normal_list(task, value, normal_party);
+}
+
 static json_t *normal_flags(const struct task *task, const json_t *value)
 {
     json_t *list = normal_list(task, value, normal_enum);
@@ -512,6 +534,11 @@ static normal_fn *const normalisers[CONF_TYPE_COUNT] = {
     [CONF_ENUM] = normal_enum,
     [CONF_FLAGS] = normal_flags,
     [CONF_SCHEDULE] = normal_schedule,
+    [CONF_TIME] = normal_time,
+    [CONF_RECIPIENT] = normal_party,
+    [CONF_RECIPIENTS] = normal_parties,
+    [CONF_SENDERS] = normal_parties,
+    [CONF_ASSIGNMENTS] = normal_parties,
     [CONF_DN] = normal_dn,
     [CONF_SELECTOR] = normal_selector,
     [CONF_ADDRESS] = normal_address,

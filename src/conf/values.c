@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <time.h>
 
 enum {
     ADDRESS_ARENA = 256 * 1024,
@@ -149,17 +150,39 @@ json_t *conf_list_items(enum conf_type type, const json_t *value)
 {
     const char *text = json_string_value(value);
     bool simple = type == CONF_HOSTS || type == CONF_ADDRESSES || type == CONF_FLAGS;
+    bool parties = type == CONF_RECIPIENTS || type == CONF_SENDERS;
     json_t *list;
 
     if (json_is_array(value))
         return json_incref((json_t *)(uintptr_t)value);
     list = json_array();
     if (text && strchr(text, ',') &&
-        (simple || (type == CONF_ORADDRS && !is_item(type, text, strlen(text)))))
+        (simple || (parties && !strchr(text, '=')) ||
+         (type == CONF_ORADDRS && !is_item(type, text, strlen(text)))))
         split(type, text, list);
     else
         json_array_append(list, (json_t *)(uintptr_t)value);
     return list;
+}
+
+/* ---- times ----------------------------------------------------------------------------------- */
+
+bool conf_parse_time(const char *text, bool end, int64_t *ms)
+{
+    static const char *const forms[] = {"%F",    "%F %R", "%F %T",   "%F %R %z", "%F %T %z",
+                                        "%FT%R", "%FT%T", "%FT%R%z", "%FT%T%z"};
+
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        struct tm tm = {.tm_mday = 1};
+        const char *rest = strptime(text, forms[i], &tm);
+        const struct tm written = tm;
+
+        if (!rest || *rest)
+            continue;
+        *ms = ((int64_t)timegm(&tm) - written.tm_gmtoff + (end && i == 0 ? 24 * 3600 : 0)) * 1000;
+        return *ms >= 0 && tm.tm_mday == written.tm_mday; /* not 30 February */
+    }
+    return false;
 }
 
 /* ---- addresses and names --------------------------------------------------------------------- */

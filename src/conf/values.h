@@ -12,6 +12,8 @@ bool conf_parse_bool(const char *text, bool *out);
 /* A number of an attribute's unit ("s", "KiB"), alone or with that or another unit of its kind:
  * 600, 600 s and 10m are the same. false: not that, or no whole number of the unit. */
 bool conf_parse_int(const char *text, const char *unit, int64_t *out);
+/* See conf_time(). */
+bool conf_parse_time(const char *text, bool end, int64_t *ms);
 /* The items of a list: those of an array, or of the text that shows one, "a, b". A new reference.
  */
 json_t *conf_list_items(enum conf_type type, const json_t *value);

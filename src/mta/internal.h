@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/limits.h"
+#include "conf/parties.h"
 #include "mta/inbound.h"
 #include "mta/loop_cache.h"
 #include "mta/mta.h"
@@ -35,6 +36,8 @@ enum {
     MTA_DOUBT_MS = 60 * 60 * 1000, /* an item in doubt is kept so much longer than its age allows */
 };
 
+enum { MTA_SENDERS = 2 }; /* of a message, see restrict.h */
+
 /* Everything that follows from the directory. mta_adopt() replaces it as a whole. */
 struct mta_settings {
     struct directory *directory;
@@ -54,6 +57,7 @@ struct mta_settings {
     struct route_table *routes;
     struct mta_next_hop *next_hops; /* by route target */
     size_t next_hop_count;
+    struct conf_sender senders[MTA_SENDERS]; /* that were judged last */
 };
 
 struct mta {

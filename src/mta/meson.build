@@ -1,6 +1,7 @@
 lib_mta = static_library('mta',
   ['content_p2.c', 'dead_letter.c', 'claim.c', 'decide.c', 'digest.c', 'item_delete.c', 'inbound.c',
    'mta.c', 'dedup.c', 'derive.c', 'reroute.c', 'outbound.c', 'prefetch.c', 'item_record.c', 'peer.c', 'quarantine.c', 'queue.c',
+   'restrict.c',
    'queues.c', 'ready.c', 'loop_cache.c', 'report.c', 'resend.c', 'loops.c', 'routes.c', 'walk.c', 'settings.c',
    'operator.c', 'foresee.c', 'housekeeping.c', 'track.c', 'work.c'],
   include_directories: src_inc,

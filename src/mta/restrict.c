@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/restrict.h"
+
+bool mta_has_restrictions(const struct conf_object *object)
+{
+    return conf_count(object, "accept-from") > 0 || conf_count(object, "reject-from") > 0;
+}
+
+/* 1, 0, or X4_ENOMEM. */
+static int has_sender(struct mta_settings *s, const struct conf_object *object,
+                      const char *attribute, const struct or_name *const senders[MTA_SENDERS])
+{
+    int found = 0;
+
+    for (size_t i = 0; i < MTA_SENDERS && senders[i] && !found; i++)
+        found =
+            conf_has_sender(s->directory, object, attribute, &senders[i]->address, &s->senders[i]);
+    return found;
+}
+
+static enum mta_permission judge(struct mta_settings *s, const struct conf_object *object,
+                                 const struct or_name *const senders[MTA_SENDERS])
+{
+    const int rejected = has_sender(s, object, "reject-from", senders);
+    const int accepted =
+        conf_count(object, "accept-from") ? has_sender(s, object, "accept-from", senders) : 1;
+
+    if (rejected < 0 || accepted < 0)
+        return MTA_PERMISSION_NOMEM;
+    return rejected ? MTA_REJECTED : accepted ? MTA_PERMITTED : MTA_NOT_ACCEPTED;
+}
+
+enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
+                                   const struct mts_envelope *envelope)
+{
+    const struct or_name *senders[MTA_SENDERS] = {&envelope->originator};
+    enum mta_permission permission = MTA_PERMISSION_NOMEM;
+    struct ber_list lists;
+    struct arena arena;
+    int error;
+
+    if (!mta_has_restrictions(object))
+        return MTA_PERMITTED;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mts_extension_get(&envelope->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &arena, &lists);
+    if (!error && lists.count > 0)
+        senders[1] = &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name;
+    if (error != X4_ENOMEM || arena.full)
+        permission = judge(mta->settings, object, senders);
+    arena_free(&arena);
+    return permission;
+}
+
+const char *mta_permission_text(enum mta_permission permission)
+{
+    static const char *const texts[] = {
+        [MTA_PERMITTED] = "the sender is permitted",
+        [MTA_REJECTED] = "the sender is in reject-from",
+        [MTA_NOT_ACCEPTED] = "the sender is not in accept-from",
+        [MTA_PERMISSION_NOMEM] = "out of memory",
+    };
+
+    return texts[permission];
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Delivery restrictions: who may send to a mailbox or list, or over a connector. */
+#pragma once
+
+#include "mta/internal.h"
+
+enum mta_permission {
+    MTA_PERMITTED,
+    MTA_REJECTED,     /* by reject-from */
+    MTA_NOT_ACCEPTED, /* by accept-from */
+    MTA_PERMISSION_NOMEM,
+};
+
+bool mta_has_restrictions(const struct conf_object *object);
+/* A message has up to two senders: its originator, and the list that expanded it last. Neither may
+ * be in the object's reject-from, and one must be in accept-from unless that is empty. */
+enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
+                                   const struct mts_envelope *envelope);
+/* For operators: "the sender is in reject-from". */
+const char *mta_permission_text(enum mta_permission permission);
