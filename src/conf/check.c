@@ -33,6 +33,7 @@ static void check_parent(const struct check *c, const struct slot *slot)
         [CONF_STACK] = CONF_SERVER,
         [CONF_CONNECTOR] = CONF_SITE,
         [CONF_MAILBOX] = CONF_SITE,
+        [CONF_LIST] = CONF_SITE,
         [CONF_ACCOUNT] = CONF_ORGANIZATION,
         [CONF_NODE] = CONF_CLASS_COUNT,
     };

@@ -322,6 +322,14 @@ static const struct conf_attribute mailbox_attributes[] = {
     NOTE,
 };
 
+static const struct conf_attribute list_attributes[] = {
+    A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
+    A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE,
+      "O/R addresses of the list; members see the first", .label = "O/R addresses",
+      .example = "S=Sales; O=London; P=ACME; A= ; C=GB"),
+    NOTE,
+};
+
 static const struct conf_attribute account_attributes[] = {
     A("display-name", TEXT, 0, 256, NULL, "", LIVE, 0, "Display name"),
     CHOICE("role", ENUM, role_values, "\"viewer\"", LIVE, 0,
@@ -395,6 +403,8 @@ static const struct conf_class classes[CONF_CLASS_COUNT] = {
           "An X.400 connector: the connection to another MTA, with its routes"),
     CLASS(CONF_MAILBOX, "mailbox", "/o=*/ou=*/cn=Recipients/cn=*", mailbox_attributes,
           "A local recipient with a mailbox in the store"),
+    CLASS(CONF_LIST, "list", "/o=*/ou=*/cn=Distribution Lists/cn=*", list_attributes,
+          "A distribution list: an address that stands for its members"),
     CLASS(CONF_ACCOUNT, "account", "/o=*/cn=Administrators/cn=*", account_attributes,
           "Somebody who may sign in to the Administrator"),
     CLASS(CONF_NODE, "node", "", node_attributes, "The node file"),

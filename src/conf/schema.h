@@ -22,6 +22,7 @@ enum conf_class_id {
     CONF_STACK,
     CONF_CONNECTOR,
     CONF_MAILBOX,
+    CONF_LIST,
     CONF_ACCOUNT,
     CONF_NODE, /* the node file; not in the directory */
     CONF_CLASS_COUNT

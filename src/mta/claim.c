@@ -5,7 +5,7 @@
 
 #include <openssl/evp.h>
 
-enum { NUMBER_OCTETS = 8 };
+enum { NUMBER_OCTETS = 8, SET_MIN = 8 };
 
 bool mta_work_hash(struct mta_work *w, const struct buf *text, uint8_t out[MTA_DIGEST])
 {
@@ -216,47 +216,57 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
     buf_free(&text);
 }
 
-/* ---- those of one work: a peer may name a recipient twice in one APDU -------------------------
- */
+/* ---- those of one transaction: a peer may name a recipient twice in one APDU ----------------- */
 
-static size_t recipients(const struct mta_work *w)
+/* The slot of a key, used or free. */
+static const uint8_t **slot(const struct mta_work *root, const uint8_t key[MTA_DIGEST])
 {
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
-
-    return env ? env->recipients.count : w->apdu.report.content.recipients.count;
-}
-
-static bool make_set(struct mta_work *w)
-{
-    for (w->claimed_room = 2; w->claimed_room <= recipients(w);)
-        w->claimed_room *= 2;
-    w->claimed_room *= 4; /* recipients that end here have one claim, forwarded ones two */
-    w->claimed = arena_array(w->arena, w->claimed_room, sizeof(*w->claimed));
-    if (!w->claimed)
-        w->error = X4_ENOMEM;
-    return w->claimed != NULL;
-}
-
-/* The slot of a key, used or free. NULL: out of memory. */
-static const uint8_t **slot(struct mta_work *w, const uint8_t key[MTA_DIGEST])
-{
+    const size_t mask = root->claimed_room - 1;
     size_t at;
 
-    if (!w->claimed && !make_set(w))
-        return NULL;
     memcpy(&at, key, sizeof(at));
-    for (at &= w->claimed_room - 1; w->claimed[at]; at = (at + 1) & (w->claimed_room - 1)) {
-        if (memcmp(w->claimed[at], key, MTA_DIGEST) == 0)
+    for (at &= mask; root->claimed[at]; at = (at + 1) & mask) {
+        if (memcmp(root->claimed[at], key, MTA_DIGEST) == 0)
             break;
     }
-    return &w->claimed[at];
+    return &root->claimed[at];
+}
+
+static bool make_room(struct mta_work *root)
+{
+    const size_t old_room = root->claimed_room, room = old_room ? old_room * 4 : SET_MIN;
+    const uint8_t **old = root->claimed, **slots;
+
+    if (root->claimed_count < old_room / 2)
+        return true;
+    slots = arena_array(root->arena, room, sizeof(*slots));
+    if (!slots)
+        return false;
+    root->claimed = slots;
+    root->claimed_room = room;
+    for (size_t i = 0; i < old_room; i++) {
+        if (old[i])
+            *slot(root, old[i]) = old[i];
+    }
+    return true;
+}
+
+static void remember(struct mta_work *w, const uint8_t key[MTA_DIGEST])
+{
+    const uint8_t *kept = arena_dup(w->root->arena, slice_make(key, MTA_DIGEST)).p;
+
+    if (!kept || !make_room(w->root)) {
+        w->error = X4_ENOMEM;
+        return;
+    }
+    *slot(w->root, key) = kept;
+    w->root->claimed_count++;
 }
 
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 {
-    const uint8_t **at = w->claimed ? slot(w, key) : NULL;
-
-    return (at && *at) || store_has_digest(w->mta->store, slice_make(key, MTA_DIGEST));
+    return (w->root->claimed && *slot(w->root, key)) ||
+           store_has_digest(w->mta->store, slice_make(key, MTA_DIGEST));
 }
 
 bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
@@ -278,16 +288,11 @@ bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
 bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
 {
     uint8_t key[MTA_DIGEST] = {0};
-    const uint8_t **at;
 
     make_key(w, claim, key);
     if (is_known(w, key))
         return false;
-    at = slot(w, key);
-    if (at)
-        *at = arena_dup(w->arena, slice_make(key, MTA_DIGEST)).p;
-    if (!at || !*at)
-        w->error = X4_ENOMEM;
+    remember(w, key);
     store_claim_digest(w->txn, slice_make(key, MTA_DIGEST),
                        mta_wall(w->mta) + w->mta->settings->duplicate_ms);
     return true;

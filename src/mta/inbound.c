@@ -315,17 +315,6 @@ static void tell_mismatch(const struct mta_work *w)
                   EV_STR("connector", w->source));
 }
 
-/* Does anything refer to the object? Reports on it are separate objects. */
-static bool is_needed(const struct mta_work *w)
-{
-    LIST_EACH(it, &w->items)
-    {
-        if (LIST_ITEM(it, struct mta_item, in_place)->object_id == w->object_id)
-            return true;
-    }
-    return w->deliveries > 0;
-}
-
 static void take_over(struct mta_in *in, struct mta_work *w)
 {
     put_object(in, w);
@@ -416,7 +405,7 @@ static void commit(struct mta_in *in, int error)
     struct mta_work *w = in->work;
 
     in->work = NULL;
-    if (!error && in->taken && !w->error && !is_needed(w))
+    if (!error && in->taken && !w->error && !mta_work_is_needed(w))
         store_delete_item(w->txn, w->object_id, w->object_id);
     if (!error && in->taken && mta_work_resend_had_no_effect(w))
         error = drop_duplicate(in, w);

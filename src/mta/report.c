@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes reports from the outcomes of a work, and routes them like received ones (R4.7, R4.8). */
+#include "mta/derive.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -162,7 +163,7 @@ static void tell(struct mta_work *subject, const struct mts_report_params *p,
                   EV_INT("recipients", count[true]));
 }
 
-static int begin_report(const struct mta_work *subject, struct mts_report_params *p,
+static int begin_report(struct mta_work *subject, struct mts_report_params *p,
                         enum mts_report_class which, struct mta_work *report, struct arena *arena)
 {
     int error = mta_new_identifier(subject->mta, arena, &p->identifier);
@@ -221,7 +222,7 @@ static void report_on(struct mta_work *w, enum mts_report_class which, struct mt
     }
 }
 
-bool mta_work_report_some(struct mta_work *w)
+static bool report_some(struct mta_work *w)
 {
     const size_t left = w->outcome_count - w->reported;
     const struct mts_report_params p = {
@@ -237,6 +238,11 @@ bool mta_work_report_some(struct mta_work *w)
     report_on(w, MTS_REPORT_PLAIN, p);
     report_on(w, MTS_REPORT_AUDITED, p);
     return w->reported == w->outcome_count;
+}
+
+bool mta_work_report_some(struct mta_work *w)
+{
+    return mta_work_step_tasks(w) && report_some(w);
 }
 
 void mta_work_report(struct mta_work *w)

@@ -112,7 +112,8 @@ bool mta_work_was_returned(struct mta_work *w, uint32_t recipient)
 
 bool mta_work_resend_had_no_effect(const struct mta_work *w)
 {
-    return w->resent_for && list_empty(&w->items) && w->deliveries == 0 && w->outcome_count == 0;
+    return w->resent_for && list_empty(&w->items) && w->deliveries == 0 && w->outcome_count == 0 &&
+           w->derived_octets == 0;
 }
 
 void mta_work_log_resend(struct mta_work *w, uint32_t recipient)

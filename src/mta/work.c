@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects what becomes of one object's recipients in one transaction. */
+#include "mta/derive.h"
 #include "mta/resend.h"
 #include "mta/track.h"
 
@@ -21,7 +22,9 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     w->object_id = object_id;
     w->source = "";
     w->from_other_md = true;
+    w->root = w;
     list_init(&w->items);
+    list_init(&w->tasks);
     w->arena = &w->memory;
     arena_init(w->arena, MTA_ARENA);
     w->txn = store_begin(mta->store);
@@ -48,6 +51,7 @@ void mta_work_free(struct mta_work **work)
         return;
     if (w->txn)
         store_abandon(&w->txn);
+    mta_work_drop_tasks(w);
     free_items(&w->items);
     free(w->mts_id);
     arena_free(w->arena);

@@ -105,6 +105,12 @@ struct mta_work {
     bool kept;                       /* in quarantine or as a dead letter, for an operator */
     int error;                       /* the first one; then the work must not be committed */
 
+    /* derived objects (derive.h) */
+    struct mta_work *root; /* owns the transaction and its claims; may be this work */
+    struct list tasks;
+    size_t derived_octets; /* of the root: all envelopes of further messages */
+    bool has_listed;       /* its recipients are known to the lists, see expand.c */
+
     /* copies that are accepted again (resend.c) */
     bool is_resend;
     const bool *resent_for; /* by recipient; NULL: for all, or no resend */
@@ -112,9 +118,10 @@ struct mta_work {
     /* caches: made when first needed */
     char *mts_id;
     const char *originator;
-    const char **names;        /* of recipients */
-    const uint8_t **claimed;   /* claims of this transaction, see claim.h */
-    size_t claimed_room;       /* a power of two */
+    const char **names;      /* of recipients */
+    const uint8_t **claimed; /* claims of this transaction, see claim.h */
+    size_t claimed_room;     /* a power of two */
+    size_t claimed_count;
     uint8_t lists[MTA_DIGEST]; /* see mta_work_lists() */
     bool has_lists;
     uint8_t identity[MTA_DIGEST]; /* see mta_work_identity() */
@@ -163,6 +170,8 @@ struct mta_item *mta_work_item(struct mta_work *work, struct mta_queue *queue,
 /* Writes an item as it is now. */
 void mta_work_put_item(struct mta_work *work, const struct mta_item *item, struct slice recipients,
                        const char *reason);
+/* Does an item or a delivery refer to the object? Those of derived objects do not. */
+bool mta_work_is_needed(const struct mta_work *work);
 /* Makes the items of all groups. */
 void mta_work_queue(struct mta_work *work);
 
@@ -216,9 +225,9 @@ void mta_work_reroute_unfit(struct mta_work *work, const bool *cannot,
 
 /* ---- reports (report.c) and dead letters (dead_letter.c) ------------------------------------- */
 
-/* Makes and routes the reports that the outcomes require. */
+/* Does the tasks (derive.h), then makes and routes the reports that the outcomes require. */
 void mta_work_report(struct mta_work *work);
-/* The next of them only. True: that was the last. */
+/* The next portion only. True: that was the last. */
 bool mta_work_report_some(struct mta_work *work);
 /* Delivers the object to the dead-letter mailbox, if the server has one. recipient: whose it was;
  * detail: why it is dead. */
@@ -248,14 +257,3 @@ bool mta_work_is_looping(struct mta_work *work, uint32_t recipient, const struct
 /* Claims the transfer of a recipient to a next hop that hides the trace. */
 void mta_work_claim_passage(struct mta_work *work, uint32_t recipient,
                             const struct mta_queue *queue);
-
-/* ---- derived objects (derive.c) -------------------------------------------------------------- */
-
-/* Starts a further object in the transaction of parent. The caller then sets w->stored and calls
- * mta_work_decode(); in the end it frees w->mts_id and the arena. */
-void mta_derive_begin(const struct mta_work *parent, struct mta_work *w, struct arena *arena,
-                      int64_t now_ms);
-/* Stores it; with_content: it shares the parent's content. The caller then routes it. */
-void mta_derive_put(const struct mta_work *parent, struct mta_work *w, bool with_content);
-/* Passes its queue items and its error to parent, whose commit decides for both. */
-void mta_derive_end(struct mta_work *parent, struct mta_work *w);

@@ -1,5 +1,5 @@
 lib_mts = static_library('mts',
-  ['codes.c', 'common.c', 'envelope.c', 'expiry.c', 'extension.c', 'extension_info.c',
+  ['amend.c', 'codes.c', 'common.c', 'envelope.c', 'expiry.c', 'extension.c', 'extension_info.c',
    'identifier.c', 'loop.c', 'report.c', 'report_build.c', 'salvage.c', 'submit.c', 'time.c',
    'trace.c'],
   include_directories: src_inc,

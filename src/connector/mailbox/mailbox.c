@@ -32,8 +32,9 @@ static int find(void *ctx, const struct or_address *address, const void **mailbo
     const char *key;
     struct buf text;
     int error = key_of(address, &text, &key);
+    const struct conf_object *o = key ? directory_find_address(mta_directory(m->mta), key) : NULL;
 
-    *mailbox = key ? directory_find_address(mta_directory(m->mta), key) : NULL;
+    *mailbox = o && o->class_->id == CONF_MAILBOX ? o : NULL;
     buf_free(&text);
     return error;
 }

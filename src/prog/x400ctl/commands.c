@@ -12,7 +12,8 @@
     }
 #define CLASS(doc)                                                                                 \
     {                                                                                              \
-        "class", "CLASS", (doc), "organization|site|mta-defaults|server|stack|connector|mailbox"   \
+        "class", "CLASS", (doc),                                                                   \
+            "organization|site|mta-defaults|server|stack|connector|mailbox|list"                   \
     }
 #define DRY_RUN                                                                                    \
     {                                                                                              \

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mts/amend.h"
+
+#include "base/limits.h"
+
+/* Frees octets. */
+static int keep(int error, struct buf *octets, struct arena *arena, struct slice *out)
+{
+    if (!error)
+        error = octets->error;
+    if (!error)
+        *out = arena_dup(arena, buf_view(octets));
+    buf_free(octets);
+    return error || slice_present(*out) ? error : X4_ENOMEM;
+}
+
+int mts_encode(const struct ber_type *type, const void *value, struct arena *arena,
+               struct slice *out)
+{
+    struct buf octets;
+
+    buf_init(&octets, LIMIT_ENVELOPE);
+    return keep(ber_encode(type, value, &octets, NULL), &octets, arena, out);
+}
+
+void *mts_list_append(struct ber_list *list, size_t item_size, struct arena *arena)
+{
+    const size_t count = list->count;
+    uint8_t *items = arena_array(arena, count + 1, item_size);
+
+    if (!items)
+        return NULL;
+    if (count)
+        memcpy(items, list->items, count * item_size);
+    *list = (struct ber_list){.items = items, .count = count + 1};
+    return items + count * item_size;
+}
+
+static int make_extension(int number, const void *value, struct arena *arena,
+                          struct mts_extension *out)
+{
+    struct slice tlv;
+    struct buf field;
+    int error = mts_encode(mts_extension_info(number)->type, value, arena, &tlv);
+
+    if (error)
+        return error;
+    buf_init(&field, LIMIT_ENVELOPE);
+    mts_put_extension(&field, number, tlv);
+    error = keep(X4_OK, &field, arena, &tlv);
+    return error ? error : ber_decode(&ber_type_extension_field, tlv, arena, out, NULL, NULL);
+}
+
+int mts_extension_set(struct ber_list *extensions, int number, const void *value,
+                      struct arena *arena)
+{
+    struct mts_extension *items = arena_array(arena, extensions->count + 1, sizeof(*items));
+    size_t count = 0;
+    int error = X4_OK;
+
+    if (!items)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < extensions->count; i++) {
+        const struct mts_extension *ext = BER_ITEM(*extensions, struct mts_extension, i);
+
+        if (mts_extension_id(ext).standard != number)
+            items[count++] = *ext;
+    }
+    if (value)
+        error = make_extension(number, value, arena, &items[count++]);
+    if (!error) /* never an empty SET: some systems refuse it (R1.6) */
+        *extensions = (struct ber_list){.items = count ? items : NULL, .count = count};
+    return error;
+}
+
+static int record_external(const struct mts_passage *p, struct ber_list *trace, struct arena *arena)
+{
+    struct mts_trace_element *own;
+    struct buf octets;
+    int error;
+
+    buf_init(&octets, LIMIT_ENVELOPE);
+    if (mts_trace_ends_with(trace, &p->own->gdi))
+        error = mts_amend_trace_element(
+            p, BER_ITEM(*trace, struct mts_trace_element, --trace->count), &octets);
+    else
+        error = mts_put_trace_element(p, &octets);
+    own = mts_list_append(trace, sizeof(*own), arena);
+    return keep(own ? error : X4_ENOMEM, &octets, arena, own ? &own->raw : NULL);
+}
+
+static int record_internal(const struct mts_passage *p, bool begun, struct ber_list *trace,
+                           struct arena *arena)
+{
+    struct mts_internal_element *own;
+    struct buf octets;
+    int error;
+
+    buf_init(&octets, LIMIT_ENVELOPE);
+    if (begun && trace->count)
+        error = mts_amend_internal_element(
+            p, BER_ITEM(*trace, struct mts_internal_element, --trace->count), &octets);
+    else
+        error = mts_put_internal_element(p, &octets);
+    own = mts_list_append(trace, sizeof(*own), arena);
+    return keep(own ? error : X4_ENOMEM, &octets, arena, own ? &own->raw : NULL);
+}
+
+int mts_record_passage(const struct mts_passage *passage, bool begun, struct ber_list *trace,
+                       struct ber_list *extensions, struct arena *arena)
+{
+    int error;
+    struct ber_list internal = mts_internal_trace(extensions, arena, &error);
+
+    if (!error)
+        error = record_external(passage, trace, arena);
+    if (!error)
+        error = record_internal(passage, begun, &internal, arena);
+    if (!error)
+        error = mts_extension_set(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION, &internal, arena);
+    return error;
+}
