@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* X.509 certificates, keys and revocation lists, and whether a certificate is that of an MTA.
+ * Sans-I/O: the caller reads the files and tells the time, in milliseconds since 1970. */
+#pragma once
+
+#include "mts/common.h"
+
+#include <openssl/types.h>
+
+enum { TLS_TEXT = 256 };
+
+/* ---- what files hold ------------------------------------------------------------------------- */
+
+enum tls_content {
+    TLS_IDENTITY,     /* our certificate, then those of its issuers; and its key */
+    TLS_CERTIFICATES, /* trust anchors, pinned certificates, or what a peer has shown */
+    TLS_REVOCATIONS,
+};
+
+struct tls_bundle;
+
+/* text: PEM; blocks of other kinds are skipped. One certificate or list may be DER instead. NULL:
+ * why has the reason. */
+struct tls_bundle *tls_bundle_parse(enum tls_content content, struct slice text,
+                                    char why[TLS_TEXT]);
+/* Appends a certificate; a bundle that is NULL is made. X4_ESYNTAX, X4_ENOMEM. */
+int tls_bundle_add(struct tls_bundle **bundle, struct slice der);
+void tls_bundle_free(struct tls_bundle **bundle);
+/* Both borrow. NULL: there is none. */
+X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n);
+EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity);
+/* When it must have been replaced; INT64_MAX: never. */
+int64_t tls_bundle_ends(const struct tls_bundle *bundle);
+
+/* Of the first certificate, in printable ASCII. */
+struct tls_summary {
+    char subject[TLS_TEXT], issuer[TLS_TEXT];
+    char fingerprint[TLS_TEXT]; /* SHA-256 */
+    int64_t ends_ms;
+};
+void tls_bundle_summary(const struct tls_bundle *bundle, struct tls_summary *out);
+
+/* ---- the check ------------------------------------------------------------------------------- */
+
+/* The check that has failed. */
+enum tls_check {
+    TLS_PASSED,
+    TLS_CHECK_HANDSHAKE,
+    TLS_CHECK_VERSION,
+    TLS_CHECK_REQUIRED, /* TLS is required, and not used */
+    TLS_CHECK_OWN,      /* we have no certificate, or the peer does not accept it */
+    TLS_CHECK_PRESENT,  /* the peer has shown none */
+    TLS_CHECK_NAME,
+    TLS_CHECK_PIN,
+    TLS_CHECK_CHAIN,
+    TLS_CHECK_VALIDITY,
+    TLS_CHECK_USAGE, /* its purposes, or the strength of its key */
+    TLS_CHECK_REVOKED,
+    TLS_CHECK_LIST, /* there is no current revocation list */
+    TLS_CHECKS,
+};
+const char *tls_check_name(enum tls_check check);
+
+struct tls_verdict {
+    enum tls_check failed;
+    char text[TLS_TEXT];
+};
+/* Fills the verdict in. Returns false. */
+bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+enum tls_role { TLS_CLIENT, TLS_SERVER, TLS_SIGNER };
+
+struct tls_expected {
+    /* If there are any, it must be one of them; name, issuer and lists do not matter then. */
+    const struct tls_bundle *pinned;
+    const struct tls_bundle *anchors;     /* roots or intermediates; NULL: nobody is trusted */
+    const struct tls_bundle *revocations; /* NULL: revocation is not checked */
+    const char *name;
+    const struct mts_gdi *domain; /* compared if the certificate names one; NULL: any */
+    enum tls_role role;           /* of the peer */
+    int64_t now_ms;
+};
+/* shown: the peer's certificate, then those of issuers in any order; NULL: none. */
+bool tls_check_peer(const struct tls_bundle *shown, const struct tls_expected *expected,
+                    struct tls_verdict *verdict);
+/* Is the first certificate valid at that time? */
+bool tls_check_dates(const struct tls_bundle *bundle, int64_t now_ms, struct tls_verdict *verdict);

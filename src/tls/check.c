@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges what a peer has shown: by a pin, or by its name and a path to a trust anchor (RFC 5280).
+ */
+#include "tls/internal.h"
+
+#include "base/error.h"
+#include "mts/time.h"
+
+enum { ISSUERS_MAX = 8, TIME_TEXT = 24 };
+
+const char *tls_check_name(enum tls_check check)
+{
+    static const char *const names[TLS_CHECKS] = {
+        [TLS_PASSED] = "none",
+        [TLS_CHECK_HANDSHAKE] = "handshake",
+        [TLS_CHECK_VERSION] = "version",
+        [TLS_CHECK_REQUIRED] = "required",
+        [TLS_CHECK_OWN] = "own-certificate",
+        [TLS_CHECK_PRESENT] = "no-certificate",
+        [TLS_CHECK_NAME] = "name",
+        [TLS_CHECK_PIN] = "pin",
+        [TLS_CHECK_CHAIN] = "chain",
+        [TLS_CHECK_VALIDITY] = "validity",
+        [TLS_CHECK_USAGE] = "usage",
+        [TLS_CHECK_REVOKED] = "revoked",
+        [TLS_CHECK_LIST] = "revocation-list",
+    };
+
+    return names[check];
+}
+
+bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *format, ...)
+{
+    va_list args;
+
+    verdict->failed = check;
+    va_start(args, format);
+    vsnprintf(verdict->text, sizeof(verdict->text), format, args);
+    va_end(args);
+    for (char *p = verdict->text; *p; p++) { /* parts of it are the peer's */
+        if (*p < ' ' || *p > '~')
+            *p = '?';
+    }
+    return false;
+}
+
+static bool fail_dates(const X509 *certificate, bool early, struct tls_verdict *verdict)
+{
+    const int64_t limit =
+        tls_time_ms(early ? X509_get0_notBefore(certificate) : X509_get0_notAfter(certificate));
+    char subject[TLS_TEXT], when[TIME_TEXT] = "an unreadable date";
+
+    tls_name_print(X509_get_subject_name(certificate), subject);
+    if (limit != INT64_MAX)
+        mts_time_print_iso(limit, when);
+    return tls_fail(verdict, TLS_CHECK_VALIDITY, "the certificate %.150s %s %s", subject,
+                    early ? "is not valid before" : "ended on", when);
+}
+
+bool tls_check_dates(const struct tls_bundle *bundle, int64_t now_ms, struct tls_verdict *verdict)
+{
+    const X509 *certificate = tls_bundle_certificate(bundle, 0);
+    const int64_t end = tls_time_ms(X509_get0_notAfter(certificate));
+    const bool early = now_ms < tls_time_ms(X509_get0_notBefore(certificate));
+
+    return (!early && end != INT64_MAX && now_ms < end) || fail_dates(certificate, early, verdict);
+}
+
+static bool check_pin(const struct tls_bundle *shown, const struct tls_expected *e,
+                      struct tls_verdict *verdict)
+{
+    const X509 *certificate = tls_bundle_certificate(shown, 0), *pin;
+    struct tls_summary s;
+
+    for (int i = 0; (pin = tls_bundle_certificate(e->pinned, i)) != NULL; i++) {
+        if (X509_cmp(pin, certificate) != 0)
+            continue;
+        if (EVP_PKEY_get_security_bits(X509_get0_pubkey(pin)) < TLS_KEY_STRENGTH)
+            return tls_fail(verdict, TLS_CHECK_USAGE, "the key of the certificate is too weak");
+        return tls_check_dates(shown, e->now_ms, verdict);
+    }
+    tls_bundle_summary(shown, &s);
+    return tls_fail(verdict, TLS_CHECK_PIN, "the certificate %.100s is not pinned (SHA-256 %s)",
+                    s.subject, s.fingerprint);
+}
+
+/* ---- the path -------------------------------------------------------------------------------- */
+
+static const struct fault {
+    int error; /* of OpenSSL */
+    enum tls_check check;
+    const char *text; /* NULL: OpenSSL's */
+} faults[] = {
+    {X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY, TLS_CHECK_CHAIN,
+     "its issuer is no trust anchor"},
+    {X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT, TLS_CHECK_CHAIN, "it is self-signed, and not pinned"},
+    {X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN, TLS_CHECK_CHAIN, "it is no trust anchor"},
+    {X509_V_ERR_CERT_NOT_YET_VALID, TLS_CHECK_VALIDITY, NULL},
+    {X509_V_ERR_CERT_HAS_EXPIRED, TLS_CHECK_VALIDITY, NULL},
+    {X509_V_ERR_INVALID_PURPOSE, TLS_CHECK_USAGE, "it is not for both TLS servers and clients"},
+    {X509_V_ERR_EE_KEY_TOO_SMALL, TLS_CHECK_USAGE, "its key is too weak"},
+    {X509_V_ERR_CA_KEY_TOO_SMALL, TLS_CHECK_USAGE, "its key is too weak"},
+    {X509_V_ERR_CA_MD_TOO_WEAK, TLS_CHECK_USAGE, "its signature is too weak"},
+    {X509_V_ERR_CERT_REVOKED, TLS_CHECK_REVOKED, "it is revoked"},
+    {X509_V_ERR_UNABLE_TO_GET_CRL, TLS_CHECK_LIST, "there is no revocation list of its issuer"},
+    {X509_V_ERR_CRL_HAS_EXPIRED, TLS_CHECK_LIST, "its issuer's revocation list is out of date"},
+    {X509_V_ERR_CRL_NOT_YET_VALID, TLS_CHECK_LIST, NULL},
+    {X509_V_ERR_CRL_SIGNATURE_FAILURE, TLS_CHECK_LIST, NULL},
+    {X509_V_ERR_UNABLE_TO_GET_CRL_ISSUER, TLS_CHECK_LIST, NULL},
+    {X509_V_ERR_DIFFERENT_CRL_SCOPE, TLS_CHECK_LIST, NULL},
+    {X509_V_ERR_KEYUSAGE_NO_CRL_SIGN, TLS_CHECK_LIST, NULL},
+    {X509_V_OK, TLS_CHECK_CHAIN, NULL}, /* all others */
+};
+
+static const struct fault *fault_of(const X509_STORE_CTX *path)
+{
+    const struct fault *f = faults;
+
+    while (f->error != X509_V_OK && f->error != X509_STORE_CTX_get_error(path))
+        f++;
+    return f;
+}
+
+/* OpenSSL asks for a list about the anchor, too. But that is trusted as it is (RFC 5280 6.1). */
+static int excuse_anchor(int ok, X509_STORE_CTX *path)
+{
+    return ok || (fault_of(path)->check == TLS_CHECK_LIST &&
+                  X509_STORE_CTX_get_error_depth(path) >= X509_STORE_CTX_get_num_untrusted(path));
+}
+
+static bool explain(const X509_STORE_CTX *path, struct tls_verdict *verdict)
+{
+    const X509 *certificate = X509_STORE_CTX_get_current_cert(path);
+    const struct fault *f = fault_of(path);
+    char subject[TLS_TEXT], issuer[TLS_TEXT];
+
+    if (!certificate)
+        certificate = X509_STORE_CTX_get0_cert(path);
+    if (f->check == TLS_CHECK_VALIDITY)
+        return fail_dates(certificate, f->error == X509_V_ERR_CERT_NOT_YET_VALID, verdict);
+    tls_name_print(X509_get_subject_name(certificate), subject);
+    tls_name_print(X509_get_issuer_name(certificate), issuer);
+    return tls_fail(verdict, f->check, "the certificate %.80s from %.80s: %s", subject, issuer,
+                    f->text ? f->text
+                            : X509_verify_cert_error_string(X509_STORE_CTX_get_error(path)));
+}
+
+static void set_rules(X509_STORE_CTX *path, const struct tls_expected *e)
+{
+    X509_VERIFY_PARAM *rules = X509_STORE_CTX_get0_param(path);
+
+    X509_STORE_CTX_set0_trusted_stack(path, e->anchors->certificates);
+    X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_PARTIAL_CHAIN);
+    X509_VERIFY_PARAM_set_time(rules, (time_t)(e->now_ms / TLS_SECOND_MS));
+    X509_VERIFY_PARAM_set_depth(rules, ISSUERS_MAX);
+    X509_VERIFY_PARAM_set_auth_level(rules, TLS_SECURITY_LEVEL);
+    if (e->role != TLS_SIGNER)
+        X509_VERIFY_PARAM_set_purpose(rules, e->role == TLS_CLIENT ? X509_PURPOSE_SSL_CLIENT
+                                                                   : X509_PURPOSE_SSL_SERVER);
+    if (e->revocations) {
+        X509_STORE_CTX_set0_crls(path, e->revocations->lists);
+        X509_STORE_CTX_set_verify_cb(path, excuse_anchor);
+        X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+    }
+}
+
+static bool check_path(const struct tls_bundle *shown, const struct tls_expected *e,
+                       struct tls_verdict *verdict)
+{
+    X509 *certificate = tls_bundle_certificate(shown, 0);
+    X509_STORE_CTX *path;
+    bool passed;
+
+    if (!e->anchors)
+        return tls_fail(verdict, TLS_CHECK_CHAIN, "there are no trust anchors");
+    if (!(X509_get_key_usage(certificate) & KU_DIGITAL_SIGNATURE))
+        return tls_fail(verdict, TLS_CHECK_USAGE, "the certificate is not for signatures");
+    path = X509_STORE_CTX_new();
+    if (path && X509_STORE_CTX_init(path, NULL, certificate, shown->certificates)) {
+        set_rules(path, e);
+        passed = X509_verify_cert(path) == 1 || explain(path, verdict);
+    } else {
+        passed = tls_fail(verdict, TLS_CHECK_CHAIN, "%s", x4_strerror(X4_ENOMEM));
+    }
+    X509_STORE_CTX_free(path);
+    return passed;
+}
+
+/* The name comes first: it is cheap, and rules out most connectors for a caller. */
+bool tls_check_peer(const struct tls_bundle *shown, const struct tls_expected *e,
+                    struct tls_verdict *verdict)
+{
+    const X509 *certificate = tls_bundle_certificate(shown, 0);
+    bool passed;
+
+    *verdict = (struct tls_verdict){.failed = TLS_PASSED};
+    if (!certificate)
+        return tls_fail(verdict, TLS_CHECK_PRESENT, "the peer has shown no certificate");
+    passed = e->pinned
+                 ? check_pin(shown, e, verdict)
+                 : tls_check_name_in(certificate, e, verdict) && check_path(shown, e, verdict);
+    ERR_clear_error();
+    return passed;
+}

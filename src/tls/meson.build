@@ -1,0 +1,5 @@
+lib_tls = static_library('tls', ['certificate.c', 'check.c', 'name.c', 'session.c'],
+  include_directories: src_inc,
+  dependencies: [dep_lib_mts, dep_ssl, dep_crypto])
+dep_lib_tls = declare_dependency(link_with: lib_tls, include_directories: src_inc,
+  dependencies: [dep_lib_mts, dep_ssl, dep_crypto])

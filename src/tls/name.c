@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Is a certificate for an MTA of a name? Only the most specific kind of name that it has counts:
+ * the alternative name mta-name of X.402, else DNS names, else common names. Case is ignored; there
+ * are no wildcards. */
+#include "tls/internal.h"
+
+#include "ber/define.h"
+
+enum { NAME_ARENA = 64 * 1024 };
+
+#define ID_SAN_MTA_NAME SLICE_LIT("\x56\x05\x06\x00") /* 2.6.5.6.0 */
+
+struct mta_name {
+    struct slice raw;
+    struct mts_gdi domain;
+    struct slice name;
+};
+
+static const struct ber_field mta_name_fields[] = {
+    BER_FIELD("domain", struct mta_name, domain, &ber_type_global_domain_identifier, BER_TAG_NONE,
+              BER_MANDATORY, 0),
+    BER_FIELD("mta-name", struct mta_name, name, &ber_type_mta_name, BER_TAG_NONE, BER_MANDATORY,
+              0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(mta_name_type, "mta-name", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_name,
+                       mta_name_fields);
+
+struct search {
+    const struct tls_expected *expected;
+    struct buf seen; /* for the operator */
+    unsigned count;
+    bool found;
+};
+
+static struct slice octets_of(const ASN1_STRING *s)
+{
+    return slice_make(ASN1_STRING_get0_data(s), (size_t)ASN1_STRING_length(s));
+}
+
+/* name: absent if it cannot be read. */
+static void see(struct search *s, struct slice name, const struct mts_gdi *domain)
+{
+    const struct mts_gdi *wanted = s->expected->domain;
+
+    buf_text(&s->seen, s->count++ ? ", " : "");
+    for (size_t i = 0; i < name.len; i++)
+        buf_u8(&s->seen, name.p[i] ? name.p[i] : '?');
+    if (domain && wanted && !mts_gdi_equal(domain, wanted)) {
+        buf_text(&s->seen, " of another domain (");
+        mts_gdi_print(domain, &s->seen);
+        buf_text(&s->seen, ")");
+    } else if (name.len && slice_eq_nocase(name, slice_str(s->expected->name))) {
+        s->found = true;
+    }
+}
+
+static void see_other_name(struct search *s, const OTHERNAME *other)
+{
+    struct mta_name got;
+    struct arena arena;
+
+    if (!slice_eq(slice_make(OBJ_get0_data(other->type_id), OBJ_length(other->type_id)),
+                  ID_SAN_MTA_NAME))
+        return;
+    arena_init(&arena, NAME_ARENA);
+    if (other->value->type == V_ASN1_SEQUENCE &&
+        !ber_decode(&mta_name_type, octets_of(other->value->value.sequence), &arena, &got, NULL,
+                    NULL))
+        see(s, got.name, &got.domain);
+    else
+        see(s, SLICE_NONE, NULL);
+    arena_free(&arena);
+}
+
+static void see_alternatives(struct search *s, const GENERAL_NAMES *names, int type)
+{
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+
+        if (name->type == type && type == GEN_OTHERNAME)
+            see_other_name(s, name->d.otherName);
+        else if (name->type == type)
+            see(s, octets_of(name->d.dNSName), NULL);
+    }
+}
+
+static void see_common_names(struct search *s, const X509_NAME *subject)
+{
+    for (int i = -1; (i = X509_NAME_get_index_by_NID(subject, NID_commonName, i)) >= 0;) {
+        uint8_t *text = NULL;
+        const int len =
+            ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, i)));
+
+        see(s, len > 0 ? slice_make(text, (size_t)len) : SLICE_NONE, NULL);
+        OPENSSL_free(text);
+    }
+}
+
+bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expected,
+                       struct tls_verdict *verdict)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    struct search s = {.expected = expected};
+
+    buf_init(&s.seen, TLS_TEXT / 2);
+    see_alternatives(&s, names, GEN_OTHERNAME);
+    if (!s.count)
+        see_alternatives(&s, names, GEN_DNS);
+    if (!s.count)
+        see_common_names(&s, X509_get_subject_name(certificate));
+    if (!s.seen.len)
+        buf_text(&s.seen, "no readable name");
+    if (!s.found)
+        tls_fail(verdict, TLS_CHECK_NAME, "the certificate is for %.*s, not for %s",
+                 SLICE_ARG(buf_view(&s.seen)), expected->name);
+    buf_free(&s.seen);
+    GENERAL_NAMES_free(names);
+    return s.found;
+}

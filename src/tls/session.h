@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* TLS on one connection, always with a certificate of both sides. Sans-I/O: octets of TCP go into
+ * tls_input(), those for TCP come from tls_output(). There is no resumption and no renegotiation,
+ * so each connection shows its certificates once. */
+#pragma once
+
+#include "base/buf.h"
+#include "tls/certificate.h"
+
+enum { TLS_FIRST_OCTET = 22 }; /* a handshake record; a TPKT begins with 3 */
+
+enum tls_state { TLS_SHAKING, TLS_OPEN, TLS_CLOSED, TLS_FAILED };
+
+struct tls_session;
+
+struct tls_params {
+    const struct tls_bundle *identity; /* borrowed for the call; NULL: the session fails at once */
+    enum tls_role role;                /* ours */
+    bool only_1_3;
+    /* Judges the peer within the handshake. NULL: the handshake only proves that the peer has the
+     * key of tls_peer(), and the user judges that later. */
+    bool (*check)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
+    void *ctx;
+};
+
+/* NULL: out of memory. */
+struct tls_session *tls_new(const struct tls_params *params);
+void tls_free(struct tls_session **session);
+/* Appends what the peer has said to plain. */
+void tls_input(struct tls_session *s, struct slice octets, struct buf *plain);
+/* Returns how much it has taken: nothing unless it is open. */
+size_t tls_write(struct tls_session *s, struct slice plain);
+/* Says that nothing more follows. */
+void tls_close(struct tls_session *s);
+struct slice tls_output(const struct tls_session *s);
+/* All of tls_output() has been passed on. */
+void tls_sent(struct tls_session *s);
+
+enum tls_state tls_state(const struct tls_session *s);
+/* Why it is TLS_FAILED. */
+const struct tls_verdict *tls_failure(const struct tls_session *s);
+/* NULL until the handshake is complete. */
+const struct tls_bundle *tls_peer(const struct tls_session *s);
+bool tls_is_1_3(const struct tls_session *s);
+const char *tls_cipher(const struct tls_session *s);
