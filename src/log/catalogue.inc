@@ -311,3 +311,10 @@ EVENT(CONTENT_READ, 20210, INFO, SECURITY,
 EVENT(HEADS_READ, 20211, INFO, SECURITY,
       "{user} is reading the beginnings of entries in {mailbox}, as for a list of subjects (entries: {count})", "")
 /* clang-format on */
+EVENT(RECEPTION_RESUMED, 20350, INFO, X400,
+      "{connector} resumes a transfer after {offset} octets, on association {association}", "")
+EVENT(RECEPTION_GIVEN_UP, 20351, INFO, RESOURCE,
+      "an unfinished transfer from {connector} is no longer kept: {detail}", "")
+EVENT(RECEPTION_MISFIT, 20352, WARNING, X400,
+      "a transfer that {connector} resumed on association {association} is refused: {detail}",
+      "The peer must send the message anew. If this recurs, ask its operator to turn recovery off.")

@@ -121,8 +121,9 @@ static void clean_up(struct mta *mta, int64_t now)
 
 void mta_check_room(struct mta *mta)
 {
-    int64_t free_octets = store_free_space(mta->store);
-    bool no_room = free_octets < mta->settings->min_free;
+    const int64_t free_octets = store_free_space(mta->store);
+    const int64_t lacking = mta->settings->min_free - free_octets;
+    const bool no_room = mta_kept_trim(mta, lacking) < lacking;
 
     if (no_room == mta->no_room)
         return;

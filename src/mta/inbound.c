@@ -2,6 +2,7 @@
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
 #include "mta/peer.h"
+#include "mta/reception.h"
 #include "mta/resend.h"
 #include "mta/track.h"
 
@@ -11,35 +12,6 @@
 
 #include <stdlib.h>
 
-struct mta_in {
-    struct list link;       /* of mta.deciding, or by itself */
-    struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
-    struct mta *mta;
-    char *source; /* DN; "" = submitted here */
-    bool from_other_md;
-    bool submission;
-    char *user;              /* user who submits it, or NULL */
-    struct mta_queue *queue; /* of the connector it comes over, or NULL */
-    uint32_t association;
-    struct mta_work *work; /* submission: already decoded */
-    struct p1_in split;
-    struct p1_in_result framed; /* reception: the splitter's result, */
-    int framing;                /* and its error */
-    struct mta_digest *digest;
-    int64_t object_id;
-    struct buf chunk;     /* content that the store does not have yet */
-    uint32_t chunks;      /* given to the store */
-    unsigned outstanding; /* of these, not durable yet */
-    uint64_t content_len;
-    int error;   /* first failure of a chunk */
-    bool ending; /* mta_in_end() waits for the chunks */
-    bool taken;  /* the object is to be decided upon */
-    bool dropped;
-    struct mta_pending *pending;
-    mta_done_fn *secured;
-    void *ctx;
-};
-
 static void finish(struct mta_in *in);
 
 static void in_free(struct mta_in *in)
@@ -47,6 +19,7 @@ static void in_free(struct mta_in *in)
     list_remove(&in->link);
     if (in->timer)
         in->mta->io->ops->timer_free(&in->timer);
+    mta_resumable_free(in);
     p1_in_free(&in->split);
     buf_free(&in->chunk);
     mta_digest_free(&in->digest);
@@ -59,7 +32,7 @@ static void in_free(struct mta_in *in)
 
 /* ---- chunks ---------------------------------------------------------------------------------- */
 
-static void chunk_done(void *ctx, int result)
+void mta_in_step_done(void *ctx, int result)
 {
     struct mta_in *in = ctx;
 
@@ -85,7 +58,7 @@ static void put_chunk(struct mta_in *in)
     store_give_chunk(txn, in->object_id, in->chunks++, &in->chunk);
     buf_reserve(&in->chunk, LIMIT_CHUNK); /* room for the next one */
     in->outstanding++;
-    store_commit(&txn, chunk_done, in);
+    store_commit(&txn, mta_in_step_done, in);
 }
 
 static void take_content(void *ctx, struct slice octets)
@@ -176,6 +149,8 @@ void mta_in_user(struct mta_in *in, const char *user)
 void mta_in_put(struct mta_in *in, struct slice octets)
 {
     in->mta->counters.octets_in += octets.len;
+    if (mta_resumable_put(in, octets))
+        return;
     mta_digest_put(in->digest, octets);
     p1_in_put(&in->split, octets);
 }
@@ -188,7 +163,7 @@ void mta_in_content(struct mta_in *in, struct slice octets)
 size_t mta_in_memory(const struct mta_in *in)
 {
     return in->split.head.cap + in->split.stored.cap + in->chunk.cap +
-           (size_t)in->outstanding * LIMIT_CHUNK;
+           (size_t)in->outstanding * LIMIT_CHUNK + mta_resumable_memory(in);
 }
 
 bool mta_in_congested(const struct mta_in *in)
@@ -203,8 +178,9 @@ void mta_in_drop(struct mta_in **handle)
     *handle = NULL;
     if (!in)
         return;
-    if (in->chunks)
+    if (mta_in_is_in_store(in))
         mta_drop_chunks(in->mta, in->object_id);
+    mta_resumable_drop(in);
     in->dropped = true;
     if (!in->outstanding)
         in_free(in);
@@ -216,6 +192,8 @@ void mta_in_drop(struct mta_in **handle)
  * written. */
 static void put_object(struct mta_in *in, struct mta_work *w)
 {
+    if (in->pending->kept)
+        store_delete_partial(w->txn, in->object_id);
     if (in->chunks) {
         store_give_chunk(w->txn, in->object_id, in->chunks, &in->chunk);
         mta_work_put_object(w, SLICE_NONE);
@@ -334,7 +312,7 @@ static int drop_duplicate(struct mta_in *in, struct mta_work *w)
     w->txn = store_begin(in->mta->store);
     if (!w->txn)
         return X4_ENOMEM;
-    if (in->chunks)
+    if (mta_in_is_in_store(in))
         store_drop_chunks(w->txn, in->object_id);
     if (w->resent_for) /* there was an event for each recipient */
         return X4_OK;
@@ -415,6 +393,7 @@ static void commit(struct mta_in *in, int error)
         mta_work_free(&w);
         mta_pending_fail(in->pending, error); /* mta_in_end() never calls back itself */
     } else {
+        mta_resumable_accept(in, w->txn);
         mta_work_commit_as(&w, in->pending);
     }
     in->pending = NULL;
@@ -448,7 +427,7 @@ static void finish(struct mta_in *in)
         in->work = mta_work_new(in->mta, in->object_id);
     if (!error && !in->work)
         error = X4_ENOMEM;
-    in->pending->received = in->chunks ? in->object_id : 0;
+    in->pending->received = mta_in_is_in_store(in) ? in->object_id : 0;
     if (!error)
         error = begin_decision(in, in->work);
     if (!error && in->taken)
@@ -483,6 +462,7 @@ struct mta_pending *mta_in_end(struct mta_in **handle, mta_done_fn *secured, voi
     in->ending = true;
     if (!in->submission) /* the splitter's last octets are content, and may fill a chunk */
         in->framing = p1_in_finish(&in->split, &in->framed);
+    mta_resumable_end(in);
     if (!in->outstanding)
         finish(in);
     return p;

@@ -57,7 +57,7 @@ struct mta_in_keeping {
     void *ctx;
 };
 
-/* Before the first octet: makes the reception resumable, and forgets an earlier one with this key.
+/* Before the first octet: makes the reception resumable, unless another one has the same key.
  * Copies *how. Nothing is written for an APDU that ends before the peer needs a confirmation. */
 void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how);
 /* After mta_in_keep() or mta_in_resume(): a checkpoint with this serial number follows the octets
@@ -66,7 +66,7 @@ void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint);
 /* Like mta_in_drop(), but what is durable stays for mta_in_resume(). */
 void mta_in_suspend(struct mta_in **in);
 /* Instead of mta_in_keep(): the new reception goes on after a checkpoint of the one called old,
- * which need not have been suspended. From now on both old and how->key name it. Octets that we
+ * which need not have been suspended. Its first key, old and how->key name it. Octets that we
  * have already are compared; mta_in_end() reports X4_EINVAL if the parts do not fit together.
  * After an error, drop the reception:
  *   X4_EEXIST     the APDU was completed and accepted

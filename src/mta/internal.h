@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "conf/parties.h"
 #include "mta/inbound.h"
+#include "mta/kept.h"
 #include "mta/loop_cache.h"
 #include "mta/mta.h"
 #include "mta/next_hop.h"
@@ -79,6 +80,7 @@ struct mta {
     int64_t retry_deletes_at;       /* wall clock */
     struct list failed;             /* pending works that failed; their callbacks are due */
     struct list deciding;           /* new objects that are being decided upon in portions */
+    struct list kept;               /* receptions that can be resumed, newest first */
     bool hurried;                   /* the MTA stops: no more portions */
     uint32_t route_changes;         /* events that may have given queued items another route */
     struct mta_table items;

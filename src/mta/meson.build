@@ -3,6 +3,7 @@ lib_mta = static_library('mta',
    'mta.c', 'dedup.c', 'derive.c', 'reroute.c', 'outbound.c', 'prefetch.c', 'item_record.c', 'peer.c', 'quarantine.c', 'queue.c',
    'restrict.c',
    'queues.c', 'ready.c', 'loop_cache.c', 'report.c', 'resend.c', 'loops.c', 'routes.c', 'walk.c', 'settings.c',
+   'kept.c', 'replay.c', 'resume.c',
    'operator.c', 'foresee.c', 'housekeeping.c', 'track.c', 'work.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_log, dep_lib_p1, dep_lib_ipm, dep_lib_store, dep_lib_route, dep_lib_conf, dep_lib_io, dep_jansson, dep_crypto])

@@ -30,6 +30,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->route_changes = 1;
     mta->period = 1;
     list_init(&mta->deciding);
+    list_init(&mta->kept);
     list_init(&mta->failed);
     list_init(&mta->unfinished_deletes);
     mta->store_name = strdup(params->store_name);
@@ -59,6 +60,7 @@ void mta_free(struct mta **handle)
     if (!mta)
         return;
     mta_in_free_deciding(mta);
+    mta_kept_free_all(mta);
     while (!list_empty(&mta->failed)) {
         struct list *first = mta->failed.next;
 
@@ -164,6 +166,8 @@ int mta_load(struct mta *mta)
     error = store_scan_items(mta->store, load_item, mta);
     if (error == X4_ENOTFOUND)
         error = X4_OK;
+    if (!error)
+        error = mta_kept_load(mta);
     mta_run_batch(mta); /* a crash may have interrupted this */
     mta_housekeeping_by(mta, mta_wall(mta));
     return error;

@@ -450,7 +450,7 @@ static enum commit_outcome outcome_of(const struct mta_pending *p, int result)
 static void undo(struct mta_pending *p, int result)
 {
     mta_loop_cache_remove(&p->mta->loop_cache, p->digest);
-    if (result != X4_EBUSY)
+    if (result != X4_EBUSY && p->result != X4_EINVAL && p->result != X4_ESTATE) /* see resume.c */
         LOG_EVENT(p->mta->log, mta_wall(p->mta),
                   result == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
                   EV_STR("store", p->mta->store_name), EV_STR("detail", x4_strerror(result)));
@@ -468,6 +468,8 @@ void mta_pending_committed(void *ctx, int result)
     list_remove(&p->link);
     if (result && p->received)
         mta_drop_chunks(p->mta, p->received);
+    if (p->kept)
+        mta_kept_ended(p->mta, p->kept, result);
     switch (outcome_of(p, result)) {
     case COMMIT_STORED:
         if (p->replaced)

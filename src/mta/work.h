@@ -183,8 +183,9 @@ struct mta_pending {
     struct mta *mta;
     struct list items;
     struct mta_item *replaced;
-    int64_t received; /* object whose content is in the store already; 0: none */
-    int result;       /* X4_OK, or an error found before the commit */
+    int64_t received;      /* object whose content is in the store already; 0: none */
+    struct mta_kept *kept; /* its reception, if that could have been resumed */
+    int result;            /* X4_OK, or an error found before the commit */
     bool is_resend;
     uint8_t digest[MTA_DIGEST];
     mta_done_fn *done;

@@ -334,6 +334,24 @@ void p1_in_put(struct p1_in *in, struct slice octets)
     in->position += octets.len;
 }
 
+bool p1_in_is_over(const struct p1_in *in)
+{
+    return in->error || is_done(in);
+}
+
+size_t p1_in_run(const struct p1_in *in, size_t most, bool *is_content)
+{
+    const struct p1_in_level *level = in->depth > 0 ? &in->level[in->depth - 1] : NULL;
+
+    *is_content = in->error != X4_OK;
+    if (p1_in_is_over(in))
+        return most;
+    if (!level || !level->opaque)
+        return 1;
+    *is_content = level->role == ROLE_CONTENT;
+    return level->left < most ? (size_t)level->left : most;
+}
+
 /* ---- the stored form ------------------------------------------------------------------------- */
 
 static struct slice part(const struct p1_in *in, size_t from, size_t to)

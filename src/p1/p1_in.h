@@ -70,6 +70,11 @@ struct p1_in_result {
 /* sink may be NULL: the content is only counted. */
 void p1_in_init(struct p1_in *in, p1_sink sink, void *ctx);
 void p1_in_put(struct p1_in *in, struct slice octets);
+/* How many of the next octets, from 1 to most, are known to be all content or all something else.
+ */
+size_t p1_in_run(const struct p1_in *in, size_t most, bool *is_content);
+/* Has the APDU ended, or an error been found? */
+bool p1_in_is_over(const struct p1_in *in);
 /* There is no more. Errors: X4_ESYNTAX, X4_ETRUNC, X4_ELIMIT, X4_EMISSING, X4_EDUP, X4_ENOMEM;
  * result->error_at says where, result->stored is absent then. */
 int p1_in_finish(struct p1_in *in, struct p1_in_result *result);

@@ -337,17 +337,68 @@ int contents_put(struct contents *c, int64_t object_id, uint32_t seq, struct sli
     return rc < 0 ? note(c, rc) : X4_OK;
 }
 
-int contents_drop(struct contents *c, int64_t object_id)
+static int drop_from(struct contents *c, struct reception *r, uint32_t first)
 {
-    struct reception *r = find(c, object_id);
     int rc = X4_OK;
 
-    for (uint32_t seq = 0; r && seq < r->count && !rc; seq++) {
+    for (uint32_t seq = first; r && seq < r->count && !rc; seq++) {
         if (r->places[seq].len == 0)
             continue;
         rc = append(c, &c->freed, r->places[seq].block);
         if (!rc)
             rc = set_place(c, r, seq, (struct place){.len = 0});
+    }
+    return rc;
+}
+
+int contents_drop(struct contents *c, int64_t object_id)
+{
+    struct reception *r = find(c, object_id);
+
+    return r ? drop_from(c, r, r->kept) : X4_OK;
+}
+
+static int incomplete(struct contents *c, int64_t object_id)
+{
+    snprintf(c->text, sizeof(c->text), "content is incomplete: object %lld", (long long)object_id);
+    return X4_EMISSING;
+}
+
+int contents_keep(struct contents *c, int64_t object_id, uint32_t count, struct buf *blocks)
+{
+    struct reception *r = find(c, object_id);
+
+    for (uint32_t seq = 0; seq < count; seq++) {
+        if (!r || seq >= r->count || r->places[seq].len != LIMIT_CHUNK)
+            return incomplete(c, object_id);
+        buf_be32(blocks, r->places[seq].block);
+    }
+    if (r)
+        r->kept = count;
+    return blocks->error ? out_of_memory(c) : drop_from(c, r, count);
+}
+
+void contents_keep_none(struct contents *c, int64_t object_id)
+{
+    struct reception *r = find(c, object_id);
+
+    if (r)
+        r->kept = 0;
+}
+
+int contents_restore(struct contents *c, int64_t object_id, struct slice blocks)
+{
+    struct reception *r = reception_of(c, object_id);
+    int rc = r ? X4_OK : out_of_memory(c);
+
+    for (uint32_t seq = 0; !rc && seq < blocks.len / CONTENTS_NUMBER; seq++) {
+        struct place *at = place_at(r, seq);
+
+        if (!at)
+            return out_of_memory(c);
+        change(r, at, (struct place){.block = number_at(blocks, seq), .len = LIMIT_CHUNK});
+        r->kept = r->kept_before = seq + 1;
+        rc = mark_used(c, at->block);
     }
     return rc;
 }
@@ -363,11 +414,8 @@ int contents_adopt(struct contents *c, int64_t object_id, struct buf *blocks, ui
 
         if (place.len == 0 && r->filled == 0)
             break;
-        if (place.len == 0 || *len != (uint64_t)seq * LIMIT_CHUNK) {
-            snprintf(c->text, sizeof(c->text), "content is incomplete: object %lld",
-                     (long long)object_id);
-            return X4_EMISSING;
-        }
+        if (place.len == 0 || *len != (uint64_t)seq * LIMIT_CHUNK)
+            return incomplete(c, object_id);
         *len += place.len;
         buf_be32(blocks, place.block);
         rc = set_place(c, r, seq, (struct place){.len = 0});
@@ -389,7 +437,7 @@ int contents_sync(struct contents *c)
     return rc < 0 ? note(c, rc) : X4_OK;
 }
 
-static void end_transaction(struct contents *c)
+static void end_transaction(struct contents *c, bool committed)
 {
     c->undo_count = 0;
     c->taken.count = 0;
@@ -398,6 +446,7 @@ static void end_transaction(struct contents *c)
     {
         struct reception *r = LIST_ITEM(link, struct reception, link);
 
+        r->kept = r->kept_before = committed ? r->kept : r->kept_before;
         if (r->filled == 0)
             free_reception(r);
     }
@@ -424,20 +473,20 @@ void contents_commit(struct contents *c, uint64_t readings, bool reading)
     else
         mark_all_free(c, &c->freed);
     c->resting_since = readings;
-    end_transaction(c);
+    end_transaction(c, true);
 }
 
-static void forget_receptions(struct contents *c)
+static void forget_unkept(struct contents *c)
 {
-    LIST_EACH_SAFE(link, &c->receptions)
+    LIST_EACH(link, &c->receptions)
     {
         struct reception *r = LIST_ITEM(link, struct reception, link);
 
-        for (uint32_t seq = 0; seq < r->count; seq++) {
+        for (uint32_t seq = r->kept_before; seq < r->count; seq++) {
             if (r->places[seq].len > 0)
                 mark_free(c, r->places[seq].block);
+            change(r, &r->places[seq], (struct place){.len = 0});
         }
-        free_reception(r);
     }
 }
 
@@ -449,9 +498,9 @@ void contents_rollback(struct contents *c)
         change(undo->reception, &undo->reception->places[undo->seq], undo->before);
     }
     mark_all_free(c, &c->taken);
-    end_transaction(c);
     if (c->failed)
-        forget_receptions(c);
+        forget_unkept(c);
+    end_transaction(c, false);
     c->failed = false;
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Long contents are in a file of their own, in blocks of LIMIT_CHUNK octets, one chunk each. The
  * database has the list of an object's blocks once the object exists. Until then the list is only
- * in memory, so after a crash the blocks of unfinished receptions are free again.
+ * in memory, so after a crash the blocks of unfinished receptions are free again, except those that
+ * are kept for a partial.
  *
  * A block is written once and not changed while anybody may read it: a chunk that is put again gets
  * another block, and blocks that a transaction frees are reused when it is durable and all reads
@@ -35,7 +36,9 @@ struct reception {
     struct place *places;
     uint32_t count;
     uint32_t room;
-    uint32_t filled; /* of them have been written */
+    uint32_t filled;      /* of them have been written */
+    uint32_t kept;        /* the first so many are in the database, */
+    uint32_t kept_before; /* and were before the transaction */
 };
 
 struct block_list {
@@ -87,13 +90,18 @@ int contents_put(struct contents *c, int64_t object_id, uint32_t seq, struct sli
 /* NULL: no chunk has been put. Valid until the next call. */
 const struct reception *contents_reception(const struct contents *c, int64_t object_id);
 int contents_drop(struct contents *c, int64_t object_id);
+/* Keeps the first count chunks and drops the others; *blocks as below. X4_EMISSING. */
+int contents_keep(struct contents *c, int64_t object_id, uint32_t count, struct buf *blocks);
+void contents_keep_none(struct contents *c, int64_t object_id);
+/* At opening: the reception that contents_keep() returned these blocks for. */
+int contents_restore(struct contents *c, int64_t object_id, struct slice blocks);
 /* Ends a reception: *blocks (initialized) gets the list of its blocks, to be stored in the
  * database, and *len the content's length. X4_EMISSING: a chunk is missing or not full. */
 int contents_adopt(struct contents *c, int64_t object_id, struct buf *blocks, uint64_t *len);
 /* Frees the blocks of a content that is deleted. */
 int contents_free(struct contents *c, struct slice blocks);
-/* Makes the chunks durable. After X4_EIO rollback drops all receptions, because their data may be
- * lost. */
+/* Makes the chunks durable. After X4_EIO rollback drops all that were not kept, because their
+ * data may be lost. */
 int contents_sync(struct contents *c);
 /* So many octets are unsynced that syncing them together with an object would delay others. */
 static inline bool contents_are_due(const struct contents *c)

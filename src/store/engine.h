@@ -20,6 +20,8 @@ enum op_kind {
     OP_PUT_OBJECT,
     OP_PUT_CHUNK,
     OP_DROP_CHUNKS,
+    OP_PUT_PARTIAL,
+    OP_DELETE_PARTIAL,
     OP_SHARE_CONTENT,
     OP_PUT_ITEM,
     OP_DELETE_ITEM,
@@ -39,7 +41,7 @@ enum op_kind {
 };
 
 struct op_chunk {
-    int64_t object_id; /* the only member of OP_DROP_CHUNKS */
+    int64_t object_id; /* the only member of OP_DROP_CHUNKS and OP_DELETE_PARTIAL */
     uint32_t seq;
     struct slice data;
 };
@@ -78,6 +80,7 @@ struct op {
     union {
         struct store_object object;
         struct op_chunk chunk;
+        struct store_partial partial;
         struct op_share share;
         struct store_item item;
         struct op_delete gone;
@@ -181,6 +184,11 @@ struct engine_ops {
     int (*get_object)(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out);
     int (*read_content)(struct engine *engine, int64_t object_id, struct content_span *span);
+    int (*get_partial)(struct engine *engine, int64_t object_id, struct arena *arena,
+                       struct store_partial *out);
+    int (*read_partial)(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
+                        size_t *got);
+    int (*scan_partials)(struct engine *engine, store_partial_fn *each, void *ctx);
     int (*get_item)(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
     void (*read_together)(struct engine *engine, void (*read)(void *ctx), void *ctx); /* or NULL */
     int (*scan_items)(struct engine *engine,

@@ -13,6 +13,11 @@ const struct record_shape record_object = {
                AT(store_object, content)},
     .count = 4,
 };
+const struct record_shape record_partial = {
+    .size = sizeof(struct store_partial),
+    .slices = {AT(store_partial, tail), AT(store_partial, frame), AT(store_partial, state)},
+    .count = 3,
+};
 const struct record_shape record_item = {
     .size = sizeof(struct store_item),
     .slices = {AT(store_item, queue), AT(store_item, recipients), AT(store_item, reason)},

@@ -14,6 +14,7 @@ struct record_shape {
 };
 
 extern const struct record_shape record_object;
+extern const struct record_shape record_partial;
 extern const struct record_shape record_item;
 extern const struct record_shape record_delivery;
 extern const struct record_shape record_digest; /* struct op_digest */

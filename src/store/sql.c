@@ -24,12 +24,19 @@
     ("CREATE TABLE notes (topic TEXT NOT NULL, name TEXT NOT NULL, until_ms BIGINT NOT NULL,"      \
      " json TEXT NOT NULL, PRIMARY KEY (topic, name))")
 #define NOTES_BY_TIME "CREATE INDEX notes_by_time ON notes (until_ms)"
+#define PARTIALS                                                                                   \
+    ("CREATE TABLE partials (object_id @KEY, state BYTEA NOT NULL, blocks BYTEA NOT NULL,"         \
+     " tail BYTEA NOT NULL)")
+#define FRAMES                                                                                     \
+    ("CREATE TABLE frames (object_id BIGINT NOT NULL, start BIGINT NOT NULL,"                      \
+     " octets BYTEA NOT NULL, PRIMARY KEY (object_id, start))")
 
 /* objects: one row per APDU; content is there when it fits one chunk, and comes last, so that
  *     reading the other columns does not touch it.
  * places: longer contents, which lie in the file "contents", see store/contents.h. The numbers of
  *     the blocks, 4 octets each, the first chunk's first. Objects that share a content have the
  *     same.
+ * partials, frames: see struct store_partial. A frame is in pieces, so that each is written once.
  * items: repeats what a queue scan needs of the object, so that 100,000 are read from compact pages
  *     without touching envelopes. rank is the order of service: 0 urgent, 1 normal, 2 non-urgent.
  * track, events: numbered in the order in which they were put. */
@@ -65,6 +72,8 @@ const char *const sql_schema[] = {
     " json TEXT NOT NULL)",
     NOTES,
     NOTES_BY_TIME,
+    PARTIALS,
+    FRAMES,
     /* epoch: see store_new_id(); fence: counts recoveries after I/O errors */
     "INSERT INTO meta (name, value) VALUES ('epoch', 0), ('fence', 0)",
     NULL,
@@ -84,8 +93,9 @@ static const char *const from_2[] = {
 };
 
 static const char *const from_3[] = {NOTES, NOTES_BY_TIME, NULL};
+static const char *const from_4[] = {PARTIALS, FRAMES, NULL};
 
-const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = from_3};
+const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = from_3, [4] = from_4};
 
 /* ---- statements ------------------------------------------------------------------------------ */
 
@@ -110,8 +120,8 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_SET_META] = "INSERT INTO meta (name, value) VALUES ($1, $2)"
                      " ON CONFLICT (name) DO UPDATE SET value = excluded.value",
     [SQL_MAX_ID] = "SELECT MAX(id) FROM (SELECT MAX(id) AS id FROM objects"
-                   " UNION ALL SELECT MAX(id) FROM items UNION ALL SELECT MAX(id) FROM deliveries)"
-                   " AS ids",
+                   " UNION ALL SELECT MAX(id) FROM items UNION ALL SELECT MAX(id) FROM deliveries"
+                   " UNION ALL SELECT MAX(object_id) FROM partials) AS ids",
     [SQL_LAST_EVENT] = "SELECT COALESCE(MAX(seq), 0) FROM events",
     [SQL_LAST_TRACK] = "SELECT COALESCE(MAX(id), 0) FROM track",
 
@@ -135,7 +145,9 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_ANY_OWNER] = "SELECT 1 FROM places WHERE " FIRST_BLOCK " = $1 LIMIT 1",
     [SQL_SCAN_PLACES] = "SELECT blocks FROM places",
     [SQL_SCAN_PLACES_BY_CONTENT] =
-        "SELECT object_id, length, blocks FROM places ORDER BY " FIRST_BLOCK ", object_id",
+        "SELECT object_id, length, blocks, " FIRST_BLOCK " AS content FROM places UNION ALL"
+        " SELECT object_id, LENGTH(blocks) / 4 * $1, blocks, " FIRST_BLOCK " FROM partials"
+        " ORDER BY content, object_id",
     [SQL_OBJECT_SIZE] =
         "SELECT o.kind, o.content_len, LENGTH(o.content), p.length FROM objects AS o"
         " LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $1",
@@ -143,6 +155,17 @@ const char *const sql_text[SQL_COUNT] = {
                         " AND NOT EXISTS (SELECT 1 FROM items WHERE object_id = $1)"
                         " AND NOT EXISTS (SELECT 1 FROM deliveries WHERE object_id = $1)"
                         " RETURNING content IS NULL",
+
+    [SQL_PUT_PARTIAL] =
+        "INSERT INTO partials (object_id, state, blocks, tail) VALUES ($1, $2, $3, $4)"
+        " ON CONFLICT (object_id) DO UPDATE SET state = excluded.state,"
+        " blocks = excluded.blocks, tail = excluded.tail",
+    [SQL_DELETE_PARTIAL] = "DELETE FROM partials WHERE object_id = $1",
+    [SQL_GET_PARTIAL] = "SELECT object_id, state, blocks, tail FROM partials WHERE object_id = $1",
+    [SQL_SCAN_PARTIALS] = "SELECT object_id, state, blocks FROM partials ORDER BY object_id",
+    [SQL_PUT_FRAME] = "INSERT INTO frames (object_id, start, octets) VALUES ($1, $2, $3)",
+    [SQL_CUT_FRAME] = "DELETE FROM frames WHERE object_id = $1 AND start >= $2",
+    [SQL_GET_FRAME] = "SELECT start, octets FROM frames WHERE object_id = $1 ORDER BY start",
 
     [SQL_PUT_ITEM] =
         "INSERT INTO items (" ITEM_COLUMNS ", rank" REPEATED_COLUMNS ")"
@@ -263,6 +286,9 @@ const struct sql_check sql_checks[SQL_CHECKS] = {
      " AND o.content IS NULL AND COALESCE(p.length, 0) <> o.content_len LIMIT 1"},
     {"content that is there twice", "SELECT id FROM objects WHERE content IS NOT NULL"
                                     " AND id IN (SELECT object_id FROM places) LIMIT 1"},
+    {"frame without its partial",
+     "SELECT object_id FROM frames"
+     " WHERE object_id NOT IN (SELECT object_id FROM partials) LIMIT 1"},
     {"content that nothing owns",
      "SELECT object_id FROM places WHERE object_id NOT IN (SELECT id FROM objects) LIMIT 1"},
 };

@@ -10,7 +10,7 @@
 #define SQL_MARK_KEY       "@KEY"
 #define SQL_MARK_CLUSTERED "@CLUSTERED"
 
-enum { SQL_SCHEMA_VERSION = 4, SQL_OLDEST_VERSION = 2 };
+enum { SQL_SCHEMA_VERSION = 5, SQL_OLDEST_VERSION = 2, SQL_PARTIALS_VERSION = 5 };
 
 /* Lists of statements, ending with NULL: sql_schema creates a new store, each step upgrades a store
  * by one version. */
@@ -41,6 +41,14 @@ enum sql_id {
     SQL_SCAN_PLACES_BY_CONTENT,
     SQL_OBJECT_SIZE,
     SQL_REAP_OBJECT,
+    /* partials */
+    SQL_PUT_PARTIAL,
+    SQL_DELETE_PARTIAL,
+    SQL_GET_PARTIAL,
+    SQL_SCAN_PARTIALS,
+    SQL_PUT_FRAME,
+    SQL_CUT_FRAME,
+    SQL_GET_FRAME,
     /* items and deliveries */
     SQL_PUT_ITEM,
     SQL_DELETE_ITEM,
@@ -95,5 +103,5 @@ struct sql_check {
     const char *what;
     const char *statement;
 };
-enum { SQL_CHECKS = 8 };
+enum { SQL_CHECKS = 9 };
 extern const struct sql_check sql_checks[SQL_CHECKS];

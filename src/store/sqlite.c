@@ -225,10 +225,12 @@ static int open_writer(struct engine_sqlite *e)
 
 /* Blocks of unfinished receptions are truncated before anything is written: on a full disk they may
  * be the only free space. */
-static int claim_contents(struct engine_sqlite *e)
+static int claim_contents(struct engine_sqlite *e, int64_t version)
 {
     int rc = content_claim_all(e);
 
+    if (!rc && version >= SQL_PARTIALS_VERSION)
+        rc = partial_restore_all(e);
     return rc || !room_is_gone(e) ? rc : contents_trim(&e->contents, 1);
 }
 
@@ -276,7 +278,7 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
     if (!rc && (version > SQL_SCHEMA_VERSION || (version && version < SQL_OLDEST_VERSION)))
         return refuse_version(version, e->path, text);
     if (!rc && version)
-        rc = claim_contents(e);
+        rc = claim_contents(e, version);
     if (!rc)
         rc = first_commits(e, now_ms);
     if (!rc)
@@ -554,6 +556,9 @@ const struct engine_ops engine_sqlite = {
     .get_object = sqlite_get_object,
     .read_content = sqlite_read_content,
     .read_together = sqlite_read_together,
+    .get_partial = sqlite_get_partial,
+    .read_partial = sqlite_read_partial,
+    .scan_partials = sqlite_scan_partials,
     .get_item = sqlite_get_item,
     .scan_items = sqlite_scan_items,
     .has_digest = sqlite_has_digest,

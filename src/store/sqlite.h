@@ -26,7 +26,7 @@ struct engine_sqlite {
     int64_t last_track;
     bool numbers_known;
     bool distrust; /* after X4_EIO, until recovered */
-    bool adopted;  /* the transaction has assigned blocks to objects */
+    bool adopted;  /* the transaction has assigned blocks to objects or partials */
     bool expiring; /* the last part of the expiry was full: there may be more */
     struct op_expire expire;
     int wal_pages;        /* length of the write-ahead log at the last commit */
@@ -103,6 +103,8 @@ int sqlite_settle(struct engine *engine, const struct op *op);
 int sqlite_expire_portion(struct engine_sqlite *e);
 
 /* ---- sqlite_content.c: the writer's side of contents */
+/* Reports an error of the file of contents like one of the database. */
+int content_told(struct engine_sqlite *e, int rc);
 int content_put_chunk(struct engine_sqlite *e, const struct op *op);
 int content_drop_chunks(struct engine_sqlite *e, const struct op *op);
 int content_share(struct engine_sqlite *e, const struct op *op);
@@ -112,6 +114,17 @@ int content_settle(struct engine_sqlite *e, int64_t object_id);
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id);
 /* At opening: notes which blocks are in use. */
 int content_claim_all(struct engine_sqlite *e);
+
+/* ---- sqlite_partial.c */
+int partial_put(struct engine_sqlite *e, const struct op *op);
+int partial_delete(struct engine_sqlite *e, const struct op *op);
+/* At opening: their chunks become receptions again. */
+int partial_restore_all(struct engine_sqlite *e);
+int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
+                       struct store_partial *out);
+int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
+                        size_t *got);
+int sqlite_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
 
 /* ---- sqlite_read.c: as in store.h */
 int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,

@@ -5,8 +5,7 @@
 
 #include <stdio.h>
 
-/* Reports an error of the file of contents like one of the database. */
-static int told(struct engine_sqlite *e, int rc)
+int content_told(struct engine_sqlite *e, int rc)
 {
     if (rc)
         snprintf(e->writer.text, sizeof(e->writer.text), "%s", e->contents.text);
@@ -23,9 +22,10 @@ static int refuse_second(struct engine_sqlite *e, int64_t object_id)
 int content_put_chunk(struct engine_sqlite *e, const struct op *op)
 {
     const struct op_chunk *chunk = &op->u.chunk;
-    bool there = false;
+    const struct reception *r = contents_reception(&e->contents, chunk->object_id);
+    bool there = r && chunk->seq < r->kept;
 
-    if (!contents_reception(&e->contents, chunk->object_id)) {
+    if (!r) {
         struct query q = query_begin(&e->writer, SQL_HAS_PLACES);
         int rc;
 
@@ -36,12 +36,13 @@ int content_put_chunk(struct engine_sqlite *e, const struct op *op)
             return rc;
     }
     return there ? refuse_second(e, chunk->object_id)
-                 : told(e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
+                 : content_told(
+                       e, contents_put(&e->contents, chunk->object_id, chunk->seq, chunk->data));
 }
 
 int content_drop_chunks(struct engine_sqlite *e, const struct op *op)
 {
-    return told(e, contents_drop(&e->contents, op->u.chunk.object_id));
+    return content_told(e, contents_drop(&e->contents, op->u.chunk.object_id));
 }
 
 /* ---- at the end of a transaction ------------------------------------------------------------- */
@@ -83,8 +84,10 @@ static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
     struct buf blocks;
     int rc;
 
+    if (contents_reception(&e->contents, object_id)->kept)
+        return refuse_second(e, object_id);
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
-    rc = told(e, contents_adopt(&e->contents, object_id, &blocks, len));
+    rc = content_told(e, contents_adopt(&e->contents, object_id, &blocks, len));
     if (!rc)
         rc = put_places(e, object_id, *len, buf_view(&blocks));
     buf_free(&blocks);
@@ -119,7 +122,7 @@ static int free_blocks(struct engine_sqlite *e, struct slice blocks)
     query_blob(&q, slice_sub(blocks, 0, CONTENTS_NUMBER));
     shared = query_row(&q);
     rc = query_end(&q);
-    return rc || shared ? rc : told(e, contents_free(&e->contents, blocks));
+    return rc || shared ? rc : content_told(e, contents_free(&e->contents, blocks));
 }
 
 /* Frees the blocks of the object, and chunks received for it. */
@@ -135,7 +138,7 @@ static int free_places(struct engine_sqlite *e, int64_t object_id)
     rc = query_end(&q);
     if (!rc)
         rc = failed;
-    return rc ? rc : told(e, contents_drop(&e->contents, object_id));
+    return rc ? rc : content_told(e, contents_drop(&e->contents, object_id));
 }
 
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
@@ -202,5 +205,5 @@ int content_claim_all(struct engine_sqlite *e)
             failed = X4_OK;
     }
     rc = query_end(&q);
-    return rc ? rc : told(e, failed);
+    return rc ? rc : content_told(e, failed);
 }

@@ -450,6 +450,7 @@ static int check_places(struct engine_sqlite *e, char *text, size_t size)
     int failed = X4_OK;
     int rc;
 
+    query_int(&q, LIMIT_CHUNK);
     buf_init(&i.blocks, CONTENTS_BLOCKS_OCTETS);
     while (!failed && !what && query_row(&q)) {
         failed = inspect(&i, query_get(&q, 2), (uint64_t)query_get_int(&q, 1), &what);

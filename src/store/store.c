@@ -222,6 +222,23 @@ int store_read_content(struct store *store, int64_t object_id, uint64_t offset, 
     return rc;
 }
 
+int store_get_partial(struct store *store, int64_t object_id, struct arena *arena,
+                      struct store_partial *out)
+{
+    return store->engine->ops->get_partial(store->engine, object_id, arena, out);
+}
+
+int store_read_partial(struct store *store, int64_t object_id, uint32_t seq, void *to, size_t *got)
+{
+    *got = 0;
+    return store->engine->ops->read_partial(store->engine, object_id, seq, to, got);
+}
+
+int store_scan_partials(struct store *store, store_partial_fn *each, void *ctx)
+{
+    return store->engine->ops->scan_partials(store->engine, each, ctx);
+}
+
 int store_get_item(struct store *store, int64_t id, struct arena *arena, struct store_item *out)
 {
     return store->engine->ops->get_item(store->engine, id, arena, out);

@@ -49,8 +49,8 @@ struct store_params {
     int64_t now_ms; /* wall clock at opening, 0: ask the system (simulator: virtual time) */
 };
 
-/* Opens and locks the store, and deletes contents that belong to no object because a crash
- * interrupted their reception. X4_EBUSY: in use by another node, which text (size octets) names.
+/* Opens and locks the store, and deletes contents that belong to neither an object nor a
+ * partial. X4_EBUSY: in use by another node, which text (size octets) names.
  * X4_ETIMEOUT: another program is writing to the database. X4_EUNSUPP: written by a newer version;
  * X4_ENOTFOUND: no such path, or read_only and no store there; X4_EDENIED: no
  * permission; X4_EREADONLY, X4_EFULL: it cannot be written. text explains every failure. */
@@ -88,6 +88,17 @@ struct store_object {
     struct slice
         content; /* put: the content if it fits into one chunk and none was put before; absent if
                     chunks were put. get: always absent, use store_read_content() */
+};
+
+/* What is durable of an APDU that is still being received. */
+struct store_partial {
+    int64_t object_id;
+    uint32_t chunks;   /* full chunks of the content, */
+    struct slice tail; /* and up to LIMIT_CHUNK octets after them */
+    /* The APDU's other octets. put: from frame_at on, which is 0 or where an earlier put ended. */
+    struct slice frame;
+    uint32_t frame_at;
+    struct slice state; /* opaque to the store */
 };
 
 enum store_item_state { STORE_READY = 0, STORE_HELD = 1, STORE_DEFERRED = 2 };
@@ -178,8 +189,14 @@ void store_put_object(struct store_txn *txn, const struct store_object *object);
 void store_put_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct slice data);
 /* The same, but takes the octets over instead of copying them, and leaves *data empty. */
 void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, struct buf *data);
-/* Deletes the chunks of an object that will not be put; its id must not be used again. */
+/* Deletes chunks and partial of an object that will not be put; its id must not be used again. */
 void store_drop_chunks(struct store_txn *txn, int64_t object_id);
+/* Creates or changes a partial. Its chunks must have been put (X4_EMISSING) and become durable;
+ * later ones are dropped. While it has them, putting them again or putting their object fails with
+ * X4_EEXIST. */
+void store_put_partial(struct store_txn *txn, const struct store_partial *partial);
+/* Its chunks stay, as if they had just been put. */
+void store_delete_partial(struct store_txn *txn, int64_t object_id);
 /* Gives an object the content of another one without copying it (returned content of a report).
  * Both must have been put, the new one without content and with content_len set. The content is
  * deleted with the last object that has it. */
@@ -228,6 +245,13 @@ int store_get_object(struct store *store, int64_t id, struct arena *arena,
  * (chunks alone cannot be read). */
 int store_read_content(struct store *store, int64_t object_id, uint64_t offset, void *to,
                        size_t len, size_t *got);
+int store_get_partial(struct store *store, int64_t object_id, struct arena *arena,
+                      struct store_partial *out);
+/* Reads chunk seq of a partial into LIMIT_CHUNK octets; the tail follows the last chunk. */
+int store_read_partial(struct store *store, int64_t object_id, uint32_t seq, void *to, size_t *got);
+/* By id, without tail and frame. */
+typedef bool store_partial_fn(void *ctx, const struct store_partial *partial);
+int store_scan_partials(struct store *store, store_partial_fn *each, void *ctx);
 int store_get_item(struct store *store, int64_t id, struct arena *arena, struct store_item *out);
 /* Calls read(), which may do what the callback of a scan may. Its lookups share one lock of the
  * database, which costs more than a lookup does. */

@@ -134,12 +134,21 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
 
 void store_drop_chunks(struct store_txn *txn, int64_t object_id)
 {
-    struct op *op = new_op(txn, OP_DROP_CHUNKS);
+    store_delete_partial(txn, object_id);
+    add_record(txn, OP_DROP_CHUNKS, &record_chunk, &(struct op_chunk){.object_id = object_id});
+}
 
-    if (!op)
-        return;
-    op->u.chunk.object_id = object_id;
-    add(txn, op);
+void store_put_partial(struct store_txn *txn, const struct store_partial *partial)
+{
+    if (partial->tail.len > LIMIT_CHUNK)
+        fail_txn(txn, X4_EINVAL);
+    else if (check_id(txn, partial->object_id))
+        add_record(txn, OP_PUT_PARTIAL, &record_partial, partial);
+}
+
+void store_delete_partial(struct store_txn *txn, int64_t object_id)
+{
+    add_record(txn, OP_DELETE_PARTIAL, &record_chunk, &(struct op_chunk){.object_id = object_id});
 }
 
 void store_share_content(struct store_txn *txn, int64_t from, int64_t to)

@@ -7,6 +7,7 @@
  * - P object: int64_t, the number of the content that it has or receives in chunks
  * - S content, object: int64_t, the object, which owns the content; none while it is received
  * - C content, seq: struct op_chunk
+ * - K object: struct store_partial, with its whole frame
  * - I item: struct store_item
  * - Q rank, arrival, item: int64_t, the item's id; the order of service
  * - R object, I or V, id: int64_t, the id; who refers to an object
@@ -92,6 +93,19 @@ int memory_drop_chunks(struct engine_memory *e, const struct op *op);
 int memory_share_content(struct engine_memory *e, const struct op *op);
 int memory_settle_content(struct engine_memory *e, int64_t object_id);
 int memory_settle_delete(struct engine_memory *e, int64_t object_id);
+
+/* Of the chunks that an object is receiving: one, or absent; drops those from first on. */
+struct slice memory_received(const struct engine_memory *e, int64_t object_id, uint32_t seq);
+int memory_drop_from(struct engine_memory *e, int64_t object_id, uint32_t first);
+
+/* ---- memory_partial.c: as in sqlite_partial.c */
+int memory_put_partial(struct engine_memory *e, const struct op *op);
+int memory_delete_partial(struct engine_memory *e, const struct op *op);
+int memory_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
+                       struct store_partial *out);
+int memory_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,
+                        size_t *got);
+int memory_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
 
 /* ---- memory_read.c: as in store.h */
 int memory_get_object(struct engine *engine, int64_t id, struct arena *arena,

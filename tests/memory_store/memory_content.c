@@ -11,6 +11,21 @@ static bool has_content(const struct engine_memory *e, int64_t object_id)
     return kv_get(e->kv, memory_key(&key)) != NULL;
 }
 
+static uint32_t kept_chunks(const struct engine_memory *e, int64_t object_id)
+{
+    const struct store_partial *partial = memory_get(e, 'K', object_id);
+
+    return partial ? partial->chunks : 0;
+}
+
+struct slice memory_received(const struct engine_memory *e, int64_t object_id, uint32_t seq)
+{
+    const struct memory_key key = memory_key_of2('C', memory_content(e, object_id), seq);
+    const struct op_chunk *chunk = kv_get(e->kv, memory_key(&key));
+
+    return chunk && !has_content(e, object_id) ? chunk->data : SLICE_NONE;
+}
+
 static int refuse_second(struct engine_memory *e, int64_t object_id)
 {
     return memory_refuse(e, X4_EEXIST, "content is there already: object", object_id);
@@ -23,7 +38,7 @@ int memory_put_chunk(struct engine_memory *e, const struct op *op)
     struct memory_key key;
     int rc = X4_OK;
 
-    if (has_content(e, object_id))
+    if (has_content(e, object_id) || op->u.chunk.seq < kept_chunks(e, object_id))
         return refuse_second(e, object_id);
     if (number == 0) {
         number = ++e->last_content;
@@ -33,13 +48,15 @@ int memory_put_chunk(struct engine_memory *e, const struct op *op)
     return rc ? rc : memory_set(e, &key, &record_chunk, &op->u.chunk);
 }
 
-static int remove_chunks(struct engine_memory *e, int64_t number)
+static int remove_chunks(struct engine_memory *e, int64_t number, uint32_t first)
 {
     const struct memory_key prefix = memory_key_of('C', number);
     struct kv_entry at = {.value = NULL};
     int rc = X4_OK;
 
     while (!rc && memory_next(e, &prefix, &at)) {
+        if (memory_key_last(at.key) < first)
+            continue;
         rc = kv_set(e->kv, at.key, NULL);
         at.key = SLICE_NONE; /* from the front again: the place is gone */
     }
@@ -59,14 +76,20 @@ static int give_up_content(struct engine_memory *e, int64_t object_id)
     rc = memory_unset(e, memory_key_of('P', object_id));
     if (!rc)
         rc = memory_unset(e, memory_key_of2('S', number, object_id));
-    return rc || memory_next(e, &owners, &at) ? rc : remove_chunks(e, number);
+    return rc || memory_next(e, &owners, &at) ? rc : remove_chunks(e, number, 0);
 }
 
 int memory_drop_chunks(struct engine_memory *e, const struct op *op)
 {
-    const int64_t object_id = op->u.chunk.object_id;
+    return memory_drop_from(e, op->u.chunk.object_id, 0);
+}
 
-    return has_content(e, object_id) ? X4_OK : give_up_content(e, object_id);
+int memory_drop_from(struct engine_memory *e, int64_t object_id, uint32_t first)
+{
+    if (has_content(e, object_id))
+        return X4_OK;
+    return first ? remove_chunks(e, memory_content(e, object_id), first)
+                 : give_up_content(e, object_id);
 }
 
 static int own_content(struct engine_memory *e, int64_t number, int64_t object_id)
@@ -81,6 +104,8 @@ int memory_settle_content(struct engine_memory *e, int64_t object_id)
     const struct store_object *object = memory_get(e, 'O', object_id);
     const int64_t number = memory_content(e, object_id);
 
+    if (object && kept_chunks(e, object_id))
+        return refuse_second(e, object_id);
     if (object && !memory_is_complete(e, object))
         return memory_refuse(e, X4_EMISSING, "content is incomplete, or there twice: object",
                              object_id);
@@ -123,5 +148,7 @@ int memory_settle_delete(struct engine_memory *e, int64_t object_id)
         return X4_OK;
     inside = slice_present(object->content);
     rc = memory_unset(e, memory_key_of('O', object_id));
+    if (!rc && !inside && kept_chunks(e, object_id))
+        return memory_drop_from(e, object_id, kept_chunks(e, object_id));
     return rc || inside ? rc : give_up_content(e, object_id);
 }

@@ -17,7 +17,7 @@ endforeach
 
 sim_disk = files('../../sim/disk.c', '../../sim/disk_medium.c', '../../sim/disk_process.c',
                  '../../sim/disk_vfs.c')
-foreach name : ['store_disk', 'store_contents']
+foreach name : ['store_disk', 'store_contents', 'store_partial']
   test(name.replace('_', '-'),
     executable('test_' + name, ['test_' + name + '.c', sim_disk],
       include_directories: include_directories('../../sim'), dependencies: [dep_store_test]),

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { ROUNDS = 400, OPS_MAX = 6, IDS = 8, DUMP_MAX = 8 << 20 };
+enum { ROUNDS = 500, OPS_MAX = 6, IDS = 8, DUMP_MAX = 8 << 20 };
 
 static unsigned seed;
 
@@ -41,7 +41,7 @@ struct move {
 
 static struct move pick_move(void)
 {
-    return (struct move){.kind = pick(17),
+    return (struct move){.kind = pick(21),
                          .a = 1 + pick(IDS),
                          .b = 1 + pick(IDS),
                          .n = pick(5),
@@ -112,6 +112,21 @@ static void put_row(struct store_txn *txn, const struct move *m)
         store_put_entry(txn, &entry);
 }
 
+static void put_partial(struct store_txn *txn, const struct move *m)
+{
+    static uint8_t chunk[LIMIT_CHUNK];
+    const struct store_partial partial = {.object_id = m->a,
+                                          .chunks = (uint32_t)m->n % 3,
+                                          .tail = m->text,
+                                          .frame = m->other,
+                                          .state = m->text};
+
+    chunk[0] = (uint8_t)m->b;
+    if (m->flag && partial.chunks)
+        store_put_chunk(txn, m->a, partial.chunks - 1, slice_make(chunk, sizeof(chunk)));
+    store_put_partial(txn, &partial);
+}
+
 static void make_move(struct store_txn *txn, const struct move *m)
 {
     switch (m->kind) {
@@ -136,6 +151,10 @@ static void make_move(struct store_txn *txn, const struct move *m)
     case 13: put_row(txn, m); break;
     case 14: store_delete_entry(txn, m->text); break;
     case 15: store_drop_chunks(txn, m->a); break;
+    case 16:
+    case 17:
+    case 18: put_partial(txn, m); break;
+    case 19: store_delete_partial(txn, m->a); break;
     default:
         if (m->n == 0)
             store_expire(txn, m->b, m->b, m->n);
@@ -180,6 +199,26 @@ static void add_object(struct dump *d, int64_t id)
     }
     buf_text(&d->text, "\n");
     arena_free(&arena);
+}
+
+static bool add_partial(void *ctx, const struct store_partial *listed)
+{
+    static uint8_t chunk[LIMIT_CHUNK];
+    struct dump *d = ctx;
+    struct store_partial p;
+    struct arena arena;
+    size_t got;
+
+    arena_init(&arena, 1 << 16);
+    assert_int_equal(store_get_partial(d->store, listed->object_id, &arena, &p), X4_OK);
+    buf_printf(&d->text, "partial %d %u %u ", (int)p.object_id, p.chunks, listed->chunks);
+    add(d, listed->state);
+    add(d, p.frame);
+    add(d, p.tail);
+    for (uint32_t seq = 0; !store_read_partial(d->store, p.object_id, seq, chunk, &got); seq++)
+        add(d, slice_sub(slice_make(chunk, got), 0, 4));
+    arena_free(&arena);
+    return true;
 }
 
 static bool add_item(void *ctx, const struct store_queued *q)
@@ -269,6 +308,7 @@ static const char *dump_all(struct dump *d, struct store *store)
     d->store = store;
     for (int64_t id = 1; id <= IDS; id++)
         add_object(d, id);
+    store_scan_partials(store, add_partial, d);
     store_scan_items(store, add_item, d);
     dump_text_tables(d);
     store_scan_events(store, 0, 0, add_event, d);

@@ -394,6 +394,25 @@ static void released_store_becomes_like_a_new_one(void **state)
     free(fresh);
 }
 
+static void store_without_partials_becomes_like_a_new_one(void **state)
+{
+    struct fixture *f = *state;
+    char *fresh = schema_of(f);
+    char *upgraded;
+
+    put_large(f, 1, 2, (uint64_t)3 * LIMIT_CHUNK);
+    store_close(&f->store);
+    tamper(f, "DROP TABLE partials; DROP TABLE frames;"
+              "UPDATE meta SET value = 4 WHERE name = 'schema'");
+    assert_int_equal(open_again(f, &f->store), X4_OK);
+    assert_sound(f);
+    assert_int_equal(count_items(f), 1);
+    upgraded = schema_of(f);
+    assert_string_equal(upgraded, fresh);
+    free(upgraded);
+    free(fresh);
+}
+
 static void schema_of_no_release_is_refused(void **state)
 {
     struct fixture *f = *state;
@@ -622,6 +641,7 @@ int main(void)
         CASE(read_only_opening_looks_on),
         CASE(read_only_opening_of_nothing_fails),
         CASE(released_store_becomes_like_a_new_one),
+        CASE(store_without_partials_becomes_like_a_new_one),
         CASE(schema_of_no_release_is_refused),
         CASE(newer_schema_is_refused),
         CASE(database_without_tables_is_brought_up_to_date),

@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/work.h"
+
+#include "base/cursor.h"
+
+#include <stdlib.h>
+
+/* ---- the state in the store ------------------------------------------------------------------ */
+
+static void put_number(struct buf *b, uint64_t value)
+{
+    buf_be32(b, (uint32_t)(value >> 32));
+    buf_be32(b, (uint32_t)value);
+}
+
+static uint64_t take_number(struct cursor *c)
+{
+    uint64_t value = 0;
+
+    for (size_t i = 0; i < sizeof(value); i++)
+        value = value << 8 | cursor_u8(c);
+    return value;
+}
+
+static void put_name(struct buf *b, struct slice name)
+{
+    buf_be16(b, (unsigned)name.len);
+    buf_slice(b, name);
+}
+
+static struct slice take_name(struct cursor *c)
+{
+    return cursor_take(c, cursor_be16(c));
+}
+
+static void encode(const struct mta_kept_state *s, struct buf *b)
+{
+    buf_u8(b, s->kind);
+    buf_u8(b, s->ambiguous);
+    put_number(b, (uint64_t)s->time_ms);
+    put_name(b, s->connector);
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        put_name(b, s->keys[i].connection);
+        put_name(b, s->keys[i].activity);
+    }
+    put_name(b, s->note);
+    for (unsigned i = 0; i < s->mark_count; i++) {
+        put_number(b, s->marks[i].checkpoint);
+        put_number(b, s->marks[i].offset);
+    }
+}
+
+int mta_kept_decode(struct slice encoded, struct mta_kept_state *out)
+{
+    struct cursor c = cursor_make(encoded);
+    const unsigned kind = cursor_u8(&c);
+
+    out->ambiguous = cursor_u8(&c) != 0;
+    out->time_ms = (int64_t)take_number(&c);
+    out->connector = take_name(&c);
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        out->keys[i].connection = take_name(&c);
+        out->keys[i].activity = take_name(&c);
+    }
+    out->note = take_name(&c);
+    for (out->mark_count = 0; cursor_left(&c) && out->mark_count < MTA_MARKS; out->mark_count++) {
+        out->marks[out->mark_count].checkpoint = (uint32_t)take_number(&c);
+        out->marks[out->mark_count].offset = take_number(&c);
+    }
+    if (c.error || (kind != MTA_KEPT_PART && kind != MTA_KEPT_COMPLETE) || !out->connector.len ||
+        out->connector.p[out->connector.len - 1] != 0)
+        return X4_EIO;
+    out->kind = (enum mta_kept_kind)kind;
+    return X4_OK;
+}
+
+const struct mta_mark *mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint)
+{
+    for (unsigned i = state->mark_count; i > 0; i--) {
+        if (state->marks[i - 1].checkpoint == checkpoint)
+            return &state->marks[i - 1];
+    }
+    return NULL;
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static struct mta_kept *kept_at(struct list *link)
+{
+    return LIST_ITEM(link, struct mta_kept, link);
+}
+
+static const char *connector_of(const struct mta_kept *k)
+{
+    return k->state.connector.len ? (const char *)k->state.connector.p : "";
+}
+
+struct mta_kept *mta_kept_new(struct mta *mta, int64_t id)
+{
+    struct mta_kept *k = calloc(1, sizeof(*k));
+
+    if (!k)
+        return NULL;
+    k->id = id;
+    list_push_front(&mta->kept, &k->link);
+    return k;
+}
+
+int mta_kept_set(struct mta *mta, struct mta_kept *kept, const struct mta_kept_state *state)
+{
+    struct buf encoded;
+
+    buf_init(&encoded, MTA_KEPT_STATE);
+    encode(state, &encoded);
+    if (encoded.error) {
+        buf_free(&encoded);
+        return X4_ENOMEM;
+    }
+    buf_free(&kept->encoded);
+    kept->encoded = encoded;
+    list_remove(&kept->link);
+    list_push_front(&mta->kept, &kept->link);
+    return mta_kept_decode(buf_view(&kept->encoded), &kept->state);
+}
+
+void mta_kept_free(struct mta_kept **kept)
+{
+    if (!*kept)
+        return;
+    list_remove(&(*kept)->link);
+    buf_free(&(*kept)->encoded);
+    free(*kept);
+    *kept = NULL;
+}
+
+void mta_kept_free_all(struct mta *mta)
+{
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        mta_kept_free(&k);
+    }
+}
+
+/* What cannot be loaded is sent anew. */
+static bool load(void *ctx, const struct store_partial *partial)
+{
+    struct mta *mta = ctx;
+    struct mta_kept *k = mta_kept_new(mta, partial->object_id);
+    struct mta_kept_state state;
+
+    if (!k || mta_kept_decode(partial->state, &state) || mta_kept_set(mta, k, &state)) {
+        mta_kept_free(&k);
+        mta_drop_chunks(mta, partial->object_id);
+    } else {
+        k->chunks = partial->chunks;
+    }
+    return true;
+}
+
+int mta_kept_load(struct mta *mta)
+{
+    return store_scan_partials(mta->store, load, mta);
+}
+
+/* activity NULL: any. */
+static bool is_called(const struct mta_kept *k, struct slice connection,
+                      const struct slice *activity)
+{
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        if (slice_eq(k->state.keys[i].connection, connection) &&
+            (!activity || slice_eq(k->state.keys[i].activity, *activity)))
+            return true;
+    }
+    return false;
+}
+
+struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
+                               const struct mta_in_key *key, const struct mta_kept *except)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (k != except && is_called(k, key->connection, &key->activity) &&
+            strcmp(connector_of(k), connector) == 0)
+            return k;
+    }
+    return NULL;
+}
+
+void mta_in_scan_kept(const struct mta *mta, struct slice connection,
+                      bool (*each)(void *ctx, const char *connector, struct slice note), void *ctx)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        const struct mta_kept *k = kept_at(it);
+
+        if (is_called(k, connection, NULL) && !each(ctx, connector_of(k), k->state.note))
+            return;
+    }
+}
+
+void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result)
+{
+    kept->ending = false;
+    if (result || kept->state.kind != MTA_KEPT_COMPLETE)
+        mta_kept_free(&kept);
+    mta_kept_trim(mta, 0);
+}
+
+/* ---- limits ---------------------------------------------------------------------------------- */
+
+static bool is_idle(const struct mta_kept *k)
+{
+    return !k->owner && !k->ending;
+}
+
+static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
+{
+    if (k->state.kind == MTA_KEPT_PART)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_RECEPTION_GIVEN_UP,
+                  EV_STR("connector", connector_of(k)), EV_STR("detail", why));
+    mta_drop_chunks(mta, k->id);
+    mta_kept_free(&k);
+}
+
+/* The oldest go first. Complete ones are counted apart, so that a busy peer does not push out what
+ * another has left unfinished. */
+int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
+{
+    const int64_t oldest_ms = mta_wall(mta) - MTA_KEPT_MS;
+    unsigned count[MTA_KEPT_COMPLETE + 1] = {0};
+    int64_t chunks = 0;
+    int64_t freed = 0;
+
+    LIST_EACH(it, &mta->kept)
+    {
+        if (!is_idle(kept_at(it)))
+            continue;
+        count[kept_at(it)->state.kind]++;
+        chunks += kept_at(it)->chunks;
+    }
+    for (struct list *it = mta->kept.prev; it != &mta->kept;) {
+        struct mta_kept *k = kept_at(it);
+        const char *why = NULL;
+
+        it = it->prev;
+        if (k->state.time_ms < oldest_ms)
+            why = "it was not resumed within a day";
+        else if (count[k->state.kind] > MTA_KEPT_COUNT)
+            why = "too many are waiting";
+        else if (k->chunks && chunks > MTA_KEPT_CHUNKS)
+            why = "those that are waiting take too much space";
+        else if (k->state.kind == MTA_KEPT_PART && freed < lacking)
+            why = "the disk is nearly full";
+        if (!why || !is_idle(k))
+            continue;
+        count[k->state.kind]--;
+        chunks -= k->chunks;
+        freed += (int64_t)k->chunks * LIMIT_CHUNK;
+        give_up(mta, k, why);
+    }
+    return freed;
+}

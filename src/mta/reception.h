@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What inbound.c, which receives an APDU, shares with resume.c, which lets it outlive its line. */
+#pragma once
+
+#include "mta/work.h"
+#include "p1/p1_in.h"
+
+struct mta_in {
+    struct list link;       /* of mta.deciding, or by itself */
+    struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
+    struct mta *mta;
+    char *source; /* DN; "" = submitted here */
+    bool from_other_md;
+    bool submission;
+    char *user;              /* user who submits it, or NULL */
+    struct mta_queue *queue; /* of the connector it comes over, or NULL */
+    uint32_t association;
+    struct mta_work *work; /* submission: already decoded */
+    struct p1_in split;
+    struct p1_in_result framed; /* reception: the splitter's result, */
+    int framing;                /* and its error */
+    struct mta_digest *digest;
+    int64_t object_id;
+    struct buf chunk;     /* content that the store does not have yet */
+    uint32_t chunks;      /* given to the store */
+    unsigned outstanding; /* transactions and reads that have not ended */
+    uint64_t content_len;
+    int error;   /* first failure of a chunk */
+    bool ending; /* mta_in_end() waits for the chunks */
+    bool taken;  /* the object is to be decided upon */
+    bool dropped;
+    struct mta_pending *pending;
+    struct mta_resumable *resumable; /* or NULL */
+};
+
+/* One of the outstanding has ended. May free the reception. */
+void mta_in_step_done(void *in, int result);
+
+/* ---- resume.c; these do nothing for a reception that is not resumable ------------------------ */
+
+/* Passes the octets on, like mta_in_put(). False: it is not resumable. */
+bool mta_resumable_put(struct mta_in *in, struct slice octets);
+size_t mta_resumable_memory(const struct mta_in *in);
+/* May the store have chunks or a partial? */
+bool mta_in_is_in_store(const struct mta_in *in);
+/* The splitter has finished. Completes the digest, as one of the outstanding. */
+void mta_resumable_end(struct mta_in *in);
+/* The transaction that accepts the APDU also notes that it is complete. */
+void mta_resumable_accept(struct mta_in *in, struct store_txn *txn);
+void mta_resumable_drop(struct mta_in *in);
+void mta_resumable_free(struct mta_in *in);

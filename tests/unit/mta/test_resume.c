@@ -1,0 +1,440 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Receptions that are kept and resumed, by peers that are honest and by others. */
+#include "fixture.h"
+
+#include "base/error.h"
+#include "mta/internal.h"
+
+#include <setjmp.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+enum { STEP = 30000, STEPS = 10, WINDOW = 8, SEGMENT = 1000, PATIENCE_MS = 10 };
+
+/* The peer's side of a transfer. Checkpoint n follows n steps. */
+struct transfer {
+    struct bench *b;
+    struct slice apdu;
+    size_t step;
+    struct mta_in *in;
+    uint32_t sent, confirmed;
+    int result;
+};
+
+static struct transfer transfer_of(struct bench *b, size_t len)
+{
+    const struct letter letter = {.originator = BOB, .recipients = {ANN}};
+    uint8_t *content = arena_alloc(&b->arena, len);
+
+    for (size_t i = 0; i < len; i++)
+        content[i] = (uint8_t)(i % 251 + i / 1021);
+    return (struct transfer){b, bench_foreign(b, &letter, slice_make(content, len)), .step = STEP};
+}
+
+static struct transfer long_transfer(struct bench *b)
+{
+    return transfer_of(b, (size_t)STEPS * STEP);
+}
+
+/* The same message with indefinite lengths, and its content in segments. */
+static void segment(struct transfer *t, size_t content_len, size_t each)
+{
+    struct slice content = slice_from(t->apdu, t->apdu.len - content_len);
+    struct ber_header outer, envelope;
+    struct buf out;
+
+    assert_int_equal(ber_header(t->apdu, &outer), X4_OK);
+    assert_int_equal(ber_header(slice_from(t->apdu, outer.header_len), &envelope), X4_OK);
+    buf_init(&out, LIMIT_ENVELOPE);
+    buf_be16(&out, 0xa080);
+    buf_slice(&out, slice_sub(t->apdu, outer.header_len, envelope.header_len + envelope.len));
+    buf_be16(&out, 0x2480);
+    for (; content.len; content = slice_from(content, each))
+        ber_put_tlv(&out, BER_T_OCTET_STRING, false, slice_sub(content, 0, each));
+    buf_be32(&out, 0);
+    t->apdu = arena_dup(&t->b->arena, buf_view(&out));
+    buf_free(&out);
+}
+
+static void secured(void *ctx, uint32_t checkpoint, int result)
+{
+    struct transfer *t = ctx;
+
+    t->result = result;
+    if (result)
+        mta_in_drop(&t->in);
+    else
+        t->confirmed = checkpoint;
+}
+
+static struct mta_in_keeping called(struct transfer *t, const char *name)
+{
+    return (struct mta_in_keeping){
+        .key = {slice_str(name), SLICE_LIT("1")}, .window = WINDOW, .secured = secured, .ctx = t};
+}
+
+static void start(struct transfer *t, const char *name)
+{
+    const struct mta_in_keeping how = called(t, name);
+
+    t->in = bench_begin(t->b, TO_PARIS, SLICE_LIT(""));
+    t->sent = t->confirmed = 0;
+    mta_in_keep(t->in, &how);
+}
+
+static int resume_over(struct transfer *t, const char *connector, const char *old,
+                       uint32_t checkpoint)
+{
+    static unsigned count;
+    const struct mta_in_key key = called(t, old).key;
+    struct mta_in_keeping how;
+    char name[32];
+    int error;
+
+    snprintf(name, sizeof(name), "again %u", ++count);
+    how = called(t, name);
+    t->in = bench_begin(t->b, connector, SLICE_LIT(""));
+    t->sent = checkpoint;
+    error = mta_in_resume(t->in, &key, checkpoint, &how);
+    if (error)
+        mta_in_drop(&t->in);
+    else
+        assert_int_equal(mta_in_offset(t->in), checkpoint * t->step);
+    return error;
+}
+
+static int resume(struct transfer *t, const char *old, uint32_t checkpoint)
+{
+    return resume_over(t, TO_PARIS, old, checkpoint);
+}
+
+static void send_until(struct transfer *t, uint32_t checkpoint)
+{
+    while (t->sent < checkpoint) {
+        mta_in_put(t->in, slice_sub(t->apdu, t->sent * t->step, t->step));
+        mta_in_checkpoint(t->in, ++t->sent);
+    }
+}
+
+static void break_after(struct transfer *t, uint32_t checkpoint)
+{
+    send_until(t, checkpoint);
+    bench_settle(t->b);
+    bench_advance(t->b, PATIENCE_MS);
+    assert_int_equal(t->confirmed, checkpoint);
+    mta_in_suspend(&t->in);
+}
+
+static void send_rest(struct transfer *t)
+{
+    mta_in_put(t->in, slice_from(t->apdu, t->sent * t->step));
+    bench_end(t->b, &t->in);
+}
+
+static int finish(struct transfer *t)
+{
+    send_rest(t);
+    bench_settle(t->b);
+    return t->b->result;
+}
+
+static bool count_one(void *ctx, const struct store_partial *partial)
+{
+    (void)partial;
+    ++*(unsigned *)ctx;
+    return true;
+}
+
+static unsigned partials(struct bench *b)
+{
+    unsigned count = 0;
+
+    bench_settle(b);
+    assert_int_equal(store_scan_partials(b->store, count_one, &count), X4_OK);
+    return count;
+}
+
+/* The digest was made from the store: if it is that of the APDU in one piece, so are the octets. */
+static void assert_arrived_whole(struct transfer *t)
+{
+    const uint64_t received = mta_counters(t->b->mta)->received;
+
+    assert_int_equal(bench_entries(t->b, BOX_ANN), 1);
+    assert_int_equal(bench_receive(t->b, TO_PARIS, t->apdu), X4_OK);
+    assert_int_equal(mta_counters(t->b->mta)->received, received);
+    assert_int_equal(bench_entries(t->b, BOX_ANN), 1);
+}
+
+/* ---- honest peers ---------------------------------------------------------------------------- */
+
+static void short_message_writes_nothing_before_its_end(void **state)
+{
+    struct transfer t = transfer_of(*state, (size_t)2 * STEP);
+
+    start(&t, "a");
+    send_until(&t, 2);
+    assert_int_equal(store_pending(t.b->store), 0);
+    assert_int_equal(finish(&t), X4_OK);
+    assert_int_equal(partials(t.b), 0);
+}
+
+static void half_a_window_is_confirmed_when_it_is_durable(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    start(&t, "a");
+    send_until(&t, WINDOW / 2);
+    assert_int_equal(t.confirmed, 0);
+    assert_int_equal(partials(t.b), 1);
+    assert_int_equal(t.confirmed, WINDOW / 2);
+    mta_in_drop(&t.in);
+    assert_int_equal(partials(t.b), 0);
+}
+
+static void limp(struct transfer *t)
+{
+    start(t, "a");
+    for (uint32_t n = 2; n * t->step <= t->apdu.len; n++) {
+        break_after(t, n);
+        bench_restart(t->b);
+        assert_int_equal(resume(t, "a", n - n % 2), X4_OK);
+    }
+    assert_int_equal(finish(t), X4_OK);
+    assert_arrived_whole(t);
+}
+
+static void restart_after_every_checkpoint(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    segment(&t, (size_t)STEPS * STEP, SEGMENT);
+    limp(&t);
+}
+
+static void restart_after_every_octet(void **state)
+{
+    struct transfer t = transfer_of(*state, 20);
+
+    segment(&t, 20, 7);
+    t.step = 1;
+    limp(&t);
+}
+
+static void old_association_is_still_there(void **state)
+{
+    struct transfer old = long_transfer(*state);
+    struct transfer t = old;
+
+    start(&old, "a");
+    send_until(&old, 4);
+    bench_settle(t.b);
+    send_until(&old, 9); /* on its way to the disk */
+    assert_int_equal(resume(&t, "a", 4), X4_OK);
+    send_until(&old, 10);
+    assert_int_equal(finish(&t), X4_OK);
+    assert_int_equal(old.result, X4_ESTATE);
+    assert_arrived_whole(&t);
+}
+
+static void completed_one_is_remembered(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    start(&t, "a");
+    send_until(&t, 4);
+    send_rest(&t);
+    assert_int_equal(resume(&t, "a", 4), X4_EBUSY);
+    bench_settle(t.b);
+    assert_int_equal(resume(&t, "a", 4), X4_EEXIST);
+    bench_restart(t.b);
+    assert_int_equal(resume(&t, "a", 4), X4_EEXIST);
+    assert_int_equal(resume(&t, "a", 77), X4_EINVAL);
+    assert_arrived_whole(&t);
+}
+
+static void digest_is_made_in_portions(void **state)
+{
+    enum { MIB = 4 };
+    struct transfer t = transfer_of(*state, MIB << 20);
+
+    t.step = 1 << 20;
+    start(&t, "a");
+    break_after(&t, MIB);
+    assert_int_equal(resume(&t, "a", MIB), X4_OK);
+    send_rest(&t);
+    assert_true(store_dispatch(t.b->store) > 2 * MIB);
+    bench_settle(t.b);
+    assert_arrived_whole(&t);
+}
+
+/* ---- others ---------------------------------------------------------------------------------- */
+
+static void what_we_never_had_is_refused(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    start(&t, "a");
+    break_after(&t, 5);
+    assert_int_equal(resume(&t, "b", 5), X4_ENOTFOUND);
+    assert_int_equal(resume_over(&t, TO_BERLIN, "a", 5), X4_ENOTFOUND);
+    assert_int_equal(resume(&t, "a", 6), X4_EINVAL);
+    assert_int_equal(resume(&t, "a", 5), X4_OK);
+    assert_int_equal(finish(&t), X4_OK);
+    assert_arrived_whole(&t);
+}
+
+static void assert_refused(struct transfer *t)
+{
+    assert_int_equal(finish(t), X4_EINVAL);
+    assert_true(bench_has_event(t->b, EVENT_RECEPTION_MISFIT));
+    assert_false(bench_has_event(t->b, EVENT_STORE_WRITE_FAILED));
+    assert_int_equal(bench_entries(t->b, BOX_ANN) + mta_item_count(t->b->mta), 0);
+    assert_int_equal(partials(t->b), 0);
+}
+
+static void changed_octet_is_refused(void **state)
+{
+    static const size_t places[] = {STEP, LIMIT_CHUNK + SEGMENT, 5 * STEP - 1};
+
+    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
+        struct transfer t = long_transfer(*state);
+        uint8_t *changed = arena_alloc(&t.b->arena, t.apdu.len);
+
+        start(&t, "a");
+        break_after(&t, 5);
+        memcpy(changed, t.apdu.p, t.apdu.len);
+        changed[places[i]] ^= 1;
+        t.apdu.p = changed;
+        assert_int_equal(resume(&t, "a", 1), X4_OK);
+        assert_refused(&t);
+    }
+}
+
+static void going_on_at_another_place_is_refused(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    for (uint32_t from = 4; from <= 6; from += 2) {
+        start(&t, "a");
+        break_after(&t, 5);
+        assert_int_equal(resume(&t, "a", 5), X4_OK);
+        t.sent = from;
+        assert_refused(&t);
+    }
+}
+
+/* Else the second half of one message could be joined to the first half of another. */
+static void key_that_was_used_twice_names_nothing(void **state)
+{
+    struct transfer first = long_transfer(*state);
+    struct transfer second = long_transfer(*state);
+
+    start(&first, "a");
+    send_until(&first, 4);
+    start(&second, "a");
+    break_after(&second, 4);
+    assert_int_equal(resume(&second, "a", 4), X4_ENOTFOUND);
+    mta_in_drop(&first.in);
+    bench_settle(first.b);
+    bench_restart(first.b);
+    assert_int_equal(resume(&first, "a", 4), X4_ENOTFOUND);
+}
+
+static void malformed_apdu_is_confirmed_and_quarantined(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    t.apdu = slice_from(t.apdu, 1);
+    start(&t, "a");
+    send_until(&t, 4);
+    assert_int_equal(partials(t.b), 0);
+    assert_int_equal(t.confirmed, 4);
+    assert_int_equal(finish(&t), X4_OK);
+    assert_true(bench_has_event(t.b, EVENT_QUARANTINED));
+}
+
+/* ---- limits ---------------------------------------------------------------------------------- */
+
+static void leave_unfinished(struct transfer *t, unsigned count, uint32_t steps)
+{
+    for (unsigned i = 0; i < count; i++) {
+        char name[16];
+
+        snprintf(name, sizeof(name), "%u", i);
+        start(t, name);
+        break_after(t, steps);
+    }
+}
+
+static void number_and_time_are_limited(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    leave_unfinished(&t, MTA_KEPT_COUNT + 1, 1);
+    assert_int_equal(partials(t.b), MTA_KEPT_COUNT);
+    assert_int_equal(resume(&t, "0", 1), X4_ENOTFOUND);
+    assert_true(bench_has_event(t.b, EVENT_RECEPTION_GIVEN_UP));
+    assert_int_equal(resume(&t, "1", 1), X4_OK);
+    bench_skip(t.b, MTA_KEPT_MS + 1);
+    assert_int_equal(partials(t.b), 1);
+    assert_int_equal(finish(&t), X4_OK);
+}
+
+static void space_is_limited(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    leave_unfinished(&t, 3, 5);
+    LIST_ITEM(t.b->mta->kept.next, struct mta_kept, link)->chunks = MTA_KEPT_CHUNKS - 2;
+    bench_advance(t.b, MTA_HOUSEKEEPING_MS);
+    assert_int_equal(partials(t.b), 2);
+    assert_int_equal(resume(&t, "0", 5), X4_ENOTFOUND);
+}
+
+static int64_t free_space = INT64_MAX;
+
+int64_t __wrap_store_free_space(struct store *store);
+int64_t __wrap_store_free_space(struct store *store)
+{
+    (void)store;
+    return free_space;
+}
+
+static void they_go_before_mail_is_refused(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    leave_unfinished(&t, 3, 5);
+    free_space = t.b->mta->settings->min_free - LIMIT_CHUNK;
+    mta_check_room(t.b->mta);
+    free_space = INT64_MAX;
+    assert_true(mta_has_room(t.b->mta));
+    assert_int_equal(partials(t.b), 2);
+    assert_int_equal(resume(&t, "0", 5), X4_ENOTFOUND);
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        CASE(short_message_writes_nothing_before_its_end),
+        CASE(half_a_window_is_confirmed_when_it_is_durable),
+        CASE(restart_after_every_checkpoint),
+        CASE(restart_after_every_octet),
+        CASE(old_association_is_still_there),
+        CASE(completed_one_is_remembered),
+        CASE(digest_is_made_in_portions),
+        CASE(what_we_never_had_is_refused),
+        CASE(changed_octet_is_refused),
+        CASE(going_on_at_another_place_is_refused),
+        CASE(key_that_was_used_twice_names_nothing),
+        CASE(malformed_apdu_is_confirmed_and_quarantined),
+        CASE(number_and_time_are_limited),
+        CASE(space_is_limited),
+        CASE(they_go_before_mail_is_refused),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
