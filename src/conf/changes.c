@@ -57,6 +57,8 @@ static unsigned concerned(const struct checking *c)
 
     if (c->changed & 1u << CONF_SITE)
         classes |= 1u << CONF_SERVER;
+    if (c->changed & 1u << CONF_STACK) /* they use its certificates */
+        classes |= 1u << CONF_CONNECTOR;
     for (int id = 0; id < CONF_NODE; id++) {
         const struct conf_class *class_ = conf_class((enum conf_class_id)id);
 

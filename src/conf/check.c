@@ -100,6 +100,42 @@ static bool has_callable_host(const struct conf_object *connector)
     return false;
 }
 
+static void check_stack(const struct check *c, const struct slot *slot)
+{
+    if (conf_value(&slot->object, "certificate"))
+        return;
+    if (conf_enum(&slot->object, "tls") != CONF_TLS_OFF)
+        WRONG(c, slot, "certificate", "missing, but tls is %s",
+              conf_enum_name(&slot->object, "tls"));
+    else if (conf_value(&slot->object, "private-key"))
+        WRONG(c, slot, "certificate", "missing, but there is a private-key");
+}
+
+static void check_connector_tls(const struct check *c, const struct slot *slot)
+{
+    const struct conf_object *o = &slot->object;
+    const struct conf_object *stack = directory_follow(c->directory, o, "stack");
+    const bool pinned = conf_value(o, "remote-certificates") != NULL;
+    const int tls = conf_enum(o, "tls");
+
+    if (!stack || stack->class_->id != CONF_STACK)
+        return;
+    if (tls != CONF_TLS_REQUIRED && conf_flags(o, "identify-by") & 1u << CONF_BY_CERTIFICATE)
+        WRONG(c, slot, "tls", "must be required, because identify-by contains certificate");
+    if (tls != CONF_TLS_REQUIRED && conf_enum(stack, "tls") == CONF_TLS_REQUIRED)
+        WRONG(c, slot, "tls", "must be required, because its stack requires TLS");
+    if (pinned && (conf_value(o, "trust-anchors") || conf_value(o, "remote-certificate-name")))
+        WRONG(c, slot, "remote-certificates", "excludes trust-anchors and remote-certificate-name");
+    if (tls == CONF_TLS_OFF)
+        return;
+    if (!conf_value(stack, "certificate"))
+        WRONG(c, slot, "tls", "needs a certificate in its stack");
+    else if (tls == CONF_TLS_REQUIRED && conf_enum(stack, "tls") == CONF_TLS_OFF)
+        WRONG(c, slot, "tls", "is required, but its stack has tls: off");
+    if (!pinned && !conf_value(o, "trust-anchors") && !conf_value(stack, "trust-anchors"))
+        WRONG(c, slot, "tls", "needs trust-anchors, here or in its stack, or remote-certificates");
+}
+
 static void check_connector(const struct check *c, const struct slot *slot)
 {
     const struct conf_object *object = &slot->object;
@@ -108,6 +144,7 @@ static void check_connector(const struct check *c, const struct slot *slot)
     enum conf_schedule schedule = conf_schedule(object, "schedule", &week);
 
     check_selectors(c, slot);
+    check_connector_tls(c, slot);
     if (evidence == 0)
         WRONG(c, slot, "identify-by", "must list at least one criterion");
     if ((evidence & (1u << CONF_BY_ADDRESS)) && conf_count(object, "remote-hosts") == 0)
@@ -157,6 +194,8 @@ void conf_check_object(const struct directory *before, const struct directory *d
     conf_check_parties(before, directory, slot, errors);
     if (slot->object.class_->id == CONF_CONNECTOR)
         check_connector(&c, slot);
+    if (slot->object.class_->id == CONF_STACK)
+        check_stack(&c, slot);
     if (slot->object.class_->id == CONF_SERVER)
         check_server(&c, slot);
     if (slot->object.class_->id == CONF_MTA_DEFAULTS)

@@ -16,8 +16,10 @@ enum {
 static const char *const conformance_values[] = {"1988-normal", "1988-x410", "1984", NULL};
 static const char *const schedule_values[] = {"always", "never", "remote-initiated", NULL};
 static const char *const evidence_values[] = {
-    "address",           "mta-name",         "password", "called-tsel",
-    "calling-selectors", "called-selectors", NULL};
+    "address",           "mta-name",         "password",    "called-tsel",
+    "calling-selectors", "called-selectors", "certificate", NULL};
+static const char *const stack_tls_values[] = {"off", "optional", "required", NULL};
+static const char *const connector_tls_values[] = {"off", "outgoing", "required", NULL};
 static const char *const role_values[] = {"viewer", "operator", "administrator", NULL};
 static const char *const switch_values[] = {"on", "off", NULL};
 static const char *const trace_values[] = {"auto", "send", "strip", NULL};
@@ -227,6 +229,21 @@ static const struct conf_attribute stack_attributes[] = {
     A("p-selector", SELECTOR, 0, 16, NULL, "octets", LIVE, 0,
       "Called presentation selector; peers that call another one are rejected; absent = any",
       .label = "P-selector"),
+    CHOICE("tls", ENUM, stack_tls_values, "\"off\"", NEXT, 0,
+           "TLS for incoming calls; optional = calls with TLS and in the clear share the port",
+           .page = "Security", .label = "TLS"),
+    A("allow-tls12", BOOL, 0, 0, "true", "", LIVE, 0,
+      "Use TLS 1.2 with peers that do not have TLS 1.3", .label = "Allow TLS 1.2"),
+    A("certificate", PATH, 1, 4000, NULL, "", NEXT, 0,
+      "PEM file with the certificate of this MTA, followed by those of its issuers",
+      .example = "/etc/x400d/tls/mta.pem"),
+    A("private-key", PATH, 1, 4000, NULL, "", NEXT, 0,
+      "PEM file with its key, without a passphrase; absent = it is in the certificate's file"),
+    A("trust-anchors", PATH, 1, 4000, NULL, "", LIVE, 0,
+      "File with the certificates of the authorities that vouch for other MTAs",
+      .example = "/etc/x400d/tls/ca.pem"),
+    A("revocation-lists", PATH, 1, 4000, NULL, "", LIVE, 0,
+      "File with a current CRL of each authority; absent = revocation is not checked"),
     NOTE,
 };
 
@@ -271,6 +288,20 @@ static const struct conf_attribute connector_attributes[] = {
       .label = "Incoming P-selector"),
     CHOICE("identify-by", FLAGS, evidence_values, "[\"address\",\"mta-name\",\"password\"]", NEXT,
            0, "What must match for an incoming association to belong to this connector"),
+    CHOICE("tls", ENUM, connector_tls_values, "\"off\"", LIVE, 0,
+           "off = we call in the clear; outgoing = we call with TLS only; required = the other MTA "
+           "must do so, too",
+           .page = "Security", .label = "TLS"),
+    A("trust-anchors", PATH, 1, 4000, NULL, "", LIVE, 0,
+      "File with the certificates of the authorities that vouch for the other MTA; absent = the "
+      "stack's"),
+    A("remote-certificate-name", IA5, 1, 253, NULL, "", LIVE, 0,
+      "Name that its certificate must be for; absent = remote-mta-name",
+      .example = "mta.example.net"),
+    A("remote-certificates", PATH, 1, 4000, NULL, "", LIVE, 0,
+      "File with the only certificates that the other MTA may show, whoever issued them; absent = "
+      "the trust anchors decide",
+      .label = "Pinned certificates"),
     A("local-mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, 0,
       "Name to send to the other MTA; absent = the server's mta-name", .page = "Override"),
     A("local-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,

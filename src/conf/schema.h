@@ -171,7 +171,10 @@ enum conf_evidence { /* identify-by; bit numbers */
                      CONF_BY_CALLED_TSEL = 3,
                      CONF_BY_CALLING = 4, /* calling selectors equal the incoming-* attributes */
                      CONF_BY_CALLED = 5,  /* called selectors equal the stack's, all of them */
+                     CONF_BY_CERTIFICATE = 6,
 };
+/* Of stacks and connectors. MIXED is "optional" and "outgoing": callers may come in the clear. */
+enum conf_tls { CONF_TLS_OFF = 0, CONF_TLS_MIXED = 1, CONF_TLS_REQUIRED = 2 };
 enum conf_switch { CONF_ON = 0, CONF_OFF = 1 };
 enum conf_downgrade {
     CONF_DOWNGRADE_AUTO = 0,

@@ -27,6 +27,7 @@ struct subject {
     const struct control_alert *alert; /* EACH_ALERT */
     const json_t *console;             /* EACH_CONSOLE: what it has observed */
     const json_t *peer;                /* EACH_PEER: of a console */
+    const json_t *file;                /* EACH_FILE: a CertificateFile */
 };
 
 #define TEXT(...) arena_printf(s->arena, __VA_ARGS__)
@@ -143,15 +144,53 @@ static bool disk_fills(const struct subject *s, struct finding *f)
     return left >= limit && left < 2 * limit;
 }
 
+/* ---- certificates ---------------------------------------------------------------------------- */
+
+static int64_t days_left(const struct subject *s, const json_t *thing)
+{
+    const int64_t end = json_integer_value(json_object_get(thing, "ends-ms"));
+    const int64_t now = mta_wall(s->c->p.mta);
+
+    return end > now ? (end - now - 1) / DAY_MS + 1 : 0;
+}
+
+static const char *ending(const struct subject *s, int64_t days)
+{
+    return days ? TEXT("ends within %lld day%s", (long long)days, plural((size_t)days))
+                : "has ended";
+}
+
+/* Lists are issued every few days, so only their last day is worth a word. */
+static bool file_needs_renewal(const struct subject *s, struct finding *f)
+{
+    const char *attribute = member(s->file, "attribute"), *problem = member(s->file, "problem");
+    const bool is_list = strcmp(attribute, "revocation-lists") == 0;
+    const bool in_use = json_is_true(json_object_get(s->file, "in-use"));
+    const int64_t days = json_object_get(s->file, "ends-ms") ? days_left(s, s->file) : INT64_MAX;
+    const char *what = *problem ? TEXT("cannot be used: %s", problem) : ending(s, days);
+
+    if (!what || (!*problem && days > (is_list ? 1 : CERTIFICATE_DAYS)))
+        return false;
+    f->alarm = !in_use || !days;
+    f->level = f->alarm ? ATTENTION_STOPPED : f->level;
+    f->object = TEXT("%s", member(s->file, "object"));
+    f->part = TEXT("%s", attribute);
+    f->headline = TEXT("A %s %s", is_list ? "revocation list" : "certificate",
+                       *problem ? "cannot be used"
+                       : days   ? "ends soon"
+                                : "has ended");
+    f->text = TEXT("%s (%s) %s. Replace the file; x400d needs no restart", member(s->file, "file"),
+                   attribute, what);
+    offer(f, "edit", f->part);
+    return true;
+}
+
 /* ---- consoles and their peers ---------------------------------------------------------------- */
 
 static bool certificate_ends(const struct subject *s, struct finding *f)
 {
-    const int64_t end = json_integer_value(json_object_get(s->console, "ends-ms"));
-    const int64_t now = mta_wall(s->c->p.mta);
-    const int64_t days = end > now ? (end - now - 1) / DAY_MS + 1 : 0;
-    const char *when =
-        days ? TEXT("ends within %lld day%s", (long long)days, plural((size_t)days)) : "has ended";
+    const int64_t days = days_left(s, s->console);
+    const char *when = ending(s, days);
 
     if (days > CERTIFICATE_DAYS || !when)
         return false;
@@ -347,6 +386,7 @@ static const char *refused_for(const struct control_alert *alert)
     case EVENT_UNKNOWN_MTA: return "remote-mta-name";
     case EVENT_WRONG_DIALOGUE_MODE: return "two-way-alternate";
     case EVENT_NO_CONNECTOR: return "remote-hosts";
+    case EVENT_TLS_CALLER_REFUSED: return "tls";
     case EVENT_WRONG_TSELECTOR:
     case EVENT_WRONG_SELECTOR:
     case EVENT_SOURCE_BLOCKED: return "";
@@ -418,7 +458,7 @@ static bool not_acknowledged(const struct subject *s, struct finding *f)
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-enum scope { ONCE, EACH_PROBLEM, EACH_QUEUE, EACH_ALERT, EACH_CONSOLE, EACH_PEER };
+enum scope { ONCE, EACH_PROBLEM, EACH_QUEUE, EACH_ALERT, EACH_CONSOLE, EACH_PEER, EACH_FILE };
 
 static const struct rule {
     const char *name;
@@ -444,6 +484,7 @@ static const struct rule {
     {"events", EACH_ALERT, ATTENTION_LOOK, false, not_acknowledged},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
     {"certificate", EACH_CONSOLE, ATTENTION_SOON, false, certificate_ends},
+    {"mta-certificate", EACH_FILE, ATTENTION_SOON, false, file_needs_renewal},
     {"clock", EACH_PEER, ATTENTION_SOON, false, clocks_differ},
     {"standby", EACH_PEER, ATTENTION_SOON, false, standby_missing},
 };
@@ -484,11 +525,15 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
 {
     struct subject s = {.c = c, .arena = arena, .found = found, .ctx = ctx};
     json_t *problems = control_problems(c);
+    json_t *files = x400_certificate_files(c->p.x400);
 
     census_refresh(c->census);
     for (size_t i = 0; (s.problem = json_array_get(problems, i)) != NULL; i++)
         test_rules(&s, EACH_PROBLEM);
     json_decref(problems);
+    for (size_t i = 0; (s.file = json_array_get(files, i)) != NULL; i++)
+        test_rules(&s, EACH_FILE);
+    json_decref(files);
     test_rules(&s, ONCE);
     for (size_t i = 0; (s.console = json_array_get(consoles, i)) != NULL; i++) {
         const json_t *peers = json_object_get(s.console, "peers");

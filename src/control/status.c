@@ -101,6 +101,15 @@ static void add_census(const struct control *c, json_t *body)
         json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
 }
 
+static void add_certificates(const struct control *c, json_t *body)
+{
+    json_t *files = x400_certificate_files(c->p.x400);
+
+    if (json_array_size(files))
+        json_object_set(body, "certificates", files);
+    json_decref(files);
+}
+
 void control_status(void *ctx, struct admin_reply *reply)
 {
     struct control *c = ctx;
@@ -113,6 +122,7 @@ void control_status(void *ctx, struct admin_reply *reply)
                   "store", c->p.store_path, "calls", x400_calls(c->p.x400), "listeners",
                   x400_listeners(c->p.x400), "problems", control_problems(c));
 
+    add_certificates(c, body);
     count_places(mta, &queued, &held, &waiting);
     const struct {
         const char *name;

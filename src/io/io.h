@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Time, timers, TCP and name resolution, as a table of functions. io/uv_*.c implements it with
+/* Time, timers, TCP, names and small files, as a table of functions. io/uv_*.c implements it with
  * libuv for the daemon, the simulator with virtual time. Everything runs on one thread, callbacks
  * included. A function never calls back before it has returned. */
 #pragma once
 
-#include "base/slice.h"
+#include "base/buf.h"
 
 #include <netinet/in.h>
 #include <stdbool.h>
@@ -116,6 +116,10 @@ struct io_ops {
      * not called. X4_EINVAL: it cannot be a name; X4_ENOMEM. */
     int (*resolve)(struct io *io, const struct io_resolve_params *params, struct io_lookup **out);
     void (*resolve_end)(struct io_lookup **lookup);
+    /* A number that is different after the file has changed. */
+    uint64_t (*file_stamp)(struct io *io, const char *path);
+    /* Appends a small file, and waits for the disk. Returns why that failed, or NULL. */
+    const char *(*file_read)(struct io *io, const char *path, struct buf *out);
     /* From any thread: has on_wake() called soon, on the loop's thread. */
     void (*wake)(struct io *io);
 };

@@ -141,6 +141,10 @@ void uv_op_no_separate_ack(struct io_conn *conn);
 void uv_op_close(struct io_conn **conn, bool graceful);
 void uv_op_conn_addrs(const struct io_conn *conn, struct io_addr *local, struct io_addr *remote);
 
+/* uv_file.c */
+uint64_t uv_op_file_stamp(struct io *io, const char *path);
+const char *uv_op_file_read(struct io *io, const char *path, struct buf *out);
+
 /* uv_output.c */
 size_t uv_op_write(struct io_conn *conn, struct slice octets);
 /* Sends the waiting output. Only from the loop. */

@@ -320,6 +320,8 @@ static const struct io_ops ops = {
     .conn_addrs = uv_op_conn_addrs,
     .resolve = uv_op_resolve,
     .resolve_end = uv_op_resolve_end,
+    .file_stamp = uv_op_file_stamp,
+    .file_read = uv_op_file_read,
     .wake = op_wake,
 };
 

@@ -5,6 +5,7 @@
 
 enum {
     KIB = 1024,
+    BIND_MAX = 4 * KIB,                 /* octets of a bind with a password, and of all around it */
     TCP_ENOUGH = 256 * 1024,            /* octets waiting in TCP before we stop writing */
     UNREAD_MAX = 2 * STACK_OUTPUT_HIGH, /* octets waiting for TCP before we stop reading */
 };
@@ -14,24 +15,68 @@ static int64_t now(const struct link *l)
     return l->io->ops->now(l->io);
 }
 
-/* ---- octets: only these two pass any between TCP and the stack, so TLS belongs here ---------- */
+/* ---- octets ---------------------------------------------------------------------------------- */
 
-static void receive_octets(struct link *l, struct slice octets)
+static bool has_tls_ended(const struct link *l)
 {
-    l->received += octets.len;
-    stack_input(l->stack, octets, now(l));
+    return tls_state(l->tls) == TLS_CLOSED || tls_state(l->tls) == TLS_FAILED;
 }
 
-/* Passes output of the stack to TCP. False: there is none, or TCP accepts no more. */
-static bool send_octets(struct link *l)
+/* plain: room for what TLS makes of them, which the stack's events borrow. */
+static void receive_octets(struct link *l, struct slice octets, struct buf *plain)
 {
-    const struct slice octets = l->stack ? stack_output(l->stack) : SLICE_NONE;
+    l->received += octets.len;
+    if (l->tls)
+        tls_input(l->tls, octets, plain);
+    stack_input(l->stack, l->tls ? buf_view(plain) : octets, now(l));
+}
 
-    if (!octets.len || !l->conn || l->blocked)
+static bool write_tcp(struct link *l, struct slice octets)
+{
+    if (!octets.len)
         return false;
     l->blocked = l->io->ops->write(l->conn, octets) > TCP_ENOUGH;
     l->sent += octets.len;
-    stack_sent(l->stack, octets.len);
+    return true;
+}
+
+/* Passes output of the stack and of TLS to TCP. False: there is none, or TCP accepts no more. */
+static bool send_octets(struct link *l)
+{
+    struct slice octets = l->stack ? stack_output(l->stack) : SLICE_NONE;
+    bool written;
+
+    if (!l->conn || l->blocked)
+        return false;
+    if (l->tls) {
+        octets.len = tls_write(l->tls, octets);
+        written = write_tcp(l, tls_output(l->tls));
+        tls_sent(l->tls);
+    } else {
+        written = write_tcp(l, octets);
+    }
+    if (octets.len)
+        stack_sent(l->stack, octets.len);
+    return written;
+}
+
+/* What was written is still sent. */
+static void close_connection(struct link *l)
+{
+    if (l->tls) {
+        tls_close(l->tls);
+        write_tcp(l, tls_output(l->tls));
+    }
+    l->io->ops->close(&l->conn, true);
+}
+
+/* To the stack, the end of TLS is that of the connection. */
+static bool end_with_tls(struct link *l)
+{
+    if (!l->tls || !l->conn || !l->stack || !has_tls_ended(l))
+        return false;
+    close_connection(l);
+    stack_closed(l->stack, now(l));
     return true;
 }
 
@@ -116,7 +161,7 @@ static void work(struct link *l)
             look_at_reader(l);
         if (!l->over)
             at = look(l);
-    } while (send_octets(l) || l->due);
+    } while (send_octets(l) || l->due || end_with_tls(l));
     if (l->over)
         l->user->ended(l->ctx);
     else
@@ -157,9 +202,19 @@ static void on_connected(void *ctx)
 static void on_data(void *ctx, struct slice octets)
 {
     struct link *l = ctx;
+    struct buf plain;
 
-    receive_octets(l, octets);
+    buf_init(&plain, SIZE_MAX); /* at most a record more than the octets */
+    if (l->ungreeted && octets.len) {
+        l->ungreeted = false;
+        l->user->greeted(l->ctx, octets.p[0] == TLS_FIRST_OCTET);
+    }
+    if (!l->over)
+        receive_octets(l, octets, &plain);
     work(l);
+    if (plain.len && plain.len < BIND_MAX) /* it may have held a password */
+        explicit_bzero(plain.p, plain.len);
+    buf_free(&plain);
 }
 
 static void on_writable(void *ctx)
@@ -219,6 +274,7 @@ int link_accept(struct link *l, struct io_conn *conn, const struct stack_params 
     if (!l->stack)
         return X4_ENOMEM;
     l->conn = conn;
+    l->ungreeted = l->user->greeted != NULL;
     l->io->ops->accept(conn, &callbacks, l);
     link_wake(l); /* starts the timeout for the caller's first PDU */
     return X4_OK;
@@ -233,7 +289,8 @@ void link_reset(struct link *l)
 void link_free(struct link *l)
 {
     if (l->conn)
-        l->io->ops->close(&l->conn, true);
+        close_connection(l);
+    tls_free(&l->tls);
     if (l->timer)
         l->io->ops->timer_free(&l->timer);
     stack_free(&l->stack);
@@ -254,4 +311,38 @@ bool link_local_addr(const struct link *l, struct io_addr *local)
     if (l->conn)
         l->io->ops->conn_addrs(l->conn, local, &remote);
     return l->conn != NULL;
+}
+
+/* ---- TLS ------------------------------------------------------------------------------------- */
+
+int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role role,
+                bool only_1_3)
+{
+    const struct tls_params params = {.identity = identity,
+                                      .role = role,
+                                      .only_1_3 = only_1_3,
+                                      .check = role == TLS_CLIENT ? l->user->check : NULL,
+                                      .ctx = l->ctx};
+
+    l->tls = tls_new(&params);
+    return l->tls ? X4_OK : X4_ENOMEM;
+}
+
+bool link_is_shaking(const struct link *l)
+{
+    return l->tls && !tls_peer(l->tls);
+}
+
+bool link_tls_failed(const struct link *l, struct tls_verdict *verdict)
+{
+    if (l->tls && tls_state(l->tls) == TLS_FAILED)
+        *verdict = *tls_failure(l->tls);
+    else if (!link_is_shaking(l))
+        return false;
+    else if (l->conn)
+        tls_fail(verdict, TLS_CHECK_HANDSHAKE, "the TLS handshake was not finished in time");
+    else
+        tls_fail(verdict, TLS_CHECK_HANDSHAKE, "the connection ended during the TLS handshake%s",
+                 l->received ? "" : "; the peer may not accept TLS");
+    return true;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A TCP connection with the OSI stack above it, driven by the event loop. The user handles the
- * stack's events and makes requests to the stack; the link moves octets, runs timers and stops
- * reading when necessary.
+/* A TCP connection with the OSI stack above it, and perhaps TLS in between, driven by the event
+ * loop. The user handles the stack's events and makes requests to the stack; the link moves octets,
+ * runs timers and stops reading when necessary.
  *
  * All work happens in callbacks of the loop. After a request to the stack outside of the link's
  * callbacks, the user calls link_wake(). So a request has no effects before it returns, and a link
@@ -10,10 +10,15 @@
 
 #include "io/io.h"
 #include "osi/stack/stack.h"
+#include "tls/session.h"
 
 struct link_user {
     /* link_connect() has succeeded: link_open() follows, or link_end(). */
     void (*connected)(void *ctx);
+    /* A caller's first octet has come: link_secure() or link_end() may follow. May be NULL. */
+    void (*greeted)(void *ctx, bool with_tls);
+    /* As a TLS client: is it the peer that we want? It has got nothing from the stack yet. */
+    bool (*check)(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict);
     void (*event)(void *ctx, const struct stack_event *event);
     /* All events are handled: makes requests that depend on the state or the clock. Returns when it
      * must be called again at the latest, monotonic. May be NULL. */
@@ -24,13 +29,14 @@ struct link_user {
     void (*ended)(void *ctx);
 };
 
-/* Users read stack, received, unheard and unread_since only. */
+/* Users read stack, tls, received, unheard and unread_since only. */
 struct link {
     struct io *io;
     const struct link_user *user;
     void *ctx;
-    struct io_conn *conn; /* NULL: not yet, or no longer */
-    struct stack *stack;  /* NULL: neither opened nor accepted */
+    struct io_conn *conn;    /* NULL: not yet, or no longer */
+    struct stack *stack;     /* NULL: neither opened nor accepted */
+    struct tls_session *tls; /* NULL: in the clear */
     struct io_timer *timer;
     uint64_t received;    /* octets */
     uint64_t sent, taken; /* given to TCP; of these, taken by the peer when last looked */
@@ -38,6 +44,7 @@ struct link {
     bool blocked;         /* TCP has enough for now */
     bool unheard;         /* the peer does not read, so we do not read from it */
     bool held;            /* the user has stopped reading */
+    bool ungreeted;       /* accepted, and nothing has come yet */
     bool paused;
     bool due; /* work must be done once more */
     bool over;
@@ -51,6 +58,14 @@ int link_connect(struct link *l, const struct io_connect_params *params);
 int link_open(struct link *l, const struct stack_params *params, struct slice bind);
 /* In io_listen_params.on_incoming. X4_ENOMEM. */
 int link_accept(struct link *l, struct io_conn *conn, const struct stack_params *params);
+/* In connected() or greeted(). The handshake counts toward the stack's time to open; if TLS fails,
+ * the stack sees the end of the connection. X4_ENOMEM. */
+int link_secure(struct link *l, const struct tls_bundle *identity, enum tls_role role,
+                bool only_1_3);
+/* Is there TLS whose handshake has not succeeded? */
+bool link_is_shaking(const struct link *l);
+/* At the stack's last event: is TLS the reason? */
+bool link_tls_failed(const struct link *l, struct tls_verdict *verdict);
 void link_wake(struct link *l);
 /* Ends the link without telling the peer; ended() follows soon. */
 void link_end(struct link *l);

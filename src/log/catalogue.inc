@@ -310,6 +310,21 @@ EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading its {part} in {where}", "")
 EVENT(HEADS_READ, 20211, INFO, SECURITY,
       "{user} is reading the beginnings of entries in {mailbox}, as for a list of subjects (entries: {count})", "")
+EVENT(TLS_CALL_FAILED, 20360, WARNING, SECURITY,
+      "TLS with {connector} at {peer} failed (check: {check}): {detail}",
+      "x400ctl ping names the attributes to check. The call is not repeated in the clear.")
+EVENT(TLS_CALLER_REFUSED, 20361, WARNING, SECURITY,
+      "the call from {peer} to {local} does not pass TLS (check: {check}; connector {connector}): {detail}",
+      "Compare tls at both ends, and the peer's certificate with trust-anchors, remote-certificate-name or remote-certificates.")
+EVENT(TLS_WITHDRAWN, 20362, INFO, SECURITY,
+      "association {association} with {connector} is no longer allowed (check: {check}): {detail}", "")
+EVENT(TLS_FILE_READ, 20363, INFO, SECURITY,
+      "{attribute} {file} of {object} is in use, valid until {ends}", "")
+EVENT(TLS_FILE_UNUSABLE, 20364, ERROR, SECURITY,
+      "{attribute} {file} of {object} cannot be used: {detail}; {effect}",
+      "Correct the file, and let the user of x400d read it. It is read again within 10 seconds.")
+EVENT(TLS_IN_USE, 20365, INFO, SECURITY,
+      "association {association} with {connector} uses TLS {version} ({cipher}); the peer is {subject}, SHA-256 {fingerprint}", "")
 /* clang-format on */
 EVENT(RECEPTION_RESUMED, 20350, INFO, X400,
       "{connector} resumes a transfer after {offset} octets, on association {association}", "")

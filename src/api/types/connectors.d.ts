@@ -2,7 +2,7 @@
 declare namespace Api {
   /** Why an association could not be opened. */
   interface OpenRefusal {
-    /** names, TCP, transport, session, presentation, ACSE, RTSE, MTA, association or "this MTA". */
+    /** names, TCP, TLS, transport, session, presentation, ACSE, RTSE, MTA, association or "this MTA". */
     layer: string;
     /** Who said no: this MTA, the peer, or neither. */
     side: 'here' | 'there' | 'network';
@@ -62,6 +62,17 @@ declare namespace Api {
     refused: Integer;
   }
 
+  interface Tls {
+    version: '1.2' | '1.3';
+    cipher: string;
+    /** This and the following are of the peer's certificate. */
+    subject: string;
+    issuer: string;
+    /** SHA-256. */
+    fingerprint: string;
+    'ends-ms': Instant;
+  }
+
   interface Association {
     association: Integer;
     /** Empty until the caller is known. */
@@ -86,6 +97,8 @@ declare namespace Api {
     /** What is being sent. */
     transfer?: { 'mts-id': string; octets: Integer; of: Integer; 'elapsed-s': number };
     receiving: boolean;
+    /** Absent: it is in the clear, or the handshake is under way. */
+    tls?: Tls;
   }
 
   /** A host or a draft decides where the passwords go, so both need the right to configure. */
@@ -119,7 +132,7 @@ declare namespace Api {
     connector: Dn;
     tag?: string;
     /** bind: the one answer of all layers from session to MTA. */
-    'waits-for': 'names' | 'TCP' | 'transport' | 'bind' | 'release';
+    'waits-for': 'names' | 'TCP' | 'TLS' | 'transport' | 'bind' | 'release';
     /** The name that is being looked up, or the address that is being called. */
     peer: string;
     steps: PingStep[];

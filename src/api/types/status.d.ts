@@ -21,6 +21,18 @@ declare namespace Api {
     'non-urgent': PriorityCount;
   }
 
+  interface CertificateFile {
+    /** The first stack or connector that names it. */
+    object: Dn;
+    attribute: 'certificate' | 'trust-anchors' | 'remote-certificates' | 'revocation-lists';
+    file: string;
+    /** With a problem: what was read before is in use. */
+    'in-use': boolean;
+    /** Of what is in use. */
+    'ends-ms'?: Instant;
+    problem?: string;
+  }
+
   interface Status {
     'mta-name': string;
     /** The server object of this MTA. */
@@ -37,6 +49,8 @@ declare namespace Api {
     revision?: Integer;
     unacknowledged?: { errors: Integer; warnings: Integer };
     problems: Problem[];
+    /** Absent: stacks and connectors name no such file. */
+    certificates?: CertificateFile[];
     listeners: { stack: Dn; local: string }[];
     calls: {
       unbound: Integer;

@@ -83,8 +83,10 @@ static void connected(void *ctx)
         io_addr_print(&local, true, a->local_text);
     a->state = X400_OPENING;
     a->connector->round_trip_ms = x400_now(a->x) - a->idle_since;
-    error = x400_start_open(a->x, &a->line, &a->connector->profile, a->number,
-                            offers_two_way(a->connector));
+    error = x400_secure_call(a->x, &a->line, &a->connector->profile);
+    if (!error)
+        error = x400_start_open(a->x, &a->line, &a->connector->profile, a->number,
+                                offers_two_way(a->connector));
     a->stack = a->line.stack;
     if (error) {
         x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_LOCAL, x4_strerror(error)));
@@ -261,7 +263,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
         if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
             a->connector->monologue_only = true; /* next attempt when this association is freed */
         else
-            x400_connector_failed(a->connector, a, x400_failure_of_refusal(r));
+            x400_connector_failed(a->connector, a, x400_failure_of_refusal(r, a->line.tls));
     } else {
         /* X.228 lets peers try to recover their old associations: this is no failed bind. */
         no_bind(a, EVENT_REMOTE_OPEN_REFUSED, r->layer, r->text, !(r->recover && a->ticket.known));
@@ -350,6 +352,8 @@ static void handle(void *ctx, const struct stack_event *ev)
 
     a->idle_since = x400_now(a->x);
     tell_step(a, ev->type);
+    if ((ev->type == STACK_EV_REFUSED || ev->type == STACK_EV_ABORTED) && x400_tls_ended(a))
+        return;
     switch (ev->type) {
     case STACK_EV_NONE: break;
     case STACK_EV_OPEN_IND: x400_accept(a, &ev->u.open); break;
@@ -433,8 +437,13 @@ static void ended(void *ctx)
     x400_assoc_free(ctx);
 }
 
-static const struct link_user link_user = {
-    .connected = connected, .event = handle, .look = look, .closed = disconnected, .ended = ended};
+static const struct link_user link_user = {.connected = connected,
+                                           .greeted = x400_tls_greeted,
+                                           .check = x400_tls_check_called,
+                                           .event = handle,
+                                           .look = look,
+                                           .closed = disconnected,
+                                           .ended = ended};
 
 /* ---- requests -------------------------------------------------------------------------------- */
 

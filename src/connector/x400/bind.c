@@ -148,6 +148,7 @@ static void remember(struct x400_assoc *a, const struct stack_open *open)
               EV_STR("mode", x400_mode_name(a->mode)),
               EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
               EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
+    x400_tls_tell_open(a);
 }
 
 void x400_opened(struct x400_assoc *a, const struct stack_open *open)
@@ -177,11 +178,13 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
 /* ---- callers --------------------------------------------------------------------------------- */
 
 struct judgement {
-    struct x400_connector *connector; /* of the caller, or NULL */
-    unsigned fitness;                 /* of this connector */
-    struct x400_connector *nearest;   /* the one with the fewest mismatches */
-    unsigned mismatches;              /* of the nearest */
-    struct buf candidates;            /* rejected connectors, with reasons */
+    struct x400_connector *connector;   /* of the caller, or NULL */
+    unsigned fitness;                   /* of this connector */
+    struct x400_connector *nearest;     /* the one with the fewest mismatches */
+    unsigned mismatches;                /* of the nearest */
+    struct buf candidates;              /* rejected connectors, with reasons */
+    struct x400_connector *but_for_tls; /* one that only TLS or the certificate rules out */
+    struct tls_verdict tls;             /* why */
 };
 
 static unsigned weight(unsigned mismatches)
@@ -238,6 +241,21 @@ static void prefer(struct judgement *j, struct x400_connector *c, const struct x
     j->fitness = fit;
 }
 
+/* A wrong name or pin may only mean that it is the peer of another connector: any other reason says
+ * more. */
+static bool passes_tls(const struct x400_assoc *a, struct x400_connector *c, struct judgement *j)
+{
+    struct tls_verdict verdict;
+
+    if (x400_tls_admits(a, &c->profile, &verdict))
+        return true;
+    if (!j->but_for_tls || j->tls.failed == TLS_CHECK_NAME || j->tls.failed == TLS_CHECK_PIN) {
+        j->but_for_tls = c;
+        j->tls = verdict;
+    }
+    return false;
+}
+
 static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct judgement *j)
 {
     LIST_EACH(it, &a->x->connectors)
@@ -249,6 +267,8 @@ static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct ju
             continue;
         m = x400_mismatches(&c->profile, &a->called->profile, e);
         if (m & X400_OTHER_STACK)
+            continue;
+        if (m == 0 && !passes_tls(a, c, j))
             continue;
         if (m == 0)
             prefer(j, c, e);
@@ -296,7 +316,8 @@ static void tell_refusal(struct x400_assoc *a, const struct x400_evidence *e,
 static void refuse_bind(struct x400_assoc *a, int bind_error)
 {
     a->refused_here = true;
-    if (bind_error == P1_BIND_AUTHENTICATION_ERROR)
+    if (bind_error == P1_BIND_AUTHENTICATION_ERROR ||
+        bind_error == P1_BIND_INADEQUATE_CONFIDENTIALITY)
         x400_call_failed(a);
     if (a->connector)
         a->connector->refused++;
@@ -381,6 +402,15 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct s
         x400_connector_opened(c, a);
 }
 
+/* A connector that goes by the certificate alone nearly fits every caller. It must not hide the
+ * wrong password of another peer. */
+static bool is_refused_for_tls(const struct judgement *j, const struct p1_bind *bind)
+{
+    return j->but_for_tls &&
+           (!j->nearest || j->mismatches & X400_NAME ||
+            p1_name_equal(bind->mta_name, slice_str(j->but_for_tls->profile.remote_name), false));
+}
+
 static void identify(struct x400_assoc *a, const struct stack_open *open,
                      const struct p1_bind *bind)
 {
@@ -401,6 +431,11 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
         admit(a, j.connector, open,
               bind->credentials == P1_CREDENTIALS_OCTETS ? P1_CREDENTIALS_OCTETS
                                                          : P1_CREDENTIALS_IA5);
+    } else if (is_refused_for_tls(&j, bind)) {
+        x400_tls_tell_refusal(a, j.but_for_tls->dn, &j.tls);
+        refuse_bind(a, j.tls.failed == TLS_CHECK_REQUIRED && open->mode == STACK_NORMAL
+                           ? P1_BIND_INADEQUATE_CONFIDENTIALITY
+                           : P1_BIND_AUTHENTICATION_ERROR);
     } else {
         if (!j.nearest)
             buf_text(&j.candidates, "none: no connector uses this stack");

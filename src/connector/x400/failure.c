@@ -17,10 +17,30 @@ static const struct cause {
     [X400_CAUSE_NO_ADDRESS] = {"names", "here", "has no known address", {"remote-hosts"}, {NULL}},
     [X400_CAUSE_TCP] = {"TCP", "network", "cannot be reached",
         {"remote-hosts", "remote-port", "local-address"}, {"local-addresses", "port"}},
+    [X400_CAUSE_TLS] = {"TLS", "there", "does not complete the TLS handshake",
+        {"tls", "remote-port"}, {"tls", "certificate", "bind-failures"}},
+    [X400_CAUSE_TLS_VERSION] = {"TLS", "there", "has no version of TLS that our stack allows",
+        {"stack"}, {"allow-tls12"}},
+    [X400_CAUSE_TLS_OWN] = {"TLS", "there", "gets no acceptable certificate from our stack",
+        {"stack"}, {"trust-anchors", "remote-certificates"}},
+    [X400_CAUSE_TLS_NAME] = {"TLS", "here", "shows a certificate for another name",
+        {"remote-certificate-name", "remote-mta-name", "remote-hosts"}, {"certificate"}},
+    [X400_CAUSE_TLS_PIN] = {"TLS", "here", "shows a certificate that is not pinned",
+        {"remote-certificates"}, {"certificate"}},
+    [X400_CAUSE_TLS_CHAIN] = {"TLS", "here", "shows a certificate that we do not trust",
+        {"trust-anchors", "remote-certificates"}, {"certificate"}},
+    [X400_CAUSE_TLS_UNFIT] = {"TLS", "here", "shows a certificate that is not valid",
+        {NULL}, {"certificate"}},
+    [X400_CAUSE_TLS_LIST] = {"TLS", "here", "cannot be checked against our stack's revocation-lists",
+        {"stack"}, {NULL}},
+    [X400_CAUSE_TLS_WANTED] = {"MTA", "there", "requires TLS", {"tls"}, {"tls"}},
+    [X400_CAUSE_TLS_CREDENTIALS] = {"MTA", "there", "refuses our name, password or certificate",
+        {"local-mta-password", "local-mta-name", "stack"},
+        {"remote-mta-password", "remote-mta-name", "trust-anchors"}},
     [X400_CAUSE_NO_ANSWER] = {"association", "there", "gives no usable answer",
         {"remote-port", "conformance"}, {"port"}},
     [X400_CAUSE_TRANSPORT] = {"transport", "there", "ends the transport connection",
-        {"outgoing-t-selector", "remote-port"}, {"t-selector", "bind-failures"}},
+        {"outgoing-t-selector", "remote-port", "tls"}, {"t-selector", "bind-failures"}},
     [X400_CAUSE_SESSION] = {"session", "there", "refuses the session",
         {"outgoing-s-selector", "conformance"}, {"s-selector"}},
     [X400_CAUSE_PRESENTATION] = {"presentation", "there", "refuses the presentation connection",
@@ -65,14 +85,17 @@ static struct x400_failure of_layer(enum stack_layer layer, const char *text)
         .cause = by_layer[layer], .text = text, .layer = x400_layer_name(layer)};
 }
 
-struct x400_failure x400_failure_of_refusal(const struct stack_refusal *r)
+struct x400_failure x400_failure_of_refusal(const struct stack_refusal *r, bool with_tls)
 {
     struct x400_failure f = of_layer(r->layer, r->text);
 
     f.permanent = !r->transient && r->bind_error != P1_BIND_BUSY;
     switch (r->bind_error) {
     case P1_BIND_BUSY: f.cause = X400_CAUSE_BUSY; break;
-    case P1_BIND_AUTHENTICATION_ERROR: f.cause = X400_CAUSE_CREDENTIALS; break;
+    case P1_BIND_AUTHENTICATION_ERROR:
+        f.cause = with_tls ? X400_CAUSE_TLS_CREDENTIALS : X400_CAUSE_CREDENTIALS;
+        break;
+    case P1_BIND_INADEQUATE_CONFIDENTIALITY: f.cause = X400_CAUSE_TLS_WANTED; break;
     case P1_BIND_UNACCEPTABLE_DIALOGUE_MODE: f.cause = X400_CAUSE_DIALOGUE; break;
     default: break;
     }
@@ -82,6 +105,20 @@ struct x400_failure x400_failure_of_refusal(const struct stack_refusal *r)
 struct x400_failure x400_failure_of_abort(const struct stack_abort *abort)
 {
     return of_layer(abort->layer, abort->text);
+}
+
+struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict)
+{
+    static const enum x400_cause by_check[TLS_CHECKS] = {
+        [TLS_CHECK_HANDSHAKE] = X400_CAUSE_TLS,       [TLS_CHECK_VERSION] = X400_CAUSE_TLS_VERSION,
+        [TLS_CHECK_REQUIRED] = X400_CAUSE_TLS_WANTED, [TLS_CHECK_OWN] = X400_CAUSE_TLS_OWN,
+        [TLS_CHECK_PRESENT] = X400_CAUSE_TLS,         [TLS_CHECK_NAME] = X400_CAUSE_TLS_NAME,
+        [TLS_CHECK_PIN] = X400_CAUSE_TLS_PIN,         [TLS_CHECK_CHAIN] = X400_CAUSE_TLS_CHAIN,
+        [TLS_CHECK_VALIDITY] = X400_CAUSE_TLS_UNFIT,  [TLS_CHECK_USAGE] = X400_CAUSE_TLS_UNFIT,
+        [TLS_CHECK_REVOKED] = X400_CAUSE_TLS_UNFIT,   [TLS_CHECK_LIST] = X400_CAUSE_TLS_LIST,
+    };
+
+    return x400_failure(by_check[verdict->failed], verdict->text);
 }
 
 const char *x400_failure_layer(const struct x400_failure *f)

@@ -3,11 +3,22 @@
 #pragma once
 
 #include "connector/x400/profile.h"
+#include "tls/certificate.h"
 
 enum x400_cause {
     X400_CAUSE_LOCAL,
     X400_CAUSE_NO_ADDRESS,
     X400_CAUSE_TCP,
+    X400_CAUSE_TLS,
+    X400_CAUSE_TLS_VERSION,
+    X400_CAUSE_TLS_OWN,
+    X400_CAUSE_TLS_NAME,
+    X400_CAUSE_TLS_PIN,
+    X400_CAUSE_TLS_CHAIN,
+    X400_CAUSE_TLS_UNFIT,
+    X400_CAUSE_TLS_LIST,
+    X400_CAUSE_TLS_WANTED,
+    X400_CAUSE_TLS_CREDENTIALS,
     X400_CAUSE_NO_ANSWER,
     X400_CAUSE_TRANSPORT,
     X400_CAUSE_SESSION,
@@ -32,7 +43,9 @@ struct x400_failure {
 };
 
 struct x400_failure x400_failure(enum x400_cause cause, const char *text);
-struct x400_failure x400_failure_of_refusal(const struct stack_refusal *refusal);
+struct x400_failure x400_failure_of_refusal(const struct stack_refusal *refusal, bool with_tls);
+/* Borrows the text. */
+struct x400_failure x400_failure_of_tls(const struct tls_verdict *verdict);
 struct x400_failure x400_failure_of_abort(const struct stack_abort *abort);
 const char *x400_failure_layer(const struct x400_failure *failure);
 /* An OpenRefusal of the API. */

@@ -8,6 +8,8 @@
 #include "connector/x400/identify.h"
 #include "connector/x400/profile.h"
 #include "connector/x400/schedule.h"
+#include "connector/x400/secure.h"
+#include "connector/x400/trust.h"
 #include "connector/x400/x400.h"
 #include "link/link.h"
 #include "mta/inbound.h"
@@ -177,6 +179,8 @@ struct x400 {
     int64_t names_at;              /* monotonic; when it fires */
     int64_t doubted_at;            /* monotonic; when all names were doubted last */
     struct io_timer *listen_timer; /* retries listeners that could not be opened */
+    struct list files;             /* of certificates: trust.c */
+    struct io_timer *files_timer;
     bool draining;
     struct io_timer *drain_timer;
     int64_t drain_until; /* monotonic */

@@ -38,7 +38,7 @@ struct x400_ping {
     json_t *tag; /* of the request, or NULL */
     json_t *steps;
     json_t *refused;
-    bool opened, ok, over;
+    bool secured, opened, ok, over;
     x400_answer_fn *done;
     void *ctx;
 };
@@ -119,14 +119,37 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     stack_close(p->line.stack, x400_now(p->x));
 }
 
+static bool check_called(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)
+{
+    struct x400_ping *p = ctx;
+
+    return x400_check_certificate(p->x, &p->profile, shown, TLS_SERVER, verdict);
+}
+
+static void note_tls(struct x400_ping *p)
+{
+    if (p->secured || !p->line.tls || link_is_shaking(&p->line))
+        return;
+    p->secured = true;
+    step(p, "TLS", x400_tls_json(&p->line), "the certificate is as expected");
+}
+
+/* Where TLS has failed, the layers above know only that the connection is gone. */
+static void fail(struct x400_ping *p, struct x400_failure failure)
+{
+    struct tls_verdict verdict;
+
+    refuse_ping(p, link_tls_failed(&p->line, &verdict) ? x400_failure_of_tls(&verdict) : failure);
+}
+
 static void handle(void *ctx, const struct stack_event *ev)
 {
     struct x400_ping *p = ctx;
 
     switch (ev->type) {
     case STACK_EV_OPENED: opened(p, &ev->u.open); break;
-    case STACK_EV_REFUSED: refuse_ping(p, x400_failure_of_refusal(&ev->u.refusal)); break;
-    case STACK_EV_ABORTED: refuse_ping(p, x400_failure_of_abort(&ev->u.abort)); break;
+    case STACK_EV_REFUSED: fail(p, x400_failure_of_refusal(&ev->u.refusal, p->line.tls)); break;
+    case STACK_EV_ABORTED: fail(p, x400_failure_of_abort(&ev->u.abort)); break;
     case STACK_EV_CLOSED: step(p, "association", NULL, "released"); break;
     default: break;
     }
@@ -136,12 +159,13 @@ static int64_t look(void *ctx)
 {
     struct x400_ping *p = ctx;
 
+    note_tls(p);
     if (x400_now(p->x) >= p->deadline) {
         const enum x400_cause cause = p->line.stack ? X400_CAUSE_NO_ANSWER
                                       : p->lookup   ? X400_CAUSE_NO_ADDRESS
                                                     : X400_CAUSE_TCP;
 
-        refuse_ping(p, x400_failure(cause, "no answer in time"));
+        fail(p, x400_failure(cause, "no answer in time"));
         link_end(&p->line);
     }
     return p->deadline;
@@ -155,7 +179,8 @@ static void connected(void *ctx)
     if (link_local_addr(&p->line, &local))
         io_addr_print(&local, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
-    if (x400_start_open(p->x, &p->line, &p->profile, ++p->x->last_number, p->profile.two_way)) {
+    if (x400_secure_call(p->x, &p->line, &p->profile) ||
+        x400_start_open(p->x, &p->line, &p->profile, ++p->x->last_number, p->profile.two_way)) {
         refuse_ping(p, x400_failure(X400_CAUSE_LOCAL, "out of memory"));
         link_end(&p->line);
     }
@@ -217,8 +242,12 @@ static void ended(void *ctx)
         call_next(p);
 }
 
-static const struct link_user link_user = {
-    .connected = connected, .event = handle, .look = look, .closed = disconnected, .ended = ended};
+static const struct link_user link_user = {.connected = connected,
+                                           .check = check_called,
+                                           .event = handle,
+                                           .look = look,
+                                           .closed = disconnected,
+                                           .ended = ended};
 
 /* ---- whom to call ---------------------------------------------------------------------------- */
 
@@ -405,6 +434,8 @@ static const char *awaited(const struct x400_ping *p)
 {
     if (p->opened)
         return "release";
+    if (link_is_shaking(&p->line))
+        return "TLS";
     if (p->line.stack)
         return stack_has_transport(p->line.stack) ? "bind" : "transport";
     return p->lookup ? "names" : "TCP";

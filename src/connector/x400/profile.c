@@ -121,6 +121,8 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
 
     memset(p, 0, sizeof(*p));
     p->object = o;
+    p->stack = stack;
+    p->tls = (enum conf_tls)conf_enum(o, "tls");
     p->stack_dn = stack ? stack->dn : "";
     p->remote_name = conf_str(o, "remote-mta-name");
     p->remote_password = conf_str(o, "remote-mta-password");
@@ -178,6 +180,7 @@ void x400_stack_profile_load(struct x400_stack_profile *p, const struct conf_obj
             p->source_count++;
     }
     load_selectors(&p->called, stack, called);
+    p->tls = (enum conf_tls)conf_enum(stack, "tls");
     p->freebind = conf_bool(stack, "freebind");
     p->max_tpdu = (unsigned)conf_int(stack, "tpdu-size");
 }

@@ -41,7 +41,9 @@ struct x400_host {
 
 struct x400_profile {
     const struct conf_object *object; /* in the directory in force */
+    const struct conf_object *stack;
     const char *stack_dn;
+    enum conf_tls tls;
     const char *remote_name, *remote_password; /* password NULL: none is expected */
     const char *local_name, *local_password;
     struct x400_host host[X400_HOSTS];
@@ -76,6 +78,7 @@ struct x400_stack_profile {
     uint16_t port;
     struct x400_selectors called; /* called selectors required from callers; absent: any */
     bool freebind;
+    enum conf_tls tls;
     unsigned max_tpdu;
 };
 

@@ -120,7 +120,7 @@ static json_t *assoc_json(const struct x400_assoc *a)
 {
     return json_pack(
         "{s:I, s:s, s:s, s:s, s:s, s:s, s:s, s:s, s:b, s:i, s:i, s:I, s:I, s:I, s:I, "
-        "s:o*, s:I, s:b}",
+        "s:o*, s:I, s:b, s:o*}",
         "association", (json_int_t)a->number, "connector", a->connector ? a->connector->dn : "",
         "direction", a->initiator ? "outgoing" : "incoming", "peer", a->peer_text, "local",
         a->local_text, "mode", a->state >= X400_OPEN ? x400_mode_name(a->mode) : "", "dialogue",
@@ -129,7 +129,8 @@ static json_t *assoc_json(const struct x400_assoc *a)
         (int)a->checkpoint_kib, "window", (int)a->window, "opened-ms", (json_int_t)a->opened_ms,
         "idle-ms", (json_int_t)(x400_now(a->x) - a->idle_since), "sent", (json_int_t)a->sent,
         "received", (json_int_t)a->received, "transfer", transfer_json(a), "idle-s",
-        (json_int_t)((x400_now(a->x) - a->idle_since) / SECOND_MS), "receiving", a->in != NULL);
+        (json_int_t)((x400_now(a->x) - a->idle_since) / SECOND_MS), "receiving", a->in != NULL,
+        "tls", x400_tls_json(&a->line));
 }
 
 json_t *x400_associations(const struct x400 *x)

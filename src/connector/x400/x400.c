@@ -79,10 +79,11 @@ struct x400 *x400_new(struct mta *mta)
     list_init(&x->connectors);
     list_init(&x->associations);
     list_init(&x->pings);
+    list_init(&x->files);
     list_init(&x->questions);
     x->ahead.octets = malloc(X400_AHEAD);
     if (!x->ahead.octets || x400_calls_init(x) || x400_receive_limit_init(x) ||
-        x400_listen_init(x) || x400_names_init(x))
+        x400_listen_init(x) || x400_names_init(x) || x400_trust_init(x))
         x400_free(&x);
     return x;
 }
@@ -351,6 +352,8 @@ void x400_configure(struct x400 *x)
         follow_stacks(x);
         follow_connectors(x, f.named);
     }
+    if (f.some || f.all)
+        x400_trust_configure(x);
 }
 
 /* ---- steering -------------------------------------------------------------------------------- */
@@ -469,6 +472,7 @@ void x400_free(struct x400 **handle)
         x->io->ops->timer_free(&x->listen_timer);
     if (x->room_timer)
         x->io->ops->timer_free(&x->room_timer);
+    x400_trust_free(x);
     guard_free(&x->guard);
     if (x->followed)
         directory_unref(&x->followed);

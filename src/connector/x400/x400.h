@@ -18,6 +18,9 @@ struct x400 *x400_new(struct mta *mta);
 void x400_free(struct x400 **x);
 /* Opens and closes listeners, makes and drops connectors, as the directory in force says. */
 void x400_configure(struct x400 *x);
+/* Reads certificates, keys and revocation lists that have changed, without waiting for the timer.
+ */
+void x400_renew_certificates(struct x400 *x);
 /* Accepts and opens no more associations, and closes idle ones. Transfers may finish within
  * stop-timeout, then they are aborted. Calls done once, when no association is left. */
 void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx);
@@ -28,6 +31,10 @@ void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx);
 json_t *x400_listeners(const struct x400 *x);
 /* Adds {kind, object, text} for each address on which a stack should listen, but does not. */
 void x400_add_problems(const struct x400 *x, json_t *problems);
+/* Each a CertificateFile of the API: those in force, and those that a start would read now. */
+json_t *x400_certificate_files(const struct x400 *x);
+json_t *x400_try_certificate_files(struct io *io, const struct directory *directory,
+                                   const struct conf_object *server);
 /* The member "addresses" of a Cluster. */
 json_t *x400_addresses(const struct x400 *x);
 /* What is looked at every second, without the cost of JSON. */

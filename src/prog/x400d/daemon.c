@@ -298,6 +298,7 @@ static void on_signal(void *ctx, int signum)
 
     if (signum == SIGHUP) {
         log_reopen(d->log);
+        x400_renew_certificates(d->x400);
         return;
     }
     if (d->stopping) { /* a second time: at once */

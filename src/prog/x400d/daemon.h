@@ -26,7 +26,8 @@ struct daemon {
     struct admin *admin;
     struct io_timer *admin_timer;
     struct io_timer *memory_timer;
-    bool seeded; /* the configuration comes from the site file, and is not in the store yet */
+    bool seeded;   /* the configuration comes from the site file, and is not in the store yet */
+    bool impaired; /* daemon_test(): it would start, but a certificate file cannot be used */
     bool started;
     bool stopping;
     bool hurried;            /* told to stop a second time */

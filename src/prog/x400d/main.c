@@ -12,7 +12,13 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_CONFIG = 78 /* EX_CONFIG */ };
+enum {
+    EXIT_OK = 0,
+    EXIT_FAILED = 1,
+    EXIT_USAGE = 2,
+    EXIT_IMPAIRED = 3,
+    EXIT_CONFIG = 78 /* EX_CONFIG */
+};
 
 static const char usage[] =
     "usage: x400d -c FILE [-t]\n"
@@ -25,8 +31,10 @@ static const char usage[] =
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"
-    "x400d stays in the foreground. SIGTERM stops it, SIGHUP reopens the log files.\n"
-    "Exit status: 0 success, 1 x400d could not run, 2 wrong usage, 78 wrong configuration.\n";
+    "x400d stays in the foreground. SIGTERM stops it, SIGHUP reopens the log files\n"
+    "and reads changed certificates.\n"
+    "Exit status: 0 success, 1 x400d could not run, 2 wrong usage, 78 wrong configuration;\n"
+    "with -t, 3: it would start, but a certificate file cannot be used.\n";
 
 struct arguments {
     const char *config;
@@ -81,5 +89,7 @@ int main(int argc, char **argv)
     daemon_unload(&daemon);
     if (error == X4_ECONFIG)
         return EXIT_CONFIG;
-    return error ? EXIT_FAILED : EXIT_OK;
+    if (error)
+        return EXIT_FAILED;
+    return daemon.impaired ? EXIT_IMPAIRED : EXIT_OK;
 }

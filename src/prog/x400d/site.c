@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "confine/privileges.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -238,6 +239,34 @@ static int test_server(struct daemon *d, const struct directory *directory)
     return X4_ECONFIG;
 }
 
+/* The last of the tests, because root becomes the user who has to read these files. */
+static int test_certificates(struct daemon *d, const struct directory *directory)
+{
+    const struct conf_object *server =
+        mta_pick_server(directory, conf_str(&d->node, "server"), d->why, sizeof(d->why));
+    struct io *io;
+    json_t *files, *file;
+
+    if (geteuid() == 0 && privileges_drop(conf_str(&d->node, "user"), d->why, sizeof(d->why)))
+        fprintf(stderr, "%s: %s\n", d->config, d->why);
+    io = io_uv_new();
+    if (!io)
+        return X4_ENOMEM;
+    files = x400_try_certificate_files(io, directory, server);
+    for (size_t i = 0; (file = json_array_get(files, i)) != NULL; i++) {
+        const char *path = "", *attribute = "", *object = "", *problem = NULL;
+
+        json_unpack(file, "{s:s, s:s, s:s, s?s}", "file", &path, "attribute", &attribute, "object",
+                    &object, "problem", &problem);
+        fprintf(problem ? stderr : stdout, "%s: %s of %s: %s\n", path, attribute,
+                conf_dn_leaf(object), problem ? problem : "in order");
+        d->impaired = d->impaired || problem;
+    }
+    json_decref(files);
+    io_uv_free(&io);
+    return X4_OK;
+}
+
 static int test_first_seed(struct daemon *d)
 {
     struct directory *directory;
@@ -248,6 +277,7 @@ static int test_first_seed(struct daemon *d)
     if (!error) {
         printf("%s: in order, %zu objects\n", seed_of(d), directory_size(directory));
         warn_if_readable(seed_of(d), directory);
+        error = test_certificates(d, directory);
     }
     directory_unref(&directory);
     return error;
@@ -292,6 +322,8 @@ int daemon_test(struct daemon *d)
         printf("%s: in order, %zu objects\n", conf_str(&d->node, "store"), directory_size(present));
     if (has_seed)
         test_old_seed(d, present);
+    if (!error)
+        error = test_certificates(d, present);
     directory_unref(&present);
     return error;
 }

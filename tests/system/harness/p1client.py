@@ -89,10 +89,12 @@ RTTR_FORMS = {
 class Transport:
     """RFC 1006, class 0."""
 
-    def __init__(self, host, port, source=None, tsel=b'', timeout=HANGS, options=b''):
+    def __init__(self, host, port, source=None, tsel=b'', timeout=HANGS, options=b'', tls=None):
         self.socket = socket.create_connection((host, port), timeout,
                                                (source, 0) if source else None)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if tls:  # an ssl.SSLContext
+            self.socket = tls.wrap_socket(self.socket, suppress_ragged_eofs=False)
         self.input = b''
         selectors = item(0xc2, tsel) if tsel else b''
         request = b'\xe0\0\0\x12\x34\0' + selectors + b'\xc0\x01\x0b' + options

@@ -200,6 +200,7 @@ const ASSOCIATIONS: Column<Api.Association>[] = [
   },
   { title: 'Caller', width: 64, cell: (a) => (a.direction === 'outgoing' ? 'we' : 'peer') },
   { title: 'Peer', width: 170, grow: 1, cell: (a) => a.peer },
+  { title: 'TLS', width: 52, cell: (a) => a.tls?.version ?? (a.state === 'open' && 'no') },
   { title: 'Turn', width: 60, cell: (a) => a.state === 'open' && (a.turn ? 'ours' : 'theirs') },
   { title: 'In', width: 64, numeric: true, cell: (a) => count(a.received) },
   { title: 'Out', width: 64, numeric: true, cell: (a) => count(a.sent) },

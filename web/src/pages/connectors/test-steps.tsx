@@ -4,6 +4,7 @@ import { State, Text } from '../../ui';
 
 const STAGES = {
   TCP: ['names', 'TCP'],
+  TLS: ['TLS'],
   Transport: ['transport'],
   Session: ['session'],
   RTSE: ['presentation', 'ACSE', 'RTSE'],
@@ -11,7 +12,7 @@ const STAGES = {
 };
 
 /** So many stages have passed while a test waits for this. */
-const PASSED = { names: 0, TCP: 0, transport: 1, bind: 2, release: 2 };
+const PASSED = { names: 0, TCP: 0, TLS: 1, transport: 2, bind: 3, release: 3 };
 const TONES = { ok: 'ok', failed: 'bad', waiting: 'busy', 'not reached': 'off' } as const;
 
 interface Props {
@@ -28,15 +29,18 @@ function stageWord(stage: number, { ping, progress }: Props): keyof typeof TONES
   if (!refused && (ping || awaited === 'release')) return 'ok';
   // A silence names no layer, so only what was seen to work is known.
   const connected = steps.some((step) => step.result === 'connected');
-  const passed = Math.max(PASSED[awaited], Number(connected));
+  const passed = Math.max(PASSED[awaited], connected && awaited !== 'TLS' ? PASSED.transport : 0);
   if (stage < passed) return 'ok';
   return !refused && (stage === passed || awaited === 'bind') ? 'waiting' : 'not reached';
 }
 
 export function Stages(props: Props) {
+  const { steps = [] } = props.ping ?? props.progress ?? {};
+  const withTls = props.progress?.['waits-for'] === 'TLS' || steps.some((step) => step.layer === 'TLS');
   return (
     <ol class="test-stages">
       {Object.keys(STAGES).map((name, stage) => {
+        if (name === 'TLS' && !withTls) return null;
         const word = stageWord(stage, props);
         return (
           <li key={name}>
@@ -83,6 +87,7 @@ export function doing({ 'waits-for': awaited, peer }: Api.PingProgress): string 
   return {
     names: `looking up ${peer}`,
     TCP: `connecting to ${peer}`,
+    TLS: 'waiting for the TLS handshake',
     transport: 'waiting for the transport connection',
     bind: 'waiting for the answer to our bind',
     release: 'releasing the association',

@@ -24,12 +24,15 @@ const PROGRESS_MS = 300;
 function Agreed({ ping }: { ping: Api.Ping }) {
   const opened = ping.steps.find((step) => step.result === 'opened');
   const { mode, dialogue, checkpoint, window } = opened?.detail ?? {};
+  const tls = ping.steps.find((step) => step.layer === 'TLS')?.detail;
   return (
     <Facts
       facts={{
         Connection: `${ping.local} to ${ping.peer}`,
         'Open after': opened && stepTime(opened),
         Agreed: `${mode}, ${dialogue}, checkpoints of ${checkpoint} KiB, window ${window}`,
+        TLS: tls ? `${tls.version}, ${tls.cipher}` : 'none: the line is in the clear',
+        Certificate: tls && `${tls.subject}, issued by ${tls.issuer}`,
       }}
     />
   );

@@ -15,7 +15,7 @@ export type ShowDialog = (dialog: ComponentChildren) => void;
 
 /** "local-mta-password" is checked as "password". */
 const subjectOf = (attribute: string) =>
-  attribute === 'two-way-alternate' ? 'dialogue mode' : attribute.replace(/^.*-/, '');
+  ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS' })[attribute] ?? attribute.replace(/^.*-/, '');
 
 export function Offer({
   matter,

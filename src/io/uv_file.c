@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Small files that are replaced while the daemon runs. */
+#include "io/uv_internal.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { SECOND_NS = 1000 * 1000 * 1000, MIXER = 1000003 };
+
+/* The time of the inode changes with the contents, and with owner and mode, too. */
+uint64_t uv_op_file_stamp(struct io *io, const char *path)
+{
+    struct stat st;
+    uint64_t changed;
+
+    (void)io;
+    if (stat(path, &st))
+        return (uint64_t)errno;
+    changed = (uint64_t)st.st_ctim.tv_sec * SECOND_NS + (uint64_t)st.st_ctim.tv_nsec;
+    return (changed * MIXER + st.st_ino) * MIXER + (uint64_t)st.st_size;
+}
+
+static const char *read_whole(int fd, struct buf *out)
+{
+    struct stat st;
+    uint8_t *room;
+    ssize_t len;
+
+    if (fstat(fd, &st) || !S_ISREG(st.st_mode))
+        return "it is not a regular file";
+    if (st.st_size == 0)
+        return "it is empty";
+    room = buf_grow(out, (size_t)st.st_size);
+    if (!room)
+        return "it is too large";
+    len = read(fd, room, (size_t)st.st_size);
+    if (len < 0)
+        return strerror(errno);
+    return len == st.st_size ? NULL : "it is being written";
+}
+
+const char *uv_op_file_read(struct io *io, const char *path, struct buf *out)
+{
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK); /* a FIFO would wait */
+    const char *why = fd < 0 ? strerror(errno) : read_whole(fd, out);
+
+    (void)io;
+    if (fd >= 0)
+        close(fd);
+    return why;
+}

@@ -1,0 +1,362 @@
+# SPDX-License-Identifier: Apache-2.0
+"""TLS between MTAs. The peer is Python's ssl with the P1 of the harness, or another x400d."""
+import contextlib
+import json
+import os
+import shutil
+import signal
+import socket
+import ssl
+import subprocess
+
+import pytest
+from harness.api import Api
+from harness.mta import HANGS, X400D, wait_for
+from harness.p1client import MODES, P1Error
+from harness.pki import AUTHORITY, Certificate, context, mta_name
+from harness.site import Place, site
+from harness.tester import Tester
+
+pytestmark = pytest.mark.unrecorded('it is encrypted')
+CALL_FAILED, CALLER_REFUSED, WITHDRAWN, READ, UNUSABLE, IN_USE = range(20360, 20366)
+OLD = ssl.TLSVersion.TLSv1_2
+
+
+def assign(mta, dn, **attributes):
+    mta.ctl('set', dn, *(f'{name.replace("_", "-")}={value}' for name, value in attributes.items()))
+
+
+class Link:
+    """x400d as london, and a tester as paris."""
+
+    def __init__(self, world):
+        here, there = Place('london'), Place('paris', country='FR')
+        self.ca = Certificate(world.directory, 'root', AUTHORITY)
+        self.own, self.theirs = self.ca.issue('london'), self.ca.issue('PARIS')
+        self.stack, self.connector = here.stack, here.connector(there)
+        self.mta = world.mta(here, site(
+            here, [(there, {'tls': 'required', 'remote-gdi': {'country': 'FR', 'admd': ' ', 'prmd': 'PARIS'}})],
+            server={'bind-failures': 0}, stack={'tls': 'optional', **self.own.attributes()}))
+        self.peer = Tester(there, here)
+        self.answer, self.peer.server.respond = self.peer.server.respond, self.respond
+        self.handshakes = 0
+        self.show(self.theirs)
+
+    def show(self, certificate, anchor=None, **options):
+        self.as_client = context(certificate, anchor or self.ca, **options)
+        self.as_server = context(certificate, anchor or self.ca, server=True, **options)
+
+    def respond(self, connection):
+        with self.as_server.wrap_socket(connection, server_side=True) as secured:
+            self.handshakes += 1
+            self.answer(secured)
+
+    @contextlib.contextmanager
+    def call(self, password='secret', **options):
+        with self.peer.client(**{'tls': self.as_client, **options}) as client:
+            client.bind('paris', password)
+            yield client
+
+    def ping(self):
+        return json.loads(self.mta.run('--json', 'ping', self.connector)[1])
+
+    @contextlib.contextmanager
+    def event(self, number):
+        """What is within must cause it; its fields are filled in afterwards."""
+        before, fields = len(self.mta.events(number)), {}
+        yield fields
+        fields.update(self.mta.wait_event(number, before + 1)[before]['fields'])
+
+    def refused_call(self, **options):
+        with self.event(CALLER_REFUSED) as event, pytest.raises((P1Error, OSError)), self.call(**options):
+            pass
+        return event['check']
+
+    def passes(self):
+        assert self.ping()['ok']
+        with self.call() as client:
+            client.release()
+
+    def fails(self, check, field):
+        """In both directions. No handshake is completed, so our password cannot have been sent."""
+        before = self.handshakes
+        refused = self.ping()['refused']
+        assert (refused['layer'], (refused['fields'] + refused['peer-fields'])[0]) == ('TLS', field), refused
+        with self.event(CALL_FAILED) as event:
+            self.mta.ctl('connector', 'open', self.connector)
+        assert (event['check'], self.refused_call(), self.handshakes) == (check, check, before)
+
+    def reload(self, number):
+        with self.event(number) as event:
+            self.mta.process.send_signal(signal.SIGHUP)
+        return event
+
+    def attention(self):
+        return [(matter['level'], matter['headline']) for matter in Api(self.mta).get('/v1/attention')
+                if matter['rule'] == 'mta-certificate']
+
+
+@pytest.fixture
+def unstarted(world):
+    made = Link(world)
+    yield made
+    made.peer.server.close()
+
+
+@pytest.fixture
+def link(unstarted):
+    unstarted.mta.start()
+    return unstarted
+
+
+@pytest.mark.parametrize('version, newest', [('1.3', ssl.TLSVersion.TLSv1_3), ('1.2', OLD)])
+def test_messages_pass_in_both_directions(link, version, newest):
+    link.show(link.theirs, newest=newest)
+    for mode in MODES:
+        with link.call(mode=mode) as client:
+            client.transfer(link.peer.message([link.mta.place.user('ann')], content_type=2))
+            client.release()
+    link.mta.wait_messages('ann', 3)
+    text = os.urandom(40000).hex()
+    link.mta.send(link.mta.place.user('ann'), [link.peer.user('eve')], 'long', text)
+    link.mta.wait_idle()
+    assert text.encode() in link.peer.received[0]
+    [tls] = [one['tls'] for one in Api(link.mta).get('/v1/associations') if one['direction'] == 'outgoing']
+    assert (tls['version'], tls['subject'], tls['issuer']) == (version, 'CN=PARIS', 'CN=root')
+    assert link.ca.openssl('x509', '-in', link.theirs.path, '-noout', '-fingerprint', '-sha256').decode() \
+        .endswith(f'={tls["fingerprint"]}\n')
+    assert f' {version} ' in link.mta.run('associations')[1]
+    assert [event['fields']['version'] for event in link.mta.events(IN_USE)] == 4 * [version]
+    assert [step['layer'] for step in link.ping()['steps']][:3] == ['TCP', 'TLS', 'association']
+
+
+def test_each_check_of_a_certificate_is_named(link):
+    issue = link.ca.issue
+    for certificate, check, field in [
+            (issue('rome'), 'name', 'remote-certificate-name'),
+            (issue('paris', 'subjectAltName=DNS:*,DNS:paris.example'), 'name', 'remote-certificate-name'),
+            (issue('paris', mta_name('paris', 'US', 'TEXAS')), 'name', 'remote-certificate-name'),
+            (issue('paris', 'subjectAltName=otherName:2.6.5.6.0;INT:1'), 'name', 'remote-certificate-name'),
+            (Certificate(link.ca.home, 'paris'), 'chain', 'trust-anchors'),
+            (Certificate(link.ca.home, 'root', AUTHORITY).issue('paris'), 'chain', 'trust-anchors'),
+            (link.own.issue('paris'), 'chain', 'trust-anchors'),
+            (issue('paris', days=(-2, -1)), 'validity', 'certificate'),
+            (issue('paris', days=(1, 2)), 'validity', 'certificate'),
+            (issue('paris', 'extendedKeyUsage=emailProtection'), 'usage', 'certificate'),
+            (issue('paris', key=['rsa:1024']), 'usage', 'certificate')]:
+        link.show(certificate)
+        link.fails(check, field)
+    link.show(None)
+    assert link.refused_call() == 'no-certificate'
+
+
+def test_names_anchors_and_the_certificate_as_the_only_evidence(link):
+    link.show(link.ca.issue('any', mta_name('Paris', 'FR', 'PARIS')))
+    link.passes()
+    with link.event(48), pytest.raises(P1Error), link.call('wrong'):
+        pass
+    other = Certificate(link.ca.home, 'other', AUTHORITY)
+    assign(link.mta, link.connector, trust_anchors=other.path, remote_certificate_name='mta.example',
+           identify_by='certificate')
+    link.show(link.ca.issue('mta.example'))
+    link.fails('chain', 'trust-anchors')
+    link.show(other.issue('any', 'subjectAltName=DNS:www.example,DNS:mta.example'))
+    with link.call('wrong', source=Place('elsewhere').address) as client:
+        client.release()
+
+
+def test_pinned_certificates(link):
+    first, second, ended = (Certificate(link.ca.home, 'any', days=(-2, end)) for end in (90, 90, -1))
+    pins = link.ca.home / 'pins'
+    pins.write_text(''.join(one.path.read_text() for one in (first, second, ended)))
+    assign(link.mta, link.connector, remote_certificates=pins)
+    link.fails('pin', 'remote-certificates')
+    link.show(ended)
+    link.fails('validity', 'certificate')
+    link.show(second)
+    link.passes()
+    assign(link.mta, link.connector, remote_certificates=f'{pins}.missing')
+    link.show(link.theirs)  # the trust anchors do not step in
+    link.fails('pin', 'remote-certificates')
+
+
+def test_revocation(link):
+    middle, lists = link.ca.issue('middle', AUTHORITY), link.ca.home / 'lists'
+    leaf = middle.issue('paris')
+    link.show(leaf)
+    assign(link.mta, link.stack, revocation_lists=lists)
+    link.fails('revocation-list', 'stack')
+    for text in (middle.revocation_list(), link.ca.revocation_list() + middle.revocation_list(days=(-2, -1))):
+        lists.write_bytes(text)
+        link.reload(READ)
+        link.fails('revocation-list', 'stack')
+    assert link.attention() == [('stopped', 'A revocation list has ended')]
+    lists.write_bytes(link.ca.revocation_list() + middle.revocation_list())
+    link.reload(READ)
+    with link.call() as client:
+        lists.write_bytes(link.ca.revocation_list(middle) + middle.revocation_list())
+        assert link.reload(WITHDRAWN)['check'] == 'revoked'
+        with pytest.raises((P1Error, OSError)):
+            client.release()
+    link.fails('revoked', 'certificate')
+
+    lists.write_bytes(middle.revocation_list())  # an anchor needs no list about itself
+    assign(link.mta, link.connector, trust_anchors=middle.path)
+    link.passes()
+    lists.write_bytes(middle.revocation_list(leaf))
+    lists.write_bytes(middle.openssl('crl', '-in', lists, '-outform', 'DER'))
+    link.reload(READ)
+    link.fails('revoked', 'certificate')
+
+
+def test_versions_and_a_peer_that_refuses_us(link):
+    link.show(link.theirs, anchor=link.theirs, newest=OLD)
+    link.fails('own-certificate', 'stack')
+    link.show(link.theirs, newest=OLD)
+    link.as_client.set_ciphers('ECDHE-ECDSA-AES128-SHA')
+    assert link.refused_call() == 'handshake'
+    assign(link.mta, link.stack, allow_tls12='false')
+    link.fails('version', 'stack')
+
+
+def test_renewal_keeps_what_works(link):
+    def shown():
+        with link.call() as client:
+            return client.transport.socket.getpeercert()['subject'][0][0][1]
+
+    new, early = link.ca.issue('renewed', days=(-1, 5)), link.ca.issue('early', days=(1, 5))
+    text, key = new.path.read_bytes(), new.key.read_bytes()
+    assert link.attention() == []
+    with link.call() as lasting:
+        for certificate, its_key, why in [
+                (text, link.own.key.read_bytes(), 'not that of the first certificate'),
+                (text[:200], key, 'damaged'), (b'', key, 'empty'), (b'\xff' * 99, key, 'no certificate'),
+                (text, new.openssl('pkey', '-in', new.key, '-aes128', '-passout', 'pass:word'), 'passphrase'),
+                (early.path.read_bytes(), early.key.read_bytes(), 'not valid before')]:
+            link.own.path.write_bytes(certificate)
+            link.own.key.write_bytes(its_key)
+            assert why in link.reload(UNUSABLE)['detail']
+            assert shown() == 'london'
+        assert link.attention() == [('soon', 'A certificate cannot be used')]
+        link.own.path.write_bytes(text)
+        link.own.key.write_bytes(key)
+        link.reload(READ)
+        assert shown() == 'renewed'
+        lasting.release()
+    assert link.attention() == [('soon', 'A certificate ends soon')]
+
+
+def check_start(mta):
+    done = subprocess.run([X400D, '-t', '-c', mta.config], capture_output=True, text=True, check=False)
+    return done.returncode, done.stderr
+
+
+def test_start_without_a_usable_certificate(unstarted):
+    link, mta = unstarted, unstarted.mta
+    assert check_start(mta) == (0, '')
+    kept = shutil.move(link.own.key, link.own.home / 'kept')
+    os.mkfifo(link.own.key)
+    assert check_start(mta) == (
+        3, f'{link.own.path}: certificate of TCP: its private-key: it is not a regular file\n')
+    mta.start()
+    assert [file['in-use'] for file in Api(mta).get('/v1/status')['certificates']] == [False, True]
+    assert link.attention() == [('stopped', 'A certificate cannot be used')]
+    assign(mta, link.connector, open_interval=3600)
+    link.fails('own-certificate', 'stack')
+    mta.send(mta.place.user('ann'), [link.peer.user('eve')])
+    os.rename(kept, link.own.key)
+    link.reload(READ)
+    wait_for(lambda: link.peer.received, 'the call is repeated at once')
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason='needs root')
+def test_root_tests_the_files_as_the_user(unstarted):
+    config = unstarted.mta.config
+    config.write_text(json.dumps({**json.loads(config.read_text()), 'user': 'nobody'}))
+    status, text = check_start(unstarted.mta)
+    assert status == 3 and 'Permission denied' in text
+
+
+def test_settings_that_contradict_each_other_are_refused(link):
+    for dn, changes, why in [
+            (link.stack, ['tls=off'], 'its stack has tls: off'),
+            (link.stack, ['certificate='], 'missing, but tls is optional'),
+            (link.stack, ['trust-anchors='], 'needs trust-anchors'),
+            (link.connector, ['tls=outgoing', 'identify-by=certificate'], 'must be required'),
+            (link.connector, ['remote-certificates=/a', 'trust-anchors=/b'], 'excludes')]:
+        status, _, text = link.mta.run('set', dn, *changes)
+        assert status and why in text
+    assign(link.mta, link.stack, tls='required')
+    assert 'its stack requires TLS' in link.mta.run('set', link.connector, 'tls=off')[2]
+    with link.event(CALLER_REFUSED) as event, pytest.raises((P1Error, OSError)):
+        link.peer.client()  # ends before the peer could send its password
+    assert event['check'] == 'required'
+
+
+def test_the_guard_and_the_timeout_cover_handshakes(link):
+    def begin(octets):
+        place = link.mta.place
+        connection = sockets.enter_context(socket.create_connection((place.address, place.port), HANGS))
+        connection.sendall(octets)
+
+    with contextlib.ExitStack() as sockets:
+        assign(link.mta, link.mta.place.server, open_timeout=1)
+        link.peer.server.respond = lambda connection: connection.makefile('rb').read()
+        with link.event(CALLER_REFUSED) as event:
+            begin(b'\x16\x03\x01')
+            assert 'handshake was not finished in time' in link.ping()['refused']['text']
+        assert 'in time' in event['detail']
+        assign(link.mta, link.mta.place.server, open_timeout=600, max_unbound=1, bind_failures=1)
+        with link.event(20015):
+            begin(b'\x16')
+            begin(b'\x16')
+        for number in (CALLER_REFUSED, 20017):
+            with link.event(number):
+                begin(b'\x16' * 99)
+        with link.call() as client:
+            client.release()
+
+
+def test_a_damaged_record_ends_the_association(link):
+    with link.call() as client, link.event(1294) as event:
+        os.write(client.transport.socket.fileno(), b'\x17\x03\x03\x00\x20' + bytes(32))
+    assert 'TLS error' in event['detail']
+
+
+def test_two_mtas_move_over_and_never_fall_back(world):
+    ca = Certificate(world.directory, 'root', AUTHORITY)
+    london, paris = world.pair(server={'bind-failures': 0})
+    there, back = london.place.connector(paris.place), paris.place.connector(london.place)
+    assign(london, london.place.stack, tls='optional', **ca.issue('london').attributes())
+    assign(london, there, tls='outgoing')
+    london.send(london.place.user('ann'), [paris.place.user('bob')])
+    assert 'may not accept TLS' in london.wait_event(CALL_FAILED, 2)[1]['fields']['detail']
+    assert 'tls: off' in paris.wait_event(CALLER_REFUSED)[0]['fields']['detail']
+    assert not paris.messages('bob')
+
+    assign(paris, paris.place.stack, tls='optional', **ca.issue('paris').attributes())
+    paris.send(paris.place.user('ann'), [london.place.user('bob')])
+    paris.wait_messages('bob', 1)
+    london.wait_messages('bob', 1)
+    assert {one['direction']: 'tls' in one for one in london.ctl('associations')} == {
+        'outgoing': True, 'incoming': False}
+
+    assign(london, there, tls='required')
+    assert london.wait_event(WITHDRAWN)[0]['fields']['check'] == 'required'
+    assert json.loads(paris.run('--json', 'ping', back)[1])['refused']['summary'] == 'london requires TLS'
+    assign(paris, back, tls='required')
+    paris.send(paris.place.user('ann'), [london.place.user('bob')])
+    london.wait_messages('bob', 2)
+
+
+def test_stacks_with_and_without_tls_share_a_port(unstarted):
+    link, place = unstarted, unstarted.mta.place
+    objects = json.loads(link.mta.seed.read_text())['objects']
+    objects[link.stack].update({'t-selector': 'NEW', 'tls': 'required'})
+    objects[f'{place.server}/cn=Clear'] = {'local-addresses': [place.address], 'port': place.port,
+                                           't-selector': 'OLD'}
+    link.mta.write_site({'objects': objects})
+    link.mta.start()
+    with link.call(tsel=b'NEW') as client:
+        client.release()
+    assert link.refused_call(tsel=b'NEW', tls=None) == 'required'
