@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks rules that concern several attributes or several objects. */
 #include "conf/conf_internal.h"
+#include "conf/parties.h"
 #include "conf/values.h"
 
 #include <stdlib.h>
@@ -171,6 +172,18 @@ static void check_server(const struct check *c, const struct slot *slot)
         WRONG(c, slot, "gdi", "missing in the server and in its site");
 }
 
+static void check_list(const struct check *c, const struct slot *slot)
+{
+    const char *owner = conf_str(&slot->object, "owner");
+    const struct conf_object *object =
+        owner ? conf_party_object(c->directory, &slot->object, owner) : NULL;
+
+    if (strcmp(conf_enum_name(&slot->object, "report-failures-to"), "owner") == 0 && !owner)
+        WRONG(c, slot, "owner", "missing, but report-failures-to is owner");
+    if (object && object->class_->id == CONF_LIST)
+        WRONG(c, slot, "owner", "%s is a list, and reports are not distributed", owner);
+}
+
 /* A site may have only one mta-defaults object. */
 static void check_defaults(const struct check *c, const struct slot *slot)
 {
@@ -194,6 +207,8 @@ void conf_check_object(const struct directory *before, const struct directory *d
     conf_check_parties(before, directory, slot, errors);
     if (slot->object.class_->id == CONF_CONNECTOR)
         check_connector(&c, slot);
+    if (slot->object.class_->id == CONF_LIST)
+        check_list(&c, slot);
     if (slot->object.class_->id == CONF_STACK)
         check_stack(&c, slot);
     if (slot->object.class_->id == CONF_SERVER)

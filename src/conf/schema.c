@@ -20,6 +20,8 @@ static const char *const evidence_values[] = {
     "calling-selectors", "called-selectors", "certificate", NULL};
 static const char *const stack_tls_values[] = {"off", "optional", "required", NULL};
 static const char *const connector_tls_values[] = {"off", "outgoing", "required", NULL};
+static const char *const failure_values[] = {"nobody", "originator", "owner", "both", NULL};
+static const char *const delivery_values[] = {"list", "members", "both", NULL};
 static const char *const role_values[] = {"viewer", "operator", "administrator", NULL};
 static const char *const switch_values[] = {"on", "off", NULL};
 static const char *const trace_values[] = {"auto", "send", "strip", NULL};
@@ -358,6 +360,21 @@ static const struct conf_attribute list_attributes[] = {
     A("addresses", ORADDRS, 1, 100, NULL, "", LIVE, CONF_REQUIRED | CONF_UNIQUE,
       "O/R addresses of the list; members see the first", .label = "O/R addresses",
       .example = "S=Sales; O=London; P=ACME; A= ; C=GB"),
+    A("owner", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
+      "Who looks after the list, and is told of members that fail", .example = "ann"),
+    A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
+      "Largest content to distribute; 0 = no limit"),
+    CHOICE("report-failures-to", ENUM, failure_values, "\"both\"", LIVE, 0,
+           "Who gets the non-delivery report when a member fails; the other members are served in "
+           "any case",
+           .group = "Reports"),
+    CHOICE("report-delivery-of", ENUM, delivery_values, "\"list\"", LIVE, 0,
+           "What a requested delivery report is about: the list as soon as it is expanded, each "
+           "member, or both"),
+    A("members", RECIPIENTS, 0, 100000, "[]", "", LIVE, 0,
+      "Mailboxes, other lists, and any O/R addresses", .page = "Members",
+      .example = "S=Dupont; P=BISTRO; A= ; C=FR"),
+    RESTRICTIONS,
     NOTE,
 };
 

@@ -310,6 +310,22 @@ EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading its {part} in {where}", "")
 EVENT(HEADS_READ, 20211, INFO, SECURITY,
       "{user} is reading the beginnings of entries in {mailbox}, as for a list of subjects (entries: {count})", "")
+EVENT(LIST_EXPANDED, 20300, INFO, X400,
+      "{mts-id}: message from {originator} goes to {recipients} of the {members} members of {list}", "")
+EVENT(LIST_REFUSED, 20301, WARNING, X400,
+      "{mts-id}: from {originator}: refused by {list}: {detail}",
+      "If it should have been distributed, change the list and ask the originator to send it again.")
+EVENT(LIST_LOOP, 20302, WARNING, X400,
+      "{mts-id}: lists form a loop at {list}: the message has already passed {to}, and does not go there again",
+      "All members are served. Remove one list from the other unless the loop is intended.")
+EVENT(LIST_MEMBER_FAILED, 20303, WARNING, X400,
+      "{mts-id}: member {to} of {list} was not reached: {reason}, {diagnostic} (members that failed: {recipients}; told: {told})",
+      "Correct or remove the member; x400ctl list shows where each one leads.")
+EVENT(LIST_EMPTY, 20304, WARNING, X400,
+      "{mts-id}: message from {originator} goes to nobody, because {list} has no members",
+      "Give the list members, or delete it so that senders get a non-delivery report.")
+EVENT(ALREADY_SERVED, 20305, INFO, X400,
+      "{mts-id}: {to} is reached in more than one way, as through lists, and gets no second copy", "")
 EVENT(TLS_CALL_FAILED, 20360, WARNING, SECURITY,
       "TLS with {connector} at {peer} failed (check: {check}): {detail}",
       "x400ctl ping names the attributes to check. The call is not repeated in the clear.")

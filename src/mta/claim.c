@@ -94,8 +94,7 @@ const uint8_t *mta_work_identity(struct mta_work *w)
 
 /* ---- histories ------------------------------------------------------------------------------- */
 
-/* An extension's history; empty if it is absent or cannot be decoded. */
-static struct ber_list history_of(struct mta_work *w, const struct ber_list *extensions, int number)
+struct ber_list mta_work_history(struct mta_work *w, const struct ber_list *extensions, int number)
 {
     struct ber_list history = {.count = 0};
     int error = mts_extension_get(extensions, number, w->arena, &history);
@@ -109,7 +108,7 @@ static struct ber_list history_of(struct mta_work *w, const struct ber_list *ext
 static void put_lists(struct mta_work *w, const struct ber_list *extensions, int number,
                       struct buf *out)
 {
-    const struct ber_list history = history_of(w, extensions, number);
+    const struct ber_list history = mta_work_history(w, extensions, number);
 
     for (size_t i = 0; i < history.count; i++)
         put_address(w, &BER_ITEM(history, struct mts_dl_expansion, i)->name.address, out);
@@ -117,7 +116,7 @@ static void put_lists(struct mta_work *w, const struct ber_list *extensions, int
 
 static void put_redirections(struct mta_work *w, const struct ber_list *extensions, struct buf *out)
 {
-    const struct ber_list history = history_of(w, extensions, MTS_EXT_REDIRECTION_HISTORY);
+    const struct ber_list history = mta_work_history(w, extensions, MTS_EXT_REDIRECTION_HISTORY);
 
     for (size_t i = 0; i < history.count; i++)
         put_address(w, &BER_ITEM(history, struct mts_redirection, i)->intended.name.address, out);
@@ -141,11 +140,19 @@ const uint8_t *mta_work_lists(struct mta_work *w)
     return w->lists;
 }
 
-bool mta_work_is_expanded(struct mta_work *w)
+struct ber_list mta_work_expansions(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
-    return env && history_of(w, &env->extensions, MTS_EXT_DL_EXPANSION_HISTORY).count > 0;
+    if (env && !w->has_expansions)
+        w->expansions = mta_work_history(w, &env->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
+    w->has_expansions = true;
+    return w->expansions;
+}
+
+bool mta_work_is_expanded(struct mta_work *w)
+{
+    return mta_work_expansions(w).count > 0;
 }
 
 /* ---- facts ----------------------------------------------------------------------------------- */
@@ -178,6 +185,11 @@ static void put_subject(struct mta_work *w, const struct mta_claim *claim, struc
 
     mts_identifier_print(subject, out);
     buf_u8(out, (unsigned)claim->told);
+    /* lists, their owners and the originator may all be here, and each is told once */
+    put_address(w,
+                claim->result ? &w->apdu.report.envelope.destination.address
+                              : &mta_work_envelope(w)->originator.address,
+                out);
     if (!mta_is_own_identifier(w->mta, subject))
         buf_append(out, mta_work_identity(w), MTA_DIGEST);
 }
@@ -195,7 +207,37 @@ static void put_passage(struct mta_work *w, const struct mta_claim *claim, struc
         return;
     }
     put_redirections(w, claim->extensions, out);
-    buf_append(out, mta_work_lists(w), MTA_DIGEST);
+    if (claim->fact != MTA_FACT_REPORTED)
+        buf_append(out, mta_work_lists(w), MTA_DIGEST);
+}
+
+static void put_recipient(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    if (claim->fact == MTA_FACT_REPORTED)
+        put_subject(w, claim, out);
+    else
+        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+    put_number(out, claim->resend_count);
+    put_number(out, claim->number);
+    put_address(w, claim->address, out);
+    put_passage(w, claim, out);
+}
+
+static void put_party(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+
+    if (claim->fact == MTA_FACT_BY_LIST) {
+        mts_identifier_print(&env->identifier, out);
+        put_number(out, mts_submission_time(&env->trace, w->arrival_ms));
+        put_text(out, env->content_identifier);
+        buf_u8(out, claim->converted);
+    } else {
+        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+    }
+    put_text(out, slice_str(claim->party));
+    if (claim->extensions) /* a deputy gets a copy for each whom it stands in for */
+        put_redirections(w, claim->extensions, out);
 }
 
 static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t key[MTA_DIGEST])
@@ -204,14 +246,10 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
 
     buf_init(&text, LIMIT_ENVELOPE);
     buf_u8(&text, (unsigned)claim->fact);
-    if (claim->fact == MTA_FACT_REPORTED)
-        put_subject(w, claim, &text);
+    if (claim->party)
+        put_party(w, claim, &text);
     else
-        buf_append(&text, mta_work_identity(w), MTA_DIGEST);
-    put_number(&text, claim->resend_count);
-    put_number(&text, claim->number);
-    put_address(w, claim->address, &text);
-    put_passage(w, claim, &text);
+        put_recipient(w, claim, &text);
     mta_work_hash(w, &text, key);
     buf_free(&text);
 }
@@ -295,5 +333,16 @@ bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
     remember(w, key);
     store_claim_digest(w->txn, slice_make(key, MTA_DIGEST),
                        mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+    return true;
+}
+
+bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    if (w->root->claimed && *slot(w->root, key))
+        return false;
+    remember(w, key);
     return true;
 }

@@ -17,10 +17,13 @@ enum mta_fact {
     MTA_FACT_DELETED,   /* by an operator */
     MTA_FACT_FORWARDED, /* sent to a next hop that hides the trace, see loops.c */
     MTA_FACT_REPORTED,  /* the originator has the result */
+    /* Of a party, whatever its number and whichever lists have led to it: */
+    MTA_FACT_LISTED,  /* a list has made it a recipient */
+    MTA_FACT_SERVED,  /* the mailbox or list has the message */
+    MTA_FACT_BY_LIST, /* the same, and a list was on the way; holds for any form of the content */
 };
 
-/* The recipient number alone is ambiguous, because all members of a list have the list's number. A
- * recipient that is a member of two lists gets two copies, with two claims. */
+/* The recipient number alone is ambiguous, because all members of a list have the list's number. */
 struct mta_claim {
     enum mta_fact fact;
     int64_t resend_count; /* of the object, see resend.c */
@@ -31,6 +34,8 @@ struct mta_claim {
     int told;                                /* enum mts_report_type_kind */
     const char *passage;                     /* MTA_FACT_FORWARDED: the connector */
     bool bare;                               /* likewise: by 1984 P1, which has no histories */
+    const char *party; /* key of a struct mta_party, in the place of number and address */
+    bool converted;    /* MTA_FACT_BY_LIST: the content may not be the original */
 };
 
 /* The claim of one recipient of a work; of a report as an object, that of its destination. */
@@ -41,6 +46,8 @@ bool mta_claim_exists(struct mta_work *work, const struct mta_claim *claim);
 bool mta_claim_is_stored(struct mta_work *work, const struct mta_claim *claim);
 /* Adds the claim. False: it existed. */
 bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
+/* The same for this transaction only: nothing is stored. */
+bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
 
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
@@ -48,5 +55,10 @@ bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MT
 const uint8_t *mta_work_identity(struct mta_work *work);
 /* A digest of the lists that expanded the object, or that the report has passed. */
 const uint8_t *mta_work_lists(struct mta_work *work);
+/* The list in an extension; empty if it is absent or cannot be decoded. */
+struct ber_list mta_work_history(struct mta_work *work, const struct ber_list *extensions,
+                                 int number);
+/* The dl-expansion-history of a message. */
+struct ber_list mta_work_expansions(struct mta_work *work);
 /* Was the object expanded by a list? */
 bool mta_work_is_expanded(struct mta_work *work);

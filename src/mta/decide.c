@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
  * recipient that this MTA is responsible for. */
+#include "mta/lists.h"
 #include "mta/resend.h"
 #include "mta/track.h"
 
@@ -174,12 +175,27 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
                   EV_STR("to", mta_work_recipient(w, i)));
         return;
     }
+    mta_work_note_copy(w, i, dn, false);
     w->deliveries++;
     w->mta->counters.delivered++;
     mta_track_delivered(w, i, dn);
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id),
               EV_STR("mailbox", dn), EV_INT("recipient", mta_work_recipient_number(w, i)),
               EV_STR("originator", mta_work_originator(w)), EV_STR("to", mta_work_recipient(w, i)));
+}
+
+/* Lists may lead to one mailbox in several ways. */
+static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
+{
+    if (!mta_work_has_copy(w, i, dn))
+        return false;
+    mta_work_note_delivered(w, i);
+    if (mta_work_spare_copy(w, i, dn))
+        mta_work_outcome(w, &(struct mts_outcome){.recipient = i,
+                                                  .delivered = true,
+                                                  .delivery_ms = mta_wall(w->mta),
+                                                  .type_of_user = MTS_USER_PRIVATE});
+    return true;
 }
 
 /* Has the originator requested an explicit conversion that is still due? A relay may leave it to
@@ -215,7 +231,7 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
                       "a conversion was asked for, and this MTA makes none");
         return;
     }
-    if (!mta_work_may_deliver(w, i))
+    if (!mta_work_may_deliver(w, i) || is_served(w, i, local->dn(local->ctx, mailbox)))
         return;
     local->deliver(local->ctx, mailbox, &d, &v);
     if (v.delivered)
@@ -307,6 +323,8 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
                       "a recipient's extension critical for transfer is not supported");
         return;
     }
+    if (mta_expand(w, i))
+        return;
     choice = mta_work_find_route(w, i, "");
     if (w->error)
         return;

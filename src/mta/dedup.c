@@ -6,7 +6,9 @@
  * recipient that was returned can still be delivered to when a later copy makes that possible, but
  * is not reported as failed again. */
 #include "mta/claim.h"
+#include "mta/lists.h"
 #include "mta/resend.h"
+#include "mta/track.h"
 
 #include "base/error.h"
 
@@ -60,6 +62,80 @@ void mta_work_note_delivered(struct mta_work *w, uint32_t recipient)
         mta_work_log_resend(w, recipient);
 }
 
+/* ---- several ways through lists -------------------------------------------------------------- */
+
+/* Gateways to 1984 do not all record that they have made type 2 of type 22. */
+static bool may_be_converted(const struct mts_envelope *env)
+{
+    return mts_converted_eits(&env->trace) || (env->content_type.which == MTS_CONTENT_BUILT_IN &&
+                                               env->content_type.built_in == MTS_CONTENT_P2);
+}
+
+static struct mta_claim copy_claim(struct mta_work *w, uint32_t recipient, const char *dn,
+                                   enum mta_fact fact)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, fact);
+
+    claim.party = dn;
+    claim.converted = may_be_converted(mta_work_envelope(w));
+    return claim;
+}
+
+/* A later copy needs no history, which 1984 P1 drops. But a mailbox that the originator names twice
+ * in one envelope gets two. */
+bool mta_work_has_copy(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
+    struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
+
+    if (w->kind != STORE_MESSAGE)
+        return false;
+    if (mta_claim_exists(w, &served))
+        return mta_work_is_expanded(w) || mta_claim_is_stored(w, &served) ||
+               mta_claim_exists(w, &by_list);
+    if (!by_list.converted)
+        return false;
+    by_list.converted = false; /* has it got the original? */
+    return mta_claim_exists(w, &by_list);
+}
+
+void mta_work_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, bool is_list)
+{
+    const struct mta_claim served = copy_claim(w, recipient, dn, MTA_FACT_SERVED);
+    const struct mta_claim by_list = copy_claim(w, recipient, dn, MTA_FACT_BY_LIST);
+
+    if (is_list || mta_work_is_expanded(w))
+        mta_claim_add(w, &by_list);
+    else if (is_submitted_here(w) && mta_work_envelope(w)->recipients.count == 1 && w == w->root)
+        return; /* there is no other copy */
+    mta_claim_add(w, &served);
+}
+
+bool mta_work_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
+{
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),
+              EV_STR("to", mta_work_recipient(w, recipient)));
+    mta_work_track(
+        w, "already-served",
+        json_pack("{s:s, s:s}", "address", mta_work_recipient(w, recipient), "object", dn));
+    return !mta_work_is_expanded(w);
+}
+
+/* 1984 P1 drops the marks of expansions from the trace, so what a list sends back looks like a
+ * loop. That is no failure for those who have the message. */
+static bool is_back_from_list(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct mts_recipient *r =
+        env ? BER_ITEM(env->recipients, struct mts_recipient, recipient) : NULL;
+    const struct conf_object *own = r && !r->unread ? mta_work_party(w, &r->name).object : NULL;
+
+    if (!own || !mta_work_has_copy(w, recipient, own->dn))
+        return false;
+    mta_work_spare_copy(w, recipient, own->dn);
+    return true;
+}
+
 /* ---- what has arrived all the same ----------------------------------------------------------- */
 
 static bool was_reported(struct mta_work *w, uint32_t recipient)
@@ -74,13 +150,13 @@ static bool was_reported(struct mta_work *w, uint32_t recipient)
 }
 
 /* A report on one recipient of an unconfirmed item shows that the next hop has the item. It is then
- * responsible for all recipients. */
+ * responsible for all recipients. A report on a member may be about the copy of another list. */
 bool mta_work_has_arrived(struct mta_work *w)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
     if (w->has_arrived || !w->replaced || !w->replaced->in_doubt || !env ||
-        !mta_is_own_identifier(w->mta, &env->identifier))
+        !mta_is_own_identifier(w->mta, &env->identifier) || mta_work_is_expanded(w))
         return w->has_arrived;
     for (size_t i = 0; i < w->recipients.count && !w->has_arrived; i++)
         w->has_arrived = was_reported(w, w->recipients.index[i]);
@@ -98,7 +174,7 @@ bool mta_work_may_give_up(struct mta_work *w, uint32_t recipient, bool looped)
         return false;
     if (is_submitted_here(w))
         return true;
-    if (!mta_work_may_deliver(w, recipient))
+    if (!mta_work_may_deliver(w, recipient) || (looped && is_back_from_list(w, recipient)))
         return false;
     if (is_claimed(w, recipient, looped ? MTA_FACT_RETURNED : MTA_FACT_LOOPED) ||
         !add_claim(w, recipient, looped ? MTA_FACT_LOOPED : MTA_FACT_RETURNED))

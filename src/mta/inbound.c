@@ -439,6 +439,7 @@ static void finish(struct mta_in *in)
 void mta_decide_all(struct mta *mta)
 {
     mta->hurried = true;
+    mta_conclude_all(mta);
     while (!list_empty(&mta->deciding))
         decide_on(LIST_ITEM(mta->deciding.next, struct mta_in, link));
 }

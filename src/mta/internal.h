@@ -54,6 +54,7 @@ struct mta_settings {
     int64_t duplicate_ms;     /* how long digests are kept */
     int64_t track_ms, events_ms;
     bool keep_message_events;
+    bool has_lists;
     char token[9]; /* of local identifiers, from the MTA name */
     struct route_table *routes;
     struct mta_next_hop *next_hops; /* by route target */
@@ -80,6 +81,7 @@ struct mta {
     int64_t retry_deletes_at;       /* wall clock */
     struct list failed;             /* pending works that failed; their callbacks are due */
     struct list deciding;           /* new objects that are being decided upon in portions */
+    struct list concluding;         /* the same for items, see conclude.c */
     struct list kept;               /* receptions that can be resumed, newest first */
     bool hurried;                   /* the MTA stops: no more portions */
     uint32_t route_changes;         /* events that may have given queued items another route */
@@ -115,6 +117,8 @@ void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queu
                   enum mta_place place);
 void mta_item_drop(struct mta *mta, struct mta_item **item);
 void mta_in_free_deciding(struct mta *mta);
+void mta_conclude_all(struct mta *mta);
+void mta_free_concluding(struct mta *mta);
 /* Tells the queue's connector that there is something to send. */
 void mta_kick(struct mta_queue *queue);
 /* Processing an item failed for a reason that will pass: puts it back to where it was, and lets

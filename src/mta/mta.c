@@ -30,6 +30,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->route_changes = 1;
     mta->period = 1;
     list_init(&mta->deciding);
+    list_init(&mta->concluding);
     list_init(&mta->kept);
     list_init(&mta->failed);
     list_init(&mta->unfinished_deletes);
@@ -60,6 +61,7 @@ void mta_free(struct mta **handle)
     if (!mta)
         return;
     mta_in_free_deciding(mta);
+    mta_free_concluding(mta);
     mta_kept_free_all(mta);
     while (!list_empty(&mta->failed)) {
         struct list *first = mta->failed.next;

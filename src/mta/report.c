@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes reports from the outcomes of a work, and routes them like received ones (R4.7, R4.8). */
 #include "mta/derive.h"
+#include "mta/lists.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -73,8 +74,12 @@ bool mta_decide_report(struct mta_work *w)
 {
     const struct or_address *to = &w->apdu.report.envelope.destination.address;
     const void *mailbox = mta_work_mailbox(w, to);
+    const struct conf_object *list =
+        mailbox ? NULL : mta_work_list(w, &w->apdu.report.envelope.destination);
     struct mta_route choice;
 
+    if (list)
+        return mta_list_report(w, list);
     if (mailbox)
         return to_originator(w, mailbox);
     choice = mta_work_find_route(w, 0, "");

@@ -228,9 +228,8 @@ static int redecide(struct mta *mta, struct mta_item *item, const struct ber_opt
         for (size_t i = 0; i < w->recipients.count; i++)
             mta_decide_recipient(w, w->recipients.index[i]);
         mta_work_queue(w);
-        mta_work_report(w);
     }
-    return mta_work_replace(&w, done);
+    return mta_work_conclude(&w, done);
 }
 
 int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done done)

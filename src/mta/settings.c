@@ -98,6 +98,7 @@ int mta_prepare(struct mta *mta, struct directory *directory, struct mta_setting
         error = make_identity(s, directory, text, size);
     if (!error) {
         make_limits(s);
+        s->has_lists = directory_next(directory, CONF_LIST, NULL) != NULL;
         error = mta_routes_make(mta, s, text, size);
     }
     if (error)

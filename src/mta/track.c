@@ -28,7 +28,7 @@ static void print_texts(struct slice in, struct buf *out, unsigned depth)
     }
 }
 
-static const char *print_name(struct mta_work *w, const struct or_name *name, bool malformed)
+static const char *print_name(struct arena *arena, const struct or_name *name, bool malformed)
 {
     const char *shown;
     struct buf text;
@@ -38,7 +38,7 @@ static const char *print_name(struct mta_work *w, const struct or_name *name, bo
         print_texts(name->raw, &text, 0);
     else
         or_address_print(&name->address, OR_TEXT_B, &text);
-    shown = text.error ? NULL : arena_str(w->arena, buf_view(&text));
+    shown = text.error ? NULL : arena_str(arena, buf_view(&text));
     buf_free(&text);
     return shown ? shown : "?";
 }
@@ -48,7 +48,7 @@ const char *mta_work_originator(struct mta_work *w)
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
     if (!w->originator)
-        w->originator = env ? print_name(w, &env->originator, false) : "MTS";
+        w->originator = env ? print_name(w->arena, &env->originator, false) : "MTS";
     return w->originator;
 }
 
@@ -58,14 +58,14 @@ const char *mta_work_recipient(struct mta_work *w, uint32_t recipient)
     const struct mts_recipient *r;
 
     if (!env)
-        return print_name(w, &w->apdu.report.envelope.destination, false);
+        return print_name(w->arena, &w->apdu.report.envelope.destination, false);
     if (!w->names)
         w->names = arena_array(w->arena, env->recipients.count, sizeof(*w->names));
     if (!w->names)
         return "?";
     r = BER_ITEM(env->recipients, struct mts_recipient, recipient);
     if (!w->names[recipient])
-        w->names[recipient] = print_name(w, &r->name, r->unread);
+        w->names[recipient] = print_name(w->arena, &r->name, r->unread);
     return w->names[recipient];
 }
 
@@ -239,7 +239,7 @@ static void track_results(struct mta_work *w)
         mta_track(w->mta, w->txn, buf_cstr(&subject),
                   delivered ? "reported-delivered" : "reported-failed",
                   json_pack("{s:s, s:s*, s:s*, s:s, s:o*}", "address",
-                            print_name(w, &r->actual, r->unread), "reason",
+                            print_name(w->arena, &r->actual, r->unread), "reason",
                             delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
                             diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
                             w->mts_id, "detail",
@@ -318,7 +318,8 @@ static void track_made(struct mta_work *w, bool delivered)
         const struct mts_reported_recipient *r = BER_ITEM(*all, struct mts_reported_recipient, i);
 
         if (delivered == (r->last_trace.report_type.which == MTS_REPORT_DELIVERY))
-            json_array_append_new(t.recipients, json_string(print_name(w, &r->actual, r->unread)));
+            json_array_append_new(t.recipients,
+                                  json_string(print_name(w->arena, &r->actual, r->unread)));
     }
     if (json_array_size(t.recipients)) {
         json_t *detail =
@@ -342,6 +343,19 @@ void mta_track_delivered(struct mta_work *w, uint32_t recipient, const char *mai
                    json_pack("{s:s, s:I, s:s}", "mailbox", mailbox, "recipient",
                              (json_int_t)mta_work_recipient_number(w, recipient), "address",
                              mta_work_recipient(w, recipient)));
+}
+
+void mta_track_members(struct mta_work *w, const char *list, const struct ber_list *recipients,
+                       struct arena *arena)
+{
+    const struct mts_recipient *members = recipients->items;
+    const struct mta_tracked t = {w->mts_id, "distributed", json_array()};
+
+    for (size_t i = 0; i < recipients->count; i++)
+        json_array_append_new(t.recipients,
+                              json_string(print_name(arena, &members[i].name, false)));
+    mta_track_recipients(w->mta, w->txn, &t, json_pack("{s:s}", "list", list));
+    json_decref(t.recipients);
 }
 
 void mta_track_failed(struct mta_work *w, const struct mts_outcome *outcome)

@@ -20,6 +20,9 @@ void mta_work_track(struct mta_work *work, const char *action, json_t *detail);
 void mta_track_arrival(struct mta_work *work, const char *user);
 void mta_track_report_made(struct mta_work *report);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
+/* A list has made these recipients. arena: for the time of the call. */
+void mta_track_members(struct mta_work *work, const char *list, const struct ber_list *recipients,
+                       struct arena *arena);
 void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
 /* An operator's order about the item; user NULL: no order, nothing is written. */
 void mta_track_order(struct mta_work *work, const char *action, const char *user);

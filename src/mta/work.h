@@ -108,8 +108,10 @@ struct mta_work {
     /* derived objects (derive.h) */
     struct mta_work *root; /* owns the transaction and its claims; may be this work */
     struct list tasks;
-    size_t derived_octets; /* of the root: all envelopes of further messages */
-    bool has_listed;       /* its recipients are known to the lists, see expand.c */
+    unsigned lists_passed;    /* by a report, in this transaction */
+    size_t derived_octets;    /* of the root: all envelopes of further messages */
+    uint32_t listed;          /* recipients that its lists know of, see expand.c */
+    struct ber_list exempted; /* dl-exempted-recipients that they do not know of yet */
 
     /* copies that are accepted again (resend.c) */
     bool is_resend;
@@ -124,6 +126,8 @@ struct mta_work {
     size_t claimed_count;
     uint8_t lists[MTA_DIGEST]; /* see mta_work_lists() */
     bool has_lists;
+    struct ber_list expansions; /* see mta_work_expansions() */
+    bool has_expansions;
     uint8_t identity[MTA_DIGEST]; /* see mta_work_identity() */
     bool has_identity;
 };
@@ -197,6 +201,8 @@ void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 /* The same for the work on an item, which is deleted with it, or tried again later if the commit
  * fails. X4_ENOMEM: done will not be called. */
 int mta_work_replace(struct mta_work **work, struct mta_done done);
+/* The same after its tasks and reports, which are done in portions. The item must be taken. */
+int mta_work_conclude(struct mta_work **work, struct mta_done done);
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);
@@ -243,6 +249,11 @@ bool mta_work_is_duplicate(const struct mta_work *work);
  * the same moment, the second ends with X4_EBUSY, and is decided again later. */
 bool mta_work_may_deliver(struct mta_work *work, uint32_t recipient);
 void mta_work_note_delivered(struct mta_work *work, uint32_t recipient);
+/* Has the mailbox or list with this DN got the message already, under any number? */
+bool mta_work_has_copy(struct mta_work *work, uint32_t recipient, const char *dn);
+void mta_work_note_copy(struct mta_work *work, uint32_t recipient, const char *dn, bool is_list);
+/* It gets no second copy. True: the originator has named it, and is owed a result all the same. */
+bool mta_work_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 /* May the recipient be reported as failed? Claims it. looped: because of a loop. */
 bool mta_work_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);
 /* Has a report shown that an item in doubt has arrived at the next hop? */

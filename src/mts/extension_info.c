@@ -304,7 +304,7 @@ static const struct mts_extension_info registry[] = {
     ROW(39, "reporting-MTA-name", RE | D, NOT_CRITICAL, ACT, &ber_type_reporting_mta_name),
     ROW(40, "multiple-originator-certificates", M | S | D, NOT_CRITICAL, PASS, &ber_type_any),
     ROW(41, "blind-copy-recipients", R | S | D, NOT_CRITICAL, PASS, &ber_type_any),
-    ROW(42, "dl-exempted-recipients", M | S | D, NOT_CRITICAL, PASS,
+    ROW(42, "dl-exempted-recipients", M | S | D, NOT_CRITICAL, ACT,
         &ber_type_dl_exempted_recipients),
     ROW(43, "body-part-encryption-token", R | S | D, FOR_DELIVERY, PASS, &ber_type_any),
     ROW(44, "forwarded-content-token", R | S | D, FOR_DELIVERY, PASS, &ber_type_any),

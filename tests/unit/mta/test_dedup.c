@@ -150,7 +150,7 @@ static void a_message_after_its_probe(void **state)
 
 /* ---- lists (R2.4c) --------------------------------------------------------------------------- */
 
-static void a_copy_from_each_list(void **state)
+static void one_copy_from_all_lists(void **state)
 {
     struct bench *b = *state;
     const struct letter letter = {
@@ -159,10 +159,10 @@ static void a_copy_from_each_list(void **state)
 
     assert_int_equal(bench_receive(b, TO_PARIS, bench_expanded_by(b, apdu, LIST_ONE, '1')), X4_OK);
     assert_int_equal(bench_receive(b, TO_PARIS, bench_expanded_by(b, apdu, LIST_TWO, '1')), X4_OK);
-    assert_int_equal(bench_entries(b, BOX_JIM), 2);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
     assert_int_equal(reports(b), 2); /* each list is told */
     assert_int_equal(bench_receive(b, TO_BERLIN, bench_expanded_by(b, apdu, LIST_TWO, '2')), X4_OK);
-    assert_int_equal(bench_entries(b, BOX_JIM), 2); /* expanded anew, because a line broke */
+    assert_int_equal(bench_entries(b, BOX_JIM), 1); /* expanded anew, because a line broke */
     assert_int_equal(reports(b), 2);
 }
 
@@ -323,7 +323,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(answered_once, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(at_the_same_moment, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(named_twice, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(a_copy_from_each_list, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(one_copy_from_all_lists, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(every_member_is_reported, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(two_messages_with_one_identifier, bench_setup,
                                         bench_teardown),

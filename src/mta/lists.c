@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads lists in the directory. */
+#include "mta/lists.h"
+
+#include "base/error.h"
+#include "conf/parties.h"
+#include "mta/restrict.h"
+#include "mta/work.h"
+
+enum { KIB = 1024 };
+
+int mta_party_of(const struct directory *directory, const struct or_name *name, struct arena *arena,
+                 struct mta_party *out)
+{
+    struct buf key;
+    int error;
+
+    *out = (struct mta_party){.name = *name, .key = ""}; /* too long for a key: nobody's */
+    buf_init(&key, 2 * LIMIT_ORADDR_TEXT);
+    error = or_address_key(&name->address, &key);
+    if (!error && buf_cstr(&key)) {
+        const struct conf_object *object = directory_find_address(directory, buf_cstr(&key));
+        const char *kept = object ? object->dn : arena_str(arena, buf_view(&key));
+
+        out->object = object;
+        if (kept)
+            out->key = kept;
+        else
+            error = X4_ENOMEM;
+    }
+    error = error == X4_ENOMEM || key.error == X4_ENOMEM ? X4_ENOMEM : X4_OK;
+    buf_free(&key);
+    return error;
+}
+
+int mta_party_read(const struct directory *directory, const struct conf_object *list,
+                   const char *item, struct arena *arena, struct mta_party *out)
+{
+    struct or_name name;
+    const int error =
+        or_name_parse(slice_str(conf_party_address(directory, list, item)), arena, &name, NULL);
+
+    return error ? error : mta_party_of(directory, &name, arena, out);
+}
+
+bool mta_party_is_list(const struct mta_party *party)
+{
+    return party->object && party->object->class_->id == CONF_LIST;
+}
+
+static bool includes(const struct conf_object *list, const char *attribute, const char *value)
+{
+    const char *chosen = conf_enum_name(list, attribute);
+
+    return strcmp(chosen, value) == 0 || strcmp(chosen, "both") == 0;
+}
+
+struct mta_list_policy mta_list_policy(const struct conf_object *list)
+{
+    return (struct mta_list_policy){
+        .own_delivery = includes(list, "report-delivery-of", "list"),
+        .deliveries = includes(list, "report-delivery-of", "members"),
+        .failures = includes(list, "report-failures-to", "originator"),
+        .owner_failures = includes(list, "report-failures-to", "owner") && conf_str(list, "owner"),
+    };
+}
+
+struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,
+                                         const struct mts_envelope *env, uint64_t length,
+                                         size_t depth)
+{
+    const enum mta_permission permission = env ? mta_permission(mta, list, env) : MTA_PERMITTED;
+    const uint64_t limit = (uint64_t)conf_int(list, "message-size-limit") * KIB;
+
+    if (permission == MTA_PERMISSION_NOMEM)
+        return (struct mta_list_refusal){.error = X4_ENOMEM};
+    if (env && mts_extension_enum(&env->extensions, MTS_EXT_DL_EXPANSION_PROHIBITED))
+        return (struct mta_list_refusal){MTS_DL_EXPANSION_NOT_ALLOWED,
+                                         "the originator has prohibited the expansion of lists"};
+    if (permission != MTA_PERMITTED)
+        return (struct mta_list_refusal){MTS_NO_DL_SUBMIT_PERMISSION,
+                                         mta_permission_text(permission)};
+    if (limit && length > limit)
+        return (struct mta_list_refusal){MTS_CONTENT_TOO_LONG,
+                                         "the content exceeds the size limit of the list"};
+    if (depth >= MTA_LIST_DEPTH)
+        return (struct mta_list_refusal){MTS_DL_EXPANSION_FAILURE,
+                                         "the message has passed too many lists"};
+    return (struct mta_list_refusal){.why = NULL};
+}
+
+struct mta_party mta_work_party(struct mta_work *w, const struct or_name *name)
+{
+    struct mta_party party;
+
+    if (mta_party_of(w->mta->settings->directory, name, w->arena, &party))
+        w->error = X4_ENOMEM;
+    return party;
+}
+
+const struct conf_object *mta_work_list(struct mta_work *w, const struct or_name *name)
+{
+    struct mta_party party = {.object = NULL};
+
+    if (w->mta->settings->has_lists)
+        party = mta_work_party(w, name);
+    return mta_party_is_list(&party) ? party.object : NULL;
+}
