@@ -137,6 +137,24 @@ static void check_connector_tls(const struct check *c, const struct slot *slot)
         WRONG(c, slot, "tls", "needs trust-anchors, here or in its stack, or remote-certificates");
 }
 
+static void check_collect(const struct check *c, const struct slot *slot)
+{
+    struct conf_week calls, collections;
+    const enum conf_schedule schedule = conf_schedule(&slot->object, "schedule", &calls);
+    const enum conf_schedule collect = conf_schedule(&slot->object, "collect", &collections);
+    bool meet = schedule != CONF_TIMES || collect != CONF_TIMES;
+
+    if (collect == CONF_NEVER)
+        return;
+    for (unsigned minute = 0; minute < CONF_WEEK_MINUTES && !meet; minute++)
+        meet = conf_week_has(&calls, minute) && conf_week_has(&collections, minute);
+    if (!meet || schedule == CONF_REMOTE_INITIATED)
+        WRONG(c, slot, "collect", "schedule allows no call at any of these times");
+    if (!conf_bool(&slot->object, "two-way-alternate"))
+        WRONG(c, slot, "collect",
+              "needs two-way-alternate, otherwise the other MTA could not send");
+}
+
 static void check_connector(const struct check *c, const struct slot *slot)
 {
     const struct conf_object *object = &slot->object;
@@ -144,6 +162,7 @@ static void check_connector(const struct check *c, const struct slot *slot)
     struct conf_week week;
     enum conf_schedule schedule = conf_schedule(object, "schedule", &week);
 
+    check_collect(c, slot);
     check_selectors(c, slot);
     check_connector_tls(c, slot);
     if (evidence == 0)

@@ -13,6 +13,7 @@ enum {
     AGE_MAX = 45 * 24 * 60, /* minutes */
 };
 
+static const char *const collect_values[] = {"always", "never", NULL};
 static const char *const conformance_values[] = {"1988-normal", "1988-x410", "1984", NULL};
 static const char *const schedule_values[] = {"always", "never", "remote-initiated", NULL};
 static const char *const evidence_values[] = {
@@ -263,6 +264,12 @@ static const struct conf_attribute connector_attributes[] = {
            "When to open associations: always, never (incoming ones are rejected too), never from "
            "this side (remote-initiated), or at times of the week",
            .page = "Schedule", .example = "mon-fri 08:00-18:00"),
+    CHOICE("collect", SCHEDULE, collect_values, "\"never\"", LIVE, 0,
+           "When to call the other MTA and fetch its mail, even if nothing is queued here: always, "
+           "never, or at times of the week; needs two-way-alternate",
+           .group = "Calling to collect", .example = "daily 06:00-22:00"),
+    A("collect-interval", INT, 1, SECONDS_MAX, "900", "s", LIVE, 0,
+      "Time from the end of one collection to the next"),
     A("remote-hosts", HOSTS, 0, 64, "[]", "", LIVE, 0,
       "Host names, addresses and prefixes of the other MTA: where to connect to, in this order, "
       "and where its connections may come from",

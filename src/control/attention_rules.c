@@ -279,6 +279,17 @@ static bool cannot_open(const struct subject *s, struct finding *f)
     return true;
 }
 
+static bool cannot_collect(const struct subject *s, struct finding *f)
+{
+    if (!s->connector.not_collected || s->connector.activation == MTA_NEVER || is_stopped(s))
+        return false;
+    f->since_ms = s->connector.not_collected_since_ms;
+    f->headline = TEXT("Mail cannot be collected over %s", s->name);
+    f->text = TEXT("%s", s->connector.not_collected);
+    offer(f, "test", NULL);
+    return true;
+}
+
 /* Where another rule says why mail waits, only urgent mail is worth a second entry. */
 static bool is_late(const struct subject *s, struct finding *f, enum mta_rank rank)
 {
@@ -470,6 +481,7 @@ static const struct rule {
     {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
+    {"cannot-collect", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_collect},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, urgent_late},
     {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, normal_late},
     {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, non_urgent_late},

@@ -140,6 +140,26 @@ void control_resolve(void *ctx, const struct admin_query *query, struct admin_re
         admin_reply_error(reply, error, "%s", x4_strerror(error));
 }
 
+void control_collect(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const char *dn = query->object->dn;
+    const int error = x400_collect_now(c->p.x400, dn);
+
+    if (error == X4_EINVAL) {
+        admin_reply_error(reply, X4_ESTATE, "%s: collecting needs two-way-alternate", dn);
+    } else if (error == X4_ESTATE) {
+        admin_reply_error(reply, error, "%s: disabled, or its schedule allows no call now", dn);
+    } else if (error) {
+        refuse(reply, error, dn);
+    } else {
+        LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONNECTOR_STATE,
+                  EV_STR("connector", dn), EV_STR("action", "told to collect"),
+                  EV_STR("user", admin_reply_user(reply)));
+        admin_reply_json(reply, json_pack("{s:s, s:s}", "connector", dn, "action", "collecting"));
+    }
+}
+
 struct pausing {
     struct control *c;
     struct admin_reply *reply;

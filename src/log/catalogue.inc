@@ -341,6 +341,11 @@ EVENT(TLS_FILE_UNUSABLE, 20364, ERROR, SECURITY,
       "Correct the file, and let the user of x400d read it. It is read again within 10 seconds.")
 EVENT(TLS_IN_USE, 20365, INFO, SECURITY,
       "association {association} with {connector} uses TLS {version} ({cipher}); the peer is {subject}, SHA-256 {fingerprint}", "")
+EVENT(COLLECTED, 20380, INFO, X400,
+      "collection over {connector} is complete (messages, reports and probes: {count})", "")
+EVENT(NOT_COLLECTED, 20381, WARNING, X400,
+      "mail cannot be collected over {connector}: {detail}",
+      "Mail may be waiting at the peer. Test the connector; both ends must allow two-way-alternate.")
 /* clang-format on */
 EVENT(RECEPTION_RESUMED, 20350, INFO, X400,
       "{connector} resumes a transfer after {offset} octets, on association {association}", "")

@@ -25,6 +25,8 @@ struct sim_process;
 struct sim_disk *sim_disk_new(uint64_t seed);
 /* Its processes must be gone. */
 void sim_disk_free(struct sim_disk **disk);
+/* Blocks of memory that hold what its files contain. */
+int64_t sim_disk_memory(const struct sim_disk *disk);
 
 /* A process that uses the disk: holder of open files and locks. Two of them may share a disk, be
  * they on one machine or on two of a cluster: they see each other's writes and locks at once. */

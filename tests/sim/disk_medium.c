@@ -65,6 +65,23 @@ void medium_release(struct medium_file *file)
     free(file);
 }
 
+int64_t sim_disk_memory(const struct sim_disk *disk)
+{
+    int64_t n = 0;
+
+    LIST_EACH(it, &disk->files)
+    {
+        const struct medium_file *file = LIST_ITEM(it, struct medium_file, link);
+
+        for (size_t i = 0; i < file->block_count; i++) {
+            const struct block *b = &file->blocks[i];
+
+            n += (b->seen != NULL) + (b->platter && b->platter != b->seen);
+        }
+    }
+    return n;
+}
+
 static struct block *block_at(struct medium_file *file, size_t i)
 {
     if (i >= file->block_count) {

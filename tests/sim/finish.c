@@ -36,7 +36,7 @@ void sim_heal(struct sim_world *w)
 
 bool sim_is_quiet(const struct sim_world *w)
 {
-    if (!list_empty(&w->ledger.open) || !sim_robots_are_quiet(w))
+    if (!list_empty(&w->ledger.open) || !sim_robots_are_quiet(w) || !sim_collect_is_quiet(w))
         return false;
     for (unsigned i = 1; i <= w->nodes; i++) {
         const struct sim_node *n = &w->node[i];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "generate.h"
 
+#include "collect.h"
 #include "operate.h"
 
 #include "rng.h"
@@ -559,5 +560,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
         make_faults(&m, choice, span + span / 4);
     make_manners(&m, span + span / 4);
     make_extensions(&m);
+    sim_collect_generate(plan);
     sim_plan_sort(plan);
 }

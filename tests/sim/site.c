@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "site.h"
 
+#include "collect.h"
 #include "zone.h"
 
 #include <inttypes.h>
@@ -155,11 +156,28 @@ static void put_protocol(const struct sim_plan *plan, const struct sim_entry *e,
     buf_printf(out,
                "    max-open-retries: %" PRId64 ", max-transfer-retries: %" PRId64 ",\n"
                "    open-interval: 20, transfer-interval: 10, recovery-timeout: 10,\n"
-               "    association-lifetime: 30, disconnect-timeout: 20, schedule: '%s',\n"
+               "    association-lifetime: 30, disconnect-timeout: 20,\n"
                "    extensions: %s,\n",
                patience ? patience : 100000, patience ? patience : 1000,
-               sim_zone_times(sim_get(e, "times")),
                sim_get(sim_site_world(plan), "extensions") ? "auto" : "all");
+}
+
+static void put_times(const struct sim_entry *e, struct buf *out)
+{
+    buf_printf(out, "    schedule: '%s',\n", sim_zone_times(sim_get(e, "times")));
+}
+
+static void put_calls(const struct sim_plan *plan, int node, int peer, struct buf *out)
+{
+    const struct sim_entry *collect = sim_collects(plan, node, peer);
+
+    if (collect)
+        buf_printf(out, "    collect: always, collect-interval: %" PRId64 ",\n",
+                   sim_get(collect, "every"));
+    else if (sim_collects(plan, peer, node))
+        buf_text(out, "    schedule: remote-initiated,\n");
+    else
+        put_times(sim_site_link(plan, node, peer), out);
 }
 
 static void put_connector(const struct sim_plan *plan, int node, int peer, struct buf *out)
@@ -173,6 +191,7 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
                "    remote-hosts: 10.0.0.%d,\n",
                peer, node, peer, peer);
     put_protocol(plan, link, mode, out);
+    put_calls(plan, node, peer, out);
     buf_text(out, "    remote-gdi: ");
     put_gdi(plan, peer, out);
     buf_text(out, ",\n    address-spaces: [");
@@ -192,6 +211,7 @@ static void put_robot(const struct sim_plan *plan, int node, int robot, struct b
                "    remote-mta-password: " SIM_ROBOT_PASSWORD ", remote-hosts: 10.0.2.%d,\n",
                robot, node, robot, robot);
     put_protocol(plan, e, sim_get(e, "mode"), out);
+    put_times(e, out);
     buf_printf(out, "    remote-gdi: {country: GB, admd: ' ', prmd: R%d}, address-spaces: [",
                robot);
     put_space(plan, SIM_ROBOT_NODE + robot, 1, out);

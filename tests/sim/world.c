@@ -309,6 +309,7 @@ static bool step(struct sim_world *w)
         if (w->node[i].running)
             sim_watch_node(w, &w->node[i], &w->place[i].watch);
     }
+    sim_collect_watch(w);
     w->result->steps += did;
     return did;
 }
@@ -428,9 +429,11 @@ static void idle(struct sim_world *w)
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     sim_check_idle(w);
     before = sim_memory_now();
+    before.blocks -= sim_collect_disk_memory(w);
     run_until(w, sim_now(w) + IDLE_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     after = sim_memory_now();
+    after.blocks -= sim_collect_disk_memory(w);
     if (after.blocks > before.blocks)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
                      after.blocks - before.blocks);
@@ -469,6 +472,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     sim_ledger_init(&w->ledger);
     make_nodes(w);
     sim_robots_start(w);
+    sim_collect_start(w);
     run_until(w, plan->count ? plan->entry[plan->count - 1].at : 0, NULL);
     sim_heal(w);
     if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !result->failed)

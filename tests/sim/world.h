@@ -3,6 +3,7 @@
  * watches over what must hold. */
 #pragma once
 
+#include "collect.h"
 #include "ledger.h"
 #include "node.h"
 #include "plan.h"
@@ -46,6 +47,7 @@ struct sim_world {
     struct sim_place place[SIM_NODES + 1];
     struct sim_robot robot[SIM_ROBOTS + 1]; /* from 1 */
     struct sim_ledger ledger;
+    struct sim_collect collect;
     struct sim_result *result;
     FILE *out; /* of the trace while it runs, or NULL */
     bool healed;

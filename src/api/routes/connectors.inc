@@ -17,6 +17,8 @@ CALL(POST, "/v1/connectors{dn}/pause", OPERATE, JSON, JSON, pause,
      "Send nothing, or only what is urgent, for a time", NO_PARAMS)
 CALL(POST, "/v1/connectors{dn}/resume", OPERATE, NONE, JSON, resume_connector, "End a pause",
      NO_PARAMS)
+CALL(POST, "/v1/connectors{dn}/collect", OPERATE, NONE, JSON, collect,
+     "Fetch the mail that waits at the peer now", NO_PARAMS)
 ROUTE(GET, "/v1/associations", VIEW, NONE, JSON, admin_get_associations, "Open associations",
       NO_PARAMS)
 ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,

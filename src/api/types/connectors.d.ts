@@ -28,6 +28,19 @@ declare namespace Api {
     user: string;
   }
 
+  /** Calls that fetch the mail which waits at the peer, since the start of the MTA. */
+  interface Collecting {
+    'under-way': boolean;
+    /** Absent: none is planned. */
+    'next-ms'?: Instant;
+    /** The last complete one, and how many messages, reports and probes it brought. */
+    'last-ms'?: Instant;
+    'last-count'?: Integer;
+    /** Why the last one failed. */
+    failure?: string;
+    'failing-since-ms'?: Instant;
+  }
+
   type ConnectorState =
     'connected' | 'idle' | 'opening' | 'retrying' | 'scheduled' | 'paused' | 'disabled';
 
@@ -56,6 +69,7 @@ declare namespace Api {
     failure?: OpenRefusal;
     'failing-since-ms'?: Instant;
     pause?: Pause;
+    collecting?: Collecting;
     /** These count from the start of the MTA. */
     sent: Integer;
     received: Integer;
@@ -192,6 +206,7 @@ declare namespace Api {
       answer: ConnectorAction;
     };
     'POST /v1/connectors{dn}/resume': { answer: ConnectorAction };
+    'POST /v1/connectors{dn}/collect': { answer: ConnectorAction };
     'GET /v1/associations': { answer: Association[] };
     'GET /v1/route': { answer: RouteAnswer };
     'POST /v1/ping': { body: PingRequest; answer: Ping };

@@ -50,6 +50,7 @@ void x400_assoc_free(struct x400_assoc *a)
     bool full = x400_is_full(a->x);
 
     x400_send_lost(a, X400_LOST, "the association ended");
+    x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
     link_free(&a->line);
     list_remove(&a->link);
@@ -249,6 +250,13 @@ static void no_bind(struct x400_assoc *a, enum event_number number, enum stack_l
         x400_call_failed(a);
 }
 
+/* The next attempt is made when the refused association is freed. */
+static void fall_back_to_monologue(struct x400_connector *c, struct x400_failure failure)
+{
+    c->monologue_only = true;
+    x400_collect_not_opened(c, &failure);
+}
+
 static void refused(struct x400_assoc *a, const struct stack_refusal *r)
 {
     if (slice_present(r->expected)) {
@@ -261,7 +269,7 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
                   EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
                   EV_STR("detail", r->text));
         if (r->bind_error == P1_BIND_UNACCEPTABLE_DIALOGUE_MODE && offers_two_way(a->connector))
-            a->connector->monologue_only = true; /* next attempt when this association is freed */
+            fall_back_to_monologue(a->connector, x400_failure_of_refusal(r, a->line.tls));
         else
             x400_connector_failed(a->connector, a, x400_failure_of_refusal(r, a->line.tls));
     } else {
@@ -304,6 +312,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
     if (a->state == X400_OPENING && a->initiator)
         x400_connector_failed(a->connector, a, x400_failure_of_abort(ab));
     x400_send_lost(a, loss_by(a, ab), ab->text);
+    x400_collect_lost(a, a->abort_why ? a->abort_why : ab->text);
 }
 
 static void closed(struct x400_assoc *a)
@@ -313,8 +322,11 @@ static void closed(struct x400_assoc *a)
 
 static void turn_given(struct x400_assoc *a)
 {
+    const bool closing = a->state == X400_CLOSING;
+
+    x400_collect_turn_is_back(a);
     a->asked_turn = false;
-    if (a->state == X400_CLOSING)
+    if (closing)
         stack_close(a->stack, x400_now(a->x));
     else
         x400_send_next(a);

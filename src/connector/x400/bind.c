@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MTABind: opens associations, and accepts or refuses those that other MTAs open. */
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
@@ -170,6 +169,7 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
     } else {
         remember(a, open);
         x400_connector_opened(a->connector, a);
+        x400_collect_look(a->connector);
         x400_send_next(a);
     }
     buf_free(&space);

@@ -88,7 +88,7 @@ int64_t x400_hours_change(struct x400_connector *c)
     return x400_now(c->x) + c->times.until - x400_wall(c->x);
 }
 
-static bool may_open(struct x400_connector *c)
+bool x400_may_open(struct x400_connector *c)
 {
     const struct x400_profile *p = &c->profile;
 
@@ -188,7 +188,7 @@ static void end_an_idle_one(struct x400 *x)
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
         if (a->initiator && a->state == X400_OPEN && stack_is_idle(a->stack) &&
-            x400_sendable(a->connector) == 0) {
+            x400_sendable(a->connector) == 0 && !x400_is_collecting(a)) {
             x400_assoc_finish(a);
             return;
         }
@@ -242,18 +242,32 @@ static bool first_is_opening(const struct x400_connector *c)
     return usable(c, false) + usable(c, true) && (c->open_attempts || !has_open(c));
 }
 
+/* Ends a retry delay that is over. */
+static bool may_attempt(struct x400_connector *c)
+{
+    if (!x400_may_open(c) || x400_now(c->x) < x400_next_attempt(c))
+        return false;
+    if (c->retry_at) {
+        c->retry_at = 0;
+        c->hinted = false;
+    }
+    return true;
+}
+
+static void collect(struct x400_connector *c)
+{
+    if (!x400_collect_look(c) || !may_attempt(c) || !has_room(c, false) || is_limited(c))
+        return;
+    c->monologue_only = false; /* the peer may allow it by now */
+    x400_connector_call(c);
+}
+
 static void open_more(struct x400_connector *c)
 {
     const unsigned have = usable(c, false);
     bool urgent, needed;
 
-    if (!may_open(c) || x400_now(c->x) < x400_next_attempt(c))
-        return;
-    if (c->retry_at) {
-        c->retry_at = 0;
-        c->hinted = false;
-    }
-    if (first_is_opening(c))
+    if (!may_attempt(c) || first_is_opening(c))
         return;
     urgent = have >= c->profile.max_associations && urgent_waits(c);
     needed = urgent || (c->open_attempts ? x400_sendable(c) > 0 : have < wanted(c));
@@ -335,12 +349,15 @@ static int64_t or_end_of_pause(const struct x400_connector *c, int64_t wait)
     return wait == NO_WAKE_UP || left < wait ? left : wait;
 }
 
-/* Replaces a pending kick. False: there is nothing to wait for, and the timer is unchanged. */
+/* Replaces a pending kick. False: there is nothing to wait for, except the next collection. */
 static bool set_wake_up(struct x400_connector *c)
 {
     const int64_t wait = or_end_of_pause(c, next_wake_up(c));
+    const int64_t look = x400_collect_next_look(c);
 
-    if (wait != NO_WAKE_UP)
+    if (look != INT64_MAX && (wait == NO_WAKE_UP || look < x400_now(c->x) + wait))
+        c->x->io->ops->timer_set(c->timer, look - x400_now(c->x));
+    else if (wait != NO_WAKE_UP)
         c->x->io->ops->timer_set(c->timer, wait);
     return wait != NO_WAKE_UP;
 }
@@ -363,12 +380,14 @@ void x400_dispatch(void *ctx)
          * counts as usable: otherwise messages with another route would never try it. */
         if (!set_wake_up(c))
             mta_queue_end_open_retry(c->queue);
+        collect(c);
         return;
     }
     set_wake_up(c); /* first, so that a kick from the calls below takes precedence */
     use_open(c);
     if (x400_sendable(c))
         open_more(c);
+    collect(c);
     if (x400_next_attempt(c) > x400_now(c->x) || x400_off_hours(c))
         set_wake_up(c); /* except while we may not call */
 }
@@ -377,7 +396,8 @@ void x400_dispatch(void *ctx)
 
 /* Counts a failed attempt for the queued messages, unless another association is open and serves
  * them. Attempts before the retry time do not count towards max-open-retries; they are made when
- * the peer has called us, or an association was lost soon after it opened. */
+ * the peer has called us, or an association was lost soon after it opened. Nor do calls that are
+ * only made to collect. */
 static void note_failure(struct x400_connector *c, int64_t delay, const char *text)
 {
     const int max = c->profile.max_open_retries;
@@ -386,7 +406,7 @@ static void note_failure(struct x400_connector *c, int64_t delay, const char *te
     if (has_open(c))
         return;
     c->open_attempts++;
-    if (now < c->attempt_until) {
+    if (now < c->attempt_until || (x400_collect_is_due(c) && !x400_sendable(c))) {
         mta_queue_open_failed_early(c->x->mta, c->queue, max, text);
         return;
     }
@@ -433,6 +453,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
               EV_INT("limit", limit));
     keep_failure(c, &failure);
     note_failure(c, delay, text);
+    x400_collect_not_opened(c, &failure);
     x400_names_doubt(c);
     set_wake_up(c);
 }

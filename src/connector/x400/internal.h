@@ -3,6 +3,8 @@
 #pragma once
 
 #include "base/limits.h"
+#include "connector/x400/bind.h"
+#include "connector/x400/collect.h"
 #include "connector/x400/failure.h"
 #include "connector/x400/guard.h"
 #include "connector/x400/identify.h"
@@ -80,6 +82,7 @@ struct x400_connector {
     json_t *failure;       /* of the last attempt; NULL: one has succeeded since */
     int64_t failing_since; /* wall */
     struct x400_pause pause;
+    struct x400_collect collect;
     uint64_t sent, received, opened, refused;
 };
 
@@ -333,6 +336,9 @@ bool x400_peer_comes_first(const struct x400_assoc *a);
 /* Gives the turn if we send nothing: as responder at once (R6.3), as initiator when the peer
  * asks. */
 void x400_pass_turn(struct x400_assoc *a);
+/* Gives it as if the peer had asked; and asks for it although nothing waits here. */
+void x400_offer_turn(struct x400_assoc *a);
+void x400_recall_turn(struct x400_assoc *a);
 /* Since when the peer has kept the turn without sending although we asked for it; INT64_MAX: it has
  * not. */
 int64_t x400_turn_withheld_since(const struct x400_assoc *a);
@@ -342,21 +348,6 @@ void x400_want_turn(struct x400_assoc *a);
  * layer drops it if it crosses a discard; otherwise the peer has sent a message and may have
  * forgotten it. */
 void x400_ask_again(struct x400_assoc *a, bool lost);
-
-/* ---- opening and accepting (bind.c) ---------------------------------------------------------- */
-
-/* OPEN_IND: identifies the caller and responds; false: refused. */
-void x400_accept(struct x400_assoc *a, const struct stack_open *open);
-/* OPENED: is it the MTA that we wanted? */
-void x400_opened(struct x400_assoc *a, const struct stack_open *open);
-/* Checks the bind result: without a text if it is from the expected MTA. Texts may lie in
- * space. */
-struct x400_failure x400_result_problem(const struct x400_profile *p, struct slice bind,
-                                        struct buf *space);
-/* Opens an association after TCP has connected. number: of the session connection. An enum
- * x4_error. */
-int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
-                    uint32_t number, bool two_way);
 
 /* ---- pauses (pause.c) ------------------------------------------------------------------------ */
 
@@ -368,6 +359,8 @@ void x400_forget_pause(struct x400_connector *c);
 
 /* ---- connectors (dispatch.c) ----------------------------------------------------------------- */
 
+/* Do its attributes allow a call now? */
+bool x400_may_open(struct x400_connector *c);
 /* Does only the time of day keep us from opening associations? */
 bool x400_off_hours(struct x400_connector *c);
 /* With times of the week: when that changes, monotonic. Else INT64_MAX. */

@@ -14,7 +14,7 @@ static int64_t after(int64_t since, int64_t ms)
 
 static int64_t idle_until(const struct x400_assoc *a)
 {
-    if (a->state != X400_OPEN || !a->initiator || !stack_is_idle(a->stack))
+    if (a->state != X400_OPEN || !a->initiator || !stack_is_idle(a->stack) || x400_is_collecting(a))
         return INT64_MAX;
     return a->idle_since + a->connector->profile.lifetime_ms;
 }
@@ -119,6 +119,7 @@ static const struct timeout {
 } timeouts[] = {
     {reader_until, does_not_read},
     {turn_until, turn_withheld},
+    {x400_collect_quiet_until, x400_recall_turn},
     {x400_receive_deadline, sends_too_slowly},
     {x400_receive_rate_deadline, sends_below_rate},
     {transfer_until, discard_transfer},

@@ -42,6 +42,12 @@ void x400_turn_please(struct x400_assoc *a, int64_t priority)
     a->peer_wants_turn = true;
 }
 
+void x400_offer_turn(struct x400_assoc *a)
+{
+    if (stack_has_turn(a->stack))
+        x400_turn_please(a, PLEASE_NON_URGENT);
+}
+
 bool x400_peer_comes_first(const struct x400_assoc *a)
 {
     if (!a->two_way || !a->peer_wants_turn)
@@ -59,6 +65,8 @@ void x400_pass_turn(struct x400_assoc *a)
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)
         return;
     a->peer_wants_turn = false;
+    if (x400_is_collecting(a))
+        a->idle_since = x400_now(a->x);
     if (x400_sendable(a->connector))
         x400_connector_kick(a->connector); /* to ask for it again */
 }
@@ -89,10 +97,19 @@ void x400_want_turn(struct x400_assoc *a)
     a->pleased_at = now;
 }
 
+void x400_recall_turn(struct x400_assoc *a)
+{
+    a->asked_turn = true;
+    a->asked_at = a->pleased_at = x400_now(a->x);
+    stack_turn_please(a->stack, PLEASE_NON_URGENT, a->asked_at);
+}
+
 void x400_ask_again(struct x400_assoc *a, bool lost)
 {
     if (!a->asked_turn)
         return;
+    if (x400_is_collecting(a) && own_priority(a) == INT64_MAX)
+        a->asked_turn = false; /* it had more after all: recalled again when it is silent */
     if (lost)
         a->pleased_at = x400_now(a->x) - AGAIN_MS;
     x400_connector_kick(a->connector);

@@ -43,6 +43,10 @@ static json_int_t open_count(const struct x400_connector *c)
 /* Time of the next attempt to open an association, by the wall clock; 0: not known. */
 static int64_t next_open(struct x400_connector *c)
 {
+    const int64_t collection = x400_collect_next_ms(c);
+
+    if (collection && !c->queue->count && !x400_off_hours(c))
+        return collection;
     if (x400_is_paused(c) && !x400_sendable(c))
         return c->pause.until_ms == INT64_MAX ? 0 : c->pause.until_ms;
     if (x400_next_attempt(c) > x400_now(c->x))
@@ -96,6 +100,9 @@ bool x400_figures(const struct mta_queue *queue, struct x400_figures *out)
         .sendable = x400_sendable(c) > 0,
         .failure = c->failure,
         .failing_since_ms = c->failing_since,
+        .not_collected =
+            c->collect.when == CONF_NEVER ? NULL : json_string_value(c->collect.failure),
+        .not_collected_since_ms = c->collect.failing_since,
     };
     return true;
 }

@@ -203,6 +203,7 @@ static void connector_free(struct x400_connector *c)
     list_remove(&c->link);
     json_decref(c->failure);
     json_decref(c->pause.json);
+    json_decref(c->collect.failure);
     free(c->dn);
     free(c);
 }
@@ -263,6 +264,7 @@ static void follow_connector(struct x400 *x, const struct conf_object *o, bool n
         c->monologue_only = false;
         x400_connector_may_call(c);
     }
+    x400_collect_configure(c, calls_differ(c, &known));
     x400_names_follow(c);
     if (!made && (!c->profile.enabled || c->profile.schedule == CONF_NEVER))
         x400_close_all(x, c->dn);

@@ -46,6 +46,8 @@ struct x400_figures {
     bool sendable;         /* something is ready, and no pause keeps it back */
     const json_t *failure; /* an OpenRefusal; NULL: it is not known to fail */
     int64_t failing_since_ms;
+    const char *not_collected; /* why planned collections fail; NULL: they do not */
+    int64_t not_collected_since_ms;
 };
 /* False: no connector serves the queue. */
 bool x400_figures(const struct mta_queue *queue, struct x400_figures *out);
@@ -61,6 +63,9 @@ void x400_count_calls(const struct x400 *x, struct guard_counters *out);
  * allowed). */
 int x400_open_now(struct x400 *x, const char *dn);
 int x400_close_all(struct x400 *x, const char *dn);
+/* Gives the peer the turn, and calls it if necessary. X4_ENOTFOUND, X4_ESTATE (it may not be called
+ * now), X4_EINVAL (monologue). */
+int x400_collect_now(struct x400 *x, const char *dn);
 /* pause: a Pause of the API, borrowed; NULL resumes. It takes effect when it is durable, and then
  * done is called. X4_ENOTFOUND, X4_ENOMEM: it is not. */
 int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done done);

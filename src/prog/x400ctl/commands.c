@@ -143,6 +143,8 @@ const struct command commands[] = {
      "x400ctl connector show to-paris", NONE},
     {"connector open", "CONNECTOR", 1, 1, cmd_connector_open, "Open an association now",
      "x400ctl connector open to-paris", NONE},
+    {"connector collect", "CONNECTOR", 1, 1, cmd_connector_collect,
+     "Fetch the mail that waits at the peer", "x400ctl connector collect to-paris", NONE},
     {"connector close", "CONNECTOR", 1, 1, cmd_connector_close, "Release its associations",
      "x400ctl connector close to-paris", NONE},
     {"connector enable", "CONNECTOR", 1, 1, cmd_connector_enable, "Set enabled: true",

@@ -73,6 +73,11 @@ int cmd_connector_open(struct ctl *ctl)
     return on_connector(ctl, "POST", "/open", NULL, show_done);
 }
 
+int cmd_connector_collect(struct ctl *ctl)
+{
+    return on_connector(ctl, "POST", "/collect", NULL, show_done);
+}
+
 int cmd_connector_close(struct ctl *ctl)
 {
     return on_connector(ctl, "POST", "/close", NULL, show_done);

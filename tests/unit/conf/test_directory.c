@@ -91,6 +91,8 @@ static const struct {
     {"remote-gdi: {country: GB, prmd: ''}",
      "remote-gdi: prmd: '' is not allowed: must be 1..16 PrintableString characters"},
     {"remote-gdi: GB", "remote-gdi: 'GB' is not a mapping with country, admd or prmd"},
+    {"collect: sun\n    schedule: mon\n    two-way-alternate: true",
+     "collect: schedule allows no call at any of these times"},
     {"schedule: remote-initiated",
      "schedule: remote-initiated needs two-way-alternate, otherwise nothing could be sent"},
     {"class: stack",

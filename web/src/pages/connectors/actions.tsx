@@ -14,6 +14,7 @@ type Dns = readonly Api.Dn[];
 const MINUTE_MS = 60_000;
 const DONE = {
   open: 'Trying',
+  collect: 'Collecting over',
   close: 'Closing the associations of',
   enable: 'Enabled',
   disable: 'Disabled',
@@ -121,6 +122,7 @@ export function ConnectorActions(props: {
       disabled: !queued.length && 'No mail waits',
       run: () => setDialog('reroute'),
     },
+    { label: 'Collect mail now', run: () => act('collect', all) },
     {
       label: 'Close associations',
       disabled: !open.length && 'None is open',

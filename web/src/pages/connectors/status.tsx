@@ -65,6 +65,35 @@ function Closed({ connector: c }: Props) {
   );
 }
 
+function Collecting({ state }: { state: Api.Collecting }) {
+  const { failure, 'last-ms': last, 'next-ms': next } = state;
+  return (
+    <Notice tone={failure ? 'bad' : 'idle'}>
+      {failure && (
+        <>
+          Mail cannot be collected since <Time ms={state['failing-since-ms']} precision="minute" />:{' '}
+          <Text>{failure}</Text>.{' '}
+        </>
+      )}
+      {last && (
+        <>
+          Last collection <Time ms={last} precision="minute" />: {count(state['last-count'] ?? 0)}{' '}
+          received.{' '}
+        </>
+      )}
+      {state['under-way'] ? (
+        'Collecting now.'
+      ) : next ? (
+        <>
+          Next call to collect <Time ms={next} precision="minute" age />.
+        </>
+      ) : (
+        'No call to collect is planned.'
+      )}
+    </Notice>
+  );
+}
+
 function Situation({ connector: c }: Props) {
   const { tone, word } = health(c);
   return (
@@ -91,6 +120,7 @@ function Situation({ connector: c }: Props) {
           <RefusalFacts refusal={c.failure} href={(field) => fieldHref(c.connector, field)} />
         </div>
       )}
+      {c.collecting && <Collecting state={c.collecting} />}
       {word === 'idle' && c.sent + c.received === 0 && (
         <Notice tone="idle" actions={<TestConnection dn={c.connector} />}>
           Nothing has been sent or received since the MTA started.

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "collect.h"
+
+#include "world.h"
+
+#include <string.h>
+
+enum {
+    SECOND = 1000,
+    CALL_MS = 60 * SECOND,   /* from the end of the interval to the first transfer */
+    SETTLE_MS = 60 * SECOND, /* until connections that died in a fault are noticed */
+    STREAM = 0xc011,
+};
+
+static bool is_kind(const struct sim_entry *e, const char *kind)
+{
+    return !e->off && strcmp(e->kind->name, kind) == 0;
+}
+
+static bool can_collect(const struct sim_entry *link)
+{
+    return link && is_kind(link, "link") && sim_get(link, "twa") && !sim_get(link, "times");
+}
+
+void sim_collect_generate(struct sim_plan *plan)
+{
+    struct sim_rng rng = sim_rng_make(plan->seed, STREAM);
+
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct sim_entry link = plan->entry[i];
+        struct sim_entry *e;
+
+        if (!can_collect(&link) || !sim_rng_percent(&rng, 20))
+            continue;
+        e = sim_plan_add(plan, 0, "collect");
+        *sim_arg(e, "node") = sim_get(&link, "a");
+        *sim_arg(e, "peer") = sim_get(&link, "b");
+        *sim_arg(e, "every") = sim_rng_between(&rng, 60, 600);
+        return;
+    }
+}
+
+static const struct sim_entry *find(const struct sim_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct sim_entry *e = &plan->entry[i];
+
+        if (is_kind(e, "collect") && sim_get(e, "every") > 0 &&
+            sim_get(e, "node") <= sim_site_nodes(plan) &&
+            sim_get(e, "peer") <= sim_site_nodes(plan) &&
+            can_collect(sim_site_link(plan, (int)sim_get(e, "node"), (int)sim_get(e, "peer"))))
+            return e;
+    }
+    return NULL;
+}
+
+const struct sim_entry *sim_collects(const struct sim_plan *plan, int node, int peer)
+{
+    const struct sim_entry *e = find(plan);
+
+    return e && sim_get(e, "node") == node && sim_get(e, "peer") == peer ? e : NULL;
+}
+
+void sim_collect_start(struct sim_world *w)
+{
+    w->collect = (struct sim_collect){find(w->plan), INT64_MAX, -1};
+    for (size_t i = w->plan->count; i-- > 0;) {
+        const struct sim_entry *e = &w->plan->entry[i];
+
+        if (!e->off && e->kind->fault && strcmp(e->kind->fault, "robot") != 0)
+            w->collect.first_fault = e->at;
+    }
+}
+
+static const struct sim_node *node_of(const struct sim_world *w, const char *role)
+{
+    return &w->node[sim_get(w->collect.entry, role)];
+}
+
+static bool mail_waits(const struct sim_node *node, const struct sim_node *peer)
+{
+    const struct x400_connector *c;
+    char dn[SIM_DN];
+
+    if (!node->running || !peer->running)
+        return false;
+    snprintf(dn, sizeof(dn), SIM_CONNECTIONS "%s", node->name);
+    c = x400_find(peer->x400, dn);
+    LIST_EACH(it, &c->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        if (a->out || a->in)
+            return false;
+    }
+    return c->queue->ready_count > 0;
+}
+
+/* A call may find such a server busy any number of times; "drains" still holds there. */
+static bool is_crowded(const struct sim_plan *plan)
+{
+    return sim_get(sim_site_world(plan), "most") || sim_get(sim_site_world(plan), "connections");
+}
+
+void sim_collect_watch(struct sim_world *w)
+{
+    struct sim_collect *k = &w->collect;
+    const int64_t now = sim_now(w);
+    const bool sound = now < k->first_fault;
+
+    if (!k->entry)
+        return;
+    if (k->waits_since >= 0 && !is_crowded(w->plan) &&
+        now - k->waits_since >
+            sim_get(k->entry, "every") * SECOND + CALL_MS + (sound ? 0 : SETTLE_MS))
+        sim_violated(w, "collected", 0,
+                     "mail has waited at %s for %lld s, and %s does not fetch it",
+                     node_of(w, "peer")->name, (long long)(now - k->waits_since) / SECOND,
+                     node_of(w, "node")->name);
+    if ((!sound && !w->healed) || !mail_waits(node_of(w, "node"), node_of(w, "peer")))
+        k->waits_since = -1;
+    else if (k->waits_since < 0)
+        k->waits_since = now;
+}
+
+static bool is_on_hook(const struct sim_node *n)
+{
+    return n->running && !n->x400->association_count && !n->control->events;
+}
+
+bool sim_collect_is_quiet(const struct sim_world *w)
+{
+    return !w->collect.entry || (is_on_hook(node_of(w, "node")) && is_on_hook(node_of(w, "peer")));
+}
+
+int64_t sim_collect_disk_memory(const struct sim_world *w)
+{
+    if (!w->collect.entry)
+        return 0;
+    return sim_disk_memory(node_of(w, "node")->disk) + sim_disk_memory(node_of(w, "peer")->disk);
+}
