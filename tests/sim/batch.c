@@ -21,6 +21,7 @@ static void warm_up(void)
 {
     static const char text[] = "0 world nodes=2\n"
                                "0 link a=1 b=2\n"
+                               "0 tls a=1 b=2\n"
                                "1 send node=1 size=9 report=2 to=100,200,290\n";
     struct sim_plan plan;
     struct sim_result result;

@@ -22,6 +22,7 @@ void sim_heal(struct sim_world *w)
     for (unsigned i = 1; i <= w->nodes; i++) {
         struct sim_node *n = &w->node[i];
 
+        sim_pki_install(n, SIM_GOOD);
         sim_disk_cut_after(n->disk, 0);
         sim_disk_set_capacity(n->disk, 0);
         sim_disk_fail(n->disk, 0, 0, 0);

@@ -4,6 +4,7 @@
 #include "collect.h"
 #include "operate.h"
 
+#include "pki.h"
 #include "rng.h"
 #include "robot.h"
 #include "site.h"
@@ -561,5 +562,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     make_manners(&m, span + span / 4);
     make_extensions(&m);
     sim_collect_generate(plan);
+    sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));
     sim_plan_sort(plan);
 }

@@ -117,5 +117,6 @@ void sim_memory_begin(void)
 
 struct sim_memory sim_memory_now(void)
 {
+    OPENSSL_thread_stop(); /* frees the texts of past errors */
     return (struct sim_memory){.blocks = blocks, .octets = octets, .sqlite = sqlite3_memory_used()};
 }

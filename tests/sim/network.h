@@ -82,3 +82,8 @@ unsigned sim_heard_out(const struct sim_net *net); /* peers, by what they waited
 /* Timers, listeners, and ends of connections that somebody has. */
 unsigned sim_handles(const struct sim_net *net);
 unsigned sim_connections(const struct sim_net *net); /* that are there now */
+
+/* The files of a machine, which has none at first: returns the stamp of one, and appends it to text
+ * unless that is NULL. */
+typedef uint64_t sim_file_fn(void *ctx, const char *path, struct buf *text);
+void sim_host_files(struct io *host, sim_file_fn *file, void *ctx);

@@ -19,6 +19,8 @@ struct host {
     unsigned address_count;
     int64_t wall; /* its clock is so far ahead of the network's */
     bool down, woken, refuses;
+    sim_file_fn *file;
+    void *file_ctx;
 };
 
 struct io_timer {

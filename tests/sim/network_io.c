@@ -368,6 +368,29 @@ void net_answer(struct sim_net *net, struct io_lookup *l)
     free(l);
 }
 
+void sim_host_files(struct io *host, sim_file_fn *file, void *ctx)
+{
+    net_host_of(host)->file = file;
+    net_host_of(host)->file_ctx = ctx;
+}
+
+static uint64_t op_file_stamp(struct io *io, const char *path)
+{
+    const struct host *h = net_host_of(io);
+
+    return h->file ? h->file(h->file_ctx, path, NULL) : 0;
+}
+
+static const char *op_file_read(struct io *io, const char *path, struct buf *out)
+{
+    const struct host *h = net_host_of(io);
+
+    if (!h->file)
+        return "there is no such file";
+    h->file(h->file_ctx, path, out);
+    return NULL;
+}
+
 const struct io_ops net_io_ops = {
     .now = op_now,
     .wall = op_wall,
@@ -387,5 +410,7 @@ const struct io_ops net_io_ops = {
     .conn_addrs = op_conn_addrs,
     .resolve = op_resolve,
     .resolve_end = op_resolve_end,
+    .file_stamp = op_file_stamp,
+    .file_read = op_file_read,
     .wake = op_wake,
 };

@@ -7,6 +7,7 @@
 #include "control/internal.h"
 #include "disk.h"
 #include "network.h"
+#include "pki.h"
 #include "plan.h"
 #include "reply.h"
 #include "site.h"
@@ -30,6 +31,8 @@ struct sim_node {
     void *owner;                        /* of the maker */
     int64_t knows_since[SIM_NEWCOMERS]; /* users that were unknown; 0: it does not, or may not */
     bool is_to_know[SIM_NEWCOMERS];
+    enum sim_certificate certificate;
+    uint64_t renewals;
 
     bool running;
     bool dying; /* what it says and does is not there any more */

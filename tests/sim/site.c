@@ -2,6 +2,7 @@
 #include "site.h"
 
 #include "collect.h"
+#include "pki.h"
 #include "zone.h"
 
 #include <inttypes.h>
@@ -192,6 +193,7 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
                peer, node, peer, peer);
     put_protocol(plan, link, mode, out);
     put_calls(plan, node, peer, out);
+    buf_text(out, sim_pki_connector(plan, node, peer));
     buf_text(out, "    remote-gdi: ");
     put_gdi(plan, peer, out);
     buf_text(out, ",\n    address-spaces: [");
@@ -234,10 +236,11 @@ char *sim_site_text(const struct sim_plan *plan, int node)
                "    answer-timeout: %" PRId64 ", open-timeout: 30, message-timeout-urgent: %" PRId64
                ",\n"
                "    message-timeout-normal: %" PRId64 ", message-timeout-non-urgent: %" PRId64 "}\n"
-               "  cn=Configuration/cn=Servers/cn=N%d/cn=TCP: {local-addresses: ['10.0.0.%d']}\n",
+               "  cn=Configuration/cn=Servers/cn=N%d/cn=TCP: {local-addresses: ['10.0.0.%d']%s}\n",
                node, node, sim_get(world, "most") ? sim_get(world, "most") : 1000,
                sim_get(world, "connections") ? sim_get(world, "connections") : 2000,
-               SIM_ANSWER_S + sim_get(world, "delay"), minutes, minutes, minutes, node, node);
+               SIM_ANSWER_S + sim_get(world, "delay"), minutes, minutes, minutes, node, node,
+               sim_pki_stack(plan));
     for (int peer = 1; peer <= (int)sim_site_nodes(plan); peer++) {
         if (peer != node && sim_site_link(plan, node, peer))
             put_connector(plan, node, peer, &out);

@@ -165,6 +165,8 @@ static void on_event(void *ctx, const struct event_record *r)
     text[len] = '\0';
     sim_say(w, n, "%d %s", r->entry->number, text);
     watch_event(w, r);
+    if (r->entry->number == EVENT_ASSOCIATION_OPENED)
+        sim_pki_watch(n, number_field(r, "association"));
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
@@ -385,6 +387,7 @@ static void make_nodes(struct sim_world *w)
         n->host[0] = sim_host(w->net, address);
         snprintf(address, sizeof(address), "10.0.1.%u", i);
         n->host[1] = sim_host(w->net, address);
+        sim_pki_install(n, SIM_GOOD);
         n->disk = sim_disk_new(w->plan->seed + i);
         sim_disk_set_readers(n->disk, PARTIAL);
         n->site = sim_site_text(w->plan, (int)i);

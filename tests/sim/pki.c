@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "pki.h"
+
+#include "world.h"
+
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <stdlib.h>
+
+enum { KEY_LEN = 32, PURPOSE = 509, PERCENT_OF_PLANS = 4 };
+
+#define AUTHORITY "authority"
+#define SINCE     "200101000000Z"
+#define UNTIL     "491231000000Z"
+
+/* ---- the files ------------------------------------------------------------------------------- */
+
+static EVP_PKEY *key_of(const char *name)
+{
+    char secret[KEY_LEN] = "";
+
+    snprintf(secret, sizeof(secret), "%s", name);
+    return EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, NULL, (uint8_t *)secret, sizeof(secret));
+}
+
+static void set_name(X509_NAME *name, const char *text)
+{
+    X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC, (const uint8_t *)text, -1, -1, 0);
+}
+
+/* Its serial number tells how it is. Version 1 needs no extensions, not even for a root. */
+static void put_certificate(BIO *out, const char *name, enum sim_certificate how)
+{
+    EVP_PKEY *key = key_of(name), *signer = key_of(how == SIM_FORGED ? "forger" : AUTHORITY);
+    X509 *certificate = X509_new();
+
+    ASN1_INTEGER_set(X509_get_serialNumber(certificate), how);
+    set_name(X509_get_subject_name(certificate), how == SIM_MISNAMED ? "somebody" : name);
+    set_name(X509_get_issuer_name(certificate), AUTHORITY);
+    ASN1_TIME_set_string(X509_getm_notBefore(certificate), SINCE);
+    ASN1_TIME_set_string(X509_getm_notAfter(certificate), UNTIL);
+    X509_set_pubkey(certificate, key);
+    X509_sign(certificate, signer, NULL);
+    PEM_write_bio_X509(out, certificate);
+    if (how != SIM_DAMAGED)
+        PEM_write_bio_PrivateKey(out, key, NULL, NULL, 0, NULL, NULL);
+    X509_free(certificate);
+    EVP_PKEY_free(key);
+    EVP_PKEY_free(signer);
+}
+
+static void put_list(BIO *out)
+{
+    EVP_PKEY *signer = key_of(AUTHORITY);
+    X509_CRL *list = X509_CRL_new();
+    X509_REVOKED *entry = X509_REVOKED_new();
+    ASN1_INTEGER *serial = ASN1_INTEGER_new();
+    ASN1_TIME *since = ASN1_TIME_new();
+
+    ASN1_INTEGER_set(serial, SIM_REVOKED);
+    ASN1_TIME_set_string(since, SINCE);
+    X509_REVOKED_set_serialNumber(entry, serial);
+    X509_REVOKED_set_revocationDate(entry, since);
+    X509_CRL_add0_revoked(list, entry);
+    set_name(X509_CRL_get_issuer(list), AUTHORITY);
+    X509_CRL_set1_lastUpdate(list, since);
+    X509_CRL_sign(list, signer, NULL);
+    PEM_write_bio_X509_CRL(out, list);
+    ASN1_TIME_free(since);
+    ASN1_INTEGER_free(serial);
+    X509_CRL_free(list);
+    EVP_PKEY_free(signer);
+}
+
+static uint64_t read_file(void *ctx, const char *path, struct buf *text)
+{
+    const struct sim_node *n = ctx;
+    const bool own = strcmp(path, "/tls/own") == 0;
+
+    if (text) {
+        BIO *out = BIO_new(BIO_s_mem());
+        char *octets;
+        long len;
+
+        if (strcmp(path, "/tls/lists") == 0)
+            put_list(out);
+        else
+            put_certificate(out, own ? n->name : AUTHORITY, own ? n->certificate : SIM_GOOD);
+        len = BIO_get_mem_data(out, &octets);
+        buf_append(text, octets, (size_t)len);
+        BIO_free(out);
+    }
+    return own ? n->renewals : 0;
+}
+
+void sim_pki_install(struct sim_node *n, enum sim_certificate how)
+{
+    n->certificate = how;
+    n->renewals++;
+    for (unsigned i = 0; i < SIM_HOSTS; i++)
+        sim_host_files(n->host[i], read_file, n);
+}
+
+void sim_pki_replace(struct sim_world *w, const struct sim_entry *e)
+{
+    const int64_t i = sim_get(e, "node");
+
+    if (i >= 1 && i <= w->nodes)
+        sim_pki_install(&w->node[i],
+                        (enum sim_certificate)((uint64_t)sim_get(e, "how") % SIM_CERTIFICATES));
+}
+
+/* ---- the sites ------------------------------------------------------------------------------- */
+
+static bool is_kind(const struct sim_entry *e, const char *kind)
+{
+    return !e->off && strcmp(e->kind->name, kind) == 0;
+}
+
+static bool calls_with_tls(const struct sim_plan *plan, int caller, int called)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct sim_entry *e = &plan->entry[i];
+
+        if (is_kind(e, "tls") && sim_get(e, "a") == caller && sim_get(e, "b") == called)
+            return true;
+    }
+    return false;
+}
+
+const char *sim_pki_stack(const struct sim_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        if (is_kind(&plan->entry[i], "tls"))
+            return ", tls: optional, certificate: /tls/own, trust-anchors: /tls/anchors, "
+                   "revocation-lists: /tls/lists";
+    }
+    return "";
+}
+
+const char *sim_pki_connector(const struct sim_plan *plan, int node, int peer)
+{
+    if (!calls_with_tls(plan, node, peer))
+        return "";
+    return calls_with_tls(plan, peer, node) ? "    tls: required,\n" : "    tls: outgoing,\n";
+}
+
+/* ---- the invariants -------------------------------------------------------------------------- */
+
+static void judge(const struct sim_node *n, const struct x400_assoc *a)
+{
+    const char *name = conf_dn_leaf(a->connector->dn);
+    const int peer = *name == 'N' ? (int)strtol(name + 1, NULL, 10) : 0;
+    const X509 *shown = a->line.tls ? tls_bundle_certificate(tls_peer(a->line.tls), 0) : NULL;
+
+    if (!shown && calls_with_tls(n->world->plan, a->initiator ? n->number : peer,
+                                 a->initiator ? peer : n->number))
+        sim_violated(n->world, "encrypted", 0, "%s talks to %s in the clear", n->name, name);
+    if (shown && ASN1_INTEGER_get(X509_get0_serialNumber(shown)) != SIM_GOOD)
+        sim_violated(n->world, "certified", 0, "%s accepts a bad certificate of %s", n->name, name);
+}
+
+void sim_pki_watch(const struct sim_node *n, int64_t association)
+{
+    LIST_EACH(it, &n->x400->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        if (a->number == association)
+            judge(n, a);
+    }
+}
+
+/* ---- plans ----------------------------------------------------------------------------------- */
+
+static void add_direction(struct sim_plan *plan, size_t link, const char *caller,
+                          const char *called)
+{
+    struct sim_entry *e = sim_plan_add(plan, 0, "tls");
+
+    *sim_arg(e, "a") = sim_get(&plan->entry[link], caller);
+    *sim_arg(e, "b") = sim_get(&plan->entry[link], called);
+}
+
+void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults)
+{
+    struct sim_rng rng = sim_rng_make(plan->seed, PURPOSE);
+
+    if (!sim_rng_percent(&rng, PERCENT_OF_PLANS))
+        return;
+    for (size_t i = 0, count = plan->count; i < count; i++) {
+        if (is_kind(&plan->entry[i], "link") && sim_rng_percent(&rng, 70))
+            add_direction(plan, i, "a", "b");
+        if (is_kind(&plan->entry[i], "link") && sim_rng_percent(&rng, 70))
+            add_direction(plan, i, "b", "a");
+    }
+    for (int64_t n = faults ? sim_rng_between(&rng, 0, 5) : 0; n; n--) {
+        struct sim_entry *e = sim_plan_add(plan, sim_rng_between(&rng, 0, span), "certificate");
+
+        *sim_arg(e, "node") = sim_rng_between(&rng, 1, sim_site_nodes(plan));
+        *sim_arg(e, "how") = sim_rng_between(&rng, 0, SIM_CERTIFICATES - 1);
+    }
+}
