@@ -23,6 +23,7 @@ static const char *const stack_tls_values[] = {"off", "optional", "required", NU
 static const char *const connector_tls_values[] = {"off", "outgoing", "required", NULL};
 static const char *const failure_values[] = {"nobody", "originator", "owner", "both", NULL};
 static const char *const delivery_values[] = {"list", "members", "both", NULL};
+static const char *const receipt_values[] = {"manual", "on-reading", "on-delivery", NULL};
 static const char *const role_values[] = {"viewer", "operator", "administrator", NULL};
 static const char *const switch_values[] = {"on", "off", NULL};
 static const char *const trace_values[] = {"auto", "send", "strip", NULL};
@@ -169,6 +170,11 @@ static const struct conf_attribute server_attributes[] = {
     A("keep-message-events", BOOL, 0, 0, "false", "", LIVE, 0,
       "Also keep the events of each message in the store; they are always in the log, and tracking "
       "has the same information"),
+    A("archive", BOOL, 0, 0, "false", "", LIVE, 0,
+      "Keep every message that is submitted here, and all that is delivered to a mailbox",
+      .group = "Archive"),
+    A("archive-retention", INT, 1, 3650, "30", "d", LIVE, 0,
+      "How long the archive keeps a message; also applies to those that it has already"),
     A("max-associations", INT, 1, 100000, "1000", "", LIVE, 0,
       "Maximum number of associations of all connectors together", .page = "Limits",
       .group = "Connections"),
@@ -359,6 +365,12 @@ static const struct conf_attribute mailbox_attributes[] = {
       .example = "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content to deliver; 0 = no limit"),
+    CHOICE("receipts", ENUM, receipt_values, "\"manual\"", LIVE, 0,
+           "When a receipt that the originator has requested is sent: by hand only, when the entry "
+           "is first marked as read, or at delivery"),
+    A("non-receipts", BOOL, 0, 0, "false", "", LIVE, 0,
+      "Send a requested non-receipt notification when an entry is deleted unread",
+      .label = "Non-receipts"),
     NOTE,
 };
 

@@ -3,6 +3,8 @@
 #include "control/mailbox.h"
 
 #include "base/error.h"
+#include "mta/archive.h"
+#include "mta/receipt.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -149,6 +151,11 @@ const char *control_mailbox_of(const struct admin_query *query, struct admin_rep
     return NULL;
 }
 
+const char *control_place_of(const struct control_request *q)
+{
+    return !q->dn ? "the queue" : strcmp(q->dn, MTA_ARCHIVE) == 0 ? "the archive" : q->dn;
+}
+
 int control_find_entry(const struct control_request *w, struct arena *arena,
                        struct store_delivery *out)
 {
@@ -157,7 +164,8 @@ int control_find_entry(const struct control_request *w, struct arena *arena,
     if (!error && !slice_eq_nocase(out->mailbox, slice_str(w->dn)))
         error = X4_ENOTFOUND;
     if (error)
-        admin_reply_error(w->reply, error, "%s has no entry %lld", w->dn, (long long)w->id);
+        admin_reply_error(w->reply, error, "%s has no entry %lld", control_place_of(w),
+                          (long long)w->id);
     return error;
 }
 
@@ -174,6 +182,26 @@ static void hide_others(json_t *whole, int64_t recipient)
         json_object_del(whole, "recipients");
 }
 
+static struct mta_entry entry_of(const struct control_request *q, const struct store_delivery *d)
+{
+    return (struct mta_entry){d->id, d->object_id, q->dn, mailbox_recipient_of(d->envelope)};
+}
+
+/* Nobody need confirm what a rule is about to. */
+static void show_receipt(const struct control_request *q, const struct store_delivery *d,
+                         json_t *out)
+{
+    const struct mta_entry entry = entry_of(q, d);
+    json_t *state;
+
+    if (mta_receipt_state(control_mta(q->c), &entry, &state) || !state)
+        return;
+    if (!d->read && !json_object_get(state, "automatic") &&
+        mta_receipt_has_rule(control_mta(q->c), q->dn, MTA_ENTRY_READ))
+        json_object_set_new(state, "automatic", json_true());
+    json_object_set_new(out, "receipt", state);
+}
+
 static void show_entry(const struct control_request *q)
 {
     struct store_delivery d;
@@ -186,6 +214,7 @@ static void show_entry(const struct control_request *q)
         if (!out)
             out = json_object();
         show_times(out, &d);
+        show_receipt(q, &d, out);
         hide_results(q->c, out, q->dn);
         if (mailbox_recipient_of(d.envelope) != MAILBOX_NO_RECIPIENT)
             hide_others(out, mailbox_recipient_of(d.envelope));
@@ -196,7 +225,66 @@ static void show_entry(const struct control_request *q)
 
 void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
 {
-    control_when_read(&(struct control_request){ctx, reply, show_entry, id, .dn = dn});
+    control_when_read(&(struct control_request){ctx, reply, show_entry, id, dn, .content = true});
+}
+
+static void confirm_entry(const struct control_request *q, const struct store_delivery *d)
+{
+    const struct mta_entry entry = entry_of(q, d);
+    json_t *state = json_object();
+    struct control_wait *w = control_wait_new(q->reply, state);
+    const struct mta_done done = {control_wait_done, w, admin_reply_user(q->reply)};
+    const int error = w ? mta_receipt_confirm(control_mta(q->c), &entry, done, state) : X4_ENOMEM;
+
+    if (!error)
+        return;
+    if (w)
+        control_wait_cancel(w);
+    admin_reply_error(q->reply, error, "entry %lld: %s", (long long)q->id,
+                      error == X4_ESTATE   ? "no receipt is requested of this recipient"
+                      : error == X4_EEXIST ? "its receipt has been sent already"
+                      : error == X4_EBUSY  ? "its receipt is being sent"
+                                           : x4_strerror(error));
+}
+
+static void confirm(const struct control_request *q)
+{
+    struct store_delivery d;
+    struct arena arena;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (control_find_entry(q, &arena, &d) == X4_OK)
+        confirm_entry(q, &d);
+    arena_free(&arena);
+}
+
+void control_entry_receipt(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const char *dn = control_mailbox_of(query, reply);
+
+    if (dn)
+        control_when_read(
+            &(struct control_request){ctx, reply, confirm, query->id, dn, .content = true});
+}
+
+static void put_change(const struct control_request *q, const struct store_delivery *d,
+                       struct store_txn *txn)
+{
+    const struct mta_entry entry = entry_of(q, d);
+    struct mta *mta = control_mta(q->c);
+    int error = X4_OK;
+
+    if (q->read < 0) {
+        error = mta_receipt_note(mta, txn, &entry,
+                                 d->read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
+        store_delete_delivery(txn, q->id, d->object_id);
+    } else {
+        if (q->read && !d->read)
+            error = mta_receipt_note(mta, txn, &entry, MTA_ENTRY_READ);
+        store_set_read(txn, q->id, q->read > 0);
+    }
+    if (error)
+        store_fail(txn, error);
 }
 
 static void change_entry(const struct control_request *q)
@@ -214,10 +302,7 @@ static void change_entry(const struct control_request *q)
                 control_wait_cancel(w);
             admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
         } else {
-            if (q->read < 0)
-                store_delete_delivery(txn, q->id, d.object_id);
-            else
-                store_set_read(txn, q->id, q->read > 0);
+            put_change(q, &d, txn);
             store_commit(&txn, control_wait_done, w);
         }
     }

@@ -8,6 +8,8 @@ enum { CONTROL_MAILBOX_PAGE = 100 }; /* rows, unless a limit is given */
 
 /* The DN in the path. NULL after an error reply: it is no mailbox. */
 const char *control_mailbox_of(const struct admin_query *query, struct admin_reply *reply);
+/* Where its item or entry is, for people. */
+const char *control_place_of(const struct control_request *q);
 /* Finds the entry of the request. If there is none, replies with the error. */
 int control_find_entry(const struct control_request *w, struct arena *arena,
                        struct store_delivery *out);

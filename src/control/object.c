@@ -211,7 +211,7 @@ static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now
     return out;
 }
 
-static json_t *id_json(const struct mts_identifier *id)
+json_t *control_mts_id(const struct mts_identifier *id)
 {
     struct buf text;
     json_t *out;
@@ -234,7 +234,7 @@ static json_t *report_json(const struct mts_report *report, int64_t now)
                       BER_ITEM(report->content.recipients, struct mts_reported_recipient, i), now));
     out = json_pack("{s:o, s:o, s:o, s:o}", "destination",
                     control_address(&report->envelope.destination.address), "subject-mts-id",
-                    id_json(&report->content.subject), "results", list, "trace",
+                    control_mts_id(&report->content.subject), "results", list, "trace",
                     trace_json(&report->envelope.trace, now));
     if (slice_present(report->content.content_identifier))
         json_object_set_new(out, "content-identifier",

@@ -3,6 +3,8 @@
 #include "control/mailbox.h"
 
 #include "base/error.h"
+#include "mta/archive.h"
+#include "p1/p1_whole.h"
 
 #include <stdlib.h>
 
@@ -11,45 +13,58 @@ struct reading {
     struct admin_reply *reply;
     struct admin_stream stream;
     int64_t object_id;
-    uint8_t envelope[];
+    struct buf head; /* what comes before the content */
 };
 
-static int read_content(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+enum part { ENVELOPE, CONTENT, WHOLE };
+
+static int read_octets(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
 {
     const struct reading *r = ctx;
+    struct slice part;
 
-    return store_read_content(r->store, r->object_id, offset, to, len, got);
-}
-
-static int read_envelope(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    const struct reading *r = ctx;
-    const struct slice part =
-        slice_sub(slice_make(r->envelope, (size_t)r->stream.length), (size_t)offset, len);
-
+    *got = 0;
+    if (offset >= r->stream.length)
+        return X4_OK;
+    if (offset >= r->head.len)
+        return store_read_content(r->store, r->object_id, offset - r->head.len, to, len, got);
+    part = slice_sub(buf_view(&r->head), (size_t)offset, len);
     memcpy(to, part.p, part.len);
     *got = part.len;
     return X4_OK;
 }
 
-static struct reading *reading_new(const struct control_request *q, const struct store_object *o)
+static void reading_free(void *ctx)
 {
-    struct reading *r = malloc(sizeof(*r) + (q->content ? 0 : o->envelope.len));
+    struct reading *r = ctx;
+
+    buf_free(&r->head);
+    free(r);
+}
+
+static struct reading *reading_new(const struct control_request *q, const struct store_object *o,
+                                   enum part part)
+{
+    /* a probe only states a length */
+    const uint64_t content_len = part == ENVELOPE || o->kind == STORE_PROBE ? 0 : o->content_len;
+    struct reading *r = malloc(sizeof(*r));
 
     if (!r)
         return NULL;
     *r = (struct reading){.store = control_store(q->c), .reply = q->reply, .object_id = o->id};
+    buf_init(&r->head, CONTROL_ARENA);
+    if (part == ENVELOPE)
+        buf_slice(&r->head, o->envelope);
+    if (part == WHOLE ? p1_whole_prefix(o->envelope, content_len, &r->head) : r->head.error) {
+        reading_free(r);
+        return NULL;
+    }
     r->stream = (struct admin_stream){.content_type = "application/octet-stream",
-                                      .read = q->content ? read_content : read_envelope,
-                                      .done = free,
+                                      .length = r->head.len + content_len,
+                                      .read = read_octets,
+                                      .done = reading_free,
                                       .ctx = r,
                                       .ranges = true};
-    if (q->content) {
-        r->stream.length = o->kind == STORE_PROBE ? 0 : o->content_len; /* a probe only states it */
-    } else if (o->envelope.len > 0) {
-        r->stream.length = o->envelope.len;
-        memcpy(r->envelope, o->envelope.p, o->envelope.len);
-    }
     return r;
 }
 
@@ -76,8 +91,9 @@ static bool waits_for_range(struct reading *r)
            store_prefetch(r->store, &batch);
 }
 
-static void send_object(const struct control_request *q, int64_t object_id)
+static void send_object(const struct control_request *q, int64_t object_id, enum part part)
 {
+    static const char *const names[] = {"envelope", "content", "envelope and content"};
     struct mta *mta = control_mta(q->c);
     struct store_object object;
     struct reading *r;
@@ -86,13 +102,12 @@ static void send_object(const struct control_request *q, int64_t object_id)
 
     arena_init(&arena, CONTROL_ARENA);
     error = store_get_object(control_store(q->c), object_id, &arena, &object);
-    r = error ? NULL : reading_new(q, &object);
+    r = error ? NULL : reading_new(q, &object, part);
     if (r) {
         LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONTENT_READ,
                   EV_STR("mts-id", arena_str(&arena, object.mts_id)),
-                  EV_STR("user", admin_reply_user(q->reply)),
-                  EV_STR("part", q->content ? "content" : "envelope"),
-                  EV_STR("where", q->dn ? q->dn : "the queue"));
+                  EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[part]),
+                  EV_STR("where", control_place_of(q)));
         if (!q->content || !waits_for_range(r))
             begin_stream(r);
     } else {
@@ -110,7 +125,7 @@ static void send_entry(const struct control_request *q)
 
     arena_init(&arena, CONTROL_ARENA);
     if (control_find_entry(q, &arena, &d) == X4_OK)
-        send_object(q, d.object_id);
+        send_object(q, d.object_id, strcmp(q->dn, MTA_ARCHIVE) == 0 ? WHOLE : CONTENT);
     arena_free(&arena);
 }
 
@@ -119,7 +134,7 @@ static void send_item(const struct control_request *q)
     const struct mta_item *item = mta_find_item(control_mta(q->c), q->id);
 
     if (item)
-        send_object(q, item->object_id);
+        send_object(q, item->object_id, q->content ? CONTENT : ENVELOPE);
     else
         admin_reply_error(q->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)q->id);
 }
@@ -137,4 +152,10 @@ void control_item_content(void *ctx, const struct admin_query *query, struct adm
 void control_item_envelope(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     control_when_read(&(struct control_request){ctx, reply, send_item, .id = query->id});
+}
+
+void control_archive_apdu(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    control_when_read(
+        &(struct control_request){ctx, reply, send_entry, query->id, MTA_ARCHIVE, .content = true});
 }

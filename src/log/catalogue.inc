@@ -326,6 +326,13 @@ EVENT(LIST_EMPTY, 20304, WARNING, X400,
       "Give the list members, or delete it so that senders get a non-delivery report.")
 EVENT(ALREADY_SERVED, 20305, INFO, X400,
       "{mts-id}: {to} is reached in more than one way, as through lists, and gets no second copy", "")
+EVENT(RECEPTION_RESUMED, 20350, INFO, X400,
+      "{connector} resumes a transfer after {offset} octets, on association {association}", "")
+EVENT(RECEPTION_GIVEN_UP, 20351, INFO, RESOURCE,
+      "an unfinished transfer from {connector} is no longer kept: {detail}", "")
+EVENT(RECEPTION_MISFIT, 20352, WARNING, X400,
+      "a transfer that {connector} resumed on association {association} is refused: {detail}",
+      "The peer must send the message anew. If this recurs, ask its operator to turn recovery off.")
 EVENT(TLS_CALL_FAILED, 20360, WARNING, SECURITY,
       "TLS with {connector} at {peer} failed (check: {check}): {detail}",
       "x400ctl ping names the attributes to check. The call is not repeated in the clear.")
@@ -346,11 +353,11 @@ EVENT(COLLECTED, 20380, INFO, X400,
 EVENT(NOT_COLLECTED, 20381, WARNING, X400,
       "mail cannot be collected over {connector}: {detail}",
       "Mail may be waiting at the peer. Test the connector; both ends must allow two-way-alternate.")
+EVENT(ARCHIVE_SEARCHED, 20400, INFO, SECURITY,
+      "{user} is searching the archive for {filter}", "")
+EVENT(RECEIPT_SENT, 20410, INFO, X400,
+      "{mts-id}: {mailbox} has sent its {kind} notification, {notification}", "")
+EVENT(RECEIPT_FAILED, 20411, WARNING, X400,
+      "{mts-id}: {mailbox} cannot send the notification that is requested: {detail}",
+      "It is not tried again. If the originator depends on it, tell them in another way.")
 /* clang-format on */
-EVENT(RECEPTION_RESUMED, 20350, INFO, X400,
-      "{connector} resumes a transfer after {offset} octets, on association {association}", "")
-EVENT(RECEPTION_GIVEN_UP, 20351, INFO, RESOURCE,
-      "an unfinished transfer from {connector} is no longer kept: {detail}", "")
-EVENT(RECEPTION_MISFIT, 20352, WARNING, X400,
-      "a transfer that {connector} resumed on association {association} is refused: {detail}",
-      "The peer must send the message anew. If this recurs, ask its operator to turn recovery off.")

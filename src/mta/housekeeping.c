@@ -3,6 +3,8 @@
 #include "mta/work.h"
 
 #include "base/error.h"
+#include "mta/receipt.h"
+#include "mta/sweep.h"
 
 enum { PERIOD_MS = 300 * 1000, CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
 
@@ -113,6 +115,8 @@ static void clean_up(struct mta *mta, int64_t now)
     struct store_txn *txn = store_begin(mta->store);
 
     mta->next_expire_ms = now + CLEAN_UP_MS;
+    mta_sweep_start(mta->archive_expiry);
+    mta_receipts_catch_up(mta->receipts);
     if (!txn)
         return;
     store_expire(txn, now - mta->settings->track_ms, now - mta->settings->events_ms, now);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
+#include "mta/archive.h"
 #include "mta/peer.h"
 #include "mta/reception.h"
 #include "mta/resend.h"
@@ -138,6 +139,11 @@ struct mta_in *mta_submit(struct mta *mta, struct slice stored)
 const char *mta_in_mts_id(const struct mta_in *in)
 {
     return in->work && in->work->mts_id ? in->work->mts_id : "";
+}
+
+struct store_txn *mta_in_txn(const struct mta_in *in)
+{
+    return in->work->txn;
 }
 
 void mta_in_user(struct mta_in *in, const char *user)
@@ -375,6 +381,7 @@ static int begin_decision(struct mta_in *in, struct mta_work *w)
         return decide_received(in, w);
     in->mta->counters.submitted++;
     take_over(in, w);
+    mta_archive_submission(w, in->user);
     return X4_OK;
 }
 

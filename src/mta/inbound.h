@@ -18,6 +18,8 @@ struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source);
 void mta_in_put(struct mta_in *in, struct slice octets);
 /* The user who submits, for tracking. */
 void mta_in_user(struct mta_in *in, const char *user);
+/* Submission: its transaction, for what must become durable with it. */
+struct store_txn *mta_in_txn(const struct mta_in *in);
 /* Submission: octets of the content, in order. */
 void mta_in_content(struct mta_in *in, struct slice octets);
 /* Does so much wait for the disk that reading from the peer must pause? */

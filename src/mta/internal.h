@@ -55,6 +55,8 @@ struct mta_settings {
     int64_t track_ms, events_ms;
     bool keep_message_events;
     bool has_lists;
+    bool archive;
+    int64_t archive_ms;
     char token[9]; /* of local identifiers, from the MTA name */
     struct route_table *routes;
     struct mta_next_hop *next_hops; /* by route target */
@@ -71,6 +73,8 @@ struct mta {
     struct mta_settings *settings; /* NULL: not configured yet */
     struct mta_local local;
     const struct mta_next_hop_ops *next_hops;
+    struct mta_sweep *archive_expiry;
+    struct mta_receipts *receipts;
     struct list queues;
     struct list *queue_by_dn; /* hashed, queue_buckets lists */
     size_t queue_buckets;     /* a power of two */

@@ -2,6 +2,8 @@
 #include "mta/work.h"
 
 #include "base/error.h"
+#include "mta/archive.h"
+#include "mta/receipt.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,13 +40,15 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->server_dn = params->server_dn ? strdup(params->server_dn) : NULL;
     mta->housekeeping = mta->io->ops->timer_new(mta->io, mta_housekeeping, mta);
     mta->batch = mta->io->ops->timer_new(mta->io, mta_run_batch, mta);
+    mta->archive_expiry = mta_sweep_new(mta, &mta_archive_expiry);
+    mta->receipts = mta_receipts_new(mta);
     mta_ages_init(&mta->ages, mta_wall(mta));
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping && mta->batch &&
         mta_table_init(&mta->items) == X4_OK) {
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
-    if (!mta->deferred || !mta->quarantine) {
+    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->receipts) {
         mta_free(&mta);
         return X4_ENOMEM;
     }
@@ -70,6 +74,8 @@ void mta_free(struct mta **handle)
         free(LIST_ITEM(first, struct mta_pending, link));
     }
     mta_free_deletes(mta);
+    mta_sweep_free(&mta->archive_expiry);
+    mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(&mta->loop_cache);
     mta_queues_free(mta);
     mta_table_free(&mta->items);

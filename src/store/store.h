@@ -226,6 +226,8 @@ void store_delete_note(struct store_txn *txn, struct slice topic, struct slice k
 void store_expire(struct store_txn *txn, int64_t track_before_ms, int64_t events_before_ms,
                   int64_t now_ms);
 
+/* Lets the commit fail with this error, because something that belongs to it cannot be added. */
+void store_fail(struct store_txn *txn, int error);
 /* Marks the transaction as lazy: no caller waits for it, so it may be delayed for some milliseconds
  * to share a flush with others. Its completion is called as usual. */
 void store_set_lazy(struct store_txn *txn);

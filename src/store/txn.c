@@ -40,6 +40,11 @@ static void fail_txn(struct store_txn *txn, int error)
         txn->result = error;
 }
 
+void store_fail(struct store_txn *txn, int error)
+{
+    fail_txn(txn, error);
+}
+
 /* A new operation, not yet part of the transaction, or NULL. */
 static struct op *new_op(struct store_txn *txn, enum op_kind kind)
 {

@@ -3,6 +3,7 @@
 /* slow: 2 */
 /* Contents (P2, P22): read, shown, dumped and taken apart. */
 #include "ipm/ipm.h"
+#include "ipm/notify.h"
 #include "ipm/to_1984.h"
 #include "ipm/types.h"
 #include "mutate.h"
@@ -45,6 +46,26 @@ static void to_1984(struct slice content, struct arena *arena)
         abort();
 }
 
+/* A receipt for a readable heading is a readable notification. */
+static void confirm(struct slice content, struct arena *arena, struct buf *out)
+{
+    struct ipm_content read;
+    struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT, .message = &read};
+    int error;
+
+    if (ipm_parse_beginning(content, arena, &read) || !read.heading ||
+        !read.heading->primary_recipients.count)
+        return;
+    notice.specifier = read.heading->primary_recipients.items;
+    notice.recipient = notice.specifier->recipient.formal_name;
+    buf_reset(out);
+    if (!notice.recipient || ipm_notify(&notice, out))
+        return;
+    error = ipm_parse_beginning(buf_view(out), arena, &read);
+    if (error != X4_ENOMEM && !read.ipn)
+        abort();
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct slice content = slice_make(data ? data : (const uint8_t *)"", size);
@@ -66,6 +87,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             abort();
         arena_reset(&arena);
     }
+    arena_reset(&arena);
+    confirm(content, &arena, &text);
     arena_reset(&arena);
     to_1984(content, &arena);
     buf_free(&text);

@@ -144,6 +144,7 @@ void sim_inspect(struct sim_world *w)
         check_store(w, n);
         check_drained(w, n);
         check_quarantine(w, n);
+        sim_office_inspect(w, n);
         sim_ledger_collect(w, n);
     }
     sim_robots_collect(w);

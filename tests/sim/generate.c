@@ -2,6 +2,7 @@
 #include "generate.h"
 
 #include "collect.h"
+#include "office.h"
 #include "operate.h"
 
 #include "pki.h"
@@ -563,5 +564,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     make_extensions(&m);
     sim_collect_generate(plan);
     sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));
+    sim_office_generate(plan, span);
     sim_plan_sort(plan);
 }

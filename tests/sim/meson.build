@@ -3,6 +3,7 @@ sim_sources = ['act.c', 'batch.c', 'collect.c', 'disk.c', 'disk_medium.c', 'disk
   'finish.c', 'generate.c', 'judge.c', 'ledger.c', 'main.c', 'memory.c', 'node.c', 'operate.c', 'plan.c', 'reply.c',
   'robot.c', 'robot_letter.c', 'robot_manner.c', 'shrink.c', 'site.c', 'steer.c', 'watch.c', 'world.c', 'zone.c']
 sim_sources += ['pki.c']
+sim_sources += 'office.c'
 # memory.c counts what they do.
 sim_wrapped = []
 foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup', 'asprintf']

@@ -2,6 +2,7 @@
 #include "site.h"
 
 #include "collect.h"
+#include "office.h"
 #include "pki.h"
 #include "zone.h"
 
@@ -232,12 +233,14 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     buf_printf(&out,
                "}\n"
                "  cn=Configuration/cn=Servers/cn=N%d: {mta-name: N%d, minimum-free-disk: 0,\n"
+               "    archive: %s,\n"
                "    max-associations: %" PRId64 ", max-connections: %" PRId64 ",\n"
                "    answer-timeout: %" PRId64 ", open-timeout: 30, message-timeout-urgent: %" PRId64
                ",\n"
                "    message-timeout-normal: %" PRId64 ", message-timeout-non-urgent: %" PRId64 "}\n"
                "  cn=Configuration/cn=Servers/cn=N%d/cn=TCP: {local-addresses: ['10.0.0.%d']%s}\n",
-               node, node, sim_get(world, "most") ? sim_get(world, "most") : 1000,
+               node, node, sim_is_office(plan, node) ? "true" : "false",
+               sim_get(world, "most") ? sim_get(world, "most") : 1000,
                sim_get(world, "connections") ? sim_get(world, "connections") : 2000,
                SIM_ANSWER_S + sim_get(world, "delay"), minutes, minutes, minutes, node, node,
                sim_pki_stack(plan));
@@ -245,6 +248,7 @@ char *sim_site_text(const struct sim_plan *plan, int node)
         if (peer != node && sim_site_link(plan, node, peer))
             put_connector(plan, node, peer, &out);
     }
+    sim_office_put_mailboxes(plan, node, &out);
     for (int robot = 1; robot <= SIM_ROBOTS; robot++)
         put_robot(plan, node, robot, &out);
     for (int user = 0; user < SIM_USERS; user++) {

@@ -6,6 +6,7 @@
 #include "collect.h"
 #include "ledger.h"
 #include "node.h"
+#include "office.h"
 #include "plan.h"
 #include "rng.h"
 #include "robot.h"
@@ -48,6 +49,7 @@ struct sim_world {
     struct sim_robot robot[SIM_ROBOTS + 1]; /* from 1 */
     struct sim_ledger ledger;
     struct sim_collect collect;
+    struct sim_offices offices;
     struct sim_result *result;
     FILE *out; /* of the trace while it runs, or NULL */
     bool healed;

@@ -21,6 +21,18 @@ ROUTE(POST, "/v1/mailboxes{dn}/{id}/read", MAILBOX, NONE, JSON, admin_mark_read,
       "Mark an entry as read", NO_PARAMS)
 ROUTE(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, admin_mark_unread,
       "Mark an entry as unread", NO_PARAMS)
+CALL(POST, "/v1/mailboxes{dn}/{id}/receipt", MAILBOX, NONE, JSON, entry_receipt,
+     "Send the receipt notification that the message requests; 409 if it does not, or has it",
+     NO_PARAMS)
+CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search,
+     "A page of the archive, newest first",
+     {"filter", "string", "see /v1/archive/fields"},
+     {"limit", "integer", "maximum number to return; default 100", 1, 1000},
+     {"cursor", "integer", "next of the previous page", 1})
+CALL(GET, "/v1/archive/fields", VIEW, NONE, JSON, archive_fields,
+     "The fields of a filter of the archive", NO_PARAMS)
+CALL(GET, "/v1/archive/{id}", CONTENTS, NONE, OCTETS, archive_apdu,
+     "An entry of the archive as an MTS-APDU in BER, envelope and content; takes Range", NO_PARAMS)
 CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search,
      "A page of mailboxes",
      {"filter", "string", "see /v1/mailboxes/fields"},

@@ -49,6 +49,8 @@ declare namespace Api {
   }
 
   interface TrackDetail {
+    /** The MTS identifier of a receipt or non-receipt notification. */
+    notification?: string;
     kind?: string;
     originator?: string;
     /** Absent if normal. */

@@ -116,6 +116,48 @@ declare namespace Api {
 
   interface Entry extends EntryState, Envelope {
     'this-recipient'?: EnvelopeRecipient;
+    /** Absent if the message requests none of this recipient. */
+    receipt?: Receipt;
+  }
+
+  interface Receipt {
+    state: 'requested' | 'sent';
+    'sent-ms'?: Instant;
+    /** Of the notification. */
+    'mts-id'?: string;
+    /** A rule of the mailbox has sent it, or will when the entry is marked as read. */
+    automatic?: boolean;
+  }
+
+  /** One submission, or one delivery to a mailbox. */
+  interface ArchiveEntry {
+    id: Id;
+    'time-ms': Instant;
+    direction: 'sent' | 'received';
+    /** Absent if the originator of what was sent has none. */
+    mailbox?: Dn;
+    /** Who submitted it. */
+    user?: string;
+    kind: 'message' | 'notification' | 'report';
+    'mts-id': string;
+    'subject-mts-id'?: string;
+    'content-length': Integer;
+    originator?: string;
+    /** The first ten recipients of what was sent, or the one who received it. */
+    to: string[];
+    recipients: Integer;
+    priority?: Priority;
+    subject?: string;
+    /** The IPM identifier of a message, or the one that a notification is about. */
+    ipm?: string;
+  }
+
+  interface ArchivePage {
+    items: ArchiveEntry[];
+    /** The cursor of the next page; null at the end. A page can be short or empty before the end. */
+    next: string | null;
+    enabled: boolean;
+    'retention-days': Integer;
   }
 
   interface EntryPage {
@@ -164,6 +206,9 @@ declare namespace Api {
     'GET /v1/mailboxes{dn}': { answer: EntrySummary[] };
     'GET /v1/mailboxes{dn}/{id}': { answer: Entry };
     'DELETE /v1/mailboxes{dn}/{id}': { answer: EntryId };
+    'GET /v1/archive': { answer: ArchivePage };
+    'GET /v1/archive/fields': { answer: FilterField[] };
+    'POST /v1/mailboxes{dn}/{id}/receipt': { answer: Receipt };
     'POST /v1/mailboxes{dn}/{id}/read': { answer: EntryId };
     'POST /v1/mailboxes{dn}/{id}/unread': { answer: EntryId };
   }

@@ -3,6 +3,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/archive.h"
+#include "mta/receipt.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,6 +83,19 @@ static uint64_t length_of(const struct mta_delivery *d)
     return env->content_length.present ? (uint64_t)env->content_length.value : 0; /* R5.2 */
 }
 
+/* An entry never exists without its record in the archive and the receipt that it is due. */
+static void put_entry(struct mta *mta, const struct mta_delivery *d, const char *dn,
+                      const struct store_delivery *row)
+{
+    const struct mta_entry entry = {row->id, row->object_id, dn,
+                                    mailbox_recipient_of(row->envelope)};
+
+    store_put_delivery(d->txn, row);
+    if (mta_archive_delivery(mta, d, dn) ||
+        mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED))
+        store_fail(d->txn, X4_ENOMEM);
+}
+
 static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d,
                     struct mta_verdict *v)
 {
@@ -108,7 +123,7 @@ static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d
     if (d->test_only)
         return;
     row.id = store_new_id(mta_store(m->mta));
-    store_put_delivery(d->txn, &row);
+    put_entry(m->mta, d, o->dn, &row);
 }
 
 int64_t mailbox_recipient_of(struct slice e)

@@ -212,6 +212,8 @@ int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json)
 int complain(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* GET path and finish(). */
 int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *json));
+/* Lets write() fill the file of --output, or standard output. */
+int with_output(struct ctl *ctl, int (*write)(struct ctl *ctl, FILE *to));
 /* Reads a file, "-" is standard input; false after a message. */
 bool read_file(const char *path, struct buf *out);
 
@@ -241,3 +243,4 @@ int order_as_job(struct ctl *ctl, const char *done);
 command_fn cmd_events_ack, cmd_events_explain;
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
+command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;

@@ -268,18 +268,18 @@ static ssize_t write_output(void *ctx, const char *data, size_t len)
     return 0;
 }
 
-int cmd_mailbox_export(struct ctl *ctl)
+int with_output(struct ctl *ctl, int (*write)(struct ctl *ctl, FILE *to))
 {
     struct output out = {.path = args_option(&ctl->args, "output")};
     FILE *to;
     int status;
 
     if (!out.path)
-        return export_to(ctl, stdout);
+        return write(ctl, stdout);
     to = fopencookie(&out, "w", (cookie_io_functions_t){.write = write_output});
     if (!to)
         return complain(EXIT_TEMPORARY, "out of memory");
-    status = export_to(ctl, to);
+    status = write(ctl, to);
     if (fclose(to) == 0 && status == EXIT_DONE)
         write_output(&out, "", 0); /* an empty part gives an empty file */
     if (!out.file)
@@ -287,6 +287,11 @@ int cmd_mailbox_export(struct ctl *ctl)
     if (fclose(out.file) != 0)
         out.error = errno;
     return out.error ? complain(EXIT_REFUSED, "%s: %s", out.path, strerror(out.error)) : status;
+}
+
+int cmd_mailbox_export(struct ctl *ctl)
+{
+    return with_output(ctl, export_to);
 }
 
 int cmd_mailbox_delete(struct ctl *ctl)

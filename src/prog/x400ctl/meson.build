@@ -1,6 +1,8 @@
 x400ctl = executable('x400ctl',
   [
     'api.c',
+    'answer.c',
+    'archive.c',
     'args.c',
     'backup.c',
     'commands.c',

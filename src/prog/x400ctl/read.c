@@ -125,6 +125,22 @@ static const char *sender_label(struct slice content, const char *sender)
     return label;
 }
 
+static void show_receipt(const json_t *receipt)
+{
+    const bool automatic = json_is_true(json_object_get(receipt, "automatic"));
+    char text[96], when[32];
+
+    if (int_member(receipt, "sent-ms")) {
+        zoned_time_text(int_member(receipt, "sent-ms"), when);
+        snprintf(text, sizeof(text), "sent %s%s", when,
+                 automatic ? ", by a rule of the mailbox" : "");
+        show_line("Receipt:", text);
+    } else if (receipt) {
+        show_line("Receipt:", automatic ? "requested; the mailbox sends it when this is read"
+                                        : "requested; x400ctl mailbox confirm sends it");
+    }
+}
+
 static void show_for_reader(const json_t *entry, struct slice content)
 {
     const char *priority = text_member(entry, "priority");
@@ -137,6 +153,7 @@ static void show_for_reader(const json_t *entry, struct slice content)
     show_line("Report on:", text_member(entry, "subject-mts-id"));
     if (priority && strcmp(priority, "normal") != 0)
         show_line("Priority:", priority);
+    show_receipt(json_object_get(entry, "receipt"));
 }
 
 static void show_entry(const json_t *entry, struct slice content, bool envelope)

@@ -78,6 +78,8 @@ static void rights_follow_methods(void **state)
         bool private = strncmp(routes[i].path, "/v1/mailboxes{dn}", 17) == 0 ||
                        strncmp(routes[i].path, "/v1/queue/{id}/", 15) == 0 ||
                        strcmp(routes[i].path, "/v1/accounts") == 0 ||
+                       strcmp(routes[i].path, "/v1/archive") == 0 ||
+                       strcmp(routes[i].path, "/v1/archive/{id}") == 0 ||
                        strcmp(routes[i].path, "/v1/backup") == 0;
 
         assert_int_equal(routes[i].rights == API_VIEW, looks && !private);

@@ -210,3 +210,18 @@ test('mailboxes are sorted and counted over all pages', async (world) => {
   await ada.click(ada.button('Delivered'));
   await ada.sees(top.getByText('First'));
 });
+
+test('a receipt is confirmed, and its originator reads it', async (world) => {
+  const { london, admin } = await world.pair();
+  await london.send(london.user('bob'), 'Lunch', '--receipt');
+  const [message] = await entries(london, 'bob');
+  const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${message?.id}`);
+  await otto.sees('The originator asks for a receipt.');
+  await otto.check('mail-receipt');
+  await otto.click('Confirm receipt');
+  await otto.sees(/Receipt sent/);
+  await otto.seesNo(otto.button('Confirm receipt'));
+  const [receipt] = await entries(london, 'ann');
+  await otto.open(`/mailboxes/ann/${receipt?.id}`);
+  await otto.sees(/Subject: Lunch/);
+});

@@ -59,7 +59,10 @@ export function DeleteEntries({
           onClose={() => setAsked(false)}
           submit={{ label: `Delete ${what}`, kind: 'danger', run }}
         >
-          <p>This cannot be undone, and the originator is not told.</p>
+          <p>
+            This cannot be undone. The originator is not told, unless the mailbox sends
+            non-receipts.
+          </p>
         </Dialog>
       )}
     </>

@@ -13,6 +13,7 @@ import { Download, Reading, useReading } from '../message/reading';
 import { writeForward, writeReply } from './draft';
 import { CHANGE, changeEntries, DeleteEntries } from './entry-actions';
 import { mailboxHref } from './names';
+import { Receipt } from './receipt';
 
 interface Place {
   /** As in the URL. */
@@ -69,7 +70,7 @@ function Actions(props: Place & { entry: Api.Entry; reading?: Console.Reading })
   );
 }
 
-function Opened(props: Place & { entry: Api.Entry }) {
+function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
   const { dn, id, entry } = props;
   const source = contentOf(props);
   const reading = useReading(hasContent(entry) ? source : null);
@@ -87,6 +88,7 @@ function Opened(props: Place & { entry: Api.Entry }) {
   return (
     <>
       <Actions {...props} reading={reading.data} />
+      {entry.receipt && <Receipt dn={dn} id={id} receipt={entry.receipt} onChange={props.reload} />}
       <Tabs label="Entry" tabs={tabs} current={tab} />
       {!tab && reportOn && (
         <>
@@ -122,5 +124,9 @@ function Opened(props: Place & { entry: Api.Entry }) {
 
 export function Entry(place: Place) {
   const entry = useApi('GET /v1/mailboxes{dn}/{id}', { path: { dn: place.dn, id: place.id } });
-  return <Loaded resource={entry}>{(data) => <Opened {...place} entry={data} />}</Loaded>;
+  return (
+    <Loaded resource={entry}>
+      {(data) => <Opened {...place} entry={data} reload={entry.reload} />}
+    </Loaded>
+  );
 }

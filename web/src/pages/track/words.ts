@@ -122,6 +122,7 @@ export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
     'report-absorbed': ['idle', 'The report ends at this MTA'],
     'report-discarded': ['bad', `Report discarded: ${detail.why}`],
     'dead-letter': ['bad', `Put into dead-letter mailbox ${place}: ${detail.why}`],
+    notified: ['idle', `Mailbox ${place} sent its ${detail.kind} notification${by}`],
     held: ['off', `Held${by}`],
     released: ['idle', `Released${by}`],
     rerouted: ['idle', `Routed anew${by}, away from ${place}`],

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A stored object as its users see it: the envelope, and the heading of its content. */
+#pragma once
+
+#include "ipm/ipm.h"
+#include "mts/envelope.h"
+#include "store/store.h"
+
+enum { MTA_HEADING_MAX = 1024 * 1024 }; /* so much of a content is read ahead */
+
+/* Begin with zeros. */
+struct mta_mail {
+    struct arena arena;
+    struct store_object object; /* id 0: none */
+    struct mts_apdu apdu;
+    struct ipm_content ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
+    size_t head_len;        /* octets of content read for that */
+};
+
+/* Does nothing if it has this object already, as for the next member of a list. Else adds the
+ * octets that it decodes to *octets. Errors: those of the store and of mts_apdu_decode(). */
+int mta_mail_read(struct mta_mail *mail, struct store *store, int64_t object_id, size_t *octets);
+void mta_mail_clear(struct mta_mail *mail);

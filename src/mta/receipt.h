@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Receipt and non-receipt notifications for the entries of mailboxes: at most one for each, and
+ * only if its message asks for it. See docs/internals/receipts.md. */
+#pragma once
+
+#include "mta/mta.h"
+
+#define MTA_RECEIPTS "(receipts)" /* a shelf: entries to which a rule has to be applied */
+
+struct mta_entry {
+    int64_t id, object_id;
+    const char *mailbox; /* DN */
+    int64_t recipient;   /* index in the envelope; negative: it is a report */
+};
+
+enum mta_entry_change {
+    MTA_ENTRY_DELIVERED,
+    MTA_ENTRY_READ,
+    MTA_ENTRY_DELETED,
+    MTA_ENTRY_DELETED_UNREAD,
+};
+
+bool mta_receipt_has_rule(const struct mta *mta, const char *dn, enum mta_entry_change change);
+/* Adds to the transaction of a change what the rules of the mailbox want. After an error it must
+ * not be committed. */
+int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_entry *entry,
+                     enum mta_entry_change change);
+/* *out: a Receipt of the API; NULL: none is requested, and none was sent. */
+int mta_receipt_state(struct mta *mta, const struct mta_entry *entry, json_t **out);
+/* Confirms by hand. done is called when that is durable; out, an object, gets the state.
+ * X4_ESTATE: no receipt is requested; X4_EEXIST: it has been sent; X4_EBUSY: it is being sent. */
+int mta_receipt_confirm(struct mta *mta, const struct mta_entry *entry, struct mta_done done,
+                        json_t *out);
+
+/* For mta.c. NULL: out of memory. */
+struct mta_receipts *mta_receipts_new(struct mta *mta);
+void mta_receipts_free(struct mta_receipts **receipts);
+/* Sends those that are due, as after a start. */
+void mta_receipts_catch_up(struct mta_receipts *receipts);

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "p1/p1_whole.h"
+
+#include "mts/envelope.h"
+
+static size_t size_of(uint32_t tag, size_t len)
+{
+    return ber_header_size(tag, len) + len;
+}
+
+/* The returned content is a member of the report's second SET. */
+static int put_report(struct ber_tlv apdu, size_t len, struct buf *out)
+{
+    struct ber_tlv envelope, results;
+    size_t members;
+    int error = ber_next(&apdu.value, &envelope);
+
+    if (!error)
+        error = ber_next(&apdu.value, &results);
+    if (error)
+        return error;
+    members = results.value.len + size_of(BER_CONTEXT(1), len);
+    ber_put_header(out, apdu.tag, true, envelope.raw.len + size_of(results.tag, members));
+    buf_slice(out, envelope.raw);
+    ber_put_header(out, results.tag, true, members);
+    buf_slice(out, results.value);
+    ber_put_header(out, BER_CONTEXT(1), false, len);
+    return out->error;
+}
+
+int p1_whole_prefix(struct slice stored, uint64_t content_len, struct buf *out)
+{
+    const size_t len = (size_t)content_len;
+    struct ber_tlv apdu;
+    int error = ber_single(stored, &apdu);
+
+    if (error)
+        return error;
+    if (apdu.tag == BER_CONTEXT(MTS_MESSAGE)) {
+        ber_put_header(out, apdu.tag, true, apdu.value.len + size_of(BER_T_OCTET_STRING, len));
+        buf_slice(out, apdu.value);
+        ber_put_header(out, BER_T_OCTET_STRING, false, len);
+    } else if (len) {
+        return put_report(apdu, len, out);
+    } else {
+        buf_slice(out, stored);
+    }
+    return out->error;
+}

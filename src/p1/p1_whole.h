@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An APDU as it was accepted, without the edits of a relay. */
+#pragma once
+
+#include "base/buf.h"
+
+/* Appends the octets of a message or report up to its content, which follows and completes it.
+ * Errors: those of ber_next() and of the buffer. */
+int p1_whole_prefix(struct slice stored, uint64_t content_len, struct buf *out);

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The receipt that a message requests, or has got.
+import { call } from '../../api';
+import { Button, Time } from '../../ui';
+import { CHANGE } from './entry-actions';
+
+export function Receipt(props: {
+  dn: Api.Dn;
+  id: Api.Id;
+  receipt: Api.Receipt;
+  onChange: () => void;
+}) {
+  const { dn, id, receipt, onChange } = props;
+  const sent = receipt['sent-ms'];
+  const confirm = () =>
+    call('POST /v1/mailboxes{dn}/{id}/receipt', { path: { dn, id } }).finally(onChange);
+  return (
+    <div class="row" role="status">
+      {sent ? (
+        <span>
+          Receipt sent{receipt.automatic && ' by a rule of the mailbox'}: <Time ms={sent} />
+        </span>
+      ) : receipt.automatic ? (
+        <span>
+          The originator asks for a receipt. The mailbox sends it when the message is read.
+        </span>
+      ) : (
+        <>
+          <span>The originator asks for a receipt.</span>
+          <Button need={CHANGE} onClick={confirm}>
+            Confirm receipt
+          </Button>
+        </>
+      )}
+    </div>
+  );
+}
