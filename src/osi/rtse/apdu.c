@@ -121,6 +121,23 @@ int rtse_put_open(struct slice user_data, struct buf *out)
     return out->error;
 }
 
+int rtse_put_recover(const struct rt_connection *old, struct buf *out)
+{
+    const bool octets = old->calling.octets[0] == BER_T_OCTET_STRING;
+    struct buf id;
+    int error;
+
+    buf_init(&id, sizeof(*old));
+    ber_put_tlv(&id, octets ? BER_T_OCTET_STRING : BER_T_TELETEX, false, rt_reference_text(&old->calling));
+    ber_put_tlv(&id, BER_T_UTCTIME, false, rt_reference_text(&old->common));
+    if (old->additional.present)
+        ber_put_tlv(&id, BER_CONTEXT(0), false, rt_reference_text(&old->additional));
+    ber_put_tlv(out, BER_CONTEXT(1), true, buf_view(&id));
+    error = id.error ? id.error : out->error;
+    buf_free(&id);
+    return error;
+}
+
 /* callingSSuserReference is a CHOICE of T61String and OCTET STRING; its string is what counts. */
 static int take_session_id(const struct ber_tlv *tlv, struct arena *arena,
                            struct rt_session_id *out)

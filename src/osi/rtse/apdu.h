@@ -5,6 +5,7 @@
 #pragma once
 
 #include "ber/ber.h"
+#include "osi/rtse/reference.h"
 
 #include <stdbool.h>
 
@@ -86,6 +87,8 @@ struct rt_connection_data {
 
 /* Appends the TLV of ConnectionData open. Without user data it is [0] IMPLICIT NULL. */
 int rtse_put_open(struct slice user_data, struct buf *out);
+/* Appends the TLV of ConnectionData recover. */
+int rtse_put_recover(const struct rt_connection *old, struct buf *out);
 /* X4_ESYNTAX: neither open nor recover. */
 int rtse_take_connection_data(struct slice tlv, struct arena *arena,
                               struct rt_connection_data *out);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "base/slice.h"
+#include "osi/rtse/reference.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -33,13 +34,14 @@ enum stack_event_type {
     STACK_EV_SEND,          /* we are sending: call stack_send_segment() with up to u.want octets */
     STACK_EV_SENT,          /* RT-TRANSFER confirm: the peer has secured the APDU */
     STACK_EV_NOT_SENT,      /* RT-TRANSFER confirm negative: u.failure; association still there */
-    STACK_EV_RECEIVE_START, /* an APDU begins */
+    STACK_EV_RECEIVE_START, /* an APDU begins, or goes on after u.resumed if that is not NULL: then
+ * stack_refuse_resume() may be the answer */
     STACK_EV_RECEIVE_DATA,  /* u.data: the next octets of the APDU, without the EXTERNAL of normal
                              * mode. When the peer wrote that EXTERNAL with indefinite lengths its
                              * end-of-contents octets follow the APDU: ignore what follows it */
     STACK_EV_RECEIVE_CHECKPOINT, /* u.checkpoint: answer stack_checkpoint_secured(), now or later */
     STACK_EV_RECEIVE_END,     /* whole: answer stack_receive_secured() or stack_receive_failed() */
-    STACK_EV_RECEIVE_DROPPED, /* the peer discarded or interrupted it: forget it */
+    STACK_EV_RECEIVE_DROPPED, /* the peer discarded it, or u.interrupted it */
     STACK_EV_CLOSED,          /* orderly release, by either side; the association is over */
     STACK_EV_ABORTED,         /* u.abort; the association is over */
 };
@@ -55,6 +57,7 @@ struct stack_open {
     unsigned session_version;
     unsigned tpdu_size;
     struct slice bind; /* the TLV of MTABindArgument / MTABindResult; absent: none was sent */
+    const struct rt_connection *recover; /* instead of a bind: the lost connection; or NULL */
 };
 
 /* Why an open was refused. Check bind_error first, then layer. */
@@ -94,6 +97,7 @@ struct stack_failure {
     int reason;      /* enum s_reason of the peer's exception report, or -1: our own discard */
     bool completed;  /* sequence error: the peer already has it */
     bool retry_here; /* may be sent again on this association */
+    bool interrupted; /* not discarded: it can be resumed */
     const char *text;
 };
 
@@ -108,5 +112,7 @@ struct stack_event {
         size_t want;
         struct slice data;
         uint32_t checkpoint;
+        const struct rt_point *resumed;
+ bool interrupted;
     } u;
 };

@@ -40,28 +40,6 @@ void rt_lower_free(struct rt_lower *l)
 
 /* ---- connection identifier ------------------------------------------------------------------- */
 
-static struct slice reference(const struct rl_reference *r)
-{
-    return r->present ? slice_make(r->octets, r->len) : SLICE_NONE;
-}
-
-/* A reference is a BER item of its own. */
-static void make_reference(struct rl_reference *r, uint32_t tag, struct slice text)
-{
-    enum { HEADER = 2 };
-
-    *r = (struct rl_reference){.present = slice_present(text)};
-    if (!r->present)
-        return;
-    if (text.len > sizeof(r->octets) - HEADER)
-        text.len = sizeof(r->octets) - HEADER;
-    r->octets[0] = (uint8_t)tag;
-    r->octets[1] = (uint8_t)text.len;
-    if (text.len)
-        memcpy(r->octets + HEADER, text.p, text.len);
-    r->len = (uint8_t)(text.len + HEADER);
-}
-
 /* The identifier we propose. The additional reference has room for two characters only. */
 void lower_make_id(struct rt_lower *l, uint32_t user_ref_tag)
 {
@@ -69,10 +47,9 @@ void lower_make_id(struct rt_lower *l, uint32_t user_ref_tag)
     uint32_t n = l->params.connection_number;
     char text[2] = {digits[n / ADDITIONAL_BASE % ADDITIONAL_BASE], digits[n % ADDITIONAL_BASE]};
 
-    make_reference(&l->calling_ref, user_ref_tag, slice_str(l->params.user_reference));
-    make_reference(&l->common_ref, BER_T_UTCTIME, slice_str(l->params.utctime));
-    make_reference(&l->additional_ref, BER_T_TELETEX,
-                   n ? slice_make(text, sizeof(text)) : SLICE_NONE);
+l->id.calling = rt_reference_make(user_ref_tag, slice_str(l->params.user_reference));
+l->id.common = rt_reference_make(BER_T_UTCTIME, slice_str(l->params.utctime));
+l->id.additional = rt_reference_make(BER_T_TELETEX, n ? slice_make(text, sizeof(text)) : SLICE_NONE);
 }
 
 void lower_put_connect(const struct rt_lower *l, const struct rl_prim *prim, struct s_prim *out)
@@ -80,9 +57,9 @@ void lower_put_connect(const struct rt_lower *l, const struct rl_prim *prim, str
     struct s_connect *c = &out->u.connect;
 
     *c = (struct s_connect){
-        .id = {.user_ref = reference(&l->calling_ref),
-               .common_ref = reference(&l->common_ref),
-               .additional_ref = reference(&l->additional_ref)},
+        .id = {.user_ref = rt_reference_octets(&l->id.calling),
+               .common_ref = rt_reference_octets(&l->id.common),
+               .additional_ref = rt_reference_octets(&l->id.additional)},
         .requirements = SESSION_RTS_UNITS,
         .turn_here = prim->u.connect.turn_here,
     };
@@ -115,6 +92,37 @@ static void take_p_abort(const struct s_prim *prim, struct rl_prim *out)
     };
 }
 
+/* The old connection is named only if it is not this one. */
+static void put_resume(const struct rt_lower *l, const struct rl_prim *prim, struct s_activity *out)
+{
+    const struct rt_point *old = prim->u.activity.old;
+
+    *out = (struct s_activity){.id = prim->u.activity.id, .old_id = rt_reference_octets(&old->activity), .serial = old->serial};
+    if (rt_connection_equal(&old->connection, &l->id))
+        return;
+    out->calling_ref = rt_reference_octets(&old->connection.calling);
+    out->called_ref = rt_reference_octets(&old->connection.called);
+    out->common_ref = rt_reference_octets(&old->connection.common);
+    out->additional_ref = rt_reference_octets(&old->connection.additional);
+}
+
+/* A responder may put the initiator's reference where it had echoed it: into the called one. */
+static void take_resume(struct rt_lower *l, const struct s_activity *from, struct rl_prim *out)
+{
+    const struct slice calling = slice_present(from->calling_ref) ? from->calling_ref : from->called_ref;
+
+    l->resumed = (struct rt_point){l->id, rt_reference_of(from->old_id), from->serial};
+    if (slice_present(calling) || slice_present(from->common_ref))
+        l->resumed.connection = (struct rt_connection){
+            .calling = rt_reference_of(calling),
+            .called = rt_reference_of(from->called_ref),
+            .common = rt_reference_of(from->common_ref),
+            .additional = rt_reference_of(from->additional_ref),
+        };
+    out->u.activity.id = from->id;
+    out->u.activity.old = &l->resumed;
+}
+
 int rt_lower_put(struct rt_lower *l, const struct rl_prim *prim, struct s_prim *out)
 {
     int error;
@@ -123,8 +131,9 @@ int rt_lower_put(struct rt_lower *l, const struct rl_prim *prim, struct s_prim *
     buf_reset(&l->out);
     switch (prim->service) {
     case S_ACTIVITY_START:
-        out->u.activity = (struct s_activity){.id = prim->u.activity};
+        out->u.activity = (struct s_activity){.id = prim->u.activity.id};
         return X4_OK;
+ case S_ACTIVITY_RESUME: put_resume(l, prim, &out->u.activity); return X4_OK;
     case S_SYNC_MINOR: out->u.serial = prim->u.serial; return X4_OK;
     case S_ACTIVITY_INTERRUPT:
     case S_ACTIVITY_DISCARD:
@@ -146,8 +155,8 @@ int rt_lower_take(struct rt_lower *l, const struct s_prim *prim, struct rl_prim 
     case S_ACTIVITY_DISCARD:
     case S_U_EXCEPTION_REPORT:
     case S_P_EXCEPTION_REPORT: out->u.reason = prim->u.reason; return X4_OK;
-    case S_ACTIVITY_START:
-    case S_ACTIVITY_RESUME:
+case S_ACTIVITY_START: out->u.activity.id = prim->u.activity.id; return X4_OK;
+case S_ACTIVITY_RESUME: take_resume(l, &prim->u.activity, out); return X4_OK;
     case S_ACTIVITY_END:
     case S_CONTROL_GIVE: return X4_OK;
     case S_P_ABORT: take_p_abort(prim, out); return X4_OK;

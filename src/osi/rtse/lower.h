@@ -50,18 +50,14 @@ struct rl_prim {
     union {
         struct rl_connect connect;
         struct rl_abort abort; /* S_U_ABORT: RTAB; S_P_ABORT ind */
-        struct slice activity; /* S_ACTIVITY_START req: identifier, a BER INTEGER */
+        struct {
+ struct slice id; /* a BER INTEGER */
+ const struct rt_point *old; /* S_ACTIVITY_RESUME */
+ } activity;
         uint32_t serial;
         unsigned reason;
         int64_t priority; /* S_TOKEN_PLEASE */
     } u;
-};
-
-/* A reference of the session connection identifier, kept to be echoed. */
-struct rl_reference {
-    uint8_t octets[LIMIT_SESSION_REF];
-    uint8_t len;
-    bool present;
 };
 
 struct rt_lower_params {
@@ -96,7 +92,8 @@ struct rt_lower {
     struct rt_lower_params params;
     struct arena *arena; /* for what take() has to put together; borrowed */
     struct presentation presentation;
-    struct rl_reference calling_ref, common_ref, additional_ref; /* responder: of the CN */
+    struct rt_connection id;
+ struct rt_point resumed; /* of the last S-ACTIVITY-RESUME indication */
     uint8_t called_ssel[LIMIT_SSEL], called_psel[LIMIT_PSEL];    /* responder: to be echoed */
     uint8_t called_ssel_len, called_psel_len;
     bool has_called_ssel, has_called_psel;

@@ -37,6 +37,7 @@ static uint32_t state_timeout(const struct rtpm *r, enum rt_state state)
 
     switch (state) {
     case RT_OPENING: return r->params.open_timeout_ms;
+case RT_INTERRUPTING:
     case RT_DISCARDING:
         return reported && answer_ms > DISCARD_REPORTED_MS ? DISCARD_REPORTED_MS : answer_ms;
     case RT_ENDING:
@@ -81,6 +82,13 @@ int rtpm_open(struct rtpm *r, struct slice user_data)
     return step(r, &in);
 }
 
+int rtpm_recover(struct rtpm *r, const struct rt_connection *old, bool turn_here)
+{
+    struct rt_input in = {.type = RT_U_RECOVER, .old = old, .turn_here = turn_here};
+
+    return step(r, &in);
+}
+
 void rtpm_choose_checkpoint(struct rtpm *r, unsigned checkpoint_kib)
 {
     if (r->state == RT_OPEN_INDICATED && r->choice_here && checkpoint_kib < r->checkpoint_kib)
@@ -108,6 +116,13 @@ int rtpm_refuse(struct rtpm *r, enum rt_refuse_reason refuse_reason, struct slic
 int rtpm_transfer(struct rtpm *r)
 {
     return request(r, RT_U_TRANSFER, 0);
+}
+
+int rtpm_resume(struct rtpm *r, const struct rt_point *from)
+{
+    struct rt_input in = {.type = RT_U_TRANSFER, .from = from};
+
+    return from->serial > 0 && from->serial < LIMIT_SERIAL ? step(r, &in) : X4_EINVAL;
 }
 
 bool rtpm_may_send(const struct rtpm *r)
@@ -209,7 +224,7 @@ static enum rt_input_type input_type(const struct rl_prim *prim)
         [S_ACTIVITY_START] = {RT_L_START, RT_L_OTHER},
         [S_ACTIVITY_RESUME] = {RT_L_RESUME, RT_L_OTHER},
         [S_ACTIVITY_END] = {RT_L_END_IND, RT_L_END_CNF},
-        [S_ACTIVITY_INTERRUPT] = {RT_L_INTERRUPT_IND, RT_L_OTHER},
+        [S_ACTIVITY_INTERRUPT] = {RT_L_INTERRUPT_IND, RT_L_INTERRUPT_CNF},
         [S_ACTIVITY_DISCARD] = {RT_L_DISCARD_IND, RT_L_DISCARD_CNF},
         [S_U_EXCEPTION_REPORT] = {RT_L_U_EXCEPTION, RT_L_OTHER},
         [S_P_EXCEPTION_REPORT] = {RT_L_P_EXCEPTION, RT_L_OTHER},

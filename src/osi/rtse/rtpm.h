@@ -6,9 +6,8 @@
  * rtpm_timeout() an expired timer. Results go to the sink, which queues them. Only down() acts at
  * once, because its argument is valid only during the call.
  *
- * Resumption of activities is not implemented: whatever was interrupted is sent again from the
- * start, an activity resumed by the peer is answered with an exception report, an RTORQ recover
- * with a refusal. rtpm_table.c says where it would go.
+ * The machine ends with its session connection. What recovery (X.228 7.8) needs beyond that is kept
+ * by the user, who gives it to the next machine.
  *
  * Requests return X4_OK, X4_ESTATE (not allowed now, nothing happened), or X4_EINVAL. */
 #pragma once
@@ -33,6 +32,7 @@ struct rtpm_params {
     unsigned checkpoint_kib;
     unsigned window;
     bool two_way_alternate;
+bool resumes; /* the user judges a recover or resume of the peer; else they are refused */
     int application_protocol; /* X.410 mode: 1 or 12; 0: none is sent */
     uint32_t open_timeout_ms;
     uint32_t answer_timeout_ms;
@@ -48,6 +48,7 @@ enum rt_state {
     RT_SENDING,
     RT_ENDING,
     RT_DISCARDING,
+    RT_INTERRUPTING,
     RT_RECEIVING,
     RT_SECURING,
     RT_COMPLETING, /* likewise, and the peer discards it meanwhile */
@@ -67,6 +68,11 @@ struct rtpm {
     bool done;        /* the last activity received was secured */
     bool in_part;     /* the segment being sent is not complete: nothing else can be said */
     bool choice_here; /* responder: the caller leaves the checkpoint size to us */
+bool interrupts; /* set by the user: it would resume an activity that we interrupt */
+bool recovering; /* the association continues that of old */
+struct rt_connection old;
+struct rt_reference activity_id; /* of the last activity, in either direction */
+uint32_t resumed_at; /* the sync point after which it began; 0: it was started */
     unsigned checkpoint_kib;
     unsigned window;
     uint32_t activity;            /* number of the last activity started here */
@@ -80,6 +86,8 @@ void rtpm_init(struct rtpm *r, const struct rtpm_params *params, const struct rt
 
 /* RT-OPEN. user_data: TLV, or absent. */
 int rtpm_open(struct rtpm *r, struct slice user_data);
+/* Instead of it: association-recovery. The turn goes to the side that was sending. */
+int rtpm_recover(struct rtpm *r, const struct rt_connection *old, bool turn_here);
 /* Responder, before it accepts: the checkpoint size, in KiB, if the caller leaves the choice to us.
  */
 void rtpm_choose_checkpoint(struct rtpm *r, unsigned checkpoint_kib);
@@ -90,6 +98,8 @@ int rtpm_refuse(struct rtpm *r, enum rt_refuse_reason refuse_reason, struct slic
 
 /* RT-TRANSFER: begins an activity; then segments, as long as rtpm_may_send(). */
 int rtpm_transfer(struct rtpm *r);
+/* Likewise, with the segments that follow a confirmed checkpoint of an earlier activity. */
+int rtpm_resume(struct rtpm *r, const struct rt_point *from);
 bool rtpm_may_send(const struct rtpm *r);
 /* Segments that may go before a confirmation is needed. */
 unsigned rtpm_window_left(const struct rtpm *r);

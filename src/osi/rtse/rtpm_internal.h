@@ -7,6 +7,7 @@
 /* What the machine reacts to: requests of the user (U), primitives from below (L), the timer. */
 enum rt_input_type {
     RT_U_OPEN,
+RT_U_RECOVER,
     RT_U_ACCEPT,
     RT_U_REFUSE,
     RT_U_TRANSFER,
@@ -34,6 +35,7 @@ enum rt_input_type {
     RT_L_END_IND,
     RT_L_END_CNF,
     RT_L_INTERRUPT_IND,
+RT_L_INTERRUPT_CNF,
     RT_L_DISCARD_IND,
     RT_L_DISCARD_CNF,
     RT_L_U_EXCEPTION,
@@ -47,6 +49,9 @@ struct rt_input {
     enum rt_input_type type;
     const struct rl_prim *prim; /* from below */
     struct slice user_data;     /* open, accept, refuse */
+const struct rt_connection *old; /* recover */
+bool turn_here; /* likewise */
+const struct rt_point *from; /* transfer; NULL: from the start */
     const struct gather *segment;
     bool last;           /* segment */
     enum data_part part; /* likewise */
@@ -83,7 +88,7 @@ void rt_abort_here(struct rtpm *r, enum rt_abort_reason reason, const char *text
 bool rt_acceptable(const struct rtpm *r, const struct rt_input *in);
 bool rt_refused_below(const struct rtpm *r, const struct rt_input *in);
 bool rt_accepted(const struct rtpm *r, const struct rt_input *in);
-bool rt_answer_fits(const struct rtpm *r, const struct rt_input *in);
+bool rt_answer_is_wrong(const struct rtpm *r, const struct rt_input *in);
 bool rt_turn_at_start(const struct rtpm *r, const struct rt_input *in);
 bool rt_is_part(const struct rtpm *r, const struct rt_input *in);
 bool rt_in_part(const struct rtpm *r, const struct rt_input *in);
@@ -97,8 +102,11 @@ bool rt_may_close(const struct rtpm *r, const struct rt_input *in);
 bool rt_peer_may_close(const struct rtpm *r, const struct rt_input *in);
 bool rt_is_done(const struct rtpm *r, const struct rt_input *in);
 bool rt_jeopardized(const struct rtpm *r, const struct rt_input *in);
+bool rt_user_resumes(const struct rtpm *r, const struct rt_input *in);
+bool rt_may_interrupt(const struct rtpm *r, const struct rt_input *in);
 
 void rt_send_open(struct rtpm *r, const struct rt_input *in);
+void rt_send_recover(struct rtpm *r, const struct rt_input *in);
 void rt_tell_open(struct rtpm *r, const struct rt_input *in);
 void rt_tell_opened(struct rtpm *r, const struct rt_input *in);
 void rt_send_accept(struct rtpm *r, const struct rt_input *in);
@@ -117,6 +125,7 @@ void rt_note_confirm(struct rtpm *r, const struct rt_input *in);
 void rt_tell_sent(struct rtpm *r, const struct rt_input *in);
 void rt_discard_own(struct rtpm *r, const struct rt_input *in);
 void rt_discard_reported(struct rtpm *r, const struct rt_input *in);
+void rt_interrupt_reported(struct rtpm *r, const struct rt_input *in);
 void rt_tell_not_sent(struct rtpm *r, const struct rt_input *in);
 void rt_abort_jeopardized(struct rtpm *r, const struct rt_input *in);
 void rt_tell_start(struct rtpm *r, const struct rt_input *in);

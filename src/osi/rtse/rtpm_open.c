@@ -30,7 +30,7 @@ static const char *rtorq_fault(const struct rtpm *r, const struct rtorq *rq,
 
     if (rtse_take_connection_data(rq->connection_data, r->arena, data) != X4_OK)
         return "the connection data of the RTORQ cannot be decoded";
-    if (data->recover)
+    if (data->recover && !r->params.resumes)
         return "the peer wants to recover an old association, which is not supported";
     if (rq->checkpoint_size < 0 || rq->window_size < 0)
         return "the RTORQ has a negative checkpointSize or windowSize";
@@ -61,42 +61,73 @@ bool rt_turn_at_start(const struct rtpm *r, const struct rt_input *in)
     return r->turn_at_start;
 }
 
-/* Are the answer's values within the proposal, and its tokens where we put them? An answer without
- * windowSize to a smaller proposal than the default counts as "as proposed". */
-bool rt_answer_fits(const struct rtpm *r, const struct rt_input *in)
+/* The answer's values must be within the proposal, and its tokens where we put them. An answer
+ * without windowSize to a smaller proposal than the default counts as "as proposed". */
+bool rt_answer_is_wrong(const struct rtpm *r, const struct rt_input *in)
 {
     const struct rl_connect *c = &in->prim->u.connect;
     const struct rtoac *ac = &c->ac;
     struct rt_connection_data data;
 
-    if (!c->turn_here || ac->checkpoint_size < 0 || ac->window_size < 0)
-        return false;
+    if (c->turn_here != r->turn_at_start || ac->checkpoint_size < 0 || ac->window_size < 0)
+        return true;
     if (r->checkpoint_kib > 0 && ac->checkpoint_size > r->checkpoint_kib)
-        return false;
+        return true;
     if (ac->window_size > r->window && ac->window_size != WINDOW_DEFAULT)
-        return false;
-    return rtse_take_connection_data(ac->connection_data, r->arena, &data) == X4_OK &&
-           !data.recover;
+        return true;
+    return rtse_take_connection_data(ac->connection_data, r->arena, &data) != X4_OK ||
+           data.recover != r->recovering;
 }
 
-void rt_send_open(struct rtpm *r, const struct rt_input *in)
+/* Absent: out of memory. */
+static struct slice connection_data(const struct rtpm *r, struct slice user_data, struct buf *out)
+{
+    const int error = r->recovering ? rtse_put_recover(&r->old, out) : rtse_put_open(user_data, out);
+
+    return error ? SLICE_NONE : buf_view(out);
+}
+
+static void send_request(struct rtpm *r, const struct rt_input *in)
 {
     struct rl_prim prim = {.service = S_CONNECT, .op = PRIM_REQUEST};
     struct rtorq *rq = &prim.u.connect.rq;
     struct buf open;
 
     buf_init(&open, OPEN_MAX);
-    rtse_put_open(in->user_data, &open);
     rq->checkpoint_size = r->checkpoint_kib;
     rq->window_size = r->window;
     rq->dialogue_mode = r->two_way_alternate ? RT_TWA : RT_MONOLOGUE;
-    rq->connection_data = open.error ? SLICE_NONE : buf_view(&open);
+    rq->connection_data = connection_data(r, in->user_data, &open);
     if (r->params.application_protocol)
         rq->application_protocol =
             (struct ber_optint){.present = true, .value = r->params.application_protocol};
-    prim.u.connect.turn_here = true;
+    prim.u.connect.turn_here = r->turn_at_start;
     r->sink->down(r->sink->ctx, &prim);
     buf_free(&open);
+}
+
+void rt_send_open(struct rtpm *r, const struct rt_input *in)
+{
+    r->turn_at_start = true;
+    send_request(r, in);
+}
+
+void rt_send_recover(struct rtpm *r, const struct rt_input *in)
+{
+    r->recovering = true;
+    r->old = *in->old;
+    r->turn_at_start = in->turn_here;
+    send_request(r, in);
+}
+
+static void note_recover(struct rtpm *r, const struct rt_session_id *id)
+{
+    const bool x410 = r->params.application_protocol != 0;
+
+    r->recovering = true;
+    r->old.calling = rt_reference_make(x410 ? BER_T_TELETEX : BER_T_OCTET_STRING, id->calling);
+    r->old.common = rt_reference_make(BER_T_UTCTIME, id->common);
+    r->old.additional = rt_reference_make(BER_T_TELETEX, id->additional);
 }
 
 void rt_tell_open(struct rtpm *r, const struct rt_input *in)
@@ -110,6 +141,8 @@ void rt_tell_open(struct rtpm *r, const struct rt_input *in)
         return; /* not so: rt_acceptable() was true */
     if (c->rq.application_protocol.present)
         r->params.application_protocol = (int)c->rq.application_protocol.value;
+if (data.recover)
+note_recover(r, &data.old_id);
     proposed = c->rq.checkpoint_size < RT_CHECKPOINT_KIB_MAX ? (unsigned)c->rq.checkpoint_size
                                                              : RT_CHECKPOINT_KIB_MAX;
     r->turn_at_start = c->turn_here;
@@ -119,6 +152,7 @@ void rt_tell_open(struct rtpm *r, const struct rt_input *in)
         .two_way_alternate = r->two_way_alternate,
         .checkpoint_kib = proposed,
         .window = at_least_one(c->rq.window_size),
+.recover = r->recovering ? &r->old : NULL,
         .bind = data.user_data,
     };
     r->choice_here = proposed == 0;
@@ -134,10 +168,9 @@ void rt_send_accept(struct rtpm *r, const struct rt_input *in)
     struct buf open;
 
     buf_init(&open, OPEN_MAX);
-    rtse_put_open(in->user_data, &open);
     ac->checkpoint_size = r->checkpoint_kib;
     ac->window_size = r->window;
-    ac->connection_data = open.error ? SLICE_NONE : buf_view(&open);
+    ac->connection_data = connection_data(r, in->user_data, &open);
     prim.u.connect.accepted = true;
     prim.u.connect.turn_here = r->turn_at_start;
     r->sink->down(r->sink->ctx, &prim);
@@ -209,12 +242,13 @@ void rt_tell_opened(struct rtpm *r, const struct rt_input *in)
                             : RT_CHECKPOINT_KIB_MAX;
     r->window = min_of(at_least_one(c->ac.window_size), r->window);
     if (rtse_take_connection_data(c->ac.connection_data, r->arena, &data) != X4_OK)
-        return; /* not so: rt_answer_fits() was true */
+        return; /* not so: rt_answer_is_wrong() was false */
     event.u.open = (struct stack_open){
-        .turn_here = true,
+.turn_here = r->turn_at_start,
         .two_way_alternate = r->two_way_alternate,
         .checkpoint_kib = r->checkpoint_kib,
         .window = r->window,
+.recover = r->recovering ? &r->old : NULL,
         .bind = data.user_data,
     };
     r->sink->up(r->sink->ctx, &event);

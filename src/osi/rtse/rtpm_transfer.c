@@ -25,19 +25,27 @@ bool rt_old_confirm(const struct rtpm *r, const struct rt_input *in)
     return in->value <= r->confirmed;
 }
 
+/* Serial numbers go on from the point that is resumed. */
+static void begin_activity(struct rtpm *r, const struct rl_prim *prim)
+{
+    r->activity_id = rt_reference_of(prim->u.activity.id);
+    r->resumed_at = prim->u.activity.old ? prim->u.activity.old->serial : 0;
+    r->synced = r->resumed_at;
+    r->confirmed = r->resumed_at;
+}
+
 void rt_send_start(struct rtpm *r, const struct rt_input *in)
 {
-    struct rl_prim prim = {.service = S_ACTIVITY_START, .op = PRIM_REQUEST};
+    struct rl_prim prim = {.service = in->from ? S_ACTIVITY_RESUME : S_ACTIVITY_START, .op = PRIM_REQUEST};
     struct buf id;
 
-    (void)in;
     buf_init(&id, 2 + LIMIT_ACTIVITY_ID);
-    r->synced = 0;
-    r->confirmed = 0;
     r->in_part = false;
     r->activity++;
     ber_put_integer(&id, BER_T_INTEGER, r->activity);
-    prim.u.activity = buf_view(&id);
+    prim.u.activity.id = buf_view(&id);
+    prim.u.activity.old = in->from;
+    begin_activity(r, &prim);
     r->sink->down(r->sink->ctx, &prim);
     buf_free(&id);
 }
@@ -131,6 +139,18 @@ void rt_discard_reported(struct rtpm *r, const struct rt_input *in)
     rt_send_reason(r, S_ACTIVITY_DISCARD, S_REASON_NON_SPECIFIC);
 }
 
+/* Only after progress in this activity, or the two sides could go on like this for ever. */
+bool rt_may_interrupt(const struct rtpm *r, const struct rt_input *in)
+{
+    return r->interrupts && in->value == S_REASON_LOCAL_SS_USER_ERROR && r->confirmed > r->resumed_at;
+}
+
+void rt_interrupt_reported(struct rtpm *r, const struct rt_input *in)
+{
+    r->failure = (struct stack_failure){.reason = (int)in->value, .retry_here = true, .interrupted = true};
+    rt_send_reason(r, S_ACTIVITY_INTERRUPT, S_REASON_NON_SPECIFIC);
+}
+
 void rt_tell_not_sent(struct rtpm *r, const struct rt_input *in)
 {
     struct stack_event event = {.type = STACK_EV_NOT_SENT, .u.failure = r->failure};
@@ -155,13 +175,19 @@ void rt_abort_jeopardized(struct rtpm *r, const struct rt_input *in)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-void rt_tell_start(struct rtpm *r, const struct rt_input *in)
+bool rt_user_resumes(const struct rtpm *r, const struct rt_input *in)
 {
     (void)in;
+    return r->params.resumes;
+}
+
+void rt_tell_start(struct rtpm *r, const struct rt_input *in)
+{
+    struct stack_event event = {.type = STACK_EV_RECEIVE_START, .u.resumed = in->prim->u.activity.old};
+
     r->done = false;
-    r->synced = 0;
-    r->confirmed = 0;
-    rt_tell(r, STACK_EV_RECEIVE_START);
+    begin_activity(r, in->prim);
+    r->sink->up(r->sink->ctx, &event);
 }
 
 void rt_tell_data(struct rtpm *r, const struct rt_input *in)
@@ -237,8 +263,10 @@ void rt_answer_interruption(struct rtpm *r, const struct rt_input *in)
 
 void rt_drop(struct rtpm *r, const struct rt_input *in)
 {
+struct stack_event event = {.type = STACK_EV_RECEIVE_DROPPED, .u.interrupted = in->type == RT_L_INTERRUPT_IND};
+
     rt_answer_interruption(r, in);
-    rt_tell(r, STACK_EV_RECEIVE_DROPPED);
+    r->sink->up(r->sink->ctx, &event);
 }
 
 /* It could not be secured after all. */

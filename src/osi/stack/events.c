@@ -133,7 +133,7 @@ void stack_on_event(void *ctx, const struct stack_event *from)
     case STACK_EV_CLOSED:
     case STACK_EV_ABORTED: on_result(st, &event); break;
     case STACK_EV_RECEIVE_START:
-        st->strip = (struct external_strip){.done = false};
+        st->strip = (struct external_strip){.done = event.u.resumed != NULL};
         stack_tell(st, &event);
         break;
     default: stack_tell(st, &event); break;

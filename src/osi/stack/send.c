@@ -98,7 +98,8 @@ size_t stack_send_ahead(const struct stack *st)
     return room < s->left ? room : (size_t)s->left;
 }
 
-int stack_transfer(struct stack *st, uint64_t len, int64_t now)
+/* len: what is still to be sent. from: NULL for a new transfer. */
+static int begin(struct stack *st, uint64_t len, const struct stack_mark *from, int64_t now)
 {
     struct stack_sending *s = &st->sending;
     int error;
@@ -109,15 +110,46 @@ int stack_transfer(struct stack *st, uint64_t len, int64_t now)
     if (len > SIZE_MAX / 2)
         return X4_EINVAL;
     stack_send_end(st);
-    if (st->dialect->external)
+    if (st->dialect->external && !from)
         external_put_header(rt_lower_user_context(&st->lower), (size_t)len, &s->segment);
-    error = s->segment.error ? s->segment.error : rtpm_transfer(&st->rtpm);
+if (s->segment.error)
+return s->segment.error;
+error = from ? rtpm_resume(&st->rtpm, &from->point) : rtpm_transfer(&st->rtpm);
     if (error)
         return error;
+st->sent_from = from ? from->offset : 0;
+st->sent_header = s->segment.len;
     s->active = true;
     s->in_parts = rtpm_segment_size(&st->rtpm) == 0 && len > LIMIT_TSDU - WRAPPING;
     s->left = len;
     return len ? X4_OK : send_segment(st, SLICE_NONE);
+}
+
+int stack_transfer(struct stack *st, uint64_t len, int64_t now)
+{
+    return begin(st, len, NULL, now);
+}
+
+int stack_resume(struct stack *st, uint64_t len, const struct stack_mark *from, int64_t now)
+{
+    return from->offset < len ? begin(st, len - from->offset, from, now) : X4_EINVAL;
+}
+
+bool stack_confirmed(const struct stack *st, struct stack_mark *mark)
+{
+    const struct rtpm *r = &st->rtpm;
+    const uint64_t segments = r->confirmed - r->resumed_at;
+
+    if (segments == 0)
+        return false;
+    mark->point = (struct rt_point){st->lower.id, r->activity_id, r->confirmed};
+    mark->offset = st->sent_from + segments * rtpm_segment_size(r) - st->sent_header;
+    return true;
+}
+
+void stack_allow_interrupt(struct stack *st, bool allowed)
+{
+    st->rtpm.interrupts = allowed;
 }
 
 int stack_send_segment(struct stack *st, struct slice octets, int64_t now)

@@ -48,6 +48,9 @@ struct stack_params {
     uint32_t connection_number; /* makes the session connection identifier unique */
     const char *user_reference; /* text of the calling SS-user reference: host or MTA name */
     const char *utctime;        /* common reference: "YYMMDDhhmmssZ" at the time of opening */
+bool resumes; /* the user judges a recover or resume of the peer; else they are refused */
+const struct rt_connection *recover; /* initiator: stack_open() recovers this one, without a bind, */
+bool turn_there; /* and gives the turn to the responder */
 };
 
 struct stack;
@@ -64,7 +67,7 @@ void stack_choose_checkpoint(struct stack *st, unsigned checkpoint_kib);
 /* Responder's answers to OPEN_IND. bind: TLV of MTABindResult. checkpoint and window are
  * negotiated inside, from the parameters. */
 int stack_accept(struct stack *st, struct slice bind, int64_t now);
-/* bind_error: enum p1_bind_error; becomes refuseReason in the X.410 modes. */
+/* bind_error: enum p1_bind_error; becomes refuseReason in the X.410 modes. A recover is refused as busy, or else with cannotRecover. */
 int stack_refuse(struct stack *st, int bind_error, int64_t now);
 
 /* Long data are not copied: octets are to stay as they are until stack_next() says that there is no
@@ -101,6 +104,28 @@ int stack_receive_secured(struct stack *st,
  * else 0 (it may try again at once); ISODE-like peers get an abort by stack_abort() instead, which
  * is the connector's choice. */
 int stack_receive_failed(struct stack *st, bool temporary, int64_t now);
+
+/* Where an interrupted transfer can go on. */
+struct stack_mark {
+    struct rt_point point;
+    uint64_t offset; /* octets of the APDU before it */
+};
+
+/* The last checkpoint that the peer confirmed in our last activity, also when the association is
+ * over. False: none in this activity. */
+bool stack_confirmed(const struct stack *st, struct stack_mark *mark);
+/* Like stack_transfer(), but SEND asks only for the octets from from->offset on. */
+int stack_resume(struct stack *st, uint64_t len, const struct stack_mark *from, int64_t now);
+/* May the running transfer be interrupted instead of discarded, if the peer reports a local error? */
+void stack_allow_interrupt(struct stack *st, bool allowed);
+/* At RECEIVE_CHECKPOINT: could another stack go on from here? Not within the header of the EXTERNAL,
+ * or if that cuts the APDU into strings. */
+bool stack_is_resumable(const struct stack *st);
+/* The resumed activity was completed before (exception 3), or must be sent anew (6). */
+int stack_refuse_resume(struct stack *st, bool completed, int64_t now);
+const struct rt_connection *stack_connection(const struct stack *st);
+/* The identifier of the activity in progress. */
+const struct rt_reference *stack_activity(const struct stack *st);
 
 int stack_turn_please(struct stack *st, int64_t priority, int64_t now);
 int stack_turn_give(struct stack *st, int64_t now);
