@@ -59,7 +59,7 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
         A("window-size", INT, 1, LIMIT_WINDOW, "64", "", NEXT, f,                                  \
           "Maximum number of checkpoints that the receiver has not acknowledged yet"),             \
         A("recovery-timeout", INT, 1, SECONDS_MAX, "60", "s", LIVE, f,                             \
-          "Longest wait before an interrupted transfer is repeated from the start; the first "     \
+          "Longest wait before a broken transfer without progress is repeated; the first "         \
           "wait is 1 s"),                                                                          \
         A("max-open-retries", INT, 0, 100000, NULL, "", LIVE, f,                                   \
           "Failed attempts to open an association before messages are returned; absent = "         \
@@ -336,6 +336,9 @@ static const struct conf_attribute connector_attributes[] = {
     A("two-way-alternate", BOOL, 0, 0, "false", "", NEXT, 0,
       "Both MTAs may send over one association; false = only the one that opened it",
       .label = "Two-way alternate"),
+    A("resume-transfers", BOOL, 0, 0, "true", "", LIVE, 0,
+      "An interrupted transfer goes on from its last checkpoint, in both directions; false = it "
+      "starts again, and every call needs a bind"),
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content to send over this connector; 0 = no limit"),
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,

@@ -326,6 +326,19 @@ EVENT(LIST_EMPTY, 20304, WARNING, X400,
       "Give the list members, or delete it so that senders get a non-delivery report.")
 EVENT(ALREADY_SERVED, 20305, INFO, X400,
       "{mts-id}: {to} is reached in more than one way, as through lists, and gets no second copy", "")
+EVENT(ASSOCIATION_RECOVERED, 20340, INFO, X400,
+      "association {association} with {connector} continues a lost one, without a new bind", "")
+EVENT(TRANSFER_RESUMED, 20341, INFO, X400,
+      "{mts-id}: resuming the transfer to {connector} after {offset} of {length} octets", "")
+EVENT(TRANSFER_ANEW, 20342, INFO, X400,
+      "{mts-id}: the transfer to {connector} cannot be resumed and starts again: {detail}", "")
+EVENT(RESUME_REFUSED, 20343, INFO, X400,
+      "{connector} may not resume a transfer on association {association}: {detail}", "")
+EVENT(RECOVER_REFUSED, 20344, INFO, X400,
+      "{connector} does not continue the lost association, opening a new one: {detail}", "")
+EVENT(PEER_DOES_NOT_RESUME, 20345, WARNING, X400,
+      "{connector} keeps refusing to {what}, and is not asked for {seconds} s",
+      "Set resume-transfers to false if the peer never resumes.")
 EVENT(RECEPTION_RESUMED, 20350, INFO, X400,
       "{connector} resumes a transfer after {offset} octets, on association {association}", "")
 EVENT(RECEPTION_GIVEN_UP, 20351, INFO, RESOURCE,

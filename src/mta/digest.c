@@ -122,6 +122,22 @@ int mta_digest_content(struct mta_digest *d, uint8_t out[MTA_CHECKSUM])
     return get_sum(d, d->content, out) ? X4_OK : X4_ENOMEM;
 }
 
+int mta_digest_of(const struct slice *parts, size_t count, uint8_t out[MTA_DIGEST])
+{
+    EVP_MD_CTX *sha = EVP_MD_CTX_new();
+    bool made = sha && EVP_DigestInit_ex(sha, EVP_sha256(), NULL) == 1;
+
+    for (size_t i = 0; made && i < count; i++) {
+        const uint64_t len = parts[i].len;
+
+        made = EVP_DigestUpdate(sha, &len, sizeof(len)) == 1 &&
+               EVP_DigestUpdate(sha, parts[i].p, parts[i].len) == 1;
+    }
+    made = made && EVP_DigestFinal_ex(sha, out, NULL) == 1;
+    EVP_MD_CTX_free(sha);
+    return made ? X4_OK : X4_ENOMEM;
+}
+
 int mta_digest_end(struct mta_digest *d, const char *connector, struct slice head,
                    uint8_t out[MTA_DIGEST])
 {

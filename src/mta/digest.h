@@ -10,6 +10,9 @@
 
 enum { MTA_DIGEST = 32, MTA_CHECKSUM = 16 };
 
+/* SHA-256 over the parts and their lengths. X4_ENOMEM. */
+int mta_digest_of(const struct slice *parts, size_t count, uint8_t out[MTA_DIGEST]);
+
 struct mta_digest;
 
 struct mta_digest *mta_digest_new(void); /* NULL: out of memory */

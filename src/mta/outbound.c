@@ -471,6 +471,15 @@ uint64_t mta_out_content_len(const struct mta_out *o)
     return o->content_len;
 }
 
+/* A stored content never changes, and the form decides how it is converted. */
+int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
+{
+    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form};
+    const struct slice parts[] = {buf_view(&o->prefix), slice_make(content, sizeof(content))};
+
+    return mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), print);
+}
+
 /* ---- the result ------------------------------------------------------------------------------ */
 
 static void track_sent(struct mta_out *o, struct store_txn *txn)
@@ -529,7 +538,8 @@ static void give_up(struct mta *mta, struct mta_item *item, const char *text)
 
 static void retry(struct mta *mta, struct mta_item *item, const struct mta_failed *f)
 {
-    int tries = f->refused || f->dropped ? ++item->refusals : ++item->attempts;
+    int *count = f->refused || f->dropped ? &item->refusals : &item->attempts;
+    const int tries = f->uncounted ? 0 : ++*count;
     bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
 
     if (f->max_attempts >= 0 && tries > f->max_attempts && !patient) {

@@ -8,6 +8,7 @@
  */
 #pragma once
 
+#include "mta/digest.h"
 #include "mta/mta.h"
 #include "p1/p1_out.h"
 
@@ -49,6 +50,8 @@ struct mta_item *mta_out_item(const struct mta_out *out);
 enum mta_rank mta_out_urgency(const struct mta_out *out);
 const char *mta_out_mts_id(const struct mta_out *out);
 uint64_t mta_out_content_len(const struct mta_out *out);
+/* Equal for two copies of an item only if they have the same octets. X4_ENOMEM. */
+int mta_out_fingerprint(const struct mta_out *out, uint8_t print[MTA_DIGEST]);
 
 /* The peer has acknowledged it, and is responsible now. */
 void mta_out_sent(struct mta_out **out);
@@ -64,9 +67,10 @@ struct mta_failed {
     int max_attempts; /* RETRY: after so many it is returned (transfer-failure) */
     int64_t reason, diagnostic;
     const char *text;
-    bool refused; /* RETRY: the peer refused this item; not a broken connection */
-    bool dropped; /* RETRY: the peer ended the association at this item, and may have it */
-    bool expired; /* it has expired */
+    bool refused;   /* RETRY: the peer refused this item; not a broken connection */
+    bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
+    bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
+    bool expired;   /* it has expired */
 };
 void mta_out_failed(struct mta_out **out, const struct mta_failed *failed);
 

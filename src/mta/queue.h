@@ -51,6 +51,7 @@ struct mta_item {
     bool ranked;        /* by an operator */
     bool rewritten;     /* its row has changed since it was made or loaded */
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
+    bool interrupted;       /* a transfer that could be resumed has broken before */
     bool too_long_at_start; /* for the size limit of its connector */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */

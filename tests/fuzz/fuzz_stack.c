@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_stack dep_mutate */
 /* A whole stack, fed as by TCP. First octet: bits 0-1 the mode, 2 initiator, 3 open the association
- * with an honest peer first. Then a script (mutate.h), see enum step. */
+ * with an honest peer first, 4 recover and resume. Then a script (mutate.h), see enum step. */
 #include "base/error.h"
 #include "mutate.h"
 #include "osi/stack/stack.h"
@@ -22,6 +22,7 @@ enum step {
 
 struct end {
     struct stack *st;
+    bool resumes;
     unsigned ends;
     unsigned sends;
 };
@@ -36,12 +37,24 @@ static void send_piece(struct end *e, size_t want)
         stack_send_segment(e->st, slice_make(octets, want), 0);
 }
 
+static void go_on(struct end *e)
+{
+    struct stack_mark mark;
+
+    if (!stack_confirmed(e->st, &mark) || stack_resume(e->st, APDU, &mark, 0) == X4_EINVAL)
+        abort(); /* only a transfer with a checkpoint within it is interrupted */
+}
+
 static void act(struct end *e, const struct stack_event *ev)
 {
     switch (ev->type) {
     case STACK_EV_OPEN_IND: stack_accept(e->st, SLICE_LIT("\x05\x00"), 0); break;
     case STACK_EV_OPENED:
     case STACK_EV_TURN_GIVEN: stack_transfer(e->st, APDU, 0); break;
+    case STACK_EV_NOT_SENT:
+        if (ev->u.failure.interrupted)
+            go_on(e);
+        break;
     case STACK_EV_SEND: send_piece(e, ev->u.want); break;
     case STACK_EV_RECEIVE_CHECKPOINT: stack_checkpoint_secured(e->st, ev->u.checkpoint, 0); break;
     case STACK_EV_RECEIVE_END: stack_receive_secured(e->st, 0); break;
@@ -64,8 +77,10 @@ static void run(struct end *e)
         act(e, &ev);
 }
 
-static struct stack *make(bool initiator, unsigned mode)
+static struct stack *make(bool initiator, unsigned mode, bool resumes)
 {
+    const struct rt_connection lost = {.calling = rt_reference_of(SLICE_LIT("b")),
+                                       .common = rt_reference_of(SLICE_LIT("261122190000Z"))};
     const struct stack_params params = {
         .initiator = initiator,
         .mode = (enum stack_mode)(mode % 3),
@@ -75,6 +90,8 @@ static struct stack *make(bool initiator, unsigned mode)
         .two_way_alternate = true,
         .open_timeout_ms = ANSWER_MS,
         .answer_timeout_ms = ANSWER_MS,
+        .resumes = resumes,
+        .recover = resumes && initiator ? &lost : NULL,
         .user_reference = "a",
         .utctime = "261122193300Z",
     };
@@ -97,7 +114,7 @@ static bool move(struct end *from, struct end *to)
 /* Until the bind is done: the transfer that follows is the fuzzer's. */
 static void open_honestly(struct end *e, bool initiator, unsigned mode)
 {
-    struct end peer = {.st = make(!initiator, mode), .sends = SEND_MAX};
+    struct end peer = {.st = make(!initiator, mode, e->resumes), .sends = SEND_MAX};
 
     if (!initiator)
         stack_open(peer.st, SLICE_LIT("\x05\x00"), 0);
@@ -154,10 +171,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     unsigned choice = size ? data[0] : 0;
     bool initiator = choice & 4;
-    struct end e = {.st = make(initiator, choice & 3)};
+    struct end e = {.st = make(initiator, choice & 3, choice & 16), .resumes = choice & 16};
 
     if (!e.st)
         return 0;
+    stack_allow_interrupt(e.st, e.resumes);
     if (initiator)
         stack_open(e.st, SLICE_LIT("\x05\x00"), 0);
     if (choice & 8)

@@ -6,6 +6,8 @@
  *     A RT-OPEN req mta="mta-a" password="slim"
  *     B RT-OPEN rsp mta="mta-b"                       or: refused reason=0 error=0 transient
  *     A RT-TRANSFER req 2500 octets                   segments go as the window allows
+ *     A recover [turn-there]                          the connection "old"; end B needs: resumes
+ *     A resume sn=1 [old]                             the rest of the APDU, or of one on "old"
  *     B secured 1                                     checkpoint 1 is on the disk
  *     B RT-TRANSFER rsp                               all is
  *     A discard    B exception reason=1    A lost     (the session's provider aborts)
@@ -40,6 +42,22 @@ struct machine {
 
 /* ---- what it tells --------------------------------------------------------------------------- */
 
+static void tell_connection(const struct rt_connection *id, struct buf *told)
+{
+    buf_text(told, " of connection ");
+    trace_show_octets(rt_reference_text(&id->calling), told);
+}
+
+static void tell_start(const struct rt_point *resumed, struct buf *told)
+{
+    if (!resumed) {
+        buf_text(told, "RT-TRANSFER begins");
+        return;
+    }
+    buf_printf(told, "RT-TRANSFER goes on after %u", resumed->serial);
+    tell_connection(&resumed->connection, told);
+}
+
 static void tell_open(struct machine *m, const struct stack_event *event)
 {
     const struct stack_open *open = &event->u.open;
@@ -50,6 +68,8 @@ static void tell_open(struct machine *m, const struct stack_event *event)
                open->window, open->two_way_alternate ? "twa" : "monologue",
                open->turn_here ? "here" : "there");
     pdu_text_bind(open->bind, told);
+    if (open->recover)
+        tell_connection(open->recover, told);
 }
 
 static void tell_refused(struct machine *m, const struct stack_refusal *refusal)
@@ -89,6 +109,7 @@ static void tell_not_sent(struct machine *m, const struct stack_failure *failure
     if (failure->reason >= 0)
         buf_printf(told, " reason=%d", failure->reason);
     buf_text(told, failure->completed ? ", completed" : "");
+    buf_text(told, failure->interrupted ? ", interrupted" : "");
     buf_text(told, failure->retry_here ? ", may be tried again here" : "");
 }
 
@@ -112,7 +133,7 @@ static void note_up(void *ctx, const struct stack_event *event)
         break;
     case STACK_EV_TURN_GIVEN: buf_text(told, "RT-TURN-GIVE ind"); break;
     case STACK_EV_SENT: buf_text(told, "RT-TRANSFER cnf"); break;
-    case STACK_EV_RECEIVE_START: buf_text(told, "RT-TRANSFER begins"); break;
+    case STACK_EV_RECEIVE_START: tell_start(event->u.resumed, told); break;
     case STACK_EV_RECEIVE_DATA:
         buf_text(told, "RT-TRANSFER ");
         trace_show_octets(event->u.data, told);
@@ -203,6 +224,7 @@ static void *create(struct trace_end *e, const char *params)
         .window = trace_number(params, "window", 2),
         .two_way_alternate = trace_has(params, "twa"),
         .application_protocol = (int)trace_number(params, "protocol", 0),
+        .resumes = trace_has(params, "resumes"),
         .open_timeout_ms = TIMEOUT_MS,
         .answer_timeout_ms = TIMEOUT_MS,
     };
@@ -218,6 +240,7 @@ static void *create(struct trace_end *e, const char *params)
     buf_init(&m->apdu, TRACE_ITEM_MAX);
     rt_lower_init(&m->lower, x410 ? &rt_provider_x410 : &rt_provider_normal, &lower, &m->arena);
     rtpm_init(&m->r, &rtpm, &m->sink, &m->arena);
+    m->r.interrupts = rtpm.resumes;
     return m;
 }
 
@@ -299,6 +322,38 @@ static int request_open(struct machine *m, const char *words)
     return open_or_accept(m, words, false);
 }
 
+static struct rt_connection old_connection(void)
+{
+    const struct rt_reference name = rt_reference_make(BER_T_TELETEX, SLICE_LIT("old"));
+
+    return (struct rt_connection){.calling = name,
+                                  .called = name,
+                                  .common =
+                                      rt_reference_make(BER_T_UTCTIME, SLICE_LIT("261122110000Z")),
+                                  .additional = rt_reference_make(BER_T_TELETEX, SLICE_LIT("07"))};
+}
+
+static int recover(struct machine *m, const char *words)
+{
+    const struct rt_connection old = old_connection();
+
+    return rtpm_recover(&m->r, &old, !trace_has(words, "turn-there"));
+}
+
+static int resume(struct machine *m, const char *words)
+{
+    struct rt_point from = {m->lower.id, m->r.activity_id, trace_number(words, "sn", 1)};
+
+    m->sent = from.serial * rtpm_segment_size(&m->r);
+    if (trace_has(words, "old")) {
+        from.connection = old_connection();
+        from.activity = rt_reference_of(SLICE_LIT("\x02\x01\x09"));
+        m->sent = 0;
+        buf_text(&m->apdu, "the rest");
+    }
+    return rtpm_resume(&m->r, &from);
+}
+
 static int secure(struct machine *m, const char *words)
 {
     return rtpm_confirm(&m->r, (uint32_t)strtoul(words, NULL, 10));
@@ -378,6 +433,8 @@ static bool local(void *machine, const char *what)
         {"RT-OPEN req", request_open},
         {"RT-OPEN rsp", respond},
         {"RT-TRANSFER rsp", request_secured},
+        {"recover", recover},
+        {"resume", resume},
         {"secured", secure},
         {"discard", discard},
         {"exception", report},

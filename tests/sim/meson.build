@@ -9,6 +9,8 @@ sim_wrapped = []
 foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup', 'asprintf']
   sim_wrapped += '-Wl,--wrap=' + name
 endforeach
+sim_sources += 'chance.c'
+sim_wrapped += '-Wl,--wrap=getrandom'
 x400sim = executable('x400sim', sim_sources, sim_network, link_args: sim_wrapped,
   dependencies: [dep_lib_control, dep_sqlite, dep_crypto])
 test('simulator', x400sim, args: ['--runs', '150', '--jobs', '2'], suite: 'unit', timeout: 600)

@@ -81,11 +81,12 @@ void sim_visit_go_on(struct sim_visit *v)
         stack_close(v->peer.stack, now);
         return;
     }
-    if (stack_transfer(v->peer.stack, next->apdu.len, now))
+    v->said = 0;
+    if (v->manner->begin ? v->manner->begin(v, next->apdu.len)
+                         : stack_transfer(v->peer.stack, next->apdu.len, now))
         return;
     next->on_its_way = true;
     v->out = next;
-    v->said = 0;
 }
 
 void sim_visit_say(struct sim_visit *v, size_t len)
@@ -250,8 +251,9 @@ static void act_not_sent(struct sim_visit *v, const struct stack_event *ev)
 
 static void act_start(struct sim_visit *v, const struct stack_event *ev)
 {
-    (void)ev;
     sim_visit_leave(v);
+    if (ev->u.resumed)
+        v->manner->resumed(v);
 }
 
 static void act_data(struct sim_visit *v, const struct stack_event *ev)
@@ -384,10 +386,11 @@ static void incoming(void *ctx, struct io_conn *conn, const struct io_addr *remo
 {
     struct sim_robot *r = ctx;
     struct sim_visit *v = visit_new(r, r->called.manner, r->called.value);
-    const struct stack_params params = params_of(r, false);
+    struct stack_params params = params_of(r, false);
 
     (void)remote;
     (void)local;
+    params.resumes = v->manner->resumed != NULL;
     v->called = true;
     if (v->manner != &sim_when_called[0])
         sim_robot_say(r, "is called, and %s", v->manner->name);
@@ -423,7 +426,7 @@ void sim_robot_answers(struct sim_world *w, const struct sim_entry *e)
 /* Is there to be something that it sends? */
 static bool needs_a_letter(const struct sim_manner *manner)
 {
-    return manner == &sim_when_calling[0] || manner->saying || manner->sent;
+    return manner == &sim_when_calling[0] || manner->saying || manner->sent || manner->begin;
 }
 
 void sim_robot_calls(struct sim_world *w, const struct sim_entry *e)

@@ -17,16 +17,18 @@ struct sim_visit;
 /* A way to behave on an association: instead of what is due. NULL: as it should. */
 struct sim_manner {
     const char *name;
-    void (*tcp)(struct sim_visit *v);        /* TCP is there */
-    void (*asked)(struct sim_visit *v);      /* the MTA would like to open it */
-    void (*opened)(struct sim_visit *v);     /* it is open; we called */
-    void (*heard)(struct sim_visit *v);      /* more of an APDU has come */
-    void (*checkpoint)(struct sim_visit *v); /* to be confirmed */
-    void (*whole)(struct sim_visit *v);      /* an APDU has come, to be taken and confirmed */
-    void (*turn)(struct sim_visit *v);       /* the MTA would like the turn */
-    void (*saying)(struct sim_visit *v);     /* more of our APDU may go */
-    void (*sent)(struct sim_visit *v);       /* the MTA has it */
-    bool lies;                               /* about its name or password */
+    void (*tcp)(struct sim_visit *v);              /* TCP is there */
+    void (*asked)(struct sim_visit *v);            /* the MTA would like to open it */
+    void (*opened)(struct sim_visit *v);           /* it is open; we called */
+    void (*heard)(struct sim_visit *v);            /* more of an APDU has come */
+    void (*checkpoint)(struct sim_visit *v);       /* to be confirmed */
+    void (*whole)(struct sim_visit *v);            /* an APDU has come, to be taken and confirmed */
+    void (*turn)(struct sim_visit *v);             /* the MTA would like the turn */
+    void (*saying)(struct sim_visit *v);           /* more of our APDU may go */
+    void (*sent)(struct sim_visit *v);             /* the MTA has it */
+    void (*resumed)(struct sim_visit *v);          /* the MTA resumes; NULL: nor may it recover */
+    int (*begin)(struct sim_visit *v, size_t len); /* our APDU is to go */
+    bool lies;                                     /* about its name or password */
 };
 
 /* One association. */
@@ -123,7 +125,7 @@ static inline enum sim_broken sim_broken(const struct sim_entry *e)
 }
 
 /* The first of each is how it should be. */
-enum { SIM_ANSWERS = 16, SIM_CALLS = 13 };
+enum { SIM_ANSWERS = 17, SIM_CALLS = 14 };
 extern const struct sim_manner sim_when_called[SIM_ANSWERS], sim_when_calling[SIM_CALLS];
 
 void sim_robot_say(const struct sim_robot *robot, const char *format, ...)

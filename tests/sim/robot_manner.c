@@ -158,6 +158,26 @@ static void take_and_want_turn(struct sim_visit *v)
     stack_turn_please(v->peer.stack, 1, now(v));
 }
 
+static void hang_up_in_transfer(struct sim_visit *v)
+{
+    if (is_time(v, v->apdu.len))
+        sim_peer_hang_up(&v->peer, true);
+}
+
+static void refuse_resume(struct sim_visit *v)
+{
+    v->done = true;
+    switch (sim_robot_draw(v->robot) % 4) {
+    case 0: stack_receive_failed(v->peer.stack, false, now(v)); break;
+    case 1: stack_abort(v->peer.stack, NON_SPECIFIC, now(v)); break;
+    case 2:
+        say_nothing(v);
+        stack_refuse_resume(v->peer.stack, false, now(v)); /* unheard; it takes no more data */
+        break;
+    default: stack_refuse_resume(v->peer.stack, false, now(v)); break;
+    }
+}
+
 const struct sim_manner sim_when_called[SIM_ANSWERS] = {
     {.name = "answers as it should"},
     {.name = "says nothing", .tcp = say_nothing},
@@ -175,6 +195,9 @@ const struct sim_manner sim_when_called[SIM_ANSWERS] = {
     {.name = "takes, and hangs up", .whole = take_and_give_up},
     {.name = "takes, and aborts with \"transfer completed\"", .whole = take_and_say_so},
     {.name = "keeps the turn", .whole = take_and_want_turn, .turn = do_nothing},
+    {.name = "hangs up, recovers, and refuses to resume",
+     .heard = hang_up_in_transfer,
+     .resumed = refuse_resume},
 };
 
 /* ---- when it calls --------------------------------------------------------------------------- */
@@ -228,6 +251,23 @@ static void forget(struct sim_visit *v)
     sim_visit_go_on(v);
 }
 
+/* All its connections have one identifier, so the MTA may keep a part of another letter under it.
+ */
+static int resume_the_unsent(struct sim_visit *v, size_t len)
+{
+    const struct stack_mark mark = {
+        .point = {*stack_connection(v->peer.stack), rt_reference_of(SLICE_LIT("\x02\x01\x01")),
+                  1 + (uint32_t)v->value % 3},
+        .offset = len / 2,
+    };
+
+    if (v->done)
+        return stack_transfer(v->peer.stack, len, now(v));
+    v->done = true;
+    v->said = len / 2;
+    return stack_resume(v->peer.stack, len, &mark, now(v));
+}
+
 const struct sim_manner sim_when_calling[SIM_CALLS] = {
     {.name = "sends what it has"},
     {.name = "says nothing", .tcp = say_nothing},
@@ -242,4 +282,5 @@ const struct sim_manner sim_when_calling[SIM_CALLS] = {
     {.name = "stops in a transfer", .saying = stall},
     {.name = "hears the confirmation, and hangs up", .sent = hang_up_after},
     {.name = "forgets the confirmation, and sends again", .sent = forget},
+    {.name = "resumes what it never sent", .begin = resume_the_unsent},
 };

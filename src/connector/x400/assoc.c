@@ -49,7 +49,9 @@ void x400_assoc_free(struct x400_assoc *a)
     struct x400_connector *c = a->connector;
     bool full = x400_is_full(a->x);
 
-    x400_send_lost(a, X400_LOST, "the association ended");
+    if (a->out && !x400_resume_lost(a, NULL, "the association ended"))
+        x400_send_lost(a, X400_LOST, "the association ended");
+    x400_reception_lost(a);
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
     link_free(&a->line);
@@ -77,6 +79,7 @@ static bool offers_two_way(const struct x400_connector *c)
 static void connected(void *ctx)
 {
     struct x400_assoc *a = ctx;
+    struct x400_opening opening = {.number = a->number, .two_way = offers_two_way(a->connector)};
     struct io_addr local;
     int error;
 
@@ -85,9 +88,9 @@ static void connected(void *ctx)
     a->state = X400_OPENING;
     a->connector->round_trip_ms = x400_now(a->x) - a->idle_since;
     error = x400_secure_call(a->x, &a->line, &a->connector->profile);
+    x400_recover_plan(a, &opening);
     if (!error)
-        error = x400_start_open(a->x, &a->line, &a->connector->profile, a->number,
-                                offers_two_way(a->connector));
+        error = x400_start_open(a->x, &a->line, &a->connector->profile, &opening);
     a->stack = a->line.stack;
     if (error) {
         x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_LOCAL, x4_strerror(error)));
@@ -148,6 +151,7 @@ void x400_assoc_incoming(struct x400_stack *s, struct io_conn *conn, const struc
         .connection_number = x->last_number + 1,
         .user_reference = conf_str(server, "mta-name"),
         .others = others,
+        .resumes = true,
     };
     const struct guard_call call = {.remote = remote,
                                     .expected = x400_call_expected(x, remote),
@@ -263,6 +267,8 @@ static void refused(struct x400_assoc *a, const struct stack_refusal *r)
         if (x400_call_may_tell(a))
             tell_wrong_selector(a, r);
         x400_call_failed(a);
+    } else if (a->resuming.recovering) {
+        x400_recover_failed(a, r);
     } else if (a->initiator) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_LOCAL_OPEN_REFUSED,
                   EV_STR("connector", a->connector->dn), EV_STR("layer", x400_layer_name(r->layer)),
@@ -311,7 +317,9 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)
         x400_connector_failed(a->connector, a, x400_failure_of_abort(ab));
-    x400_send_lost(a, loss_by(a, ab), ab->text);
+    if (a->out && (ab->transfer_completed || !x400_resume_lost(a, ab, ab->text)))
+        x400_send_lost(a, loss_by(a, ab), ab->text);
+    x400_reception_lost(a);
     x400_collect_lost(a, a->abort_why ? a->abort_why : ab->text);
 }
 
@@ -376,14 +384,18 @@ static void handle(void *ctx, const struct stack_event *ev)
     case STACK_EV_SEND: x400_send_segment(a, ev->u.want); break;
     case STACK_EV_SENT: x400_send_done(a); break;
     case STACK_EV_NOT_SENT: x400_send_failed(a, &ev->u.failure); break;
-    case STACK_EV_RECEIVE_START: x400_receive_start(a); break;
+    case STACK_EV_RECEIVE_START: x400_receive_start(a, ev->u.resumed); break;
     case STACK_EV_RECEIVE_DATA:
         if (a->in)
             mta_in_put(a->in, ev->u.data);
         break;
     case STACK_EV_RECEIVE_CHECKPOINT: x400_receive_checkpoint(a, ev->u.checkpoint); break;
     case STACK_EV_RECEIVE_END: x400_receive_end(a); break;
-    case STACK_EV_RECEIVE_DROPPED: x400_receive_dropped(a); break;
+    case STACK_EV_RECEIVE_DROPPED:
+        if (a->in && ev->u.interrupted)
+            mta_in_suspend(&a->in);
+        x400_receive_dropped(a);
+        break;
     case STACK_EV_CLOSED: closed(a); break;
     case STACK_EV_ABORTED: aborted(a, &ev->u.abort); break;
     }

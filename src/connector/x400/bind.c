@@ -56,10 +56,11 @@ static struct stack_selectors calling_selectors(const struct x400_stack *own, en
 }
 
 int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
-                    uint32_t number, bool two_way)
+                    const struct x400_opening *opening)
 {
     const struct conf_object *server = mta_server(x->mta);
     const struct x400_stack *own = x400_stack_of(x, p->stack_dn);
+    char reference[LIMIT_SESSION_REF];
     char utctime[MTS_UTCTIME_LEN + 1];
     const struct stack_params params = {
         .initiator = true,
@@ -68,17 +69,21 @@ int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile
         .called = called_selectors(p),
         .max_tpdu = own ? own->profile.max_tpdu : LIMIT_TPDU_DEFAULT,
         .checkpoint_kib = p->checkpoint_kib,
-        .window = p->window,
-        .two_way_alternate = two_way,
+        .window = opening->window ? opening->window : p->window,
+        .two_way_alternate = opening->two_way,
         .open_timeout_ms = seconds(conf_int(server, "open-timeout") * 1000),
         .answer_timeout_ms = seconds(conf_int(server, "answer-timeout") * 1000),
-        .connection_number = number,
-        .user_reference = p->local_name,
+        .connection_number = opening->number,
+        .user_reference = reference,
+        .resumes = true,
+        .recover = opening->recovers ? &opening->lost : NULL,
+        .turn_there = opening->turn_there,
         .utctime = utctime,
     };
     struct buf bind;
     int error;
 
+    x400_user_reference(p->local_name, reference);
     mts_utctime_print(x400_wall(x), utctime);
     buf_init(&bind, BIND_ARENA);
     error = build_bind(p, P1_CREDENTIALS_IA5, &bind);
@@ -148,15 +153,17 @@ static void remember(struct x400_assoc *a, const struct stack_open *open)
               EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
               EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
     x400_tls_tell_open(a);
+    x400_recover_opened(a, open->recover != NULL);
 }
 
 void x400_opened(struct x400_assoc *a, const struct stack_open *open)
 {
-    struct x400_failure problem;
+    struct x400_failure problem = {.text = NULL};
     struct buf space;
 
     buf_init(&space, LIMIT_EVENT_TEXT);
-    problem = x400_result_problem(&a->connector->profile, open->bind, &space);
+    if (!open->recover)
+        problem = x400_result_problem(&a->connector->profile, open->bind, &space);
     if (problem.text) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
                   EV_STR("mta-name", a->connector->profile.remote_name),
@@ -411,6 +418,32 @@ static bool is_refused_for_tls(const struct judgement *j, const struct p1_bind *
             p1_name_equal(bind->mta_name, slice_str(j->but_for_tls->profile.remote_name), false));
 }
 
+/* X.228 lets peers try to recover their old associations: from them it is no failed bind. */
+static void recover(struct x400_assoc *a, const struct stack_open *open,
+                    const struct x400_evidence *e)
+{
+    struct x400_connector *c = x400_recover_identify(a, e, open->recover);
+
+    if (c) {
+        admit(a, c, open, P1_CREDENTIALS_NONE);
+        if (a->two_way)
+            x400_send_next(a);
+        return;
+    }
+    if (x400_call_may_tell(a))
+        LOG_EVENT(
+            a->x->log, x400_wall(a->x), EVENT_REMOTE_OPEN_REFUSED, EV_INT("association", a->number),
+            EV_STR("connector", "-"), EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),
+            EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
+            EV_STR(
+                "detail",
+                "the peer wants to recover an old association that is not kept for this caller"));
+    if (!a->ticket.known)
+        x400_call_failed(a);
+    a->refused_here = true;
+    stack_refuse(a->stack, P1_BIND_AUTHENTICATION_ERROR, x400_now(a->x));
+}
+
 static void identify(struct x400_assoc *a, const struct stack_open *open,
                      const struct p1_bind *bind)
 {
@@ -425,6 +458,10 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
     };
     struct judgement j = {.connector = NULL};
 
+    if (open->recover) {
+        recover(a, open, &e);
+        return;
+    }
     buf_init(&j.candidates, LIMIT_EVENT_TEXT);
     judge(a, &e, &j);
     if (j.connector) {

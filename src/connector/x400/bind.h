@@ -3,6 +3,7 @@
 #pragma once
 
 #include "connector/x400/failure.h"
+#include "connector/x400/recovery.h"
 #include "connector/x400/x400.h"
 #include "link/link.h"
 
@@ -14,7 +15,7 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open);
  * space. */
 struct x400_failure x400_result_problem(const struct x400_profile *p, struct slice bind,
                                         struct buf *space);
-/* Opens an association after TCP has connected. number: of the session connection. An enum
+/* Opens an association after TCP has connected. An enum
  * x4_error. */
 int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
-                    uint32_t number, bool two_way);
+                    const struct x400_opening *opening);

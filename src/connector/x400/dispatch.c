@@ -278,6 +278,19 @@ static void open_more(struct x400_connector *c)
         x400_connector_kick(c);
 }
 
+/* A broken transfer gets its association back, although its item is not ready, or is the peer's. */
+static void call_to_recover(struct x400_connector *c)
+{
+    if (!x400_may_open(c) || x400_is_paused(c))
+        c->recovery.calls_due = 0;
+    while (c->recovery.calls_due && x400_now(c->x) >= x400_next_attempt(c) &&
+           usable(c, false) < c->profile.max_associations && has_room(c, false) &&
+           !x400_is_full(c->x)) {
+        c->recovery.calls_due--;
+        call(c, false);
+    }
+}
+
 int64_t x400_next_attempt(const struct x400_connector *c)
 {
     return c->retry_at > c->backoff_until ? c->retry_at : c->backoff_until;
@@ -374,6 +387,8 @@ void x400_dispatch(void *ctx)
         json_decref(c->pause.json);
         c->pause.json = NULL;
     }
+    if (c->recovery.calls_due)
+        call_to_recover(c);
     if (!x400_sendable(c)) {
         give_turns_back(c);
         /* With nothing to send, we cannot find out whether the peer is back. So after the delay it

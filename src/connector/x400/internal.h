@@ -9,8 +9,10 @@
 #include "connector/x400/guard.h"
 #include "connector/x400/identify.h"
 #include "connector/x400/profile.h"
+#include "connector/x400/recovery.h"
 #include "connector/x400/schedule.h"
 #include "connector/x400/secure.h"
+#include "connector/x400/transfer.h"
 #include "connector/x400/trust.h"
 #include "connector/x400/x400.h"
 #include "link/link.h"
@@ -83,15 +85,8 @@ struct x400_connector {
     int64_t failing_since; /* wall */
     struct x400_pause pause;
     struct x400_collect collect;
+    struct x400_recovery recovery;
     uint64_t sent, received, opened, refused;
-};
-
-/* How an association ended, for the object that was being sent. */
-enum x400_loss {
-    X400_LOST,      /* the connection was lost */
-    X400_COMPLETED, /* the peer says that it has received the whole object */
-    X400_DROPPED,   /* the peer ended the association after it had received everything, without
-                       acknowledging it */
 };
 
 enum x400_state { X400_CONNECTING, X400_OPENING, X400_OPEN, X400_CLOSING };
@@ -126,6 +121,7 @@ struct x400_assoc {
     bool asked_turn;
     int64_t asked_at;   /* monotonic: since when we want the turn */
     int64_t pleased_at; /* monotonic: last RT-TURN-PLEASE */
+    struct x400_resuming resuming;
     /* sending */
     struct mta_out *out;
     uint64_t out_offset;
@@ -293,36 +289,6 @@ void x400_assoc_free(struct x400_assoc *a);
 void x400_assoc_room_changed(struct x400_assoc *a);
 /* Is it open and idle, and may we send? */
 bool x400_assoc_can_send(const struct x400_assoc *a);
-
-/* ---- transfer (transfer.c) ------------------------------------------------------------------- */
-
-/* Sends the next item of the queue, if there is one. */
-void x400_send_next(struct x400_assoc *a);
-void x400_send_segment(struct x400_assoc *a, size_t want);
-void x400_send_done(struct x400_assoc *a);
-void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
-/* The association ended during a transfer. */
-void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text);
-void x400_receive_start(struct x400_assoc *a);
-void x400_receive_checkpoint(struct x400_assoc *a, uint32_t checkpoint);
-void x400_receive_end(struct x400_assoc *a);
-void x400_receive_dropped(struct x400_assoc *a);
-/* Acknowledges a checkpoint that was delayed, when the disk has caught up. */
-void x400_receive_poll(struct x400_assoc *a);
-/* When the peer must have sent the next KiB; INT64_MAX: we do not expect anything from it. */
-int64_t x400_receive_deadline(const struct x400_assoc *a);
-/* When it must have reached minimum-rate. */
-int64_t x400_receive_rate_deadline(const struct x400_assoc *a);
-/* Restarts the time for the next KiB, and the measurement of the rate. */
-void x400_receive_allow(struct x400_assoc *a);
-/* Updates whether the peer is within a TPDU or TSDU, and how much memory that uses. */
-void x400_receive_look(struct x400_assoc *a);
-/* Is receive-memory exceeded, and does this association use more than its share? */
-bool x400_receive_is_too_much(const struct x400_assoc *a);
-/* Aborts the association for that reason. */
-void x400_receive_shed(struct x400_assoc *a);
-/* Counts octets of any kind that have been received since the last call. */
-void x400_receive_octets(struct x400_assoc *a);
 
 /* ---- the turn (turn.c) ----------------------------------------------------------------------- */
 

@@ -180,7 +180,9 @@ static void connected(void *ctx)
         io_addr_print(&local, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
     if (x400_secure_call(p->x, &p->line, &p->profile) ||
-        x400_start_open(p->x, &p->line, &p->profile, ++p->x->last_number, p->profile.two_way)) {
+        x400_start_open(
+            p->x, &p->line, &p->profile,
+            &(struct x400_opening){.number = ++p->x->last_number, .two_way = p->profile.two_way})) {
         refuse_ping(p, x400_failure(X400_CAUSE_LOCAL, "out of memory"));
         link_end(&p->line);
     }

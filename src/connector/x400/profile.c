@@ -140,6 +140,7 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     p->two_way = conf_bool(o, "two-way-alternate");
     p->checkpoint_kib = (unsigned)conf_int(o, "checkpoint-size");
     p->window = (unsigned)conf_int(o, "window-size");
+    p->resumes = conf_bool(o, "resume-transfers");
     load_times(p, o);
     p->own = (struct mts_identity){.gdi = own->gdi, .mta_name = slice_str(p->local_name)};
     load_peer(p, o, own);

@@ -58,6 +58,7 @@ struct x400_profile {
     struct conf_week week; /* with CONF_TIMES */
     bool enabled, two_way;
     unsigned checkpoint_kib, window;
+    bool resumes;
     int max_open_retries; /* MTA_OPENS_UNLIMITED: all that a message's age allows */
     int max_transfer_retries;
     int64_t open_interval_ms, transfer_interval_ms, recovery_ms, lifetime_ms, disconnect_ms;

@@ -50,9 +50,16 @@ static void begin_transfer(struct x400_assoc *a)
         a->x->ahead.of = NULL; /* read for the previous transfer */
     a->out_limit_ms = time_limit_ms(a);
     a->out_deadline = x400_now(a->x) + a->out_limit_ms;
-    error = stack_transfer(a->stack, mta_out_len(a->out), x400_now(a->x));
+    error = x400_resume_or_start(a);
     if (error)
         x400_send_lost(a, X400_LOST, x4_strerror(error));
+}
+
+static struct mta_item *take(struct x400_assoc *a)
+{
+    struct mta_item *item = x400_resume_take(a);
+
+    return item ? item : mta_out_take(a->x->mta, a->connector->queue, x400_worst_rank(a));
 }
 
 /* Items that cannot be sent here are rescheduled or rerouted, which writes to the store. So a long
@@ -66,7 +73,7 @@ void x400_send_next(struct x400_assoc *a)
         !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)))
         return;
     while (x400_assoc_can_send(a) && !x400_peer_comes_first(a) && others < OTHERS_AT_ONCE &&
-           (item = mta_out_take(a->x->mta, a->connector->queue, x400_worst_rank(a))) != NULL) {
+           (item = take(a)) != NULL) {
         if (open_out(a, item) == MTA_OUT_READY)
             begin_transfer(a);
         else
@@ -117,8 +124,10 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
 
 void x400_send_done(struct x400_assoc *a)
 {
-    if (a->out)
+    if (a->out) {
+        x400_resume_sent(a);
         mta_out_sent(&a->out);
+    }
     if (!a->two_way) /* else the peer may want to send something itself */
         link_no_separate_ack(&a->line);
     a->sent++;
@@ -141,15 +150,17 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
 
     if (!a->out)
         return;
-    if (f->completed)
-        mta_out_sent(&a->out);
-    else
-        mta_out_failed(&a->out, &failed);
+    if (!x400_resume_failed(a, f)) {
+        if (f->completed)
+            mta_out_sent(&a->out);
+        else
+            mta_out_failed(&a->out, &failed);
+    }
     x400_send_next(a);
 }
 
 /* Soon at first, because mostly just the line failed; then with growing delays up to
- * recovery-timeout. The transfer starts from the beginning. */
+ * recovery-timeout. */
 static int64_t again_after(const struct x400_connector *c, const struct mta_item *item)
 {
     const int64_t longest = c->profile.recovery_ms;
@@ -268,7 +279,7 @@ void x400_receive_shed(struct x400_assoc *a)
     x400_assoc_abort(a, RTAB_TEMPORARY, "it uses too much memory");
 }
 
-void x400_receive_start(struct x400_assoc *a)
+void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
 {
     const struct x400_profile *p = &a->connector->profile;
     const struct mta_in_source source = {
@@ -279,9 +290,12 @@ void x400_receive_start(struct x400_assoc *a)
     };
 
     x400_receive_allow(a);
+    a->checkpoint = 0;
     a->in = mta_in_new(a->x->mta, &source);
-    if (a->in)
+    if (a->in) {
+        x400_reception_begin(a, resumed);
         return;
+    }
     a->abort_why = mta_has_room(a->x->mta) ? "out of memory" : "the disk is nearly full";
     stack_abort(a->stack, RTAB_TEMPORARY, x400_now(a->x));
 }
@@ -294,6 +308,10 @@ static bool congested(const struct x400_assoc *a)
 void x400_receive_checkpoint(struct x400_assoc *a, uint32_t checkpoint)
 {
     a->checkpoint = checkpoint;
+    if (a->in && a->resuming.keeps && stack_is_resumable(a->stack)) {
+        mta_in_checkpoint(a->in, checkpoint);
+        return;
+    }
     a->owes_checkpoint = true;
     x400_receive_poll(a);
 }
@@ -316,8 +334,12 @@ static void secured(void *ctx, int result)
     if (result == X4_OK) {
         a->received++;
         a->connector->received++;
+        /* The end confirms all checkpoints, but not every sender knows that. */
+        stack_checkpoint_secured(a->stack, a->checkpoint, x400_now(a->x));
         stack_receive_secured(a->stack, x400_now(a->x));
         x400_ask_again(a, false);
+    } else if (result == X4_EINVAL && a->resuming.resumed) {
+        x400_reception_refuse(a, result);
     } else {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
                   EV_STR("connector", a->connector->dn), EV_STR("detail", x4_strerror(result)));

@@ -188,6 +188,7 @@ static struct x400_connector *connector_new(struct x400 *x, const char *dn)
     }
     list_init(&c->associations);
     list_init(&c->lookups);
+    list_init(&c->recovery.breaks);
     c->names_at = INT64_MAX;
     list_push_back(&x->connectors, &c->link);
     mta_serve(c->queue, &queue_ops, c);
@@ -201,6 +202,7 @@ static void connector_free(struct x400_connector *c)
     x400_names_drop(c);
     c->x->io->ops->timer_free(&c->timer);
     list_remove(&c->link);
+    x400_breaks_free(c);
     json_decref(c->failure);
     json_decref(c->pause.json);
     json_decref(c->collect.failure);

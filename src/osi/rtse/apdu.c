@@ -128,7 +128,8 @@ int rtse_put_recover(const struct rt_connection *old, struct buf *out)
     int error;
 
     buf_init(&id, sizeof(*old));
-    ber_put_tlv(&id, octets ? BER_T_OCTET_STRING : BER_T_TELETEX, false, rt_reference_text(&old->calling));
+    ber_put_tlv(&id, octets ? BER_T_OCTET_STRING : BER_T_TELETEX, false,
+                rt_reference_text(&old->calling));
     ber_put_tlv(&id, BER_T_UTCTIME, false, rt_reference_text(&old->common));
     if (old->additional.present)
         ber_put_tlv(&id, BER_CONTEXT(0), false, rt_reference_text(&old->additional));

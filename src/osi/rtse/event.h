@@ -35,7 +35,7 @@ enum stack_event_type {
     STACK_EV_SENT,          /* RT-TRANSFER confirm: the peer has secured the APDU */
     STACK_EV_NOT_SENT,      /* RT-TRANSFER confirm negative: u.failure; association still there */
     STACK_EV_RECEIVE_START, /* an APDU begins, or goes on after u.resumed if that is not NULL: then
- * stack_refuse_resume() may be the answer */
+                             * stack_refuse_resume() may be the answer */
     STACK_EV_RECEIVE_DATA,  /* u.data: the next octets of the APDU, without the EXTERNAL of normal
                              * mode. When the peer wrote that EXTERNAL with indefinite lengths its
                              * end-of-contents octets follow the APDU: ignore what follows it */
@@ -94,9 +94,9 @@ struct stack_abort {
 };
 
 struct stack_failure {
-    int reason;      /* enum s_reason of the peer's exception report, or -1: our own discard */
-    bool completed;  /* sequence error: the peer already has it */
-    bool retry_here; /* may be sent again on this association */
+    int reason;       /* enum s_reason of the peer's exception report, or -1: our own discard */
+    bool completed;   /* sequence error: the peer already has it */
+    bool retry_here;  /* may be sent again on this association */
     bool interrupted; /* not discarded: it can be resumed */
     const char *text;
 };
@@ -113,6 +113,6 @@ struct stack_event {
         struct slice data;
         uint32_t checkpoint;
         const struct rt_point *resumed;
- bool interrupted;
+        bool interrupted;
     } u;
 };

@@ -47,9 +47,10 @@ void lower_make_id(struct rt_lower *l, uint32_t user_ref_tag)
     uint32_t n = l->params.connection_number;
     char text[2] = {digits[n / ADDITIONAL_BASE % ADDITIONAL_BASE], digits[n % ADDITIONAL_BASE]};
 
-l->id.calling = rt_reference_make(user_ref_tag, slice_str(l->params.user_reference));
-l->id.common = rt_reference_make(BER_T_UTCTIME, slice_str(l->params.utctime));
-l->id.additional = rt_reference_make(BER_T_TELETEX, n ? slice_make(text, sizeof(text)) : SLICE_NONE);
+    l->id.calling = rt_reference_make(user_ref_tag, slice_str(l->params.user_reference));
+    l->id.common = rt_reference_make(BER_T_UTCTIME, slice_str(l->params.utctime));
+    l->id.additional =
+        rt_reference_make(BER_T_TELETEX, n ? slice_make(text, sizeof(text)) : SLICE_NONE);
 }
 
 void lower_put_connect(const struct rt_lower *l, const struct rl_prim *prim, struct s_prim *out)
@@ -97,7 +98,9 @@ static void put_resume(const struct rt_lower *l, const struct rl_prim *prim, str
 {
     const struct rt_point *old = prim->u.activity.old;
 
-    *out = (struct s_activity){.id = prim->u.activity.id, .old_id = rt_reference_octets(&old->activity), .serial = old->serial};
+    *out = (struct s_activity){.id = prim->u.activity.id,
+                               .old_id = rt_reference_octets(&old->activity),
+                               .serial = old->serial};
     if (rt_connection_equal(&old->connection, &l->id))
         return;
     out->calling_ref = rt_reference_octets(&old->connection.calling);
@@ -109,7 +112,8 @@ static void put_resume(const struct rt_lower *l, const struct rl_prim *prim, str
 /* A responder may put the initiator's reference where it had echoed it: into the called one. */
 static void take_resume(struct rt_lower *l, const struct s_activity *from, struct rl_prim *out)
 {
-    const struct slice calling = slice_present(from->calling_ref) ? from->calling_ref : from->called_ref;
+    const struct slice calling =
+        slice_present(from->calling_ref) ? from->calling_ref : from->called_ref;
 
     l->resumed = (struct rt_point){l->id, rt_reference_of(from->old_id), from->serial};
     if (slice_present(calling) || slice_present(from->common_ref))
@@ -133,7 +137,7 @@ int rt_lower_put(struct rt_lower *l, const struct rl_prim *prim, struct s_prim *
     case S_ACTIVITY_START:
         out->u.activity = (struct s_activity){.id = prim->u.activity.id};
         return X4_OK;
- case S_ACTIVITY_RESUME: put_resume(l, prim, &out->u.activity); return X4_OK;
+    case S_ACTIVITY_RESUME: put_resume(l, prim, &out->u.activity); return X4_OK;
     case S_SYNC_MINOR: out->u.serial = prim->u.serial; return X4_OK;
     case S_ACTIVITY_INTERRUPT:
     case S_ACTIVITY_DISCARD:
@@ -155,8 +159,8 @@ int rt_lower_take(struct rt_lower *l, const struct s_prim *prim, struct rl_prim 
     case S_ACTIVITY_DISCARD:
     case S_U_EXCEPTION_REPORT:
     case S_P_EXCEPTION_REPORT: out->u.reason = prim->u.reason; return X4_OK;
-case S_ACTIVITY_START: out->u.activity.id = prim->u.activity.id; return X4_OK;
-case S_ACTIVITY_RESUME: take_resume(l, &prim->u.activity, out); return X4_OK;
+    case S_ACTIVITY_START: out->u.activity.id = prim->u.activity.id; return X4_OK;
+    case S_ACTIVITY_RESUME: take_resume(l, &prim->u.activity, out); return X4_OK;
     case S_ACTIVITY_END:
     case S_CONTROL_GIVE: return X4_OK;
     case S_P_ABORT: take_p_abort(prim, out); return X4_OK;

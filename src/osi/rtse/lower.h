@@ -51,9 +51,9 @@ struct rl_prim {
         struct rl_connect connect;
         struct rl_abort abort; /* S_U_ABORT: RTAB; S_P_ABORT ind */
         struct {
- struct slice id; /* a BER INTEGER */
- const struct rt_point *old; /* S_ACTIVITY_RESUME */
- } activity;
+            struct slice id;            /* a BER INTEGER */
+            const struct rt_point *old; /* S_ACTIVITY_RESUME */
+        } activity;
         uint32_t serial;
         unsigned reason;
         int64_t priority; /* S_TOKEN_PLEASE */
@@ -93,8 +93,8 @@ struct rt_lower {
     struct arena *arena; /* for what take() has to put together; borrowed */
     struct presentation presentation;
     struct rt_connection id;
- struct rt_point resumed; /* of the last S-ACTIVITY-RESUME indication */
-    uint8_t called_ssel[LIMIT_SSEL], called_psel[LIMIT_PSEL];    /* responder: to be echoed */
+    struct rt_point resumed; /* of the last S-ACTIVITY-RESUME indication */
+    uint8_t called_ssel[LIMIT_SSEL], called_psel[LIMIT_PSEL]; /* responder: to be echoed */
     uint8_t called_ssel_len, called_psel_len;
     bool has_called_ssel, has_called_psel;
     struct buf out;

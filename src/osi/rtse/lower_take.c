@@ -19,10 +19,10 @@ static void keep_connect(struct rt_lower *l, const struct s_connect *connect)
 {
     struct slice ssel = connect->called_ssel;
 
-l->id.calling = rt_reference_of(connect->id.user_ref);
-l->id.called = l->id.calling;
-l->id.common = rt_reference_of(connect->id.common_ref);
-l->id.additional = rt_reference_of(connect->id.additional_ref);
+    l->id.calling = rt_reference_of(connect->id.user_ref);
+    l->id.called = l->id.calling;
+    l->id.common = rt_reference_of(connect->id.common_ref);
+    l->id.additional = rt_reference_of(connect->id.additional_ref);
     l->has_called_ssel = slice_present(ssel) && ssel.len <= sizeof(l->called_ssel);
     l->called_ssel_len = l->has_called_ssel ? (uint8_t)ssel.len : 0;
     if (l->called_ssel_len)
@@ -133,7 +133,7 @@ bool lower_take_connect(struct rt_lower *l, const struct s_prim *prim, struct rl
         keep_connect(l, from);
         return true;
     }
-l->id.called = rt_reference_of(from->id.user_ref);
+    l->id.called = rt_reference_of(from->id.user_ref);
     to->accepted = from->result == S_ACCEPTED;
     if (!to->accepted)
         take_refusal(l, prim, out);

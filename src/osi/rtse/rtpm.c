@@ -37,7 +37,7 @@ static uint32_t state_timeout(const struct rtpm *r, enum rt_state state)
 
     switch (state) {
     case RT_OPENING: return r->params.open_timeout_ms;
-case RT_INTERRUPTING:
+    case RT_INTERRUPTING:
     case RT_DISCARDING:
         return reported && answer_ms > DISCARD_REPORTED_MS ? DISCARD_REPORTED_MS : answer_ms;
     case RT_ENDING:

@@ -32,7 +32,7 @@ struct rtpm_params {
     unsigned checkpoint_kib;
     unsigned window;
     bool two_way_alternate;
-bool resumes; /* the user judges a recover or resume of the peer; else they are refused */
+    bool resumes; /* the user judges a recover or resume of the peer; else they are refused */
     int application_protocol; /* X.410 mode: 1 or 12; 0: none is sent */
     uint32_t open_timeout_ms;
     uint32_t answer_timeout_ms;
@@ -68,11 +68,11 @@ struct rtpm {
     bool done;        /* the last activity received was secured */
     bool in_part;     /* the segment being sent is not complete: nothing else can be said */
     bool choice_here; /* responder: the caller leaves the checkpoint size to us */
-bool interrupts; /* set by the user: it would resume an activity that we interrupt */
-bool recovering; /* the association continues that of old */
-struct rt_connection old;
-struct rt_reference activity_id; /* of the last activity, in either direction */
-uint32_t resumed_at; /* the sync point after which it began; 0: it was started */
+    bool interrupts;  /* set by the user: it would resume an activity that we interrupt */
+    bool recovering;  /* the association continues that of old */
+    struct rt_connection old;
+    struct rt_reference activity_id; /* of the last activity, in either direction */
+    uint32_t resumed_at;             /* the sync point after which it began; 0: it was started */
     unsigned checkpoint_kib;
     unsigned window;
     uint32_t activity;            /* number of the last activity started here */

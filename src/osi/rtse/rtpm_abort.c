@@ -77,7 +77,7 @@ void rt_abort_late(struct rtpm *r, const struct rt_input *in)
         [RT_SENDING] = "the peer did not confirm a checkpoint in time",
         [RT_ENDING] = "the peer did not confirm the end of the transfer in time",
         [RT_DISCARDING] = "the peer did not confirm the discard in time",
-[RT_INTERRUPTING] = "the peer did not confirm the interrupt in time",
+        [RT_INTERRUPTING] = "the peer did not confirm the interrupt in time",
         [RT_REPORTED] = "the peer did not react to our exception report in time",
         [RT_CLOSING] = "the peer did not confirm the release in time",
     };

@@ -7,7 +7,7 @@
 /* What the machine reacts to: requests of the user (U), primitives from below (L), the timer. */
 enum rt_input_type {
     RT_U_OPEN,
-RT_U_RECOVER,
+    RT_U_RECOVER,
     RT_U_ACCEPT,
     RT_U_REFUSE,
     RT_U_TRANSFER,
@@ -35,7 +35,7 @@ RT_U_RECOVER,
     RT_L_END_IND,
     RT_L_END_CNF,
     RT_L_INTERRUPT_IND,
-RT_L_INTERRUPT_CNF,
+    RT_L_INTERRUPT_CNF,
     RT_L_DISCARD_IND,
     RT_L_DISCARD_CNF,
     RT_L_U_EXCEPTION,
@@ -47,11 +47,11 @@ RT_L_INTERRUPT_CNF,
 
 struct rt_input {
     enum rt_input_type type;
-    const struct rl_prim *prim; /* from below */
-    struct slice user_data;     /* open, accept, refuse */
-const struct rt_connection *old; /* recover */
-bool turn_here; /* likewise */
-const struct rt_point *from; /* transfer; NULL: from the start */
+    const struct rl_prim *prim;      /* from below */
+    struct slice user_data;          /* open, accept, refuse */
+    const struct rt_connection *old; /* recover */
+    bool turn_here;                  /* likewise */
+    const struct rt_point *from;     /* transfer; NULL: from the start */
     const struct gather *segment;
     bool last;           /* segment */
     enum data_part part; /* likewise */

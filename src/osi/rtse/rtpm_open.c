@@ -82,7 +82,8 @@ bool rt_answer_is_wrong(const struct rtpm *r, const struct rt_input *in)
 /* Absent: out of memory. */
 static struct slice connection_data(const struct rtpm *r, struct slice user_data, struct buf *out)
 {
-    const int error = r->recovering ? rtse_put_recover(&r->old, out) : rtse_put_open(user_data, out);
+    const int error =
+        r->recovering ? rtse_put_recover(&r->old, out) : rtse_put_open(user_data, out);
 
     return error ? SLICE_NONE : buf_view(out);
 }
@@ -141,8 +142,8 @@ void rt_tell_open(struct rtpm *r, const struct rt_input *in)
         return; /* not so: rt_acceptable() was true */
     if (c->rq.application_protocol.present)
         r->params.application_protocol = (int)c->rq.application_protocol.value;
-if (data.recover)
-note_recover(r, &data.old_id);
+    if (data.recover)
+        note_recover(r, &data.old_id);
     proposed = c->rq.checkpoint_size < RT_CHECKPOINT_KIB_MAX ? (unsigned)c->rq.checkpoint_size
                                                              : RT_CHECKPOINT_KIB_MAX;
     r->turn_at_start = c->turn_here;
@@ -152,7 +153,7 @@ note_recover(r, &data.old_id);
         .two_way_alternate = r->two_way_alternate,
         .checkpoint_kib = proposed,
         .window = at_least_one(c->rq.window_size),
-.recover = r->recovering ? &r->old : NULL,
+        .recover = r->recovering ? &r->old : NULL,
         .bind = data.user_data,
     };
     r->choice_here = proposed == 0;
@@ -244,11 +245,11 @@ void rt_tell_opened(struct rtpm *r, const struct rt_input *in)
     if (rtse_take_connection_data(c->ac.connection_data, r->arena, &data) != X4_OK)
         return; /* not so: rt_answer_is_wrong() was false */
     event.u.open = (struct stack_open){
-.turn_here = r->turn_at_start,
+        .turn_here = r->turn_at_start,
         .two_way_alternate = r->two_way_alternate,
         .checkpoint_kib = r->checkpoint_kib,
         .window = r->window,
-.recover = r->recovering ? &r->old : NULL,
+        .recover = r->recovering ? &r->old : NULL,
         .bind = data.user_data,
     };
     r->sink->up(r->sink->ctx, &event);

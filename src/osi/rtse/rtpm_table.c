@@ -8,8 +8,8 @@
 #define S(state) (1u << RT_##state)
 
 enum {
-    ASSOCIATED = S(READY_TURN) | S(READY) | S(SENDING) | S(ENDING) | S(DISCARDING) | S(INTERRUPTING) | S(RECEIVING) |
-                 S(SECURING) | S(COMPLETING) | S(REPORTED),
+    ASSOCIATED = S(READY_TURN) | S(READY) | S(SENDING) | S(ENDING) | S(DISCARDING) |
+                 S(INTERRUPTING) | S(RECEIVING) | S(SECURING) | S(COMPLETING) | S(REPORTED),
     BEING_SENT = S(SENDING) | S(ENDING),
     BEING_RECEIVED = S(RECEIVING) | S(SECURING),
 };
@@ -17,7 +17,7 @@ enum {
 static const struct rt_row rows[] = {
     /* establishment (X.228 7.1) and recovery (7.8.3) */
     {S(IDLE), RT_U_OPEN, NULL, rt_send_open, RT_OPENING},
-{S(IDLE), RT_U_RECOVER, NULL, rt_send_recover, RT_OPENING},
+    {S(IDLE), RT_U_RECOVER, NULL, rt_send_recover, RT_OPENING},
     {S(IDLE), RT_L_CONNECT_IND, rt_refused_below, rt_tell_refused, RT_OVER},
     {S(IDLE), RT_L_CONNECT_IND, rt_acceptable, rt_tell_open, RT_OPEN_INDICATED},
     {S(IDLE), RT_L_CONNECT_IND, NULL, rt_refuse_bad, RT_OVER},
@@ -26,7 +26,7 @@ static const struct rt_row rows[] = {
     {S(OPEN_INDICATED), RT_U_REFUSE, NULL, rt_send_refuse, RT_OVER},
     {S(OPENING), RT_L_CONNECT_CNF, rt_refused_below, rt_tell_refused, RT_OVER},
     {S(OPENING), RT_L_CONNECT_CNF, rt_answer_is_wrong, rt_reject_answer, RT_OVER},
-{S(OPENING), RT_L_CONNECT_CNF, rt_turn_at_start, rt_tell_opened, RT_READY_TURN},
+    {S(OPENING), RT_L_CONNECT_CNF, rt_turn_at_start, rt_tell_opened, RT_READY_TURN},
     {S(OPENING), RT_L_CONNECT_CNF, NULL, rt_tell_opened, RT_READY},
     {S(OPENING), RT_L_ABORT, NULL, rt_open_lost, RT_OVER},
     {S(OPENING), RT_TIMER, NULL, rt_open_late, RT_OVER},
@@ -44,15 +44,15 @@ static const struct rt_row rows[] = {
     {S(ENDING), RT_L_END_CNF, NULL, rt_tell_sent, RT_READY_TURN},
     {BEING_SENT, RT_U_DISCARD, NULL, rt_discard_own, RT_DISCARDING},
     {BEING_SENT, RT_L_U_EXCEPTION, rt_jeopardized, rt_abort_jeopardized, RT_OVER},
-{BEING_SENT, RT_L_U_EXCEPTION, rt_may_interrupt, rt_interrupt_reported, RT_INTERRUPTING},
+    {BEING_SENT, RT_L_U_EXCEPTION, rt_may_interrupt, rt_interrupt_reported, RT_INTERRUPTING},
     {BEING_SENT, RT_L_U_EXCEPTION, NULL, rt_discard_reported, RT_DISCARDING},
     {BEING_SENT, RT_L_P_EXCEPTION, NULL, rt_discard_reported, RT_DISCARDING},
     {S(DISCARDING), RT_L_DISCARD_CNF, NULL, rt_tell_not_sent, RT_READY_TURN},
-{S(INTERRUPTING), RT_L_INTERRUPT_CNF, NULL, rt_tell_not_sent, RT_READY_TURN},
+    {S(INTERRUPTING), RT_L_INTERRUPT_CNF, NULL, rt_tell_not_sent, RT_READY_TURN},
 
     /* transfer, receiver (X.228 7.3) */
     {S(READY), RT_L_START, NULL, rt_tell_start, RT_RECEIVING},
-{S(READY), RT_L_RESUME, rt_user_resumes, rt_tell_start, RT_RECEIVING},
+    {S(READY), RT_L_RESUME, rt_user_resumes, rt_tell_start, RT_RECEIVING},
     {S(READY), RT_L_RESUME, NULL, rt_refuse_resume, RT_REPORTED},
     {S(RECEIVING), RT_L_DATA, NULL, rt_tell_data, RT_SAME},
     {S(RECEIVING), RT_L_SYNC_IND, rt_window_kept, rt_tell_checkpoint, RT_SAME},
@@ -115,7 +115,7 @@ const char *rt_state_text(enum rt_state state)
         [RT_SENDING] = "SENDING",
         [RT_ENDING] = "ENDING",
         [RT_DISCARDING] = "DISCARDING",
-[RT_INTERRUPTING] = "INTERRUPTING",
+        [RT_INTERRUPTING] = "INTERRUPTING",
         [RT_RECEIVING] = "RECEIVING",
         [RT_SECURING] = "SECURING",
         [RT_COMPLETING] = "COMPLETING",

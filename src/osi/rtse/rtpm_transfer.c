@@ -36,7 +36,8 @@ static void begin_activity(struct rtpm *r, const struct rl_prim *prim)
 
 void rt_send_start(struct rtpm *r, const struct rt_input *in)
 {
-    struct rl_prim prim = {.service = in->from ? S_ACTIVITY_RESUME : S_ACTIVITY_START, .op = PRIM_REQUEST};
+    struct rl_prim prim = {.service = in->from ? S_ACTIVITY_RESUME : S_ACTIVITY_START,
+                           .op = PRIM_REQUEST};
     struct buf id;
 
     buf_init(&id, 2 + LIMIT_ACTIVITY_ID);
@@ -142,12 +143,14 @@ void rt_discard_reported(struct rtpm *r, const struct rt_input *in)
 /* Only after progress in this activity, or the two sides could go on like this for ever. */
 bool rt_may_interrupt(const struct rtpm *r, const struct rt_input *in)
 {
-    return r->interrupts && in->value == S_REASON_LOCAL_SS_USER_ERROR && r->confirmed > r->resumed_at;
+    return r->interrupts && in->value == S_REASON_LOCAL_SS_USER_ERROR &&
+           r->confirmed > r->resumed_at;
 }
 
 void rt_interrupt_reported(struct rtpm *r, const struct rt_input *in)
 {
-    r->failure = (struct stack_failure){.reason = (int)in->value, .retry_here = true, .interrupted = true};
+    r->failure =
+        (struct stack_failure){.reason = (int)in->value, .retry_here = true, .interrupted = true};
     rt_send_reason(r, S_ACTIVITY_INTERRUPT, S_REASON_NON_SPECIFIC);
 }
 
@@ -183,7 +186,8 @@ bool rt_user_resumes(const struct rtpm *r, const struct rt_input *in)
 
 void rt_tell_start(struct rtpm *r, const struct rt_input *in)
 {
-    struct stack_event event = {.type = STACK_EV_RECEIVE_START, .u.resumed = in->prim->u.activity.old};
+    struct stack_event event = {.type = STACK_EV_RECEIVE_START,
+                                .u.resumed = in->prim->u.activity.old};
 
     r->done = false;
     begin_activity(r, in->prim);
@@ -263,7 +267,8 @@ void rt_answer_interruption(struct rtpm *r, const struct rt_input *in)
 
 void rt_drop(struct rtpm *r, const struct rt_input *in)
 {
-struct stack_event event = {.type = STACK_EV_RECEIVE_DROPPED, .u.interrupted = in->type == RT_L_INTERRUPT_IND};
+    struct stack_event event = {.type = STACK_EV_RECEIVE_DROPPED,
+                                .u.interrupted = in->type == RT_L_INTERRUPT_IND};
 
     rt_answer_interruption(r, in);
     r->sink->up(r->sink->ctx, &event);

@@ -75,12 +75,12 @@ static void keep_connect(struct stack *st, struct s_connect *c)
 
 static void keep_activity(struct stack *st, struct s_activity *a)
 {
-a->id = keep(st, a->id);
-a->old_id = keep(st, a->old_id);
-a->calling_ref = keep(st, a->calling_ref);
-a->called_ref = keep(st, a->called_ref);
-a->common_ref = keep(st, a->common_ref);
-a->additional_ref = keep(st, a->additional_ref);
+    a->id = keep(st, a->id);
+    a->old_id = keep(st, a->old_id);
+    a->calling_ref = keep(st, a->calling_ref);
+    a->called_ref = keep(st, a->called_ref);
+    a->common_ref = keep(st, a->common_ref);
+    a->additional_ref = keep(st, a->additional_ref);
 }
 
 /* Borrowed S-DATA, which may be long, is passed on at once and needs no copy. All other data is
@@ -97,8 +97,8 @@ static void session_up(void *ctx, const struct s_prim *prim)
     q->prim = *prim;
     if (prim->service == S_CONNECT)
         keep_connect(st, &q->prim.u.connect);
-if (prim->service == S_ACTIVITY_START || prim->service == S_ACTIVITY_RESUME)
-keep_activity(st, &q->prim.u.activity);
+    if (prim->service == S_ACTIVITY_START || prim->service == S_ACTIVITY_RESUME)
+        keep_activity(st, &q->prim.u.activity);
     if (!prim->borrowed)
         keep_data(st, &q->prim.data);
     list_push_back(&st->from_session, &q->item);

@@ -112,13 +112,13 @@ static int begin(struct stack *st, uint64_t len, const struct stack_mark *from, 
     stack_send_end(st);
     if (st->dialect->external && !from)
         external_put_header(rt_lower_user_context(&st->lower), (size_t)len, &s->segment);
-if (s->segment.error)
-return s->segment.error;
-error = from ? rtpm_resume(&st->rtpm, &from->point) : rtpm_transfer(&st->rtpm);
+    if (s->segment.error)
+        return s->segment.error;
+    error = from ? rtpm_resume(&st->rtpm, &from->point) : rtpm_transfer(&st->rtpm);
     if (error)
         return error;
-st->sent_from = from ? from->offset : 0;
-st->sent_header = s->segment.len;
+    st->sent_from = from ? from->offset : 0;
+    st->sent_header = s->segment.len;
     s->active = true;
     s->in_parts = rtpm_segment_size(&st->rtpm) == 0 && len > LIMIT_TSDU - WRAPPING;
     s->left = len;

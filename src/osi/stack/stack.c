@@ -68,10 +68,10 @@ static void keep_params(struct stack *st, const struct stack_params *params)
         keep_others(st, params);
     keep_string(st, &st->params.user_reference);
     keep_string(st, &st->params.utctime);
-if (params->recover) {
- st->lost = *params->recover;
- st->params.recover = &st->lost;
-}
+    if (params->recover) {
+        st->lost = *params->recover;
+        st->params.recover = &st->lost;
+    }
 }
 
 static bool make_layers(struct stack *st)
@@ -90,7 +90,7 @@ static bool make_layers(struct stack *st)
         .checkpoint_kib = p->checkpoint_kib,
         .window = p->window,
         .two_way_alternate = p->initiator && p->two_way_alternate,
-.resumes = p->resumes,
+        .resumes = p->resumes,
         .open_timeout_ms = p->open_timeout_ms,
         .answer_timeout_ms = p->answer_timeout_ms,
     };
@@ -254,8 +254,8 @@ int stack_open(struct stack *st, struct slice bind, int64_t now)
     if (!st->params.initiator || st->has_lower)
         return X4_ESTATE;
     stack_choose_lower(st, st->params.mode);
-if (st->params.recover)
-return rtpm_recover(&st->rtpm, st->params.recover, !st->params.turn_there);
+    if (st->params.recover)
+        return rtpm_recover(&st->rtpm, st->params.recover, !st->params.turn_there);
     return open_with(st, rtpm_open, BIND_INVOKE, bind);
 }
 
@@ -278,8 +278,9 @@ int stack_refuse(struct stack *st, int bind_error, int64_t now)
     int error;
 
     st->now = now;
-if (st->rtpm.recovering) /* X.228 7.8.3.2.3: without user data */
-return rtpm_refuse(&st->rtpm, reason == RT_REFUSE_BUSY ? reason : RT_REFUSE_CANNOT_RECOVER, SLICE_NONE, reason == RT_REFUSE_BUSY);
+    if (st->rtpm.recovering) /* X.228 7.8.3.2.3: without user data */
+        return rtpm_refuse(&st->rtpm, reason == RT_REFUSE_BUSY ? reason : RT_REFUSE_CANNOT_RECOVER,
+                           SLICE_NONE, reason == RT_REFUSE_BUSY);
     buf_init(&error_tlv, LIMIT_CN_USER_DATA);
     stack_put_bind_error(bind_error, &error_tlv);
     error = error_tlv.error
@@ -314,7 +315,8 @@ int stack_receive_failed(struct stack *st, bool temporary, int64_t now)
 int stack_refuse_resume(struct stack *st, bool completed, int64_t now)
 {
     st->now = now;
-    return rtpm_exception(&st->rtpm, completed ? S_REASON_SEQUENCE_ERROR : S_REASON_UNRECOVERABLE_PROCEDURAL_ERROR);
+    return rtpm_exception(&st->rtpm, completed ? S_REASON_SEQUENCE_ERROR
+                                               : S_REASON_UNRECOVERABLE_PROCEDURAL_ERROR);
 }
 
 int stack_turn_please(struct stack *st, int64_t priority, int64_t now)
@@ -372,7 +374,8 @@ bool stack_is_resumable(const struct stack *st)
 bool stack_has_turn(const struct stack *st)
 {
     return st->rtpm.state == RT_READY_TURN || st->rtpm.state == RT_SENDING ||
-           st->rtpm.state == RT_ENDING || st->rtpm.state == RT_DISCARDING || st->rtpm.state == RT_INTERRUPTING;
+           st->rtpm.state == RT_ENDING || st->rtpm.state == RT_DISCARDING ||
+           st->rtpm.state == RT_INTERRUPTING;
 }
 
 bool stack_has_transport(const struct stack *st)

@@ -48,9 +48,10 @@ struct stack_params {
     uint32_t connection_number; /* makes the session connection identifier unique */
     const char *user_reference; /* text of the calling SS-user reference: host or MTA name */
     const char *utctime;        /* common reference: "YYMMDDhhmmssZ" at the time of opening */
-bool resumes; /* the user judges a recover or resume of the peer; else they are refused */
-const struct rt_connection *recover; /* initiator: stack_open() recovers this one, without a bind, */
-bool turn_there; /* and gives the turn to the responder */
+    bool resumes; /* the user judges a recover or resume of the peer; else they are refused */
+    const struct rt_connection
+        *recover;    /* initiator: stack_open() recovers this one, without a bind, */
+    bool turn_there; /* and gives the turn to the responder */
 };
 
 struct stack;
@@ -67,7 +68,8 @@ void stack_choose_checkpoint(struct stack *st, unsigned checkpoint_kib);
 /* Responder's answers to OPEN_IND. bind: TLV of MTABindResult. checkpoint and window are
  * negotiated inside, from the parameters. */
 int stack_accept(struct stack *st, struct slice bind, int64_t now);
-/* bind_error: enum p1_bind_error; becomes refuseReason in the X.410 modes. A recover is refused as busy, or else with cannotRecover. */
+/* bind_error: enum p1_bind_error; becomes refuseReason in the X.410 modes. A recover is refused as
+ * busy, or else with cannotRecover. */
 int stack_refuse(struct stack *st, int bind_error, int64_t now);
 
 /* Long data are not copied: octets are to stay as they are until stack_next() says that there is no
@@ -116,10 +118,11 @@ struct stack_mark {
 bool stack_confirmed(const struct stack *st, struct stack_mark *mark);
 /* Like stack_transfer(), but SEND asks only for the octets from from->offset on. */
 int stack_resume(struct stack *st, uint64_t len, const struct stack_mark *from, int64_t now);
-/* May the running transfer be interrupted instead of discarded, if the peer reports a local error? */
+/* May the running transfer be interrupted instead of discarded, if the peer reports a local error?
+ */
 void stack_allow_interrupt(struct stack *st, bool allowed);
-/* At RECEIVE_CHECKPOINT: could another stack go on from here? Not within the header of the EXTERNAL,
- * or if that cuts the APDU into strings. */
+/* At RECEIVE_CHECKPOINT: could another stack go on from here? Not within the header of the
+ * EXTERNAL, or if that cuts the APDU into strings. */
 bool stack_is_resumable(const struct stack *st);
 /* The resumed activity was completed before (exception 3), or must be sent anew (6). */
 int stack_refuse_resume(struct stack *st, bool completed, int64_t now);

@@ -35,7 +35,7 @@ struct stack_queued_event {
 
 struct stack {
     struct stack_params params; /* slices and strings in keep */
-struct rt_connection lost; /* params.recover */
+    struct rt_connection lost;  /* params.recover */
     const struct stack_dialect *dialect;
     enum stack_mode mode;
     struct arena keep;  /* as long as the association */
@@ -65,8 +65,8 @@ struct rt_connection lost; /* params.recover */
     bool please_waits; /* for the peer's answer to our give */
     int64_t please_priority;
     struct stack_sending sending;
-uint64_t sent_from; /* offset in the APDU at which our last activity began */
-size_t sent_header; /* octets of the EXTERNAL that it began with */
+    uint64_t sent_from; /* offset in the APDU at which our last activity began */
+    size_t sent_header; /* octets of the EXTERNAL that it began with */
     struct external_strip strip;
 };
 

@@ -17,7 +17,7 @@ X410 = '0'  # mode-value
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
 BEACON_PORT = 9
 GT = b'\x01\x00'
-ACTIVITY_START, ACTIVITY_END, DATA = 0x2d, 0x29, 0x01
+ACTIVITY_START, ACTIVITY_RESUME, ACTIVITY_END, DATA = 0x2d, 0x1d, 0x29, 0x01
 
 
 def available():
@@ -53,17 +53,19 @@ class Recording:
     @functools.cached_property
     def noted(self):
         """(stream, frame, SPDUs, messages, mode) where tshark finds something malformed or wrong,
-        or a bind in X.410 mode."""
-        rows = self.fields(f'{ERROR_FILTER} or pres.mode_value == {X410}', 'tcp.stream',
-                           'frame.number', 'ses.type', '_ws.expert.message', 'pres.mode_value')
+        a bind in X.410 mode, or a resumption."""
+        rows = self.fields(f'{ERROR_FILTER} or pres.mode_value == {X410} or ses.type == {ACTIVITY_RESUME}',
+                           'tcp.stream', 'frame.number', 'ses.type', '_ws.expert.message', 'pres.mode_value')
         return [(stream, frame, spdus.split(','),
                  [text for text in messages.split(',') if text and 'TCP' not in text], mode)
                 for stream, frame, spdus, messages, mode in rows]
 
     @functools.cached_property
     def lost(self):
-        """The streams in which tshark follows the bind only: those of the X.410 modes."""
-        return {stream for stream, _, _, _, mode in self.noted if mode == X410}
+        """The streams in which tshark follows the bind only: those of the X.410 modes, and those that
+        resume an activity, whose rest it takes for a whole APDU."""
+        return {stream for stream, _, spdus, _, mode in self.noted
+                if mode == X410 or str(ACTIVITY_RESUME) in spdus}
 
     def faults(self):
         """What is malformed or wrong: (frame, messages); but for transfers in the X.410 modes.
@@ -168,7 +170,9 @@ def transfers(octets):
             continue
         if tsdu[2] == ACTIVITY_START:
             transfer = []
-        elif tsdu[2] == DATA:
+        elif tsdu[2] == ACTIVITY_RESUME:
+            transfer = None
+        elif tsdu[2] == DATA and transfer is not None:
             transfer.append(tsdu[4:])
         elif tsdu[2] == ACTIVITY_END and transfer:
             yield transfer

@@ -190,20 +190,25 @@ class P1Client:
         if self.mode == NORMAL:
             data = self.connect_normal(request, argument, called_psel)
         else:
-            request += [tlv(0xa3, tlv(0xa0, argument)),
+            request += [tlv(0xa3, self.connection_data(argument)),
                         integer(APPLICATION_PROTOCOL[self.mode], 0x84)]
             data = tlv(0x31, tlv(0xa0, integer(0, 0x80)), tlv(0xa1, *request))
-        reference = tlv(0x04 if self.mode == NORMAL else 0x14, b'p1client')
-        now = tlv(0x17, time.strftime('%y%m%d%H%M%SZ', time.gmtime()).encode())
-        parameters = [item(1, item(10, reference), item(11, now)),
+        parameters = [item(1, self.identifier()),
                       item(5, item(19, b'\0'), item(22, b'\x03'), item(26, b'\0')),
                       item(20, REQUIREMENTS)]
         parameters += [item(52, ssel)] if ssel else []
         return item(CN, *parameters, item(PI_USER_DATA if len(data) <= 512 else 194, data))
 
-    @staticmethod
-    def connect_normal(request, argument, called_psel):
-        rtorq = tlv(0xb0, *request, tlv(0xa3, tlv(0xa0, tlv(0xb0, argument))))
+    def identifier(self):
+        reference = tlv(0x04 if self.mode == NORMAL else 0x14, b'p1client')
+        now = tlv(0x17, time.strftime('%y%m%d%H%M%SZ', time.gmtime()).encode())
+        return item(10, reference) + item(11, now)
+
+    def connection_data(self, argument):
+        return tlv(0xa0, argument)
+
+    def connect_normal(self, request, argument, called_psel):
+        rtorq = tlv(0xb0, *request, tlv(0xa3, self.connection_data(tlv(0xb0, argument))))
         external = tlv(0x28, BER_SYNTAX, integer(3), tlv(0xa0, rtorq))
         aarq = tlv(0x60, tlv(0xa1, oid('2.6.0.1.6')), tlv(0xbe, external))
         contexts = tlv(0xa4, *(tlv(0x30, integer(n), oid(syntax), tlv(0x30, BER_SYNTAX))

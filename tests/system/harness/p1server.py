@@ -39,13 +39,16 @@ class Responder:
         self.normal = shell.child(0xa2) is not None
         request = shell.find(0xbe, 0xb0) if self.normal else shell.child(0xa1)
         sizes = [member.encoded() for member in request.members if member.tag in (0x80, 0x81)]
-        result = tlv(0xa1, ia5(self.place.name, 0x80), tlv(0xa1, ia5(self.place.password)))
-        members = [*sizes, tlv(0xa2, tlv(0xa0, tlv(0xb1, result) if self.normal else result))]
+        members = [*sizes, tlv(0xa2, self.connection_data(request))]
         data = tlv(0x31, tlv(0xa0, integer(int(self.normal), 0x80)),
                    self.accept_normal(tlv(0xb1, *members)) if self.normal else tlv(0xa1, *members))
         version = item(22, b'\x02' if self.normal else b'\x01')
         self.transport.send(item(AC, item(5, item(19, b'\0'), version, item(26, b'\0')),
                                  item(20, REQUIREMENTS), item(PI_USER_DATA, data)))
+
+    def connection_data(self, _request):
+        result = tlv(0xa1, ia5(self.place.name, 0x80), tlv(0xa1, ia5(self.place.password)))
+        return tlv(0xa0, tlv(0xb1, result) if self.normal else result)
 
     @staticmethod
     def accept_normal(rtoac):

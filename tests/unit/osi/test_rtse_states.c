@@ -61,6 +61,14 @@ static void discarding(struct machine *m)
     rtpm_discard(&m->r);
 }
 
+static void interrupting(struct machine *m)
+{
+    sending(m);
+    m->r.interrupts = true;
+    machine_input(m, S_SYNC_MINOR, PRIM_CONFIRM, 1);
+    machine_input(m, S_U_EXCEPTION_REPORT, PRIM_INDICATION, S_REASON_LOCAL_SS_USER_ERROR);
+}
+
 static void receiving(struct machine *m)
 {
     machine_opened_receiver(m);
@@ -110,6 +118,7 @@ static const struct {
     [RT_SENDING] = {"SENDING", sending},
     [RT_ENDING] = {"ENDING", ending},
     [RT_DISCARDING] = {"DISCARDING", discarding},
+    [RT_INTERRUPTING] = {"INTERRUPTING", interrupting},
     [RT_RECEIVING] = {"RECEIVING", receiving},
     [RT_SECURING] = {"SECURING", securing},
     [RT_COMPLETING] = {"COMPLETING", completing},
@@ -123,6 +132,16 @@ static const struct {
 static int u_open(struct machine *m)
 {
     return rtpm_open(&m->r, SLICE_NONE);
+}
+
+static int u_recover(struct machine *m)
+{
+    return rtpm_recover(&m->r, &(struct rt_connection){.calling.present = true}, true);
+}
+
+static int u_resume(struct machine *m)
+{
+    return rtpm_resume(&m->r, &(struct rt_point){.serial = 7});
 }
 
 static int u_accept(struct machine *m)
@@ -199,7 +218,7 @@ static const struct {
     {"TRANSFER", u_transfer},  {"SEGMENT", u_segment}, {"LAST SEGMENT", u_last_segment},
     {"DISCARD", u_discard},    {"SECURED", u_secured}, {"EXCEPTION", u_exception},
     {"TURN-PLEASE", u_please}, {"TURN-GIVE", u_give},  {"CLOSE", u_close},
-    {"ABORT", u_abort},
+    {"ABORT", u_abort},        {"RECOVER", u_recover}, {"RESUME", u_resume},
 };
 
 /* Primitives from below. */
@@ -284,6 +303,11 @@ static const struct cell {
     {RT_COMPLETING, "SECURED", "U-ABORT 7; ABORTED; ", RT_OVER},
     {RT_COMPLETING, "EXCEPTION", "ACTIVITY-DISCARD rsp; DROPPED; ", RT_READY},
     {RT_REPORTED, "discard ind", "ACTIVITY-DISCARD rsp; ", RT_READY},
+    /* recovery, X.228 7.8 */
+    {RT_IDLE, "RECOVER", "CONNECT 0; ", RT_OPENING},
+    {RT_READY_TURN, "RESUME", "ACTIVITY-RESUME; ", RT_SENDING},
+    {RT_INTERRUPTING, "interrupt cnf", "NOT-SENT; ", RT_READY_TURN},
+    {RT_INTERRUPTING, "ABORT", ABORTED, RT_OVER},
     /* turn, X.228 7.4 */
     {RT_READY, "TURN-PLEASE", "TOKEN-PLEASE 1; ", RT_READY},
     {RT_RECEIVING, "TURN-PLEASE", "TOKEN-PLEASE 1; ", RT_RECEIVING},
@@ -361,7 +385,7 @@ static void every_request_in_every_state(void **state)
             machine_free(&m);
         }
     }
-    assert_int_equal(legal, 30);
+    assert_int_equal(legal, 33);
 }
 
 static void arrive(struct machine *m, size_t i)
@@ -392,7 +416,7 @@ static void every_primitive_in_every_state(void **state)
             machine_free(&m);
         }
     }
-    assert_int_equal(legal + 30, COUNT(cells));
+    assert_int_equal(legal + 33, COUNT(cells));
 }
 
 /* Nothing wakes an association that is over. */

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a connector remembers of broken transfers, and of how its peer takes a resumption. */
+#include "connector/x400/internal.h"
+
+#include <stdlib.h>
+
+enum {
+    KIB = 1024,
+    BREAKS_MAX = 256,
+    WINDOW_MIN = 3,
+    WINDOWS_PER_BREAK = 10,
+    REFUSALS_THAT_TELL = 2, /* one may only mean that the peer has lost this transfer */
+    NOT_ASKED_S = 3600,
+    SECOND_MS = 1000,
+};
+
+struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b)
+{
+    struct mta_item *item = mta_find_item(c->x->mta, b->item);
+
+    return item && item->queue == c->queue ? item : NULL;
+}
+
+struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item)
+{
+    LIST_EACH(it, &c->recovery.breaks)
+    {
+        struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
+
+        if (item && b->item == item)
+            return b;
+    }
+    return NULL;
+}
+
+void x400_break_free(struct x400_break *b)
+{
+    if (b)
+        list_remove(&b->link);
+    free(b);
+}
+
+void x400_breaks_free(struct x400_connector *c)
+{
+    LIST_EACH_SAFE(it, &c->recovery.breaks)
+    {
+        x400_break_free(LIST_ITEM(it, struct x400_break, link));
+    }
+}
+
+static void make_room(struct x400_connector *c)
+{
+    unsigned count = 0;
+
+    LIST_EACH(it, &c->recovery.breaks)
+    {
+        count++;
+    }
+    if (count >= BREAKS_MAX)
+        x400_break_free(LIST_ITEM(c->recovery.breaks.next, struct x400_break, link));
+}
+
+/* A break costs up to a window of octets, so that should be a small part of what the line carries
+ * between two breaks. */
+static unsigned suitable_window(const struct x400_assoc *a)
+{
+    const uint64_t kib = (a->line.sent + a->line.received) / KIB / WINDOWS_PER_BREAK;
+    const uint64_t window = a->checkpoint_kib ? kib / a->checkpoint_kib : LIMIT_WINDOW;
+
+    return window < WINDOW_MIN     ? WINDOW_MIN
+           : window < LIMIT_WINDOW ? (unsigned)window
+                                   : LIMIT_WINDOW;
+}
+
+struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
+{
+    struct x400_connector *c = a->connector;
+    struct x400_break *b = x400_break_of(c, item);
+
+    if (b) {
+        list_remove(&b->link);
+    } else {
+        make_room(c);
+        b = malloc(sizeof(*b));
+    }
+    if (!b)
+        return NULL;
+    *b = (struct x400_break){.item = item,
+                             .mark.point.connection = *stack_connection(a->stack),
+                             .mode = a->mode,
+                             .initiator = a->initiator,
+                             .window = suitable_window(a)};
+    memcpy(b->stamp, a->resuming.stamp, sizeof(b->stamp));
+    list_push_back(&c->recovery.breaks, &b->link);
+    return b;
+}
+
+void x400_break_release(struct x400_connector *c, const struct x400_break *b)
+{
+    struct mta_item *item = x400_break_item(c, b);
+
+    if (!item || item->place != MTA_PLACE_WAITING || item->next_ms != b->held_until)
+        return;
+    mta_queue_move(item, MTA_PLACE_READY);
+    x400_connector_kick(c);
+}
+
+/* ---- the peer -------------------------------------------------------------------------------- */
+
+bool x400_may_ask(const struct x400_connector *c, enum x400_request request)
+{
+    return !c->removed && c->profile.resumes &&
+           x400_now(c->x) >= c->recovery.experience[request].not_before;
+}
+
+void x400_peer_granted(struct x400_connector *c, enum x400_request request)
+{
+    c->recovery.experience[request] = (struct x400_experience){.granted = true};
+}
+
+void x400_peer_refused(struct x400_connector *c, enum x400_request request)
+{
+    struct x400_experience *e = &c->recovery.experience[request];
+
+    e->granted = false;
+    if (++e->refusals < REFUSALS_THAT_TELL || !x400_may_ask(c, request))
+        return;
+    e->not_before = x400_now(c->x) + (int64_t)NOT_ASKED_S * SECOND_MS;
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_PEER_DOES_NOT_RESUME, EV_STR("connector", c->dn),
+              EV_STR("what", request == X400_RECOVER ? "recover associations" : "resume transfers"),
+              EV_INT("seconds", NOT_ASKED_S));
+}

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* After a break: recovery of the association and resumption of its transfer (X.228 7.8). See
+ * docs/internals/rtse.md. */
+#pragma once
+
+#include "connector/x400/identify.h"
+
+struct x400_assoc;
+struct x400_connector;
+
+/* A transfer that broke after a confirmed checkpoint. */
+struct x400_break {
+    struct list link;
+    int64_t item; /* that we sent; 0: we received, and mark has only the connection */
+    struct stack_mark mark;
+    uint8_t copy[MTA_DIGEST];  /* mta_out_fingerprint() */
+    uint8_t stamp[MTA_DIGEST]; /* of the association */
+    enum stack_mode mode;
+    bool initiator;
+    bool recover;       /* a call of ours is to recover the association */
+    bool ended;         /* all octets have left, so the peer may have completed it */
+    unsigned fruitless; /* resumptions since the mark */
+    unsigned window;    /* that suits the line */
+    int64_t held_until; /* the item's next_ms, if it only waits for the recovery */
+};
+
+/* What a peer is asked for. */
+enum x400_request { X400_RECOVER, X400_RESUME, X400_REQUESTS };
+
+/* Of a connector. */
+struct x400_recovery {
+    struct list breaks; /* oldest first */
+    unsigned calls_due; /* whatever is in the queue */
+    unsigned guesses;   /* recovers of unknown connections since the peer's last bind */
+    struct x400_experience {
+        bool granted;       /* the last time */
+        unsigned refusals;  /* in a row */
+        int64_t not_before; /* monotonic */
+    } experience[X400_REQUESTS];
+};
+
+/* Of an association. */
+struct x400_resuming {
+    uint8_t stamp[MTA_DIGEST]; /* what a recover must have in common with it */
+    bool ambiguous;            /* the peer has used its connection identifier twice */
+    bool recovering;           /* we have sent a recover */
+    int64_t item;              /* to be sent first; 0: none */
+    /* the present transfer */
+    bool sends;    /* the stack has begun it */
+    bool keeps;    /* the reception can be resumed */
+    bool advanced; /* we have confirmed a checkpoint of it that is kept */
+    bool resumed;
+};
+
+/* What is particular to one call. */
+struct x400_opening {
+    uint32_t number; /* of the session connection */
+    bool two_way;
+    unsigned window; /* 0: the connector's */
+    bool recovers, turn_there;
+    struct rt_connection lost;
+};
+
+/* ---- what a connector remembers (breaks.c) --------------------------------------------------- */
+
+/* Notes a break of this association, in place of an earlier one of the item. NULL: no memory. */
+struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item);
+/* NULL: the item has none. */
+struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item);
+/* NULL: it has left the connector's queue. */
+struct mta_item *x400_break_item(const struct x400_connector *c, const struct x400_break *b);
+/* Its item no longer waits for the recovery. */
+void x400_break_release(struct x400_connector *c, const struct x400_break *b);
+void x400_break_free(struct x400_break *b); /* or NULL */
+void x400_breaks_free(struct x400_connector *c);
+bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
+void x400_peer_granted(struct x400_connector *c, enum x400_request request);
+void x400_peer_refused(struct x400_connector *c, enum x400_request request);
+
+/* ---- associations (recover.c) ---------------------------------------------------------------- */
+
+/* A calling SS-user reference that is neither repeated nor guessed. */
+void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF]);
+/* Our call has its connection: makes it a recover, if a break waits for one. */
+void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening);
+void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal);
+/* The connector whose association the caller may recover; NULL: none. Ends that association if it
+ * still looks alive. */
+struct x400_connector *x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
+                                             const struct rt_connection *lost);
+/* Any association has been opened. */
+void x400_recover_opened(struct x400_assoc *a, bool recovered);
+
+/* ---- sending (resume_out.c) ------------------------------------------------------------------ */
+
+/* Takes the item that the association was recovered or interrupted for; NULL: none. */
+struct mta_item *x400_resume_take(struct x400_assoc *a);
+/* Begins the transfer of a->out, after a checkpoint if it can. An enum x4_error. */
+int x400_resume_or_start(struct x400_assoc *a);
+void x400_resume_sent(struct x400_assoc *a);
+/* True: a->out has been dealt with. False: the failure counts like any other. */
+bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *failure);
+/* Likewise. abort: NULL if the stack has not ended the association. */
+bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, const char *text);
+
+/* ---- receiving (resume_in.c) ----------------------------------------------------------------- */
+
+/* Makes the new a->in resumable, and continues old unless that is NULL; may drop it. */
+void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old);
+/* The peer is to send the resumed APDU anew, or (X4_EEXIST) not at all. */
+void x400_reception_refuse(struct x400_assoc *a, int error);
+/* The association is over: keeps what can be resumed. */
+void x400_reception_lost(struct x400_assoc *a);
+/* Is a reception of this connection kept? stamp: only of an association with it; NULL: of any. */
+bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
+                            const struct rt_connection *id, const uint8_t *stamp);

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets a peer resume what it was sending. The MTA keeps the octets (mta/inbound.h) under the names
+ * that they have in RTSE, and with them the stamp of the association. */
+#include "connector/x400/internal.h"
+
+#include "base/error.h"
+
+enum { KEY = 1 + RT_CONNECTION_KEY, RTAB_TEMPORARY = 3 };
+
+/* In place of a stamp. */
+static const uint8_t ambiguous[MTA_DIGEST];
+
+/* With the mode, because that decides what the octets are. */
+static struct slice key_of(enum stack_mode mode, const struct rt_connection *id, uint8_t space[KEY])
+{
+    space[0] = (uint8_t)mode;
+    return slice_make(space, 1 + rt_connection_key(id, space + 1).len);
+}
+
+struct search {
+    const char *connector;
+    const uint8_t *stamp;
+    bool found;
+};
+
+static bool look_at(void *ctx, const char *connector, struct slice note)
+{
+    struct search *s = ctx;
+
+    s->found = conf_dn_equal(connector, s->connector) &&
+               (!s->stamp || slice_eq(note, slice_make(s->stamp, MTA_DIGEST)));
+    return !s->found;
+}
+
+bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
+                            const struct rt_connection *id, const uint8_t *stamp)
+{
+    struct search s = {.connector = c->dn, .stamp = stamp};
+    uint8_t space[KEY];
+
+    mta_in_scan_kept(c->x->mta, key_of(mode, id, space), look_at, &s);
+    return s.found;
+}
+
+/* NULL: the error is ours, and may pass. */
+static const char *refusal_text(int error)
+{
+    switch (error) {
+    case X4_EEXIST: return "it was completed and accepted before";
+    case X4_ENOTFOUND: return "no such transfer is kept here";
+    case X4_EINVAL: return "the checkpoint or the octets do not fit what is kept";
+    case X4_ESTATE: return "it has been resumed on another association";
+    case X4_EUNSUPP: return "resume-transfers is off";
+    case X4_EPROTO: return "the peer gave two connections the same identifier";
+    default: return NULL;
+    }
+}
+
+void x400_reception_refuse(struct x400_assoc *a, int error)
+{
+    const char *text = refusal_text(error);
+
+    mta_in_drop(&a->in);
+    if (!text) {
+        x400_assoc_abort(a, RTAB_TEMPORARY,
+                         error == X4_EBUSY ? "what the peer resumes is just being stored"
+                                           : "the received object cannot be stored");
+        return;
+    }
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RESUME_REFUSED,
+              EV_STR("connector", a->connector->dn), EV_INT("association", a->number),
+              EV_STR("detail", text));
+    stack_refuse_resume(a->stack, error == X4_EEXIST, x400_now(a->x));
+    x400_ask_again(a, true);
+}
+
+static void secured(void *ctx, uint32_t checkpoint, int result)
+{
+    struct x400_assoc *a = ctx;
+
+    if (result) {
+        x400_reception_refuse(a, result);
+    } else {
+        a->resuming.advanced = true;
+        stack_checkpoint_secured(a->stack, checkpoint, x400_now(a->x));
+    }
+    link_wake(&a->line);
+}
+
+static int resume(struct x400_assoc *a, const struct rt_point *old,
+                  const struct mta_in_keeping *how)
+{
+    uint8_t space[KEY];
+    const struct mta_in_key key = {key_of(a->mode, &old->connection, space),
+                                   rt_reference_octets(&old->activity)};
+
+    if (!a->resuming.keeps)
+        return X4_EUNSUPP;
+    if ((a->resuming.ambiguous &&
+         rt_connection_equal(&old->connection, stack_connection(a->stack))) ||
+        x400_reception_is_kept(a->connector, a->mode, &old->connection, ambiguous))
+        return X4_EPROTO;
+    return mta_in_resume(a->in, &key, old->serial, how);
+}
+
+void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old)
+{
+    const uint64_t unnamed = a->number; /* longer than any activity identifier */
+    uint8_t space[KEY];
+    struct mta_in_keeping how = {
+        .key = {key_of(a->mode, stack_connection(a->stack), space),
+                rt_reference_octets(stack_activity(a->stack))},
+        .note = slice_make(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, MTA_DIGEST),
+        .window = a->window,
+        .secured = secured,
+        .ctx = a,
+    };
+    int error = X4_OK;
+
+    a->resuming.keeps = a->connector->profile.resumes;
+    a->resuming.resumed = old != NULL;
+    a->resuming.advanced = false;
+    if (a->resuming.ambiguous) /* kept only to bar its namesake, also after a restart */
+        how.key.activity = slice_make(&unnamed, sizeof(unnamed));
+    if (old)
+        error = resume(a, old, &how);
+    else if (a->resuming.keeps)
+        mta_in_keep(a->in, &how);
+    if (error)
+        x400_reception_refuse(a, error);
+}
+
+/* Only the initiator can recover, also when the responder was sending. */
+void x400_reception_lost(struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+    const bool worth_a_call =
+        a->in && a->initiator && (a->resuming.advanced || a->resuming.resumed);
+    struct x400_break *b = worth_a_call ? x400_break_new(a, 0) : NULL;
+
+    if (a->in)
+        mta_in_suspend(&a->in);
+    if (!b)
+        return;
+    b->recover = true;
+    c->recovery.calls_due++;
+    if (a->resuming.resumed && a->resuming.advanced)
+        c->breaks = 0;
+    else
+        x400_connector_broke(c);
+}

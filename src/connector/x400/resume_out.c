@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Resumes what we were sending, or falls back to sending it anew.
+ *
+ * A break after progress is no attempt, nor is a refused resumption. It ends all the same: progress
+ * is bounded by the length, and only an item's first start from octet 0 is free. */
+#include "connector/x400/internal.h"
+
+#include "base/error.h"
+
+enum {
+    HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
+    FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
+    FRUITLESS_MAX_GRANTED = 10, /* with a peer that has resumed before, it is rather the line */
+    RTAB_TEMPORARY = 3,
+    SEQUENCE_ERROR = 3, /* reason of an exception report */
+};
+
+static struct x400_break *own_break(const struct x400_assoc *a)
+{
+    return x400_break_of(a->connector, mta_out_item(a->out)->id);
+}
+
+static void start_again(struct x400_assoc *a, const char *why)
+{
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_ANEW,
+              EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
+              EV_STR("detail", why));
+    x400_break_free(own_break(a));
+}
+
+/* ---- beginning ------------------------------------------------------------------------------- */
+
+/* What is more urgent goes first, even at the risk that the peer then forgets its part. */
+static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
+{
+    const struct mta_item *first = mta_queue_first(item->queue, x400_worst_rank(a));
+
+    return first && first->rank == item->rank;
+}
+
+struct mta_item *x400_resume_take(struct x400_assoc *a)
+{
+    const struct x400_break *b = x400_break_of(a->connector, a->resuming.item);
+    struct mta_item *item = b ? x400_break_item(a->connector, b) : NULL;
+
+    a->resuming.item = 0;
+    if (!item || item->place != MTA_PLACE_READY || !is_next(a, item))
+        return NULL;
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return item;
+}
+
+/* NULL: nothing speaks against resuming. */
+static const char *obstacle(const struct x400_assoc *a, const struct x400_break *b)
+{
+    uint8_t copy[MTA_DIGEST];
+
+    if (!x400_may_ask(a->connector, X400_RESUME))
+        return "resume-transfers is off, or the peer has refused before";
+    if (b->mode != a->mode)
+        return "the association is in another mode";
+    if (mta_out_fingerprint(a->out, copy) || memcmp(copy, b->copy, sizeof(copy)) != 0)
+        return "the copy for this peer has changed";
+    return NULL;
+}
+
+int x400_resume_or_start(struct x400_assoc *a)
+{
+    struct x400_break *b = own_break(a);
+    const char *why = b ? obstacle(a, b) : NULL;
+    const uint64_t len = mta_out_len(a->out);
+    int error;
+
+    a->resuming.resumed = b && !why;
+    stack_allow_interrupt(a->stack, x400_may_ask(a->connector, X400_RESUME));
+    if (a->resuming.resumed) {
+        b->recover = false;
+        a->out_offset = b->mark.offset;
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_RESUMED,
+                  EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
+                  EV_INT("association", a->number), EV_INT("offset", a->out_offset),
+                  EV_INT("length", len));
+        error = stack_resume(a->stack, len, &b->mark, x400_now(a->x));
+    } else {
+        if (why)
+            start_again(a, why);
+        error = stack_transfer(a->stack, len, x400_now(a->x));
+    }
+    a->resuming.sends = !error;
+    return error;
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+void x400_resume_sent(struct x400_assoc *a)
+{
+    if (!a->resuming.resumed)
+        return;
+    x400_peer_granted(a->connector, X400_RESUME);
+    x400_break_free(own_break(a));
+}
+
+/* NULL: no checkpoint was confirmed in this activity, or it is not to be resumed. */
+static struct x400_break *note_progress(struct x400_assoc *a)
+{
+    struct x400_break *b;
+    struct stack_mark mark;
+
+    if (!stack_confirmed(a->stack, &mark))
+        return NULL;
+    if (a->resuming.resumed)
+        x400_peer_granted(a->connector, X400_RESUME);
+    b = x400_break_new(a, mta_out_item(a->out)->id);
+    if (!b || a->resuming.ambiguous || !x400_may_ask(a->connector, X400_RESUME) ||
+        mta_out_fingerprint(a->out, b->copy)) {
+        x400_break_free(b);
+        return NULL;
+    }
+    b->mark = mark;
+    b->ended = a->out_offset == mta_out_len(a->out);
+    return b;
+}
+
+/* Puts the item back without counting an attempt. False: it has begun at octet 0 once too often. */
+static bool hold(struct x400_assoc *a, struct x400_break *b, const char *text)
+{
+    const int64_t longest = a->connector->profile.recovery_ms;
+    const struct mta_failed failed = {.what = MTA_FAIL_RETRY,
+                                      .delay_ms = longest < HOLD_MS ? longest : HOLD_MS,
+                                      .uncounted = true,
+                                      .text = text};
+    struct mta_item *item = mta_out_item(a->out);
+
+    if (item->interrupted && !a->resuming.resumed)
+        return false;
+    item->interrupted = true;
+    mta_out_failed(&a->out, &failed);
+    b->held_until = item->next_ms;
+    return true;
+}
+
+/* The peer refuses the resumption, which says nothing about the message. */
+static void fall_back(struct x400_assoc *a, const char *text)
+{
+    start_again(a, text);
+    x400_peer_refused(a->connector, X400_RESUME);
+    mta_out_item(a->out)->interrupted = true;
+    mta_out_failed(&a->out,
+                   &(struct mta_failed){.what = MTA_FAIL_RETRY, .uncounted = true, .text = text});
+}
+
+bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
+{
+    struct x400_break *b = f->interrupted ? note_progress(a) : own_break(a);
+
+    if (f->interrupted) {
+        if (!b || !hold(a, b, f->text))
+            return false;
+        a->resuming.item = b->item;
+        x400_break_release(a->connector, b);
+        return true;
+    }
+    if (!a->resuming.resumed || f->reason < 0) {
+        x400_break_free(b);
+        return false;
+    }
+    /* "Received before" is believed only of a peer that was sent the end before. */
+    if (f->reason == SEQUENCE_ERROR && b && b->ended)
+        x400_send_done(a);
+    else
+        fall_back(a, f->text);
+    return true;
+}
+
+/* The association ended before the peer had confirmed anything of a resumption. Was that its
+ * answer? */
+static bool is_refusal(const struct x400_assoc *a, const struct x400_break *b,
+                       const struct stack_abort *abort)
+{
+    if (!abort || a->abort_why)
+        return false;
+    if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT && abort->reason != RTAB_TEMPORARY)
+        return true;
+    if (a->connector->recovery.experience[X400_RESUME].granted)
+        return b->fruitless >= FRUITLESS_MAX_GRANTED;
+    return !abort->by_peer || b->fruitless >= FRUITLESS_MAX;
+}
+
+static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort *abort,
+                                  const char *text)
+{
+    struct x400_break *b = own_break(a);
+
+    if (!b)
+        return false;
+    b->fruitless++;
+    b->ended |= a->out_offset == mta_out_len(a->out);
+    b->recover = b->initiator;
+    if (!is_refusal(a, b, abort))
+        return false;
+    fall_back(a, text);
+    return true;
+}
+
+bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, const char *text)
+{
+    struct x400_connector *c = a->connector;
+    struct x400_break *b;
+
+    if (!a->resuming.sends || c->removed)
+        return false;
+    b = note_progress(a);
+    if (!b)
+        return lost_without_progress(a, abort, text);
+    b->recover = a->initiator;
+    if (abort && abort->unconfirmed && !a->resuming.resumed)
+        return false; /* this is also how some peers refuse a message */
+    if (!hold(a, b, text))
+        return false;
+    if (a->resuming.resumed)
+        c->breaks = 0;
+    else
+        x400_connector_broke(c); /* the peer may need a moment to restart */
+    c->recovery.calls_due += a->initiator;
+    return true;
+}

@@ -1,0 +1,183 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Association-recovery and transfer-resumption, with a tester that encodes them by itself."""
+import os
+import random
+
+import pytest
+from harness.ber import decode, integer, tlv
+from harness.p1client import (AE, AEA, AS, ED, GT, MIA, MIP, MODES, NORMAL, PI_ACTIVITY, PI_REASON, PI_SERIAL,
+                              PT, RTTR_FORMS, P1Client, P1Error, item, items)
+from harness.p1server import Responder
+from harness.received import Received
+from harness.site import fresh_address
+from harness.tester import ipm
+
+element = pytest.mark.element
+AR, AI, AIA, AD, ADA, LINKING = 0x1d, 0x19, 0x1a, 0x39, 0x3a, 33
+COMPLETED, UNKNOWN = 3, 6
+TIME = tlv(0x17, b'261122110000Z')
+
+
+def long_message(sender, to):
+    return sender.message([to.user('bob')], content=ipm(tlv(0x8e, random.randbytes(8000))))
+
+
+class Resumer(P1Client):
+    """Binds, or recovers the association of another Resumer. Waits for each checkpoint."""
+
+    def __init__(self, tester, old=None, name=None, source=None):
+        super().__init__(tester.neighbour.address, tester.neighbour.port, tester.mode, checkpoint=1,
+                         source=source or tester.place.address)
+        self.old, self.name, self.window = old, name or os.urandom(4).hex().encode(), 1
+        try:
+            self.bind(tester.place.name, tester.place.password)
+        except P1Error:
+            self.transport.close()
+            raise
+
+    def identifier(self):
+        return item(10, tlv(0x04, self.name)) + item(11, TIME)
+
+    def connection_data(self, argument):
+        return tlv(0xa1, tlv(0x14, self.old.name), TIME) if self.old else super().connection_data(argument)
+
+    def say(self, kind, *parameters):
+        self.transport.send(GT + item(kind, *parameters))
+
+    def send(self, apdu, after=0, until=None):
+        """With after, resumes the first activity."""
+        data = tlv(0x28, integer(5), tlv(0xa0, apdu)) if self.mode == NORMAL else apdu
+        parts = [data[i:i + 1024] for i in range(0, len(data), 1024)]
+        self.begin(after)
+        for serial, part in enumerate(parts[after:until], after + 1):
+            self.transport.send(GT + GT + (RTTR_FORMS[self.form](part) if self.mode == NORMAL else part))
+            self.say(MIP if serial < len(parts) else AE, item(PI_SERIAL, b'%d' % serial))
+            assert self.expect(MIA if serial < len(parts) else AEA) == serial
+
+    def begin(self, after):
+        self.activity += 1
+        link = item(LINKING, self.old.identifier() if self.old else b'', item(PI_ACTIVITY, integer(1)),
+                    item(PI_SERIAL, b'%d' % after))
+        self.say(AR if after else AS, link if after else b'', item(PI_ACTIVITY, integer(self.activity)))
+
+    def is_refused(self, apdu, after, reason):
+        with pytest.raises(P1Error, match=rf'SPDU {ED} \(32010{reason}\)'):
+            self.send(apdu, after)
+        self.say(AD, item(PI_REASON, b'\0'))
+        assert self.transport.receive() == PT + item(ADA)
+
+
+def arrived(bed):
+    return [got.content for got in bed.outcome()[1]]
+
+
+@element('Resumption')
+@pytest.mark.parametrize('mode', MODES)
+def test_receiver_goes_on(bed, mode):
+    one, two, _ = bed.start(mode=mode, **{'downgrade-content': 'never'})
+    apdus = [long_message(one, two) for _ in range(3)]
+    with Resumer(one) as first:  # on the same association
+        first.send(apdus[0], until=4)
+        first.say(AI, item(PI_REASON, b'\5'))
+        assert first.transport.receive() == PT + item(AIA)
+        first.send(apdus[0], after=4)
+    with Resumer(one) as first:  # which still looks alive, and has lost a confirmation
+        first.send(apdus[1], until=4)
+        with Resumer(one, first) as second:
+            second.send(apdus[1], after=3)
+    assert arrived(bed) == [Received(apdu).content for apdu in apdus[:2]]
+    with Resumer(one) as first:
+        first.send(apdus[2], until=4)
+        bed.iut.kill()
+    bed.iut.start()
+    with Resumer(one, first) as second:
+        second.send(apdus[2], after=4)
+    with Resumer(one, second) as third:  # as if the last confirmation was lost
+        third.is_refused(apdus[2], 6, COMPLETED)
+    assert arrived(bed).count(Received(apdus[2]).content) == 1
+
+
+@element('Resumption')
+def test_wrong_resumptions_are_refused(bed):
+    one, two, _ = bed.start()
+    apdu, other = long_message(one, two), long_message(one, two)
+    with Resumer(one) as first:
+        first.is_refused(apdu, 2, UNKNOWN)
+    for octets, after in (apdu, 6), (other, 3), (apdu[:-100], 4):
+        with Resumer(one) as first:
+            first.send(apdu, until=4)
+        with Resumer(one, first) as second:
+            second.is_refused(octets, after, UNKNOWN)
+    with Resumer(one, name=b'twin') as first, Resumer(one, name=b'twin') as twin:
+        first.send(apdu, until=4)
+        twin.send(other, until=4)
+        first.say(AI, item(PI_REASON, b'\5'))
+        first.transport.receive()
+        first.is_refused(apdu, 4, UNKNOWN)
+        first.send(apdu)
+    assert arrived(bed) == [Received(apdu).content]
+
+
+@element('Resumption')
+def test_recover_is_no_way_round_the_bind(bed):
+    one, two, _ = bed.start(mode='1984', **{'identify-by': ['mta-name', 'password']})
+
+    def is_refused(**options):
+        with pytest.raises(P1Error, match='refused, reason 1'):
+            Resumer(one, first, **options)
+
+    with Resumer(one) as first:
+        first.send(long_message(one, two), until=4)
+    is_refused(source=fresh_address())
+    is_refused(source=two.place.address)
+    name, first.name = first.name, b'guess'
+    for _ in range(32):
+        is_refused()
+    first.name = name
+    is_refused()
+    Resumer(one).release()
+    Resumer(one, first).release()
+
+
+class Breaker(Responder):
+    """Hangs up at the fourth checkpoint, and checks what the next connection says of this one."""
+
+    def __init__(self, connection, tester, before):
+        super().__init__(connection, tester.place, tester.received.append)
+        self.old = before[-1] if before else None
+        self.references = self.activity = self.link = self.asked = None
+        before.append(self)
+
+    def accept(self, parameters):
+        self.references = dict(items(parameters[1]))
+        super().accept(parameters)
+
+    def connection_data(self, request):
+        self.asked = request.child(0xa3).members[0]
+        return self.asked.encoded() if self.old else super().connection_data(request)
+
+    def transfer(self, tsdu):
+        parameters = {} if tsdu[:4] == GT + GT else dict(items(items(tsdu[2:])[0][1]))
+        self.activity = parameters.get(PI_ACTIVITY, self.activity)
+        if tsdu[2] == AR:
+            self.link = dict(items(parameters[LINKING]))
+            self.segments = self.old.segments[:int(self.link[PI_SERIAL])]
+        elif not self.old and parameters.get(PI_SERIAL) == b'4':
+            raise P1Error('the line breaks')
+        else:
+            super().transfer(tsdu)
+
+
+@element('Resumption')
+@pytest.mark.parametrize('mode', MODES)
+def test_sender_goes_on(bed, mode):
+    one, two, _ = bed.start(mode=mode, **{'checkpoint-size': 1, 'window-size': 1, 'downgrade-content': 'never'})
+    calls = []
+    two.server.respond = lambda connection: Breaker(connection, two, calls).run()
+    sent = one.transfer(long_message(one, two))
+    assert arrived(bed) == [sent.content]
+    first, second = calls
+    assert second.asked.tag == 0xa1
+    assert [m.value for m in second.asked.members] == [decode(r)[0].value for r in first.references.values()]
+    assert second.link == {**first.references, PI_ACTIVITY: first.activity, PI_SERIAL: b'3'}
+    assert second.references[10] != first.references[10]

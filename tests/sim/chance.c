@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* In place of the kernel's random numbers, which would make two runs of a seed differ. */
+#include "rng.h"
+
+#include <sys/types.h>
+
+ssize_t __wrap_getrandom(void *to, size_t len, unsigned flags);
+
+ssize_t __wrap_getrandom(void *to, size_t len, unsigned flags)
+{
+    static uint64_t calls;
+    struct sim_rng rng = sim_rng_make(++calls, flags);
+
+    for (size_t i = 0; i < len; i++)
+        ((uint8_t *)to)[i] = (uint8_t)sim_rng_next(&rng);
+    return (ssize_t)len;
+}
