@@ -28,6 +28,12 @@ static const char *const role_values[] = {"viewer", "operator", "administrator",
 static const char *const switch_values[] = {"on", "off", NULL};
 static const char *const trace_values[] = {"auto", "send", "strip", NULL};
 static const char *const extension_values[] = {"auto", "all", "explicit", "critical", NULL};
+static const char *const body_part_values[] = {
+    "ia5-text", "teletex", "general-text", "file-transfer", "bilaterally-defined", NULL};
+static const char *const character_set_values[] = {
+    "iso-8859-1",  "iso-8859-2", "iso-8859-3", "iso-8859-4", "iso-8859-5",
+    "iso-8859-6",  "iso-8859-7", "iso-8859-8", "iso-8859-9", "iso-8859-10",
+    "iso-8859-15", "utf-8",      "other",      NULL};
 static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
 
 /* One attribute: name, type, min, max, default as JSON, unit, reload, flags, doc; then, if it has
@@ -330,6 +336,22 @@ static const struct conf_attribute connector_attributes[] = {
     A("address-spaces", SPACES, 0, 10000, "[]", "", LIVE, 0,
       "O/R addresses that are routed to this connector, each with its cost",
       .page = "Address Space", .example = "C=FR; A= ; P=BISTRO"),
+    CHOICE(
+        "body-parts", FLAGS, body_part_values,
+        "[\"ia5-text\", \"teletex\", \"general-text\", \"file-transfer\", \"bilaterally-defined\"]",
+        NEXT, 0,
+        "Kinds of text and attachment that the other MTA takes; the others are converted to these",
+        .page = "Content"),
+    CHOICE("character-sets", FLAGS, character_set_values,
+           "[\"iso-8859-1\", \"iso-8859-2\", \"iso-8859-3\", \"iso-8859-4\", \"iso-8859-5\", "
+           "\"iso-8859-6\", \"iso-8859-7\", \"iso-8859-8\", \"iso-8859-9\", \"iso-8859-10\", "
+           "\"iso-8859-15\", \"utf-8\", \"other\"]",
+           NEXT, 0, "Character sets that the other MTA takes in general text, besides ASCII"),
+    A("convert-relayed", BOOL, 0, 0, "false", "", NEXT, 0,
+      "Convert the body parts of all messages; false = only of those that were composed here",
+      .label = "Convert relayed messages"),
+    CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
+           "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
     CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
            "Protocol of outgoing associations; incoming ones use the protocol that the peer chose",
            .page = "Advanced"),
@@ -351,8 +373,6 @@ static const struct conf_attribute connector_attributes[] = {
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
            "and PP), or only critical ones; auto = depends on what the peer has accepted so far"),
-    CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
-           "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,

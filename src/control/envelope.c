@@ -48,6 +48,8 @@ static const struct member envelope_members[] = {
     {"latest-delivery-ms", JSON_INTEGER},
     {"disclose-recipients", JSON_TRUE},
     {"conversion-prohibited", JSON_TRUE},
+    {"conversion-with-loss-prohibited", JSON_TRUE},
+    {"composed", JSON_TRUE},
     {"alternate-recipient-allowed", JSON_TRUE},
     {"return-content", JSON_TRUE},
     {NULL, JSON_NULL},
@@ -283,6 +285,8 @@ static int read_request(struct control_envelope *r)
     r->s.content_length = json_is_integer(length) ? json_integer_value(length) : -1;
     if (id)
         r->s.content_identifier = slice_str(id);
+    r->s.conversion_with_loss_prohibited =
+        json_is_true(json_object_get(r->json, "conversion-with-loss-prohibited"));
     read_indicators(r);
     if (!error)
         error = begin_recipients(r);

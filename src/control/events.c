@@ -33,7 +33,7 @@ static bool is_per_message(int number)
     return number == EVENT_MESSAGE_SENT || number == EVENT_MESSAGE_RECEIVED ||
            number == EVENT_MAILBOX_DELIVERED || number == EVENT_DELIVERY_REPORTED ||
            number == EVENT_SUBMITTED || number == EVENT_DELIVERY_REPORT_MADE ||
-           number == EVENT_RECEIPT_SENT;
+           number == EVENT_RECEIPT_SENT || number == EVENT_CONVERTED;
 }
 
 void control_event(void *ctx, const struct event_record *record)

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "ipm/convert.h"
 
 static json_t *time_json(struct slice utctime, int64_t now)
 {
@@ -158,6 +159,21 @@ static json_t *information_types_json(const struct mts_eits *eits)
     return list;
 }
 
+static void put_converted(json_t *out, const struct mts_eits *eits)
+{
+    struct ipm_types types;
+    struct buf text;
+
+    if (!eits)
+        return;
+    types = ipm_types_of(eits);
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    ipm_types_print(&types, &text);
+    json_object_set_new(out, "converted-information-types", information_types_json(eits));
+    json_object_set_new(out, "converted", control_text(buf_view(&text)));
+    buf_free(&text);
+}
+
 static json_t *message_json(const struct mts_envelope *env, struct arena *arena, int64_t now)
 {
     json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o, s:o}", "originator",
@@ -174,6 +190,7 @@ static json_t *message_json(const struct mts_envelope *env, struct arena *arena,
     if (env->original_eits)
         json_object_set_new(out, "encoded-information-types",
                             information_types_json(env->original_eits));
+    put_converted(out, mts_converted_eits(&env->trace));
     if (slice_present(env->deferred_delivery_time))
         json_object_set_new(out, "deferred-until-ms", time_json(env->deferred_delivery_time, now));
     if (slice_present(env->content_identifier))

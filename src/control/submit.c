@@ -21,6 +21,7 @@ struct submission {
     struct io *io;
     struct io_timer *timer; /* reads the next portion, or checks the disk again */
     struct admin_reply *reply;
+    bool composed;
     bool is_long;        /* read in portions */
     struct slice stored; /* the encoded envelope, when it is complete */
     struct buf early;    /* content that came before the envelope was complete */
@@ -55,6 +56,8 @@ static int read_on(struct submission *s)
     if (!s->in)
         return X4_ENOMEM;
     mta_in_user(s->in, admin_reply_user(s->reply));
+    if (s->composed)
+        mta_in_composed(s->in);
     if (s->early.len)
         mta_in_content(s->in, buf_view(&s->early));
     buf_free(&s->early);
@@ -122,6 +125,7 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
     list_push_back(&c->submissions, &s->link);
     buf_init(&s->early, LIMIT_ENVELOPE);
     s->is_long = json_array_size(json_object_get(json, "recipients")) > CONTROL_NAMES_AT_ONCE;
+    s->composed = json_is_true(json_object_get(json, "composed"));
     s->envelope = control_envelope_new(c, kind, json);
     s->timer = s->io->ops->timer_new(s->io, go_on, s);
     if (s->envelope && s->timer)

@@ -9,6 +9,7 @@ enum {
     ESC = 0x1b,
     SHIFT_OUT = 0x0e,
     SHIFT_IN = 0x0f,
+    SEQUENCE_MAX = 8, /* octets of a character or an escape sequence */
 };
 
 /* final: last octet of the escape sequence that designates the set's upper half, 0: none.
@@ -47,7 +48,8 @@ int charset_registration(enum charset set)
 
 enum charset charset_by_registration(int64_t registration)
 {
-    if (registration == 1 || registration == 2 || registration == 102)
+    if (registration == 1 || registration == 2 || registration == 77 || registration == 102 ||
+        registration == 106 || registration == 107)
         return CHARSET_ASCII;
     for (int i = 0; i < CHARSET_COUNT; i++)
         if (sets[i].registration == registration)
@@ -75,19 +77,15 @@ void utf8_put_safe(struct slice in, unsigned indent, struct buf *out)
 
 /* ---- to UTF-8 ------------------------------------------------------------------------------- */
 
-/* What is designated and invoked while a text is read. */
 struct reading {
     struct slice in;
-    enum charset upper;
-    bool second;  /* there is a second set to shift to */
-    bool shifted; /* SHIFT OUT: the upper set stands in the lower half too */
-    size_t bad;
+    struct charset_state *state;
     struct buf *out;
 };
 
 static void put_bad(struct reading *r)
 {
-    r->bad++;
+    r->state->bad++;
     utf8_put(UTF8_REPLACEMENT, r->out);
 }
 
@@ -101,6 +99,8 @@ static void put_accented(struct reading *r, uint8_t accent)
         put_bad(r);
         return;
     }
+    if (base == ' ' && (accent == 0xc1 || accent == 0xc3 || accent == 0xc4)) /* on their own */
+        code = accent == 0xc1 ? '`' : accent == 0xc3 ? '^' : '~';
     r->in = slice_from(r->in, 1);
     utf8_put(code ? code : base, r->out);
     if (!code)
@@ -111,14 +111,14 @@ static void put_upper(struct reading *r, uint8_t octet)
 {
     uint32_t code = 0;
 
-    if (r->upper == CHARSET_T61 && t61_accent(octet)) {
+    if (r->state->upper == CHARSET_T61 && t61_accent(octet)) {
         put_accented(r, octet);
         return;
     }
-    if (r->upper == CHARSET_T61)
+    if (r->state->upper == CHARSET_T61)
         code = t61_code(octet);
-    else if (octet >= 0xa0 && r->upper >= CHARSET_8859_1 && r->upper < CHARSET_T61)
-        code = charset_upper[r->upper - CHARSET_8859_1][octet - 0xa0];
+    else if (octet >= 0xa0 && r->state->upper >= CHARSET_8859_1 && r->state->upper < CHARSET_T61)
+        code = charset_upper[r->state->upper - CHARSET_8859_1][octet - 0xa0];
     if (code)
         utf8_put(code, r->out);
     else
@@ -152,28 +152,31 @@ static void take_escape(struct reading *r)
         return;
     }
     r->in = slice_from(rest, n + 1);
+    if (introducer == '(' && !strchr("B@u", rest.p[1]))
+        r->state->unknown_set = true;
     /* G0, C0 and C1, and locking shifts of the right half change nothing that we keep. */
     if (n == 0 || introducer == '(' || introducer == '!' || introducer == '"')
         return;
     if (introducer == '%' && n == 1 && rest.p[1] == '@') {
-        r->upper = CHARSET_ASCII;
+        r->state->upper = CHARSET_ASCII;
         return;
     }
     set = n == 1 ? designated(introducer, rest.p[1]) : CHARSET_NONE;
     if (set == CHARSET_NONE)
-        r->bad++;
-    r->upper = set;
-    r->second = true;
+        r->state->bad++;
+    r->state->unknown_set |= set == CHARSET_NONE;
+    r->state->upper = set;
+    r->state->second = true;
 }
 
 static void take_character(struct reading *r)
 {
     uint8_t octet = r->in.p[0];
 
-    if (r->upper == CHARSET_UTF8 && octet >= 0x80) {
+    if (r->state->upper == CHARSET_UTF8 && octet >= 0x80) {
         uint32_t code = utf8_next(&r->in);
 
-        r->bad += code == UTF8_REPLACEMENT;
+        r->state->bad += code == UTF8_REPLACEMENT;
         utf8_put(code, r->out);
         return;
     }
@@ -181,24 +184,37 @@ static void take_character(struct reading *r)
     if (octet == ESC)
         take_escape(r);
     else if (octet == SHIFT_OUT || octet == SHIFT_IN)
-        r->shifted = octet == SHIFT_OUT && r->second;
+        r->state->shifted = octet == SHIFT_OUT && r->state->second;
     else if (octet >= 0x80)
         put_upper(r, octet);
-    else if (r->shifted && octet > 0x20 && octet < 0x7f)
+    else if (r->state->shifted && octet > 0x20 && octet < 0x7f)
         put_upper(r, octet | 0x80);
     else
         buf_u8(r->out, octet);
 }
 
+struct charset_state charset_begin(enum charset upper)
+{
+    const bool ia5 = upper == CHARSET_IA5;
+
+    return (struct charset_state){.upper = ia5 ? CHARSET_8859_1 : upper, .second = !ia5};
+}
+
+size_t charset_read(struct charset_state *state, struct slice in, bool more, struct buf *out)
+{
+    struct reading r = {.in = in, .state = state, .out = out};
+
+    while (r.in.len > (more ? SEQUENCE_MAX : 0))
+        take_character(&r);
+    return in.len - r.in.len;
+}
+
 size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out)
 {
-    bool ia5 = upper == CHARSET_IA5;
-    struct reading r = {
-        .in = in, .upper = ia5 ? CHARSET_8859_1 : upper, .second = !ia5, .out = out};
+    struct charset_state state = charset_begin(upper);
 
-    while (r.in.len > 0)
-        take_character(&r);
-    return r.bad;
+    charset_read(&state, in, false, out);
+    return state.bad;
 }
 
 static uint32_t wide_next(struct cursor *c, unsigned width)
@@ -266,16 +282,14 @@ static size_t encode_t61(uint32_t code, uint8_t octets[4])
     return 1;
 }
 
-static size_t encode(uint32_t code, struct slice utf8, enum charset set, uint8_t octets[4])
+size_t charset_encode(uint32_t code, enum charset set, uint8_t octets[UTF8_MAX])
 {
     if (code < 0x80) {
         octets[0] = (uint8_t)code;
         return 1;
     }
-    if (set == CHARSET_UTF8) {
-        memcpy(octets, utf8.p, utf8.len);
-        return utf8.len;
-    }
+    if (set == CHARSET_UTF8)
+        return utf8_write(code, octets);
     if (set < CHARSET_8859_1 || set > CHARSET_T61)
         return 0;
     return set == CHARSET_T61 ? encode_t61(code, octets) : encode_upper(code, set, octets);
@@ -290,8 +304,7 @@ size_t charset_from_utf8(struct slice utf8, enum charset set, size_t limit, stru
         uint32_t code = utf8_next(&utf8);
         bool broken = code == UTF8_REPLACEMENT && before.len - utf8.len == 1;
         uint8_t octets[4] = {'?'};
-        size_t n =
-            broken ? 0 : encode(code, slice_sub(before, 0, before.len - utf8.len), set, octets);
+        size_t n = broken ? 0 : charset_encode(code, set, octets);
 
         bad += n == 0;
         n = n == 0 ? 1 : n;
@@ -326,10 +339,7 @@ static bool holds_all(enum charset set, struct slice utf8)
     uint8_t octets[4];
 
     while (utf8.len > 0) {
-        struct slice before = utf8;
-        uint32_t code = utf8_next(&utf8);
-
-        if (encode(code, slice_sub(before, 0, before.len - utf8.len), set, octets) == 0)
+        if (charset_encode(utf8_next(&utf8), set, octets) == 0)
             return false;
     }
     return true;

@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Stores have these numbers. */
 enum charset {
     CHARSET_ASCII,  /* nothing in the upper half */
     CHARSET_8859_1, /* those of ISO 8859: the part is the upper half, ASCII the lower */
@@ -33,19 +34,35 @@ enum charset {
     CHARSET_IA5 = -2,
 };
 
+/* The registrations of the control characters, and of ASCII as lower half */
+enum { CHARSET_IR_C0 = 1, CHARSET_IR_ASCII = 6 };
+
 const char *charset_name(enum charset set); /* "ISO 8859-1" */
 /* The number in the International Register of Coded Character Sets: 100 is ISO 8859-1. */
 int charset_registration(enum charset set);
 /* CHARSET_NONE: not one of ours. The registrations of lower halves (2, 6, 102) and of control
- * characters (1) are CHARSET_ASCII. */
+ * characters (1, 77, 106, 107) are CHARSET_ASCII. */
 enum charset charset_by_registration(int64_t registration);
 
 /* Appends in as UTF-8. upper is the initial character set of the upper half; escape sequences
  * change it. Undefined characters become U+FFFD; returns their number. */
 size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out);
+/* The same in blocks. The state has what is designated and invoked. */
+struct charset_state {
+    enum charset upper;
+    bool second;      /* there is a second set to shift to */
+    bool shifted;     /* SHIFT OUT: the upper set stands in the lower half too */
+    bool unknown_set; /* one was designated, so that what follows may be read wrongly */
+    size_t bad;
+};
+struct charset_state charset_begin(enum charset upper);
+/* Returns the octets taken. If more follows, the last few are left for the next block. */
+size_t charset_read(struct charset_state *state, struct slice in, bool more, struct buf *out);
 /* BMPString (width 2) or UniversalString (width 4). */
 size_t charset_wide_to_utf8(struct slice in, unsigned width, struct buf *out);
 
+/* The octets of one character; 0: the set does not have it. */
+size_t charset_encode(uint32_t code, enum charset set, uint8_t octets[UTF8_MAX]);
 /* Appends UTF-8 in the given set, without escape sequences; missing characters and invalid UTF-8
  * become '?'; returns their number. limit: maximum octets, or SIZE_MAX. */
 size_t charset_from_utf8(struct slice utf8, enum charset set, size_t limit, struct buf *out);

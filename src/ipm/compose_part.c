@@ -7,9 +7,6 @@
 
 enum { NAME_MAX_OCTETS = 256, APPLICATION_MAX = 256, DESIGNATION_OCTETS = 3 };
 
-/* ISO-IR 1: the control characters; 6: ASCII as lower half */
-enum { IR_C0 = 1, IR_ASCII = 6 };
-
 /* The TLV of a value of this type, in a buffer that the caller frees. */
 static struct slice encoded(struct composer *c, const struct ber_type *type, const void *value,
                             size_t max, struct buf *b)
@@ -73,7 +70,7 @@ static void put_ia5(struct composer *c, struct slice text, struct buf *out)
 static void put_general(struct composer *c, struct slice text, enum charset set, struct buf *out)
 {
     static const uint8_t ascii_lower_half[] = {0x1b, '(', 'B'};
-    int64_t registrations[] = {IR_C0, IR_ASCII, charset_registration(set)};
+    int64_t registrations[] = {CHARSET_IR_C0, CHARSET_IR_ASCII, charset_registration(set)};
     struct ber_list list = {registrations, sizeof(registrations) / sizeof(registrations[0])};
     struct buf octets, data, parameters;
 

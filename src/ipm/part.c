@@ -219,13 +219,22 @@ static void read_file_parameters(const struct ipm_file_parameters *p, struct are
 }
 
 /* FileTransferData: a SEQUENCE OF EXTERNAL that are the file one after the other. */
-static int read_file_data(struct slice in, struct arena *arena, struct slice *out)
+static int read_file_data(struct slice in, int64_t size, struct arena *arena, struct slice *out)
 {
     struct ber_list pieces;
     size_t len = 0, at = 0;
     uint8_t *whole;
     int error = ber_decode(&ipm_type_file_data, in, arena, &pieces, NULL, NULL);
 
+    /* The size tells a file that looks like an OCTET STRING from one that is wrapped in it. */
+    if (!error && pieces.count == 1) {
+        const struct ber_external *only = pieces.items;
+
+        if (only->encoding.which == 2 && (int64_t)only->encoding.octets.len == size) {
+            *out = only->encoding.octets;
+            return X4_OK;
+        }
+    }
     for (size_t i = 0; i < pieces.count && !error; i++) {
         error = external_octets(BER_ITEM(pieces, struct ber_external, i), BER_T_OCTET_STRING, arena,
                                 out);
@@ -261,7 +270,7 @@ static void read_file(const struct ipm_extended_part *part, struct arena *arena,
         read_file_parameters(&p, arena, out);
     else if (part->parameters)
         out->problem = "the file's parameters cannot be read";
-    if (slice_present(data) && read_file_data(data, arena, &octets) == X4_OK)
+    if (slice_present(data) && read_file_data(data, out->size, arena, &octets) == X4_OK)
         out->octets = octets;
     else
         out->problem = "the file's data cannot be read";

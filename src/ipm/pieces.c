@@ -12,13 +12,14 @@ enum {
     HEADER_MAX = 16,
 };
 
-enum kind { OWN, RUN, BASE64 };
+enum kind { OWN, RUN, BASE64, OTHER };
 
 struct ipm_piece {
     enum kind kind;
     const uint8_t *octets; /* OWN */
-    uint64_t from, taken;  /* RUN, BASE64: of the source */
-    uint64_t at, len;      /* in what is made */
+    const struct ipm_source *other;
+    uint64_t from, taken; /* RUN, BASE64: of the source */
+    uint64_t at, len;     /* in what is made */
 };
 
 void ipm_pieces_init(struct ipm_pieces *p, const struct ipm_source *source, struct arena *arena)
@@ -77,6 +78,17 @@ void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len)
     add(p, (struct ipm_piece){.kind = BASE64, .from = from, .taken = len, .len = out});
 }
 
+void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other)
+{
+    add(p, (struct ipm_piece){.kind = OTHER, .other = other, .len = other->len});
+}
+
+void ipm_pieces_append(struct ipm_pieces *p, const struct ipm_pieces *more)
+{
+    for (size_t i = 0; i < more->count; i++)
+        add(p, more->items[i]);
+}
+
 /* ---- TLVs ------------------------------------------------------------------------------------ */
 
 size_t ipm_pieces_open(struct ipm_pieces *p)
@@ -103,6 +115,14 @@ void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool co
     buf_free(&header);
     for (size_t i = opened + 1; i < p->count; i++)
         p->items[i].at += head->len;
+}
+
+void ipm_pieces_undo(struct ipm_pieces *p, size_t opened)
+{
+    if (p->error)
+        return;
+    p->len = p->items[opened].at;
+    p->count = opened;
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -162,6 +182,7 @@ static int read_piece(const struct ipm_pieces *p, const struct ipm_piece *piece,
     switch (piece->kind) {
     case OWN: memcpy(to, piece->octets + offset, want); return X4_OK;
     case RUN: return p->source.read(p->source.ctx, piece->from + offset, to, want, got);
+    case OTHER: return piece->other->read(piece->other->ctx, offset, to, want, got);
     case BASE64: return read_base64(p, piece, offset, to, got);
     }
     return X4_EINVAL;

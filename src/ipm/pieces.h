@@ -35,10 +35,16 @@ void ipm_pieces_put(struct ipm_pieces *p, struct slice octets);
 void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len);
 /* or that run in base64, in lines of 76 characters. */
 void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len);
+/* Appends all of a further source, which has to live as long as the pieces. */
+void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other);
+/* Appends pieces of the same content and arena. */
+void ipm_pieces_append(struct ipm_pieces *p, const struct ipm_pieces *more);
 
 /* Octets appended between these calls become the contents of a TLV. Pass open's result to close. */
 size_t ipm_pieces_open(struct ipm_pieces *p);
 void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool constructed);
+/* Instead of closing: forgets the TLV and all that is in it. */
+void ipm_pieces_undo(struct ipm_pieces *p, size_t opened);
 
 /* Once nothing more is appended. *got is less than len at the end only, or with an error. */
 int ipm_pieces_read(const struct ipm_pieces *p, uint64_t offset, void *to, size_t len, size_t *got);

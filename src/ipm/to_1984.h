@@ -6,19 +6,7 @@
  * becomes an IA5 text in the manner of MIME, so that none is lost. Everything else is unchanged. */
 #pragma once
 
-#include "ipm/pieces.h"
-
-struct ipm_1984 {
-    struct ipm_pieces content;
-    bool lost;      /* elements of a heading were left out */
-    bool converted; /* a body part became something else than its basic form */
-    uint32_t types; /* encoded information types of the body parts, bit n as in X.411 */
-};
-
-/* arena: has to live as long as *out is read. Errors: X4_EUNSUPP there is no 1984 form;
- * X4_ESYNTAX, X4_ETRUNC, X4_EMISSING the content is malformed; X4_ELIMIT; X4_ENOMEM; those of
- * read(). */
-int ipm_to_1984(const struct ipm_source *source, struct arena *arena, struct ipm_1984 *out);
+#include "base/arena.h"
 
 /* ---- what is small enough to be edited in memory (heading_to_1984.c) ------------------------- */
 

@@ -373,4 +373,9 @@ EVENT(RECEIPT_SENT, 20410, INFO, X400,
 EVENT(RECEIPT_FAILED, 20411, WARNING, X400,
       "{mts-id}: {mailbox} cannot send the notification that is requested: {detail}",
       "It is not tried again. If the originator depends on it, tell them in another way.")
+EVENT(CONVERTED, 20420, INFO, X400,
+      "{mts-id}: converted for {connector}, now {detail}", "")
+EVENT(NOT_CONVERTED, 20421, WARNING, X400,
+      "{mts-id}: cannot be converted for {connector}: {detail}",
+      "It takes another route or is returned. If the peer takes more, add it to body-parts or character-sets.")
 /* clang-format on */

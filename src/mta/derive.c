@@ -155,11 +155,13 @@ static int begin_further(struct mta_work *parent, struct further *f)
         return error;
     if (slice_present(f->content)) {
         w->content_len = f->content.len;
+        w->next_history.composed = true;
         w->mta->counters.submitted++;
         mta_work_put_object(w, f->content);
         mta_track_arrival(w, NULL);
     } else {
         w->next_history.checksum = parent->next_history.checksum;
+        w->next_history.composed = parent->next_history.composed;
         mta_derive_put(parent, w, true);
     }
     return X4_OK;

@@ -146,6 +146,11 @@ struct store_txn *mta_in_txn(const struct mta_in *in)
     return in->work->txn;
 }
 
+void mta_in_composed(struct mta_in *in)
+{
+    in->work->next_history.composed = true;
+}
+
 void mta_in_user(struct mta_in *in, const char *user)
 {
     free(in->user);

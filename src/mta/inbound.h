@@ -20,6 +20,8 @@ void mta_in_put(struct mta_in *in, struct slice octets);
 void mta_in_user(struct mta_in *in, const char *user);
 /* Submission: its transaction, for what must become durable with it. */
 struct store_txn *mta_in_txn(const struct mta_in *in);
+/* Submission: the content was composed for it, so each peer may get the body parts it takes. */
+void mta_in_composed(struct mta_in *in);
 /* Submission: octets of the content, in order. */
 void mta_in_content(struct mta_in *in, struct slice octets);
 /* Does so much wait for the disk that reading from the peer must pause? */

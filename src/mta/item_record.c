@@ -31,6 +31,10 @@ static const struct ber_field history_fields[] = {
               BER_OPTIONAL, 0),
     BER_FIELD("form", struct mta_history, form, &ber_type_integer, BER_CONTEXT(6), BER_DEFAULT, 0),
     BER_FIELD("rank", struct mta_history, rank, &ber_type_integer, BER_CONTEXT(7), BER_OPTIONAL, 0),
+    BER_FIELD("composed", struct mta_history, composed, &ber_type_boolean, BER_CONTEXT(20),
+              BER_DEFAULT, 0),
+    BER_FIELD("terms", struct mta_history, terms, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,
+              0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -88,7 +92,8 @@ static bool is_eventful(const struct mta_history *history)
     return history->released_ms.present || history->reroutes > 0 ||
            history->passage != MTA_PASSAGE_OPEN || history->domain || slice_present(history->mta) ||
            slice_present(history->checksum) || history->resend_count > 0 ||
-           slice_present(history->apdu) || history->form > 0 || history->rank.present;
+           slice_present(history->apdu) || history->form > 0 || history->rank.present ||
+           history->composed || history->terms > 0;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)

@@ -1,5 +1,6 @@
 lib_mta = static_library('mta',
-  ['content_p2.c', 'dead_letter.c', 'claim.c', 'decide.c', 'digest.c', 'item_delete.c', 'inbound.c',
+  ['content.c', 'takes.c', 'terms.c', 'unfit.c',
+   'dead_letter.c', 'claim.c', 'decide.c', 'digest.c', 'item_delete.c', 'inbound.c',
    'mta.c', 'dedup.c', 'derive.c',
    'conclude.c', 'expand.c', 'list_report.c', 'lists.c',
    'reroute.c', 'outbound.c', 'prefetch.c', 'item_record.c', 'peer.c', 'quarantine.c', 'queue.c',

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/content.h"
 #include "mta/work.h"
 
 #include "base/error.h"
@@ -240,11 +241,17 @@ void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queu
 
 void mta_item_drop(struct mta *mta, struct mta_item **item)
 {
+    struct mta_queue *queue = (*item)->queue;
+    const bool held_up_others = mta_content_is_busy((*item)->content);
+
+    mta_content_free(&(*item)->content);
     list_remove(&(*item)->by_age);
     mta_queue_remove(*item);
     mta_table_remove(&mta->items, *item);
     free(*item);
     *item = NULL;
+    if (held_up_others)
+        mta_kick(queue);
 }
 
 /* ---- getters --------------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "conf/directory.h"
+#include "mta/takes.h"
 #include "mts/common.h"
 
 struct mta;
@@ -23,6 +24,7 @@ struct mta_next_hop {
     bool to_1984;                     /* it is called with 1984 P1 */
     bool closed; /* nothing is sent there for now: disabled, or schedule never */
     enum mta_trace_visibility trace;
+    struct mta_takes takes;
     const char *own_name;   /* ours in copies that go there; NULL: the server's */
     const char *mta_name;   /* of the next hop, for the traces of other copies; NULL: not known */
     bool has_domain;        /* the operator has named its domain, */

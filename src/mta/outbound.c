@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the copies that connectors send, and handles failed transfers. */
-#include "mta/content_p2.h"
 #include "mta/peer.h"
+#include "mta/terms.h"
 #include "mta/track.h"
+#include "mta/unfit.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -13,14 +14,15 @@ struct mta_out {
     struct mta *mta;
     struct mta_item *item;
     char *mts_id;
-    char *originator, *to; /* for the log */
-    json_t *recipients;    /* for tracking */
-    struct buf prefix;     /* the APDU up to the content */
-    struct mta_p2 *p2;     /* the content converted to type 2; NULL: as stored */
+    char *originator, *to;         /* for the log */
+    json_t *recipients;            /* for tracking */
+    struct buf prefix;             /* the APDU up to the content */
+    struct mta_content *converted; /* NULL: as stored */
     uint64_t content_len;
     uint64_t read_to; /* octets that the connector has read */
     uint32_t association;
     enum mta_sent extensions;
+    uint32_t terms;
     uint8_t form;
     int priority;
 };
@@ -98,164 +100,6 @@ int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_fai
 
 /* ---- making the copy ------------------------------------------------------------------------- */
 
-/* Recipients that cannot use this association, and the error they get if there is no other route.
- */
-struct unfit {
-    bool *recipient; /* by index in work->recipients */
-    bool any;
-    struct mta_failed failed;
-};
-
-/* After a start every item is in doubt. But one that was above the limit then, and for which no
- * transfer has failed, was hardly being sent. */
-static bool was_sent(const struct mta_item *item)
-{
-    return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
-}
-
-/* The limit may be lower than at the first transfer. An item in doubt is sent again whatever its
- * size, because a report of failure could be wrong. */
-static void find_too_long(struct mta_work *w, const struct mta_peer *peer, struct unfit *unfit)
-{
-    if (!peer->size_limit || w->kind != STORE_MESSAGE || w->content_len <= peer->size_limit ||
-        was_sent(w->replaced))
-        return;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CONTENT_TOO_LONG, EV_STR("mts-id", w->mts_id),
-              EV_INT("content-length", w->content_len), EV_INT("limit", peer->size_limit),
-              EV_STR("connector", w->replaced->queue->dn));
-    unfit->any = true;
-    unfit->failed = (struct mta_failed){
-        .reason = MTS_UNABLE_TO_TRANSFER,
-        .diagnostic = MTS_CONTENT_TOO_LONG,
-        .text = "the content exceeds the size limit of the connector",
-    };
-    for (size_t i = 0; i < w->recipients.count; i++)
-        unfit->recipient[i] = true;
-}
-
-/* Recipients without a 1984 form do not stop the others (R2.12f). */
-static void find_without_1984_form(struct mta_work *w, struct unfit *unfit)
-{
-    const struct mts_envelope *env = mta_work_envelope(w);
-    struct buf why;
-
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    for (size_t i = 0; i < w->recipients.count; i++) {
-        struct buf *first = unfit->any ? NULL : &why;
-
-        enum p1_downgrade down = p1_downgrade_check(env, w->recipients.index[i], first);
-
-        if (down == P1_DOWN_NOMEM)
-            w->error = X4_ENOMEM;
-        unfit->recipient[i] = down != P1_DOWN_OK;
-        unfit->any |= unfit->recipient[i];
-    }
-    unfit->failed = (struct mta_failed){
-        .reason = MTS_UNABLE_TO_TRANSFER,
-        .diagnostic = MTS_UNABLE_TO_DOWNGRADE,
-        .text = "the next hop speaks 1984 P1 and the object has no 1984 form",
-    };
-    if (unfit->any)
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
-                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
-                  EV_SLICE("detail", buf_view(&why)));
-    buf_free(&why);
-}
-
-static bool is_p22(const struct mta_work *w)
-{
-    const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
-
-    return type->which == MTS_CONTENT_BUILT_IN && type->built_in == MTS_CONTENT_P22;
-}
-
-/* Converts a content of type 22 to type 2. All recipients are unfit if the originator prohibits it
- * or type 2 cannot express it. A content that is not what its type says is sent as it is. */
-static int make_p2(struct mta_work *w, struct unfit *unfit, struct mta_p2 **p2)
-{
-    int error;
-
-    if (w->kind != STORE_MESSAGE || !is_p22(w))
-        return X4_OK;
-    error = mta_p2_new(w, &unfit->failed, p2);
-    if (error != X4_EUNSUPP)
-        return error == X4_ESYNTAX ? X4_OK : error;
-    unfit->any = true;
-    for (size_t i = 0; i < w->recipients.count; i++)
-        unfit->recipient[i] = true;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", unfit->failed.text));
-    return X4_OK;
-}
-
-/* Finds recipients that this peer cannot take, and decides anew about them: then *decided is true,
- * and no copy is made. A report can always be sent. */
-static int find_unfit(struct mta_work *w, const struct mta_peer *peer, struct mta_p2 **p2,
-                      bool *decided)
-{
-    int error = X4_OK;
-
-    struct unfit unfit = {
-        .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*unfit.recipient))};
-
-    if (!unfit.recipient)
-        return X4_ENOMEM;
-    if (w->kind == STORE_REPORT)
-        return X4_OK;
-    find_too_long(w, peer, &unfit);
-    if (!unfit.any && peer->to_1984)
-        find_without_1984_form(w, &unfit);
-    if (!unfit.any && peer->to_p2)
-        error = make_p2(w, &unfit, p2);
-    if (error || !unfit.any)
-        return error;
-    mta_work_reroute_unfit(w, unfit.recipient, &unfit.failed);
-    *decided = true;
-    return X4_OK;
-}
-
-/* Does this peer get no trace of our own domain? */
-static bool hides_visits(const struct mta_peer *peer)
-{
-    return peer->same_domain && (peer->to_1984 || peer->internal_trace == P1_INTERNAL_NONE);
-}
-
-/* The item was routed while the connector sent the trace, but this association does not: the peer
- * has opened it in another mode, or the configuration has changed. So the transfer needs a claim
- * now, durable before the first octet is sent, and a loop may be found. */
-static void claim_passages(struct mta_work *w)
-{
-    const struct mta_route here = {.queue = w->replaced->queue, .trace = MTA_TRACE_HIDDEN};
-    const bool is_report = w->kind == STORE_REPORT;
-
-    for (size_t i = 0; i < (is_report ? 1 : w->recipients.count); i++) {
-        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
-
-        if (mta_work_is_looping(w, recipient, &here))
-            mta_work_fail_loop(w, recipient);
-        else
-            mta_work_route(w, &here, recipient);
-    }
-    mta_work_queue(w);
-    if (!is_report)
-        mta_work_report(w);
-}
-
-/* Can a copy be made for this peer? If not, *decided is true, and w has the decisions that replace
- * the transfer. */
-static int check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_p2 **p2,
-                      bool *decided)
-{
-    int error = find_unfit(w, peer, p2, decided);
-
-    if (error || *decided || !hides_visits(peer) ||
-        w->recipients.history.passage == MTA_PASSAGE_CLAIMED)
-        return error;
-    claim_passages(w);
-    *decided = true;
-    return X4_OK;
-}
-
 /* Must other recipients be omitted? Either disclosure is prohibited, or one has no 1984 form. */
 static bool drops_others(const struct mts_envelope *env, const struct mta_peer *peer)
 {
@@ -290,7 +134,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .deferred_ms = released_at(w),
         .attempted_domain = w->recipients.history.domain,
         .attempted_mta = w->recipients.history.mta,
-        .converted_eits = o->p2 ? mta_p2_types(o->p2) : SLICE_NONE,
+        .converted_eits = o->converted ? mta_content_types(o->converted) : SLICE_NONE,
     };
     const struct p1_relay relay = {
         .passage = &passage,
@@ -304,7 +148,8 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .strip_bilateral = peer->strip_bilateral,
         .strip_deferred = passage.deferred_ms != MTS_NO_TIME,
         .to_1984 = peer->to_1984,
-        .to_p2 = w->kind == STORE_MESSAGE ? o->p2 != NULL : peer->to_p2,
+        .to_p2 = peer->to_p2 && (w->kind != STORE_MESSAGE || o->converted),
+        .to_p22 = o->converted && mta_content_needs_p22(o->converted),
         .extensions = peer->extensions,
     };
 
@@ -318,7 +163,7 @@ static void out_free(struct mta_out **out)
     if (!*out)
         return;
     buf_free(&(*out)->prefix);
-    mta_p2_free(&(*out)->p2);
+    mta_content_free(&(*out)->converted);
     free((*out)->mts_id);
     free((*out)->originator);
     free((*out)->to);
@@ -327,8 +172,9 @@ static void out_free(struct mta_out **out)
     *out = NULL;
 }
 
-/* Takes ownership of *p2. */
-static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer, struct mta_p2 **p2)
+/* Takes ownership of *converted. */
+static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
+                               struct mta_content **converted)
 {
     struct mta_out *o = calloc(1, sizeof(*o));
 
@@ -338,13 +184,14 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer, 
     o->item = w->replaced;
     o->association = peer->association;
     o->form = mta_peer_form(peer);
+    o->terms = mta_terms_of(w);
     o->mts_id = strdup(w->mts_id);
     o->originator = strdup(mta_work_originator(w));
     o->to = strdup(mta_work_recipients(w));
     o->recipients = mta_work_list_recipients(w);
-    o->p2 = *p2;
-    *p2 = NULL;
-    o->content_len = o->p2 ? mta_p2_len(o->p2) : w->content_len;
+    o->converted = *converted;
+    *converted = NULL;
+    o->content_len = o->converted ? mta_content_len(o->converted) : w->content_len;
     o->priority = mta_work_priority(w);
     buf_init(&o->prefix, LIMIT_ENVELOPE);
     if (!o->mts_id || !o->originator || !o->to || !o->recipients)
@@ -390,26 +237,33 @@ static int commit_instead(struct mta_work **w)
 enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
                                   const struct mta_peer *asked, struct mta_out **out)
 {
-    const struct mta_peer peer = mta_peer_for(asked, item);
-    struct mta_p2 *p2 = NULL;
+    struct mta_peer peer;
+    struct mta_content *converted = NULL;
     struct mta_work *w = NULL;
     bool decided = false;
     int error = mta_work_load(mta, item, &w);
 
     *out = NULL;
-    if (!error)
-        error = check_peer(w, &peer, &p2, &decided);
+    if (!error) {
+        peer = mta_peer_for(asked, w);
+        error = mta_check_peer(w, &peer, &converted, &decided);
+    }
+    if (error == X4_EAGAIN) {
+        mta_work_free(&w);
+        mta_queue_move(item, MTA_PLACE_READY);
+        return MTA_OUT_DIVERTED;
+    }
     if (error || decided) {
-        mta_p2_free(&p2);
+        mta_content_free(&converted);
         if (!error)
             return commit_instead(&w) == X4_OK ? MTA_OUT_DIVERTED : MTA_OUT_FAILED;
         mta_work_free(&w);
         mta_item_retry_later(mta, item);
         return MTA_OUT_FAILED;
     }
-    *out = out_new(w, &peer, &p2);
+    *out = out_new(w, &peer, &converted);
     error = *out ? make_prefix(w, &peer, *out) : X4_ENOMEM;
-    mta_p2_free(&p2);
+    mta_content_free(&converted);
     mta_work_free(&w);
     if (!error)
         return MTA_OUT_READY;
@@ -425,8 +279,8 @@ uint64_t mta_out_len(const struct mta_out *o)
 
 static int read_content(const struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
 {
-    if (o->p2)
-        return mta_p2_read(o->p2, offset, to, len, got);
+    if (o->converted)
+        return mta_content_read(o->converted, offset, to, len, got);
     return store_read_content(o->mta->store, o->item->object_id, offset, to, len, got);
 }
 
@@ -471,10 +325,10 @@ uint64_t mta_out_content_len(const struct mta_out *o)
     return o->content_len;
 }
 
-/* A stored content never changes, and the form decides how it is converted. */
+/* A stored content never changes, and form and terms decide how it is converted. */
 int mta_out_fingerprint(const struct mta_out *o, uint8_t print[MTA_DIGEST])
 {
-    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form};
+    const uint64_t content[] = {(uint64_t)o->item->object_id, o->content_len, o->form, o->terms};
     const struct slice parts[] = {buf_view(&o->prefix), slice_make(content, sizeof(content))};
 
     return mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), print);
@@ -488,8 +342,9 @@ static void track_sent(struct mta_out *o, struct store_txn *txn)
         .mts_id = o->mts_id, .action = "transfer-out", .recipients = o->recipients};
 
     mta_track_recipients(o->mta, txn, &t,
-                         json_pack("{s:s, s:I}", "connector", o->item->queue->dn, "content-length",
-                                   (json_int_t)o->content_len));
+                         json_pack("{s:s, s:I, s:s*}", "connector", o->item->queue->dn,
+                                   "content-length", (json_int_t)o->content_len, "converted",
+                                   mta_content_summary(o->converted)));
 }
 
 void mta_out_sent(struct mta_out **out)
@@ -501,6 +356,10 @@ void mta_out_sent(struct mta_out **out)
     mta_peer_took(mta, o->item, o->extensions);
     mta->counters.sent++;
     mta->counters.octets_out += mta_out_len(o);
+    if (mta_content_summary(o->converted))
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONVERTED, EV_STR("mts-id", o->mts_id),
+                  EV_STR("connector", o->item->queue->dn),
+                  EV_STR("detail", mta_content_summary(o->converted)));
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_SENT, EV_STR("mts-id", o->mts_id),
               EV_STR("kind", mta_kind_name((enum store_kind)o->item->kind)),
               EV_STR("originator", o->originator), EV_STR("to", o->to),

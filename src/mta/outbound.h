@@ -29,14 +29,15 @@ struct mta_peer {
 };
 
 /* The next item to send of at least that urgency. NULL: there is none, or it has to be read from
- * the disk first; then the queue is kicked afterwards. */
+ * the disk or converted first; then the queue is kicked afterwards. */
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
 
 struct mta_out;
 
 enum mta_out_outcome {
     MTA_OUT_READY,
-    MTA_OUT_DIVERTED, /* unfit for this peer, or needs a loop claim first: the MTA handles it */
+    MTA_OUT_DIVERTED, /* unfit for this peer, or something has to be done first: the MTA handles it
+                       */
     MTA_OUT_FAILED,   /* no copy could be made: it is retried later or returned */
 };
 

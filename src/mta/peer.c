@@ -3,8 +3,9 @@
 #include "mta/peer.h"
 
 #include "base/error.h"
+#include "mta/terms.h"
 
-enum { REFUSALS_THAT_TELL = 2, DENIALS_THAT_TELL = 2 };
+enum { REFUSALS_THAT_TELL = 2 };
 
 /* Bits of a form; the rest are enum p1_extensions and enum p1_internal_trace. */
 enum {
@@ -125,18 +126,21 @@ void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_faile
         item->form = form;
         item->denials = 0;
     }
-    if (item->form && denied && ++item->denials >= DENIALS_THAT_TELL)
+    if (denied && item->denials < MTA_DENIALS_THAT_TELL && ++item->denials == MTA_DENIALS_THAT_TELL)
         item->form = 0;
 }
 
-struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_item *item)
+struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w)
 {
+    const struct mta_item *item = w->replaced;
     const struct mta_seen *seen = &item->queue->seen;
     struct mta_peer fit = *peer;
 
     /* 1984 P1 can be sent to 1988 systems, but not the reverse. */
     if (item->form && (!peer->to_1984 || item->form & FORM_1984))
         return in_form(peer, item->form);
+    if (mta_terms_are_old(w))
+        fit.to_p2 = mta_downgrades(mta_terms_unpack(mta_terms_of(w)).downgrade, peer->to_1984);
     if (peer->adapt_extensions)
         fit.extensions = readable_by(seen, item);
     if (peer->adapt_domain && seen->elsewhere) {

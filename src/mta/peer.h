@@ -6,9 +6,9 @@
 
 /* The peer sent this APDU; queue: of the connector, or NULL. */
 void mta_peer_seen(struct mta_queue *queue, const struct mts_apdu *apdu, const struct mts_gdi *own);
-/* The peer's properties for this item's copy. If the item is in doubt they are those of the copy
- * that the peer may have, because it recognizes duplicates by their octets. */
-struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_item *item);
+/* The peer's properties for the copy of the work's item. If the item is in doubt they are those of
+ * the copy that the peer may have, because it recognizes duplicates by their octets. */
+struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w);
 /* The properties that change the octets of a copy, packed; never 0. */
 uint8_t mta_peer_form(const struct mta_peer *peer);
 /* The transfer of such a copy failed. whole: the peer got all of it. */

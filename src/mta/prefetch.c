@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Before old items are sent or processed in a batch, they are read from the disk by another thread
  * so that the event loop does not wait for it. */
-#include "mta/internal.h"
+#include "mta/content.h"
 
 static void prefetched(void *ctx)
 {
@@ -59,7 +59,7 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
 {
     struct mta_item *item = queue->reading ? NULL : mta_queue_first(queue, worst);
 
-    if (!item)
+    if (!item || mta_content_is_busy(item->content))
         return NULL;
     queue->reading = prefetch(mta, item, MTA_FOR_SENDING, false);
     queue->coming += queue->reading;

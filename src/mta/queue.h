@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/list.h"
+#include "mta/takes.h"
 #include "store/store.h"
 
 #include <limits.h>
@@ -27,6 +28,7 @@ enum mta_place {
 /* Why an item is read ahead, see prefetch.c. */
 enum mta_purpose { MTA_FOR_SENDING, MTA_FOR_BATCH, MTA_PURPOSES };
 
+struct mta_content;
 struct mta_queue;
 
 struct mta_item {
@@ -34,6 +36,7 @@ struct mta_item {
     struct list by_id;    /* bucket of the table of all items */
     struct list by_age;   /* of struct mta_ages */
     struct mta_queue *queue;
+    struct mta_content *content; /* being made for its next copy, see content.h; mostly NULL */
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
@@ -58,6 +61,9 @@ struct mta_item {
     uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
 };
+
+/* A peer that had the copy would have recognized it by then. */
+enum { MTA_DENIALS_THAT_TELL = 2 };
 
 enum mta_rank mta_rank_of(enum store_kind kind, int priority);
 
@@ -134,8 +140,10 @@ struct mta_queue {
     struct mta_rerouting rerouting;
     bool backlog; /* a long queue was reported, and has not shrunk yet */
     struct mta_seen seen;
-    bool wanted;     /* items in other queues could take this route if it worked */
-    bool open_retry; /* the last open failed: prefer other routes */
+    struct mta_takes takes; /* see terms.c */
+    uint32_t takes_read;    /* mta.route_changes then */
+    bool wanted;            /* items in other queues could take this route if it worked */
+    bool open_retry;        /* the last open failed: prefer other routes */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
 };
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds queues by the DN of their connector. A hash table, because every message needs several. */
+#include "mta/content.h"
 #include "mta/internal.h"
 
 #include "base/ascii.h"
@@ -53,6 +54,7 @@ static void free_list(struct list *items)
         struct mta_item *item = LIST_ITEM(items->next, struct mta_item, in_place);
 
         list_remove(&item->in_place);
+        mta_content_free(&item->content);
         free(item);
     }
 }

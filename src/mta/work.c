@@ -2,6 +2,7 @@
 /* Collects what becomes of one object's recipients in one transaction. */
 #include "mta/derive.h"
 #include "mta/resend.h"
+#include "mta/terms.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -368,6 +369,7 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
 
     if (!stays_in(w, g->queue)) {
         history = w->next_history;
+        history.terms = mta_terms_for(w, g->queue);
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }

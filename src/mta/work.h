@@ -30,6 +30,8 @@ struct mta_history {
     int64_t resend_count;   /* how often the object was sent again and accepted, see resend.c */
     struct slice apdu;      /* in quarantine: digest of the APDU */
     int64_t form;           /* of the copy that the next hop may have, see mta_peer_form() */
+    int64_t terms;          /* by which the content is converted, see terms.h */
+    bool composed;          /* by a user agent of this MTA */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
 };
 

@@ -188,6 +188,8 @@ static int edit_content_type(struct p1_editor *e, const struct ber_tlv *tlv, str
 
     if (e->relay->to_p2 && ber_integer_value(tlv->value, &type) == X4_OK && type == MTS_CONTENT_P22)
         ber_put_integer(out, tlv->tag, MTS_CONTENT_P2);
+    else if (e->relay->to_p22)
+        ber_put_integer(out, tlv->tag, MTS_CONTENT_P22);
     else
         buf_slice(out, tlv->raw);
     return out->error;

@@ -36,6 +36,7 @@ struct p1_relay {
     bool strip_deferred; /* deferred-delivery-time, once served */
     bool to_1984;        /* the peer speaks 1984 P1: see p1_downgrade_check() */
     bool to_p2;          /* content type 22 becomes 2: so does the content that follows */
+    bool to_p22;         /* the reverse */
 };
 
 /* Appends to out the octets of the APDU up to its content; the content_len octets of content follow

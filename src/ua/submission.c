@@ -91,6 +91,7 @@ int ua_compose(const struct ipm_message *message, const struct ipm_person *blind
         return error;
     json_object_set_new(envelope, "content-type",
                         json_string(ipm_content_type(&copy) == IPM_CONTENT_P22 ? "p22" : "p2"));
+    json_object_set_new(envelope, "composed", json_true());
     set_information_types(envelope, buf_view(content));
     return X4_OK;
 }

@@ -2,9 +2,9 @@
 /* needs: dep_lib_ipm dep_mutate */
 /* slow: 2 */
 /* Contents (P2, P22): read, shown, dumped and taken apart. */
+#include "ipm/convert.h"
 #include "ipm/ipm.h"
 #include "ipm/notify.h"
-#include "ipm/to_1984.h"
 #include "ipm/types.h"
 #include "mutate.h"
 
@@ -31,12 +31,12 @@ static int read_source(void *ctx, uint64_t offset, void *to, size_t len, size_t 
 static void to_1984(struct slice content, struct arena *arena)
 {
     const struct ipm_source source = {.read = read_source, .ctx = &content, .len = content.len};
-    struct ipm_1984 made;
+    struct ipm_converted made;
     uint8_t piece[1000];
     uint64_t at = 0;
     size_t got = 1;
 
-    if (ipm_to_1984(&source, arena, &made))
+    if (ipm_convert(&source, &(struct ipm_target){.to_1984 = true}, arena, &made))
         return;
     for (; got > 0; at += got) {
         if (ipm_pieces_read(&made.content, at, piece, sizeof(piece), &got))

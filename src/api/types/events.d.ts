@@ -51,6 +51,8 @@ declare namespace Api {
   interface TrackDetail {
     /** The MTS identifier of a receipt or non-receipt notification. */
     notification?: string;
+    /** What the body of the copy was converted to, in words. */
+    converted?: string;
     kind?: string;
     originator?: string;
     /** Absent if normal. */

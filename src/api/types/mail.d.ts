@@ -77,6 +77,10 @@ declare namespace Api {
     extensions?: string[];
     'disclose-recipients'?: boolean;
     'encoded-information-types'?: string[];
+    /** What the body is now, if an MTA has converted it. */
+    'converted-information-types'?: string[];
+    /** The same in words. */
+    converted?: string;
     'deferred-until-ms'?: Instant | null;
     'content-identifier'?: string;
     /** Why it is in quarantine. */
@@ -181,6 +185,9 @@ declare namespace Api {
     'latest-delivery-ms'?: Instant;
     'disclose-recipients'?: boolean;
     'conversion-prohibited'?: boolean;
+    'conversion-with-loss-prohibited'?: boolean;
+    /** Each peer may get the body parts that it takes. Otherwise the content counts as relayed. */
+    composed?: boolean;
     'alternate-recipient-allowed'?: boolean;
     'return-content'?: boolean;
   }

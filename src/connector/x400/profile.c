@@ -61,7 +61,7 @@ static void load_peer(struct x400_profile *p, const struct conf_object *o,
     const int sent = conf_enum(o, "extensions");
     struct conf_gdi gdi;
 
-    p->downgrade_content = (enum conf_downgrade)conf_enum(o, "downgrade-content");
+    p->downgrade_content = mta_takes_read(o).downgrade;
     p->remote_gdi_known = conf_gdi(o, "remote-gdi", &gdi);
     p->remote_gdi = p->remote_gdi_known ? mts_gdi_make(gdi.country, gdi.admd, gdi.prmd) : own->gdi;
     p->peer = (struct mta_peer){

@@ -5,6 +5,7 @@
 #include "conf/directory.h"
 #include "io/io.h"
 #include "mta/outbound.h"
+#include "mta/takes.h"
 #include "osi/stack/stack.h"
 
 enum {
@@ -67,7 +68,7 @@ struct x400_profile {
     struct mts_identity own;       /* toward this peer */
     bool remote_gdi_known;
     struct mts_gdi remote_gdi;
-    enum conf_downgrade downgrade_content;
+    enum mta_downgrade downgrade_content;
     struct mta_peer peer;
 };
 

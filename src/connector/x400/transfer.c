@@ -31,12 +31,11 @@ static int64_t time_limit_ms(const struct x400_assoc *a)
  * the configuration has changed since, or the peer called us in another mode. */
 static enum mta_out_outcome open_out(struct x400_assoc *a, struct mta_item *item)
 {
-    const enum conf_downgrade downgrade = a->connector->profile.downgrade_content;
+    const enum mta_downgrade downgrade = a->connector->profile.downgrade_content;
     struct mta_peer peer = a->connector->profile.peer;
 
     peer.to_1984 = a->mode == STACK_X410_1984;
-    peer.to_p2 =
-        downgrade == CONF_DOWNGRADE_ALWAYS || (downgrade == CONF_DOWNGRADE_AUTO && peer.to_1984);
+    peer.to_p2 = mta_downgrades(downgrade, peer.to_1984);
     peer.association = a->number;
     return mta_out_open(a->x->mta, item, &peer, &a->out);
 }

@@ -154,6 +154,7 @@ static void show_for_reader(const json_t *entry, struct slice content)
     if (priority && strcmp(priority, "normal") != 0)
         show_line("Priority:", priority);
     show_receipt(json_object_get(entry, "receipt"));
+    show_line("Converted to:", text_member(entry, "converted"));
 }
 
 static void show_entry(const json_t *entry, struct slice content, bool envelope)

@@ -73,6 +73,7 @@ static void set_options(json_t *envelope, const struct args *args)
         const char *option, *name;
     } flags[] = {{"disclose", "disclose-recipients"},
                  {"no-conversion", "conversion-prohibited"},
+                 {"no-loss", "conversion-with-loss-prohibited"},
                  {"return-content", "return-content"}};
 
     for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
@@ -261,6 +262,20 @@ int cmd_send(struct ctl *ctl)
     return status;
 }
 
+/* The probe stands for a message that would be composed here. */
+static void set_information_types(json_t *envelope, const struct args *args)
+{
+    json_t *list = args_option(args, "information-type") ? json_array() : NULL;
+    const char *type;
+
+    if (!list)
+        return;
+    for (size_t n = 0; (type = args_each(args, "information-type", n)); n++)
+        json_array_append_new(list, json_string(type));
+    json_object_set_new(envelope, "encoded-information-types", list);
+    json_object_set_new(envelope, "composed", json_true());
+}
+
 int cmd_probe(struct ctl *ctl)
 {
     json_t *envelope = make_envelope(&ctl->args, "delivery");
@@ -274,6 +289,8 @@ int cmd_probe(struct ctl *ctl)
         return EXIT_USAGE;
     if (length >= 0)
         json_object_set_new(envelope, "content-length", json_integer(length));
+    set_options(envelope, &ctl->args);
+    set_information_types(envelope, &ctl->args);
     text = json_dumps(envelope, JSON_COMPACT);
     upload.body = slice_str(text);
     status = api(ctl, "POST /v1/probes", &upload, &answer);

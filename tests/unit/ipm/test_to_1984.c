@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Contents of 1988 on their way to systems of 1984. */
 #include "base/error.h"
+#include "ipm/convert.h"
 #include "ipm/ipm.h"
-#include "ipm/to_1984.h"
 #include "ipm/types.h"
 
 #include <setjmp.h>
@@ -16,7 +16,7 @@ enum { FILE_LEN = 300 * 1000 };
 struct fixture {
     struct arena arena;
     struct buf in, out;
-    struct ipm_1984 made;
+    struct ipm_converted made;
     struct ipm_content content;
 };
 
@@ -55,7 +55,7 @@ static int read_source(void *ctx, uint64_t offset, void *to, size_t len, size_t 
 static int convert(struct fixture *f, struct slice content)
 {
     const struct ipm_source source = {.read = read_source, .ctx = &content, .len = content.len};
-    int error = ipm_to_1984(&source, &f->arena, &f->made);
+    int error = ipm_convert(&source, &(struct ipm_target){.to_1984 = true}, &f->arena, &f->made);
     uint8_t piece[997];
     size_t got = 1;
 
@@ -115,7 +115,7 @@ static void what_1984_has_stays_octet_for_octet(void **state)
     compose(f, &m);
     assert_true(slice_eq(buf_view(&f->in), buf_view(&f->out)));
     assert_false(f->made.lost || f->made.converted);
-    assert_int_equal(f->made.types, 1u << MTS_EIT_IA5_TEXT);
+    assert_int_equal(f->made.types.built_in, 1u << MTS_EIT_IA5_TEXT);
 }
 
 static void new_elements_are_left_out(void **state)

@@ -370,6 +370,8 @@ const char *bench_submit(struct bench *b, const struct letter *l, struct slice c
     assert(!error);
     in = mta_submit(b->mta, buf_view(&stored));
     assert(in);
+    if (l->composed)
+        mta_in_composed(in);
     if (l->kind == MTS_MESSAGE)
         mta_in_content(in, content);
     id = arena_printf(&b->arena, "%s", mta_in_mts_id(in));

@@ -46,6 +46,7 @@ export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: s
     Content: content.filter(Boolean).join(', '),
     'Content identifier': envelope['content-identifier'],
     'Information types': envelope['encoded-information-types']?.join(', '),
+    'Converted to': envelope.converted,
     Extensions: envelope.extensions?.join(', '),
   };
   return <Facts facts={facts} />;

@@ -80,6 +80,14 @@ const CAUSES: Record<string, Cause> = {
     text: 'The recipient cannot take this type of content',
     advice: FORMAT,
   },
+  'implicit-conversion-prohibited': {
+    text: 'The message would have to be converted, which its sender forbids',
+    advice: FORMAT,
+  },
+  'conversion-with-loss-prohibited': {
+    text: 'Converting the message would lose something, which its sender forbids',
+    advice: FORMAT,
+  },
   'conversion-impractical': { text: 'The message cannot be converted', advice: FORMAT },
   'unable-to-downgrade': {
     text: 'The message does not fit X.400 of 1984',
@@ -109,10 +117,11 @@ export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
   const who = people(detail);
   const place = `“${nameOf(detail.connector ?? detail.from ?? detail.mailbox ?? '')}”`;
   const by = detail.user ? ` by ${detail.user}` : '';
+  const converted = detail.converted ? `, converted to ${detail.converted}` : '';
   const steps: Record<string, [Tone, string]> = {
     submitted: ['idle', `Submitted${by}, ${size(detail['content-length'] ?? 0)}`],
     'transfer-in': ['idle', `Accepted over ${place}`],
-    'transfer-out': ['idle', `Sent over ${place}${who && ` for ${who}`}`],
+    'transfer-out': ['idle', `Sent over ${place}${who && ` for ${who}`}${converted}`],
     delivered: ['ok', `Delivered to mailbox ${place}`],
     'not-delivered': ['bad', `Not delivered to ${who}. ${causeOf(detail).text}`],
     'reported-delivered': ['ok', `Report: delivered to ${who}`],

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files behind convert.h share. Private to ipm/. */
+#pragma once
+
+#include "ipm/convert.h"
+#include "ipm/elements.h"
+#include "ipm/part.h"
+
+enum { IPM_PARAMETERS_MAX = 256 * 1024 };
+
+/* An EXTERNAL: what it is, and the TLV in it. */
+struct ipm_external {
+    struct slice oid;
+    struct ipm_element value;   /* end 0: it holds none */
+    struct ipm_element aligned; /* the octets, if it is octet-aligned; else end 0 */
+    bool bare;                  /* value is that too, because they are no TLV */
+};
+
+/* A body part where it lies. Of a basic text, only the type is known. */
+struct ipm_located {
+    struct ipm_element part;
+    enum ipm_extended type;
+    struct ipm_external parameters, data;
+};
+
+/* A message whose body is being walked. */
+struct ipm_level {
+    struct ipm_element body, part;
+    size_t opened_part, opened_ipm, opened_body;
+    unsigned adapted_before;
+    bool is_signed;
+};
+
+struct ipm_conversion {
+    struct ipm_target target;
+    struct ipm_elements elements;
+    struct arena *arena;
+    struct ipm_pieces *out;
+    struct ipm_converted *result;
+    struct ipm_level level[IPM_NESTING_MAX + 1];
+    unsigned depth;
+    unsigned adapted;          /* body parts so far */
+    struct ipm_recoding *text; /* in progress, or NULL */
+    uint64_t *census;          /* of its characters */
+};
+
+static inline int ipm_cannot(struct ipm_converted *result, enum ipm_obstacle obstacle)
+{
+    result->obstacle = obstacle;
+    return X4_EUNSUPP;
+}
+
+/* ---- convert_part.c -------------------------------------------------------------------------- */
+
+int ipm_locate(struct ipm_conversion *c, const struct ipm_element *part, struct ipm_located *out);
+int ipm_locate_external(struct ipm_conversion *c, const struct ipm_element *element,
+                        struct ipm_external *out);
+/* The first two members. */
+int ipm_locate_pair(struct ipm_conversion *c, const struct ipm_element *parent,
+                    struct ipm_element *first, struct ipm_element *second);
+/* Decodes the parameters; *value is zeroed if there are none. */
+int ipm_located_parameters(struct ipm_conversion *c, const struct ipm_located *x,
+                           const struct ber_type *type, void *value);
+/* Appends the octets of a string, which may be in segments. */
+int ipm_gather(struct ipm_conversion *c, const struct ipm_element *string, struct ipm_pieces *to);
+/* The same for the string with this tag that an EXTERNAL holds, or for its bare octets. */
+int ipm_gather_external(struct ipm_conversion *c, const struct ipm_external *external, uint32_t tag,
+                        struct ipm_pieces *to);
+
+/* TLVs that are open, to be closed together. */
+struct ipm_nest {
+    struct {
+        size_t opened;
+        uint32_t tag;
+        bool constructed;
+    } tlv[6];
+    unsigned count;
+};
+void ipm_nest_open(struct ipm_conversion *c, struct ipm_nest *nest, uint32_t tag, bool constructed);
+/* An EXTERNAL under this tag, up to its encoding. */
+void ipm_nest_external(struct ipm_conversion *c, struct ipm_nest *nest, uint32_t tag,
+                       struct slice oid);
+/* An extended body part, up to the TLV of its data. */
+int ipm_nest_extended(struct ipm_conversion *c, struct ipm_nest *nest, enum ipm_extended type,
+                      const void *parameters);
+int ipm_nest_close(struct ipm_conversion *c, struct ipm_nest *nest);
+
+/* ---- convert_types.c ------------------------------------------------------------------------- */
+
+struct ipm_text_form {
+    enum ipm_form form;
+    enum charset set;
+};
+enum { IPM_TEXT_FORMS = CHARSET_COUNT + 1 };
+
+bool ipm_may_make(const struct ipm_target *target, enum ipm_form form);
+bool ipm_takes_set(const struct ipm_target *target, int64_t registration);
+/* The forms that a text may get, the most widely read first; returns their number. */
+size_t ipm_text_forms(const struct ipm_target *target, struct ipm_text_form out[IPM_TEXT_FORMS]);
+void ipm_types_add_basic(struct ipm_types *types, uint32_t tag);
+void ipm_types_add_set(struct ipm_types *types, int64_t registration);
+void ipm_types_add_text(struct ipm_types *types, struct ipm_text_form form);
+
+/* ---- convert_text.c, convert_file.c, to_1984.c ----------------------------------------------- */
+
+/* Sets c->text, which the last step clears. sets: the parameters of a general text. */
+int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
+                   const struct ber_list *sets);
+int ipm_text_step(struct ipm_conversion *c);
+int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x);
+int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x);
+int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);
+/* Appends a text of the RFC 822 header fields that a heading carried. */
+void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields);
+/* The tag of the basic body part of this type; that of extended ones if there is none. */
+uint32_t ipm_basic_tag(enum ipm_extended type);

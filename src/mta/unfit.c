@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/unfit.h"
+
+#include "base/error.h"
+#include "mta/terms.h"
+
+/* Recipients that cannot use this association, and the error they get if there is no other route.
+ */
+struct unfit {
+    bool *recipient; /* by index in work->recipients */
+    bool any;
+    struct mta_failed failed;
+};
+
+/* After a start every item is in doubt. But one that was above the limit then, and for which no
+ * transfer has failed, was hardly being sent. */
+static bool was_sent(const struct mta_item *item)
+{
+    return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);
+}
+
+/* The limit may be lower than at the first transfer. An item in doubt is sent again whatever its
+ * size, because a report of failure could be wrong. */
+static void find_too_long(struct mta_work *w, const struct mta_peer *peer, struct unfit *unfit)
+{
+    if (!peer->size_limit || w->kind != STORE_MESSAGE || w->content_len <= peer->size_limit ||
+        was_sent(w->replaced))
+        return;
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CONTENT_TOO_LONG, EV_STR("mts-id", w->mts_id),
+              EV_INT("content-length", w->content_len), EV_INT("limit", peer->size_limit),
+              EV_STR("connector", w->replaced->queue->dn));
+    unfit->any = true;
+    unfit->failed = (struct mta_failed){
+        .reason = MTS_UNABLE_TO_TRANSFER,
+        .diagnostic = MTS_CONTENT_TOO_LONG,
+        .text = "the content exceeds the size limit of the connector",
+    };
+    for (size_t i = 0; i < w->recipients.count; i++)
+        unfit->recipient[i] = true;
+}
+
+/* Recipients without a 1984 form do not stop the others (R2.12f). */
+static void find_without_1984_form(struct mta_work *w, struct unfit *unfit)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+    struct buf why;
+
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        struct buf *first = unfit->any ? NULL : &why;
+
+        enum p1_downgrade down = p1_downgrade_check(env, w->recipients.index[i], first);
+
+        if (down == P1_DOWN_NOMEM)
+            w->error = X4_ENOMEM;
+        unfit->recipient[i] = down != P1_DOWN_OK;
+        unfit->any |= unfit->recipient[i];
+    }
+    unfit->failed = (struct mta_failed){
+        .reason = MTS_UNABLE_TO_TRANSFER,
+        .diagnostic = MTS_UNABLE_TO_DOWNGRADE,
+        .text = "the next hop speaks 1984 P1 and the object has no 1984 form",
+    };
+    if (unfit->any)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
+                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
+                  EV_SLICE("detail", buf_view(&why)));
+    buf_free(&why);
+}
+
+static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)
+{
+    const struct mta_takes takes = mta_terms_unpack(mta_terms_of(w));
+
+    if (takes.refused_forms || takes.refused_sets)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_NOT_CONVERTED, EV_STR("mts-id", w->mts_id),
+                  EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", why->text));
+    else
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DOWNGRADE_FAILED,
+                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn),
+                  EV_STR("detail", why->text));
+}
+
+/* Finds recipients that this peer cannot take, and decides anew about them: then *decided is true,
+ * and no copy is made. A report can always be sent. */
+static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
+                      struct mta_content **converted, bool *decided)
+{
+    int error = X4_OK;
+
+    struct unfit unfit = {
+        .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*unfit.recipient))};
+
+    if (!unfit.recipient)
+        return X4_ENOMEM;
+    if (w->kind == STORE_REPORT)
+        return X4_OK;
+    find_too_long(w, peer, &unfit);
+    if (!unfit.any && peer->to_1984)
+        find_without_1984_form(w, &unfit);
+    if (!unfit.any) {
+        error = mta_content_open(w, peer, &unfit.failed, converted);
+        if (error != X4_EUNSUPP)
+            return error;
+        if (mta_terms_are_old(w)) { /* no copy was ever made by them */
+            mta_terms_renew(w);
+            *decided = true;
+            return X4_OK;
+        }
+        log_unconvertible(w, &unfit.failed);
+        for (size_t i = 0; i < w->recipients.count; i++)
+            unfit.recipient[i] = true;
+    }
+    mta_work_reroute_unfit(w, unfit.recipient, &unfit.failed);
+    *decided = true;
+    return X4_OK;
+}
+
+/* Does this peer get no trace of our own domain? */
+static bool hides_visits(const struct mta_peer *peer)
+{
+    return peer->same_domain && (peer->to_1984 || peer->internal_trace == P1_INTERNAL_NONE);
+}
+
+/* The item was routed while the connector sent the trace, but this association does not: the peer
+ * has opened it in another mode, or the configuration has changed. So the transfer needs a claim
+ * now, durable before the first octet is sent, and a loop may be found. */
+static void claim_passages(struct mta_work *w)
+{
+    const struct mta_route here = {.queue = w->replaced->queue, .trace = MTA_TRACE_HIDDEN};
+    const bool is_report = w->kind == STORE_REPORT;
+
+    for (size_t i = 0; i < (is_report ? 1 : w->recipients.count); i++) {
+        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
+
+        if (mta_work_is_looping(w, recipient, &here))
+            mta_work_fail_loop(w, recipient);
+        else
+            mta_work_route(w, &here, recipient);
+    }
+    mta_work_queue(w);
+    if (!is_report)
+        mta_work_report(w);
+}
+
+int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
+                   bool *decided)
+{
+    int error;
+
+    *decided = mta_terms_are_old(w) && !mta_terms_are_binding(w->replaced);
+    if (*decided) {
+        mta_terms_renew(w);
+        return X4_OK;
+    }
+    error = find_unfit(w, peer, converted, decided);
+    if (error || *decided || !hides_visits(peer) ||
+        w->recipients.history.passage == MTA_PASSAGE_CLAIMED)
+        return error;
+    claim_passages(w);
+    *decided = true;
+    return X4_OK;
+}
