@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The kinds of entries that a plan can have, and what they do. */
 #include "base/error.h"
+#include "convert.h"
 #include "operate.h"
 
 #include <stdio.h>
@@ -199,7 +200,7 @@ const struct sim_kind sim_kinds[] = {
      sim_operate_mailbox},
     {"send",
      {"node", "from", "probe", "size", "priority", "report", "return", "disclose", "defer",
-      "latest", "broken", "id"},
+      "latest", "broken", "id", "text"},
      NULL,
      "a message or probe is submitted, or sent by a robot, perhaps broken",
      send_letter},
@@ -214,6 +215,11 @@ const struct sim_kind sim_kinds[] = {
      NULL,
      "a memo is 0 confirmed, 1 read, 2 marked unread, 3 deleted",
      sim_office_handle},
+    {"takes",
+     {"node", "peer", "ia5"},
+     NULL,
+     "which body parts the neighbours of a node take",
+     sim_convert_change},
     {"kill", {"node", "down"}, "kill", "a process dies, and is started again", kill_node},
     {"power", {"node", "down"}, "power", "a machine loses its power", power_off},
     {"torn",

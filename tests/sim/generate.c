@@ -2,6 +2,7 @@
 #include "generate.h"
 
 #include "collect.h"
+#include "convert.h"
 #include "office.h"
 #include "operate.h"
 
@@ -565,5 +566,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     sim_collect_generate(plan);
     sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));
     sim_office_generate(plan, span);
+    sim_convert_generate(plan);
     sim_plan_sort(plan);
 }

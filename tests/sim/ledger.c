@@ -2,6 +2,7 @@
 #include "ledger.h"
 
 #include "base/error.h"
+#include "convert.h"
 #include "world.h"
 
 #include <stdio.h>
@@ -163,6 +164,8 @@ static json_t *envelope_of(const struct sim_world *w, const struct sim_letter *l
     snprintf(id, sizeof(id), "SIM %u", l->serial);
     out = json_pack("{s:s, s:o, s:s, s:s}", "originator", address, "recipients", recipients,
                     "priority", priorities[sim_get(e, "priority") % 3], "content-identifier", id);
+    if (sim_is_text(l))
+        sim_text_envelope(l, out);
     if (sim_get(e, "return"))
         json_object_set_new(out, "return-content", json_true());
     if (sim_get(e, "disclose"))
@@ -188,7 +191,10 @@ static void feed(void *ctx)
         size_t n = size - s->sent < PIECE ? (size_t)(size - s->sent) : PIECE;
         int error;
 
-        sim_ledger_fill(s->letter->serial, s->sent, octets, n);
+        if (sim_is_text(s->letter))
+            sim_text_fill(s->letter, s->sent, octets, n);
+        else
+            sim_ledger_fill(s->letter->serial, s->sent, octets, n);
         error = control_submit_data(s->node->control, s->handle, slice_make(octets, n));
         if (error == X4_EAGAIN)
             return;
@@ -296,7 +302,9 @@ void sim_ledger_compare(struct sim_world *w, const struct sim_letter *l, struct 
     if (!sent)
         abort();
     sim_ledger_fill(l->serial, 0, sent, content.len);
-    if (content.len != size_of(l) || memcmp(sent, content.p, content.len) != 0)
+    if (sim_is_text(l))
+        sim_text_check(w, l, content, 0);
+    else if (content.len != size_of(l) || memcmp(sent, content.p, content.len) != 0)
         sim_violated(w, "content-identical", l->serial,
                      "%s has %zu octets that are not all its own", where, content.len);
     free(sent);
@@ -311,6 +319,10 @@ static void compare(void *ctx, const struct admin_stream *stream)
     uint64_t at = 0;
     size_t n = 0;
 
+    if (sim_is_text(l)) {
+        sim_text_check_stream(c->world, l, stream, c->node->number);
+        return;
+    }
     if (stream->length != size_of(l)) {
         sim_violated(c->world, "content-identical", l->serial, "%llu octets instead of %llu in %s",
                      (unsigned long long)stream->length, (unsigned long long)size_of(l),

@@ -104,15 +104,28 @@ static void put_in_force(struct sim_node *n, struct directory *after,
     json_decref(change.diff);
 }
 
+void sim_operate_set(struct sim_node *n, const char *dn, const char *attribute, json_t *value)
+{
+    json_t *set = json_pack("{s:o}", attribute, value);
+    struct directory *after = NULL;
+    struct conf_errors errors;
+
+    conf_errors_init(&errors, n->name);
+    if (directory_patch(mta_directory(n->mta), dn, set, &after, &errors) == X4_OK) {
+        sim_say(n->world, n, "%s of %s", attribute, strrchr(dn, '=') + 1);
+        put_in_force(n, after, changed, n);
+        directory_unref(&after);
+    }
+    conf_errors_free(&errors);
+    json_decref(set);
+}
+
 void sim_operate_change(struct sim_world *w, const struct sim_entry *e)
 {
     const size_t what = (size_t)sim_get(e, "what") % SIM_CHANGES;
     struct sim_node *n = sim_running(w, e, "node");
     const struct conf_object *o;
-    struct directory *after = NULL;
-    struct conf_errors errors;
     char dn[SIM_DN];
-    json_t *set;
 
     if (!n)
         return;
@@ -121,17 +134,9 @@ void sim_operate_change(struct sim_world *w, const struct sim_entry *e)
     else
         snprintf(dn, sizeof(dn), SIM_CONNECTIONS "N%d", (int)sim_get(e, "peer"));
     o = directory_find(mta_directory(n->mta), dn);
-    if (!o)
-        return;
-    set = json_pack("{s:o}", changes[what].attribute, changes[what].value(o, sim_get(e, "value")));
-    conf_errors_init(&errors, n->name);
-    if (directory_patch(mta_directory(n->mta), dn, set, &after, &errors) == X4_OK) {
-        sim_say(w, n, "%s of %s", changes[what].attribute, strrchr(dn, '=') + 1);
-        put_in_force(n, after, changed, n);
-        directory_unref(&after);
-    }
-    conf_errors_free(&errors);
-    json_decref(set);
+    if (o)
+        sim_operate_set(n, dn, changes[what].attribute,
+                        changes[what].value(o, sim_get(e, "value")));
 }
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "site.h"
 
 #include "collect.h"
+#include "convert.h"
 #include "office.h"
 #include "pki.h"
 #include "zone.h"
@@ -195,6 +196,7 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
     put_protocol(plan, link, mode, out);
     put_calls(plan, node, peer, out);
     buf_text(out, sim_pki_connector(plan, node, peer));
+    sim_convert_site(plan, node, out);
     buf_text(out, "    remote-gdi: ");
     put_gdi(plan, peer, out);
     buf_text(out, ",\n    address-spaces: [");
