@@ -106,8 +106,9 @@ struct admin_track_filter {
 
 struct admin_route_query {
     const char *address;
-    const char *source; /* DN of the connector that the message comes from, or NULL */
-    int64_t size;       /* octets of its content */
+    const char *source;     /* DN of the connector that the message comes from, or NULL */
+    int64_t size;           /* octets of its content */
+    const char *originator; /* or NULL */
 };
 
 /* Part of a list, in the order of the numbers in it. */

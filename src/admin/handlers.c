@@ -195,6 +195,7 @@ void admin_delete_item(struct request *request)
 void admin_get_route(struct request *request)
 {
     struct admin_route_query query = {.address = needed(request, "address"),
+                                      .originator = request_param(request, "originator"),
                                       .source = request_param(request, "source")};
 
     if (query.address && request_int(request, "size", &query.size, 0, INT64_MAX))

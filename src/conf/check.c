@@ -203,6 +203,19 @@ static void check_list(const struct check *c, const struct slot *slot)
         WRONG(c, slot, "owner", "%s is a list, and reports are not distributed", owner);
 }
 
+static void check_mailbox(const struct check *c, const struct slot *slot)
+{
+    const struct conf_object *o = &slot->object;
+    const char *deputy = conf_str(o, "deputy");
+    int64_t from, until;
+
+    if (deputy && conf_party_object(c->directory, o, deputy) == o)
+        WRONG(c, slot, "deputy", "a mailbox cannot be its own deputy");
+    if (conf_time(o, "away-from", false, &from) && conf_time(o, "away-until", true, &until) &&
+        until <= from)
+        WRONG(c, slot, "away-until", "must be after away-from");
+}
+
 /* A site may have only one mta-defaults object. */
 static void check_defaults(const struct check *c, const struct slot *slot)
 {
@@ -230,6 +243,8 @@ void conf_check_object(const struct directory *before, const struct directory *d
         check_list(&c, slot);
     if (slot->object.class_->id == CONF_STACK)
         check_stack(&c, slot);
+    if (slot->object.class_->id == CONF_MAILBOX)
+        check_mailbox(&c, slot);
     if (slot->object.class_->id == CONF_SERVER)
         check_server(&c, slot);
     if (slot->object.class_->id == CONF_MTA_DEFAULTS)

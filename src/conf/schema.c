@@ -24,6 +24,7 @@ static const char *const connector_tls_values[] = {"off", "outgoing", "required"
 static const char *const failure_values[] = {"nobody", "originator", "owner", "both", NULL};
 static const char *const delivery_values[] = {"list", "members", "both", NULL};
 static const char *const receipt_values[] = {"manual", "on-reading", "on-delivery", NULL};
+static const char *const deputy_values[] = {"away", "full", "disabled", NULL};
 static const char *const role_values[] = {"viewer", "operator", "administrator", NULL};
 static const char *const switch_values[] = {"on", "off", NULL};
 static const char *const trace_values[] = {"auto", "send", "strip", NULL};
@@ -153,6 +154,10 @@ static const struct conf_attribute server_attributes[] = {
     A("share-address-space", BOOL, 0, 0, "false", "", LIVE, 0,
       "Other MTAs have recipients with the same domain, organization and units as mailboxes here; "
       "true = such an address without a mailbox is routed, false = it is returned as unknown"),
+    A("default-recipients", ASSIGNMENTS, 0, 1000, "[]", "", LIVE, 0,
+      "Who gets messages for unknown names in an address space, if the originator allows an "
+      "alternate recipient; the most specific space decides",
+      .example = "C=GB; A= ; P=ACME"),
     A("message-timeout-urgent", INT, 1, AGE_MAX, "2880", "min", LIVE, 0,
       "Age at which an urgent message is returned", .page = "Lifetimes", .group = "Messages",
       .label = "Urgent messages"),
@@ -352,6 +357,7 @@ static const struct conf_attribute connector_attributes[] = {
       .label = "Convert relayed messages"),
     CHOICE("downgrade-content", ENUM, downgrade_values, "\"auto\"", NEXT, 0,
            "Send contents of type 22 (P22) as type 2 (P2); auto = over associations with 1984 P1"),
+    RESTRICTIONS,
     CHOICE("conformance", ENUM, conformance_values, "\"1988-normal\"", NEXT, 0,
            "Protocol of outgoing associations; incoming ones use the protocol that the peer chose",
            .page = "Advanced"),
@@ -394,6 +400,22 @@ static const struct conf_attribute mailbox_attributes[] = {
     A("non-receipts", BOOL, 0, 0, "false", "", LIVE, 0,
       "Send a requested non-receipt notification when an entry is deleted unread",
       .label = "Non-receipts"),
+    A("quota", INT, 0, 100000, "0", "entries", LIVE, 0,
+      "With so many messages and reports the mailbox is full, and takes only reports; 0 = no "
+      "limit"),
+    A("enabled", BOOL, 0, 0, "true", "", LIVE, 0,
+      "false = messages are returned, or go to the deputy; reports are still delivered"),
+    A("deputy", RECIPIENT, 0, 0, NULL, "", LIVE, 0,
+      "Mailbox, list or O/R address that gets messages in place of this mailbox",
+      .page = "Redirection", .example = "bob"),
+    CHOICE("deputy-when", FLAGS, deputy_values, "[\"away\",\"full\",\"disabled\"]", LIVE, 0,
+           "When the deputy gets them; away = always, unless away-from or away-until limit it"),
+    A("away-from", TIME, 0, 0, NULL, "", LIVE, 0,
+      "First day or time of the absence; UTC, unless an offset follows",
+      .example = "2030-12-23 17:00 +01:00"),
+    A("away-until", TIME, 0, 0, NULL, "", LIVE, 0,
+      "Last day of the absence, or the time at which it ends", .example = "2031-01-06"),
+    RESTRICTIONS,
     NOTE,
 };
 

@@ -51,11 +51,15 @@ static const struct member envelope_members[] = {
     {"conversion-with-loss-prohibited", JSON_TRUE},
     {"composed", JSON_TRUE},
     {"alternate-recipient-allowed", JSON_TRUE},
+    {"redirection-prohibited", JSON_TRUE},
     {"return-content", JSON_TRUE},
     {NULL, JSON_NULL},
 };
-static const struct member recipient_members[] = {
-    {"address", JSON_STRING}, {"report", JSON_STRING}, {"audited", JSON_TRUE}, {NULL, JSON_NULL}};
+static const struct member recipient_members[] = {{"address", JSON_STRING},
+                                                  {"report", JSON_STRING},
+                                                  {"audited", JSON_TRUE},
+                                                  {"alternate", JSON_STRING},
+                                                  {NULL, JSON_NULL}};
 
 /* Unknown members are errors. Otherwise a misspelt deferred-until-ms would send the message at
  * once. */
@@ -122,6 +126,18 @@ static int read_name(struct control_envelope *r, const char *text, struct or_nam
     return error ? X4_EINVAL : X4_OK;
 }
 
+static int read_alternate(struct control_envelope *r, const json_t *json,
+                          struct mts_submit_recipient *out)
+{
+    const char *text = json_string_value(json_object_get(json, "alternate"));
+    struct or_name *name;
+
+    if (!text)
+        return X4_OK;
+    out->alternate = name = arena_alloc(&r->arena, sizeof(*name));
+    return name ? read_name(r, text, name) : X4_ENOMEM;
+}
+
 static int read_recipient(struct control_envelope *r, const json_t *json,
                           struct mts_submit_recipient *out)
 {
@@ -140,7 +156,8 @@ static int read_recipient(struct control_envelope *r, const json_t *json,
     else if (report && strcmp(report, "non-delivery") != 0)
         return problem(r, "report", report, "is not none, non-delivery or delivery");
     out->audited = json_is_true(json_object_get(json, "audited"));
-    return read_name(r, json_string_value(json_object_get(json, "address")), name);
+    error = read_name(r, json_string_value(json_object_get(json, "address")), name);
+    return error ? error : read_alternate(r, json, out);
 }
 
 static int begin_recipients(struct control_envelope *r)
@@ -283,6 +300,8 @@ static int read_request(struct control_envelope *r)
     r->s.deferred_ms = read_time(r, "deferred-until-ms");
     r->s.latest_ms = read_time(r, "latest-delivery-ms");
     r->s.content_length = json_is_integer(length) ? json_integer_value(length) : -1;
+    r->s.recipient_reassignment_prohibited =
+        json_is_true(json_object_get(r->json, "redirection-prohibited"));
     if (id)
         r->s.content_identifier = slice_str(id);
     r->s.conversion_with_loss_prohibited =

@@ -99,7 +99,32 @@ static const char *request_name(const struct ber_bits *bits)
     return ber_bit(bits, MTS_ORIGINATOR_NON_DELIVERY_REPORT) ? "non-delivery" : "none";
 }
 
-static json_t *recipients_json(const struct mts_envelope *env)
+/* NULL: there were none. */
+static json_t *redirections_json(const struct ber_list *extensions, int64_t now)
+{
+    static const char *const reasons[] = {"deputy", "alternate recipient", "default recipient",
+                                          "directory look-up", "alias"};
+    struct ber_list history;
+    struct arena arena;
+    json_t *list = NULL;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (mts_extension_get(extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &history) == X4_OK)
+        list = json_array();
+    for (size_t i = 0; list && i < history.count; i++) {
+        const struct mts_redirection *r = BER_ITEM(history, struct mts_redirection, i);
+        const bool known = r->reason >= 0 && r->reason <= MTS_REDIRECT_ALIAS;
+
+        json_array_append_new(list, json_pack("{s:o, s:o, s:s}", "intended",
+                                              control_address(&r->intended.name.address), "time-ms",
+                                              time_json(r->intended.time, now), "reason",
+                                              known ? reasons[r->reason] : "unknown"));
+    }
+    arena_free(&arena);
+    return list;
+}
+
+static json_t *recipients_json(const struct mts_envelope *env, int64_t now)
 {
     json_t *list = json_array();
 
@@ -107,10 +132,11 @@ static json_t *recipients_json(const struct mts_envelope *env)
         const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
 
         json_array_append_new(
-            list,
-            json_pack("{s:o, s:I, s:b, s:s, s:s*}", "address", control_address(&r->name.address),
-                      "number", (json_int_t)r->number, "responsible", mts_responsible(r), "report",
-                      request_name(&r->indicators), "malformed", r->unread));
+            list, json_pack("{s:o, s:I, s:b, s:s, s:s*, s:o*}", "address",
+                            control_address(&r->name.address), "number", (json_int_t)r->number,
+                            "responsible", mts_responsible(r), "report",
+                            request_name(&r->indicators), "malformed", r->unread, "redirections",
+                            redirections_json(&r->extensions, now)));
     }
     return list;
 }
@@ -180,7 +206,7 @@ static json_t *message_json(const struct mts_envelope *env, struct arena *arena,
                             control_address(&env->originator.address), "priority",
                             mta_priority_name((int)env->priority), "content-type",
                             content_type_json(&env->content_type), "recipients",
-                            recipients_json(env), "trace", trace_json(&env->trace, now),
+                            recipients_json(env, now), "trace", trace_json(&env->trace, now),
                             "internal-trace", internal_json(&env->extensions, arena, now),
                             "extensions", extensions_json(&env->extensions));
 
@@ -224,6 +250,7 @@ static json_t *reported_json(const struct mts_reported_recipient *r, int64_t now
         json_object_set_new(out, "supplementary", control_text(r->supplementary));
     if (r->originally_intended)
         json_object_set_new(out, "intended", control_address(&r->originally_intended->address));
+    json_object_set_new(out, "redirections", redirections_json(&r->extensions, now));
     json_object_set_new(out, "for-originator", json_boolean(mts_report_wanted_by_user(r)));
     return out;
 }

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/follow.h"
 
 static json_t *explained_json(const struct mta_route_explained *e)
 {
@@ -22,6 +23,31 @@ static json_t *explained_json(const struct mta_route_explained *e)
     return list;
 }
 
+/* NULL: none. */
+static json_t *redirections_json(const struct mta_route_followed *f)
+{
+    json_t *list = f->count ? json_array() : NULL;
+
+    for (size_t i = 0; i < f->count; i++)
+        json_array_append_new(
+            list, json_pack("{s:s, s:s, s:o}", "mailbox", f->redirection[i].mailbox, "why",
+                            f->redirection[i].why, "to", control_address(&f->redirection[i].to)));
+    return list;
+}
+
+static json_t *answer_json(const char *address, const struct or_address *parsed,
+                           const struct mta_route_followed *f)
+{
+    const struct mta_route_explained *e = &f->route;
+    const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : e->mailbox;
+
+    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:o*, s:s*}", "address", address,
+                     "normal-form", control_address(parsed), "candidates", explained_json(e),
+                     "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "no-route",
+                     e->no_route, "redirections", redirections_json(f), "default-recipient",
+                     f->default_recipient);
+}
+
 static bool is_connector(struct mta *mta, const char *dn)
 {
     const struct conf_object *o = directory_find(mta_directory(mta), dn);
@@ -32,8 +58,10 @@ static bool is_connector(struct mta *mta, const char *dn)
 void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
 {
     struct or_address parsed;
-    const struct mta_route_question question = {&parsed, query->source, (uint64_t)query->size};
-    struct mta_route_explained e;
+    struct mts_envelope sent_as = {.priority = MTS_NORMAL};
+    const struct mta_route_question question = {&parsed, query->source, (uint64_t)query->size,
+                                                query->originator ? &sent_as : NULL};
+    struct mta_route_followed followed;
     struct arena arena;
     struct buf why;
 
@@ -41,17 +69,15 @@ void control_route(void *ctx, const struct admin_route_query *query, struct admi
     buf_init(&why, LIMIT_EVENT_TEXT);
     if (or_address_check(slice_str(query->address), &arena, &parsed, &why))
         admin_reply_error(reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(&why)));
+    else if (query->originator &&
+             or_name_check(slice_str(query->originator), &arena, &sent_as.originator, &why))
+        admin_reply_error(reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(&why)));
     else if (query->source && !is_connector(control_mta(ctx), query->source))
         admin_reply_error(reply, X4_ENOTFOUND, "source: there is no connector %s", query->source);
-    else if (mta_route_explain(control_mta(ctx), &question, &arena, &e))
+    else if (mta_route_follow(control_mta(ctx), question, &arena, &followed))
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
     else
-        admin_reply_json(reply,
-                         json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*}", "address", query->address,
-                                   "normal-form", control_address(&parsed), "candidates",
-                                   explained_json(&e), "chosen",
-                                   e.chosen >= 0 ? e.candidate[e.chosen].connector : e.mailbox,
-                                   "mailbox", e.mailbox, "no-route", e.no_route));
+        admin_reply_json(reply, answer_json(query->address, &parsed, &followed));
     buf_free(&why);
     arena_free(&arena);
 }

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/internal.h"
+#include "mta/redirect.h"
 
 #include <stdlib.h>
 
@@ -70,6 +71,7 @@ static const struct meaning {
     {"released", "on-its-way", RANK_HERE, {"user"}},
     {"transfer-out", "sent", RANK_SENT, {"connector"}},
     {"delivered", "delivered", RANK_FINAL, {"mailbox"}},
+    {"redirected", "redirected", RANK_FINAL, {"to"}},
     {"dead-letter", "dead-letter", RANK_FINAL, {"mailbox"}},
     {"not-delivered", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
     {"reported-delivered", "delivered", RANK_FINAL, {NULL}},
@@ -144,6 +146,38 @@ static void note_outcome(json_t *known, const struct meaning *m, const struct st
         json_object_del(recipient, "detail");
 }
 
+static const char *redirected_to(const json_t *known)
+{
+    const json_t *r = json_array_get(known, 0);
+
+    return strcmp(text_in(r, "outcome"), "redirected") == 0 ? text_in(r, "detail") : NULL;
+}
+
+/* The new recipient takes the place of the intended one, of whom no report will come. */
+static void add_redirection(struct track_message *m, const struct store_track *t,
+                            const json_t *detail)
+{
+    static const struct meaning elsewhere = {NULL, "redirected", RANK_FINAL, {"to"}};
+    json_t *address = json_object_get(detail, "address");
+    const json_t *to = json_object_get(detail, "to"),
+                 *intended = json_object_get(detail, "intended");
+
+    if (to && slice_eq(t->action, SLICE_LIT("redirected"))) {
+        const json_t *before = json_array_get(find_recipient(m, address), 0);
+
+        copy_member(json_array_get(find_recipient(m, to), 0), "report-requested",
+                    json_object_get(before, "report-requested"));
+    } else if (intended) {
+        const char *name;
+        json_t *step = json_pack("{s:O*}", "to", address), *known = find_recipient(m, intended);
+
+        for (int n = 0; n < MTA_REDIRECTIONS && (name = redirected_to(known)); n++)
+            known = json_object_get(m->by_address, name);
+        note_outcome(known, &elsewhere, t, step);
+        json_decref(step);
+    }
+}
+
 static void add_outcome(struct track_message *m, const struct meaning *meaning,
                         const struct store_track *t, const json_t *detail)
 {
@@ -153,6 +187,7 @@ static void add_outcome(struct track_message *m, const struct meaning *meaning,
     json_t *each;
     size_t i;
 
+    add_redirection(m, t, detail);
     if (!name) /* dead letters, and deliveries recorded by the first release */
         name = json_object_get(detail, "mailbox");
     if (names) {

@@ -326,6 +326,13 @@ EVENT(LIST_EMPTY, 20304, WARNING, X400,
       "Give the list members, or delete it so that senders get a non-delivery report.")
 EVENT(ALREADY_SERVED, 20305, INFO, X400,
       "{mts-id}: {to} is reached in more than one way, as through lists, and gets no second copy", "")
+EVENT(REDIRECTED, 20320, INFO, X400,
+      "{mts-id}: redirected from {intended} to {to}: {detail}", "")
+EVENT(REDIRECTION_LOOP, 20321, WARNING, X400,
+      "{mts-id}: not redirected from {intended} to {to}: it has been there, or was redirected too often",
+      "Follow the deputies with: x400ctl route ADDRESS")
+EVENT(SENDER_REFUSED, 20322, INFO, SECURITY,
+      "{mts-id}: {originator} may not send to {to}: {detail}", "")
 EVENT(ASSOCIATION_RECOVERED, 20340, INFO, X400,
       "association {association} with {connector} continues a lost one, without a new bind", "")
 EVENT(TRANSFER_RESUMED, 20341, INFO, X400,

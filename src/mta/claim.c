@@ -240,6 +240,19 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         put_redirections(w, claim->extensions, out);
 }
 
+/* A recipient has one result, under whichever name it has ended. */
+static void put_result(struct mta_work *w, struct mta_claim claim, struct buf *out)
+{
+    static const struct ber_list none = {.count = 0};
+    const struct ber_list history =
+        mta_work_history(w, claim.extensions, MTS_EXT_REDIRECTION_HISTORY);
+
+    if (history.count > 0)
+        claim.address = &BER_ITEM(history, struct mts_redirection, 0)->intended.name.address;
+    claim.extensions = &none;
+    put_recipient(w, &claim, out);
+}
+
 static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t key[MTA_DIGEST])
 {
     struct buf text;
@@ -248,6 +261,8 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
     buf_u8(&text, (unsigned)claim->fact);
     if (claim->party)
         put_party(w, claim, &text);
+    else if (claim->fact == MTA_FACT_REPORTED)
+        put_result(w, *claim, &text);
     else
         put_recipient(w, claim, &text);
     mta_work_hash(w, &text, key);

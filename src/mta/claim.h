@@ -11,12 +11,13 @@
 #include "mta/work.h"
 
 enum mta_fact {
-    MTA_FACT_DELIVERED, /* or the probe answered */
-    MTA_FACT_RETURNED,  /* failed here, and reported if that was requested */
-    MTA_FACT_LOOPED,    /* the same, because of a loop */
-    MTA_FACT_DELETED,   /* by an operator */
-    MTA_FACT_FORWARDED, /* sent to a next hop that hides the trace, see loops.c */
-    MTA_FACT_REPORTED,  /* the originator has the result */
+    MTA_FACT_DELIVERED,  /* or the probe answered */
+    MTA_FACT_RETURNED,   /* failed here, and reported if that was requested */
+    MTA_FACT_LOOPED,     /* the same, because of a loop */
+    MTA_FACT_DELETED,    /* by an operator */
+    MTA_FACT_FORWARDED,  /* sent to a next hop that hides the trace, see loops.c */
+    MTA_FACT_REPORTED,   /* the originator has the result */
+    MTA_FACT_REDIRECTED, /* besides MTA_FACT_DELIVERED */
     /* Of a party, whatever its number and whichever lists have led to it: */
     MTA_FACT_LISTED,  /* a list has made it a recipient */
     MTA_FACT_SERVED,  /* the mailbox or list has the message */

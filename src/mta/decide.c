@@ -2,6 +2,7 @@
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
  * recipient that this MTA is responsible for. */
 #include "mta/lists.h"
+#include "mta/redirect.h"
 #include "mta/resend.h"
 #include "mta/track.h"
 
@@ -240,6 +241,24 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
         mta_work_fail(w, i, v.reason, v.diagnostic, v.text);
 }
 
+/* A deputy comes before the tests of a delivery, which its MTA may pass. */
+static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
+{
+    const struct mta_local *local = &w->mta->local;
+    const char *dn = local->dn(local->ctx, mailbox);
+    struct mta_verdict v;
+    const int error = local->screen(local->ctx, mailbox, mta_work_envelope(w), &v);
+
+    if (error)
+        w->error = error;
+    else if (v.delivered)
+        deliver(w, i, mailbox);
+    else if (!mta_work_has_copy(w, i, dn))
+        mta_work_turn_away(w, i, &v);
+    else if (mta_work_may_deliver(w, i)) /* the first copy may have filled it */
+        is_served(w, i, dn);
+}
+
 static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
 {
     static const struct mta_refusal refusals[] = {
@@ -249,6 +268,8 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
                                   "there is no such recipient"},
         [MTA_ROUTE_BACK] = {MTS_UNABLE_TO_TRANSFER, MTS_NO_BILATERAL_AGREEMENT,
                             "the only way leads back to where it came from"},
+        [MTA_ROUTE_RESTRICTED] = {MTS_RESTRICTED_DELIVERY, MTS_NO_DIAGNOSTIC,
+                                  "delivery restrictions close every way to this sender"},
         [MTA_ROUTE_TOO_LONG] = {MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG,
                                 "the content exceeds the size limit of every way"},
         [MTA_ROUTE_1984] = {MTS_UNABLE_TO_TRANSFER, MTS_UNABLE_TO_DOWNGRADE,
@@ -315,7 +336,7 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     if (w->error)
         return;
     if (mailbox) {
-        deliver(w, i, mailbox);
+        to_mailbox(w, i, mailbox);
         return;
     }
     if (demands_too_much(w, &r->extensions, MTS_ROLE_RELAY)) {

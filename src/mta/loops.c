@@ -20,9 +20,13 @@ static struct mta_claim passage_of(struct mta_work *w, uint32_t recipient,
     return claim;
 }
 
-static bool was_sent_there(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
+/* A 1984 MTA cannot tell what was redirected here from what it got before under that name. */
+static bool was_sent_there(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
-    const struct mta_claim claim = passage_of(w, recipient, queue, FORM_FULL);
+    const bool bare =
+        route->to_1984 && w->root != w && w->kind != STORE_REPORT && !mta_work_is_expanded(w);
+    const struct mta_claim claim =
+        passage_of(w, recipient, route->queue, bare ? FORM_BARE : FORM_FULL);
 
     return mta_claim_is_stored(w, &claim);
 }
@@ -72,7 +76,7 @@ bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mt
 {
     if (route->trace == MTA_TRACE_EXTERNAL || w->recipients.history.passage != MTA_PASSAGE_OPEN)
         return false;
-    return route->trace == MTA_TRACE_HIDDEN ? was_sent_there(w, recipient, route->queue)
+    return route->trace == MTA_TRACE_HIDDEN ? was_sent_there(w, recipient, route)
                                             : was_just_sent_there(w, recipient, route->queue);
 }
 

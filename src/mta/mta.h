@@ -35,6 +35,8 @@ struct mta_verdict {
     enum mts_type_of_user type_of_user;
     int64_t reason, diagnostic; /* if not delivered */
     const char *text;           /* supplementary information, static; or NULL */
+    const char *detail;         /* for operators, of a delivery restriction; else NULL */
+    const char *deputy;         /* O/R address that gets the message instead; or NULL */
 };
 
 /* Local recipients (connector/mailbox). */
@@ -44,6 +46,9 @@ struct mta_local {
     int (*find)(void *ctx, const struct or_address *address, const void **mailbox);
     /* The mailbox with this DN, or NULL. */
     const void *(*find_dn)(void *ctx, const char *dn);
+    /* Would it take a message or probe now? envelope NULL: the sender is not looked at. */
+    int (*screen)(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+                  struct mta_verdict *verdict);
     void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
                     struct mta_verdict *verdict);
     /* Does any mailbox have the same domain, organization and units? X4_OK, X4_ENOMEM. */
@@ -197,11 +202,13 @@ struct mta_route_explained {
     size_t count;
     int chosen;           /* index, -1: none */
     const char *no_route; /* why there is neither mailbox nor connector; else NULL */
+    bool is_unknown;      /* and that is because of the address alone */
 };
 struct mta_route_question {
     const struct or_address *to;
     const char *from; /* DN of the connector that the message comes from, or NULL */
     uint64_t content_len;
+    const struct mts_envelope *sent_as; /* for delivery restrictions; NULL: none apply */
 };
 int mta_route_explain(struct mta *mta, const struct mta_route_question *question,
                       struct arena *arena, struct mta_route_explained *out);

@@ -30,6 +30,8 @@ struct mta_next_hop {
     bool has_domain;        /* the operator has named its domain, */
     struct mts_gdi domain;  /* which is this one */
     bool own_domain_beyond; /* behind it are more sites of our domain */
+
+    const struct conf_object *restricted; /* the connector, if it has delivery restrictions */
 };
 
 struct mta_next_hop_ops {

@@ -200,6 +200,7 @@ int mta_return(struct mta *mta, int64_t id, int64_t reason, int64_t diagnostic,
         .reason = reason,
         .diagnostic = diagnostic,
         .text = "returned by the operator",
+        .ordered = true,
     };
     struct mta_item *item;
     int error = find_movable(mta, id, &item);

@@ -93,6 +93,7 @@ int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_fai
     if (why->expired)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_EXPIRED, EV_STR("mts-id", w->mts_id),
                   EV_STR("connector", item->queue->dn));
+    w->is_ordered_back = why->ordered;
     mta_track_order(w, "returned", done.user);
     return_work(w, why->reason, why->diagnostic, why->text);
     return mta_work_replace(&w, done);

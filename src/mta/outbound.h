@@ -72,6 +72,7 @@ struct mta_failed {
     bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
     bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
     bool expired;   /* it has expired */
+    bool ordered;   /* by an operator */
 };
 void mta_out_failed(struct mta_out **out, const struct mta_failed *failed);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the routing table from the connectors' address spaces, and chooses among matching routes
  * (R2.11). */
+#include "mta/restrict.h"
 #include "mta/work.h"
 
 #include "base/error.h"
@@ -23,6 +24,7 @@ static struct mta_next_hop describe(const struct mta_next_hop_ops *ops,
     struct mta_next_hop hop = {.dn = o->dn};
 
     ops->describe(s->directory, o, &s->identity, &hop);
+    hop.restricted = mta_has_restrictions(o) ? o : NULL;
     return hop;
 }
 
@@ -203,13 +205,19 @@ static enum mta_activation activation_of(const struct mta_queue *q, const struct
 }
 
 /* Why this next hop cannot take it; MTA_ROUTE_FOUND: it can. */
-static enum mta_no_route obstacle(const struct mta_next_hop *hop,
+static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *hop,
                                   const struct mta_route_query *query)
 {
+    const enum mta_permission permission =
+        hop->restricted && query->sent_as ? mta_permission(mta, hop->restricted, query->sent_as)
+                                          : MTA_PERMITTED;
+
     if (conf_dn_equal(hop->dn, query->exclude))
         return MTA_ROUTE_UNKNOWN;
     if (conf_dn_equal(hop->dn, query->from))
         return MTA_ROUTE_BACK;
+    if (permission != MTA_PERMITTED)
+        return permission == MTA_PERMISSION_NOMEM ? MTA_ROUTE_NOMEM : MTA_ROUTE_RESTRICTED;
     if (hop->size_limit && query->content_len > hop->size_limit)
         return MTA_ROUTE_TOO_LONG;
     if (!hop->to_1984 || !query->envelope)
@@ -243,7 +251,7 @@ static struct candidate best_of(struct mta *mta, const struct route_candidates *
 
         if (best.queue && c.row->group != best.row->group)
             break; /* less specific */
-        c.why = obstacle(hop, query);
+        c.why = obstacle(mta, hop, query);
         if (c.why == MTA_ROUTE_FOUND) {
             c.queue = queue_for(mta, hop, query);
             c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
@@ -347,6 +355,7 @@ struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t r
     query.to = &BER_ITEM(env->recipients, struct mts_recipient, recipient)->name.address;
     query.content_len = mta_work_length(w);
     query.recipient = recipient;
+    query.sent_as = env;
     return query;
 }
 
@@ -367,7 +376,7 @@ struct mta_route mta_work_route_over(struct mta_work *w, uint32_t recipient, con
     struct candidate c = {.hop = &hop, .why = MTA_ROUTE_UNKNOWN};
 
     if (mta_describe_next_hop(w->mta, dn, &hop))
-        c.why = obstacle(&hop, &query);
+        c.why = obstacle(w->mta, &hop, &query);
     if (c.why == MTA_ROUTE_FOUND)
         c.queue = mta_find_queue(w->mta, dn);
     return route_of(&c);
@@ -402,6 +411,7 @@ static const char *explain_obstacle(enum mta_no_route why)
     switch (why) {
     case MTA_ROUTE_NOT_SHARED: return "no such mailbox, and share-address-space is false";
     case MTA_ROUTE_BACK: return "the message would go back to where it came from";
+    case MTA_ROUTE_RESTRICTED: return "the sender is not in accept-from, or is in reject-from";
     case MTA_ROUTE_TOO_LONG: return "the message is longer than message-size-limit";
     default: return "no address space matches";
     }
@@ -436,7 +446,7 @@ static void explain_row(const struct explaining *e, const struct route_reason *r
     struct mta_candidate *shown = &out->candidate[out->count++];
 
     c.queue = mta_find_queue(e->mta, c.hop->dn);
-    c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : obstacle(c.hop, &e->query);
+    c.why = e->unassigned ? MTA_ROUTE_NOT_SHARED : obstacle(e->mta, c.hop, &e->query);
     *shown = (struct mta_candidate){
         .connector = c.hop->dn,
         .space = arena_str(e->arena, r->row.space),
@@ -469,6 +479,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
         .query = {.to = q->to,
                   .from = q->from ? q->from : "",
                   .exclude = "",
+                  .sent_as = q->sent_as,
                   .content_len = q->content_len},
     };
     const void *mailbox;
@@ -491,6 +502,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
         out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
     else if (!e.best.queue)
         out->no_route = explain_obstacle(e.best.why);
+    out->is_unknown = out->no_route && e.best.why <= MTA_ROUTE_BACK;
     for (size_t i = 0; i < all.count && out->count < MTA_CANDIDATES; i++)
         explain_row(&e, &all.items[i], out);
     return e.best.why == MTA_ROUTE_NOMEM ? X4_ENOMEM : X4_OK;

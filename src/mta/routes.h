@@ -12,6 +12,7 @@ struct mta_route_query {
     const char *exclude;  /* DN of another connector that cannot take it, "" none */
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
     const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
+    const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
     uint32_t recipient;                  /* index in the envelope */
     bool must_work;                      /* only routes that work at present are wanted */
     struct mta_queue *stand_in;          /* see mta_suppose_route(); else NULL */
@@ -24,6 +25,7 @@ enum mta_no_route {
     MTA_ROUTE_NOT_SHARED, /* an address of our own mailboxes' kind, but no mailbox */
     MTA_ROUTE_BACK,       /* the only route leads back */
     MTA_ROUTE_NO_ADDRESS, /* the recipient has only a directory name */
+    MTA_ROUTE_RESTRICTED, /* the sender may not use any connector left */
     MTA_ROUTE_TOO_LONG,   /* it exceeds the size limit of every connector left (R2.11) */
     MTA_ROUTE_1984,       /* it has no 1984 form, which every connector left needs (R9.4) */
     MTA_ROUTE_NOMEM,      /* out of memory */

@@ -238,9 +238,12 @@ static void track_results(struct mta_work *w)
 
         mta_track(w->mta, w->txn, buf_cstr(&subject),
                   delivered ? "reported-delivered" : "reported-failed",
-                  json_pack("{s:s, s:s*, s:s*, s:s, s:o*}", "address",
-                            print_name(w->arena, &r->actual, r->unread), "reason",
-                            delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
+                  json_pack("{s:s, s:s*, s:s*, s:s*, s:s, s:o*}", "address",
+                            print_name(w->arena, &r->actual, r->unread), "intended",
+                            r->originally_intended
+                                ? print_name(w->arena, r->originally_intended, r->unread)
+                                : NULL,
+                            "reason", delivered ? NULL : mts_reason_text(n->reason), "diagnostic",
                             diagnosed ? mts_diagnostic_text(n->diagnostic.value) : NULL, "report",
                             w->mts_id, "detail",
                             r->supplementary.len ? peer_text(r->supplementary) : NULL));

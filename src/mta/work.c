@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects what becomes of one object's recipients in one transaction. */
 #include "mta/derive.h"
+#include "mta/redirect.h"
 #include "mta/resend.h"
 #include "mta/terms.h"
 #include "mta/track.h"
@@ -174,24 +175,32 @@ void mta_work_outcome(struct mta_work *w, const struct mts_outcome *outcome)
 void mta_work_fail(struct mta_work *w, uint32_t recipient, int64_t reason, int64_t diagnostic,
                    const char *text)
 {
-    const struct mts_outcome outcome = {
+    struct mts_outcome outcome = {
         .recipient = recipient,
         .reason = reason,
         .diagnostic = diagnostic,
         .supplementary = text,
     };
 
-    if (!mta_work_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
-        return;
-    mta_work_outcome(w, &outcome);
+    if (!mta_work_rescue(w, &outcome) &&
+        mta_work_may_give_up(w, recipient, diagnostic == MTS_LOOP_DETECTED))
+        mta_work_give_up(w, &outcome);
+}
+
+void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
+{
+    const uint32_t recipient = (uint32_t)failure->recipient;
+
+    mta_work_outcome(w, failure);
     w->mta->counters.non_delivered++;
-    mta_track_failed(w, &outcome);
+    mta_track_failed(w, failure);
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
               EV_INT("recipient", mta_work_recipient_number(w, recipient)),
               EV_STR("originator", mta_work_originator(w)),
               EV_STR("to", mta_work_recipient(w, recipient)),
-              EV_STR("reason", mts_reason_text(reason)),
-              EV_STR("diagnostic", mts_diagnostic_text(diagnostic)), EV_STR("detail", text));
+              EV_STR("reason", mts_reason_text(failure->reason)),
+              EV_STR("diagnostic", mts_diagnostic_text(failure->diagnostic)),
+              EV_STR("detail", failure->supplementary));
 }
 
 static bool make_room_for_group(struct mta_work *w)

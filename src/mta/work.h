@@ -67,6 +67,7 @@ struct mta_group {
 };
 
 struct mta_refusal;
+struct mta_redirected;
 
 struct mta_work {
     struct mta *mta;
@@ -89,7 +90,8 @@ struct mta_work {
     /* the item that is being processed, if there is one */
     struct mta_item *replaced;
     struct mta_recipients recipients;
-    bool has_arrived; /* at the next hop, which has never confirmed it */
+    bool has_arrived;     /* at the next hop, which has never confirmed it */
+    bool is_ordered_back; /* an operator returns it */
 
     /* the results */
     struct mts_outcome *outcomes;
@@ -98,6 +100,7 @@ struct mta_work {
     size_t reported;                   /* outcomes that have had their report */
     uint32_t decided;                  /* recipients so far, see mta_decide() */
     const struct mta_refusal *refusal; /* of all recipients, see mta_decide() */
+    struct mta_redirected *redirected; /* the task that takes more of them, or NULL */
     struct mta_group *groups;
     size_t group_count;
     size_t group_room;
@@ -164,7 +167,9 @@ void mta_work_route(struct mta_work *work, const struct mta_route *route, uint32
 /* The recipient stays in the queue of the item being processed. */
 void mta_work_keep(struct mta_work *work, uint32_t recipient);
 void mta_work_outcome(struct mta_work *work, const struct mts_outcome *outcome);
-/* The recipient fails. That is reported, unless it was before. */
+/* Records a failure that is certain and new. */
+void mta_work_give_up(struct mta_work *work, const struct mts_outcome *failure);
+/* The recipient fails. That is reported, unless it was before, or it has an alternate. */
 void mta_work_fail(struct mta_work *work, uint32_t recipient, int64_t reason, int64_t diagnostic,
                    const char *text);
 

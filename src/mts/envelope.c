@@ -59,10 +59,10 @@ static const struct ber_field recipient_fields[] = {
               BER_DEFAULT, 0),
     BER_END,
 };
-static BER_FORGIVING_TYPE(message_recipient, "PerRecipientMessageTransferFields", BER_SET,
-                          BER_T_SET, struct mts_recipient, recipient_fields);
+BER_FORGIVING_TYPE(ber_type_per_recipient_fields, "PerRecipientMessageTransferFields", BER_SET,
+                   BER_T_SET, struct mts_recipient, recipient_fields);
 static BER_LIST_TYPE(message_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &message_recipient, 1, MTS_UB_RECIPIENTS);
+                     &ber_type_per_recipient_fields, 1, MTS_UB_RECIPIENTS);
 static BER_FORGIVING_TYPE(probe_recipient, "PerRecipientProbeTransferFields", BER_SET, BER_T_SET,
                           struct mts_recipient, recipient_fields);
 static BER_LIST_TYPE(probe_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,

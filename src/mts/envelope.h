@@ -44,6 +44,7 @@ struct mts_recipient {
     struct ber_optint explicit_conversion;
     struct ber_list extensions; /* of struct mts_extension */
 };
+extern const struct ber_type ber_type_per_recipient_fields;
 
 /* MessageTransferEnvelope and ProbeTransferEnvelope: the fields are the same but for those named.
  * One struct, so that routing and reports need not tell them apart. */

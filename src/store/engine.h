@@ -102,6 +102,7 @@ struct store_txn {
     struct store *store;
     struct op *first;
     struct op **last;
+    struct fill_change *fill_changes;
     uint64_t number; /* in the order of store_commit() */
     int result;      /* while it is built: the first error of adding an operation */
     bool lazy;       /* no caller waits for it */

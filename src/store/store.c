@@ -3,6 +3,7 @@
  * engine. */
 #include "store/store.h"
 
+#include "store/fill.h"
 #include "store/prefetch.h"
 #include "store/writer.h"
 
@@ -24,6 +25,7 @@ struct store {
     uint64_t completed;   /* transactions whose completion has run, or is running */
     size_t pending;       /* their octets */
     int64_t last_id;
+    void *fills;
     bool read_only;
     bool closing;
     void (*fault)(void *ctx, int error, const char *text);
@@ -79,6 +81,7 @@ void store_close(struct store **store)
     while (s->completed < s->handed)
         store_flush(s);
     writer_stop(&s->writer);
+    fill_close(s);
     s->engine->ops->close(&s->engine);
     free(s);
     *store = NULL;
@@ -89,6 +92,11 @@ void store_close(struct store **store)
 int64_t store_new_id(struct store *store)
 {
     return store->read_only ? 0 : ++store->last_id;
+}
+
+void **store_fills(struct store *store)
+{
+    return &store->fills;
 }
 
 size_t store_pending(const struct store *store)
@@ -149,6 +157,7 @@ static unsigned complete(struct store *store)
         list_remove(&txn->link);
         store->pending -= txn->arena.used;
         store->completed = txn->number;
+        fill_settle(txn, txn->result == X4_OK);
         if (txn->done)
             txn->done(txn->ctx, txn->result);
         store_abandon(&txn);

@@ -3,6 +3,7 @@
  * the error becomes the result of the commit. */
 #include "base/limits.h"
 #include "store/engine.h"
+#include "store/fill.h"
 #include "store/record.h"
 
 #include <stdlib.h>
@@ -29,6 +30,7 @@ void store_abandon(struct store_txn **txn)
 {
     if (!*txn)
         return;
+    fill_settle(*txn, false);
     arena_free(&(*txn)->arena);
     free(*txn);
     *txn = NULL;
@@ -178,6 +180,8 @@ void store_put_delivery(struct store_txn *txn, const struct store_delivery *deli
 {
     if (check_id(txn, delivery->id) && check_key(txn, delivery->mailbox))
         add_record(txn, OP_PUT_DELIVERY, &record_delivery, delivery);
+    if (!txn->result)
+        fill_note_put(txn, delivery->mailbox);
 }
 
 static void add_delete(struct store_txn *txn, enum op_kind kind, int64_t id, int64_t object_id)
@@ -198,6 +202,7 @@ void store_delete_item(struct store_txn *txn, int64_t item_id, int64_t object_id
 void store_delete_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
 {
     add_delete(txn, OP_DELETE_DELIVERY, id, object_id);
+    fill_note_delete(txn, id);
 }
 
 void store_set_read(struct store_txn *txn, int64_t delivery_id, bool read)

@@ -25,6 +25,7 @@ ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,
       "Where a message to this address would go, with every candidate",
       {"address", "string", "O/R address"},
       {"source", "string", "as if it came from the connector with this DN"},
+      {"originator", "string", "as if this O/R address sent it, for delivery restrictions"},
       {"size", "integer", "as if its content had so many octets"})
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
       "Open a test association to a connector, draft or host and return every step", NO_PARAMS)

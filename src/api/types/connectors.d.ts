@@ -186,6 +186,10 @@ declare namespace Api {
     mailbox?: Dn;
     /** Why nothing is chosen. */
     'no-route'?: string;
+    /** To deputies, in their order. The other members then tell of the last address. */
+    redirections?: { mailbox: Dn; why: string; to: string }[];
+    /** Gets it in place of a return, if the originator allows an alternate recipient. */
+    'default-recipient'?: string;
   }
 
   interface ConnectorAction {

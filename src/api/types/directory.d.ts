@@ -6,6 +6,8 @@ declare namespace Api {
   interface AddressSpace {
     space: string;
     cost?: Integer;
+    /** In default-recipients, in place of a cost. */
+    to?: string;
   }
 
   interface DomainIdentifier {

@@ -72,6 +72,9 @@ declare namespace Api {
     address?: string;
     /** The number of that address in the envelope. */
     recipient?: Integer;
+    /** Where it was redirected to; in a report, whom the originator had named. */
+    to?: string;
+    intended?: string;
     from?: Dn;
     connector?: Dn;
     mailbox?: Dn;
@@ -96,6 +99,7 @@ declare namespace Api {
     | 'on-its-way'
     | 'held'
     | 'sent'
+    | 'redirected'
     | 'delivered'
     | 'not-delivered'
     | 'returned'
@@ -106,7 +110,7 @@ declare namespace Api {
     address: string;
     outcome: TrackOutcome;
     'time-ms'?: Instant;
-    /** The connector, mailbox, operator, or reason/diagnostic. */
+    /** The connector, mailbox, operator, new address, or reason/diagnostic. */
     detail?: string;
     connector?: Dn;
     /** Names of X.411. */

@@ -22,6 +22,14 @@ declare namespace Api {
     'dl-operation'?: true;
   }
 
+  interface Redirection {
+    /** The recipient before it. */
+    intended: string;
+    'time-ms': Instant | null;
+    /** deputy, alternate recipient, default recipient, directory look-up, alias or unknown. */
+    reason: string;
+  }
+
   interface EnvelopeRecipient {
     address: string;
     number: Integer;
@@ -30,6 +38,8 @@ declare namespace Api {
     report: ReportRequest;
     /** The member that cannot be read. */
     malformed?: string;
+    /** Oldest first. */
+    redirections?: Redirection[];
   }
 
   /** What a report says about one recipient. */
@@ -45,6 +55,7 @@ declare namespace Api {
     supplementary?: string;
     /** The recipient before a redirection. */
     intended?: string;
+    redirections?: Redirection[];
     /** In the queue: the originator asked for this result, not only its MTA. */
     'for-originator'?: boolean;
   }
@@ -174,7 +185,8 @@ declare namespace Api {
 
   interface Submission {
     originator: string;
-    recipients: { address: string; report?: ReportRequest; audited?: boolean }[];
+    /** alternate: who gets the message if it cannot be delivered to address. */
+    recipients: { address: string; report?: ReportRequest; audited?: boolean; alternate?: string }[];
     priority?: Priority;
     /** p2, p22, unidentified, external, edi, voice, or an object identifier. */
     'content-type'?: string;
@@ -188,7 +200,10 @@ declare namespace Api {
     'conversion-with-loss-prohibited'?: boolean;
     /** Each peer may get the body parts that it takes. Otherwise the content counts as relayed. */
     composed?: boolean;
+    /** The default recipient of a domain may get it for an unknown name. */
     'alternate-recipient-allowed'?: boolean;
+    /** A deputy may not get it. */
+    'redirection-prohibited'?: boolean;
     'return-content'?: boolean;
   }
 

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "connector/mailbox/screen.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
 
@@ -66,6 +67,14 @@ static int is_near(void *ctx, const struct or_address *address, bool *near)
     *near = key && directory_has_unit(mta_directory(m->mta), key);
     buf_free(&text);
     return error;
+}
+
+static int screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
+                  struct mta_verdict *verdict)
+{
+    const struct mailboxes *m = ctx;
+
+    return mailbox_screen(m->mta, mailbox, envelope, verdict);
 }
 
 static const char *dn_of(void *ctx, const void *mailbox)
@@ -140,6 +149,7 @@ struct mailboxes *mailboxes_new(struct mta *mta)
                               .find = find,
                               .find_dn = find_dn,
                               .is_near = is_near,
+                              .screen = screen,
                               .deliver = deliver,
                               .dn = dn_of};
 

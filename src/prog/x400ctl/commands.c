@@ -37,6 +37,10 @@
 #define ENVELOPE_OPTIONS                                                                           \
     {"from", "ADDRESS", "originator", NULL},                                                       \
         {"to", "ADDRESS", "recipient; may be repeated", NULL},                                     \
+        {"alternate", "ADDRESS", "gets it if the recipient before this option cannot", NULL},      \
+        {"allow-default", NULL, "a domain's default recipient may get it for an unknown name",     \
+         NULL},                                                                                    \
+        {"no-redirection", NULL, "return it rather than give it to a deputy", NULL},               \
         {"priority", "PRIORITY", "urgent, normal (default) or non-urgent",                         \
          "urgent|normal|non-urgent"},                                                              \
         {"report", "KIND",                                                                         \
@@ -237,6 +241,7 @@ const struct command commands[] = {
      "Explain where a message to ADDRESS would go",
      "x400ctl route 'S=Dupont; P=BISTRO; A= ; C=FR'",
      {{"source", "CONNECTOR", "as if it came from this connector", NULL},
+      {"from", "ADDRESS", "as if from this originator, for delivery restrictions", NULL},
       {"size", "N", "as if its content had N octets", NULL}}},
 
     {"send",

@@ -139,6 +139,17 @@ int cmd_associations(struct ctl *ctl)
     return get_and_show(ctl, "/v1/associations", show_associations);
 }
 
+static void show_fact(const char *label, const char *text, const char *remark)
+{
+    if (!text)
+        return;
+    printf("%-12s ", label);
+    print_safe(stdout, text);
+    printf("%s", remark ? ": " : "");
+    print_safe(stdout, remark ? remark : "");
+    printf("\n");
+}
+
 static void show_route(const json_t *json)
 {
     const char *chosen = text_member(json, "chosen");
@@ -146,9 +157,10 @@ static void show_route(const json_t *json)
     size_t i;
     json_t *c;
 
-    printf("%-12s ", "address");
-    print_safe(stdout, text_member(json, "normal-form") ? text_member(json, "normal-form") : "?");
-    printf("\n\n");
+    show_fact("address", text_member(json, "normal-form"), NULL);
+    json_array_foreach(json_object_get(json, "redirections"), i, c)
+        show_fact("to deputy", text_member(c, "to"), text_member(c, "why"));
+    printf("\n");
     table_begin(&table, "=|CONNECTOR|ADDRESS SPACE|>COST|=USABLE|+WHY");
     json_array_foreach(json_object_get(json, "candidates"), i, c)
     {
@@ -166,6 +178,9 @@ static void show_route(const json_t *json)
     printf("\n%-12s ", "goes to");
     print_safe(stdout, chosen ? chosen : "nowhere: a non-delivery report would be generated");
     printf("\n");
+    show_fact("because", text_member(json, "no-route"), NULL);
+    show_fact("or to", text_member(json, "default-recipient"),
+              "the default recipient, if the originator allows it");
 }
 
 /* False after a message. */
@@ -195,6 +210,7 @@ int cmd_route(struct ctl *ctl)
     buf_init(&request, PATH_MAX_LEN);
     buf_text(&request, "GET /v1/route");
     path_query(&request, "address", ctl->args.word[0]);
+    path_query(&request, "originator", args_option(&ctl->args, "from"));
     path_query(&request, "size", args_option(&ctl->args, "size"));
     if (!add_source(ctl, &request, &status)) {
         buf_free(&request);

@@ -52,7 +52,7 @@ struct ctl {
 };
 
 typedef int command_fn(struct ctl *ctl);
-enum { COMMAND_OPTIONS = 32 };
+enum { COMMAND_OPTIONS = 40 };
 struct command {
     const char *name;   /* "queue list" */
     const char *words;  /* "ITEM...", for the help */

@@ -84,6 +84,23 @@ static void show_line(const char *label, const char *text)
     print_wrapped(text, LABEL_WIDTH);
 }
 
+static void show_redirections(const json_t *recipient)
+{
+    char text[PATH_MAX_LEN], when[32];
+    json_t *step;
+    size_t i;
+
+    json_array_foreach(json_object_get(recipient, "redirections"), i, step)
+    {
+        if (!text_member(step, "intended") || !text_member(step, "reason"))
+            continue;
+        zoned_time_text(int_member(step, "time-ms"), when);
+        snprintf(text, sizeof(text), "from %s (%s), %s", text_member(step, "intended"),
+                 text_member(step, "reason"), when);
+        show_line("Redirected:", text);
+    }
+}
+
 /* When it was sent, which the envelope knows: contents have no date. */
 static void show_date(const json_t *entry)
 {
@@ -148,6 +165,7 @@ static void show_for_reader(const json_t *entry, struct slice content)
     const char *label = sender ? sender_label(content, sender) : NULL;
 
     show_date(entry);
+    show_redirections(json_object_get(entry, "this-recipient"));
     if (label)
         show_line(label, sender);
     show_line("Report on:", text_member(entry, "subject-mts-id"));
@@ -171,7 +189,11 @@ static void show_entry(const json_t *entry, struct slice content, bool envelope)
         show_for_reader(entry, content);
     if (is_report(entry))
         printf("\n");
-    json_array_foreach(json_object_get(entry, "results"), i, result) show_result(result);
+    json_array_foreach(json_object_get(entry, "results"), i, result)
+    {
+        show_result(result);
+        show_redirections(result);
+    }
     if (text)
         printf("%s%s", is_report(entry) ? "\nreturned message:\n" : envelope ? "\n" : "", text);
     json_decref(rest);

@@ -12,12 +12,37 @@
 
 enum { CONTENT_MAX = 2040 * 1024 * 1024 };
 
+static bool is_option(const struct args *args, size_t i, const char *name)
+{
+    return i < args->option_count && strcmp(args->option[i].spec->name, name) == 0;
+}
+
+/* False after a message. */
+static bool alternates_follow_recipients(const struct args *args)
+{
+    for (size_t i = 0; i < args->option_count; i++) {
+        if (!is_option(args, i, "alternate") ||
+            (i > 0 && (is_option(args, i - 1, "to") || is_option(args, i - 1, "cc") ||
+                       is_option(args, i - 1, "bcc"))))
+            continue;
+        complain(0,
+                 "--alternate must directly follow the --to, --cc or --bcc that it stands in for");
+        return false;
+    }
+    return true;
+}
+
+/* address: the very value of an option. */
 static json_t *make_recipient(const struct args *args, const char *address,
                               const char *default_report)
 {
     const char *report = args_option(args, "report");
+    json_t *recipient = ua_recipient(address, report ? report : default_report);
 
-    return ua_recipient(address, report ? report : default_report);
+    for (size_t i = 0; i < args->option_count; i++)
+        if (args->option[i].value == address && is_option(args, i + 1, "alternate"))
+            json_object_set_new(recipient, "alternate", json_string(args->option[i + 1].value));
+    return recipient;
 }
 
 static void add_recipients(json_t *list, const struct args *args, const char *option,
@@ -46,11 +71,13 @@ static void set_time(json_t *envelope, const struct args *args, const char *opti
  * after a message. A probe is sent for its answer, so its default report is another one. */
 static json_t *make_envelope(const struct args *args, const char *default_report)
 {
-    json_t *recipients = json_array();
     const char *from = args_option(args, "from");
-    json_t *envelope;
+    json_t *envelope, *recipients;
     bool someone;
 
+    if (!alternates_follow_recipients(args))
+        return NULL;
+    recipients = json_array();
     add_recipients(recipients, args, "to", default_report);
     add_recipients(recipients, args, "cc", default_report);
     someone = json_array_size(recipients) > 0 || args_option(args, "bcc");
@@ -61,6 +88,10 @@ static json_t *make_envelope(const struct args *args, const char *default_report
         return NULL;
     }
     envelope = json_pack("{s:s, s:o}", "originator", from, "recipients", recipients);
+    if (args_option(args, "allow-default"))
+        json_object_set_new(envelope, "alternate-recipient-allowed", json_true());
+    if (args_option(args, "no-redirection"))
+        json_object_set_new(envelope, "redirection-prohibited", json_true());
     set_text(envelope, "priority", args_option(args, "priority"));
     set_text(envelope, "content-type", args_option(args, "content-type"));
     set_text(envelope, "content-identifier", args_option(args, "content-id"));

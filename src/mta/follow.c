@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/follow.h"
+
+static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
+{
+    for (size_t i = 0; i < f->count; i++)
+        if (conf_dn_equal(f->redirection[i].mailbox, mailbox))
+            return true;
+    return false;
+}
+
+static int follow(struct mta *mta, struct mta_route_question q, struct arena *arena,
+                  struct mta_route_followed *out)
+{
+    const struct mta_local *local = &mta->local;
+    struct mta_route_explained *route = &out->route;
+    struct mta_verdict v = {.delivered = true};
+    int error = mta_route_explain(mta, &q, arena, route);
+
+    if (!error && route->is_unknown)
+        return mta_default_recipient(mta, q.to, &out->default_recipient);
+    if (!error && route->mailbox)
+        error =
+            local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as, &v);
+    if (error || v.delivered)
+        return error;
+    if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
+        route->no_route = v.deputy ? MTA_IN_A_CIRCLE : v.text;
+        return X4_OK;
+    }
+    out->redirection[out->count].mailbox = route->mailbox;
+    out->redirection[out->count].why = v.text;
+    error = or_address_parse(slice_str(v.deputy), arena, &out->redirection[out->count].to, NULL);
+    q.to = &out->redirection[out->count++].to;
+    q.from = NULL; /* it may go back now */
+    return error ? error : follow(mta, q, arena, out);
+}
+
+int mta_route_follow(struct mta *mta, struct mta_route_question question, struct arena *arena,
+                     struct mta_route_followed *out)
+{
+    out->count = 0;
+    out->default_recipient = NULL;
+    return follow(mta, question, arena, out);
+}

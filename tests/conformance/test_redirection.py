@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Redirection and delivery restrictions."""
+import time
+
+import pytest
+from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
+from harness.ber import bits, integer, tlv
+from harness.received import DELIVERED, address
+
+element = pytest.mark.element
+DEPUTY, ALTERNATE, DEFAULT = range(3)
+UNKNOWN, UNAVAILABLE, PROHIBITED, CIRCLE, RESTRICTED = (1, 0), (1, 4), (1, 26), (1, 27), (5, None)
+DISCLOSE, ALLOWED = bits('1', 0x48), bits('001', 0x48)
+NO_REDIRECTION = extensions(extension(1, integer(1, 0x0a), FOR_DELIVERY))
+
+
+def start(bed, changes=None, **mailboxes):
+    named = {bed.here.mailbox(name): attributes for name, attributes in mailboxes.items()}
+    return bed.start({**named, **(changes or {})}, users={'ann', 'bob', *mailboxes})
+
+
+def history(recipient):
+    steps = recipient.extensions.get(25)
+    return steps and [(address(s.members[0].child(0x60)), s.members[1].number()) for s in steps.members]
+
+
+def or_else(to, alternate):
+    return To(to, more=[extensions(extension(2, orname(alternate)))])
+
+
+def after(to, *before):
+    steps = [tlv(0x30, tlv(0x30, orname(name), utc()), integer(DEPUTY, 0x0a)) for name in before]
+    return To(to, more=[extensions(extension(25, tlv(0x30, *steps)))])
+
+
+def only_result(bed):
+    [report], [], [] = bed.outcome()
+    [result] = report.results
+    return result
+
+
+def fate(bed, to, *more, **options):
+    bed.testers[0].send([to], *more, report=True, **options)
+    result = only_result(bed)
+    return result.address, result.outcome
+
+
+@element('A-T7', 'Redirection of incoming messages')
+def test_deputy_at_another_mta(bed):
+    far = bed.lands[0].user('far')  # back to where the message comes from
+    one, _, _ = start(bed, ann={'deputy': far})
+    ann, bob = bed.user('ann'), bed.user('bob')
+    for more, shown in (([], [far]), ([DISCLOSE], [bob, far])):
+        sent = one.send([bob, ann], *more)
+        [got], [], [] = bed.outcome()
+        assert (got.identifier, got.originator, got.content) == (sent.identifier, sent.originator, sent.content)
+        assert ([r.address for r in got.recipients], got.responsible) == (shown, [far])
+        new = got.recipients[-1]
+        assert (new.number, new.indicators) == (2, sent.recipients[1].indicators)
+        assert history(new) == [(ann, DEPUTY)]
+        assert [(s.prmd, s.redirected) for s in got.trace] == [('AMHSLAND-1', False), ('IUTLAND', True)]
+    assert (len(bed.iut.messages('ann')), len(bed.iut.messages('bob'))) == (0, 2)
+
+
+@element('Redirection of incoming messages')
+def test_reports_on_messages_and_probes_have_the_history(bed):
+    one, _, _ = start(bed, ann={'deputy': 'cy'}, cy={'deputy': bed.here.mailbox('bob')})
+    ann, cy, bob = map(bed.user, ('ann', 'cy', 'bob'))
+    for send in (one.probe, lambda to: one.send(to, report=True)):
+        send([ann])
+        result = only_result(bed)
+        assert (result.address, result.intended, result.outcome) == (bob, ann, DELIVERED)
+        assert history(result) == [(ann, DEPUTY), (cy, DEPUTY)]
+    assert len(bed.iut.messages('bob')) == 1
+
+
+@element('Redirection of incoming messages')
+def test_when_the_deputy_stands_in(bed):
+    def at(hours, form='%F %R'):
+        return time.strftime(form, time.gmtime(time.time() + hours * 3600))
+    deputy = {
+        'away': {'away-from': at(-1), 'away-until': at(1)}, 'lastday': {'away-until': at(0.2, '%F')},
+        'east': {'away-from': at(1) + ' +02:00'}, 'off': {'enabled': False, 'away-until': at(-1)},
+        'both': {'enabled': False, 'deputy-when': 'away'}}
+    own = {'back': {'away-until': at(-1)}, 'soon': {'away-from': at(1)}, 'on': {'deputy-when': 'full, disabled'}}
+    nobody = {'shut': {'enabled': False, 'deputy-when': 'full'}}
+    start(bed, **{name: {'deputy': 'bob', **more} for name, more in {**deputy, **own, **nobody}.items()})
+    for name in [*deputy, *own]:
+        assert fate(bed, bed.user(name)) == (bed.user(name if name in own else 'bob'), DELIVERED), name
+    assert fate(bed, bed.user('shut')) == (bed.user('shut'), UNAVAILABLE)
+
+
+@element('Redirection of incoming messages')
+def test_full_mailbox(bed):
+    one, _, _ = start(bed, ann={'quota': 2, 'deputy': 'bob', 'deputy-when': 'full'}, bob={'quota': 1})
+    ann, bob = bed.user('ann'), bed.user('bob')
+    one.send([ann] * 4)  # in one transaction
+    result = only_result(bed)
+    assert (result.number, result.address, result.outcome) == (4, bob, UNAVAILABLE)
+    bed.iut.restart()
+    assert fate(bed, ann) == (bob, UNAVAILABLE)
+    bed.iut.ctl('mailbox', 'delete', 'ann', bed.iut.messages('ann')[0]['id'])
+    assert [fate(bed, ann) for _ in range(2)] == [(ann, DELIVERED), (bob, UNAVAILABLE)]
+    bed.iut.send(ann, [bed.user('nobody')])
+    bed.iut.wait_reports('ann', 1)
+
+
+@element('A-T7', 'Redirection disallowed by originator')
+def test_redirection_prohibited(bed):
+    start(bed, ann={'deputy': 'bob'}, cy={})
+    ann, cy = bed.user('ann'), bed.user('cy')
+    assert fate(bed, ann, NO_REDIRECTION) == (ann, PROHIBITED)
+    assert fate(bed, or_else(ann, cy), NO_REDIRECTION) == (cy, DELIVERED)
+    assert bed.iut.messages('bob') == []
+
+
+@element('A-T7', 'Originator requested alternate recipient')
+def test_alternate_recipient(bed):
+    one, two, three = start(bed, {bed.connector(3): {'max-open-retries': 0, 'remote-mta-name': 'other'}},
+                            bob={'enabled': False})
+    assert fate(bed, or_else(bed.user('ann'), two.user('alt'))) == (bed.user('ann'), DELIVERED)
+    for failing in (bed.user('nobody'), bed.user('bob'), three.user('unreachable')):
+        one.send([or_else(failing, two.user('alt'))])
+        [], [got], [] = bed.outcome()
+        [new] = got.recipients
+        assert (new.address, history(new), list(new.extensions)) == (two.user('alt'), [(failing, ALTERNATE)], [25])
+
+
+@pytest.mark.unrecorded
+def test_an_unreadable_alternate_is_ignored(bed):
+    bed.start()
+    unreadable = To(bed.user('nobody'), more=[extensions(extension(2, integer(7)))])
+    assert fate(bed, unreadable) == (bed.user('nobody'), UNKNOWN)
+
+
+@element('A-T7', 'Alternate recipient allowed', 'Alternate recipient assignment')
+def test_default_recipient(bed):
+    ann, bob, nobody = map(bed.user, ('ann', 'bob', 'nobody'))
+    one, _, _ = start(bed, {bed.here.server: {'default-recipients': [
+        {'space': bed.here.space, 'to': 'ann'}, {'space': bed.here.space + '; O=Sales', 'to': bob}]}},
+        off={'enabled': False})
+    one.send([nobody], ALLOWED, report=True)
+    result = only_result(bed)
+    assert (result.address, history(result)) == (ann, [(nobody, DEFAULT)])
+    assert fate(bed, nobody) == (nobody, UNKNOWN)
+    assert fate(bed, nobody.replace('Test', 'Sales'), ALLOWED) == (bob, DELIVERED)
+    assert fate(bed, or_else(nobody, bob), ALLOWED) == (bob, DELIVERED)
+    assert fate(bed, nobody.replace('IUTLAND', 'ELSE'), ALLOWED)[1] == UNKNOWN
+    assert fate(bed, bed.user('off'), ALLOWED)[1] == UNAVAILABLE
+
+
+@pytest.mark.unrecorded  # too many for tshark
+def test_many_recipients_go_on_together(bed):
+    assigned = [{'space': bed.here.space, 'to': bed.lands[1].user('desk')}]
+    one, _, _ = bed.start({bed.here.server: {'default-recipients': assigned}}, debug=False)
+    one.send([bed.user(f'n{n}') for n in range(1100)], ALLOWED)
+    [], copies, [] = bed.outcome()
+    assert len(copies) == 2
+    assert sorted(r.number for copy in copies for r in copy.recipients) == list(range(1, 1101))
+
+
+@element('Redirection of incoming messages')
+def test_into_nothing_or_in_a_circle(bed):
+    far, nobody = bed.lands[1].user('far'), bed.user('nobody')
+    start(bed, ann={'deputy': 'bob'}, bob={'deputy': 'ann'}, lost={'deputy': nobody}, cy={'deputy': far})
+    cy = bed.user('cy')
+    assert fate(bed, bed.user('lost')) == (nobody, UNKNOWN)
+    assert fate(bed, bed.user('ann')) == (bed.user('bob'), CIRCLE)
+    assert fate(bed, after(cy, far)) == (cy, CIRCLE)
+    assert fate(bed, after(cy, *[nobody] * 512)) == (cy, CIRCLE)
+    assert fate(bed, or_else(nobody, nobody)) == (nobody, CIRCLE)
+    assert len(bed.iut.events(20321)) == 4
+
+
+def test_a_second_copy_is_not_redirected_or_delivered(bed):
+    one, two, three = start(bed, ann={'deputy': 'bob'})
+    sent = one.send([bed.user('ann')])
+    two.transfer(sent.octets)
+    bed.iut.ctl('set', bed.here.mailbox('ann'), 'deputy=')
+    three.transfer(sent.octets)
+    assert bed.outcome() == [[], [], []]
+    assert (len(bed.iut.messages('ann')), len(bed.iut.messages('bob'))) == (0, 1)
+
+
+@element('Restricted delivery')
+def test_restrictions_of_mailboxes(bed):
+    land, lists = bed.lands[0], bed.here.base + '/cn=Distribution Lists/cn='
+    start(bed, {lists + 'all': {'addresses': bed.user('all'), 'members': ['team']},
+                lists + 'team': {'addresses': bed.user('team'), 'members': [land.user('tess'), 'all']}},
+          ann={'accept-from': land.space, 'reject-from': 'S=ev*'}, bob={'accept-from': 'all'},
+          cy={'reject-from': '*', 'deputy': 'ann'}, di={'deputy': 'bob'})
+    for sender, to, outcome in (('tess', 'ann', DELIVERED), ('Eve', 'ann', RESTRICTED), ('tess', 'bob', DELIVERED),
+                                ('tom', 'bob', RESTRICTED), ('tess', 'cy', RESTRICTED), ('tom', 'di', RESTRICTED)):
+        assert fate(bed, bed.user(to), sender=sender)[1] == outcome, (sender, to)
+    assert len(bed.iut.events(20322)) == 4
+
+
+@element('Restricted delivery')
+def test_restrictions_of_connectors(bed):
+    dearer = [{'space': bed.lands[1].space, 'cost': 9}]
+    one, two, _ = start(bed, {bed.connector(1): {'reject-from': '*'},  # not for reports
+                              bed.connector(2): {'accept-from': bed.lands[0].user('tess')},
+                              bed.connector(3): {'reject-from': 'S=eve', 'address-spaces': dearer}})
+    for sender, copies in (('tess', [0, 1, 0]), ('tom', [0, 0, 1])):
+        one.send([two.user('x')], sender=sender)
+        assert [len(got) for got in bed.outcome()] == copies
+    assert fate(bed, two.user('x'), sender='eve')[1] == RESTRICTED
+    bed.iut.ctl('set', bed.connector(2), 'accept-from=')
+    one.send([two.user('x')], sender='eve')
+    [], [_], [] = bed.outcome()
+
+
+def test_deputies_and_lists(bed):
+    team = {'addresses': bed.user('team'), 'members': ['ann', 'cy'], 'report-failures-to': 'originator'}
+    one, _, _ = start(bed, {bed.here.base + '/cn=Distribution Lists/cn=team': team},
+                      ann={'deputy': 'team'}, cy={'deputy': 'bob', 'accept-from': 'team'})
+    one.send([bed.user('ann')])
+    assert bed.outcome() == [[], [], []]  # the list leaves out whom the originator has named
+    one.send([bed.user('team')])
+    assert only_result(bed).outcome == CIRCLE
+    assert [len(bed.iut.messages(name)) for name in ('ann', 'cy', 'bob')] == [0, 0, 2]

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Redirection as originators, readers and operators see it."""
+import pytest
+from harness.api import Api
+from harness.site import Place, site
+
+
+def start(world, here, others=(), server=None, **mailboxes):
+    made = site(here, others, {'ann', 'bob', *mailboxes}, server)
+    for name, attributes in mailboxes.items():
+        made['objects'][here.mailbox(name)].update(attributes)
+    return world.mta(here, made).start()
+
+
+@pytest.fixture
+def mta(world):
+    here = Place('london')
+    return start(world, here, [(Place('paris'), {'enabled': False, 'reject-from': 'bob'})],
+                 {'default-recipients': {'space': here.space, 'to': 'bob'}},
+                 cy={'deputy': 'bob', 'accept-from': 'ann'}, di={'deputy': 'ed'}, ed={'deputy': 'di'})
+
+
+def send(mta, to, *more):
+    return mta.ctl('send', '--from', mta.place.user('ann'), '--text', 'hi', '--to', to, *more)['mts-id']
+
+
+def test_options_of_the_originator(mta):
+    bob, cy, nobody = map(mta.place.user, ('bob', 'cy', 'nobody'))
+    for options, reason in (([cy], 'deputy'), ([nobody, '--alternate', bob], 'alternate recipient'),
+                            ([nobody, '--allow-default'], 'default recipient')):
+        send(mta, *options, '--report', 'delivery')
+        for reader in ('bob', 'ann'):
+            shown = ' '.join(mta.run('mailbox', 'read', reader, 'last')[1].split())
+            assert f'Redirected: from {options[0]} ({reason})' in shown
+    entry = Api(mta).get(f'/v1/mailboxes{mta.place.mailbox("bob")}/{mta.messages("bob")[0]["id"]}')
+    assert [step['intended'] for step in entry['this-recipient']['redirections']] == [cy]
+    send(mta, cy, '--no-redirection')
+    assert mta.reports('ann')[-1]['results'][0]['diagnostic'] == 26
+    status, _, said = mta.run('probe', '--from', bob, '--alternate', bob, '--to', cy)
+    assert status and 'must directly follow' in said
+
+
+def test_an_operator_returns_it_in_spite_of_an_alternate(mta):
+    send(mta, Place('paris').user('x'), '--alternate', mta.place.user('bob'))
+    mta.ctl('queue', 'return', mta.queue()[0]['id'])
+    assert (len(mta.reports('ann')), mta.messages('bob')) == (1, [])
+
+
+def test_route_answer(mta):
+    here, api = mta.place, Api(mta)
+    ann, bob, cy, di, nobody = map(here.user, ('ann', 'bob', 'cy', 'di', 'nobody'))
+    answer = api.get('/v1/route', address=cy, originator=ann)
+    assert answer['chosen'] == here.mailbox('bob')
+    assert answer['redirections'] == [{'mailbox': here.mailbox('cy'), 'why': 'the recipient is away', 'to': bob}]
+    assert api.get('/v1/route', address=nobody)['default-recipient'] == bob
+    for question, said in (([di], 'in a circle'), ([cy, '--from', bob], 'does not accept'),
+                           ([Place('paris').user('x'), '--from', bob], 'reject-from')):
+        status, shown, _ = mta.run('route', *question)
+        assert status and said in shown
+
+
+def test_mistakes_in_the_configuration(mta):
+    for *change, said in (('deputy=bbo', "no mailbox or list 'bbo'"), ('deputy=ann', 'its own deputy'),
+                          ('deputy=S=x; Z=1', 'not an O/R address'), ('reject-from=Z=1', 'not an address space'),
+                          ('away-from=2030-02-30', 'not a time'),
+                          ('away-from=2030-02-03', 'away-until=2030-02-02', 'must be after')):
+        status, _, error = mta.run('set', mta.place.mailbox('ann'), *change)
+        assert status and said in error
+    assert 'which would be removed' in mta.run('delete', mta.place.mailbox('ed'))[2]
+
+
+def test_tracking_over_two_mtas(world):
+    london, paris = Place('london'), Place('paris')
+    first = start(world, london, [paris], cy={'deputy': paris.user('di')})
+    start(world, paris, [london], di={'deputy': 'bob'})
+    send(first, london.user('cy'), '--report', 'delivery')
+    first.wait_reports('ann', 1)
+    [message] = [m for m in Api(first).get('/v1/track/search')['items'] if m['kind'] == 'message']
+    assert [(r['address'], r['outcome'], r.get('detail')) for r in message['recipients']] == [
+        (london.user('cy'), 'redirected', paris.user('di')), (paris.user('di'), 'redirected', paris.user('bob')),
+        (paris.user('bob'), 'delivered', None)]
