@@ -7,6 +7,7 @@ import { objectHref } from './names';
 import { TAKES_EFFECT, type Attribute } from './schema';
 import { ownValues, same, tidy, valueText, type Value } from './values';
 import { ListWidget } from './widgets/lists';
+import { RecipientWidget } from './widgets/recipient';
 import { ScheduleWidget } from './widgets/schedule';
 import * as simple from './widgets/simple';
 import type { WidgetProps } from './widgets/widget';
@@ -14,6 +15,7 @@ import type { WidgetProps } from './widgets/widget';
 function widgetOf(attribute: Attribute): ComponentType<WidgetProps> {
   if (attribute.format === 'password') return simple.PasswordWidget;
   if (attribute['x-refers']) return simple.ObjectWidget;
+  if (attribute['x-type'] === 'recipient') return RecipientWidget;
   if (attribute['x-words']) return ScheduleWidget;
   if (attribute['x-max-octets']) return simple.SelectorWidget;
   if (attribute.enum) return simple.ChoiceWidget;

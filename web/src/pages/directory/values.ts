@@ -29,6 +29,7 @@ export function valueText(value?: Value | Api.AddressSpace): string {
   if (value == null) return 'none';
   if (Array.isArray(value)) return value.map(valueText).join(', ') || 'none';
   if (typeof value !== 'object') return String(value);
+  if ('space' in value && value.to) return `${value.space} → ${value.to}`;
   if ('space' in value)
     return (value.cost ?? 1) === 1 ? value.space : `${value.space} (cost ${value.cost})`;
   return `C=${value.country}; A=${value.admd ?? ' '}${value.prmd ? `; P=${value.prmd}` : ''}`;

@@ -6,7 +6,14 @@ import { useApi } from '../../resource';
 import { navigate, param, withParams } from '../../router';
 import { may } from '../../session';
 import { attempt, Button, Facts, Loaded, Tabs, Time } from '../../ui';
-import { EnvelopeFacts, hasContent, Results, Trace, trackLink } from '../message/envelope';
+import {
+  EnvelopeFacts,
+  Redirections,
+  hasContent,
+  Results,
+  Trace,
+  trackLink,
+} from '../message/envelope';
 import '../message/message.css';
 import { Octets, syntaxOf } from '../message/octets';
 import { Download, Reading, useReading } from '../message/reading';
@@ -90,6 +97,7 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
       <Actions {...props} reading={reading.data} />
       {entry.receipt && <Receipt dn={dn} id={id} receipt={entry.receipt} onChange={props.reload} />}
       <Tabs label="Entry" tabs={tabs} current={tab} />
+      <Redirections steps={entry['this-recipient']?.redirections} />
       {!tab && reportOn && (
         <>
           <Results results={entry.results} />

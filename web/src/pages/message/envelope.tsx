@@ -55,6 +55,15 @@ export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: s
 export const whyNotDelivered = (result: Api.ReportResult): string =>
   causeOf({ reason: result['reason-text'], diagnostic: result['diagnostic-text'] }).text;
 
+export function Redirections({ steps = [] }: { steps?: Api.Redirection[] }) {
+  return steps.map((step, at) => (
+    <div key={at}>
+      Redirected from <Text>{shortAddress(step.intended)}</Text> ({step.reason}) at{' '}
+      <Time ms={step['time-ms']} />
+    </div>
+  ));
+}
+
 export function Results({ results = [] }: { results?: readonly Api.ReportResult[] }) {
   return results.map((result) => (
     <Notice key={result.number} tone={result.delivered ? 'ok' : 'bad'}>
@@ -80,6 +89,7 @@ export function Results({ results = [] }: { results?: readonly Api.ReportResult[
           </small>
         </div>
       )}
+      <Redirections steps={result.redirections} />
       <div class="dim">
         <Text>{result.supplementary}</Text>
       </div>

@@ -24,21 +24,39 @@ export function Space({ connector, space }: { connector: Api.Dn; space: string }
   );
 }
 
+function Deputies({ answer }: Props) {
+  return answer.redirections?.map(({ mailbox, why, to }) => (
+    <p key={mailbox}>
+      <a href={fieldHref(mailbox, 'deputy')}>
+        <Text>{nameOf(mailbox)}</Text>
+      </a>{' '}
+      redirects it to <Text>{to}</Text>: {why}.
+    </p>
+  ));
+}
+
 function NoRoute({ answer }: Props) {
   const nearestFirst = new Set(
     [...answer.candidates, ...live.connectors.value].map((c) => c.connector),
   );
-  const space = domainOf(answer['normal-form']);
+  const space = domainOf(answer.redirections?.at(-1)?.to ?? answer['normal-form']);
   const items = [...nearestFirst].slice(0, 12).map((dn) => ({
     label: visible(nameOf(dn)),
     run: () => proposeItem(dn, 'address-spaces', { space }),
   }));
-  const add = items.length > 0 && !answer.candidates[0]?.matched && (
+  const add = items.length > 0 && !answer.mailbox && !answer.candidates[0]?.matched && (
     <Menu need="configure" label="Add a space to" items={items} />
   );
   return (
     <Notice tone="bad" actions={add}>
       <p class="route-sentence">It would be returned: {answer['no-route']}.</p>
+      <Deputies answer={answer} />
+      {answer['default-recipient'] && (
+        <p>
+          If the sender allows an alternate recipient, <Text>{answer['default-recipient']}</Text>{' '}
+          gets it instead.
+        </p>
+      )}
       <p class="dim">
         <Text>{answer['normal-form']}</Text>
       </p>
@@ -65,6 +83,7 @@ function Sentence({ answer }: Props) {
         </a>
         .
       </p>
+      <Deputies answer={answer} />
       {waits && (
         <p>
           It would wait there ({health(connector).word})

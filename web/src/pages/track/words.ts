@@ -11,6 +11,7 @@ const OUTCOMES: Record<string, [Tone, string]> = {
   held: ['off', 'held'],
   sent: ['idle', 'sent on'],
   delivered: ['ok', 'delivered'],
+  redirected: ['idle', 'redirected'],
   'not-delivered': ['bad', 'not delivered'],
   returned: ['bad', 'returned'],
   deleted: ['bad', 'deleted'],
@@ -51,6 +52,21 @@ const CAUSES: Record<string, Cause> = {
   'loop-detected': {
     text: 'The message went round in a circle',
     advice: 'Two MTAs route this address to each other: correct an address space.',
+    place: 'route',
+  },
+  'redirection-loop-detected': {
+    text: 'The deputies form a circle',
+    advice: 'Change the deputy of one of the mailboxes.',
+    place: 'route',
+  },
+  'recipient-reassignment-prohibited': {
+    text: 'The recipient has a deputy, and the sender prohibited redirection',
+    advice: 'Allow redirection, or send it when the recipient is back.',
+    place: 'route',
+  },
+  'restricted-delivery': {
+    text: 'The sender may not send there',
+    advice: 'See the Delivery Restrictions of the mailbox or connector.',
     place: 'route',
   },
   'recipient-unavailable': {
@@ -124,6 +140,10 @@ export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
     'transfer-out': ['idle', `Sent over ${place}${who && ` for ${who}`}${converted}`],
     delivered: ['ok', `Delivered to mailbox ${place}`],
     'not-delivered': ['bad', `Not delivered to ${who}. ${causeOf(detail).text}`],
+    redirected: [
+      'idle',
+      `Redirected from ${who} to ${personOf(detail.to ?? '')}${detail.detail ? `: ${detail.detail}` : ''}`,
+    ],
     'reported-delivered': ['ok', `Report: delivered to ${who}`],
     'reported-failed': ['bad', `Report: not delivered to ${who}`],
     'report-made': ['idle', 'Report made'],

@@ -6,6 +6,7 @@ import { count } from '../../../format';
 import { Button, Text } from '../../../ui';
 import { addressOf, audience, PARTS, partsOf } from './address';
 import { HostNote, useHostNames } from './host';
+import { RecipientInput } from './recipient';
 import { example, typing, type WidgetProps } from './widget';
 
 const ROWS_SHOWN = 50;
@@ -29,7 +30,7 @@ function AddressBuilder({ text, onChange }: { text: string; onChange: (text: str
   );
 }
 
-interface RowProps extends Pick<WidgetProps, 'attribute'> {
+interface RowProps extends Pick<WidgetProps, 'dn' | 'attribute'> {
   control?: WidgetProps['control'];
   label: string;
   note: ComponentChildren;
@@ -39,22 +40,51 @@ interface RowProps extends Pick<WidgetProps, 'attribute'> {
   onRaise?: () => void;
 }
 
-function Row({ attribute, control, label, note, item, onChange, onRemove, onRaise }: RowProps) {
+function ItemInputs({ dn, attribute, control, label, item, onChange }: RowProps) {
+  const type = attribute['x-type'];
+  const setText = (space: string) => onChange({ ...item, space });
+  if (type === 'list of recipients' || type === 'list of senders')
+    return (
+      <RecipientInput
+        {...{ dn, control, label }}
+        patterns={type === 'list of senders'}
+        text={item.space}
+        onChange={setText}
+      />
+    );
+  return (
+    <>
+      {' '}
+      <input
+        class="grow"
+        aria-label={label}
+        placeholder={example(attribute)}
+        {...control}
+        {...typing(item.space, setText)}
+      />
+      {type === 'list of address spaces with recipients' && (
+        <RecipientInput
+          dn={dn}
+          label={`Recipient of ${label}`}
+          text={item.to ?? ''}
+          onChange={(to) => onChange({ ...item, to })}
+        />
+      )}
+    </>
+  );
+}
+
+function Row(props: RowProps) {
+  const { attribute, label, note, item, onChange, onRemove, onRaise } = props;
   const [building, setBuilding] = useState(false);
-  const costs = attribute.items?.type === 'object';
+  const costs = attribute['x-type'] === 'list of address spaces';
   const setText = (space: string) => onChange({ ...item, space });
   const setCost = (typed: string) =>
     onChange({ ...item, cost: parseInt(typed) >= 0 ? parseInt(typed) : undefined });
   return (
     <div class="directory-item">
       <div class="row">
-        <input
-          class="grow"
-          aria-label={label}
-          placeholder={example(attribute)}
-          {...control}
-          {...typing(item.space, setText)}
-        />
+        <ItemInputs {...props} />
         {costs && (
           <label class="check dim">
             Cost{' '}
@@ -107,7 +137,7 @@ function Row({ attribute, control, label, note, item, onChange, onRemove, onRais
 export function ListWidget({ dn, attribute, control, value, saved, onChange }: WidgetProps) {
   const [search, setSearch] = useState('');
   const [touched, setTouched] = useState(-1);
-  const costs = attribute.items?.type === 'object';
+  const mappings = attribute.items?.type === 'object';
   const hosts = attribute['x-type'] === 'list of hosts';
   const names = useHostNames(dn, hosts ? ((saved ?? []) as string[]) : []);
   const items = ((value ?? []) as (string | Api.AddressSpace)[]).map((item) =>
@@ -120,7 +150,7 @@ export function ListWidget({ dn, attribute, control, value, saved, onChange }: W
   function splice(at: number, removed: number, ...added: Api.AddressSpace[]) {
     const next = [...items.slice(0, at), ...added, ...items.slice(at + removed)];
     setTouched(at);
-    onChange(costs ? next : next.map(({ space }) => space));
+    onChange(mappings ? next : next.map(({ space }) => space));
   }
   const found = new Set(
     rows
@@ -143,6 +173,7 @@ export function ListWidget({ dn, attribute, control, value, saved, onChange }: W
         return (
           <Row
             key={at}
+            dn={dn}
             attribute={attribute}
             control={at ? undefined : control}
             label={`${attribute.label} ${at + 1}`}
