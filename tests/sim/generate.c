@@ -567,5 +567,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));
     sim_office_generate(plan, span);
     sim_convert_generate(plan);
+    sim_lists_generate(plan);
     sim_plan_sort(plan);
 }

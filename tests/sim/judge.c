@@ -101,6 +101,13 @@ static bool may_fail(const struct case_ *c)
            looks_like_a_ring(c);
 }
 
+bool sim_may_fail(struct sim_world *world, const struct sim_letter *letter, int64_t diagnostic)
+{
+    const struct sim_fate fate = {.diagnostic = diagnostic};
+
+    return may_fail(&(struct case_){.world = world, .letter = letter, .fate = &fate});
+}
+
 static bool has_ended(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
@@ -317,6 +324,10 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
         sim_violated(w, "refused-is-gone", l->serial, "it was refused, and is there all the same");
     if (l->state == SIM_SUBMITTING)
         sim_violated(w, "answered", l->serial, "its submission was never answered");
+    if (sim_lists_reach(w->plan, l->entry, NULL, NULL).lists) {
+        sim_lists_judge(w, l);
+        return;
+    }
     if (l->state == SIM_REFUSED || (l->state == SIM_UNSURE && !has_traces(l)))
         return;
     c.probe = sim_get(l->entry, "probe") != 0;
@@ -350,7 +361,8 @@ static void judge_passages(struct sim_world *w, const struct sim_passed *p)
         if (strcmp(w->ledger.letter[i]->mts_id, p->mts_id) != 0)
             continue;
         letter = w->ledger.letter[i]; /* one of those that have the identifier */
-        recipients += letter->entry->to_count * (1 + letter->agains);
+        recipients +=
+            sim_lists_reach(w->plan, letter->entry, NULL, NULL).ways * (1 + letter->agains);
     }
     if (!letter) /* a report's subject is not known, nor a letter in doubt */
         recipients = SIM_TO;

@@ -39,6 +39,7 @@ void sim_ledger_free(struct sim_ledger *ledger)
     free(ledger->letter);
     free(ledger->given_up);
     free(ledger->passed);
+    free(ledger->member_fact);
     ledger->letter = NULL;
     ledger->count = 0;
 }
@@ -402,6 +403,14 @@ static void take_message(struct collecting *c, struct sim_letter *l, const json_
     check_content(c, l, json_integer_value(json_object_get(message, "entry")));
 }
 
+static void take_of_list(struct collecting *c, struct sim_letter *l, const json_t *entry)
+{
+    sim_lists_take(c->world, l, c->node->number * 100 + c->user, entry);
+    if (!json_object_get(entry, "results") ||
+        json_integer_value(json_object_get(entry, "content-length")))
+        check_content(c, l, json_integer_value(json_object_get(entry, "entry")));
+}
+
 /* Its submission may never have been answered. */
 static void learn_id(struct sim_letter *l, const json_t *entry)
 {
@@ -423,7 +432,9 @@ static void take_entry(struct collecting *c, json_int_t id)
     l = letter_of(c, entry);
     if (l)
         learn_id(l, entry);
-    if (l && json_object_get(entry, "results"))
+    if (l && sim_lists_reach(c->world->plan, l->entry, NULL, NULL).lists)
+        take_of_list(c, l, entry);
+    else if (l && json_object_get(entry, "results"))
         take_report(c, l, entry);
     else if (l)
         take_message(c, l, entry);

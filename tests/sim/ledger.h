@@ -3,6 +3,7 @@
  * MTAs is what a user sees: answers of the API, and entries of mailboxes. */
 #pragma once
 
+#include "lists.h"
 #include "node.h"
 #include "plan.h"
 #include "robot.h"
@@ -68,6 +69,8 @@ struct sim_ledger {
     size_t given_up_count;
     struct sim_passed *passed;
     size_t passed_count;
+    struct sim_member_fact *member_fact;
+    size_t member_fact_count;
 };
 
 struct sim_world;
@@ -102,6 +105,8 @@ void sim_ledger_dying(struct sim_world *world, struct sim_node *node);
 void sim_ledger_clear(struct sim_ledger *ledger);
 /* Notes all that lies in the mailboxes of a node. */
 void sim_ledger_collect(struct sim_world *world, struct sim_node *node);
+/* Has the plan a cause for this failure of a recipient who exists? */
+bool sim_may_fail(struct sim_world *world, const struct sim_letter *letter, int64_t diagnostic);
 /* Holds all of it against what was promised. */
 void sim_ledger_judge(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

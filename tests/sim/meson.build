@@ -4,6 +4,7 @@ sim_sources = ['act.c', 'batch.c', 'collect.c', 'convert.c', 'disk.c', 'disk_med
   'robot.c', 'robot_letter.c', 'robot_manner.c', 'shrink.c', 'site.c', 'steer.c', 'watch.c', 'world.c', 'zone.c']
 sim_sources += ['pki.c']
 sim_sources += 'office.c'
+sim_sources += ['lists.c', 'lists_judge.c']
 # memory.c counts what they do.
 sim_wrapped = []
 foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup', 'asprintf']

@@ -109,6 +109,8 @@ static int make_parts(struct sim_node *n)
 /* In the order of the daemon. */
 static void take_apart(struct sim_node *n)
 {
+    if (n->mta)
+        mta_decide_all(n->mta);
     if (n->store)
         store_flush(n->store); /* of one that is dying, this only tells whoever waits */
     if (n->x400)

@@ -3,6 +3,7 @@
 
 #include "collect.h"
 #include "convert.h"
+#include "lists.h"
 #include "office.h"
 #include "pki.h"
 #include "zone.h"
@@ -253,6 +254,7 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     sim_office_put_mailboxes(plan, node, &out);
     for (int robot = 1; robot <= SIM_ROBOTS; robot++)
         put_robot(plan, node, robot, &out);
+    sim_lists_put(plan, node, &out);
     for (int user = 0; user < SIM_USERS; user++) {
         char address[SIM_ADDRESS];
 

@@ -120,6 +120,7 @@ static void watch_event(struct sim_world *w, const struct event_record *r)
     switch (r->entry->number) {
     case EVENT_DELIVERY_FAILED:
         sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"), false);
+        sim_lists_given_up(w, field(r, "mts-id"), field(r, "to"), field(r, "diagnostic"));
         break;
     case EVENT_SENT_AGAIN:
         sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"), true);
