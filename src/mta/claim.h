@@ -20,6 +20,7 @@ enum mta_fact {
     MTA_FACT_REDIRECTED, /* besides MTA_FACT_DELIVERED */
     /* Of a party, whatever its number and whichever lists have led to it: */
     MTA_FACT_LISTED,  /* a list has made it a recipient */
+    MTA_FACT_ABSENT,  /* its copy has been redirected to a list */
     MTA_FACT_SERVED,  /* the mailbox or list has the message */
     MTA_FACT_BY_LIST, /* the same, and a list was on the way; holds for any form of the content */
 };

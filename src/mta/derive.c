@@ -2,7 +2,6 @@
 #include "mta/derive.h"
 
 #include "base/error.h"
-#include "mta/track.h"
 #include "mts/amend.h"
 
 #include <stdlib.h>
@@ -135,7 +134,6 @@ bool mta_work_step_tasks(struct mta_work *w)
 struct further {
     struct mta_task task;
     struct slice stored;
-    struct slice content;  /* absent: the parent's */
     struct mta_work *work; /* from its first portion on: thousands may be waiting */
 };
 
@@ -153,17 +151,9 @@ static int begin_further(struct mta_work *parent, struct further *f)
     error = mta_work_decode(w, NULL);
     if (error)
         return error;
-    if (slice_present(f->content)) {
-        w->content_len = f->content.len;
-        w->next_history.composed = true;
-        w->mta->counters.submitted++;
-        mta_work_put_object(w, f->content);
-        mta_track_arrival(w, NULL);
-    } else {
-        w->next_history.checksum = parent->next_history.checksum;
-        w->next_history.composed = parent->next_history.composed;
-        mta_derive_put(parent, w, true);
-    }
+    w->next_history.checksum = parent->next_history.checksum;
+    w->next_history.composed = parent->next_history.composed;
+    mta_derive_put(parent, w, true);
     return X4_OK;
 }
 
@@ -190,15 +180,14 @@ static void release_further(struct mta_task *task)
     mta_work_free(&f->work);
 }
 
-static int add_further(struct mta_work *parent, struct slice stored, struct slice content)
+static int add_further(struct mta_work *parent, struct slice stored)
 {
     struct further *f = arena_alloc(parent->arena, sizeof(*f));
 
     if (!f)
         return parent->error = X4_ENOMEM;
     *f = (struct further){.task = {.step = decide_further, .release = release_further},
-                          .stored = stored,
-                          .content = content};
+                          .stored = stored};
     parent->root->derived_octets += stored.len;
     mta_work_add_task(parent, &f->task);
     return X4_OK;
@@ -214,15 +203,5 @@ int mta_derive_message(struct mta_work *parent, const struct mts_envelope *envel
 
     if (parent->root->derived_octets < DERIVED_OCTETS_MAX)
         error = mta_derive_encode(parent, apdu, actions, &stored);
-    return error ? error : add_further(parent, stored, SLICE_NONE);
-}
-
-void mta_derive_submission(struct mta_work *parent, struct slice stored, struct slice content)
-{
-    stored = arena_dup(parent->arena, stored);
-    content = arena_dup(parent->arena, content);
-    if (slice_present(stored) && slice_present(content))
-        add_further(parent, stored, content);
-    else
-        parent->error = X4_ENOMEM;
+    return error ? error : add_further(parent, stored);
 }

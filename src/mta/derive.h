@@ -27,8 +27,6 @@ int mta_derive_encode(struct mta_work *parent, struct mts_apdu apdu, unsigned ac
  * parent's error. After other errors (too large, trace full) the caller fails the recipient. */
 int mta_derive_message(struct mta_work *parent, const struct mts_envelope *envelope,
                        unsigned actions);
-/* A new message from mts_submit() with a content of up to LIMIT_CHUNK; both are copied. */
-void mta_derive_submission(struct mta_work *parent, struct slice stored, struct slice content);
 
 /* Something that a work has still to do. */
 struct mta_task {

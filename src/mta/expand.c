@@ -27,6 +27,11 @@ static const struct mts_recipient *recipient_of(const struct mta_work *w, size_t
     return BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
 }
 
+static bool is_redirected(const struct mta_work *w, size_t i)
+{
+    return mts_extension_find(&recipient_of(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY) != NULL;
+}
+
 static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
                    int64_t diagnostic, const char *why)
 {
@@ -110,7 +115,23 @@ static bool is_due(struct mta_work *w, const struct mta_party *member)
 
     if (mta_party_is_list(member))
         return !mta_claim_exists(w, &claim);
-    return member->object ? mta_claim_note(w, &claim) : mta_claim_add(w, &claim);
+    return (member->object ? mta_claim_note(w, &claim) : mta_claim_add(w, &claim)) ||
+           mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
+}
+
+/* A recipient whose deputy is a list does not count as served. If it is a member too, the circle is
+ * reported; left out, it could end the message in silence. */
+static void note_absent(struct mta_work *w, uint32_t i)
+{
+    const struct ber_list history =
+        mta_work_history(w, &recipient_of(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY);
+    const struct mts_redirection *first = history.items;
+    struct mta_claim claim = {.fact = MTA_FACT_ABSENT};
+
+    if (history.count == 0)
+        return;
+    claim.party = mta_work_party(w, &first->intended.name).key;
+    mta_claim_note(w, &claim);
 }
 
 /* ---- the copies ------------------------------------------------------------------------------ */
@@ -273,6 +294,7 @@ static void begin(struct mta_work *w, const struct expansion *draft, struct ber_
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
+    note_absent(w, x->recipient);
     mta_work_note_copy(w, x->recipient, x->list->dn, true);
     mta_work_track(w, "expanded",
                    json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
@@ -299,7 +321,7 @@ static bool accepts(struct mta_work *w, uint32_t i, const struct conf_object *li
 static void end_loop(struct mta_work *w, uint32_t i, const struct conf_object *list)
 {
     log_loop(w, list, mta_work_recipient(w, i));
-    if (mts_extension_find(&recipient_of(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY))
+    if (is_redirected(w, i))
         mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
                       "redirected to a list that the message has come from");
     else
@@ -327,6 +349,8 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
         end_loop(w, i, list);
     } else if (mta_work_has_copy(w, i, list->dn)) {
         succeed(w, i, mta_work_spare_copy(w, i, list->dn));
+    } else if (is_redirected(w, i) && conf_count(list, "members") == 0) {
+        refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, "redirected to a list without members");
     } else if (accepts(w, i, list, history.count)) {
         if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
