@@ -14,6 +14,7 @@ _x400ctl_values() { # PLACEHOLDER DOC
     case $1 in
     CONNECTOR*) _x400ctl_names connector ;;
     MAILBOX) _x400ctl_names mailbox ;;
+    LIST) _x400ctl_names list ;;
     NAME) _x400ctl_names ;;
     CLASS) printf '%s\n' organization site mta-defaults server stack connector mailbox list ;;
     ENTRY) printf '%s\n' first last ;;

@@ -50,6 +50,7 @@ static const struct member envelope_members[] = {
     {"conversion-prohibited", JSON_TRUE},
     {"conversion-with-loss-prohibited", JSON_TRUE},
     {"composed", JSON_TRUE},
+    {"expansion-prohibited", JSON_TRUE},
     {"alternate-recipient-allowed", JSON_TRUE},
     {"redirection-prohibited", JSON_TRUE},
     {"return-content", JSON_TRUE},
@@ -276,6 +277,7 @@ static void read_indicators(struct control_envelope *r)
         if (json_is_true(json_object_get(r->json, flags[i].name)))
             r->s.indicators |= (uint8_t)(INDICATOR >> flags[i].bit);
     }
+    r->s.dl_expansion_prohibited = json_is_true(json_object_get(r->json, "expansion-prohibited"));
 }
 
 static int64_t read_time(const struct control_envelope *r, const char *name)

@@ -286,6 +286,31 @@ static json_t *report_json(const struct mts_report *report, int64_t now)
     return out;
 }
 
+static void put_lists(json_t *out, const struct mts_apdu *apdu, struct arena *arena, int64_t now)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+    const struct ber_list *extensions = env ? &env->extensions : &apdu->report.envelope.extensions;
+    const int number =
+        env ? MTS_EXT_DL_EXPANSION_HISTORY : MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY;
+    struct ber_list history;
+    struct or_name reporting;
+    json_t *lists;
+
+    if (!env && !mts_extension_get(extensions, MTS_EXT_REPORTING_DL_NAME, arena, &reporting))
+        json_object_set_new(out, "reporting-list", control_address(&reporting.address));
+    if (mts_extension_get(extensions, number, arena, &history))
+        return;
+    lists = json_array();
+    for (size_t i = env ? 0 : 1; i < history.count; i++) { /* a report's has the originator first */
+        const struct mts_dl_expansion *e = BER_ITEM(history, struct mts_dl_expansion, i);
+
+        json_array_append_new(lists,
+                              json_pack("{s:o, s:o}", "address", control_address(&e->name.address),
+                                        "time-ms", time_json(e->time, now)));
+    }
+    json_object_set_new(out, "expansion-history", lists);
+}
+
 /* The readable part of an APDU that could not be decoded. */
 static json_t *quarantined_json(const struct store_object *object, struct arena *arena, int64_t now)
 {
@@ -315,6 +340,8 @@ json_t *control_object_json(struct control *c, int64_t object_id)
             out = mts_apdu_envelope(&apdu) ? message_json(mts_apdu_envelope(&apdu), &arena, now)
                                            : report_json(&apdu.report, now);
     }
+    if (out && object.kind != STORE_QUARANTINE)
+        put_lists(out, &apdu, &arena, now);
     if (out) {
         json_object_set_new(out, "mts-id", control_text(object.mts_id));
         json_object_set_new(out, "kind", json_string(mta_kind_name(object.kind)));

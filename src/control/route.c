@@ -39,13 +39,14 @@ static json_t *answer_json(const char *address, const struct or_address *parsed,
                            const struct mta_route_followed *f)
 {
     const struct mta_route_explained *e = &f->route;
-    const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : e->mailbox;
+    const char *local = e->list ? e->list : e->mailbox;
+    const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
 
-    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:o*, s:s*}", "address", address,
+    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*}", "address", address,
                      "normal-form", control_address(parsed), "candidates", explained_json(e),
-                     "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "no-route",
-                     e->no_route, "redirections", redirections_json(f), "default-recipient",
-                     f->default_recipient);
+                     "chosen", e->no_route ? NULL : chosen, "mailbox", e->mailbox, "list", e->list,
+                     "no-route", e->no_route, "redirections", redirections_json(f),
+                     "default-recipient", f->default_recipient);
 }
 
 static bool is_connector(struct mta *mta, const char *dn)

@@ -58,7 +58,7 @@ json_t *track_detail(const struct store_track *record, int *work)
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
 
-enum { RANK_HERE, RANK_SENT, RANK_FINAL, RANK_ORDERED };
+enum { RANK_HERE, RANK_SENT, RANK_SPARED, RANK_FINAL, RANK_ORDERED };
 
 /* What a tracking record means for its recipients. A later record replaces an earlier one, unless
  * that has a higher rank: a report may be recorded before the transfer of its subject. */
@@ -72,6 +72,9 @@ static const struct meaning {
     {"transfer-out", "sent", RANK_SENT, {"connector"}},
     {"delivered", "delivered", RANK_FINAL, {"mailbox"}},
     {"redirected", "redirected", RANK_FINAL, {"to"}},
+    {"distributed", "on-its-way", RANK_HERE, {"list"}},
+    {"expanded", "expanded", RANK_FINAL, {"list"}},
+    {"already-served", "delivered", RANK_SPARED, {"object"}},
     {"dead-letter", "dead-letter", RANK_FINAL, {"mailbox"}},
     {"not-delivered", "not-delivered", RANK_FINAL, {"reason", "diagnostic"}},
     {"reported-delivered", "delivered", RANK_FINAL, {NULL}},

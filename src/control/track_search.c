@@ -28,10 +28,10 @@ static const struct filter_field fields[FIELDS + 1] = {
     [CONTENT_ID] = {"content-id", FILTER_TEXT, NULL, "content identifier"},
     [FROM] = {"from", FILTER_TEXT, NULL, "O/R address of the originator"},
     [TO] = {"to", FILTER_TEXT, NULL, "O/R address of any recipient"},
-    [OUTCOME] =
-        {"outcome", FILTER_WORD,
-         "on-its-way|held|sent|delivered|not-delivered|returned|deleted|dead-letter|redirected",
-         "outcome for any recipient"},
+    [OUTCOME] = {"outcome", FILTER_WORD,
+                 "on-its-way|held|sent|delivered|expanded|not-delivered|returned|deleted|dead-"
+                 "letter|redirected",
+                 "outcome for any recipient"},
 };
 
 struct search {

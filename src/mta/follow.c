@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/follow.h"
 
+#include "mta/lists.h"
+
 static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
 {
     for (size_t i = 0; i < f->count; i++)
@@ -9,14 +11,29 @@ static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
     return false;
 }
 
+static int end_at_list(struct mta *mta, const struct mta_route_question *q,
+                       const struct conf_object *list, struct mta_route_explained *route)
+{
+    const struct mta_list_refusal r = mta_list_refusal(mta, list, q->sent_as, q->content_len, 0);
+
+    *route = (struct mta_route_explained){.list = list->dn, .chosen = -1, .no_route = r.why};
+    return r.error;
+}
+
 static int follow(struct mta *mta, struct mta_route_question q, struct arena *arena,
                   struct mta_route_followed *out)
 {
     const struct mta_local *local = &mta->local;
     struct mta_route_explained *route = &out->route;
     struct mta_verdict v = {.delivered = true};
-    int error = mta_route_explain(mta, &q, arena, route);
+    struct mta_party party;
+    int error =
+        mta_party_of(mta_directory(mta), &(struct or_name){.address = *q.to}, arena, &party);
 
+    if (mta_party_is_list(&party))
+        return end_at_list(mta, &q, party.object, route);
+    if (!error)
+        error = mta_route_explain(mta, &q, arena, route);
     if (!error && route->is_unknown)
         return mta_default_recipient(mta, q.to, &out->default_recipient);
     if (!error && route->mailbox)

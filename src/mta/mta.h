@@ -198,6 +198,7 @@ struct mta_candidate {
 enum { MTA_CANDIDATES = 64 };
 struct mta_route_explained {
     const char *mailbox; /* DN, if the recipient is local */
+    const char *list;    /* DN, if it is a list; set by mta_route_follow() */
     struct mta_candidate candidate[MTA_CANDIDATES];
     size_t count;
     int chosen;           /* index, -1: none */

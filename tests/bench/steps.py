@@ -51,10 +51,20 @@ def bench(build, scratch, quick, say):
     mta, here = relay.mta, relay.mta.place
     mailboxes, recipients = (1000, 1000) if quick else (100000, 32767)
     document = mta.directory / 'more.yaml'
-    document.write_text(json.dumps({'objects': sizes.objects(here, 'mailboxes', mailboxes)}))
+    boxes = sizes.objects(here, 'mailboxes', mailboxes)
+    document.write_text(json.dumps({'objects': boxes}))
+    members, lists = min(mailboxes, 10000), mta.directory / 'lists.yaml'
+    lists.write_text(json.dumps({'objects': {
+        f'{here.base}/cn=Distribution Lists/cn={name}': {'addresses': [here.user(name)], 'members': whom}
+        for name, whom in (('near', list(boxes)[:members]),
+                           ('far', [relay.sink.user(f'user{n}') for n in range(members)]))}}))
     orders = [
         (f'{mailboxes:,} mailboxes are applied', lambda: mta.run('apply', document)),
-        ('they are removed', lambda: mta.run('apply', '--replace', '--force', mta.seed)),
+        (f'two lists of {members:,} members are applied', lambda: mta.ctl('apply', lists)),
+        ('a message to the list of mailboxes', lambda: submit(mta, [here.user('near')])),
+        ('a message to the list of addresses behind a connector', lambda: submit(mta, [here.user('far')])),
+        ('x400ctl list shows that list', lambda: mta.ctl('list', 'far')),
+        ('lists and mailboxes are removed', lambda: mta.run('apply', '--replace', '--force', mta.seed)),
         (f'a message to {recipients:,} recipients behind a connector',
          lambda: submit(mta, [relay.sink.user(f'user{n}') for n in range(recipients)])),
         ('its connector cannot be opened',

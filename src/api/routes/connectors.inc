@@ -27,6 +27,14 @@ ROUTE(GET, "/v1/route", VIEW, NONE, JSON, admin_get_route,
       {"source", "string", "as if it came from the connector with this DN"},
       {"originator", "string", "as if this O/R address sent it, for delivery restrictions"},
       {"size", "integer", "as if its content had so many octets"})
+CALL(GET, "/v1/lists", VIEW, NONE, JSON, lists, "The distribution lists", NO_PARAMS)
+CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion,
+     "Whom a message to this address would reach through lists, and why",
+     {"address", "string", "O/R address, or the DN of a list"},
+     {"originator", "string", "as if from this O/R address, for delivery restrictions"},
+     {"size", "integer", "as if its content had so many octets"},
+     {"failing", "boolean", "only those that would fail"},
+     {"limit", "integer", "maximum number to return; default all", 1})
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
       "Open a test association to a connector, draft or host and return every step", NO_PARAMS)
 CALL(GET, "/v1/pings", VIEW, NONE, JSON, pings,

@@ -181,8 +181,9 @@ declare namespace Api {
     'normal-form': string;
     /** Those that match, best first, then the nearest others; 64 at most. */
     candidates: RouteCandidate[];
-    /** A connector or a mailbox. */
+    /** A connector, mailbox or list. */
     chosen: Dn | null;
+    list?: Dn;
     mailbox?: Dn;
     /** Why nothing is chosen. */
     'no-route'?: string;
@@ -190,6 +191,39 @@ declare namespace Api {
     redirections?: { mailbox: Dn; why: string; to: string }[];
     /** Gets it in place of a return, if the originator allows an alternate recipient. */
     'default-recipient'?: string;
+  }
+
+  interface DistributionList {
+    list: Dn;
+    /** The first of its addresses. */
+    address: string;
+    owner?: string;
+    /** Without those of lists within it. */
+    members: Integer;
+  }
+
+  interface Reached {
+    address: string;
+    /** Whose member it is; absent for the address that was asked for. */
+    list?: Dn;
+    /** Those that are repeated or in a loop get no further copy. */
+    outcome: 'mailbox' | 'connector' | 'list' | 'repeated' | 'loop' | 'fails';
+    /** The mailbox, connector or list. */
+    to?: Dn;
+    why?: string;
+  }
+
+  interface Expansion {
+    items: Reached[];
+    /** By outcome, also of those that are not among the items. */
+    totals: {
+      mailbox: Integer;
+      connector: Integer;
+      list: Integer;
+      repeated: Integer;
+      loop: Integer;
+      fails: Integer;
+    };
   }
 
   interface ConnectorAction {
@@ -212,6 +246,8 @@ declare namespace Api {
     'POST /v1/connectors{dn}/resume': { answer: ConnectorAction };
     'POST /v1/connectors{dn}/collect': { answer: ConnectorAction };
     'GET /v1/associations': { answer: Association[] };
+    'GET /v1/lists': { answer: DistributionList[] };
+    'GET /v1/expansion': { answer: Expansion };
     'GET /v1/route': { answer: RouteAnswer };
     'POST /v1/ping': { body: PingRequest; answer: Ping };
     'GET /v1/pings': { answer: PingProgress[] };

@@ -78,6 +78,10 @@ declare namespace Api {
     from?: Dn;
     connector?: Dn;
     mailbox?: Dn;
+    list?: Dn;
+    members?: Integer;
+    /** The mailbox or list that gets no second copy. */
+    object?: Dn;
     user?: string;
     reason?: string;
     diagnostic?: string;
@@ -101,6 +105,7 @@ declare namespace Api {
     | 'sent'
     | 'redirected'
     | 'delivered'
+    | 'expanded'
     | 'not-delivered'
     | 'returned'
     | 'deleted'

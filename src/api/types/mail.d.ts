@@ -94,6 +94,10 @@ declare namespace Api {
     converted?: string;
     'deferred-until-ms'?: Instant | null;
     'content-identifier'?: string;
+    /** The lists that the message, or the subject of the report, has passed, in that order. */
+    'expansion-history'?: { address: string; 'time-ms': Instant | null }[];
+    /** Of a report: the list that sends it to its owner. */
+    'reporting-list'?: string;
     /** Why it is in quarantine. */
     problem?: string;
   }
@@ -200,6 +204,8 @@ declare namespace Api {
     'conversion-with-loss-prohibited'?: boolean;
     /** Each peer may get the body parts that it takes. Otherwise the content counts as relayed. */
     composed?: boolean;
+    /** A recipient that is a distribution list fails. */
+    'expansion-prohibited'?: boolean;
     /** The default recipient of a domain may get it for an unknown name. */
     'alternate-recipient-allowed'?: boolean;
     /** A deputy may not get it. */

@@ -41,6 +41,7 @@
         {"allow-default", NULL, "a domain's default recipient may get it for an unknown name",     \
          NULL},                                                                                    \
         {"no-redirection", NULL, "return it rather than give it to a deputy", NULL},               \
+        {"no-lists", NULL, "return it rather than expand a distribution list", NULL},              \
         {"priority", "PRIORITY", "urgent, normal (default) or non-urgent",                         \
          "urgent|normal|non-urgent"},                                                              \
         {"report", "KIND",                                                                         \
@@ -243,6 +244,16 @@ const struct command commands[] = {
      {{"source", "CONNECTOR", "as if it came from this connector", NULL},
       {"from", "ADDRESS", "as if from this originator, for delivery restrictions", NULL},
       {"size", "N", "as if its content had N octets", NULL}}},
+    {"list",
+     "[LIST]",
+     0,
+     1,
+     cmd_list,
+     "Distribution lists, or whom a list or address reaches and why",
+     "x400ctl list sales --failing",
+     {{"from", "ADDRESS", "as if from this originator, for delivery restrictions", NULL},
+      {"size", "N", "as if the content had N octets", NULL},
+      {"failing", NULL, "only the members that would fail", NULL}}},
 
     {"send",
      "",

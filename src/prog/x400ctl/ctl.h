@@ -232,7 +232,7 @@ int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct
 
 command_fn cmd_backup, cmd_status, cmd_apply, cmd_export, cmd_show, cmd_set, cmd_delete;
 command_fn cmd_revisions, cmd_revision_show, cmd_revision_compare, cmd_revision_revert;
-command_fn cmd_top, cmd_connector_pause, cmd_connector_resume, cmd_connector_collect;
+command_fn cmd_list, cmd_top, cmd_connector_pause, cmd_connector_resume, cmd_connector_collect;
 command_fn cmd_connector_list, cmd_connector_show, cmd_connector_open, cmd_connector_close,
     cmd_connector_enable, cmd_connector_disable, cmd_associations, cmd_ping, cmd_route;
 command_fn cmd_queue_list, cmd_queue_show, cmd_queue_hold, cmd_queue_release, cmd_queue_delete,

@@ -158,6 +158,16 @@ static void show_receipt(const json_t *receipt)
     }
 }
 
+static void show_lists(const json_t *entry)
+{
+    const json_t *list;
+    size_t i;
+
+    json_array_foreach(json_object_get(entry, "expansion-history"), i, list)
+        show_line("Via list:", text_member(list, "address"));
+    show_line("Your list:", text_member(entry, "reporting-list"));
+}
+
 static void show_for_reader(const json_t *entry, struct slice content)
 {
     const char *priority = text_member(entry, "priority");
@@ -168,6 +178,7 @@ static void show_for_reader(const json_t *entry, struct slice content)
     show_redirections(json_object_get(entry, "this-recipient"));
     if (label)
         show_line(label, sender);
+    show_lists(entry);
     show_line("Report on:", text_member(entry, "subject-mts-id"));
     if (priority && strcmp(priority, "normal") != 0)
         show_line("Priority:", priority);

@@ -92,6 +92,8 @@ static json_t *make_envelope(const struct args *args, const char *default_report
         json_object_set_new(envelope, "alternate-recipient-allowed", json_true());
     if (args_option(args, "no-redirection"))
         json_object_set_new(envelope, "redirection-prohibited", json_true());
+    if (args_option(args, "no-lists"))
+        json_object_set_new(envelope, "expansion-prohibited", json_true());
     set_text(envelope, "priority", args_option(args, "priority"));
     set_text(envelope, "content-type", args_option(args, "content-type"));
     set_text(envelope, "content-identifier", args_option(args, "content-id"));

@@ -56,6 +56,10 @@ static void fail_each(const struct letter *letter, const struct expected *e)
         struct letter own = *letter;
         struct slice apdu;
 
+        if (strcmp(letter->recipients[0], ALL) == 0)
+            bench_change(b, LIST_ALL,
+                         "{\"addresses\": [\"" ALL "\"], \"owner\": \"jim\","
+                         " \"members\": [\"jim\", \"" EVA "\", \"" NOBODY "\"]}");
         if (letter->deferred_ms)
             own.deferred_ms += bench_now(b);
         apdu = bench_foreign(b, &own, letter->kind == MTS_PROBE ? SLICE_NONE : CONTENT);
@@ -88,6 +92,14 @@ static void a_message_that_is_reported_on(void **state)
                                .report = MTS_REPORT_BOTH,
                                .return_content = true},
               &(struct expected){.jim = 1, .paris = 1});
+}
+
+static void a_message_to_a_list(void **state)
+{
+    (void)state;
+    fail_each(
+        &(struct letter){.originator = BOB, .recipients = {ALL}, .report = MTS_NON_DELIVERY_REPORT},
+        &(struct expected){.jim = 2, .paris = 1, .berlin = 1});
 }
 
 static void a_deferred_message(void **state)
@@ -238,10 +250,15 @@ static void a_time_that_comes(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_message),          cmocka_unit_test(a_message_that_is_reported_on),
-        cmocka_unit_test(a_deferred_message), cmocka_unit_test(a_probe),
-        cmocka_unit_test(a_transfer),         cmocka_unit_test(a_passage_without_a_trace),
-        cmocka_unit_test(another_way),        cmocka_unit_test(a_time_that_runs_out),
+        cmocka_unit_test(a_message),
+        cmocka_unit_test(a_message_that_is_reported_on),
+        cmocka_unit_test(a_message_to_a_list),
+        cmocka_unit_test(a_deferred_message),
+        cmocka_unit_test(a_probe),
+        cmocka_unit_test(a_transfer),
+        cmocka_unit_test(a_passage_without_a_trace),
+        cmocka_unit_test(another_way),
+        cmocka_unit_test(a_time_that_runs_out),
         cmocka_unit_test(a_time_that_comes),
     };
 

@@ -113,9 +113,14 @@ static bool fire_due(struct virtual_io *vio)
     return false;
 }
 
+bool bench_step(struct bench *b)
+{
+    return store_dispatch(b->store) || fire_due(b->vio);
+}
+
 void bench_settle(struct bench *b)
 {
-    while (store_dispatch(b->store) || fire_due(b->vio))
+    while (bench_step(b))
         ;
 }
 
@@ -229,7 +234,9 @@ void bench_change(struct bench *b, const char *dn, const char *attributes)
     int error;
 
     conf_errors_init(&errors, "test");
-    error = directory_patch(b->directory, dn, changes, &after, &errors);
+    error = directory_find(b->directory, dn)
+                ? directory_patch(b->directory, dn, changes, &after, &errors)
+                : directory_put(b->directory, dn, changes, &after, &errors);
     assert(!error);
     conf_errors_free(&errors);
     json_decref(changes);

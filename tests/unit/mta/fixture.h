@@ -10,12 +10,14 @@
 #define ANN    "/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"
 #define JIM    "/S=Jim/O=London/PRMD=ACME/ADMD= /C=GB/"
 #define NOBODY "/S=Nobody/O=London/PRMD=ACME/ADMD= /C=GB/"
+#define ALL    "/S=All/O=London/PRMD=ACME/ADMD= /C=GB/"
 #define BOB    "/S=Bob/O=Paris/PRMD=BISTRO/ADMD= /C=FR/"
 #define EVA    "/S=Eva/O=Berlin/PRMD=BIER/ADMD= /C=DE/"
 
 #define TO_PARIS  "/o=Acme/ou=London/cn=Configuration/cn=Connections/cn=to Paris"
 #define TO_BERLIN "/o=Acme/ou=London/cn=Configuration/cn=Connections/cn=to Berlin"
 #define BOX_ANN   "/o=Acme/ou=London/cn=Recipients/cn=ann"
+#define LIST_ALL  "/o=Acme/ou=London/cn=Distribution Lists/cn=all"
 #define BOX_JIM   "/o=Acme/ou=London/cn=Recipients/cn=jim"
 
 struct virtual_io;
@@ -46,13 +48,15 @@ int bench_setup(void **state);
 int bench_teardown(void **state);
 /* Lets the store commit and timers fire until nothing is left to do now. */
 void bench_settle(struct bench *b);
+/* One of these. False: there was none. */
+bool bench_step(struct bench *b);
 void bench_advance(struct bench *b, int64_t ms);
 /* Time passes, and nothing happens yet. */
 void bench_skip(struct bench *b, int64_t ms);
 int64_t bench_now(const struct bench *b);
 /* Drops the MTA and makes it anew from the store, as after a crash. */
 void bench_restart(struct bench *b);
-/* Changes an attribute of an object, given as JSON ("{\"enabled\": false}"). */
+/* Makes an object or changes its attributes, given as JSON ("{\"enabled\": false}"). */
 void bench_change(struct bench *b, const char *dn, const char *attributes);
 bool bench_has_event(const struct bench *b, int number);
 

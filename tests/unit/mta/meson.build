@@ -3,7 +3,8 @@ dep_mta_test = declare_dependency(
   link_with: static_library('mta_fixture', ['fixture.c', 'lists.c'], dependencies: mta_test_needs),
   include_directories: include_directories('.'), dependencies: mta_test_needs)
 wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=store_commit'}
-foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
+foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
+                'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'peers', 'portions', 'prefetch', 'quarantine', 'recipients', 'reroute', 'resend', 'resume', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',

@@ -26,6 +26,7 @@ const NEXT_STEP: Record<string, (dn: Api.Dn) => [label: string, href: string]> =
   site: (dn) => ['New connector', newHref('connector', dn)],
   server: () => ['Queues', '/queue'],
   mailbox: (dn) => ['Entries', `/mailboxes/${encodeURIComponent(dn)}`],
+  list: (dn) => ['Whom it reaches', `/route?list=${encodeURIComponent(dn)}`],
   account: (dn) => ['Password and sessions', `/accounts/${encodeURIComponent(nameOf(dn))}`],
 };
 

@@ -8,6 +8,7 @@ import { may } from '../../session';
 import { attempt, Button, Facts, Loaded, Tabs, Time } from '../../ui';
 import {
   EnvelopeFacts,
+  listFacts,
   Redirections,
   hasContent,
   Results,
@@ -102,7 +103,11 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
         <>
           <Results results={entry.results} />
           <Facts
-            facts={{ 'Report on': trackLink(reportOn), Arrived: <Time ms={delivered} age /> }}
+            facts={{
+              'Report on': trackLink(reportOn),
+              ...listFacts(entry),
+              Arrived: <Time ms={delivered} age />,
+            }}
           />
           {hasContent(entry) && <h2>Returned message</h2>}
         </>
@@ -113,6 +118,7 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
             <Reading
               reading={data}
               source={source}
+              via={reportOn ? undefined : listFacts(entry)['Via list']}
               originator={entry.originator}
               delivered={reportOn ? undefined : delivered}
             />

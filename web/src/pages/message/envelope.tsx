@@ -25,6 +25,7 @@ export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: s
   const facts = {
     From: shortAddress(envelope.originator),
     To: shortAddress(to || envelope.destination),
+    ...listFacts(envelope),
     'MTS identifier': id && (
       <>
         {trackLink(id)} <Copy text={id} />
@@ -52,6 +53,11 @@ export function EnvelopeFacts({ envelope, to }: { envelope: Api.Envelope; to?: s
   return <Facts facts={facts} />;
 }
 
+export const listFacts = (envelope: Api.Envelope) => ({
+  'Via list': envelope['expansion-history']?.map((list) => shortAddress(list.address)).join(' → '),
+  'To the owner of': shortAddress(envelope['reporting-list']),
+});
+
 export const whyNotDelivered = (result: Api.ReportResult): string =>
   causeOf({ reason: result['reason-text'], diagnostic: result['diagnostic-text'] }).text;
 
@@ -65,8 +71,8 @@ export function Redirections({ steps = [] }: { steps?: Api.Redirection[] }) {
 }
 
 export function Results({ results = [] }: { results?: readonly Api.ReportResult[] }) {
-  return results.map((result) => (
-    <Notice key={result.number} tone={result.delivered ? 'ok' : 'bad'}>
+  return results.map((result, i) => (
+    <Notice key={i} tone={result.delivered ? 'ok' : 'bad'}>
       <strong>{result.delivered ? 'Delivered' : 'Not delivered'}</strong> to{' '}
       <Text>{shortAddress(result.address)}</Text>
       {result.intended && (

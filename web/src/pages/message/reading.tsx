@@ -66,9 +66,11 @@ interface Props {
   /** Of the envelope. A heading may name anybody. */
   originator?: string;
   delivered?: Api.Instant;
+  /** The lists that it has passed. */
+  via?: string;
 }
 
-export function Reading({ reading, source, originator, delivered }: Props) {
+export function Reading({ reading, source, originator, via, delivered }: Props) {
   const { kind, from, fields, text } = reading;
   const facts = {
     Subject: reading.subject && (
@@ -81,6 +83,7 @@ export function Reading({ reading, source, originator, delivered }: Props) {
     To: people(reading.to),
     Cc: people(reading.cc),
     Bcc: people(reading.bcc),
+    'Via list': via,
     'Reply to': people(reading['reply-to']),
     Delivered: delivered && <Time ms={delivered} age />,
   };

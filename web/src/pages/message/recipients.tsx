@@ -24,7 +24,7 @@ function RouteNow({ address }: { address: string }) {
   const route = useApi('GET /v1/route', { query: { address } }).data;
   if (!route) return null;
   const way = route.chosen
-    ? `${route.mailbox ? 'mailbox ' : ''}${nameOf(route.chosen)}`
+    ? `${route.mailbox ? 'mailbox ' : route.list ? 'list ' : ''}${nameOf(route.chosen)}`
     : 'no route';
   return (
     <>

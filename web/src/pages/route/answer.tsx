@@ -9,6 +9,7 @@ import { health, passesMail } from '../connectors/health';
 import { fieldHref, objectHref } from '../connectors/links';
 import { proposeItem } from '../connectors/propose';
 import { domainOf } from '../directory/widgets/address';
+import { Members } from './members';
 
 interface Props {
   answer: Api.RouteAnswer;
@@ -44,9 +45,12 @@ function NoRoute({ answer }: Props) {
     label: visible(nameOf(dn)),
     run: () => proposeItem(dn, 'address-spaces', { space }),
   }));
-  const add = items.length > 0 && !answer.mailbox && !answer.candidates[0]?.matched && (
-    <Menu need="configure" label="Add a space to" items={items} />
-  );
+  const add = items.length > 0 &&
+    !answer.list &&
+    !answer.mailbox &&
+    !answer.candidates[0]?.matched && (
+      <Menu need="configure" label="Add a space to" items={items} />
+    );
   return (
     <Notice tone="bad" actions={add}>
       <p class="route-sentence">It would be returned: {answer['no-route']}.</p>
@@ -69,6 +73,7 @@ function Sentence({ answer }: Props) {
   if (!chosen) return <NoRoute answer={answer} />;
   const connector = live.connectorsByDn.value[chosen];
   const waits = connector && !passesMail(connector);
+  const way = mailbox ? 'It is delivered to the mailbox' : 'It leaves by the connector';
   const probe = (
     <Button need="operate" onClick={() => navigate(withQuery('/mailboxes', { to }))}>
       Send a probe
@@ -77,7 +82,7 @@ function Sentence({ answer }: Props) {
   return (
     <Notice tone={waits ? 'warn' : 'ok'} actions={probe}>
       <p class="route-sentence">
-        {mailbox ? 'It is delivered to the mailbox' : 'It leaves by the connector'}{' '}
+        {answer.list ? 'It goes to the members of the list' : way}{' '}
         <a href={objectHref(chosen)}>
           <Text>{nameOf(chosen)}</Text>
         </a>
@@ -122,6 +127,7 @@ export function Answer({ answer }: Props) {
   return (
     <>
       <Sentence answer={answer} />
+      {answer.list && answer.chosen && <Members list={answer.list} />}
       {answer.candidates.length > 0 && !answer.mailbox && (
         <Section title={title} actions={<a href="/route">Routing table</a>}>
           <table class="route-candidates" aria-label={title}>

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where would this address go?
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { nameOf } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param, setParams } from '../../router';
 import { visible } from '../../text';
 import { Button, Loaded, PageHead, SelectField, TextField } from '../../ui';
 import { Answer } from './answer';
+import { Members } from './members';
 import './route.css';
 import { RoutingTable } from './table';
 
@@ -51,7 +53,21 @@ function Question({ error }: { error?: string }) {
   );
 }
 
+function List({ dn }: { dn: Api.Dn }) {
+  return (
+    <>
+      <PageHead title={visible(nameOf(dn))} note="Whom would a message to this list reach?" />
+      <Members list={dn} />
+    </>
+  );
+}
+
 export default function Routes() {
+  if (param('list')) return <List dn={param('list')} />;
+  return <Address />;
+}
+
+function Address() {
   const { to, source, kib } = asked();
   const query = { address: to, source, size: kib && Number(kib) * 1024 };
   const route = useApi('GET /v1/route', to ? { query } : null, {

@@ -12,6 +12,7 @@ const OUTCOMES: Record<string, [Tone, string]> = {
   sent: ['idle', 'sent on'],
   delivered: ['ok', 'delivered'],
   redirected: ['idle', 'redirected'],
+  expanded: ['ok', 'expanded'],
   'not-delivered': ['bad', 'not delivered'],
   returned: ['bad', 'returned'],
   deleted: ['bad', 'deleted'],
@@ -114,6 +115,20 @@ const CAUSES: Record<string, Cause> = {
     text: 'The message demands a service that an MTA lacks',
     advice: 'Send it without that extension.',
   },
+  'dl-expansion-prohibited': {
+    text: 'The address is a list, and the sender has prohibited lists',
+    advice: 'Send it without that prohibition, or to the members.',
+  },
+  'no-dl-submit-permission': {
+    text: 'The sender may not use this list',
+    advice: 'Its delivery restrictions say who may.',
+    place: 'route',
+  },
+  'dl-expansion-failure': {
+    text: 'The list could not be expanded',
+    advice: 'Tell its owner; lists may be nested too deeply.',
+    place: 'route',
+  },
   'invalid-arguments': { text: 'The envelope has a wrong value', advice: BROKEN },
   'protocol-violation': { text: 'The envelope breaks the rules of X.411', advice: BROKEN },
 };
@@ -131,7 +146,7 @@ function people({ address, recipients = [] }: Api.TrackDetail): string {
 
 export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
   const who = people(detail);
-  const place = `“${nameOf(detail.connector ?? detail.from ?? detail.mailbox ?? '')}”`;
+  const place = `“${nameOf(detail.connector ?? detail.from ?? detail.mailbox ?? detail.list ?? '')}”`;
   const by = detail.user ? ` by ${detail.user}` : '';
   const converted = detail.converted ? `, converted to ${detail.converted}` : '';
   const steps: Record<string, [Tone, string]> = {
@@ -146,6 +161,10 @@ export function stepOf({ action, detail }: Api.TrackRecord): [Tone, string] {
     ],
     'reported-delivered': ['ok', `Report: delivered to ${who}`],
     'reported-failed': ['bad', `Report: not delivered to ${who}`],
+    expanded: ['ok', `Accepted by the list ${place}`],
+    distributed: ['idle', `Passed by the list ${place} to ${who}`],
+    'already-served': ['idle', `No second copy for ${who}`],
+    'report-passed-on': ['idle', `Report passed on by the list ${place}`],
     'report-made': ['idle', 'Report made'],
     'report-delivered': ['idle', `Report put into mailbox ${place}`],
     'report-absorbed': ['idle', 'The report ends at this MTA'],

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Long lists are expanded in portions, and in one transaction. */
+#include "fixture.h"
+
+#include "base/error.h"
+#include "mta/lists.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#define CONTENT SLICE_LIT("content")
+
+enum { MANY = 10000, SOME = 3 * MTA_MEMBERS_AT_ONCE, HOUR_MS = 3600 * 1000 };
+
+/* Every other one is in Berlin, the rest are unknown here; Jim is first and last. */
+static void make_list(struct bench *b, int members)
+{
+    struct buf text;
+
+    buf_init(&text, (size_t)MANY * 100);
+    buf_text(&text, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\", ");
+    for (int i = 0; i < members; i++)
+        buf_printf(&text, "\"/S=m%d/%s/\", ", i,
+                   i % 2 ? "PRMD=BIER/ADMD= /C=DE" : "O=London/PRMD=ACME/ADMD= /C=GB");
+    buf_text(&text, "\"" JIM "\"], \"report-failures-to\": \"nobody\"}");
+    bench_change(b, LIST_ALL, buf_cstr(&text));
+    buf_free(&text);
+}
+
+static struct slice to_all(struct bench *b, int64_t deferred_ms)
+{
+    return bench_foreign(
+        b, &(struct letter){.originator = BOB, .recipients = {ALL}, .deferred_ms = deferred_ms},
+        CONTENT);
+}
+
+static void arrive(struct bench *b, struct slice apdu)
+{
+    struct mta_in *in = bench_begin(b, TO_PARIS, apdu);
+
+    bench_end(b, &in);
+}
+
+static void settle_in_portions(struct bench *b)
+{
+    uint64_t before = 0;
+
+    do {
+        assert_true(mta_counters(b->mta)->non_delivered - before <= MTA_MEMBERS_AT_ONCE / 2);
+        before = mta_counters(b->mta)->non_delivered;
+    } while (bench_step(b));
+}
+
+static void step_into_it(struct bench *b)
+{
+    while (mta_counters(b->mta)->non_delivered == 0)
+        assert_true(bench_step(b));
+    assert_int_equal(bench_entries(b, BOX_JIM), 0);
+}
+
+static void assert_served(struct bench *b, size_t members)
+{
+    size_t sent = 0;
+
+    while (bench_queued(b, TO_BERLIN))
+        sent += bench_decode(b, bench_send(b, TO_BERLIN))->message.envelope.recipients.count;
+    assert_int_equal(sent, members / 2);
+    assert_int_equal(mta_counters(b->mta)->non_delivered, members / 2);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+}
+
+static void ten_thousand_members(void **state)
+{
+    make_list(*state, MANY);
+    arrive(*state, to_all(*state, 0));
+    settle_in_portions(*state);
+    assert_served(*state, MANY);
+}
+
+static void a_deferred_message_and_a_crash(void **state)
+{
+    struct bench *b = *state;
+
+    make_list(b, SOME);
+    assert_int_equal(bench_receive(b, TO_PARIS, to_all(b, bench_now(b) + HOUR_MS)), X4_OK);
+    bench_skip(b, HOUR_MS + 1000);
+    step_into_it(b);
+    assert_true(mta_counters(b->mta)->non_delivered < SOME / 2);
+    bench_restart(b);
+    bench_advance(b, 10 * 1000);
+    assert_served(b, SOME);
+}
+
+static void the_list_changes_meanwhile(void **state)
+{
+    make_list(*state, SOME);
+    arrive(*state, to_all(*state, 0));
+    step_into_it(*state);
+    bench_change(*state, LIST_ALL, "{\"members\": []}");
+    assert_served(*state, SOME);
+}
+
+static void a_deputy_that_is_the_list(void **state)
+{
+    struct bench *b = *state;
+
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"]}");
+    bench_change(b, BOX_JIM, "{\"deputy\": \"all\"}");
+    bench_submit(b, &(struct letter){.recipients = {JIM}, .report = MTS_NON_DELIVERY_REPORT},
+                 CONTENT);
+    assert_int_equal(bench_entries(b, BOX_ANN), 1);
+    bench_assert_failed(bench_only_result(bench_entry(b, BOX_ANN, 0)), MTS_UNABLE_TO_TRANSFER,
+                        MTS_REDIRECTION_LOOP_DETECTED);
+    bench_change(b, LIST_ALL, "{\"members\": []}");
+    bench_submit(b, &(struct letter){.recipients = {JIM}, .report = MTS_NON_DELIVERY_REPORT},
+                 CONTENT);
+    bench_assert_failed(bench_only_result(bench_entry(b, BOX_ANN, 1)), MTS_UNABLE_TO_TRANSFER,
+                        MTS_DL_EXPANSION_FAILURE);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(ten_thousand_members, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_deferred_message_and_a_crash, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(the_list_changes_meanwhile, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_deputy_that_is_the_list, bench_setup, bench_teardown),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whom a distribution list reaches.
+import { useState } from 'preact/hooks';
+import { count, nameOf } from '../../format';
+import { live } from '../../live';
+import { useApi } from '../../resource';
+import { param } from '../../router';
+import { Button, Loaded, Section, State, Text, type Tone } from '../../ui';
+import { objectHref } from '../connectors/links';
+
+const SHOWN = 200;
+const OUTCOMES: Record<Api.Reached['outcome'], [Tone, string]> = {
+  mailbox: ['ok', 'delivered'],
+  connector: ['ok', 'sent on'],
+  list: ['idle', 'expanded'],
+  repeated: ['off', 'left out'],
+  loop: ['warn', 'loop'],
+  fails: ['bad', 'fails'],
+};
+
+const link = (dn?: Api.Dn) =>
+  dn && (
+    <a href={objectHref(dn)}>
+      <Text>{nameOf(dn)}</Text>
+    </a>
+  );
+
+function Row({ member }: { member: Api.Reached }) {
+  const [tone, word] = OUTCOMES[member.outcome];
+  return (
+    <tr>
+      <td>
+        <State tone={tone}>{word}</State>
+      </td>
+      <td>
+        <Text>{member.address}</Text>
+      </td>
+      <td>{link(member.list)}</td>
+      <td>{link(member.to)}</td>
+      <td>
+        <Text>{member.why}</Text>
+      </td>
+    </tr>
+  );
+}
+
+function Table({ items, totals }: Api.Expansion) {
+  return (
+    <>
+      <p class="dim">
+        {count(totals.mailbox)} delivered here, {count(totals.connector)} sent on,{' '}
+        {count(totals.fails)} failing.
+        {items.length === SHOWN && ' These are the first; x400ctl list shows all.'}
+      </p>
+      <table class="route-candidates" aria-label="Members">
+        <thead>
+          <tr>
+            <th>Outcome</th>
+            <th>Address</th>
+            <th>Member of</th>
+            <th>Goes to</th>
+            <th>Why</th>
+          </tr>
+        </thead>
+        <tbody>{items.map((member, i) => member.list && <Row key={i} member={member} />)}</tbody>
+      </table>
+    </>
+  );
+}
+
+export function Members({ list }: { list: Api.Dn }) {
+  const [failing, setFailing] = useState(false);
+  const size = Number(param('kib')) * 1024;
+  const query = { address: list, size, failing, limit: SHOWN };
+  const expansion = useApi('GET /v1/expansion', { query }, { on: [live.revision.value] });
+  const filter = (
+    <Button onClick={() => setFailing(!failing)}>{failing ? 'Show all' : 'Only failing'}</Button>
+  );
+  return (
+    <Section title="Members" actions={filter}>
+      <Loaded resource={expansion}>{(data) => <Table {...data} />}</Loaded>
+    </Section>
+  );
+}

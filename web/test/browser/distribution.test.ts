@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// A distribution list in the directory, the routes and a mailbox.
+import { test } from '../harness';
+
+test('a list: whom it reaches, and what its members see', async (world) => {
+  const london = await world.mta('London');
+  const [dn, address] = [`${london.base}/cn=Distribution Lists/cn=sales`, london.user('sales')];
+  const members = ['bob', london.user('typo'), address];
+  await london.seed(dn, { addresses: [address], members }).start();
+  await london.send(address);
+  const ada = await world.signIn(await world.console(london), 'ada', `/directory${dn}`);
+  await ada.sees(ada.link('Whom it reaches'));
+  await ada.check('list');
+  await ada.click(ada.link('Whom it reaches'));
+  await ada.sees(ada.row(/fails.*typo.*no such mailbox/));
+  await ada.open(`/route?to=${encodeURIComponent(address)}`);
+  await ada.sees('It goes to the members of the list sales.');
+  await ada.sees(ada.row(/^loop/));
+  await ada.check('route-list');
+  await ada.open('/mailboxes/bob');
+  await ada.click(ada.row('Lunch'));
+  await ada.sees('Via list');
+});
