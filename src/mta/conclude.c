@@ -29,6 +29,7 @@ static void go_on(void *ctx)
         return;
     }
     w = take_work(c);
+    w->mta->io->ops->timer_set(w->mta->batch, 0); /* it has waited for this */
     if (mta_work_replace(&w, done) != X4_OK && done.fn)
         done.fn(done.ctx, X4_ENOMEM);
 }

@@ -246,7 +246,8 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_item *item;
     size_t n = 0;
 
-    while (n < most && !mta_batch_is_full(mta) &&
+    /* one at a time is concluded, since each holds its transaction in memory */
+    while (n < most && !mta_batch_is_full(mta) && list_empty(&mta->concluding) &&
            (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
            !mta_batch_must_wait(mta, item, false)) {
         mta_queue_move(item, MTA_PLACE_TAKEN);

@@ -72,7 +72,8 @@ static struct io_timer *timer_new(struct io *io, void (*fire)(void *ctx), void *
 {
     struct io_timer *t = calloc(1, sizeof(*t));
 
-    assert(t);
+    if (!t)
+        return NULL;
     *t = (struct io_timer){.vio = vio_of(io), .fire = fire, .ctx = ctx, .at = -1};
     list_push_back(&t->vio->timers, &t->link);
     return t;
@@ -278,6 +279,12 @@ struct bench *bench_new_with(const char *server_extra, const char *berlin_extra)
 void bench_restart(struct bench *b)
 {
     bench_settle(b);
+    bench_crash(b);
+}
+
+void bench_crash(struct bench *b)
+{
+    store_flush(b->store);
     mailboxes_free(&b->mailboxes);
     mta_free(&b->mta);
     make_mta(b);

@@ -56,6 +56,8 @@ void bench_skip(struct bench *b, int64_t ms);
 int64_t bench_now(const struct bench *b);
 /* Drops the MTA and makes it anew from the store, as after a crash. */
 void bench_restart(struct bench *b);
+/* The same in the midst of what timers have still to do. */
+void bench_crash(struct bench *b);
 /* Makes an object or changes its attributes, given as JSON ("{\"enabled\": false}"). */
 void bench_change(struct bench *b, const char *dn, const char *attributes);
 bool bench_has_event(const struct bench *b, int number);

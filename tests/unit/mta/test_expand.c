@@ -88,7 +88,7 @@ static void a_deferred_message_and_a_crash(void **state)
     bench_skip(b, HOUR_MS + 1000);
     step_into_it(b);
     assert_true(mta_counters(b->mta)->non_delivered < SOME / 2);
-    bench_restart(b);
+    bench_crash(b);
     bench_advance(b, 10 * 1000);
     assert_served(b, SOME);
 }
