@@ -220,14 +220,15 @@ static bool end_hidden_loop(struct mta_work *w, uint32_t i)
     return true;
 }
 
-/* Does it come from where it would go, over a connector that no trace shows? */
+/* Has it left for an MTA of this domain, and gone or come by 1984 P1? No trace shows that. */
 static bool may_be_back(struct mta_work *w, const struct redirection *r)
 {
     const struct mta_route_query query = {.to = &r->to.address, .from = "", .exclude = ""};
     const struct mta_route route = mta_find_route(w->mta, &query);
+    struct mta_next_hop from;
 
-    return route.queue && route.to_1984 && route.trace == MTA_TRACE_HIDDEN &&
-           conf_dn_equal(route.queue->dn, w->source);
+    return route.queue && route.trace != MTA_TRACE_EXTERNAL &&
+           (route.to_1984 || (mta_describe_next_hop(w->mta, w->source, &from) && from.to_1984));
 }
 
 static enum result redirect(struct mta_work *w, struct redirection r)
