@@ -6,6 +6,7 @@
 #include "office.h"
 #include "operate.h"
 
+#include "deputies.h"
 #include "pki.h"
 #include "rng.h"
 #include "robot.h"
@@ -568,5 +569,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     sim_office_generate(plan, span);
     sim_convert_generate(plan);
     sim_lists_generate(plan);
+    sim_deputies_generate(plan, span);
     sim_plan_sort(plan);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What must hold of letters, whatever happened: one table. */
 #include "base/error.h"
+#include "deputies.h"
 #include "mts/report.h"
 #include "operate.h"
 
@@ -14,7 +15,8 @@ struct case_ {
     const struct sim_letter *letter;
     const struct sim_fate *fate;
     const struct sim_steered *steered;
-    int to;
+    struct sim_lead lead;
+    int to; /* after all redirections */
     bool probe;
     int64_t report; /* 0 none asked for, 1 of a failure, 2 of both */
     bool exists;    /* there is such a user */
@@ -258,6 +260,16 @@ static bool is_refuted(const struct case_ *c)
            f->diagnostic == MTS_PROTOCOL_VIOLATION;
 }
 
+/* Without a history, a circle of deputies looks like any loop. */
+static bool has_its_code(const struct case_ *c)
+{
+    if (c->lead.diagnostic == MTS_REDIRECTION_LOOP_DETECTED &&
+        c->fate->diagnostic == MTS_LOOP_DETECTED && sim_plan_has_1984(c->world->plan))
+        return true;
+    return c->lead.diagnostic < 0 || !c->fate->reported_failed ||
+           c->fate->diagnostic == c->lead.diagnostic || may_fail(c) || is_returned(c);
+}
+
 static const struct {
     const char *name;
     bool (*holds)(const struct case_ *c);
@@ -271,6 +283,7 @@ static const struct {
     {"report-wanted", is_wanted, "no report comes that was not asked for (X.411 8.2.1.1.1.22)"},
     {"consistent", is_consistent, "what is reported is what happened"},
     {"deserved", is_deserved, "who exists is not reported on as failed without a cause"},
+    {"right-code", has_its_code, "a redirection that fails is reported with its code"},
     {"obeyed", is_obeyed, "what an operator has deleted or returned is gone"},
     {"received-again", is_received_again,
      "what is sent again arrives when its cause of failure is gone"},
@@ -336,7 +349,8 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
     for (unsigned i = 0; i < l->entry->to_count; i++) {
         c.fate = &l->fate[i];
         c.steered = &l->steered[i];
-        c.to = l->entry->to[i];
+        c.lead = sim_deputies_lead(w->plan, l->entry, l->entry->to[i]);
+        c.to = c.lead.to;
         c.robot = sim_robot_at(w, c.to / 100) != NULL;
         /* a robot's own letters do not come back to it */
         c.newcomer = c.broken == SIM_WHOLE && c.to / 100 >= 1 && c.to / 100 <= (int)w->nodes &&
@@ -363,6 +377,8 @@ static void judge_passages(struct sim_world *w, const struct sim_passed *p)
         letter = w->ledger.letter[i]; /* one of those that have the identifier */
         recipients +=
             sim_lists_reach(w->plan, letter->entry, NULL, NULL).ways * (1 + letter->agains);
+        for (unsigned k = 0; k < letter->entry->to_count; k++) /* each new name sets out anew */
+            recipients += sim_deputies_lead(w->plan, letter->entry, letter->entry->to[k]).steps;
     }
     if (!letter) /* a report's subject is not known, nor a letter in doubt */
         recipients = SIM_TO;

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "convert.h"
+#include "deputies.h"
 #include "world.h"
 
 #include <stdio.h>
@@ -167,6 +168,7 @@ static json_t *envelope_of(const struct sim_world *w, const struct sim_letter *l
                     "priority", priorities[sim_get(e, "priority") % 3], "content-identifier", id);
     if (sim_is_text(l))
         sim_text_envelope(l, out);
+    sim_deputies_put_options(w->plan, e, out);
     if (sim_get(e, "return"))
         json_object_set_new(out, "return-content", json_true());
     if (sim_get(e, "disclose"))
@@ -394,11 +396,14 @@ static void take_message(struct collecting *c, struct sim_letter *l, const json_
 {
     const json_t *own = json_object_get(message, "this-recipient");
     struct sim_fate *f = fate_of(c, l, json_integer_value(json_object_get(own, "number")));
+    const int here = c->node->number * 100 + c->user;
+    struct sim_lead lead;
 
     if (!f)
         return;
     f->delivered++;
-    if (l->entry->to[f - l->fate] != c->node->number * 100 + c->user)
+    lead = sim_deputies_lead(c->world->plan, l->entry, l->entry->to[f - l->fate]);
+    if (here != lead.to && here != lead.or_stays)
         sim_violated(c->world, "right-mailbox", l->serial, "it lies in %s", c->mailbox);
     check_content(c, l, json_integer_value(json_object_get(message, "entry")));
 }
@@ -446,16 +451,19 @@ void sim_ledger_collect(struct sim_world *w, struct sim_node *node)
     for (int user = 0; user < SIM_UNKNOWN_USER + SIM_NEWCOMERS; user++) {
         char dn[SIM_DN];
         struct collecting c = {.world = w, .node = node, .user = user, .mailbox = dn};
+        const struct sim_entry *deputy = sim_deputy_of(w->plan, node->number * 100 + user);
         const json_t *entry;
         json_t *all;
         size_t i;
 
-        if (user >= SIM_USERS && !sim_node_has_newcomer(node, user))
+        if (user >= SIM_USERS && !sim_node_has_newcomer(node, user) && !deputy)
             continue;
         snprintf(dn, sizeof(dn), SIM_RECIPIENTS "U%d", user);
         control_mailbox_entries(node->control, dn, &(struct admin_range){.after = 0},
                                 sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = &c}));
         all = take_body(&c);
+        if (deputy && (int64_t)json_array_size(all) > sim_get(deputy, "quota"))
+            sim_violated(w, "limits", 0, "%s has %zu entries", dn, json_array_size(all));
         json_array_foreach(all, i, entry)
             take_entry(&c, json_integer_value(json_object_get(entry, "entry")));
         json_decref(all);

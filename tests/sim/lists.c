@@ -153,7 +153,7 @@ static void make_letter(struct making *m, size_t entries)
 }
 
 /* One link of 1984 excuses much, and most networks would have one. */
-static void leave_1984(struct sim_plan *plan)
+void sim_leave_1984(struct sim_plan *plan)
 {
     for (struct sim_entry *e = plan->entry; e < plan->entry + plan->count; e++) {
         if (strcmp(e->kind->name, "link") != 0)
@@ -171,7 +171,7 @@ void sim_lists_generate(struct sim_plan *plan)
     if (!sim_rng_percent(&m.rng, 35))
         return;
     if (sim_rng_percent(&m.rng, 30))
-        leave_1984(plan);
+        sim_leave_1984(plan);
     m.count = 1 + below(&m, SIM_LISTS);
     for (int n = 0; n < m.count; n++)
         m.name[n] = anywhere(&m, SIM_LIST_USER + n);

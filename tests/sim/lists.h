@@ -20,6 +20,8 @@ struct sim_member_fact;
 
 /* Gives some plans lists, and letters to them. */
 void sim_lists_generate(struct sim_plan *plan);
+/* Makes all links speak 1988 P1. */
+void sim_leave_1984(struct sim_plan *plan);
 /* Appends the lists of a node to its directory. */
 void sim_lists_put(const struct sim_plan *plan, int node, struct buf *out);
 /* The entry of the list that a recipient is, or NULL. */

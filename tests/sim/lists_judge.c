@@ -2,6 +2,7 @@
 /* What must hold of letters to lists. */
 #include "lists.h"
 
+#include "deputies.h"
 #include "mts/report.h"
 #include "operate.h"
 
@@ -9,7 +10,7 @@
 #include <string.h>
 
 enum kind { DELIVERED, TOLD_DELIVERED, TOLD_FAILED, GIVEN_UP };
-enum { ANY = -1, MODE_1984 = 2 };
+enum { ANY = -1 };
 enum { NOT_TO_OWNER = 1, NOT_TO_ORIGINATOR = 2 }; /* bits of a list's "failures" */
 enum { OF_LIST = 0, OF_MEMBERS = 1 };             /* its "deliveries" */
 
@@ -40,6 +41,7 @@ static void note(struct sim_world *w, struct slice mts_id, struct sim_member_fac
     l->member_fact = realloc(l->member_fact, (l->member_fact_count + 1) * sizeof(fact));
     if (!l->member_fact)
         abort();
+    fact.member = sim_absent_member(w->plan, fact.member);
     snprintf(fact.mts_id, sizeof(fact.mts_id), "%.*s", SLICE_ARG(mts_id));
     l->member_fact[l->member_fact_count++] = fact;
 }
@@ -106,21 +108,10 @@ static bool is_given_up(const void *c, int member)
     return count(c, GIVEN_UP, member, ANY, ANY) > 0;
 }
 
-static bool has_1984(const struct sim_plan *plan)
-{
-    for (const struct sim_entry *e = plan->entry; e < plan->entry + plan->count; e++) {
-        if (strcmp(e->kind->name, "change") == 0 && sim_operate_changes(e, "conformance"))
-            return true;
-        if (strcmp(e->kind->name, "link") == 0 &&
-            (sim_get(e, "mode") % 3 == MODE_1984 || sim_get(e, "back") % 3 == MODE_1984))
-            return true;
-    }
-    return false;
-}
-
 static bool exists(const struct case_ *c, int member)
 {
     return sim_list_of(c->world->plan, member) ||
+           sim_deputies_lead(c->world->plan, c->letter->entry, member).or_stays ||
            (member % 100 < SIM_USERS && member / 100 <= (int)c->world->nodes);
 }
 
@@ -270,7 +261,7 @@ void sim_lists_judge(struct sim_world *w, const struct sim_letter *l)
                       .originator = (int)(sim_get(e, "node") * 100 + sim_get(e, "from")),
                       .report = sim_get(e, "report"),
                       .probe = sim_get(e, "probe") != 0,
-                      .has_1984 = has_1984(w->plan)};
+                      .has_1984 = sim_plan_has_1984(w->plan)};
 
     if (!c.fact)
         abort();

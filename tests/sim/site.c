@@ -3,6 +3,7 @@
 
 #include "collect.h"
 #include "convert.h"
+#include "deputies.h"
 #include "lists.h"
 #include "office.h"
 #include "pki.h"
@@ -233,16 +234,17 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     buf_init(&out, SITE_TEXT);
     buf_printf(&out, "base: /o=S/ou=S\nobjects:\n  /o=S: {}\n  /o=S/ou=S: {gdi: ");
     put_gdi(plan, node, &out);
+    buf_printf(&out, "}\n  cn=Configuration/cn=Servers/cn=N%d: {", node);
+    sim_deputies_put_server(plan, node, &out);
     buf_printf(&out,
-               "}\n"
-               "  cn=Configuration/cn=Servers/cn=N%d: {mta-name: N%d, minimum-free-disk: 0,\n"
+               "mta-name: N%d, minimum-free-disk: 0,\n"
                "    archive: %s,\n"
                "    max-associations: %" PRId64 ", max-connections: %" PRId64 ",\n"
                "    answer-timeout: %" PRId64 ", open-timeout: 30, message-timeout-urgent: %" PRId64
                ",\n"
                "    message-timeout-normal: %" PRId64 ", message-timeout-non-urgent: %" PRId64 "}\n"
                "  cn=Configuration/cn=Servers/cn=N%d/cn=TCP: {local-addresses: ['10.0.0.%d']%s}\n",
-               node, node, sim_is_office(plan, node) ? "true" : "false",
+               node, sim_is_office(plan, node) ? "true" : "false",
                sim_get(world, "most") ? sim_get(world, "most") : 1000,
                sim_get(world, "connections") ? sim_get(world, "connections") : 2000,
                SIM_ANSWER_S + sim_get(world, "delay"), minutes, minutes, minutes, node, node,
@@ -255,6 +257,7 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     for (int robot = 1; robot <= SIM_ROBOTS; robot++)
         put_robot(plan, node, robot, &out);
     sim_lists_put(plan, node, &out);
+    sim_deputies_put_mailboxes(plan, node, &out);
     for (int user = 0; user < SIM_USERS; user++) {
         char address[SIM_ADDRESS];
 

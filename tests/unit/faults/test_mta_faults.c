@@ -119,6 +119,30 @@ static void a_probe(void **state)
               &(struct expected){.paris = 1, .berlin = 1});
 }
 
+/* Ann's letter goes by way of Jim, whose own has filled his mailbox, to Eva. */
+static void a_redirection(void **state)
+{
+    static const struct letter letter = {.originator = BOB, .recipients = {ANN, JIM}};
+    bool failed = true;
+
+    (void)state;
+    for (unsigned n = 1; failed; n++) {
+        struct bench *b = bench_new("");
+        const struct slice apdu = bench_foreign(b, &letter, CONTENT);
+
+        bench_change(b, BOX_ANN,
+                     "{\"deputy\": \"jim\", \"accept-from\": \"C=FR\", \"reject-from\": \"jim\"}");
+        bench_change(b, BOX_JIM,
+                     "{\"deputy\": \"" EVA "\", \"deputy-when\": \"full\", \"quota\": 1}");
+        fault_at(n);
+        receive(b, apdu);
+        failed = fault_happened();
+        receive(b, apdu);
+        assert_where(b, &(struct expected){.jim = 1, .berlin = 1}, n);
+        bench_free(&b);
+    }
+}
+
 /* ---- what is here already -------------------------------------------------------------------- */
 
 /* A letter from Ann is queued; then something happens, while each allocation fails once; a while
@@ -255,6 +279,7 @@ int main(void)
         cmocka_unit_test(a_message_to_a_list),
         cmocka_unit_test(a_deferred_message),
         cmocka_unit_test(a_probe),
+        cmocka_unit_test(a_redirection),
         cmocka_unit_test(a_transfer),
         cmocka_unit_test(a_passage_without_a_trace),
         cmocka_unit_test(another_way),

@@ -254,3 +254,29 @@ test('tree, table, duplicate and delete; a viewer only looks', async (world) => 
   assert.ok(await vera.button('Review').isDisabled());
   await vera.check('directory-viewer');
 });
+
+test('a deputy, a restriction and a default recipient', async (world) => {
+  const { london, admin } = await world.pair();
+  const dn = london.mailbox('bob');
+  const ada = await world.signIn(admin, 'ada', `/directory${dn}#deputy`);
+  async function apply() {
+    await ada.click('Review');
+    await ada.click('Apply');
+    await ada.sees('Applied.');
+  }
+  await ada.type('an', ada.page.locator('#deputy'));
+  await ada.page.locator('datalist option[value=ann]').waitFor({ state: 'attached' });
+  await ada.press('n');
+  await ada.check('deputy');
+  await ada.click('Delivery Restrictions');
+  await ada.type('C=FR', ada.field('Reject messages from 1'));
+  await apply();
+  assert.deepEqual((await read(london, dn))['reject-from'], ['C=FR']);
+  await ada.open(`/directory${london.server}#default-recipients`);
+  await ada.type(london.space, ada.page.locator('#default-recipients'));
+  await ada.type('ann', ada.field('Recipient of Default recipients 1'));
+  await ada.check('default-recipients');
+  await apply();
+  await ada.open(`/route?to=${encodeURIComponent(london.user('bob'))}`);
+  await ada.sees(/redirects it to .*S=ann/);
+});
