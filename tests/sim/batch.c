@@ -170,6 +170,7 @@ static void add(struct sim_result *sum, const struct sim_result *one)
 {
     sum->letters += one->letters;
     sum->transfers += one->transfers;
+    sum->resumed += one->resumed;
     sum->crashes += one->crashes;
     sum->octets += one->octets;
     sum->steps += one->steps;
@@ -251,10 +252,10 @@ bool sim_batch(const struct sim_batch *b)
     }
     ok = !r->failed;
     printf("x400sim: %" PRIu64 " runs, %" PRIu64 " failed; %" PRIu64 " letters, %" PRIu64
-           " transfers, %" PRIu64 " crashes, %" PRIu64 " octets, %" PRId64
+           " transfers, %" PRIu64 " resumed, %" PRIu64 " crashes, %" PRIu64 " octets, %" PRId64
            " h of virtual time in %ld s\n",
-           r->done, r->failed, r->sum.letters, r->sum.transfers, r->sum.crashes, r->sum.octets,
-           r->sum.end_ms / 3600000, (long)(time(NULL) - start));
+           r->done, r->failed, r->sum.letters, r->sum.transfers, r->sum.resumed, r->sum.crashes,
+           r->sum.octets, r->sum.end_ms / 3600000, (long)(time(NULL) - start));
     free(r);
     return ok;
 }

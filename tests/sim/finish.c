@@ -19,6 +19,7 @@ void sim_heal(struct sim_world *w)
     static const struct sim_disk_chances none = {.read_fails = 0};
 
     w->healed = true;
+    sim_trip_set(w, NULL);
     for (unsigned i = 1; i <= w->nodes; i++) {
         struct sim_node *n = &w->node[i];
 

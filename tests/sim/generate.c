@@ -11,6 +11,7 @@
 #include "rng.h"
 #include "robot.h"
 #include "site.h"
+#include "trip.h"
 #include "zone.h"
 
 #include <string.h>
@@ -570,5 +571,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     sim_convert_generate(plan);
     sim_lists_generate(plan);
     sim_deputies_generate(plan, span);
+    sim_trip_generate(plan, choice, span);
     sim_plan_sort(plan);
 }

@@ -26,6 +26,7 @@ static const char usage[] =
     "  -p, --plan           only print the plan of the seed\n"
     "  -q, --quiet          no trace, only the outcome\n"
     "  -S, --shrink         make what fails shorter, and print the plan that is left\n"
+    "  -w, --sweep          with --replay: run it with its trip at every edge of a PDU\n"
     "  -n, --runs N         run N seeds; 0: until one fails or it is stopped\n"
     "  -f, --from S         beginning with this one (1)\n"
     "  -j, --jobs J         so many at the same time (1)\n"
@@ -39,7 +40,7 @@ static const char usage[] =
 
 struct arguments {
     struct sim_batch batch;
-    bool has_seed, has_runs, shrink, plan, quiet, list, help;
+    bool has_seed, has_runs, shrink, sweep, plan, quiet, list, help;
     uint64_t seed;
 };
 
@@ -70,6 +71,7 @@ static bool take_option(int c, const char *value, struct arguments *a)
     case 'p': a->plan = true; return true;
     case 'q': a->quiet = true; return true;
     case 'S': a->shrink = true; return true;
+    case 'w': a->sweep = true; return true;
     case 'l': a->list = true; return true;
     case 'h': a->help = true; return true;
     case 'r': a->batch.replay = true; return true;
@@ -80,18 +82,26 @@ static bool take_option(int c, const char *value, struct arguments *a)
 static bool parse(int argc, char **argv, struct arguments *a)
 {
     static const struct option options[] = {
-        {"seed", required_argument, NULL, 's'},    {"replay", no_argument, NULL, 'r'},
-        {"plan", no_argument, NULL, 'p'},          {"quiet", no_argument, NULL, 'q'},
-        {"shrink", no_argument, NULL, 'S'},        {"runs", required_argument, NULL, 'n'},
-        {"from", required_argument, NULL, 'f'},    {"jobs", required_argument, NULL, 'j'},
-        {"keep-going", no_argument, NULL, 'k'},    {"faults", required_argument, NULL, 'F'},
-        {"without", required_argument, NULL, 'W'}, {"list", no_argument, NULL, 'l'},
-        {"help", no_argument, NULL, 'h'},          {NULL, 0, NULL, 0},
+        {"seed", required_argument, NULL, 's'},
+        {"replay", no_argument, NULL, 'r'},
+        {"plan", no_argument, NULL, 'p'},
+        {"quiet", no_argument, NULL, 'q'},
+        {"shrink", no_argument, NULL, 'S'},
+        {"runs", required_argument, NULL, 'n'},
+        {"from", required_argument, NULL, 'f'},
+        {"jobs", required_argument, NULL, 'j'},
+        {"keep-going", no_argument, NULL, 'k'},
+        {"faults", required_argument, NULL, 'F'},
+        {"without", required_argument, NULL, 'W'},
+        {"list", no_argument, NULL, 'l'},
+        {"help", no_argument, NULL, 'h'},
+        {"sweep", no_argument, NULL, 'w'},
+        {NULL, 0, NULL, 0},
     };
     int c;
 
     *a = (struct arguments){.batch = {.from = 1, .jobs = 1}};
-    while ((c = getopt_long(argc, argv, "s:rpqSn:f:j:kF:W:lh", options, NULL)) != -1) {
+    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:lh", options, NULL)) != -1) {
         if (!take_option(c, optarg, a))
             return false;
     }
@@ -130,6 +140,8 @@ static int run_one(struct sim_plan *plan, const struct arguments *a, const char 
         print_plan(plan);
         return EXIT_HOLDS;
     }
+    if (a->sweep)
+        return sim_trip_sweep(plan, name) ? EXIT_HOLDS : EXIT_VIOLATED;
     if (a->shrink) {
         if (!sim_shrink(plan, stderr)) {
             printf("%s: nothing fails\n", name);

@@ -70,6 +70,10 @@ void sim_host_down(struct io *host, bool down);
 /* After so many more octets have arrived, in whatever direction, the connection that carries the
  * last of them breaks. */
 void sim_cut_after(struct sim_net *net, uint64_t octets);
+/* While there is a tap, TPKTs arrive one by one. It is told in a step of its own that one is about
+ * to arrive (head is empty), and then with its first octets that it has arrived. NULL: no more. */
+typedef void sim_tap_fn(void *ctx, struct io *from, struct io *to, struct slice head);
+void sim_tap(struct sim_net *net, sim_tap_fn *tap, void *ctx);
 /* Names answer after so long. */
 void sim_resolve_delay(struct sim_net *net, int64_t ms);
 

@@ -9,7 +9,7 @@
 #include "base/list.h"
 #include "rng.h"
 
-enum { NAME_MAX_LEN = 64, EPHEMERAL = 40000 };
+enum { NAME_MAX_LEN = 64, EPHEMERAL = 40000, TAP_HEAD = 10 };
 
 struct host {
     struct io io; /* first */
@@ -51,11 +51,14 @@ struct io_conn {
     bool dead;    /* so is its owner: what he does is not to be seen */
     uint8_t *inbox;
     size_t len, room;
-    struct list flights; /* octets that are still far away */
-    int64_t ready_at;    /* not before that the next octets arrive */
-    bool fin, reset;     /* after the inbox; at once */
-    bool reset_late;     /* after the inbox too */
-    int64_t lost_at;     /* since when its peer does not answer probes: -1, or time */
+    struct list flights;    /* octets that are still far away */
+    int64_t ready_at;       /* not before that the next octets arrive */
+    bool fin, reset;        /* after the inbox; at once */
+    bool reset_late;        /* after the inbox too */
+    int64_t lost_at;        /* since when its peer does not answer probes: -1, or time */
+    uint8_t head[TAP_HEAD]; /* of the TPKT that is arriving, */
+    size_t taken;           /* of which so many octets have come */
+    bool announced;
 };
 
 struct connection {
@@ -96,6 +99,8 @@ struct sim_net {
     unsigned calls, no_separate_ack, lookup_count;
     unsigned kind; /* of the last step */
     uint16_t port;
+    sim_tap_fn *tap;
+    void *tap_ctx;
 };
 
 extern const struct io_ops net_io_ops;
@@ -118,6 +123,11 @@ void net_depart(struct io_conn *to, struct slice octets);
 int64_t net_lands(const struct io_conn *c);
 bool net_land(struct io_conn *c, int64_t now);
 void net_drop_flights(struct io_conn *c);
+
+/* TPKTs (network_tap.c): true if announcing the next one was this step; follows up to n octets of
+ * the inbox, and says how many of them arrive now. */
+bool net_announce(struct sim_net *net, struct io_conn *c);
+size_t net_follow(struct sim_net *net, struct io_conn *c, size_t n);
 
 /* Frees a connection that neither owner has. */
 void net_release_if_over(struct connection *n);

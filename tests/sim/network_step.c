@@ -67,7 +67,7 @@ static void arrive(struct sim_net *net, struct io_conn *c)
     uint8_t octets[SIM_SEGMENT];
     size_t most = net->weather.pieces ? (size_t)sim_rng_between(&c->connection->rng, 1, SIM_SEGMENT)
                                       : SIM_SEGMENT;
-    size_t n = c->len < most ? c->len : most;
+    size_t n = net_follow(net, c, c->len < most ? c->len : most);
     bool cut = net->cut_at && net->octets + n >= net->cut_at;
 
     if (cut) {
@@ -123,7 +123,8 @@ static bool step_end(struct sim_net *net, struct io_conn *c)
     if (!c->open || c->paused || net->now < c->ready_at)
         return false;
     if (c->len) {
-        arrive(net, c);
+        if (!net_announce(net, c))
+            arrive(net, c);
         return true;
     }
     if (c->fin && net_lands(c) == INT64_MAX) {

@@ -168,6 +168,7 @@ static void on_event(void *ctx, const struct event_record *r)
     watch_event(w, r);
     if (r->entry->number == EVENT_ASSOCIATION_OPENED)
         sim_pki_watch(n, number_field(r, "association"));
+    sim_trip_event(w, r);
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
@@ -298,7 +299,7 @@ static bool step_plan(struct sim_world *w)
 
 static bool step(struct sim_world *w)
 {
-    bool did = step_plan(w);
+    bool did = sim_trip_step(w) || step_plan(w);
 
     for (unsigned i = 1; i <= w->nodes && !did; i++)
         did = step_node(w, i);

@@ -11,6 +11,7 @@
 #include "rng.h"
 #include "robot.h"
 #include "site.h"
+#include "trip.h"
 #include "watch.h"
 
 /* What a run has shown. */
@@ -21,6 +22,8 @@ struct sim_result {
     unsigned serial;    /* of the letter concerned, 0: none */
     uint64_t digest;    /* of the trace */
     uint64_t steps, letters, recipients, transfers, crashes, octets;
+    uint64_t resumed; /* receptions */
+    struct sim_trip_counts trip;
     int64_t end_ms; /* virtual time */
     struct buf trace;
 };
@@ -50,6 +53,7 @@ struct sim_world {
     struct sim_ledger ledger;
     struct sim_collect collect;
     struct sim_offices offices;
+    struct sim_trip trip;
     struct sim_result *result;
     FILE *out; /* of the trace while it runs, or NULL */
     bool healed;

@@ -24,6 +24,26 @@ def test_two_thousand_networks():
     done = run('--runs', 2000, '--jobs', 2, timeout=1500)
     print(done.stdout.splitlines()[-1])
     assert done.returncode == 0, done.stdout + done.stderr
+    assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 300
+
+
+@pytest.mark.parametrize('mode', [0, 1, 2], ids=['1988-normal', '1988-x410', '1984'])
+@pytest.mark.parametrize('node,how', [(2, 0), (1, 1), (2, 1), (2, 3)],
+                         ids=['line cut', 'sender killed', 'receiver killed', 'other machine'])
+def test_one_delivery_whichever_pdu_is_the_last(mode, node, how, tmp_path):
+    """The sweep also fails if it is sent anew after a living sender has had a checkpoint confirmed."""
+    plan = tmp_path / 'plan'
+    plan.write_text('seed 1\n0 world nodes=2 delay=2 commit=2\n'
+                    f'0 link a=1 b=2 mode={mode} back={mode} window=1 checkpoint=24\n'
+                    f'1 trip node={node} how={how} times=1 down=1000\n'
+                    '2 send node=1 size=100000 report=1 to=200\n'
+                    '600000 trip\n')
+    done = run('--replay', '--sweep', plan)
+    print(done.stdout)
+    assert done.returncode == 0
+    edges, resumed = map(int, re.search(r'(\d+) edges, resumed at (\d+)', done.stdout).groups())
+    assert edges >= 40
+    assert node == 1 or resumed >= 16
 
 
 @pytest.mark.parametrize('seed', [3, 41, 189, 235])

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "trip.h"
+
+#include "batch.h"
+
+#include <stdio.h>
+
+enum {
+    KIB = 1024,
+    STREAM = 20350, /* of random numbers */
+    /* After TPKT, DT TPDU and an empty token SPDU (X.225 8.3). */
+    TOKEN_LENGTH_AT = 8,
+    SPDU_AT = 9,
+    ACTIVITY_RESUME = 29,
+    ACTIVITY_END_ACK = 42,
+    ACTIVITY_START = 45,
+    MINOR_SYNC_ACK = 50,
+};
+
+/* ---- the fault ------------------------------------------------------------------------------- */
+
+static void note_spdu(struct sim_world *w, struct io *to, uint8_t type)
+{
+    switch (type) {
+    case ACTIVITY_START: w->result->trip.starts++; break;
+    case ACTIVITY_RESUME: w->result->trip.resumes++; break;
+    case MINOR_SYNC_ACK: w->trip.confirmed = to; break;
+    case ACTIVITY_END_ACK: w->trip.confirmed = NULL; break;
+    default: break;
+    }
+}
+
+/* A PDU has two edges: just before it arrives, and just after. */
+static void at_edge(void *ctx, struct io *from, struct io *to, struct slice head)
+{
+    struct sim_world *w = ctx;
+    struct sim_trip *t = &w->trip;
+    const struct sim_node *n = sim_running(w, t->entry, "node");
+
+    if (head.len > SPDU_AT && head.p[TOKEN_LENGTH_AT] == 0)
+        note_spdu(w, to, head.p[SPDU_AT]);
+    if (!n || (sim_node_io(n) != from && sim_node_io(n) != to) ||
+        t->times >= sim_get(t->entry, "times") || t->edges++ < sim_get(t->entry, "after"))
+        return;
+    t->edges = 0;
+    t->times++;
+    t->from = from;
+    t->to = to;
+}
+
+void sim_trip_set(struct sim_world *w, const struct sim_entry *e)
+{
+    w->trip = (struct sim_trip){.entry = e};
+    sim_tap(w->net, e ? at_edge : NULL, w);
+}
+
+bool sim_trip_step(struct sim_world *w)
+{
+    static const char *const kinds[SIM_TRIPS] = {NULL, "kill", "power", "move"};
+    struct sim_trip *t = &w->trip;
+    const struct sim_node *n = t->from ? sim_running(w, t->entry, "node") : NULL;
+    const char *kind = n ? kinds[(uint64_t)sim_get(t->entry, "how") % SIM_TRIPS] : NULL;
+
+    if (!n)
+        return false;
+    sim_say(w, n, "trips");
+    w->result->trip.trips++;
+    w->result->trip.resumable += t->confirmed && (!kind || t->confirmed != sim_node_io(n));
+    if (kind) {
+        struct sim_entry e = {.kind = sim_kind_find(kind)};
+
+        *sim_arg(&e, "node") = n->number;
+        *sim_arg(&e, "down") = sim_get(t->entry, "down");
+        e.kind->act(w, &e);
+    } else {
+        sim_break(t->from, t->to, false);
+    }
+    t->from = t->to = NULL;
+    return true;
+}
+
+/* ---- the invariant --------------------------------------------------------------------------- */
+
+/* A node may drop a reception that it cannot write. */
+static bool disks_may_fail(const struct sim_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const char *fault = plan->entry[i].kind->fault;
+
+        if (!plan->entry[i].off && fault &&
+            (strcmp(fault, "full") == 0 || strcmp(fault, "eio") == 0))
+            return true;
+    }
+    return false;
+}
+
+/* Nodes resume only at checkpoints that were confirmed, and with the same octets. */
+void sim_trip_event(struct sim_world *w, const struct event_record *r)
+{
+    const int number = r->entry->number;
+    const bool refused = number == EVENT_RESUME_REFUSED;
+
+    w->result->resumed += number == EVENT_RECEPTION_RESUMED;
+    if (!strstr(r->text, SIM_CONNECTIONS "N"))
+        return;
+    if (number == EVENT_RECEPTION_MISFIT || (refused && strstr(r->text, "do not fit")) ||
+        (refused && strstr(r->text, "no such transfer") && !disks_may_fail(w->plan)))
+        sim_violated(w, "no-octet-lost", 0, "%s", r->text);
+}
+
+/* ---- plans ----------------------------------------------------------------------------------- */
+
+static void add_tripped_letter(struct sim_plan *plan, struct sim_rng *rng, int64_t at)
+{
+    const struct sim_entry link = plan->entry[sim_rng_between(rng, 1, sim_site_nodes(plan) - 1)];
+    const bool turned = sim_rng_percent(rng, 50);
+    const int64_t from = sim_get(&link, turned ? "a" : "b");
+    const int64_t to = sim_get(&link, turned ? "b" : "a");
+    struct sim_entry *e = sim_plan_add(plan, at, "trip");
+
+    *sim_arg(e, "node") = sim_rng_percent(rng, 80) ? to : from;
+    *sim_arg(e, "after") = sim_rng_between(rng, 20, 100);
+    *sim_arg(e, "how") = sim_rng_between(rng, 0, SIM_TRIPS - 1);
+    *sim_arg(e, "times") = sim_rng_between(rng, 1, 4);
+    *sim_arg(e, "down") = sim_rng_between(rng, 1, 20000);
+    e = sim_plan_add(plan, at, "send");
+    *sim_arg(e, "node") = from;
+    *sim_arg(e, "size") = (1 + sim_get(&link, "checkpoint")) * sim_rng_between(rng, 5, 30) * KIB;
+    *sim_arg(e, "report") = 2;
+    e->to[e->to_count++] = (int)to * 100;
+}
+
+void sim_trip_generate(struct sim_plan *plan, const struct sim_choice *choice, int64_t span)
+{
+    struct sim_rng rng = sim_rng_make(plan->seed, STREAM);
+
+    while (sim_is_chosen(choice, "trip") && sim_rng_percent(&rng, 30))
+        add_tripped_letter(plan, &rng, sim_rng_between(&rng, 0, span));
+}
+
+static bool holds(const struct sim_result *r, const char *name)
+{
+    if (r->failed)
+        sim_tell(name, r, stdout);
+    else if (r->trip.resumable && r->trip.starts != 1)
+        printf("%s: sent anew, although a checkpoint was confirmed\n", name);
+    else
+        return true;
+    return false;
+}
+
+bool sim_trip_sweep(struct sim_plan *plan, const char *name)
+{
+    int64_t *after = NULL;
+    unsigned resumed = 0;
+
+    for (size_t i = 0; i < plan->count && !after; i++) {
+        if (plan->entry[i].kind->act == sim_trip_set)
+            after = sim_arg(&plan->entry[i], "after");
+    }
+    if (!after) {
+        printf("%s: has no trip\n", name);
+        return false;
+    }
+    for (*after = 0;; ++*after) {
+        struct sim_result r;
+        char run[32];
+        bool ok;
+
+        snprintf(run, sizeof(run), "after=%d", (int)*after);
+        sim_run(plan, NULL, &r);
+        ok = holds(&r, run);
+        buf_free(&r.trace);
+        if (!ok)
+            return false;
+        if (!r.trip.trips)
+            break;
+        resumed += r.trip.resumes > 0;
+    }
+    printf("%s: holds at %d edges, resumed at %u\n", name, (int)*after, resumed);
+    return true;
+}
