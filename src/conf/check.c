@@ -112,6 +112,19 @@ static void check_stack(const struct check *c, const struct slot *slot)
         WRONG(c, slot, "certificate", "missing, but there is a private-key");
 }
 
+static void check_certificates(const struct check *c, const struct slot *slot,
+                               const struct conf_object *stack, const char *needed_by)
+{
+    const struct conf_object *o = &slot->object;
+
+    if (!conf_value(stack, "certificate"))
+        WRONG(c, slot, needed_by, "needs a certificate in its stack");
+    if (!conf_value(o, "remote-certificates") && !conf_value(o, "trust-anchors") &&
+        !conf_value(stack, "trust-anchors"))
+        WRONG(c, slot, needed_by,
+              "needs trust-anchors, here or in its stack, or remote-certificates");
+}
+
 static void check_connector_tls(const struct check *c, const struct slot *slot)
 {
     const struct conf_object *o = &slot->object;
@@ -129,12 +142,22 @@ static void check_connector_tls(const struct check *c, const struct slot *slot)
         WRONG(c, slot, "remote-certificates", "excludes trust-anchors and remote-certificate-name");
     if (tls == CONF_TLS_OFF)
         return;
-    if (!conf_value(stack, "certificate"))
-        WRONG(c, slot, "tls", "needs a certificate in its stack");
-    else if (tls == CONF_TLS_REQUIRED && conf_enum(stack, "tls") == CONF_TLS_OFF)
+    check_certificates(c, slot, stack, "tls");
+    if (conf_value(stack, "certificate") && tls == CONF_TLS_REQUIRED &&
+        conf_enum(stack, "tls") == CONF_TLS_OFF)
         WRONG(c, slot, "tls", "is required, but its stack has tls: off");
-    if (!pinned && !conf_value(o, "trust-anchors") && !conf_value(stack, "trust-anchors"))
-        WRONG(c, slot, "tls", "needs trust-anchors, here or in its stack, or remote-certificates");
+}
+
+static void check_authentication(const struct check *c, const struct slot *slot)
+{
+    const struct conf_object *o = &slot->object;
+    const struct conf_object *stack = directory_follow(c->directory, o, "stack");
+
+    if (conf_enum(o, "authentication") != CONF_STRONG || !stack || stack->class_->id != CONF_STACK)
+        return;
+    if (conf_enum(o, "conformance") == CONF_1984)
+        WRONG(c, slot, "authentication", "the protocol of 1984 has no strong credentials");
+    check_certificates(c, slot, stack, "authentication");
 }
 
 static void check_collect(const struct check *c, const struct slot *slot)
@@ -162,6 +185,7 @@ static void check_connector(const struct check *c, const struct slot *slot)
     struct conf_week week;
     enum conf_schedule schedule = conf_schedule(object, "schedule", &week);
 
+    check_authentication(c, slot);
     check_collect(c, slot);
     check_selectors(c, slot);
     check_connector_tls(c, slot);

@@ -13,6 +13,7 @@ enum {
     AGE_MAX = 45 * 24 * 60, /* minutes */
 };
 
+static const char *const authentication_values[] = {"simple", "strong", NULL};
 static const char *const collect_values[] = {"always", "never", NULL};
 static const char *const conformance_values[] = {"1988-normal", "1988-x410", "1984", NULL};
 static const char *const schedule_values[] = {"always", "never", "remote-initiated", NULL};
@@ -328,6 +329,14 @@ static const struct conf_attribute connector_attributes[] = {
       "File with the only certificates that the other MTA may show, whoever issued them; absent = "
       "the trust anchors decide",
       .label = "Pinned certificates"),
+    CHOICE("authentication", ENUM, authentication_values, "\"simple\"", LIVE, 0,
+           "simple = binds carry passwords; strong = both MTAs must sign them with the keys of "
+           "their certificates, and passwords are not used",
+           .group = "Bind"),
+    A("send-certificate", BOOL, 0, 0, "true", "", NEXT, 0,
+      "Put our certificate and its issuers into a strong bind; false = the other MTA has it"),
+    A("clock-tolerance", INT, 1, 3600, "300", "s", NEXT, 0,
+      "Greatest difference between our clock and the time in a strong bind of the other MTA"),
     A("local-mta-name", IA5, 1, MTA_NAME_MAX, NULL, "", NEXT, 0,
       "Name to send to the other MTA; absent = the server's mta-name", .page = "Override"),
     A("local-mta-password", IA5, 0, PASSWORD_MAX, NULL, "", NEXT, CONF_SECRET,

@@ -134,6 +134,7 @@ bool conf_time(const struct conf_object *object, const char *name, bool end, int
 int conf_enum(const struct conf_object *object, const char *name);
 /* The text of an ENUM. */
 const char *conf_enum_name(const struct conf_object *object, const char *name);
+enum conf_authentication { CONF_SIMPLE = 0, CONF_STRONG = 1 };
 enum conf_schedule { CONF_ALWAYS = 0, CONF_NEVER = 1, CONF_REMOTE_INITIATED = 2, CONF_TIMES = 3 };
 /* With CONF_TIMES the times are in *week. */
 enum conf_schedule conf_schedule(const struct conf_object *object, const char *name,

@@ -373,6 +373,14 @@ EVENT(COLLECTED, 20380, INFO, X400,
 EVENT(NOT_COLLECTED, 20381, WARNING, X400,
       "mail cannot be collected over {connector}: {detail}",
       "Mail may be waiting at the peer. Test the connector; both ends must allow two-way-alternate.")
+EVENT(STRONG_REFUSED, 20385, WARNING, SECURITY,
+      "{peer} does not pass the strong authentication of {connector} ({direction}, check: {check}): {detail}",
+      "Compare authentication, certificates, MTA names and clocks at both ends. Passwords are not tried instead.")
+EVENT(CANNOT_ANSWER, 20386, ERROR, SECURITY,
+      "the bind of {connector} from {peer} cannot be answered: {detail}",
+      "Check certificate and private-key of the stack. The peer is told that this MTA is busy.")
+EVENT(STRONG_IN_USE, 20387, INFO, SECURITY,
+      "the bind of association {association} with {connector} is signed by {subject}, SHA-256 {fingerprint}", "")
 EVENT(ARCHIVE_SEARCHED, 20400, INFO, SECURITY,
       "{user} is searching the archive for {filter}", "")
 EVENT(RECEIPT_SENT, 20410, INFO, X400,

@@ -107,6 +107,8 @@ int p1_bind_parse(struct slice in, struct arena *arena, struct p1_bind *out)
     out->credentials = kinds[bind.authenticated.credentials.which];
     out->mta_name = bind.authenticated.name;
     out->password = bind.authenticated.credentials.password;
+    if (out->credentials == P1_CREDENTIALS_STRONG)
+        out->strong = bind.authenticated.credentials.other.raw;
     out->security_context = bind.authenticated.security_context != NULL;
     if (out->mta_name.len > LIMIT_MTA_NAME || out->password.len > LIMIT_PASSWORD)
         return X4_ELIMIT;
@@ -117,20 +119,25 @@ int p1_bind_parse(struct slice in, struct arena *arena, struct p1_bind *out)
 
 int p1_bind_build(const struct p1_bind *bind, struct buf *out)
 {
+    const bool strong = bind->credentials == P1_CREDENTIALS_STRONG && slice_present(bind->strong);
     struct bind value = {.which = AUTHENTICATED};
 
     if (bind->credentials == P1_CREDENTIALS_NONE) {
         value = (struct bind){.which = UNAUTHENTICATED, .null = true};
         return ber_encode(&ber_type_mta_bind, &value, out, NULL);
     }
-    if (bind->credentials != P1_CREDENTIALS_IA5 && bind->credentials != P1_CREDENTIALS_OCTETS)
+    if (!strong && bind->credentials != P1_CREDENTIALS_IA5 &&
+        bind->credentials != P1_CREDENTIALS_OCTETS)
         return X4_EINVAL;
     if (bind->mta_name.len == 0 || bind->mta_name.len > LIMIT_MTA_NAME ||
         bind->password.len > LIMIT_PASSWORD)
         return X4_EINVAL;
     value.authenticated.name = bind->mta_name;
-    value.authenticated.credentials.which =
-        bind->credentials == P1_CREDENTIALS_IA5 ? SIMPLE_IA5 : SIMPLE_OCTETS;
+    value.authenticated.credentials.which = strong ? STRONG
+                                            : bind->credentials == P1_CREDENTIALS_IA5
+                                                ? SIMPLE_IA5
+                                                : SIMPLE_OCTETS;
+    value.authenticated.credentials.other.raw = bind->strong;
     value.authenticated.credentials.password =
         slice_present(bind->password) ? bind->password : SLICE_LIT("");
     return ber_encode(&ber_type_mta_bind, &value, out, NULL);

@@ -22,7 +22,7 @@ enum p1_credentials {
     P1_CREDENTIALS_NONE,      /* NULL argument: no name, no credentials */
     P1_CREDENTIALS_IA5,       /* simple: password as IA5String */
     P1_CREDENTIALS_OCTETS,    /* simple: password as OCTET STRING */
-    P1_CREDENTIALS_STRONG,    /* recognised, not verified: refuse */
+    P1_CREDENTIALS_STRONG,    /* see p1_strong.h */
     P1_CREDENTIALS_PROTECTED, /* not allowed in MTABind: refuse */
 };
 
@@ -30,6 +30,7 @@ struct p1_bind {
     enum p1_credentials credentials;
     struct slice mta_name;
     struct slice password;
+    struct slice strong;   /* the TLV of StrongCredentials */
     bool security_context; /* one was sent: unacceptable unless the peer is configured for it */
 };
 

@@ -1,4 +1,4 @@
-lib_tls = static_library('tls', ['certificate.c', 'check.c', 'name.c', 'session.c'],
+lib_tls = static_library('tls', ['certificate.c', 'check.c', 'name.c', 'session.c', 'signature.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_mts, dep_ssl, dep_crypto])
 dep_lib_tls = declare_dependency(link_with: lib_tls, include_directories: src_inc,

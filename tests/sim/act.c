@@ -257,6 +257,7 @@ const struct sim_kind sim_kinds[] = {
      "after so many edges of a node's PDUs, its line breaks, or kill, power or move",
      sim_trip_set},
     {"sever", {"a", "b", "on"}, "sever", "nothing passes between two machines", sever},
+    {"strong", {"a", "b"}, NULL, "both sign their binds, unless their link uses 1984", NULL},
     {"tls", {"a", "b"}, NULL, "a calls b with TLS; if b does so too, both require it", NULL},
     {"certificate",
      {"node", "how"},

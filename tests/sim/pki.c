@@ -128,10 +128,24 @@ static bool calls_with_tls(const struct sim_plan *plan, int caller, int called)
     return false;
 }
 
+bool sim_pki_is_strong(const struct sim_plan *plan, int a, int b)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct sim_entry *e = &plan->entry[i], *link;
+
+        if (!is_kind(e, "strong"))
+            continue;
+        link = sim_site_link(plan, (int)sim_get(e, "a"), (int)sim_get(e, "b"));
+        if (link && link == sim_site_link(plan, a, b))
+            return sim_get(link, "mode") < CONF_1984 && sim_get(link, "back") < CONF_1984;
+    }
+    return false;
+}
+
 const char *sim_pki_stack(const struct sim_plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
-        if (is_kind(&plan->entry[i], "tls"))
+        if (is_kind(&plan->entry[i], "tls") || is_kind(&plan->entry[i], "strong"))
             return ", tls: optional, certificate: /tls/own, trust-anchors: /tls/anchors, "
                    "revocation-lists: /tls/lists";
     }
@@ -147,6 +161,11 @@ const char *sim_pki_connector(const struct sim_plan *plan, int node, int peer)
 
 /* ---- the invariants -------------------------------------------------------------------------- */
 
+static bool is_good(const X509 *certificate)
+{
+    return certificate && ASN1_INTEGER_get(X509_get0_serialNumber(certificate)) == SIM_GOOD;
+}
+
 static void judge(const struct sim_node *n, const struct x400_assoc *a)
 {
     const char *name = conf_dn_leaf(a->connector->dn);
@@ -156,7 +175,10 @@ static void judge(const struct sim_node *n, const struct x400_assoc *a)
     if (!shown && calls_with_tls(n->world->plan, a->initiator ? n->number : peer,
                                  a->initiator ? peer : n->number))
         sim_violated(n->world, "encrypted", 0, "%s talks to %s in the clear", n->name, name);
-    if (shown && ASN1_INTEGER_get(X509_get0_serialNumber(shown)) != SIM_GOOD)
+    if (sim_pki_is_strong(n->world->plan, n->number, peer) &&
+        !is_good(tls_bundle_certificate(a->signer, 0)))
+        sim_violated(n->world, "signed", 0, "%s has no well signed bind of %s", n->name, name);
+    if (shown && !is_good(shown))
         sim_violated(n->world, "certified", 0, "%s accepts a bad certificate of %s", n->name, name);
 }
 
@@ -182,6 +204,24 @@ static void add_direction(struct sim_plan *plan, size_t link, const char *caller
     *sim_arg(e, "b") = sim_get(&plan->entry[link], called);
 }
 
+/* Not where clocks are set: they stay wrong, and no token would pass. */
+static void add_strong_binds(struct sim_plan *plan, struct sim_rng *rng)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        if (is_kind(&plan->entry[i], "clock"))
+            return;
+    }
+    for (size_t i = 0, count = plan->count; i < count; i++) {
+        struct sim_entry *e;
+
+        if (!is_kind(&plan->entry[i], "link") || !sim_rng_percent(rng, 70))
+            continue;
+        e = sim_plan_add(plan, 0, "strong");
+        *sim_arg(e, "a") = sim_get(&plan->entry[i], "a");
+        *sim_arg(e, "b") = sim_get(&plan->entry[i], "b");
+    }
+}
+
 void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults)
 {
     struct sim_rng rng = sim_rng_make(plan->seed, PURPOSE);
@@ -200,4 +240,5 @@ void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults)
         *sim_arg(e, "node") = sim_rng_between(&rng, 1, sim_site_nodes(plan));
         *sim_arg(e, "how") = sim_rng_between(&rng, 0, SIM_CERTIFICATES - 1);
     }
+    add_strong_binds(plan, &rng);
 }

@@ -21,11 +21,13 @@ enum sim_certificate {
 /* Further attributes for the site's text. */
 const char *sim_pki_stack(const struct sim_plan *plan);
 const char *sim_pki_connector(const struct sim_plan *plan, int node, int peer);
+bool sim_pki_is_strong(const struct sim_plan *plan, int a, int b);
 /* Puts a new certificate on all machines of the node. */
 void sim_pki_install(struct sim_node *node, enum sim_certificate how);
 /* The entry "certificate". */
 void sim_pki_replace(struct sim_world *world, const struct sim_entry *entry);
 /* The invariants of an association that has just been opened. */
 void sim_pki_watch(const struct sim_node *node, int64_t association);
-/* Gives a few plans TLS on some links; faults: and certificates that change within span. */
+/* Gives a few plans TLS and strong binds on some links; faults: and certificates that change within
+ * span. */
 void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults);

@@ -198,6 +198,8 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
     put_protocol(plan, link, mode, out);
     put_calls(plan, node, peer, out);
     buf_text(out, sim_pki_connector(plan, node, peer));
+    if (sim_pki_is_strong(plan, node, peer))
+        buf_text(out, "    authentication: strong,\n");
     sim_convert_site(plan, node, out);
     buf_text(out, "    remote-gdi: ");
     put_gdi(plan, peer, out);

@@ -55,6 +55,7 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
     link_free(&a->line);
+    tls_bundle_free(&a->signer);
     list_remove(&a->link);
     list_remove(&a->in_connector);
     guard_end(a->x->guard, &a->ticket);
@@ -93,7 +94,7 @@ static void connected(void *ctx)
         error = x400_start_open(a->x, &a->line, &a->connector->profile, &opening);
     a->stack = a->line.stack;
     if (error) {
-        x400_connector_failed(a->connector, a, x400_failure(X400_CAUSE_LOCAL, x4_strerror(error)));
+        x400_connector_failed(a->connector, a, x400_failure_to_bind(&a->connector->profile, error));
         link_end(&a->line);
     }
 }

@@ -7,133 +7,31 @@
 #include <stdio.h>
 
 enum {
-    BIND_ARENA = 64 * 1024,
-    RTAB_LOCAL = 0,
     IDLE_MS = 3 * 1000, /* after this, it may be released to make room for another one */
 };
 
-static int build_bind(const struct x400_profile *p, enum p1_credentials kind, struct buf *out)
+int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
+                    bool roomy, struct buf *out)
 {
-    const struct p1_bind bind = {
-        .credentials = kind,
-        .mta_name = slice_str(p->local_name),
-        .password = p->local_password ? slice_str(p->local_password) : SLICE_LIT(""),
-    };
-
-    return p1_bind_build(&bind, out);
-}
-
-static uint32_t seconds(int64_t ms)
-{
-    return ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
-}
-
-/* The X.410 modes have no session and presentation selectors. */
-static struct stack_selectors called_selectors(const struct x400_profile *p)
-{
-    struct stack_selectors s = {.tsel = x400_selector_slice(&p->outgoing.t)};
-
-    if (p->mode == STACK_NORMAL) {
-        s.ssel = x400_selector_slice(&p->outgoing.s);
-        s.psel = x400_selector_slice(&p->outgoing.p);
-    }
-    return s;
-}
-
-/* own: the connector's stack, or NULL. */
-static struct stack_selectors calling_selectors(const struct x400_stack *own, enum stack_mode mode)
-{
-    struct stack_selectors s = {.tsel = SLICE_NONE};
-
-    if (!own)
-        return s;
-    s.tsel = x400_selector_slice(&own->profile.called.t);
-    if (mode == STACK_NORMAL) {
-        s.ssel = x400_selector_slice(&own->profile.called.s);
-        s.psel = x400_selector_slice(&own->profile.called.p);
-    }
-    return s;
-}
-
-int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
-                    const struct x400_opening *opening)
-{
-    const struct conf_object *server = mta_server(x->mta);
-    const struct x400_stack *own = x400_stack_of(x, p->stack_dn);
-    char reference[LIMIT_SESSION_REF];
-    char utctime[MTS_UTCTIME_LEN + 1];
-    const struct stack_params params = {
-        .initiator = true,
-        .mode = p->mode,
-        .calling = calling_selectors(own, p->mode),
-        .called = called_selectors(p),
-        .max_tpdu = own ? own->profile.max_tpdu : LIMIT_TPDU_DEFAULT,
-        .checkpoint_kib = p->checkpoint_kib,
-        .window = opening->window ? opening->window : p->window,
-        .two_way_alternate = opening->two_way,
-        .open_timeout_ms = seconds(conf_int(server, "open-timeout") * 1000),
-        .answer_timeout_ms = seconds(conf_int(server, "answer-timeout") * 1000),
-        .connection_number = opening->number,
-        .user_reference = reference,
-        .resumes = true,
-        .recover = opening->recovers ? &opening->lost : NULL,
-        .turn_there = opening->turn_there,
-        .utctime = utctime,
-    };
-    struct buf bind;
+    struct p1_bind bind = {.credentials = kind, .mta_name = slice_str(p->local_name)};
+    struct buf strong;
     int error;
 
-    x400_user_reference(p->local_name, reference);
-    mts_utctime_print(x400_wall(x), utctime);
-    buf_init(&bind, BIND_ARENA);
-    error = build_bind(p, P1_CREDENTIALS_IA5, &bind);
+    if (!p->strong) {
+        bind.password = p->local_password ? slice_str(p->local_password) : SLICE_LIT("");
+        return p1_bind_build(&bind, out);
+    }
+    buf_init(&strong, LIMIT_CN_USER_DATA);
+    error = x400_strong_sign(x, p, roomy && conf_bool(p->object, "send-certificate"), &strong);
+    bind.credentials = P1_CREDENTIALS_STRONG;
+    bind.strong = buf_view(&strong);
     if (!error)
-        error = link_open(line, &params, buf_view(&bind));
-    buf_wipe(&bind);
+        error = p1_bind_build(&bind, out);
+    buf_free(&strong);
     return error;
 }
 
-/* ---- the result, as initiator ---------------------------------------------------------------- */
-
-static struct x400_failure wrong_name(struct slice name, struct buf *space)
-{
-    static const char lead[] = "the responding MTA has the name ";
-    struct x400_failure f =
-        x400_failure(X400_CAUSE_THEIR_NAME, "the responding MTA has another name");
-
-    buf_text(space, lead);
-    event_escape(space, name);
-    if (name.len == 0) {
-        f.text = "the responding MTA sent no name; perhaps it does not know this MTA";
-    } else if (buf_cstr(space)) {
-        f.text = buf_cstr(space);
-        f.got = f.text + strlen(lead);
-    }
-    return f;
-}
-
-struct x400_failure x400_result_problem(const struct x400_profile *p, struct slice bind,
-                                        struct buf *space)
-{
-    struct arena arena;
-    struct p1_bind got = {.credentials = P1_CREDENTIALS_NONE}; /* RTOAC may have no user data */
-    struct x400_failure problem = x400_failure(X400_CAUSE_THEIR_PASSWORD, NULL);
-
-    arena_init(&arena, BIND_ARENA);
-    if (slice_present(bind) && p1_bind_parse(bind, &arena, &got))
-        problem = x400_failure(X400_CAUSE_RESULT, "the bind result cannot be decoded");
-    else if (got.credentials == P1_CREDENTIALS_NONE)
-        problem.text = p->remote_password ? "the bind result carries no credentials" : NULL;
-    else if (!p1_name_equal(got.mta_name, slice_str(p->remote_name), false))
-        problem = wrong_name(got.mta_name, space);
-    else if (p->remote_password && !p1_password_equal(got.password, slice_str(p->remote_password)))
-        problem.text = "the responding MTA sent another password (case matters)";
-    arena_wipe(&arena);
-    problem.permanent = true;
-    return problem;
-}
-
-static void remember(struct x400_assoc *a, const struct stack_open *open)
+void x400_bound(struct x400_assoc *a, const struct stack_open *open)
 {
     const struct x400_connector *c = a->connector;
 
@@ -153,45 +51,24 @@ static void remember(struct x400_assoc *a, const struct stack_open *open)
               EV_STR("dialogue", a->two_way ? "two-way alternate" : "monologue"),
               EV_INT("checkpoint", a->checkpoint_kib), EV_INT("window", a->window));
     x400_tls_tell_open(a);
+    if (a->signer)
+        x400_strong_tell_open(a);
     x400_recover_opened(a, open->recover != NULL);
-}
-
-void x400_opened(struct x400_assoc *a, const struct stack_open *open)
-{
-    struct x400_failure problem = {.text = NULL};
-    struct buf space;
-
-    buf_init(&space, LIMIT_EVENT_TEXT);
-    if (!open->recover)
-        problem = x400_result_problem(&a->connector->profile, open->bind, &space);
-    if (problem.text) {
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
-                  EV_STR("mta-name", a->connector->profile.remote_name),
-                  EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->dn),
-                  EV_STR("detail", problem.text));
-        x400_connector_failed(a->connector, a, problem);
-        a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */
-        a->abort_why = "the responding MTA is not the expected one";
-        stack_abort(a->stack, RTAB_LOCAL, x400_now(a->x));
-    } else {
-        remember(a, open);
-        x400_connector_opened(a->connector, a);
-        x400_collect_look(a->connector);
-        x400_send_next(a);
-    }
-    buf_free(&space);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */
 
 struct judgement {
-    struct x400_connector *connector;   /* of the caller, or NULL */
-    unsigned fitness;                   /* of this connector */
-    struct x400_connector *nearest;     /* the one with the fewest mismatches */
-    unsigned mismatches;                /* of the nearest */
-    struct buf candidates;              /* rejected connectors, with reasons */
-    struct x400_connector *but_for_tls; /* one that only TLS or the certificate rules out */
-    struct tls_verdict tls;             /* why */
+    struct x400_connector *connector;     /* of the caller, or NULL */
+    unsigned fitness;                     /* of this connector */
+    struct x400_connector *nearest;       /* the one with the fewest mismatches */
+    unsigned mismatches;                  /* of the nearest */
+    struct buf candidates;                /* rejected connectors, with reasons */
+    struct x400_connector *but_for_tls;   /* one that only TLS or the certificate rules out */
+    struct tls_verdict tls;               /* why */
+    struct x400_connector *but_for_proof; /* likewise for strong authentication */
+    struct x400_proof disproof;
+    struct x400_proof proof; /* that connector has accepted, if it is strong */
 };
 
 static unsigned weight(unsigned mismatches)
@@ -263,6 +140,30 @@ static bool passes_tls(const struct x400_assoc *a, struct x400_connector *c, str
     return false;
 }
 
+static bool is_named(const struct x400_connector *c, const struct p1_bind *bind)
+{
+    return p1_name_equal(bind->mta_name, slice_str(c->profile.remote_name), false);
+}
+
+/* Only for a caller that fits otherwise: strangers cost no signature check. */
+static void prefer_if_proven(struct judgement *j, struct x400_connector *c,
+                             const struct x400_evidence *e)
+{
+    struct x400_proof proof;
+
+    if (!x400_strong_verify(c->x, &c->profile, e->bind, &proof)) {
+        if (!j->but_for_proof || is_named(c, e->bind)) {
+            j->but_for_proof = c;
+            j->disproof = proof;
+        }
+        return;
+    }
+    prefer(j, c, e);
+    tls_bundle_free(j->connector == c ? &j->proof.signer : &proof.signer);
+    if (j->connector == c)
+        j->proof = proof;
+}
+
 static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct judgement *j)
 {
     LIST_EACH(it, &a->x->connectors)
@@ -277,6 +178,10 @@ static void judge(struct x400_assoc *a, const struct x400_evidence *e, struct ju
             continue;
         if (m == 0 && !passes_tls(a, c, j))
             continue;
+        if (m == 0 && c->profile.strong) {
+            prefer_if_proven(j, c, e);
+            continue;
+        }
         if (m == 0)
             prefer(j, c, e);
         if (!j->nearest || weight(m) < weight(j->mismatches)) {
@@ -386,11 +291,24 @@ static int admission(struct x400_assoc *a, const struct x400_connector *c,
     return -1;
 }
 
+static int answer(struct x400_assoc *a, enum p1_credentials kind, bool roomy)
+{
+    struct buf bind;
+    int error;
+
+    buf_init(&bind, X400_BIND_MEMORY);
+    error = x400_bind_build(a->x, &a->connector->profile, kind, roomy, &bind);
+    if (!error)
+        error = stack_accept(a->stack, buf_view(&bind), x400_now(a->x));
+    buf_wipe(&bind);
+    return error;
+}
+
 static void admit(struct x400_assoc *a, struct x400_connector *c, const struct stack_open *open,
                   enum p1_credentials kind)
 {
     int bind_error = admission(a, c, open);
-    struct buf bind;
+    int error;
 
     x400_assoc_join(a, c);
     if (bind_error >= 0) {
@@ -398,24 +316,32 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct s
         return;
     }
     stack_choose_checkpoint(a->stack, c->profile.checkpoint_kib);
-    buf_init(&bind, BIND_ARENA);
-    if (build_bind(&c->profile, kind, &bind) ||
-        stack_accept(a->stack, buf_view(&bind), x400_now(a->x)))
+    error = answer(a, kind, open->offers_version_2);
+    if (error) {
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CANNOT_ANSWER, EV_STR("peer", a->peer_text),
+                  EV_STR("connector", c->dn),
+                  EV_STR("detail", x400_failure_to_bind(&c->profile, error).text));
         refuse_bind(a, P1_BIND_BUSY);
-    else
-        remember(a, open);
-    buf_wipe(&bind);
-    if (a->state == X400_OPEN)
-        x400_connector_opened(c, a);
+        return;
+    }
+    x400_bound(a, open);
+    x400_connector_opened(c, a);
 }
 
 /* A connector that goes by the certificate alone nearly fits every caller. It must not hide the
  * wrong password of another peer. */
-static bool is_refused_for_tls(const struct judgement *j, const struct p1_bind *bind)
+static bool is_meant(const struct x400_connector *c, const struct judgement *j,
+                     const struct p1_bind *bind)
 {
-    return j->but_for_tls &&
-           (!j->nearest || j->mismatches & X400_NAME ||
-            p1_name_equal(bind->mta_name, slice_str(j->but_for_tls->profile.remote_name), false));
+    return c && (!j->nearest || j->mismatches & X400_NAME || is_named(c, bind));
+}
+
+static void refuse_proof(struct x400_assoc *a, const struct x400_connector *c,
+                         const struct x400_proof *proof)
+{
+    if (x400_call_may_tell(a))
+        x400_strong_tell(a, c, proof);
+    refuse_bind(a, proof->cause == X400_CAUSE_LOCAL ? P1_BIND_BUSY : P1_BIND_AUTHENTICATION_ERROR);
 }
 
 /* X.228 lets peers try to recover their old associations: from them it is no failed bind. */
@@ -464,11 +390,16 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
     }
     buf_init(&j.candidates, LIMIT_EVENT_TEXT);
     judge(a, &e, &j);
-    if (j.connector) {
+    if (j.proof.signer && !x400_strong_spend(a->x, &j.proof)) {
+        refuse_proof(a, j.connector, &j.proof);
+    } else if (j.connector) {
+        a->signer = j.proof.signer;
         admit(a, j.connector, open,
               bind->credentials == P1_CREDENTIALS_OCTETS ? P1_CREDENTIALS_OCTETS
                                                          : P1_CREDENTIALS_IA5);
-    } else if (is_refused_for_tls(&j, bind)) {
+    } else if (is_meant(j.but_for_proof, &j, bind)) {
+        refuse_proof(a, j.but_for_proof, &j.disproof);
+    } else if (is_meant(j.but_for_tls, &j, bind)) {
         x400_tls_tell_refusal(a, j.but_for_tls->dn, &j.tls);
         refuse_bind(a, j.tls.failed == TLS_CHECK_REQUIRED && open->mode == STACK_NORMAL
                            ? P1_BIND_INADEQUATE_CONFIDENTIALITY
@@ -489,8 +420,8 @@ static const char *bind_problem(int error, const struct p1_bind *bind)
         return "the bind argument cannot be decoded";
     if (bind->security_context)
         return "a security context was offered; none is supported";
-    if (bind->credentials == P1_CREDENTIALS_STRONG || bind->credentials == P1_CREDENTIALS_PROTECTED)
-        return "only simple credentials are supported";
+    if (bind->credentials == P1_CREDENTIALS_PROTECTED)
+        return "a protected password is not allowed between MTAs";
     return NULL;
 }
 
@@ -511,7 +442,7 @@ void x400_accept(struct x400_assoc *a, const struct stack_open *open)
     int error = X4_OK;
 
     settle_stack(a, open->called.tsel);
-    arena_init(&arena, BIND_ARENA);
+    arena_init(&arena, X400_BIND_MEMORY);
     if (slice_present(open->bind))
         error = p1_bind_parse(open->bind, &arena, &bind);
     problem = bind_problem(error, &bind);

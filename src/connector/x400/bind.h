@@ -4,18 +4,29 @@
 
 #include "connector/x400/failure.h"
 #include "connector/x400/recovery.h"
+#include "connector/x400/strong.h"
 #include "connector/x400/x400.h"
 #include "link/link.h"
 
+enum { X400_BIND_MEMORY = 64 * 1024 };
+
+/* Appends our argument or result. kind: of a password. roomy: certificates fit into the session. */
+int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_credentials kind,
+                    bool roomy, struct buf *out);
+/* The bind has succeeded, in either role. */
+void x400_bound(struct x400_assoc *a, const struct stack_open *open);
 /* OPEN_IND: identifies the caller and responds; false: refused. */
 void x400_accept(struct x400_assoc *a, const struct stack_open *open);
+
+/* ---- as initiator (open.c) ------------------------------------------------------------------- */
+
 /* OPENED: is it the MTA that we wanted? */
 void x400_opened(struct x400_assoc *a, const struct stack_open *open);
-/* Checks the bind result: without a text if it is from the expected MTA. Texts may lie in
- * space. */
-struct x400_failure x400_result_problem(const struct x400_profile *p, struct slice bind,
-                                        struct buf *space);
-/* Opens an association after TCP has connected. An enum
- * x4_error. */
+/* Checks the bind result: without a text if it is from the expected MTA. Texts may lie in space or
+ * in proof, whose check is NULL unless strong credentials were judged. */
+struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
+                                        struct slice bind, struct buf *space,
+                                        struct x400_proof *proof);
+/* Opens an association after TCP has connected. An enum x4_error. */
 int x400_start_open(struct x400 *x, struct link *line, const struct x400_profile *p,
                     const struct x400_opening *opening);

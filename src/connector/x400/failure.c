@@ -63,6 +63,25 @@ static const struct cause {
         {"remote-mta-name", "remote-hosts"}, {"local-mta-name", "mta-name"}},
     [X400_CAUSE_THEIR_PASSWORD] = {"MTA", "here", "does not answer with the password that we expect",
         {"remote-mta-password"}, {"local-mta-password", "mta-password"}},
+    [X400_CAUSE_AUTHENTICATION] = {"MTA", "here", "answers with another kind of credentials",
+        {"authentication"}, {"authentication"}},
+    [X400_CAUSE_STRONG_OWN] = {"this MTA", "here", "cannot be called without a key to sign with",
+        {"stack"}, {NULL}},
+    [X400_CAUSE_STRONG_SIZE] = {"this MTA", "here", "cannot be sent certificates as long as ours",
+        {"send-certificate", "stack"}, {"remote-certificates"}},
+    [X400_CAUSE_STRONG_CREDENTIALS] = {"MTA", "there", "refuses our name or strong credentials",
+        {"authentication", "local-mta-name", "remote-mta-name"},
+        {"authentication", "trust-anchors", "clock-tolerance"}},
+    [X400_CAUSE_STRONG_TOKEN] = {"MTA", "here", "answers with a token that proves nothing",
+        {NULL}, {"certificate", "private-key"}},
+    [X400_CAUSE_STRONG_BARE] = {"MTA", "here", "signs with a certificate that we do not have",
+        {"remote-certificates"}, {"send-certificate"}},
+    [X400_CAUSE_STRONG_RECIPIENT] = {"MTA", "here", "answers with a token for another MTA",
+        {"local-mta-name"}, {"remote-mta-name", "remote-gdi"}},
+    [X400_CAUSE_STRONG_TIME] = {"MTA", "here", "has a clock that differs too much from ours",
+        {"clock-tolerance"}, {NULL}},
+    [X400_CAUSE_STRONG_SESSION] = {"session", "there", "refuses the session, perhaps for its length",
+        {"send-certificate", "outgoing-s-selector", "conformance"}, {"s-selector"}},
     /* clang-format on */
 };
 
@@ -135,9 +154,20 @@ static json_t *names_json(const char *const names[FIELDS])
     return list;
 }
 
+/* The same refusals have other causes after a strong bind, which needs version 2 of the session. */
+static enum x400_cause when_strong(enum x400_cause cause)
+{
+    switch (cause) {
+    case X400_CAUSE_CREDENTIALS:
+    case X400_CAUSE_TLS_CREDENTIALS: return X400_CAUSE_STRONG_CREDENTIALS;
+    case X400_CAUSE_SESSION: return X400_CAUSE_STRONG_SESSION;
+    default: return cause;
+    }
+}
+
 json_t *x400_failure_json(const struct x400_failure *f, const struct x400_profile *p)
 {
-    const struct cause *cause = &causes[f->cause];
+    const struct cause *cause = &causes[p->strong ? when_strong(f->cause) : f->cause];
 
     return json_pack("{s:s, s:s, s:s++, s:o, s:o, s:s*, s:s*, s:s}", "layer", x400_failure_layer(f),
                      "side", cause->side, "summary", p->remote_name, " ", cause->summary, "fields",

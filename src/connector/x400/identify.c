@@ -95,7 +95,8 @@ unsigned x400_mismatches(const struct x400_profile *p, const struct x400_stack_p
     if (required(p, CONF_BY_MTA_NAME) &&
         !p1_name_equal(e->bind->mta_name, slice_str(p->remote_name), false))
         m |= X400_NAME;
-    if (required(p, CONF_BY_PASSWORD) && !password_matches(p, e->bind))
+    if (!p->strong && (e->bind->credentials == P1_CREDENTIALS_STRONG ||
+                       (required(p, CONF_BY_PASSWORD) && !password_matches(p, e->bind))))
         m |= X400_PASSWORD;
     return m;
 }
@@ -115,6 +116,8 @@ static void explain_hosts(const struct x400_profile *p, struct buf *out)
 
 static const char *password_text(const struct x400_profile *p, const struct p1_bind *bind)
 {
+    if (bind->credentials == P1_CREDENTIALS_STRONG)
+        return "strong credentials were sent, but authentication is simple";
     if (!p->remote_password)
         return "a password was sent, but none is expected";
     if (bind->password.len == 0)

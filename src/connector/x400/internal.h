@@ -99,7 +99,8 @@ struct x400_assoc {
     struct x400_stack *called;  /* responder: the stack that was called */
     struct guard_ticket ticket; /* responder */
     struct link line;
-    struct stack *stack; /* of line */
+    struct stack *stack;       /* of line */
+    struct tls_bundle *signer; /* of its strong bind, or NULL */
     uint32_t number;
     bool initiator, urgent;
     bool refused_here;     /* refused by us, and the reason is in the log */
@@ -167,6 +168,7 @@ struct x400 {
     unsigned joined_count;      /* those that belong to a connector */
     uint32_t last_number;
     struct guard *guard;
+    struct x400_replay *replay;
     uint64_t memory;           /* of all stacks, octets */
     int64_t memory_told_until; /* monotonic */
     enum x400_room room;

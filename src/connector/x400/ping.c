@@ -103,19 +103,23 @@ static json_t *open_json(const struct stack_open *o)
 static void opened(struct x400_ping *p, const struct stack_open *open)
 {
     struct x400_failure problem;
+    struct x400_proof proof;
     struct buf space;
 
     p->opened = true;
     step(p, "association", open_json(open), "opened");
     buf_init(&space, LIMIT_EVENT_TEXT);
-    problem = x400_result_problem(&p->profile, open->bind, &space);
+    problem = x400_result_problem(p->x, &p->profile, open->bind, &space, &proof);
     if (problem.text) {
         refuse_ping(p, problem);
     } else {
-        step(p, "MTA", NULL, "name and password are as expected");
+        step(p, "MTA", NULL,
+             proof.signer ? "name, certificate and signed token are as expected"
+                          : "name and password are as expected");
         p->ok = true;
     }
     buf_free(&space);
+    tls_bundle_free(&proof.signer);
     stack_close(p->line.stack, x400_now(p->x));
 }
 
@@ -174,16 +178,19 @@ static int64_t look(void *ctx)
 static void connected(void *ctx)
 {
     struct x400_ping *p = ctx;
+    const struct x400_opening opening = {.number = ++p->x->last_number,
+                                         .two_way = p->profile.two_way};
     struct io_addr local;
+    int error;
 
     if (link_local_addr(&p->line, &local))
         io_addr_print(&local, true, p->local);
     step(p, "TCP", json_pack("{s:s, s:s}", "local", p->local, "remote", p->peer), "connected");
-    if (x400_secure_call(p->x, &p->line, &p->profile) ||
-        x400_start_open(
-            p->x, &p->line, &p->profile,
-            &(struct x400_opening){.number = ++p->x->last_number, .two_way = p->profile.two_way})) {
-        refuse_ping(p, x400_failure(X400_CAUSE_LOCAL, "out of memory"));
+    error = x400_secure_call(p->x, &p->line, &p->profile);
+    if (!error)
+        error = x400_start_open(p->x, &p->line, &p->profile, &opening);
+    if (error) {
+        refuse_ping(p, x400_failure_to_bind(&p->profile, error));
         link_end(&p->line);
     }
 }

@@ -136,6 +136,7 @@ void x400_profile_load(struct x400_profile *p, const struct directory *directory
     p->evidence = conf_flags(o, "identify-by");
     p->mode = modes[conf_enum(o, "conformance")];
     p->schedule = conf_schedule(o, "schedule", &p->week);
+    p->strong = conf_enum(o, "authentication") == CONF_STRONG;
     p->enabled = conf_bool(o, "enabled");
     p->two_way = conf_bool(o, "two-way-alternate");
     p->checkpoint_kib = (unsigned)conf_int(o, "checkpoint-size");

@@ -20,9 +20,10 @@ void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF])
     snprintf(out, LIMIT_SESSION_REF, "%.9s %012llx", mta_name, chance & 0xffffffffffff);
 }
 
+/* RTORQ recover has no credentials: it would be a way round a strong bind. */
 static bool may_recover(const struct x400_connector *c)
 {
-    return !c->removed && c->profile.resumes;
+    return !c->removed && c->profile.resumes && !c->profile.strong;
 }
 
 /* Role, the peer's address, the modes, TLS, and what the connector demands of a bind. */

@@ -183,6 +183,7 @@ void x400_renew_certificates(struct x400 *x)
         return;
     guard_forgive(x->guard);
     x400_tls_review(x);
+    x400_strong_review(x);
     x400_tls_call_again(x);
 }
 
@@ -215,6 +216,7 @@ void x400_trust_configure(struct x400 *x)
     }
     x400_renew_certificates(x);
     x400_tls_review(x);
+    x400_strong_review(x);
 }
 
 static void look_at_files(void *ctx)

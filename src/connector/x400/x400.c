@@ -478,6 +478,7 @@ void x400_free(struct x400 **handle)
         x->io->ops->timer_free(&x->room_timer);
     x400_trust_free(x);
     guard_free(&x->guard);
+    free(x->replay);
     if (x->followed)
         directory_unref(&x->followed);
     free(x->ahead.octets);

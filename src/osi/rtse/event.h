@@ -55,6 +55,7 @@ struct stack_open {
     unsigned checkpoint_kib; /* proposed (OPEN_IND) or in force (OPENED) */
     unsigned window;
     unsigned session_version;
+    bool offers_version_2; /* without it, connect data have at most 512 octets */
     unsigned tpdu_size;
     struct slice bind; /* the TLV of MTABindArgument / MTABindResult; absent: none was sent */
     const struct rt_connection *recover; /* instead of a bind: the lost connection; or NULL */

@@ -169,6 +169,8 @@ void session_timeout(struct session *s);
 
 /* Protocol version in force: 1 or 2; 0 before it is settled. */
 unsigned session_version(const struct session *s);
+/* Does the CN propose it? As responder we choose it then. */
+bool session_offers_version_2(const struct session *s);
 /* All three tokens are ours. */
 bool session_has_turn(const struct session *s);
 bool session_in_activity(const struct session *s);

@@ -194,6 +194,11 @@ static unsigned offered_versions(const struct spdu *cn)
     return spdu_number(cn, SP_VERSION, absent) & (VERSION_1 | VERSION_2);
 }
 
+bool session_offers_version_2(const struct session *s)
+{
+    return (s->offered & VERSION_2) != 0;
+}
+
 int spm_take_cn(struct session *s, const struct spm_input *in)
 {
     const struct spdu *cn = in->spdu;

@@ -62,6 +62,7 @@ static void on_open(struct stack *st, struct stack_event *event)
     open->calling = indication ? st->calling : st->params.calling;
     open->called = indication ? st->called : st->params.called;
     open->session_version = session_version(st->session);
+    open->offers_version_2 = session_offers_version_2(st->session);
     open->tpdu_size = transport_tpdu_size(st->transport);
     open->bind = stack_bind_unwrap(st->dialect, indication ? BIND_INVOKE : BIND_RESULT, open->bind);
     stack_tell(st, event);

@@ -7,6 +7,7 @@
 #include "osi/presentation/presentation.h"
 #include "osi/rtse/apdu.h"
 #include "p1/p1_bind.h"
+#include "p1/p1_strong.h"
 
 #include <stdio.h>
 
@@ -65,6 +66,16 @@ static void bind_error(struct assoc *a, struct slice tlv)
     out_end(a->out);
 }
 
+static void put_strong(struct out *o, struct slice tlv)
+{
+    struct buf text;
+
+    buf_init(&text, tlv.len * 64 + 4096);
+    ber_dump(&ber_type_strong_credentials, tlv, 0, &text);
+    out_block(o, "strong-credentials", &text);
+    buf_free(&text);
+}
+
 void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
 {
     struct p1_bind bind;
@@ -86,6 +97,8 @@ void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
         out_field(a->out, "password", "(hidden)");
     else
         out_octets(a->out, "password", bind.password);
+    if (slice_present(bind.strong))
+        put_strong(a->out, bind.strong);
     if (bind.security_context)
         out_field(a->out, "security-context", "present");
     out_end(a->out);

@@ -159,6 +159,9 @@ class P1Client:
         self.dialogue = integer(0, 0x82)  # monologue
         self.activity = 0
         self.responder = None
+        self.credentials = None  # encoded, instead of the password
+        self.versions = 3  # of the session, as bits
+        self.result = None  # of the bind
         self.transport = self.connect_transport(host, port, **transport)
 
     @staticmethod
@@ -185,7 +188,7 @@ class P1Client:
 
     def connect(self, name, password, ssel, called_psel):
         argument = b'\x05\0' if name is None else tlv(
-            0xa1, ber.ia5(name, 0x80), tlv(0xa1, ber.ia5(password or '')))
+            0xa1, ber.ia5(name, 0x80), tlv(0xa1, self.credentials or ber.ia5(password or '')))
         request = [integer(self.checkpoint, 0x80), integer(self.window, 0x81), self.dialogue]
         if self.mode == NORMAL:
             data = self.connect_normal(request, argument, called_psel)
@@ -194,7 +197,7 @@ class P1Client:
                         integer(APPLICATION_PROTOCOL[self.mode], 0x84)]
             data = tlv(0x31, tlv(0xa0, integer(0, 0x80)), tlv(0xa1, *request))
         parameters = [item(1, self.identifier()),
-                      item(5, item(19, b'\0'), item(22, b'\x03'), item(26, b'\0')),
+                      item(5, item(19, b'\0'), item(22, bytes([self.versions])), item(26, b'\0')),
                       item(20, REQUIREMENTS)]
         parameters += [item(52, ssel)] if ssel else []
         return item(CN, *parameters, item(PI_USER_DATA if len(data) <= 512 else 194, data))
@@ -236,6 +239,7 @@ class P1Client:
         checkpoint, window = accept.child(0x80), accept.child(0x81)
         self.checkpoint = checkpoint.number() if checkpoint else 0
         self.window = window.number() if window else 3
+        self.result = accept.find(0xa2, 0xa1)
         name = accept.find(0xa2, 0x80)
         self.responder = name.value.decode() if name else None
 

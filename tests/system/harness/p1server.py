@@ -42,13 +42,16 @@ class Responder:
         members = [*sizes, tlv(0xa2, self.connection_data(request))]
         data = tlv(0x31, tlv(0xa0, integer(int(self.normal), 0x80)),
                    self.accept_normal(tlv(0xb1, *members)) if self.normal else tlv(0xa1, *members))
-        version = item(22, b'\x02' if self.normal else b'\x01')
+        version = item(22, b'\x02' if self.normal or 194 in parameters or len(data) > 512 else b'\x01')
         self.transport.send(item(AC, item(5, item(19, b'\0'), version, item(26, b'\0')),
                                  item(20, REQUIREMENTS), item(PI_USER_DATA, data)))
 
-    def connection_data(self, _request):
-        result = tlv(0xa1, ia5(self.place.name, 0x80), tlv(0xa1, ia5(self.place.password)))
+    def connection_data(self, request):
+        result = tlv(0xa1, ia5(self.place.name, 0x80), tlv(0xa1, self.credentials(request.find(0xa3, 0xa1))))
         return tlv(0xa0, tlv(0xb1, result) if self.normal else result)
+
+    def credentials(self, _argument):
+        return ia5(self.place.password)
 
     @staticmethod
     def accept_normal(rtoac):

@@ -15,7 +15,7 @@ dep_pair = declare_dependency(
   include_directories: sim_inc, dependencies: pair_needs)
 wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store_commit'}
 foreach name : ['association', 'collect', 'far', 'full', 'listen', 'names', 'patience', 'peer', 'schedule',
-                'recover', 'siblings', 'stop', 'turn']
+                'recover', 'siblings', 'stop', 'tokens', 'turn']
   test(name, executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: [dep_pair, dep_cmocka]),
     suite: 'unit', timeout: 120)

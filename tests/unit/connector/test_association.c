@@ -293,9 +293,11 @@ static void test_answer_without_a_name(void **state)
 
     (void)state;
     buf_init(&space, 256);
-    assert_string_equal(
-        x400_result_problem(&profile, SLICE_LIT("\xa1\x06\x80\x00\xa1\x02\x16\x00"), &space).text,
-        "the responding MTA sent no name; perhaps it does not know this MTA");
+    assert_string_equal(x400_result_problem(NULL, &profile,
+                                            SLICE_LIT("\xa1\x06\x80\x00\xa1\x02\x16\x00"), &space,
+                                            &(struct x400_proof){.check = NULL})
+                            .text,
+                        "the responding MTA sent no name; perhaps it does not know this MTA");
     buf_free(&space);
 }
 

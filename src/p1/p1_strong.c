@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "p1/p1_strong.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "ber/define.h"
+
+#define ID_ASYMMETRIC_TOKEN SLICE_LIT("\x56\x03\x06\x00") /* 2.6.3.6.0 */
+
+enum { BIND_TOKEN_SIGNED_DATA = 1 };
+enum { FOR_OR_NAME = 1, FOR_MTA };
+
+/* ---- tables: open types have the one type that a bind may have there ------------------------- */
+
+struct algorithm {
+    struct slice raw;
+    struct slice id;
+    struct slice parameters;
+};
+static const struct ber_field algorithm_fields[] = {
+    BER_FIELD("algorithm", struct algorithm, id, &ber_type_oid, BER_TAG_NONE, BER_MANDATORY, 0),
+    BER_FIELD("parameters", struct algorithm, parameters, &ber_type_any, BER_TAG_NONE, BER_OPTIONAL,
+              0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(algorithm_type, "AlgorithmIdentifier", BER_SEQUENCE, BER_T_SEQUENCE,
+                       struct algorithm, algorithm_fields);
+
+struct named_mta {
+    struct slice raw;
+    struct mts_gdi *domain;
+    struct slice name;
+};
+static const struct ber_field named_mta_fields[] = {
+    BER_FIELD("global-domain-identifier", struct named_mta, domain,
+              &ber_type_global_domain_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
+    BER_FIELD("mta-name", struct named_mta, name, &ber_type_mta_name, BER_TAG_NONE, BER_MANDATORY,
+              0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(named_mta_type, "mta", BER_SEQUENCE, BER_T_SEQUENCE, struct named_mta,
+                       named_mta_fields);
+
+struct recipient {
+    struct slice raw;
+    int which;
+    struct or_name or_name;
+    struct named_mta mta;
+};
+static const struct ber_field recipient_fields[] = {
+    BER_FIELD("recipient-name", struct recipient, or_name, &ber_type_or_name, BER_TAG_NONE,
+              BER_MANDATORY, 0),
+    BER_FIELD("mta", struct recipient, mta, &named_mta_type, BER_CONTEXT(3), BER_MANDATORY, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(recipient_type, "name", BER_CHOICE, BER_TAG_NONE, struct recipient,
+                       recipient_fields);
+
+struct token_data {
+    struct slice raw;
+    int64_t type;
+    struct ber_bits random;
+};
+static const struct ber_field token_data_fields[] = {
+    BER_FIELD("type", struct token_data, type, &ber_type_integer, BER_CONTEXT(0), BER_MANDATORY, 0),
+    BER_FIELD("value", struct token_data, random, &ber_type_bit_string, BER_CONTEXT(1),
+              BER_EXPLICIT, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(token_data_type, "TokenData", BER_SEQUENCE, BER_T_SEQUENCE,
+                       struct token_data, token_data_fields);
+
+struct to_sign {
+    struct slice raw;
+    struct algorithm algorithm;
+    struct recipient name;
+    struct slice time;
+    struct token_data *data;
+    struct algorithm *encryption;
+    struct ber_bits encrypted;
+};
+static const struct ber_field to_sign_fields[] = {
+    BER_FIELD("signature-algorithm-identifier", struct to_sign, algorithm, &algorithm_type,
+              BER_TAG_NONE, BER_MANDATORY, 0),
+    BER_FIELD("name", struct to_sign, name, &recipient_type, BER_TAG_NONE, BER_MANDATORY, 0),
+    BER_FIELD("time", struct to_sign, time, &ber_type_utctime, BER_TAG_NONE, BER_MANDATORY, 0),
+    BER_FIELD("signed-data", struct to_sign, data, &token_data_type, BER_CONTEXT(0), BER_OPTIONAL,
+              0),
+    BER_FIELD("encryption-algorithm-identifier", struct to_sign, encryption, &algorithm_type,
+              BER_CONTEXT(1), BER_OPTIONAL, 0),
+    BER_FIELD("encrypted-data", struct to_sign, encrypted, &ber_type_bit_string, BER_CONTEXT(2),
+              BER_OPTIONAL, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(to_sign_type, "toBeSigned", BER_SEQUENCE, BER_T_SEQUENCE, struct to_sign,
+                       to_sign_fields);
+
+struct asymmetric {
+    struct slice raw;
+    struct to_sign to_sign;
+    struct algorithm algorithm;
+    struct ber_bits signature;
+};
+static const struct ber_field asymmetric_fields[] = {
+    BER_FIELD("toBeSigned", struct asymmetric, to_sign, &to_sign_type, BER_TAG_NONE, BER_MANDATORY,
+              0),
+    BER_FIELD("algorithmIdentifier", struct asymmetric, algorithm, &algorithm_type, BER_TAG_NONE,
+              BER_MANDATORY, 0),
+    BER_FIELD("encrypted", struct asymmetric, signature, &ber_type_bit_string, BER_TAG_NONE,
+              BER_MANDATORY, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(asymmetric_type, "AsymmetricToken", BER_SEQUENCE, BER_T_SEQUENCE,
+                       struct asymmetric, asymmetric_fields);
+
+struct token {
+    struct slice raw;
+    struct slice id;
+    struct asymmetric value;
+};
+static const struct ber_field token_fields[] = {
+    BER_FIELD("token-type-identifier", struct token, id, &ber_type_oid, BER_CONTEXT(0),
+              BER_MANDATORY, 0),
+    BER_FIELD("token", struct token, value, &asymmetric_type, BER_CONTEXT(1), BER_EXPLICIT, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(token_type, "Token", BER_SEQUENCE, BER_T_SEQUENCE, struct token,
+                       token_fields);
+
+static BER_LIST_TYPE(cross_type, "CrossCertificates", BER_SET_OF, BER_T_SET, &ber_type_any, 0, 0);
+static BER_LIST_TYPE(path_type, "ForwardCertificationPath", BER_SEQUENCE_OF, BER_T_SEQUENCE,
+                     &cross_type, 0, 0);
+
+struct certificates {
+    struct slice raw;
+    struct slice user;
+    struct ber_list path;
+};
+static const struct ber_field certificates_fields[] = {
+    BER_FIELD("userCertificate", struct certificates, user, &ber_type_any, BER_TAG_NONE,
+              BER_MANDATORY, 0),
+    BER_FIELD("certificationPath", struct certificates, path, &path_type, BER_TAG_NONE,
+              BER_OPTIONAL, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(certificates_type, "Certificates", BER_SEQUENCE, BER_T_SEQUENCE,
+                       struct certificates, certificates_fields);
+
+/* certificate-selector is skipped: it selects from a Directory. */
+struct strong {
+    struct slice raw;
+    struct token *token;
+    struct certificates *certificates;
+};
+static const struct ber_field strong_fields[] = {
+    BER_FIELD("bind-token", struct strong, token, &token_type, BER_CONTEXT(0), BER_OPTIONAL, 0),
+    BER_FIELD("certificate", struct strong, certificates, &certificates_type, BER_CONTEXT(1),
+              BER_OPTIONAL, 0),
+    BER_END,
+};
+BER_STRUCT_TYPE(ber_type_strong_credentials, "StrongCredentials", BER_SET, BER_CONTEXT(0),
+                struct strong, strong_fields);
+
+/* The encoder writes DER for these types, unless it finds received octets to copy. */
+static int put_der(struct to_sign *t, struct buf *out)
+{
+    struct mts_gdi *domain = t->name.mta.domain;
+
+    t->raw = t->algorithm.raw = t->name.raw = t->name.mta.raw = SLICE_NONE;
+    if (domain)
+        domain->raw = domain->country.raw = domain->admd.raw = domain->prmd.raw = SLICE_NONE;
+    if (t->data)
+        t->data->raw = SLICE_NONE;
+    if (t->encryption)
+        t->encryption->raw = SLICE_NONE;
+    return ber_encode(&to_sign_type, t, out, NULL);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static const char *take_certificates(const struct certificates *from, struct p1_strong *out)
+{
+    out->certificate[out->certificate_count++] = from->user;
+    for (size_t i = 0; i < from->path.count; i++) {
+        const struct ber_list *cross = BER_ITEM(from->path, struct ber_list, i);
+
+        if (cross->count > P1_CERTIFICATES - out->certificate_count)
+            return "the credentials have too many certificates";
+        for (size_t k = 0; k < cross->count; k++)
+            out->certificate[out->certificate_count++] = *BER_ITEM(*cross, struct slice, k);
+    }
+    return NULL;
+}
+
+static const char *take_token(struct asymmetric *from, struct arena *arena, struct p1_strong *out)
+{
+    struct to_sign *t = &from->to_sign;
+    struct buf der;
+
+    if (!slice_eq(t->algorithm.id, from->algorithm.id))
+        return "the token and its signature name different algorithms";
+    if (from->signature.unused)
+        return "the signature does not consist of whole octets";
+    if (t->data && t->data->type != BIND_TOKEN_SIGNED_DATA)
+        return "the token is not for a bind";
+    out->token = (struct p1_token){
+        .algorithm = t->algorithm.id,
+        .parameters = t->algorithm.parameters,
+        .recipient = t->name.mta.name,
+        .domain = t->name.mta.domain,
+        .time = t->time,
+        .random = t->data ? t->data->random.octets : SLICE_NONE,
+    };
+    out->signature = from->signature.octets;
+    out->as_sent = t->raw;
+    buf_init(&der, LIMIT_CN_USER_DATA);
+    if (put_der(t, &der) == X4_OK)
+        out->der = arena_dup(arena, buf_view(&der));
+    buf_free(&der);
+    return slice_present(out->der) ? NULL : "the token is too long";
+}
+
+const char *p1_strong_parse(struct slice in, struct arena *arena, struct p1_strong *out)
+{
+    struct strong strong;
+    const char *wrong;
+
+    *out = (struct p1_strong){.certificate_count = 0};
+    if (ber_decode(&ber_type_strong_credentials, in, arena, &strong, NULL, NULL))
+        return "the credentials cannot be decoded as an asymmetric bind token with certificates";
+    if (!strong.token)
+        return "the credentials have no token";
+    if (!slice_eq(strong.token->id, ID_ASYMMETRIC_TOKEN))
+        return "the token is not an asymmetric one";
+    wrong = take_token(&strong.token->value, arena, out);
+    return wrong || !strong.certificates ? wrong : take_certificates(strong.certificates, out);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static struct algorithm algorithm_of(const struct p1_token *token)
+{
+    return (struct algorithm){.id = token->algorithm, .parameters = token->parameters};
+}
+
+int p1_token_build(const struct p1_token *token, struct buf *out)
+{
+    struct token_data data = {.type = BIND_TOKEN_SIGNED_DATA, .random.octets = token->random};
+    struct to_sign t = {
+        .algorithm = algorithm_of(token),
+        .name = {.which = FOR_MTA, .mta = {.domain = token->domain, .name = token->recipient}},
+        .time = token->time,
+        .data = &data,
+    };
+
+    return put_der(&t, out);
+}
+
+int p1_strong_build(const struct p1_strong *strong, struct buf *out)
+{
+    struct slice issuers[P1_CERTIFICATES];
+    struct ber_list path[P1_CERTIFICATES];
+    struct certificates certificates = {.user = strong->certificate[0]};
+    struct token token = {.id = ID_ASYMMETRIC_TOKEN,
+                          .value = {.to_sign.raw = strong->der,
+                                    .algorithm = algorithm_of(&strong->token),
+                                    .signature.octets = strong->signature}};
+    const struct strong value = {.token = &token,
+                                 .certificates = strong->certificate_count ? &certificates : NULL};
+
+    for (size_t i = 0; i + 1 < strong->certificate_count; i++) {
+        issuers[i] = strong->certificate[i + 1];
+        path[i] = (struct ber_list){&issuers[i], 1};
+        certificates.path = (struct ber_list){path, i + 1};
+    }
+    return ber_encode(&ber_type_strong_credentials, &value, out, NULL);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* StrongCredentials of a bind, with an asymmetric token (X.411 MTSAbstractService). Only their
+ * syntax: nothing is signed or verified here. */
+#pragma once
+
+#include "mts/common.h"
+
+enum { P1_CERTIFICATES = 16 };
+
+/* What is signed. */
+struct p1_token {
+    struct slice algorithm;  /* contents of the OID */
+    struct slice parameters; /* of the algorithm: a TLV, or absent */
+    struct slice recipient;  /* the MTA's name; absent: the token is for an O/R name */
+    struct mts_gdi *domain;  /* of that MTA, or NULL */
+    struct slice time;
+    struct slice random; /* may be absent */
+};
+
+struct p1_strong {
+    struct p1_token token;
+    struct slice der;     /* of the token, which is what X.509 signs */
+    struct slice as_sent; /* the same as it was received */
+    struct slice signature;
+    struct slice certificate[P1_CERTIFICATES]; /* the signer's, then those of issuers */
+    size_t certificate_count;
+};
+
+/* With the tag that it has within Credentials. */
+extern const struct ber_type ber_type_strong_credentials;
+
+/* in: the member strong of a p1_bind. Slices in *out point into it or the arena. Returns what is
+ * wrong, or NULL. */
+const char *p1_strong_parse(struct slice in, struct arena *arena, struct p1_strong *out);
+/* Appends the octets to sign. */
+int p1_token_build(const struct p1_token *token, struct buf *out);
+/* Appends the credentials; as_sent is not used. */
+int p1_strong_build(const struct p1_strong *strong, struct buf *out);

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Signatures with the keys of certificates: RSA (PKCS #1 v1.5) and ECDSA with SHA-256, SHA-384 or
+ * SHA-512, and Ed25519. An algorithm is the contents of its OID. */
+#pragma once
+
+#include "tls/certificate.h"
+
+enum { TLS_DIGEST = 32 };
+
+struct tls_signed {
+    struct slice algorithm, data, signature;
+};
+
+/* The algorithm with which it signs, and the TLV of its parameters; absent: there is none. */
+struct slice tls_signs_with(const struct tls_bundle *identity, struct slice *parameters);
+bool tls_is_accepted(struct slice algorithm);
+/* Absent: it has failed. */
+struct slice tls_sign(const struct tls_bundle *identity, struct slice data, struct arena *arena);
+/* With the key of the bundle's first certificate. */
+bool tls_verify(const struct tls_bundle *signer, const struct tls_signed *what);
+/* The same for the same key and data, unlike the signature: anybody can make a second one from one
+ * of ECDSA. */
+bool tls_signed_digest(const struct tls_bundle *signer, struct slice data, uint8_t out[TLS_DIGEST]);
+
+/* Certificate n of the bundle. Absent: there is none, or no memory. */
+struct slice tls_certificate_der(const struct tls_bundle *bundle, int n, struct arena *arena);
+bool tls_random(uint8_t *out, int len);
