@@ -53,11 +53,12 @@ def test_mail_is_collected(bed, mode):
     wait_for(lambda: len(bed.iut.messages('ann')) == 3, 'the next collection')
 
 
+@pytest.mark.unrecorded('nothing is transferred')
 def test_what_keeps_mail_from_being_collected_is_told(bed):
     bed.start({bed.connector(1): {'two-way-alternate': True, 'collect': 'always', 'remote-mta-name': 'other'}})
     bed.iut.wait_event(20381)
-    [matter] = [m for m in Api(bed.iut).get('/v1/attention') if m['rule'] == 'cannot-collect']
-    assert 'other is not the MTA that answers' in str(matter)
+    state = Api(bed.iut).get(f'/v1/connectors{bed.connector(1)}')['collecting']
+    assert state['failure'] == 'other is not the MTA that answers'
     for words in (('connector', 'collect', bed.connector(2)), ('set', bed.connector(2), 'collect=always')):
         with pytest.raises(CtlError, match='needs two-way-alternate'):
             bed.iut.ctl(*words)

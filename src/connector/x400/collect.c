@@ -23,7 +23,6 @@ void x400_collect_configure(struct x400_connector *c, bool changed)
     k->when = conf_schedule(c->profile.object, "collect", &k->week);
     k->interval_ms = conf_int(c->profile.object, "collect-interval") * SECOND_MS;
     k->times = (struct x400_times){.open = false};
-    k->ordered = k->ordered && c->profile.two_way;
     if (changed && k->failure)
         k->rests = false;
     if (changed && k->when == CONF_NEVER)
@@ -223,6 +222,7 @@ bool x400_collect_look(struct x400_connector *c)
 {
     bool opening = false;
 
+    c->collect.ordered = c->collect.ordered && c->profile.two_way && x400_may_open(c);
     if (!is_within_times(c))
         c->collect.rests = false; /* each of the times begins with a collection */
     if (!x400_collect_is_due(c))

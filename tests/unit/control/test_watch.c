@@ -137,6 +137,14 @@ static void test_mail_is_late_by_its_priority_and_fades_when_sent(void **state)
     assert_int_equal(site_events(&p->a, EVENT_ATTENTION_SOLVED), 4);
 }
 
+static void test_failing_collection_needs_attention_without_mail(void **state)
+{
+    (void)state;
+    start("collect: always, two-way-alternate: true", ""); /* the peer allows only monologue */
+    pair_advance(p, MINUTE);
+    assert_attention("stopped cannot-collect 0");
+}
+
 static void test_held_mail_is_not_late_but_not_forgotten(void **state)
 {
     const struct mta_item *item;
@@ -321,6 +329,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_mail_is_late_by_its_priority_and_fades_when_sent, end),
+        cmocka_unit_test_teardown(test_failing_collection_needs_attention_without_mail, end),
         cmocka_unit_test_teardown(test_held_mail_is_not_late_but_not_forgotten, end),
         cmocka_unit_test_teardown(test_asking_more_often_does_not_count_a_long_queue_faster, end),
         cmocka_unit_test_teardown(test_a_pause_lets_urgent_mail_pass_and_ends_by_itself, end),
