@@ -469,7 +469,16 @@ static bool not_acknowledged(const struct subject *s, struct finding *f)
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-enum scope { ONCE, EACH_PROBLEM, EACH_QUEUE, EACH_ALERT, EACH_CONSOLE, EACH_PEER, EACH_FILE };
+enum scope {
+    ONCE,
+    EACH_PROBLEM,
+    EACH_CONNECTOR,
+    EACH_QUEUE,
+    EACH_ALERT,
+    EACH_CONSOLE,
+    EACH_PEER,
+    EACH_FILE
+};
 
 static const struct rule {
     const char *name;
@@ -481,7 +490,7 @@ static const struct rule {
     {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
-    {"cannot-collect", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_collect},
+    {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, urgent_late},
     {"late-normal", EACH_QUEUE, ATTENTION_LATE, false, normal_late},
     {"late-non-urgent", EACH_QUEUE, ATTENTION_LATE, false, non_urgent_late},
@@ -514,7 +523,7 @@ static void test_rules(const struct subject *s, enum scope scope)
                              .alarm = r->alarm,
                              .count = 1,
                              .urgent = scope == EACH_PROBLEM};
-        if (scope == EACH_QUEUE) {
+        if (scope == EACH_CONNECTOR || scope == EACH_QUEUE) {
             f.object = s->queue->dn;
             f.count = s->queue->count - s->queue->held_count;
             f.urgent = s->queue->census.rank[MTA_RANK_URGENT].count > 0;
@@ -555,10 +564,12 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
             test_rules(&s, EACH_PEER);
     }
     while ((s.queue = mta_next_queue(c->p.mta, s.queue)) != NULL) {
-        if (!s.queue->count || !x400_figures(s.queue, &s.connector))
+        if (!x400_figures(s.queue, &s.connector))
             continue;
         s.name = conf_dn_leaf(s.queue->dn);
-        test_rules(&s, EACH_QUEUE);
+        test_rules(&s, EACH_CONNECTOR);
+        if (s.queue->count)
+            test_rules(&s, EACH_QUEUE);
     }
     control_each_alert(c, test_alert, &s);
 }
