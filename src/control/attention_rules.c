@@ -398,6 +398,7 @@ static const char *refused_for(const struct control_alert *alert)
     case EVENT_WRONG_DIALOGUE_MODE: return "two-way-alternate";
     case EVENT_NO_CONNECTOR: return "remote-hosts";
     case EVENT_TLS_CALLER_REFUSED: return "tls";
+    case EVENT_STRONG_REFUSED: return "authentication";
     case EVENT_WRONG_TSELECTOR:
     case EVENT_WRONG_SELECTOR:
     case EVENT_SOURCE_BLOCKED: return "";
