@@ -94,3 +94,15 @@ test('a test shows its steps as they come', async (world) => {
   await stages(/MTA bindok/);
   await ada.check('test-passed');
 });
+
+test('mail is collected on order, and a failure shows', async (world) => {
+  const [london, paris] = [await world.mta('London'), await world.mta('Paris')];
+  await paris.connect(london).start();
+  await london.connect(paris, { 'two-way-alternate': true, collect: 'always' }).start();
+  const otto = await world.signIn(await world.console(london), 'otto', '/connectors/to-paris');
+  await otto.sees(/cannot be collected since.*refuses the dialogue mode.*Next call to collect/);
+  await otto.check('collecting');
+  await otto.click('More');
+  await otto.click('Collect mail now');
+  await otto.sees(/Collecting over/);
+});
