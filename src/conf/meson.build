@@ -2,7 +2,7 @@ lib_conf = static_library('conf',
   ['accounts.c',
    'addresses.c', 'apply.c', 'builder.c', 'changes.c', 'check.c', 'diff.c', 'diff_text.c', 'directory.c',
    'parties.c', 'parties_check.c',
-   'dn.c', 'document.c', 'error.c', 'get.c', 'node.c', 'object.c', 'schema.c', 'sorted.c', 'suggest.c',
+   'dn.c', 'document.c', 'error.c', 'get.c', 'node.c', 'object.c', 'schema.c', 'schema_names.c', 'sorted.c', 'suggest.c',
    'history.c', 'search.c', 'value.c', 'values.c', 'week.c', 'yaml_print.c', 'console.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_oraddr, dep_lib_route, dep_yaml, dep_jansson])

@@ -531,37 +531,6 @@ static const struct conf_class classes[CONF_CLASS_COUNT] = {
     CLASS(CONF_NODE, "node", "", node_attributes, "The node file"),
 };
 
-static const char *const type_names[CONF_TYPE_COUNT] = {
-    [CONF_BOOL] = "boolean",
-    [CONF_INT] = "integer",
-    [CONF_IA5] = "ASCII text",
-    [CONF_TEXT] = "text",
-    [CONF_ENUM] = "one of",
-    [CONF_FLAGS] = "list of",
-    [CONF_SCHEDULE] = "times of the week or",
-    [CONF_TIME] = "time",
-    [CONF_RECIPIENT] = "recipient",
-    [CONF_RECIPIENTS] = "list of recipients",
-    [CONF_SENDERS] = "list of senders",
-    [CONF_ASSIGNMENTS] = "list of address spaces with recipients",
-    [CONF_DN] = "name of object",
-    [CONF_SELECTOR] = "selector",
-    [CONF_ADDRESS] = "IP address",
-    [CONF_ADDRESSES] = "list of IP addresses",
-    [CONF_HOSTS] = "list of hosts",
-    [CONF_SPACES] = "list of address spaces",
-    [CONF_ORADDRS] = "list of O/R addresses",
-    [CONF_GDI] = "global domain identifier",
-    [CONF_MODE] = "octal permissions",
-    [CONF_PATH] = "file name",
-    [CONF_SINKS] = "list of log sinks",
-};
-
-static const char *const reload_names[] = {[CONF_LIVE] = "live",
-                                           [CONF_NEXT] = "next",
-                                           [CONF_REOPEN] = "reopen",
-                                           [CONF_RESTART] = "restart"};
-
 const struct conf_class *conf_class(enum conf_class_id id)
 {
     return &classes[id];
@@ -594,14 +563,4 @@ json_t *conf_class_defaults(const struct conf_class *class_)
             json_object_set_new(all, a->name, json_loads(a->def, JSON_DECODE_ANY, NULL));
     }
     return all;
-}
-
-const char *conf_type_name(enum conf_type type)
-{
-    return type_names[type];
-}
-
-const char *conf_reload_name(enum conf_reload r)
-{
-    return reload_names[r];
 }
