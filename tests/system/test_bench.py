@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The benchmark runs and draws; what it measures here means nothing."""
+import argparse
 import json
 import multiprocessing
 import os
@@ -21,6 +22,7 @@ import chart  # noqa: E402
 import links  # noqa: E402
 import postfix  # noqa: E402
 import relay  # noqa: E402
+import secured  # noqa: E402
 import sizes  # noqa: E402
 import x400  # noqa: E402
 from measure import KIB, MIB  # noqa: E402
@@ -73,6 +75,14 @@ def test_idle_queue_and_growth(monkeypatch, tmp_path):
         result = bench(BUILD, tmp_path, False, heard([]))
         assert len(result['rows']) == rows
         assert sizes.text(result).count('\n| ') == 2 + rows
+
+
+def test_tls_beside_the_clear(monkeypatch, tmp_path):
+    monkeypatch.setattr(secured, 'COUNTS', {MIB: 2})
+    monkeypatch.setattr(secured, 'SESSIONS', 1)
+    monkeypatch.setattr(secured, 'OPENS', 1)
+    _, text = secured.bench(argparse.Namespace(build=BUILD, quick=True), tmp_path, heard([]))
+    assert text.count('\n| ') == 1 + 2
 
 
 def test_a_message_that_goes_astray_fails_the_run(tmp_path):

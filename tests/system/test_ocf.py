@@ -154,6 +154,12 @@ def test_validation(agent):
     assert 'store' in agent.reason
 
 
+def test_a_missing_certificate_does_not_ban_the_node(agent):
+    agent.mta.write_site(site(agent.mta.place, stack={'certificate': '/nonexistent'}))
+    assert agent('validate-all') == SUCCESS
+    assert '/nonexistent: certificate' in agent.said
+
+
 def test_start_that_fails_says_why(agent, world):
     """Another MTA has the store. What x400d said is kept, in a directory that was not there."""
     other = world.mta(agent.mta.place, {'objects': {}}, 'other', store=agent.mta.store)

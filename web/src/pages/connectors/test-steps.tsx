@@ -36,7 +36,8 @@ function stageWord(stage: number, { ping, progress }: Props): keyof typeof TONES
 
 export function Stages(props: Props) {
   const { steps = [] } = props.ping ?? props.progress ?? {};
-  const withTls = props.progress?.['waits-for'] === 'TLS' || steps.some((step) => step.layer === 'TLS');
+  const withTls =
+    props.progress?.['waits-for'] === 'TLS' || steps.some((step) => step.layer === 'TLS');
   return (
     <ol class="test-stages">
       {Object.keys(STAGES).map((name, stage) => {

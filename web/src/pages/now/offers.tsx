@@ -15,7 +15,8 @@ export type ShowDialog = (dialog: ComponentChildren) => void;
 
 /** "local-mta-password" is checked as "password". */
 const subjectOf = (attribute: string) =>
-  ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS' })[attribute] ?? attribute.replace(/^.*-/, '');
+  ({ 'two-way-alternate': 'dialogue mode', tls: 'TLS' })[attribute] ??
+  attribute.replace(/^.*-/, '');
 
 export function Offer({
   matter,

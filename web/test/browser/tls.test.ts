@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// TLS in the test of a connector, in its associations, and among what needs attention.
+import { execFileSync } from 'node:child_process';
+import { type Mta, test } from '../harness';
+
+/** Gives its stack a self-signed certificate that ends soon, and returns the file. */
+async function certify(mta: Mta, name: string): Promise<string> {
+  const file = `${mta.directory}/certificate.pem`;
+  const request = `req -x509 -noenc -newkey ed25519 -days 5 -subj /CN=${name}`.split(' ');
+  execFileSync('openssl', [...request, '-keyout', file, '-out', file], { stdio: 'pipe' });
+  await mta.ctl('set', mta.stack, 'tls=optional', `certificate=${file}`);
+  return file;
+}
+
+test('a test names the field that keeps TLS from working', async (world) => {
+  const { london, paris, admin } = await world.pair();
+  await paris.start();
+  const [ours, theirs] = [await certify(london, 'LONDON'), await certify(paris, 'PARIS')];
+  await paris.ctl('set', paris.connector(london), 'tls=required', `remote-certificates=${ours}`);
+  await london.ctl('set', london.connector(paris), 'tls=required', `remote-certificates=${ours}`);
+  const ada = await world.signIn(admin, 'ada', '/connectors/to-paris/security');
+  const stages = (hasText: RegExp) => ada.sees(ada.page.locator('.test-stages', { hasText }));
+  await ada.click('Test connection');
+  await stages(/TCPok.*TLSfailed.*Transportnot reached/);
+  await ada.check('tls-failed');
+  await ada.click('remote-certificates');
+  await ada.type(theirs, ada.field('Pinned certificates'));
+  await ada.click('Test connection');
+  await stages(/TLSok.*MTA bindok/);
+  await ada.sees('CN=PARIS, issued by CN=PARIS');
+  await ada.check('tls-passed');
+
+  await london.ctl('set', london.connector(paris), `remote-certificates=${theirs}`);
+  await london.ctl('connector', 'open', london.connector(paris));
+  const tab = await ada.newTab('/connectors/to-paris');
+  await tab.sees(tab.row(/1\.3ours/));
+  await tab.click(/^Now/);
+  await tab.sees(/\(certificate\) ends within 5 days/);
+  await tab.check('tls-attention');
+});
