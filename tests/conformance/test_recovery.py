@@ -8,6 +8,7 @@ from harness.ber import decode, integer, tlv
 from harness.p1client import (AE, AEA, AS, ED, GT, MIA, MIP, MODES, NORMAL, PI_ACTIVITY, PI_REASON, PI_SERIAL,
                               PT, RTTR_FORMS, P1Client, P1Error, item, items)
 from harness.p1server import Responder
+from harness.pki import AUTHORITY, Certificate, context
 from harness.received import Received
 from harness.site import fresh_address
 from harness.tester import ipm
@@ -25,9 +26,9 @@ def long_message(sender, to):
 class Resumer(P1Client):
     """Binds, or recovers the association of another Resumer. Waits for each checkpoint."""
 
-    def __init__(self, tester, old=None, name=None, source=None):
+    def __init__(self, tester, old=None, name=None, source=None, tls=None):
         super().__init__(tester.neighbour.address, tester.neighbour.port, tester.mode, checkpoint=1,
-                         source=source or tester.place.address)
+                         source=source or tester.place.address, tls=tls)
         self.old, self.name, self.window = old, name or os.urandom(4).hex().encode(), 1
         try:
             self.bind(tester.place.name, tester.place.password)
@@ -137,6 +138,22 @@ def test_recover_is_no_way_round_the_bind(bed):
     is_refused()
     Resumer(one).release()
     Resumer(one, first).release()
+
+
+@element('Resumption', 'Secure access management')
+@pytest.mark.unrecorded('it is encrypted')
+def test_recover_is_no_way_round_tls(bed):
+    ca = Certificate(bed.world.directory, 'root', AUTHORITY)
+    one, two, _ = bed.start(stack={'tls': 'optional', **ca.issue(bed.here.name).attributes()})
+    apdu, right = long_message(one, two), context(ca.issue(one.place.name), ca)
+    with Resumer(one, tls=right) as first:
+        first.send(apdu, until=4)
+    for wrong in None, ca.issue(two.place.name), Certificate(ca.home, one.place.name):
+        with pytest.raises(P1Error, match='refused'):
+            Resumer(one, first, tls=wrong and context(wrong, ca))
+    with Resumer(one, first, tls=right) as second:
+        second.send(apdu, after=4)
+    assert arrived(bed) == [Received(apdu).content]
 
 
 class Breaker(Responder):

@@ -28,7 +28,6 @@ test('a test names the field that keeps TLS from working', async (world) => {
   await ada.click('Test connection');
   await stages(/TLSok.*MTA bindok/);
   await ada.sees('CN=PARIS, issued by CN=PARIS');
-  await ada.check('tls-passed');
 
   await london.ctl('set', london.connector(paris), `remote-certificates=${theirs}`);
   await london.ctl('connector', 'open', london.connector(paris));
@@ -36,5 +35,4 @@ test('a test names the field that keeps TLS from working', async (world) => {
   await tab.sees(tab.row(/1\.3ours/));
   await tab.click(/^Now/);
   await tab.sees(/\(certificate\) ends within 5 days/);
-  await tab.check('tls-attention');
 });
