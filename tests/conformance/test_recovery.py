@@ -2,9 +2,11 @@
 """Association-recovery and transfer-resumption, with a tester that encodes them by itself."""
 import os
 import random
+import subprocess
 
 import pytest
 from harness.ber import decode, integer, tlv
+from harness.mta import X400DUMP
 from harness.p1client import (AE, AEA, AS, ED, GT, MIA, MIP, MODES, NORMAL, PI_ACTIVITY, PI_REASON, PI_SERIAL,
                               PT, RTTR_FORMS, P1Client, P1Error, item, items)
 from harness.p1server import Responder
@@ -73,7 +75,8 @@ def arrived(bed):
 
 
 @element('Resumption')
-@pytest.mark.parametrize('mode', MODES)
+@pytest.mark.parametrize('mode',
+                         [NORMAL, *(pytest.param(m, marks=pytest.mark.unrecorded) for m in MODES[1:])])
 def test_receiver_goes_on(bed, mode):
     one, two, _ = bed.start(mode=mode, **{'downgrade-content': 'never'})
     apdus = [long_message(one, two) for _ in range(3)]
@@ -99,6 +102,7 @@ def test_receiver_goes_on(bed, mode):
 
 
 @element('Resumption')
+@pytest.mark.unrecorded
 def test_wrong_resumptions_are_refused(bed):
     one, two, _ = bed.start()
     apdu, other = long_message(one, two), long_message(one, two)
@@ -120,6 +124,7 @@ def test_wrong_resumptions_are_refused(bed):
 
 
 @element('Resumption')
+@pytest.mark.unrecorded
 def test_recover_is_no_way_round_the_bind(bed):
     one, two, _ = bed.start(mode='1984', **{'identify-by': ['mta-name', 'password']})
 
@@ -188,7 +193,8 @@ class Breaker(Responder):
 @element('Resumption')
 @pytest.mark.parametrize('mode', MODES)
 def test_sender_goes_on(bed, mode):
-    one, two, _ = bed.start(mode=mode, **{'checkpoint-size': 1, 'window-size': 1, 'downgrade-content': 'never'})
+    one, two, _ = bed.start(mode=mode, **{'checkpoint-size': 1, 'window-size': 1,
+                                          'downgrade-content': 'never'})
     calls = []
     two.server.respond = lambda connection: Breaker(connection, two, calls).run()
     sent = one.transfer(long_message(one, two))
@@ -198,3 +204,7 @@ def test_sender_goes_on(bed, mode):
     assert [m.value for m in second.asked.members] == [decode(r)[0].value for r in first.references.values()]
     assert second.link == {**first.references, PI_ACTIVITY: first.activity, PI_SERIAL: b'3'}
     assert second.references[10] != first.references[10]
+    for record in bed.world.records:
+        shown = subprocess.run([X400DUMP, record.stop().path], capture_output=True, text=True,
+                               check=False).stdout
+        assert not record.whole or (shown.count('APDUs: 1 messages'), shown.count('problem')) == (2, 0), shown

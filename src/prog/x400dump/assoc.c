@@ -16,6 +16,7 @@ struct assoc *assoc_new(struct out *out, unsigned number, int64_t began_us)
 
     if (!a)
         return NULL;
+    list_init(&a->link);
     a->out = out;
     a->where.association = number;
     a->began_us = began_us;
@@ -50,6 +51,7 @@ void assoc_free(struct assoc **a)
         buf_free(&(*a)->side[i].apdu);
         buf_free(&(*a)->side[i].checkpoints);
     }
+    list_remove(&(*a)->link);
     arena_free(&(*a)->arena);
     free(*a);
     *a = NULL;

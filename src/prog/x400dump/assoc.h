@@ -4,7 +4,9 @@
 #pragma once
 
 #include "base/arena.h"
+#include "base/list.h"
 #include "osi/presentation/ppdu.h"
+#include "osi/rtse/reference.h"
 #include "prog/x400dump/out.h"
 
 enum {
@@ -18,14 +20,15 @@ enum assoc_mode { ASSOC_MODE_UNKNOWN = -1, ASSOC_MODE_X410 = 0, ASSOC_MODE_NORMA
 
 /* What one side sends. */
 struct assoc_side {
-    struct buf stream;      /* TCP octets that are no whole TPKT yet */
-    struct buf tsdu;        /* user data of DT TPDUs without end of TSDU */
-    struct buf ssdu;        /* user information of DT SPDUs without last segment */
-    struct buf apdu;        /* of the activity */
-    struct buf checkpoints; /* size_t: octets of apdu before serial number 1, 2 ... */
-    bool lost;              /* octets are missing: waiting for a TPKT to begin */
-    bool apdu_broken;       /* octets of the APDU are missing */
-    bool began_earlier;     /* the activity began before the capture did */
+    struct buf stream;        /* TCP octets that are no whole TPKT yet */
+    struct buf tsdu;          /* user data of DT TPDUs without end of TSDU */
+    struct buf ssdu;          /* user information of DT SPDUs without last segment */
+    struct buf apdu;          /* of the activity */
+    struct buf checkpoints;   /* size_t: octets of apdu before serial number 1, 2 ... */
+    struct rt_point names[2]; /* of the activity, and of the one that it resumes */
+    bool lost;                /* octets are missing: waiting for a TPKT to begin */
+    bool apdu_broken;         /* octets of the APDU are missing */
+    bool began_earlier;       /* the activity began before the capture did */
 };
 
 struct assoc_counts {
@@ -35,6 +38,9 @@ struct assoc_counts {
 };
 
 struct assoc {
+    struct list link; /* of all */
+    struct list *all; /* associations whose activities it may resume; NULL: only its own */
+    struct rt_connection id;
     struct out *out;
     struct out_where where; /* of the octets at hand */
     int64_t began_us;

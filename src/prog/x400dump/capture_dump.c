@@ -8,10 +8,15 @@
 
 #include <stdlib.h>
 
+enum { BROKEN_MAX = 8 };
+
 struct reader {
     const struct dump_params *params;
     struct out *out;
     unsigned associations;
+    struct list all;
+    struct assoc *broken[BROKEN_MAX]; /* the last that ended within an activity */
+    unsigned breaks;
     int error;
 };
 
@@ -73,11 +78,14 @@ static struct watched *watch(struct reader *r, struct tcp_conn *conn, unsigned s
     ip_endpoint_print(&conn->side[w->initiator].end, w->ends[0]);
     ip_endpoint_print(&conn->side[1 - w->initiator].end, w->ends[1]);
     w->assoc = assoc_new(r->out, ++r->associations, time_us);
-    if (w->assoc)
-        begin_record(r, w);
-    else
+    if (!w->assoc) {
         r->error = X4_ENOMEM;
-    if (w->assoc && !conn->from_start && !assoc_looks_right(octets))
+        return w;
+    }
+    w->assoc->all = &r->all;
+    list_push_front(&r->all, &w->assoc->link);
+    begin_record(r, w);
+    if (!conn->from_start && !assoc_looks_right(octets))
         assoc_began_earlier(w->assoc);
     return w;
 }
@@ -109,16 +117,29 @@ static void on_finished(void *ctx, struct tcp_conn *conn, unsigned side, const c
         assoc_finished(w->assoc, side != w->initiator, how, time_us);
 }
 
+/* A later association may resume what this one has left unfinished. */
+static void retire(struct reader *r, struct assoc *a)
+{
+    struct assoc **place = &r->broken[r->breaks % BROKEN_MAX];
+
+    if (!a || a->side[0].apdu.len + a->side[1].apdu.len == 0) {
+        assoc_free(&a);
+        return;
+    }
+    assoc_free(place);
+    *place = a;
+    r->breaks++;
+}
+
 static void on_forget(void *ctx, struct tcp_conn *conn)
 {
     struct watched *w = conn->user;
 
-    (void)ctx;
     if (!w)
         return;
     if (w->assoc)
         assoc_summary(w->assoc, w->ends[0], w->ends[1]);
-    assoc_free(&w->assoc);
+    retire(ctx, w->assoc);
     free(w);
     conn->user = NULL;
 }
@@ -140,12 +161,15 @@ int dump_capture(const struct dump_params *params, struct slice file, struct out
     tcp = malloc(sizeof(*tcp));
     if (!tcp)
         return X4_ENOMEM;
+    list_init(&r.all);
     tcp_init(tcp, &sink);
     while ((error = capture_next(&capture, &packet)) == X4_OK && !r.error)
         if (packet_parse(&packet, &segment))
             r.error = tcp_input(tcp, &segment, packet.time_us);
     tcp_end(tcp);
     free(tcp);
+    for (unsigned i = 0; i < BROKEN_MAX; i++)
+        assoc_free(&r.broken[i]);
     if (error && error != X4_ENOTFOUND)
         out_problem(out, &nowhere, "the capture is broken: %s", capture.wrong);
     else if (r.error)

@@ -205,6 +205,66 @@ static void begin_activity(struct assoc *a, struct assoc_side *s)
     s->began_earlier = false;
 }
 
+static struct rt_connection connection_in(const struct spdu *spdu)
+{
+    return (struct rt_connection){
+        .calling = rt_reference_of(spdu_octets(spdu, SP_CALLING_REF)),
+        .common = rt_reference_of(spdu_octets(spdu, SP_COMMON_REF)),
+        .additional = rt_reference_of(spdu_octets(spdu, SP_ADDITIONAL_REF)),
+    };
+}
+
+static bool has_octets_of(const struct assoc_side *s, const struct rt_point *old)
+{
+    for (unsigned i = 0; i < 2 && s->apdu.len; i++) {
+        if (slice_eq(rt_reference_octets(&s->names[i].activity),
+                     rt_reference_octets(&old->activity)) &&
+            rt_connection_equal(&s->names[i].connection, &old->connection))
+            return true;
+    }
+    return false;
+}
+
+static struct assoc_side *side_with(const struct list *all, const struct rt_point *old)
+{
+    LIST_EACH(it, all)
+    {
+        struct assoc *other = LIST_ITEM(it, struct assoc, link);
+
+        for (unsigned i = 0; i < 2; i++)
+            if (has_octets_of(&other->side[i], old))
+                return &other->side[i];
+    }
+    return NULL;
+}
+
+static void move_buf(struct buf *to, struct buf *from)
+{
+    buf_free(to);
+    *to = *from;
+    buf_init(from, to->max);
+}
+
+/* AS or AR: notes what the activity is called, and fetches what another connection has of it. */
+static void name_activity(struct assoc *a, struct assoc_side *s, const struct spdu *spdu)
+{
+    const struct rt_point old = {connection_in(spdu),
+                                 rt_reference_of(spdu_octets(spdu, SP_OLD_ACTIVITY)), 0};
+    const bool elsewhere = old.connection.common.present;
+    struct assoc_side *from = elsewhere && a->all ? side_with(a->all, &old) : NULL;
+
+    if (from && from != s) {
+        move_buf(&s->apdu, &from->apdu);
+        move_buf(&s->checkpoints, &from->checkpoints);
+        s->apdu_broken = from->apdu_broken || from->began_earlier;
+        from->apdu_broken = true;
+    } else if (elsewhere && !from) {
+        buf_reset(&s->checkpoints);
+    }
+    s->names[0] = (struct rt_point){a->id, rt_reference_of(spdu_octets(spdu, SP_ACTIVITY)), 0};
+    s->names[1] = old;
+}
+
 /* Goes on behind the checkpoint with this serial number, when its octets are at hand. */
 static void resume_activity(struct assoc *a, struct assoc_side *s, uint32_t serial)
 {
@@ -277,6 +337,10 @@ static void follow(struct assoc *a, unsigned side, const struct spdu *spdu)
 {
     struct assoc_side *s = &a->side[side];
 
+    if (spdu->type == SPDU_CN)
+        a->id = connection_in(spdu);
+    if (spdu->type == SPDU_AS || spdu->type == SPDU_AR)
+        name_activity(a, s, spdu);
     switch (spdu->type) {
     case SPDU_CN: assoc_connect(a, ASSOC_REQUEST, spdu->data); break;
     case SPDU_AC: assoc_connect(a, ASSOC_ACCEPT, spdu->data); break;
