@@ -99,6 +99,21 @@ static bool note_others(struct mta_work *w)
     return false;
 }
 
+static void read_passed(struct mta_work *w, struct expansion *x, struct arena *arena)
+{
+    const struct ber_list history = mta_work_expansions(w);
+    const struct mts_dl_expansion *lists = history.items;
+
+    x->passed_count = history.count < MTA_LIST_DEPTH ? history.count : MTA_LIST_DEPTH;
+    for (size_t n = 0; n < x->passed_count; n++) {
+        struct mta_party party;
+
+        if (mta_party_of(mta_directory(w->mta), &lists[n].name, arena, &party))
+            w->error = X4_ENOMEM;
+        x->passed[n] = party.key;
+    }
+}
+
 static bool has_passed(const struct expansion *x, const char *key)
 {
     for (size_t i = 0; i < x->passed_count; i++) {
@@ -291,6 +306,7 @@ static void begin(struct mta_work *w, const struct expansion *draft, struct ber_
         fail(w, draft, error);
         return;
     }
+    read_passed(w, x, w->arena);
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
@@ -341,11 +357,15 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
 {
     const struct ber_list history = mta_work_expansions(w);
     struct expansion x = {.task = {.step = step, .release = release}, .list = list, .recipient = i};
+    struct arena scratch;
+    bool is_loop;
 
-    for (size_t n = 0; n < history.count && n < MTA_LIST_DEPTH; n++)
-        x.passed[x.passed_count++] =
-            mta_work_party(w, &BER_ITEM(history, struct mts_dl_expansion, n)->name).key;
-    if (has_passed(&x, list->dn)) {
+    /* not in the work's arena, since a peer may name the list thousands of times */
+    arena_init(&scratch, LIMIT_ENVELOPE_ARENA);
+    read_passed(w, &x, &scratch);
+    is_loop = has_passed(&x, list->dn);
+    arena_free(&scratch);
+    if (is_loop) {
         end_loop(w, i, list);
     } else if (mta_work_has_copy(w, i, list->dn)) {
         succeed(w, i, mta_work_spare_copy(w, i, list->dn));

@@ -52,7 +52,7 @@ function Table({ items, totals }: Api.Expansion) {
         {count(totals.fails)} failing.
         {items.length === SHOWN && ' These are the first; x400ctl list shows all.'}
       </p>
-      <table class="route-candidates" aria-label="Members">
+      <table class="route-candidates route-members" aria-label="Members">
         <thead>
           <tr>
             <th>Outcome</th>
