@@ -45,9 +45,9 @@ def test_nested_lists_in_a_loop_serve_each_member_once(bed):
     [to_x], [to_y], [to_z] = bed.outcome()
     for got, member, lists in ((to_x, x, [outer]), (to_y, y, [outer]), (to_z, z, [outer, inner])):
         assert [(r.address, r.number) for r in got.recipients] == [(member, 2)]
-        assert (got.identifier, got.originator, got.content) == (sent.identifier, sent.originator, sent.content)
-        assert names(got) == lists
-        assert [(step.prmd, step.expanded) for step in got.trace] == [('AMHSLAND-1', False), ('IUTLAND', True)]
+        assert (got.identifier, got.originator) == (sent.identifier, sent.originator)
+        assert got.content == sent.content and names(got) == lists
+        assert [(s.prmd, s.expanded) for s in got.trace] == [('AMHSLAND-1', False), ('IUTLAND', True)]
     assert [len(bed.iut.messages(user)) for user in ('ann', 'bob')] == [1, 1]
     assert len(bed.iut.events(20302)) == 1
 
@@ -82,7 +82,8 @@ def test_a_loop_through_1984_ends_without_a_history(bed):
     sent = one.send([ours])
     [], [got], [] = bed.outcome()
     assert not got.extensions
-    members = tlv(0xa2, *(apdu.recipient(To(to, indicators=WANTS_FAILURE), 7, False) for to in (ours, bed.user('ann'))))
+    members = tlv(0xa2, *(apdu.recipient(To(to, indicators=WANTS_FAILURE), 7, False)
+                          for to in (ours, bed.user('ann'))))
     same = [field.encoded() for field in got.envelope.members if field.tag not in (0xa2, 0x69, 0x46)]
     for trace in (got.envelope.child(0x69), sent.envelope.child(0x69)):  # whole, and cut short
         envelope = tlv(0x31, *same, integer(2, 0x46), trace.encoded(), members)
@@ -131,7 +132,8 @@ def test_who_is_told_of_a_member_that_fails(bed):
         assert got.recipients[0].indicators == (WANTS_FAILURE if originators else WANTS_NOTHING)
         two.report(got, UNKNOWN)
         back, [], aside = bed.outcome()
-        assert (outcomes(back), outcomes(aside)) == ([(member, UNKNOWN)] * originators, [(member, UNKNOWN)] * owners)
+        assert outcomes(back) == [(member, UNKNOWN)] * originators
+        assert outcomes(aside) == [(member, UNKNOWN)] * owners
         for report in aside:
             assert report.destination == owner and report.results[0].indicators[3:5] != '00'
             assert address(report.extensions[REPORTING_LIST]) == bed.user('to-' + name)
@@ -154,7 +156,8 @@ def test_what_a_delivery_report_is_about(bed):
         one.send([bed.user(name)], report=True)
         reports, [], [] = bed.outcome()
         assert outcomes(reports) == [(bed.user(user), DELIVERED) for user in expected]
-        assert all((r.type_of_user == DL) == (r.address == bed.user(name)) for each in reports for r in each.results)
+        assert all((r.type_of_user == DL) == (r.address == bed.user(name))
+                   for each in reports for r in each.results)
     assert len(bed.iut.events(20304)) == 1
 
 

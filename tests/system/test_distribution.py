@@ -14,7 +14,8 @@ def mta(world):
              'sales': {'members': ['bob', here.user('ann'), far.user('luc'), 'all']},
              'board': {'members': ['bob'], 'accept-from': ['bob']}}
     for name, attributes in lists.items():
-        objects[f'{here.base}/cn=Distribution Lists/cn={name}'] = {'addresses': [here.user(name)], **attributes}
+        objects[f'{here.base}/cn=Distribution Lists/cn={name}'] = {
+            'addresses': [here.user(name)], **attributes}
     return world.mta(here, {'objects': objects}).start()
 
 
