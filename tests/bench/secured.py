@@ -29,9 +29,10 @@ def run(build, directory, with_tls):
     def cpu():
         return measure.cpu_seconds(first.pid) + measure.cpu_seconds(second.process.pid)
 
-    first.mta.write_site(site_of(here, first.source, (there, {**between, 'address-spaces': [first.sink.space]})))
-    second = mta.Mta(there, directory / 'second', debug=False,
-                     site=site_of(there, (here, between), (first.sink, {'remote-mta-name': first.source.name})))
+    onward = (there, {**between, 'address-spaces': [first.sink.space]})
+    sink = (first.sink, {'remote-mta-name': first.source.name})
+    first.mta.write_site(site_of(here, first.source, onward))
+    second = mta.Mta(there, directory / 'second', site_of(there, (here, between), sink), debug=False)
     out = {}
     with first, contextlib.ExitStack() as stack:
         stack.callback(second.kill)
@@ -53,7 +54,8 @@ def row(case, rounds):
         low, median, high = measure.spread([one['tls'][case][n] / one['plain'][case][n] for one in rounds])
         return f'{median:.2f} ({low:.2f} to {high:.2f})'
 
-    times = [f'{statistics.median(one[kind][case][1] for one in rounds) * 1e3:.2f} ms' for kind in ('plain', 'tls')]
+    times = [f'{statistics.median(one[kind][case][1] for one in rounds) * 1e3:.2f} ms'
+             for kind in ('plain', 'tls')]
     return [case, *times, ratio(1), ratio(0) if rounds[0]['tls'][case][0] else '']
 
 

@@ -234,7 +234,7 @@ void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults)
         if (is_kind(&plan->entry[i], "link") && sim_rng_percent(&rng, 70))
             add_direction(plan, i, "b", "a");
         if (is_kind(&plan->entry[i], "collect"))
-            faults = false; /* the block after refused calls would outlast what "collected" allows */
+            faults = false; /* blocks after refused calls outlast what "collected" allows */
     }
     for (int64_t n = faults ? sim_rng_between(&rng, 0, 5) : 0; n; n--) {
         struct sim_entry *e = sim_plan_add(plan, sim_rng_between(&rng, 0, span), "certificate");

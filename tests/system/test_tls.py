@@ -34,8 +34,9 @@ class Link:
         self.ca = Certificate(world.directory, 'root', AUTHORITY)
         self.own, self.theirs = self.ca.issue('london'), self.ca.issue('PARIS')
         self.stack, self.connector = here.stack, here.connector(there)
+        domain = {'country': 'FR', 'admd': ' ', 'prmd': 'PARIS'}
         self.mta = world.mta(here, site(
-            here, [(there, {'tls': 'required', 'remote-gdi': {'country': 'FR', 'admd': ' ', 'prmd': 'PARIS'}})],
+            here, [(there, {'tls': 'required', 'remote-gdi': domain})],
             server={'bind-failures': 0}, stack={'tls': 'optional', **self.own.attributes()}))
         self.peer = Tester(there, here)
         self.answer, self.peer.server.respond = self.peer.server.respond, self.respond

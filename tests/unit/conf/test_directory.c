@@ -58,7 +58,7 @@ static const struct {
      "always, never or remote-initiated"},
     {"identify-by: [address, retina]",
      "identify-by: 'retina' is not allowed: must be address, mta-name, password, called-tsel, "
-     "calling-selectors or called-selectors"},
+     "calling-selectors, called-selectors or certificate"},
     {"identify-by: [address, address]", "identify-by: 'address' is there twice"},
     {"identify-by: []", "identify-by: must list at least one criterion"},
     {"outgoing-t-selector: 0x123", "outgoing-t-selector: '0x123' is not a selector: must be "
