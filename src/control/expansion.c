@@ -6,7 +6,6 @@
 #include "base/error.h"
 #include "mta/follow.h"
 #include "mta/lists.h"
-#include "mts/amend.h"
 
 #include <stdlib.h>
 
@@ -57,16 +56,14 @@ static const struct mts_envelope *sent_as(const struct walk *w, const struct lev
 static int descend(struct walk *w, struct level *at, const struct conf_object *list)
 {
     struct level *below = arena_alloc(&w->arena, sizeof(*below));
-    struct mts_dl_expansion last = {.time = SLICE_LIT("700101000000Z")};
 
-    if (!below ||
-        or_name_parse(slice_str(conf_item(list, "addresses", 0)), &w->arena, &last.name, NULL))
+    if (!below)
         return X4_ENOMEM;
     *below =
         (struct level){.above = at, .list = list, .envelope = at->envelope, .depth = at->depth + 1};
     list_push_back(at->list ? &at->link : &w->levels, &below->link); /* before the rest of it */
-    return mts_extension_set(&below->envelope.extensions, MTS_EXT_DL_EXPANSION_HISTORY,
-                             &(struct ber_list){&last, 1}, &w->arena);
+    return mta_list_record(list, mta_wall(w->mta), (struct ber_list){.count = 0}, &below->envelope,
+                           &w->arena);
 }
 
 static struct row enter(struct walk *w, struct level *at, const struct conf_object *list)

@@ -194,18 +194,6 @@ static int make_pattern(struct mta_work *w, struct expansion *x)
 
 static int make_envelope(struct mta_work *w, struct expansion *x, struct ber_list history)
 {
-    struct mts_dl_expansion *own = mts_list_append(&history, sizeof(*own), w->arena);
-    char now[MTS_UTCTIME_LEN + 1];
-    int error;
-
-    if (!own)
-        return X4_ENOMEM;
-    mts_utctime_print(mta_wall(w->mta), now);
-    own->time = arena_dup(w->arena, slice_str(now));
-    if (!slice_present(own->time))
-        return X4_ENOMEM;
-    error =
-        or_name_parse(slice_str(conf_item(x->list, "addresses", 0)), w->arena, &own->name, NULL);
     x->envelope = *mta_work_envelope(w);
     if (ber_bit(&x->envelope.indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS)) {
         /* who is on the list is not for an originator to disclose */
@@ -213,9 +201,7 @@ static int make_envelope(struct mta_work *w, struct expansion *x, struct ber_lis
             first_bits(&x->envelope.indicators) ^ bit(MTS_DISCLOSURE_OF_OTHER_RECIPIENTS);
         x->envelope.indicators = (struct ber_bits){.octets = slice_make(&x->message_bits, 1)};
     }
-    return error ? error
-                 : mts_extension_set(&x->envelope.extensions, MTS_EXT_DL_EXPANSION_HISTORY,
-                                     &history, w->arena);
+    return mta_list_record(x->list, mta_wall(w->mta), history, &x->envelope, w->arena);
 }
 
 static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *arena)

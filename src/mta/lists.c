@@ -6,6 +6,7 @@
 #include "conf/parties.h"
 #include "mta/restrict.h"
 #include "mta/work.h"
+#include "mts/amend.h"
 
 enum { KIB = 1024 };
 
@@ -46,6 +47,23 @@ int mta_party_read(const struct directory *directory, const struct conf_object *
 bool mta_party_is_list(const struct mta_party *party)
 {
     return party->object && party->object->class_->id == CONF_LIST;
+}
+
+int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,
+                    struct mts_envelope *copy, struct arena *arena)
+{
+    struct mts_dl_expansion *own = mts_list_append(&history, sizeof(*own), arena);
+    char now[MTS_UTCTIME_LEN + 1];
+    int error;
+
+    if (!own)
+        return X4_ENOMEM;
+    mts_utctime_print(now_ms, now);
+    own->time = slice_str(now);
+    error = or_name_parse(slice_str(conf_item(list, "addresses", 0)), arena, &own->name, NULL);
+    if (error)
+        return error;
+    return mts_extension_set(&copy->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &history, arena);
 }
 
 static bool includes(const struct conf_object *list, const char *attribute, const char *value)

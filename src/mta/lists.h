@@ -26,6 +26,10 @@ int mta_party_of(const struct directory *directory, const struct or_name *name, 
                  struct mta_party *out);
 bool mta_party_is_list(const struct mta_party *party);
 
+/* Gives the copy of an envelope this history, with the list at its end. */
+int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,
+                    struct mts_envelope *copy, struct arena *arena);
+
 /* Which results a list reports. */
 struct mta_list_policy {
     bool own_delivery;   /* to the originator, or the list before: */
