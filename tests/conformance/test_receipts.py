@@ -8,13 +8,13 @@ from harness.apdu import To, extension, extensions, orname, utc
 from harness.api import Api
 from harness.ber import bits, decode, ia5, integer, printable, tlv
 from harness.mta import wait_for
-from harness.received import address, flags, number, seconds, text
+from harness.received import Received, address, flags, number, seconds, text
 from harness.tester import ipm
 
 element = pytest.mark.element
 RN, NRN, NRN_AND_RETURN = '110', '010', '011'
 TO, CC, BCC = 0xa2, 0xa3, 0xa4
-RECEIPT_SENT = 20410
+RECEIPT_SENT, RECEIPT_FAILED = 20410, 20411
 
 
 def field(tag, *people):
@@ -121,6 +121,30 @@ def test_after_lists_and_redirections_elsewhere(bed):
     assert sorted((got.sender, got.intended) for got in notifications(bed)) == [(bob, away), (bob, staff), (bob, staff)]
 
 
+@element('Receipts', 'Archive')
+def test_after_a_list_and_a_deputy_here(bed):
+    ann, bob, staff = bed.user('ann'), bed.user('bob'), bed.user('staff')
+    one = start(bed, {f'{bed.here.base}/cn=Distribution Lists/cn=staff': {'addresses': [staff], 'members': ['bob']},
+                      bed.here.server: {'archive': True}}, deputy='bob')
+    sent = [one.send([to], content=asking(to)).content for to in (staff, ann)]
+    assert sorted((got.sender, got.intended) for got in notifications(bed)) == [(bob, ann), (bob, staff)]
+    kept = bed.iut.ctl('archive', 'list', '--filter', 'mailbox=bob to:bob from:amhsland-1')
+    assert [Received(bed.iut.run('archive', 'export', entry['id'], binary=True)[1]).content
+            for entry in reversed(kept)] == sent
+    assert len(bed.iut.ctl('archive', 'list', '--filter', 'kind:notification direction:sent to:amhsland-1')) == 2
+
+
+@element('Receipts')
+def test_an_originator_without_address_holds_nobody_up(bed):
+    one, bob = start(bed), bed.user('bob')
+    envelope, content = decode(one.message([bob], content=asking(bob)))[0].members
+    members = envelope.value.replace(orname(one.user('tess')), tlv(0x60, tlv(0x30)))
+    one.transfer(tlv(0xa0, tlv(0x31, members), content.encoded()))
+    assert not notifications(bed)
+    [event] = bed.iut.wait_event(RECEIPT_FAILED)
+    assert 'the originator has no O/R address' in event['text']
+
+
 @element('Receipts', 'Non-receipt notification request indication')
 def test_non_receipt(bed):
     one, ann = start(bed), bed.user('ann')
@@ -145,11 +169,11 @@ def test_non_receipt(bed):
 @element('Receipts')
 def test_the_originator_sees_whose_receipt_of_what(bed):
     start(bed, receipts='on-delivery')
-    bed.iut.send(bed.user('ann'), [bed.user('bob')], 'Lunch', 'At noon?', '--receipt')
+    sent = bed.iut.ctl('send', '--from', bed.user('ann'), '--to', bed.user('bob'), '--subject', 'Lunch', '--receipt')
     bed.iut.wait_messages('ann', 1)
     receipt, message = (bed.iut.run('mailbox', 'read', who, 'last')[1] for who in ('ann', 'bob'))
     assert re.search('From: +S=bob.*receipt notification.*Subject: Lunch', receipt, re.S)
-    assert re.search('About: +(.*)', receipt)[1] in message
+    assert re.search('About: +(.*)', receipt)[1] in message and sent['ipm'] in receipt
     assert bed.iut.run('mailbox', 'reply', 'ann', 'last', '--text', 'Thanks')[0] == 1
 
 

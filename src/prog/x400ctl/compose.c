@@ -376,6 +376,11 @@ struct draft *draft_new(struct ctl *ctl, int *status)
     return NULL;
 }
 
+const char *draft_notified_as(const struct draft *draft)
+{
+    return requests_of(draft->args) ? draft->identifier : NULL;
+}
+
 int draft_write(struct draft *draft, const char *blind, json_t *envelope, struct buf *out)
 {
     const struct ipm_person person = person_of(draft->args, blind);

@@ -223,6 +223,8 @@ bool read_file(const char *path, struct buf *out);
 struct draft;
 struct draft *draft_new(struct ctl *ctl, int *status);
 void draft_free(struct draft *draft);
+/* The identifier by which notifications will name it; NULL: it requests none. */
+const char *draft_notified_as(const struct draft *draft);
 /* Its content as the recipients of --to and --cc get it; or as the one blind copy recipient does,
  * who is named in it beside them. Its types go into the envelope. EXIT_DONE, or the exit status
  * after a message. */

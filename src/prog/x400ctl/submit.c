@@ -126,6 +126,8 @@ static void show_submitted(const json_t *json)
 
     print_safe(stdout, id ? id : "?");
     printf("\n");
+    if (text_member(json, "ipm"))
+        fprintf(stderr, "notifications will be about %s\n", text_member(json, "ipm"));
     json_array_foreach(json_object_get(json, "blind-copies"), i, copy)
     {
         fprintf(stderr, "blind copy for ");
@@ -287,6 +289,8 @@ int cmd_send(struct ctl *ctl)
         s.draft = draft_new(ctl, &status);
     if (status == EXIT_DONE)
         status = send_all(&s);
+    if (s.sent && s.draft)
+        set_text(s.sent, "ipm", draft_notified_as(s.draft));
     if (s.sent)
         finish(ctl, s.sent, show_submitted);
     json_decref(s.sent);
