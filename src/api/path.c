@@ -29,11 +29,10 @@ static bool take_dn(const char **path, struct route_match *match)
 
 static bool take_id(const char **path, struct route_match *match)
 {
-    enum { DIGITS = 18 };
     const char *p = *path;
 
     match->id = 0;
-    while (ascii_is_digit((uint8_t)*p) && p - *path < DIGITS)
+    while (ascii_is_digit((uint8_t)*p) && match->id <= (INT64_MAX - (*p - '0')) / 10)
         match->id = match->id * 10 + (*p++ - '0');
     if (p == *path || ascii_is_digit((uint8_t)*p))
         return false;

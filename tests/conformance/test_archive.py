@@ -98,3 +98,21 @@ def test_pages_and_retention(bed):
     bed.iut.start()
     wait_for(lambda: [entry['id'] for entry in found(bed)] == [*ids[:3], ids[-2]], 'old entries expire')
     assert len(bed.iut.entries('u5')) == 11 and sql(bed, 'SELECT COUNT(*) FROM objects') == [(11,)]
+
+
+@element('Archive')
+def test_numbers_of_nineteen_digits(bed):
+    """Numbers follow the clock, and are that long from May 2027 on."""
+    one, _, _ = bed.start({bed.here.server: {'archive': True}})
+    bed.iut.stop()
+    sql(bed, "UPDATE meta SET value = 2000000000 WHERE name = 'epoch'")
+    bed.iut.start()
+    came = one.send([bed.user('ann')])
+    [entry] = found(bed)
+    assert len(entry['id']) == 19 and exported(bed, entry) == came.octets
+    assert 'hello' in bed.iut.ctl('mailbox', 'read', 'ann', 'last')['text']
+    bed.iut.send(bed.user('ann'), [one.user('tess')], 'later', 'hello', '--deferred', '+1h')
+    [item] = bed.iut.queue()
+    for command in ('show', 'hold', 'delete'):
+        bed.iut.ctl('queue', command, item['id'])
+    assert not bed.iut.queue()

@@ -118,11 +118,6 @@ struct export_run {
     json_int_t count;
 };
 
-static bool is_number(const char *text)
-{
-    return text && *text && strspn(text, "0123456789") == strlen(text);
-}
-
 static int download(struct ctl *ctl, const char *number, FILE *to)
 {
     char path[PATH_MAX_LEN];
@@ -149,7 +144,7 @@ static int export_entry(struct ctl *ctl, json_t *entry, void *ctx)
     FILE *file;
     int status;
 
-    if (!is_number(number))
+    if (!value_is_id(number))
         return complain(EXIT_REFUSED, "the answer has an entry without a number");
     snprintf(path, sizeof(path), "%s/%s.ber", run->directory, number);
     file = fopen(path, "wbxe");
@@ -209,7 +204,7 @@ int cmd_archive_export(struct ctl *ctl)
         return complain(
             EXIT_USAGE,
             "give either NUMBER [--output FILE], or --directory PATH [--filter FILTER]");
-    if (!is_number(args->word[0]))
+    if (!value_is_id(args->word[0]))
         return complain(EXIT_USAGE, "'%s' is not a number of archive list", args->word[0]);
     return with_output(ctl, export_one);
 }

@@ -84,6 +84,8 @@ int64_t args_time(const struct args *args, const char *name);
 /* Is it what its placeholder says, such as "ADDRESS" or "N"? what: "--from", for the message after
  * which this is false. Other placeholders take anything. */
 bool value_check(const char *what, const char *placeholder, const char *value);
+/* Can it be the number of an item or entry, which has 63 bits? text may be NULL. */
+bool value_is_id(const char *text);
 /* The same for an option; one of its words gets the case of the table. */
 bool value_check_option(const struct option_spec *spec, char *value);
 /* "+90s", "+30m", "+2h", "+1d", "2026-11-22T19:30" (local time) or "...Z"; false: none of them. */

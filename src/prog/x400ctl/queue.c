@@ -91,7 +91,7 @@ int cmd_queue_list(struct ctl *ctl)
 
 static bool is_number(const char *text)
 {
-    if (*text && strspn(text, "0123456789") == strlen(text) && strlen(text) <= 18)
+    if (value_is_id(text))
         return true;
     complain(0, "'%s' is not the number of an item or entry", text);
     return false;

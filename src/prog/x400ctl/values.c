@@ -61,6 +61,12 @@ static bool check_shown_address(const char *what, const char *value)
     return check_by(or_address_parse, what, value);
 }
 
+bool value_is_id(const char *text)
+{
+    return text && *text && strspn(text, "0123456789") == strlen(text) &&
+           strtoull(text, NULL, 10) <= INT64_MAX;
+}
+
 static bool check_number(const char *what, const char *value)
 {
     if (*value && strspn(value, "0123456789") == strlen(value) && strlen(value) <= 18)

@@ -34,6 +34,8 @@ static void paths_are_matched(void **state)
         {"/v1/queue/{id}", "/v1/queue/4x", false, "", 0},
         {"/v1/queue/{id}", "/v1/queue/-4", false, "", 0},
         {"/v1/queue/{id}", "/v1/queue/999999999999999999", true, "", 999999999999999999},
+        {"/v1/queue/{id}", "/v1/queue/9223372036854775807", true, "", INT64_MAX},
+        {"/v1/queue/{id}", "/v1/queue/9223372036854775808", false, "", 0},
         {"/v1/queue/{id}", "/v1/queue/9999999999999999999", false, "", 0},
         {"/v1/mailboxes{dn}/{id}/content", "/v1/mailboxes/o=A/cn=b/7/content", true, "/o=A/cn=b",
          7},
