@@ -240,11 +240,7 @@ static void confirm_entry(const struct control_request *q, const struct store_de
         return;
     if (w)
         control_wait_cancel(w);
-    admin_reply_error(q->reply, error, "entry %lld: %s", (long long)q->id,
-                      error == X4_ESTATE   ? "no receipt is requested of this recipient"
-                      : error == X4_EEXIST ? "its receipt has been sent already"
-                      : error == X4_EBUSY  ? "its receipt is being sent"
-                                           : x4_strerror(error));
+    admin_reply_error(q->reply, error, "entry %lld: %s", (long long)q->id, mta_receipt_why(error));
 }
 
 static void confirm(const struct control_request *q)

@@ -307,6 +307,8 @@ static int notify(struct order *o, size_t *octets)
         return error;
     if (!is_requested(o, o->notice.kind == IPM_NOTIFY_RECEIPT ? IPM_REQUEST_RN : IPM_REQUEST_NRN))
         return X4_ESTATE;
+    if (or_address_absent(&o->mail->apdu.message.envelope.originator.address))
+        return X4_EMISSING;
     if (!mta_has_room(o->mta))
         return X4_EFULL;
     buf_init(&envelope, LIMIT_ENVELOPE);
@@ -320,6 +322,17 @@ static int notify(struct order *o, size_t *octets)
     buf_free(&envelope);
     buf_free(&content);
     return error;
+}
+
+const char *mta_receipt_why(int error)
+{
+    switch (error) {
+    case X4_ESTATE: return "no receipt is requested of this recipient";
+    case X4_EEXIST: return "its receipt has been sent already";
+    case X4_EBUSY: return "its receipt is being sent";
+    case X4_EMISSING: return "the originator has no O/R address";
+    default: return x4_strerror(error);
+    }
 }
 
 int mta_receipt_confirm(struct mta *mta, const struct mta_entry *entry, struct mta_done done,
@@ -387,8 +400,7 @@ static enum mta_swept judge(const struct order *o, int error)
     default:
         LOG_EVENT(o->mta->log, mta_wall(o->mta), EVENT_RECEIPT_FAILED,
                   EV_SLICE("mts-id", o->mail->object.mts_id), EV_STR("mailbox", o->entry.mailbox),
-                  EV_STR("detail", error == X4_EMISSING ? "the originator has no O/R address"
-                                                        : x4_strerror(error)));
+                  EV_STR("detail", mta_receipt_why(error)));
         return MTA_SWEPT_REMOVE;
     }
 }

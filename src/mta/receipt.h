@@ -31,6 +31,8 @@ int mta_receipt_state(struct mta *mta, const struct mta_entry *entry, json_t **o
  * X4_ESTATE: no receipt is requested; X4_EEXIST: it has been sent; X4_EBUSY: it is being sent. */
 int mta_receipt_confirm(struct mta *mta, const struct mta_entry *entry, struct mta_done done,
                         json_t *out);
+/* An error of that, for people. */
+const char *mta_receipt_why(int error);
 
 /* For mta.c. NULL: out of memory. */
 struct mta_receipts *mta_receipts_new(struct mta *mta);

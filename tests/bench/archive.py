@@ -39,7 +39,7 @@ def ratio(rounds: list[dict], name: str) -> str:
 
 def bench(arguments: argparse.Namespace, scratch: str, say: Callable[[str], None]) -> tuple[dict, str]:
     result, rows = {'machine': measure.machine()}, []
-    for kib, messages in ((1, 10000), (100, 2000)):
+    for kib, messages in ((1, 4000), (100, 400)):
         count = messages // 5 if arguments.quick else messages
         rounds = result[f'{kib} KiB'] = []
         for turn in range(1 if arguments.quick else arguments.rounds):
