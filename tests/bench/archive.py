@@ -48,4 +48,5 @@ def bench(arguments: argparse.Namespace, scratch: str, say: Callable[[str], None
                            for on in (turn % 2 == 0, turn % 2 == 1)})
         searched = statistics.median(runs[True]['searched'] for runs in rounds)
         rows.append([f'{kib} KiB', *(ratio(rounds, name) for name in FIGURES), f'{searched:,.0f}'])
-    return result, '\n'.join(measure.table(['with, to without', *FIGURES.values(), 'entries searched/s'], rows))
+    return result, '\n'.join(measure.table(['with, to without', *FIGURES.values(), 'entries searched/s'],
+                                           rows))

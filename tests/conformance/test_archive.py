@@ -47,7 +47,8 @@ def test_whole_and_beyond_the_mailbox(bed, tmp_path):
     bed.iut.send(ann, [one.user('tess'), bed.user('nobody')], 'Invoice', 'Pay.', '--return-content')
     [went], _, _ = bed.outcome()
     for user in ('ann', 'bob'):
-        assert bed.iut.run('mailbox', 'delete', user, *(entry['id'] for entry in bed.iut.entries(user)))[0] == 0
+        assert bed.iut.run('mailbox', 'delete', user,
+                           *(entry['id'] for entry in bed.iut.entries(user)))[0] == 0
     assert bed.iut.run('mailbox', 'delete', 'ann', found(bed)[0]['id'])[0] == 1
     bed.iut.kill()
     bed.iut.start()
@@ -74,7 +75,8 @@ def test_whole_and_beyond_the_mailbox(bed, tmp_path):
     assert bed.iut.run('archive', 'export', '--directory', out)[0] == 2
 
     assert all('in the archive' in event['text'] for event in bed.iut.wait_event(CONTENT_READ, 6))
-    assert any(f'{sent["user"]} is searching the archive for invoice' in e['text'] for e in bed.iut.events(SEARCHED))
+    assert any(f'{sent["user"]} is searching the archive for invoice' in e['text']
+               for e in bed.iut.events(SEARCHED))
     rights = {path: operation['x-rights'] for _, path, operation in Api(bed.iut).operations()}
     assert 'contents' in rights['/v1/archive'] and 'contents' in rights['/v1/archive/{id}']
 

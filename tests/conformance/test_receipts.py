@@ -19,7 +19,8 @@ RECEIPT_SENT, RECEIPT_FAILED = 20410, 20411
 
 def field(tag, *people):
     """people: (address, notification requests)"""
-    return tlv(tag, *(tlv(0x31, tlv(0xa0, orname(who)), bits(asks, 0x81) if asks else b'') for who, asks in people))
+    return tlv(tag, *(tlv(0x31, tlv(0xa0, orname(who)), bits(asks, 0x81) if asks else b'')
+                      for who, asks in people))
 
 
 def asking(who, asks=RN, *more, tag=TO):
@@ -96,7 +97,8 @@ def test_never_unasked(bed):
     ann, bob, nobody = bed.user('ann'), bed.user('bob'), bed.user('nobody')
     returned = tlv(0xa0, integer(0, 0x80), integer(0, 0x81), b'\xa3' + asking(bob)[1:])
     contents = [asking(bob, ''), asking(bob, NRN), asking(ann), asking(bob)[:40],
-                asking(bob, '', field(CC, (bob, RN))), tlv(0xa1, tlv(0x6b, printable('ipm-1')), tlv(0xa0, returned))]
+                asking(bob, '', field(CC, (bob, RN))),
+                tlv(0xa1, tlv(0x6b, printable('ipm-1')), tlv(0xa0, returned))]
     one.transfer(*(one.message([bob], content=content) for content in contents),
                  one.message([bob], content=asking(bob), content_type=35))
     bed.iut.send(bed.user('gone'), [nobody], 'dead', 'letter', '--receipt')
@@ -112,26 +114,30 @@ def test_never_unasked(bed):
 def test_after_lists_and_redirections_elsewhere(bed):
     one, bob = start(bed), bed.user('bob')
     staff, team, away = one.user('staff'), one.user('team'), one.user('away')
-    expanded = extensions(extension(26, tlv(0x30, *(tlv(0x30, orname(name), utc()) for name in (staff, team)))))
-    deputy = To(bob, [extensions(extension(25, tlv(0x30, tlv(0x30, tlv(0x30, orname(away), utc()), integer(0, 0x0a)))))])
+    expanded = extensions(extension(26, tlv(0x30, *(tlv(0x30, orname(dl), utc()) for dl in (staff, team)))))
+    hop = tlv(0x30, tlv(0x30, orname(away), utc()), integer(0, 0x0a))
+    deputy = To(bob, [extensions(extension(25, tlv(0x30, hop)))])
     one.transfer(one.message([bob], expanded, content=asking(staff)),
                  one.message([deputy], content=asking(away)),
                  one.message([deputy], expanded, content=asking(staff)),
                  one.message([deputy], content=asking(away, '', field(CC, (bob, RN)))))
-    assert sorted((got.sender, got.intended) for got in notifications(bed)) == [(bob, away), (bob, staff), (bob, staff)]
+    assert sorted((got.sender, got.intended) for got in notifications(bed)) == [
+        (bob, away), (bob, staff), (bob, staff)]
 
 
 @element('Receipts', 'Archive')
 def test_after_a_list_and_a_deputy_here(bed):
     ann, bob, staff = bed.user('ann'), bed.user('bob'), bed.user('staff')
-    one = start(bed, {f'{bed.here.base}/cn=Distribution Lists/cn=staff': {'addresses': [staff], 'members': ['bob']},
+    one = start(bed, {f'{bed.here.base}/cn=Distribution Lists/cn=staff': {'addresses': [staff],
+                                                                          'members': ['bob']},
                       bed.here.server: {'archive': True}}, deputy='bob')
     sent = [one.send([to], content=asking(to)).content for to in (staff, ann)]
     assert sorted((got.sender, got.intended) for got in notifications(bed)) == [(bob, ann), (bob, staff)]
     kept = bed.iut.ctl('archive', 'list', '--filter', 'mailbox=bob to:bob from:amhsland-1')
     assert [Received(bed.iut.run('archive', 'export', entry['id'], binary=True)[1]).content
             for entry in reversed(kept)] == sent
-    assert len(bed.iut.ctl('archive', 'list', '--filter', 'kind:notification direction:sent to:amhsland-1')) == 2
+    assert len(bed.iut.ctl('archive', 'list', '--filter',
+                           'kind:notification direction:sent to:amhsland-1')) == 2
 
 
 @element('Receipts')
@@ -169,7 +175,8 @@ def test_non_receipt(bed):
 @element('Receipts')
 def test_the_originator_sees_whose_receipt_of_what(bed):
     start(bed, receipts='on-delivery')
-    sent = bed.iut.ctl('send', '--from', bed.user('ann'), '--to', bed.user('bob'), '--subject', 'Lunch', '--receipt')
+    sent = bed.iut.ctl('send', '--from', bed.user('ann'), '--to', bed.user('bob'),
+                       '--subject', 'Lunch', '--receipt')
     bed.iut.wait_messages('ann', 1)
     receipt, message = (bed.iut.run('mailbox', 'read', who, 'last')[1] for who in ('ann', 'bob'))
     assert re.search('From: +S=bob.*receipt notification.*Subject: Lunch', receipt, re.S)
@@ -181,9 +188,11 @@ def test_the_originator_sees_whose_receipt_of_what(bed):
 def test_reply(bed):
     one, ann = start(bed), bed.user('ann')
     tess, desk, carl = one.user('tess'), one.user('desk'), one.user('carl')
-    people = [field(TO, (ann, ''), (carl, '')), field(CC, (one.user('CARL'), '')), field(BCC, (one.user('blind'), ''))]
+    people = [field(TO, (ann, ''), (carl, '')), field(CC, (one.user('CARL'), '')),
+              field(BCC, (one.user('blind'), ''))]
     for subject, more, options, wanted in ((b'Lunch', [], [], [tess]),
-                                           (b'Re: Lunch', [tlv(0xab, tlv(0x31, orname(desk)))], ['--all'], [desk, carl])):
+                                           (b'Re: Lunch', [tlv(0xab, tlv(0x31, orname(desk)))],
+                                            ['--all'], [desk, carl])):
         one.send([ann], content=ipm(heading=[*people, tlv(0xa8, tlv(0x14, subject)), *more]))
         bed.iut.ctl('mailbox', 'reply', 'ann', 'last', '--text', 'At noon.', *options)
         [got], _, _ = bed.outcome()
