@@ -55,7 +55,7 @@ def here(world):
 
 def test_schema_and_origin_of_values(here):
     fields = here.api.get('/v1/schema')['connector']['properties']
-    assert list(dict.fromkeys(f['x-page'] for f in fields.values() if 'x-page' in f))[:6] == [
+    assert list(dict.fromkeys(f['x-page'] for f in fields.values() if 'x-page' in f))[:8] == [
         'General', 'Schedule', 'Stack', 'Security', 'Override', 'Address Space', 'Content', 'Advanced']
     assert fields['stack']['x-refers'] == 'stack'
     assert fields['remote-mta-name']['x-label'] == 'Remote MTA name'
