@@ -55,8 +55,9 @@ def here(world):
 
 def test_schema_and_origin_of_values(here):
     fields = here.api.get('/v1/schema')['connector']['properties']
-    assert list(dict.fromkeys(f['x-page'] for f in fields.values() if 'x-page' in f))[:8] == [
-        'General', 'Schedule', 'Stack', 'Security', 'Override', 'Address Space', 'Content', 'Advanced']
+    assert list(dict.fromkeys(f['x-page'] for f in fields.values() if 'x-page' in f))[:9] == [
+        'General', 'Schedule', 'Stack', 'Security', 'Override', 'Address Space', 'Content',
+        'Delivery Restrictions', 'Advanced']
     assert fields['stack']['x-refers'] == 'stack'
     assert fields['remote-mta-name']['x-label'] == 'Remote MTA name'
     assert (fields['remote-hosts']['maxItems'], fields['outgoing-t-selector']['x-max-octets']) == (64, 32)
