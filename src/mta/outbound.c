@@ -432,6 +432,10 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
               EV_STR("detail", f->text));
+    if (f->uncounted && !item->content) { /* it is resumed soon, perhaps many times */
+        item->content = o->converted;
+        o->converted = NULL;
+    }
     out_free(out);
     switch (f->what) {
     case MTA_FAIL_RETRY: retry(mta, item, f); break;

@@ -13,7 +13,7 @@ uint32_t mta_terms_of(const struct mta_work *w);
 struct mta_takes mta_terms_unpack(uint32_t terms);
 /* Has the configuration changed since they were stored? */
 bool mta_terms_are_old(const struct mta_work *w);
-/* May the next hop have a copy that was made by them? */
+/* May the next hop have a copy, or the beginning of one, that was made by them? */
 bool mta_terms_are_binding(const struct mta_item *item);
 /* Replaces the item by one with the terms of today. */
 void mta_terms_renew(struct mta_work *w);

@@ -177,6 +177,30 @@ static void a_long_text_is_examined_in_portions(void **state)
     assert_slice(part->text, lines(b, LONG));
 }
 
+static void a_resumed_copy_is_neither_changed_nor_examined_again(void **state)
+{
+    static const struct mta_failed interrupted = {.uncounted = true, .text = "line broke"};
+    uint8_t before[MTA_DIGEST], after[MTA_DIGEST];
+    struct bench *b = *state;
+    struct mta_out *out;
+
+    bench_change(b, TO_PARIS, TELETEX);
+    submit(b, &to_bob, LONG / 10);
+    out = open_copy(b, &paris);
+    assert_int_equal(mta_out_fingerprint(out, before), X4_OK);
+    mta_out_item(out)->interrupted = true;
+    mta_out_failed(&out, &interrupted);
+    bench_change(b, TO_PARIS, IA5_ONLY);
+    bench_advance(b, 1000);
+    out = bench_open(b, TO_PARIS, &paris);
+    assert_non_null(out);
+    assert_int_equal(mta_out_fingerprint(out, after), X4_OK);
+    assert_memory_equal(before, after, MTA_DIGEST);
+    assert_slice(part_of(b, bench_octets(b, out))->text, lines(b, LONG / 10));
+    mta_out_sent(&out);
+    bench_settle(b);
+}
+
 static void an_item_may_go_while_it_is_examined(void **state)
 {
     struct bench *b = *state;
@@ -201,6 +225,7 @@ int main(void)
         TEST(terms_end_with_the_doubt),
         TEST(old_terms_return_nothing),
         TEST(a_long_text_is_examined_in_portions),
+        TEST(a_resumed_copy_is_neither_changed_nor_examined_again),
         TEST(an_item_may_go_while_it_is_examined),
     };
 
