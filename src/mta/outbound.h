@@ -31,6 +31,8 @@ struct mta_peer {
 /* The next item to send of at least that urgency. NULL: there is none, or it has to be read from
  * the disk or converted first; then the queue is kicked afterwards. */
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
+/* Does the next item wait for its conversion? */
+bool mta_out_is_converting(const struct mta_queue *queue);
 
 struct mta_out;
 

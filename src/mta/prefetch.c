@@ -65,3 +65,10 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
     queue->coming += queue->reading;
     return queue->reading ? NULL : mta_queue_take(queue, worst);
 }
+
+bool mta_out_is_converting(const struct mta_queue *queue)
+{
+    const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
+
+    return item && mta_content_is_busy(item->content);
+}

@@ -196,6 +196,19 @@ def test_only_what_is_composed_here_changes(bed, tmp_path):
         assert (got.content, converted(got)) == (content, None)
 
 
+def test_lists_and_deputies_do_not_compose(bed):
+    far = bed.lands[1].user('bob')
+    team = {'addresses': [bed.user('team')], 'members': [far]}
+    one, _, _ = bed.start({bed.connector(2): {'body-parts': [IA5]}, bed.here.mailbox('bob'): {'deputy': far},
+                           f'{bed.here.base}/cn=Distribution Lists/cn=team': team})
+    for name in 'team', 'bob':
+        one.send([bed.user(name)], content=ipm(general('Zoë')))
+        [], [relayed], [] = bed.outcome()
+        bed.iut.send(bed.user('ann'), [bed.user(name)], 'Hi', 'Zoë')
+        [], [composed], [] = bed.outcome()
+        assert (body_of(relayed), body_of(composed)) == ([general('Zoë')], [ia5(b'Zoe')])
+
+
 def test_what_is_taken_keeps_its_octets(bed):
     start(bed, [IA5])
     inner = endless(0xa9, tlv(0x31), endless(0x30, decode(ipm())[0].value))
@@ -294,7 +307,8 @@ def test_the_reader_is_told(bed):
 
 def test_long_contents(bed):
     """Lines of an odd length put each sequence across the end of a block."""
-    start(bed, [TELETEX, BILATERAL], debug=False)
+    start(bed, [TELETEX, BILATERAL], **{'association-lifetime': 0})
     octets = bytes(range(251)) * 8000
     got = relay(bed, ipm(general('Łó–dź\r\n.' * 100_000), file(octets)))
     assert got.content == ipm(teletex(b'\xe8\xc2o-d\xc2z\r\n.' * 100_000), bilateral(octets))
+    assert len(bed.iut.wait_event(20020, 2)) == 2  # associations: one in, one out

@@ -12,10 +12,16 @@ static int64_t after(int64_t since, int64_t ms)
 
 /* ---- it is idle ------------------------------------------------------------------------------ */
 
+/* Or a short lifetime would mean call after call while a long content is being converted. */
+enum { CONVERSION_WAIT_MS = 30 * 1000 };
+
 static int64_t idle_until(const struct x400_assoc *a)
 {
     if (a->state != X400_OPEN || !a->initiator || !stack_is_idle(a->stack) || x400_is_collecting(a))
         return INT64_MAX;
+    if (a->connector->profile.lifetime_ms < CONVERSION_WAIT_MS &&
+        mta_out_is_converting(a->connector->queue))
+        return a->idle_since + CONVERSION_WAIT_MS;
     return a->idle_since + a->connector->profile.lifetime_ms;
 }
 

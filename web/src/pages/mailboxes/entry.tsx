@@ -120,6 +120,7 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
               source={source}
               via={reportOn ? undefined : listFacts(entry)['Via list']}
               originator={entry.originator}
+              converted={entry.converted}
               delivered={reportOn ? undefined : delivered}
             />
           )}

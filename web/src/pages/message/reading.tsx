@@ -66,6 +66,7 @@ interface Props {
   /** Of the envelope. A heading may name anybody. */
   originator?: string;
   delivered?: Api.Instant;
+  converted?: string;
   /** The lists that it has passed. */
   via?: string;
 }
@@ -86,6 +87,7 @@ export function Reading({ reading, source, originator, via, delivered }: Props) 
     'Via list': via,
     'Reply to': people(reading['reply-to']),
     Delivered: delivered && <Time ms={delivered} age />,
+    'Converted to': converted,
   };
   return (
     <div class="stack message-reading">
