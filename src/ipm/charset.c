@@ -200,12 +200,29 @@ struct charset_state charset_begin(enum charset upper)
     return (struct charset_state){.upper = ia5 ? CHARSET_8859_1 : upper, .second = !ia5};
 }
 
+/* Takes what stands for itself, up to the last `spare` octets. False: there is nothing of that. */
+static bool take_plain(struct reading *r, size_t spare)
+{
+    size_t n = 0;
+
+    while (n < r->in.len - spare && r->in.p[n] >= ' ' && r->in.p[n] < 0x80 && !r->state->shifted)
+        n++;
+    if (n == 0)
+        return false;
+    buf_append(r->out, r->in.p, n);
+    r->in = slice_from(r->in, n);
+    return true;
+}
+
 size_t charset_read(struct charset_state *state, struct slice in, bool more, struct buf *out)
 {
     struct reading r = {.in = in, .state = state, .out = out};
+    const size_t spare = more ? SEQUENCE_MAX : 0;
 
-    while (r.in.len > (more ? SEQUENCE_MAX : 0))
-        take_character(&r);
+    while (r.in.len > spare) {
+        if (!take_plain(&r, spare))
+            take_character(&r);
+    }
     return in.len - r.in.len;
 }
 

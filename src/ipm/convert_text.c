@@ -44,7 +44,19 @@ static int decode(struct block *b, struct buf *utf8)
     return utf8->error;
 }
 
-/* The same, in the new set. */
+/* Copies the characters that all sets have in the same place. False: the text is at its end. */
+static bool copy_common(struct slice *text, struct buf *out)
+{
+    size_t n = 0;
+
+    while (n < text->len && spelling_is_common(text->p[n]))
+        n++;
+    buf_append(out, text->p, n);
+    *text = slice_from(*text, n);
+    return text->len > 0;
+}
+
+/* As decode(), in the new set. */
 static int recode(struct block *b, struct buf *out)
 {
     struct spelling known[REMEMBERED] = {{.len = 0}}; /* finding one means searching tables */
@@ -52,7 +64,7 @@ static int recode(struct block *b, struct buf *out)
     int error = decode(b, &utf8);
 
     buf_init(out, (size_t)BLOCK * GROWTH);
-    for (struct slice rest = buf_view(&utf8); rest.len && !error;) {
+    for (struct slice rest = buf_view(&utf8); !error && copy_common(&rest, out);) {
         const uint32_t code = utf8_next(&rest);
         struct spelling *s = &known[code % REMEMBERED];
 

@@ -12,3 +12,9 @@ struct spelling {
 };
 
 struct spelling spelling_of(uint32_t code, enum charset set);
+
+/* True for most characters whose octet is their code in every set. */
+static inline bool spelling_is_common(uint32_t code)
+{
+    return code <= 'Z' ? code != '#' && code != '$' : code >= 'a' && code <= 'z';
+}
