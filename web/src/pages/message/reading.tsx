@@ -71,7 +71,7 @@ interface Props {
   via?: string;
 }
 
-export function Reading({ reading, source, originator, via, delivered }: Props) {
+export function Reading({ reading, source, originator, via, delivered, converted }: Props) {
   const { kind, from, fields, text } = reading;
   const facts = {
     Subject: reading.subject && (
