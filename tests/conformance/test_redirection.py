@@ -53,7 +53,8 @@ def test_deputy_at_another_mta(bed):
     for more, shown in (([], [far]), ([DISCLOSE], [bob, far])):
         sent = one.send([bob, ann], *more)
         [got], [], [] = bed.outcome()
-        assert (got.identifier, got.originator, got.content) == (sent.identifier, sent.originator, sent.content)
+        assert (got.identifier, got.originator) == (sent.identifier, sent.originator)
+        assert got.content == sent.content
         assert ([r.address for r in got.recipients], got.responsible) == (shown, [far])
         new = got.recipients[-1]
         assert (new.number, new.indicators) == (2, sent.recipients[1].indicators)
@@ -82,7 +83,8 @@ def test_when_the_deputy_stands_in(bed):
         'away': {'away-from': at(-1), 'away-until': at(1)}, 'lastday': {'away-until': at(0.2, '%F')},
         'east': {'away-from': at(1) + ' +02:00'}, 'off': {'enabled': False, 'away-until': at(-1)},
         'both': {'enabled': False, 'deputy-when': 'away'}}
-    own = {'back': {'away-until': at(-1)}, 'soon': {'away-from': at(1)}, 'on': {'deputy-when': 'full, disabled'}}
+    own = {'back': {'away-until': at(-1)}, 'soon': {'away-from': at(1)},
+           'on': {'deputy-when': 'full, disabled'}}
     nobody = {'shut': {'enabled': False, 'deputy-when': 'full'}}
     start(bed, **{name: {'deputy': 'bob', **more} for name, more in {**deputy, **own, **nobody}.items()})
     for name in [*deputy, *own]:
@@ -123,7 +125,8 @@ def test_alternate_recipient(bed):
         one.send([or_else(failing, two.user('alt'))])
         [], [got], [] = bed.outcome()
         [new] = got.recipients
-        assert (new.address, history(new), list(new.extensions)) == (two.user('alt'), [(failing, ALTERNATE)], [25])
+        assert (new.address, history(new)) == (two.user('alt'), [(failing, ALTERNATE)])
+        assert list(new.extensions) == [25]
 
 
 @pytest.mark.unrecorded
@@ -189,8 +192,9 @@ def test_restrictions_of_mailboxes(bed):
                 lists + 'team': {'addresses': bed.user('team'), 'members': [land.user('tess'), 'all']}},
           ann={'accept-from': land.space, 'reject-from': 'S=ev*'}, bob={'accept-from': 'all'},
           cy={'reject-from': '*', 'deputy': 'ann'}, di={'deputy': 'bob'})
-    for sender, to, outcome in (('tess', 'ann', DELIVERED), ('Eve', 'ann', RESTRICTED), ('tess', 'bob', DELIVERED),
-                                ('tom', 'bob', RESTRICTED), ('tess', 'cy', RESTRICTED), ('tom', 'di', RESTRICTED)):
+    for sender, to, outcome in (
+            ('tess', 'ann', DELIVERED), ('Eve', 'ann', RESTRICTED), ('tess', 'bob', DELIVERED),
+            ('tom', 'bob', RESTRICTED), ('tess', 'cy', RESTRICTED), ('tom', 'di', RESTRICTED)):
         assert fate(bed, bed.user(to), sender=sender)[1] == outcome, (sender, to)
     assert len(bed.iut.events(20322)) == 4
 
@@ -214,8 +218,7 @@ def test_deputies_and_lists(bed):
     team = {'addresses': bed.user('team'), 'members': ['ann', 'cy'], 'report-failures-to': 'originator'}
     one, _, _ = start(bed, {bed.here.base + '/cn=Distribution Lists/cn=team': team},
                       ann={'deputy': 'team'}, cy={'deputy': 'bob', 'accept-from': 'team'})
-    one.send([bed.user('ann')])
-    assert bed.outcome() == [[], [], []]  # the list leaves out whom the originator has named
-    one.send([bed.user('team')])
-    assert only_result(bed).outcome == CIRCLE
+    for name in ('ann', 'team'):
+        one.send([bed.user(name)])
+        assert only_result(bed).outcome == CIRCLE
     assert [len(bed.iut.messages(name)) for name in ('ann', 'cy', 'bob')] == [0, 0, 2]

@@ -51,7 +51,8 @@ def test_route_answer(mta):
     ann, bob, cy, di, nobody = map(here.user, ('ann', 'bob', 'cy', 'di', 'nobody'))
     answer = api.get('/v1/route', address=cy, originator=ann)
     assert answer['chosen'] == here.mailbox('bob')
-    assert answer['redirections'] == [{'mailbox': here.mailbox('cy'), 'why': 'the recipient is away', 'to': bob}]
+    assert answer['redirections'] == [
+        {'mailbox': here.mailbox('cy'), 'why': 'the recipient is away', 'to': bob}]
     assert api.get('/v1/route', address=nobody)['default-recipient'] == bob
     for question, said in (([di], 'in a circle'), ([cy, '--from', bob], 'does not accept'),
                            ([Place('paris').user('x'), '--from', bob], 'reject-from')):
@@ -61,10 +62,11 @@ def test_route_answer(mta):
 
 def test_mistakes_in_the_configuration(mta):
     for *change, said in (('deputy=bbo', "no mailbox or list 'bbo'"), ('deputy=ann', 'its own deputy'),
-                          ('deputy=S=x; Z=1', 'not an O/R address'), ('reject-from=Z=1', 'not an address space'),
+                          ('deputy=S=x; Z=1', 'not an O/R address'),
+                          ('reject-from=Z=1', 'not an address space'),
                           ('away-from=2030-02-30', 'not a time'),
                           ('away-from=2030-02-03', 'away-until=2030-02-02', 'must be after')):
-        status, _, error = mta.run('set', mta.place.mailbox('ann'), *change)
+        status, _, error = mta.run('set', 'ann', *change)
         assert status and said in error
     assert 'which would be removed' in mta.run('delete', mta.place.mailbox('ed'))[2]
 
@@ -77,5 +79,6 @@ def test_tracking_over_two_mtas(world):
     first.wait_reports('ann', 1)
     [message] = [m for m in Api(first).get('/v1/track/search')['items'] if m['kind'] == 'message']
     assert [(r['address'], r['outcome'], r.get('detail')) for r in message['recipients']] == [
-        (london.user('cy'), 'redirected', paris.user('di')), (paris.user('di'), 'redirected', paris.user('bob')),
+        (london.user('cy'), 'redirected', paris.user('di')),
+        (paris.user('di'), 'redirected', paris.user('bob')),
         (paris.user('bob'), 'delivered', None)]

@@ -190,7 +190,12 @@ declare namespace Api {
   interface Submission {
     originator: string;
     /** alternate: who gets the message if it cannot be delivered to address. */
-    recipients: { address: string; report?: ReportRequest; audited?: boolean; alternate?: string }[];
+    recipients: {
+      address: string;
+      report?: ReportRequest;
+      audited?: boolean;
+      alternate?: string;
+    }[];
     priority?: Priority;
     /** p2, p22, unidentified, external, edi, voice, or an object identifier. */
     'content-type'?: string;
