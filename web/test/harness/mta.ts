@@ -35,7 +35,7 @@ let hosts = 0;
 /** Each run has a network of its own, so that runs can be side by side. */
 export function freshAddress(): string {
   hosts++;
-  return `127.${10 + (process.pid % 240)}.${201 + Math.floor(hosts / 200)}.${1 + (hosts % 200)}`;
+  return `127.${250 + Math.floor(hosts / 200)}.${process.pid % 256}.${1 + (hosts % 200)}`;
 }
 
 export async function freePort(address: string): Promise<number> {
