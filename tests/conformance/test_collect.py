@@ -55,7 +55,8 @@ def test_mail_is_collected(bed, mode):
 
 @pytest.mark.unrecorded('nothing is transferred')
 def test_what_keeps_mail_from_being_collected_is_told(bed):
-    bed.start({bed.connector(1): {'two-way-alternate': True, 'collect': 'always', 'remote-mta-name': 'other'}})
+    bed.start({bed.connector(1): {'two-way-alternate': True, 'collect': 'always',
+                                  'remote-mta-name': 'other'}})
     bed.iut.wait_event(20381)
     state = Api(bed.iut).get(f'/v1/connectors{bed.connector(1)}')['collecting']
     assert state['failure'] == 'other is not the MTA that answers'

@@ -49,7 +49,8 @@ class Link:
             here.server: {'bind-failures': 0},
             here.stack: {**self.ours.attributes(), 'trust-anchors': str(self.root.path)},
             self.bed.connector(1): {'authentication': 'strong', **(more or {})}}, mode)
-        self.tester.server.respond = lambda line: Signer(line, self.tester.place, self.tester.received.append).run()
+        self.tester.server.respond = lambda line: Signer(
+            line, self.tester.place, self.tester.received.append).run()
         self.iut = self.bed.iut
 
     def signed(self, **options):
