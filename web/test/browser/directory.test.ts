@@ -144,7 +144,7 @@ test('what the widgets write, x400d reads', async (world) => {
   await ada.click(ada.field('Enabled'));
   await ada.click('Remove');
   await ada.click('Schedule');
-  await ada.click(ada.field('selected times'));
+  await ada.click(ada.field('selected times').first());
   await ada.field('Week').click({ position: { x: 1, y: 170 } });
   await ada.press('ArrowUp Shift+PageDown Space');
   await ada.check('schedule');
