@@ -38,7 +38,7 @@ class Sender(P1Client):
     connect_transport = staticmethod(lambda transport, _: transport)
 
 
-@pytest.mark.element('Access management')
+@pytest.mark.element('Calling to collect')
 @pytest.mark.parametrize('mode', MODES)
 def test_mail_is_collected(bed, mode):
     dn = bed.connector(1)

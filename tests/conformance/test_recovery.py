@@ -145,7 +145,7 @@ def test_recover_is_no_way_round_the_bind(bed):
     Resumer(one, first).release()
 
 
-@element('Resumption', 'Secure access management')
+@element('Resumption', 'TLS')
 @pytest.mark.unrecorded('it is encrypted')
 def test_recover_is_no_way_round_tls(bed):
     ca = Certificate(bed.world.directory, 'root', AUTHORITY)

@@ -5,7 +5,7 @@ from harness.p1client import P1Error
 from harness.pki import AUTHORITY, Certificate, context, mta_name
 
 
-@pytest.mark.element('Secure access management')
+@pytest.mark.element('TLS')
 @pytest.mark.unrecorded('it is encrypted')
 def test_a_certificate_admits_only_the_mta_that_it_names(bed):
     ca = Certificate(bed.world.directory, 'root', AUTHORITY)

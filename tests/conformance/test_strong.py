@@ -16,8 +16,7 @@ from harness.site import NETWORK, NOBODY
 from harness.strong import ALGORITHMS, ASYMMETRIC, credentials, token, verify
 from test_recovery import Resumer, arrived, long_message
 
-pytestmark = [pytest.mark.element('Secure access management'),
-              pytest.mark.unrecorded('some binds are malformed; the last test shows ours to tshark')]
+pytestmark = pytest.mark.unrecorded('some binds are malformed; the last test shows ours to tshark')
 US, THEM = 'iutland', 'amhsland-1'
 STRONG_REFUSED, CANNOT_SIGN = 20385, 20386
 KEYS = {'ec': CURVE, 'rsa': ('rsa:2048',), 'ed25519': ('ed25519',)}
@@ -84,6 +83,7 @@ def link(bed, tmp_path):
 
 
 @pytest.mark.parametrize('mode, key', [(NORMAL, 'rsa'), (X410, 'ec'), (NORMAL, 'ed25519')])
+@pytest.mark.element('Secure access management')
 def test_both_directions(link, mode, key):
     link.ours, link.theirs = (link.issuer.issue(name, key=KEYS[key]) for name in (US, THEM))
     link.start(mode)
@@ -98,6 +98,7 @@ def test_both_directions(link, mode, key):
     assert b'secret' not in link.arguments[0].value + result.value
 
 
+@pytest.mark.element('Secure access management')
 def test_each_check_in_both_directions(link, tmp_path):
     link.start()
     stranger = Certificate(tmp_path, THEM)
@@ -145,6 +146,7 @@ def test_a_token_is_no_empty_password(link):
     assert link.ping(link.signed())['refused']['fields'] == ['authentication']
 
 
+@pytest.mark.element('Secure access management')
 def test_der_is_signed_and_a_token_counts_once(link):
     def loose(element):
         if element.members:
@@ -226,6 +228,7 @@ def test_what_cannot_work_is_told(link):
     assert 'no usable certificate' in link.refused(link.signed(), CANNOT_SIGN)['detail']
 
 
+@pytest.mark.element('Secure access management')
 def test_other_decoders_read_our_credentials(link, oracle, world):
     capture.need()
     record = world.capture('strong', NETWORK, NOBODY)
