@@ -238,11 +238,11 @@ static void make_letter(struct making *m, int64_t at)
         *sim_arg(e, "alternate") = any_user(m);
 }
 
-void sim_deputies_generate(struct sim_plan *plan, int64_t span)
+void sim_deputies_generate(struct sim_plan *plan, int64_t span, bool always)
 {
     struct making m = {.plan = plan, .rng = sim_rng_make(plan->seed, STREAM)};
 
-    if (!sim_rng_percent(&m.rng, 33))
+    if (!sim_rng_percent(&m.rng, 33) && !always)
         return;
     if (sim_rng_percent(&m.rng, 60))
         sim_leave_1984(plan);

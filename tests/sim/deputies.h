@@ -28,4 +28,4 @@ void sim_deputies_put_mailboxes(const struct sim_plan *plan, int node, struct bu
 void sim_deputies_put_options(const struct sim_plan *plan, const struct sim_entry *letter,
                               json_t *envelope);
 /* Adds redirections, and letters that meet them, to a third of the plans. */
-void sim_deputies_generate(struct sim_plan *plan, int64_t span);
+void sim_deputies_generate(struct sim_plan *plan, int64_t span, bool always);

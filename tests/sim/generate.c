@@ -22,6 +22,7 @@ struct making {
     struct sim_plan *plan;
     struct sim_rng rng;
     int nodes, robots;
+    bool dense;
     bool mixed; /* the modes of a link differ often: a ring may hide what it has passed */
     bool times; /* connectors keep to times of the week */
 };
@@ -48,6 +49,8 @@ static void make_world(struct making *m)
     struct sim_entry *e = sim_plan_add(m->plan, 0, "world");
 
     m->nodes = percent(m, 60) ? (int)between(m, 2, 3) : (int)between(m, 3, percent(m, 80) ? 6 : 12);
+    if (m->dense && m->nodes > 4)
+        m->nodes = (int)between(m, 2, 4);
     *sim_arg(e, "nodes") = m->nodes;
     *sim_arg(e, "shared") = percent(m, 30);
     *sim_arg(e, "alternates") = percent(m, 25);
@@ -287,7 +290,7 @@ static void make_letters(struct making *m, int64_t span)
 
     for (size_t i = 0; i < sizeof(services) / sizeof(services[0]); i++)
         total += services[i].weight;
-    for (int64_t n = between(m, 3, percent(m, 80) ? 40 : 120); n; n--) {
+    for (int64_t n = m->dense ? 1 : between(m, 3, percent(m, 80) ? 40 : 120); n; n--) {
         struct sim_entry *e = make_letter(m, between(m, 0, span));
         int64_t roll = between(m, 0, total - 1);
 
@@ -554,23 +557,25 @@ static void make_extensions(struct making *m)
 
 void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_plan *plan)
 {
-    struct making m = {.plan = plan, .rng = sim_rng_make(seed, 2)};
+    struct making m = {.plan = plan, .rng = sim_rng_make(seed, 2), .dense = choice->dense};
     int64_t span;
 
     sim_plan_init(plan, seed);
     make_network(&m, choice);
-    span = between(&m, SECOND, percent(&m, 50) ? MINUTE : 30 * MINUTE);
+    span = between(&m, SECOND, percent(&m, 50) || m.dense ? MINUTE : 30 * MINUTE);
     make_letters(&m, span);
     if (percent(&m, 90))
         make_faults(&m, choice, span + span / 4);
     make_manners(&m, span + span / 4);
     make_extensions(&m);
-    sim_collect_generate(plan);
-    sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));
-    sim_office_generate(plan, span);
-    sim_convert_generate(plan);
-    sim_lists_generate(plan);
-    sim_deputies_generate(plan, span);
+    if (!m.dense) {
+        sim_collect_generate(plan);
+        sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));
+        sim_office_generate(plan, span);
+        sim_convert_generate(plan);
+    }
+    sim_lists_generate(plan, m.dense);
+    sim_deputies_generate(plan, span, m.dense);
     sim_trip_generate(plan, choice, span);
     sim_plan_sort(plan);
 }

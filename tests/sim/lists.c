@@ -163,12 +163,12 @@ void sim_leave_1984(struct sim_plan *plan)
     }
 }
 
-void sim_lists_generate(struct sim_plan *plan)
+void sim_lists_generate(struct sim_plan *plan, bool always)
 {
     struct making m = {.plan = plan, .rng = sim_rng_make(plan->seed, STREAM)};
     const size_t entries = plan->count;
 
-    if (!sim_rng_percent(&m.rng, 35))
+    if (!sim_rng_percent(&m.rng, 35) && !always)
         return;
     if (sim_rng_percent(&m.rng, 30))
         sim_leave_1984(plan);

@@ -19,7 +19,7 @@ struct sim_member_fact;
 /* ---- in the plan (lists.c) ------------------------------------------------------------------- */
 
 /* Gives some plans lists, and letters to them. */
-void sim_lists_generate(struct sim_plan *plan);
+void sim_lists_generate(struct sim_plan *plan, bool always);
 /* Makes all links speak 1988 P1. */
 void sim_leave_1984(struct sim_plan *plan);
 /* Appends the lists of a node to its directory. */

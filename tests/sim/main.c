@@ -33,6 +33,7 @@ static const char usage[] =
     "  -k, --keep-going     go on after a failure\n"
     "  -F, --faults LIST    only these faults, joined by ','; \"none\": no faults\n"
     "  -W, --without LIST   not these faults\n"
+    "  -d, --dense          small plans that all have lists, redirections and resumption\n"
     "  -l, --list           the kinds of entries that a plan can have\n"
     "  -h, --help           this text\n"
     "\n"
@@ -68,6 +69,7 @@ static bool take_option(int c, const char *value, struct arguments *a)
     case 'k': a->batch.keep_going = true; return true;
     case 'F': a->batch.choice.only = value; return true;
     case 'W': a->batch.choice.without = value; return true;
+    case 'd': a->batch.choice.dense = true; return true;
     case 'p': a->plan = true; return true;
     case 'q': a->quiet = true; return true;
     case 'S': a->shrink = true; return true;
@@ -82,26 +84,19 @@ static bool take_option(int c, const char *value, struct arguments *a)
 static bool parse(int argc, char **argv, struct arguments *a)
 {
     static const struct option options[] = {
-        {"seed", required_argument, NULL, 's'},
-        {"replay", no_argument, NULL, 'r'},
-        {"plan", no_argument, NULL, 'p'},
-        {"quiet", no_argument, NULL, 'q'},
-        {"shrink", no_argument, NULL, 'S'},
-        {"runs", required_argument, NULL, 'n'},
-        {"from", required_argument, NULL, 'f'},
-        {"jobs", required_argument, NULL, 'j'},
-        {"keep-going", no_argument, NULL, 'k'},
-        {"faults", required_argument, NULL, 'F'},
-        {"without", required_argument, NULL, 'W'},
-        {"list", no_argument, NULL, 'l'},
-        {"help", no_argument, NULL, 'h'},
-        {"sweep", no_argument, NULL, 'w'},
-        {NULL, 0, NULL, 0},
+        {"seed", required_argument, NULL, 's'},    {"replay", no_argument, NULL, 'r'},
+        {"plan", no_argument, NULL, 'p'},          {"quiet", no_argument, NULL, 'q'},
+        {"shrink", no_argument, NULL, 'S'},        {"runs", required_argument, NULL, 'n'},
+        {"from", required_argument, NULL, 'f'},    {"jobs", required_argument, NULL, 'j'},
+        {"keep-going", no_argument, NULL, 'k'},    {"faults", required_argument, NULL, 'F'},
+        {"without", required_argument, NULL, 'W'}, {"dense", no_argument, NULL, 'd'},
+        {"list", no_argument, NULL, 'l'},          {"help", no_argument, NULL, 'h'},
+        {"sweep", no_argument, NULL, 'w'},         {NULL, 0, NULL, 0},
     };
     int c;
 
     *a = (struct arguments){.batch = {.from = 1, .jobs = 1}};
-    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:lh", options, NULL)) != -1) {
+    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:dlh", options, NULL)) != -1) {
         if (!take_option(c, optarg, a))
             return false;
     }

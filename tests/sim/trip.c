@@ -134,7 +134,8 @@ void sim_trip_generate(struct sim_plan *plan, const struct sim_choice *choice, i
 {
     struct sim_rng rng = sim_rng_make(plan->seed, STREAM);
 
-    while (sim_is_chosen(choice, "trip") && sim_rng_percent(&rng, 30))
+    for (bool due = choice->dense;
+         sim_is_chosen(choice, "trip") && (due || sim_rng_percent(&rng, 30)); due = false)
         add_tripped_letter(plan, &rng, sim_rng_between(&rng, 0, span));
 }
 

@@ -67,6 +67,12 @@ def test_seeds_make_use_of_all_there_is():
     assert not there_is - used
 
 
+def test_dense_plans_always_have_the_services():
+    for seed in range(1, 21):
+        kinds = {line.split()[1] for line in run('--dense', '--seed', seed, '--plan').stdout.splitlines()}
+        assert {'list', 'deputy', 'trip'} <= kinds
+
+
 def test_a_plan_is_what_its_seed_does(tmp_path):
     plan = tmp_path / 'plan'
     plan.write_text(run('--seed', 41, '--plan').stdout)
