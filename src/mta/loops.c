@@ -20,11 +20,11 @@ static struct mta_claim passage_of(struct mta_work *w, uint32_t recipient,
     return claim;
 }
 
-/* A 1984 MTA cannot tell what was redirected here from what it got before under that name. */
+/* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
+ * name. */
 static bool was_sent_there(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
-    const bool bare =
-        route->to_1984 && w->root != w && w->kind != STORE_REPORT && !mta_work_is_expanded(w);
+    const bool bare = route->to_1984 && w->kind != STORE_REPORT && !mta_work_is_expanded(w);
     const struct mta_claim claim =
         passage_of(w, recipient, route->queue, bare ? FORM_BARE : FORM_FULL);
 

@@ -180,6 +180,24 @@ static void tell(struct mta_work *w, const struct redirection *r, enum result re
     buf_free(&to);
 }
 
+/* The claim that a copy was redirected whose internal trace began like this one's. 1984 P1 drops
+ * that trace, so it begins anew in what has gone round. Without a trace there is no passage. */
+static struct mta_claim claim_of_start(struct mta_work *w, struct redirection *r)
+{
+    struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
+    int error;
+    const struct ber_list trace =
+        mts_internal_trace(&mta_work_envelope(w)->extensions, &r->arena, &error);
+
+    if (!error && trace.count > 0) {
+        const struct mts_internal_element *first = BER_ITEM(trace, struct mts_internal_element, 0);
+
+        claim.passage = arena_printf(&r->arena, "%.*s %.*s", SLICE_ARG(first->info.arrival_time),
+                                     SLICE_ARG(first->mta_name));
+    }
+    return claim;
+}
+
 /* R3.3c. For later copies of the message the recipient counts as delivered to. */
 static int rename_recipient(struct mta_work *w, struct redirection *r)
 {
@@ -198,8 +216,12 @@ static int rename_recipient(struct mta_work *w, struct redirection *r)
     if (error)
         return error;
     mta_work_note_delivered(w, r->recipient);
-    if (*w->source)
+    if (*w->source) {
+        const struct mta_claim start = claim_of_start(w, r);
+
         mta_claim_add(w, &claim);
+        mta_claim_add(w, &start);
+    }
     tell(w, r, REDIRECTED);
     return X4_OK;
 }
@@ -220,15 +242,16 @@ static bool end_hidden_loop(struct mta_work *w, uint32_t i)
     return true;
 }
 
-/* Has it left for an MTA of this domain, and gone or come by 1984 P1? No trace shows that. */
-static bool may_be_back(struct mta_work *w, const struct redirection *r)
+/* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
+static bool may_be_back(struct mta_work *w, struct redirection *r)
 {
     const struct mta_route_query query = {.to = &r->to.address, .from = "", .exclude = ""};
     const struct mta_route route = mta_find_route(w->mta, &query);
-    struct mta_next_hop from;
+    const struct mta_claim start = claim_of_start(w, r);
 
     return route.queue && route.trace != MTA_TRACE_EXTERNAL &&
-           (route.to_1984 || (mta_describe_next_hop(w->mta, w->source, &from) && from.to_1984));
+           mts_trace_ends_with(&mta_work_envelope(w)->trace, &w->mta->settings->identity.gdi) &&
+           (route.to_1984 || !start.passage || !mta_claim_is_stored(w, &start));
 }
 
 static enum result redirect(struct mta_work *w, struct redirection r)
