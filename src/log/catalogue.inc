@@ -270,6 +270,10 @@ EVENT(SENT_AGAIN, 20110, INFO, X400,
 EVENT(ARRIVED_UNCONFIRMED, 20111, INFO, X400,
       "{mts-id}: a delivery report shows that the message arrived over {connector}, although the peer never "
       "acknowledged it: it is not returned", "")
+EVENT(WAITS_IN_DOUBT, 20112, WARNING, X400,
+      "{mts-id}: {connector} may have the message already, but it cannot be offered again in 1984 P1: it waits for "
+      "up to an hour before it is rerouted or returned",
+      "If the peer still speaks 1988 P1, set conformance back until the message has gone.")
 EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
       "{mts-id}: recipient {to} of a message from {originator}, received from {connector}, has a malformed {detail}: a non-delivery report is generated for this recipient only",
       "Inform the originator or the peer's operator.")

@@ -117,6 +117,11 @@ static struct mta_peer in_form(const struct mta_peer *peer, uint8_t form)
     return same;
 }
 
+bool mta_peer_may_have_1988(const struct mta_item *item)
+{
+    return item->in_doubt && !(item->form & FORM_1984);
+}
+
 /* A peer that had the message would have recognized it the second time. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *f, bool whole)
 {

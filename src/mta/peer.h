@@ -11,7 +11,9 @@ void mta_peer_seen(struct mta_queue *queue, const struct mts_apdu *apdu, const s
 struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w);
 /* The properties that change the octets of a copy, packed; never 0. */
 uint8_t mta_peer_form(const struct mta_peer *peer);
-/* The transfer of such a copy failed. whole: the peer got all of it. */
+/* May the peer have a copy that went in 1988 P1? */
+bool mta_peer_may_have_1988(const struct mta_item *item);
+/* The transfer of a copy failed. whole: the peer got all of it. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *failed,
                      bool whole);
 /* Which extensions does a copy of the work contain for this peer? */

@@ -58,6 +58,7 @@ struct mta_item {
     bool too_long_at_start; /* for the size limit of its connector */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
+    uint8_t waits;          /* how often it could not be offered again, see unfit.c */
     uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
 };

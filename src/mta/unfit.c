@@ -2,7 +2,10 @@
 #include "mta/unfit.h"
 
 #include "base/error.h"
+#include "mta/peer.h"
 #include "mta/terms.h"
+
+enum { DOUBT_WAITS = 6 }; /* of MTA_DOUBT_MS together */
 
 /* Recipients that cannot use this association, and the error they get if there is no other route.
  */
@@ -81,12 +84,50 @@ static void log_unconvertible(struct mta_work *w, const struct mta_failed *why)
                   EV_STR("detail", why->text));
 }
 
+/* A copy that the peer may have got in 1988 P1 cannot be offered again in 1984 P1. A report of
+ * failure could be wrong, and another route could double it. */
+static bool must_wait(const struct mta_item *item, const struct mta_peer *peer)
+{
+    return peer->to_1984 && mta_peer_may_have_1988(item) && item->waits < DOUBT_WAITS;
+}
+
+/* The unfit recipients wait in an item of their own, for an association of 1988 or a report. */
+static int wait_in_doubt(struct mta_work *w, const bool *unfit)
+{
+    struct mta_recipients waiting = {.history = w->recipients.history};
+    struct mta_item *item;
+    struct slice octets;
+
+    waiting.history.form = w->replaced->form;
+    waiting.index = arena_array(w->arena, w->recipients.count + 1, sizeof(*waiting.index));
+    if (!waiting.index)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        if (unfit[i])
+            waiting.index[waiting.count++] = w->recipients.index[i];
+        else
+            mta_work_keep(w, w->recipients.index[i]);
+    }
+    mta_work_queue(w);
+    octets = mta_recipients_write(w->arena, &waiting);
+    item = mta_work_item(w, w->replaced->queue, octets);
+    if (!item)
+        return X4_ENOMEM;
+    item->waits = (uint8_t)(w->replaced->waits + 1);
+    item->next_ms = mta_wall(w->mta) + MTA_DOUBT_MS / DOUBT_WAITS;
+    mta_work_put_item(w, item, octets, "it has no 1984 form, and the peer may have it already");
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),
+              EV_STR("connector", item->queue->dn));
+    return X4_OK;
+}
+
 /* Finds recipients that this peer cannot take, and decides anew about them: then *decided is true,
  * and no copy is made. A report can always be sent. */
 static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
                       struct mta_content **converted, bool *decided)
 {
     int error = X4_OK;
+    bool waits;
 
     struct unfit unfit = {
         .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*unfit.recipient))};
@@ -96,13 +137,14 @@ static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
     if (w->kind == STORE_REPORT)
         return X4_OK;
     find_too_long(w, peer, &unfit);
+    waits = !unfit.any && must_wait(w->replaced, peer);
     if (!unfit.any && peer->to_1984)
         find_without_1984_form(w, &unfit);
     if (!unfit.any) {
         error = mta_content_open(w, peer, &unfit.failed, converted);
         if (error != X4_EUNSUPP)
             return error;
-        if (mta_terms_are_old(w)) { /* no copy was ever made by them */
+        if (mta_terms_are_old(w) && !(waits && w->replaced->form)) { /* they never made a copy */
             mta_terms_renew(w);
             *decided = true;
             return X4_OK;
@@ -111,8 +153,12 @@ static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
         for (size_t i = 0; i < w->recipients.count; i++)
             unfit.recipient[i] = true;
     }
-    mta_work_reroute_unfit(w, unfit.recipient, &unfit.failed);
     *decided = true;
+    if (mta_work_has_arrived(w))
+        return X4_OK;
+    if (waits)
+        return wait_in_doubt(w, unfit.recipient);
+    mta_work_reroute_unfit(w, unfit.recipient, &unfit.failed);
     return X4_OK;
 }
 
@@ -125,9 +171,10 @@ static bool hides_visits(const struct mta_peer *peer)
 /* The item was routed while the connector sent the trace, but this association does not: the peer
  * has opened it in another mode, or the configuration has changed. So the transfer needs a claim
  * now, durable before the first octet is sent, and a loop may be found. */
-static void claim_passages(struct mta_work *w)
+static void claim_passages(struct mta_work *w, const struct mta_peer *peer)
 {
-    const struct mta_route here = {.queue = w->replaced->queue, .trace = MTA_TRACE_HIDDEN};
+    const struct mta_route here = {
+        .queue = w->replaced->queue, .trace = MTA_TRACE_HIDDEN, .to_1984 = peer->to_1984};
     const bool is_report = w->kind == STORE_REPORT;
 
     for (size_t i = 0; i < (is_report ? 1 : w->recipients.count); i++) {
@@ -157,7 +204,7 @@ int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_c
     if (error || *decided || !hides_visits(peer) ||
         w->recipients.history.passage == MTA_PASSAGE_CLAIMED)
         return error;
-    claim_passages(w);
+    claim_passages(w, peer);
     *decided = true;
     return X4_OK;
 }

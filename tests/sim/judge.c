@@ -145,6 +145,18 @@ static bool has_gone_round(const struct case_ *c)
            is_true_of_all(c->world, "alternates");
 }
 
+/* A latest delivery time has no 1984 form. Only a delivery report tells that such a copy has
+ * arrived, and only the originator's MTA gets that. */
+static bool could_not_be_asked(const struct case_ *c)
+{
+    const struct sim_entry *e = c->letter->entry;
+
+    return c->letter->unasked && sim_get(e, "latest") &&
+           (c->fate->diagnostic == MTS_UNABLE_TO_DOWNGRADE ||
+            c->fate->diagnostic == MTS_MAXIMUM_TIME_EXPIRED) &&
+           (!c->fate->reported_delivered || sim_robot_at(c->world, sim_get(e, "node")));
+}
+
 /* A copy that was transferred but not confirmed may be given up later, when all attempts to send it
  * again are used up: nobody can know. Its time alone is no reason, as long as the clock goes right
  * and no schedule keeps next hops from being asked again within the hour that it has for that. */
@@ -154,7 +166,7 @@ static bool is_in_doubt(const struct case_ *c)
         return true;
     if (is_returned(c) && (c->steered->in_doubt || has_other_octets(c->world)))
         return true;
-    if (looks_like_a_ring(c) || has_gone_round(c))
+    if (looks_like_a_ring(c) || has_gone_round(c) || could_not_be_asked(c))
         return true;
     if (c->fate->diagnostic == MTS_MAXIMUM_TIME_EXPIRED && !has_entry(c->world, "clock") &&
         !is_true_of_all(c->world, "zone"))
@@ -310,11 +322,13 @@ static void note_given_up(struct sim_ledger *ledger, struct sim_letter *l)
     for (size_t i = 0; i < ledger->given_up_count; i++) {
         const struct sim_given_up *g = &ledger->given_up[i];
 
-        if (!*l->mts_id || strcmp(g->mts_id, l->mts_id) != 0 || g->recipient < 1 ||
-            g->recipient > l->entry->to_count)
+        if (!*l->mts_id || strcmp(g->mts_id, l->mts_id) != 0)
             continue;
-        l->fate[g->recipient - 1].failed |= !g->resumed;
-        l->fate[g->recipient - 1].resumed += g->resumed;
+        l->unasked |= g->said == SIM_CANNOT_ASK;
+        if (g->recipient < 1 || g->recipient > l->entry->to_count)
+            continue;
+        l->fate[g->recipient - 1].failed |= g->said == SIM_GIVES_UP;
+        l->fate[g->recipient - 1].resumed += g->said == SIM_TAKES_UP;
     }
 }
 

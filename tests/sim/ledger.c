@@ -46,7 +46,7 @@ void sim_ledger_free(struct sim_ledger *ledger)
 }
 
 void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t recipient,
-                         bool resumed)
+                         enum sim_said said)
 {
     const size_t n = ledger->given_up_count++;
     struct sim_given_up *g = realloc(ledger->given_up, (n + 1) * sizeof(*g));
@@ -55,7 +55,7 @@ void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t
         abort();
     ledger->given_up = g;
     g[n].recipient = recipient;
-    g[n].resumed = resumed;
+    g[n].said = said;
     snprintf(g[n].mts_id, sizeof(g[n].mts_id), "%.*s", SLICE_ARG(mts_id));
 }
 

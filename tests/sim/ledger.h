@@ -42,15 +42,18 @@ struct sim_letter {
     int64_t again_ms;   /* when the last copy that it sent once more was on its way */
     unsigned agains;    /* how many of them were accepted */
     unsigned denials;   /* how often a robot was sent some of it, and did not confirm it */
+    bool unasked;       /* a copy in doubt could not be offered again */
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
 };
 
-/* An MTA has said that it gives a recipient up, or takes a copy up again for him. */
+/* An MTA has said that it gives a recipient up, takes a copy up again for him, or cannot ask
+ * whether the letter has arrived. */
+enum sim_said { SIM_GIVES_UP, SIM_TAKES_UP, SIM_CANNOT_ASK };
 struct sim_given_up {
     char mts_id[128];
     int64_t recipient;
-    bool resumed;
+    enum sim_said said;
 };
 
 /* How often MTAs have said that they handed something on. */
@@ -92,9 +95,9 @@ void sim_ledger_taken(struct sim_world *world, const struct sim_taken *taken);
 /* Submits the letter or probe of an entry. */
 void sim_ledger_submit(struct sim_world *world, struct sim_node *node,
                        const struct sim_entry *entry);
-/* An event says that a recipient (1, 2, ...) is given up, or that a copy is taken up again. */
+/* An event says so of a recipient (1, 2, ...) or of the letter (0). */
 void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t recipient,
-                         bool resumed);
+                         enum sim_said said);
 /* An event says that something is handed on. */
 void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id);
 /* An event says that something is dropped: counts if it is a report. */

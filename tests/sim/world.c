@@ -119,11 +119,16 @@ static void watch_event(struct sim_world *w, const struct event_record *r)
 {
     switch (r->entry->number) {
     case EVENT_DELIVERY_FAILED:
-        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"), false);
+        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"),
+                            SIM_GIVES_UP);
         sim_lists_given_up(w, field(r, "mts-id"), field(r, "to"), field(r, "diagnostic"));
         break;
     case EVENT_SENT_AGAIN:
-        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"), true);
+        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"),
+                            SIM_TAKES_UP);
+        break;
+    case EVENT_WAITS_IN_DOUBT:
+        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), 0, SIM_CANNOT_ASK);
         break;
     case EVENT_MESSAGE_SENT:
         w->result->transfers++;

@@ -554,6 +554,48 @@ static void an_association_that_turns_out_1984_diverts(void **state)
     assert_queued(b, 0, 0);
 }
 
+static const struct mta_peer of_1984 = {.to_1984 = true};
+
+/* Berlin may have both recipients when it turns out 1984. One of them goes again at once. */
+static void leave_in_doubt_of_1988(struct bench *b)
+{
+    struct mta_out *out;
+
+    bench_submit(b, &(struct letter){.recipients = {EVA, POSTAL_EVA}}, CONTENT);
+    out = bench_open(b, TO_BERLIN, &plain);
+    bench_octets(b, out);
+    mta_out_failed(&out, &line_lost);
+    bench_advance(b, MINUTE_MS);
+    assert_null(bench_open(b, TO_BERLIN, &of_1984));
+    assert_true(bench_has_event(b, EVENT_WAITS_IN_DOUBT));
+    assert_true(slice_present(bench_send_1984(b, TO_BERLIN)));
+}
+
+static void a_copy_in_doubt_waits_for_1988(void **state)
+{
+    struct bench *b = *state;
+
+    leave_in_doubt_of_1988(b);
+    bench_restart(b);
+    bench_advance(b, 11 * MINUTE_MS);
+    assert_true(slice_present(bench_send(b, TO_BERLIN)));
+    assert_queued(b, 0, 0);
+}
+
+static void a_copy_in_doubt_waits_an_hour(void **state)
+{
+    struct bench *b = *state;
+    int minutes = 0;
+
+    leave_in_doubt_of_1988(b);
+    for (; minutes < 100 && bench_queued(b, TO_BERLIN) > 0; minutes++) {
+        bench_advance(b, MINUTE_MS);
+        assert_null(bench_open(b, TO_BERLIN, &of_1984));
+    }
+    assert_in_range(minutes, 60, 66);
+    assert_queued(b, 1, 0);
+}
+
 static void a_limit_that_came_later_diverts(void **state)
 {
     struct bench *b = *state;
@@ -672,6 +714,8 @@ int main(void)
         T_1984(a_critical_extension_keeps_off_1984),
         T_1984(of_equal_cost_the_1988_way_is_taken),
         T(an_association_that_turns_out_1984_diverts),
+        T(a_copy_in_doubt_waits_for_1988),
+        T(a_copy_in_doubt_waits_an_hour),
         T(a_limit_that_came_later_diverts),
         T(a_release_does_not_outrun_the_deferred_time),
         T(held_beyond_its_time_it_goes_when_released),
