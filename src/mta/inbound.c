@@ -13,8 +13,6 @@
 
 #include <stdlib.h>
 
-static void finish(struct mta_in *in);
-
 static void in_free(struct mta_in *in)
 {
     list_remove(&in->link);
@@ -45,7 +43,7 @@ void mta_in_step_done(void *ctx, int result)
     if (in->dropped)
         in_free(in);
     else if (in->ending)
-        finish(in);
+        mta_in_finish(in);
 }
 
 static void put_chunk(struct mta_in *in)
@@ -336,14 +334,12 @@ static int drop_duplicate(struct mta_in *in, struct mta_work *w)
 /* Processes a received APDU in its transaction. */
 static int decide_received(struct mta_in *in, struct mta_work *w)
 {
-    struct ber_error err = {.code = X4_OK};
     int error = in->framing;
 
     if (error == X4_ENOMEM)
         return error;
     if (error)
         return quarantine(in, w, x4_strerror(error), in->framed.error_at);
-    w->stored = in->framed.stored;
     error = mta_digest_end(in->digest, in->source, p1_in_head(&in->split), w->digest);
     if (error)
         return error;
@@ -351,13 +347,9 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
         return drop_duplicate(in, w);
     store_claim_digest(w->txn, slice_make(w->digest, sizeof(w->digest)),
                        w->arrival_ms + in->mta->settings->duplicate_ms);
-    error = w->mts_id ? X4_OK : mta_work_decode(w, &err);
-    if (error == X4_ENOMEM)
-        return error;
     in->mta->counters.received++;
-    err.code = error;
-    if (error)
-        return salvage(in, w, &err);
+    if (in->decoding.code)
+        return salvage(in, w, &in->decoding);
     take_over(in, w);
     return X4_OK;
 }
@@ -431,14 +423,35 @@ static void decide_on(void *ctx)
     commit(in, X4_OK);
 }
 
-static void finish(struct mta_in *in)
+/* Makes the work of a reception. An envelope that cannot be decoded is no error here. */
+static int read_envelope(struct mta_in *in)
+{
+    in->work = mta_work_new(in->mta, in->object_id);
+    if (!in->work)
+        return X4_ENOMEM;
+    if (in->framing)
+        return X4_OK;
+    in->work->stored = in->framed.stored;
+    in->decoding.code = mta_work_decode(in->work, &in->decoding);
+    return in->decoding.code == X4_ENOMEM ? X4_ENOMEM : X4_OK;
+}
+
+static bool must_wait(struct mta_in *in)
+{
+    return !in->submission && !in->framing && !in->decoding.code &&
+           mta_line_join(&in->mta->lines, &in->pending->ticket, &in->work->apdu, in);
+}
+
+void mta_in_finish(struct mta_in *in)
 {
     int error = in->error;
 
-    if (!in->work)
-        in->work = mta_work_new(in->mta, in->object_id);
-    if (!error && !in->work)
-        error = X4_ENOMEM;
+    if (!error && !in->submission)
+        error = read_envelope(in);
+    if (!error && must_wait(in)) {
+        mta_work_free(&in->work); /* decoded, the envelope is many times larger */
+        return;
+    }
     in->pending->received = mta_in_is_in_store(in) ? in->object_id : 0;
     if (!error)
         error = begin_decision(in, in->work);
@@ -458,6 +471,7 @@ void mta_decide_all(struct mta *mta)
 
 void mta_in_free_deciding(struct mta *mta)
 {
+    mta_lines_clear(&mta->lines, in_free);
     while (!list_empty(&mta->deciding))
         in_free(LIST_ITEM(mta->deciding.next, struct mta_in, link));
 }
@@ -477,6 +491,6 @@ struct mta_pending *mta_in_end(struct mta_in **handle, mta_done_fn *secured, voi
         in->framing = p1_in_finish(&in->split, &in->framed);
     mta_resumable_end(in);
     if (!in->outstanding)
-        finish(in);
+        mta_in_finish(in);
     return p;
 }

@@ -7,6 +7,7 @@
 #include "conf/parties.h"
 #include "mta/inbound.h"
 #include "mta/kept.h"
+#include "mta/line.h"
 #include "mta/loop_cache.h"
 #include "mta/mta.h"
 #include "mta/next_hop.h"
@@ -102,6 +103,7 @@ struct mta {
     int64_t next_expire_ms;  /* next clean-up of tracking, events, digests */
     struct mta_counters counters;
     struct mta_loop_cache loop_cache; /* recent transfers inside the domain */
+    struct mta_lines lines;
 };
 
 /* The next hop behind a connector of the directory in force. False: there is no such connector. */
@@ -113,6 +115,7 @@ int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, s
 
 int mta_queues_init(struct mta *mta); /* X4_OK, X4_ENOMEM */
 void mta_queues_free(struct mta *mta);
+uint64_t mta_hash(struct slice text); /* whatever its case */
 
 /* ---- items ----------------------------------------------------------------------------------- */
 
@@ -120,6 +123,8 @@ void mta_queues_free(struct mta *mta);
 void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queue,
                   enum mta_place place);
 void mta_item_drop(struct mta *mta, struct mta_item **item);
+/* Decides upon a reception that has ended, or lets it wait in line. */
+void mta_in_finish(struct mta_in *in);
 void mta_in_free_deciding(struct mta *mta);
 void mta_conclude_all(struct mta *mta);
 void mta_free_concluding(struct mta *mta);

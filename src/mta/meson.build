@@ -1,7 +1,7 @@
 lib_mta = static_library('mta',
   ['content.c', 'takes.c', 'terms.c', 'unfit.c',
    'dead_letter.c', 'claim.c', 'decide.c', 'digest.c', 'item_delete.c', 'inbound.c',
-   'mta.c', 'dedup.c', 'derive.c',
+   'mta.c', 'dedup.c', 'derive.c', 'line.c',
    'conclude.c', 'expand.c', 'list_report.c', 'lists.c',
    'reroute.c', 'outbound.c', 'prefetch.c', 'item_record.c', 'peer.c', 'quarantine.c', 'queue.c',
    'archive.c', 'mail.c', 'receipt.c', 'sweep.c',

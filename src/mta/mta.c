@@ -33,6 +33,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->route_changes = 1;
     mta->period = 1;
     list_init(&mta->deciding);
+    mta_lines_init(&mta->lines);
     list_init(&mta->concluding);
     list_init(&mta->kept);
     list_init(&mta->failed);

@@ -12,13 +12,18 @@ enum { BUCKETS_MIN = 64 };
 #define FNV_BASIS UINT64_C(0xcbf29ce484222325)
 #define FNV_PRIME UINT64_C(0x100000001b3)
 
-static struct list *bucket_of(const struct mta *mta, const char *dn)
+uint64_t mta_hash(struct slice text)
 {
     uint64_t hash = FNV_BASIS;
 
-    for (; *dn; dn++)
-        hash = (hash ^ ascii_lower((uint8_t)*dn)) * FNV_PRIME;
-    return &mta->queue_by_dn[(hash ^ hash >> 32) & (mta->queue_buckets - 1)];
+    for (size_t i = 0; i < text.len; i++)
+        hash = (hash ^ ascii_lower(text.p[i])) * FNV_PRIME;
+    return hash ^ hash >> 32;
+}
+
+static struct list *bucket_of(const struct mta *mta, const char *dn)
+{
+    return &mta->queue_by_dn[mta_hash(slice_str(dn)) & (mta->queue_buckets - 1)];
 }
 
 /* Rebuilds the hash table. X4_ENOMEM: nothing has changed. */

@@ -19,6 +19,7 @@ struct mta_in {
     struct p1_in split;
     struct p1_in_result framed; /* reception: the splitter's result, */
     int framing;                /* and its error */
+    struct ber_error decoding;  /* of its envelope */
     struct mta_digest *digest;
     int64_t object_id;
     struct buf chunk;     /* content that the store does not have yet */

@@ -91,8 +91,7 @@ bool mta_work_accept_resend(struct mta_work *w)
     uint8_t first[MTA_DIGEST];
 
     memcpy(first, w->digest, sizeof(first));
-    if (find_last_resend(w) &&
-        (was_deleted_unread(w) || (mta_work_decode(w, NULL) == X4_OK && find_unreceived(w))) &&
+    if (find_last_resend(w) && (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
         make_next(w, w->digest, w->digest)) {
         w->next_history.resend_count++;
         return true;

@@ -473,6 +473,7 @@ static void undo(struct mta_pending *p, int result)
 void mta_pending_committed(void *ctx, int result)
 {
     struct mta_pending *p = ctx;
+    struct mta_in *next;
 
     if (p->result)
         result = p->result;
@@ -500,7 +501,10 @@ void mta_pending_committed(void *ctx, int result)
     }
     if (p->done)
         p->done(p->ctx, result);
+    next = mta_line_leave(&p->ticket);
     free(p);
+    if (next)
+        mta_in_finish(next);
 }
 
 void mta_pending_fail(struct mta_pending *p, int error)

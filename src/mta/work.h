@@ -196,7 +196,8 @@ struct mta_pending {
     struct mta_item *replaced;
     int64_t received;      /* object whose content is in the store already; 0: none */
     struct mta_kept *kept; /* its reception, if that could have been resumed */
-    int result;            /* X4_OK, or an error found before the commit */
+    struct mta_ticket ticket;
+    int result; /* X4_OK, or an error found before the commit */
     bool is_resend;
     uint8_t digest[MTA_DIGEST];
     mta_done_fn *done;
@@ -253,7 +254,7 @@ void mta_work_dead_letter(struct mta_work *work, uint32_t recipient, const char 
  * in its transaction: acknowledging it here could lose it. */
 bool mta_work_is_duplicate(const struct mta_work *work);
 /* May the recipient be delivered to? Not when it was before. If two transactions claim the same at
- * the same moment, the second ends with X4_EBUSY, and is decided again later. */
+ * the same moment, which line.h makes rare, the second ends with X4_EBUSY. */
 bool mta_work_may_deliver(struct mta_work *work, uint32_t recipient);
 void mta_work_note_delivered(struct mta_work *work, uint32_t recipient);
 /* Has the mailbox or list with this DN got the message already, under any number? */

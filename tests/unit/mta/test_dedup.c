@@ -62,7 +62,7 @@ static void answered_once(void **state)
     assert_int_equal(reports(b), 1);
 }
 
-/* The one claims what the other has claimed a moment before. */
+/* The second waits until the claims of the first are durable. */
 static void at_the_same_moment(void **state)
 {
     struct bench *b = *state;
@@ -75,7 +75,8 @@ static void at_the_same_moment(void **state)
     bench_end(b, &second);
     bench_settle(b);
     assert_int_equal(b->completions, 2);
-    assert_int_equal(b->result, X4_EBUSY);
+    assert_int_equal(b->result, X4_OK);
+    assert_int_equal(mta_counters(b->mta)->delivered, 1);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
     assert_int_equal(bench_receive(b, TO_BERLIN, apdu), X4_OK);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
@@ -315,6 +316,23 @@ static void only_news_is_reported(void **state)
     assert_int_equal(bench_entries(b, BOX_ANN), 2); /* he has it, whatever is said later */
 }
 
+static void more_at_once_than_may_wait(void **state)
+{
+    struct bench *b = *state;
+    const struct slice apdu =
+        bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {JIM}}, CONTENT);
+
+    for (int i = 0; i < MTA_LINE_LENGTH + 2; i++) {
+        struct mta_in *in = bench_begin(b, i % 2 ? TO_BERLIN : TO_PARIS, apdu);
+
+        bench_end(b, &in);
+    }
+    assert_int_equal(mta_counters(b->mta)->received, 3);
+    bench_settle(b);
+    assert_int_equal(b->completions, MTA_LINE_LENGTH + 2);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -335,6 +353,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(what_is_reported_on_has_arrived, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(only_news_is_reported, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(more_at_once_than_may_wait, bench_setup, bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

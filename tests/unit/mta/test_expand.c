@@ -120,6 +120,26 @@ static void a_deputy_that_is_the_list(void **state)
                         MTS_DL_EXPANSION_FAILURE);
 }
 
+static void a_copy_arrives_during_the_expansion(void **state)
+{
+    struct bench *b = *state;
+    struct letter letter = {.originator = BOB, .recipients = {ALL}, .local = "same"};
+    const struct slice for_all = bench_foreign(b, &letter, CONTENT);
+
+    letter.recipients[0] = JIM;
+    make_list(b, SOME);
+    for (int round = 0; round < 2; round++) {
+        bench_crash(b);
+        arrive(b, for_all);
+        step_into_it(b);
+        arrive(b, bench_foreign(b, &letter, CONTENT));
+    }
+    bench_settle(b);
+    assert_int_equal(b->completions, 2);
+    assert_int_equal(b->result, X4_OK);
+    assert_served(b, SOME);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -128,6 +148,8 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(the_list_changes_meanwhile, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_deputy_that_is_the_list, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_copy_arrives_during_the_expansion, bench_setup,
+                                        bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -187,7 +187,7 @@ static void two_copies_at_the_same_moment(void **state)
     bench_end(b, &first);
     bench_end(b, &second);
     bench_settle(b);
-    assert_int_equal(b->result, X4_EBUSY); /* of the second, which comes later then */
+    assert_int_equal(b->result, X4_OK);
     receive(b, apdu);
     assert_int_equal(bench_queued(b, TO_BERLIN), 1);
 }

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Copies of one message, and reports on it, may make the same claims (claim.h), which others see
+ * only when they are durable. So those that arrive together stand in line: each is decided upon
+ * when the commit of the one before has ended. */
+#pragma once
+
+#include "base/list.h"
+
+#include <stdint.h>
+
+struct mta_in;
+struct mts_apdu;
+
+enum {
+    MTA_LINE_BUCKETS = 256,
+    MTA_LINE_LENGTH = 64, /* limited, since a reception outlives its association */
+};
+
+struct mta_lines {
+    struct list bucket[MTA_LINE_BUCKETS];
+};
+
+/* A place in a line; zeroed: none. */
+struct mta_ticket {
+    struct list link;
+    struct list *bucket;
+    uint64_t key;
+    struct mta_in *waiting; /* NULL: it is first */
+};
+
+void mta_lines_init(struct mta_lines *lines);
+/* Puts a reception in line, unless it is already. True: it must wait. If the line is full it goes
+ * ahead, and its commit may fail. */
+bool mta_line_join(struct mta_lines *lines, struct mta_ticket *ticket, const struct mts_apdu *apdu,
+                   struct mta_in *in);
+/* The first leaves. Returns whose turn it is now, or NULL. */
+struct mta_in *mta_line_leave(struct mta_ticket *ticket);
+/* Empties all lines, and passes on those that wait. */
+void mta_lines_clear(struct mta_lines *lines, void (*drop)(struct mta_in *in));
