@@ -94,14 +94,27 @@ const uint8_t *mta_work_identity(struct mta_work *w)
 
 /* ---- histories ------------------------------------------------------------------------------- */
 
-struct ber_list mta_work_history(struct mta_work *w, const struct ber_list *extensions, int number)
+static struct ber_list read_history(struct mta_work *w, const struct ber_list *extensions,
+                                    int number, struct arena *arena)
 {
     struct ber_list history = {.count = 0};
-    int error = mts_extension_get(extensions, number, w->arena, &history);
+    int error = mts_extension_get(extensions, number, arena, &history);
 
     if (error == X4_ENOMEM)
         w->error = error;
     return error ? (struct ber_list){.count = 0} : history;
+}
+
+struct ber_list mta_work_history(struct mta_work *w, const struct ber_list *extensions, int number)
+{
+    return read_history(w, extensions, number, w->arena);
+}
+
+struct ber_list mta_work_redirections(struct mta_work *w, const struct ber_list *extensions,
+                                      struct arena *scratch)
+{
+    arena_init(scratch, MTA_ARENA);
+    return read_history(w, extensions, MTS_EXT_REDIRECTION_HISTORY, scratch);
 }
 
 /* Names without times, which differ between copies. */
@@ -116,10 +129,12 @@ static void put_lists(struct mta_work *w, const struct ber_list *extensions, int
 
 static void put_redirections(struct mta_work *w, const struct ber_list *extensions, struct buf *out)
 {
-    const struct ber_list history = mta_work_history(w, extensions, MTS_EXT_REDIRECTION_HISTORY);
+    struct arena scratch;
+    const struct ber_list history = mta_work_redirections(w, extensions, &scratch);
 
     for (size_t i = 0; i < history.count; i++)
         put_address(w, &BER_ITEM(history, struct mts_redirection, i)->intended.name.address, out);
+    arena_free(&scratch);
 }
 
 const uint8_t *mta_work_lists(struct mta_work *w)
@@ -185,11 +200,8 @@ static void put_subject(struct mta_work *w, const struct mta_claim *claim, struc
 
     mts_identifier_print(subject, out);
     buf_u8(out, (unsigned)claim->told);
-    /* lists, their owners and the originator may all be here, and each is told once */
-    put_address(w,
-                claim->result ? &w->apdu.report.envelope.destination.address
-                              : &mta_work_envelope(w)->originator.address,
-                out);
+    if (claim->reader)
+        put_address(w, claim->reader, out);
     if (!mta_is_own_identifier(w->mta, subject))
         buf_append(out, mta_work_identity(w), MTA_DIGEST);
 }
@@ -207,7 +219,7 @@ static void put_passage(struct mta_work *w, const struct mta_claim *claim, struc
         return;
     }
     put_redirections(w, claim->extensions, out);
-    if (claim->fact != MTA_FACT_REPORTED)
+    if (!claim->reader)
         buf_append(out, mta_work_lists(w), MTA_DIGEST);
 }
 
@@ -240,19 +252,7 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         put_redirections(w, claim->extensions, out);
 }
 
-/* A recipient has one result, under whichever name it has ended. */
-static void put_result(struct mta_work *w, struct mta_claim claim, struct buf *out)
-{
-    static const struct ber_list none = {.count = 0};
-    const struct ber_list history =
-        mta_work_history(w, claim.extensions, MTS_EXT_REDIRECTION_HISTORY);
-
-    if (history.count > 0)
-        claim.address = &BER_ITEM(history, struct mts_redirection, 0)->intended.name.address;
-    claim.extensions = &none;
-    put_recipient(w, &claim, out);
-}
-
+/* Keys are a stored format: a change makes duplicates pass after an upgrade. */
 static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t key[MTA_DIGEST])
 {
     struct buf text;
@@ -261,8 +261,6 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
     buf_u8(&text, (unsigned)claim->fact);
     if (claim->party)
         put_party(w, claim, &text);
-    else if (claim->fact == MTA_FACT_REPORTED)
-        put_result(w, *claim, &text);
     else
         put_recipient(w, claim, &text);
     mta_work_hash(w, &text, key);

@@ -34,6 +34,7 @@ struct mta_claim {
     const struct ber_list *extensions;       /* with the redirection history */
     const struct mts_report_content *result; /* MTA_FACT_REPORTED: the report, or NULL: */
     int told;                                /* enum mts_report_type_kind */
+    const struct or_address *reader;         /* of the result; see dedup.c */
     const char *passage;                     /* MTA_FACT_FORWARDED: the connector */
     bool bare;                               /* likewise: by 1984 P1, which has no histories */
     const char *party; /* key of a struct mta_party, in the place of number and address */
@@ -60,6 +61,10 @@ const uint8_t *mta_work_lists(struct mta_work *work);
 /* The list in an extension; empty if it is absent or cannot be decoded. */
 struct ber_list mta_work_history(struct mta_work *work, const struct ber_list *extensions,
                                  int number);
+/* A recipient's redirection history, in an arena that this begins and the caller frees: it is read
+ * for each claim, and would fill that of the work. */
+struct ber_list mta_work_redirections(struct mta_work *work, const struct ber_list *extensions,
+                                      struct arena *scratch);
 /* The dl-expansion-history of a message. */
 struct ber_list mta_work_expansions(struct mta_work *work);
 /* Was the object expanded by a list? */

@@ -138,15 +138,44 @@ static bool is_back_from_list(struct mta_work *w, uint32_t recipient)
 
 /* ---- what has arrived all the same ----------------------------------------------------------- */
 
+/* Lists, their owners and the originator may all be here, and each reader is told once, under
+ * whichever name and through whichever lists the recipient has ended. Every result needs its
+ * reader, since after 1984 P1 the report for an owner looks like any other. scratch: as for
+ * mta_work_redirections(). */
+static struct mta_claim for_reader(struct mta_work *w, struct mta_claim claim,
+                                   struct arena *scratch)
+{
+    static const struct ber_list none = {.count = 0};
+    const struct ber_list history = mta_work_redirections(w, claim.extensions, scratch);
+
+    if (history.count > 0)
+        claim.address = &BER_ITEM(history, struct mts_redirection, 0)->intended.name.address;
+    claim.extensions = &none;
+    claim.reader = claim.result ? &w->apdu.report.envelope.destination.address
+                                : &mta_work_envelope(w)->originator.address;
+    return claim;
+}
+
+/* A store may have claims without a reader, from a version without lists. */
+static bool was_told(struct mta_work *w, struct mta_claim claim, int result)
+{
+    struct arena scratch;
+    bool told;
+
+    claim.told = result;
+    if (mta_claim_is_stored(w, &claim))
+        return true;
+    claim = for_reader(w, claim, &scratch);
+    told = mta_claim_exists(w, &claim);
+    arena_free(&scratch);
+    return told;
+}
+
 static bool was_reported(struct mta_work *w, uint32_t recipient)
 {
-    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_REPORTED);
+    const struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_REPORTED);
 
-    for (claim.told = MTS_REPORT_DELIVERY; claim.told <= MTS_REPORT_NON_DELIVERY; claim.told++) {
-        if (mta_claim_exists(w, &claim))
-            return true;
-    }
-    return false;
+    return was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, MTS_REPORT_NON_DELIVERY);
 }
 
 /* A report on one recipient of an unconfirmed item shows that the next hop has the item. It is then
@@ -212,12 +241,17 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
                               .address = &r->actual.address,
                               .extensions = &r->extensions,
                               .result = &w->apdu.report.content,
-                              .told = MTS_REPORT_DELIVERY};
+                              .told = r->last_trace.report_type.which};
+    struct arena scratch;
+    bool news;
 
-    if (r->last_trace.report_type.which != MTS_REPORT_DELIVERY && mta_claim_exists(w, &claim))
+    if (mta_claim_is_stored(w, &claim) || /* see was_told() */
+        (claim.told != MTS_REPORT_DELIVERY && was_told(w, claim, MTS_REPORT_DELIVERY)))
         return false;
-    claim.told = r->last_trace.report_type.which;
-    return mta_claim_add(w, &claim);
+    claim = for_reader(w, claim, &scratch);
+    news = mta_claim_add(w, &claim);
+    arena_free(&scratch);
+    return news;
 }
 
 bool mta_work_filter_report(struct mta_work *w)

@@ -2,6 +2,7 @@
 #include "lists.h"
 
 #include "base/limits.h"
+#include "mts/amend.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -58,4 +59,18 @@ struct slice bench_expanded_by(struct bench *b, struct slice apdu, const char *l
                                      bench_encoded(b, &ber_type_dl_expansion_history, &history));
     env->raw = decoded->message.raw = decoded->raw = SLICE_NONE;
     return bench_encoded(b, &ber_type_mts_apdu, decoded);
+}
+
+struct ber_list bench_redirected_from(struct bench *b, const char *name, size_t steps)
+{
+    struct mts_redirection *all = arena_array(&b->arena, steps, sizeof(*all));
+    const struct ber_list history = {.items = all, .count = steps};
+    struct ber_list extensions = {.count = 0};
+
+    for (size_t i = 0; i < steps; i++)
+        all[i] = (struct mts_redirection){
+            .intended = {.name = bench_name(b, name), .time = SLICE_LIT("261118110041Z")}};
+    assert_int_equal(
+        mts_extension_set(&extensions, MTS_EXT_REDIRECTION_HISTORY, &history, &b->arena), X4_OK);
+    return extensions;
 }

@@ -5,13 +5,14 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/work.h"
+#include "mta/claim.h"
 #include "mts/report.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 
 #include <cmocka.h>
+#include <openssl/sha.h>
 
 #define CONTENT SLICE_LIT("content, opaque to an MTA")
 
@@ -333,6 +334,75 @@ static void more_at_once_than_may_wait(void **state)
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
 }
 
+/* Stores the claim of a delivery report as versions without lists made it. names: the recipient's,
+ * then those in its history. */
+static void claim_as_before(struct bench *b, const struct mts_apdu *subject, uint8_t number,
+                            const char *const *names)
+{
+    const uint8_t resends_and_number[16] = {[8] = number};
+    struct store_txn *txn = store_begin(b->store);
+    uint8_t key[SHA256_DIGEST_LENGTH];
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_u8(&text, 5); /* MTA_FACT_REPORTED */
+    mts_identifier_print(&subject->message.envelope.identifier, &text);
+    buf_u8(&text, MTS_REPORT_DELIVERY);
+    buf_append(&text, resends_and_number, sizeof(resends_and_number));
+    for (; *names; names++) {
+        const struct or_name name = bench_name(b, *names);
+
+        assert_int_equal(or_address_key(&name.address, &text), X4_OK);
+        buf_u8(&text, '\n');
+    }
+    buf_append(&text, SHA256(text.p, 0, key), sizeof(key)); /* no lists */
+    store_claim_digest(txn, slice_make(SHA256(text.p, text.len, key), sizeof(key)), INT64_MAX);
+    store_commit(&txn, NULL, NULL);
+    buf_free(&text);
+    bench_settle(b);
+}
+
+static void results_from_before_an_upgrade(void **state)
+{
+    static const struct mts_outcome all[] = {{.recipient = 0, .delivered = true},
+                                             {.recipient = 1, .delivered = true},
+                                             {.recipient = 2, .delivered = true}};
+    struct bench *b = *state;
+    struct mts_recipient *second;
+    struct mts_apdu *subject;
+
+    bench_submit(
+        b, &(struct letter){.recipients = {BOB, LIST_ONE, LIST_TWO}, .report = MTS_REPORT_BOTH},
+        CONTENT);
+    subject = bench_decode(b, bench_send(b, TO_PARIS));
+    second = BER_ITEM(subject->message.envelope.recipients, struct mts_recipient, 1);
+    second->name = bench_name(b, EVA);
+    second->extensions = bench_redirected_from(b, LIST_ONE, 1);
+    claim_as_before(b, subject, 1, (const char *[]){BOB, NULL});
+    claim_as_before(b, subject, 2, (const char *[]){EVA, LIST_ONE, NULL});
+    assert_int_equal(bench_receive(b, TO_PARIS, report_with(b, subject, all, 3)), X4_OK);
+    assert_int_equal(bench_only_result(bench_entry(b, BOX_ANN, 0))->number, 3);
+}
+
+/* A work whose memory is full fails, and the peer would send the message for ever. */
+static void claims_keep_no_history(void **state)
+{
+    struct bench *b = *state;
+    const struct ber_list extensions = bench_redirected_from(b, EVA, 512);
+    struct mta_work *w = mta_work_new(b->mta, 1);
+    struct mta_claim claim;
+    size_t used;
+
+    w->stored = bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {JIM}}, CONTENT);
+    assert_int_equal(mta_work_decode(w, NULL), X4_OK);
+    claim = mta_claim_for(w, 0, MTA_FACT_DELIVERED);
+    claim.extensions = &extensions;
+    used = w->arena->used;
+    assert_false(mta_claim_exists(w, &claim));
+    assert_int_equal(w->arena->used, used);
+    mta_work_free(&w);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -354,6 +424,9 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(only_news_is_reported, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(more_at_once_than_may_wait, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(results_from_before_an_upgrade, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(claims_keep_no_history, bench_setup, bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
