@@ -86,9 +86,15 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
     return done;
 }
 
+/* It is then run again by what it waits for. */
+static bool batch_waits(const struct mta *mta)
+{
+    return mta->batch_reading || !list_empty(&mta->concluding);
+}
+
 bool mta_batch_is_full(const struct mta *mta)
 {
-    return mta->batch_reading || mta->batch_octets > MTA_BATCH_OCTETS;
+    return batch_waits(mta) || mta->batch_octets > MTA_BATCH_OCTETS;
 }
 
 void mta_run_batch(void *ctx)
@@ -106,7 +112,7 @@ void mta_run_batch(void *ctx)
     left -= mta_queue_redecide(mta, mta->deferred, left);
     left -= redecide_orphans(mta, left);
     left -= leave_what_fails(mta, left);
-    if (!mta->batch_reading && (left == 0 || mta_batch_is_full(mta)))
+    if (!batch_waits(mta) && (left == 0 || mta_batch_is_full(mta)))
         mta->io->ops->timer_set(mta->batch, 0);
 }
 

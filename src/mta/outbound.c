@@ -70,7 +70,6 @@ static void return_work(struct mta_work *w, int64_t reason, int64_t diagnostic, 
     if (w->kind == STORE_MESSAGE || w->kind == STORE_PROBE) {
         for (size_t i = 0; i < w->recipients.count; i++)
             mta_work_fail(w, w->recipients.index[i], reason, diagnostic, text);
-        mta_work_report(w);
     } else if (mta_work_may_give_up(w, 0, false)) {
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
                   EV_STR("detail", text)); /* no report on a report: I4 */
@@ -96,7 +95,7 @@ int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_fai
     w->is_ordered_back = why->ordered;
     mta_track_order(w, "returned", done.user);
     return_work(w, why->reason, why->diagnostic, why->text);
-    return mta_work_replace(&w, done);
+    return mta_work_conclude(&w, done);
 }
 
 /* ---- making the copy ------------------------------------------------------------------------- */
@@ -229,7 +228,7 @@ static void came(void *ctx, int result)
 static int commit_instead(struct mta_work **w)
 {
     struct mta_queue *queue = (*w)->replaced->queue;
-    int error = mta_work_replace(w, (struct mta_done){.fn = came, .ctx = queue});
+    int error = mta_work_conclude(w, (struct mta_done){.fn = came, .ctx = queue});
 
     queue->coming += !error;
     return error;

@@ -61,10 +61,8 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
     w->from_other_md = false; /* the trace decides, see decide.c */
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(mta)};
     mta_work_put_object(w, SLICE_NONE);
-    while (!mta_decide(w))
-        ;
     mta_track_order(w, "released", done.user);
-    return mta_work_replace(&w, done);
+    return mta_work_conclude_by(&w, mta_decide, done);
 }
 
 int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,

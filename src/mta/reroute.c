@@ -110,7 +110,6 @@ void mta_work_reroute_unfit(struct mta_work *w, const bool *cannot, const struct
             mta_work_fail(w, recipient, failed->reason, failed->diagnostic, failed->text);
     }
     mta_work_queue(w);
-    mta_work_report(w);
 }
 
 /* ---- a connector fails ----------------------------------------------------------------------- */
@@ -246,8 +245,7 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_item *item;
     size_t n = 0;
 
-    /* one at a time is concluded, since each holds its transaction in memory */
-    while (n < most && !mta_batch_is_full(mta) && list_empty(&mta->concluding) &&
+    while (n < most && !mta_batch_is_full(mta) &&
            (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
            !mta_batch_must_wait(mta, item, false)) {
         mta_queue_move(item, MTA_PLACE_TAKEN);

@@ -5,7 +5,7 @@
 #include "mta/work.h"
 
 /* Decides whether a duplicate APDU is processed again, because some recipients were returned or
- * deleted. Decodes it, and gives it a new digest. */
+ * deleted. Gives it a new digest. It has been decoded, if it can be. */
 bool mta_work_accept_resend(struct mta_work *work);
 /* Was the recipient returned before this resend? */
 bool mta_work_was_returned(struct mta_work *work, uint32_t recipient);

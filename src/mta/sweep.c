@@ -139,7 +139,8 @@ static void step(void *sweep)
     s->read_ahead = !s->read_ahead && read_ahead(s);
     if (s->read_ahead)
         return;
-    if (s->after == 0 && !store_pending(store) && list_empty(&s->mta->deciding))
+    if (s->after == 0 && !store_pending(store) && list_empty(&s->mta->deciding) &&
+        list_empty(&s->mta->concluding))
         s->expects = false;
     s->at_end = true;
     s->waits++;

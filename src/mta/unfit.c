@@ -186,8 +186,6 @@ static void claim_passages(struct mta_work *w, const struct mta_peer *peer)
             mta_work_route(w, &here, recipient);
     }
     mta_work_queue(w);
-    if (!is_report)
-        mta_work_report(w);
 }
 
 int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,

@@ -209,8 +209,11 @@ void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 /* The same for the work on an item, which is deleted with it, or tried again later if the commit
  * fails. X4_ENOMEM: done will not be called. */
 int mta_work_replace(struct mta_work **work, struct mta_done done);
-/* The same after its tasks and reports, which are done in portions. The item must be taken. */
+/* The same after its tasks and reports, which are done in portions. */
 int mta_work_conclude(struct mta_work **work, struct mta_done done);
+/* The same after step has returned true. */
+int mta_work_conclude_by(struct mta_work **work, bool (*step)(struct mta_work *work),
+                         struct mta_done done);
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);

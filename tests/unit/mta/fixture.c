@@ -348,6 +348,7 @@ static void fill(struct bench *b, const struct letter *l, struct mts_submission 
     for (; l->recipients[s->recipient_count]; s->recipient_count++) {
         r[s->recipient_count].name = name_of(b, l->recipients[s->recipient_count]);
         r[s->recipient_count].report = l->report;
+        r[s->recipient_count].alternate = l->alternate ? name_of(b, l->alternate) : NULL;
     }
     s->recipients = r;
     s->content_type.which = MTS_CONTENT_BUILT_IN;

@@ -66,6 +66,7 @@ bool bench_has_event(const struct bench *b, int number);
 struct letter {
     const char *originator;
     const char *recipients[8];
+    const char *alternate; /* of each, or NULL */
     enum mts_originator_report_request report;
     enum mts_kind kind;
     enum mts_priority priority;

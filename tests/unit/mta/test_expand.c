@@ -140,6 +140,40 @@ static void a_copy_arrives_during_the_expansion(void **state)
     assert_served(b, SOME);
 }
 
+static void what_expires_goes_to_the_list(void **state)
+{
+    struct bench *b = *state;
+
+    make_list(b, SOME);
+    for (int i = 0; i < 2; i++)
+        bench_submit(b, &(struct letter){.recipients = {BOB}, .alternate = ALL}, CONTENT);
+    bench_skip(b, INT64_C(1000) * HOUR_MS);
+    settle_in_portions(b);
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+    assert_int_equal(bench_entries(b, BOX_JIM), 2);
+}
+
+static void what_a_peer_cannot_take_goes_to_the_list(void **state)
+{
+    struct bench *b = *state;
+
+    make_list(b, SOME);
+    for (int i = 0; i < 2; i++)
+        bench_submit(b, &(struct letter){.recipients = {BOB}, .alternate = ALL}, CONTENT);
+    for (int i = 0; i < 2; i++) {
+        struct mta_item *item =
+            mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+        struct mta_out *out;
+
+        mta_queue_move(item, MTA_PLACE_TAKEN);
+        assert_int_equal(mta_out_open(b->mta, item, &(struct mta_peer){.size_limit = 1}, &out),
+                         MTA_OUT_DIVERTED);
+    }
+    settle_in_portions(b);
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+    assert_int_equal(bench_entries(b, BOX_JIM), 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -149,6 +183,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(the_list_changes_meanwhile, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_deputy_that_is_the_list, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_copy_arrives_during_the_expansion, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(what_expires_goes_to_the_list, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(what_a_peer_cannot_take_goes_to_the_list, bench_setup,
                                         bench_teardown),
     };
 

@@ -143,6 +143,23 @@ static void who_was_reported_on_arrival_gets_it_after_a_release(void **state)
     assert_int_equal(bench_queued(b, TO_PARIS), 1);
 }
 
+static void a_list_is_expanded_in_portions(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = BOB, .recipients = {ALL}};
+    int64_t id;
+
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"]}");
+    keep_as_first_release(b, bench_foreign(b, &letter, CONTENT), CONTENT.len);
+    id = only_item(b);
+    assert_int_equal(mta_release(b->mta, id, false, nobody), X4_OK);
+    assert_int_equal(mta_counters(b->mta)->delivered, 0);
+    assert_int_equal(mta_release(b->mta, id, false, nobody), X4_ESTATE);
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    assert_int_equal(bench_queued(b, "(quarantine)"), 0);
+}
+
 int main(void)
 {
 #define CASE(test) cmocka_unit_test_setup_teardown(test, bench_setup, bench_teardown)
@@ -151,6 +168,8 @@ int main(void)
         CASE(whose_originator_cannot_be_read_stays),
         CASE(what_has_become_readable_is_released),
         CASE(who_was_reported_on_arrival_gets_it_after_a_release),
+        cmocka_unit_test_setup_teardown(a_list_is_expanded_in_portions, bench_setup,
+                                        bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
