@@ -138,15 +138,17 @@ static bool is_due(struct mta_work *w, const struct mta_party *member)
  * reported; left out, it could end the message in silence. */
 static void note_absent(struct mta_work *w, uint32_t i)
 {
+    struct arena scratch;
     const struct ber_list history =
-        mta_work_history(w, &recipient_of(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY);
+        mta_work_redirections(w, &recipient_of(w, i)->extensions, &scratch);
     const struct mts_redirection *first = history.items;
     struct mta_claim claim = {.fact = MTA_FACT_ABSENT};
 
-    if (history.count == 0)
-        return;
-    claim.party = mta_work_party(w, &first->intended.name).key;
-    mta_claim_note(w, &claim);
+    if (history.count > 0) {
+        claim.party = mta_work_party(w, &first->intended.name).key;
+        mta_claim_note(w, &claim);
+    }
+    arena_free(&scratch);
 }
 
 /* ---- the copies ------------------------------------------------------------------------------ */
@@ -279,7 +281,7 @@ static void release(struct mta_task *task)
     directory_unref(&LIST_ITEM(&task->link, struct expansion, task.link)->directory);
 }
 
-static void begin(struct mta_work *w, const struct expansion *draft, struct ber_list history)
+static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_list history)
 {
     struct expansion *x = arena_alloc(w->arena, sizeof(*x));
     int error = X4_ENOMEM;
@@ -290,18 +292,39 @@ static void begin(struct mta_work *w, const struct expansion *draft, struct ber_
     }
     if (error || (error = make_pattern(w, x))) {
         fail(w, draft, error);
-        return;
+        return false;
     }
     read_passed(w, x, w->arena);
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
-    note_absent(w, x->recipient);
-    mta_work_note_copy(w, x->recipient, x->list->dn, true);
     mta_work_track(w, "expanded",
                    json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
                              mta_work_recipient(w, x->recipient), "members",
                              (json_int_t)conf_count(x->list, "members")));
+    return true;
+}
+
+static bool is_begun(const struct mta_work *w, const struct conf_object *list)
+{
+    LIST_EACH(it, &w->tasks)
+    {
+        if (LIST_ITEM(it, struct mta_task, link)->step == step &&
+            LIST_ITEM(it, struct expansion, task.link)->list == list)
+            return true;
+    }
+    return false;
+}
+
+/* Thousands of recipients may have been redirected to one list. Its members are read once. */
+static void take(struct mta_work *w, const struct expansion *draft, struct ber_list history)
+{
+    if (is_begun(w, draft->list))
+        succeed(w, draft->recipient, true);
+    else if (!begin(w, draft, history))
+        return;
+    note_absent(w, draft->recipient);
+    mta_work_note_copy(w, draft->recipient, draft->list->dn, true);
 }
 
 /* ---- the tests ------------------------------------------------------------------------------- */
@@ -361,7 +384,7 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
         if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
         else
-            begin(w, &x, history);
+            take(w, &x, history);
     }
 }
 

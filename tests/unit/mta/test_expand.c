@@ -13,6 +13,7 @@
 #define CONTENT SLICE_LIT("content")
 
 enum { MANY = 10000, SOME = 3 * MTA_MEMBERS_AT_ONCE, HOUR_MS = 3600 * 1000 };
+enum { EXPANDED = 20300 };
 
 /* Every other one is in Berlin, the rest are unknown here; Jim is first and last. */
 static void make_list(struct bench *b, int members)
@@ -174,6 +175,22 @@ static void what_a_peer_cannot_take_goes_to_the_list(void **state)
     assert_int_equal(bench_entries(b, BOX_JIM), 2);
 }
 
+static void many_are_redirected_to_one_list(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.recipients = {NOBODY, "/G=a" NOBODY, "/G=b" NOBODY},
+                                  .alternate = ALL,
+                                  .report = MTS_REPORT_BOTH};
+    const char *expanded = arena_printf(&b->arena, " %d", EXPANDED);
+
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"]}");
+    bench_submit(b, &letter, CONTENT);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    assert_int_equal(bench_entry(b, BOX_ANN, 0)->report.content.recipients.count, 3);
+    assert_true(bench_has_event(b, EXPANDED));
+    assert_null(strstr(strstr(b->events, expanded) + 1, expanded));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -186,6 +203,8 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(what_expires_goes_to_the_list, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(what_a_peer_cannot_take_goes_to_the_list, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(many_are_redirected_to_one_list, bench_setup,
                                         bench_teardown),
     };
 
