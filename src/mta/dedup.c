@@ -273,8 +273,8 @@ bool mta_work_filter_report(struct mta_work *w)
         if (is_news(w, r))
             items[news.count++] = *r;
     }
-    if (news.count == 0)
-        return log_duplicate(w);
+    if (news.count == 0) /* nothing was received twice if two lists have one owner */
+        return !w->lists_passed && log_duplicate(w);
     if (news.count < count)
         keep_news(w, &news);
     return true;

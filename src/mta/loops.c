@@ -45,6 +45,8 @@ static void make_recent_key(struct mta_work *w, uint32_t recipient, const struct
     buf_append(&text, mta_work_identity(w), MTA_DIGEST);
     if (env)
         buf_slice(&text, BER_ITEM(env->recipients, struct mts_recipient, recipient)->raw);
+    else /* lists send one report to and fro, each time to another name */
+        or_address_print(&w->apdu.report.envelope.destination.address, OR_TEXT_B, &text);
     if (mta_work_is_expanded(w))
         buf_append(&text, mta_work_lists(w), MTA_DIGEST);
     mta_work_hash(w, &text, key);

@@ -403,6 +403,26 @@ static void claims_keep_no_history(void **state)
     mta_work_free(&w);
 }
 
+static void a_report_passes_again_for_another_list(void **state)
+{
+    static const char *const to[] = {LIST_ONE, LIST_TWO, LIST_ONE};
+    struct bench *b = *state;
+    const struct slice report = report_on(b, submit_to_two(b), LIST_ONE);
+    const struct mta_route route = {.queue = mta_find_queue(b->mta, TO_PARIS),
+                                    .trace = MTA_TRACE_INTERNAL};
+
+    for (uint8_t i = 0; i < 3; i++) {
+        struct mta_work *w = mta_work_new(b->mta, 1);
+
+        w->stored = report;
+        w->digest[0] = i;
+        assert_int_equal(mta_work_decode(w, NULL), X4_OK);
+        w->apdu.report.envelope.destination = bench_name(b, to[i]);
+        assert_int_equal(mta_work_is_looping(w, 0, &route), i == 2);
+        mta_work_free(&w);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -427,6 +447,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(results_from_before_an_upgrade, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(claims_keep_no_history, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_report_passes_again_for_another_list, bench_setup,
+                                        bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

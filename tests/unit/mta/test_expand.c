@@ -10,7 +10,9 @@
 
 #include <cmocka.h>
 
-#define CONTENT SLICE_LIT("content")
+#define CONTENT    SLICE_LIT("content")
+#define INNER      "/G=inner" ALL
+#define LIST_INNER LIST_ALL "-inner"
 
 enum { MANY = 10000, SOME = 3 * MTA_MEMBERS_AT_ONCE, HOUR_MS = 3600 * 1000 };
 enum { EXPANDED = 20300 };
@@ -191,6 +193,21 @@ static void many_are_redirected_to_one_list(void **state)
     assert_null(strstr(strstr(b->events, expanded) + 1, expanded));
 }
 
+static void two_lists_with_one_owner(void **state)
+{
+    struct bench *b = *state;
+
+    bench_change(b, LIST_INNER,
+                 "{\"addresses\": [\"" INNER "\"], \"members\": [\"" NOBODY
+                 "\"], \"owner\": \"jim\"}");
+    bench_change(b, LIST_ALL,
+                 "{\"addresses\": [\"" ALL "\"], \"members\": [\"" INNER
+                 "\"], \"owner\": \"jim\"}");
+    assert_int_equal(bench_receive(b, TO_PARIS, to_all(b, 0)), X4_OK);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    assert_int_equal(mta_counters(b->mta)->duplicates, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -206,6 +223,7 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(many_are_redirected_to_one_list, bench_setup,
                                         bench_teardown),
+        cmocka_unit_test_setup_teardown(two_lists_with_one_owner, bench_setup, bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
