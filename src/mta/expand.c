@@ -341,6 +341,15 @@ static bool accepts(struct mta_work *w, uint32_t i, const struct conf_object *li
     return !r.error && !r.why;
 }
 
+static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
+{
+    const int result = mta_list_reaches_nobody(mta_directory(w->mta), list);
+
+    if (result < 0)
+        w->error = result;
+    return result > 0;
+}
+
 /* The members have the message, so nothing has failed; unless it is one of them that has been
  * redirected here. */
 static void end_loop(struct mta_work *w, uint32_t i, const struct conf_object *list)
@@ -378,7 +387,7 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
         end_loop(w, i, list);
     } else if (mta_work_has_copy(w, i, list->dn)) {
         succeed(w, i, mta_work_spare_copy(w, i, list->dn));
-    } else if (is_redirected(w, i) && conf_count(list, "members") == 0) {
+    } else if (is_redirected(w, i) && reaches_nobody(w, list)) {
         refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, "redirected to a list without members");
     } else if (accepts(w, i, list, history.count)) {
         if (w->kind == STORE_PROBE)

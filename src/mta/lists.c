@@ -49,6 +49,42 @@ bool mta_party_is_list(const struct mta_party *party)
     return party->object && party->object->class_->id == CONF_LIST;
 }
 
+static int reaches_nobody(const struct directory *directory, const struct conf_object *list,
+                          struct arena *arena)
+{
+    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE] = {list};
+    size_t count = 1, read = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        for (size_t n = 0; n < conf_count(lists[i], "members"); n++) {
+            struct mta_party member;
+            size_t at = 0;
+
+            if (mta_party_read(directory, lists[i], conf_item(lists[i], "members", n), arena,
+                               &member))
+                return X4_ENOMEM;
+            if (!mta_party_is_list(&member) || ++read == MTA_MEMBERS_AT_ONCE)
+                return 0;
+            while (at < count && lists[at] != member.object)
+                at++;
+            if (at == count)
+                lists[count++] = member.object;
+        }
+    }
+    return 1;
+}
+
+int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list)
+{
+    struct arena arena;
+    int result;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    result = reaches_nobody(directory, list, &arena);
+    arena_free(&arena);
+    return result;
+}
+
 int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,
                     struct mts_envelope *copy, struct arena *arena)
 {

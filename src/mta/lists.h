@@ -26,6 +26,10 @@ int mta_party_of(const struct directory *directory, const struct or_name *name, 
                  struct mta_party *out);
 bool mta_party_is_list(const struct mta_party *party);
 
+/* Has neither the list nor any within it a member that is no list? Reads a portion of members at
+ * most. 1, 0, or X4_ENOMEM. */
+int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list);
+
 /* Gives the copy of an envelope this history, with the list at its end. */
 int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,
                     struct mts_envelope *copy, struct arena *arena);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "mta/lists.h"
+#include "mta/receipt.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -208,6 +209,40 @@ static void two_lists_with_one_owner(void **state)
     assert_int_equal(mta_counters(b->mta)->duplicates, 0);
 }
 
+static void redirected_to_lists_of_lists_only(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {
+        .recipients = {NOBODY}, .alternate = ALL, .report = MTS_NON_DELIVERY_REPORT};
+
+    bench_change(b, LIST_INNER, "{\"addresses\": [\"" INNER "\"], \"members\": [\"" ALL "\"]}");
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"" INNER "\"]}");
+    bench_submit(b, &letter, CONTENT);
+    assert_int_equal(bench_entries(b, BOX_ANN), 1);
+    bench_assert_failed(bench_only_result(bench_entry(b, BOX_ANN, 0)), MTS_UNABLE_TO_TRANSFER,
+                        MTS_DL_EXPANSION_FAILURE);
+    bench_change(b, LIST_INNER, "{\"members\": [\"all\", \"jim\"]}");
+    bench_submit(b, &letter, CONTENT);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+}
+
+static void receipts_after_a_slow_expansion(void **state)
+{
+    struct bench *b = *state;
+
+    make_list(b, SOME);
+    bench_change(b, BOX_JIM, "{\"receipts\": \"on-delivery\"}");
+    assert_int_equal(bench_receive(b, TO_PARIS, to_all(b, bench_now(b) + 10000)), X4_OK);
+    bench_advance(b, 5000);
+    for (int i = 0; i < 1000 && bench_entries(b, BOX_JIM) == 0; i++) {
+        bench_skip(b, 20);
+        bench_step(b);
+    }
+    assert_int_equal(bench_entries(b, MTA_RECEIPTS), 1);
+    bench_advance(b, 1000);
+    assert_int_equal(bench_entries(b, MTA_RECEIPTS), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -224,6 +259,10 @@ int main(void)
         cmocka_unit_test_setup_teardown(many_are_redirected_to_one_list, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(two_lists_with_one_owner, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(redirected_to_lists_of_lists_only, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(receipts_after_a_slow_expansion, bench_setup,
+                                        bench_teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
