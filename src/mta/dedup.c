@@ -192,7 +192,9 @@ bool mta_work_has_arrived(struct mta_work *w)
     if (w->has_arrived)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ARRIVED_UNCONFIRMED,
                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn));
-    return w->has_arrived;
+    else if (mta_line_length(&w->mta->lines, &w->apdu))
+        w->error = X4_EBUSY;
+    return w->has_arrived || w->error;
 }
 
 /* ---- given up -------------------------------------------------------------------------------- */

@@ -17,20 +17,26 @@ static uint64_t key_of(const struct mts_apdu *apdu)
     return mta_hash(env ? env->identifier.local : apdu->report.content.subject.local);
 }
 
+size_t mta_line_length(const struct mta_lines *lines, const struct mts_apdu *apdu)
+{
+    const uint64_t key = key_of(apdu);
+    size_t length = 0;
+
+    LIST_EACH(it, &lines->bucket[key % MTA_LINE_BUCKETS])
+    {
+        length += LIST_ITEM(it, struct mta_ticket, link)->key == key;
+    }
+    return length;
+}
+
 bool mta_line_join(struct mta_lines *lines, struct mta_ticket *t, const struct mts_apdu *apdu,
                    struct mta_in *in)
 {
     const uint64_t key = key_of(apdu);
     struct list *bucket = &lines->bucket[key % MTA_LINE_BUCKETS];
-    size_t before = 0;
+    const size_t before = mta_line_length(lines, apdu);
 
-    if (t->bucket)
-        return false;
-    LIST_EACH(it, bucket)
-    {
-        before += LIST_ITEM(it, struct mta_ticket, link)->key == key;
-    }
-    if (before == MTA_LINE_LENGTH)
+    if (t->bucket || before == MTA_LINE_LENGTH)
         return false;
     *t = (struct mta_ticket){.bucket = bucket, .key = key, .waiting = before ? in : NULL};
     list_push_back(bucket, &t->link);

@@ -29,6 +29,8 @@ struct mta_ticket {
 };
 
 void mta_lines_init(struct mta_lines *lines);
+/* Copies of this message, and reports on it, that are not durable yet. */
+size_t mta_line_length(const struct mta_lines *lines, const struct mts_apdu *apdu);
 /* Puts a reception in line, unless it is already. True: it must wait. If the line is full it goes
  * ahead, and its commit may fail. */
 bool mta_line_join(struct mta_lines *lines, struct mta_ticket *ticket, const struct mts_apdu *apdu,

@@ -207,7 +207,7 @@ struct mta_pending {
  * Consumes *work, and pending (calloc), which must have done and ctx. */
 void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 /* The same for the work on an item, which is deleted with it, or tried again later if the commit
- * fails. X4_ENOMEM: done will not be called. */
+ * fails. X4_ENOMEM, X4_EBUSY: done will not be called. */
 int mta_work_replace(struct mta_work **work, struct mta_done done);
 /* The same after its tasks and reports, which are done in portions. */
 int mta_work_conclude(struct mta_work **work, struct mta_done done);
@@ -267,7 +267,8 @@ void mta_work_note_copy(struct mta_work *work, uint32_t recipient, const char *d
 bool mta_work_spare_copy(struct mta_work *work, uint32_t recipient, const char *dn);
 /* May the recipient be reported as failed? Claims it. looped: because of a loop. */
 bool mta_work_may_give_up(struct mta_work *work, uint32_t recipient, bool looped);
-/* Has a report shown that an item in doubt has arrived at the next hop? */
+/* Has a report shown that an item in doubt has arrived at the next hop? Also true while a report is
+ * being stored that may show it; the work then fails with X4_EBUSY. */
 bool mta_work_has_arrived(struct mta_work *work);
 /* Removes results from a report that its originator has already. False: nothing is left. */
 bool mta_work_filter_report(struct mta_work *work);

@@ -423,6 +423,25 @@ static void a_report_passes_again_for_another_list(void **state)
     }
 }
 
+static void given_up_while_its_report_is_stored(void **state)
+{
+    const struct mts_outcome delivered = {.recipient = 0, .delivered = true};
+    const struct mta_failed why = {.reason = MTS_TRANSFER_FAILURE, .diagnostic = MTS_CONGESTION};
+    struct bench *b = *state;
+    struct mta_in *in = bench_begin(b, TO_PARIS, report_with(b, submit_to_two(b), &delivered, 1));
+    struct mta_item *item = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NON_URGENT);
+
+    assert_non_null(item);
+    item->in_doubt = true;
+    bench_end(b, &in);
+    assert_int_equal(mta_item_return(b->mta, item, &why, MTA_NO_CALLBACK), X4_EBUSY);
+    bench_settle(b);
+    assert_int_equal(mta_item_return(b->mta, item, &why, MTA_NO_CALLBACK), X4_OK);
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, TO_PARIS), 0);
+    assert_int_equal(bench_entries(b, BOX_ANN), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -448,6 +467,8 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(claims_keep_no_history, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_report_passes_again_for_another_list, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(given_up_while_its_report_is_stored, bench_setup,
                                         bench_teardown),
     };
 
