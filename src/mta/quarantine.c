@@ -79,7 +79,7 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
         return X4_ESYNTAX;
     }
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
-    w->kept = true;
+    w->kept = w->is_ordered_back = true;
     if (!whole)
         w->content_len = 0; /* the content is incomplete */
     for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {

@@ -340,7 +340,7 @@ static bool may_go_elsewhere(const struct mta_work *w, const struct mts_outcome 
     return !w->refusal && !w->is_ordered_back && w->kind != STORE_QUARANTINE &&
            failure->diagnostic != MTS_PROTOCOL_VIOLATION &&
            (latest == MTS_NO_TIME || latest > mta_wall(w->mta)) &&
-           !(w->replaced && (w->replaced->in_doubt || w->replaced->kind == STORE_QUARANTINE));
+           !(w->replaced && w->replaced->in_doubt);
 }
 
 bool mta_work_rescue(struct mta_work *w, struct mts_outcome *failure)

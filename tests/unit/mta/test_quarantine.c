@@ -160,6 +160,22 @@ static void a_list_is_expanded_in_portions(void **state)
     assert_int_equal(bench_queued(b, "(quarantine)"), 0);
 }
 
+static void the_alternate_counts_at_a_release_only(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = BOB, .recipients = {NOBODY}, .alternate = JIM};
+
+    keep_as_first_release(b, bench_foreign(b, &letter, CONTENT), CONTENT.len);
+    assert_int_equal(
+        mta_return(b->mta, only_item(b), MTS_UNABLE_TO_TRANSFER, MTS_NO_DIAGNOSTIC, nobody), X4_OK);
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_JIM), 0);
+    keep_as_first_release(b, bench_foreign(b, &letter, CONTENT), CONTENT.len);
+    assert_int_equal(mta_release(b->mta, only_item(b), false, nobody), X4_OK);
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+}
+
 int main(void)
 {
 #define CASE(test) cmocka_unit_test_setup_teardown(test, bench_setup, bench_teardown)
@@ -169,6 +185,8 @@ int main(void)
         CASE(what_has_become_readable_is_released),
         CASE(who_was_reported_on_arrival_gets_it_after_a_release),
         cmocka_unit_test_setup_teardown(a_list_is_expanded_in_portions, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(the_alternate_counts_at_a_release_only, bench_setup,
                                         bench_teardown),
     };
 
