@@ -30,21 +30,38 @@ static enum mta_permission judge(struct mta_settings *s, const struct conf_objec
     return rejected ? MTA_REJECTED : accepted ? MTA_PERMITTED : MTA_NOT_ACCEPTED;
 }
 
+/* Decodes no other name of the history, since this is asked for each recipient. */
+static int read_last_list(const struct mts_envelope *envelope, struct arena *arena,
+                          struct or_name *out)
+{
+    const struct mts_extension *ext =
+        mts_extension_find(&envelope->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
+    struct ber_tlv history, step, name;
+
+    if (!ext || ber_single(ext->value, &history))
+        return X4_ENOTFOUND;
+    for (size_t n = 0; n < MTS_UB_DL_EXPANSIONS && ber_next(&history.value, &step) == X4_OK; n++) {
+        if (history.value.len == 0 && ber_next(&step.value, &name) == X4_OK)
+            return ber_decode(&ber_type_or_name, name.raw, arena, out, NULL, NULL);
+    }
+    return X4_ESYNTAX;
+}
+
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
                                    const struct mts_envelope *envelope)
 {
     const struct or_name *senders[MTA_SENDERS] = {&envelope->originator};
     enum mta_permission permission = MTA_PERMISSION_NOMEM;
-    struct ber_list lists;
+    struct or_name list;
     struct arena arena;
     int error;
 
     if (!mta_has_restrictions(object))
         return MTA_PERMITTED;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = mts_extension_get(&envelope->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &arena, &lists);
-    if (!error && lists.count > 0)
-        senders[1] = &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name;
+    error = read_last_list(envelope, &arena, &list);
+    if (!error)
+        senders[1] = &list;
     if (error != X4_ENOMEM || arena.full)
         permission = judge(mta->settings, object, senders);
     arena_free(&arena);

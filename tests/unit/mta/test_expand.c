@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Long lists are expanded in portions, and in one transaction. */
 #include "fixture.h"
+#include "lists.h"
 
 #include "base/error.h"
 #include "mta/lists.h"
@@ -243,6 +244,24 @@ static void receipts_after_a_slow_expansion(void **state)
     assert_int_equal(bench_entries(b, MTA_RECEIPTS), 0);
 }
 
+static void a_flaw_in_the_history_hides_no_list(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = BOB, .recipients = {JIM}};
+    const struct slice apdu =
+        bench_expanded_by(b, bench_foreign(b, &letter, CONTENT), LIST_ONE, '7');
+
+    bench_change(b, BOX_JIM, "{\"reject-from\": [\"" LIST_ONE "\"]}");
+    /* the time of the expansion becomes an OCTET STRING */
+    arrive(b, bench_changed(b, apdu, SLICE_LIT("\027\015261118110741Z"),
+                            SLICE_LIT("\004\015261118110741Z")));
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_JIM), 0);
+    assert_int_equal(bench_only_result(bench_decode(b, bench_send(b, TO_PARIS)))
+                         ->last_trace.report_type.non_delivery.reason,
+                     MTS_RESTRICTED_DELIVERY);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -262,6 +281,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(redirected_to_lists_of_lists_only, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(receipts_after_a_slow_expansion, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(a_flaw_in_the_history_hides_no_list, bench_setup,
                                         bench_teardown),
     };
 
