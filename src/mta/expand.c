@@ -158,15 +158,6 @@ static uint8_t bit(unsigned n)
     return (uint8_t)(0x80 >> n);
 }
 
-static uint8_t first_bits(const struct ber_bits *bits)
-{
-    uint8_t octet = 0;
-
-    for (unsigned n = 0; n < 8; n++)
-        octet |= ber_bit(bits, n) ? bit(n) : 0;
-    return octet;
-}
-
 /* Members are asked for no report that the list would drop: systems of 1984 report straight to the
  * originator (R3.4d). */
 static uint8_t member_requests(const struct ber_bits *asked, struct mta_list_policy policy)
@@ -174,7 +165,7 @@ static uint8_t member_requests(const struct ber_bits *asked, struct mta_list_pol
     const struct mts_report_rule *rule = mts_report_rule(asked);
 
     if (policy.deliveries && rule->on_success)
-        return first_bits(asked);
+        return mts_first_bits(asked);
     return bit(MTS_RESPONSIBILITY) | bit(MTS_ORIGINATING_MTA_NON_DELIVERY_REPORT) |
            (policy.failures && rule->user_failure ? bit(MTS_ORIGINATOR_NON_DELIVERY_REPORT) : 0);
 }
@@ -200,7 +191,7 @@ static int make_envelope(struct mta_work *w, struct expansion *x, struct ber_lis
     if (ber_bit(&x->envelope.indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS)) {
         /* who is on the list is not for an originator to disclose */
         x->message_bits =
-            first_bits(&x->envelope.indicators) ^ bit(MTS_DISCLOSURE_OF_OTHER_RECIPIENTS);
+            mts_first_bits(&x->envelope.indicators) ^ bit(MTS_DISCLOSURE_OF_OTHER_RECIPIENTS);
         x->envelope.indicators = (struct ber_bits){.octets = slice_make(&x->message_bits, 1)};
     }
     return mta_list_record(x->list, mta_wall(w->mta), history, &x->envelope, w->arena);

@@ -35,8 +35,7 @@ static bool put_others(const struct mta_work *w, struct mts_recipient *all, stru
         if (!bits || recipient(w, i)->unread)
             return false;
         all[i] = *recipient(w, i);
-        for (unsigned bit = MTS_RESPONSIBILITY + 1; bit < 8; bit++)
-            *bits |= (uint8_t)(ber_bit(&all[i].indicators, bit) ? 0x80u >> bit : 0);
+        *bits = (uint8_t)(mts_first_bits(&all[i].indicators) & ~(0x80u >> MTS_RESPONSIBILITY));
         all[i].indicators = (struct ber_bits){.octets = slice_make(bits, 1)};
         all[i].raw = SLICE_NONE;
     }

@@ -120,3 +120,12 @@ int mts_record_passage(const struct mts_passage *passage, bool begun, struct ber
         error = mts_extension_set(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION, &internal, arena);
     return error;
 }
+
+uint8_t mts_first_bits(const struct ber_bits *bits)
+{
+    uint8_t octet = 0;
+
+    for (unsigned n = 0; n < 8; n++)
+        octet |= (uint8_t)(ber_bit(bits, n) ? 0x80u >> n : 0);
+    return octet;
+}

@@ -16,5 +16,7 @@ int mts_record_passage(const struct mts_passage *passage, bool begun, struct ber
 /* Encodes a value into the arena. */
 int mts_encode(const struct ber_type *type, const void *value, struct arena *arena,
                struct slice *out);
+/* The first eight bits, which are all that indicators define. */
+uint8_t mts_first_bits(const struct ber_bits *bits);
 /* Gives a list a further item, zeroed. NULL: out of memory. */
 void *mts_list_append(struct ber_list *list, size_t item_size, struct arena *arena);
