@@ -27,6 +27,8 @@ struct sending {
     struct list link;
     struct mta *mta;
     int64_t entry;
+    bool lasting; /* its note has no end, because the entry was there */
+    bool deleted; /* the entry, meanwhile */
     json_t *told; /* for tracking and the event */
     struct mta_done done;
 };
@@ -87,16 +89,35 @@ static int put_note(struct store_txn *txn, int64_t entry, const json_t *note, in
     return X4_OK;
 }
 
+/* Of an entry that is deleted. */
+static int let_note_expire(struct mta *mta, struct store_txn *txn, int64_t entry)
+{
+    json_t *note;
+    int error = read_note(mta, entry, &note);
+
+    if (note)
+        error = put_note(txn, entry, note, mta_wall(mta) + AFTERLIFE_MS);
+    json_decref(note);
+    return error;
+}
+
+static struct sending *sending_of(struct mta *mta, int64_t entry)
+{
+    LIST_EACH(it, &mta->receipts->sendings)
+    {
+        if (LIST_ITEM(it, struct sending, link)->entry == entry)
+            return LIST_ITEM(it, struct sending, link);
+    }
+    return NULL;
+}
+
 static int check_unsent(struct mta *mta, int64_t entry)
 {
     json_t *note;
     int error;
 
-    LIST_EACH(it, &mta->receipts->sendings)
-    {
-        if (LIST_ITEM(it, struct sending, link)->entry == entry)
-            return X4_EBUSY;
-    }
+    if (sending_of(mta, entry))
+        return X4_EBUSY;
     error = read_note(mta, entry, &note);
     if (note)
         error = X4_EEXIST;
@@ -231,6 +252,30 @@ static void sending_free(struct sending *s)
     free(s);
 }
 
+static bool is_gone(struct mta *mta, int64_t entry)
+{
+    struct store_delivery row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, MTA_ARENA);
+    error = store_get_delivery(mta->store, entry, &arena, &row);
+    arena_free(&arena);
+    return error == X4_ENOTFOUND;
+}
+
+/* A deletion and a notification that are committed side by side have not seen each other. */
+static void look_for_deletion(const struct sending *s)
+{
+    struct store_txn *txn =
+        s->deleted || is_gone(s->mta, s->entry) ? store_begin(s->mta->store) : NULL;
+
+    if (txn && let_note_expire(s->mta, txn, s->entry) == X4_OK)
+        store_commit(&txn, NULL, NULL);
+    else
+        store_abandon(&txn);
+}
+
 static void sent(void *ctx, int result)
 {
     struct sending *s = ctx;
@@ -243,32 +288,33 @@ static void sent(void *ctx, int result)
                   EV_STR("kind", text_of(s->told, "kind")),
                   EV_STR("notification", text_of(s->told, "notification")),
                   EV_STR("user", text_of(s->told, "user")));
+    if (result == X4_OK && s->lasting)
+        look_for_deletion(s);
     sending_free(s);
     done.fn(done.ctx, result);
 }
 
 /* In the transaction of the submission, which makes it exactly once. */
-static int record(const struct order *o, struct mta_in *in, json_t **told)
+static int record(const struct order *o, struct mta_in *in, struct sending *s)
 {
     const char *subject = arena_str(&o->mail->arena, o->mail->object.mts_id);
     const int64_t now = mta_wall(o->mta);
     struct store_txn *txn = mta_in_txn(in);
-    struct store_delivery row;
-    const bool gone =
-        store_get_delivery(o->mta->store, o->entry.id, &o->mail->arena, &row) == X4_ENOTFOUND;
+    const bool gone = is_gone(o->mta, o->entry.id);
     json_t *note = json_pack("{s:s, s:I, s:s, s:b}", "state", "sent", "sent-ms", (json_int_t)now,
                              "mts-id", mta_in_mts_id(in), "automatic", o->notice.automatic);
     int error = put_note(txn, o->entry.id, note, gone ? now + AFTERLIFE_MS : INT64_MAX);
 
     json_object_update_new(o->state, note);
-    *told = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
-                      o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
-                      o->entry.mailbox, "notification", mta_in_mts_id(in), "user",
-                      json_string(o->done.user));
-    if (error || !*told || !subject)
+    s->lasting = !gone;
+    s->told = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
+                        o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
+                        o->entry.mailbox, "notification", mta_in_mts_id(in), "user",
+                        json_string(o->done.user));
+    if (error || !s->told || !subject)
         return X4_ENOMEM;
-    mta_track(o->mta, txn, subject, "notified", json_incref(*told));
-    json_object_set_new(*told, "subject", json_string(subject));
+    mta_track(o->mta, txn, subject, "notified", json_incref(s->told));
+    json_object_set_new(s->told, "subject", json_string(subject));
     if (o->shelved)
         store_delete_delivery(txn, o->shelved, o->entry.object_id);
     return X4_OK;
@@ -284,7 +330,7 @@ static int submit(const struct order *o, struct slice envelope, struct slice con
     *s = (struct sending){.mta = o->mta, .entry = o->entry.id, .done = o->done};
     list_push_back(&o->mta->receipts->sendings, &s->link);
     in = mta_submit(o->mta, envelope);
-    if (!in || record(o, in, &s->told)) {
+    if (!in || record(o, in, s)) {
         mta_in_drop(&in);
         sending_free(s);
         return X4_ENOMEM;
@@ -372,12 +418,11 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
                      enum mta_entry_change change)
 {
     const bool deleted = change == MTA_ENTRY_DELETED || change == MTA_ENTRY_DELETED_UNREAD;
-    json_t *note = NULL;
-    int error = deleted ? read_note(mta, entry->id, &note) : X4_OK;
+    struct sending *under_way = deleted ? sending_of(mta, entry->id) : NULL;
+    const int error = deleted ? let_note_expire(mta, txn, entry->id) : X4_OK;
 
-    if (note)
-        error = put_note(txn, entry->id, note, mta_wall(mta) + AFTERLIFE_MS);
-    json_decref(note);
+    if (under_way)
+        under_way->deleted = true;
     if (error || entry->recipient < 0 || !mta_receipt_has_rule(mta, entry->mailbox, change))
         return error;
     mta_sweep_expect(mta->receipts->sweep);

@@ -5,7 +5,8 @@ dep_mta_test = declare_dependency(
 wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=store_commit'}
 foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
-                'order', 'peers', 'portions', 'prefetch', 'quarantine', 'recipients', 'reroute', 'resend', 'resume', 'track']
+                'order', 'peers', 'portions', 'prefetch', 'quarantine', 'receipt',
+                'recipients', 'reroute', 'resend', 'resume', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: dep_mta_test),

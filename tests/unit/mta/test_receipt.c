@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The note that a receipt was sent lasts as long as its entry, and not for ever. */
+#include "lists.h"
+
+#include "mta/receipt.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+static struct slice wrap(struct bench *b, uint32_t tag, struct slice first, struct slice second)
+{
+    struct slice kept;
+    struct buf tlv;
+
+    buf_init(&tlv, 1024);
+    ber_put_header(&tlv, tag, true, first.len + second.len);
+    buf_slice(&tlv, first);
+    buf_slice(&tlv, second);
+    kept = arena_dup(&b->arena, buf_view(&tlv));
+    buf_free(&tlv);
+    return kept;
+}
+
+static bool take_entry(void *entry, const struct store_delivery *row)
+{
+    *(struct mta_entry *)entry = (struct mta_entry){row->id, row->object_id, BOX_ANN, 0};
+    return false;
+}
+
+/* A message that asks Ann for a receipt. */
+static struct mta_entry deliver(struct bench *b)
+{
+    const struct or_name ann = bench_name(b, ANN);
+    const struct slice who =
+        wrap(b, BER_CONTEXT(0), bench_encoded(b, &ber_type_or_name, &ann), SLICE_LIT(""));
+    const struct slice specifier = wrap(b, BER_T_SET, who, SLICE_LIT("\x81\x02\x06\xc0"));
+    const struct slice heading = wrap(b, BER_T_SET, SLICE_LIT("\x6b\x03\x13\x01x"),
+                                      wrap(b, BER_CONTEXT(2), specifier, SLICE_LIT("")));
+    struct mta_entry entry = {.id = 0};
+
+    bench_submit(b, &(struct letter){.originator = JIM, .recipients = {ANN}},
+                 wrap(b, BER_CONTEXT(0), heading, SLICE_LIT("\x30\x00")));
+    assert_int_equal(
+        store_scan_deliveries_after(b->store, SLICE_LIT(BOX_ANN), 0, take_entry, &entry), 0);
+    return entry;
+}
+
+static void succeeded(void *ctx, int result)
+{
+    (void)ctx;
+    assert_int_equal(result, 0);
+}
+
+static void confirm(struct bench *b, const struct mta_entry *entry)
+{
+    assert_int_equal(mta_receipt_confirm(b->mta, entry, (struct mta_done){.fn = succeeded}, NULL),
+                     0);
+}
+
+static void discard(struct bench *b, const struct mta_entry *entry)
+{
+    struct store_txn *txn = store_begin(b->store);
+
+    assert_int_equal(mta_receipt_note(b->mta, txn, entry, MTA_ENTRY_DELETED), 0);
+    store_delete_delivery(txn, entry->id, entry->object_id);
+    store_commit(&txn, succeeded, NULL);
+}
+
+static bool count_note(void *count, const struct store_note *note)
+{
+    (void)note;
+    ++*(int *)count;
+    return true;
+}
+
+static int notes_after_a_year(struct bench *b)
+{
+    const struct store_note_range all = {SLICE_LIT("receipt"), SLICE_LIT("0"), SLICE_LIT(":"),
+                                         false};
+    struct store_txn *txn;
+    int count = 0;
+
+    bench_settle(b);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    txn = store_begin(b->store);
+    store_expire(txn, 0, 0, mta_wall(b->mta) + INT64_C(365) * 24 * 3600 * 1000);
+    store_commit(&txn, succeeded, NULL);
+    bench_settle(b);
+    (void)store_scan_notes(b->store, &all, count_note, &count);
+    return count;
+}
+
+static void the_note_stays_with_its_entry(void **state)
+{
+    const struct mta_entry entry = deliver(*state);
+
+    confirm(*state, &entry);
+    assert_int_equal(notes_after_a_year(*state), 1);
+    discard(*state, &entry);
+    assert_int_equal(notes_after_a_year(*state), 0);
+}
+
+static void deleted_while_the_receipt_is_committed(void **state)
+{
+    const struct mta_entry entry = deliver(*state);
+
+    confirm(*state, &entry);
+    discard(*state, &entry);
+    assert_int_equal(notes_after_a_year(*state), 0);
+}
+
+static void confirmed_while_the_deletion_is_committed(void **state)
+{
+    const struct mta_entry entry = deliver(*state);
+
+    discard(*state, &entry);
+    confirm(*state, &entry);
+    assert_int_equal(notes_after_a_year(*state), 0);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(the_note_stays_with_its_entry),
+        TEST(deleted_while_the_receipt_is_committed),
+        TEST(confirmed_while_the_deletion_is_committed),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
