@@ -24,6 +24,7 @@ struct prepared {
     unsigned count[DIRECTORY_REMOVED + 1];
     int64_t revision_part; /* of struct control, once it is committed */
     bool needs_survey;     /* a dry run that may alter routes */
+    json_t *files;         /* with certificates, that it names newly */
 };
 
 static void prepared_free(void *ctx)
@@ -32,6 +33,7 @@ static void prepared_free(void *ctx)
 
     mta_settings_free(&p->settings);
     store_abandon(&p->txn);
+    json_decref(p->files);
     free(p);
 }
 
@@ -69,6 +71,8 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
     if (error)
         return error;
     p->needs_survey = change->dry_run && route_survey_is_needed(change->diff);
+    p->files = x400_try_certificate_files(mta_io(c->p.mta), change->before, change->after,
+                                          mta_settings_server(p->settings));
     change->prepared = p;
     change->drop = prepared_free;
     return X4_OK;
@@ -320,6 +324,24 @@ static void look_at_mailbox(struct change *ch, const char *dn)
                          (long long)tally.entries, tally.entries == 1 ? "entry" : "entries"));
 }
 
+/* No reason to refuse the change: the file may be installed afterwards. */
+static void look_at_files(struct change *ch)
+{
+    size_t i;
+    json_t *file;
+
+    json_array_foreach(ch->prepared->files, i, file)
+    {
+        const char *object, *attribute, *path, *problem;
+
+        if (json_unpack(file, "{s:s, s:s, s:s, s:s}", "object", &object, "attribute", &attribute,
+                        "file", &path, "problem", &problem) == 0)
+            json_array_append_new(ch->warnings,
+                                  json_sprintf("%s: %s %s: %s; associations that need it will fail",
+                                               object, attribute, path, problem));
+    }
+}
+
 /* Checks the next removed object. False: there are no more. */
 static bool look_at_next(struct change *ch)
 {
@@ -408,6 +430,7 @@ void control_change(void *ctx, const struct admin_change *order, struct admin_re
                           .stranded = json_array(),
                           .timer = io->ops->timer_new(io, look_on, ch)};
     c->changing = ch;
+    look_at_files(ch);
     if (ch->timer && ch->warnings && ch->stranded)
         look_on(ch);
     else

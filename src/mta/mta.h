@@ -88,6 +88,7 @@ int mta_configure(struct mta *mta, struct directory *directory, char *text, size
 struct mta_settings;
 int mta_prepare(struct mta *mta, struct directory *directory, struct mta_settings **out, char *text,
                 size_t size);
+const struct conf_object *mta_settings_server(const struct mta_settings *settings);
 void mta_adopt(struct mta *mta, struct mta_settings **settings);
 void mta_settings_free(struct mta_settings **settings);
 /* Loads the queues from the store. */
@@ -161,8 +162,8 @@ int mta_undo_hold(struct mta *mta, int64_t item, struct mta_done done);
 /* Changes its place in the queue; the envelope keeps its priority. */
 int mta_set_rank(struct mta *mta, int64_t item, enum mta_rank rank, struct mta_done done);
 /* Moves an item of a connector to another, or (to NULL) to where its recipients would be routed
- * now. Recipients without another route stay; X4_EEXIST: all do. The caller decides about items in
- * doubt. */
+ * now, with today's terms of conversion. Recipients without another route stay; X4_EEXIST: nothing
+ * would change. The caller decides about items in doubt. */
 int mta_reroute(struct mta *mta, int64_t item, const char *to, struct mta_done done);
 int mta_delete(struct mta *mta, int64_t item, struct mta_done done);
 /* Originator and recipients of an item: addresses as text, in the arena; "-": unknown. */

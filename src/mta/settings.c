@@ -82,6 +82,11 @@ static void make_limits(struct mta_settings *s)
     s->ages.absolute_ms = ABSOLUTE_AGE;
 }
 
+const struct conf_object *mta_settings_server(const struct mta_settings *settings)
+{
+    return settings->server;
+}
+
 int mta_prepare(struct mta *mta, struct directory *directory, struct mta_settings **out, char *text,
                 size_t size)
 {

@@ -220,6 +220,21 @@ def test_versions_and_a_peer_that_refuses_us(link):
     link.fails('version', 'stack')
 
 
+def test_a_change_warns_of_files_that_it_names(link):
+    def warnings(dn, *arguments):
+        return link.mta.ctl('set', dn, *arguments)['warnings']
+
+    wrong = link.own.path.with_name('mistyped.pem')
+    [warning] = warnings(link.stack, f'private-key={link.theirs.key}', '--dry-run')
+    assert 'not that of the first certificate' in warning
+    link.passes()
+    assert warnings(link.connector, f'trust-anchors={wrong}') == [
+        f'{link.connector}: trust-anchors {wrong}: not read: No such file or directory; '
+        'associations that need it will fail']
+    assert warnings(link.connector, 'window-size=5') == []
+    assert warnings(link.connector, f'trust-anchors={link.ca.path}') == []
+
+
 def test_renewal_keeps_what_works(link):
     def shown():
         with link.call() as client:

@@ -48,6 +48,12 @@ static struct source source_of(const struct conf_object *o, enum kind_id kind)
     return (struct source){.kind = kind, .path = path, .key = key ? key : ""};
 }
 
+static bool is_same(struct source a, struct source b)
+{
+    return a.kind == b.kind && a.path && b.path && strcmp(a.path, b.path) == 0 &&
+           strcmp(a.key, b.key) == 0;
+}
+
 /* ---- one file -------------------------------------------------------------------------------- */
 
 static bool append(struct io *io, const char *path, struct buf *text, char problem[PROBLEM_TEXT])
@@ -142,8 +148,7 @@ static struct file *file_of(struct x400 *x, struct source s)
     LIST_EACH(it, &x->files)
     {
         f = LIST_ITEM(it, struct file, link);
-        if (f->source.kind == s.kind && strcmp(f->source.path, s.path) == 0 &&
-            strcmp(f->source.key, s.key) == 0)
+        if (is_same(f->source, s))
             return f;
     }
     path_size = strlen(s.path) + 1;
@@ -317,35 +322,56 @@ json_t *x400_certificate_files(const struct x400 *x)
     return list;
 }
 
-static void try_files(struct io *io, const struct conf_object *o, json_t *list)
+struct trial {
+    struct io *io;
+    const struct directory *directory;
+    const struct conf_object *server;
+    json_t *files;
+};
+
+static bool is_of_server(const struct trial *t, const struct conf_object *o)
 {
+    if (o->class_->id == CONF_CONNECTOR)
+        o = directory_follow(t->directory, o, "stack");
+    return o->class_->id == CONF_STACK &&
+           directory_above(t->directory, o, CONF_SERVER) == t->server;
+}
+
+static void try_files(void *ctx, enum directory_change change, const struct conf_object *before,
+                      const struct conf_object *o)
+{
+    const struct trial *t = ctx;
+    struct io *io = t->io;
+
+    if (change == DIRECTORY_REMOVED || !is_of_server(t, o))
+        return;
     for (enum kind_id kind = OWN; kind < KINDS; kind++) {
         const struct source s = source_of(o, kind);
         char problem[PROBLEM_TEXT] = "";
         struct tls_bundle *bundle;
 
-        if (!s.path)
+        if (!s.path || is_same(s, source_of(before, kind)))
             continue;
         bundle = load(io, &s, problem);
         if (bundle && tls_bundle_ends(bundle) <= io->ops->wall(io))
             snprintf(problem, sizeof(problem), "it is out of date");
-        json_array_append_new(list, file_json(o, &s, bundle, problem));
+        json_array_append_new(t->files, file_json(o, &s, bundle, problem));
         tls_bundle_free(&bundle);
     }
 }
 
-json_t *x400_try_certificate_files(struct io *io, const struct directory *d,
-                                   const struct conf_object *server)
+json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
+                                   const struct directory *d, const struct conf_object *server)
 {
-    json_t *list = json_array();
+    struct trial t = {.io = io, .directory = d, .server = server, .files = json_array()};
 
-    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_STACK, o)) != NULL;) {
-        if (directory_above(d, o, CONF_SERVER) == server)
-            try_files(io, o, list);
+    if (before) {
+        directory_diff(before, d, try_files, &t);
+        return t.files;
     }
-    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;) {
-        if (directory_above(d, directory_follow(d, o, "stack"), CONF_SERVER) == server)
-            try_files(io, o, list);
-    }
-    return list;
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_STACK, o)) != NULL;)
+        try_files(&t, DIRECTORY_ADDED, NULL, o);
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;)
+        try_files(&t, DIRECTORY_ADDED, NULL, o);
+    return t.files;
 }

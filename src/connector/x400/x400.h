@@ -31,9 +31,11 @@ void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx);
 json_t *x400_listeners(const struct x400 *x);
 /* Adds {kind, object, text} for each address on which a stack should listen, but does not. */
 void x400_add_problems(const struct x400 *x, json_t *problems);
-/* Each a CertificateFile of the API: those in force, and those that a start would read now. */
+/* Each a CertificateFile of the API: those in force, */
 json_t *x400_certificate_files(const struct x400 *x);
-json_t *x400_try_certificate_files(struct io *io, const struct directory *directory,
+/* and, on any thread, those that a directory names newly; before NULL: all of them. */
+json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
+                                   const struct directory *directory,
                                    const struct conf_object *server);
 /* The member "addresses" of a Cluster. */
 json_t *x400_addresses(const struct x400 *x);
