@@ -30,6 +30,7 @@ static int put_edited(struct ipm_conversion *c, const struct ipm_element *elemen
     if (!error)
         ipm_pieces_put(c->out, buf_view(&edited));
     c->result->lost |= e.lost;
+    c->result->edited |= !error && !slice_eq(tlv, buf_view(&edited));
     buf_free(&edited);
     return error ? error : c->out->error;
 }
@@ -169,6 +170,7 @@ static int put_part(struct ipm_conversion *c, const struct ipm_level *level)
         error = ipm_located_parameters(c, &x, &ipm_type_general_text_parameters, &sets);
     if (error)
         return error;
+    c->result->edited |= c->target.to_1984 && x.part.tag == BER_CONTEXT(15);
     if (x.type == IPM_EXT_MESSAGE && x.data.value.end && !x.data.bare)
         return enter_forwarded(c, &x);
     if (is_taken(&c->target, x.type, &sets))

@@ -57,6 +57,7 @@ enum ipm_obstacle {
 struct ipm_converted {
     struct ipm_pieces content;
     struct ipm_types types;     /* of all body parts afterwards */
+    bool edited;                /* for type 2, more has changed than forms of length */
     bool converted;             /* a body part became something else than its basic form */
     bool adapted;               /* and that because its form or character set is refused */
     bool extended;              /* an extended body part was made, which needs type 22 */

@@ -293,7 +293,7 @@ EVENT(ORDER_GIVEN, 20170, INFO, ADMIN,
 EVENT(ORDER_STOPPED, 20171, INFO, ADMIN,
       "{user} stopped the order {action} for {count} queued items", "")
 EVENT(QUEUE_REROUTED, 20172, INFO, ADMIN,
-      "{mts-id}: from {originator} to {to}: moved from {connector} to another connector by {user}", "")
+      "{mts-id}: from {originator} to {to}: taken from {connector} and routed anew by {user}", "")
 EVENT(QUEUE_REORDERED, 20173, INFO, ADMIN,
       "{mts-id}: from {originator} to {to}: queued for {connector} as {priority} by {user}", "")
 EVENT(CONFIG_REVERTED, 20180, INFO, CONFIG,

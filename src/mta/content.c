@@ -17,6 +17,7 @@ struct mta_content {
     struct ipm_target target;
     struct slice types;
     const char *summary;
+    bool sealed;               /* the copy's envelope has a signature of the stored octets */
     struct mta_content *other; /* of the same item, for the other content type */
     bool busy;                 /* the store's reading thread has the members below, and the arena */
     struct mta_queue *queue;   /* that waits for it; NULL: it was freed meanwhile */
@@ -172,6 +173,9 @@ static const struct refusal obstacles[] = {
     [IPM_SIGNED] = {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
                     "the next hop does not take a body part, and it is signed or encrypted"},
 };
+static const struct refusal signed_as_22 = {
+    MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
+    "the next hop knows P2 only, and converting the content would break its signature"};
 static const struct refusal too_complex = {
     MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
     "the content has too many parts or levels to be converted for the next hop"};
@@ -227,6 +231,8 @@ static const struct refusal *find_refusal(const struct mta_content *c,
         return &conversion_prohibited[made->adapted];
     if (made->adapted && is_protected(env))
         return &obstacles[IPM_SIGNED];
+    if (made->edited && c->sealed)
+        return &signed_as_22;
     if (made->lost &&
         mts_extension_enum(&env->extensions, MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED) == 1)
         return &loss_prohibited[made->adapted];
@@ -306,6 +312,7 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
     *kept = (*out)->other;
     (*out)->other = NULL;
     mta_content_free(&w->replaced->content);
+    (*out)->sealed = !peer->to_1984 && is_protected(mta_work_envelope(w));
     error = judge(*out, mta_work_envelope(w), why);
     if (!error && (*out)->made.converted)
         error = describe(*out, peer->to_1984);
@@ -316,12 +323,14 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
 
 uint64_t mta_content_len(const struct mta_content *c)
 {
-    return c->made.content.len;
+    return c->sealed ? c->made.content.source.len : c->made.content.len;
 }
 
 int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, size_t len,
                      size_t *got)
 {
+    if (c->sealed)
+        return store_read_content(c->mta->store, c->object_id, offset, to, len, got);
     return ipm_pieces_read(&c->made.content, offset, to, len, got);
 }
 

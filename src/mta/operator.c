@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "mta/quarantine.h"
 #include "mta/resend.h"
+#include "mta/terms.h"
 
 static int find_movable(struct mta *mta, int64_t id, struct mta_item **item)
 {
@@ -163,7 +164,10 @@ int mta_reroute(struct mta *mta, int64_t id, const char *to, struct mta_done don
         else
             mta_work_keep(w, w->recipients.index[i]);
     }
-    if (!moved) {
+    if (!to && mta_terms_are_old(w)) { /* also for the recipients that stay */
+        w->recipients.history.terms = mta_terms_for(w, item->queue);
+        item->form = 0;
+    } else if (!moved) {
         error = w->error ? w->error : X4_EEXIST;
         mta_work_free(&w);
         return error;

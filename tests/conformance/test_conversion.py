@@ -293,6 +293,43 @@ def test_together_with_downgrading(bed):
     assert (got.envelope.child(0x46).number(), converted(got)) == (apdu.P2, types('100001'))
 
 
+def test_downgrading_breaks_no_signature(bed):
+    bed.start({bed.connector(2): {'downgrade-content': 'always'}})
+    languages = tlv(0xaf, tlv(0x30, oid('2.6.1.5.1'), tlv(0x31, tlv(0x13, b'fr'))))
+    inner = extended(7, tlv(0x31), b'\x30' + ipm(ia5(b'e'))[1:])
+    for content in ipm(general('e')), ipm(ia5(b'e'), heading=[languages]), ipm(inner):
+        assert relay(bed, content).content != content
+        assert relay(bed, content, SIGNED) == IMPRACTICAL
+    plain = endless(0xa0, decode(ipm(forwarded(ia5(b'e'))))[0].value)
+    got = relay(bed, plain, SIGNED)
+    assert (got.content, got.envelope.child(0x46).number()) == (plain, apdu.P2)
+
+
+def test_1984_p1_has_no_signature_to_break(bed):
+    bed.start(mode='1984')
+    one, two, _ = bed.testers
+    one.send([two.user('bob')], SIGNED, content=ipm(general('e')))
+    [], [got], [] = bed.outcome()
+    assert (got.content, got.envelope.child(0xa3)) == (ipm(ia5(b'e')), None)
+
+
+def test_new_terms_for_what_was_queued_before_the_start(bed):
+    _, two, _ = bed.start({bed.connector(2): {'schedule': 'remote-initiated', 'two-way-alternate': True}})
+    for text in 'Zoë', 'Chloë':
+        bed.iut.send(bed.user('ann'), [two.user('bob')], 'Hi', text)
+    bed.iut.restart()
+    item, other = sorted((row['item'] for row in bed.iut.queue()), key=int)
+    assert bed.iut.run('queue', 'reroute', item, '--in-doubt')[0] != 0
+    let_take(bed, [IA5])
+    assert bed.iut.run('queue', 'reroute', item)[0] != 0
+    bed.iut.ctl('queue', 'hold', other)
+    bed.iut.run('queue', 'reroute', '--connector', bed.connector(2), '--in-doubt')
+    bed.iut.ctl('queue', 'release', other)
+    bed.iut.ctl('set', bed.connector(2), 'schedule=always', 'two-way-alternate=false')
+    [], copies, [] = bed.outcome()
+    assert sorted(map(body_of, copies)) == [[ia5(b'Zoe')], [general('Chloë', 'iso-8859-1')]]
+
+
 @element('Converted indication')
 def test_the_reader_is_told(bed):
     one, _, _ = bed.start()
