@@ -217,6 +217,25 @@ static bool is_idle(const struct mta_kept *k)
     return !k->owner && !k->ending;
 }
 
+void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept, struct store_txn *txn)
+{
+    const struct slice connection = kept->state.keys[MTA_KEY_LAST].connection;
+
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (is_idle(k) && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous &&
+            slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
+            slice_eq(k->state.note, kept->state.note) &&
+            slice_eq(k->state.connector, kept->state.connector)) {
+            store_delete_partial(txn, k->id);
+            mta_kept_free(&k);
+            return;
+        }
+    }
+}
+
 static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
 {
     if (k->state.kind == MTA_KEPT_PART)

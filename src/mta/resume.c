@@ -227,7 +227,7 @@ bool mta_resumable_put(struct mta_in *in, struct slice octets)
 
 /* ---- checkpoints ----------------------------------------------------------------------------- */
 
-static int put_partial(struct mta_in *in, struct store_txn *txn)
+static int enter_in_list(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
 
@@ -239,7 +239,14 @@ static int put_partial(struct mta_in *in, struct store_txn *txn)
     r->state.time_ms = mta_wall(in->mta);
     r->state.ambiguous |=
         mta_kept_find(in->mta, in->source, &r->state.keys[MTA_KEY_LAST], r->kept) != NULL;
-    if (mta_kept_set(in->mta, r->kept, &r->state))
+    return mta_kept_set(in->mta, r->kept, &r->state);
+}
+
+static int put_partial(struct mta_in *in, struct store_txn *txn)
+{
+    struct mta_resumable *r = in->resumable;
+
+    if (enter_in_list(in))
         return X4_ENOMEM;
     store_put_partial(txn, &(struct store_partial){
                                .object_id = in->object_id,
@@ -486,6 +493,9 @@ void mta_resumable_end(struct mta_in *in)
     stop_confirming(in);
     if (r->resumed)
         digest_anew(in);
+    /* The last checkpoint is confirmed just before the end, and the line may break in between. */
+    if (!r->kept && r->state.mark_count && !r->unfit && !in->error)
+        fail(in, enter_in_list(in));
     if (!r->kept)
         return;
     r->kept->owner = NULL;
@@ -504,6 +514,7 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
         return; /* the peer would send it again, and the digest tell */
     k->id = store_new_id(in->mta->store);
     k->chunks = 0;
+    mta_kept_drop_previous(in->mta, k, txn);
     store_put_partial(txn,
                       &(struct store_partial){.object_id = k->id, .state = buf_view(&k->encoded)});
 }

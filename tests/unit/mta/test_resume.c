@@ -176,7 +176,23 @@ static void short_message_writes_nothing_before_its_end(void **state)
     send_until(&t, 2);
     assert_int_equal(store_pending(t.b->store), 0);
     assert_int_equal(finish(&t), X4_OK);
-    assert_int_equal(partials(t.b), 0);
+    bench_restart(t.b);
+    assert_int_equal(resume(&t, "a", 2), X4_EEXIST);
+}
+
+static void connection_has_one_note_if_it_had_checkpoints(void **state)
+{
+    for (uint8_t activity = 0; activity < 4; activity++) {
+        struct transfer t = transfer_of(*state, (size_t)2 * STEP);
+        struct mta_in_keeping how = called(&t, "a");
+
+        how.key.activity = slice_make(&activity, 1);
+        t.in = bench_begin(t.b, TO_PARIS, SLICE_LIT(""));
+        mta_in_keep(t.in, &how);
+        send_until(&t, activity > 0);
+        assert_int_equal(finish(&t), X4_OK);
+        assert_int_equal(partials(t.b), activity > 0);
+    }
 }
 
 static void half_a_window_is_confirmed_when_it_is_durable(void **state)
@@ -420,6 +436,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         CASE(short_message_writes_nothing_before_its_end),
+        CASE(connection_has_one_note_if_it_had_checkpoints),
         CASE(half_a_window_is_confirmed_when_it_is_durable),
         CASE(restart_after_every_checkpoint),
         CASE(restart_after_every_octet),
