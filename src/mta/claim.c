@@ -200,6 +200,8 @@ static void put_subject(struct mta_work *w, const struct mta_claim *claim, struc
 
     mts_identifier_print(subject, out);
     buf_u8(out, (unsigned)claim->told);
+    if (claim->intended)
+        put_address(w, claim->intended, out);
     if (claim->reader)
         put_address(w, claim->reader, out);
     if (!mta_is_own_identifier(w->mta, subject))

@@ -35,6 +35,7 @@ struct mta_claim {
     const struct mts_report_content *result; /* MTA_FACT_REPORTED: the report, or NULL: */
     int told;                                /* enum mts_report_type_kind */
     const struct or_address *reader;         /* of the result; see dedup.c */
+    const struct or_address *intended;       /* in whose place the result is, or NULL */
     const char *passage;                     /* MTA_FACT_FORWARDED: the connector */
     bool bare;                               /* likewise: by 1984 P1, which has no histories */
     const char *party; /* key of a struct mta_party, in the place of number and address */

@@ -167,6 +167,8 @@ static bool was_told(struct mta_work *w, struct mta_claim claim, int result)
         return true;
     claim = for_reader(w, claim, &scratch);
     told = mta_claim_exists(w, &claim);
+    claim.intended = claim.address; /* see is_news_of_intended() */
+    told = told || mta_claim_exists(w, &claim);
     arena_free(&scratch);
     return told;
 }
@@ -235,6 +237,26 @@ static void keep_news(struct mta_work *w, const struct ber_list *news)
         mta_work_put_object(w, SLICE_NONE); /* the content does not change */
 }
 
+/* Of a redirection, 1984 P1 keeps only the intended name. That cannot stand for the recipient,
+ * since all members of a list may have the list's. So the result is claimed under both names
+ * together, and it is noted that somebody has a result in place of the intended one. */
+static bool is_news_of_intended(struct mta_work *w, const struct mts_reported_recipient *r,
+                                struct mta_claim claim)
+{
+    const struct or_address *intended = &r->originally_intended->address;
+
+    if (!or_address_equal(claim.address, intended)) {
+        claim.address = intended;
+        if (claim.told != MTS_REPORT_DELIVERY && mta_claim_exists(w, &claim))
+            return false;
+        claim.intended = intended;
+        mta_claim_add(w, &claim);
+    }
+    claim.address = &r->actual.address;
+    claim.intended = intended;
+    return or_address_equal(claim.address, intended) || mta_claim_add(w, &claim);
+}
+
 /* After a delivery report, a non-delivery report is about another copy, and is dropped. */
 static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
 {
@@ -248,10 +270,12 @@ static bool is_news(struct mta_work *w, const struct mts_reported_recipient *r)
     bool news;
 
     if (mta_claim_is_stored(w, &claim) || /* see was_told() */
-        (claim.told != MTS_REPORT_DELIVERY && was_told(w, claim, MTS_REPORT_DELIVERY)))
+        (claim.told != MTS_REPORT_DELIVERY &&
+         (was_told(w, claim, MTS_REPORT_DELIVERY) || was_told(w, claim, claim.told))))
         return false;
     claim = for_reader(w, claim, &scratch);
-    news = mta_claim_add(w, &claim);
+    news =
+        mta_claim_add(w, &claim) && (!r->originally_intended || is_news_of_intended(w, r, claim));
     arena_free(&scratch);
     return news;
 }

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "mta/claim.h"
+#include "mts/amend.h"
 #include "mts/report.h"
 
 #include <setjmp.h>
@@ -241,6 +242,44 @@ static void every_member_is_reported(void **state)
     assert_int_equal(bench_entries(b, BOX_ANN), 2); /* nothing new */
 }
 
+/* The same with Bob as the intended recipient, and no history. */
+static struct slice report_for_bob(struct bench *b, const struct mts_apdu *subject,
+                                   const char *actual)
+{
+    struct mts_apdu *apdu = bench_decode(b, report_on(b, subject, actual));
+    struct mts_reported_recipient *r =
+        BER_ITEM(apdu->report.content.recipients, struct mts_reported_recipient, 0);
+    struct or_name bob = bench_name(b, BOB);
+    struct slice octets;
+
+    apdu->raw = apdu->report.raw = apdu->report.content.raw = r->raw = SLICE_NONE;
+    apdu->report.content.recipients = (struct ber_list){.items = r, .count = 1};
+    r->originally_intended = &bob;
+    assert_int_equal(mts_encode(&ber_type_mts_apdu, apdu, &b->arena, &octets), X4_OK);
+    return octets;
+}
+
+static void results_in_place_of_another(void **state)
+{
+    const struct letter letter = {.recipients = {BOB}, .report = MTS_NON_DELIVERY_REPORT};
+    struct bench *b = *state;
+    const struct mts_apdu *subject;
+
+    bench_submit(b, &letter, CONTENT);
+    subject = bench_decode(b, bench_send(b, TO_PARIS));
+    bench_receive(b, TO_PARIS, report_for_bob(b, subject, LIST_ONE));
+    bench_receive(b, TO_PARIS, report_for_bob(b, subject, LIST_TWO));
+    assert_int_equal(bench_entries(b, BOX_ANN), 2);
+    bench_receive(b, TO_PARIS, report_on(b, subject, BOB));
+    assert_int_equal(bench_entries(b, BOX_ANN), 2);
+
+    bench_submit(b, &letter, CONTENT);
+    subject = bench_decode(b, bench_send(b, TO_PARIS));
+    bench_receive(b, TO_PARIS, report_on(b, subject, BOB));
+    bench_receive(b, TO_PARIS, report_for_bob(b, subject, LIST_ONE));
+    assert_int_equal(bench_entries(b, BOX_ANN), 3);
+}
+
 /* ---- results --------------------------------------------------------------------------------- */
 
 static const struct mta_peer plain = {.internal_trace = P1_INTERNAL_ALL};
@@ -452,6 +491,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(named_twice, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(one_copy_from_all_lists, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(every_member_is_reported, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(results_in_place_of_another, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(two_messages_with_one_identifier, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(both_are_returned, bench_setup, bench_teardown),
