@@ -17,7 +17,9 @@ from harness.tester import ipm
 
 element = pytest.mark.element
 AR, AI, AIA, AD, ADA, LINKING = 0x1d, 0x19, 0x1a, 0x39, 0x3a, 33
+GTC, GTA = 0x15, 0x16
 COMPLETED, UNKNOWN = 3, 6
+INITIATOR, RESPONDER, CHOICE = b'\0', b'\x15', b'\x2a'
 TIME = tlv(0x17, b'261122110000Z')
 
 
@@ -28,10 +30,13 @@ def long_message(sender, to):
 class Resumer(P1Client):
     """Binds, or recovers the association of another Resumer. Waits for each checkpoint."""
 
-    def __init__(self, tester, old=None, name=None, source=None, tls=None):
+    def __init__(self, tester, old=None, name=None, source=None, tls=None, **attributes):
         super().__init__(tester.neighbour.address, tester.neighbour.port, tester.mode, checkpoint=1,
                          source=source or tester.place.address, tls=tls)
         self.old, self.name, self.window = old, name or os.urandom(4).hex().encode(), 1
+        self.began_on, self.began_as = old, 1
+        self.external = lambda apdu: tlv(0x28, integer(5), tlv(0xa0, apdu))
+        vars(self).update(attributes)
         try:
             self.bind(tester.place.name, tester.place.password)
         except P1Error:
@@ -48,8 +53,8 @@ class Resumer(P1Client):
         self.transport.send(GT + item(kind, *parameters))
 
     def send(self, apdu, after=0, until=None):
-        """With after, resumes the first activity."""
-        data = tlv(0x28, integer(5), tlv(0xa0, apdu)) if self.mode == NORMAL else apdu
+        """With after, resumes activity began_as of the connection began_on."""
+        data = self.external(apdu) if self.mode == NORMAL else apdu
         parts = [data[i:i + 1024] for i in range(0, len(data), 1024)]
         self.begin(after)
         for serial, part in enumerate(parts[after:until], after + 1):
@@ -59,8 +64,8 @@ class Resumer(P1Client):
 
     def begin(self, after):
         self.activity += 1
-        link = item(LINKING, self.old.identifier() if self.old else b'', item(PI_ACTIVITY, integer(1)),
-                    item(PI_SERIAL, b'%d' % after))
+        link = item(LINKING, self.began_on.identifier() if self.began_on else b'',
+                    item(PI_ACTIVITY, integer(self.began_as)), item(PI_SERIAL, b'%d' % after))
         self.say(AR if after else AS, link if after else b'', item(PI_ACTIVITY, integer(self.activity)))
 
     def is_refused(self, apdu, after, reason):
@@ -161,13 +166,34 @@ def test_recover_is_no_way_round_tls(bed):
     assert arrived(bed) == [Received(apdu).content]
 
 
+@element('Resumption')
+@pytest.mark.unrecorded
+def test_responder_that_may_choose_keeps_the_turn_only_to_resume(bed):
+    one, two, _ = bed.start({bed.connector(1): {'two-way-alternate': True, 'schedule': 'remote-initiated'}})
+    two_way = {'dialogue': integer(1, 0x82)}
+    with Resumer(one, **two_way) as first, Resumer(one, first, tokens=CHOICE, **two_way) as second:
+        assert second.tokens == INITIATOR
+        two.transfer(long_message(two, one))
+        assert second.transport.receive()[0] == PT[0]
+        second.transport.send(item(GTC))
+        assert second.transport.receive() == item(GTA)
+        assert [second.transport.receive()[2] for _ in range(3)] == [AS, GT[0], MIP]
+        second.transport.send(PT + item(MIA, item(PI_SERIAL, b'1')))
+        assert second.transport.receive()[:4] == GT + GT
+    with Resumer(one, first, tokens=CHOICE, **two_way) as third:
+        assert (third.tokens, third.transport.receive()[2]) == (RESPONDER, AR)
+    with Resumer(one, third, tokens=CHOICE, **two_way) as fourth:  # although nothing was confirmed on third
+        assert fourth.tokens == RESPONDER
+
+
 class Breaker(Responder):
-    """Hangs up at the fourth checkpoint, and checks what the next connection says of this one."""
+    """Hangs up at checkpoints 4 and 6, and notes what a connection says of the former ones."""
 
     def __init__(self, connection, tester, before):
         super().__init__(connection, tester.place, tester.received.append)
         self.old = before[-1] if before else None
         self.references = self.activity = self.link = self.asked = None
+        self.breaks_at = {0: b'4', 1: b'6'}.get(len(before), 'none')
         before.append(self)
 
     def accept(self, parameters):
@@ -184,7 +210,7 @@ class Breaker(Responder):
         if tsdu[2] == AR:
             self.link = dict(items(parameters[LINKING]))
             self.segments = self.old.segments[:int(self.link[PI_SERIAL])]
-        elif not self.old and parameters.get(PI_SERIAL) == b'4':
+        elif parameters.get(PI_SERIAL) == self.breaks_at:
             raise P1Error('the line breaks')
         else:
             super().transfer(tsdu)
@@ -199,10 +225,12 @@ def test_sender_goes_on(bed, mode):
     two.server.respond = lambda connection: Breaker(connection, two, calls).run()
     sent = one.transfer(long_message(one, two))
     assert arrived(bed) == [sent.content]
-    first, second = calls
+    first, second, third = calls
     assert second.asked.tag == 0xa1
     assert [m.value for m in second.asked.members] == [decode(r)[0].value for r in first.references.values()]
     assert second.link == {**first.references, PI_ACTIVITY: first.activity, PI_SERIAL: b'3'}
+    assert third.asked.encoded() == second.asked.encoded()
+    assert third.link == {**second.link, PI_SERIAL: b'5'}
     assert second.references[10] != first.references[10]
     for record in bed.world.records:
         shown = subprocess.run([X400DUMP, record.stop().path], capture_output=True, text=True,

@@ -295,7 +295,7 @@ static void tell_closed(struct x400_assoc *a, const char *detail)
 
 static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abort *ab)
 {
-    if (ab->transfer_completed)
+    if (ab->transfer_completed && x400_resume_end_has_left(a))
         return X400_COMPLETED;
     if (a->abort_why || !ab->by_peer || a->line_failed || ab->reason == RTAB_TEMPORARY)
         return X400_LOST;
@@ -318,7 +318,7 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)
         x400_connector_failed(a->connector, a, x400_failure_of_abort(ab));
-    if (a->out && (ab->transfer_completed || !x400_resume_lost(a, ab, ab->text)))
+    if (a->out && (loss_by(a, ab) == X400_COMPLETED || !x400_resume_lost(a, ab, ab->text)))
         x400_send_lost(a, loss_by(a, ab), ab->text);
     x400_reception_lost(a);
     x400_collect_lost(a, a->abort_why ? a->abort_why : ab->text);

@@ -72,6 +72,14 @@ static unsigned suitable_window(const struct x400_assoc *a)
                                    : LIMIT_WINDOW;
 }
 
+void x400_break_move(struct x400_break *b, const struct x400_assoc *a)
+{
+    b->initiator = a->initiator;
+    b->origin = *stack_origin(a->stack);
+    b->last = *stack_connection(a->stack);
+    memcpy(b->stamp, a->resuming.stamp, sizeof(b->stamp));
+}
+
 struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
 {
     struct x400_connector *c = a->connector;
@@ -85,12 +93,8 @@ struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
     }
     if (!b)
         return NULL;
-    *b = (struct x400_break){.item = item,
-                             .mark.point.connection = *stack_connection(a->stack),
-                             .mode = a->mode,
-                             .initiator = a->initiator,
-                             .window = suitable_window(a)};
-    memcpy(b->stamp, a->resuming.stamp, sizeof(b->stamp));
+    *b = (struct x400_break){.item = item, .mode = a->mode, .window = suitable_window(a)};
+    x400_break_move(b, a);
     list_push_back(&c->recovery.breaks, &b->link);
     return b;
 }

@@ -40,7 +40,7 @@ static bool make_stamp(const struct x400_assoc *a, const struct x400_profile *p,
     return mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), stamp) == X4_OK;
 }
 
-/* Another association that the peer has opened with this identifier. */
+/* Another association that the peer has opened or recovered with this identifier. */
 static struct x400_assoc *namesake(const struct x400_connector *c, const struct x400_assoc *a,
                                    const struct rt_connection *id)
 {
@@ -49,7 +49,8 @@ static struct x400_assoc *namesake(const struct x400_connector *c, const struct 
         struct x400_assoc *other = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         if (other != a && !other->initiator && other->state == X400_OPEN &&
-            rt_connection_equal(stack_connection(other->stack), id))
+            (rt_connection_equal(stack_connection(other->stack), id) ||
+             rt_connection_equal(stack_origin(other->stack), id)))
             return other;
     }
     return NULL;
@@ -79,7 +80,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
         opening->window = b->window < c->profile.window ? b->window : 0;
         opening->recovers = may_recover(c) && x400_may_ask(c, X400_RECOVER) &&
                             memcmp(stamp, b->stamp, sizeof(stamp)) == 0;
-        opening->lost = b->mark.point.connection;
+        opening->lost = b->origin;
         opening->turn_there = !b->item;
         a->resuming.recovering = opening->recovers;
         a->resuming.item = b->item;
@@ -122,7 +123,7 @@ static struct x400_break *break_on(const struct x400_connector *c, const struct 
     {
         struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
 
-        if (rt_connection_equal(&b->mark.point.connection, lost) &&
+        if ((rt_connection_equal(&b->origin, lost) || rt_connection_equal(&b->last, lost)) &&
             memcmp(b->stamp, stamp, MTA_DIGEST) == 0 && x400_break_item(c, b))
             return b;
     }
@@ -160,6 +161,8 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
     was_alive = end_old(c, lost, stamp);
     b = break_on(c, lost, stamp);
     a->resuming.item = b ? b->item : 0;
+    if (b)
+        stack_choose_turn(a->stack);
     return was_alive || b || x400_reception_is_kept(c, e->mode, lost, stamp);
 }
 

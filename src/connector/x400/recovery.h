@@ -11,10 +11,11 @@ struct x400_connector;
 /* A transfer that broke after a confirmed checkpoint. */
 struct x400_break {
     struct list link;
-    int64_t item; /* that we sent; 0: we received, and mark has only the connection */
+    int64_t item; /* that we sent; 0: we received */
     struct stack_mark mark;
-    uint8_t copy[MTA_DIGEST];  /* mta_out_fingerprint() */
-    uint8_t stamp[MTA_DIGEST]; /* of the association */
+    uint8_t copy[MTA_DIGEST];          /* mta_out_fingerprint() */
+    uint8_t stamp[MTA_DIGEST];         /* of the association that was lost last, */
+    struct rt_connection origin, last; /* and its first and last connection */
     enum stack_mode mode;
     bool initiator;
     bool recover;       /* a call of ours is to recover the association */
@@ -65,6 +66,8 @@ struct x400_opening {
 
 /* Notes a break of this association, in place of an earlier one of the item. NULL: no memory. */
 struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item);
+/* From now on this is the association to be recovered for it. */
+void x400_break_move(struct x400_break *b, const struct x400_assoc *a);
 /* NULL: the item has none. */
 struct x400_break *x400_break_of(const struct x400_connector *c, int64_t item);
 /* NULL: it has left the connector's queue. */
@@ -98,6 +101,8 @@ struct mta_item *x400_resume_take(struct x400_assoc *a);
 /* Begins the transfer of a->out, after a checkpoint if it can. An enum x4_error. */
 int x400_resume_or_start(struct x400_assoc *a);
 void x400_resume_sent(struct x400_assoc *a);
+/* May a peer be believed that says it has completed a->out? */
+bool x400_resume_end_has_left(const struct x400_assoc *a);
 /* True: a->out has been dealt with. False: the failure counts like any other. */
 bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *failure);
 /* Likewise. abort: NULL if the stack has not ended the association. */
@@ -111,6 +116,7 @@ void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old);
 void x400_reception_refuse(struct x400_assoc *a, int error);
 /* The association is over: keeps what can be resumed. */
 void x400_reception_lost(struct x400_assoc *a);
-/* Is a reception of this connection kept? stamp: only of an association with it; NULL: of any. */
+/* Is a reception of this connection kept, or of an association that began with it? stamp: only of
+ * an association with it; NULL: of any. */
 bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
                             const struct rt_connection *id, const uint8_t *stamp);

@@ -100,6 +100,13 @@ void x400_resume_sent(struct x400_assoc *a)
     x400_break_free(own_break(a));
 }
 
+bool x400_resume_end_has_left(const struct x400_assoc *a)
+{
+    const struct x400_break *b = own_break(a);
+
+    return a->out_offset == mta_out_len(a->out) || (b && b->ended);
+}
+
 /* NULL: no checkpoint was confirmed in this activity, or it is not to be resumed. */
 static struct x400_break *note_progress(struct x400_assoc *a)
 {
@@ -195,7 +202,8 @@ static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort
         return false;
     b->fruitless++;
     b->ended |= a->out_offset == mta_out_len(a->out);
-    b->recover = b->initiator;
+    x400_break_move(b, a); /* the former association may be alive again */
+    b->recover = a->initiator;
     if (!is_refusal(a, b, abort))
         return false;
     fall_back(a, text);

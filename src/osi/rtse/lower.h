@@ -19,6 +19,7 @@ const char *rt_layer_name(enum stack_layer layer);
 
 struct rl_connect {
     bool turn_here;  /* where this primitive is seen */
+    bool turn_free;  /* ind: the caller leaves that to the response */
     bool accepted;   /* rsp, cnf */
     struct rtorq rq; /* req, ind; ind of X.410 mode: with application_protocol */
     struct rtoac ac; /* rsp and cnf when accepted */

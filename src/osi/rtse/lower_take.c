@@ -127,6 +127,7 @@ bool lower_take_connect(struct rt_lower *l, const struct s_prim *prim, struct rl
     struct rl_connect *to = &out->u.connect;
 
     to->turn_here = from->turn_here;
+    to->turn_free = from->turn_free;
     if (prim->op == PRIM_INDICATION) {
         to->calling_ssel = from->calling_ssel;
         to->called_ssel = from->called_ssel;

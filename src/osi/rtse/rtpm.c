@@ -95,6 +95,12 @@ void rtpm_choose_checkpoint(struct rtpm *r, unsigned checkpoint_kib)
         r->checkpoint_kib = checkpoint_kib;
 }
 
+void rtpm_choose_turn(struct rtpm *r)
+{
+    if (r->state == RT_OPEN_INDICATED && r->turn_free)
+        r->turn_at_start = true;
+}
+
 int rtpm_accept(struct rtpm *r, struct slice user_data)
 {
     struct rt_input in = {.type = RT_U_ACCEPT, .user_data = user_data};

@@ -68,6 +68,7 @@ struct rtpm {
     bool done;        /* the last activity received was secured */
     bool in_part;     /* the segment being sent is not complete: nothing else can be said */
     bool choice_here; /* responder: the caller leaves the checkpoint size to us */
+    bool turn_free;   /* likewise the turn */
     bool interrupts;  /* set by the user: it would resume an activity that we interrupt */
     bool recovering;  /* the association continues that of old */
     struct rt_connection old;
@@ -91,6 +92,8 @@ int rtpm_recover(struct rtpm *r, const struct rt_connection *old, bool turn_here
 /* Responder, before it accepts: the checkpoint size, in KiB, if the caller leaves the choice to us.
  */
 void rtpm_choose_checkpoint(struct rtpm *r, unsigned checkpoint_kib);
+/* Likewise: the turn is to be here. */
+void rtpm_choose_turn(struct rtpm *r);
 int rtpm_accept(struct rtpm *r, struct slice user_data);
 /* refuse_reason is for X.410 mode, user_data (TLV) for normal mode. */
 int rtpm_refuse(struct rtpm *r, enum rt_refuse_reason refuse_reason, struct slice user_data,

@@ -147,6 +147,7 @@ void rt_tell_open(struct rtpm *r, const struct rt_input *in)
     proposed = c->rq.checkpoint_size < RT_CHECKPOINT_KIB_MAX ? (unsigned)c->rq.checkpoint_size
                                                              : RT_CHECKPOINT_KIB_MAX;
     r->turn_at_start = c->turn_here;
+    r->turn_free = c->turn_free;
     r->two_way_alternate = c->rq.dialogue_mode == RT_TWA;
     event.u.open = (struct stack_open){
         .turn_here = r->turn_at_start,

@@ -92,6 +92,7 @@ struct s_connect {
     struct slice called_ssel;  /* in AC: responding */
     uint16_t requirements;     /* proposed, or in rsp/cnf the selected units */
     bool turn_here;            /* all tokens: true = on the side where this primitive is seen */
+    bool turn_free;            /* ind: the caller leaves turn_here to the response */
     enum s_refusal result;     /* rsp and cnf */
 };
 

@@ -9,7 +9,8 @@ enum {
     DEFAULT_REQUIREMENTS = 0x0349, /* X.225 8.3.1.15: when PI 20 is absent */
     SETTING_INITIATOR = 0x00,      /* token setting: two bits for each token */
     SETTING_RESPONDER = 0x15,
-    SETTING_MASK = 0x3f, /* data, minor, activity; release tokens do not exist */
+    SETTING_CHOICE = 0x2a, /* of the responder */
+    SETTING_MASK = 0x3f,   /* data, minor, activity; release tokens do not exist */
 };
 
 static const struct gather no_data;
@@ -176,7 +177,7 @@ static enum s_refusal cn_refusal(const struct session *s, const struct spdu *cn)
         return S_REFUSED_IMPLEMENTATION;
     if ((units & SESSION_RTS_UNITS) != SESSION_RTS_UNITS)
         return S_REFUSED_IMPLEMENTATION;
-    if (setting != SETTING_INITIATOR && setting != SETTING_RESPONDER)
+    if (setting != SETTING_INITIATOR && setting != SETTING_RESPONDER && setting != SETTING_CHOICE)
         return S_REFUSED_IMPLEMENTATION;
     return S_ACCEPTED;
 }
@@ -213,6 +214,7 @@ int spm_take_cn(struct session *s, const struct spm_input *in)
         .called_ssel = spdu_octets(cn, SP_CALLED_SSEL),
         .requirements = (uint16_t)spdu_number(cn, SP_REQUIREMENTS, DEFAULT_REQUIREMENTS),
         .turn_here = s->setting == SETTING_RESPONDER,
+        .turn_free = s->setting == SETTING_CHOICE,
     };
     spm_up(s, &prim);
     return X4_OK;
@@ -240,7 +242,7 @@ static void set_id(struct spdu *spdu, const struct s_connection_id *id)
     spdu_set_octets(spdu, SP_ADDITIONAL_REF, id->additional_ref);
 }
 
-/* The tokens are where CN put them: a setting that leaves it to us has been refused. */
+/* The tokens are where CN put them, unless it has left that to us. */
 int spm_send_ac(struct session *s, const struct spm_input *in)
 {
     const struct s_connect *connect = &in->prim->u.connect;
@@ -252,6 +254,8 @@ int spm_send_ac(struct session *s, const struct spm_input *in)
         return X4_EUNSUPP;
     if (version == VERSION_1 && in->prim->data.len > V1_USER_DATA)
         return X4_ELIMIT;
+    if (s->setting == SETTING_CHOICE)
+        s->setting = connect->turn_here ? SETTING_RESPONDER : SETTING_INITIATOR;
     set_id(&ac, &connect->id);
     spdu_set_number(&ac, SP_PROTOCOL_OPTIONS, 0);
     spdu_set_number(&ac, SP_VERSION, version);

@@ -30,6 +30,7 @@ int external_put_header(int64_t context, size_t len, struct buf *out)
 /* References and descriptor are primitive, few and short; then comes the encoding. */
 static int on_begin(struct external_strip *s, const struct ber_token *t)
 {
+    s->trailer += s->stream.level[t->depth].indefinite ? 2 : 0;
     if (t->depth == 0)
         return t->tag == BER_T_EXTERNAL && t->constructed ? X4_OK : X4_EPROTO;
     s->done = (t->tag == TAG_SINGLE_ASN1_TYPE && t->constructed) || t->tag == TAG_OCTET_ALIGNED;

@@ -17,8 +17,9 @@ int external_put_header(int64_t context, size_t len, struct buf *out);
 
 /* Takes the EXTERNAL off octets that come in pieces. All zero: a new one. */
 struct external_strip {
-    bool done;      /* what stands in front of the APDU is off */
-    bool segmented; /* the APDU is an octet-aligned string in segments */
+    bool done;        /* what stands in front of the APDU is off */
+    bool segmented;   /* the APDU is an octet-aligned string in segments */
+    unsigned trailer; /* end-of-contents octets that are to follow it */
     struct ber_stream stream;
     size_t references; /* of what stands in front: TLVs and octets in them */
 };

@@ -117,7 +117,8 @@ static int begin(struct stack *st, uint64_t len, const struct stack_mark *from, 
     error = from ? rtpm_resume(&st->rtpm, &from->point) : rtpm_transfer(&st->rtpm);
     if (error)
         return error;
-    st->sent_from = from ? from->offset : 0;
+    st->sent_from =
+        from ? *from : (struct stack_mark){.point = {st->lower.id, st->rtpm.activity_id, 0}};
     st->sent_header = s->segment.len;
     s->active = true;
     s->in_parts = rtpm_segment_size(&st->rtpm) == 0 && len > LIMIT_TSDU - WRAPPING;
@@ -142,8 +143,9 @@ bool stack_confirmed(const struct stack *st, struct stack_mark *mark)
 
     if (segments == 0)
         return false;
-    mark->point = (struct rt_point){st->lower.id, r->activity_id, r->confirmed};
-    mark->offset = st->sent_from + segments * rtpm_segment_size(r) - st->sent_header;
+    *mark = st->sent_from;
+    mark->point.serial = r->confirmed;
+    mark->offset += segments * rtpm_segment_size(r) - st->sent_header;
     return true;
 }
 

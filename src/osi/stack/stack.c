@@ -259,6 +259,11 @@ int stack_open(struct stack *st, struct slice bind, int64_t now)
     return open_with(st, rtpm_open, BIND_INVOKE, bind);
 }
 
+void stack_choose_turn(struct stack *st)
+{
+    rtpm_choose_turn(&st->rtpm);
+}
+
 void stack_choose_checkpoint(struct stack *st, unsigned checkpoint_kib)
 {
     rtpm_choose_checkpoint(&st->rtpm, checkpoint_kib);
@@ -364,6 +369,16 @@ const struct rt_connection *stack_connection(const struct stack *st)
 const struct rt_reference *stack_activity(const struct stack *st)
 {
     return &st->rtpm.activity_id;
+}
+
+const struct rt_connection *stack_origin(const struct stack *st)
+{
+    return st->rtpm.recovering ? &st->rtpm.old : &st->lower.id;
+}
+
+unsigned stack_trailer(const struct stack *st)
+{
+    return st->strip.trailer;
 }
 
 bool stack_is_resumable(const struct stack *st)

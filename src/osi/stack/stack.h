@@ -65,6 +65,8 @@ int stack_open(struct stack *st, struct slice bind, int64_t now);
  * which OPEN_IND shows as 0; else that of the parameters would be answered. Of a proposal it
  * changes nothing. */
 void stack_choose_checkpoint(struct stack *st, unsigned checkpoint_kib);
+/* Likewise: takes the turn if the caller leaves that to us; else the caller would get it. */
+void stack_choose_turn(struct stack *st);
 /* Responder's answers to OPEN_IND. bind: TLV of MTABindResult. checkpoint and window are
  * negotiated inside, from the parameters. */
 int stack_accept(struct stack *st, struct slice bind, int64_t now);
@@ -127,6 +129,11 @@ bool stack_is_resumable(const struct stack *st);
 /* The resumed activity was completed before (exception 3), or must be sent anew (6). */
 int stack_refuse_resume(struct stack *st, bool completed, int64_t now);
 const struct rt_connection *stack_connection(const struct stack *st);
+/* The connection by which a recover names the association: that of its bind. */
+const struct rt_connection *stack_origin(const struct stack *st);
+/* End-of-contents octets with which the EXTERNAL will follow the APDU that is being received. Not
+ * known in a resumed activity. */
+unsigned stack_trailer(const struct stack *st);
 /* The identifier of the activity in progress. */
 const struct rt_reference *stack_activity(const struct stack *st);
 

@@ -65,8 +65,8 @@ struct stack {
     bool please_waits; /* for the peer's answer to our give */
     int64_t please_priority;
     struct stack_sending sending;
-    uint64_t sent_from; /* offset in the APDU at which our last activity began */
-    size_t sent_header; /* octets of the EXTERNAL that it began with */
+    struct stack_mark sent_from; /* where our last activity began, by its original names */
+    size_t sent_header;          /* octets of the EXTERNAL that it began with */
     struct external_strip strip;
 };
 

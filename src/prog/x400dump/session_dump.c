@@ -262,7 +262,7 @@ static void name_activity(struct assoc *a, struct assoc_side *s, const struct sp
         buf_reset(&s->checkpoints);
     }
     s->names[0] = (struct rt_point){a->id, rt_reference_of(spdu_octets(spdu, SP_ACTIVITY)), 0};
-    s->names[1] = old;
+    s->names[1] = (struct rt_point){elsewhere ? old.connection : a->id, old.activity, 0};
 }
 
 /* Goes on behind the checkpoint with this serial number, when its octets are at hand. */

@@ -157,6 +157,7 @@ class P1Client:
         self.checkpoint = checkpoint  # KiB; what the responder chose, after bind()
         self.window = 3
         self.dialogue = integer(0, 0x82)  # monologue
+        self.tokens = b'\0'  # their setting; what the responder answered, after bind()
         self.activity = 0
         self.responder = None
         self.credentials = None  # encoded, instead of the password
@@ -184,6 +185,7 @@ class P1Client:
         parameters = dict(items(body))
         if kind != AC:
             raise P1Error(self.refusal(kind, parameters))
+        self.tokens = dict(items(parameters.get(5, b''))).get(26, self.tokens)
         self.take_accept(decode(parameters.get(PI_USER_DATA) or parameters[194])[0])
 
     def connect(self, name, password, ssel, called_psel):
@@ -197,7 +199,7 @@ class P1Client:
                         integer(APPLICATION_PROTOCOL[self.mode], 0x84)]
             data = tlv(0x31, tlv(0xa0, integer(0, 0x80)), tlv(0xa1, *request))
         parameters = [item(1, self.identifier()),
-                      item(5, item(19, b'\0'), item(22, bytes([self.versions])), item(26, b'\0')),
+                      item(5, item(19, b'\0'), item(22, bytes([self.versions])), item(26, self.tokens)),
                       item(20, REQUIREMENTS)]
         parameters += [item(52, ssel)] if ssel else []
         return item(CN, *parameters, item(PI_USER_DATA if len(data) <= 512 else 194, data))

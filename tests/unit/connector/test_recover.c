@@ -117,7 +117,7 @@ static void test_changes_during_the_break(void **state)
 
 /* ---- a peer that refuses --------------------------------------------------------------------- */
 
-enum answer { ACCEPTS, CANNOT, BUSY, ABORTS, HANGS_UP, SILENT, EXCEPTION };
+enum answer { ACCEPTS, CANNOT, BUSY, ABORTS, HANGS_UP, SILENT, EXCEPTION, HAS_IT };
 
 struct manner {
     enum answer to_recover, to_resume;
@@ -149,6 +149,7 @@ static void answer(struct visit *v, enum answer how)
     case CANNOT: stack_refuse(st, P1_BIND_AUTHENTICATION_ERROR, now); break;
     case BUSY: stack_refuse(st, P1_BIND_BUSY, now); break;
     case ABORTS: stack_abort(st, RT_ABORT_LOCAL_SYSTEM_PROBLEM, now); break;
+    case HAS_IT: stack_abort(st, RT_ABORT_TRANSFER_COMPLETED, now); break;
     case HANGS_UP: sim_peer_hang_up(&v->peer, true); break;
     case SILENT: v->peer.raw = true; break;
     case EXCEPTION: rtpm_exception(&st->rtpm, v->refuser->manner.reason); break;
@@ -245,7 +246,7 @@ static void test_refusers_get_it_anew(void **state)
         {CANNOT, ABORTS, 0},     {BUSY, ABORTS, 0},       {ABORTS, ABORTS, 0},
         {HANGS_UP, HANGS_UP, 0}, {SILENT, SILENT, 0},     {ACCEPTS, ABORTS, 0},
         {ACCEPTS, EXCEPTION, 0}, {ACCEPTS, EXCEPTION, 3}, {ACCEPTS, EXCEPTION, 5},
-        {ACCEPTS, EXCEPTION, 6},
+        {ACCEPTS, EXCEPTION, 6}, {ACCEPTS, HAS_IT, 0},
     };
 
     (void)state;
