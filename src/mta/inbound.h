@@ -67,6 +67,9 @@ void mta_in_keep(struct mta_in *in, const struct mta_in_keeping *how);
 /* After mta_in_keep() or mta_in_resume(): a checkpoint with this serial number follows the octets
  * that were put. */
 void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint);
+/* After mta_in_keep(), before a checkpoint: so many zeros will follow the APDU, to close what it is
+ * wrapped in. */
+void mta_in_trailer(struct mta_in *in, unsigned octets);
 /* Like mta_in_drop(), but what is durable stays for mta_in_resume(). */
 void mta_in_suspend(struct mta_in **in);
 /* Instead of mta_in_keep(): the new reception goes on after a checkpoint of the one called old,
@@ -80,7 +83,7 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
                   const struct mta_in_keeping *how);
 /* Octets of the APDU that the peer has sent, including those before it resumed. */
 uint64_t mta_in_offset(const struct mta_in *in);
-/* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key,
- * newest first, until each() returns false. */
+/* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key
+ * (absent: all), newest first, until each() returns false. */
 void mta_in_scan_kept(const struct mta *mta, struct slice connection,
                       bool (*each)(void *ctx, const char *connector, struct slice note), void *ctx);

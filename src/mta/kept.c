@@ -36,7 +36,7 @@ static struct slice take_name(struct cursor *c)
 static void encode(const struct mta_kept_state *s, struct buf *b)
 {
     buf_u8(b, s->kind);
-    buf_u8(b, s->ambiguous);
+    buf_u8(b, s->trailer << 1 | s->ambiguous);
     put_number(b, (uint64_t)s->time_ms);
     put_name(b, s->connector);
     for (unsigned i = 0; i < MTA_KEYS; i++) {
@@ -54,8 +54,10 @@ int mta_kept_decode(struct slice encoded, struct mta_kept_state *out)
 {
     struct cursor c = cursor_make(encoded);
     const unsigned kind = cursor_u8(&c);
+    const unsigned flags = cursor_u8(&c);
 
-    out->ambiguous = cursor_u8(&c) != 0;
+    out->ambiguous = flags & 1;
+    out->trailer = flags >> 1;
     out->time_ms = (int64_t)take_number(&c);
     out->connector = take_name(&c);
     for (unsigned i = 0; i < MTA_KEYS; i++) {
@@ -173,7 +175,8 @@ static bool is_called(const struct mta_kept *k, struct slice connection,
             (!activity || slice_eq(k->state.keys[i].activity, *activity)))
             return true;
     }
-    return false;
+    return activity && slice_eq(k->state.keys[MTA_KEY_FIRST].connection, connection) &&
+           slice_eq(k->state.keys[MTA_KEY_LAST].activity, *activity);
 }
 
 struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
@@ -197,16 +200,60 @@ void mta_in_scan_kept(const struct mta *mta, struct slice connection,
     {
         const struct mta_kept *k = kept_at(it);
 
-        if (is_called(k, connection, NULL) && !each(ctx, connector_of(k), k->state.note))
+        if ((!slice_present(connection) || is_called(k, connection, NULL)) &&
+            !each(ctx, connector_of(k), k->state.note))
             return;
     }
+}
+
+static bool share_a_connection(const struct mta_kept *a, const struct mta_kept *b)
+{
+    for (unsigned i = 0; i < MTA_KEYS; i++) {
+        if (is_called(a, b->state.keys[i].connection, NULL))
+            return strcmp(connector_of(a), connector_of(b)) == 0;
+    }
+    return false;
+}
+
+static void doubt_completed(struct mta *mta, struct mta_kept *k)
+{
+    struct store_txn *txn;
+    struct buf encoded;
+
+    k->state.ambiguous = true;
+    buf_init(&encoded, MTA_KEPT_STATE);
+    encode(&k->state, &encoded);
+    txn = encoded.error || k->ending ? NULL : store_begin(mta->store);
+    if (txn) {
+        store_put_partial(txn,
+                          &(struct store_partial){.object_id = k->id, .state = buf_view(&encoded)});
+        store_commit(&txn, NULL, NULL);
+    }
+    buf_free(&encoded);
+}
+
+/* If the peer repeats its names, a completed one would now answer "accepted before" for this one,
+ * and the peer would delete a message that we do not have. */
+void mta_kept_lose(struct mta *mta, struct mta_kept **kept)
+{
+    if (!*kept)
+        return;
+    LIST_EACH(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (k != *kept && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous &&
+            share_a_connection(k, *kept))
+            doubt_completed(mta, k);
+    }
+    mta_kept_free(kept);
 }
 
 void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result)
 {
     kept->ending = false;
     if (result || kept->state.kind != MTA_KEPT_COMPLETE)
-        mta_kept_free(&kept);
+        mta_kept_lose(mta, &kept);
     mta_kept_trim(mta, 0);
 }
 
@@ -242,7 +289,10 @@ static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_RECEPTION_GIVEN_UP,
                   EV_STR("connector", connector_of(k)), EV_STR("detail", why));
     mta_drop_chunks(mta, k->id);
-    mta_kept_free(&k);
+    if (k->state.kind == MTA_KEPT_PART)
+        mta_kept_lose(mta, &k);
+    else
+        mta_kept_free(&k);
 }
 
 /* The oldest go first. Complete ones are counted apart, so that a busy peer does not push out what

@@ -22,7 +22,8 @@ enum mta_kept_kind {
     MTA_KEPT_COMPLETE = 2, /* accepted, but the peer may have missed our acknowledgement */
 };
 
-/* A peer may name a reception as it began, as it was last resumed, or as it went on then. */
+/* A peer may name a reception as it began, as it was last resumed, or as it went on then; or by its
+ * first connection and its last activity. */
 enum { MTA_KEY_FIRST, MTA_KEY_NAMED, MTA_KEY_LAST, MTA_KEYS };
 
 struct mta_mark {
@@ -33,7 +34,8 @@ struct mta_mark {
 /* The state of a partial. */
 struct mta_kept_state {
     enum mta_kept_kind kind;
-    bool ambiguous; /* the peer has used the key twice, so it names nothing */
+    bool ambiguous;   /* the peer has used the key twice, so it names nothing */
+    unsigned trailer; /* mta_in_trailer() */
     int64_t time_ms;
     struct slice connector; /* DN with its NUL */
     struct mta_in_key keys[MTA_KEYS];
@@ -62,6 +64,8 @@ void mta_kept_free_all(struct mta *mta);
 struct mta_kept *mta_kept_new(struct mta *mta, int64_t id);
 int mta_kept_set(struct mta *mta, struct mta_kept *kept, const struct mta_kept_state *state);
 void mta_kept_free(struct mta_kept **kept);
+/* Instead of mta_kept_free(), for one that the peer may still ask for. */
+void mta_kept_lose(struct mta *mta, struct mta_kept **kept);
 
 /* One with this key, other than except; or NULL. */
 struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,

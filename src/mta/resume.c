@@ -125,7 +125,7 @@ void mta_resumable_drop(struct mta_in *in)
     if (!in->resumable)
         return;
     stop_confirming(in);
-    mta_kept_free(&in->resumable->kept);
+    mta_kept_lose(in->mta, &in->resumable->kept);
 }
 
 void mta_resumable_free(struct mta_in *in)
@@ -212,7 +212,8 @@ bool mta_resumable_put(struct mta_in *in, struct slice octets)
         const struct slice run =
             slice_sub(octets, 0, p1_in_run(&in->split, octets.len, &is_content));
 
-        if (r->resumed && p1_in_is_over(&in->split))
+        if (r->resumed && p1_in_is_over(&in->split) &&
+            in->split.trailing + run.len > r->state.trailer)
             refuse(in, "it sends more than belongs to the APDU");
         if (!is_content)
             buf_slice(&r->frame, run);
@@ -311,6 +312,12 @@ static void save_if_due(struct mta_in *in)
     save(in, checkpoint_saved);
 }
 
+void mta_in_trailer(struct mta_in *in, unsigned octets)
+{
+    if (in->resumable && !in->resumable->resumed)
+        in->resumable->state.trailer = octets;
+}
+
 void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint)
 {
     struct mta_resumable *r = in->resumable;
@@ -367,6 +374,7 @@ static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct ar
     mark = mta_kept_mark(&stored, checkpoint);
     if (!mark)
         return X4_EINVAL;
+    r->state.trailer = stored.trailer;
     r->state.mark_count = (unsigned)(mark - stored.marks) + 1;
     memcpy(r->state.marks, stored.marks, r->state.mark_count * sizeof(*mark));
     buf_slice(&r->frame, partial.frame);
@@ -473,7 +481,8 @@ static void digest_anew(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
 
-    if (in->framing || in->framed.ignored || mta_in_offset(in) < in->split.position)
+    if (in->framing || in->framed.ignored || in->split.trailing != r->state.trailer ||
+        mta_in_offset(in) < in->split.position)
         refuse(in, "the parts do not add up to the APDU's length");
     mta_replay_free(&r->replay);
     mta_digest_free(&in->digest);

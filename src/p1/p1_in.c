@@ -312,6 +312,7 @@ static size_t put_run(struct p1_in *in, struct slice octets)
 
 static void count_trailing(struct p1_in *in, struct slice octets)
 {
+    in->trailing += octets.len;
     for (size_t i = 0; i < octets.len; i++)
         in->ignored += octets.p[i] != 0;
 }

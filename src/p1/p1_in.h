@@ -51,7 +51,8 @@ struct p1_in {
     uint64_t position; /* octets taken */
     uint64_t content_len;
     uint64_t ignored;
-    int kind; /* enum mts_kind; -1: not known yet */
+    uint64_t trailing; /* octets after the APDU */
+    int kind;          /* enum mts_kind; -1: not known yet */
     bool has_content;
     int error;
     uint64_t error_at;

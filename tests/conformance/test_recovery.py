@@ -108,6 +108,46 @@ def test_receiver_goes_on(bed, mode):
 
 @element('Resumption')
 @pytest.mark.unrecorded
+def test_second_resumption_by_any_name(bed):
+    one, two, _ = bed.start()
+    for connection, activity in (0, 1), (1, 8), (0, 8):
+        apdu = long_message(one, two)
+        with Resumer(one) as bound, Resumer(one, bound) as first:  # nothing is kept of bound itself
+            first.send(apdu, until=2)
+        with Resumer(one, bound, began_on=first, activity=7) as second:
+            second.send(apdu, after=2, until=5)
+        bed.iut.kill()
+        bed.iut.start()
+        with Resumer(one, (bound, second)[connection], began_on=(first, second)[connection],
+                     began_as=activity) as third:
+            third.send(apdu, after=5)
+        assert Received(apdu).content in arrived(bed)
+    with pytest.raises(P1Error, match='refused'):
+        Resumer(one, connection_data=lambda _: tlv(0xa1, tlv(0x14, b''), tlv(0x17, b'')))
+
+
+@element('Resumption')
+@pytest.mark.unrecorded
+def test_external_of_indefinite_length(bed):
+    one, two, _ = bed.start()
+    apdu = long_message(one, two)
+    for zeros in 2, 6, 4:
+        def external(octets, zeros=zeros):
+            return b'\x28\x80' + integer(5) + b'\xa0\x80' + octets + bytes(zeros)
+
+        with Resumer(one, external=external) as first:
+            first.send(apdu, until=4)
+        with Resumer(one, first, external=external) as second:
+            if zeros == 4:
+                second.send(apdu, after=4)
+                second.send(apdu)  # a duplicate
+            else:
+                second.is_refused(apdu, 4, UNKNOWN)
+    assert arrived(bed) == [Received(apdu).content]
+
+
+@element('Resumption')
+@pytest.mark.unrecorded
 def test_wrong_resumptions_are_refused(bed):
     one, two, _ = bed.start()
     apdu, other = long_message(one, two), long_message(one, two)

@@ -163,7 +163,8 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
     a->resuming.item = b ? b->item : 0;
     if (b)
         stack_choose_turn(a->stack);
-    return was_alive || b || x400_reception_is_kept(c, e->mode, lost, stamp);
+    return was_alive || b || x400_reception_is_kept(c, e->mode, lost, stamp) ||
+           x400_reception_has_origin(c, e->mode, lost, stamp);
 }
 
 /* Other MTAs make identifiers of their name and the time, so guessing must end soon. */

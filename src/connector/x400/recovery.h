@@ -116,7 +116,9 @@ void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old);
 void x400_reception_refuse(struct x400_assoc *a, int error);
 /* The association is over: keeps what can be resumed. */
 void x400_reception_lost(struct x400_assoc *a);
-/* Is a reception of this connection kept, or of an association that began with it? stamp: only of
- * an association with it; NULL: of any. */
+/* Is a reception of this connection kept? stamp: only of an association with it; NULL: of any. */
 bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
                             const struct rt_connection *id, const uint8_t *stamp);
+/* Or one of a later connection of the association that began with this one? */
+bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode mode,
+                               const struct rt_connection *id, const uint8_t stamp[MTA_DIGEST]);

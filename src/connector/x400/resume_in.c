@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets a peer resume what it was sending. The MTA keeps the octets (mta/inbound.h) under the names
- * that they have in RTSE, and with them the stamp of the association. */
+ * that they have in RTSE, and with them a note: stamp and origin of the association. */
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
 
-enum { KEY = 1 + RT_CONNECTION_KEY, RTAB_TEMPORARY = 3 };
+enum { KEY = 1 + RT_CONNECTION_KEY, NOTE = MTA_DIGEST + KEY, RTAB_TEMPORARY = 3 };
 
 /* In place of a stamp. */
 static const uint8_t ambiguous[MTA_DIGEST];
@@ -17,9 +17,16 @@ static struct slice key_of(enum stack_mode mode, const struct rt_connection *id,
     return slice_make(space, 1 + rt_connection_key(id, space + 1).len);
 }
 
+static struct slice note_of(const uint8_t stamp[MTA_DIGEST], enum stack_mode mode,
+                            const struct rt_connection *origin, uint8_t space[NOTE])
+{
+    memcpy(space, stamp, MTA_DIGEST);
+    return slice_make(space, MTA_DIGEST + key_of(mode, origin, space + MTA_DIGEST).len);
+}
+
 struct search {
     const char *connector;
-    const uint8_t *stamp;
+    struct slice note; /* how it begins */
     bool found;
 };
 
@@ -28,17 +35,29 @@ static bool look_at(void *ctx, const char *connector, struct slice note)
     struct search *s = ctx;
 
     s->found = conf_dn_equal(connector, s->connector) &&
-               (!s->stamp || slice_eq(note, slice_make(s->stamp, MTA_DIGEST)));
+               slice_eq(slice_sub(note, 0, s->note.len), s->note);
     return !s->found;
 }
 
 bool x400_reception_is_kept(const struct x400_connector *c, enum stack_mode mode,
                             const struct rt_connection *id, const uint8_t *stamp)
 {
-    struct search s = {.connector = c->dn, .stamp = stamp};
+    struct search s = {.connector = c->dn,
+                       .note = stamp ? slice_make(stamp, MTA_DIGEST) : SLICE_LIT("")};
     uint8_t space[KEY];
 
     mta_in_scan_kept(c->x->mta, key_of(mode, id, space), look_at, &s);
+    return s.found;
+}
+
+bool x400_reception_has_origin(const struct x400_connector *c, enum stack_mode mode,
+                               const struct rt_connection *id, const uint8_t stamp[MTA_DIGEST])
+{
+    uint8_t space[NOTE];
+    struct search s = {.connector = c->dn, .note = note_of(stamp, mode, id, space)};
+
+    if (s.note.len > MTA_DIGEST + 1) /* an incomplete identifier would be the beginning of any */
+        mta_in_scan_kept(c->x->mta, SLICE_NONE, look_at, &s);
     return s.found;
 }
 
@@ -106,11 +125,12 @@ static int resume(struct x400_assoc *a, const struct rt_point *old,
 void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old)
 {
     const uint64_t unnamed = a->number; /* longer than any activity identifier */
-    uint8_t space[KEY];
+    uint8_t space[KEY], note[NOTE];
     struct mta_in_keeping how = {
         .key = {key_of(a->mode, stack_connection(a->stack), space),
                 rt_reference_octets(stack_activity(a->stack))},
-        .note = slice_make(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, MTA_DIGEST),
+        .note = note_of(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, a->mode,
+                        stack_origin(a->stack), note),
         .window = a->window,
         .secured = secured,
         .ctx = a,

@@ -308,6 +308,7 @@ void x400_receive_checkpoint(struct x400_assoc *a, uint32_t checkpoint)
 {
     a->checkpoint = checkpoint;
     if (a->in && a->resuming.keeps && stack_is_resumable(a->stack)) {
+        mta_in_trailer(a->in, stack_trailer(a->stack));
         mta_in_checkpoint(a->in, checkpoint);
         return;
     }

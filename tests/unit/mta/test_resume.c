@@ -357,6 +357,24 @@ static void key_that_was_used_twice_names_nothing(void **state)
     assert_int_equal(resume(&first, "a", 4), X4_ENOTFOUND);
 }
 
+static void lost_one_is_not_taken_for_its_completed_namesake(void **state)
+{
+    struct transfer first = long_transfer(*state);
+    struct transfer second = long_transfer(*state);
+
+    start(&first, "a");
+    send_until(&first, 4);
+    assert_int_equal(finish(&first), X4_OK);
+    start(&second, "a");
+    send_until(&second, 4);
+    bench_settle(second.b);
+    mta_in_drop(&second.in);
+    assert_int_equal(resume(&second, "a", 4), X4_ENOTFOUND);
+    bench_settle(second.b);
+    bench_restart(second.b);
+    assert_int_equal(resume(&second, "a", 4), X4_ENOTFOUND);
+}
+
 static void malformed_apdu_is_confirmed_and_quarantined(void **state)
 {
     struct transfer t = long_transfer(*state);
@@ -447,6 +465,7 @@ int main(void)
         CASE(changed_octet_is_refused),
         CASE(going_on_at_another_place_is_refused),
         CASE(key_that_was_used_twice_names_nothing),
+        CASE(lost_one_is_not_taken_for_its_completed_namesake),
         CASE(malformed_apdu_is_confirmed_and_quarantined),
         CASE(number_and_time_are_limited),
         CASE(space_is_limited),
