@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { SECOND_MS = 1000, RTAB_TEMPORARY = 3 };
+enum { SECOND_MS = 1000 };
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -297,7 +297,7 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
 {
     if (ab->transfer_completed && x400_resume_end_has_left(a))
         return X400_COMPLETED;
-    if (a->abort_why || !ab->by_peer || a->line_failed || ab->reason == RTAB_TEMPORARY)
+    if (a->abort_why || !ab->by_peer || a->line_failed || ab->reason == RT_ABORT_TEMPORARY_PROBLEM)
         return X400_LOST;
     return ab->unconfirmed ? X400_DROPPED : X400_LOST;
 }
@@ -482,7 +482,7 @@ void x400_assoc_finish(struct x400_assoc *a)
     a->idle_since = now;
     if (!a->initiator) { /* only its initiator may release it */
         a->done_with = true;
-        x400_assoc_abort(a, RTAB_TEMPORARY,
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
                          "idle, aborted here because only the initiator may release it");
         return;
     }

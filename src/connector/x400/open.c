@@ -4,8 +4,6 @@
 
 #include "base/error.h"
 
-enum { RTAB_LOCAL = 0 };
-
 static uint32_t seconds(int64_t ms)
 {
     return ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
@@ -154,7 +152,7 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
         x400_connector_failed(a->connector, a, problem);
         a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */
         a->abort_why = "the responding MTA is not the expected one";
-        stack_abort(a->stack, RTAB_LOCAL, x400_now(a->x));
+        stack_abort(a->stack, RT_ABORT_LOCAL_SYSTEM_PROBLEM, x400_now(a->x));
     } else {
         x400_bound(a, open);
         x400_connector_opened(a->connector, a);

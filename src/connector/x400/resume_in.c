@@ -5,7 +5,7 @@
 
 #include "base/error.h"
 
-enum { KEY = 1 + RT_CONNECTION_KEY, NOTE = MTA_DIGEST + KEY, RTAB_TEMPORARY = 3 };
+enum { KEY = 1 + RT_CONNECTION_KEY, NOTE = MTA_DIGEST + KEY };
 
 /* In place of a stamp. */
 static const uint8_t ambiguous[MTA_DIGEST];
@@ -81,7 +81,7 @@ void x400_reception_refuse(struct x400_assoc *a, int error)
 
     mta_in_drop(&a->in);
     if (!text) {
-        x400_assoc_abort(a, RTAB_TEMPORARY,
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
                          error == X4_EBUSY ? "what the peer resumes is just being stored"
                                            : "the received object cannot be stored");
         return;

@@ -11,8 +11,7 @@ enum {
     HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
     FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
     FRUITLESS_MAX_GRANTED = 10, /* with a peer that has resumed before, it is rather the line */
-    RTAB_TEMPORARY = 3,
-    SEQUENCE_ERROR = 3, /* reason of an exception report */
+    SEQUENCE_ERROR = 3,         /* reason of an exception report */
 };
 
 static struct x400_break *own_break(const struct x400_assoc *a)
@@ -186,7 +185,8 @@ static bool is_refusal(const struct x400_assoc *a, const struct x400_break *b,
 {
     if (!abort || a->abort_why)
         return false;
-    if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT && abort->reason != RTAB_TEMPORARY)
+    if (abort->by_peer && abort->layer != STACK_LAYER_TRANSPORT &&
+        abort->reason != RT_ABORT_TEMPORARY_PROBLEM)
         return true;
     if (a->connector->recovery.experience[X400_RESUME].granted)
         return b->fruitless >= FRUITLESS_MAX_GRANTED;

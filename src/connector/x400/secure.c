@@ -3,8 +3,6 @@
 
 #include "base/error.h"
 
-enum { RTAB_TEMPORARY = 3 };
-
 static bool is_only_1_3(const struct conf_object *stack)
 {
     return !conf_bool(stack, "allow-tls12");
@@ -133,7 +131,7 @@ void x400_tls_review(struct x400 *x)
                   EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
         if (a->state == X400_OPENING)
             a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
-        x400_assoc_abort(a, RTAB_TEMPORARY, "it no longer passes the checks of TLS");
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes the checks of TLS");
     }
 }
 

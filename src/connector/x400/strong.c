@@ -14,7 +14,6 @@ enum {
     SECOND_MS = 1000,
     RANDOM_OCTETS = 16,
     OID_TEXT = 64,
-    RTAB_TEMPORARY = 3
 };
 
 /* ---- ours ------------------------------------------------------------------------------------ */
@@ -311,6 +310,7 @@ void x400_strong_review(struct x400 *x)
         LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
                   EV_STR("connector", c->dn), EV_STR("check", tls_check_name(verdict.failed)),
                   EV_STR("detail", verdict.text));
-        x400_assoc_abort(a, RTAB_TEMPORARY, "it no longer passes strong authentication");
+        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
+                         "it no longer passes strong authentication");
     }
 }

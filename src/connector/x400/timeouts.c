@@ -3,7 +3,7 @@
  * in their state tables; stack_deadline() returns the next one. */
 #include "connector/x400/internal.h"
 
-enum { SECOND_MS = 1000, RTAB_TEMPORARY = 3 };
+enum { SECOND_MS = 1000 };
 
 static int64_t after(int64_t since, int64_t ms)
 {
@@ -40,7 +40,7 @@ static int64_t ending_until(const struct x400_assoc *a)
 
 static void does_not_end(struct x400_assoc *a)
 {
-    x400_assoc_abort(a, RTAB_TEMPORARY, "the association was not released in time");
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the association was not released in time");
 }
 
 /* ---- the peer has the turn, and neither uses it nor gives it --------------------------------- */
@@ -55,7 +55,7 @@ static void turn_withheld(struct x400_assoc *a)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TURN_WITHHELD, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
               EV_INT("seconds", X400_TURN_TIMEOUT_MS / SECOND_MS));
-    x400_assoc_abort(a, RTAB_TEMPORARY, "the peer kept the turn without sending");
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer kept the turn without sending");
 }
 
 /* ---- the peer began something, and does not go on -------------------------------------------- */
@@ -67,7 +67,7 @@ static void sends_too_slowly(struct x400_assoc *a)
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECEIVE_TIMEOUT, EV_STR("peer", a->peer_text),
               EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
               EV_INT("seconds", ms / SECOND_MS));
-    x400_assoc_abort(a, RTAB_TEMPORARY, "the peer stopped sending");
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer stopped sending");
 }
 
 static void sends_below_rate(struct x400_assoc *a)
@@ -76,7 +76,7 @@ static void sends_below_rate(struct x400_assoc *a)
               EV_INT("association", a->number), EV_STR("connector", a->connector->dn),
               EV_INT("rate", conf_int(mta_server(a->x->mta), "minimum-rate")),
               EV_INT("seconds", X400_RATE_WINDOW_MS / SECOND_MS));
-    x400_assoc_abort(a, RTAB_TEMPORARY, "the peer sends too slowly");
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer sends too slowly");
 }
 
 /* ---- the peer does not read ------------------------------------------------------------------ */
@@ -97,7 +97,7 @@ static void does_not_read(struct x400_assoc *a)
               EV_INT("association", a->number),
               EV_STR("connector", a->connector ? a->connector->dn : "-"),
               EV_INT("seconds", reader_timeout_ms(a) / SECOND_MS));
-    x400_assoc_abort(a, RTAB_TEMPORARY, "the peer does not read");
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the peer does not read");
 }
 
 /* ---- a transfer takes too long --------------------------------------------------------------- */

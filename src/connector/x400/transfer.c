@@ -11,8 +11,7 @@ enum {
     SECOND_MS = 1000,
     MINUTE_MS = 60 * 1000,
     OTHERS_AT_ONCE = 100,
-    AGAIN_TRIES = 10,   /* after lost associations, with a delay that quadruples each time */
-    RTAB_TEMPORARY = 3, /* RTAB abortReason temporaryProblem */
+    AGAIN_TRIES = 10, /* after lost associations, with a delay that quadruples each time */
 };
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -275,7 +274,7 @@ void x400_receive_shed(struct x400_assoc *a)
                   EV_STR("connector", a->connector ? a->connector->dn : "-"),
                   EV_INT("limit", conf_int(mta_server(x->mta), "receive-memory")));
     x->memory_told_until = x400_now(x) + MINUTE_MS;
-    x400_assoc_abort(a, RTAB_TEMPORARY, "it uses too much memory");
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it uses too much memory");
 }
 
 void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
@@ -296,7 +295,7 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
         return;
     }
     a->abort_why = mta_has_room(a->x->mta) ? "out of memory" : "the disk is nearly full";
-    stack_abort(a->stack, RTAB_TEMPORARY, x400_now(a->x));
+    stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
 }
 
 static bool congested(const struct x400_assoc *a)
@@ -344,7 +343,7 @@ static void secured(void *ctx, int result)
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
                   EV_STR("connector", a->connector->dn), EV_STR("detail", x4_strerror(result)));
         a->abort_why = "the received object cannot be stored";
-        stack_abort(a->stack, RTAB_TEMPORARY, x400_now(a->x));
+        stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
     }
     link_wake(&a->line);
 }

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { DRAIN_MS = 100, SECOND_MS = 1000, RTAB_TEMPORARY = 3 };
+enum { DRAIN_MS = 100, SECOND_MS = 1000 };
 
 int64_t x400_now(const struct x400 *x)
 {
@@ -229,7 +229,7 @@ static void remove_connector(struct x400_connector *c)
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         if (a->stack)
-            x400_assoc_abort(a, RTAB_TEMPORARY, "its connector was removed");
+            x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "its connector was removed");
         else
             x400_assoc_free(a);
     }
@@ -404,7 +404,7 @@ static void give_up_transfers(struct x400 *x)
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
         if (a->stack)
-            x400_assoc_abort(a, RTAB_TEMPORARY, "this MTA is stopping");
+            x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "this MTA is stopping");
         else
             x400_assoc_free(a);
     }

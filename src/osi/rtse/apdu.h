@@ -5,7 +5,7 @@
 #pragma once
 
 #include "ber/ber.h"
-#include "osi/rtse/reference.h"
+#include "osi/rtse/event.h"
 
 #include <stdbool.h>
 
@@ -17,18 +17,6 @@ enum rt_refuse_reason {
     RT_REFUSE_CANNOT_RECOVER = 1,
     RT_REFUSE_VALIDATION_FAILURE = 2,
     RT_REFUSE_DIALOGUE_MODE = 3,
-};
-
-/* AbortReason (X.228 7.7.3.4.1) */
-enum rt_abort_reason {
-    RT_ABORT_LOCAL_SYSTEM_PROBLEM = 0,
-    RT_ABORT_INVALID_PARAMETER = 1,
-    RT_ABORT_UNRECOGNIZED_ACTIVITY = 2,
-    RT_ABORT_TEMPORARY_PROBLEM = 3,
-    RT_ABORT_PROTOCOL_ERROR = 4,
-    RT_ABORT_PERMANENT_PROBLEM = 5,  /* only in normal mode */
-    RT_ABORT_USER_ERROR = 6,         /* only in normal mode */
-    RT_ABORT_TRANSFER_COMPLETED = 7, /* not in X.410-1984 itself */
 };
 
 /* applicationProtocol of message transfer (X.419) */

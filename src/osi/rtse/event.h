@@ -17,6 +17,18 @@ enum stack_mode {
     STACK_X410_1984 = 2, /* 1984 P1: application protocol 1 */
 };
 
+/* AbortReason (X.228 7.7.3.4.1) */
+enum rt_abort_reason {
+    RT_ABORT_LOCAL_SYSTEM_PROBLEM = 0,
+    RT_ABORT_INVALID_PARAMETER = 1,
+    RT_ABORT_UNRECOGNIZED_ACTIVITY = 2,
+    RT_ABORT_TEMPORARY_PROBLEM = 3,
+    RT_ABORT_PROTOCOL_ERROR = 4,
+    RT_ABORT_PERMANENT_PROBLEM = 5,  /* only in normal mode */
+    RT_ABORT_USER_ERROR = 6,         /* only in normal mode */
+    RT_ABORT_TRANSFER_COMPLETED = 7, /* not in X.410-1984 itself */
+};
+
 /* Peer's or own selectors; absent = not sent / any. */
 struct stack_selectors {
     struct slice tsel, ssel, psel;
