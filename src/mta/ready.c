@@ -40,8 +40,9 @@ static size_t find_mark(const struct buf *marks, const struct mta_item *item)
 
     while (low < high) {
         const size_t middle = low + (high - low) / 2;
+        const struct mta_item *mark = mark_at(marks, middle * MARK_SIZE);
 
-        if (precedes(mark_at(marks, middle * MARK_SIZE), item))
+        if (mark && precedes(mark, item))
             low = middle + 1;
         else
             high = middle;
