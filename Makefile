@@ -18,8 +18,8 @@ LINTED ?=
 MESON_RELEASE = --buildtype=release -Dwerror=false
 MESON_COVERAGE = --buildtype=debug -Db_coverage=true -Dwerror=false
 MESON_ASAN = -Db_sanitize=address,undefined -Db_lundef=false -Dwerror=false
-# The tests also count which lines they run.
-MESON_TESTED = $(MESON_ASAN) -Db_coverage=true
+# The tests also count which lines they run. -O1 and line numbers alone compile in half the time.
+MESON_TESTED = $(MESON_ASAN) -Db_coverage=true -Doptimization=1 -Dc_args=-g1
 
 .PHONY: help build page dist demo demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
