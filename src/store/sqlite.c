@@ -527,6 +527,7 @@ static int engine_upkeep(struct engine *engine, bool *more)
     *more = false;
     if (e->lock.file < 0 || e->distrust)
         return X4_OK;
+    partial_free_cache(e);
     if (e->expiring)
         rc = expire_more(e);
     if (!rc && e->secret && !engine->awaited)

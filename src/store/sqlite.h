@@ -42,7 +42,8 @@ struct engine_sqlite {
     atomic_int hold;             /* enum backup_hold of the backup that is being read */
     bool secret; /* an entry has changed: its old value, perhaps a password, may still be in the log
                   */
-    bool taking; /* the transaction brings a message into the store */
+    uint64_t tails;                  /* octets of partials that may be in the writer's cache */
+    bool taking;                     /* the transaction brings a message into the store */
     bool keeps_room;                 /* keep the allocated space when the store closes */
     bool full;                       /* the last commit found no space: try a shorter log */
     atomic_int_fast64_t free_inside; /* for the caller's thread */
@@ -120,6 +121,8 @@ int partial_put(struct engine_sqlite *e, const struct op *op);
 int partial_delete(struct engine_sqlite *e, const struct op *op);
 /* At opening: their chunks become receptions again. */
 int partial_restore_all(struct engine_sqlite *e);
+/* When the last reception has ended, the pages of their tails are of no more use. */
+void partial_free_cache(struct engine_sqlite *e);
 int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
                        struct store_partial *out);
 int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to,

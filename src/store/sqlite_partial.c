@@ -5,6 +5,7 @@
 #include "store/sqlite.h"
 
 enum { COLUMN_ID, COLUMN_STATE, COLUMN_BLOCKS, COLUMN_TAIL };
+enum { TAILS_WORTH_FREEING = 1024 * 1024 };
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
@@ -32,6 +33,7 @@ int partial_put(struct engine_sqlite *e, const struct op *op)
     int rc;
 
     e->taking = true;
+    e->tails += p->tail.len;
     e->adopted |= p->chunks > 0;
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
     rc = content_told(e, contents_keep(&e->contents, p->object_id, p->chunks, &blocks));
@@ -55,6 +57,14 @@ int partial_delete(struct engine_sqlite *e, const struct op *op)
 
     contents_keep_none(&e->contents, id);
     return rc ? rc : replace_frame(&e->writer, id, 0, SLICE_NONE);
+}
+
+void partial_free_cache(struct engine_sqlite *e)
+{
+    if (e->tails < TAILS_WORTH_FREEING || !list_empty(&e->contents.receptions))
+        return;
+    e->tails = 0;
+    sqlite3_db_release_memory(e->writer.db);
 }
 
 int partial_restore_all(struct engine_sqlite *e)
