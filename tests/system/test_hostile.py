@@ -374,8 +374,9 @@ def test_mad_apdus(london, name):
     assert london.memory_kib() - before < 64 * MIB
 
 
-def test_transfers_that_break_off(london):
-    """A hundred of them leave nothing behind, in memory or on disk."""
+@pytest.mark.parametrize('resume', [False, True])
+def test_transfers_that_break_off(london, resume):
+    """A hundred of them leave nothing behind, in memory or on disk, but what a resumption needs."""
     def break_off(count):
         for _ in range(count):
             client = P1Client(london.place.address, london.place.port, source=london.good.address)
@@ -388,12 +389,14 @@ def test_transfers_that_break_off(london):
 
     def on_disk():
         return sum(path.stat().st_size for path in london.store.rglob('*') if path.is_file())
+    london.ctl('set', london.place.connector(london.good), f'resume-transfers={str(resume).lower()}')
     break_off(20)
     memory, disk = london.memory_kib(), on_disk()
     break_off(100)
     assert serves_good(london)
     assert london.memory_kib() - memory < 8 * MIB
-    assert on_disk() - disk < 8 * MIB * 1024
+    kept = 2 * 100 * 3 * 32 * 1024 if resume else 0  # the segments, and the same in the store's log
+    assert on_disk() - disk < 8 * MIB * 1024 + kept
     assert {item['kind'] for item in london.queue()} <= {'report'}  # on what was delivered
 
 
