@@ -84,7 +84,8 @@ def core_shares(pids, clients, queued):
     with looking(clients, queued):
         start, before = time.monotonic(), [measure.cpu_seconds(pid) for pid in pids]
         time.sleep(period(queued))  # in which each browser asks once
-        return [(measure.cpu_seconds(pid) - used) / (time.monotonic() - start) for pid, used in zip(pids, before)]
+        return [(measure.cpu_seconds(pid) - used) / (time.monotonic() - start)
+                for pid, used in zip(pids, before)]
 
 
 def bench(arguments, scratch, say):
