@@ -222,7 +222,7 @@ function activity({ transfer, receiving, 'idle-s': idle }: Api.Association) {
 }
 
 const ASSOCIATIONS: Column<Api.Association>[] = [
-  { title: 'No.', width: 56, numeric: true, cell: (a) => a.association },
+  { title: 'No.', width: 56, numeric: true, optional: true, cell: (a) => a.association },
   {
     title: 'State',
     width: 116,
