@@ -23,6 +23,8 @@ export function size(octets: number): string {
 /** The value of the last part of a DN: "to Paris". */
 export const nameOf = (dn: string): string => dn.replace(/^.*\/[^/=]*=/s, '');
 
+export const localId = (mtsId: string) => mtsId.replace(/^\[[^;]*;(.*)\]$/s, '$1');
+
 /** For the path of a URL; "/" and "=" stay, so that a DN can still be read. */
 export function encodePath(path: string): string {
   return encodeURIComponent(path).replace(/%2F|%3D/g, decodeURIComponent);

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // How an event is worded and linked.
 import { personOf } from '../../address';
-import { nameOf, withQuery } from '../../format';
+import { localId, nameOf, withQuery } from '../../format';
 import { quoteValue, State, Text, type Tone } from '../../ui';
-import { localId } from '../track/words';
 
 export const isGrave = ({ severity }: Api.EventKind) =>
   severity === 'warning' || severity === 'error';

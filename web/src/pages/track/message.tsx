@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What became of one message, why, and where to mend it.
-import { count, encodePath, nameOf, size, withQuery } from '../../format';
+import { count, encodePath, localId, nameOf, size, withQuery } from '../../format';
 import { live } from '../../live';
 import { useApi } from '../../resource';
 import { withParams } from '../../router';
@@ -22,7 +22,7 @@ import { RecentEvents } from '../events/recent';
 import { sentence } from '../events/words';
 import { hotlineText, useHistory, type History, type Result } from './history';
 import { Steps } from './timeline';
-import { causeOf, isWaiting, localId, outcomeOf, stepOf } from './words';
+import { causeOf, isWaiting, outcomeOf, stepOf } from './words';
 
 const RECIPIENTS_MOST = 50;
 

@@ -2,7 +2,7 @@
 import { useRef } from 'preact/hooks';
 import { personOf } from '../../address';
 import { call, type Answer } from '../../api';
-import { count, plural, size } from '../../format';
+import { count, localId, plural, size } from '../../format';
 import { useApi, useLoad } from '../../resource';
 import { param, withParams } from '../../router';
 import { session } from '../../session';
@@ -29,7 +29,7 @@ import {
 import { collect, EXPORTED_MOST, exportFound } from '../events/search';
 import { TrackedMessage } from './message';
 import { Retention } from './timeline';
-import { localId, outcomeOf } from './words';
+import { outcomeOf } from './words';
 
 type Message = Api.TrackedMessage;
 type Found = Answer<'GET /v1/track/search'>;

@@ -4,8 +4,6 @@ import { personOf } from '../../address';
 import { count, nameOf, size } from '../../format';
 import type { Tone } from '../../ui';
 
-export const localId = (mtsId: string) => mtsId.replace(/^\[[^;]*;(.*)\]$/s, '$1');
-
 const OUTCOMES: Record<string, [Tone, string]> = {
   'on-its-way': ['busy', 'waiting'],
   held: ['off', 'held'],
