@@ -69,6 +69,7 @@ def bench(build, scratch, quick, say):
          lambda: submit(mta, [relay.sink.user(f'user{n}') for n in range(recipients)])),
         ('its connector cannot be opened',
          lambda: mta.run('connector', 'open', here.connector(relay.sink))),
+        ('the same again', lambda: mta.run('connector', 'open', here.connector(relay.sink))),
         (f'a message to {recipients:,} recipients that do not exist',
          lambda: submit(mta, [here.user(f'nobody{n}') for n in range(recipients)])),
     ]
