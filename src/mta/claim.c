@@ -351,6 +351,12 @@ bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
     return true;
 }
 
+void mta_claim_insist(struct mta_work *w, const struct mta_claim *claim)
+{
+    if (!mta_claim_add(w, claim) && mta_claim_note(w, claim) && !w->error)
+        w->error = X4_EIO;
+}
+
 bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)
 {
     uint8_t key[MTA_DIGEST] = {0};

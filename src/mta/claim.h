@@ -53,6 +53,10 @@ bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
 /* The same for this transaction only: nothing is stored. */
 bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
 
+/* Adds a claim on whose absence the work has acted. A read that fails finds nothing, so if the
+ * store has it after all, the work fails. */
+void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
+
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
 /* A digest that identifies the object in every copy. */

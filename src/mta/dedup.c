@@ -57,7 +57,7 @@ void mta_work_note_delivered(struct mta_work *w, uint32_t recipient)
     claim.resend_count = 0;
     if (is_submitted_here(w))
         return;
-    mta_claim_add(w, &claim);
+    mta_claim_insist(w, &claim);
     if (w->resent_for || is_claimed(w, recipient, MTA_FACT_RETURNED))
         mta_work_log_resend(w, recipient);
 }
@@ -108,7 +108,7 @@ void mta_work_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, 
         mta_claim_add(w, &by_list);
     else if (is_submitted_here(w) && mta_work_envelope(w)->recipients.count == 1 && w == w->root)
         return; /* there is no other copy */
-    mta_claim_add(w, &served);
+    mta_claim_insist(w, &served);
 }
 
 bool mta_work_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
