@@ -204,8 +204,14 @@ static void put_subject(struct mta_work *w, const struct mta_claim *claim, struc
         put_address(w, claim->intended, out);
     if (claim->reader)
         put_address(w, claim->reader, out);
-    if (!mta_is_own_identifier(w->mta, subject))
+    if (mta_is_own_identifier(w->mta, subject))
+        return;
+    if (claim->reader && claim->result) { /* lists pass on different parts of one report */
+        mts_identifier_print(&w->apdu.report.envelope.identifier, out);
+        put_text(out, claim->result->content_identifier);
+    } else {
         buf_append(out, mta_work_identity(w), MTA_DIGEST);
+    }
 }
 
 static void put_passage(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
