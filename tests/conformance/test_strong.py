@@ -191,7 +191,7 @@ def test_recover_is_no_way_round_it(link):
     with pytest.raises(P1Error, match='refused'):
         Resumer(link.tester, first)
     with Signer(link.tester) as second:
-        second.old = first
+        second.began_on = first
         second.send(apdu, after=4)
     assert arrived(link.bed) == [Received(apdu).content]
 
