@@ -42,6 +42,19 @@ enum {
     LIMIT_MTA_NAME = 64,                     /* ub-mta-name-length is 32; accept 64 */
     LIMIT_PASSWORD = 64,
 
+    /* SMTP */
+    LIMIT_SMTP_LINE = 8192,          /* a command or a line of a reply */
+    LIMIT_SMTP_BUFFER = 1024 * 1024, /* received and not yet read; written and not yet sent */
+    LIMIT_SMTP_RECIPIENTS = 1000,    /* of one transaction */
+    LIMIT_SMTP_REPLY_LINES = 100,
+    LIMIT_SMTP_ERRORS = 20, /* malformed commands between two messages */
+
+    /* MIME */
+    LIMIT_MIME_PARTS = 1000,
+    LIMIT_MIME_DEPTH = 20,                /* multiparts and messages within each other */
+    LIMIT_MIME_HEADER = 100 * 1024,       /* of the message or of one part */
+    LIMIT_MIME_HEADERS = 2 * 1024 * 1024, /* all of them together */
+
     /* store */
     LIMIT_CHUNK = 64 * 1024,  /* one row of content */
     LIMIT_LOOP_CACHE = 65536, /* passages of one second that are remembered */

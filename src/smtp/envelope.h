@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What SMTP says about a message, and what it answers: RFC 5321 with DSN (RFC 3461), enhanced
+ * status codes (RFC 3463), SMTPUTF8 (RFC 6531) and MT-PRIORITY (RFC 6710).
+ *
+ * An address is "local@domain" as on the wire, with its quotes, without < > and source route. The
+ * structures own nothing; all zero means that no parameter is given. */
+#pragma once
+
+#include "base/buf.h"
+
+/* Bits; 0: not given. */
+enum smtp_notify {
+    SMTP_NOTIFY_NEVER = 1,
+    SMTP_NOTIFY_SUCCESS = 2,
+    SMTP_NOTIFY_FAILURE = 4,
+    SMTP_NOTIFY_DELAY = 8,
+};
+
+enum smtp_ret { SMTP_RET_NONE, SMTP_RET_FULL, SMTP_RET_HDRS };
+
+struct smtp_recipient {
+    const char *address; /* "postmaster" alone needs no domain */
+    unsigned notify;     /* enum smtp_notify */
+    const char *orcpt;   /* "rfc822;ann@example.com", xtext undone; NULL: not given */
+};
+
+struct smtp_envelope {
+    const char *reverse_path; /* "" is the null path <> */
+    enum smtp_ret ret;
+    const char *envid; /* xtext undone; NULL: not given */
+    bool has_priority;
+    int priority; /* -9 to 9 */
+    bool smtputf8;
+    bool eight_bit; /* BODY=8BITMIME */
+    uint64_t size;  /* the client's estimate; 0: not given */
+    struct smtp_recipient *recipients;
+    size_t recipient_count;
+};
+
+/* 5.1.1 is {5, 1, 1}. */
+struct smtp_status {
+    unsigned class, subject, detail;
+};
+
+enum { SMTP_REPLY_TEXT = 480 }; /* with code and status a line of 512, RFC 5321 4.5.3.1.5 */
+
+/* A plain value, which can be copied and passed between processes. */
+struct smtp_reply {
+    unsigned code;              /* 550; 0: there is no reply yet */
+    struct smtp_status status;  /* x.0.0 if the server gave none */
+    char text[SMTP_REPLY_TEXT]; /* one line of printable ASCII, without code and status */
+};
+
+/* smtp_reply_make(550, "5.1.1", "%s is unknown", name). The text is cut to fit, and what is not
+ * printable ASCII becomes '?'. */
+struct smtp_reply smtp_reply_make(unsigned code, const char *status, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* "550 5.1.1 text", without a line end. */
+void smtp_reply_write(const struct smtp_reply *reply, struct buf *out);
+
+static inline bool smtp_reply_positive(const struct smtp_reply *reply)
+{
+    return reply->code / 100 == 2;
+}
+
+static inline bool smtp_reply_permanent(const struct smtp_reply *reply)
+{
+    return reply->code / 100 == 5;
+}
+
+/* Takes "5.1.1" from the start of *text. false: it is not there, and nothing has changed. */
+bool smtp_status_take(struct slice *text, struct smtp_status *status);
+
+/* "SUCCESS,FAILURE" as bits. X4_ESYNTAX also for NEVER together with another. */
+int smtp_notify_parse(struct slice text, unsigned *notify);
+void smtp_notify_write(unsigned notify, struct buf *out);
+
+/* RFC 3461 4. Both append. Decoding: X4_ESYNTAX, also if the result has a control character. */
+void smtp_xtext_encode(struct slice text, struct buf *out);
+int smtp_xtext_decode(struct slice xtext, struct buf *out);

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The server of one connection, without I/O. It speaks LMTP (RFC 2033) to a client that says LHLO,
+ * and SMTP to one that says EHLO or HELO.
+ *
+ * After creating it, feeding it or answering: call smtp_server_next() until SMTP_SERVER_NOTHING,
+ * then send the output. Syntax, order and limits are dealt with here. */
+#pragma once
+
+#include "smtp/envelope.h"
+
+struct smtp_server;
+
+struct smtp_server_settings {
+    const char *name;      /* of this host; is copied */
+    uint64_t max_size;     /* of a message; 0: any */
+    size_t max_recipients; /* of a transaction; 0: LIMIT_SMTP_RECIPIENTS */
+};
+
+enum smtp_server_event {
+    SMTP_SERVER_NOTHING,   /* it waits for input or for an answer */
+    SMTP_SERVER_SENDER,    /* MAIL; to be answered */
+    SMTP_SERVER_RECIPIENT, /* RCPT, the last of the envelope; to be answered, and goes if refused */
+    SMTP_SERVER_BEGIN,     /* a message begins; END or DISCARD follows */
+    SMTP_SERVER_DATA,      /* a piece of it: lines end in CRLF, doubled dots are single again */
+    SMTP_SERVER_END,       /* it is complete; to be answered for each recipient, in their order */
+    SMTP_SERVER_DISCARD,   /* it was refused here: too long, or a CR or LF alone */
+    SMTP_SERVER_CLOSE,     /* send the output and close; comes once */
+};
+
+/* The greeting is its first output. NULL: out of memory. */
+struct smtp_server *smtp_server_new(const struct smtp_server_settings *settings);
+void smtp_server_free(struct smtp_server **server);
+
+/* Copies what was received. More than LIMIT_SMTP_BUFFER that is not yet dealt with leads to CLOSE,
+ * so stop reading while an answer is due. */
+void smtp_server_feed(struct smtp_server *server, struct slice octets);
+/* *data: the piece of DATA, or the reply that DISCARD was given; valid until the next call. */
+enum smtp_server_event smtp_server_next(struct smtp_server *server, struct slice *data);
+/* To be sent; the caller removes what it has sent. */
+struct buf *smtp_server_output(struct smtp_server *server);
+
+/* Valid from SENDER until the next MAIL command is read. */
+const struct smtp_envelope *smtp_server_envelope(const struct smtp_server *server);
+/* At once or later. SMTP has one reply for all recipients after the data, which could not refuse
+ * some of them: there a transaction takes one recipient, and further ones get 452. */
+void smtp_server_answer(struct smtp_server *server, const struct smtp_reply *reply);
+/* Ends the session in any state with a reply of code 421, as after a timeout. CLOSE follows. */
+void smtp_server_shut(struct smtp_server *server, const struct smtp_reply *reply);
