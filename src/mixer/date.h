@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Times on both sides. They keep their zone (RFC 2156 3.3.5). */
+#pragma once
+
+#include "mixer/mixer.h"
+
+struct mixer_time {
+    int64_t ms; /* since 1970, UTC */
+    int zone;   /* minutes east */
+};
+
+/* So that mixer_date(t).text can be an argument. */
+struct mixer_time_text {
+    char text[40];
+};
+
+/* Readers give false for what is absent, malformed or outside of the years 1980 to 2079, which are
+ * those of a UTCTime; *out is as it was then. */
+bool mixer_date_read(struct slice text, struct mixer_time *out); /* RFC 5322, obsolete forms too */
+bool mixer_utctime_read(struct slice text, struct mixer_time *out);
+bool mixer_generalized_read(struct slice text, struct mixer_time *out);
+
+struct mixer_time_text mixer_date(struct mixer_time t);        /* Fri, 18 Dec 2026 09:30:00 +0100 */
+struct mixer_time_text mixer_utctime(struct mixer_time t);     /* 261218093000+0100 */
+struct mixer_time_text mixer_generalized(struct mixer_time t); /* 20261218093000+0100 */
+
+/* When a mail arrived: its topmost Received, else its Date, else now. */
+struct mixer_time mixer_mail_arrival(const struct mixer *m, const struct mime_entity *message);
+/* When it was sent: its Date, if that is within a week of the arrival; else the arrival. */
+struct mixer_time mixer_mail_time(const struct mixer *m, const struct mime_entity *message);
+/* When an X.400 object was submitted: the first readable time of its trace, else now. */
+struct mixer_time mixer_trace_time(const struct mixer *m, const struct ber_list *trace);

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Message identifiers on both sides (RFC 2156 4.6.3, 4.7.3). What crosses and comes back has the
+ * same octets, whatever its length: threads and receipts depend on it.
+ *
+ * Results are in the arena. Errors: X4_ENOMEM, those of the memory. */
+#pragma once
+
+#include "ipm/ipm.h"
+#include "ipm/types.h"
+#include "mixer/mixer.h"
+
+/* Takes the next "<...>" off the value of Message-ID, In-Reply-To or References. */
+bool mixer_next_message_id(struct slice *field, struct slice *id);
+
+/* id: with or without < >. */
+int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out);
+/* Does it stand for a Message-ID that was too long, and that only the memory has? */
+bool mixer_id_is_hashed(const struct ipm_id *id);
+/* *out: with < >; printing ASCII that fits into a line. */
+int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out);
+
+/* A Message-ID, with < >, for what has none: the same for the same seed and number. */
+int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned number,
+                          const char **out);
+/* Likewise an MTS identifier of our domain. seed: the mail's digest; number: which of its APDUs. */
+int mixer_made_mts_id(const struct mixer *m, struct slice seed, unsigned number,
+                      struct mts_identifier *out);
+/* The ENVID, not yet as xtext, by which a DSN finds the X.400 message. */
+int mixer_envelope_id(const struct mixer *m, const struct mts_identifier *id, const char **out);

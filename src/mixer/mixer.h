@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Between Internet mail and X.400 (RFC 2156, RFC 2157): all that a gateway program calls.
+ *
+ * A conversion is a function of its input and of the memory's answers, so that what is repeated
+ * after a crash has the same octets and is recognized.
+ *
+ * What is wrong with a message is no error: the verdicts or outcomes say it. An error (of the
+ * memory, a source, a sink; X4_ENOMEM) means: discard what the sink has got, and try again later.
+ * Verdicts and outcomes hold no pointers, so that they can be sent to another process. */
+#pragma once
+
+#include "ipm/pieces.h"
+#include "mixer/address/memory.h"
+#include "mixer/settings.h"
+#include "mts/report.h"
+#include "smtp/envelope.h"
+
+struct mime_entity;
+
+enum { MIXER_DIGEST = 32, MIXER_TEXT = MTS_UB_SUPPLEMENTARY_INFO + 1 };
+
+/* One conversion. */
+struct mixer {
+    const struct mixer_settings *settings;
+    const struct mixer_memory *memory;
+    struct arena *arena; /* of all that the conversion makes */
+    int64_t now_ms;      /* for expiry, and in place of a time that the input does not have */
+};
+
+/* ---- to X.400 -------------------------------------------------------------------------------- */
+
+struct mixer_mail {
+    const struct smtp_envelope *envelope; /* with the accepted recipients only */
+    const struct mime_entity *message;
+    uint8_t digest[MIXER_DIGEST]; /* SHA-256 over the reverse path, the recipients and the data */
+};
+
+/* All of it is valid during the sink's call only. */
+struct mixer_apdu {
+    struct slice stored;              /* see mts/envelope.h, p1_whole_prefix() */
+    const struct ipm_source *content; /* to be read once, in order; NULL: a report without one */
+    /* Indices of the RCPTs that it is for; in a message, covers[i] is the i-th P1 recipient. */
+    const size_t *covers;
+    size_t cover_count;
+};
+
+struct mixer_apdu_sink {
+    int (*take)(void *ctx, const struct mixer_apdu *apdu);
+    void *ctx;
+};
+
+/* The reply to RCPT, as far as the mapping decides it. If it is positive, *name is where the mail
+ * would go, in the arena. */
+int mixer_check_recipient(const struct mixer *m, const char *reverse_path, const char *recipient,
+                          struct or_name *name, struct smtp_reply *verdict);
+
+/* verdicts: one for each recipient of the envelope. 250 holds once the APDUs that cover it are
+ * taken; if none does, the mail ends here on purpose, and the text says why. */
+int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
+                  const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts);
+
+/* ---- to the Internet ------------------------------------------------------------------------- */
+
+struct mixer_object {
+    const struct mts_apdu *apdu;      /* decoded from its stored form */
+    const struct ipm_source *content; /* read at any offset; NULL: there is none */
+};
+
+enum mixer_fate {
+    MIXER_NOT_OURS,    /* the responsibility bit is not set */
+    MIXER_PASSED,      /* a transaction covers it */
+    MIXER_FAILED,      /* a non-delivery report is due */
+    MIXER_DELIVERABLE, /* a delivery report is due, if it is asked for */
+    MIXER_DROPPED,     /* it ends here without a report; the text says why */
+};
+
+struct mixer_outcome {
+    enum mixer_fate fate;
+    int reason, diagnostic; /* FAILED: enum mts_reason, enum mts_diagnostic */
+    char text[MIXER_TEXT];  /* for people; may be empty */
+};
+
+/* All of it is valid during the sink's call only. */
+struct mixer_transaction {
+    const struct smtp_envelope *envelope;
+    const size_t *covers;   /* for each of its recipients, the index of the outcome */
+    const char *message_id; /* with < > */
+};
+
+/* One transaction after the other: begin, write..., end. The data are 7-bit lines that end in CRLF;
+ * dots are not doubled. complete false: forget this transaction, the outcomes say why. */
+struct mixer_mail_sink {
+    int (*begin)(void *ctx, const struct mixer_transaction *transaction);
+    int (*write)(void *ctx, struct slice data);
+    int (*end)(void *ctx, bool complete);
+    void *ctx;
+};
+
+/* One for each recipient of a message or probe; a report has one, for its destination. */
+size_t mixer_outcome_count(const struct mts_apdu *apdu);
+int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
+                      const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
+
+/* The SMTP server has refused a recipient for good. */
+void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome *out);
+
+/* The reports that the outcomes call for, at most two; they cover nothing, and may return the
+ * object's content, which is not read here. None about a report. The memory is not used. */
+int mixer_report(const struct mixer *m, const struct mixer_object *object,
+                 const struct mixer_outcome *outcomes, const struct mixer_apdu_sink *sink);

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mixer/result.h"
+
+#include <stdio.h>
+
+static void set_text(char to[MIXER_TEXT], const char *text)
+{
+    for (size_t i = 0; i < MIXER_TEXT - 1 && text[i]; i++)
+        to[i] = (char)(text[i] >= ' ' && text[i] <= '~' ? text[i] : ' ');
+}
+
+void mixer_settle(struct mixer_outcome *out, enum mixer_fate fate, const char *text)
+{
+    memset(out, 0, sizeof(*out));
+    out->fate = fate;
+    set_text(out->text, text);
+}
+
+void mixer_fail(struct mixer_outcome *out, int reason, int diagnostic, const char *format, ...)
+{
+    char text[MIXER_TEXT];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    mixer_settle(out, MIXER_FAILED, text);
+    out->reason = reason;
+    out->diagnostic = diagnostic;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What an operator decides about the mapping. Among the options, zero is the default. */
+#pragma once
+
+#include "mts/common.h"
+
+struct mixer_map;
+
+enum mixer_attachments { MIXER_ATTACH_FTBP, MIXER_ATTACH_BP14, MIXER_ATTACH_MIME };
+
+struct mixer_settings {
+    const struct mixer_map *map; /* the gateway's addresses, tables, aliases, who may relay */
+    const char *domain;          /* the gateway's Internet domain */
+    struct mts_identity own;     /* the gateway as an MTA */
+    uint64_t max_content;        /* octets of an X.400 content, in both directions; 0: any */
+
+    /* to X.400 */
+    enum mixer_attachments attachments;
+    bool strict;          /* body parts as RFC 2157 nests them, not flat */
+    bool no_extra_fields; /* no rfc-822-field-list in headings */
+    bool utf8_text;       /* the peers take general-text in UTF-8; else such text is a file */
+    bool keep_signed;     /* multipart/signed stays as it is, in an ia5-text (RFC 1496) */
+    bool full_trace;      /* a trace element for every Received field */
+    bool relayed_as_ipm;  /* a DSN "relayed" or "expanded" is a message, not a delivery report */
+    const char *authentication_host; /* its Authentication-Results go into the field list */
+
+    /* to the Internet */
+    bool all_x400_headers;
+    bool heading_comments; /* telephone numbers and "Reply requested" behind addresses */
+
+    const char *fallback_charset; /* of text that names none and is no UTF-8; NULL: windows-1252 */
+};
