@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a gateway knows about addresses: its own, aliases, the tables of RFC 2156 4.2, and who may
+ * send where. A map is filled, sealed, and never changed again. It copies what it is given.
+ *
+ * Errors: X4_ESYNTAX and X4_EDUP, with one line appended to why; X4_ENOMEM. */
+#pragma once
+
+#include "mixer/address/address.h"
+
+struct address_options {
+    const char *domain;     /* x400.example.com */
+    const char *gateway;    /* O=MailGate; P=Acme; A=NetOne; C=XA */
+    const char *postmaster; /* O/R address for postmaster at our domains; NULL: as any name */
+    bool smtp_dda;          /* write the type SMTP, as Exchange does, instead of RFC-822 */
+    bool long_local_parts;  /* write more than 64 octets instead of a short address */
+};
+
+enum address_table {
+    ADDRESS_DOMAIN_TO_OR,
+    ADDRESS_OR_TO_DOMAIN,
+    ADDRESS_DOMAIN_TO_GATEWAY,
+    ADDRESS_OR_TO_GATEWAY,
+    ADDRESS_ALIAS_TO_X400,
+    ADDRESS_ALIAS_TO_INTERNET,
+    ADDRESS_LOCAL_DOMAINS, /* a domain only */
+    ADDRESS_ALLOW_FROM,    /* a domain or an address only; none: everybody */
+    ADDRESS_RELAY_FROM,    /* an address space only; none: the gateway's management domain */
+    ADDRESS_TABLES
+};
+
+struct address_line {
+    enum address_table table;
+    const char *name;     /* for people; may be NULL */
+    const char *internet; /* a domain; in an alias, an address */
+    const char *x400;     /* a prefix, where O=@ omits a level; in an alias, an address */
+};
+
+int address_map_new(const struct address_options *options, struct address_map **out,
+                    struct buf *why);
+int address_map_add(struct address_map *map, const struct address_line *line, struct buf *why);
+/* Adds the lines of a text in the format of RFC 2156 appendix F, in which "[domain-to-or]" and the
+ * like begin the tables. */
+int address_map_add_tables(struct address_map *map, struct slice text, struct buf *why);
+int address_map_seal(struct address_map *map, struct buf *why);
+void address_map_free(struct address_map **map);
