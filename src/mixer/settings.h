@@ -4,12 +4,12 @@
 
 #include "mts/common.h"
 
-struct mixer_map;
+struct address_map;
 
 enum mixer_attachments { MIXER_ATTACH_FTBP, MIXER_ATTACH_BP14, MIXER_ATTACH_MIME };
 
 struct mixer_settings {
-    const struct mixer_map *map; /* the gateway's addresses, tables, aliases, who may relay */
+    const struct address_map *map; /* the gateway's addresses, tables, aliases, who may relay */
     const char *domain;          /* the gateway's Internet domain */
     struct mts_identity own;     /* the gateway as an MTA */
     uint64_t max_content;        /* octets of an X.400 content, in both directions; 0: any */

@@ -5,6 +5,7 @@
  * the address, the map and the kept short addresses alone. */
 #pragma once
 
+#include "mixer/address/memory.h"
 #include "oraddr/oraddr.h"
 
 struct address_map; /* map.h */
@@ -49,17 +50,13 @@ struct address_result {
     struct slice internet;
 };
 
-/* A map, and where short addresses are kept. Without get and put they are made, but not read. */
 struct address_mapper {
     const struct address_map *map;
-    void *ctx;
-    /* X4_ENOTFOUND: there is none. Other errors are passed on. */
-    int (*get)(void *ctx, struct slice key, struct arena *arena, struct slice *value);
-    int (*put)(void *ctx, struct slice key, struct slice value);
+    const struct mixer_memory *memory; /* NULL: short addresses are made, but not kept or read */
 };
 
 /* A refused address is X4_OK with out->refusal; in a heading, keep its free-form name then. *out
- * borrows the input, the map and the arena. Errors: X4_ENOMEM, those of get and put.
+ * borrows the input, the map and the arena. Errors: X4_ENOMEM, those of the memory.
  *
  * internet: a mailbox as SMTP has it, in UTF-8, with its quotes, without angle brackets; empty is
  * the null sender. */
