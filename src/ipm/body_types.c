@@ -145,3 +145,33 @@ static const struct ber_field voice_parameters_fields[] = {
 #undef F
 BER_STRUCT_TYPE(ipm_type_voice_parameters, "VoiceParameters", BER_SEQUENCE, BER_T_SEQUENCE,
                 struct voice_parameters, voice_parameters_fields);
+
+/* ---- RFC 2156 and 2157 ---------------------------------------------------------------------- */
+
+BER_LIST_TYPE(ipm_type_field_list, "RFC822FieldList", BER_SEQUENCE_OF, BER_T_SEQUENCE,
+              T(ia5_string), 0, 0);
+
+#define F(nm, member)                                                                              \
+    BER_FIELD(nm, struct ipm_mime_parameter, member, T(ia5_string), BER_TAG_NONE, BER_MANDATORY, 0)
+static const struct ber_field mime_parameter_fields[] = {
+    F("parameter", name),
+    F("parameter-value", value),
+    BER_END,
+};
+#undef F
+static BER_STRUCT_TYPE(mime_parameter, "SEQUENCE", BER_SEQUENCE, BER_T_SEQUENCE,
+                       struct ipm_mime_parameter, mime_parameter_fields);
+static BER_LIST_TYPE(mime_parameter_list, "SEQUENCE OF", BER_SEQUENCE_OF, BER_T_SEQUENCE,
+                     &mime_parameter, 0, 0);
+
+#define F(nm, member, typ)                                                                         \
+    BER_FIELD(nm, struct ipm_mime_parameters, member, typ, BER_TAG_NONE, BER_MANDATORY, 0)
+static const struct ber_field mime_parameters_fields[] = {
+    F("content-type", content_type, T(ia5_string)),
+    F("content-parameters", parameters, &mime_parameter_list),
+    F("other-header-fields", fields, &ipm_type_field_list),
+    BER_END,
+};
+#undef F
+BER_STRUCT_TYPE(ipm_type_mime_parameters, "MimeParameters", BER_SEQUENCE, BER_T_SEQUENCE,
+                struct ipm_mime_parameters, mime_parameters_fields);

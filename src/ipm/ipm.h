@@ -3,7 +3,8 @@
  *
  * This is what programs use: write a message or a notification from a plain struct, read one into a
  * plain struct, print one for people, take an attachment out. The ASN.1 types and their tables are
- * in ipm/types.h, character sets in ipm/charset.h.
+ * in ipm/types.h, character sets in ipm/charset.h. Contents that need not fit into memory are read
+ * with ipm/open.h and written with ipm/write.h.
  *
  * Text goes in and comes out as UTF-8. Arguments are borrowed for the call. Results are valid as
  * long as the content and the arena. */
@@ -56,11 +57,40 @@ struct ipm_id {
     struct slice or_name; /* user, as TLV or as text; both may be missing */
     const char *address;
     const char *local; /* PrintableString, at most 64 characters; NULL: there is no identifier */
+    struct slice tlv;  /* instead of all these: one that was read, under any tag. It is repeated as
+                        * it is, even if it breaks a bound. */
 };
 
 struct ipm_ids {
     const struct ipm_id *items;
     size_t count;
+};
+
+struct ipm_strings {
+    const char *const *items;
+    size_t count;
+};
+
+enum ipm_auto_submitted {
+    IPM_AUTO_UNSTATED, /* the others are the value of AutoSubmitted plus one */
+    IPM_AUTO_NO,
+    IPM_AUTO_GENERATED,
+    IPM_AUTO_REPLIED,
+};
+
+struct ipm_extension;
+struct ipm_message;
+struct ipm_source;
+struct mts_eits;
+
+/* The extensions of a heading, but for extended-subject. */
+struct ipm_extensions {
+    struct ipm_strings languages; /* "en", "de-CH" */
+    struct ipm_strings fields;    /* rfc-822-field-list (RFC 2156 5.1.2): "Keywords: x", in ASCII */
+    enum ipm_auto_submitted auto_submitted;
+    bool incomplete_copy;
+    const struct ipm_extension *others; /* when read, also those above that are malformed */
+    size_t other_count;
 };
 
 enum ipm_part_kind {
@@ -72,7 +102,8 @@ enum ipm_part_kind {
     IPM_PART_MESSAGE,      /* forwarded IPM: data is the TLV of a P22 or P2 content (or the IPM) */
     IPM_PART_REPORT,       /* reading only */
     IPM_PART_NOTIFICATION, /* forwarded IPN: data is the TLV of the content */
-    IPM_PART_OTHER,        /* reading only: fax, teletex, voice, encrypted, unknown extended ... */
+    IPM_PART_OTHER,        /* fax, voice, encrypted, unknown extended ... To write one, data is the
+                            * TLV of the BodyPart, or with an oid the octets of an extended one */
 };
 
 /* A body part to write. */
@@ -84,6 +115,24 @@ struct ipm_new_part {
     const char *created;     /* FILE: GeneralizedTime of creation, NULL: none */
     const char *application; /* FILE: application-reference, an OID in dots or free text, or NULL */
     const char *delivered;   /* MESSAGE, NOTIFICATION: delivery-time, UTCTime, NULL: none */
+
+    const struct ipm_source *source;   /* instead of data */
+    const struct ipm_message *message; /* MESSAGE: instead of data */
+
+    /* TEXT */
+    unsigned sets;      /* to choose from, see ipm_choose_set() */
+    bool locking_shift; /* ESC 7/14 follows the designation of ISO 8859 (RFC 2157 6.2) */
+
+    /* FILE; all may be left out */
+    const char *read;          /* GeneralizedTime of the last access */
+    const char *description;   /* user-visible-string */
+    struct ipm_id content_id;  /* as related-stored-file (RFC 2157 2.3.2) */
+    struct ipm_strings fields; /* rfc-822-field-list */
+    bool designate_latin1;     /* strings of ISO 8859-1 get an escape sequence like all others */
+
+    /* OTHER: an extended body part whose data is an OCTET STRING */
+    const char *oid, *parameters_oid; /* in dots */
+    struct slice parameters;          /* TLV; absent: none */
 };
 
 /* A message to write. All zero except this_ipm.local is a legal, empty message (of low
@@ -103,6 +152,7 @@ struct ipm_message {
     enum ipm_sensitivity sensitivity;
     bool auto_forwarded;
     const char *language; /* "en": languages extension; NULL: none */
+    struct ipm_extensions extensions;
     const struct ipm_new_part *parts;
     size_t part_count;
 };
@@ -134,6 +184,8 @@ struct ipm_notification {
                                           * terminated; -1: none */
     const char *auto_forward_comment;    /* NON_RECEIPT: PrintableString; NULL: none */
     struct slice returned_ipm;           /* NON_RECEIPT: content (or IPM) returned; absent: none */
+    const char *supplementary;           /* RECEIPT: PrintableString, at most 256; NULL: none */
+    const struct mts_eits *converted;    /* conversion-eits; NULL: none */
 };
 int ipm_compose_notification(const struct ipm_notification *notification, struct buf *out);
 
@@ -151,7 +203,11 @@ struct ipm_part {
     struct slice modified; /* FILE: GeneralizedTime; absent: none */
     struct slice created;
     struct slice application; /* FILE: application-reference (UTF-8 or OID in dots); absent: none */
-    const char *problem;      /* NULL, or why parts of it could not be read */
+    struct slice read;        /* FILE: GeneralizedTime of the last access; absent: none */
+    struct slice description; /* FILE: the first user-visible-string (UTF-8); absent: none */
+    const struct ipm_identifier *content_id; /* FILE: RFC 2157 2.3.2; NULL: none */
+    struct ipm_strings fields;               /* FILE: rfc-822-field-list, unchecked */
+    const char *problem;                     /* NULL, or why parts of it could not be read */
 };
 
 /* A content read. The decoded types have all fields: see ipm/types.h. */

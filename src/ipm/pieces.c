@@ -227,3 +227,80 @@ int ipm_pieces_read(const struct ipm_pieces *p, uint64_t offset, void *to, size_
     }
     return X4_OK;
 }
+
+/* ---- sources --------------------------------------------------------------------------------- */
+
+static int read_pieces(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    return ipm_pieces_read(ctx, offset, to, len, got);
+}
+
+int ipm_pieces_source(const struct ipm_pieces *p, struct ipm_source *out)
+{
+    struct ipm_pieces *kept = p->error ? NULL : arena_alloc(p->arena, sizeof(*kept));
+
+    if (!kept)
+        return p->error ? p->error : arena_error(p->arena);
+    *kept = *p;
+    *out = (struct ipm_source){.read = read_pieces, .ctx = kept, .len = p->len};
+    return X4_OK;
+}
+
+static int read_memory(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct slice part = slice_sub(*(const struct slice *)ctx, (size_t)offset, len);
+
+    if (part.len)
+        memcpy(to, part.p, part.len);
+    *got = part.len;
+    return X4_OK;
+}
+
+struct ipm_source ipm_source_of(struct slice *octets)
+{
+    return (struct ipm_source){.read = read_memory, .ctx = octets, .len = octets->len};
+}
+
+int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_source *out)
+{
+    struct slice *kept = arena_alloc(arena, sizeof(*kept));
+
+    if (!kept)
+        return arena_error(arena);
+    *kept = octets;
+    *out = ipm_source_of(kept);
+    return X4_OK;
+}
+
+int ipm_source_read(const struct ipm_source *source, uint64_t offset, void *to, size_t len)
+{
+    size_t got = 0;
+    const int error = len ? source->read(source->ctx, offset, to, len, &got) : X4_OK;
+
+    return !error && got < len ? X4_ETRUNC : error;
+}
+
+int ipm_source_append(const struct ipm_source *source, struct buf *out)
+{
+    const size_t before = out->len, len = source->len < SIZE_MAX ? (size_t)source->len : SIZE_MAX;
+    uint8_t *to = buf_grow(out, len);
+    const int error = out->error ? out->error : ipm_source_read(source, 0, to, len);
+
+    if (error)
+        out->len = before;
+    return error;
+}
+
+int ipm_source_load(const struct ipm_source *source, size_t max, struct arena *arena,
+                    struct slice *out)
+{
+    uint8_t *octets;
+
+    if (source->len > max)
+        return X4_ELIMIT;
+    octets = arena_alloc(arena, (size_t)source->len);
+    if (!octets)
+        return arena_error(arena);
+    *out = slice_make(octets, (size_t)source->len);
+    return ipm_source_read(source, 0, octets, out->len);
+}

@@ -17,6 +17,18 @@ struct ipm_source {
     uint64_t len;
 };
 
+/* Of octets in memory. It borrows them and the slice, */
+struct ipm_source ipm_source_of(struct slice *octets);
+/* or only them. */
+int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_source *out);
+/* Exactly len octets, or X4_ETRUNC. */
+int ipm_source_read(const struct ipm_source *source, uint64_t offset, void *to, size_t len);
+/* Appends all of it. After an error out has its old length. */
+int ipm_source_append(const struct ipm_source *source, struct buf *out);
+/* All of it, in the arena; X4_ELIMIT: it has more than max octets. */
+int ipm_source_load(const struct ipm_source *source, size_t max, struct arena *arena,
+                    struct slice *out);
+
 struct ipm_piece;
 
 struct ipm_pieces {
@@ -48,3 +60,5 @@ void ipm_pieces_undo(struct ipm_pieces *p, size_t opened);
 
 /* Once nothing more is appended. *got is less than len at the end only, or with an error. */
 int ipm_pieces_read(const struct ipm_pieces *p, uint64_t offset, void *to, size_t len, size_t *got);
+/* The same as a source, which needs the arena but not *p. Returns the error of the pieces. */
+int ipm_pieces_source(const struct ipm_pieces *p, struct ipm_source *out);

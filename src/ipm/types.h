@@ -169,6 +169,21 @@ extern const struct ber_type ipm_type_body_part, ipm_type_ia5_parameters,
     ipm_type_message_parameters, ipm_type_content_parameters, ipm_type_general_text_parameters,
     ipm_type_voice_parameters;
 
+/* MimeParameters (RFC 2157 3.1.2) */
+struct ipm_mime_parameter {
+    struct slice raw;
+    struct slice name, value;
+};
+
+struct ipm_mime_parameters {
+    struct slice raw;
+    struct slice content_type;
+    struct ber_list parameters; /* of struct ipm_mime_parameter */
+    struct ber_list fields;     /* of struct slice */
+};
+
+extern const struct ber_type ipm_type_mime_parameters, ipm_type_field_list;
+
 /* ---- file transfer body part ---------------------------------------------------------------- */
 
 struct ipm_graphic_strings {

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reading a content of any size where it lies. Heading and parameters are decoded into the arena;
+ * the data of each body part is a source, which needs the arena and what the content reads from. */
+#pragma once
+
+#include "ipm/ipm.h"
+#include "ipm/names.h"
+#include "ipm/pieces.h"
+#include "ipm/types.h"
+
+struct ipm_opened_part {
+    /* Without tlv, text and octets. A part with a problem (malformed, compressed, a structured
+     * file, an unknown character set) is of kind OTHER, and only its tlv is of use. */
+    struct ipm_part about;
+    unsigned number;        /* of its tag; 15: extended */
+    const char *oid;        /* of an extended one, in dots; else NULL */
+    enum ipm_extended type; /* also of basic texts, faxes, messages and bilaterally defined parts */
+    struct slice parameters; /* TLV; absent: none */
+    struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
+    struct ipm_source tlv;   /* the whole BodyPart */
+    /* TEXT: UTF-8 without NULs, line ends as they are, a form feed between pages. IA5 with octets
+     *       above 127 is read as UTF-8 if it is that, else as Windows-1252.
+     * FILE (also an unknown extended type that holds octets), BILATERAL: the octets.
+     * MESSAGE, NOTIFICATION: a content for ipm_open(); the caller limits the depth.
+     * Others: the TLV of the data of a fax or an extended part, else as tlv. */
+    struct ipm_source data;
+    struct ipm_source undecoded; /* TEXT: its octets */
+    uint64_t undefined;          /* TEXT: characters that became U+FFFD */
+};
+
+struct ipm_opened {
+    const struct ipm_heading *heading; /* IPM, else NULL */
+    const char *subject;               /* as in struct ipm_content */
+    struct ipm_extensions extensions;  /* strings are unchecked, but have lost their NULs */
+    struct ipm_opened_part *parts;
+    size_t part_count;
+
+    const struct ipm_ipn *ipn;  /* IPN, else NULL; without its returned-ipm, */
+    struct ipm_source returned; /* which is this content; len 0: none */
+};
+
+/* Errors: X4_ELIMIT, X4_ENOMEM, those of read(); any other: the content is malformed. */
+int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out);
