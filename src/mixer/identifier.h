@@ -9,9 +9,6 @@
 #include "ipm/types.h"
 #include "mixer/mixer.h"
 
-/* Takes the next "<...>" off the value of Message-ID, In-Reply-To or References. */
-bool mixer_next_message_id(struct slice *field, struct slice *id);
-
 /* id: with or without < >. */
 int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out);
 /* Does it stand for a Message-ID that was too long, and that only the memory has? */

@@ -10,9 +10,9 @@ enum mixer_attachments { MIXER_ATTACH_FTBP, MIXER_ATTACH_BP14, MIXER_ATTACH_MIME
 
 struct mixer_settings {
     const struct address_map *map; /* the gateway's addresses, tables, aliases, who may relay */
-    const char *domain;          /* the gateway's Internet domain */
-    struct mts_identity own;     /* the gateway as an MTA */
-    uint64_t max_content;        /* octets of an X.400 content, in both directions; 0: any */
+    const char *domain;            /* the gateway's Internet domain */
+    struct mts_identity own;       /* the gateway as an MTA */
+    uint64_t max_content;          /* octets of an X.400 content, in both directions; 0: any */
 
     /* to X.400 */
     enum mixer_attachments attachments;

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The mapping of mixer/address with the map and the memory of a conversion. */
+#pragma once
+
+#include "mixer/address/address.h"
+#include "mixer/mixer.h"
+
+int mixer_address_to_x400(const struct mixer *m, const char *internet, enum address_role role,
+                          struct address_result *out);
+int mixer_address_to_internet(const struct mixer *m, const struct or_address *x400,
+                              enum address_role role, struct address_result *out);
+/* A refusal as SMTP says it. */
+struct smtp_reply mixer_address_reply(const struct address_refusal *refusal);
