@@ -1,6 +1,6 @@
 # The subfolders call each other (a report returns a message, a message forwards a receipt), so
 # they are one library. Each adds to these lists.
-mixer_sources = files('result.c')
+mixer_sources = files('body_types.c', 'result.c')
 mixer_deps = [dep_lib_ipm, dep_crypto]
 subdir('to_x400')
 subdir('to_internet')

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An interpersonal message as Internet mail (RFC 2156 5.3, RFC 2157), and what reports, receipts
+ * and probes share with it. */
+#pragma once
+
+#include "ipm/types.h"
+#include "mixer/mixer.h"
+
+/* As mixer_to_internet(), for a message that is no notification. */
+int mixer_message_to_internet(const struct mixer *m, const struct mixer_object *object,
+                              const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
+
+/* What the envelope alone decides. Each recipient that we are responsible for becomes MIXER_FAILED,
+ * or MIXER_PASSED with its Internet address in addresses. */
+int mixer_check_envelope(const struct mixer *m, const struct mts_envelope *envelope,
+                         uint64_t content_len, struct mixer_outcome *outcomes,
+                         const char **addresses);
+
+/* Appends X400-Received fields, the newest first. extensions: those with the internal trace. */
+int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
+                    const struct ber_list *extensions, struct buf *header);
+
+/* Appends a mailbox, an empty group if it has no address, or nothing. *address: NULL or that. */
+int mixer_add_descriptor(const struct mixer *m, const struct ipm_or_descriptor *descriptor,
+                         struct buf *value, const char **address);
+
+/* A report's returned content as the body of a message/rfc822. Its lines avoid the boundary
+ * MIME_BOUNDARY_PREFIX "report". Only the sink's write is called; without a sink it is a trial.
+ * X4_ESYNTAX: the content cannot be converted. */
+int mixer_write_returned(const struct mixer *m, const struct ipm_source *content,
+                         const struct mixer_mail_sink *sink);

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "text/transfer.h"
+
+enum { QUOTED_LINE = 76 };
+
+const char *transfer_encoding_name(enum transfer_encoding encoding)
+{
+    static const char *const names[] = {"7bit", "quoted-printable", "base64"};
+
+    return names[encoding];
+}
+
+size_t base64_write(struct slice in, uint8_t *to)
+{
+    static const uint8_t digits[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    size_t made = 0;
+
+    for (size_t i = 0; i < in.len; i += 3) {
+        const size_t left = in.len - i;
+        const uint32_t bits = (uint32_t)in.p[i] << 16 |
+                              (left > 1 ? (uint32_t)in.p[i + 1] << 8 : 0) |
+                              (left > 2 ? (uint32_t)in.p[i + 2] : 0);
+
+        to[made++] = digits[bits >> 18];
+        to[made++] = digits[bits >> 12 & 63];
+        to[made++] = left > 1 ? digits[bits >> 6 & 63] : '=';
+        to[made++] = left > 2 ? digits[bits & 63] : '=';
+    }
+    return made;
+}
+
+size_t base64_write_line(struct slice in, uint8_t *to)
+{
+    size_t made = base64_write(in, to);
+
+    to[made++] = '\r';
+    to[made++] = '\n';
+    return made;
+}
+
+static void release_line(struct transfer_encoder *e, struct buf *out)
+{
+    uint8_t line[BASE64_LINE_OUT];
+
+    buf_append(out, line, base64_write_line(slice_make(e->held, e->held_len), line));
+    e->held_len = 0;
+}
+
+static void encode_base64(struct transfer_encoder *e, struct slice in, struct buf *out)
+{
+    while (in.len) {
+        const struct slice part = slice_sub(in, 0, BASE64_LINE_IN - e->held_len);
+
+        memcpy(e->held + e->held_len, part.p, part.len);
+        e->held_len += part.len;
+        in = slice_from(in, part.len);
+        if (e->held_len == BASE64_LINE_IN)
+            release_line(e, out);
+    }
+}
+
+static void break_line(struct transfer_encoder *e, const char *end, struct buf *out)
+{
+    buf_text(out, end);
+    e->column = 0;
+}
+
+static void put_quoted(struct transfer_encoder *e, uint8_t c, bool literal, struct buf *out)
+{
+    static const uint8_t hex[] = "0123456789ABCDEF";
+    const uint8_t code[] = {'=', hex[c >> 4], hex[c & 15]};
+    const struct slice written = literal ? slice_make(&c, 1) : slice_make(code, sizeof(code));
+
+    if (e->column + written.len >= QUOTED_LINE)
+        break_line(e, "=\r\n", out);
+    buf_slice(out, written);
+    e->column += written.len;
+}
+
+/* A blank waits for the next character, because at the end of a line it would get lost. */
+static void release_blank(struct transfer_encoder *e, bool literal, struct buf *out)
+{
+    if (e->held_len)
+        put_quoted(e, e->held[0], literal, out);
+    e->held_len = 0;
+}
+
+static void encode_quoted(struct transfer_encoder *e, struct slice in, struct buf *out)
+{
+    for (size_t i = 0; i < in.len; i++) {
+        const uint8_t c = in.p[i];
+
+        if (c == '\r')
+            continue;
+        release_blank(e, c != '\n', out);
+        if (c == '\n')
+            break_line(e, "\r\n", out);
+        else if (c == ' ' || c == '\t')
+            e->held[e->held_len++] = c;
+        else
+            put_quoted(e, c, c > ' ' && c <= '~' && c != '=', out);
+    }
+}
+
+void transfer_encode(struct transfer_encoder *e, struct slice in, struct buf *out)
+{
+    switch (e->encoding) {
+    case TRANSFER_7BIT: buf_slice(out, in); break;
+    case TRANSFER_QUOTED_PRINTABLE: encode_quoted(e, in, out); break;
+    case TRANSFER_BASE64: encode_base64(e, in, out); break;
+    }
+}
+
+void transfer_end(struct transfer_encoder *e, struct buf *out)
+{
+    if (e->encoding == TRANSFER_BASE64 && e->held_len)
+        release_line(e, out);
+    release_blank(e, true, out);
+    if (e->column)
+        break_line(e, "=\r\n", out);
+}
