@@ -54,6 +54,7 @@ enum {
     LIMIT_MIME_DEPTH = 20,                /* multiparts and messages within each other */
     LIMIT_MIME_HEADER = 100 * 1024,       /* of the message or of one part */
     LIMIT_MIME_HEADERS = 2 * 1024 * 1024, /* all of them together */
+    LIMIT_MIME_TREE = 32 * 1024 * 1024,   /* their decoded form */
 
     /* store */
     LIMIT_CHUNK = 64 * 1024,  /* one row of content */

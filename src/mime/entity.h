@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An Internet message that has been read (mime/read/read.h): a tree of plain structs. Fields are in
+ * memory; bodies stay where they lie and are decoded while they are read.
+ *
+ * A body is cheap to read from its beginning to its end. Going far back, or reading two bodies in
+ * turns, decodes again from the beginning. */
+#pragma once
+
+#include "ipm/pieces.h"
+
+/* An item of an address list. A group is an item without address, followed by its members. */
+struct mime_mailbox {
+    const char *name;    /* display name, UTF-8; NULL: none */
+    const char *address; /* addr-spec, with the quotes that it has; NULL: a group, or a bare name */
+};
+
+struct mime_header_field {
+    const char *name;
+    const char *raw;  /* the value unfolded, without blanks around it; any octets but CR and LF */
+    const char *text; /* that in UTF-8, encoded words decoded, control characters as blanks */
+    /* From, Sender, Reply-To, To, Cc, Bcc, Disposition-Notification-To */
+    const struct mime_mailbox *mailboxes;
+    size_t mailbox_count;
+};
+
+struct mime_attribute {
+    const char *name;  /* lower case */
+    const char *value; /* UTF-8, RFC 2231 undone */
+};
+
+/* Content-Type or Content-Disposition */
+struct mime_label {
+    const char *value; /* lower case: "text/plain", "attachment"; no disposition: "" */
+    const struct mime_attribute *parameters;
+    size_t parameter_count;
+};
+
+enum mime_entity_kind {
+    MIME_LEAF,
+    MIME_MULTIPART,
+    MIME_MESSAGE, /* message/rfc822 and its like: its one part is the message */
+};
+
+/* A message, or a part of one. */
+struct mime_entity {
+    enum mime_entity_kind kind;
+    const struct mime_header_field *fields; /* all; those of one name in their order */
+    size_t field_count;
+    struct mime_label type, disposition;
+    const struct mime_entity *parts;
+    size_t part_count;
+
+    /* A source that an entity does not have has no function to read it. */
+    struct ipm_source body;    /* leaves: the transfer encoding undone */
+    struct ipm_source text;    /* leaves of the types text and message: UTF-8, CR LF, no NUL */
+    struct ipm_source encoded; /* leaves, multipart/signed and /encrypted: the body as it came */
+    struct ipm_source whole;   /* the outermost message: header and body as they came */
+
+    /* Leaves whose body is fields (delivery-status, disposition-notification, rfc822-headers and
+     * their "global" twins): an entity, with fields only, for each run between empty lines. */
+    const struct mime_entity *groups;
+    size_t group_count;
+};
+
+/* The first field of that name, in any case, or NULL; */
+const struct mime_header_field *mime_find(const struct mime_entity *entity, const char *name);
+/* its raw value; its text; */
+const char *mime_find_raw(const struct mime_entity *entity, const char *name);
+const char *mime_find_text(const struct mime_entity *entity, const char *name);
+/* its first mailbox that has an address. */
+const struct mime_mailbox *mime_find_mailbox(const struct mime_entity *entity, const char *name);
+/* Which of the words ("low|normal|high") its value begins with, 0 the first; -1: none. */
+int mime_find_word(const struct mime_entity *entity, const char *name, const char *words);
+
+/* NULL: there is none. */
+const char *mime_label_parameter(const struct mime_label *label, const char *name);
+/* Is name one of the list, in any case? In "keywords|list-*" a star stands for any ending. */
+bool mime_name_in(const char *name, const char *list);
+
+static inline bool mime_is(const struct mime_entity *entity, const char *types)
+{
+    return mime_name_in(entity->type.value, types);
+}
+
+/* Takes the next <identifier> off the value of Message-ID or References, and returns it without the
+ * brackets, octet for octet. Absent: there is no more. */
+struct slice mime_next_id(struct slice *value);

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files of mime/read share. Private. */
+#pragma once
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "mime/read/read.h"
+
+#include <gmime/gmime.h>
+
+struct mime_decoder;
+
+struct mime_reader {
+    struct mime_entity message; /* first, so that mime_read_free() finds the rest */
+    struct arena arena;
+    struct ipm_source source;
+    struct slice octets; /* what source reads, if the message is in memory */
+    const char *fallback;
+    GMimeParserOptions *options;
+    struct mime_decoder *decoder; /* one for all bodies */
+    size_t parts;                 /* of all multiparts */
+    int error;                    /* the first failure */
+};
+
+static inline void reader_fail(struct mime_reader *r, int error)
+{
+    if (!r->error)
+        r->error = error;
+}
+
+/* Zeroed; NULL after a failure. */
+static inline void *reader_alloc(struct mime_reader *r, size_t count, size_t size)
+{
+    void *p = r->error ? NULL : arena_array(&r->arena, count, size);
+
+    if (!p)
+        reader_fail(r, arena_error(&r->arena));
+    return p;
+}
+
+/* stream.c: the source, for GMime's parser. */
+GMimeStream *mime_reader_stream(struct mime_reader *r);
+
+/* fields.c. GMime keeps the Content- fields of an enclosed message with its body, and the others in
+ * outer, which is NULL for any other entity. */
+void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *object,
+                        struct mime_entity *out);
+/* The groups of a leaf, from its text. */
+void mime_reader_groups(struct mime_reader *r, struct mime_entity *leaf);
+
+/* body.c. A run of the source; then body and text of a leaf, from its encoded. */
+struct ipm_source mime_reader_run(struct mime_reader *r, uint64_t from, uint64_t to);
+void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
+                      struct mime_entity *leaf);
+void mime_decoder_free(struct mime_decoder **decoder);
+
+/* extent.c. What a part is within, innermost first. A message has no boundary. */
+struct mime_enclosure {
+    const char *boundary;
+    unsigned depth;
+    const struct mime_enclosure *outer;
+};
+/* The body of the entity that has a field at this offset. */
+struct ipm_source mime_reader_extent(struct mime_reader *r, uint64_t field,
+                                     const struct mime_enclosure *within);

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An Internet message becomes an interpersonal message (RFC 2156 5.1, RFC 2157). */
+#pragma once
+
+#include "ipm/ipm.h"
+#include "mime/entity.h"
+#include "mixer/mixer.h"
+
+/* As mixer_to_x400(). Each recipient whom a Bcc field names has a copy of their own. */
+int mixer_message_to_x400(const struct mixer *m, const struct mixer_mail *mail,
+                          const struct mixer_apdu_sink *sink, struct mixer_verdict *verdicts);
+
+/* A mailbox as a heading has it; of an address that X.400 cannot hold, only a free-form name.
+ * Errors: X4_ENOMEM, those of the memory. */
+int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox,
+                         struct ipm_person *out);
