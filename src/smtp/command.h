@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Within smtp/: the commands MAIL and RCPT, read and written. */
+#pragma once
+
+#include "base/arena.h"
+#include "smtp/envelope.h"
+
+/* text: what follows the verb. X4_EINVAL: a bad address; X4_ESYNTAX; X4_EUNSUPP: an unknown
+ * parameter; X4_ENOMEM. */
+int smtp_mail_parse(struct slice text, struct arena *arena, struct smtp_envelope *envelope);
+int smtp_rcpt_parse(struct slice text, struct arena *arena, struct smtp_recipient *recipient);
+
+/* Whole lines. offered: enum smtp_extension. */
+void smtp_mail_write(const struct smtp_envelope *envelope, unsigned offered, struct buf *out);
+void smtp_rcpt_write(const struct smtp_recipient *recipient, unsigned offered, struct buf *out);
+
+/* It can stand between < and > without changing the command. Finer points of its syntax are left
+ * to those who interpret it. */
+bool smtp_address_fits(struct slice address);
+bool smtp_address_is_ascii(const char *address);

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "smtp/envelope.h"
+
+#include "base/ascii.h"
+#include "base/cursor.h"
+#include "smtp/wire.h"
+
+#include <stdio.h>
+
+/* In the order of their bits. */
+static const char *const NOTIFY[] = {"NEVER", "SUCCESS", "FAILURE", "DELAY", NULL};
+
+struct smtp_reply smtp_reply_make(unsigned code, const char *status, const char *format, ...)
+{
+    struct smtp_reply reply = {.code = code, .status.class = code / 100};
+    struct slice digits = slice_str(status);
+    va_list args;
+
+    smtp_status_take(&digits, &reply.status);
+    va_start(args, format);
+    vsnprintf(reply.text, sizeof reply.text, format, args);
+    va_end(args);
+    for (char *c = reply.text; *c; c++)
+        *c = wire_printable((uint8_t)*c);
+    return reply;
+}
+
+void smtp_reply_write(const struct smtp_reply *reply, struct buf *out)
+{
+    buf_printf(out, "%03u %u.%u.%u ", reply->code, reply->status.class, reply->status.subject,
+               reply->status.detail);
+    /* It may have come from a process that is not trusted. */
+    for (size_t i = 0; i < sizeof reply->text && reply->text[i]; i++)
+        buf_u8(out, (uint8_t)wire_printable((uint8_t)reply->text[i]));
+}
+
+bool smtp_status_take(struct slice *text, struct smtp_status *status)
+{
+    struct slice rest = *text;
+    uint64_t class, subject, detail;
+
+    if (!wire_number(&rest, 1, &class) || !wire_skip(&rest, ".") ||
+        !wire_number(&rest, 3, &subject) || !wire_skip(&rest, ".") ||
+        !wire_number(&rest, 3, &detail) || (class != 2 && class != 4 && class != 5))
+        return false;
+    *status = (struct smtp_status){(unsigned)class, (unsigned)subject, (unsigned)detail};
+    *text = rest;
+    return true;
+}
+
+int smtp_notify_parse(struct slice text, unsigned *notify)
+{
+    unsigned bits = 0;
+
+    do {
+        unsigned i = 0;
+
+        while (NOTIFY[i] && !wire_skip(&text, NOTIFY[i]))
+            i++;
+        if (!NOTIFY[i])
+            return X4_ESYNTAX;
+        bits |= 1U << i;
+    } while (wire_skip(&text, ","));
+    if (text.len || ((bits & SMTP_NOTIFY_NEVER) && bits != SMTP_NOTIFY_NEVER))
+        return X4_ESYNTAX;
+    *notify = bits;
+    return X4_OK;
+}
+
+void smtp_notify_write(unsigned notify, struct buf *out)
+{
+    const char *comma = "";
+
+    for (unsigned i = 0; NOTIFY[i]; i++) {
+        if (notify & (1U << i)) {
+            buf_printf(out, "%s%s", comma, NOTIFY[i]);
+            comma = ",";
+        }
+    }
+}
+
+void smtp_xtext_encode(struct slice text, struct buf *out)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        uint8_t c = text.p[i];
+
+        if (c <= ' ' || c > '~' || c == '+' || c == '=')
+            buf_printf(out, "+%02X", c);
+        else
+            buf_u8(out, c);
+    }
+}
+
+int smtp_xtext_decode(struct slice xtext, struct buf *out)
+{
+    struct cursor in = cursor_make(xtext);
+
+    while (cursor_left(&in)) {
+        unsigned c = cursor_u8(&in);
+
+        if (c == '+') {
+            int high = ascii_hex_value((uint8_t)cursor_u8(&in));
+            int low = ascii_hex_value((uint8_t)cursor_u8(&in));
+
+            if (high < 0 || low < 0)
+                return X4_ESYNTAX;
+            c = (unsigned)(high * 16 + low);
+        }
+        if (wire_is_control((uint8_t)c))
+            return X4_ESYNTAX;
+        buf_u8(out, c);
+    }
+    return out->error;
+}
