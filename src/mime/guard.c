@@ -79,8 +79,8 @@ static struct slice plain_boundary(struct slice type)
         return SLICE_NONE;
     quoted = rest.p[0] == '"';
     n = quoted;
-    while (n < rest.len && rest.p[n] > ' ' && rest.p[n] <= '~' &&
-           !strchr(quoted ? "\"\\" : "\"\\;(", rest.p[n]))
+    while (n < rest.len && rest.p[n] >= ' ' && rest.p[n] <= '~' &&
+           !strchr(quoted ? "\"\\" : "\"\\;( ", rest.p[n]))
         n++;
     value = slice_sub(rest, quoted, n - quoted);
     rest = slice_from(rest, n);
@@ -89,7 +89,7 @@ static struct slice plain_boundary(struct slice type)
     if ((rest.len && !skip(&rest, ";")) || has(rest, "boundary") || has(type, "=?") ||
         value.len > MAX_BOUNDARY)
         return SLICE_NONE;
-    return value;
+    return trimmed(value).len == value.len ? value : SLICE_NONE;
 }
 
 static void begin_part(struct mime_guard *g)
