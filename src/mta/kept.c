@@ -249,6 +249,14 @@ void mta_kept_lose(struct mta *mta, struct mta_kept **kept)
     mta_kept_free(kept);
 }
 
+void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key)
+{
+    struct mta_kept *k = mta_kept_find(mta, connector, key, NULL);
+
+    if (k && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous)
+        doubt_completed(mta, k);
+}
+
 void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result)
 {
     kept->ending = false;

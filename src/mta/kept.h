@@ -66,6 +66,8 @@ int mta_kept_set(struct mta *mta, struct mta_kept *kept, const struct mta_kept_s
 void mta_kept_free(struct mta_kept **kept);
 /* Instead of mta_kept_free(), for one that the peer may still ask for. */
 void mta_kept_lose(struct mta *mta, struct mta_kept **kept);
+/* A new transfer has this key: a completed one must not answer for it. */
+void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_key *key);
 
 /* One with this key, other than except; or NULL. */
 struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,

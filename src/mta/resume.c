@@ -326,6 +326,8 @@ void mta_in_checkpoint(struct mta_in *in, uint32_t checkpoint)
     if (!r)
         return;
     s = &r->state;
+    if (!s->mark_count) /* from now on the peer may try to resume it, saved or not */
+        mta_kept_reuse(in->mta, in->source, &s->keys[MTA_KEY_LAST]);
     if (s->mark_count == MTA_MARKS)
         memmove(s->marks, s->marks + 1, --s->mark_count * sizeof(s->marks[0]));
     s->marks[s->mark_count++] = (struct mta_mark){checkpoint, mta_in_offset(in)};

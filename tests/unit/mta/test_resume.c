@@ -375,6 +375,22 @@ static void lost_one_is_not_taken_for_its_completed_namesake(void **state)
     assert_int_equal(resume(&second, "a", 4), X4_ENOTFOUND);
 }
 
+static void unsaved_one_is_not_taken_for_its_completed_namesake(void **state)
+{
+    struct transfer first = long_transfer(*state);
+    struct transfer second = long_transfer(*state);
+
+    start(&first, "a");
+    send_until(&first, 4);
+    assert_int_equal(finish(&first), X4_OK);
+    start(&second, "a");
+    send_until(&second, 1);
+    mta_in_suspend(&second.in);
+    bench_settle(second.b);
+    bench_restart(second.b);
+    assert_int_equal(resume(&second, "a", 1), X4_ENOTFOUND);
+}
+
 static void malformed_apdu_is_confirmed_and_quarantined(void **state)
 {
     struct transfer t = long_transfer(*state);
@@ -460,6 +476,7 @@ int main(void)
         CASE(restart_after_every_octet),
         CASE(old_association_is_still_there),
         CASE(completed_one_is_remembered),
+        CASE(unsaved_one_is_not_taken_for_its_completed_namesake),
         CASE(digest_is_made_in_portions),
         CASE(what_we_never_had_is_refused),
         CASE(changed_octet_is_refused),
