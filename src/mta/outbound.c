@@ -22,6 +22,7 @@ struct mta_out {
     uint64_t read_to; /* octets that the connector has read */
     uint32_t association;
     enum mta_sent extensions;
+    unsigned refusals; /* of the peer, when this copy was made */
     uint32_t terms;
     uint8_t form;
     int priority;
@@ -154,6 +155,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
     };
 
     o->extensions = mta_peer_sent(w, peer);
+    o->refusals = w->replaced->queue->seen.refusals;
 
     return p1_out_prefix(w->stored, o->content_len, &relay, &o->prefix);
 }
@@ -427,7 +429,7 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
     if (f->refused || f->dropped)
-        mta_peer_refused(item, o->extensions);
+        mta_peer_refused(item, o->extensions, o->refusals);
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
               EV_STR("detail", f->text));

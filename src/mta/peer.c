@@ -192,12 +192,13 @@ void mta_peer_took(struct mta *mta, const struct mta_item *item, enum mta_sent s
               EV_STR("connector", item->queue->dn));
 }
 
-void mta_peer_refused(const struct mta_item *item, enum mta_sent sent)
+void mta_peer_refused(const struct mta_item *item, enum mta_sent sent, unsigned before)
 {
     struct mta_seen *seen = &item->queue->seen;
 
     if (seen->reads != MTA_READS_UNKNOWN)
         return;
     seen->refused_object = sent == MTA_SENT_ALL ? item->object_id : 0;
-    seen->refusals = sent == MTA_SENT_ALL ? seen->refusals + 1 : 0;
+    /* One crash ends all transfers that are under way: they count once. */
+    seen->refusals = sent == MTA_SENT_ALL ? seen->refusals + (seen->refusals == before) : 0;
 }

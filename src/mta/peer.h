@@ -19,6 +19,6 @@ void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_faile
 /* Which extensions does a copy of the work contain for this peer? */
 enum mta_sent { MTA_SENT_NOTHING, MTA_SENT_ALL, MTA_SENT_CRITICAL };
 enum mta_sent mta_peer_sent(const struct mta_work *w, const struct mta_peer *peer);
-/* The peer has accepted or refused that copy. */
+/* The peer has accepted or refused that copy. before: its refusals when the copy was made. */
 void mta_peer_took(struct mta *mta, const struct mta_item *item, enum mta_sent sent);
-void mta_peer_refused(const struct mta_item *item, enum mta_sent sent);
+void mta_peer_refused(const struct mta_item *item, enum mta_sent sent, unsigned before);

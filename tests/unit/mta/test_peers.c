@@ -185,6 +185,25 @@ static void a_long_queue_waits_for_no_single_message(void **state)
     assert_true(bench_has_event(b, 20140));
 }
 
+static void transfers_that_end_together_are_one_refusal(void **state)
+{
+    const struct mta_peer neighbour = {
+        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
+    struct bench *b = *state;
+    struct mta_out *out[3];
+
+    for (int i = 0; i < 3; i++) {
+        relay(b);
+        next(b, &neighbour, &out[i]);
+    }
+    for (int i = 0; i < 3; i++)
+        mta_out_failed(&out[i], &hung_up);
+    relay(b);
+    assert_true(holds(next(b, &neighbour, out), SLICE_LIT(INTERNAL_TRACE_TYPE)));
+    mta_out_sent(out);
+    assert_false(bench_has_event(b, 20140));
+}
+
 /* Who has taken them once refuses something else. */
 static void a_refusal_is_not_always_about_extensions(void **state)
 {
@@ -377,6 +396,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(one_refusal_tells_nothing_of_the_peer, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_long_queue_waits_for_no_single_message, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(transfers_that_end_together_are_one_refusal, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_refusal_is_not_always_about_extensions, bench_setup,
                                         bench_teardown),
