@@ -256,6 +256,10 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
         buf_append(out, mta_work_identity(w), MTA_DIGEST);
     }
     put_text(out, slice_str(claim->party));
+    if (claim->passage) {
+        put_text(out, slice_str(claim->passage));
+        put_number(out, claim->number);
+    }
     if (claim->extensions) /* a deputy gets a copy for each whom it stands in for */
         put_redirections(w, claim->extensions, out);
 }
@@ -322,10 +326,18 @@ static void remember(struct mta_work *w, const uint8_t key[MTA_DIGEST])
     w->root->claimed_count++;
 }
 
+bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
+{
+    const int result = store_find_digest(w->mta->store, slice_make(digest, MTA_DIGEST));
+
+    if (result && result != X4_ENOTFOUND && !w->error)
+        w->error = result;
+    return result == X4_OK;
+}
+
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 {
-    return (w->root->claimed && *slot(w->root, key)) ||
-           store_has_digest(w->mta->store, slice_make(key, MTA_DIGEST));
+    return (w->root->claimed && *slot(w->root, key)) || mta_work_finds(w, key);
 }
 
 bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
@@ -341,7 +353,7 @@ bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
 
     make_key(w, claim, key);
-    return store_has_digest(w->mta->store, slice_make(key, MTA_DIGEST));
+    return mta_work_finds(w, key);
 }
 
 bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)

@@ -19,10 +19,11 @@ enum mta_fact {
     MTA_FACT_REPORTED,   /* the originator has the result */
     MTA_FACT_REDIRECTED, /* besides MTA_FACT_DELIVERED */
     /* Of a party, whatever its number and whichever lists have led to it: */
-    MTA_FACT_LISTED,  /* a list has made it a recipient */
-    MTA_FACT_ABSENT,  /* its copy has been redirected to a list */
-    MTA_FACT_SERVED,  /* the mailbox or list has the message */
-    MTA_FACT_BY_LIST, /* the same, and a list was on the way; holds for any form of the content */
+    MTA_FACT_LISTED,   /* a list has made it a recipient */
+    MTA_FACT_ABSENT,   /* its copy has been redirected to a list */
+    MTA_FACT_SERVED,   /* the mailbox or list has the message */
+    MTA_FACT_BY_LIST,  /* the same, and a list was on the way; holds for any form of the content */
+    MTA_FACT_LED_HERE, /* the redirections that began with this name have ended at this MTA */
 };
 
 /* The recipient number alone is ambiguous, because all members of a list have the list's number. */
@@ -53,10 +54,12 @@ bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
 /* The same for this transaction only: nothing is stored. */
 bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
 
-/* Adds a claim on whose absence the work has acted. A read that fails finds nothing, so if the
- * store has it after all, the work fails. */
+/* Adds a claim on whose absence the work has acted. If the store has got it meanwhile, the work
+ * fails. */
 void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
 
+/* Is the digest in the store? A read that fails is the work's error. */
+bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
 /* A digest that identifies the object in every copy. */

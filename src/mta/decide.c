@@ -169,6 +169,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     };
 
     mta_work_note_delivered(w, i);
+    mta_work_end_redirections(w, i);
     mta_work_outcome(w, &outcome);
     if (w->kind == STORE_PROBE) {
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
@@ -191,6 +192,7 @@ static bool is_served(struct mta_work *w, uint32_t i, const char *dn)
     if (!mta_work_has_copy(w, i, dn))
         return false;
     mta_work_note_delivered(w, i);
+    mta_work_end_redirections(w, i);
     if (mta_work_spare_copy(w, i, dn))
         mta_work_outcome(w, &(struct mts_outcome){.recipient = i,
                                                   .delivered = true,

@@ -344,7 +344,7 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     if (error)
         return error;
     if (mta_work_is_duplicate(w) && !mta_work_accept_resend(w))
-        return drop_duplicate(in, w);
+        return w->error ? w->error : drop_duplicate(in, w);
     store_claim_digest(w->txn, slice_make(w->digest, sizeof(w->digest)),
                        w->arrival_ms + in->mta->settings->duplicate_ms);
     in->mta->counters.received++;

@@ -59,5 +59,10 @@ struct mta_party mta_work_party(struct mta_work *work, const struct or_name *nam
 const struct conf_object *mta_work_list(struct mta_work *work, const struct or_name *name);
 /* Expands a recipient, refuses it, or answers the probe. False: it is no list of ours. */
 bool mta_expand(struct mta_work *work, uint32_t recipient);
+/* Without its history, a message that all members lead back to the list looks like a second copy.
+ * So an expansion claims the way of its members, and what returns from there is reported (true). */
+void mta_list_claim_way(struct mta_work *work, uint32_t recipient, const struct conf_object *list);
+bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
+                              const struct conf_object *list);
 /* Passes a report on whose destination is this list. False: it is a dead letter. */
 bool mta_list_report(struct mta_work *work, const struct conf_object *list);

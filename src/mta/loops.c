@@ -4,6 +4,7 @@
  * a duplicate, and nobody would get a report. So this MTA remembers what it has sent to such a
  * neighbour, and recognizes it when it comes back. */
 #include "mta/claim.h"
+#include "mta/lists.h"
 
 #include "base/error.h"
 
@@ -20,11 +21,23 @@ static struct mta_claim passage_of(struct mta_work *w, uint32_t recipient,
     return claim;
 }
 
+static struct mta_claim passage_as_member(struct mta_work *w, uint32_t recipient,
+                                          const struct mta_queue *queue)
+{
+    struct mta_claim claim = passage_of(w, recipient, queue, FORM_BARE);
+
+    claim.fact = MTA_FACT_LISTED;
+    return claim;
+}
+
 /* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
- * name. */
+ * name. It may drop the copy of a second list. But a member who went there as the recipient of this
+ * number has led to the list himself. */
 static bool was_sent_there(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
-    const bool bare = route->to_1984 && w->kind != STORE_REPORT && !mta_work_is_expanded(w);
+    const struct mta_claim member = passage_as_member(w, recipient, route->queue);
+    const bool bare = route->to_1984 && w->kind != STORE_REPORT &&
+                      !(mta_work_is_expanded(w) && mta_claim_is_stored(w, &member));
     const struct mta_claim claim =
         passage_of(w, recipient, route->queue, bare ? FORM_BARE : FORM_FULL);
 
@@ -84,9 +97,84 @@ bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mt
 
 void mta_work_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
 {
+    const struct mta_claim member = passage_as_member(w, recipient, queue);
+
+    if (mta_work_is_expanded(w))
+        mta_claim_add(w, &member);
     for (int form = 0; form < FORMS; form++) {
         const struct mta_claim claim = passage_of(w, recipient, queue, form);
 
         mta_claim_add(w, &claim); /* may exist: an APDU can name a recipient twice */
     }
+}
+
+/* ---- a list whose members may all lead back to it -------------------------------------------- */
+
+/* The connector within our domain behind which all members are, or NULL. */
+static const struct mta_queue *only_way(struct mta_work *w, const struct conf_object *list)
+{
+    const size_t count = conf_count(list, "members");
+    const struct mta_queue *way = NULL;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    for (size_t n = 0; n < count && count <= MTA_MEMBERS_AT_ONCE && (way || n == 0); n++) {
+        struct mta_party member;
+        const struct mta_route_query query = {
+            .to = &member.name.address, .from = "", .exclude = ""};
+        struct mta_route route = {.queue = NULL};
+
+        if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), &arena,
+                           &member))
+            w->error = X4_ENOMEM;
+        else if (!member.object)
+            route = mta_find_route(w->mta, &query);
+        way = route.trace != MTA_TRACE_EXTERNAL && (n == 0 || route.queue == way) ? route.queue
+                                                                                  : NULL;
+    }
+    arena_free(&arena);
+    return way;
+}
+
+/* It holds for any form of the content, which 1984 P1 may have changed. */
+static struct mta_claim way_of_list(struct mta_work *w, uint32_t recipient,
+                                    const struct conf_object *list, const char *connector)
+{
+    return (struct mta_claim){.fact = MTA_FACT_BY_LIST,
+                              .party = list->dn,
+                              .passage = connector,
+                              .number = mta_work_recipient_number(w, recipient)};
+}
+
+/* From where the message came, a second copy is a duplicate; that MTA has to find the loop. */
+void mta_list_claim_way(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    const struct mta_queue *way = only_way(w, list);
+
+    if (way && strcmp(way->dn, w->root->source) != 0) {
+        const struct mta_claim claim = way_of_list(w, recipient, list, way->dn);
+
+        mta_claim_add(w, &claim);
+    }
+}
+
+bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
+                              const struct conf_object *list)
+{
+    const struct mta_claim way = way_of_list(w, recipient, list, w->source);
+    const struct mta_claim looped = mta_claim_for(w, recipient, MTA_FACT_LOOPED);
+
+    if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||
+        !mta_claim_is_stored(w, &way) || !mta_claim_add(w, &looped))
+        return false;
+    w->mta->counters.loops++;
+    mta_work_give_up(
+        w,
+        &(struct mts_outcome){
+            .recipient = recipient,
+            .reason = MTS_UNABLE_TO_TRANSFER,
+            .diagnostic = MTS_LOOP_DETECTED,
+            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
+        });
+    return true;
 }

@@ -225,14 +225,52 @@ static int rename_recipient(struct mta_work *w, struct redirection *r)
     return X4_OK;
 }
 
+/* Under the name with which the recipient's redirections began. scratch: as for
+ * mta_work_redirections(). */
+static struct mta_claim claim_of_end(struct mta_work *w, uint32_t i, struct arena *scratch)
+{
+    struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_LED_HERE);
+    const struct ber_list history = mta_work_redirections(w, claim.extensions, scratch);
+
+    if (history.count > 0)
+        claim.address = &BER_ITEM(history, struct mts_redirection, 0)->intended.name.address;
+    claim.bare = true;
+    return claim;
+}
+
+void mta_work_end_redirections(struct mta_work *w, uint32_t i)
+{
+    struct arena scratch;
+    struct mta_claim claim;
+
+    if (w == w->root ||
+        !mts_extension_find(&recipient(w, i)->extensions, MTS_EXT_REDIRECTION_HISTORY))
+        return;
+    claim = claim_of_end(w, i, &scratch);
+    mta_claim_add(w, &claim);
+    arena_free(&scratch);
+}
+
+static bool has_led_here(struct mta_work *w, uint32_t i)
+{
+    struct arena scratch;
+    const struct mta_claim claim = claim_of_end(w, i, &scratch);
+    const bool has = mta_claim_is_stored(w, &claim);
+
+    arena_free(&scratch);
+    return has;
+}
+
 /* 1984 P1 has no history, so a recipient that has gone round a circle looks like a second copy of
- * one that was redirected. It must not be dropped as such. False: it was not redirected here. */
+ * one that was redirected. It must not be dropped as such. False: no redirection has
+ * sent it away from here. */
 static bool end_hidden_loop(struct mta_work *w, uint32_t i)
 {
     const struct mta_claim redirected = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
     const struct mta_claim looped = mta_claim_for(w, i, MTA_FACT_LOOPED);
 
-    if (!*w->source || !mta_claim_is_stored(w, &redirected) || !mta_claim_add(w, &looped))
+    if (!*w->source || !mta_claim_is_stored(w, &redirected) || has_led_here(w, i) ||
+        !mta_claim_add(w, &looped))
         return false;
     mta_work_give_up(w, &(struct mts_outcome){.recipient = i,
                                               .reason = MTS_UNABLE_TO_TRANSFER,

@@ -17,3 +17,5 @@ bool mta_work_rescue(struct mta_work *work, struct mts_outcome *failure);
 /* The address of the default recipient for an unknown name; NULL: none. X4_OK, X4_ENOMEM. */
 int mta_default_recipient(const struct mta *mta, const struct or_address *unknown,
                           const char **out);
+/* The recipient ends here. If it was redirected, a later copy cannot be this one, come round. */
+void mta_work_end_redirections(struct mta_work *work, uint32_t recipient);

@@ -43,7 +43,7 @@ static bool find_last_resend(struct mta_work *w)
          w->next_history.resend_count++) {
         if (!make_next(w, w->digest, next))
             return false;
-        if (!store_has_digest(w->mta->store, slice_make(next, sizeof(next))))
+        if (!mta_work_finds(w, next))
             return true;
         memcpy(w->digest, next, sizeof(next));
     }
@@ -64,7 +64,7 @@ static bool was_deleted_unread(struct mta_work *w)
     uint8_t digest[MTA_DIGEST] = {0};
 
     return make_digest(w, "deleted", slice_make(w->digest, MTA_DIGEST), digest) &&
-           store_has_digest(w->mta->store, slice_make(digest, sizeof(digest)));
+           mta_work_finds(w, digest);
 }
 
 static bool find_unreceived(struct mta_work *w)

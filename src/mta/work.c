@@ -192,6 +192,7 @@ void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
     const uint32_t recipient = (uint32_t)failure->recipient;
 
     mta_work_outcome(w, failure);
+    mta_work_end_redirections(w, recipient);
     w->mta->counters.non_delivered++;
     mta_track_failed(w, failure);
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),

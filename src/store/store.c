@@ -267,11 +267,17 @@ int store_scan_items(struct store *store,
     return store->engine->ops->scan_items(store->engine, each, ctx);
 }
 
-bool store_has_digest(struct store *store, struct slice digest)
+int store_find_digest(struct store *store, struct slice digest)
 {
     bool there = false;
+    const int error = store->engine->ops->has_digest(store->engine, digest, &there);
 
-    return store->engine->ops->has_digest(store->engine, digest, &there) == X4_OK && there;
+    return error || there ? error : X4_ENOTFOUND;
+}
+
+bool store_has_digest(struct store *store, struct slice digest)
+{
+    return store_find_digest(store, digest) == X4_OK;
 }
 
 int store_scan_deliveries(struct store *store, struct slice mailbox,

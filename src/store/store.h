@@ -261,7 +261,8 @@ void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx
 /* Urgent first, then normal, then non-urgent; within each by arrival. */
 int store_scan_items(struct store *store,
                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);
-/* Also false if reading fails: a duplicate is better than a loss. */
+int store_find_digest(struct store *store, struct slice digest);
+/* Also false if reading fails; for who claims the digest afterwards, which then tells. */
 bool store_has_digest(struct store *store, struct slice digest);
 /* Oldest id first. */
 int store_scan_deliveries(struct store *store, struct slice mailbox,

@@ -46,6 +46,22 @@ def test_one_delivery_whichever_pdu_is_the_last(mode, node, how, tmp_path):
     assert node == 1 or resumed >= 16
 
 
+@pytest.mark.parametrize('member', [271, 471], ids=['behind 1984', 'behind a relay and 1984'])
+def test_a_list_whose_only_member_leads_back_to_it_is_reported(member, tmp_path):
+    """The judge knows no list as a deputy, so the trace is read here."""
+    letters = [(node, to) for node in (1, 2, 3, 4) for to in (180, member)]
+    plan = tmp_path / 'plan'
+    plan.write_text('seed 1\n0 world nodes=4 shared=1\n'
+                    '0 link a=1 b=2 mode=2 back=2\n0 link a=1 b=3\n0 link a=3 b=4 mode=2 back=2\n'
+                    f'0 list name=180 owner=101 to={member}\n0 deputy node={member // 100} user=71 to=180\n' +
+                    ''.join(f'{n}000 send node={node} size=9 report=1 to={to}\n'
+                            for n, (node, to) in enumerate(letters, 1)))
+    trace = run('--replay', plan).stdout
+    sent = re.findall(r'accepted as (.*)', trace)
+    assert len(sent) == len(letters)
+    assert re.findall(r'report on (.*) delivered to .*cn=U0', trace) == sent
+
+
 @pytest.mark.parametrize('seed', [3, 41, 189, 235])
 def test_the_same_seed_gives_the_same_trace(seed):
     first = run('--seed', seed)
