@@ -204,7 +204,7 @@ const struct sim_kind sim_kinds[] = {
      "a node gets a mailbox for a user whom it did not know",
      sim_operate_mailbox},
     {"deputy",
-     {"node", "user", "disabled", "quota"},
+     {"node", "user", "disabled", "quota", "from", "until", "rejects"},
      NULL,
      "one of U70 to U78 has a mailbox, and the recipient as deputy",
      NULL},

@@ -3,9 +3,11 @@
 
 #include "lists.h"
 #include "mts/report.h"
+#include "mts/time.h"
 #include "operate.h"
 #include "rng.h"
 #include "site.h"
+#include "zone.h"
 
 #include <string.h>
 
@@ -68,22 +70,27 @@ struct sim_lead sim_deputies_lead(const struct sim_plan *plan, const struct sim_
 {
     struct sim_lead lead = {.to = to, .diagnostic = -1};
     const int64_t options = sim_get(letter, "redirect");
+    const int64_t originator = sim_get(letter, "node") * 100 + sim_get(letter, "from");
     int alternate = (int)sim_get(letter, "alternate"), passed[STEPS];
 
     for (; lead.to % 100 >= FIRST_USER && lead.to % 100 <= NOBODY && lead.steps < STEPS;
          lead.steps++) {
         const struct sim_entry *deputy = sim_deputy_of(plan, lead.to);
         const struct sim_entry *desk = find(plan, "default", lead.to / 100, 0);
+        const bool refused = deputy && sim_get(deputy, "rejects") == originator;
 
         passed[lead.steps] = lead.to;
         if (deputy && sim_get(deputy, "quota"))
             lead.or_stays = lead.to;
-        if (deputy && options != PROHIBITED &&
+        if (deputy && !refused && options != PROHIBITED &&
             !sim_is_among(deputy->to[0], passed, lead.steps + 1)) {
             lead.to = deputy->to[0];
         } else if (alternate) {
             lead.to = alternate;
             alternate = 0;
+        } else if (refused) {
+            lead.restricted = true;
+            break;
         } else if (!deputy && desk && options == DEFAULT_ALLOWED) {
             lead.to = desk->to[0];
         } else {
@@ -109,6 +116,34 @@ void sim_deputies_put_server(const struct sim_plan *plan, int node, struct buf *
     buf_printf(out, "default-recipients: {space: 'S=U7%%', to: '%s'}, ", to);
 }
 
+static void put_time(const struct sim_plan *plan, const struct sim_entry *e, const char *name,
+                     struct buf *out)
+{
+    char text[24];
+
+    mts_time_print_iso(sim_zone_start(plan) + sim_get(e, name), text);
+    buf_printf(out, "away-%s: '%s', ", name, text);
+}
+
+static void put_conditions(const struct sim_plan *plan, const struct sim_entry *e, struct buf *out)
+{
+    char sender[SIM_ADDRESS];
+
+    if (sim_get(e, "rejects")) {
+        sim_site_address(plan, (int)sim_get(e, "rejects"), sender);
+        buf_printf(out, "reject-from: ['%s'], ", sender);
+    }
+    if (sim_get(e, "until")) {
+        put_time(plan, e, "from", out);
+        put_time(plan, e, "until", out);
+    }
+    if (sim_get(e, "quota"))
+        buf_printf(out, "quota: %d, deputy-when: [full%s]", (int)sim_get(e, "quota"),
+                   sim_get(e, "until") ? ", away" : "");
+    else if (sim_get(e, "disabled"))
+        buf_text(out, "enabled: false, deputy-when: disabled");
+}
+
 void sim_deputies_put_mailboxes(const struct sim_plan *plan, int node, struct buf *out)
 {
     for (int user = FIRST_USER; user < NOBODY; user++) {
@@ -121,10 +156,7 @@ void sim_deputies_put_mailboxes(const struct sim_plan *plan, int node, struct bu
         sim_site_address(plan, e->to[0], to);
         buf_printf(out, "  cn=Recipients/cn=U%d: {addresses: ['%s'], deputy: '%s', ", user, own,
                    to);
-        if (sim_get(e, "quota"))
-            buf_printf(out, "quota: %d, deputy-when: full", (int)sim_get(e, "quota"));
-        else if (sim_get(e, "disabled"))
-            buf_text(out, "enabled: false, deputy-when: disabled");
+        put_conditions(plan, e, out);
         buf_text(out, "}\n");
     }
 }
@@ -179,7 +211,7 @@ static struct sim_entry *add(struct making *m, const char *kind, int node, int t
     return e;
 }
 
-static void make_deputies(struct making *m)
+static void make_deputies(struct making *m, int64_t span)
 {
     for (int i = 0; i <= ABSENT + 1; i++)
         m->names[i] = any_node(m) * 100 + (i ? FIRST_USER + i : NOBODY);
@@ -191,6 +223,12 @@ static void make_deputies(struct making *m)
 
         *sim_arg(e, "user") = m->names[i] % 100;
         *sim_arg(e, i > ABSENT ? "quota" : "disabled") = between(m, 0, 1) + (i > ABSENT);
+        if (i <= ABSENT && sim_rng_percent(&m->rng, 15))
+            *sim_arg(e, "rejects") = (int64_t)any_node(m) * 100;
+        if (i > ABSENT && sim_rng_percent(&m->rng, 40)) {
+            *sim_arg(e, "from") = between(m, 0, span);
+            *sim_arg(e, "until") = sim_get(e, "from") + between(m, 1000, 1000 + span);
+        }
     }
 }
 
@@ -230,9 +268,10 @@ static void make_letter(struct making *m, int64_t at)
     *sim_arg(e, "redirect") = options <= DEFAULT_ALLOWED ? options : 0;
     for (int n = between(m, 1, 4); n > 0; n--) {
         const int to = m->names[between(m, 0, ABSENT + (options != PROHIBITED))];
+        const struct sim_lead lead = sim_deputies_lead(m->plan, e, to);
 
         e->to[e->to_count++] = to;
-        all_fail &= sim_deputies_lead(m->plan, e, to).diagnostic >= 0;
+        all_fail &= lead.diagnostic >= 0 || lead.restricted;
     }
     if (all_fail && sim_rng_percent(&m->rng, 60))
         *sim_arg(e, "alternate") = any_user(m);
@@ -248,7 +287,7 @@ void sim_deputies_generate(struct sim_plan *plan, int64_t span, bool always)
         sim_leave_1984(plan);
     if (sim_plan_has_1984(plan))
         m.only_node = any_node(&m);
-    make_deputies(&m);
+    make_deputies(&m, span);
     make_member(&m);
     for (int n = between(&m, 3, 12); n > 0; n--)
         make_letter(&m, between(&m, 0, span));

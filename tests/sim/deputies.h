@@ -12,6 +12,7 @@ struct sim_lead {
     int to;             /* the last name */
     int or_stays;       /* a mailbox on the way that takes letters at times; 0: none */
     int64_t diagnostic; /* with which it must fail there; -1: none */
+    bool restricted;    /* it must fail there, for its originator */
     unsigned steps;
 };
 struct sim_lead sim_deputies_lead(const struct sim_plan *plan, const struct sim_entry *letter,

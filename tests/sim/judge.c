@@ -56,7 +56,7 @@ static bool has_other_octets(const struct sim_world *w)
     return is_true_of_all(w, "alternates");
 }
 
-/* What a robot denies twice that it has it is offered in another form (extensions: auto). */
+/* What a peer denies twice that it has it is offered in another form (extensions: auto). */
 static bool is_denied(const struct case_ *c)
 {
     return is_true_of_all(c->world, "extensions") && c->letter->denials > 1;
@@ -166,6 +166,8 @@ static bool is_in_doubt(const struct case_ *c)
         return true;
     if (is_returned(c) && (c->steered->in_doubt || has_other_octets(c->world)))
         return true;
+    if (c->robot && c->letter->denials > 1 && c->fate->reason == MTS_TRANSFER_FAILURE)
+        return may_fail(c); /* it kept a copy in silence, and refused the next */
     if (looks_like_a_ring(c) || has_gone_round(c) || could_not_be_asked(c))
         return true;
     if (c->fate->diagnostic == MTS_MAXIMUM_TIME_EXPIRED && !has_entry(c->world, "clock") &&
@@ -278,8 +280,11 @@ static bool has_its_code(const struct case_ *c)
     if (c->lead.diagnostic == MTS_REDIRECTION_LOOP_DETECTED &&
         c->fate->diagnostic == MTS_LOOP_DETECTED && sim_plan_has_1984(c->world->plan))
         return true;
-    return c->lead.diagnostic < 0 || !c->fate->reported_failed ||
-           c->fate->diagnostic == c->lead.diagnostic || may_fail(c) || is_returned(c);
+    if (!c->fate->reported_failed || may_fail(c) || is_returned(c))
+        return true;
+    if (c->lead.restricted)
+        return c->fate->reason == MTS_RESTRICTED_DELIVERY;
+    return c->lead.diagnostic < 0 || c->fate->diagnostic == c->lead.diagnostic;
 }
 
 static const struct {
@@ -329,6 +334,18 @@ static void note_given_up(struct sim_ledger *ledger, struct sim_letter *l)
             continue;
         l->fate[g->recipient - 1].failed |= g->said == SIM_GIVES_UP;
         l->fate[g->recipient - 1].resumed += g->said == SIM_TAKES_UP;
+    }
+}
+
+/* To a sender, a line that breaks is a peer that hangs up. */
+static void note_denials(const struct sim_ledger *ledger, struct sim_letter *l)
+{
+    for (size_t i = 0; *l->mts_id && i < ledger->passed_count; i++) {
+        const struct sim_passed *p = &ledger->passed[i];
+
+        if (p->failures > l->denials &&
+            (strcmp(p->mts_id, l->mts_id) == 0 || strcmp(p->subject, l->mts_id) == 0))
+            l->denials = p->failures;
     }
 }
 
@@ -409,6 +426,7 @@ void sim_ledger_judge(struct sim_world *w)
         judge_passages(w, &w->ledger.passed[i]);
     for (size_t i = 0; i < w->ledger.count; i++) {
         note_given_up(&w->ledger, w->ledger.letter[i]);
+        note_denials(&w->ledger, w->ledger.letter[i]);
         judge_letter(w, w->ledger.letter[i]);
     }
 }

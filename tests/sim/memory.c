@@ -110,6 +110,11 @@ static void crypto_free(void *p, const char *file, int line)
 
 void sim_memory_begin(void)
 {
+    enum { KEPT = 32 << 20 };
+
+    /* Nodes start and end all the time: giving their memory back to the system is slow. */
+    mallopt(M_MMAP_THRESHOLD, KEPT);
+    mallopt(M_TOP_PAD, KEPT);
     json_set_alloc_funcs(malloc, free);
     if (CRYPTO_set_mem_functions(crypto_malloc, crypto_realloc, crypto_free) != 1)
         abort();

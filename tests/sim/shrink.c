@@ -86,6 +86,19 @@ static void leave_out(struct shrinking *s)
     free(saved);
 }
 
+/* Names, and what the judge relies on: other values make a plan that fails for being wrong. */
+static bool is_fixed(const char *argument)
+{
+    static const char *const fixed[] = {"a",    "b",     "node",      "nodes",   "name",    "owner",
+                                        "user", "quota", "alternate", "rejects", "redirect"};
+
+    for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++) {
+        if (strcmp(argument, fixed[i]) == 0)
+            return true;
+    }
+    return false;
+}
+
 /* Other values for arguments: 0, else half. */
 static void simplify(struct shrinking *s)
 {
@@ -93,11 +106,7 @@ static void simplify(struct shrinking *s)
         struct sim_entry *e = &s->plan->entry[i];
 
         for (int k = 0; e->kind->arg[k] && !e->off; k++) {
-            const bool name = strcmp(e->kind->arg[k], "a") == 0 ||
-                              strcmp(e->kind->arg[k], "b") == 0 ||
-                              strncmp(e->kind->arg[k], "node", 4) == 0;
-
-            while (e->arg[k] && !name) {
+            while (e->arg[k] && !is_fixed(e->kind->arg[k])) {
                 const int64_t before = e->arg[k];
 
                 e->arg[k] = 0;

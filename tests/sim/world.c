@@ -115,6 +115,13 @@ static bool sends_broken(const struct sim_world *w, struct slice connector)
     return false;
 }
 
+static void note_report(struct sim_world *w, const struct event_record *r)
+{
+    struct sim_passed *report = sim_ledger_passed(&w->ledger, field(r, "report-mts-id"));
+
+    snprintf(report->subject, sizeof(report->subject), "%.*s", SLICE_ARG(field(r, "mts-id")));
+}
+
 static void watch_event(struct sim_world *w, const struct event_record *r)
 {
     switch (r->entry->number) {
@@ -132,8 +139,13 @@ static void watch_event(struct sim_world *w, const struct event_record *r)
         break;
     case EVENT_MESSAGE_SENT:
         w->result->transfers++;
-        sim_ledger_passed(&w->ledger, field(r, "mts-id"));
+        sim_ledger_passed(&w->ledger, field(r, "mts-id"))->times++;
         break;
+    case EVENT_TRANSFER_FAILED:
+        sim_ledger_passed(&w->ledger, field(r, "mts-id"))->failures++;
+        break;
+    case EVENT_NON_DELIVERY:
+    case EVENT_DELIVERY_REPORT_MADE: note_report(w, r); break;
     case EVENT_LOOP_DETECTED:
     case EVENT_TRACE_TOO_LONG:
     case EVENT_REPORT_UNROUTABLE: sim_ledger_dropped(&w->ledger, field(r, "mts-id")); break;

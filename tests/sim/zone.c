@@ -31,14 +31,21 @@ static const char *const times[SIM_TIMES] = {
     "daily 03:00-02:00",
 };
 
+static uint64_t zone_of(const struct sim_plan *plan)
+{
+    return (uint64_t)sim_get(sim_site_world(plan), "zone") % SIM_ZONES;
+}
+
+int64_t sim_zone_start(const struct sim_plan *plan)
+{
+    return zones[zone_of(plan)].change_ms - sim_get(sim_site_world(plan), "before");
+}
+
 int64_t sim_zone_begin(const struct sim_plan *plan)
 {
-    const struct sim_entry *world = sim_site_world(plan);
-    const uint64_t i = (uint64_t)sim_get(world, "zone") % SIM_ZONES;
-
-    setenv("TZ", zones[i].rule, 1);
+    setenv("TZ", zones[zone_of(plan)].rule, 1);
     tzset();
-    return zones[i].change_ms - sim_get(world, "before");
+    return sim_zone_start(plan);
 }
 
 const char *sim_zone_times(int64_t number)
