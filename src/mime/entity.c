@@ -4,13 +4,20 @@
 #include "base/cursor.h"
 #include "base/words.h"
 
-const struct mime_header_field *mime_find(const struct mime_entity *entity, const char *name)
+const struct mime_header_field *mime_find_next(const struct mime_entity *entity, const char *name,
+                                               const struct mime_header_field *after)
 {
-    for (size_t i = 0; i < entity->field_count; i++) {
-        if (slice_eq_nocase(slice_str(entity->fields[i].name), slice_str(name)))
+    for (size_t i = after ? (size_t)(after - entity->fields) + 1 : 0; i < entity->field_count;
+         i++) {
+        if (mime_name_in(entity->fields[i].name, name))
             return &entity->fields[i];
     }
     return NULL;
+}
+
+const struct mime_header_field *mime_find(const struct mime_entity *entity, const char *name)
+{
+    return mime_find_next(entity, name, NULL);
 }
 
 const char *mime_find_raw(const struct mime_entity *entity, const char *name)

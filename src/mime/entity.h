@@ -60,9 +60,17 @@ struct mime_entity {
      * their "global" twins): an entity, with fields only, for each run between empty lines. */
     const struct mime_entity *groups;
     size_t group_count;
+
+    /* application/ms-tnef (winmail.dat): the files in it, as leaves with a body and a file name. */
+    const struct mime_entity *packed;
+    size_t packed_count;
+    bool unpacked; /* all else in it is an ordinary message's text and properties */
 };
 
-/* The first field of that name, in any case, or NULL; */
+/* The next field of that name, which may be a list as for mime_name_in(); or NULL. */
+const struct mime_header_field *mime_find_next(const struct mime_entity *entity, const char *name,
+                                               const struct mime_header_field *after);
+/* The first; */
 const struct mime_header_field *mime_find(const struct mime_entity *entity, const char *name);
 /* its raw value; its text; */
 const char *mime_find_raw(const struct mime_entity *entity, const char *name);

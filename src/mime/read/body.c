@@ -49,13 +49,14 @@ static int read_run(void *ctx, uint64_t offset, void *to, size_t len, size_t *go
                              got);
 }
 
-struct ipm_source mime_reader_run(struct mime_reader *r, uint64_t from, uint64_t to)
+struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
+                                  uint64_t from, uint64_t to)
 {
     struct run *run = reader_alloc(r, 1, sizeof(*run));
 
     if (!run)
         return (struct ipm_source){0};
-    *run = (struct run){&r->source, from, to - from};
+    *run = (struct run){source, from, to - from};
     return (struct ipm_source){read_run, run, run->len};
 }
 

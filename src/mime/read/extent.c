@@ -66,10 +66,10 @@ struct ipm_source mime_reader_extent(struct mime_reader *r, uint64_t field,
 
     while (next_line(&l)) {
         if (is_delimiter(&l, within))
-            return mime_reader_run(r, MIN(from, to), to);
+            return mime_reader_run(r, &r->source, MIN(from, to), to);
         if (l.len == 0)
             from = MIN(from, l.at);
         to = l.end; /* the line end before a delimiter is part of it (RFC 2046 5.1.1) */
     }
-    return mime_reader_run(r, from, r->source.len);
+    return mime_reader_run(r, &r->source, from, r->source.len);
 }

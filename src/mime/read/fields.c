@@ -18,7 +18,7 @@ static const char *keep(struct mime_reader *r, char *text)
     return copy ? copy : "";
 }
 
-static const char *keep_text(struct mime_reader *r, const char *text)
+const char *mime_reader_text(struct mime_reader *r, const char *text)
 {
     char *valid = g_utf8_make_valid(text ? text : "", -1);
 
@@ -34,8 +34,7 @@ static const char *keep_lower(struct mime_reader *r, const char *text)
     return keep(r, g_ascii_strdown(text ? text : "", -1));
 }
 
-/* Takes the array. */
-static void *keep_array(struct mime_reader *r, GArray *array, size_t *count)
+void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count)
 {
     const size_t size = g_array_get_element_size(array);
     void *items = reader_alloc(r, array->len, size);
@@ -54,16 +53,16 @@ static void add_mailboxes(struct mime_reader *r, InternetAddressList *list, GArr
     for (int i = 0; i < internet_address_list_length(list); i++) {
         InternetAddress *item = internet_address_list_get_address(list, i);
         const char *name = internet_address_get_name(item);
-        struct mime_mailbox mailbox = {.name = name && *name ? keep_text(r, name) : NULL};
+        struct mime_mailbox mailbox = {.name = name && *name ? mime_reader_text(r, name) : NULL};
 
         if (INTERNET_ADDRESS_IS_MAILBOX(item)) {
             const char *address =
                 internet_address_mailbox_get_idn_addr((InternetAddressMailbox *)item);
 
             if (address && strchr(address, '@'))
-                mailbox.address = keep_text(r, address);
+                mailbox.address = mime_reader_text(r, address);
             else if (address && *address && !mailbox.name)
-                mailbox.name = keep_text(r, address);
+                mailbox.name = mime_reader_text(r, address);
         }
         if (mailbox.name || mailbox.address)
             g_array_append_val(out, mailbox);
@@ -84,7 +83,7 @@ static void read_mailboxes(struct mime_reader *r, struct mime_header_field *fiel
     }
     if (all->len == 0 && *field->text)
         g_array_append_val(all, unread);
-    field->mailboxes = keep_array(r, all, &field->mailbox_count);
+    field->mailboxes = mime_reader_array(r, all, &field->mailbox_count);
 }
 
 static size_t count_colons(const char *text)
@@ -112,10 +111,11 @@ static char *unfold(const char *value)
 
 static void add_field(struct mime_reader *r, const char *name, const char *value, GArray *out)
 {
-    struct mime_header_field field = {.name = keep_text(r, name), .raw = keep(r, unfold(value))};
+    struct mime_header_field field = {.name = mime_reader_text(r, name),
+                                      .raw = keep(r, unfold(value))};
     char *text = g_mime_utils_header_decode_text(r->options, field.raw);
 
-    field.text = keep_text(r, text);
+    field.text = mime_reader_text(r, text);
     g_free(text);
     if (mime_name_in(name, ADDRESS_FIELDS)) {
         if (count_colons(field.raw) > COLONS_MAX)
@@ -137,7 +137,7 @@ static struct mime_label read_label(struct mime_reader *r, const char *value, GM
         GMimeParam *parameter = g_mime_param_list_get_parameter_at(list, i);
 
         items[i].name = keep_lower(r, g_mime_param_get_name(parameter));
-        items[i].value = keep_text(r, g_mime_param_get_value(parameter));
+        items[i].value = mime_reader_text(r, g_mime_param_get_value(parameter));
     }
     return (struct mime_label){keep_lower(r, value), items, items ? (size_t)count : 0};
 }
@@ -179,7 +179,7 @@ void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *
 
     add_header(r, outer, all);
     add_header(r, object, all);
-    out->fields = keep_array(r, all, &out->field_count);
+    out->fields = mime_reader_array(r, all, &out->field_count);
     read_labels(r, object, out);
 }
 
@@ -214,7 +214,7 @@ static char *add_group(struct mime_reader *r, char *text, GArray *groups)
             add_field(r, g_strstrip(name), colon + 1, fields);
         }
     }
-    group.fields = keep_array(r, fields, &group.field_count);
+    group.fields = mime_reader_array(r, fields, &group.field_count);
     read_labels(r, NULL, &group);
     if (group.field_count)
         g_array_append_val(groups, group);
@@ -230,6 +230,6 @@ void mime_reader_groups(struct mime_reader *r, struct mime_entity *leaf)
     reader_fail(r, leaf->text.read(leaf->text.ctx, 0, text, len, &len));
     for (char *rest = text; *rest && !r->error && groups->len <= LIMIT_RECIPIENTS;)
         rest = add_group(r, rest, groups);
-    leaf->groups = keep_array(r, groups, &leaf->group_count);
+    leaf->groups = mime_reader_array(r, groups, &leaf->group_count);
     g_free(text);
 }

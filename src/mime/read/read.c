@@ -100,14 +100,16 @@ static void read_leaf(struct mime_reader *r, GMimePart *part, struct mime_entity
     GMimeDataWrapper *content = part ? g_mime_part_get_content(part) : NULL;
     const GMimeStream *stream = content ? g_mime_data_wrapper_get_stream(content) : NULL;
 
-    out->encoded =
-        stream ? mime_reader_run(r, (uint64_t)stream->bound_start, (uint64_t)stream->bound_end)
-               : mime_reader_run(r, 0, 0);
+    out->encoded = stream ? mime_reader_run(r, &r->source, (uint64_t)stream->bound_start,
+                                            (uint64_t)stream->bound_end)
+                          : mime_reader_run(r, &r->source, 0, 0);
     mime_reader_body(
         r, stream ? g_mime_data_wrapper_get_encoding(content) : GMIME_CONTENT_ENCODING_DEFAULT,
         out);
     if (!r->error && mime_is(out, FIELD_BODIES))
         mime_reader_groups(r, out);
+    if (!r->error && mime_is(out, "application/ms-tnef|application/vnd.ms-tnef"))
+        mime_reader_tnef(r, out);
 }
 
 static void read_entity(struct mime_reader *r, GMimeObject *object,
@@ -174,22 +176,12 @@ int mime_read(const struct ipm_source *source, const char *fallback, struct mime
     return read_message(r, fallback, out);
 }
 
-static int read_octets(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    const struct slice part = slice_sub(*(const struct slice *)ctx, offset, len);
-
-    if (part.len)
-        memcpy(to, part.p, part.len);
-    *got = part.len;
-    return X4_OK;
-}
-
 int mime_read_octets(struct slice octets, struct mime_entity **out)
 {
     struct mime_reader *r = g_malloc0(sizeof(*r));
 
     r->octets = octets;
-    r->source = (struct ipm_source){read_octets, &r->octets, octets.len};
+    r->source = ipm_source_of(&r->octets);
     return read_message(r, NULL, out);
 }
 

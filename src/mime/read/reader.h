@@ -19,7 +19,8 @@ struct mime_reader {
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
-    int error;                    /* the first failure */
+    size_t tnef_files, tnef_reads;
+    int error; /* the first failure */
 };
 
 static inline void reader_fail(struct mime_reader *r, int error)
@@ -45,14 +46,22 @@ GMimeStream *mime_reader_stream(struct mime_reader *r);
  * outer, which is NULL for any other entity. */
 void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *object,
                         struct mime_entity *out);
+/* A copy in valid UTF-8, with blanks for control characters; "" after a failure. */
+const char *mime_reader_text(struct mime_reader *r, const char *text);
+/* Takes the array, and returns its items in the arena. */
+void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count);
 /* The groups of a leaf, from its text. */
 void mime_reader_groups(struct mime_reader *r, struct mime_entity *leaf);
 
-/* body.c. A run of the source; then body and text of a leaf, from its encoded. */
-struct ipm_source mime_reader_run(struct mime_reader *r, uint64_t from, uint64_t to);
+/* body.c. A run of a source, which it borrows; then body and text of a leaf, from its encoded. */
+struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
+                                  uint64_t from, uint64_t to);
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf);
 void mime_decoder_free(struct mime_decoder **decoder);
+
+/* tnef.c: what is packed in a leaf, from its body. */
+void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf);
 
 /* extent.c. What a part is within, innermost first. A message has no boundary. */
 struct mime_enclosure {

@@ -8,7 +8,7 @@
 
 /* As mixer_to_x400(). Each recipient whom a Bcc field names has a copy of their own. */
 int mixer_message_to_x400(const struct mixer *m, const struct mixer_mail *mail,
-                          const struct mixer_apdu_sink *sink, struct mixer_verdict *verdicts);
+                          const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts);
 
 /* A mailbox as a heading has it; of an address that X.400 cannot hold, only a free-form name.
  * Errors: X4_ENOMEM, those of the memory. */

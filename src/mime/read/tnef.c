@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The files in a winmail.dat (Transport Neutral Encapsulation Format). It is a signature, a key and
+ * attributes: level, type, length, value, checksum. Some values are lists of MAPI properties. All
+ * numbers are little-endian. Files are not copied, and nothing in them is opened. */
+#include "mime/read/reader.h"
+
+enum {
+    SIGNATURE = 0x223e9f78,
+    ATTRIBUTE_MIN = 11, /* octets; fewer at the end are a line end that someone added */
+    NAME_OCTETS = 1024,
+    READS_MAX = 500000, /* of a message: each may be a system call */
+};
+
+enum attribute {
+    MESSAGE_CLASS = 0x8008,
+    FILE_DATA = 0x800f,
+    FILE_TITLE = 0x8010, /* often in the form 8.3 */
+    FILE_BEGIN = 0x9002,
+    FILE_PROPERTIES = 0x9005,
+    CODE_PAGE = 0x9007,
+};
+
+enum property { DATA = 0x3701, LONG_NAME = 0x3707, FIRST_NAMED = 0x8000 };
+enum type { OBJECT = 0x0d, STRING = 0x1e, UNICODE = 0x1f, BINARY = 0x102, MULTIPLE = 0x1000 };
+
+struct span {
+    uint64_t at, end;
+};
+
+struct tnef {
+    struct mime_reader *reader;
+    const struct ipm_source *source;
+    bool broken;
+    bool has_more; /* than files and an ordinary message */
+    char code_page[16];
+    GArray *files;
+    struct packed_file {
+        bool begun, is_object;
+        const char *name;
+        struct span data; /* end 0: none */
+    } file;
+};
+
+/* ---- octets ---------------------------------------------------------------------------------- */
+
+static struct span take(struct tnef *t, struct span *in, uint64_t len)
+{
+    t->broken |= len > in->end - in->at;
+    if (t->broken)
+        return (struct span){0};
+    in->at += len;
+    return (struct span){in->at - len, in->at};
+}
+
+static void load(struct tnef *t, struct span in, void *to, size_t max)
+{
+    t->broken |= ++t->reader->tnef_reads > READS_MAX || t->reader->error;
+    if (!t->broken)
+        reader_fail(t->reader, ipm_source_read(t->source, in.at, to, MIN(in.end - in.at, max)));
+}
+
+static uint32_t take_number(struct tnef *t, struct span *in)
+{
+    uint32_t number = 0;
+
+    load(t, take(t, in, sizeof(number)), &number, sizeof(number));
+    return GUINT32_FROM_LE(number);
+}
+
+/* A length, that many octets, and padding to a multiple of four. */
+static struct span take_counted(struct tnef *t, struct span *in)
+{
+    const uint32_t len = take_number(t, in);
+    const struct span value = take(t, in, len);
+
+    (void)take(t, in, (4 - len % 4) % 4);
+    return value;
+}
+
+static const char *text_of(struct tnef *t, struct span in, const char *charset)
+{
+    char octets[NAME_OCTETS + 1] = "", *utf8;
+    const char *text;
+
+    load(t, in, octets, NAME_OCTETS);
+    utf8 = g_convert(octets, (gssize)MIN(in.end - in.at, NAME_OCTETS), "UTF-8", charset, NULL, NULL,
+                     NULL);
+    text = mime_reader_text(t->reader, utf8 ? utf8 : octets);
+    g_free(utf8);
+    return text;
+}
+
+/* ---- properties ------------------------------------------------------------------------------ */
+
+/* Octets of a value with its padding; 0: it is counted, or the type is unknown. */
+static unsigned fixed_size(unsigned type)
+{
+    static const uint8_t sizes[] = {
+        [0x01] = 4, [0x02] = 4, [0x03] = 4, [0x04] = 4, [0x05] = 8, [0x06] = 8,
+        [0x07] = 8, [0x0a] = 4, [0x0b] = 4, [0x14] = 8, [0x40] = 8, [0x48] = 16};
+
+    return type < sizeof(sizes) ? sizes[type] : 0;
+}
+
+/* A GUID, and a string or a number. */
+static void skip_name(struct tnef *t, struct span *in)
+{
+    (void)take(t, in, 16);
+    if (take_number(t, in))
+        (void)take_counted(t, in);
+    else
+        (void)take_number(t, in);
+}
+
+static void take_property(struct tnef *t, struct span *in)
+{
+    const uint32_t tag = take_number(t, in);
+    const unsigned id = tag >> 16, type = tag & (MULTIPLE - 1), size = fixed_size(type);
+    struct span value = {0};
+    uint64_t count;
+
+    if (id >= FIRST_NAMED)
+        skip_name(t, in);
+    count = size && !(tag & MULTIPLE) ? 1 : take_number(t, in);
+    if (size) {
+        (void)take(t, in, count * size);
+        return;
+    }
+    t->broken |= type != OBJECT && type != STRING && type != UNICODE && type != BINARY;
+    for (; count && !t->broken; count--)
+        value = take_counted(t, in);
+    if (id == LONG_NAME && value.end - value.at > 2)
+        t->file.name = text_of(t, value, type == UNICODE ? "UTF-16LE" : t->code_page);
+    else if (id == DATA && type == BINARY)
+        t->file.data = value;
+    else if (id == DATA)
+        t->file.is_object = true; /* a message or an OLE object, in Outlook's own form */
+}
+
+/* ---- attributes ------------------------------------------------------------------------------ */
+
+static void end_file(struct tnef *t)
+{
+    const struct packed_file file = t->file;
+    struct mime_entity entity = {.disposition = {"attachment"}};
+    struct mime_attribute *name;
+
+    t->file = (struct packed_file){.begun = true};
+    if (file.is_object || !file.data.end) {
+        t->has_more |= file.begun;
+        return;
+    }
+    name = reader_alloc(t->reader, 1, sizeof(*name));
+    t->broken |= ++t->reader->tnef_files > LIMIT_MIME_PARTS;
+    if (!name)
+        return;
+    *name = (struct mime_attribute){"name", file.name ? file.name : ""};
+    entity.type = (struct mime_label){"application/octet-stream", name, 1};
+    entity.body = mime_reader_run(t->reader, t->source, file.data.at, file.data.end);
+    g_array_append_val(t->files, entity);
+}
+
+static void read_attribute(struct tnef *t, enum attribute which, struct span value)
+{
+    switch (which) {
+    case MESSAGE_CLASS:
+        t->has_more |=
+            !mime_name_in(text_of(t, value, "UTF-8"), "IPM.Note|IPM.Microsoft Mail.Note");
+        break;
+    case CODE_PAGE:
+        g_snprintf(t->code_page, sizeof(t->code_page), "CP%u", take_number(t, &value));
+        break;
+    case FILE_BEGIN: end_file(t); break;
+    case FILE_DATA: t->file.data = value; break;
+    case FILE_TITLE:
+        if (!t->file.name)
+            t->file.name = text_of(t, value, t->code_page);
+        break;
+    case FILE_PROPERTIES:
+        for (uint32_t count = take_number(t, &value); count && !t->broken; count--)
+            take_property(t, &value);
+        break;
+    }
+}
+
+void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf)
+{
+    struct tnef t = {.reader = r, .source = &leaf->body, .code_page = "CP1252"};
+    struct span in = {0, leaf->body.len};
+
+    if (take_number(&t, &in) != SIGNATURE)
+        return;
+    t.files = g_array_new(FALSE, FALSE, sizeof(struct mime_entity));
+    (void)take(&t, &in, 2); /* key */
+    while (!t.broken && in.end - in.at >= ATTRIBUTE_MIN) {
+        enum attribute which;
+
+        (void)take(&t, &in, 1); /* level */
+        which = take_number(&t, &in) & 0xffff;
+        read_attribute(&t, which, take(&t, &in, take_number(&t, &in)));
+        (void)take(&t, &in, 2); /* checksum, which some writers get wrong */
+    }
+    end_file(&t);
+    if (t.broken)
+        g_array_set_size(t.files, 0);
+    leaf->packed = mime_reader_array(r, t.files, &leaf->packed_count);
+    leaf->unpacked = !t.broken && !t.has_more;
+}

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Fields that X.400 has no place for travel as text, in an rfc-822-field-list (RFC 2156 5.1.2). */
+#include "mime/write.h"
+#include "mixer/to_x400/inbound.h"
+
+static const char USUAL[] = "Comments|Keywords|Resent-*|List-*";
+
+/* They have a place of their own. */
+static const char MAPPED[] =
+    "From|Sender|Reply-To|To|Cc|Subject|Date|Message-ID|In-Reply-To|References|Supersedes|"
+    "Obsoletes|Expires|Expiry-Date|Reply-By|Importance|X-Priority|X-MSMail-Priority|Sensitivity|"
+    "Autoforwarded|Auto-Submitted|Autosubmitted|Incomplete-Copy|Priority|Conversion|"
+    "Conversion-With-Loss|DL-Expansion-History|Delivery-Date|MIME-Version|Content-*";
+
+/* They give away blind copies, ask for answers, or are true of this transfer only (5.1.7). */
+static const char NEVER[] =
+    "Bcc|Resent-Bcc|Delivered-To|X-Original-To|Envelope-To|Original-Recipient|"
+    "Disposition-Notification-*|Return-Receipt-To|X-Confirm-Reading-To|"
+    "Received*|Return-Path|DKIM-*|ARC-*|Authentication-*|X-Spam-*|X400-*|Message-Type|Discarded-*|"
+    "Original-Encoded-Information-Types";
+
+static bool is_ascii(const char *text)
+{
+    while (*text && !(*text & 0x80))
+        text++;
+    return !*text;
+}
+
+static void add_label(struct buf *value, const struct mime_label *label)
+{
+    buf_text(value, label->value);
+    for (size_t i = 0; i < label->parameter_count; i++)
+        mime_add_parameter(value, label->parameters[i].name, slice_str(label->parameters[i].value));
+}
+
+/* One that came with octets beyond ASCII, in the encoding that its syntax has for them. */
+static void put_encoded(const struct mime_entity *entity, const struct mime_header_field *field,
+                        struct buf *out)
+{
+    struct buf value = inbound_list();
+
+    if (mime_name_in(field->name, "Content-Type"))
+        add_label(&value, &entity->type);
+    else if (mime_name_in(field->name, "Content-Disposition"))
+        add_label(&value, &entity->disposition);
+    if (value.len)
+        mime_put_built(out, field->name, &value);
+    else
+        mime_put_text_field(out, field->name, slice_str(field->text));
+    buf_free(&value);
+}
+
+const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
+                          const struct mime_header_field *field)
+{
+    struct buf line = inbound_list();
+    size_t len = 0;
+
+    if (is_ascii(field->raw))
+        buf_printf(&line, "%s: %s", field->name, field->raw);
+    else
+        put_encoded(entity, field, &line);
+    for (size_t i = 0; i < line.len; i++) {
+        if (line.p[i] != '\r' && line.p[i] != '\n')
+            line.p[len++] = line.p[i] < ' ' || line.p[i] > '~' ? ' ' : line.p[i];
+    }
+    line.len = len;
+    return inbound_items(in, &line, 1, &len);
+}
+
+static void add_field(struct inbound *in, const struct mime_entity *entity, size_t i,
+                      struct buf *list)
+{
+    if (mime_is_token(slice_str(entity->fields[i].name))) {
+        const char *line = inbound_field(in, entity, &entity->fields[i]);
+
+        buf_append(list, &line, sizeof(line));
+    }
+}
+
+/* Our host has removed forged ones from the outermost header, and only there (RFC 8601 5). */
+static bool is_our_result(const struct inbound *in, const struct mime_entity *message,
+                          const struct mime_header_field *field)
+{
+    const char *host = in->m->settings->authentication_host;
+
+    return host && message == in->mail->message &&
+           mime_name_in(field->name, "Authentication-Results") &&
+           slice_eq_nocase(slice_make(field->raw, strcspn(field->raw, " \t;")), slice_str(host));
+}
+
+static bool is_listed(const struct inbound *in, const char *name, const char *cut)
+{
+    return !mime_name_in(name, NEVER) && (mime_name_in(name, USUAL) || mime_name_in(name, cut) ||
+                                          (in->strict && !mime_name_in(name, MAPPED)));
+}
+
+struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_entity *message,
+                                          const char *cut)
+{
+    struct buf list = inbound_list();
+    struct ipm_strings out;
+
+    for (size_t i = 0; i < message->field_count; i++) {
+        if (is_listed(in, message->fields[i].name, cut) ||
+            is_our_result(in, message, &message->fields[i]))
+            add_field(in, message, i, &list);
+    }
+    out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
+    return out;
+}
+
+struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_entity *entity,
+                                          const char *except)
+{
+    struct buf list = inbound_list();
+    struct ipm_strings out;
+
+    for (size_t i = 0; i < entity->field_count; i++) {
+        const char *name = entity->fields[i].name;
+
+        if (mime_name_in(name, "Content-*") && !mime_name_in(name, except))
+            add_field(in, entity, i, &list);
+    }
+    out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
+    return out;
+}

@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A header becomes a heading (RFC 2156 5.1.3). */
+#include "base/ascii.h"
+#include "mixer/identifier.h"
+#include "mixer/to_x400/inbound.h"
+
+enum {
+    IDS_MAX = 20,      /* of one field: the newest */
+    SUBJECT_MAX = 256, /* characters; ub-extended-subject-length */
+    LANGUAGES_MAX = 16,
+};
+
+struct heading {
+    struct inbound *in;
+    const struct mime_entity *message;
+    struct ipm_message out;
+    struct buf cut; /* fields that the heading does not hold in full: "To|Subject|" */
+};
+
+static void note_cut(struct heading *h, const char *field)
+{
+    buf_printf(&h->cut, "%s|", field);
+}
+
+/* ---- people ---------------------------------------------------------------------------------- */
+
+static struct ipm_people people(struct heading *h, const char *field)
+{
+    bool cut = false;
+    const struct ipm_people all = inbound_people(h->in, h->message, field, &cut);
+
+    if (cut)
+        note_cut(h, field);
+    return all;
+}
+
+/* The first who can be answered, else the first. */
+static const struct ipm_person *one_of(struct ipm_people all)
+{
+    for (size_t i = 0; i < all.count; i++) {
+        if (slice_present(all.items[i].or_name))
+            return &all.items[i];
+    }
+    return all.items;
+}
+
+static void map_people(struct heading *h)
+{
+    const struct ipm_people from = people(h, "From"), sender = people(h, "Sender");
+
+    h->out.originator = one_of(sender.count ? sender : from);
+    if (sender.count || from.count > 1)
+        h->out.authorizing = from;
+    h->out.to = people(h, "To");
+    h->out.cc = people(h, "Cc");
+    h->out.bcc = people(h, "Bcc");
+    h->out.reply_to = people(h, "Reply-To");
+}
+
+/* ---- identifiers ----------------------------------------------------------------------------- */
+
+struct ipm_id inbound_made_id(struct inbound *in)
+{
+    const struct slice seed = slice_make(in->mail->digest, MIXER_DIGEST);
+    struct ipm_id id = {0};
+    const char *text;
+
+    if (inbound_ok(in, mixer_made_message_id(in->m, seed, in->made_ids++, &text)))
+        inbound_ok(in, mixer_id_to_x400(in->m, slice_str(text), &id));
+    return id;
+}
+
+static struct ipm_id map_id(struct heading *h, const char *field, struct slice text)
+{
+    struct ipm_id id = {0};
+
+    if (inbound_ok(h->in, mixer_id_to_x400(h->in->m, text, &id)) && mixer_id_is_hashed(&id))
+        note_cut(h, field);
+    return id;
+}
+
+/* Absent: it has none, or several. Some programs leave out the brackets. */
+static struct slice only_id(const char *value)
+{
+    struct slice rest = slice_str(value);
+    const struct slice first = mime_next_id(&rest);
+
+    if (value && *value && !strpbrk(value, "<> \t"))
+        return slice_str(value);
+    return slice_present(mime_next_id(&rest)) ? SLICE_NONE : first;
+}
+
+/* Of all fields with these names, each once. */
+static struct ipm_ids map_ids(struct heading *h, const char *fields)
+{
+    struct slice newest[IDS_MAX];
+    struct buf list = inbound_list();
+    struct ipm_ids ids;
+    size_t count = 0;
+
+    for (const struct mime_header_field *f = NULL; (f = mime_find_next(h->message, fields, f));) {
+        for (struct slice rest = slice_str(f->raw), id; slice_present(id = mime_next_id(&rest));) {
+            bool known = false;
+
+            for (size_t i = 0; i < count && i < IDS_MAX; i++)
+                known |= slice_eq(newest[i], id);
+            if (!known)
+                newest[count++ % IDS_MAX] = id;
+        }
+    }
+    if (count > IDS_MAX)
+        note_cut(h, fields);
+    for (size_t i = count > IDS_MAX ? count - IDS_MAX : 0; i < count; i++) {
+        const struct ipm_id id = map_id(h, fields, newest[i % IDS_MAX]);
+
+        buf_append(&list, &id, sizeof(id));
+    }
+    ids.items = inbound_items(h->in, &list, sizeof(*ids.items), &ids.count);
+    return ids;
+}
+
+static void map_identifiers(struct heading *h)
+{
+    const struct slice own = only_id(mime_find_raw(h->message, "Message-ID"));
+    const struct slice answered = only_id(mime_find_raw(h->message, "In-Reply-To"));
+
+    h->out.this_ipm = own.len ? map_id(h, "Message-ID", own) : inbound_made_id(h->in);
+    if (answered.len)
+        h->out.in_reply_to = map_id(h, "In-Reply-To", answered);
+    h->out.related = map_ids(h, answered.len ? "References" : "References|In-Reply-To");
+    h->out.obsoletes = map_ids(h, "Supersedes|Obsoletes");
+}
+
+/* ---- the others ------------------------------------------------------------------------------ */
+
+static void map_subject(struct heading *h)
+{
+    const char *subject = mime_find_text(h->message, "Subject");
+    struct slice rest = slice_str(subject);
+
+    h->out.subject = rest.len ? subject : NULL;
+    for (size_t i = 0; i < SUBJECT_MAX && rest.len; i++)
+        (void)utf8_next(&rest);
+    if (rest.len)
+        note_cut(h, "Subject");
+}
+
+static const char *map_time(struct heading *h, const char *field)
+{
+    const char *time = inbound_utctime(h->in, mime_find_raw(h->message, field));
+
+    if (!time)
+        note_cut(h, field);
+    return time;
+}
+
+static enum ipm_importance importance(const struct mime_entity *message)
+{
+    static const enum ipm_importance by_digit[] = {IPM_IMPORTANCE_HIGH, IPM_IMPORTANCE_HIGH,
+                                                   IPM_IMPORTANCE_NORMAL, IPM_IMPORTANCE_LOW,
+                                                   IPM_IMPORTANCE_LOW};
+    const int digit = mime_find_word(message, "X-Priority", "1|2|3|4|5");
+    int word = mime_find_word(message, "Importance", "low|normal|high");
+
+    if (word < 0 && digit >= 0)
+        return by_digit[digit];
+    if (word < 0)
+        word = mime_find_word(message, "X-MSMail-Priority", "low|normal|high");
+    return word < 0 ? IPM_IMPORTANCE_NORMAL : (enum ipm_importance)word;
+}
+
+/* Any keyword but "no" means that no person has sent it (RFC 3834 5). */
+static enum ipm_auto_submitted auto_submitted(const struct mime_entity *message)
+{
+    static const char field[] = "Auto-Submitted|Autosubmitted";
+
+    if (!mime_find(message, field))
+        return IPM_AUTO_UNSTATED;
+    if (mime_find_word(message, field, "no|not-auto-submitted") >= 0)
+        return IPM_AUTO_NO;
+    return mime_find_word(message, field, "auto-replied") == 0 ? IPM_AUTO_REPLIED
+                                                               : IPM_AUTO_GENERATED;
+}
+
+static void map_languages(struct heading *h)
+{
+    static const char between[] = ", \t";
+    struct ipm_strings *out = &h->out.extensions.languages;
+    const char *rest = mime_find_raw(h->message, "Content-Language");
+    struct buf list = inbound_list();
+    bool cut = false;
+
+    for (size_t n = 0; rest && *rest && *rest != '(' && n < LANGUAGES_MAX; n++) {
+        const size_t len = strcspn(rest, between);
+
+        if (len >= 2 && ascii_is_alpha((uint8_t)rest[0]) && ascii_is_alpha((uint8_t)rest[1]) &&
+            (len == 2 || rest[2] == '-')) {
+            const char *language = inbound_keep(h->in, rest, 2);
+
+            buf_append(&list, &language, sizeof(language));
+        }
+        cut |= len != 2;
+        rest += len + strspn(rest + len, between);
+    }
+    if (cut || (rest && *rest))
+        note_cut(h, "Content-Language");
+    out->items = inbound_items(h->in, &list, sizeof(*out->items), &out->count);
+}
+
+struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message)
+{
+    struct heading h = {.in = in, .message = message, .cut = inbound_list()};
+    const char *cut;
+
+    map_people(&h);
+    map_identifiers(&h);
+    map_subject(&h);
+    map_languages(&h);
+    h.out.expiry_time = map_time(&h, "Expires|Expiry-Date");
+    h.out.reply_time = map_time(&h, "Reply-By");
+    h.out.importance = importance(message);
+    h.out.sensitivity = (enum ipm_sensitivity)(
+        mime_find_word(message, "Sensitivity", "personal|private|company-confidential") + 1);
+    h.out.auto_forwarded = mime_find_word(message, "Autoforwarded", "true") == 0;
+    h.out.extensions.auto_submitted = auto_submitted(message);
+    h.out.extensions.incomplete_copy = mime_find(message, "Incomplete-Copy") != NULL;
+    if (message != in->mail->message)
+        note_cut(&h, "Date"); /* it has no trace to hold it */
+    cut = buf_cstr(&h.cut);
+    if (inbound_ok(in, h.cut.error) && !in->m->settings->no_extra_fields)
+        h.out.extensions.fields = inbound_heading_fields(in, message, cut);
+    buf_free(&h.cut);
+    return h.out;
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mixer/to_x400/inbound.h"
+
+#include "base/limits.h"
+#include "mixer/date.h"
+
+bool inbound_ok(struct inbound *in, int error)
+{
+    if (!in->error)
+        in->error = error;
+    return !in->error;
+}
+
+void *inbound_keep(struct inbound *in, const void *value, size_t size)
+{
+    void *copy = in->error ? NULL : arena_alloc(in->m->arena, size + 1);
+
+    if (!copy)
+        inbound_ok(in, arena_error(in->m->arena));
+    else if (size)
+        memcpy(copy, value, size);
+    return copy;
+}
+
+struct buf inbound_list(void)
+{
+    struct buf list;
+
+    buf_init(&list, LIMIT_ENVELOPE);
+    return list;
+}
+
+void *inbound_items(struct inbound *in, struct buf *list, size_t size, size_t *count)
+{
+    void *items =
+        inbound_ok(in, list->error) && list->len ? inbound_keep(in, list->p, list->len) : NULL;
+
+    *count = items ? list->len / size : 0;
+    buf_free(list);
+    return items;
+}
+
+static const char *time_text(struct inbound *in, const char *date,
+                             struct mixer_time_text (*print)(struct mixer_time))
+{
+    struct mixer_time time;
+    struct mixer_time_text printed;
+
+    if (!mixer_date_read(slice_str(date), &time))
+        return NULL;
+    printed = print(time);
+    return inbound_keep(in, printed.text, strlen(printed.text));
+}
+
+const char *inbound_utctime(struct inbound *in, const char *date)
+{
+    return time_text(in, date, mixer_utctime);
+}
+
+const char *inbound_generalized(struct inbound *in, const char *date)
+{
+    return time_text(in, date, mixer_generalized);
+}
+
+bool inbound_prohibits(const struct inbound *in, const char *field)
+{
+    return mime_find_word(in->mail->message, field, "prohibited") == 0;
+}
+
+bool inbound_is_bulk(const struct inbound *in)
+{
+    return mime_find_word(in->mail->message, "Precedence", "bulk|junk|list") >= 0;
+}
