@@ -127,6 +127,17 @@ static BER_NUMBER_TYPE(registration, "CharacterSetRegistration", BER_INTEGER, BE
 BER_LIST_TYPE(ipm_type_general_text_parameters, "GeneralTextParameters", BER_SET_OF, BER_T_SET,
               &registration, 0, 0);
 
+#define F(nm, member, typ, n)                                                                      \
+    BER_FIELD(nm, struct ipm_fax_parameters, member, typ, C(n), BER_OPTIONAL, 0)
+static const struct ber_field fax_parameters_fields[] = {
+    F("number-of-pages", number_of_pages, T(integer), 0),
+    F("non-basic-parameters", non_basic, T(bit_string), 1),
+    BER_END,
+};
+#undef F
+BER_STRUCT_TYPE(ipm_type_fax_parameters, "G3FacsimileParameters", BER_SET, BER_T_SET,
+                struct ipm_fax_parameters, fax_parameters_fields);
+
 /* VoiceParameters, printed only */
 struct voice_parameters {
     struct slice raw;

@@ -234,6 +234,25 @@ size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out)
     return state.bad;
 }
 
+struct slice charset_utf8_block(struct slice in, bool more)
+{
+    for (size_t back = 1; more && back <= UTF8_MAX && back <= in.len; back++) {
+        if ((in.p[in.len - back] & 0xc0) != 0x80)
+            return slice_sub(in, 0, in.len - back);
+    }
+    return in;
+}
+
+uint32_t charset_windows_1252(uint8_t octet)
+{
+    static const uint16_t beyond_latin1[] = {
+        0x20ac, 0x0081, 0x201a, 0x0192, 0x201e, 0x2026, 0x2020, 0x2021, 0x02c6, 0x2030, 0x0160,
+        0x2039, 0x0152, 0x008d, 0x017d, 0x008f, 0x0090, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022,
+        0x2013, 0x2014, 0x02dc, 0x2122, 0x0161, 0x203a, 0x0153, 0x009d, 0x017e, 0x0178};
+
+    return octet >= 0x80 && octet < 0xa0 ? beyond_latin1[octet - 0x80] : octet;
+}
+
 static uint32_t wide_next(struct cursor *c, unsigned width)
 {
     uint32_t high = cursor_be16(c);

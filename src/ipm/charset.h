@@ -58,6 +58,10 @@ struct charset_state {
 struct charset_state charset_begin(enum charset upper);
 /* Returns the octets taken. If more follows, the last few are left for the next block. */
 size_t charset_read(struct charset_state *state, struct slice in, bool more, struct buf *out);
+/* A block of UTF-8; if more follows, without its last character, which may be incomplete. */
+struct slice charset_utf8_block(struct slice in, bool more);
+/* The character of an octet. The five that have none stand for the controls of their number. */
+uint32_t charset_windows_1252(uint8_t octet);
 /* BMPString (width 2) or UniversalString (width 4). */
 size_t charset_wide_to_utf8(struct slice in, unsigned width, struct buf *out);
 

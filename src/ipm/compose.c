@@ -3,11 +3,14 @@
 #include "ipm/compose.h"
 
 #include "base/error.h"
+#include "ipm/nest.h"
 
 enum {
     SUBJECT_MAX = 128,          /* ub-subject-field */
     EXTENDED_SUBJECT_MAX = 256, /* ub-extended-subject-length */
-    EXTENSIONS_MAX = 2,
+    OWN_EXTENSIONS = 5,         /* extended-subject, and the members of struct ipm_extensions */
+    DEPTH_MAX = 32,             /* of forwarded messages */
+    SUPPLEMENTARY_MAX = 256,
     COMMENT_MAX = 256,
     LANGUAGE_MAX = 5,
 };
@@ -68,24 +71,20 @@ static struct ber_list identifiers(struct composer *c, const struct ipm_ids *ids
     return (struct ber_list){items, items ? ids->count : 0};
 }
 
-/* A slot in the heading's extensions; EXTENSIONS_MAX are enough for all that we write. */
-static void add_extension(struct composer *c, struct ipm_heading *h, struct slice type,
-                          const struct ber_type *value_type, const void *value)
+static void add_extension(struct ipm_heading *h, struct ipm_extension extension)
 {
     struct ipm_extension *items = h->extensions.items;
-    struct buf tlv;
-    int error;
 
-    if (!items)
-        items = h->extensions.items = composer_alloc(c, EXTENSIONS_MAX, sizeof(*items));
-    if (!items)
-        return;
-    buf_init(&tlv, EXTENDED_SUBJECT_MAX * 4 + 64);
-    error = ber_encode(value_type, value, &tlv, NULL);
-    if (error)
-        composer_fail(c, error);
-    items[h->extensions.count++] =
-        (struct ipm_extension){.type = type, .value = composer_keep(c, &tlv)};
+    if (items)
+        items[h->extensions.count++] = extension;
+}
+
+static void add_value(struct composer *c, struct ipm_heading *h, struct slice type,
+                      const void *value)
+{
+    const struct slice tlv = composer_encode(c, ipm_extension_find(type)->type, value);
+
+    add_extension(h, (struct ipm_extension){.type = type, .value = tlv});
 }
 
 static void set_subject(struct composer *c, const char *subject, struct ipm_heading *h)
@@ -105,30 +104,48 @@ static void set_subject(struct composer *c, const char *subject, struct ipm_head
     wide.encoding.which =
         charset_utf8_to_wide(slice_str(subject), EXTENDED_SUBJECT_MAX, &characters) == 2 ? 1 : 2;
     wide.encoding.characters = composer_keep(c, &characters);
-    add_extension(c, h, ipm_oid_extended_subject, &ipm_type_wide_string, &wide);
+    add_value(c, h, ipm_oid_extended_subject, &wide);
 }
 
-static void set_language(struct composer *c, const char *language, struct ipm_heading *h)
+static void add_languages(struct composer *c, const struct ipm_strings *languages,
+                          struct ipm_heading *h)
 {
-    struct slice code = composer_printable(c, language, LANGUAGE_MAX);
-    struct ber_list list = {&code, 1};
+    struct slice *codes = composer_alloc(c, languages->count, sizeof(*codes));
 
-    if (!language)
-        return;
-    if (code.len != 2 && code.len != LANGUAGE_MAX)
-        composer_fail(c, X4_EINVAL);
-    add_extension(c, h, ipm_oid_languages, &ipm_type_languages, &list);
+    for (size_t i = 0; codes && i < languages->count; i++) {
+        codes[i] = composer_printable(c, languages->items[i], LANGUAGE_MAX);
+        if (codes[i].len != 2 && codes[i].len != LANGUAGE_MAX)
+            composer_fail(c, X4_EINVAL);
+    }
+    add_value(c, h, ipm_oid_languages, &(struct ber_list){codes, languages->count});
+}
+
+static void add_extensions(struct composer *c, const struct ipm_extensions *x,
+                           struct ipm_heading *h)
+{
+    if (x->languages.count)
+        add_languages(c, &x->languages, h);
+    if (x->incomplete_copy) /* its value is the default, NULL */
+        add_extension(h, (struct ipm_extension){.type = ipm_oid_incomplete_copy});
+    if (x->auto_submitted)
+        add_value(c, h, ipm_oid_auto_submitted, &(int64_t){x->auto_submitted - IPM_AUTO_NO});
+    if (x->fields.count)
+        add_extension(h, composer_fields(c, &x->fields));
+    for (size_t i = 0; i < x->other_count; i++)
+        add_extension(h, x->others[i]);
 }
 
 static void set_heading(struct composer *c, const struct ipm_message *m, struct ipm_heading *h)
 {
+    h->extensions.items =
+        composer_alloc(c, OWN_EXTENSIONS + m->extensions.other_count, sizeof(struct ipm_extension));
     h->this_ipm = composer_id(c, &m->this_ipm);
     h->originator = composer_descriptor_opt(c, m->originator);
     h->authorizing_users = descriptors(c, &m->authorizing);
     h->primary_recipients = recipients(c, &m->to);
     h->copy_recipients = recipients(c, &m->cc);
     h->blind_copy_recipients = recipients(c, &m->bcc);
-    if (m->in_reply_to.local) {
+    if (composer_has_id(&m->in_reply_to)) {
         h->replied_to_ipm = composer_alloc(c, 1, sizeof(*h->replied_to_ipm));
         if (h->replied_to_ipm)
             *h->replied_to_ipm = composer_id(c, &m->in_reply_to);
@@ -143,7 +160,11 @@ static void set_heading(struct composer *c, const struct ipm_message *m, struct 
     h->sensitivity =
         (struct ber_optint){m->sensitivity != IPM_SENSITIVITY_NONE, (int64_t)m->sensitivity};
     h->auto_forwarded = m->auto_forwarded;
-    set_language(c, m->language, h);
+    add_extensions(c, &m->extensions, h);
+    if (h->extensions.count)
+        c->needs_p22 = true;
+    else
+        h->extensions.items = NULL;
 }
 
 /* ---- message -------------------------------------------------------------------------------- */
@@ -151,97 +172,77 @@ static void set_heading(struct composer *c, const struct ipm_message *m, struct 
 /* What X.420 demands of numbers; texts and times are checked where they are written. */
 static int check_message(const struct ipm_message *m)
 {
-    if (!m->this_ipm.local)
+    if (!composer_has_id(&m->this_ipm))
         return X4_EMISSING;
     if (m->importance < IPM_IMPORTANCE_LOW || m->importance > IPM_IMPORTANCE_HIGH)
         return X4_EINVAL;
     if (m->sensitivity < IPM_SENSITIVITY_NONE ||
         m->sensitivity > IPM_SENSITIVITY_COMPANY_CONFIDENTIAL)
         return X4_EINVAL;
-    return X4_OK;
+    return m->extensions.auto_submitted > IPM_AUTO_REPLIED ? X4_EINVAL : X4_OK;
 }
 
-/* Encodes the parts into octets, one after the other, and lists them as TLVs. */
-static struct ber_list compose_body(struct composer *c, const struct ipm_message *m,
-                                    struct buf *octets)
+void compose_ipm(struct composer *c, const struct ipm_message *message, uint32_t tag)
 {
-    struct slice *items = composer_alloc(c, m->part_count, sizeof(*items));
-    struct slice rest;
+    struct ipm_heading heading = {.raw = SLICE_NONE};
+    struct ipm_nest nest = {.out = &c->out};
 
-    for (size_t i = 0; i < m->part_count; i++)
-        compose_part(c, &m->parts[i], octets);
-    if (octets->error)
-        composer_fail(c, octets->error);
-    rest = buf_view(octets);
-    for (size_t i = 0; i < m->part_count && !c->error; i++) {
-        struct ber_tlv tlv;
-
-        composer_fail(c, ber_next(&rest, &tlv));
-        items[i] = tlv.raw;
-    }
-    return (struct ber_list){items, c->error ? 0 : m->part_count};
+    composer_fail(c, c->depth > DEPTH_MAX ? X4_ELIMIT : check_message(message));
+    set_heading(c, message, &heading);
+    if (c->error)
+        return;
+    ipm_nest_open(&nest, tag, true);
+    ipm_nest_value(&nest, &ipm_type_heading, &heading);
+    ipm_nest_open(&nest, BER_T_SEQUENCE, true);
+    c->depth++;
+    for (size_t i = 0; i < message->part_count && !c->error; i++)
+        compose_part(c, &message->parts[i]);
+    c->depth--;
+    composer_fail(c, ipm_nest_close(&nest));
 }
 
-/* Encodes; after an error out is as before. */
-static int finish(struct composer *c, const struct ipm_information_object *object, struct buf *out)
+/* Sets up *c, which the caller frees. */
+static int write_content(struct composer *c, const struct ipm_message *message, struct arena *arena,
+                         struct ipm_written *out)
 {
-    size_t before = out->len;
-    int error = c->error;
+    *out = (struct ipm_written){.replaced = 0};
+    composer_init(c);
+    c->written = out;
+    ipm_pieces_init(&c->out, &(struct ipm_source){.len = 0}, arena);
+    compose_ipm(c, message, BER_CONTEXT(0));
+    out->content_type = c->needs_p22 || c->has_names_of_1988 ? IPM_CONTENT_P22 : IPM_CONTENT_P2;
+    return c->error ? c->error : ipm_pieces_source(&c->out, &out->content);
+}
 
-    if (!error)
-        error = ber_encode(&ipm_type_information_object, object, out, NULL);
-    if (error)
-        out->len = before;
-    composer_free(c);
+int ipm_write(const struct ipm_message *message, struct arena *arena, struct ipm_written *out)
+{
+    struct composer c;
+    const int error = write_content(&c, message, arena, out);
+
+    composer_free(&c);
     return error;
 }
 
 int ipm_compose(const struct ipm_message *message, struct buf *out)
 {
-    struct ipm_information_object object = {.which = 1};
+    struct ipm_written written;
     struct composer c;
-    struct buf octets;
-    int error = check_message(message);
+    int error = write_content(&c, message, &c.arena, &written);
 
-    if (error)
-        return error;
-    composer_init(&c);
-    buf_init(&octets, out->max);
-    set_heading(&c, message, &object.ipm.heading);
-    object.ipm.body = compose_body(&c, message, &octets);
-    error = finish(&c, &object, out);
-    buf_free(&octets);
+    if (!error)
+        error = ipm_source_append(&written.content, out);
+    composer_free(&c);
     return error;
-}
-
-static bool needs_p22(const struct ipm_new_part *part)
-{
-    switch (part->kind) {
-    case IPM_PART_TEXT: return charset_choose(part->data) != CHARSET_ASCII;
-    case IPM_PART_FILE:
-    case IPM_PART_BILATERAL:
-    case IPM_PART_NOTIFICATION: return true;
-    default: return false;
-    }
 }
 
 int ipm_content_type(const struct ipm_message *message)
 {
-    struct buf octets;
-    struct slice subject = slice_str(message->subject);
-    size_t lost;
+    struct ipm_written written;
+    struct composer c;
+    const bool p22 = write_content(&c, message, &c.arena, &written) || c.needs_p22;
 
-    buf_init(&octets, subject.len * 2 + 1);
-    lost = charset_from_utf8(subject, CHARSET_T61, SIZE_MAX, &octets);
-    if (octets.error || octets.len > SUBJECT_MAX)
-        lost++;
-    buf_free(&octets);
-    if (lost || message->language)
-        return IPM_CONTENT_P22;
-    for (size_t i = 0; i < message->part_count; i++)
-        if (needs_p22(&message->parts[i]))
-            return IPM_CONTENT_P22;
-    return IPM_CONTENT_P2;
+    composer_free(&c);
+    return p22 ? IPM_CONTENT_P22 : IPM_CONTENT_P2;
 }
 
 /* ---- notification --------------------------------------------------------------------------- */
@@ -265,11 +266,13 @@ static void set_receipt(struct composer *c, const struct ipm_notification *n,
 {
     out->receipt_time = composer_utctime(c, n->receipt_time);
     out->acknowledgment_mode = n->automatic;
+    if (n->supplementary && *n->supplementary)
+        out->suppl_receipt_info = composer_printable(c, n->supplementary, SUPPLEMENTARY_MAX);
 }
 
 static int check_notification(const struct ipm_notification *n)
 {
-    if (!n->subject_ipm.local)
+    if (!composer_has_id(&n->subject_ipm))
         return X4_EMISSING;
     if (n->kind == IPM_NOTIFY_RECEIPT)
         return n->receipt_time ? X4_OK : X4_EMISSING;
@@ -284,6 +287,8 @@ int ipm_compose_notification(const struct ipm_notification *notification, struct
 {
     struct ipm_information_object object = {.which = 2};
     struct ipm_ipn *ipn = &object.ipn;
+    const size_t before = out->len;
+    struct mts_eits converted;
     struct composer c;
     int error = check_notification(notification);
 
@@ -293,10 +298,18 @@ int ipm_compose_notification(const struct ipm_notification *notification, struct
     ipn->subject_ipm = composer_id(&c, &notification->subject_ipm);
     ipn->originator = composer_descriptor_opt(&c, notification->originator);
     ipn->intended_recipient = composer_descriptor_opt(&c, notification->intended);
+    if (notification->converted) {
+        converted = *notification->converted;
+        ipn->conversion_eits = &converted;
+    }
     ipn->choice.which = (int)notification->kind;
     if (notification->kind == IPM_NOTIFY_RECEIPT)
         set_receipt(&c, notification, &ipn->choice.receipt);
     else
         set_non_receipt(&c, notification, &ipn->choice.non_receipt);
-    return finish(&c, &object, out);
+    error = c.error ? c.error : ber_encode(&ipm_type_information_object, &object, out, NULL);
+    if (error)
+        out->len = before;
+    composer_free(&c);
+    return error;
 }

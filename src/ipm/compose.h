@@ -6,12 +6,18 @@
 #include "ipm/ipm.h"
 #include "ipm/names.h"
 #include "ipm/types.h"
+#include "ipm/write.h"
 
-/* One content being written. Everything that its structs point to is in the arena, but for body
- * parts, which are octets in parts. */
+/* One content being written. Everything that its structs point to is in the arena. */
 struct composer {
     struct arena arena;
     int error; /* the first failure; later calls do nothing */
+
+    /* Of a message */
+    struct ipm_pieces out; /* in the caller's arena */
+    struct ipm_written *written;
+    unsigned depth;
+    bool needs_p22, has_names_of_1988;
 };
 
 void composer_init(struct composer *c);
@@ -21,6 +27,10 @@ void composer_fail(struct composer *c, int error);
 void *composer_alloc(struct composer *c, size_t count, size_t size);
 /* The buffer's content in the arena; frees the buffer. */
 struct slice composer_keep(struct composer *c, struct buf *b);
+/* The TLV of a value, in the arena. */
+struct slice composer_encode(struct composer *c, const struct ber_type *type, const void *value);
+/* The extension rfc-822-field-list */
+struct ipm_extension composer_fields(struct composer *c, const struct ipm_strings *fields);
 
 /* UTF-8 in a set, at most max octets; fewer are left out. *lost, if not NULL: something is missing.
  */
@@ -31,6 +41,11 @@ struct slice composer_printable(struct composer *c, const char *text, size_t max
 /* NULL is absent. Checks the form YYMMDDhhmm[ss](Z|+hhmm|-hhmm). */
 struct slice composer_utctime(struct composer *c, const char *text);
 struct slice composer_generalized_time(struct composer *c, const char *text);
+
+static inline bool composer_has_id(const struct ipm_id *id)
+{
+    return id->local || slice_present(id->tlv);
+}
 
 /* NULL when the id or person is empty. */
 struct or_name *composer_or_name(struct composer *c, struct slice tlv, const char *address);
@@ -43,5 +58,7 @@ struct ipm_or_descriptor *composer_descriptor_opt(struct composer *c,
 struct slice composer_inner(struct composer *c, struct slice in, uint32_t bare,
                             uint32_t in_content);
 
-/* Appends the TLV of a BodyPart. */
-void compose_part(struct composer *c, const struct ipm_new_part *part, struct buf *out);
+/* These append to c->out: an IPM under this tag, a BodyPart, and one that is a text. */
+void compose_ipm(struct composer *c, const struct ipm_message *message, uint32_t tag);
+void compose_part(struct composer *c, const struct ipm_new_part *part);
+void compose_text(struct composer *c, const struct ipm_new_part *part, struct ipm_source utf8);

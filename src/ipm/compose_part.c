@@ -4,117 +4,30 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/limits.h"
+#include "ipm/conversion.h"
 
-enum { NAME_MAX_OCTETS = 256, APPLICATION_MAX = 256, DESIGNATION_OCTETS = 3 };
+enum { STRING_MAX = 256, DESIGNATION_OCTETS = 3 };
 
-/* The TLV of a value of this type, in a buffer that the caller frees. */
-static struct slice encoded(struct composer *c, const struct ber_type *type, const void *value,
-                            size_t max, struct buf *b)
+/* Ends a body part that has been opened up to its data. */
+static void finish(struct ipm_nest *nest, const struct ipm_source *data)
 {
-    int error;
-
-    buf_init(b, max);
-    error = ber_encode(type, value, b, NULL);
-    if (error)
-        composer_fail(c, error);
-    return buf_view(b);
+    ipm_pieces_other(nest->out, data);
+    ipm_nest_close(nest);
 }
 
-/* Appends an extended body part with these TLVs; no parameters when absent. */
-static void put_extended(struct composer *c, enum ipm_extended type, struct slice parameters,
-                         struct slice data, struct buf *out)
+static int only_element(const struct ipm_source *tlv, struct ipm_element *out)
 {
-    struct ber_external external = {.direct_reference = ipm_extended_oid(type, true)};
-    struct ipm_body_part part = {.which = IPM_BODY_EXTENDED};
-    int error;
+    struct ipm_elements e = {.source = tlv, .patient = true};
 
-    external.encoding.which = 1;
-    external.encoding.single = parameters;
-    if (slice_present(parameters))
-        part.extended.parameters = &external;
-    part.extended.data.direct_reference = ipm_extended_oid(type, false);
-    part.extended.data.encoding.which = 1;
-    part.extended.data.encoding.single = data;
-    error = c->error ? c->error : ber_encode(&ipm_type_body_part, &part, out, NULL);
-    if (error)
-        composer_fail(c, error);
-}
-
-/* ---- text ----------------------------------------------------------------------------------- */
-
-/* Lines end with CR LF in X.400. */
-static void put_lines(struct slice text, struct buf *out)
-{
-    uint8_t before = 0;
-
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] == '\n' && before != '\r')
-            buf_u8(out, '\r');
-        buf_u8(out, text.p[i]);
-        before = text.p[i];
-    }
-}
-
-static void put_ia5(struct composer *c, struct slice text, struct buf *out)
-{
-    struct ipm_body_part part = {.which = IPM_BODY_IA5_TEXT};
-    int error;
-
-    part.ia5_text.parameters.repertoire = 5;
-    part.ia5_text.data = text;
-    error = ber_encode(&ipm_type_body_part, &part, out, NULL);
-    if (error)
-        composer_fail(c, error);
-}
-
-static void put_general(struct composer *c, struct slice text, enum charset set, struct buf *out)
-{
-    static const uint8_t ascii_lower_half[] = {0x1b, '(', 'B'};
-    int64_t registrations[] = {CHARSET_IR_C0, CHARSET_IR_ASCII, charset_registration(set)};
-    struct ber_list list = {registrations, sizeof(registrations) / sizeof(registrations[0])};
-    struct buf octets, data, parameters;
-
-    buf_init(&octets, text.len * 2 + 16);
-    buf_append(&octets, ascii_lower_half, sizeof(ascii_lower_half));
-    charset_put_designation(set, &octets);
-    charset_from_utf8(text, set, SIZE_MAX, &octets);
-    buf_init(&data, octets.len + 16);
-    ber_put_tlv(&data, BER_T_GENERAL, false, buf_view(&octets));
-    put_extended(c, IPM_EXT_GENERAL_TEXT,
-                 encoded(c, &ipm_type_general_text_parameters, &list, 64, &parameters),
-                 buf_view(&data), out);
-    if (octets.error || data.error)
-        composer_fail(c, X4_ENOMEM);
-    buf_free(&parameters);
-    buf_free(&data);
-    buf_free(&octets);
-}
-
-static void put_text(struct composer *c, const struct ipm_new_part *part, struct buf *out)
-{
-    enum charset set = charset_choose(part->data);
-    struct buf lines;
-
-    if (!utf8_valid(part->data)) {
-        composer_fail(c, X4_EINVAL);
-        return;
-    }
-    buf_init(&lines, part->data.len * 2 + 1);
-    put_lines(part->data, &lines);
-    if (lines.error)
-        composer_fail(c, lines.error);
-    else if (set == CHARSET_ASCII)
-        put_ia5(c, buf_view(&lines), out);
-    else
-        put_general(c, buf_view(&lines), set, out);
-    buf_free(&lines);
+    return ipm_element_only(&e, out);
 }
 
 /* ---- file ----------------------------------------------------------------------------------- */
 
 /* A list of one GraphicString: the sets of ISO 2022, each designated where it begins. ISO 8859-1
- * goes without that, as most programs write and read it. */
-static struct ber_list one_string(struct composer *c, const char *text, size_t max)
+ * goes without that unless it is asked for, as most programs write and read it. */
+static struct ber_list one_string(struct composer *c, const char *text, bool designate_latin1)
 {
     struct slice *item = composer_alloc(c, 1, sizeof(*item));
     enum charset set = charset_choose(slice_str(text));
@@ -122,17 +35,18 @@ static struct ber_list one_string(struct composer *c, const char *text, size_t m
 
     if (!item)
         return (struct ber_list){NULL, 0};
-    buf_init(&octets, max + DESIGNATION_OCTETS);
-    if (set > CHARSET_8859_1)
+    buf_init(&octets, STRING_MAX + DESIGNATION_OCTETS);
+    if (set > CHARSET_8859_1 || designate_latin1)
         charset_put_designation(set, &octets);
-    charset_from_utf8(slice_str(text), set, max, &octets);
+    charset_from_utf8(slice_str(text), set, STRING_MAX, &octets);
     *item = composer_keep(c, &octets);
     return (struct ber_list){item, 1};
 }
 
-static void set_application(struct composer *c, const char *application,
+static void set_application(struct composer *c, const struct ipm_new_part *part,
                             struct ipm_graphic_strings *out)
 {
+    const char *application = part->application;
     struct slice s = slice_str(application);
     bool dotted = s.len > 0 && ascii_is_digit(s.p[0]) && strchr(application, '.');
 
@@ -141,7 +55,7 @@ static void set_application(struct composer *c, const char *application,
         return;
     }
     out->which = 2;
-    out->descriptive = one_string(c, application, APPLICATION_MAX);
+    out->descriptive = one_string(c, application, part->designate_latin1);
 }
 
 static void set_file_time(struct composer *c, const char *text, struct ipm_file_time *out)
@@ -152,117 +66,204 @@ static void set_file_time(struct composer *c, const char *text, struct ipm_file_
     out->time = composer_generalized_time(c, text);
 }
 
-/* FileTransferData of one EXTERNAL, octet-aligned. The headers are written by hand so that a large
- * file is copied only once here. */
-static void put_file_data(struct slice file, struct buf *out)
+static struct slice related_file(struct composer *c, const struct ipm_id *content_id)
 {
-    struct slice oid = ipm_oid_binary_syntax;
-    size_t octets = ber_header_size(BER_CONTEXT(1), file.len) + file.len;
-    size_t external = ber_header_size(BER_T_OID, oid.len) + oid.len + octets;
+    struct ipm_identifier id = composer_id(c, content_id);
+    const struct ipm_related_file related = {
+        .cross_reference = {.application = SLICE_LIT(""), .message = &id},
+        .descriptive_relationship = IPM_MIME_RELATIONSHIP};
 
-    ber_put_header(out, BER_T_SEQUENCE, true, ber_header_size(BER_T_EXTERNAL, external) + external);
-    ber_put_header(out, BER_T_EXTERNAL, true, external);
-    ber_put_tlv(out, BER_T_OID, false, oid);
-    ber_put_tlv(out, BER_CONTEXT(1), false, file);
+    id.raw = SLICE_NONE; /* its members have other tags here */
+    return composer_encode(c, &ipm_type_related_file, &related);
 }
 
-static void put_file(struct composer *c, const struct ipm_new_part *part, struct buf *out)
+static void put_file(struct composer *c, const struct ipm_new_part *part, struct ipm_source data)
 {
-    struct ipm_file_attributes attributes = {.pathname = {.which = 0}};
+    struct ipm_file_attributes attributes = {
+        .object_size = {.which = 2, .octets = (int64_t)data.len}};
     struct ipm_environment environment = {.raw = SLICE_NONE};
     struct ipm_file_parameters p = {.file_attributes = &attributes};
-    struct buf parameters, data;
+    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_extension fields;
+    struct slice related;
 
     p.contents_type.which = 1;
     p.contents_type.document_type.name = ipm_oid_unstructured_binary;
-    if (part->application) {
-        p.environment = &environment;
-        set_application(c, part->application, &environment.application_reference);
-    }
+    p.environment = part->application || part->description ? &environment : NULL;
+    if (part->application)
+        set_application(c, part, &environment.application_reference);
+    if (part->description)
+        environment.user_visible_string = one_string(c, part->description, part->designate_latin1);
     if (part->name) {
         attributes.pathname.which = 1;
-        attributes.pathname.names = one_string(c, part->name, NAME_MAX_OCTETS);
+        attributes.pathname.names = one_string(c, part->name, part->designate_latin1);
     }
     set_file_time(c, part->created, &attributes.creation);
     set_file_time(c, part->modified, &attributes.last_modification);
-    attributes.object_size.which = 2;
-    attributes.object_size.octets = (int64_t)part->data.len;
-    buf_init(&data, part->data.len + 64);
-    put_file_data(part->data, &data);
-    if (data.error)
-        composer_fail(c, data.error);
-    put_extended(c, IPM_EXT_FILE_TRANSFER,
-                 encoded(c, &ipm_type_file_parameters, &p, 4096, &parameters), buf_view(&data),
-                 out);
-    buf_free(&parameters);
-    buf_free(&data);
+    set_file_time(c, part->read, &attributes.last_read_access);
+    if (composer_has_id(&part->content_id)) {
+        related = related_file(c, &part->content_id);
+        p.related_stored_file = (struct ber_list){&related, 1};
+    }
+    if (part->fields.count) {
+        fields = composer_fields(c, &part->fields);
+        p.extensions = (struct ber_list){&fields, 1};
+    }
+    if (c->error)
+        return;
+    ipm_nest_file(&nest, &p);
+    finish(&nest, &data);
+    c->written->types.file = c->needs_p22 = true;
 }
 
 /* ---- forwarded ------------------------------------------------------------------------------ */
 
-static void put_message(struct composer *c, const struct ipm_new_part *part, struct buf *out)
+/* An IPM or IPN, which is given under one of these tags, under the first. */
+static int finish_forwarded(struct ipm_nest *nest, struct ipm_source data, uint32_t bare,
+                            uint32_t in_content)
 {
-    struct ipm_body_part body = {.which = IPM_BODY_MESSAGE};
-    int error;
+    struct ipm_element x;
+    int error = only_element(&data, &x);
 
-    body.message.parameters.delivery_time = composer_utctime(c, part->delivered);
-    body.message.data.raw = composer_inner(c, part->data, BER_T_SEQUENCE, BER_CONTEXT(0));
-    error = c->error ? c->error : ber_encode(&ipm_type_body_part, &body, out, NULL);
     if (error)
-        composer_fail(c, error);
+        return error;
+    if (!x.constructed || (x.tag != bare && x.tag != in_content))
+        return X4_EINVAL;
+    if (x.tag != bare) {
+        ipm_nest_open(nest, bare, true);
+        error = ipm_source_run(&data, x.value, x.value_end - x.value, nest->out->arena, &data);
+    }
+    finish(nest, &data);
+    return error;
 }
 
-static void put_notification(struct composer *c, const struct ipm_new_part *part, struct buf *out)
+static void put_forwarded(struct composer *c, const struct ipm_new_part *part,
+                          struct ipm_source data)
 {
-    struct ipm_message_parameters p = {.delivery_time = composer_utctime(c, part->delivered)};
-    struct ipm_ipn ipn = {
-        .raw = composer_inner(c, part->data, BER_T_SET, BER_CONTEXT(1)),
-    };
-    struct buf parameters, data;
+    const struct ipm_message_parameters p = {.delivery_time = composer_utctime(c, part->delivered)};
+    struct ipm_nest nest = {.out = &c->out};
 
+    if (part->kind == IPM_PART_NOTIFICATION) {
+        ipm_nest_extended(&nest, IPM_EXT_NOTIFICATION, &p);
+        composer_fail(c, finish_forwarded(&nest, data, BER_T_SET, BER_CONTEXT(1)));
+        c->needs_p22 = true;
+        return;
+    }
+    ipm_nest_open(&nest, BER_CONTEXT(9), true);
+    ipm_nest_value(&nest, &ipm_type_message_parameters, &p);
+    if (part->message) {
+        compose_ipm(c, part->message, BER_T_SEQUENCE);
+        ipm_nest_close(&nest);
+    } else {
+        composer_fail(c, finish_forwarded(&nest, data, BER_T_SEQUENCE, BER_CONTEXT(0)));
+    }
+}
+
+/* ---- others --------------------------------------------------------------------------------- */
+
+static void note_tag(struct composer *c, uint32_t tag)
+{
+    ipm_types_add_basic(&c->written->types, tag);
+    c->needs_p22 |= tag >= BER_CONTEXT(14);
+}
+
+static void put_defined(struct composer *c, bool nationally, struct ipm_source data)
+{
+    const uint32_t tag = nationally ? BER_CONTEXT(7) : BER_CONTEXT(14);
+    struct ipm_nest nest = {.out = &c->out};
+    struct ipm_element x;
+
+    if (nationally)
+        composer_fail(c, only_element(&data, &x));
+    ipm_nest_open(&nest, tag, nationally);
+    finish(&nest, &data);
+    note_tag(c, tag);
+}
+
+static void put_extended(struct composer *c, const struct ipm_new_part *part,
+                         struct ipm_source data)
+{
+    struct slice oid, parameters_oid = SLICE_NONE;
+    struct ipm_nest nest = {.out = &c->out};
+    struct ber_tlv tlv;
+
+    composer_fail(c, ber_oid_parse(part->oid, &c->arena, &oid));
+    if (slice_present(part->parameters)) {
+        composer_fail(c, ber_single(part->parameters, &tlv));
+        composer_fail(c, part->parameters_oid
+                             ? ber_oid_parse(part->parameters_oid, &c->arena, &parameters_oid)
+                             : X4_EMISSING);
+    }
     if (c->error)
         return;
-    put_extended(c, IPM_EXT_NOTIFICATION,
-                 encoded(c, &ipm_type_message_parameters, &p, 64, &parameters),
-                 encoded(c, &ipm_type_ipn, &ipn, part->data.len + 16, &data), out);
-    buf_free(&parameters);
-    buf_free(&data);
+    ipm_nest_any(&nest, oid, parameters_oid, part->parameters);
+    ipm_nest_open(&nest, BER_T_OCTET_STRING, false);
+    finish(&nest, &data);
+    note_tag(c, BER_CONTEXT(15));
 }
 
-/* ---- the part ------------------------------------------------------------------------------- */
-
-static void put_octets(struct composer *c, const struct ipm_new_part *part, struct buf *out)
+/* A peer that decodes the body would refuse the whole message for one broken TLV. */
+static int check_members(struct ipm_elements *e, const struct ipm_element *parent, unsigned depth)
 {
-    struct ipm_body_part body = {.which = IPM_BODY_BILATERALLY_DEFINED};
-    struct ber_tlv tlv;
-    int error = X4_OK;
+    struct ipm_element child = {.end = 0};
+    int error = depth > LIMIT_BER_DEPTH ? X4_ELIMIT : X4_OK;
 
-    if (part->kind == IPM_PART_NATIONAL) {
-        body.which = IPM_BODY_NATIONALLY_DEFINED;
-        body.nationally_defined = part->data;
-        error = ber_single(part->data, &tlv);
-    } else {
-        body.bilaterally_defined = part->data;
-    }
+    while (!error && parent->constructed && (error = ipm_element_next(e, parent, &child)) == X4_OK)
+        error = check_members(e, &child, depth + 1);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static int check_part(const struct ipm_source *tlv, struct ipm_element *x)
+{
+    struct ipm_elements e = {.source = tlv, .patient = true};
+    int error = ipm_element_only(&e, x);
+
+    if (!error && (x->tag < BER_CONTEXT(0) || x->tag > BER_CONTEXT(15) ||
+                   (!x->constructed && x->tag != BER_CONTEXT(14))))
+        return X4_EINVAL;
     if (!error)
-        error = ber_encode(&ipm_type_body_part, &body, out, NULL);
-    if (error)
-        composer_fail(c, error);
+        error = check_members(&e, x, 0);
+    return ipm_is_malformed(error) ? X4_EINVAL : error;
 }
 
-void compose_part(struct composer *c, const struct ipm_new_part *part, struct buf *out)
+int ipm_check_part(const struct ipm_source *tlv)
 {
-    struct ipm_new_part p = *part;
+    struct ipm_element x;
 
-    if (!slice_present(p.data))
-        p.data = SLICE_LIT("");
-    switch (p.kind) {
-    case IPM_PART_TEXT: put_text(c, &p, out); break;
-    case IPM_PART_FILE: put_file(c, &p, out); break;
+    return check_part(tlv, &x);
+}
+
+static void put_other(struct composer *c, const struct ipm_new_part *part, struct ipm_source data)
+{
+    struct ipm_element x = {.end = 0};
+
+    if (part->oid) {
+        put_extended(c, part, data);
+        return;
+    }
+    composer_fail(c, check_part(&data, &x));
+    ipm_pieces_other(&c->out, &data);
+    note_tag(c, x.tag);
+}
+
+void compose_part(struct composer *c, const struct ipm_new_part *part)
+{
+    struct ipm_source data;
+
+    if (part->source)
+        data = *part->source;
+    else
+        composer_fail(c, ipm_source_borrow(part->data, c->out.arena, &data));
+    if (c->error)
+        return;
+    switch (part->kind) {
+    case IPM_PART_TEXT: compose_text(c, part, data); break;
+    case IPM_PART_FILE: put_file(c, part, data); break;
     case IPM_PART_BILATERAL:
-    case IPM_PART_NATIONAL: put_octets(c, &p, out); break;
-    case IPM_PART_MESSAGE: put_message(c, &p, out); break;
-    case IPM_PART_NOTIFICATION: put_notification(c, &p, out); break;
+    case IPM_PART_NATIONAL: put_defined(c, part->kind == IPM_PART_NATIONAL, data); break;
+    case IPM_PART_MESSAGE:
+    case IPM_PART_NOTIFICATION: put_forwarded(c, part, data); break;
+    case IPM_PART_OTHER: put_other(c, part, data); break;
     default: composer_fail(c, X4_EINVAL); break;
     }
 }

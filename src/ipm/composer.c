@@ -9,8 +9,8 @@ enum { FREE_FORM_MAX = 64, TELEPHONE_MAX = 32, LOCAL_ID_MAX = 64 };
 
 void composer_init(struct composer *c)
 {
+    *c = (struct composer){.error = X4_OK};
     arena_init(&c->arena, LIMIT_ENVELOPE_ARENA);
-    c->error = X4_OK;
 }
 
 void composer_free(struct composer *c)
@@ -45,6 +45,30 @@ struct slice composer_keep(struct composer *c, struct buf *b)
         composer_fail(c, X4_ENOMEM);
     buf_free(b);
     return out;
+}
+
+struct slice composer_encode(struct composer *c, const struct ber_type *type, const void *value)
+{
+    struct buf tlv;
+
+    buf_init(&tlv, LIMIT_ENVELOPE);
+    if (!c->error)
+        composer_fail(c, ber_encode(type, value, &tlv, NULL));
+    return composer_keep(c, &tlv);
+}
+
+struct ipm_extension composer_fields(struct composer *c, const struct ipm_strings *fields)
+{
+    struct slice *items = composer_alloc(c, fields->count, sizeof(*items));
+    const struct ber_list list = {items, fields->count};
+
+    for (size_t i = 0; items && i < fields->count; i++) {
+        items[i] = slice_str(fields->items[i]);
+        if (charset_choose(items[i]) != CHARSET_ASCII)
+            composer_fail(c, X4_EINVAL);
+    }
+    return (struct ipm_extension){.type = ipm_oid_field_list,
+                                  .value = composer_encode(c, &ipm_type_field_list, &list)};
 }
 
 /* ---- texts and times ------------------------------------------------------------------------ */
@@ -118,6 +142,12 @@ struct slice composer_generalized_time(struct composer *c, const char *text)
 
 /* ---- names ---------------------------------------------------------------------------------- */
 
+static void note_name(struct composer *c, const struct or_name *name)
+{
+    if (name && (name->address.extensions.count || slice_present(name->directory_name)))
+        c->has_names_of_1988 = true;
+}
+
 struct or_name *composer_or_name(struct composer *c, struct slice tlv, const char *address)
 {
     struct or_name *name;
@@ -134,11 +164,25 @@ struct or_name *composer_or_name(struct composer *c, struct slice tlv, const cha
         error = or_name_parse(slice_str(address), &c->arena, name, NULL);
     if (error)
         composer_fail(c, error);
+    note_name(c, name);
     return name;
+}
+
+static struct ipm_identifier repeat_id(struct composer *c, struct slice tlv)
+{
+    struct ipm_identifier id = {.raw = tlv};
+
+    tlv = composer_encode(c, &ipm_type_identifier, &id); /* under its own tag */
+    if (!c->error)
+        composer_fail(c, ber_decode(&ipm_type_identifier, tlv, &c->arena, &id, NULL, NULL));
+    note_name(c, id.user);
+    return id;
 }
 
 struct ipm_identifier composer_id(struct composer *c, const struct ipm_id *id)
 {
+    if (slice_present(id->tlv))
+        return repeat_id(c, id->tlv);
     return (struct ipm_identifier){
         .user = composer_or_name(c, id->or_name, id->address),
         .user_relative_identifier = composer_printable(c, id->local, LOCAL_ID_MAX),

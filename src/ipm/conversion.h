@@ -3,25 +3,9 @@
 #pragma once
 
 #include "ipm/convert.h"
-#include "ipm/elements.h"
+#include "ipm/locate.h"
+#include "ipm/nest.h"
 #include "ipm/part.h"
-
-enum { IPM_PARAMETERS_MAX = 256 * 1024 };
-
-/* An EXTERNAL: what it is, and the TLV in it. */
-struct ipm_external {
-    struct slice oid;
-    struct ipm_element value;   /* end 0: it holds none */
-    struct ipm_element aligned; /* the octets, if it is octet-aligned; else end 0 */
-    bool bare;                  /* value is that too, because they are no TLV */
-};
-
-/* A body part where it lies. Of a basic text, only the type is known. */
-struct ipm_located {
-    struct ipm_element part;
-    enum ipm_extended type;
-    struct ipm_external parameters, data;
-};
 
 /* A message whose body is being walked. */
 struct ipm_level {
@@ -39,9 +23,9 @@ struct ipm_conversion {
     struct ipm_converted *result;
     struct ipm_level level[IPM_NESTING_MAX + 1];
     unsigned depth;
-    unsigned adapted;          /* body parts so far */
-    struct ipm_recoding *text; /* in progress, or NULL */
-    uint64_t *census;          /* of its characters */
+    unsigned adapted;               /* body parts so far */
+    struct ipm_recoding *text;      /* in progress, or NULL */
+    struct spelling_census *census; /* of its characters */
 };
 
 static inline int ipm_cannot(struct ipm_converted *result, enum ipm_obstacle obstacle)
@@ -50,47 +34,8 @@ static inline int ipm_cannot(struct ipm_converted *result, enum ipm_obstacle obs
     return X4_EUNSUPP;
 }
 
-/* ---- convert_part.c -------------------------------------------------------------------------- */
-
-int ipm_locate(struct ipm_conversion *c, const struct ipm_element *part, struct ipm_located *out);
-int ipm_locate_external(struct ipm_conversion *c, const struct ipm_element *element,
-                        struct ipm_external *out);
-/* The first two members. */
-int ipm_locate_pair(struct ipm_conversion *c, const struct ipm_element *parent,
-                    struct ipm_element *first, struct ipm_element *second);
-/* Decodes the parameters; *value is zeroed if there are none. */
-int ipm_located_parameters(struct ipm_conversion *c, const struct ipm_located *x,
-                           const struct ber_type *type, void *value);
-/* Appends the octets of a string, which may be in segments. */
-int ipm_gather(struct ipm_conversion *c, const struct ipm_element *string, struct ipm_pieces *to);
-/* The same for the string with this tag that an EXTERNAL holds, or for its bare octets. */
-int ipm_gather_external(struct ipm_conversion *c, const struct ipm_external *external, uint32_t tag,
-                        struct ipm_pieces *to);
-
-/* TLVs that are open, to be closed together. */
-struct ipm_nest {
-    struct {
-        size_t opened;
-        uint32_t tag;
-        bool constructed;
-    } tlv[6];
-    unsigned count;
-};
-void ipm_nest_open(struct ipm_conversion *c, struct ipm_nest *nest, uint32_t tag, bool constructed);
-/* An EXTERNAL under this tag, up to its encoding. */
-void ipm_nest_external(struct ipm_conversion *c, struct ipm_nest *nest, uint32_t tag,
-                       struct slice oid);
-/* An extended body part, up to the TLV of its data. */
-int ipm_nest_extended(struct ipm_conversion *c, struct ipm_nest *nest, enum ipm_extended type,
-                      const void *parameters);
-int ipm_nest_close(struct ipm_conversion *c, struct ipm_nest *nest);
-
 /* ---- convert_types.c ------------------------------------------------------------------------- */
 
-struct ipm_text_form {
-    enum ipm_form form;
-    enum charset set;
-};
 enum { IPM_TEXT_FORMS = CHARSET_COUNT + 1 };
 
 bool ipm_may_make(const struct ipm_target *target, enum ipm_form form);

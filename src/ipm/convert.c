@@ -68,8 +68,9 @@ static int enter(struct ipm_conversion *c, const struct ipm_element *ipm, size_t
                               .is_signed = c->depth > 0 && c->level[c->depth - 1].is_signed};
     struct ipm_element heading;
     struct buf fields;
-    int error =
-        c->depth > IPM_NESTING_MAX ? X4_ELIMIT : ipm_locate_pair(c, ipm, &heading, &level.body);
+    int error = c->depth > IPM_NESTING_MAX
+                    ? X4_ELIMIT
+                    : ipm_locate_pair(&c->elements, ipm, &heading, &level.body);
 
     if (!error && (heading.tag != BER_T_SET || level.body.tag != BER_T_SEQUENCE))
         error = X4_ESYNTAX;
@@ -164,10 +165,10 @@ static int put_part(struct ipm_conversion *c, const struct ipm_level *level)
 {
     struct ber_list sets = {NULL, 0};
     struct ipm_located x;
-    int error = ipm_locate(c, &level->part, &x);
+    int error = ipm_locate(&c->elements, &level->part, &x);
 
     if (!error && x.type == IPM_EXT_GENERAL_TEXT && ipm_refuses_any(&c->target))
-        error = ipm_located_parameters(c, &x, &ipm_type_general_text_parameters, &sets);
+        error = ipm_located_parameters(&c->elements, &x, &ipm_type_general_text_parameters, &sets);
     if (error)
         return error;
     c->result->edited |= c->target.to_1984 && x.part.tag == BER_CONTEXT(15);
@@ -191,12 +192,12 @@ static int put_part(struct ipm_conversion *c, const struct ipm_level *level)
 static int begin(struct ipm_conversion *c)
 {
     struct ipm_element object;
-    int error = ipm_element_at(&c->elements, 0, c->out->source.len, &object);
+    int error = ipm_element_only(&c->elements, &object);
 
     if (error == X4_ENOMEM || error == X4_EIO ||
         (error == X4_ELIMIT && ipm_refuses_any(&c->target)))
         return error;
-    if (error || object.end != c->out->source.len) /* other octets altogether */
+    if (error) /* other octets altogether */
         return X4_ESYNTAX;
     if (object.tag == BER_CONTEXT(0))
         return enter(c, &object, 0);
@@ -227,7 +228,7 @@ struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
         return NULL;
     c->target = *target;
     c->elements.source = &out->content.source;
-    c->arena = arena;
+    c->arena = c->elements.arena = arena;
     c->out = &out->content;
     c->result = out;
     return c;

@@ -60,7 +60,8 @@ static int find(struct ipm_elements *e, uint64_t at, uint64_t limit, unsigned de
     struct slice octets;
     int error = peek(e, at, &octets);
 
-    if (depth > LIMIT_BER_STREAM_DEPTH || ++e->looked_at > LIMIT_BER_MEMBERS)
+    if (depth > (e->patient ? LIMIT_BER_DEPTH : LIMIT_BER_STREAM_DEPTH) ||
+        ++e->looked_at > LIMIT_BER_MEMBERS + (e->patient ? e->source->len : 0))
         return X4_ELIMIT;
     if (!error)
         error = ber_header(octets, &header);
@@ -85,6 +86,13 @@ int ipm_element_at(struct ipm_elements *e, uint64_t at, uint64_t limit, struct i
     return at < limit ? find(e, at, limit, 0, out) : X4_ETRUNC;
 }
 
+int ipm_element_only(struct ipm_elements *e, struct ipm_element *out)
+{
+    const int error = ipm_element_at(e, 0, e->source->len, out);
+
+    return !error && out->end != e->source->len ? X4_ESYNTAX : error;
+}
+
 int ipm_element_next(struct ipm_elements *e, const struct ipm_element *parent,
                      struct ipm_element *child)
 {
@@ -99,16 +107,19 @@ int ipm_element_load(struct ipm_elements *e, const struct ipm_element *element, 
                      struct arena *arena, struct slice *out)
 {
     const uint64_t len = element->end - element->at;
-    size_t got = 0;
     uint8_t *octets;
-    int error;
 
     if (len > max)
         return X4_ELIMIT;
     octets = arena_alloc(arena, (size_t)len);
     if (!octets)
         return arena_error(arena);
-    error = e->source->read(e->source->ctx, element->at, octets, (size_t)len, &got);
-    *out = slice_make(octets, got);
-    return !error && got < len ? X4_ETRUNC : error;
+    *out = slice_make(octets, (size_t)len);
+    return ipm_source_read(e->source, element->at, octets, out->len);
+}
+
+bool ipm_is_malformed(int error)
+{
+    return error == X4_ETRUNC || error == X4_ESYNTAX || error == X4_ELIMIT || error == X4_EUNSUPP ||
+           error == X4_EMISSING || error == X4_EDUP || error == X4_EBOUNDS;
 }

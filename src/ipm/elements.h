@@ -9,10 +9,12 @@ enum { IPM_WINDOW = 4096 };
 
 struct ipm_elements {
     const struct ipm_source *source;
+    struct arena *arena;        /* of what ipm/locate.h loads */
+    bool patient;               /* limits grow with the source: nobody else waits for this thread */
     uint8_t window[IPM_WINDOW]; /* what was read last */
     uint64_t window_at;
     size_t window_len;
-    unsigned looked_at; /* headers so far: there is an end to it */
+    uint64_t looked_at; /* headers so far: there is an end to it */
 };
 
 /* One TLV: offsets in the content. */
@@ -24,9 +26,14 @@ struct ipm_element {
 
 /* The one that begins at offset at and ends at limit or before. X4_ETRUNC also when at is limit. */
 int ipm_element_at(struct ipm_elements *e, uint64_t at, uint64_t limit, struct ipm_element *out);
+/* The one that is all of the source. */
+int ipm_element_only(struct ipm_elements *e, struct ipm_element *out);
 /* The next one in parent, after *child; zeroed: the first. X4_ENOTFOUND: there is no more. */
 int ipm_element_next(struct ipm_elements *e, const struct ipm_element *parent,
                      struct ipm_element *child);
 /* All of it, in the arena; X4_ELIMIT: it has more than max octets. */
 int ipm_element_load(struct ipm_elements *e, const struct ipm_element *element, size_t max,
                      struct arena *arena, struct slice *out);
+
+/* Is it the fault of the octets, rather than of memory or of reading them? */
+bool ipm_is_malformed(int error);

@@ -12,6 +12,40 @@ static const struct ber_field opaque_fields[] = {BER_END};
 static BER_STRUCT_TYPE(opaque_sequence, "SEQUENCE", BER_SEQUENCE, BER_T_SEQUENCE, struct ipm_opaque,
                        opaque_fields);
 
+/* ---- related files -------------------------------------------------------------------------- */
+
+static const struct ber_field message_reference_fields[] = {
+    BER_FIELD("user", struct ipm_identifier, user, T(or_name), C(0), BER_OPTIONAL, 0),
+    BER_FIELD("user-relative-identifier", struct ipm_identifier, user_relative_identifier,
+              T(printable_string), C(1), BER_MANDATORY, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(message_reference, "MessageReference", BER_SET, BER_T_SET,
+                       struct ipm_identifier, message_reference_fields);
+
+#define F(nm, member, typ, n, flg)                                                                 \
+    BER_FIELD(nm, struct ipm_cross_reference, member, typ, C(n), flg, 0)
+static const struct ber_field cross_reference_fields[] = {
+    F("application-cross-reference", application, T(octet_string), 0, BER_MANDATORY),
+    F("message-reference", message, &message_reference, 1, BER_OPTIONAL),
+    F("body-part-reference", body_part, T(integer), 2, BER_OPTIONAL),
+    BER_END,
+};
+#undef F
+static BER_STRUCT_TYPE(cross_reference, "CrossReference", BER_SEQUENCE, BER_T_SEQUENCE,
+                       struct ipm_cross_reference, cross_reference_fields);
+
+#define F(nm, member, typ)                                                                         \
+    BER_FIELD(nm, struct ipm_related_file, member, typ, C(1), BER_MANDATORY, 0)
+static const struct ber_field related_file_fields[] = {
+    F("cross-reference", cross_reference, &cross_reference),
+    F("descriptive-relationship", descriptive_relationship, T(graphic_string)),
+    BER_END,
+};
+#undef F
+BER_STRUCT_TYPE(ipm_type_related_file, "SEQUENCE", BER_SEQUENCE, BER_T_SEQUENCE,
+                struct ipm_related_file, related_file_fields);
+
 /* ---- environment, contents type, compression ------------------------------------------------ */
 
 #define F(nm, member, typ, n)                                                                      \

@@ -6,7 +6,6 @@
 #include <assert.h>
 
 struct block {
-    struct ipm_source source; /* of its new octets */
     struct ipm_source in;
     uint64_t at;
     struct ipm_filter filter; /* with the state before it */
@@ -56,7 +55,7 @@ static struct block *new_block(const struct ipm_filter *filter, const struct ipm
     assert(filter->state_size <= IPM_FILTER_STATE_MAX);
     if (!b)
         return NULL;
-    *b = (struct block){{.read = read_block, .ctx = b}, *in, at, *filter};
+    *b = (struct block){*in, at, *filter};
     b->filter.state = b + 1;
     if (filter->state_size)
         memcpy(b->filter.state, filter->state, filter->state_size);
@@ -73,10 +72,8 @@ int ipm_filter_step(const struct ipm_filter *filter, const struct ipm_source *in
     if (out && !b)
         return arena_error(out->arena);
     error = run(filter, in, at, &octets);
-    if (b) {
-        b->source.len = octets.len;
-        ipm_pieces_other(out, &b->source);
-    }
+    if (b)
+        ipm_pieces_other(out, &(struct ipm_source){read_block, b, octets.len});
     buf_free(&octets);
     return error;
 }

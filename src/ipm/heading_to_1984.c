@@ -254,7 +254,6 @@ static bool take_fields(struct ipm_edit *e, struct slice list)
 
 static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
 {
-    const struct slice field_list = SLICE_LIT("\x2b\x06\x01\x07\x01\x03\x02");
     struct slice in = tlv->value;
 
     (void)out;
@@ -266,7 +265,7 @@ static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct
         if (error)
             return error;
         if (ber_decode(&ipm_type_extension, item.raw, e->arena, &extension, NULL, NULL) ||
-            !slice_eq(extension.type, field_list) || !slice_present(extension.value) ||
+            !slice_eq(extension.type, ipm_oid_field_list) || !slice_present(extension.value) ||
             !take_fields(e, extension.value))
             e->lost = true;
     }

@@ -135,10 +135,10 @@ struct ipm_new_part {
     struct slice parameters;          /* TLV; absent: none */
 };
 
-/* A message to write. All zero except this_ipm.local is a legal, empty message (of low
+/* A message to write. All zero except this_ipm is a legal, empty message (of low
  * importance). */
 struct ipm_message {
-    struct ipm_id this_ipm;              /* local is mandatory */
+    struct ipm_id this_ipm;              /* mandatory */
     const struct ipm_person *originator; /* NULL: none */
     struct ipm_people authorizing, to, cc, bcc, reply_to;
     struct ipm_id in_reply_to;
@@ -151,18 +151,18 @@ struct ipm_message {
     enum ipm_importance importance;
     enum ipm_sensitivity sensitivity;
     bool auto_forwarded;
-    const char *language; /* "en": languages extension; NULL: none */
     struct ipm_extensions extensions;
     const struct ipm_new_part *parts;
     size_t part_count;
 };
 
 /* Appends the content (the TLV of InformationObject) to out. Errors: X4_EINVAL a field is not
- * writable as its type wants it, X4_EBOUNDS, X4_EMISSING no this_ipm.local, X4_ESYNTAX an address
+ * writable as its type wants it, X4_EBOUNDS, X4_EMISSING no this_ipm, X4_ESYNTAX an address
  * cannot be read, X4_ENOMEM. After an error out holds what it held before. */
 int ipm_compose(const struct ipm_message *message, struct buf *out);
 
-/* P22 is needed when the message uses what P2 does not have (extended body parts, extensions). */
+/* P22 is needed when the message uses what P2 does not have (extended body parts, extensions).
+ * Names are not looked at. */
 int ipm_content_type(const struct ipm_message *message);
 
 enum ipm_notification_kind {

@@ -156,13 +156,20 @@ static const struct ipm_extension_info extensions[] = {
 
 const struct ipm_extension_info *ipm_extension_find(struct slice oid)
 {
+    static const struct ipm_extension_info field_list = {.name = "rfc-822-field-list",
+                                                         .type = &ipm_type_field_list};
+
     for (size_t i = 0; i < sizeof(extensions) / sizeof(extensions[0]); i++)
         if (slice_eq(oid, slice_make(extensions[i].oid, sizeof(extensions[i].oid))))
             return &extensions[i];
-    return NULL;
+    return slice_eq(oid, ipm_oid_field_list) ? &field_list : NULL;
 }
 
+/* 1.3.6.1.7.1.3.2 (RFC 2156 appendix D) */
+const struct slice ipm_oid_field_list = {(const uint8_t *)"\x2b\x06\x01\x07\x01\x03\x02", 7};
+const struct slice ipm_oid_incomplete_copy = {extensions[0].oid, sizeof(extensions[0].oid)};
 const struct slice ipm_oid_languages = {extensions[1].oid, sizeof(extensions[1].oid)};
+const struct slice ipm_oid_auto_submitted = {extensions[2].oid, sizeof(extensions[2].oid)};
 const struct slice ipm_oid_extended_subject = {extensions[8].oid, sizeof(extensions[8].oid)};
 
 /* 1.0.8571.5.3, 1.0.8571.5.1, 1.0.8571.2.4 (ISO 8571-2) and 2.1.1 */

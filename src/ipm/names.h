@@ -39,7 +39,7 @@ struct slice ipm_extended_oid(enum ipm_extended type, bool ep);
 
 /* An extension of the heading, of a recipient or of a notification. */
 struct ipm_extension_info {
-    uint8_t oid[4];              /* contents of 2.6.1.x.y */
+    uint8_t oid[4];              /* contents of 2.6.1.x.y, if it is of X.420 */
     const char *name;            /* "extended-subject" */
     const struct ber_type *type; /* of the value; NULL: printed as a tree */
 };
@@ -48,7 +48,8 @@ const struct ipm_extension_info *ipm_extension_find(struct slice oid);
 
 /* OIDs that heading and parts are written with; contents, static. */
 extern const struct slice ipm_oid_extended_subject, ipm_oid_languages, ipm_oid_unstructured_binary,
-    ipm_oid_unstructured_text, ipm_oid_binary_syntax, ipm_oid_basic_encoding;
+    ipm_oid_unstructured_text, ipm_oid_binary_syntax, ipm_oid_basic_encoding,
+    ipm_oid_incomplete_copy, ipm_oid_auto_submitted, ipm_oid_field_list;
 /* SET OF Language; UniversalOrBMPString */
 extern const struct ber_type ipm_type_languages, ipm_type_wide_string;
 

@@ -12,9 +12,9 @@ struct ipm_opened_part {
     /* Without tlv, text and octets. A part with a problem (malformed, compressed, a structured
      * file, an unknown character set) is of kind OTHER, and only its tlv is of use. */
     struct ipm_part about;
-    unsigned number;        /* of its tag; 15: extended */
-    const char *oid;        /* of an extended one, in dots; else NULL */
-    enum ipm_extended type; /* also of basic texts, faxes, messages and bilaterally defined parts */
+    unsigned number;         /* of its tag; 15: extended */
+    const char *oid;         /* of an extended one, in dots; else NULL */
+    enum ipm_extended type;  /* also of the basic ones that are taken apart, and of a fax */
     struct slice parameters; /* TLV; absent: none */
     struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
     struct ipm_source tlv;   /* the whole BodyPart */

@@ -6,8 +6,7 @@
 
 enum { NAME_MAX_OCTETS = 255 /* of a file name, on most systems */ };
 
-/* extended-subject when it can be read, else the teletex one; NULL: there is none. */
-static const char *subject_of(const struct ipm_heading *heading, struct arena *arena)
+const char *ipm_subject(const struct ipm_heading *heading, struct arena *arena)
 {
     for (size_t i = 0; i < heading->extensions.count; i++) {
         const struct ipm_extension *e = BER_ITEM(heading->extensions, struct ipm_extension, i);
@@ -22,13 +21,13 @@ static const char *subject_of(const struct ipm_heading *heading, struct arena *a
         characters = wide.encoding.characters;
         buf_init(&text, characters.len * 2 + 8);
         charset_wide_to_utf8(characters, wide.encoding.which == 1 ? 2 : 4, &text);
-        subject = arena_str(arena, buf_view(&text));
+        subject = ipm_string(buf_view(&text), arena);
         buf_free(&text);
         return subject;
     }
     if (!slice_present(heading->subject))
         return NULL;
-    return arena_str(arena, ipm_text(heading->subject, CHARSET_T61, arena));
+    return ipm_string(ipm_text(heading->subject, CHARSET_T61, arena), arena);
 }
 
 static int read_parts(const struct ber_list *body, struct arena *arena, struct ipm_content *out)
@@ -62,7 +61,7 @@ int ipm_parse(struct slice content, struct arena *arena, struct ipm_content *out
         return X4_OK;
     }
     out->heading = &object->ipm.heading;
-    out->subject = subject_of(out->heading, arena);
+    out->subject = ipm_subject(out->heading, arena);
     return read_parts(&object->ipm.body, arena, out);
 }
 

@@ -45,7 +45,18 @@ struct slice ipm_joined(const struct ber_list *strings, char separator, struct a
     return out;
 }
 
-static const char *oid_text(struct slice oid, struct arena *arena)
+const char *ipm_string(struct slice in, struct arena *arena)
+{
+    char *text = arena_alloc(arena, in.len + 1);
+
+    for (size_t i = 0, len = 0; text && i < in.len; i++) {
+        if (in.p[i])
+            text[len++] = (char)in.p[i];
+    }
+    return text;
+}
+
+const char *ipm_oid_text(struct slice oid, struct arena *arena)
 {
     char text[OID_TEXT];
 
@@ -118,20 +129,26 @@ static void set_text(struct ipm_part *out, struct slice in, enum charset upper, 
 
 /* X.420 has nothing designated at the start (RFC 1502 3.2), but many send no escape sequence: then
  * the parameters tell. */
-static enum charset general_text_upper(const struct ipm_extended_part *part, struct arena *arena)
+enum charset ipm_named_set(const struct ber_list *registrations)
 {
-    struct ber_list sets;
     enum charset upper = CHARSET_ASCII;
 
-    if (ipm_extended_parameters(part, &ipm_type_general_text_parameters, arena, &sets))
-        return upper;
-    for (size_t i = 0; i < sets.count; i++) {
-        enum charset set = charset_by_registration(*BER_ITEM(sets, int64_t, i));
+    for (size_t i = 0; i < registrations->count; i++) {
+        enum charset set = charset_by_registration(*BER_ITEM(*registrations, int64_t, i));
 
         if (set > CHARSET_ASCII)
             upper = set;
     }
     return upper;
+}
+
+static enum charset general_text_upper(const struct ipm_extended_part *part, struct arena *arena)
+{
+    struct ber_list sets;
+
+    if (ipm_extended_parameters(part, &ipm_type_general_text_parameters, arena, &sets))
+        return CHARSET_ASCII;
+    return ipm_named_set(&sets);
 }
 
 static void read_text(const struct ipm_extended_part *part, uint32_t tag, enum charset upper,
@@ -191,16 +208,40 @@ static struct slice file_time(const struct ipm_file_time *time)
     return time->which == 2 ? time->time : SLICE_NONE;
 }
 
-static void read_file_parameters(const struct ipm_file_parameters *p, struct arena *arena,
-                                 struct ipm_part *out)
+static const struct ipm_identifier *content_id(const struct ber_list *related, struct arena *arena)
+{
+    for (size_t i = 0; i < related->count; i++) {
+        struct ipm_related_file r;
+
+        if (ber_decode(&ipm_type_related_file, *BER_ITEM(*related, struct slice, i), arena, &r,
+                       NULL, NULL) ||
+            !slice_eq(r.descriptive_relationship, IPM_MIME_RELATIONSHIP) ||
+            !r.cross_reference.message)
+            continue;
+        r.cross_reference.message->raw = SLICE_NONE; /* so that it encodes as an IPMIdentifier */
+        return r.cross_reference.message;
+    }
+    return NULL;
+}
+
+void ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
+                       struct ipm_part *out)
 {
     const struct ipm_file_attributes *a = p->file_attributes;
+    struct ipm_extensions extensions;
 
+    out->content_id = content_id(&p->related_stored_file, arena);
+    if (ipm_extensions_read(&p->extensions, arena, &extensions) == X4_OK)
+        out->fields = extensions.fields;
     if (p->environment) {
         const struct ipm_graphic_strings *app = &p->environment->application_reference;
+        const struct ber_list *visible = &p->environment->user_visible_string;
 
+        if (visible->count)
+            out->description =
+                ipm_text(*BER_ITEM(*visible, struct slice, 0), CHARSET_8859_1, arena);
         if (app->which == 1)
-            out->application = slice_str(oid_text(app->registered, arena));
+            out->application = slice_str(ipm_oid_text(app->registered, arena));
         else if (app->which == 2)
             out->application = ipm_joined(&app->descriptive, ' ', arena);
     }
@@ -208,11 +249,12 @@ static void read_file_parameters(const struct ipm_file_parameters *p, struct are
         out->name = ipm_joined(&a->pathname.names, '/', arena);
         out->modified = file_time(&a->last_modification);
         out->created = file_time(&a->creation);
+        out->read = file_time(&a->last_read_access);
         if (a->object_size.which == 2)
             out->size = a->object_size.octets;
     }
     /* Others put the name where people see it (RFC 2157 2.3.2). */
-    if (!slice_present(out->name) && p->environment)
+    if (!out->name.len && p->environment)
         out->name = ipm_joined(&p->environment->user_visible_string, ' ', arena);
     if (p->compression)
         out->problem = "the file is compressed";
@@ -267,7 +309,7 @@ static void read_file(const struct ipm_extended_part *part, struct arena *arena,
 
     out->kind = IPM_PART_FILE;
     if (ipm_extended_parameters(part, &ipm_type_file_parameters, arena, &p) == X4_OK)
-        read_file_parameters(&p, arena, out);
+        ipm_file_describe(&p, arena, out);
     else if (part->parameters)
         out->problem = "the file's parameters cannot be read";
     if (slice_present(data) && read_file_data(data, out->size, arena, &octets) == X4_OK)
@@ -353,7 +395,7 @@ static void read_extended(const struct ipm_extended_part *part, struct arena *ar
 
     if (slice_present(tlv))
         out->octets = tlv;
-    out->type = type == IPM_EXT_UNKNOWN && slice_present(oid) ? oid_text(oid, arena)
+    out->type = type == IPM_EXT_UNKNOWN && slice_present(oid) ? ipm_oid_text(oid, arena)
                                                               : ipm_extended_name(type);
     switch (type) {
     case IPM_EXT_IA5_TEXT: read_text(part, BER_T_IA5, CHARSET_IA5, arena, out); break;

@@ -5,7 +5,7 @@
 #include "ber/ber.h"
 
 enum {
-    ROOM_AT_FIRST = 16,
+    ROOM_AT_FIRST = 4,
     LINE_IN = 57,                   /* octets of a line */
     LINE_OUT = LINE_IN / 3 * 4 + 2, /* characters, with CR LF */
     LINES_AT_ONCE = 64,
@@ -80,7 +80,13 @@ void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len)
 
 void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other)
 {
-    add(p, (struct ipm_piece){.kind = OTHER, .other = other, .len = other->len});
+    struct ipm_source *kept = arena_alloc(p->arena, sizeof(*kept));
+
+    if (kept)
+        *kept = *other;
+    else
+        fail_pieces(p, arena_error(p->arena));
+    add(p, (struct ipm_piece){.kind = OTHER, .other = kept, .len = other->len});
 }
 
 void ipm_pieces_append(struct ipm_pieces *p, const struct ipm_pieces *more)
@@ -110,7 +116,7 @@ void ipm_pieces_close(struct ipm_pieces *p, size_t opened, uint32_t tag, bool co
     head->octets = arena_dup(p->arena, buf_view(&header)).p;
     head->len = header.len;
     p->len += header.len;
-    if (!head->octets)
+    if (!head->octets || header.error)
         fail_pieces(p, arena_error(p->arena));
     buf_free(&header);
     for (size_t i = opened + 1; i < p->count; i++)
@@ -270,6 +276,16 @@ int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_sourc
     *kept = octets;
     *out = ipm_source_of(kept);
     return X4_OK;
+}
+
+int ipm_source_run(const struct ipm_source *whole, uint64_t from, uint64_t len, struct arena *arena,
+                   struct ipm_source *out)
+{
+    struct ipm_pieces p;
+
+    ipm_pieces_init(&p, whole, arena);
+    ipm_pieces_run(&p, from, len);
+    return ipm_pieces_source(&p, out);
 }
 
 int ipm_source_read(const struct ipm_source *source, uint64_t offset, void *to, size_t len)

@@ -21,6 +21,9 @@ struct ipm_source {
 struct ipm_source ipm_source_of(struct slice *octets);
 /* or only them. */
 int ipm_source_borrow(struct slice octets, struct arena *arena, struct ipm_source *out);
+/* Of a run of another source; out may be whole. */
+int ipm_source_run(const struct ipm_source *whole, uint64_t from, uint64_t len, struct arena *arena,
+                   struct ipm_source *out);
 /* Exactly len octets, or X4_ETRUNC. */
 int ipm_source_read(const struct ipm_source *source, uint64_t offset, void *to, size_t len);
 /* Appends all of it. After an error out has its old length. */
@@ -47,7 +50,7 @@ void ipm_pieces_put(struct ipm_pieces *p, struct slice octets);
 void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len);
 /* or that run in base64, in lines of 76 characters. */
 void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len);
-/* Appends all of a further source, which has to live as long as the pieces. */
+/* Appends all of a further source. What it reads from has to live as long as the pieces. */
 void ipm_pieces_other(struct ipm_pieces *p, const struct ipm_source *other);
 /* Appends pieces of the same content and arena. */
 void ipm_pieces_append(struct ipm_pieces *p, const struct ipm_pieces *more);

@@ -144,14 +144,15 @@ static void show_text(struct show *s, const char *name, struct slice utf8)
 /* ---- heading -------------------------------------------------------------------------------- */
 
 /* False: it is malformed. */
-static bool show_languages(struct show *s, struct slice value)
+static bool show_strings(struct show *s, const char *name, const struct ber_type *type,
+                         struct slice value)
 {
-    struct ber_list codes;
+    struct ber_list strings;
 
-    if (!value.len || ber_decode(&ipm_type_languages, value, s->arena, &codes, NULL, NULL))
+    if (!value.len || ber_decode(type, value, s->arena, &strings, NULL, NULL))
         return false;
-    for (size_t i = 0; i < codes.count; i++)
-        show_text(s, i ? "" : "Language:", *BER_ITEM(codes, struct slice, i));
+    for (size_t i = 0; i < strings.count; i++)
+        show_text(s, i ? "" : name, *BER_ITEM(strings, struct slice, i));
     return true;
 }
 
@@ -164,7 +165,11 @@ static void show_extensions(struct show *s, const struct ber_list *list)
 
         if (slice_eq(e->type, ipm_oid_extended_subject))
             continue; /* shown as the subject */
-        if (slice_eq(e->type, ipm_oid_languages) && show_languages(s, e->value))
+        if (slice_eq(e->type, ipm_oid_languages) &&
+            show_strings(s, "Language:", &ipm_type_languages, e->value))
+            continue;
+        if (slice_eq(e->type, ipm_oid_field_list) &&
+            show_strings(s, "Mail fields:", &ipm_type_field_list, e->value))
             continue;
         label(s, "Extension:");
         if (info)

@@ -6,6 +6,8 @@
 
 #include <uchar.h>
 
+enum { REMEMBERED = 256 };
+
 /* In characters that every set has. */
 static const struct {
     const char16_t *characters;
@@ -69,4 +71,61 @@ struct spelling spelling_of(uint32_t code, enum charset set)
         spell(&s, t61_split(code, accented) ? slice_make(&accented[1], 1)
                                             : slice_str(substitute(code)));
     return s;
+}
+
+/* True for most characters whose octet is their code in every set. */
+static bool is_common(uint32_t code)
+{
+    return code <= 'Z' ? code != '#' && code != '$' : code >= 'a' && code <= 'z';
+}
+
+/* Copies the characters that all sets have in the same place. False: the text is at its end. */
+static bool copy_common(struct slice *text, struct buf *out)
+{
+    size_t n = 0;
+
+    while (n < text->len && is_common(text->p[n]))
+        n++;
+    buf_append(out, text->p, n);
+    *text = slice_from(*text, n);
+    return text->len > 0;
+}
+
+void spelling_change(struct buf *text, enum charset set)
+{
+    struct spelling known[REMEMBERED] = {{.len = 0}}; /* finding one means searching tables */
+    struct buf utf8 = *text;
+
+    if (text->error)
+        return;
+    buf_init(text, utf8.max);
+    for (struct slice rest = buf_view(&utf8); copy_common(&rest, text);) {
+        const uint32_t code = utf8_next(&rest);
+        struct spelling *s = &known[code % REMEMBERED];
+
+        if (!s->len || s->code != code)
+            *s = spelling_of(code, set);
+        buf_append(text, s->octets, s->len);
+    }
+    buf_free(&utf8);
+}
+
+void spelling_count(struct spelling_census *census, struct slice utf8)
+{
+    while (utf8.len) {
+        const uint32_t code = utf8_next(&utf8);
+
+        census->count[code < SPELLING_COUNTED ? code : SPELLING_COUNTED]++;
+    }
+}
+
+uint64_t spelling_missing(const struct spelling_census *census, enum charset set)
+{
+    uint64_t count = 0;
+
+    for (uint32_t code = 0; code <= SPELLING_COUNTED; code++) {
+        if (census->count[code] && !spelling_of(code, set).exact)
+            count += census->count[code];
+    }
+    return count;
 }

@@ -248,7 +248,7 @@ static int describe_file(struct ipm_conversion *c, const struct ipm_located *x, 
 {
     struct ipm_file_parameters parameters;
     struct slice name = SLICE_NONE;
-    int error = ipm_located_parameters(c, x, &ipm_type_file_parameters, &parameters);
+    int error = ipm_located_parameters(&c->elements, x, &ipm_type_file_parameters, &parameters);
 
     buf_text(type, "application/octet-stream");
     if (!error && parameters.compression)
@@ -274,7 +274,7 @@ static bool find_file(struct ipm_conversion *c, const struct ipm_located *x, uin
         return false;
     more = piece;
     if (ipm_element_next(&c->elements, &x->data.value, &more) != X4_ENOTFOUND ||
-        ipm_locate_external(c, &piece, &external) || !external.value.end ||
+        ipm_locate_external(&c->elements, &piece, &external) || !external.value.end ||
         external.value.constructed || !(external.bare || external.value.tag == BER_T_OCTET_STRING))
         return false;
     *from = external.value.value;

@@ -169,6 +169,14 @@ extern const struct ber_type ipm_type_body_part, ipm_type_ia5_parameters,
     ipm_type_message_parameters, ipm_type_content_parameters, ipm_type_general_text_parameters,
     ipm_type_voice_parameters;
 
+struct ipm_fax_parameters {
+    struct slice raw;
+    struct ber_optint number_of_pages;
+    struct ber_bits non_basic;
+};
+
+extern const struct ber_type ipm_type_fax_parameters;
+
 /* MimeParameters (RFC 2157 3.1.2) */
 struct ipm_mime_parameter {
     struct slice raw;
@@ -263,6 +271,23 @@ struct ipm_compression {
     struct slice parameter;
 };
 
+struct ipm_cross_reference {
+    struct slice raw;
+    struct slice application;
+    struct ipm_identifier *message; /* MessageReference: its raw is no IPMIdentifier */
+    struct ber_optint body_part;
+};
+
+/* An item of RelatedStoredFile, if it is a cross-reference with a descriptive relationship. */
+struct ipm_related_file {
+    struct slice raw;
+    struct ipm_cross_reference cross_reference;
+    struct slice descriptive_relationship;
+};
+
+/* RFC 2157 2.3.2: the message reference is a Content-ID. */
+#define IPM_MIME_RELATIONSHIP SLICE_LIT("Internet MIME Body Part")
+
 struct ipm_file_parameters {
     struct slice raw;
     struct ber_list related_stored_file; /* of TLVs */
@@ -274,7 +299,7 @@ struct ipm_file_parameters {
 };
 
 /* FileTransferData: a list of struct ber_external */
-extern const struct ber_type ipm_type_file_parameters, ipm_type_file_data,
+extern const struct ber_type ipm_type_file_parameters, ipm_type_file_data, ipm_type_related_file,
     ipm_type_generalized_time;
 
 /* ---- notifications -------------------------------------------------------------------------- */

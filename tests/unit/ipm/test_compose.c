@@ -108,7 +108,7 @@ static const struct ipm_message whole = {
     .importance = IPM_IMPORTANCE_HIGH,
     .sensitivity = IPM_SENSITIVITY_PRIVATE,
     .auto_forwarded = true,
-    .language = "en",
+    .extensions.languages = {(const char *const[]){"en"}, 1},
 };
 
 static void every_heading_field(void **state)
@@ -429,6 +429,7 @@ static void refuses_what_cannot_be_written(void **state)
 {
     static const struct ipm_person bad_address = {.address = "nonsense"};
     static const struct ipm_person bad_phone = {.telephone = "a@b"};
+    static const char *const bad_language = "eng";
     static const struct ipm_new_part bad_text = {.kind = IPM_PART_TEXT,
                                                  .data = {(const uint8_t *)"\xff", 1}};
     static const struct ipm_new_part bad_tlv = {.kind = IPM_PART_NATIONAL,
@@ -436,7 +437,7 @@ static void refuses_what_cannot_be_written(void **state)
     static const struct ipm_new_part no_message = {.kind = IPM_PART_MESSAGE,
                                                    .data = {(const uint8_t *)"\x05\x00", 2}};
     static const struct ipm_new_part bad_time = {.kind = IPM_PART_FILE, .modified = "yesterday"};
-    static const struct ipm_new_part read_only = {.kind = IPM_PART_OTHER};
+    static const struct ipm_new_part no_part = {.kind = IPM_PART_OTHER};
     static const struct {
         struct ipm_message m;
         int error;
@@ -453,12 +454,12 @@ static void refuses_what_cannot_be_written(void **state)
         {{.this_ipm = {.local = "1"}, .subject = "\xff"}, X4_EINVAL},
         {{.this_ipm = {.local = "1"}, .expiry_time = "tomorrow"}, X4_EINVAL},
         {{.this_ipm = {.local = "1"}, .expiry_time = "2611221200"}, X4_EINVAL},
-        {{.this_ipm = {.local = "1"}, .language = "eng"}, X4_EINVAL},
+        {{.this_ipm = {.local = "1"}, .extensions.languages = {&bad_language, 1}}, X4_EINVAL},
         {{.this_ipm = {.local = "1"}, .parts = &bad_text, .part_count = 1}, X4_EINVAL},
         {{.this_ipm = {.local = "1"}, .parts = &bad_tlv, .part_count = 1}, X4_ETRUNC},
         {{.this_ipm = {.local = "1"}, .parts = &no_message, .part_count = 1}, X4_EINVAL},
         {{.this_ipm = {.local = "1"}, .parts = &bad_time, .part_count = 1}, X4_EINVAL},
-        {{.this_ipm = {.local = "1"}, .parts = &read_only, .part_count = 1}, X4_EINVAL},
+        {{.this_ipm = {.local = "1"}, .parts = &no_part, .part_count = 1}, X4_EINVAL},
     };
     struct fixture *f = *state;
 

@@ -309,7 +309,7 @@ static void compose_sample(struct fixture *f, const struct ipm_new_part *parts, 
                             .expiry_time = "261122170000Z",
                             .importance = IPM_IMPORTANCE_HIGH,
                             .sensitivity = IPM_SENSITIVITY_PERSONAL,
-                            .language = "de",
+                            .extensions.languages = {(const char *const[]){"de"}, 1},
                             .parts = parts,
                             .part_count = count};
 

@@ -126,7 +126,7 @@ static void new_elements_are_left_out(void **state)
                                   .originator = &ann,
                                   .to = {&ann, 1},
                                   .subject = "Hello",
-                                  .language = "en"};
+                                  .extensions.languages = {(const char *const[]){"en"}, 1}};
     const struct ipm_or_descriptor *originator;
     struct fixture *f = *state;
     const struct or_dda *dda;
@@ -272,8 +272,10 @@ static void basic_forms(void **state)
 static void forwarded_messages(void **state)
 {
     const struct ipm_new_part text = {.kind = IPM_PART_TEXT, .data = SLICE_LIT("Zoë")};
-    const struct ipm_message inner = {
-        .this_ipm = {.local = "in"}, .language = "en", .parts = &text, .part_count = 1};
+    const struct ipm_message inner = {.this_ipm = {.local = "in"},
+                                      .extensions.languages = {(const char *const[]){"en"}, 1},
+                                      .parts = &text,
+                                      .part_count = 1};
     struct fixture *f = *state;
     struct ipm_content within;
     struct slice copy;

@@ -31,8 +31,10 @@ static const struct mta_failed hung_up = {.what = MTA_FAIL_RETRY,
 static struct slice message(struct bench *b, const char *language, const char *text)
 {
     const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = slice_str(text)};
-    const struct ipm_message m = {
-        .this_ipm = {.local = "1"}, .language = language, .parts = &part, .part_count = 1};
+    const struct ipm_message m = {.this_ipm = {.local = "1"},
+                                  .extensions.languages = {&language, language ? 1 : 0},
+                                  .parts = &part,
+                                  .part_count = 1};
     struct slice out;
     struct buf content;
 

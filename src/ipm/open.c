@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ipm/opening.h"
+
+#include "base/limits.h"
+
+static int open_body(struct ipm_elements *e, const struct ipm_element *body, struct ipm_opened *out)
+{
+    struct ipm_element part = {.end = 0};
+    size_t count = 0;
+    int error;
+
+    while ((error = ipm_element_next(e, body, &part)) == X4_OK) {
+        if (++count > LIMIT_BER_MEMBERS)
+            return X4_ELIMIT;
+    }
+    if (error != X4_ENOTFOUND)
+        return error;
+    out->parts = arena_array(e->arena, count, sizeof(*out->parts));
+    error = out->parts ? X4_OK : X4_ENOMEM;
+    for (part.end = 0; !error && out->part_count < count;) {
+        error = ipm_element_next(e, body, &part);
+        if (!error)
+            error = ipm_open_part(e, &part, &out->parts[out->part_count++]);
+    }
+    return error;
+}
+
+static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
+                        struct ipm_opened *out)
+{
+    struct ipm_heading *heading = arena_alloc(e->arena, sizeof(*heading));
+    struct ipm_element first, body;
+    struct slice tlv;
+    int error = heading ? ipm_locate_pair(e, ipm, &first, &body) : X4_ENOMEM;
+
+    if (!error && body.tag != BER_T_SEQUENCE)
+        error = X4_ESYNTAX;
+    if (!error)
+        error = ipm_element_load(e, &first, LIMIT_ENVELOPE, e->arena, &tlv);
+    if (!error)
+        error = ber_decode(&ipm_type_heading, tlv, e->arena, heading, NULL, NULL);
+    if (!error)
+        error = ipm_extensions_read(&heading->extensions, e->arena, &out->extensions);
+    if (error)
+        return error;
+    out->heading = heading;
+    out->subject = ipm_subject(heading, e->arena);
+    return open_body(e, &body, out);
+}
+
+/* Copies a notification but for its returned-ipm, which may be of any size. */
+static int split_returned(struct ipm_elements *e, const struct ipm_element *parent, unsigned depth,
+                          struct ipm_pieces *rest, struct ipm_source *returned)
+{
+    /* choice, non-receipt-fields, returned-ipm */
+    static const uint32_t path[] = {BER_CONTEXT(0), BER_CONTEXT(0), BER_CONTEXT(3)};
+    const size_t opened = ipm_pieces_open(rest);
+    struct ipm_element child = {.end = 0};
+    int error = X4_OK;
+
+    while (!error && (error = ipm_element_next(e, parent, &child)) == X4_OK) {
+        if (child.tag != path[depth])
+            ipm_pieces_run(rest, child.at, child.end - child.at);
+        else if (depth + 1 < sizeof(path) / sizeof(path[0]))
+            error = split_returned(e, &child, depth + 1, rest, returned);
+        else
+            error = ipm_as_content(e, &child, BER_CONTEXT(0), returned);
+    }
+    ipm_pieces_close(rest, opened, depth ? parent->tag : BER_T_SET, true);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static int open_notification(struct ipm_elements *e, const struct ipm_element *object,
+                             struct ipm_opened *out)
+{
+    struct ipm_ipn *ipn = arena_alloc(e->arena, sizeof(*ipn));
+    struct ipm_source source;
+    struct ipm_pieces rest;
+    struct slice tlv;
+    int error;
+
+    ipm_pieces_init(&rest, e->source, e->arena);
+    error = ipn ? split_returned(e, object, 0, &rest, &out->returned) : X4_ENOMEM;
+    if (!error)
+        error = ipm_pieces_source(&rest, &source);
+    if (!error)
+        error = ipm_source_load(&source, LIMIT_ENVELOPE, e->arena, &tlv);
+    out->ipn = ipn;
+    return error ? error : ber_decode(&ipm_type_ipn, tlv, e->arena, ipn, NULL, NULL);
+}
+
+int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out)
+{
+    const struct ipm_source source = *content; /* which may be in *out */
+    struct ipm_elements e = {.source = &source, .arena = arena, .patient = true};
+    struct ipm_element object;
+    int error = ipm_element_only(&e, &object);
+
+    *out = (struct ipm_opened){.heading = NULL};
+    if (!error)
+        error = object.tag == BER_CONTEXT(0)   ? open_message(&e, &object, out)
+                : object.tag == BER_CONTEXT(1) ? open_notification(&e, &object, out)
+                                               : X4_ESYNTAX;
+    if (arena->full) /* which may have cost a name, or passed for a problem of a part */
+        error = X4_ELIMIT;
+    if (error)
+        *out = (struct ipm_opened){.heading = NULL};
+    return error;
+}
