@@ -118,6 +118,8 @@ size_t or_dda_prefix(struct slice label)
                : slice_eq_nocase(slice_sub(label, 0, 2), SLICE_LIT("DD")) ? 2
                                                                           : 0;
 
+    if (n == 2 && label.len > n && label.p[n] >= '1' && label.p[n] <= '4')
+        n++;
     return n && label.len > n && (label.p[n] == ':' || label.p[n] == '.') ? n + 1 : 0;
 }
 
@@ -155,6 +157,12 @@ const char *or_terminal_type_name(int64_t value)
 
 int or_terminal_type_value(struct slice text, int64_t *value)
 {
+    const uint8_t *bracket = slice_find(text, SLICE_LIT("("));
+
+    if (bracket && text.p[text.len - 1] == ')') {
+        text = slice_from(text, (size_t)(bracket - text.p) + 1);
+        return or_parse_number(slice_sub(text, 0, text.len - 1), INT32_MAX, value);
+    }
     for (const struct ber_name *n = terminal_types; n->name; n++) {
         if (slice_eq_nocase(text, slice_str(n->name))) {
             *value = n->value;

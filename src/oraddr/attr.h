@@ -103,11 +103,17 @@ enum or_parse_mode {
     /* an address space for routing: values may be empty, * and % are left alone, nothing is added
      * or translated, every variant is OR_PRINTABLE */
     OR_PARSE_PATTERN,
+    /* the local part of an Internet address (RFC 2156 4.1.3): "/" and ";" both end every value,
+     * attributes without a value are left out, and only a country implies a blank ADMD */
+    OR_PARSE_STD,
 };
 /* Text to attributes, in the order of enum or_attr. Errors as or_address_parse(). */
 int or_attributes_parse(struct slice text, enum or_parse_mode mode, struct arena *arena,
                         struct or_attributes *out, struct buf *why);
 int or_attributes_print(const struct or_attributes *in, enum or_text_form form, struct buf *out);
+
+/* The two letters for the three digits of a country; anything else as it is. */
+struct slice or_country_letters(struct slice country);
 
 /* Text as it is compared: lower case, composed, without leading, trailing and double spaces, and
  * without any where a numeric attribute has only digits. X4_ENOMEM. */

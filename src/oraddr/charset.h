@@ -47,3 +47,8 @@ uint32_t or_fold_code(uint32_t code);
  * arena where something changes. to_printable: X4_EUNSUPP for a character that is not ASCII. */
 int or_ascii_to_printable(struct slice text, struct arena *arena, struct slice *out);
 int or_printable_to_ascii(struct slice text, struct arena *arena, struct slice *out);
+/* to_printable is for what people type, and leaves "(a)" as it is. This one escapes brackets too,
+ * so that to_ascii gives back every text. */
+int or_ascii_escape(struct slice text, struct arena *arena, struct slice *out);
+/* Does a DDA of this type hold an Internet address in that form: RFC-822, or Exchange's SMTP? */
+bool or_dda_is_internet(struct slice type);

@@ -130,13 +130,13 @@ static size_t put_escape(uint8_t *to, uint8_t c)
     return ESCAPE_MAX;
 }
 
-int or_ascii_to_printable(struct slice text, struct arena *arena, struct slice *out)
+static int escape(struct slice text, bool brackets, struct arena *arena, struct slice *out)
 {
     size_t len = 0;
     uint8_t *to;
 
     *out = text;
-    if (or_text_is_printable(text))
+    if (!brackets && or_text_is_printable(text))
         return X4_OK;
     to = arena_array(arena, text.len, ESCAPE_MAX);
     if (!to)
@@ -144,13 +144,23 @@ int or_ascii_to_printable(struct slice text, struct arena *arena, struct slice *
     for (size_t i = 0; i < text.len; i++) {
         if (text.p[i] >= 0x80)
             return X4_EUNSUPP;
-        if (ascii_is_printablestring(text.p[i]))
+        if (ascii_is_printablestring(text.p[i]) && !(brackets && strchr("()", text.p[i])))
             to[len++] = text.p[i];
         else
             len += put_escape(to + len, text.p[i]);
     }
     *out = slice_make(to, len);
     return X4_OK;
+}
+
+int or_ascii_to_printable(struct slice text, struct arena *arena, struct slice *out)
+{
+    return escape(text, false, arena, out);
+}
+
+int or_ascii_escape(struct slice text, struct arena *arena, struct slice *out)
+{
+    return escape(text, true, arena, out);
 }
 
 /* The character of an escape at the front of text and its length; 0: there is none. Control
@@ -203,15 +213,9 @@ int or_printable_to_ascii(struct slice text, struct arena *arena, struct slice *
     return X4_OK;
 }
 
-static bool carries_internet_address(struct slice type)
+bool or_dda_is_internet(struct slice type)
 {
-    static const char *const types[] = {"rfc-822", "smtp", "x400-88"};
-
-    for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
-        if (slice_eq(type, slice_str(types[i])))
-            return true;
-    }
-    return false;
+    return slice_eq_nocase(type, SLICE_LIT("RFC-822")) || slice_eq_nocase(type, SLICE_LIT("SMTP"));
 }
 
 int or_item_fold(const struct or_attribute *item, struct arena *arena, struct slice *type,
@@ -223,7 +227,7 @@ int or_item_fold(const struct or_attribute *item, struct arena *arena, struct sl
     *type = SLICE_NONE;
     if (item->attr == OR_DDA)
         error = or_attribute_fold(OR_DDA, item->type, arena, type);
-    if (!error && item->attr == OR_DDA && carries_internet_address(*type))
+    if (!error && (or_dda_is_internet(*type) || slice_eq(*type, SLICE_LIT("x400-88"))))
         error = or_printable_to_ascii(plain, arena, &plain);
     return error ? error : or_attribute_fold(item->attr, plain, arena, text);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Inside oraddr/: the variants of one attribute taken together. */
+/* The variants of one attribute taken together. */
 #pragma once
 
 #include "oraddr/attr.h"

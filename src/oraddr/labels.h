@@ -11,7 +11,7 @@ int or_attr_by_label(struct slice label);
 /* Does a label of any kind and "=" stand at the front of text? Where that is so behind a comma or a
  * blank, a separator was meant. */
 bool or_pair_ahead(struct slice text);
-/* "DDA:", "DD:", "DDA." or "DD." at the front of a label: its length, else 0. */
+/* "DDA:", "DD:", "DDA.", "DD." or "DD1." at the front of a label: its length, else 0. */
 size_t or_dda_prefix(struct slice label);
 
 /* The two letters of a country that is given by three, or by its English name; NULL: not known. */
@@ -32,7 +32,7 @@ unsigned or_attributes_bounds(const struct or_attributes *attributes, enum or_bo
 
 /* "g3fax" for 5; NULL when the value has no name. */
 const char *or_terminal_type_name(int64_t value);
-/* A name or a number. X4_ESYNTAX. */
+/* A name, a number, or both: g3fax(5). X4_ESYNTAX. */
 int or_terminal_type_value(struct slice text, int64_t *value);
 /* A decimal number from 0 to max. X4_ESYNTAX. */
 int or_parse_number(struct slice text, int64_t max, int64_t *value);

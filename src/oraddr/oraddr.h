@@ -107,8 +107,9 @@ const struct ber_type *or_extension_ber_type(int64_t type);
 /* ---- text forms ------------------------------------------------------------------------------ */
 
 enum or_text_form {
-    OR_TEXT_A, /* F.401 Annex B, RFC 1685: G=Ann; S=Smith; O=Acme; P=ACME; A= ; C=GB */
-    OR_TEXT_B, /* RFC 2156 std-or: /G=Ann/S=Smith/O=Acme/PRMD=ACME/ADMD= /C=GB/ */
+    OR_TEXT_A,   /* F.401 Annex B, RFC 1685: G=Ann; S=Smith; O=Acme; P=ACME; A= ; C=GB */
+    OR_TEXT_B,   /* RFC 2156 std-or: /G=Ann/S=Smith/O=Acme/PRMD=ACME/ADMD= /C=GB/ */
+    OR_TEXT_STD, /* B for machines: teletex always as octets, /S=*M{200}uller/ */
 };
 
 /* Reads both forms, and Exchange's "c=US;a= ;p=ORG;". A missing ADMD becomes one space where there

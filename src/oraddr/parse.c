@@ -118,7 +118,10 @@ static void parse_dda_label(struct parser *p, const struct scanned *in, size_t p
     out->index = p->ddas++;
     out->type = *in;
     out->type.plain = trim(slice_from(in->plain, prefix));
-    p->ddas_reversed += prefix && in->plain.p[prefix - 1] == '.';
+    if (prefix && ascii_is_digit(in->plain.p[2]))
+        out->index = in->plain.p[2] - (unsigned)'1';
+    else
+        p->ddas_reversed += prefix && in->plain.p[prefix - 1] == '.';
 }
 
 static int parse_label(struct parser *p, struct label *out)
@@ -300,7 +303,7 @@ static int add_dda(struct parser *p, const struct label *label, const struct sca
 
     if (slice_present(value->teletex) || slice_present(label->type.teletex))
         return add_teletex_dda(p, label, value);
-    if (p->mode == OR_PARSE_ADDRESS && slice_eq_nocase(type, SLICE_LIT("RFC-822"))) {
+    if (p->mode != OR_PARSE_PATTERN && or_dda_is_internet(type)) {
         error = or_ascii_to_printable(text, p->scan.arena, &text);
         error = error == X4_EUNSUPP ? X4_OK : error;
     }
@@ -352,6 +355,9 @@ static int add_postal_address(struct parser *p, const struct label *label,
 
 static int add_value(struct parser *p, struct label *label, const struct scanned *value)
 {
+    if (p->mode == OR_PARSE_STD && !value->plain.len && !value->teletex.len &&
+        label->attr != OR_ADMD && label->attr != OR_DDA)
+        return X4_OK; /* systems of 1984 have empty attributes */
     if (label->attr == OR_OU && !label->numbered)
         label->index = p->units++;
     if (label->attr == OR_OU && label->numbered && p->units)
@@ -361,7 +367,7 @@ static int add_value(struct parser *p, struct label *label, const struct scanned
                           SLICE_ARG(brief(label->text)));
     if (label->attr == OR_DDA)
         return add_dda(p, label, value);
-    if (label->attr == OR_PD_A && !label->numbered && p->mode == OR_PARSE_ADDRESS)
+    if (label->attr == OR_PD_A && !label->numbered && p->mode != OR_PARSE_PATTERN)
         return add_postal_address(p, label, value);
     return add_scanned(p, label, value);
 }
@@ -456,7 +462,8 @@ static int finish_address(struct parser *p)
                                   or_attr_info(lists[k])->label, item->index);
         }
     }
-    if (is_there(p, OR_ADMD, 0) || !(is_there(p, OR_C, 0) || is_there(p, OR_PRMD, 0)))
+    if (is_there(p, OR_ADMD, 0) ||
+        !(is_there(p, OR_C, 0) || (p->mode != OR_PARSE_STD && is_there(p, OR_PRMD, 0))))
         return X4_OK;
     return add(p, &admd, OR_PRINTABLE, SLICE_LIT(" ")); /* RFC 1685 F.4 */
 }
@@ -470,7 +477,7 @@ int or_attributes_parse(struct slice text, enum or_parse_mode mode, struct arena
     if (text.len > LIMIT_ORADDR_TEXT)
         return fail_parse(&p, X4_ELIMIT, text.len, "address has %zu octets, %d allowed", text.len,
                           LIMIT_ORADDR_TEXT);
-    error = or_scanner_init(&p.scan, text, arena, mode == OR_PARSE_PATTERN);
+    error = or_scanner_init(&p.scan, text, arena, mode);
     if (!error && !or_text_valid(p.scan.in))
         return fail_parse(&p, X4_ESYNTAX, 0, "address is not UTF-8 text or has control characters");
     while (!error && or_scanner_more(&p.scan))
@@ -478,9 +485,9 @@ int or_attributes_parse(struct slice text, enum or_parse_mode mode, struct arena
     if (error)
         return error;
     reverse(&p);
-    if (mode == OR_PARSE_ADDRESS && p.out.list.count == 0)
+    if (mode != OR_PARSE_PATTERN && p.out.list.count == 0)
         return fail_parse(&p, X4_ESYNTAX, 0, "address is empty");
-    if (mode == OR_PARSE_ADDRESS)
+    if (mode != OR_PARSE_PATTERN)
         error = finish_address(&p);
     or_attributes_sort(&p.out.list);
     *out = p.out.list;

@@ -17,6 +17,8 @@ struct printer {
     const struct or_attributes *in;
     struct arena arena; /* for conversions */
     struct buf *out;
+    bool std; /* OR_TEXT_STD */
+    size_t ddas;
     bool any; /* a pair is already there */
     int error;
 };
@@ -48,12 +50,12 @@ static void put_a(struct printer *p, struct slice text, const char *doubled, boo
     }
 }
 
-/* An RFC-822 attribute is shown with "@" for "(a)" and so on, if that parses to the same octets. */
+/* An Internet address is shown with "@" for "(a)" and so on, if that parses to the same octets. */
 static struct slice value_a(struct printer *p, const struct or_attribute *item)
 {
     struct slice ascii, again;
 
-    if (item->attr != OR_DDA || !slice_eq_nocase(item->type, SLICE_LIT("RFC-822")) ||
+    if (item->attr != OR_DDA || !or_dda_is_internet(item->type) ||
         or_printable_to_ascii(item->text, &p->arena, &ascii) ||
         or_ascii_to_printable(ascii, &p->arena, &again))
         return item->text;
@@ -83,12 +85,22 @@ static void put_pair_a(struct printer *p, const struct or_group *g)
 
 /* ---- form B ---------------------------------------------------------------------------------- */
 
+/* A ";" in front of "DD." would end the value at the next "=", wherever that is. */
+static bool seems_separator(struct slice text, size_t i)
+{
+    if (text.p[i++] != ';')
+        return false;
+    while (i < text.len && text.p[i] == ' ')
+        i++;
+    return or_dda_prefix(slice_from(text, i));
+}
+
 /* Text outside of a teletex part; what is special there but not printable is quoted as well, our
  * own parser takes it. */
 static void put_plain_b(struct printer *p, struct slice text)
 {
     for (size_t i = 0; i < text.len; i++) {
-        if (strchr("/=$*{}|", text.p[i]))
+        if (strchr("/=$*{}|", text.p[i]) || seems_separator(text, i))
             buf_text(p->out, "$");
         buf_u8(p->out, text.p[i]);
     }
@@ -165,7 +177,8 @@ static struct shown show_group(struct printer *p, const struct or_group *g)
         return s;
     if (!slice_present(other) && !slice_present(s.plain))
         other = variant_text(g, OR_UNIVERSAL);
-    return show(p, s.plain, other, or_text_has_private(slice_present(other) ? other : s.plain));
+    return show(p, s.plain, other,
+                p->std || or_text_has_private(slice_present(other) ? other : s.plain));
 }
 
 static void open_pair_b(struct printer *p, enum or_attr attr)
@@ -195,14 +208,16 @@ static void put_dda_b(struct printer *p, const struct or_attribute *printable,
     struct shown value = {.plain = first->text};
 
     if (fits_t61(p, first->type) && fits_t61(p, wide->text)) {
-        bool octets = or_text_has_private(first->type) || or_text_has_private(wide->text);
+        bool octets = p->std || or_text_has_private(first->type) || or_text_has_private(wide->text);
 
         type = show(p, first->type, SLICE_NONE, octets);
         value = show(p, printable ? printable->text : SLICE_NONE, other ? other->text : SLICE_NONE,
                      octets);
     }
-    open_pair_b(p, OR_DDA);
-    buf_text(p->out, ".");
+    /* Among several DDAs, it is "DD." that tells their order. */
+    buf_text(p->out,
+             p->std && p->ddas == 1 && slice_eq(first->type, SLICE_LIT("RFC-822")) ? "/" : "/DD.");
+    p->any = true;
     put_shown(p, &type);
     buf_text(p->out, "=");
     put_shown(p, &value);
@@ -243,7 +258,7 @@ static struct slice teletex_line(const struct or_group *g)
 static struct lines look_at_lines(struct printer *p, const struct or_group *groups, size_t count)
 {
     struct lines l = {
-        .groups = groups, .count = count, .printable = true, .plain = true, .t61 = true};
+        .groups = groups, .count = count, .printable = true, .plain = !p->std, .t61 = true};
 
     for (size_t i = 0; i < count; i++) {
         struct slice best = or_group_best(&groups[i])->text;
@@ -318,7 +333,7 @@ static void put_attr(struct printer *p, enum or_text_form form, enum or_attr att
 {
     struct or_attributes part = {.count = 0};
     const struct or_attribute *items = range(p->in, attr, &part.count);
-    bool reversed = form == OR_TEXT_B && (attr == OR_OU || attr == OR_DDA);
+    bool reversed = form != OR_TEXT_A && (attr == OR_OU || attr == OR_DDA);
     struct or_group *groups;
     size_t count = 0;
 
@@ -333,7 +348,9 @@ static void put_attr(struct printer *p, enum or_text_form form, enum or_attr att
     memcpy(part.items, items, part.count * sizeof(*items));
     for (size_t pos = 0; or_group_next(&part, &pos, &groups[count]);)
         count++;
-    if (form == OR_TEXT_B && attr == OR_PD_A && count) {
+    if (attr == OR_DDA)
+        p->ddas = count;
+    if (form != OR_TEXT_A && attr == OR_PD_A && count) {
         put_postal_b(p, groups, count);
         return;
     }
@@ -359,7 +376,7 @@ static bool is_ordered(enum or_attr attr)
 int or_attributes_print(const struct or_attributes *in, enum or_text_form form, struct buf *out)
 {
     const enum or_attr *order = form == OR_TEXT_A ? order_a : order_b;
-    struct printer p = {.in = in, .out = out};
+    struct printer p = {.in = in, .out = out, .std = form == OR_TEXT_STD};
 
     arena_init(&p.arena, LIMIT_ENVELOPE_ARENA);
     for (int attr = 0; attr < OR_ATTR_COUNT && !p.error; attr++) {
@@ -368,7 +385,7 @@ int or_attributes_print(const struct or_attributes *in, enum or_text_form form, 
     }
     for (size_t i = 0; i < ORDERED && !p.error; i++)
         put_attr(&p, form, order[i]);
-    if (form == OR_TEXT_B && p.any)
+    if (form != OR_TEXT_A && p.any)
         buf_text(out, "/");
     arena_free(&p.arena);
     return p.error ? p.error : out->error;

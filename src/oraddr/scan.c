@@ -119,11 +119,12 @@ static bool is_tidy(struct slice text)
     return true;
 }
 
-int or_scanner_init(struct scanner *s, struct slice text, struct arena *arena, bool pattern)
+int or_scanner_init(struct scanner *s, struct slice text, struct arena *arena,
+                    enum or_parse_mode mode)
 {
     uint8_t *copy = NULL;
 
-    *s = (struct scanner){.in = text, .arena = arena, .pattern = pattern, .delimiter = ';'};
+    *s = (struct scanner){.in = text, .arena = arena, .mode = mode, .delimiter = ';'};
     s->out = arena_alloc(arena, text.len);
     if (!s->out)
         return X4_ENOMEM;
@@ -134,9 +135,9 @@ int or_scanner_init(struct scanner *s, struct slice text, struct arena *arena, b
         s->in = slice_make(copy, copy_plain(text, copy));
     }
     unwrap(s);
-    if (peek(s, 0) == '/') {
+    if (peek(s, 0) == '/' || mode == OR_PARSE_STD) {
         s->delimiter = '/';
-        s->pos++;
+        s->pos += peek(s, 0) == '/' || peek(s, 0) == ';';
     }
     if (copy)
         join_lines(s, copy);
@@ -206,12 +207,18 @@ static bool is_end(const struct scanner *s, bool in_label)
 {
     uint8_t c = peek(s, 0);
 
-    return c == (uint8_t)s->delimiter || (in_label && c == '=');
+    if (c == (uint8_t)s->delimiter || (in_label && c == '='))
+        return true;
+    if (c != ';' || in_label)
+        return false;
+    /* RFC 2156 lets the separators be mixed. What people type may have a ";" in a name, or a whole
+     * address in a DDA. */
+    return s->mode == OR_PARSE_STD || (!s->in_dda && or_pair_ahead(slice_from(s->in, s->pos + 1)));
 }
 
 static int scan(struct scanner *s, bool in_label, struct scanned *out)
 {
-    bool stars = s->delimiter == '/' && !s->pattern;
+    bool stars = s->delimiter == '/' && s->mode != OR_PARSE_PATTERN;
     bool octets = false, characters = false; /* behind the star */
     size_t start = s->out_len;
     size_t star = SIZE_MAX;
@@ -253,7 +260,10 @@ static int scan(struct scanner *s, bool in_label, struct scanned *out)
 
 int or_scan_label(struct scanner *s, struct scanned *out)
 {
-    return scan(s, true, out);
+    int error = scan(s, true, out);
+
+    s->in_dda = or_dda_prefix(out->plain);
+    return error;
 }
 
 int or_scan_value(struct scanner *s, struct scanned *out)

@@ -8,7 +8,8 @@ struct scanner {
     struct slice in;
     size_t pos;
     char delimiter; /* ';' or '/' */
-    bool pattern;   /* OR_PARSE_PATTERN: no teletex parts */
+    enum or_parse_mode mode;
+    bool in_dda; /* the last label was that of a DDA */
     struct arena *arena;
     uint8_t *out; /* as long as in: unquoted text is never longer */
     size_t out_len;
@@ -22,7 +23,8 @@ struct scanned {
 };
 
 /* Takes the input; skips "X.400:" and settles the delimiter. X4_ENOMEM. */
-int or_scanner_init(struct scanner *s, struct slice text, struct arena *arena, bool pattern);
+int or_scanner_init(struct scanner *s, struct slice text, struct arena *arena,
+                    enum or_parse_mode mode);
 /* Is there another pair? Skips spaces. */
 bool or_scanner_more(struct scanner *s);
 /* Up to "=" or the delimiter; pos is then on it. X4_ESYNTAX: bad {ddd}. X4_ENOMEM. */

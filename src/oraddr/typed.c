@@ -51,10 +51,11 @@ static bool is_quoted(struct slice value)
 }
 
 /* X4_ESYNTAX when a value has what was meant to be outside of it. */
-static int check_values(struct slice text, bool pattern, struct arena *arena, struct buf *why)
+static int check_values(struct slice text, enum or_parse_mode mode, struct arena *arena,
+                        struct buf *why)
 {
     struct scanner s;
-    int error = or_scanner_init(&s, text, arena, pattern);
+    int error = or_scanner_init(&s, text, arena, mode);
 
     while (!error && or_scanner_more(&s)) {
         struct scanned label, value;
@@ -124,7 +125,7 @@ static int judge_address(struct slice text, struct arena *arena, struct or_addre
     int error = or_address_parse(text, arena, out, why);
 
     if (!error)
-        error = check_values(text, false, arena, why);
+        error = check_values(text, OR_PARSE_ADDRESS, arena, why);
     if (!error && or_address_form(out, why) == OR_FORM_INVALID)
         error = X4_ESYNTAX;
     if (!error)
@@ -142,7 +143,7 @@ static int judge_space(struct slice text, struct arena *arena, struct or_address
 
     (void)out;
     if (!error)
-        error = check_values(text, true, arena, why);
+        error = check_values(text, OR_PARSE_PATTERN, arena, why);
     if (!error && attributes.count == 0) {
         buf_text(why, "no attribute; * alone stands for all addresses");
         error = X4_ESYNTAX;
@@ -163,7 +164,7 @@ static void suggest(judge *judged, struct slice text, struct arena *arena, struc
 
     buf_init(&mended, 2 * LIMIT_ORADDR_TEXT);
     buf_init(&ignored, LIMIT_EVENT_TEXT);
-    if (!or_scanner_init(&s, text, arena, true))
+    if (!or_scanner_init(&s, text, arena, OR_PARSE_PATTERN))
         mend(slice_from(s.in, s.pos), &mended);
     if (!mended.error && mended.len &&
         judged(arena_dup(arena, buf_view(&mended)), arena, &address, &ignored) == X4_OK)

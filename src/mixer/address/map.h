@@ -2,7 +2,8 @@
 /* What a gateway knows about addresses: its own, aliases, the tables of RFC 2156 4.2, and who may
  * send where. A map is filled, sealed, and never changed again. It copies what it is given.
  *
- * Errors: X4_ESYNTAX and X4_EDUP, with one line appended to why; X4_ENOMEM. */
+ * Errors, with one line appended to why (which may be NULL): X4_EINVAL for what is wrong on the
+ * Internet side, X4_ESYNTAX on the X.400 side, X4_EDUP for two lines with one key. X4_ENOMEM. */
 #pragma once
 
 #include "mixer/address/address.h"
@@ -43,3 +44,11 @@ int address_map_add(struct address_map *map, const struct address_line *line, st
 int address_map_add_tables(struct address_map *map, struct slice text, struct buf *why);
 int address_map_seal(struct address_map *map, struct buf *why);
 void address_map_free(struct address_map **map);
+
+/* The table of RFC 2156 with this name, "or-to-domain"; ADDRESS_TABLES: there is none. */
+enum address_table address_table_find(struct slice name);
+/* Calls each for every line of such a text, named "line 7". table: of the lines in front of the
+ * first "[...]"; ADDRESS_TABLES: domain-to-or or or-to-domain, as their form tells. */
+typedef int address_line_fn(void *ctx, const struct address_line *line, struct buf *why);
+int address_tables_read(struct slice text, enum address_table table, address_line_fn *each,
+                        void *ctx, struct buf *why);

@@ -14,8 +14,8 @@ static const struct {
      "attributes are separated by \";\" here, not by \",\"" MEANT},
     {"G=Bob/S=Jones/O=Paris/P=ACME/A= /C=FR/",
      "attributes are separated by \";\" here, not by \"/\"" MEANT},
-    {"/G=Bob;S=Jones;O=Paris;P=ACME;A= ;C=FR/",
-     "attributes are separated by \"/\" here, not by \";\"" MEANT},
+    {"/G=Bob,S=Jones,O=Paris,P=ACME,A= ,C=FR/",
+     "attributes are separated by \"/\" here, not by \",\"" MEANT},
     {"G=Bob;S=Jones/O=Paris/P=ACME;A= ;C=FR",
      "attributes are separated by \";\" here, not by \"/\"" MEANT},
     {"G=Bob S=Jones; O=Paris; P=ACME; A= ; C=FR", "there is no \";\" in front of \"S=\"" MEANT},
@@ -48,6 +48,7 @@ static void tells_slips(void **state)
 }
 
 static const char *const good[] = {
+    "/G=Bob;S=Jones;O=Paris;P=ACME;A= ;C=FR/",
     "G=Ann; S=Smith; O=Acme; P=ACME; A= ; C=GB",
     "/G=Ann/S=Smith/O=Acme/PRMD=ACME/ADMD= /C=GB/",
     "S=Smith; P=A_B; C=GB",

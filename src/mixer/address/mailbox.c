@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mixer/address/mailbox.h"
+
+#include "base/ascii.h"
+#include "base/limits.h"
+#include "oraddr/attr.h"
+#include "oraddr/charset.h"
+#include "text/punycode.h"
+
+struct slice address_take(struct slice *text, char separator)
+{
+    const uint8_t *at = text->len ? memchr(text->p, separator, text->len) : NULL;
+    const struct slice first = slice_sub(*text, 0, at ? (size_t)(at - text->p) : text->len);
+
+    *text = slice_from(*text, first.len + 1);
+    return first;
+}
+
+struct slice address_trim(struct slice text)
+{
+    while (text.len && text.p[0] <= ' ')
+        text = slice_from(text, 1);
+    while (text.len && text.p[text.len - 1] <= ' ')
+        text.len--;
+    return text;
+}
+
+bool address_has_any(struct slice text, const char *characters)
+{
+    for (; text.len && *characters; characters++)
+        if (memchr(text.p, *characters, text.len))
+            return true;
+    return false;
+}
+
+bool address_is_ascii(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++)
+        if (text.p[i] >= 0x80)
+            return false;
+    return true;
+}
+
+int address_keep(struct buf *text, struct arena *arena, struct slice *out)
+{
+    const char *copy = text->error ? NULL : arena_str(arena, buf_view(text));
+
+    *out = slice_make(copy, copy ? text->len : 0);
+    buf_free(text);
+    return copy ? X4_OK : X4_ENOMEM;
+}
+
+static bool is_alphanumeric_or(uint8_t c, const char *others)
+{
+    return ascii_is_alpha(c) || ascii_is_digit(c) || (c && strchr(others, c));
+}
+
+static bool is_word(struct slice text, const char *others)
+{
+    for (size_t i = 0; i < text.len; i++)
+        if (!is_alphanumeric_or(text.p[i], others))
+            return false;
+    return text.len > 0;
+}
+
+/* ---- domains --------------------------------------------------------------------------------- */
+
+bool address_is_label(struct slice text)
+{
+    return is_word(text, "-") && text.len <= MAILBOX_LABEL_MAX && text.p[0] != '-' &&
+           text.p[text.len - 1] != '-';
+}
+
+/* U-labels are in their normal form by definition (RFC 5890 2.3.2.1); capitals are forgiven, and
+ * so is the underscore of some host names. */
+static int put_label(struct slice label, struct arena *arena, struct buf *out)
+{
+    const size_t start = out->len;
+
+    if (!address_is_ascii(label) && or_attribute_fold(OR_O, label, arena, &label))
+        return X4_ENOMEM;
+    if (address_is_ascii(label)) {
+        buf_slice(out, label);
+    } else {
+        buf_text(out, "xn--");
+        if (!punycode_put(label, out))
+            return X4_ESYNTAX;
+    }
+    if (out->error)
+        return X4_ENOMEM;
+    label = slice_from(buf_view(out), start);
+    return is_word(label, "-_") && label.len <= MAILBOX_LABEL_MAX && out->len <= MAILBOX_DOMAIN_MAX
+               ? X4_OK
+               : X4_ESYNTAX;
+}
+
+int address_domain_parse(struct slice text, struct arena *arena, struct slice *out)
+{
+    struct buf name;
+    int error = X4_OK;
+
+    if (!text.len || text.len > LIMIT_ORADDR_TEXT || !or_text_valid(text))
+        return X4_ESYNTAX;
+    buf_init(&name, 2 * LIMIT_ORADDR_TEXT);
+    while (!error && text.len) {
+        buf_text(&name, name.len ? "." : "");
+        error = put_label(address_take(&text, '.'), arena, &name);
+    }
+    if (!error)
+        error = address_keep(&name, arena, out);
+    buf_free(&name);
+    return error;
+}
+
+static bool is_literal(struct slice text)
+{
+    return text.len > 2 && text.len <= MAILBOX_DOMAIN_MAX && text.p[0] == '[' &&
+           text.p[text.len - 1] == ']' && is_word(slice_sub(text, 1, text.len - 2), ".:-");
+}
+
+/* ---- local parts ----------------------------------------------------------------------------- */
+
+static bool is_atext(uint8_t c)
+{
+    return c >= 0x80 || is_alphanumeric_or(c, "!#$%&'*+-/=?^_`{|}~");
+}
+
+static bool needs_quotes(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        const bool inner_dot = text.p[i] == '.' && i && i + 1 < text.len && text.p[i - 1] != '.';
+
+        if (!inner_dot && !is_atext(text.p[i]))
+            return true;
+    }
+    return text.len == 0;
+}
+
+bool address_is_dot_atom(struct slice text)
+{
+    return address_is_ascii(text) && !needs_quotes(text);
+}
+
+/* Takes the local part and the "@" off *text. Dots may stand anywhere, as some providers have them.
+ * People forget the quotes around an O/R address. */
+static int take_local(struct slice *text, struct arena *arena, struct slice *out)
+{
+    const char *forgiven = text->len && text->p[0] == '/' ? ". (),:;" : ".";
+    uint8_t *local = arena_alloc(arena, text->len);
+    bool quoted = false;
+    size_t len = 0, i;
+
+    if (!local)
+        return X4_ENOMEM;
+    for (i = 0; i < text->len && (quoted || text->p[i] != '@'); i++) {
+        const uint8_t c = text->p[i];
+
+        if (c == '"')
+            quoted = !quoted;
+        else if (quoted && c == '\\' && i + 1 < text->len)
+            local[len++] = text->p[++i];
+        else if (quoted || is_atext(c) || strchr(forgiven, c))
+            local[len++] = c;
+        else
+            return X4_ESYNTAX;
+    }
+    *out = slice_make(local, len);
+    *text = slice_from(*text, i + 1);
+    return len ? X4_OK : X4_ESYNTAX;
+}
+
+int address_mailbox_parse(struct slice text, struct arena *arena, struct address_mailbox *out)
+{
+    int error;
+
+    if (!text.len || text.len > LIMIT_ORADDR_TEXT || !or_text_valid(text))
+        return X4_ESYNTAX;
+    if (text.p[0] == '@')
+        address_take(&text, ':');
+    error = take_local(&text, arena, &out->local);
+    out->domain = text;
+    return error || is_literal(text) ? error : address_domain_parse(text, arena, &out->domain);
+}
+
+int address_mailbox_print(const struct address_mailbox *mailbox, struct arena *arena,
+                          struct slice *out)
+{
+    const char *quote = needs_quotes(mailbox->local) ? "\"" : "";
+    struct buf text;
+
+    buf_init(&text, 3 * LIMIT_ORADDR_TEXT);
+    buf_text(&text, quote);
+    for (size_t i = 0; i < mailbox->local.len; i++) {
+        if (mailbox->local.p[i] == '"' || mailbox->local.p[i] == '\\')
+            buf_u8(&text, '\\');
+        buf_u8(&text, mailbox->local.p[i]);
+    }
+    buf_printf(&text, "%s@%.*s", quote, SLICE_ARG(mailbox->domain));
+    return address_keep(&text, arena, out);
+}
+
+int address_mailbox_key(const struct address_mailbox *mailbox, struct arena *arena,
+                        struct slice *out)
+{
+    int error = address_mailbox_print(mailbox, arena, out);
+
+    return error ? error : or_attribute_fold(OR_O, *out, arena, out);
+}

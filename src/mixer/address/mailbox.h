@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Inside mixer/address/: the syntax of Internet addresses (RFC 5321 4.1.2, RFC 6531). */
+#pragma once
+
+#include "mixer/address/address.h"
+
+enum { MAILBOX_LOCAL_MAX = 64, MAILBOX_LABEL_MAX = 63, MAILBOX_DOMAIN_MAX = 253 };
+
+struct address_mailbox {
+    struct slice local;  /* without quoting */
+    struct slice domain; /* A-labels, in the case that they had */
+};
+
+/* Drops a source route. X4_ESYNTAX, X4_ENOMEM. */
+int address_mailbox_parse(struct slice text, struct arena *arena, struct address_mailbox *out);
+/* With a NUL behind it. X4_ENOMEM. */
+int address_mailbox_print(const struct address_mailbox *mailbox, struct arena *arena,
+                          struct slice *out);
+/* The same in lower case. */
+int address_mailbox_key(const struct address_mailbox *mailbox, struct arena *arena,
+                        struct slice *out);
+
+/* A domain name as A-labels. X4_ESYNTAX, X4_ENOMEM. */
+int address_domain_parse(struct slice text, struct arena *arena, struct slice *out);
+/* Letters, digits and inner hyphens: domain-syntax of RFC 2156 4.2. */
+bool address_is_label(struct slice text);
+
+/* Takes what is in front of the first separator off *text, and the separator. */
+struct slice address_take(struct slice *text, char separator);
+struct slice address_trim(struct slice text);
+bool address_has_any(struct slice text, const char *characters);
+bool address_is_ascii(struct slice text);
+/* Copies a buffer into the arena, with a NUL behind it, and frees it. */
+int address_keep(struct buf *text, struct arena *arena, struct slice *out);

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Who may send where, and the words for what was decided. */
+#include "mixer/address/internal.h"
+#include "route/route.h"
+
+/* X.411 NonDeliveryReasonCode and NonDeliveryDiagnosticCode */
+enum { UNABLE_TO_TRANSFER = 1, UNRECOGNISED_NAME = 0, NO_BILATERAL_AGREEMENT = 17 };
+
+#define UNKNOWN(code, subject, detail, text)                                                       \
+    {                                                                                              \
+        code, 5, subject, detail, UNABLE_TO_TRANSFER, UNRECOGNISED_NAME, text                      \
+    }
+#define DENIED(text)                                                                               \
+    {                                                                                              \
+        550, 5, 7, 1, UNABLE_TO_TRANSFER, NO_BILATERAL_AGREEMENT, text                             \
+    }
+
+const struct address_refusal address_malformed =
+    UNKNOWN(553, 1, 3, "the address is not well-formed");
+const struct address_refusal address_too_long =
+    UNKNOWN(553, 1, 3, "the address is too long for X.400");
+const struct address_refusal address_not_ascii =
+    UNKNOWN(550, 6, 7, "a local part that is not ASCII needs an alias at the gateway");
+const struct address_refusal address_unknown =
+    UNKNOWN(550, 1, 1, "the address stands for no valid O/R address");
+const struct address_refusal address_leads_back =
+    UNKNOWN(550, 1, 1, "nobody on the Internet has this address: it leads back to X.400");
+const struct address_refusal address_encapsulated =
+    DENIED("relaying by an address inside an address is not allowed");
+const struct address_refusal address_not_ours = DENIED("the domain does not lead to X.400");
+static const struct address_refusal bad_sender = DENIED("this sender may not send to X.400");
+static const struct address_refusal bad_originator =
+    DENIED("this originator may not send to the Internet through this gateway");
+static const struct address_refusal no_memory = {451, 4, 3, 0, 0, -1, "out of memory"};
+
+static const struct {
+    const char *name, *text;
+} rules[] = {
+    [ADDRESS_BY_NONE] = {"none", "no rule applies"},
+    [ADDRESS_BY_ALIAS] = {"alias", "an alias has this address"},
+    [ADDRESS_BY_SHORT] =
+        {"short-address",
+         "a short address that the gateway keeps stands for what no local part can hold"},
+    [ADDRESS_BY_IMCEA] = {"imcea", "the address is encapsulated as by Exchange"},
+    [ADDRESS_BY_LOCAL_PART] = {"local-part", "the whole O/R address is left of the @"},
+    [ADDRESS_BY_TABLE] = {"mapping", "the domain stands for the upper attributes"},
+    [ADDRESS_BY_PREFERRED_GATEWAY] = {"preferred-gateway", "replies go through another gateway"},
+    [ADDRESS_BY_DDA] = {"dda", "a domain-defined attribute holds the Internet address"},
+    [ADDRESS_BY_POSTMASTER] = {"postmaster", "the gateway's postmaster gets it"},
+    [ADDRESS_BY_NULL_SENDER] = {"null-sender",
+                                "it stands for the null sender; mail to it is discarded"},
+};
+
+const char *address_rule_name(enum address_rule rule)
+{
+    return rules[rule].name;
+}
+
+const char *address_rule_text(enum address_rule rule)
+{
+    return rules[rule].text;
+}
+
+/* The nearest domain at or above it that is named decides. */
+bool address_is_x400_domain(const struct address_map *map, struct slice domain)
+{
+    for (; domain.len; address_take(&domain, '.')) {
+        if (address_find(map, ADDRESS_LOCAL_DOMAINS, domain))
+            return false;
+        if (slice_eq_nocase(domain, map->domain) || address_find(map, ADDRESS_DOMAIN_TO_OR, domain))
+            return true;
+    }
+    return false;
+}
+
+const struct address_refusal *address_check_sender(const struct address_map *map,
+                                                   struct slice internet)
+{
+    struct address_mailbox mailbox;
+    struct slice key = SLICE_NONE;
+    struct arena arena;
+    bool allowed;
+    int error;
+
+    if (!internet.len || !map->rows[ADDRESS_ALLOW_FROM].len)
+        return NULL;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = address_mailbox_parse(internet, &arena, &mailbox);
+    if (!error)
+        error = address_mailbox_key(&mailbox, &arena, &key);
+    allowed = !error && (address_find(map, ADDRESS_ALLOW_FROM, key) ||
+                         address_find_domain(map, ADDRESS_ALLOW_FROM, mailbox.domain));
+    arena_free(&arena);
+    return allowed ? NULL : error == X4_ENOMEM ? &no_memory : &bad_sender;
+}
+
+/* The mail server trusts the gateway, and would send user%elsewhere@local on. */
+static int check_local(const struct address_map *map, struct slice internet, struct arena *arena,
+                       bool *local)
+{
+    struct address_mailbox mailbox;
+    int error = address_mailbox_parse(internet, arena, &mailbox);
+
+    *local = !error && !address_has_any(mailbox.local, "%!@") &&
+             address_find_domain(map, ADDRESS_LOCAL_DOMAINS, mailbox.domain) &&
+             !address_is_x400_domain(map, mailbox.domain);
+    return error == X4_ESYNTAX ? X4_OK : error;
+}
+
+/* C, ADMD and PRMD; without a PRMD also O, or all customers of the provider would be ours. */
+static int check_own(const struct address_map *map, const struct or_address *originator,
+                     struct arena *arena, bool *own)
+{
+    struct address_prefix ours = map->prefix, theirs;
+    struct or_attributes attributes;
+    struct slice our_key, their_key;
+
+    if (or_address_attributes(originator, arena, &attributes))
+        return X4_ENOMEM;
+    theirs = address_prefix_of(&attributes);
+    ours.depth = theirs.depth = slice_present(ours.level[OR_PRMD]) ? OR_O : OR_OU;
+    if (address_prefix_key(&ours, arena, &our_key) ||
+        address_prefix_key(&theirs, arena, &their_key))
+        return X4_ENOMEM;
+    *own = slice_eq(our_key, their_key);
+    return X4_OK;
+}
+
+int address_check_relay(const struct address_map *map, const struct or_address *originator,
+                        struct arena *arena, struct address_result *recipient)
+{
+    struct route_candidates spaces = {0};
+    bool allowed;
+    int error;
+
+    if (recipient->refusal || recipient->rule == ADDRESS_BY_NULL_SENDER)
+        return X4_OK;
+    error = check_local(map, recipient->internet, arena, &allowed);
+    if (error || allowed)
+        return error;
+    if (route_table_rows(map->relay_from))
+        error = route_lookup(map->relay_from, originator, arena, &spaces);
+    else
+        error = check_own(map, originator, arena, &allowed);
+    if (!allowed && !spaces.count)
+        recipient->refusal = &bad_originator;
+    return error;
+}
