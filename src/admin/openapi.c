@@ -68,6 +68,7 @@ static json_t *type_of(const struct conf_attribute *a)
     case CONF_FLAGS: return list_of(choice_type(a));
     case CONF_ADDRESSES:
     case CONF_HOSTS:
+    case CONF_TEXTS:
     case CONF_RECIPIENTS:
     case CONF_SENDERS:
     case CONF_ORADDRS: return list_of(text_type(NULL));

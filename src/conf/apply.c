@@ -297,6 +297,9 @@ int directory_finish(struct directory *directory, struct conf_errors *errors)
 
         directory->objects = built->objects;
         directory->addresses = built->addresses;
+        conf_gateways_unref(directory->gateways);
+        directory->gateways = built->gateways;
+        built->gateways = NULL;
         built->objects = objects;
         built->addresses = addresses;
     }

@@ -36,6 +36,9 @@ static void check_parent(const struct check *c, const struct slot *slot)
         [CONF_MAILBOX] = CONF_SITE,
         [CONF_LIST] = CONF_SITE,
         [CONF_ACCOUNT] = CONF_ORGANIZATION,
+        [CONF_GATEWAY] = CONF_SITE,
+        [CONF_ALIAS] = CONF_GATEWAY,
+        [CONF_MAPPING] = CONF_GATEWAY,
         [CONF_NODE] = CONF_CLASS_COUNT,
     };
     enum conf_class_id id = parents[slot->object.class_->id];

@@ -96,6 +96,7 @@ struct directory {
     int64_t revision;
     struct sorted objects;              /* struct slot, by DN; the marks are the classes */
     struct sorted addresses;            /* struct address_key */
+    struct gateway_maps *gateways;      /* NULL: there are none */
     struct sorted_at *last;             /* position of the last result of directory_next() */
     json_t *fallback[CONF_CLASS_COUNT]; /* shared by all snapshots */
     json_t *loading;                    /* objects from directory_load(), for directory_finish() */
@@ -142,6 +143,11 @@ void conf_check_changes(const struct directory *before, const struct directory *
 /* Makes the index of addresses. If two objects have the same, adds an error. X4_OK, X4_ENOMEM. */
 int conf_index_addresses(const struct directory *before, struct directory *after,
                          struct conf_errors *errors);
+/* Makes the address maps of the gateways, which checks them, or shares those of before. X4_OK,
+ * X4_ENOMEM. */
+int conf_index_gateways(const struct directory *before, struct directory *after,
+                        struct conf_errors *errors);
+void conf_gateways_unref(struct gateway_maps *maps);
 /* Sorts by the attributes that name the unit, then by the rest. */
 int conf_address_compare(const void *a, const void *b);
 /* Turns a key of or_address_key() into the text of an address_key. */

@@ -170,6 +170,7 @@ void directory_unref(struct directory **directory)
     *directory = NULL;
     if (!d || --d->refs > 0)
         return;
+    conf_gateways_unref(d->gateways);
     sorted_free(&d->addresses);
     sorted_free(&d->objects);
     for (int i = 0; i < CONF_CLASS_COUNT; i++)

@@ -474,6 +474,8 @@ static const struct conf_attribute account_attributes[] = {
     NOTE,
 };
 
+#include "conf/schema_gateway.inc"
+
 static const struct conf_attribute node_attributes[] = {
     A("node-name", TEXT, 1, 64, NULL, "", RESTART, 0,
       "Name of this node in the store's lock and in events; absent = the host name"),
@@ -528,6 +530,12 @@ static const struct conf_class classes[CONF_CLASS_COUNT] = {
           "A distribution list: an address that stands for its members"),
     CLASS(CONF_ACCOUNT, "account", "/o=*/cn=Administrators/cn=*", account_attributes,
           "Somebody who may sign in to the Administrator"),
+    CLASS(CONF_GATEWAY, "gateway", GATEWAY_SHAPE, gateway_attributes,
+          "A gateway to Internet mail: how x400gw maps addresses and messages (RFC 2156)"),
+    CLASS(CONF_ALIAS, "alias", GATEWAY_SHAPE "/cn=Aliases/cn=*", alias_attributes,
+          "An Internet address that stands for an O/R address; it comes before all mappings"),
+    CLASS(CONF_MAPPING, "mapping", GATEWAY_SHAPE "/cn=Mappings/cn=*", mapping_attributes,
+          "An Internet domain that stands for the upper attributes of O/R addresses"),
     CLASS(CONF_NODE, "node", "", node_attributes, "The node file"),
 };
 

@@ -24,6 +24,9 @@ enum conf_class_id {
     CONF_MAILBOX,
     CONF_LIST,
     CONF_ACCOUNT,
+    CONF_GATEWAY,
+    CONF_ALIAS,
+    CONF_MAPPING,
     CONF_NODE, /* the node file; not in the directory */
     CONF_CLASS_COUNT
 };
@@ -33,6 +36,7 @@ enum conf_type {
     CONF_INT,
     CONF_IA5,       /* min..max printable characters of ASCII */
     CONF_TEXT,      /* min..max characters of UTF-8, no control characters */
+    CONF_TEXTS,     /* list of texts, min..max */
     CONF_ENUM,      /* one of values */
     CONF_FLAGS,     /* list of different ones of values */
     CONF_SCHEDULE,  /* one of values, or times of the week (conf/week.h) */

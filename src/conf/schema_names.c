@@ -7,6 +7,7 @@ static const char *const type_names[CONF_TYPE_COUNT] = {
     [CONF_INT] = "integer",
     [CONF_IA5] = "ASCII text",
     [CONF_TEXT] = "text",
+    [CONF_TEXTS] = "list of texts",
     [CONF_ENUM] = "one of",
     [CONF_FLAGS] = "list of",
     [CONF_SCHEDULE] = "times of the week or",

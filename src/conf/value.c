@@ -474,6 +474,21 @@ static json_t *normal_list(const struct task *task, const json_t *value, normal_
     return list;
 }
 
+static json_t *normal_text_item(const struct task *task, const json_t *value)
+{
+    static const struct conf_attribute item = {.type = CONF_TEXT, .min = 1, .max = 1024};
+    struct task inner = *task;
+
+    inner.attribute = &item;
+    inner.old = NULL;
+    return normal_text(&inner, value);
+}
+
+static json_t *normal_texts(const struct task *task, const json_t *value)
+{
+    return normal_list(task, value, normal_text_item);
+}
+
 static json_t *normal_addresses(const struct task *task, const json_t *value)
 {
     return normal_list(task, value, normal_address);
@@ -531,6 +546,7 @@ static normal_fn *const normalisers[CONF_TYPE_COUNT] = {
     [CONF_INT] = normal_int,
     [CONF_IA5] = normal_ia5,
     [CONF_TEXT] = normal_text,
+    [CONF_TEXTS] = normal_texts,
     [CONF_ENUM] = normal_enum,
     [CONF_FLAGS] = normal_flags,
     [CONF_SCHEDULE] = normal_schedule,

@@ -150,14 +150,14 @@ json_t *conf_list_items(enum conf_type type, const json_t *value)
 {
     const char *text = json_string_value(value);
     bool simple = type == CONF_HOSTS || type == CONF_ADDRESSES || type == CONF_FLAGS;
-    bool parties = type == CONF_RECIPIENTS || type == CONF_SENDERS;
+    bool names = type == CONF_TEXTS || type == CONF_RECIPIENTS || type == CONF_SENDERS;
     json_t *list;
 
     if (json_is_array(value))
         return json_incref((json_t *)(uintptr_t)value);
     list = json_array();
     if (text && strchr(text, ',') &&
-        (simple || (parties && !strchr(text, '=')) ||
+        (simple || (names && !strchr(text, '=')) ||
          (type == CONF_ORADDRS && !is_item(type, text, strlen(text)))))
         split(type, text, list);
     else

@@ -30,10 +30,10 @@ static bool is_structured(const char *name, size_t len)
 {
     const struct conf_attribute *a = find_attribute(name, len);
 
-    return a &&
-           (a->type == CONF_ADDRESSES || a->type == CONF_HOSTS || a->type == CONF_SPACES ||
-            a->type == CONF_ORADDRS || a->type == CONF_FLAGS || a->type == CONF_GDI ||
-            a->type == CONF_RECIPIENTS || a->type == CONF_SENDERS || a->type == CONF_ASSIGNMENTS);
+    return a && (a->type == CONF_ADDRESSES || a->type == CONF_HOSTS || a->type == CONF_SPACES ||
+                 a->type == CONF_ORADDRS || a->type == CONF_FLAGS || a->type == CONF_GDI ||
+                 a->type == CONF_RECIPIENTS || a->type == CONF_SENDERS ||
+                 a->type == CONF_ASSIGNMENTS || a->type == CONF_TEXTS);
 }
 
 /* Everybody on the machine can read the arguments of a process: passwords go as soon as they have

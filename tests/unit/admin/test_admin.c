@@ -142,7 +142,7 @@ static void objects_can_be_read(void **state)
     assert_int_equal(json_object_size(object), 1);
     assert_null(strstr(buf_cstr(&answer.body), "sesame"));
     http_free(&answer);
-    http(s->socket, "GET /v1/objects?class=gateway", "", SLICE_LIT(""), &answer);
+    http(s->socket, "GET /v1/objects?class=printer", "", SLICE_LIT(""), &answer);
     assert_int_equal(answer.status, 400);
     http_free(&answer);
     http(s->socket, "GET /v1/objects/o=Nobody", "", SLICE_LIT(""), &answer);

@@ -98,7 +98,7 @@ static const struct {
     {"class: stack",
      "class: a stack must have a name of the form /o=*/ou=*/cn=Configuration/cn=Servers/cn=*/cn=*"},
     {"class: conector", "class: 'conector' is not a class; did you mean connector?"},
-    {"class: gateway", "class: 'gateway' is not a class"},
+    {"class: printer", "class: 'printer' is not a class"},
 };
 
 static void wrong_values_say_what_is_allowed(void **state)

@@ -179,7 +179,7 @@ static void near_names_are_suggested(void **state)
     assert_null(conf_suggest_attribute(connector, "colour"));
     assert_null(conf_suggest_attribute(connector, ""));
     assert_string_equal(conf_suggest_class("conector"), "connector");
-    assert_null(conf_suggest_class("gateway"));
+    assert_null(conf_suggest_class("printer"));
     assert_null(conf_class_find("node"));
     assert_ptr_equal(conf_class_find("stack"), conf_class(CONF_STACK));
 }

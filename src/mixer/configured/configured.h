@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The settings of the mapping from a gateway object of the directory. */
+#pragma once
+
+#include "conf/gateway.h"
+#include "mixer/settings.h"
+
+/* They hold a reference to the directory. own.mta_name and max_content are left to the caller.
+ * X4_ENOMEM, with its text appended to why. */
+int mixer_settings_make(struct directory *directory, const struct conf_object *gateway,
+                        struct mixer_settings **out, struct buf *why);
+void mixer_settings_free(struct mixer_settings **settings);

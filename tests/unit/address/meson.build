@@ -1,0 +1,5 @@
+test('mixer-address',
+  executable('test_mixer_address', 'test_address.c',
+    dependencies: [dep_lib_mixer_address, dep_cmocka]),
+  workdir: meson.project_source_root() / 'tests/vectors/mixer',
+  suite: 'unit')
