@@ -45,8 +45,9 @@ static struct peer peer_of(const struct admin *admin, struct MHD_Connection *con
     peer.console = params->has_console && ids.uid == params->console;
     member = params->group != (gid_t)-1 &&
              (ids.gid == params->group || has_group(info->connect_fd, params->group));
-    /* The console is in the group only to open the socket. */
-    if (ids.uid == 0 || ids.uid == params->owner || (member && !peer.console))
+    /* Console and gateway are in the group only to open the socket. */
+    if (ids.uid == 0 || ids.uid == params->owner ||
+        (member && !peer.console && ids.uid != params->gateway))
         peer.rights = API_EVERYTHING;
     else if (peer.console)
         peer.rights = 0;

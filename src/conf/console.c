@@ -2,32 +2,8 @@
 #include "conf/console.h"
 
 #include "base/error.h"
-#include "conf/conf_internal.h"
+#include "conf/keys.h"
 #include "conf/values.h"
-
-#include <stdio.h>
-#include <stdlib.h>
-
-#define KEY(n, t, lo, hi, d, u)                                                                    \
-    {                                                                                              \
-        .name = (n), .type = CONF_##t, .min = (lo), .max = (hi), .def = (d), .unit = (u)           \
-    }
-#define PATH(n, d) KEY(n, PATH, 1, 4000, d, "")
-#define NEEDED(n, t, hi, text)                                                                     \
-    {                                                                                              \
-        .name = (n), .type = CONF_##t, .min = 1, .max = (hi), .flags = CONF_REQUIRED,              \
-        .doc = (text)                                                                              \
-    }
-/* Has a function of its own below; the row lets a misspelt key be recognised. */
-#define NESTED(n)                                                                                  \
-    {                                                                                              \
-        .name = (n), .type = CONF_TYPE_COUNT                                                       \
-    }
-#define CLASS(n, keys)                                                                             \
-    {                                                                                              \
-        .id = CONF_NODE, .name = (n), .attributes = (keys),                                        \
-        .count = sizeof(keys) / sizeof((keys)[0])                                                  \
-    }
 
 static const struct conf_attribute top_keys[] = {
     NESTED("listen"),
@@ -67,13 +43,6 @@ static const struct conf_class session_class = CLASS("session", session_keys);
 static const struct conf_class proxy_class = CLASS("proxy", proxy_keys);
 static const struct conf_class peer_class = CLASS("peer", peer_keys);
 
-static struct conf_spot at_key(struct conf_spot spot, const char *key)
-{
-    spot.where = conf_where_key(spot.where, key);
-    spot.attribute = key;
-    return spot;
-}
-
 static struct conf_spot at_item(struct conf_spot spot, size_t index)
 {
     const json_t *where = conf_where_item(spot.where, index);
@@ -92,49 +61,6 @@ static bool is_given(const json_t *value)
     return value && !json_is_null(value);
 }
 
-static struct conf_object read_mapping(struct conf_spot spot, const struct conf_class *class_,
-                                       json_t *value)
-{
-    struct conf_object object = {.dn = "", .class_ = class_};
-    json_t *flat = json_copy(value);
-
-    if (is_given(value) && !json_is_object(value))
-        wrong(spot, "must be a mapping of attributes");
-    for (size_t i = 0; i < class_->count; i++) {
-        if (class_->attributes[i].type == CONF_TYPE_COUNT)
-            json_object_del(flat, class_->attributes[i].name);
-    }
-    object.json = conf_normal_object(&spot, class_, flat, NULL, NULL);
-    object.fallback = conf_class_defaults(class_);
-    json_decref(flat);
-    return object;
-}
-
-static bool parse_listener(const char *text, struct conf_listener *out)
-{
-    const char *colon = strrchr(text, ':');
-    struct slice host = slice_make(text, colon ? (size_t)(colon - text) : 0);
-    int64_t port;
-
-    if (*text == '/')
-        return (size_t)snprintf(out->address, sizeof(out->address), "%s", text) <
-               sizeof(out->address);
-    if (!colon || !conf_parse_int(colon + 1, "", &port) || port < 0 || port > UINT16_MAX)
-        return false;
-    if (*text == '[' && colon[-1] == ']')
-        host = slice_sub(host, 1, host.len - 2);
-    else if (strchr(text, ':') != colon)
-        return false;
-    snprintf(out->address, sizeof(out->address), "%.*s", SLICE_ARG(host));
-    out->port = (uint16_t)port;
-    return conf_is_address(out->address);
-}
-
-static bool is_local(const char *address)
-{
-    return *address == '/' || strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0;
-}
-
 static void read_listeners(struct conf_spot spot, const json_t *value, struct conf_console *out)
 {
     json_t *list =
@@ -147,10 +73,10 @@ static void read_listeners(struct conf_spot spot, const json_t *value, struct co
     for (size_t i = 0; i < out->listener_count; i++) {
         const char *text = json_string_value(json_array_get(list, i));
 
-        if (!text || !parse_listener(text, &out->listeners[i]))
+        if (!text || !conf_parse_listener(text, &out->listeners[i]))
             wrong(at_item(spot, i),
                   "must be like 192.0.2.1:8443 or \"[::1]:8443\", or the path of a Unix socket");
-        else if (!conf_bool(&out->top, "tls") && !is_local(out->listeners[i].address))
+        else if (!conf_bool(&out->top, "tls") && !conf_is_local(out->listeners[i].address))
             wrong(at_item(spot, i), "with tls: false only loopback addresses are allowed");
     }
     json_decref(list);
@@ -173,12 +99,12 @@ static void read_peers(struct conf_spot spot, const json_t *list, struct conf_co
         const struct conf_spot at = at_item(spot, i);
         struct conf_object *peer = &out->peers[i];
 
-        *peer = read_mapping(at, &peer_class, json_array_get(list, i));
+        *peer = conf_read_mapping(at, &peer_class, json_array_get(list, i));
         if (conf_str(peer, "url") && !is_origin(conf_str(peer, "url")))
-            wrong(at_key(at, "url"), "must be like https://mta.example:8443, without a path");
+            wrong(conf_at_key(at, "url"), "must be like https://mta.example:8443, without a path");
         for (size_t j = 0; j < i; j++) {
             if (json_equal(conf_value(peer, "name"), conf_value(&out->peers[j], "name")))
-                wrong(at_key(at, "name"), "another peer has this name");
+                wrong(conf_at_key(at, "name"), "another peer has this name");
         }
     }
 }
@@ -186,7 +112,7 @@ static void read_peers(struct conf_spot spot, const json_t *list, struct conf_co
 static void check_pair(struct conf_spot spot, const struct conf_object *object, const char *a,
                        const char *b)
 {
-    spot = at_key(spot, conf_value(object, a) ? a : b);
+    spot = conf_at_key(spot, conf_value(object, a) ? a : b);
     if (!conf_value(object, a) != !conf_value(object, b))
         conf_error_add(&spot, "%s and %s must be given together", a, b);
 }
@@ -197,15 +123,16 @@ int conf_console_read(const struct conf_document *document, struct conf_console 
     const struct conf_spot spot = {errors, document->where, NULL, NULL};
     json_t *root = document->root;
 
-    *out = (struct conf_console){.top = read_mapping(spot, &top_class, root)};
-    out->session =
-        read_mapping(at_key(spot, "session"), &session_class, json_object_get(root, "session"));
-    out->proxy = read_mapping(at_key(spot, "proxy"), &proxy_class, json_object_get(root, "proxy"));
-    read_listeners(at_key(spot, "listen"), json_object_get(root, "listen"), out);
-    read_peers(at_key(spot, "peers"), json_object_get(root, "peers"), out);
+    *out = (struct conf_console){.top = conf_read_mapping(spot, &top_class, root)};
+    out->session = conf_read_mapping(conf_at_key(spot, "session"), &session_class,
+                                     json_object_get(root, "session"));
+    out->proxy =
+        conf_read_mapping(conf_at_key(spot, "proxy"), &proxy_class, json_object_get(root, "proxy"));
+    read_listeners(conf_at_key(spot, "listen"), json_object_get(root, "listen"), out);
+    read_peers(conf_at_key(spot, "peers"), json_object_get(root, "peers"), out);
     if (errors->count == 0) {
         check_pair(spot, &out->top, "certificate", "key");
-        check_pair(at_key(spot, "proxy"), &out->proxy, "from", "secret-file");
+        check_pair(conf_at_key(spot, "proxy"), &out->proxy, "from", "secret-file");
     }
     return errors->count ? X4_ECONFIG : X4_OK;
 }

@@ -3,13 +3,9 @@
 #pragma once
 
 #include "conf/document.h"
+#include "conf/listener.h"
 
 enum { CONF_LISTENERS = 8, CONF_PEERS = 64 };
-
-struct conf_listener {
-    char address[108]; /* IP address, or path of a Unix socket */
-    uint16_t port;
-};
 
 struct conf_console {
     struct conf_object top, session, proxy, peers[CONF_PEERS];

@@ -135,3 +135,16 @@ json_t *conf_errors_json(const struct conf_errors *errors)
     }
     return list;
 }
+
+void conf_errors_print(const struct conf_errors *errors)
+{
+    char line[CONF_ERROR_TEXT];
+    size_t shown = errors->count < CONF_ERRORS ? errors->count : CONF_ERRORS;
+
+    for (size_t i = 0; i < shown; i++) {
+        conf_error_print(errors, i, line);
+        fprintf(stderr, "%s\n", line);
+    }
+    if (errors->count > shown)
+        fprintf(stderr, "and %zu more\n", errors->count - shown);
+}

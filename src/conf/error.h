@@ -28,5 +28,7 @@ void conf_errors_init(struct conf_errors *errors, const char *file);
 void conf_errors_free(struct conf_errors *errors);
 /* Error n as one line: "site.yaml:14: /o=Acme/.../cn=to Paris: window-size: 0 is not allowed" */
 void conf_error_print(const struct conf_errors *errors, size_t n, char text[CONF_ERROR_TEXT]);
+/* All of them, on standard error. */
+void conf_errors_print(const struct conf_errors *errors);
 /* [{file, line, column, object, attribute, message, text}], NULL: out of memory */
 json_t *conf_errors_json(const struct conf_errors *errors);

@@ -162,6 +162,13 @@ static inline enum mts_kind mts_apdu_kind(const struct mts_apdu *apdu)
 /* The envelope of a message or probe; NULL for a report. */
 const struct mts_envelope *mts_apdu_envelope(const struct mts_apdu *apdu);
 
+static inline const struct mts_identifier *mts_apdu_identifier(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+
+    return env ? &env->identifier : &apdu->report.envelope.identifier;
+}
+
 /* Decodes an APDU, whole or stored form; *out borrows from in and arena. Errors: of ber_decode(),
  * explained in *err (which may be NULL). A recipient that is malformed is no error: without a
  * number it has that of its place, without indicators this MTA is responsible for it. */

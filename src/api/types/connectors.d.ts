@@ -187,6 +187,8 @@ declare namespace Api {
     mailbox?: Dn;
     /** Why nothing is chosen. */
     'no-route'?: string;
+    /** The reason is the address, not the sender, the size or the state of a mailbox. */
+    unknown?: boolean;
     /** To deputies, in their order. The other members then tell of the last address. */
     redirections?: { mailbox: Dn; why: string; to: string }[];
     /** Gets it in place of a return, if the originator allows an alternate recipient. */

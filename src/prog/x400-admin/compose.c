@@ -3,10 +3,10 @@
  * has to be decoded. */
 #include "prog/x400-admin/mail.h"
 
+#include "confine/sandbox.h"
 #include "prog/x400-admin/clock.h"
 #include "prog/x400-admin/member.h"
 #include "prog/x400-admin/relay.h"
-#include "prog/x400-admin/sandbox.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/task.h"
 #include "ua/form.h"

@@ -3,9 +3,9 @@
  * that a slow browser does not occupy one of the few sandboxes. */
 #include "prog/x400-admin/mail.h"
 
+#include "confine/sandbox.h"
 #include "prog/x400-admin/console.h"
 #include "prog/x400-admin/gate.h"
-#include "prog/x400-admin/sandbox.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/task.h"
 

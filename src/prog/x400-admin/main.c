@@ -2,12 +2,12 @@
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
 #include "base/error.h"
 #include "confine/confine.h"
+#include "confine/sandbox.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/clients.h"
 #include "prog/x400-admin/first_account.h"
 #include "prog/x400-admin/listen.h"
 #include "prog/x400-admin/roster.h"
-#include "prog/x400-admin/sandbox.h"
 #include "prog/x400-admin/state.h"
 #include "prog/x400-admin/task.h"
 #include "prog/x400-admin/tls.h"
@@ -41,6 +41,15 @@ static const char usage[] =
     "\n"
     "x400-admin stays in the foreground. SIGTERM stops it, SIGHUP reopens the log files.\n"
     "Exit status: 0 success, 1 failure, 2 wrong usage, 78 wrong configuration.\n";
+
+static const struct sandbox_params sandboxes = {
+    .serve = task_serve,
+    .at_once = 3,
+    .cpu_s = 3,
+    .life_s = 600, /* it lives while x400d takes the copies of a new message */
+    .silence_s = 30,
+    .memory = 160 << 20, /* joining segments and forwarding copy a content several times */
+};
 
 struct arguments {
     const char *config, *first_account, *password, *remove_totp;
@@ -129,7 +138,7 @@ static int serve(struct console *c)
     sigset_t signals;
     int error;
 
-    if (!sandbox_start(task_serve))
+    if (!sandbox_start(&sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
     block_signals(&signals);
     error = console_open(c, false);

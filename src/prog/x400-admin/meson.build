@@ -3,9 +3,8 @@ console_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
   '-DDEFAULT_PAGE="@0@"'.format(get_option('prefix') / get_option('datadir') / 'x400d/page')]
 console_deps = [dep_lib_api, dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_log,
   dep_crypt, dep_curl, dep_gnutls, dep_microhttpd, dep_threads]
-console_args += dep_seccomp.found() ? ['-DHAVE_SECCOMP'] : []
-console_deps += [dep_lib_ua, dep_seccomp]
-console_mail = ['compose.c', 'decode.c', 'sandbox.c', 'task.c', 'task_serve.c']
+console_deps += [dep_lib_ua]
+console_mail = ['compose.c', 'decode.c', 'task.c', 'task_serve.c']
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
   ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'clock.c', 'console.c',

@@ -2,8 +2,8 @@
 #include "prog/x400-admin/task.h"
 
 #include "base/error.h"
+#include "confine/sandbox.h"
 #include "prog/x400-admin/relay.h"
-#include "prog/x400-admin/sandbox.h"
 #include "prog/x400-admin/syntax.h"
 #include "ua/text.h"
 
@@ -17,7 +17,7 @@ const struct task_result task_too_much = {
 
 int task_open(struct request *request)
 {
-    const int fd = sandbox_open();
+    const int fd = sandbox_open(SANDBOX_NO_FILE);
 
     if (fd == X4_EBUSY)
         reply_busy(request, "messages");

@@ -4,7 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "prog/x400-admin/sandbox.h"
+#include "confine/sandbox.h"
 #include "ua/form.h"
 #include "ua/reading.h"
 #include "ua/text.h"

@@ -28,19 +28,6 @@ static int64_t wall(void *ctx)
     return d->io->ops->wall(d->io);
 }
 
-void daemon_print_errors(const struct conf_errors *errors)
-{
-    char line[CONF_ERROR_TEXT];
-    size_t shown = errors->count < CONF_ERRORS ? errors->count : CONF_ERRORS;
-
-    for (size_t i = 0; i < shown; i++) {
-        conf_error_print(errors, i, line);
-        fprintf(stderr, "%s\n", line);
-    }
-    if (errors->count > shown)
-        fprintf(stderr, "and %zu more\n", errors->count - shown);
-}
-
 /* ---- the node file --------------------------------------------------------------------------- */
 
 static bool user_exists(const struct daemon *d, const char *attribute)
@@ -58,13 +45,15 @@ static bool find_accounts(struct daemon *d)
 {
     const char *group = conf_str(&d->node, "socket-group");
     const char *console = conf_str(&d->node, "admin-user");
+    const char *gateway = conf_str(&d->node, "gateway-user");
 
+    d->gateway = privileges_user(gateway ? gateway : "x400gw");
     d->console = privileges_user(console ? console : "x400-admin");
     d->group = privileges_group(group);
     if (group && d->group == (gid_t)-1)
         fprintf(stderr, "%s: socket-group: this machine has no group %s\n", d->config, group);
     return user_exists(d, "user") && user_exists(d, "admin-user") &&
-           (!group || d->group != (gid_t)-1);
+           user_exists(d, "gateway-user") && (!group || d->group != (gid_t)-1);
 }
 
 int daemon_load(struct daemon *d, const char *path)
@@ -77,7 +66,7 @@ int daemon_load(struct daemon *d, const char *path)
     d->config = path;
     conf_errors_init(&errors, path);
     error = conf_node_load(path, &d->node, &errors);
-    daemon_print_errors(&errors);
+    conf_errors_print(&errors);
     conf_errors_free(&errors);
     if (error || !find_accounts(d))
         return X4_ECONFIG;
@@ -224,6 +213,7 @@ static int open_admin(struct daemon *d)
         .owner = geteuid(),
         .has_console = d->console != (uid_t)-1,
         .console = d->console,
+        .gateway = d->gateway,
         .version = X400D_VERSION,
         .backend = &control_backend,
         .backend_ctx = d->control,

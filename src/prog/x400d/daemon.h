@@ -16,6 +16,7 @@ struct daemon {
     char name[128];     /* this node */
     gid_t group;        /* of the control socket; (gid_t)-1: none */
     uid_t console;      /* the user of x400-admin; (uid_t)-1: none */
+    uid_t gateway;      /* that of x400gw, likewise */
     struct log *log;
     struct io *io;
     struct store *store;
@@ -37,8 +38,6 @@ struct daemon {
 
 /* Reads the node file; errors go to stderr. X4_OK, X4_ECONFIG, X4_ENOMEM. */
 int daemon_load(struct daemon *d, const char *path);
-/* One line each on stderr. */
-void daemon_print_errors(const struct conf_errors *errors);
 /* Says whether it would start: checks what the store is configured with, or, as long as that is
  * nothing, the site file that the node file names. */
 int daemon_test(struct daemon *d);

@@ -20,7 +20,7 @@ static const char *seed_of(const struct daemon *d)
 /* The first errors on stderr, and the very first in d->why. */
 static void tell_errors(struct daemon *d, struct conf_errors *errors)
 {
-    daemon_print_errors(errors);
+    conf_errors_print(errors);
     if (errors->count > 0)
         conf_error_print(errors, 0, d->why);
     conf_errors_free(errors);
@@ -66,7 +66,7 @@ static int read_stored(struct daemon *d, struct store *store, struct directory *
 
     conf_errors_init(&errors, "directory");
     error = control_load_directory(store, out, &errors);
-    daemon_print_errors(&errors);
+    conf_errors_print(&errors);
     conf_errors_free(&errors);
     if (error && error != X4_ENOTFOUND)
         snprintf(d->why, sizeof(d->why), "the configuration in the store cannot be read: %s",
@@ -294,7 +294,7 @@ static void test_old_seed(const struct daemon *d, const struct directory *presen
         diff = directory_diff_json(present, after);
         warn_if_readable(seed_of(d), after);
     }
-    daemon_print_errors(&errors);
+    conf_errors_print(&errors);
     printf("%s: %s; it is not read again, because the store has its configuration%s\n", seed_of(d),
            errors.count ? "wrong" : "in order",
            json_array_size(diff) ? ", which differs: see x400ctl apply --dry-run" : "");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "prog/x400-admin/sandbox.h"
+#include "confine/sandbox.h"
 
 #include "base/error.h"
 
@@ -15,24 +15,21 @@
 #include <seccomp.h>
 #endif
 
-enum {
-    AT_ONCE = 3,
-    CPU_S = 3,
-    LIFE_S = 600, /* it lives while x400d takes the copies of a new message */
-    SILENCE_S = 30,
-    MEMORY = 160 * 1024 * 1024, /* joining segments and forwarding copy a content several times */
-    ONLY_FD = 0,
-};
+enum { CONNECTION = 0 };
+enum order { SERVE, PREPARE };
 
+static struct sandbox_params rules;
 static int maker = -1; /* gets one end of each connection */
 
 /* ---- in the other processes ------------------------------------------------------------------ */
 
-static void keep_only(int fd)
+static void keep_only(int fd, int file)
 {
-    if (dup2(fd, ONLY_FD) < 0)
+    if (dup2(fd, CONNECTION) < 0 || (file >= 0 && dup2(file, SANDBOX_FILE) < 0))
         _exit(1);
-    closefrom(ONLY_FD + 1);
+    close(STDOUT_FILENO);
+    close(STDERR_FILENO);
+    closefrom(SANDBOX_FILE + (file >= 0));
 }
 
 static bool set_limit(unsigned resource, rlim_t value)
@@ -45,16 +42,16 @@ static bool limit_memory(void)
 #ifdef __SANITIZE_ADDRESS__ /* its shadow memory would count */
     return true;
 #else
-    return set_limit(RLIMIT_DATA, MEMORY);
+    return set_limit(RLIMIT_DATA, rules.memory);
 #endif
 }
 
 static bool filter_calls(void)
 {
 #ifdef HAVE_SECCOMP
-    static const char *const allowed[] = {"read",    "send",  "sendto",    "brk",
-                                          "mmap",    "mmap2", "mremap",    "munmap",
-                                          "madvise", "futex", "getrandom", "exit_group"};
+    static const char *const allowed[] = {"read",  "pread64",   "send",      "sendto", "brk",
+                                          "mmap",  "mmap2",     "mremap",    "munmap", "madvise",
+                                          "futex", "getrandom", "exit_group"};
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
     bool good = filter != NULL;
 
@@ -70,23 +67,23 @@ static bool filter_calls(void)
 }
 
 /* Its first octet says that it is confined and ready. */
-static _Noreturn void run_confined(int fd, void (*serve)(int fd))
+static _Noreturn void run_confined(int fd, int file)
 {
-    keep_only(fd);
-    alarm(LIFE_S);
-    if (set_limit(RLIMIT_CPU, CPU_S) && set_limit(RLIMIT_NOFILE, 0) && set_limit(RLIMIT_NPROC, 0) &&
-        set_limit(RLIMIT_CORE, 0) && limit_memory() && filter_calls() &&
-        sandbox_write(ONLY_FD, SLICE_LIT("+")))
-        serve(ONLY_FD);
+    keep_only(fd, file);
+    alarm(rules.life_s);
+    if (set_limit(RLIMIT_CPU, rules.cpu_s) && set_limit(RLIMIT_NOFILE, 0) &&
+        set_limit(RLIMIT_NPROC, 0) && set_limit(RLIMIT_CORE, 0) && limit_memory() &&
+        filter_calls() && sandbox_write(CONNECTION, SLICE_LIT("+")))
+        rules.serve(CONNECTION);
     _exit(0);
 }
 
-/* A message that carries one descriptor. */
+/* A message that carries an order, a connection, and perhaps a file. */
 struct parcel {
     struct msghdr message;
     struct iovec data;
     char octet;
-    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(2 * sizeof(int))];
 };
 
 static struct cmsghdr *parcel_init(struct parcel *p)
@@ -99,65 +96,84 @@ static struct cmsghdr *parcel_init(struct parcel *p)
     return (struct cmsghdr *)(void *)p->control;
 }
 
-/* Ends with x400-admin, whose end of the connection closes then. */
-static _Noreturn void run_maker(int from, void (*serve)(int fd))
+static void make_one(int fd, int file)
 {
-    keep_only(from);
+    static int running;
+    pid_t child;
+
+    while (waitpid(-1, NULL, running < rules.at_once ? WNOHANG : 0) > 0)
+        running--;
+    child = fork();
+    if (child == 0)
+        run_confined(fd, file);
+    running += child > 0;
+}
+
+/* Ends with the program, whose end of the connection closes then. Signals to the whole group are
+ * meant for the program, which may have work to finish. */
+static _Noreturn void run_maker(int from)
+{
+    keep_only(from, SANDBOX_NO_FILE);
     prctl(PR_SET_NAME, "x400-sandbox");
     signal(SIGHUP, SIG_IGN);
-    for (int running = 0;;) {
+    signal(SIGINT, SIG_IGN);
+    signal(SIGTERM, SIG_IGN);
+    for (;;) {
         struct parcel parcel;
         struct cmsghdr *header = parcel_init(&parcel);
-        pid_t child;
-        int fd;
+        int fds[2] = {-1, SANDBOX_NO_FILE};
 
-        if (recvmsg(ONLY_FD, &parcel.message, 0) <= 0)
+        if (recvmsg(CONNECTION, &parcel.message, 0) <= 0)
             _exit(0);
         if (header->cmsg_type != SCM_RIGHTS)
             continue;
-        memcpy(&fd, CMSG_DATA(header), sizeof(fd));
-        while (waitpid(-1, NULL, running < AT_ONCE ? WNOHANG : 0) > 0)
-            running--;
-        child = fork();
-        if (child == 0)
-            run_confined(fd, serve);
-        running += child > 0;
-        close(fd);
+        memcpy(fds, CMSG_DATA(header), header->cmsg_len - CMSG_LEN(0));
+        if (parcel.octet == SERVE)
+            make_one(fds[0], fds[1]);
+        else if (rules.prepare && sandbox_write(fds[0], SLICE_LIT("+")))
+            rules.prepare(fds[0]);
+        close(fds[0]);
+        if (fds[1] >= 0)
+            close(fds[1]);
     }
 }
 
-/* ---- in x400-admin --------------------------------------------------------------------------- */
+/* ---- in the program -------------------------------------------------------------------------- */
 
-bool sandbox_start(void (*serve)(int fd))
+bool sandbox_start(const struct sandbox_params *params)
 {
     int pair[2];
     pid_t child;
 
+    rules = *params;
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0)
         return false;
     child = fork();
     if (child == 0)
-        run_maker(pair[1], serve);
+        run_maker(pair[1]);
     close(pair[1]);
     maker = pair[0];
     return child > 0;
 }
 
-static bool hand_over(int fd)
+static bool hand_over(enum order order, int fd, int file)
 {
+    const int fds[2] = {fd, file};
+    const size_t len = file >= 0 ? sizeof(fds) : sizeof(fd);
     struct parcel parcel;
     struct cmsghdr *header = parcel_init(&parcel);
 
-    header->cmsg_len = CMSG_LEN(sizeof(fd));
+    parcel.octet = (char)order;
+    header->cmsg_len = CMSG_LEN(len);
     header->cmsg_level = SOL_SOCKET;
     header->cmsg_type = SCM_RIGHTS;
-    memcpy(CMSG_DATA(header), &fd, sizeof(fd));
+    memcpy(CMSG_DATA(header), fds, len);
     return sendmsg(maker, &parcel.message, MSG_NOSIGNAL | MSG_DONTWAIT) > 0;
 }
 
-int sandbox_open(void)
+static int connect_for(enum order order, int file)
 {
-    const struct timeval patience = {.tv_sec = SILENCE_S};
+    const struct timeval patience = {.tv_sec = rules.silence_s};
     int pair[2], error;
     bool handed;
     char ready;
@@ -167,7 +183,7 @@ int sandbox_open(void)
     setsockopt(pair[0], SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     setsockopt(pair[0], SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
     errno = 0;
-    handed = hand_over(pair[1]);
+    handed = hand_over(order, pair[1], file);
     close(pair[1]);
     if (handed && sandbox_read(pair[0], &ready, 1))
         return pair[0];
@@ -176,11 +192,23 @@ int sandbox_open(void)
     return error;
 }
 
+int sandbox_open(int file)
+{
+    return connect_for(SERVE, file);
+}
+
+int sandbox_prepare(void)
+{
+    return connect_for(PREPARE, SANDBOX_NO_FILE);
+}
+
 bool sandbox_write(int fd, struct slice octets)
 {
     while (octets.len > 0) {
         const ssize_t sent = send(fd, octets.p, octets.len, MSG_NOSIGNAL);
 
+        if (sent < 0 && errno == EINTR)
+            continue;
         if (sent <= 0)
             return false;
         octets = slice_from(octets, (size_t)sent);
@@ -193,6 +221,8 @@ bool sandbox_read(int fd, void *to, size_t len)
     for (size_t at = 0; at < len;) {
         const ssize_t got = read(fd, (char *)to + at, len - at);
 
+        if (got < 0 && errno == EINTR) /* after SIGSTOP, because the socket has a timeout */
+            continue;
         if (got <= 0)
             return false;
         at += (size_t)got;
