@@ -48,56 +48,28 @@ class CtlError(Exception):
         self.code, self.text = code, text
 
 
-class Mta:
-    """One node. prefix is put in front of the commands (ip netns exec ...)."""
+class Daemon:
+    """A process with a node file and events. prefix is put in front of the commands (ip netns exec ...)."""
 
-    def __init__(self, place, directory, site, store=None, prefix=(), debug=True):
+    def __init__(self, place, directory, prefix):
         self.place = place
         self.directory = pathlib.Path(directory)
         self.directory.mkdir(parents=True, exist_ok=True)
-        self.store = store or self.directory / 'store'
-        self.socket = self.directory / 'control'
         self.log = self.directory / 'stderr.log'
         self.events_file = self.directory / 'events.jsonl'
         self.config = self.directory / 'node.yaml'
-        self.seed = self.directory / 'site.yaml'
         self.prefix = list(prefix)
         self.process = None
-        self.write_site(site)
-        self.config.write_text(json.dumps({
-            'node-name': self.directory.name, 'store': str(self.store),
-            'socket': str(self.socket), 'seed': str(self.seed),
-            'log': [{'to': 'stderr', 'level': 'info'},
-                    *([{'to': str(self.events_file), 'level': 'debug'}] if debug else [])]},
-            indent=1) + '\n')
 
-    def write_site(self, site):
-        self.seed.write_text(json.dumps(site, indent=1) + '\n')
-
-    # ---- life -----------------------------------------------------------------------------------
-
-    def spawn(self):
+    def spawn(self, program=X400D):
         with open(self.log, 'ab') as log:
-            self.process = subprocess.Popen([*self.prefix, X400D, '-c', self.config],
+            self.process = subprocess.Popen([*self.prefix, program, '-c', self.config],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
-    def start(self):
-        self.spawn()
-        wait_for(self.answers, f'{self.place.name} answers')
-        return self
-
-    def answers(self):
+    def check_running(self):
         if self.process.poll() is not None:
             raise AssertionError(f'{self.place.name} ended with status {self.process.returncode}:\n'
                                  + self.log.read_text(errors='replace')[-4000:])
-        try:
-            return self.ctl('status')
-        except CtlError:
-            return None
-
-    def listening_port(self):
-        [listener] = self.ctl('status')['listeners']
-        return int(listener['local'].rsplit(':', 1)[1])
 
     @property
     def running(self):
@@ -134,6 +106,64 @@ class Mta:
         """The largest resident size so far."""
         status = pathlib.Path(f'/proc/{self.process.pid}/status').read_text()
         return int(status.split('VmHWM:')[1].split()[0])
+
+    # ---- events ---------------------------------------------------------------------------------
+
+    def events(self, *numbers):
+        """Events so far, as JSON objects; only those numbers when given."""
+        if not self.events_file.exists():
+            return []
+        out = []
+        for line in self.events_file.read_text(errors='replace').splitlines():
+            try:
+                event = json.loads(line)
+            except ValueError:
+                continue  # the line a kill cut in two
+            if not numbers or event['number'] in numbers:
+                out.append(event)
+        return out
+
+    def wait_event(self, number, count=1, seconds=WAIT):
+        return wait_for(lambda: (got := self.events(number)) and len(got) >= count and got,
+                        f'{count} events {number} at {self.place.name}', seconds)
+
+
+class Mta(Daemon):
+    """One node."""
+
+    def __init__(self, place, directory, site, store=None, prefix=(), debug=True):
+        super().__init__(place, directory, prefix)
+        self.store = store or self.directory / 'store'
+        self.socket = self.directory / 'control'
+        self.seed = self.directory / 'site.yaml'
+        self.write_site(site)
+        self.config.write_text(json.dumps({
+            'node-name': self.directory.name, 'store': str(self.store),
+            'socket': str(self.socket), 'seed': str(self.seed),
+            'log': [{'to': 'stderr', 'level': 'info'},
+                    *([{'to': str(self.events_file), 'level': 'debug'}] if debug else [])]},
+            indent=1) + '\n')
+
+    def write_site(self, site):
+        self.seed.write_text(json.dumps(site, indent=1) + '\n')
+
+    # ---- life -----------------------------------------------------------------------------------
+
+    def start(self):
+        self.spawn()
+        wait_for(self.answers, f'{self.place.name} answers')
+        return self
+
+    def answers(self):
+        self.check_running()
+        try:
+            return self.ctl('status')
+        except CtlError:
+            return None
+
+    def listening_port(self):
+        [listener] = self.ctl('status')['listeners']
+        return int(listener['local'].rsplit(':', 1)[1])
 
     # ---- x400ctl --------------------------------------------------------------------------------
 
@@ -183,23 +213,3 @@ class Mta:
     def wait_idle(self, seconds=WAIT):
         """Waits until nothing is queued."""
         wait_for(lambda: not self.queue(), f'{self.place.name} has nothing queued', seconds)
-
-    # ---- events ---------------------------------------------------------------------------------
-
-    def events(self, *numbers):
-        """Events so far, as JSON objects; only those numbers when given."""
-        if not self.events_file.exists():
-            return []
-        out = []
-        for line in self.events_file.read_text(errors='replace').splitlines():
-            try:
-                event = json.loads(line)
-            except ValueError:
-                continue  # the line a kill cut in two
-            if not numbers or event['number'] in numbers:
-                out.append(event)
-        return out
-
-    def wait_event(self, number, count=1, seconds=WAIT):
-        return wait_for(lambda: (got := self.events(number)) and len(got) >= count and got,
-                        f'{count} events {number} at {self.place.name}', seconds)
