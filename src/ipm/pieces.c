@@ -3,11 +3,10 @@
 
 #include "base/error.h"
 #include "ber/ber.h"
+#include "text/transfer.h"
 
 enum {
     ROOM_AT_FIRST = 4,
-    LINE_IN = 57,                   /* octets of a line */
-    LINE_OUT = LINE_IN / 3 * 4 + 2, /* characters, with CR LF */
     LINES_AT_ONCE = 64,
     HEADER_MAX = 16,
 };
@@ -72,8 +71,9 @@ void ipm_pieces_run(struct ipm_pieces *p, uint64_t from, uint64_t len)
 
 void ipm_pieces_base64(struct ipm_pieces *p, uint64_t from, uint64_t len)
 {
-    const uint64_t rest = len % LINE_IN;
-    const uint64_t out = len / LINE_IN * LINE_OUT + (rest ? (rest + 2) / 3 * 4 + 2 : 0);
+    const uint64_t rest = len % BASE64_LINE_IN;
+    const uint64_t out =
+        len / BASE64_LINE_IN * BASE64_LINE_OUT + (rest ? (rest + 2) / 3 * 4 + 2 : 0);
 
     add(p, (struct ipm_piece){.kind = BASE64, .from = from, .taken = len, .len = out});
 }
@@ -133,45 +133,26 @@ void ipm_pieces_undo(struct ipm_pieces *p, size_t opened)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static void put_line(const uint8_t *in, size_t len, uint8_t *out)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-    for (size_t i = 0; i < len; i += 3) {
-        const size_t n = len - i < 3 ? len - i : 3;
-        const uint32_t bits = (uint32_t)in[i] << 16 | (n > 1 ? (uint32_t)in[i + 1] << 8 : 0) |
-                              (n > 2 ? (uint32_t)in[i + 2] : 0);
-
-        *out++ = (uint8_t)digits[bits >> 18];
-        *out++ = (uint8_t)digits[bits >> 12 & 63];
-        *out++ = n > 1 ? (uint8_t)digits[bits >> 6 & 63] : '=';
-        *out++ = n > 2 ? (uint8_t)digits[bits & 63] : '=';
-    }
-    *out++ = '\r';
-    *out = '\n';
-}
-
 /* The lines around offset, some at once; *got octets of them are wanted. */
 static int read_base64(const struct ipm_pieces *p, const struct ipm_piece *piece, uint64_t offset,
                        uint8_t *to, size_t *got)
 {
-    uint8_t in[LINES_AT_ONCE * LINE_IN], out[LINES_AT_ONCE * LINE_OUT];
-    const uint64_t line = offset / LINE_OUT;
-    const size_t skip = (size_t)(offset % LINE_OUT);
-    const uint64_t left = piece->taken - line * LINE_IN;
+    uint8_t in[LINES_AT_ONCE * BASE64_LINE_IN], out[LINES_AT_ONCE * BASE64_LINE_OUT];
+    const uint64_t line = offset / BASE64_LINE_OUT;
+    const size_t skip = (size_t)(offset % BASE64_LINE_OUT);
+    const uint64_t left = piece->taken - line * BASE64_LINE_IN;
     const size_t want = left < sizeof(in) ? (size_t)left : sizeof(in);
     size_t have = 0, made = 0;
-    int error = p->source.read(p->source.ctx, piece->from + line * LINE_IN, in, want, &have);
+    int error = p->source.read(p->source.ctx, piece->from + line * BASE64_LINE_IN, in, want, &have);
 
     if (!error && have < want)
         error = X4_ETRUNC;
     if (error)
         return error;
-    for (size_t at = 0; at < have; at += LINE_IN) {
-        const size_t len = have - at < LINE_IN ? have - at : LINE_IN;
+    for (size_t at = 0; at < have; at += BASE64_LINE_IN) {
+        const size_t len = have - at < BASE64_LINE_IN ? have - at : BASE64_LINE_IN;
 
-        put_line(in + at, len, out + made);
-        made += (len + 2) / 3 * 4 + 2;
+        made += base64_write_line(slice_make(in + at, len), out + made);
     }
     if (*got > made - skip)
         *got = made - skip;

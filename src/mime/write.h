@@ -20,6 +20,7 @@ void mime_put_text_field(struct buf *out, const char *name, struct slice utf8);
 
 /* ---- pieces of values ------------------------------------------------------------------------ */
 
+void mime_add_quoted(struct buf *value, struct slice ascii);
 /* An atom or a quoted string. */
 void mime_add_word(struct buf *value, struct slice ascii);
 /* "Name <address>", or the address alone. Without an address, an empty group of that name. */
@@ -28,6 +29,7 @@ void mime_add_mailbox(struct buf *value, struct slice utf8_name, struct slice ad
 void mime_add_parameter(struct buf *value, const char *name, struct slice utf8);
 /* RFC 2045 5.1 */
 bool mime_is_token(struct slice text);
+bool mime_is_ascii(struct slice text);
 
 /* ---- texts ----------------------------------------------------------------------------------- */
 

@@ -44,6 +44,15 @@ bool mime_is_token(struct slice text)
     return all_graphic_but(text, TOKEN_SPECIALS);
 }
 
+bool mime_is_ascii(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.p[i] > 0x7f)
+            return false;
+    }
+    return true;
+}
+
 static struct slice trimmed(struct slice text)
 {
     while (text.len && is_blank(text.p[0]))
@@ -149,11 +158,7 @@ static void add_encoded_words(struct buf *value, struct slice utf8, size_t max)
 /* What looks like an encoded word would be decoded, to line ends if its author wishes. */
 static bool needs_encoding(struct slice text)
 {
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] > 0x7f)
-            return true;
-    }
-    return slice_find(text, SLICE_LIT("=?")) != NULL;
+    return !mime_is_ascii(text) || slice_find(text, SLICE_LIT("=?"));
 }
 
 static bool survives_folding(struct slice text)
@@ -183,7 +188,7 @@ void mime_put_text_field(struct buf *out, const char *name, struct slice utf8)
     buf_free(&value);
 }
 
-static void add_quoted(struct buf *value, struct slice text)
+void mime_add_quoted(struct buf *value, struct slice text)
 {
     buf_u8(value, '"');
     for (size_t i = 0; i < text.len; i++) {
@@ -199,7 +204,7 @@ void mime_add_word(struct buf *value, struct slice ascii)
     if (all_graphic_but(ascii, SPECIALS))
         buf_slice(value, ascii);
     else
-        add_quoted(value, ascii);
+        mime_add_quoted(value, ascii);
 }
 
 static bool is_atoms(struct slice text)
@@ -226,7 +231,7 @@ void mime_add_mailbox(struct buf *value, struct slice utf8_name, struct slice ad
     else if (is_atoms(name))
         buf_slice(value, name);
     else
-        add_quoted(value, name);
+        mime_add_quoted(value, name);
     if (address.len)
         buf_printf(value, " <%.*s>", SLICE_ARG(address));
     else
@@ -287,5 +292,5 @@ void mime_add_parameter(struct buf *value, const char *name, struct slice utf8)
     if (all_graphic_but(utf8, TOKEN_SPECIALS "*'%"))
         buf_slice(value, utf8);
     else
-        add_quoted(value, utf8);
+        mime_add_quoted(value, utf8);
 }

@@ -11,6 +11,10 @@ extern const struct slice mixer_oid_eit, /* marks a conversion in the trace */
 #define MIXER_EIT_TEXT "(1)(3)(6)(1)(7)(1)(3)(5)"
 enum { MIXER_PASSES_MAX = 5 }; /* conversions in one direction (RFC 2156 5.1.5) */
 
+/* The extended body part that holds any MIME entity (3.1.2) */
+#define MIXER_MIME_PART            "1.3.6.1.7.1.2.1.1"
+#define MIXER_MIME_PART_PARAMETERS "1.3.6.1.7.1.2.2.1"
+
 /* Application references of files */
 #define MIXER_APPLICATION_UNKNOWN "2.16.840.1.113694.2.2.1.1"
 #define MIXER_APPLICATION_MIME    "1.3.6.1.7.1.2.1.5" /* Content-Type is in the field list */

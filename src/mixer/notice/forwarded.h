@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reports and notifications that are body parts of a message. */
+/* Reports and notifications that are body parts of a message. Both calls append a whole MDN or DSN,
+ * header and body, in 7-bit lines, whose boundary is MIME_BOUNDARY_PREFIX "notice".
+ *
+ * Errors: X4_EUNSUPP (malformed, or something would be lost), X4_ENOMEM, those of the memory. */
 #pragma once
 
 #include "ipm/types.h"
 #include "mixer/mixer.h"
 
-/* Appends a whole MDN, header and body, in 7-bit lines. Errors: X4_ENOMEM, those of the memory. */
 int mixer_forwarded_ipn(const struct mixer *m, const struct ipm_ipn *ipn, struct buf *out);
+/* tlv: a ReportDeliveryArgument. */
+int mixer_forwarded_report(const struct mixer *m, struct slice tlv, struct buf *out);

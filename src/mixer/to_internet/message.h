@@ -11,7 +11,7 @@ int mixer_message_to_internet(const struct mixer *m, const struct mixer_object *
                               const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
 
 /* What the envelope alone decides. Each recipient that we are responsible for becomes MIXER_FAILED,
- * or MIXER_PASSED with its Internet address in addresses. */
+ * MIXER_DROPPED, or MIXER_PASSED with its Internet address in addresses. */
 int mixer_check_envelope(const struct mixer *m, const struct mts_envelope *envelope,
                          uint64_t content_len, struct mixer_outcome *outcomes,
                          const char **addresses);
@@ -20,12 +20,13 @@ int mixer_check_envelope(const struct mixer *m, const struct mts_envelope *envel
 int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
                     const struct ber_list *extensions, struct buf *header);
 
-/* Appends a mailbox, an empty group if it has no address, or nothing. *address: NULL or that. */
+/* Appends a sender's mailbox, an empty group if it has no address, or nothing. *address: NULL or
+ * that. */
 int mixer_add_descriptor(const struct mixer *m, const struct ipm_or_descriptor *descriptor,
                          struct buf *value, const char **address);
 
-/* A report's returned content as the body of a message/rfc822. Its lines avoid the boundary
- * MIME_BOUNDARY_PREFIX "report". Only the sink's write is called; without a sink it is a trial.
+/* A report's returned content as the body of a message/rfc822. Its lines avoid the report's
+ * boundary. Only the sink's write is called; without a sink it is a trial.
  * X4_ESYNTAX: the content cannot be converted. */
 int mixer_write_returned(const struct mixer *m, const struct ipm_source *content,
                          const struct mixer_mail_sink *sink);

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The structure of a body: multiparts and what is forwarded (RFC 2157 2.2, 6.5, 6.6). */
+#include "mixer/to_internet/draft.h"
+
+#include "mixer/body_types.h"
+#include "mixer/notice/forwarded.h"
+
+static void put_body(struct draft *d, const struct ipm_opened *ipm);
+
+/* RFC 2156 appendix B. Unless all of it is fields, it stays a text. */
+static void take_header_part(struct draft *d, struct draft_message *message)
+{
+    struct ipm_opened *ipm = &message->ipm;
+    struct carried fields;
+
+    if (ipm->part_count < 2 || !draft_text_begins(d, ipm->parts, "RFC-822-Headers:") ||
+        carried_read(d, &ipm->parts->undecoded, &fields) != ipm->parts->undecoded.len ||
+        fields.first->value.len)
+        return;
+    if (fields.first->next)
+        message->fields = (struct carried){fields.first->next, fields.last};
+    ipm->parts++;
+    ipm->part_count--;
+}
+
+bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_message *out)
+{
+    int error;
+
+    *out = (struct draft_message){0};
+    error = content->len ? ipm_open(content, d->m->arena, &out->ipm) : X4_ETRUNC;
+    if (error == X4_ELIMIT)
+        draft_ok(d, error);
+    if (!draft_decoded(d, error))
+        return false;
+    take_header_part(d, out);
+    carried_add_all(d, &out->fields, out->ipm.extensions.fields);
+    return !d->error;
+}
+
+/* Without a subtype if the message was no multipart. */
+static struct mixer_multipart multipart_of(struct draft *d, const struct ipm_opened *ipm)
+{
+    for (size_t i = 0; i < ipm->extensions.other_count; i++) {
+        const struct ipm_extension *e = &ipm->extensions.others[i];
+        struct mixer_multipart found;
+
+        if (slice_eq(e->type, mixer_oid_multipart) &&
+            draft_decoded(
+                d, ber_decode(&mixer_type_multipart, e->value, d->m->arena, &found, NULL, NULL)) &&
+            mime_is_token(found.subtype))
+            return found;
+    }
+    return (struct mixer_multipart){.is_a_message = true};
+}
+
+void draft_message(struct draft *d, const struct draft_message *message)
+{
+    draft_heading(d, message);
+    put_body(d, &message->ipm);
+}
+
+static void begin_forwarded(struct draft *d, const struct ipm_opened_part *part)
+{
+    buf_text(&d->text, "Content-Type: message/rfc822\r\n\r\n");
+    d->header_place = d->text.len;
+    draft_time(d, "Delivery-Date", part->delivered);
+}
+
+static void put_submission_time(struct draft *d, const struct ipm_opened_part *part)
+{
+    struct ipm_message_parameters parameters;
+
+    if (draft_decoded(d, ber_decode(&ipm_type_message_parameters, part->parameters, d->m->arena,
+                                    &parameters, NULL, NULL)) &&
+        parameters.delivery_envelope)
+        draft_time(d, "Date", parameters.delivery_envelope->submission_time);
+}
+
+static bool is_converted(struct draft *d, int error)
+{
+    return error != X4_EUNSUPP && draft_ok(d, error);
+}
+
+static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
+{
+    struct draft_message message;
+
+    if (!draft_open(d, &part->data, &message))
+        return false;
+    if (!multipart_of(d, &message.ipm).is_a_message) {
+        put_body(d, &message.ipm);
+        return true;
+    }
+    begin_forwarded(d, part);
+    if (message.ipm.ipn) /* an MDN would lack the returned message */
+        return !message.ipm.returned.len &&
+               is_converted(d, mixer_forwarded_ipn(d->m, message.ipm.ipn, &d->text));
+    put_submission_time(d, part);
+    d->depth++;
+    draft_message(d, &message);
+    d->depth--;
+    return true;
+}
+
+static bool put_report(struct draft *d, const struct ipm_opened_part *part)
+{
+    struct slice tlv;
+
+    begin_forwarded(d, part);
+    return draft_decoded(d, ipm_source_load(&part->data, LIMIT_CHUNK, d->m->arena, &tlv)) &&
+           is_converted(d, mixer_forwarded_report(d->m, tlv, &d->text));
+}
+
+static void put_part(struct draft *d, const struct ipm_opened_part *part, size_t number)
+{
+    /* A message and its multipart take two levels, and a report around all of it two more. */
+    const bool has_room = d->depth + 4 < LIMIT_MIME_DEPTH;
+    const size_t before = d->text.len;
+
+    if (!draft_ok(d, ++d->parts > LIMIT_MIME_PARTS ? X4_ELIMIT : X4_OK))
+        return;
+    switch (part->about.kind) {
+    case IPM_PART_TEXT: draft_text(d, part); return;
+    case IPM_PART_MESSAGE:
+    case IPM_PART_NOTIFICATION:
+        if (has_room && put_forwarded(d, part))
+            return;
+        break;
+    case IPM_PART_REPORT:
+        if (has_room && put_report(d, part))
+            return;
+        break;
+    default: break;
+    }
+    d->text.len = before;
+    draft_attachment(d, part, number);
+}
+
+static void put_multipart(struct draft *d, const struct ipm_opened *ipm, struct slice subtype)
+{
+    const unsigned number = ++d->multiparts;
+
+    /* The last dot keeps one boundary from being the beginning of another. */
+    buf_printf(&d->value, "multipart/%.*s; boundary=\"%s.%u.\"", SLICE_ARG(subtype),
+               d->delimiter + strlen("--"), number);
+    draft_built(d, "Content-Type");
+    d->depth++;
+    d->open_multiparts++;
+    for (size_t i = 0; i < ipm->part_count && !d->error; i++) {
+        buf_printf(&d->text, "\r\n%s.%u.\r\n", d->delimiter, number);
+        d->header_place = d->text.len;
+        put_part(d, &ipm->parts[i], i + 1);
+    }
+    buf_printf(&d->text, "\r\n%s.%u.--\r\n", d->delimiter, number);
+    d->open_multiparts--;
+    d->depth--;
+}
+
+static bool is_digest(const struct ipm_opened *ipm)
+{
+    for (size_t i = 0; i < ipm->part_count; i++) {
+        if (ipm->parts[i].about.kind != IPM_PART_MESSAGE)
+            return false;
+    }
+    return true;
+}
+
+/* These are void without their parameters, which the heading does not keep. */
+static bool needs_parameters(struct slice subtype)
+{
+    return slice_eq_nocase(subtype, SLICE_LIT("signed")) ||
+           slice_eq_nocase(subtype, SLICE_LIT("encrypted")) ||
+           slice_eq_nocase(subtype, SLICE_LIT("report"));
+}
+
+static void put_body(struct draft *d, const struct ipm_opened *ipm)
+{
+    const struct slice subtype = multipart_of(d, ipm).subtype;
+
+    if (!ipm->part_count)
+        mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
+    else if (subtype.len)
+        put_multipart(d, ipm, needs_parameters(subtype) ? SLICE_LIT("mixed") : subtype);
+    else if (ipm->part_count == 1)
+        put_part(d, ipm->parts, 1);
+    else
+        put_multipart(d, ipm, slice_str(is_digest(ipm) ? "digest" : "mixed"));
+}

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Internet fields in an rfc-822-field-list or in an ia5-text (RFC 2156 5.1.2, appendix B). */
+#include "mixer/to_internet/draft.h"
+
+#include "base/ascii.h"
+#include "mime/entity.h"
+
+enum { FIELD_NAME_MAX = 76, FIELDS_MAX = 256 /* that are written */ };
+
+/* They say who takes part, which way the mail took or who has checked it, or order an answer. */
+static const char forbidden[] =
+    "from|sender|reply-to|to|cc|bcc|resent-bcc|apparently-to|message-id|mime-version|content-*|"
+    "received|received-spf|return-path|delivered-to|x-original-to|x400-*|discarded-*|"
+    "dl-expansion-history|dkim-*|domainkey-*|arc-*|bimi-*|authentication-results|x-spam*|x-virus-*|"
+    "x-ms-exchange-*|tls-required|disposition-notification-*|return-receipt-to|errors-to";
+/* A message has each at most once. */
+static const char single[] =
+    "date|subject|in-reply-to|references|supersedes|expires|reply-by|importance|x-priority|"
+    "priority|sensitivity|autoforwarded|auto-submitted|incomplete-copy|conversion*|delivery-date|"
+    "deferred-delivery|latest-delivery-time";
+
+static bool is_space(uint8_t c)
+{
+    return c == ' ' || c == '\t';
+}
+
+static struct slice unfolded(struct draft *d, struct slice value)
+{
+    uint8_t *to = draft_array(d, value.len + 1, 1);
+    size_t len = 0;
+
+    for (size_t i = 0; to && i < value.len; i++) {
+        if (value.p[i] != '\r' && value.p[i] != '\n' && (len || !is_space(value.p[i])))
+            to[len++] = value.p[i];
+    }
+    while (len && is_space(to[len - 1]))
+        to[--len] = 0;
+    return slice_make(to, len);
+}
+
+bool carried_add(struct draft *d, struct carried *fields, struct slice line)
+{
+    struct carried_field *field;
+    size_t len = 0;
+
+    while (len < line.len && (ascii_is_alpha(line.p[len]) || ascii_is_digit(line.p[len]) ||
+                              (len && line.p[len] == '-')))
+        len++;
+    if (!len || len > FIELD_NAME_MAX || len == line.len || line.p[len] != ':')
+        return false;
+    field = draft_array(d, 1, sizeof(*field));
+    if (!field)
+        return false;
+    field->name = (const char *)unfolded(d, slice_sub(line, 0, len)).p;
+    field->value = unfolded(d, slice_from(line, len + 1));
+    if (d->error)
+        return false;
+    *(fields->last ? &fields->last->next : &fields->first) = field;
+    fields->last = field;
+    return true;
+}
+
+void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings lines)
+{
+    for (size_t i = 0; i < lines.count; i++)
+        carried_add(d, fields, slice_str(lines.items[i]));
+}
+
+static bool is_empty_line(struct slice line)
+{
+    return slice_eq(line, SLICE_LIT("\r\n")) || slice_eq(line, SLICE_LIT("\n"));
+}
+
+/* With the lines that continue it. */
+static struct slice first_line(struct slice text)
+{
+    for (size_t len = 1; len < text.len; len++) {
+        const struct slice line = slice_sub(text, 0, len);
+
+        if (text.p[len - 1] == '\n' && (!is_space(text.p[len]) || is_empty_line(line)))
+            return line;
+    }
+    return text;
+}
+
+uint64_t carried_read(struct draft *d, const struct ipm_source *text, struct carried *out)
+{
+    uint8_t room[LIMIT_MIME_HEADER];
+    const struct slice head = draft_read(d, text, 0, room, sizeof(room));
+
+    *out = (struct carried){0};
+    for (size_t at = 0; at < head.len;) {
+        const struct slice line = first_line(slice_from(head, at));
+
+        at += line.len;
+        if (is_empty_line(line))
+            return at;
+        if (!carried_add(d, out, line))
+            return 0;
+    }
+    return head.len == text->len ? head.len : 0;
+}
+
+struct slice carried_find(const struct carried *fields, const char *name)
+{
+    for (const struct carried_field *f = fields->first; f; f = f->next) {
+        if (mime_name_in(f->name, name))
+            return f->value;
+    }
+    return SLICE_NONE;
+}
+
+static bool is_written(const struct draft *d, const char *name)
+{
+    const struct slice wanted = slice_str(name);
+    struct slice header = slice_from(buf_view(&d->text), d->header_place);
+
+    for (; header.len > wanted.len; header = slice_from(header, first_line(header).len)) {
+        if (header.p[wanted.len] == ':' &&
+            slice_eq_nocase(slice_sub(header, 0, wanted.len), wanted))
+            return true;
+    }
+    return false;
+}
+
+static void put(struct draft *d, const struct carried_field *f, bool once)
+{
+    if (d->text.len - d->header_place + f->value.len < LIMIT_MIME_HEADER &&
+        !(once && is_written(d, f->name)))
+        mime_put_field(&d->text, f->name, f->value);
+}
+
+void carried_put_message_fields(struct draft *d, const struct carried *fields)
+{
+    unsigned count = 0;
+
+    for (const struct carried_field *f = fields->first; f && count++ < FIELDS_MAX; f = f->next) {
+        if (!mime_name_in(f->name, forbidden))
+            put(d, f, mime_name_in(f->name, single));
+    }
+}
+
+void carried_put_part_fields(struct draft *d, const struct carried *fields)
+{
+    unsigned count = 0;
+
+    for (const struct carried_field *f = fields->first; f && count++ < FIELDS_MAX; f = f->next) {
+        if (mime_name_in(f->name, "content-*") &&
+            !mime_name_in(f->name, "content-transfer-encoding|content-length"))
+            put(d, f, true);
+    }
+}

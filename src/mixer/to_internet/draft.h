@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A mail before it is sent: its headers and boundaries in memory, and where its bodies lie. So
+ * whatever stops a conversion is known before the first octet leaves, and copies cost no second
+ * conversion. Private to this folder.
+ *
+ * As with a buffer the first error stays, and is looked at in the end. */
+#pragma once
+
+#include "base/limits.h"
+#include "ipm/open.h"
+#include "mime/write.h"
+#include "mixer/date.h"
+#include "mixer/to_internet/message.h"
+
+struct draft_body {
+    struct ipm_source source;
+    uint64_t from; /* what is before it in the source is left out */
+    enum transfer_encoding encoding;
+    bool is_text; /* its line ends become CR LF */
+    size_t place; /* in the draft's text */
+    struct draft_body *next;
+};
+
+struct draft {
+    const struct mixer *m;
+    const struct mts_envelope *envelope; /* NULL: of a returned content */
+    const struct ipm_source *given;
+    struct ipm_source content; /* the same, but an error of reading becomes the draft's */
+    int error;
+    struct mixer_outcome refusal; /* with MIXER_FAILED, the error is the message's fault */
+    bool sending;                 /* it is too late to refuse */
+
+    struct buf text;
+    struct buf value;    /* of the field that is being made */
+    size_t header_place; /* where the header that is being made begins */
+    size_t copy_place;   /* of the fields that differ between copies */
+    struct draft_body *bodies, **last_body;
+
+    const char *message_id;
+    char delimiter[32]; /* what all our boundary lines begin with */
+    unsigned parts, multiparts, open_multiparts, depth;
+};
+
+/* ---- draft.c --------------------------------------------------------------------------------- */
+
+void draft_init(struct draft *d, const struct mixer *m, const struct mts_envelope *envelope,
+                const struct ipm_source *content);
+void draft_free(struct draft *d);
+/* Takes note of an error; true if there has been none. */
+bool draft_ok(struct draft *d, int error);
+/* For decoders: false if the input is malformed, which is no error of the draft. */
+bool draft_decoded(struct draft *d, int error);
+void draft_refuse(struct draft *d, int reason, int diagnostic, const char *text);
+void *draft_array(struct draft *d, size_t count, size_t size);
+
+void draft_field(struct draft *d, const char *name, const char *value); /* NULL: none */
+/* Begins a further item of a list in d->value, and returns that. */
+struct buf *draft_item(struct draft *d);
+/* Makes a field of d->value, unless that is empty. */
+void draft_built(struct draft *d, const char *name);
+void draft_time(struct draft *d, const char *name, struct slice utctime); /* unreadable: none */
+void draft_add_body(struct draft *d, struct draft_body body);
+/* The next octets of a source, at most size; empty at its end and after an error. */
+struct slice draft_read(struct draft *d, const struct ipm_source *source, uint64_t at, uint8_t *to,
+                        size_t size);
+void draft_survey(struct draft *d, const struct draft_body *body, struct mime_lines *lines);
+int draft_write(struct draft *d, struct slice copy_fields, const struct mixer_mail_sink *sink);
+
+/* ---- carried.c: Internet fields that came through X.400, and may be anybody's ---------------- */
+
+struct carried_field {
+    const char *name;
+    struct slice value; /* a NUL follows */
+    struct carried_field *next;
+};
+
+struct carried {
+    struct carried_field *first, *last;
+};
+
+/* false: it is no field. */
+bool carried_add(struct draft *d, struct carried *fields, struct slice line);
+void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings lines);
+/* The header that a text begins with; returns where the body begins. 0: there is no header. */
+uint64_t carried_read(struct draft *d, const struct ipm_source *text, struct carried *out);
+struct slice carried_find(const struct carried *fields, const char *name);
+/* Those that a message may have besides the ones that are written. */
+void carried_put_message_fields(struct draft *d, const struct carried *fields);
+/* Likewise Content-*, but for the transfer encoding. */
+void carried_put_part_fields(struct draft *d, const struct carried *fields);
+
+/* ---- the parts of a mail, a file each -------------------------------------------------------- */
+
+struct draft_message {
+    struct ipm_opened ipm; /* without a body part that only carried fields */
+    struct carried fields;
+};
+
+/* trace.c */
+void draft_trace(struct draft *d, const struct carried *fields);
+/* How often a message has been converted to X.400. fields may be NULL. */
+unsigned trace_passes(const struct ber_list *trace, const struct carried *fields);
+void trace_add_oid(struct buf *value, struct slice oid);
+void trace_add_eits(struct buf *value, const struct mts_eits *eits);
+
+/* envelope.c */
+bool envelope_honours(const struct mts_extension *extension);
+enum envelope_content { CONTENT_OTHER, CONTENT_IPM, CONTENT_MIME, CONTENT_CMS };
+enum envelope_content envelope_content(const struct mts_envelope *envelope);
+#define TOO_MANY_PASSES "it has passed between X.400 and the Internet too often"
+
+/* envelope_fields.c */
+void draft_envelope_fields(struct draft *d, const struct ipm_heading *heading);
+/* A list that is the value of an extension; empty if it is absent or malformed. */
+struct ber_list draft_history(struct draft *d, const struct ber_list *extensions, int number);
+
+/* people.c */
+/* NULL: it has no Internet address. */
+const char *draft_address(struct draft *d, const struct or_address *x400);
+void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person);
+void draft_people(struct draft *d, const struct ipm_heading *heading);
+
+/* heading.c */
+void draft_heading(struct draft *d, const struct draft_message *message);
+
+/* body.c */
+bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_message *out);
+/* From the heading on. */
+void draft_message(struct draft *d, const struct draft_message *message);
+
+/* text.c */
+bool draft_text_begins(struct draft *d, const struct ipm_opened_part *part, const char *beginning);
+void draft_text(struct draft *d, const struct ipm_opened_part *part);
+/* A MIME entity whose body stays as it is. false: it cannot, and nothing is written. */
+bool draft_entity(struct draft *d, const struct carried *fields, struct draft_body body);
+/* "text/plain" of the value of a Content-Type; NULL: malformed. */
+const char *draft_media_type(struct draft *d, struct slice value);
+
+/* attachment.c: any part that is neither text nor message. number: 1 the first. */
+void draft_attachment(struct draft *d, const struct ipm_opened_part *part, size_t number);
+void draft_file(struct draft *d, const char *type, const char *name, const struct ipm_source *data);
+
+/* copies.c: addresses has those of the recipients that get it, else NULL. */
+void draft_send(struct draft *d, const struct ipm_heading *heading, const char *const *addresses,
+                const struct mixer_mail_sink *sink);

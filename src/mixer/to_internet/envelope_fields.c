@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The header fields that come from the envelope (RFC 2156 5.3.6). */
+#include "mixer/to_internet/draft.h"
+
+#include <inttypes.h>
+
+struct ber_list draft_history(struct draft *d, const struct ber_list *extensions, int number)
+{
+    struct ber_list history;
+
+    if (!draft_decoded(d, mts_extension_get(extensions, number, d->m->arena, &history)))
+        return (struct ber_list){0};
+    return history;
+}
+
+static void put_expansions(struct draft *d)
+{
+    const struct ber_list history =
+        draft_history(d, &d->envelope->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
+
+    for (size_t i = history.count; i-- > 0;) {
+        const struct mts_dl_expansion *list = BER_ITEM(history, struct mts_dl_expansion, i);
+        const char *address = draft_address(d, &list->name.address);
+        struct mixer_time time;
+
+        if (address && mixer_utctime_read(list->time, &time))
+            buf_printf(&d->value, "%s; %s;", address, mixer_date(time).text);
+        draft_built(d, "DL-Expansion-History");
+    }
+}
+
+static void put_discarded(struct draft *d)
+{
+    const struct ber_list *extensions = &d->envelope->extensions;
+
+    for (size_t i = 0; i < extensions->count; i++) {
+        const struct mts_extension *e = BER_ITEM(*extensions, struct mts_extension, i);
+        const struct mts_extension_id id = mts_extension_id(e);
+        const struct mts_extension_info *info = mts_extension_info(id.standard);
+
+        if (id.standard < 0)
+            trace_add_oid(draft_item(d), id.oid);
+        else if (!envelope_honours(e))
+            buf_printf(draft_item(d), "%s(%" PRId64 ")", info ? info->name : "", id.standard);
+    }
+    draft_built(d, "Discarded-X400-MTS-Extensions");
+}
+
+/* What the originator has asked for. */
+static void put_requests(struct draft *d)
+{
+    const struct mts_envelope *e = d->envelope;
+    struct arena *arena = d->m->arena;
+    struct or_address postal;
+    struct slice latest;
+
+    if (e->priority == MTS_URGENT || e->priority == MTS_NON_URGENT)
+        draft_field(d, "Priority", e->priority == MTS_URGENT ? "urgent" : "non-urgent");
+    if (ber_bit(&e->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED))
+        draft_field(d, "Conversion", "Prohibited");
+    if (mts_extension_enum(&e->extensions, MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED))
+        draft_field(d, "Conversion-With-Loss", "Prohibited");
+    draft_time(d, "Deferred-Delivery", e->deferred_delivery_time);
+    if (draft_decoded(
+            d, mts_extension_get(&e->extensions, MTS_EXT_LATEST_DELIVERY_TIME, arena, &latest)))
+        draft_time(d, "Latest-Delivery-Time", latest);
+    if (draft_decoded(d, mts_extension_get(&e->extensions, MTS_EXT_ORIGINATOR_RETURN_ADDRESS, arena,
+                                           &postal)))
+        draft_field(d, "Originator-Return-Address", draft_address(d, &postal));
+}
+
+static void put_recipients(struct draft *d)
+{
+    const struct ber_list *recipients = &d->envelope->recipients;
+
+    for (size_t i = 0; i < recipients->count && d->value.len < LIMIT_MIME_HEADER / 4; i++) {
+        struct mts_recipient *r = BER_ITEM(*recipients, struct mts_recipient, i);
+
+        if (!r->unread)
+            draft_add_person(d, &(struct ipm_or_descriptor){.formal_name = &r->name});
+    }
+    draft_built(d, "X400-Recipients");
+}
+
+static void put_details(struct draft *d, const struct ipm_heading *heading)
+{
+    const struct mts_envelope *e = d->envelope;
+
+    draft_field(d, "X400-Originator", draft_address(d, &e->originator.address));
+    if (ber_bit(&e->indicators, MTS_DISCLOSURE_OF_OTHER_RECIPIENTS) &&
+        !heading->blind_copy_recipients.count)
+        put_recipients(d);
+    if (envelope_content(e) != CONTENT_IPM)
+        trace_add_oid(&d->value, e->content_type.extended);
+    else
+        buf_text(&d->value,
+                 e->content_type.built_in == MTS_CONTENT_P2 ? "P2-1984 (2)" : "P2-1988 (22)");
+    draft_built(d, "X400-Content-Type");
+    if (e->content_identifier.len)
+        mime_put_text_field(&d->text, "X400-Content-Identifier", e->content_identifier);
+    if (e->original_eits)
+        trace_add_eits(&d->value, e->original_eits);
+    draft_built(d, "Original-Encoded-Information-Types");
+}
+
+void draft_envelope_fields(struct draft *d, const struct ipm_heading *heading)
+{
+    mts_identifier_print(&d->envelope->identifier, &d->value);
+    draft_built(d, "X400-MTS-Identifier");
+    if (d->m->settings->all_x400_headers)
+        put_details(d, heading);
+    put_expansions(d);
+    put_requests(d);
+    put_discarded(d);
+    draft_field(d, "Date", mixer_date(mixer_trace_time(d->m, &d->envelope->trace)).text);
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A heading as header fields (RFC 2156 5.3.4). */
+#include "mixer/to_internet/draft.h"
+
+#include "mime/entity.h"
+#include "mixer/body_types.h"
+#include "mixer/identifier.h"
+
+enum { IDS_MAX = 100 /* of a field: the newest */, IDS_ROOM = LIMIT_MIME_HEADER / 2 };
+
+/* An identifier that stands for a long Message-ID is its hash. So the Message-IDs that came along
+ * can be learnt without trusting them, by a gateway that has never seen or has forgotten them. */
+static void learn_ids(struct draft *d, struct slice field)
+{
+    for (unsigned count = 0; field.len && count < IDS_MAX && !d->error; count++) {
+        const struct slice id = mime_next_id(&field);
+        struct ipm_id learnt;
+
+        if (id.len)
+            draft_ok(d, mixer_id_to_x400(d->m, id, &learnt));
+    }
+}
+
+static const char *message_id(struct draft *d, const struct ipm_identifier *id)
+{
+    const char *text;
+
+    return id && !d->error && draft_ok(d, mixer_id_to_internet(d->m, id, &text)) ? text : NULL;
+}
+
+static void add_id(struct draft *d, const char *id)
+{
+    if (id && !slice_find(buf_view(&d->value), slice_str(id)))
+        buf_printf(&d->value, " %s", id);
+}
+
+static void add_ids(struct draft *d, const struct ber_list *ids)
+{
+    for (size_t i = ids->count > IDS_MAX ? ids->count - IDS_MAX : 0;
+         i < ids->count && d->value.len < IDS_ROOM; i++)
+        add_id(d, message_id(d, BER_ITEM(*ids, struct ipm_identifier, i)));
+}
+
+static void put_ids(struct draft *d, const struct draft_message *message)
+{
+    const struct ipm_heading *h = message->ipm.heading;
+    const struct slice references = carried_find(&message->fields, "references");
+    const char *own = NULL, *answered;
+
+    learn_ids(d, carried_find(&message->fields, "message-id"));
+    learn_ids(d, carried_find(&message->fields, "in-reply-to"));
+    learn_ids(d, references);
+    /* Mail stores drop what has the Message-ID of an earlier message, as an empty one would. */
+    if (h->this_ipm.user_relative_identifier.len)
+        own = message_id(d, &h->this_ipm);
+    else if (d->envelope && !d->depth)
+        draft_ok(d, mixer_made_message_id(d->m, d->envelope->identifier.raw, 0, &own));
+    if (!d->depth)
+        d->message_id = own;
+    draft_field(d, "Message-ID", own);
+    answered = message_id(d, h->replied_to_ipm);
+    draft_field(d, "In-Reply-To", answered);
+    if (references.len && references.len < IDS_ROOM)
+        buf_slice(&d->value, references);
+    else
+        add_ids(d, &h->related_ipms);
+    add_id(d, answered);
+    draft_built(d, "References");
+    add_ids(d, &h->obsoleted_ipms);
+    draft_built(d, "Supersedes");
+}
+
+static void put_subject(struct draft *d, const struct draft_message *message)
+{
+    const struct slice uncut = carried_find(&message->fields, "subject");
+    const struct slice subject = slice_str(message->ipm.subject);
+
+    if (uncut.len)
+        mime_put_field(&d->text, "Subject", uncut);
+    else if (subject.len)
+        mime_put_text_field(&d->text, "Subject", subject);
+}
+
+static void put_marks(struct draft *d, const struct ipm_heading *h)
+{
+    static const char *const sensitivities[] = {NULL, "Personal", "Private",
+                                                "Company-Confidential"};
+    const bool high = h->importance == IPM_IMPORTANCE_HIGH;
+
+    draft_time(d, "Expires", h->expiry_time);
+    draft_time(d, "Reply-By", h->reply_time);
+    if (high || h->importance == IPM_IMPORTANCE_LOW) {
+        draft_field(d, "Importance", high ? "high" : "low");
+        draft_field(d, "X-Priority", high ? "1" : "5");
+    }
+    if (h->sensitivity.value > 0 && h->sensitivity.value <= IPM_SENSITIVITY_COMPANY_CONFIDENTIAL)
+        draft_field(d, "Sensitivity", sensitivities[h->sensitivity.value]);
+    if (h->auto_forwarded)
+        draft_field(d, "Autoforwarded", "TRUE");
+}
+
+static void put_extensions(struct draft *d, const struct draft_message *message)
+{
+    static const char *const submitted[] = {NULL, "no", "auto-generated", "auto-replied"};
+    const struct ipm_extensions *e = &message->ipm.extensions;
+    const struct slice uncut = carried_find(&message->fields, "content-language");
+
+    draft_field(d, "Auto-Submitted", submitted[e->auto_submitted]);
+    if (e->incomplete_copy)
+        draft_field(d, "Incomplete-Copy", "");
+    buf_slice(&d->value, uncut);
+    for (size_t i = 0; !uncut.len && i < e->languages.count; i++) {
+        /* X.420 A.2 has a blank between language and country. */
+        const char *language = e->languages.items[i];
+        const struct slice code = slice_make(language, strcspn(language, " "));
+        const struct slice country = slice_from(slice_str(language), code.len + 1);
+
+        if (!mime_is_token(code))
+            continue;
+        buf_slice(draft_item(d), code);
+        if (mime_is_token(country))
+            buf_printf(&d->value, "-%.*s", SLICE_ARG(country));
+    }
+    draft_built(d, "Content-Language");
+    for (size_t i = 0; i < e->other_count; i++) {
+        if (!slice_eq(e->others[i].type, mixer_oid_multipart))
+            trace_add_oid(draft_item(d), e->others[i].type);
+    }
+    draft_built(d, "Discarded-X400-IPMS-Extensions");
+}
+
+void draft_heading(struct draft *d, const struct draft_message *message)
+{
+    draft_people(d, message->ipm.heading);
+    put_subject(d, message);
+    put_ids(d, message);
+    put_marks(d, message->ipm.heading);
+    put_extensions(d, message);
+    carried_put_message_fields(d, &message->fields);
+    draft_field(d, "MIME-Version", "1.0");
+}

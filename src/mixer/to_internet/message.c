@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mixer/to_internet/message.h"
+
+#include "mixer/to_internet/draft.h"
+
+static void refuse_malformed(struct draft *d)
+{
+    draft_refuse(d, MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_SYNTAX_ERROR, "its content is malformed");
+}
+
+static void convert_ipm(struct draft *d, struct draft_message *message)
+{
+    if (!draft_open(d, &d->content, message) || !message->ipm.heading) {
+        refuse_malformed(d);
+        return;
+    }
+    draft_trace(d, &message->fields);
+    draft_envelope_fields(d, message->ipm.heading);
+    draft_message(d, message);
+}
+
+/* S/MIME as a content of its own (RFC 3855) has no heading, and is not converted. */
+static void unwrap_smime(struct draft *d, struct draft_message *message)
+{
+    static const struct ipm_heading empty = {.importance = IPM_IMPORTANCE_NORMAL};
+    const bool is_mime = envelope_content(d->envelope) == CONTENT_MIME;
+    struct draft_body body = {.source = d->content};
+
+    message->ipm.heading = &empty;
+    if (is_mime)
+        body.from = carried_read(d, &d->content, &message->fields);
+    draft_trace(d, &message->fields);
+    draft_envelope_fields(d, &empty);
+    draft_heading(d, message);
+    if (!is_mime)
+        draft_file(d, "application/pkcs7-mime", "smime.p7m", &d->content);
+    else if (!body.from)
+        refuse_malformed(d);
+    else if (!draft_entity(d, &message->fields, body))
+        draft_file(d, "application/octet-stream", "message.eml", &d->content);
+}
+
+static bool has_any(const char *const *addresses, size_t count)
+{
+    while (count && !addresses[count - 1])
+        count--;
+    return count > 0;
+}
+
+static void convert(struct draft *d, const struct mixer_mail_sink *sink,
+                    struct mixer_outcome *outcomes)
+{
+    const size_t count = d->envelope->recipients.count;
+    const char **addresses = draft_array(d, count, sizeof(*addresses));
+    struct draft_message message = {0};
+
+    if (!addresses ||
+        !draft_ok(d,
+                  mixer_check_envelope(d->m, d->envelope, d->content.len, outcomes, addresses)) ||
+        !has_any(addresses, count))
+        return;
+    if (envelope_content(d->envelope) == CONTENT_IPM)
+        convert_ipm(d, &message);
+    else
+        unwrap_smime(d, &message);
+    if (draft_ok(d, X4_OK))
+        draft_send(d, message.ipm.heading, addresses, sink);
+}
+
+int mixer_message_to_internet(const struct mixer *m, const struct mixer_object *object,
+                              const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes)
+{
+    const struct mts_envelope *envelope = mts_apdu_envelope(object->apdu);
+    struct draft d;
+
+    draft_init(&d, m, envelope, object->content);
+    convert(&d, sink, outcomes);
+    draft_free(&d);
+    if (d.refusal.fate != MIXER_FAILED)
+        return d.error;
+    for (size_t i = 0; i < envelope->recipients.count; i++) {
+        if (mts_responsible(BER_ITEM(envelope->recipients, struct mts_recipient, i)) &&
+            outcomes[i].fate != MIXER_FAILED && outcomes[i].fate != MIXER_DROPPED)
+            outcomes[i] = d.refusal;
+    }
+    return X4_OK;
+}
+
+int mixer_write_returned(const struct mixer *m, const struct ipm_source *content,
+                         const struct mixer_mail_sink *sink)
+{
+    struct draft_message message;
+    struct draft d;
+
+    draft_init(&d, m, NULL, content);
+    if (draft_open(&d, &d.content, &message) && message.ipm.heading)
+        draft_message(&d, &message);
+    else
+        refuse_malformed(&d);
+    if (draft_ok(&d, X4_OK) && sink)
+        draft_write(&d, SLICE_NONE, sink);
+    draft_free(&d);
+    return d.error;
+}

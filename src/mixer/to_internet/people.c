@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* O/R descriptors as mailboxes (RFC 2156 4.7.2), and the fields that name people (5.3.4). */
+#include "mixer/to_internet/draft.h"
+
+#include "ipm/charset.h"
+#include "mixer/addresses.h"
+
+enum {
+    NAME_MAX_OCTETS = 256, /* X.420 allows 64 */
+    TELEPHONE_MAX = 32,
+    LIST_MAX = LIMIT_MIME_HEADER * 2 / 5, /* To and Cc leave room for the rest */
+};
+
+static int find_address(const struct mixer *m, const struct or_address *x400,
+                        enum address_role role, const char **address)
+{
+    struct address_result result;
+    int error;
+
+    *address = NULL;
+    if (!x400 || or_address_absent(x400))
+        return X4_OK;
+    error = mixer_address_to_internet(m, x400, role, &result);
+    if (!error && result.rule == ADDRESS_BY_NULL_SENDER) /* which a header cannot say */
+        error = mixer_address_to_internet(m, x400, ADDRESS_HEADING, &result);
+    if (!error && !result.refusal && result.internet.len)
+        *address = (const char *)result.internet.p;
+    return error;
+}
+
+static const char *address_as(struct draft *d, const struct or_address *x400,
+                              enum address_role role)
+{
+    const char *address = NULL;
+
+    if (!d->error)
+        draft_ok(d, find_address(d->m, x400, role, &address));
+    return address;
+}
+
+const char *draft_address(struct draft *d, const struct or_address *x400)
+{
+    return address_as(d, x400, ADDRESS_HEADING);
+}
+
+static const struct or_address *formal_name(const struct ipm_or_descriptor *person)
+{
+    return person->formal_name ? &person->formal_name->address : NULL;
+}
+
+static int add_mailbox(struct buf *value, struct slice free_form_name, const char *address)
+{
+    struct buf name;
+    int error;
+
+    buf_init(&name, LIMIT_MIME_HEADER);
+    charset_to_utf8(slice_sub(free_form_name, 0, NAME_MAX_OCTETS), CHARSET_T61, &name);
+    if (!mime_is_ascii(slice_str(address))) { /* RFC 6857 3.1.8: it becomes a group's name */
+        buf_printf(&name, " %s", address);
+        address = NULL;
+    }
+    mime_add_mailbox(value, buf_view(&name), slice_str(address));
+    error = name.error;
+    buf_free(&name);
+    return error;
+}
+
+int mixer_add_descriptor(const struct mixer *m, const struct ipm_or_descriptor *descriptor,
+                         struct buf *value, const char **address)
+{
+    const int error = find_address(m, formal_name(descriptor), ADDRESS_ORIGINATOR, address);
+
+    return error ? error : add_mailbox(value, descriptor->free_form_name, *address);
+}
+
+static void add_telephone(struct buf *value, struct slice number)
+{
+    buf_text(value, " (Tel ");
+    for (size_t i = 0; i < number.len && i < TELEPHONE_MAX; i++) {
+        if (number.p[i] && strchr("()\\\"", number.p[i]))
+            buf_u8(value, '\\');
+        buf_u8(value, number.p[i]);
+    }
+    buf_u8(value, ')');
+}
+
+static void add_person(struct draft *d, const struct ipm_or_descriptor *person, const char *address)
+{
+    const size_t before = d->value.len, begin = draft_item(d)->len;
+
+    draft_ok(d, add_mailbox(&d->value, person->free_form_name, address));
+    if (d->value.len == begin)
+        d->value.len = before;
+    else if (d->m->settings->heading_comments && person->telephone_number.len)
+        add_telephone(&d->value, person->telephone_number);
+}
+
+void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person)
+{
+    add_person(d, person, draft_address(d, formal_name(person)));
+}
+
+static void add_recipients(struct draft *d, const struct ber_list *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        const struct ipm_recipient_specifier *r =
+            BER_ITEM(*list, struct ipm_recipient_specifier, i);
+        const size_t before = d->value.len;
+
+        if (before > LIST_MAX) { /* MTAs would cut the field within an address, or refuse it */
+            buf_printf(draft_item(d), "and %zu more:;", list->count - i);
+            return;
+        }
+        draft_add_person(d, &r->recipient);
+        if (d->m->settings->heading_comments && r->reply_requested && d->value.len > before)
+            buf_text(&d->value, " (Reply requested)");
+    }
+}
+
+/* Those with an address. */
+static void add_reachable(struct draft *d, const struct ber_list *list, enum address_role role)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        const struct ipm_or_descriptor *person = BER_ITEM(*list, struct ipm_or_descriptor, i);
+        const char *address = address_as(d, formal_name(person), role);
+
+        if (address)
+            add_person(d, person, address);
+    }
+}
+
+static void put_senders(struct draft *d, const struct ipm_heading *heading, bool outermost)
+{
+    static const struct ipm_or_descriptor nobody;
+    const struct ipm_or_descriptor *sender = heading->originator ? heading->originator : &nobody;
+    const char *address = address_as(d, formal_name(sender), ADDRESS_ORIGINATOR);
+    bool has_authors;
+
+    if (!address && outermost)
+        address = address_as(d, &d->envelope->originator.address, ADDRESS_ORIGINATOR);
+    add_reachable(d, &heading->authorizing_users, ADDRESS_ORIGINATOR);
+    has_authors = d->value.len > 0;
+    draft_built(d, "From");
+    add_person(d, sender, address);
+    draft_built(d, has_authors ? "Sender" : "From");
+}
+
+void draft_people(struct draft *d, const struct ipm_heading *heading)
+{
+    const bool outermost = d->envelope && !d->depth;
+    size_t before;
+
+    put_senders(d, heading, outermost);
+    add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
+    draft_built(d, "Reply-To");
+    before = d->text.len;
+    add_recipients(d, &heading->primary_recipients);
+    draft_built(d, "To");
+    add_recipients(d, &heading->copy_recipients);
+    draft_built(d, "Cc");
+    if (!outermost)
+        return;
+    if (d->text.len == before)
+        draft_field(d, "To", "undisclosed-recipients:;");
+    d->copy_place = d->text.len;
+}
