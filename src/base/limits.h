@@ -54,7 +54,12 @@ enum {
     LIMIT_MIME_DEPTH = 20,                /* multiparts and messages within each other */
     LIMIT_MIME_HEADER = 100 * 1024,       /* of the message or of one part */
     LIMIT_MIME_HEADERS = 2 * 1024 * 1024, /* all of them together */
-    LIMIT_MIME_TREE = 32 * 1024 * 1024,   /* their decoded form */
+
+    /* mail gateway */
+    LIMIT_MIXER_IDENTIFIER = 16 * 1024,    /* an IPM identifier that is remembered */
+    LIMIT_MIXER_RETURNED = 1024 * 1024,    /* a content that a report or notification returns */
+    LIMIT_MIXER_NOTICE = 32 * 1024 * 1024, /* a DSN or MDN that is written */
+    LIMIT_MIME_TREE = 32 * 1024 * 1024,    /* their decoded form */
 
     /* store */
     LIMIT_CHUNK = 64 * 1024,  /* one row of content */

@@ -1,7 +1,8 @@
 # The subfolders call each other (a report returns a message, a message forwards a receipt), so
 # they are one library. Each adds to these lists.
-mixer_sources = files('body_types.c', 'result.c')
-mixer_deps = [dep_lib_ipm, dep_crypto]
+mixer_sources = files('addresses.c', 'body_types.c', 'date.c', 'identifier.c', 'mixer.c',
+  'result.c', 'rows.c')
+mixer_deps = [dep_lib_ipm, dep_lib_mixer_address]
 subdir('to_x400')
 subdir('to_internet')
 subdir('notice')

@@ -50,7 +50,7 @@ struct mixer_apdu_sink {
 };
 
 /* The reply to RCPT, as far as the mapping decides it. If it is positive, *name is where the mail
- * would go, in the arena. */
+ * would go, in the arena; or_address_absent(): it would be discarded. */
 int mixer_check_recipient(const struct mixer *m, const char *reverse_path, const char *recipient,
                           struct or_name *name, struct smtp_reply *verdict);
 

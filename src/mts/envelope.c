@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mts/envelope.h"
 
+#include "mts/delivered.h"
 #include "mts/table.h"
 
 /* ---- PerDomainBilateralInformation ----------------------------------------------------------- */
@@ -255,6 +256,49 @@ static const struct ber_field report_fields[] = {
 };
 static BER_STRUCT_TYPE(report, "Report", BER_SEQUENCE, BER_T_SEQUENCE, struct mts_report,
                        report_fields);
+
+/* ---- report, as delivered -------------------------------------------------------------------- */
+
+static const struct ber_field delivered_recipient_fields[] = {
+    BER_FIELD("actual-recipient-name", struct mts_reported_recipient, actual, &ber_type_or_name,
+              BER_CONTEXT(0), BER_MANDATORY, 0),
+    BER_FIELD("report-type", struct mts_reported_recipient, last_trace.report_type, &report_type,
+              BER_CONTEXT(1), BER_MANDATORY, 0),
+    BER_FIELD("converted-encoded-information-types", struct mts_reported_recipient,
+              last_trace.converted_eits, &ber_type_encoded_information_types, BER_TAG_NONE,
+              BER_OPTIONAL, 0),
+    BER_FIELD("originally-intended-recipient-name", struct mts_reported_recipient,
+              originally_intended, &ber_type_or_name, BER_CONTEXT(2), BER_OPTIONAL, 0),
+    BER_FIELD("supplementary-information", struct mts_reported_recipient, supplementary,
+              &supplementary, BER_CONTEXT(3), BER_OPTIONAL, 0),
+    BER_FIELD("extensions", struct mts_reported_recipient, extensions, &ber_type_extensions,
+              BER_CONTEXT(4), BER_DEFAULT, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(delivered_recipient, "PerRecipientReportDeliveryFields", BER_SET, BER_T_SET,
+                       struct mts_reported_recipient, delivered_recipient_fields);
+static BER_LIST_TYPE(delivered_recipients, "per-recipient-fields", BER_SEQUENCE_OF, BER_T_SEQUENCE,
+                     &delivered_recipient, 1, MTS_UB_RECIPIENTS);
+
+static const struct ber_field report_delivery_fields[] = {
+    BER_FIELD("subject-submission-identifier", struct mts_report_content, subject,
+              &ber_type_mts_identifier, BER_TAG_NONE, BER_MANDATORY, 0),
+    BER_FIELD("content-identifier", struct mts_report_content, content_identifier,
+              &ber_type_content_identifier, BER_TAG_NONE, BER_OPTIONAL, 0),
+    BER_FIELD("content-type", struct mts_report_content, content_type, &ber_type_content_type,
+              BER_TAG_NONE, BER_OPTIONAL, 0),
+    BER_FIELD("original-encoded-information-types", struct mts_report_content, original_eits,
+              &ber_type_encoded_information_types, BER_TAG_NONE, BER_OPTIONAL, 0),
+    BER_FIELD("extensions", struct mts_report_content, extensions, &ber_type_extensions,
+              BER_CONTEXT(1), BER_DEFAULT, 0),
+    BER_FIELD("per-recipient-fields", struct mts_report_content, recipients, &delivered_recipients,
+              BER_TAG_NONE, BER_MANDATORY, 0),
+    BER_FIELD("returned-content", struct mts_report_content, returned_content,
+              &ber_type_octet_string, BER_CONTEXT(0), BER_OPTIONAL, 0),
+    BER_END,
+};
+BER_STRUCT_TYPE(ber_type_report_delivery_argument, "ReportDeliveryArgument", BER_SET, BER_T_SET,
+                struct mts_report_content, report_delivery_fields);
 
 /* ---- MTS-APDU -------------------------------------------------------------------------------- */
 

@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Message-IDs are without their < > in here.
+ *
+ *     born on the Internet   left@right     becomes  left(a)right
+ *                            else                    x4h.DIGEST, and a row with the Message-ID
+ *     born in X.400          local, user             local*USER@MHS, and a row with the TLV
+ *                            else                    x4i.DIGEST@gateway, and the same row */
+#include "mixer/identifier.h"
+
+#include "base/ascii.h"
+#include "base/limits.h"
+#include "mixer/address/address.h"
+#include "mixer/rows.h"
+#include "oraddr/charset.h"
+
+#define HASHED "x4h."
+
+enum {
+    LOCAL_MAX = 64,   /* X.420 ub-local-ipm-identifier */
+    ID_MAX = 975,     /* behind "Original-Message-ID: " it fills a line */
+    ENVID_MAX = 100,  /* RFC 3461 5.4 */
+    LONG_DIGEST = 52, /* all of SHA-256 */
+    SHORT_DIGEST = 30,
+};
+
+static bool all_are(struct slice text, bool (*is)(uint8_t))
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (!is(text.p[i]))
+            return false;
+    }
+    return true;
+}
+
+static bool is_id_character(uint8_t c)
+{
+    return c >= ' ' && c <= '~' && c != '<' && c != '>';
+}
+
+static bool is_writable(struct slice id)
+{
+    return id.len > 0 && id.len <= ID_MAX && all_are(id, is_id_character);
+}
+
+static bool is_local_identifier(struct slice text)
+{
+    return text.len <= LOCAL_MAX && all_are(text, ascii_is_printablestring);
+}
+
+static bool ends_in_mhs(struct slice id)
+{
+    return id.len > 4 && slice_eq_nocase(slice_from(id, id.len - 4), SLICE_LIT("@MHS"));
+}
+
+/* Wider than RFC 5322, as mail is. */
+static bool is_internet_born(struct slice id)
+{
+    return is_writable(id) && id.len > 2 && memchr(id.p + 1, '@', id.len - 2) &&
+           !memchr(id.p, ' ', id.len) && !ends_in_mhs(id);
+}
+
+static bool is_hashed(struct slice local)
+{
+    return local.len == strlen(HASHED) + LONG_DIGEST &&
+           slice_eq(slice_sub(local, 0, strlen(HASHED)), SLICE_LIT(HASHED));
+}
+
+bool mixer_id_is_hashed(const struct ipm_id *id)
+{
+    return is_hashed(slice_str(id->local));
+}
+
+/* RFC 2156 4.7.3.2, but RFC 5322 3.6.4 has no quotes any more. */
+static int spell_x400_born(const struct mixer *m, const struct ipm_identifier *id,
+                           struct slice *out)
+{
+    const struct or_address *user =
+        id->user && !or_address_absent(&id->user->address) ? &id->user->address : NULL;
+    char digest[SHORT_DIGEST + 1] = "";
+    struct buf text;
+    int error, kept;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_slice(&text, id->user_relative_identifier);
+    buf_u8(&text, '*');
+    error = user ? address_print_std(user, false, &text) : X4_OK;
+    if (!error && is_local_identifier(id->user_relative_identifier) && text.len + 4 <= ID_MAX &&
+        address_is_dot_atom(buf_view(&text))) {
+        buf_text(&text, "@MHS");
+    } else if (error != X4_ENOMEM && text.error != X4_ENOMEM) {
+        if (user && error)
+            buf_slice(&text, user->raw);
+        error = address_digest(buf_view(&text), SHORT_DIGEST, digest);
+        buf_reset(&text);
+        buf_printf(&text, "x4i.%s@%s", digest, m->settings->domain);
+    }
+    kept = mixer_keep(m, &text, out);
+    return error ? error : kept;
+}
+
+/* Under its own tag, whatever field it stands in. */
+static int encode(const struct mixer *m, const struct ipm_identifier *id, struct slice *out)
+{
+    struct ber_tlv tlv;
+    struct buf octets;
+    int error = X4_OK, kept;
+
+    buf_init(&octets, LIMIT_ENVELOPE);
+    if (ber_single(id->raw, &tlv) == X4_OK)
+        ber_put_tlv(&octets, ipm_type_identifier.tag, true, tlv.value);
+    else
+        error = ber_encode(&ipm_type_identifier, id, &octets, NULL);
+    kept = mixer_keep(m, &octets, out);
+    return error ? error : kept;
+}
+
+/* The first spelling stays, so that no later message can change what an identifier means. It is
+ * written again because a thread that goes on must not be forgotten. */
+static int remember_first(const struct mixer *m, enum mixer_row kind, struct slice name,
+                          struct slice value)
+{
+    struct slice first;
+    const int error = mixer_recall(m, kind, name, &first);
+
+    return error ? error : mixer_remember(m, kind, name, slice_present(first) ? first : value);
+}
+
+/* ---- to X.400 -------------------------------------------------------------------------------- */
+
+/* RFC 2156 4.7.3.3. Errors but X4_ENOMEM: it is not of that form. */
+static int read_x400_born(const struct mixer *m, struct slice id, struct ipm_identifier *out)
+{
+    struct slice left = slice_sub(id, 0, id.len - 4), user;
+    size_t star = 0;
+    int error;
+
+    if (!ends_in_mhs(id) || !is_writable(id))
+        return X4_ESYNTAX;
+    if (left.len > 2 && left.p[0] == '"' && left.p[left.len - 1] == '"')
+        left = slice_sub(left, 1, left.len - 2);
+    while (star < left.len && left.p[star] != '*')
+        star++;
+    *out = (struct ipm_identifier){.user_relative_identifier = slice_sub(left, 0, star)};
+    if (star == left.len || !is_local_identifier(out->user_relative_identifier))
+        return X4_ESYNTAX;
+    user = slice_from(left, star + 1);
+    if (user.len == 0)
+        return X4_OK;
+    out->user = arena_alloc(m->arena, sizeof(*out->user));
+    if (!out->user)
+        return X4_ENOMEM;
+    error = or_name_parse(user, m->arena, out->user, NULL);
+    return !error && or_address_bounds(&out->user->address, NULL) ? X4_EBOUNDS : error;
+}
+
+/* Another gateway may spell it in another way, and has to get that back. *tlv stays absent if the
+ * identifier is not of X.400. */
+static int x400_born_to_x400(const struct mixer *m, struct slice id, struct slice *tlv)
+{
+    struct ipm_identifier read;
+    struct slice ours;
+    int error = read_x400_born(m, id, &read);
+
+    if (error)
+        return error == X4_ENOMEM ? error : X4_OK;
+    error = spell_x400_born(m, &read, &ours);
+    if (!error && !slice_eq(ours, id)) {
+        error = mixer_recall(m, MIXER_ROW_IPM_ID, ours, tlv);
+        if (error || slice_present(*tlv))
+            return error;
+        error = remember_first(m, MIXER_ROW_MESSAGE_ID, ours, id);
+    }
+    return error ? error : encode(m, &read, tlv);
+}
+
+static int internet_born_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out)
+{
+    char hashed[sizeof(HASHED) + LONG_DIGEST] = HASHED;
+    struct slice local = SLICE_NONE;
+    int error = is_internet_born(id) ? address_escape(id, m->arena, &local) : X4_OK;
+
+    if (!error && (local.len == 0 || local.len > LOCAL_MAX)) {
+        error = address_digest(id, LONG_DIGEST, hashed + strlen(HASHED));
+        local = slice_str(hashed);
+        if (!error && is_writable(id))
+            error = mixer_remember(m, MIXER_ROW_MESSAGE_ID, local, id);
+    }
+    if (error)
+        return error;
+    *out = (struct ipm_id){.local = arena_str(m->arena, local)};
+    return out->local ? X4_OK : X4_ENOMEM;
+}
+
+int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out)
+{
+    struct ipm_identifier known;
+    struct slice tlv;
+    int error;
+
+    if (id.len >= 2 && id.p[0] == '<' && id.p[id.len - 1] == '>')
+        id = slice_sub(id, 1, id.len - 2);
+    error = mixer_recall(m, MIXER_ROW_IPM_ID, id, &tlv);
+    if (!error && !slice_present(tlv))
+        error = x400_born_to_x400(m, id, &tlv);
+    if (error)
+        return error;
+    error = ber_decode(&ipm_type_identifier, tlv, m->arena, &known, NULL, NULL);
+    if (error)
+        return error == X4_ENOMEM ? error : internet_born_to_x400(m, id, out);
+    *out = (struct ipm_id){.or_name = known.user ? known.user->raw : SLICE_NONE,
+                           .local = arena_str(m->arena, known.user_relative_identifier),
+                           .tlv = tlv};
+    return out->local ? X4_OK : X4_ENOMEM;
+}
+
+/* ---- to the Internet ------------------------------------------------------------------------- */
+
+static int remember_tlv(const struct mixer *m, const struct ipm_identifier *id, struct slice text)
+{
+    struct slice tlv;
+    const int error = encode(m, id, &tlv);
+
+    if (error)
+        return error == X4_ENOMEM ? error : X4_OK;
+    return tlv.len > LIMIT_MIXER_IDENTIFIER ? X4_OK
+                                            : remember_first(m, MIXER_ROW_IPM_ID, text, tlv);
+}
+
+/* *out stays absent if the identifier is not of the Internet. */
+static int internet_born_to_internet(const struct mixer *m, const struct ipm_identifier *id,
+                                     struct slice *out)
+{
+    const struct slice local = id->user_relative_identifier;
+    struct slice text, again;
+    int error;
+
+    if (is_hashed(local))
+        return mixer_recall(m, MIXER_ROW_MESSAGE_ID, local, out);
+    error = or_printable_to_ascii(local, m->arena, &text);
+    if (error || !is_internet_born(text))
+        return error;
+    *out = text;
+    error = address_escape(text, m->arena, &again);
+    if (error || (slice_eq(again, local) && local.len <= LOCAL_MAX))
+        return error;
+    return remember_tlv(m, id, text);
+}
+
+static int x400_born_to_internet(const struct mixer *m, const struct ipm_identifier *id,
+                                 struct slice *out)
+{
+    struct slice ours;
+    int error = spell_x400_born(m, id, &ours);
+
+    if (!error)
+        error = mixer_recall(m, MIXER_ROW_MESSAGE_ID, ours, out);
+    if (error)
+        return error;
+    if (!is_writable(*out))
+        *out = ours;
+    return remember_tlv(m, id, *out);
+}
+
+int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out)
+{
+    struct slice text = SLICE_NONE;
+    int error = id->user ? X4_OK : internet_born_to_internet(m, id, &text);
+
+    if (!error && !is_writable(text))
+        error = x400_born_to_internet(m, id, &text);
+    if (error)
+        return error;
+    *out = arena_printf(m->arena, "<%.*s>", SLICE_ARG(text));
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
+/* ---- made here ------------------------------------------------------------------------------- */
+
+static int make_digest(struct slice seed, unsigned number, char out[SHORT_DIGEST + 1])
+{
+    char both[4 + LONG_DIGEST + 1] = {(char)(number >> 24), (char)(number >> 16),
+                                      (char)(number >> 8), (char)number};
+    const int error = address_digest(seed, LONG_DIGEST, both + 4);
+
+    return error ? error : address_digest(slice_make(both, sizeof(both)), SHORT_DIGEST, out);
+}
+
+int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned number,
+                          const char **out)
+{
+    char digest[SHORT_DIGEST + 1];
+    const int error = make_digest(seed, number, digest);
+
+    *out = error ? NULL : arena_printf(m->arena, "<%s@%s>", digest, m->settings->domain);
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
+int mixer_made_mts_id(const struct mixer *m, struct slice seed, unsigned number,
+                      struct mts_identifier *out)
+{
+    char *digest = arena_alloc(m->arena, SHORT_DIGEST + 1);
+
+    *out = (struct mts_identifier){.gdi = m->settings->own.gdi,
+                                   .local = slice_make(digest, SHORT_DIGEST)};
+    return digest ? make_digest(seed, number, digest) : X4_ENOMEM;
+}
+
+static bool fits_envid(struct slice text)
+{
+    size_t len = 0;
+
+    for (size_t i = 0; i < text.len; i++)
+        len += strchr(" +=", text.p[i]) ? 3 : 1; /* as xtext */
+    return len <= ENVID_MAX && is_writable(text);
+}
+
+int mixer_envelope_id(const struct mixer *m, const struct mts_identifier *id, const char **out)
+{
+    char digest[SHORT_DIGEST + 1] = "";
+    struct slice chosen;
+    struct buf text;
+    int error = X4_OK;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    buf_text(&text, "X400-MTS-Identifier: ");
+    mts_identifier_print(id, &text);
+    chosen = !text.error && fits_envid(buf_view(&text)) ? buf_view(&text) : id->local;
+    if (!fits_envid(chosen)) {
+        error = address_digest(id->local, SHORT_DIGEST, digest);
+        chosen = slice_str(digest);
+    }
+    *out = error || text.error == X4_ENOMEM ? NULL : arena_str(m->arena, chosen);
+    buf_free(&text);
+    return *out ? X4_OK : X4_ENOMEM;
+}

@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tells messages from notices, and remembers the messages that cross. */
+#include "mixer/mixer.h"
+
+#include "base/limits.h"
+#include "mixer/notice/notice.h"
+#include "mixer/notice/sent.h"
+#include "mixer/to_internet/message.h"
+#include "mixer/to_x400/message.h"
+
+/* ---- to X.400 -------------------------------------------------------------------------------- */
+
+#define DSN_PARTS "message/delivery-status|message/global-delivery-status"
+#define MDN_PARTS "message/disposition-notification|message/global-disposition-notification"
+
+struct inbound {
+    const struct mixer *m;
+    const struct mixer_mail *mail;
+    const struct mixer_apdu_sink *sink;
+};
+
+static int note_and_take(void *ctx, const struct mixer_apdu *apdu)
+{
+    const struct inbound *in = ctx;
+    const int error =
+        *in->mail->envelope->reverse_path ? mixer_note_mail(in->m, in->mail, apdu) : X4_OK;
+
+    return error ? error : in->sink->take(in->sink->ctx, apdu);
+}
+
+static const struct mime_entity *report_part(const struct mime_entity *message, const char *types)
+{
+    for (size_t i = 0; mime_is(message, "multipart/report") && i < message->part_count; i++) {
+        if (mime_is(&message->parts[i], types))
+            return &message->parts[i];
+    }
+    return NULL;
+}
+
+static const struct mime_entity *original_header(const struct mime_entity *message)
+{
+    static const struct mime_entity none;
+    const struct mime_entity *part = report_part(
+        message, "message/rfc822|message/global|text/rfc822-headers|message/global-headers");
+
+    if (part && part->part_count > 0)
+        return part->parts;
+    return part && part->group_count > 0 ? part->groups : &none;
+}
+
+/* Leaves the verdict alone if the mail has to go as a message. */
+static int try_as_notice(const struct inbound *in, const struct mime_entity *part,
+                         struct smtp_reply *verdict)
+{
+    const struct smtp_envelope *e = in->mail->envelope;
+    struct mixer_notice notice = {in->mail, part->groups, part->group_count,
+                                  original_header(in->mail->message)};
+    struct smtp_reply rcpt;
+    int error;
+
+    if (e->recipient_count != 1 || part->group_count == 0 ||
+        part->group_count > LIMIT_SMTP_RECIPIENTS + 1)
+        return X4_OK;
+    error = mixer_check_recipient(in->m, e->reverse_path, e->recipients[0].address,
+                                  &notice.recipient, &rcpt);
+    if (error || or_address_absent(&notice.recipient.address))
+        return error;
+    if (mime_is(part, MDN_PARTS)) /* mail programs send it with their user's reverse path */
+        return mixer_mdn_to_x400(in->m, &notice, in->sink, verdict);
+    return *e->reverse_path ? X4_OK : mixer_dsn_to_x400(in->m, &notice, in->sink, verdict);
+}
+
+/* A notice is never answered, also when it goes as a message. */
+static int without_reports(const struct inbound *in, struct smtp_reply *verdicts)
+{
+    struct smtp_envelope e = *in->mail->envelope;
+    struct mixer_mail mail = *in->mail;
+
+    e.recipients = arena_array(in->m->arena, e.recipient_count, sizeof(*e.recipients));
+    if (!e.recipients)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < e.recipient_count; i++) {
+        e.recipients[i] = mail.envelope->recipients[i];
+        e.recipients[i].notify = SMTP_NOTIFY_NEVER;
+    }
+    mail.envelope = &e;
+    return mixer_message_to_x400(in->m, &mail, in->sink, verdicts);
+}
+
+int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
+                  const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
+{
+    const struct mime_entity *part = report_part(mail->message, DSN_PARTS "|" MDN_PARTS);
+    struct inbound in = {m, mail, sink};
+    const struct mixer_apdu_sink noting = {note_and_take, &in};
+    struct smtp_reply verdict = {.code = 0};
+    int error;
+
+    if (!part)
+        return mixer_message_to_x400(m, mail, &noting, verdicts);
+    error = try_as_notice(&in, part, &verdict);
+    if (error || !verdict.code)
+        return error ? error : without_reports(&in, verdicts);
+    verdicts[0] = verdict;
+    return X4_OK;
+}
+
+/* ---- to the Internet ------------------------------------------------------------------------- */
+
+struct outbound {
+    const struct mixer *m;
+    const struct mts_apdu *apdu;
+    const struct mixer_mail_sink *sink;
+    const char *envelope; /* its name in the memory, once it is there */
+};
+
+static int note_and_begin(void *ctx, const struct mixer_transaction *transaction)
+{
+    struct outbound *out = ctx;
+    int error = X4_OK;
+
+    if (*transaction->envelope->reverse_path && transaction->envelope->envid) {
+        if (!out->envelope)
+            error = mixer_note_envelope(out->m, out->apdu, &out->envelope);
+        if (!error)
+            error = mixer_note_transaction(out->m, out->envelope, transaction);
+    }
+    return error ? error : out->sink->begin(out->sink->ctx, transaction);
+}
+
+static int pass_data(void *ctx, struct slice data)
+{
+    const struct outbound *out = ctx;
+
+    return out->sink->write(out->sink->ctx, data);
+}
+
+static int pass_end(void *ctx, bool complete)
+{
+    const struct outbound *out = ctx;
+
+    return out->sink->end(out->sink->ctx, complete);
+}
+
+size_t mixer_outcome_count(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *envelope = mts_apdu_envelope(apdu);
+
+    return envelope ? envelope->recipients.count : 1;
+}
+
+static bool is_interpersonal(const struct mts_content_type *type)
+{
+    return type->which == MTS_CONTENT_BUILT_IN &&
+           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22);
+}
+
+int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
+                      const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes)
+{
+    enum { IPN = 0xa1 }; /* the first octet of such an InformationObject */
+    const struct mts_apdu *apdu = object->apdu;
+    struct outbound out = {m, apdu, sink};
+    const struct mixer_mail_sink noting = {note_and_begin, pass_data, pass_end, &out};
+    uint8_t first = 0;
+    int error = X4_OK;
+
+    memset(outcomes, 0, mixer_outcome_count(apdu) * sizeof(*outcomes));
+    if (mts_apdu_kind(apdu) == MTS_REPORT)
+        return mixer_report_to_internet(m, object, sink, outcomes);
+    if (mts_apdu_kind(apdu) == MTS_PROBE)
+        return mixer_answer_probe(m, &apdu->probe, outcomes);
+    if (is_interpersonal(&apdu->message.envelope.content_type) && object->content &&
+        object->content->len > 0)
+        error = ipm_source_read(object->content, 0, &first, 1);
+    if (error)
+        return error;
+    return first == IPN ? mixer_ipn_to_internet(m, object, sink, outcomes)
+                        : mixer_message_to_internet(m, object, &noting, outcomes);
+}

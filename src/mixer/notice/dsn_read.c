@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A delivery status notification becomes a report (RFC 3464, RFC 2156 5.1.8). */
+#include "base/limits.h"
+#include "mime/entity.h"
+#include "mixer/date.h"
+#include "mixer/notice/codes.h"
+#include "mixer/notice/notice.h"
+#include "mixer/notice/sent.h"
+#include "mixer/rows.h"
+
+/* "failure" is in the samples of RFC 2156, and so in other gateways. */
+#define ACTIONS "failed|failure|delivered|relayed|expanded|delayed"
+enum action { UNKNOWN = -1, FAILED, FAILURE, DELIVERED, RELAYED, EXPANDED, DELAYED };
+
+/* The ENVID as the DSN has it, with xtext undone, and as the memory has it for the Message-ID. */
+enum { AS_GIVEN, DECODED, REMEMBERED, ENVIDS };
+
+struct reading {
+    const struct mixer *m;
+    const struct mixer_notice *notice;
+    const char *sender; /* of the original message */
+    struct slice envids[ENVIDS];
+    const char *envelope; /* of the first recipient that is known */
+    struct mixer_findings findings;
+    size_t delayed, untold; /* recipients; the report does not tell of the latter */
+};
+
+static int read_envids(struct reading *r)
+{
+    struct slice field = slice_str(mime_find_raw(r->notice->original, "Message-ID"));
+    const struct slice message_id = mime_next_id(&field);
+    struct buf decoded;
+
+    r->envids[AS_GIVEN] = slice_str(mime_find_raw(r->notice->groups, "Original-Envelope-Id"));
+    buf_init(&decoded, LIMIT_ENVELOPE);
+    if (smtp_xtext_decode(r->envids[AS_GIVEN], &decoded))
+        decoded.len = 0;
+    if (mixer_keep(r->m, &decoded, &r->envids[DECODED]))
+        return X4_ENOMEM;
+    return mixer_find_envid(r->m, message_id, r->sender, &r->envids[REMEMBERED]);
+}
+
+static int find_recipient(const struct reading *r, const struct mime_entity *group,
+                          struct mixer_sent_recipient *out)
+{
+    const char *const names[] = {mime_find_raw(group, "Original-Recipient"),
+                                 mime_find_raw(group, "Final-Recipient")};
+    int error = X4_OK;
+
+    for (size_t e = 0; e < ENVIDS; e++) {
+        for (size_t n = 0; n < 2 && !error && out->place_count == 0; n++) {
+            if (names[n] && r->envids[e].len > 0 && r->envids[e].len <= LIMIT_SMTP_LINE)
+                error = mixer_find_recipient(r->m, r->envids[e], r->sender, names[n], out);
+        }
+    }
+    return error;
+}
+
+static int load_envelope(struct reading *r, const char *envelope)
+{
+    struct mixer_findings *f = &r->findings;
+    const int error = mixer_find_envelope(r->m, envelope, &f->subject.apdu);
+
+    r->envelope = envelope;
+    if (error || !f->subject.apdu)
+        return error;
+    f->outcomes = arena_array(r->m->arena, f->subject.apdu->message.envelope.recipients.count,
+                              sizeof(*f->outcomes));
+    return f->outcomes ? X4_OK : X4_ENOMEM;
+}
+
+static struct mts_outcome failure_of(const struct mime_entity *group)
+{
+    struct slice status_text = slice_str(mime_find_raw(group, "Status"));
+    const char *text = mime_find_text(group, "Diagnostic-Code");
+    const char *semicolon = text ? strchr(text, ';') : NULL;
+    const bool is_x400 = semicolon && mime_name_in(text, "x400*");
+    struct smtp_status status = {5, 0, 0};
+    struct mixer_code code;
+
+    if (semicolon)
+        text = semicolon + strspn(semicolon, "; ");
+    smtp_status_take(&status_text, &status);
+    code = mixer_code_of_status(status, text ? text : "");
+    if (is_x400 && mixer_code_read(text, &code))
+        text = mime_find_text(group, "X400-Supplementary-Info");
+    return (struct mts_outcome){
+        .reason = code.reason, .diagnostic = code.diagnostic, .supplementary = text};
+}
+
+/* After "relayed" nothing more will come, and to an X.400 sender no report means loss. */
+static struct mts_outcome success_of(const struct reading *r, const struct mime_entity *group,
+                                     enum action action)
+{
+    struct mixer_time t = {.ms = r->findings.time_ms};
+
+    if (!mixer_date_read(slice_str(mime_find_raw(group, "X400-Delivery-Time")), &t) &&
+        !mixer_date_read(slice_str(mime_find_raw(group, "Last-Attempt-Date")), &t))
+        mixer_date_read(slice_str(mime_find_raw(r->notice->groups, "Arrival-Date")), &t);
+    return (struct mts_outcome){
+        .delivered = true,
+        .delivery_ms = t.ms,
+        .type_of_user = action == DELIVERED ? MTS_USER_PUBLIC : MTS_USER_OTHER,
+        .supplementary = action == DELIVERED ? NULL : "relayed, no further report",
+    };
+}
+
+/* An alias of several people has several results, a recipient in X.400 one: the first failure. */
+static void add_outcome(struct mixer_findings *f, struct mts_outcome outcome, size_t place)
+{
+    size_t at = 0;
+
+    if (place >= f->subject.apdu->message.envelope.recipients.count)
+        return;
+    outcome.recipient = place;
+    while (at < f->count && f->outcomes[at].recipient != place)
+        at++;
+    if (at == f->count)
+        f->outcomes[f->count++] = outcome;
+    else if (f->outcomes[at].delivered && !outcome.delivered)
+        f->outcomes[at] = outcome;
+}
+
+static int read_recipient(struct reading *r, const struct mime_entity *group)
+{
+    const enum action action = mime_find_word(group, "Action", ACTIONS);
+    const bool is_relayed = action == RELAYED || action == EXPANDED;
+    struct mixer_sent_recipient sent = {.place_count = 0};
+    struct mts_outcome outcome;
+    int error = find_recipient(r, group, &sent);
+
+    if (!error && sent.place_count > 0 && !r->envelope)
+        error = load_envelope(r, sent.envelope);
+    if (error)
+        return error;
+    if (sent.place_count == 0 || !r->findings.subject.apdu ||
+        strcmp(sent.envelope, r->envelope) != 0 || action == UNKNOWN ||
+        (is_relayed && r->m->settings->relayed_as_ipm)) {
+        r->untold++;
+    } else if (action == DELAYED) {
+        r->delayed++;
+    } else {
+        outcome = action <= FAILURE ? failure_of(group) : success_of(r, group, action);
+        for (size_t i = 0; i < sent.place_count; i++)
+            add_outcome(&r->findings, outcome, sent.places[i]);
+    }
+    return X4_OK;
+}
+
+int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
+                      const struct mixer_apdu_sink *sink, struct smtp_reply *verdict)
+{
+    struct reading r = {
+        .m = m,
+        .notice = notice,
+        .sender = notice->mail->envelope->recipients[0].address,
+        .findings = {.time_ms = mixer_mail_arrival(m, notice->mail->message).ms, .of_dsn = true},
+    };
+    int error = read_envids(&r);
+
+    /* Some MTAs leave out the empty line before the first recipient. */
+    for (size_t i = 0; i < notice->group_count && !error; i++) {
+        if (i > 0 || mime_find(notice->groups, "Action"))
+            error = read_recipient(&r, &notice->groups[i]);
+    }
+    if (!error && r.findings.count > 0)
+        error = mixer_report_findings(m, &r.findings, sink);
+    if (error || r.untold > 0)
+        return error;
+    if (r.findings.reports > 0)
+        *verdict = smtp_reply_make(250, "2.0.0", "passed on as a report");
+    else if (r.delayed > 0)
+        *verdict = smtp_reply_make(250, "2.0.0", "delivery is delayed; X.400 has no such report");
+    else if (r.findings.count > 0)
+        *verdict = smtp_reply_make(250, "2.0.0", "the originator has not asked for this report");
+    return X4_OK;
+}

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A message disposition notification becomes an interpersonal notification (RFC 8098 8.2). */
+#include "base/limits.h"
+#include "mixer/addresses.h"
+#include "mixer/date.h"
+#include "mixer/identifier.h"
+#include "mixer/notice/notice.h"
+#include "mixer/to_x400/message.h"
+#include "mts/submit.h"
+
+#include <strings.h>
+
+static const struct disposition {
+    const char *type;
+    enum ipm_notification_kind kind;
+    int non_receipt_reason;
+} dispositions[] = {
+    {"displayed", IPM_NOTIFY_RECEIPT},
+    {"processed", IPM_NOTIFY_RECEIPT},
+    {"deleted", IPM_NOTIFY_NON_RECEIPT, 0},
+    {"dispatched", IPM_NOTIFY_NON_RECEIPT, 1},
+};
+
+/* Of a field "type; value". */
+static const char *second_half(const struct mime_entity *fields, const char *name)
+{
+    const char *value = mime_find_raw(fields, name);
+    const char *semicolon = value ? strchr(value, ';') : NULL;
+
+    return semicolon ? semicolon + strspn(semicolon, "; \t") : "";
+}
+
+/* false: X.420 cannot say it. A modifier tells of an error. */
+static bool read_disposition(const struct mime_entity *fields, struct ipm_notification *out)
+{
+    const char *rest = second_half(fields, "Disposition");
+    const struct slice type = slice_make(rest, strcspn(rest, " \t("));
+
+    for (size_t i = 0; i < sizeof(dispositions) / sizeof(dispositions[0]); i++) {
+        if (slice_eq_nocase(type, slice_str(dispositions[i].type)) && !strchr(rest, '/')) {
+            out->kind = dispositions[i].kind;
+            out->non_receipt_reason = dispositions[i].non_receipt_reason;
+            out->automatic = strcasestr(mime_find_raw(fields, "Disposition"), "-automatically");
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Exchange names the message in the header only. */
+static struct slice original_id(const struct mixer_notice *notice)
+{
+    const char *const places[] = {mime_find_raw(notice->groups, "Original-Message-ID"),
+                                  mime_find_raw(notice->original, "Message-ID"),
+                                  mime_find_raw(notice->mail->message, "In-Reply-To")};
+    struct slice id = SLICE_NONE;
+
+    for (size_t i = 0; i < sizeof(places) / sizeof(places[0]) && id.len == 0; i++) {
+        struct slice field = slice_str(places[i]);
+
+        id = mime_next_id(&field);
+    }
+    return id;
+}
+
+/* A notification begins with a new trace. So one that has been in X.400 and was forwarded on the
+ * way goes on as a message, whose crossings are counted. */
+static bool may_be_looping(const struct mixer *m, const struct mixer_notice *notice)
+{
+    const struct mime_entity *message = notice->mail->message;
+
+    for (size_t i = 0; i < message->field_count; i++) {
+        const struct mime_header_field *f = &message->fields[i];
+
+        if (strcasecmp(f->name, "X400-Received") == 0 &&
+            (strcasestr(f->raw, "Redirected") || strcasestr(f->raw, "Expanded")))
+            return true;
+    }
+    return strcasecmp(second_half(notice->groups, "MDN-Gateway"), m->settings->domain) == 0;
+}
+
+/* Original-Recipient, if that is somebody else. */
+static int read_intended(const struct mixer *m, const struct mime_entity *fields, const char *from,
+                         struct ipm_notification *ipn)
+{
+    const struct mime_mailbox mailbox = {.address = second_half(fields, "Original-Recipient")};
+    struct ipm_person *person = arena_alloc(m->arena, sizeof(*person));
+    struct address_result mapped;
+    struct or_address address;
+    int error;
+
+    if (!person)
+        return X4_ENOMEM;
+    if (!*mailbox.address || strcasecmp(mailbox.address, from) == 0)
+        return X4_OK;
+    if (!mime_name_in(mime_find_raw(fields, "Original-Recipient"), "x400*")) {
+        ipn->intended = person;
+        return mixer_person_to_x400(m, &mailbox, person);
+    }
+    error = or_address_check(slice_str(mailbox.address), m->arena, &address, NULL);
+    if (error)
+        return error == X4_ENOMEM ? error : X4_OK;
+    person->address = mailbox.address;
+    error = mixer_address_to_x400(m, from, ADDRESS_HEADING, &mapped);
+    if (!error && !or_address_equal(&address, &mapped.x400.address))
+        ipn->intended = person;
+    return error;
+}
+
+static int submit(const struct mixer *m, const struct mixer_notice *notice,
+                  const struct or_name *originator, struct slice content,
+                  const struct mixer_apdu_sink *sink)
+{
+    static const size_t only_recipient = 0;
+    const struct mts_submit_recipient recipient = {&notice->recipient, MTS_NO_REPORT};
+    const struct ipm_source source = ipm_source_of(&content);
+    struct mts_submission s = {
+        .kind = MTS_MESSAGE,
+        .own = &m->settings->own,
+        .now_ms = mixer_mail_time(m, notice->mail->message).ms,
+        .originator = originator,
+        .recipients = &recipient,
+        .recipient_count = 1,
+        .content_type = {.which = MTS_CONTENT_BUILT_IN, .built_in = MTS_CONTENT_P22},
+        .deferred_ms = MTS_NO_TIME,
+        .latest_ms = MTS_NO_TIME,
+    };
+    struct buf stored;
+    int error =
+        mixer_made_mts_id(m, slice_make(notice->mail->digest, MIXER_DIGEST), 0, &s.identifier);
+
+    buf_init(&stored, LIMIT_ENVELOPE);
+    if (!error)
+        error = mts_submit(&s, &stored);
+    if (!error)
+        error = sink->take(sink->ctx,
+                           &(struct mixer_apdu){buf_view(&stored), &source, &only_recipient, 1});
+    buf_free(&stored);
+    return error;
+}
+
+int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
+                      const struct mixer_apdu_sink *sink, struct smtp_reply *verdict)
+{
+    const struct mime_mailbox *from = mime_find_mailbox(notice->mail->message, "From");
+    const struct mixer_time_text time = mixer_utctime(mixer_mail_time(m, notice->mail->message));
+    const struct slice id = original_id(notice);
+    struct ipm_person originator;
+    struct ipm_notification ipn = {
+        .originator = &originator, .receipt_time = time.text, .discard_reason = -1};
+    struct address_result sender;
+    struct buf content;
+    int error;
+
+    if (!from || id.len == 0 || !read_disposition(notice->groups, &ipn) ||
+        may_be_looping(m, notice))
+        return X4_OK;
+    error = mixer_address_to_x400(m, from->address, ADDRESS_ORIGINATOR, &sender);
+    if (error || sender.refusal)
+        return error;
+    error = mixer_id_to_x400(m, id, &ipn.subject_ipm);
+    if (!error)
+        error = mixer_person_to_x400(m, from, &originator);
+    if (!error)
+        error = read_intended(m, notice->groups, from->address, &ipn);
+    if (error)
+        return error;
+    buf_init(&content, LIMIT_ENVELOPE);
+    error = ipm_compose_notification(&ipn, &content);
+    if (!error) {
+        *verdict = smtp_reply_make(250, "2.0.0", "passed on as a notification");
+        error = submit(m, notice, &sender.x400, buf_view(&content), sink);
+    } else if (error != X4_ENOMEM) {
+        error = X4_OK;
+    }
+    buf_free(&content);
+    return error;
+}

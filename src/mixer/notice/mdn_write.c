@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
+ * words of RFC 2156 5.3.5. */
+#include "base/limits.h"
+#include "ipm/charset.h"
+#include "ipm/open.h"
+#include "mime/write.h"
+#include "mixer/identifier.h"
+#include "mixer/notice/forwarded.h"
+#include "mixer/notice/letter.h"
+#include "mixer/notice/notice.h"
+#include "mixer/notice/sent.h"
+#include "mixer/result.h"
+#include "mixer/rows.h"
+#include "mixer/to_internet/message.h"
+
+enum { AUTO_FORWARDED = 1, NAME_MAX_OCTETS = 256 };
+
+struct mdn {
+    const struct ipm_ipn *ipn;
+    const struct ipm_source *returned;
+    const struct or_name *sender; /* of the envelope, or NULL */
+    const char *original_id;
+    const char *subject; /* of the original; NULL: not known */
+};
+
+struct person {
+    struct slice name;
+    const char *address; /* NULL: none */
+};
+
+static struct person person_of(struct letter *l, const struct ipm_or_descriptor *descriptor)
+{
+    struct person p = {.address = NULL};
+    struct buf name;
+
+    if (!descriptor)
+        return p;
+    buf_init(&name, LIMIT_MIXER_NOTICE);
+    charset_to_utf8(slice_sub(descriptor->free_form_name, 0, NAME_MAX_OCTETS), CHARSET_T61, &name);
+    letter_note(l, mixer_keep(l->m, &name, &p.name));
+    p.address = letter_address(l, descriptor->formal_name, ADDRESS_ORIGINATOR);
+    return p;
+}
+
+static struct person originator_of(struct letter *l, const struct mdn *mdn)
+{
+    struct person p = person_of(l, mdn->ipn->originator);
+
+    if (!p.address)
+        p.address = letter_address(l, mdn->sender, ADDRESS_ORIGINATOR);
+    if (!p.address)
+        p.address = arena_printf(l->m->arena, "postmaster@%s", l->m->settings->domain);
+    if (!p.address)
+        letter_note(l, X4_ENOMEM);
+    return p;
+}
+
+static void put_receipt(struct letter *l, const struct ipm_receipt *receipt)
+{
+    const char *mode = receipt->acknowledgment_mode ? "automatically" : "manually";
+    struct mixer_time t;
+
+    buf_text(&l->words, "was received");
+    if (mixer_utctime_read(receipt->receipt_time, &t))
+        buf_printf(&l->words, " at %s", mixer_date(t).text);
+    buf_printf(&l->words, "\n\nThis notification was generated %s.\n", mode);
+    letter_quote(l, "The following extra information was given:\n ", receipt->suppl_receipt_info);
+    buf_printf(&l->fields, "Disposition: manual-action/MDN-sent-%s; displayed\r\n", mode);
+}
+
+static void put_non_receipt(struct letter *l, const struct ipm_non_receipt *non_receipt)
+{
+    static const char *const reasons[] = {"it had expired", "another message has replaced it",
+                                          "the recipient's subscription has ended",
+                                          "it was deleted"};
+    const struct ber_optint why = non_receipt->discard_reason;
+
+    if (non_receipt->reason == AUTO_FORWARDED)
+        buf_text(&l->words, "was automatically forwarded.\n");
+    else if (why.present && (uint64_t)why.value < sizeof(reasons) / sizeof(reasons[0]))
+        buf_printf(&l->words, "was discarded unread: %s.\n", reasons[why.value]);
+    else
+        buf_text(&l->words, "was discarded unread.\n");
+    letter_quote(l, "The following comment was made: ", non_receipt->auto_forward_comment);
+    letter_field(l, "Disposition", "automatic-action/MDN-sent-automatically; ",
+                 non_receipt->reason == AUTO_FORWARDED ? "dispatched" : "deleted");
+}
+
+/* An advice of absence, for one, is no disposition. */
+static void put_other(struct letter *l, const struct ipm_ipn *ipn)
+{
+    l->type = NULL;
+    buf_text(&l->words, "was answered by this notification:\n\n");
+    ipm_dump(ipn->raw, 0, &l->words);
+}
+
+static void compose(struct letter *l, const struct mdn *mdn)
+{
+    const struct ipm_ipn_choice *choice = &mdn->ipn->choice;
+    const struct person from = originator_of(l, mdn);
+    struct person intended = person_of(l, mdn->ipn->intended_recipient);
+
+    if (!intended.address)
+        intended = from;
+    if (!intended.address)
+        return;
+    mime_add_mailbox(&l->value, from.name, slice_str(from.address));
+    mime_put_built(&l->header, "From", &l->value);
+    buf_printf(&l->header, "Subject: X.400 Inter-Personal Notification%s\r\n",
+               choice->which == IPM_NOTIFY_NON_RECEIPT ? " (failure)" : "");
+    mime_put_field(&l->header, "References", slice_str(mdn->original_id));
+    mime_put_field(&l->header, "In-Reply-To", slice_str(mdn->original_id));
+
+    buf_text(&l->words, "Your message to: ");
+    utf8_put_safe(intended.name, 1, &l->words);
+    buf_printf(&l->words, intended.name.len ? " <%s>\n" : "%s\n", intended.address);
+    if (mdn->subject && *mdn->subject)
+        buf_printf(&l->words, "with the subject: %s\n", mdn->subject);
+
+    letter_field(l, "Reporting-UA", "", "x400gw");
+    letter_field(l, "MDN-Gateway", "dns; ", l->m->settings->domain);
+    letter_field(l, "Original-Recipient", "rfc822;", intended.address);
+    letter_field(l, "Final-Recipient", "rfc822;", from.address);
+    letter_field(l, "Original-Message-ID", "", mdn->original_id);
+    switch (choice->which) {
+    case IPM_NOTIFY_RECEIPT: put_receipt(l, &choice->receipt); break;
+    case IPM_NOTIFY_NON_RECEIPT: put_non_receipt(l, &choice->non_receipt); break;
+    default: put_other(l, mdn->ipn); break;
+    }
+    if (mdn->ipn->conversion_eits)
+        buf_text(&l->words, "The message was converted on its way.\n");
+    letter_return(l, mdn->returned);
+}
+
+int mixer_forwarded_ipn(const struct mixer *m, const struct ipm_ipn *ipn, struct buf *out)
+{
+    struct mdn mdn = {.ipn = ipn};
+    const int error = mixer_id_to_internet(m, &ipn->subject_ipm, &mdn.original_id);
+    struct letter l;
+
+    if (error)
+        return error;
+    letter_init(&l, m, "disposition-notification");
+    compose(&l, &mdn);
+    return letter_forward(&l, out);
+}
+
+/* outcome: that of the envelope's checks. */
+static int notify(const struct mixer *m, struct mdn *mdn, struct letter_addressee to,
+                  const struct mixer_mail_sink *sink, struct mixer_outcome *outcome)
+{
+    const struct mts_envelope *e = &to.apdu->message.envelope;
+    const struct or_name *name = &BER_ITEM(e->recipients, struct mts_recipient, to.index)->name;
+    const struct mixer_outcome checked = *outcome;
+    struct letter l;
+
+    letter_init(&l, m, "disposition-notification");
+    letter_note(&l, mixer_find_subject(m, mdn->original_id, name, &mdn->subject));
+    if (checked.fate != MIXER_PASSED)
+        to.address = NULL;
+    /* Who may not write to the Internet may still give a receipt that was asked for. */
+    if (mdn->subject && checked.diagnostic == MTS_NO_BILATERAL_AGREEMENT)
+        to.address = letter_address(&l, name, ADDRESS_RECIPIENT);
+    if (!to.address)
+        return letter_drop(&l, checked.text, outcome);
+    letter_trace(&l, &e->trace, &e->extensions);
+    compose(&l, mdn);
+    return letter_send(&l, &to, sink, outcome);
+}
+
+/* A notification is never answered, so what cannot go on is dropped. */
+int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *object,
+                          const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes)
+{
+    const struct mts_envelope *e = &object->apdu->message.envelope;
+    const char **addresses = arena_array(m->arena, e->recipients.count, sizeof(*addresses));
+    struct ipm_opened content;
+    struct mdn mdn = {.returned = &content.returned, .sender = &e->originator};
+    int error = addresses ? ipm_open(object->content, m->arena, &content) : X4_ENOMEM;
+
+    if (error == X4_ENOMEM || error == X4_EIO)
+        return error;
+    if (error || !content.ipn) /* it is reported as any malformed content is */
+        return mixer_message_to_internet(m, object, sink, outcomes);
+    mdn.ipn = content.ipn;
+    error = mixer_check_envelope(m, e, object->content->len, outcomes, addresses);
+    if (!error)
+        error = mixer_id_to_internet(m, &mdn.ipn->subject_ipm, &mdn.original_id);
+    for (size_t i = 0; i < e->recipients.count && !error; i++) {
+        const struct letter_addressee to = {object->apdu, i, addresses[i]};
+
+        if (outcomes[i].fate == MIXER_NOT_OURS)
+            continue;
+        error = notify(m, &mdn, to, sink, &outcomes[i]);
+        mdn.returned = NULL; /* once, however many recipients there are */
+    }
+    return error;
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reports, receipts and probes, as mixer.c calls them. */
+#pragma once
+
+#include "mixer/mixer.h"
+
+/* A DSN or MDN that has come for one recipient, who is accepted. */
+struct mixer_notice {
+    const struct mixer_mail *mail;
+    const struct mime_entity *groups; /* of fields, in the part for programs; at least one */
+    size_t group_count;
+    const struct mime_entity *original; /* header of the message that it is about; may be empty */
+    struct or_name recipient;
+};
+
+/* If they leave the verdict alone, the mail says something that a report or a notification cannot,
+ * and has to go on as a message. */
+int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
+                      const struct mixer_apdu_sink *sink, struct smtp_reply *verdict);
+int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
+                      const struct mixer_apdu_sink *sink, struct smtp_reply *verdict);
+
+/* As mixer_to_internet(). */
+int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *object,
+                             const struct mixer_mail_sink *sink, struct mixer_outcome *outcome);
+int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *object,
+                          const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);
+int mixer_answer_probe(const struct mixer *m, const struct mts_envelope *probe,
+                       struct mixer_outcome *outcomes);
+
+/* What has become of some recipients of an X.400 message. */
+struct mixer_findings {
+    struct mixer_object subject;
+    struct mts_outcome *outcomes;
+    size_t count;
+    int64_t time_ms;
+    bool of_dsn;    /* the reports cover its recipient */
+    size_t reports; /* result: how many were due */
+};
+int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings,
+                          const struct mixer_apdu_sink *sink);

@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A value of several items is a run of strings, each with its NUL; numbers are in decimal. */
+#include "mixer/notice/sent.h"
+
+#include "base/ascii.h"
+#include "base/limits.h"
+#include "mime/entity.h"
+#include "mime/write.h"
+#include "mixer/address/address.h"
+#include "mixer/rows.h"
+
+#include <stdlib.h>
+
+enum { FIELD_MAX = 2048, ENVELOPE_DIGEST = 32 };
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+static void put_item(struct buf *value, const char *text)
+{
+    buf_slice(value, slice_str(text));
+    buf_u8(value, '\0');
+}
+
+static void put_number(struct buf *value, size_t number)
+{
+    buf_printf(value, "%zu", number);
+    buf_u8(value, '\0');
+}
+
+static size_t count_items(struct slice value)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < value.len; i++)
+        count += value.p[i] == '\0';
+    return count;
+}
+
+/* NULL: it is empty, or there is no more. */
+static const char *take_item(struct slice *value)
+{
+    const char *text = (const char *)value->p;
+
+    if (value->len == 0 || !memchr(text, '\0', value->len))
+        return NULL;
+    *value = slice_from(*value, strlen(text) + 1);
+    return *text ? text : NULL;
+}
+
+static size_t take_number(struct slice *value)
+{
+    const char *text = take_item(value);
+
+    return text ? strtoul(text, NULL, 10) : 0;
+}
+
+/* Frees the buffer. */
+static int remember(const struct mixer *m, enum mixer_row kind, struct slice name,
+                    struct buf *value)
+{
+    const int error = value->error ? value->error : mixer_remember(m, kind, name, buf_view(value));
+
+    buf_free(value);
+    return error;
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+/* Without what changes on the way: folding, quotes, brackets, and the case of addresses. */
+static void put_bare(struct buf *name, struct slice text, bool is_address)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (!strchr(" \t\"\\<>", text.p[i]))
+            buf_u8(name, is_address ? ascii_lower(text.p[i]) : text.p[i]);
+    }
+    buf_u8(name, '\0');
+}
+
+static int x400_name(const struct mixer *m, struct slice id, const struct or_name *originator,
+                     struct slice *out)
+{
+    struct buf name;
+
+    buf_init(&name, LIMIT_ENVELOPE_ARENA);
+    put_bare(&name, id, false);
+    if (or_address_key(&originator->address, &name) == X4_ENOMEM)
+        name.error = X4_ENOMEM;
+    return mixer_keep(m, &name, out);
+}
+
+static int internet_name(const struct mixer *m, struct slice id, const char *reverse_path,
+                         const char *recipient, struct slice *out)
+{
+    struct buf name;
+
+    buf_init(&name, LIMIT_ENVELOPE);
+    put_bare(&name, id, false);
+    put_bare(&name, slice_str(reverse_path), true);
+    put_bare(&name, slice_str(recipient), true);
+    return mixer_keep(m, &name, out);
+}
+
+static const char *without_type(const char *address)
+{
+    const char *semicolon = strchr(address, ';');
+
+    return semicolon ? semicolon + 1 : address;
+}
+
+/* ---- to X.400 -------------------------------------------------------------------------------- */
+
+static struct slice subject_of(const struct mime_entity *message)
+{
+    const struct slice subject = slice_str(mime_find_text(message, "Subject"));
+    size_t len = FIELD_MAX;
+
+    while (len > 0 && len < subject.len && (subject.p[len] & 0xc0) == 0x80)
+        len--; /* not within a character */
+    return slice_sub(subject, 0, len);
+}
+
+static const char *short_field(const struct mime_entity *message, const char *name)
+{
+    const char *raw = mime_find_raw(message, name);
+
+    return raw && strlen(raw) <= FIELD_MAX ? raw : NULL;
+}
+
+static void put_mail(const struct mixer_mail *mail, const struct mixer_apdu *apdu,
+                     struct buf *value)
+{
+    static const char *const fields[] = {"Date", "From",       "Sender",      "To",
+                                         "Cc",   "Message-ID", "In-Reply-To", "List-Id"};
+
+    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+        const char *raw = short_field(mail->message, fields[i]);
+
+        if (raw)
+            mime_put_field(value, fields[i], slice_str(raw));
+    }
+    mime_put_text_field(value, "Subject", subject_of(mail->message));
+    buf_u8(value, '\0');
+    buf_slice(value, subject_of(mail->message));
+    buf_u8(value, '\0');
+    put_item(value, short_field(mail->message, "Message-ID"));
+    put_item(value, short_field(mail->message, "Date"));
+    put_item(value, mail->envelope->envid);
+    for (size_t i = 0; i < apdu->cover_count; i++) {
+        const struct smtp_recipient *r = &mail->envelope->recipients[apdu->covers[i]];
+
+        put_item(value, r->address);
+        put_item(value, r->orcpt);
+        put_number(value, r->notify);
+    }
+}
+
+static int note_subject(const struct mixer *m, const struct mime_entity *message,
+                        const struct or_name *originator)
+{
+    struct slice field = slice_str(mime_find_raw(message, "Message-ID")), name;
+    const struct slice id = mime_next_id(&field);
+    struct buf value;
+
+    if (!slice_present(id) || !mime_find(message, "Disposition-Notification-To"))
+        return X4_OK;
+    if (x400_name(m, id, originator, &name))
+        return X4_ENOMEM;
+    buf_init(&value, LIMIT_ENVELOPE);
+    buf_slice(&value, subject_of(message));
+    buf_u8(&value, '\0');
+    return remember(m, MIXER_ROW_SUBJECT, name, &value);
+}
+
+int mixer_note_mail(const struct mixer *m, const struct mixer_mail *mail,
+                    const struct mixer_apdu *apdu)
+{
+    struct mts_apdu decoded;
+    const struct mts_envelope *envelope = &decoded.message.envelope;
+    struct slice name;
+    struct buf value;
+    int error = mts_apdu_decode(apdu->stored, m->arena, &decoded, NULL);
+
+    if (!error)
+        error = note_subject(m, mail->message, &envelope->originator);
+    if (!error)
+        error = x400_name(m, envelope->identifier.local, &envelope->originator, &name);
+    if (error)
+        return error;
+    buf_init(&value, LIMIT_ENVELOPE);
+    put_mail(mail, apdu, &value);
+    return remember(m, MIXER_ROW_MAIL, name, &value);
+}
+
+int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
+                    const struct or_name *originator, struct mixer_sent_mail *out)
+{
+    struct slice name, value;
+    int error = x400_name(m, id->local, originator, &name);
+
+    if (!error)
+        error = mixer_recall(m, MIXER_ROW_MAIL, name, &value);
+    if (error)
+        return error;
+    out->header = take_item(&value);
+    out->subject = take_item(&value);
+    out->message_id = take_item(&value);
+    out->date = take_item(&value);
+    out->envid = take_item(&value);
+    out->recipient_count = count_items(value) / 3;
+    out->recipients = arena_array(m->arena, out->recipient_count, sizeof(*out->recipients));
+    if (!out->recipients)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < out->recipient_count; i++) {
+        out->recipients[i].address = take_item(&value);
+        out->recipients[i].orcpt = take_item(&value);
+        out->recipients[i].notify = (unsigned)take_number(&value);
+    }
+    return X4_OK;
+}
+
+int mixer_find_subject(const struct mixer *m, const char *message_id,
+                       const struct or_name *originator, const char **subject)
+{
+    struct slice name, value = SLICE_NONE;
+    int error = x400_name(m, slice_str(message_id), originator, &name);
+
+    if (!error)
+        error = mixer_recall(m, MIXER_ROW_SUBJECT, name, &value);
+    *subject = count_items(value) ? (const char *)value.p : NULL;
+    return error;
+}
+
+/* ---- to the Internet ------------------------------------------------------------------------- */
+
+int mixer_note_envelope(const struct mixer *m, const struct mts_apdu *apdu, const char **envelope)
+{
+    char *name = arena_alloc(m->arena, ENVELOPE_DIGEST + 1);
+
+    if (!name || address_digest(apdu->raw, ENVELOPE_DIGEST, name))
+        return X4_ENOMEM;
+    *envelope = name;
+    return mixer_remember(m, MIXER_ROW_ENVELOPE, slice_str(name), apdu->raw);
+}
+
+/* names: two for each recipient of the transaction. The first that has a name writes its row. */
+static int note_recipient(const struct mixer *m, const char *envelope,
+                          const struct mixer_transaction *t, const struct slice *names, size_t at)
+{
+    struct buf value;
+
+    for (size_t i = 0; i < at; i++) {
+        if (slice_eq(names[i], names[at]))
+            return X4_OK;
+    }
+    buf_init(&value, LIMIT_ENVELOPE);
+    put_item(&value, envelope);
+    for (size_t i = at; i < 2 * t->envelope->recipient_count; i++) {
+        if (slice_eq(names[i], names[at]))
+            put_number(&value, t->covers[i / 2]);
+    }
+    return remember(m, MIXER_ROW_RECIPIENT, names[at], &value);
+}
+
+int mixer_note_transaction(const struct mixer *m, const char *envelope,
+                           const struct mixer_transaction *t)
+{
+    const struct smtp_envelope *e = t->envelope;
+    struct slice *names = arena_array(m->arena, 2 * e->recipient_count, sizeof(*names)), name;
+    int error;
+
+    if (!names || internet_name(m, slice_str(t->message_id), e->reverse_path, NULL, &name))
+        return X4_ENOMEM;
+    error = mixer_remember(m, MIXER_ROW_ENVID, name, slice_str(e->envid));
+    for (size_t i = 0; i < 2 * e->recipient_count && !error; i++) {
+        const struct smtp_recipient *r = &e->recipients[i / 2];
+
+        error = internet_name(m, slice_str(e->envid), e->reverse_path,
+                              i % 2 && r->orcpt ? without_type(r->orcpt) : r->address, &names[i]);
+    }
+    for (size_t i = 0; i < 2 * e->recipient_count && !error; i++)
+        error = note_recipient(m, envelope, t, names, i);
+    return error;
+}
+
+int mixer_find_envid(const struct mixer *m, struct slice message_id, const char *reverse_path,
+                     struct slice *envid)
+{
+    struct slice name;
+    const int error = internet_name(m, message_id, reverse_path, NULL, &name);
+
+    return error ? error : mixer_recall(m, MIXER_ROW_ENVID, name, envid);
+}
+
+int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *reverse_path,
+                         const char *recipient, struct mixer_sent_recipient *out)
+{
+    struct slice name, value;
+    int error = internet_name(m, envid, reverse_path, without_type(recipient), &name);
+
+    if (!error)
+        error = mixer_recall(m, MIXER_ROW_RECIPIENT, name, &value);
+    if (error)
+        return error;
+    out->envelope = take_item(&value);
+    out->place_count = out->envelope ? count_items(value) : 0;
+    out->places = arena_array(m->arena, out->place_count, sizeof(*out->places));
+    if (!out->places)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < out->place_count; i++)
+        out->places[i] = take_number(&value);
+    return X4_OK;
+}
+
+int mixer_find_envelope(const struct mixer *m, const char *envelope, const struct mts_apdu **out)
+{
+    struct mts_apdu *apdu = arena_alloc(m->arena, sizeof(*apdu));
+    struct slice stored;
+    int error =
+        apdu ? mixer_recall(m, MIXER_ROW_ENVELOPE, slice_str(envelope), &stored) : X4_ENOMEM;
+
+    if (error)
+        return error;
+    error = mts_apdu_decode(stored, m->arena, apdu, NULL);
+    *out = !error && mts_apdu_kind(apdu) == MTS_MESSAGE ? apdu : NULL;
+    return error == X4_ENOMEM ? error : X4_OK;
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What is remembered of a message that has crossed, to match reports and receipts with. It is found
+ * only together with its sender: a notice to anybody else learns nothing of it.
+ *
+ * A row that is missing or damaged is no error. Errors: X4_ENOMEM, those of the memory. */
+#pragma once
+
+#include "mixer/mixer.h"
+
+/* ---- to X.400 -------------------------------------------------------------------------------- */
+
+/* What the mail did not have is NULL, and everything is if it is not known. */
+struct mixer_sent_mail {
+    const char *header; /* the fields by which people and programs know it */
+    const char *message_id, *subject, *date, *envid;
+    struct smtp_recipient *recipients; /* by originally-specified-recipient-number, less one */
+    size_t recipient_count;
+};
+
+int mixer_note_mail(const struct mixer *m, const struct mixer_mail *mail,
+                    const struct mixer_apdu *apdu);
+int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
+                    const struct or_name *originator, struct mixer_sent_mail *out);
+/* message_id: with < >. *subject: NULL if the mail is not known, empty if it had none. */
+int mixer_find_subject(const struct mixer *m, const char *message_id,
+                       const struct or_name *originator, const char **subject);
+
+/* ---- to the Internet ------------------------------------------------------------------------- */
+
+/* Copies of one message can come with the same identifier and different envelopes, and one address
+ * can be in an envelope twice. */
+struct mixer_sent_recipient {
+    const char *envelope; /* for mixer_find_envelope() */
+    size_t *places;       /* indices of its recipients, unchecked */
+    size_t place_count;   /* 0: not known */
+};
+
+int mixer_note_envelope(const struct mixer *m, const struct mts_apdu *apdu, const char **envelope);
+int mixer_note_transaction(const struct mixer *m, const char *envelope,
+                           const struct mixer_transaction *transaction);
+/* *envid absent: not known. */
+int mixer_find_envid(const struct mixer *m, struct slice message_id, const char *reverse_path,
+                     struct slice *envid);
+/* recipient: with its type, "rfc822; ann@example.com". */
+int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *reverse_path,
+                         const char *recipient, struct mixer_sent_recipient *out);
+/* *out: a message, or NULL. */
+int mixer_find_envelope(const struct mixer *m, const char *envelope, const struct mts_apdu **out);

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mixer/rows.h"
+
+#include "mixer/address/address.h"
+
+enum { KEY_DIGEST = 32 };
+
+static enum mixer_table table_of(enum mixer_row kind)
+{
+    return kind == MIXER_ROW_IPM_ID || kind == MIXER_ROW_MESSAGE_ID ? MIXER_IDS : MIXER_SENT;
+}
+
+int mixer_recall(const struct mixer *m, enum mixer_row kind, struct slice name, struct slice *value)
+{
+    char key[KEY_DIGEST + 2] = {(char)kind};
+    int error = address_digest(name, KEY_DIGEST, key + 1);
+
+    if (!error)
+        error = m->memory->get(m->memory->ctx, table_of(kind), slice_str(key), m->arena, value);
+    if (error)
+        *value = SLICE_NONE;
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+int mixer_remember(const struct mixer *m, enum mixer_row kind, struct slice name,
+                   struct slice value)
+{
+    char key[KEY_DIGEST + 2] = {(char)kind};
+    const int error = address_digest(name, KEY_DIGEST, key + 1);
+
+    return error ? error : m->memory->put(m->memory->ctx, table_of(kind), slice_str(key), value);
+}
+
+int mixer_keep(const struct mixer *m, struct buf *built, struct slice *out)
+{
+    const int error = built->error ? built->error : X4_ENOMEM;
+    const char *copy = built->error ? NULL : arena_str(m->arena, buf_view(built));
+
+    *out = slice_make(copy, copy ? built->len : 0);
+    buf_free(built);
+    return copy ? X4_OK : error;
+}

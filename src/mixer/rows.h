@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Rows of the tables "ids" and "sent". A key is the letter of the kind and a digest of the row's
+ * name. Letters, names and values are a stored format. */
+#pragma once
+
+#include "mixer/mixer.h"
+
+/* Each kind with its name, and its value. */
+enum mixer_row {
+    /* ids */
+    MIXER_ROW_IPM_ID = 'x',     /* Message-ID written for an IPM identifier: its TLV */
+    MIXER_ROW_MESSAGE_ID = 'h', /* what a Message-ID has become: its own spelling */
+    /* sent, to X.400 */
+    MIXER_ROW_MAIL = 'i',    /* MTS identifier, originator: SMTP envelope and header */
+    MIXER_ROW_SUBJECT = 's', /* Message-ID, originator: subject */
+    /* sent, to the Internet */
+    MIXER_ROW_ENVELOPE = 'e',  /* digest of a P1 envelope: its stored form */
+    MIXER_ROW_ENVID = 'm',     /* Message-ID, reverse path: ENVID */
+    MIXER_ROW_RECIPIENT = 'r', /* ENVID, reverse path, recipient: the envelope, and places in it */
+};
+
+/* If there is no such row, *value is absent. Errors: X4_ENOMEM, those of the memory. */
+int mixer_recall(const struct mixer *m, enum mixer_row kind, struct slice name,
+                 struct slice *value);
+int mixer_remember(const struct mixer *m, enum mixer_row kind, struct slice name,
+                   struct slice value);
+
+/* Moves what was built into the arena, where a NUL follows it, and frees the buffer. Errors: that
+ * of the buffer, X4_ENOMEM. */
+int mixer_keep(const struct mixer *m, struct buf *built, struct slice *out);

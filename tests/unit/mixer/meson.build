@@ -1,0 +1,10 @@
+mixer_vectors = '-DMIXER_VECTORS="@0@"'.format(meson.project_source_root() / 'tests/vectors/mixer')
+rig_deps = [dep_lib_mixer, dep_lib_mime_read, dep_crypto]
+dep_mixer_rig = declare_dependency(
+  link_with: static_library('mixer_rig', 'rig.c', c_args: mixer_vectors, dependencies: rig_deps),
+  include_directories: include_directories('.'), dependencies: rig_deps)
+support_deps = [dep_mixer_rig, dep_jansson, dep_cmocka]
+dep_mixer_support = declare_dependency(
+  link_with: static_library('mixer_support', 'support.c', c_args: mixer_vectors,
+    dependencies: support_deps),
+  dependencies: support_deps)
