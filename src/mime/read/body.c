@@ -28,11 +28,12 @@ struct body {
 
 struct mime_decoder {
     const struct body *body;
-    GMimeFilter *filter;
-    iconv_t iconv;      /* NULL: none */
-    uint64_t taken;     /* of the encoded body */
-    struct buf pending; /* in the body's character set */
-    struct buf window;  /* what was decoded last */
+    struct mime_base64 base64;
+    GMimeFilter *uudecode; /* NULL: none */
+    iconv_t iconv;         /* NULL: none */
+    uint64_t taken;        /* of the encoded body */
+    struct buf pending;    /* in the body's character set */
+    struct buf window;     /* what was decoded last */
     uint64_t window_at;
     bool after_cr;
     bool malformed; /* some octets are not of the character set */
@@ -68,7 +69,8 @@ void mime_decoder_free(struct mime_decoder **decoder)
 
     if (!d)
         return;
-    g_object_unref(d->filter);
+    if (d->uudecode)
+        g_object_unref(d->uudecode);
     if (d->iconv)
         iconv_close(d->iconv);
     buf_free(&d->pending);
@@ -89,7 +91,8 @@ static int restart(const struct body *body)
     d = body->reader->decoder = g_malloc0(sizeof(*d));
     d->body = body;
     d->iconv = converter;
-    d->filter = g_mime_filter_basic_new(body->encoding, FALSE);
+    if (body->encoding == GMIME_CONTENT_ENCODING_UUENCODE)
+        d->uudecode = g_mime_filter_basic_new(body->encoding, FALSE);
     buf_init(&d->pending, WINDOW_MAX);
     buf_init(&d->window, WINDOW_MAX);
     return X4_OK;
@@ -161,22 +164,34 @@ static bool finished(const struct mime_decoder *d)
     return d->taken == d->body->encoded.len;
 }
 
+static struct slice undo_encoding(struct mime_decoder *d, uint8_t *in, size_t got)
+{
+    char *out = (char *)in;
+    size_t len = got, spare;
+
+    if (d->body->encoding == GMIME_CONTENT_ENCODING_BASE64)
+        len = mime_undo_base64(&d->base64, in, got);
+    else if (d->body->encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
+        len = mime_undo_quoted(in, &got, d->taken + got < d->body->encoded.len);
+    else if (d->uudecode)
+        g_mime_filter_filter(d->uudecode, out, got, 0, &out, &len, &spare);
+    d->taken += got;
+    return slice_make(out, len);
+}
+
 static int decode_block(struct mime_decoder *d)
 {
-    const struct ipm_source *encoded = &d->body->encoded;
-    char in[BLOCK], *out;
-    size_t got, len, spare;
-    const int error = encoded->read(encoded->ctx, d->taken, in, sizeof(in), &got);
+    uint8_t in[BLOCK];
+    const size_t len = MIN(d->body->encoded.len - d->taken, sizeof(in));
+    const int error = ipm_source_read(&d->body->encoded, d->taken, in, len);
 
-    if (error || got == 0)
-        return error ? error : X4_ETRUNC;
-    d->taken += got;
+    if (error)
+        return error;
     if (d->window.len / 4 > BEHIND) {
         d->window_at += d->window.len - BEHIND;
         buf_consume(&d->window, d->window.len - BEHIND);
     }
-    g_mime_filter_filter(d->filter, in, got, 0, &out, &len, &spare);
-    buf_append(d->iconv ? &d->pending : &d->window, out, len);
+    buf_slice(d->iconv ? &d->pending : &d->window, undo_encoding(d, in, len));
     if (d->iconv)
         convert(d, finished(d));
     return d->pending.error ? d->pending.error : d->window.error;

@@ -48,6 +48,43 @@ void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count)
 
 /* ---- one field ------------------------------------------------------------------------------- */
 
+/* Where the text of an encoded word in base64 begins, and its length; NULL: word is none. */
+static char *base64_text(char *word, size_t *len)
+{
+    char *text = strncmp(word, "=?", 2) == 0 ? strpbrk(word + 2, "? ") : NULL;
+
+    if (!text || g_ascii_strncasecmp(text, "?b?", 3) != 0)
+        return NULL;
+    text += 3;
+    *len = strcspn(text, "?");
+    return strncmp(text + *len, "?=", 2) == 0 ? text : NULL;
+}
+
+/* GMime joins encoded words before it decodes them, and so loses those behind one that ends in
+ * padding. It gets them in the Q encoding instead. To be freed. */
+static char *without_base64(const char *raw)
+{
+    GString *out = g_string_new("");
+    char *copy = g_strdup(raw);
+
+    for (char *rest = copy; *rest;) {
+        size_t len, made;
+        char *text = base64_text(rest, &len);
+
+        if (!text) {
+            g_string_append_len(out, rest++, 1);
+            continue;
+        }
+        g_string_append_printf(out, "%.*sq?", (int)(text - rest) - 2, rest);
+        made = mime_undo_base64(&(struct mime_base64){0}, (uint8_t *)text, len);
+        for (size_t i = 0; i < made; i++)
+            g_string_append_printf(out, "=%02X", text[i] ? (uint8_t)text[i] : ' ');
+        rest = text + len;
+    }
+    g_free(copy);
+    return g_string_free(out, FALSE);
+}
+
 static void add_mailboxes(struct mime_reader *r, InternetAddressList *list, GArray *out)
 {
     for (int i = 0; i < internet_address_list_length(list); i++) {
@@ -71,10 +108,11 @@ static void add_mailboxes(struct mime_reader *r, InternetAddressList *list, GArr
     }
 }
 
-static void read_mailboxes(struct mime_reader *r, struct mime_header_field *field)
+static void read_mailboxes(struct mime_reader *r, const char *value,
+                           struct mime_header_field *field)
 {
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct mime_mailbox));
-    InternetAddressList *list = internet_address_list_parse(r->options, field->raw);
+    InternetAddressList *list = internet_address_list_parse(r->options, value);
     const struct mime_mailbox unread = {.name = field->text};
 
     if (list) {
@@ -113,7 +151,8 @@ static void add_field(struct mime_reader *r, const char *name, const char *value
 {
     struct mime_header_field field = {.name = mime_reader_text(r, name),
                                       .raw = keep(r, unfold(value))};
-    char *text = g_mime_utils_header_decode_text(r->options, field.raw);
+    char *safe = without_base64(field.raw);
+    char *text = g_mime_utils_header_decode_text(r->options, safe);
 
     field.text = mime_reader_text(r, text);
     g_free(text);
@@ -121,13 +160,31 @@ static void add_field(struct mime_reader *r, const char *name, const char *value
         if (count_colons(field.raw) > COLONS_MAX)
             reader_fail(r, X4_ELIMIT);
         else
-            read_mailboxes(r, &field);
+            read_mailboxes(r, safe, &field);
     }
+    g_free(safe);
     g_array_append_val(out, field);
 }
 
 /* ---- a header -------------------------------------------------------------------------------- */
 
+/* Those of the last field with that name, which is the one that GMime goes by. */
+static GMimeParamList *parse_parameters(struct mime_reader *r, const struct mime_entity *entity,
+                                        const char *name)
+{
+    const char *text = NULL;
+    GMimeParamList *list;
+    char *safe;
+
+    for (const struct mime_header_field *f = NULL; (f = mime_find_next(entity, name, f));)
+        text = strchr(f->raw, ';');
+    safe = without_base64(text ? text + 1 : "");
+    list = g_mime_param_list_parse(r->options, safe);
+    g_free(safe);
+    return list;
+}
+
+/* Takes the list. */
 static struct mime_label read_label(struct mime_reader *r, const char *value, GMimeParamList *list)
 {
     const int count = g_mime_param_list_length(list);
@@ -139,26 +196,28 @@ static struct mime_label read_label(struct mime_reader *r, const char *value, GM
         items[i].name = keep_lower(r, g_mime_param_get_name(parameter));
         items[i].value = mime_reader_text(r, g_mime_param_get_value(parameter));
     }
+    g_object_unref(list);
     return (struct mime_label){keep_lower(r, value), items, items ? (size_t)count : 0};
 }
 
 static void read_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out)
 {
     GMimeContentType *type = object ? g_mime_object_get_content_type(object) : NULL;
-    GMimeContentDisposition *disposition =
-        object ? g_mime_object_get_content_disposition(object) : NULL;
+    const char *disposition = object ? g_mime_object_get_disposition(object) : NULL;
 
     out->type.value = "text/plain";
     out->disposition.value = "";
     if (type) {
         char *name = g_mime_content_type_get_mime_type(type);
 
-        out->type = read_label(r, name, g_mime_content_type_get_parameters(type));
+        out->type = read_label(r, name, parse_parameters(r, out, "Content-Type"));
+        if (mime_find_word(out, "Content-Type", "text") == 0) /* from before MIME */
+            out->type.value = "text/plain";
         g_free(name);
     }
     if (disposition)
-        out->disposition = read_label(r, g_mime_content_disposition_get_disposition(disposition),
-                                      g_mime_content_disposition_get_parameters(disposition));
+        out->disposition =
+            read_label(r, disposition, parse_parameters(r, out, "Content-Disposition"));
 }
 
 static void add_header(struct mime_reader *r, GMimeObject *object, GArray *out)

@@ -4,6 +4,9 @@
 
 #include <iconv.h>
 
+enum { REPAIRS_MAX = 8 }; /* each means parsing again */
+#define NO_STRAY UINT64_MAX
+
 static const char FIELD_BODIES[] =
     "message/delivery-status|message/disposition-notification|text/rfc822-headers|"
     "message/global-delivery-status|message/global-disposition-notification|message/global-headers";
@@ -128,22 +131,68 @@ static void read_entity(struct mime_reader *r, GMimeObject *object,
         read_leaf(r, (GMimePart *)object, out);
 }
 
-static void parse(struct mime_reader *r)
+/* ---- parsing --------------------------------------------------------------------------------- */
+
+static void note_warning(gint64 offset, GMimeParserWarning warning, const char *item, gpointer ctx)
+{
+    struct mime_reader *r = ctx;
+    char start[sizeof(">From ")] = "";
+    size_t got;
+
+    (void)item;
+    if (warning != GMIME_CRIT_INVALID_HEADER_NAME || (uint64_t)offset >= r->stray)
+        return;
+    reader_fail(r, r->source.read(r->source.ctx, (uint64_t)offset, start, sizeof(start) - 1, &got));
+    if (!mime_name_in(start, "From *|>From ")) /* left over from a mailbox file */
+        r->stray = (uint64_t)offset;
+}
+
+/* GMime drops a line of a header that is no field. Mail servers and readers take it for the
+ * beginning of the body, and so does GMime once there is an empty line in front of it. */
+static void begin_body_at_stray(struct mime_reader *r)
+{
+    struct ipm_pieces repaired;
+
+    ipm_pieces_init(&repaired, &r->source, &r->arena);
+    ipm_pieces_run(&repaired, 0, r->stray);
+    ipm_pieces_put(&repaired, SLICE_LIT("\r\n"));
+    ipm_pieces_run(&repaired, r->stray, r->source.len - r->stray);
+    reader_fail(r, ipm_pieces_source(&repaired, &r->source));
+}
+
+/* false: the source has been repaired instead. */
+static bool parse_once(struct mime_reader *r)
 {
     GMimeStream *stream = mime_reader_stream(r);
     GMimeParser *parser = g_mime_parser_new_with_stream(stream);
-    GMimeObject *object = g_mime_parser_construct_part(parser, r->options);
+    GMimeObject *object;
 
-    read_entity(r, object, &(struct mime_enclosure){0}, &r->message);
-    r->message.whole = r->source;
-    if (object) {
-        g_object_unref(object);
+    r->stray = NO_STRAY;
+    object = g_mime_parser_construct_part(parser, r->options);
+    if (r->stray < r->source.len) {
+        begin_body_at_stray(r);
+    } else if (object) {
+        read_entity(r, object, &(struct mime_enclosure){0}, &r->message);
     } else {
+        mime_reader_fields(r, NULL, NULL, &r->message);
         r->message.encoded = r->source;
         mime_reader_body(r, GMIME_CONTENT_ENCODING_DEFAULT, &r->message);
     }
+    if (object)
+        g_object_unref(object);
     g_object_unref(parser);
     g_object_unref(stream);
+    return r->stray >= r->source.len;
+}
+
+static void parse(struct mime_reader *r)
+{
+    r->message.whole = r->source;
+    g_mime_parser_options_set_warning_callback(r->options, note_warning, r);
+    for (unsigned repairs = 0; !r->error && !parse_once(r); repairs++) {
+        if (repairs == REPAIRS_MAX)
+            reader_fail(r, X4_ELIMIT);
+    }
 }
 
 /* ---- the calls ------------------------------------------------------------------------------- */

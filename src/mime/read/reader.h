@@ -15,6 +15,7 @@ struct mime_reader {
     struct arena arena;
     struct ipm_source source;
     struct slice octets; /* what source reads, if the message is in memory */
+    uint64_t stray;      /* offset of the first line in a header that is no field */
     const char *fallback;
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
@@ -59,6 +60,17 @@ struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf);
 void mime_decoder_free(struct mime_decoder **decoder);
+
+/* transfer.c. Both decode in place, and return the new length. */
+struct mime_base64 {
+    unsigned bits, count;
+    bool padded, ended;
+};
+size_t mime_undo_base64(struct mime_base64 *state, uint8_t *octets, size_t len);
+/* *len becomes what was taken: if more follows, up to that many octets are left for the next call.
+ */
+enum { MIME_QUOTED_AHEAD = 80 };
+size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more);
 
 /* tnef.c: what is packed in a leaf, from its body. */
 void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf);

@@ -198,7 +198,7 @@ void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf)
         (void)take(&t, &in, 1); /* level */
         which = take_number(&t, &in) & 0xffff;
         read_attribute(&t, which, take(&t, &in, take_number(&t, &in)));
-        (void)take(&t, &in, 2); /* checksum, which some writers get wrong */
+        (void)take(&t, &in, MIN(in.end - in.at, 2)); /* checksum, which some writers get wrong */
     }
     end_file(&t);
     if (t.broken)

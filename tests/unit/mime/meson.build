@@ -1,3 +1,6 @@
 test('mime-guard',
   executable('test_guard', 'test_guard.c', dependencies: [dep_lib_mime, dep_cmocka]),
   suite: 'unit')
+test('mime-read',
+  executable('test_read', 'test_read.c', dependencies: [dep_lib_mime_read, dep_cmocka]),
+  env: ['G_DEBUG=fatal-warnings'], suite: 'unit')
