@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mime/write.h"
 
+#include "base/ascii.h"
 #include "text/utf8.h"
 
 enum {
-    FOLD_AT = 76,     /* RFC 2047 2 */
-    QUOTED_MAX = 400, /* longer quoted strings are folded */
-    WORD_MAX = 900,   /* leaves room for a field's name */
-    WORD_OCTETS = 39, /* of an encoded word, which then fits behind "Subject: " */
-    NAME_OCTETS = 45, /* likewise, on a line of its own */
-    SEGMENT_MAX = 54, /* characters of a parameter's segment */
+    FOLD_AT = 76,      /* RFC 2047 2 */
+    QUOTED_MAX = 400,  /* longer quoted strings are folded */
+    WORD_MAX = 900,    /* leaves room for a field's name */
+    ENCODED_TEXT = 55, /* characters in an encoded word, which then fits behind "Subject: " */
+    ENCODED_NAME = 63, /* likewise, on a line of its own */
+    SEGMENT_MAX = 54,  /* characters of a parameter's segment */
 };
 
 static bool is_control(uint32_t code)
@@ -135,24 +136,48 @@ static size_t take_character(struct slice *utf8, uint8_t *to)
     return utf8_write(is_control(code) ? ' ' : code, to);
 }
 
-/* Each word has whole characters (RFC 2047 5). */
+/* false: it has more than max characters in base64. */
+static bool add_b_word(struct buf *value, struct slice utf8, size_t max)
+{
+    uint8_t octets[ENCODED_NAME], digits[ENCODED_NAME];
+    size_t len = 0;
+
+    while (utf8.len) {
+        len += take_character(&utf8, octets + len);
+        if (len > max / 4 * 3)
+            return false;
+    }
+    buf_text(value, "=?utf-8?b?");
+    buf_append(value, digits, base64_write(slice_make(octets, len), digits));
+    buf_text(value, "?=");
+    return true;
+}
+
+/* Each word has whole characters, and may stand in a phrase (RFC 2047 5). */
+static void add_q_words(struct buf *value, struct slice utf8, size_t max)
+{
+    buf_text(value, "=?utf-8?q?");
+    for (size_t begin = value->len; utf8.len;) {
+        uint8_t octets[UTF8_MAX];
+        const size_t len = take_character(&utf8, octets);
+        const bool literal =
+            ascii_is_alpha(octets[0]) || ascii_is_digit(octets[0]) || octets[0] == ' ';
+
+        if (value->len - begin + (literal ? 1 : 3 * len) > max) {
+            buf_text(value, "?= =?utf-8?q?");
+            begin = value->len;
+        }
+        for (size_t i = 0; i < len; i++)
+            buf_printf(value, literal ? "%c" : "=%02X", octets[i] == ' ' ? '_' : octets[i]);
+    }
+    buf_text(value, "?=");
+}
+
+/* Never several words in base64: GMime 3.2.13 loses what follows the first one with padding. */
 static void add_encoded_words(struct buf *value, struct slice utf8, size_t max)
 {
-    while (utf8.len) {
-        uint8_t octets[NAME_OCTETS + UTF8_MAX], digits[NAME_OCTETS / 3 * 4];
-        size_t len = 0;
-
-        for (struct slice rest = utf8; rest.len; utf8 = rest) {
-            const size_t more = take_character(&rest, octets + len);
-
-            if (len + more > max)
-                break;
-            len += more;
-        }
-        buf_text(value, "=?utf-8?b?");
-        buf_append(value, digits, base64_write(slice_make(octets, len), digits));
-        buf_text(value, utf8.len ? "?= " : "?=");
-    }
+    if (!add_b_word(value, utf8, max))
+        add_q_words(value, utf8, max);
 }
 
 /* What looks like an encoded word would be decoded, to line ends if its author wishes. */
@@ -183,7 +208,7 @@ void mime_put_text_field(struct buf *out, const char *name, struct slice utf8)
         return;
     }
     buf_init(&value, out->max);
-    add_encoded_words(&value, utf8, WORD_OCTETS);
+    add_encoded_words(&value, utf8, ENCODED_TEXT);
     mime_put_built(out, name, &value);
     buf_free(&value);
 }
@@ -227,7 +252,7 @@ void mime_add_mailbox(struct buf *value, struct slice utf8_name, struct slice ad
         return;
     }
     if (encoded)
-        add_encoded_words(value, name, NAME_OCTETS);
+        add_encoded_words(value, name, ENCODED_NAME);
     else if (is_atoms(name))
         buf_slice(value, name);
     else

@@ -4,3 +4,6 @@ test('mime-guard',
 test('mime-read',
   executable('test_read', 'test_read.c', dependencies: [dep_lib_mime_read, dep_cmocka]),
   env: ['G_DEBUG=fatal-warnings'], suite: 'unit')
+test('mime-write',
+  executable('test_mime_write', 'test_write.c', dependencies: [dep_lib_mime_read, dep_cmocka]),
+  suite: 'unit')
