@@ -7,6 +7,7 @@
 
 enum { MIME_HTML_TEXT_MAX = 1024 * 1024 };
 
-/* Both are UTF-8. The text is in the arena, and each of its lines ends in CR LF. One that would be
- * longer than the maximum ends with a line "[...]". Errors: those of the arena and of read(). */
+/* Both are UTF-8. The text is in the arena, and each of its lines ends in CR LF. One that comes
+ * near the maximum is cut, and ends with a line "[...]". Errors: those of the arena and of read().
+ */
 int mime_html_to_text(const struct ipm_source *html, struct arena *arena, struct slice *text);

@@ -7,3 +7,6 @@ test('mime-read',
 test('mime-write',
   executable('test_mime_write', 'test_write.c', dependencies: [dep_lib_mime_read, dep_cmocka]),
   suite: 'unit')
+test('mime-plain-text',
+  executable('test_plain_text', 'test_plain_text.c', dependencies: [dep_lib_mime, dep_cmocka]),
+  suite: 'unit')

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mime/flowed.h"
+
+#include "ipm/filter.h"
+
+struct flow {
+    bool delsp;
+    bool in_line; /* one that is longer than a block */
+    bool soft;    /* the last line asks to be continued */
+    size_t quotes;
+};
+
+static bool strip_last(struct slice *line, uint8_t c)
+{
+    const bool found = line->len && line->p[line->len - 1] == c;
+
+    line->len -= found;
+    return found;
+}
+
+/* Takes quote marks and stuffing off a line. False: it separates the signature, and so stands alone
+ * although it ends in a blank (4.3). */
+static bool begin_line(struct flow *f, struct slice *line, struct buf *out)
+{
+    struct slice marks = slice_sub(*line, 0, 0);
+    bool signature;
+
+    while (marks.len < line->len && line->p[marks.len] == '>')
+        marks.len++;
+    *line = slice_from(*line, marks.len);
+    if (line->len && line->p[0] == ' ')
+        *line = slice_from(*line, 1);
+    signature = slice_eq(*line, SLICE_LIT("-- "));
+    if (f->soft && !signature && marks.len == f->quotes) /* 4.5: another depth ends a paragraph */
+        return true;
+    if (f->soft)
+        buf_text(out, "\r\n");
+    buf_slice(out, marks);
+    if (marks.len && line->len)
+        buf_u8(out, ' ');
+    f->quotes = marks.len;
+    return !signature;
+}
+
+static void put_line(struct flow *f, struct slice line, bool ended, struct buf *out)
+{
+    bool may_flow;
+
+    if (ended)
+        strip_last(&line, '\r');
+    may_flow = f->in_line || begin_line(f, &line, out);
+    f->in_line = !ended;
+    f->soft = ended && may_flow && strip_last(&line, ' ');
+    buf_slice(out, line);
+    if (ended)
+        buf_text(out, !f->soft ? "\r\n" : f->delsp ? "" : " ");
+}
+
+static size_t unflow_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    struct flow *f = state;
+    struct slice rest = in;
+    const uint8_t *end;
+
+    while ((end = memchr(rest.p, '\n', rest.len)) != NULL) {
+        const size_t len = (size_t)(end - rest.p);
+
+        put_line(f, slice_sub(rest, 0, len), true, out);
+        rest = slice_from(rest, len + 1);
+    }
+    if (more && rest.len < in.len)
+        return in.len - rest.len;
+    if (more) /* they may be a blank and a CR */
+        in.len = rest.len -= 2;
+    if (rest.len)
+        put_line(f, rest, false, out);
+    else if (f->soft)
+        buf_text(out, "\r\n");
+    return in.len;
+}
+
+int mime_unflow(const struct ipm_source *text, bool delsp, struct arena *arena,
+                struct ipm_source *out)
+{
+    struct flow f = {.delsp = delsp};
+
+    return ipm_filter_source(&(struct ipm_filter){unflow_block, &f, sizeof(f)}, text, arena, out);
+}

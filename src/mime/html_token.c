@@ -1,0 +1,215 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mime/html_token.h"
+
+#include "base/ascii.h"
+#include "ipm/charset.h"
+
+enum { AHEAD = 32, CODE_MAX = 0x10ffff };
+
+#define BLANKS " \t\r\n\f"
+
+/* ---- the window ------------------------------------------------------------------------------ */
+
+/* False at the end. Afterwards AHEAD octets can be seen, if there are so many. */
+static bool fill(struct html_reader *r)
+{
+    if (r->rest.len < AHEAD && r->read < r->source->len && !r->error) {
+        const uint64_t at = r->read - r->rest.len, left = r->source->len - at;
+        const size_t len = left < HTML_WINDOW ? (size_t)left : HTML_WINDOW;
+
+        r->error = ipm_source_read(r->source, at, r->window, len);
+        r->rest = slice_make(r->window, r->error ? 0 : len);
+        r->read = at + len;
+    }
+    return r->rest.len > 0;
+}
+
+/* 0 beyond the end */
+static uint8_t peek(struct html_reader *r, size_t i)
+{
+    return fill(r) && i < r->rest.len ? r->rest.p[i] : 0;
+}
+
+static void skip(struct html_reader *r, size_t count)
+{
+    r->rest = slice_from(r->rest, count);
+}
+
+static bool at_any(struct html_reader *r, const char *set)
+{
+    const uint8_t c = peek(r, 0);
+
+    return c && strchr(set, c);
+}
+
+static void skip_any(struct html_reader *r, const char *set)
+{
+    while (at_any(r, set))
+        skip(r, 1);
+}
+
+static bool take(struct html_reader *r, const char *text)
+{
+    size_t len = 0;
+
+    for (; text[len]; len++) {
+        if (ascii_lower(peek(r, len)) != (uint8_t)text[len])
+            return false;
+    }
+    skip(r, len);
+    return true;
+}
+
+static void skip_past(struct html_reader *r, const char *text)
+{
+    while (fill(r) && !take(r, text))
+        skip(r, 1);
+}
+
+/* ---- characters ------------------------------------------------------------------------------ */
+
+/* At "#38;" or "#x26;". Browsers read 128 to 159 as Windows does. */
+static uint32_t take_number(struct html_reader *r)
+{
+    const bool hex = ascii_lower(peek(r, 1)) == 'x';
+    const uint32_t base = hex ? 16 : 10;
+    uint32_t code = 0, digit;
+
+    if ((uint32_t)ascii_hex_value(peek(r, hex ? 2 : 1)) >= base)
+        return '&';
+    for (skip(r, hex ? 2 : 1); (digit = (uint32_t)ascii_hex_value(peek(r, 0))) < base; skip(r, 1))
+        code = code > CODE_MAX ? code : code * base + digit;
+    take(r, ";");
+    if (code == 0 || code > CODE_MAX || (code >= 0xd800 && code <= 0xdfff))
+        return UTF8_REPLACEMENT;
+    return code <= UINT8_MAX ? charset_windows_1252((uint8_t)code) : code;
+}
+
+/* The names of ISO 8859-1 need no semicolon, but "?a=1&copy=2" is a URL. */
+static uint32_t take_named(struct html_reader *r)
+{
+    size_t len = 0;
+    uint32_t code;
+
+    while (len <= HTML_NAME_MAX && (ascii_is_alpha(peek(r, len)) || ascii_is_digit(peek(r, len))))
+        len++;
+    code = html_entity(slice_sub(r->rest, 0, len));
+    if (!code || (peek(r, len) != ';' && (code > UINT8_MAX || peek(r, len) == '=')))
+        return '&';
+    skip(r, len);
+    take(r, ";");
+    return code;
+}
+
+static uint32_t take_character(struct html_reader *r)
+{
+    const uint32_t code = utf8_next(&r->rest);
+
+    if (code != '&')
+        return code;
+    return peek(r, 0) == '#' ? take_number(r) : take_named(r);
+}
+
+/* ---- tags ------------------------------------------------------------------------------------ */
+
+static void take_name(struct html_reader *r, char name[HTML_NAME_MAX + 1])
+{
+    size_t len = 0;
+
+    for (; fill(r) && !at_any(r, BLANKS "/>="); skip(r, 1)) {
+        if (len < HTML_NAME_MAX)
+            name[len++] = (char)ascii_lower(peek(r, 0));
+    }
+    name[len] = '\0';
+}
+
+/* value may be NULL. */
+static void take_value(struct html_reader *r, struct html_value *value)
+{
+    const char *quote = take(r, "\"") ? "\"" : take(r, "'") ? "'" : NULL;
+
+    while (fill(r) && !at_any(r, quote ? quote : BLANKS ">")) {
+        if (value && value->len + UTF8_MAX > HTML_VALUE_MAX) {
+            value->len = 0;
+            value = NULL;
+        }
+        if (value)
+            value->len += utf8_write(take_character(r), value->octets + value->len);
+        else
+            skip(r, 1);
+    }
+    if (quote)
+        skip(r, 1);
+}
+
+static void take_attribute(struct html_reader *r)
+{
+    static const char *const names[HTML_ATTRIBUTES] = {"href", "alt", "style", "class", "start"};
+    struct html_value *value = NULL;
+    char name[HTML_NAME_MAX + 1];
+
+    take_name(r, name);
+    for (size_t i = 0; i < HTML_ATTRIBUTES; i++) {
+        if (strcmp(name, names[i]) == 0 && !r->values[i].len) /* the first one counts */
+            value = &r->values[i];
+    }
+    skip_any(r, BLANKS);
+    if (take(r, "=")) {
+        skip_any(r, BLANKS);
+        take_value(r, value);
+    }
+}
+
+/* False: it ends in "/>". */
+static bool take_tag(struct html_reader *r)
+{
+    for (size_t i = 0; i < HTML_ATTRIBUTES; i++)
+        r->values[i].len = 0;
+    take_name(r, r->name);
+    while (fill(r) && !take(r, ">")) {
+        if (take(r, "/>"))
+            return false;
+        if (at_any(r, BLANKS "/"))
+            skip(r, 1);
+        else
+            take_attribute(r);
+    }
+    return true;
+}
+
+/* What these hold is neither markup nor text for the reader. */
+static void skip_raw_text(struct html_reader *r)
+{
+    static const char *const ends[] = {"</script", "</style", "</title", "</xml"};
+
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+        if (strcmp(r->name, ends[i] + 2) == 0) {
+            skip_past(r, ends[i]);
+            skip_past(r, ">");
+        }
+    }
+}
+
+enum html_token html_next(struct html_reader *r)
+{
+    while (take(r, "<!") || take(r, "<?"))
+        skip_past(r, peek(r, 0) == '-' && peek(r, 1) == '-' ? "-->" : ">");
+    if (!fill(r))
+        return HTML_END;
+    if (take(r, "</")) {
+        take_tag(r);
+        return HTML_CLOSING;
+    }
+    if (ascii_is_alpha(peek(r, 1)) && take(r, "<")) {
+        if (take_tag(r))
+            skip_raw_text(r);
+        return HTML_OPENING;
+    }
+    r->code = take_character(r);
+    return HTML_CHARACTER;
+}
+
+struct slice html_attribute(const struct html_reader *r, enum html_attribute which)
+{
+    return slice_make(r->values[which].octets, r->values[which].len);
+}
