@@ -75,13 +75,13 @@ static struct addressee *addressee_of(struct posting *p, const struct ipm_person
 }
 
 /* X.400 notifies the originator of the envelope, so no other address can be served (RFC 8098 8.3),
- * and a mailing list must not get one notification for each reader. */
+ * and a mailing list must not get one notification for each reader. A notice is never answered. */
 static bool asks_for_receipt(const struct inbound *in)
 {
     const struct mime_mailbox *to =
         mime_find_mailbox(in->mail->message, "Disposition-Notification-To");
 
-    return to && !inbound_is_bulk(in) &&
+    return to && !inbound_is_bulk(in) && !mime_is(in->mail->message, "multipart/report") &&
            slice_eq_nocase(slice_str(to->address), slice_str(in->mail->envelope->reverse_path));
 }
 

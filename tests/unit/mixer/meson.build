@@ -8,3 +8,9 @@ dep_mixer_support = declare_dependency(
   link_with: static_library('mixer_support', 'support.c', c_args: mixer_vectors,
     dependencies: support_deps),
   dependencies: support_deps)
+
+foreach name : ['to_x400', 'to_x400_body', 'to_x400_vectors']
+  test('mixer-' + name,
+    executable('test_' + name, 'test_' + name + '.c', dependencies: dep_mixer_support),
+    suite: 'unit')
+endforeach

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What becomes of the structures and types of MIME. */
+#include "inbound.h"
+
+#include "base/limits.h"
+
+#define TYPE(type)        "Content-Type: " type "\r\n"
+#define LEAF(type, data)  TYPE(type) "\r\n" data
+#define TEXT(data)        LEAF("text/plain; charset=utf-8", data)
+#define HTML(data)        LEAF("text/html", data)
+#define NAMED(name, data) LEAF("application/octet-stream; name=\"" name "\"", data)
+#define IMAGE(id)         "Content-ID: <" id ">\r\n" LEAF("image/gif", id)
+/* The subtype is the boundary too. */
+#define BEGIN(subtype) TYPE("multipart/" #subtype "; boundary=" #subtype) "\r\n--" #subtype "\r\n"
+#define NEXT(subtype)  "\r\n--" #subtype "\r\n"
+#define END(subtype)   "\r\n--" #subtype "--\r\n"
+#define TWO(subtype, first, second)                                                                \
+    BEGIN(subtype) first NEXT(subtype)                                                             \
+    second END(subtype)
+
+#define SIGNED TWO(signed, TEXT("Hi "), LEAF("application/pkcs7-signature", "S"))
+
+/* "ia5-text(Hi) a.pdf(octets) subject{...}" */
+static const char *outline(struct rig *rig, struct ipm_opened ipm)
+{
+    const char *all = "";
+
+    for (size_t i = 0; i < ipm.part_count; i++) {
+        const struct ipm_opened_part *part = &ipm.parts[i];
+        const struct slice name =
+            part->about.name.len ? part->about.name : slice_str(part->about.type);
+
+        if (part->about.kind == IPM_PART_MESSAGE) {
+            const struct ipm_opened inner = open_source(rig, &part->data);
+
+            all = arena_printf(&rig->arena, "%s %s{%s}", all, inner.subject, outline(rig, inner));
+        } else {
+            all = arena_printf(&rig->arena, "%s %.*s(%s)", all, SLICE_ARG(name),
+                               rig_read(rig, &part->data).p);
+        }
+    }
+    return *all ? all + 1 : all;
+}
+
+#define EXPECT(message, expected) assert_string_equal(outline(rig, convert(rig, message)), expected)
+
+/* Q159179, Q217193, Q187643: no cut at a NUL, no wrapping, no blank moves. */
+static void text_keeps_its_octets(void **state)
+{
+    static const int lengths[] = {0, 1, 76, 77, 998, 999, 10000};
+    struct rig *rig = *state;
+
+    EXPECT("Subject: x\r\n", "ia5-text()");
+    EXPECT("Content-Transfer-Encoding: quoted-printable\r\n\r\na=00b $#", "ia5-text(ab $#)");
+    EXPECT(LEAF("text/plain; format=Flowed; delsp=yes", "one  \r\ntwo\r\n"),
+           "ia5-text(one two\r\n)");
+    for (size_t i = 0; i < sizeof(lengths) / sizeof(*lengths); i++) {
+        const char *text = arena_printf(&rig->arena, "%.*d\r\n  x \r\n", lengths[i], 0);
+
+        EXPECT(arena_printf(&rig->arena, "\r\n%s", text),
+               arena_printf(&rig->arena, "ia5-text(%s)", text));
+    }
+}
+
+static void text_finds_a_character_set(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(TEXT("Мир"), "general-text(Мир)");
+    EXPECT(TEXT("日本語"), "text.txt(日本語)");
+    EXPECT(TEXT("Thank you all 🙂"), "ia5-text(Thank you all ?) text.txt(Thank you all 🙂)");
+    EXPECT(TEXT("MIME-Version: 1.0"), "general-text(MIME-Version: 1.0)");
+    rig->settings.utf8_text = true;
+    EXPECT(TEXT("日本語"), "general-text(日本語)");
+}
+
+/* Q164852, Q238430, Q232370, Q193762: five files, one empty, no subject.
+ * Q166573, Q275030: a path and an accent. */
+static void each_file_has_its_name(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(BEGIN(mixed) NAMED("a.bin", "1") NEXT(mixed) NAMED("empty", "") NEXT(mixed)
+               LEAF("application/pdf", "3") NEXT(mixed) NAMED("C:\\\\x\\\\Übersicht.pdf", "4")
+                   NEXT(mixed) LEAF("text/plain; name=\"../n.txt\"", "\xe4\n5") END(mixed),
+           "a.bin(1) empty() part-3.pdf(3) Übersicht.pdf(4) n.txt(\xe4\n5)");
+}
+
+static void files_have_their_attributes(void **state)
+{
+    struct rig *rig = *state;
+    const struct ipm_part file =
+        convert(rig, "Content-Description: =?utf-8?q?T=C3=BCr?=\r\n"
+                     "Content-Disposition: attachment; modification-date=\"1 Feb 2026 10:00 "
+                     "+0100\"; read-date=never\r\n" IMAGE("i@x"))
+            .parts[0]
+            .about;
+
+    expect_text(file.description, "Tür");
+    expect_text(file.modified, "20260201100000+0100");
+    expect_text(file.read, NULL);
+    expect_text(file.application, "2.16.840.1.113694.2.2.1.4");
+    expect_text(file.content_id->user_relative_identifier, "i(a)x");
+    expect_text(convert(rig, LEAF(MIXER_FTBP_TYPE "1.2.3", "")).parts[0].about.application,
+                "1.2.3");
+}
+
+static void attachments_take_the_form_that_is_set(void **state)
+{
+    struct rig *rig = *state;
+    struct ipm_opened_part part;
+
+    rig->settings.attachments = MIXER_ATTACH_BP14;
+    EXPECT(NAMED("a", "1"), "bilaterally-defined(1)");
+    post(rig, "Conversion-With-Loss: Prohibited\r\n" NAMED("a", "1"));
+    expect_verdict(rig, 0, "554 5.6.2");
+    assert_int_equal(rig->apdu_count, 0);
+
+    rig->settings.attachments = MIXER_ATTACH_MIME;
+    part = convert(rig, "Content-Disposition: inline; filename=ä\r\n" NAMED("a b", "1")).parts[0];
+    assert_string_equal(part.oid, "1.3.6.1.7.1.2.1.1");
+    expect_within(part.parameters, "name\x16\5\"a b\"");
+    expect_within(part.parameters, "inline; filename*");
+    expect_within(rig->apdus[0].apdu.message.envelope.original_eits->raw,
+                  (const char *)mixer_oid_mime_data.p);
+}
+
+static void one_alternative_is_read_and_no_file_lost(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(TWO(alternative, TEXT("*Yes*"), HTML("<b>Yes</b>")), "ia5-text(*Yes*)");
+    EXPECT(TWO(alternative, TEXT("Use an HTML reader"), HTML("Code 12")),
+           "ia5-text(Code 12\r\n) message.html(Code 12)");
+    EXPECT(TWO(alternative, TEXT(""), HTML("x")), "ia5-text(x\r\n) message.html(x)");
+    EXPECT(TWO(alternative, TEXT("Come"), LEAF("text/calendar", "C")),
+           "ia5-text(Come) meeting.ics(C)");
+    EXPECT(TWO(alternative, TEXT("See"), TWO(mixed, HTML("See"), NAMED("a.pdf", "P"))),
+           "ia5-text(See) a.pdf(P)");
+    EXPECT(TWO(mixed, TWO(alternative, TEXT("a"), HTML("a")), TEXT("footer")),
+           "ia5-text(a) ia5-text(footer)");
+}
+
+static void images_go_with_their_html(void **state)
+{
+#define SHOWING HTML("See<img src='cid:ab'>")
+    struct rig *rig = *state;
+
+    EXPECT(TWO(alternative, TEXT("See"), TWO(related, SHOWING, IMAGE("ab"))), "ia5-text(See)");
+    EXPECT(
+        TWO(related, TWO(alternative, TEXT("See"), SHOWING), IMAGE("ab") NEXT(related) IMAGE("a")),
+        "ia5-text(See) part-2.gif(a)");
+    EXPECT(TWO(related, SHOWING, IMAGE("ab")),
+           "ia5-text(See\r\n) message.html(See<img src='cid:ab'>) part-3.gif(ab)");
+}
+
+static void signed_and_encrypted(void **state)
+{
+#define EIGHT_BIT TWO(signed, TEXT("ä"), TEXT("S"))
+    struct rig *rig = *state;
+
+    EXPECT(SIGNED, "ia5-text(Hi ) smime.p7s(S)");
+    EXPECT(LEAF("application/pkcs7-mime", "E"), "smime.p7m(E)");
+    EXPECT(TWO(encrypted, LEAF("application/pgp-encrypted", "Version: 1"), NAMED("m.asc", "E")),
+           "m.asc(E)");
+    rig->settings.keep_signed = true;
+    EXPECT("Subject: x\r\n" SIGNED, "ia5-text(MIME-Version: 1.0\r\n" SIGNED ")");
+    EXPECT(EIGHT_BIT, "message.eml(MIME-Version: 1.0\r\n" EIGHT_BIT ")");
+}
+
+/* Q157705, Q241482: digests and winmail.dat, whole or broken, pass. */
+static void other_structures(void **state)
+{
+#define EXTERNAL LEAF("message/external-body; access-type=local-file; name=f", "A: b\r\n")
+#define QUOTED   "Content-Transfer-Encoding: quoted-printable\r\n"
+#define WINMAIL  QUOTED LEAF("application/ms-tnef", "x=9F>=22kk=02=0F=80=06=00=01=00=00=00Fcc")
+    struct rig *rig = *state;
+
+    EXPECT(TWO(digest, "\r\nSubject: A\r\n\r\n1", "\r\nSubject: B\r\n\r\n2"),
+           "A{ia5-text(1)} B{ia5-text(2)}");
+    EXPECT(TWO(mixed, TEXT("See"), WINMAIL), "ia5-text(See) part-2.bin(F)");
+    expect_text(convert(rig, WINMAIL).parts[1].about.name, "winmail.dat");
+    EXPECT(TWO(mixed, TEXT("See"), LEAF("application/ms-tnef", "?")),
+           "ia5-text(See) winmail.dat(?)");
+    EXPECT(EXTERNAL, "ia5-text(MIME-Version: 1.0\r\n" EXTERNAL ")");
+    EXPECT(LEAF("message/partial; number=1", "P"), "part-1.bin(P)");
+    EXPECT(LEAF("message/delivery-status", "A: b"), "ia5-text(A: b)");
+    EXPECT(QUOTED LEAF("application/x400-bp; bp-type=14", "=8E=01B"), "bilaterally-defined(B)");
+    EXPECT(LEAF("application/x400-bp; bp-type=14", "no BER"), "part-1.bin(no BER)");
+}
+
+static void strict_nests_and_drops_nothing(void **state)
+{
+#define RICH TWO(mixed, TWO(alternative, TEXT("a"), HTML("a")), SIGNED)
+#define NESTED                                                                                     \
+    "Alternative Body Parts containing the same information{ia5-text(a) message.html(a)} "         \
+    "ia5-text(MIME-Version: 1.0\r\n" SIGNED ")"
+    struct rig *rig = *state;
+    struct ipm_opened inner;
+
+    EXPECT("Conversion-With-Loss: Prohibited\r\n" RICH, NESTED);
+    rig->settings.strict = true;
+    EXPECT(RICH, NESTED);
+    inner = open_source(rig, &open_copy(rig, 0).parts[0].data);
+    assert_true(slice_eq(inner.extensions.others[0].type, mixer_oid_multipart));
+    assert_true(
+        slice_eq(inner.extensions.others[0].value, SLICE_LIT("\x30\x10\x16\013alternative\1\1\0")));
+    expect_text(inner.parts[1].about.application, MIXER_APPLICATION_MIME);
+    assert_string_equal(joined(rig, inner.parts[1].about.fields), "Content-Type: text/html|");
+}
+
+static void the_deepest_mail_is_converted(void **state)
+{
+    struct rig *rig = *state;
+    const char *message = "From: " JO "\r\n" NAMED("a", "1");
+
+    for (size_t i = 0; i < LIMIT_MIME_DEPTH; i++)
+        message = arena_printf(
+            &rig->arena, "Subject: s\r\n" LEAF("message/rfc822", "Subject: s\r\n%s"), message);
+    expect_within(slice_str(outline(rig, convert(rig, message))), "{a(1)}");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(text_keeps_its_octets),
+        RIG_TEST(text_finds_a_character_set),
+        RIG_TEST(each_file_has_its_name),
+        RIG_TEST(files_have_their_attributes),
+        RIG_TEST(attachments_take_the_form_that_is_set),
+        RIG_TEST(one_alternative_is_read_and_no_file_lost),
+        RIG_TEST(images_go_with_their_html),
+        RIG_TEST(signed_and_encrypted),
+        RIG_TEST(other_structures),
+        RIG_TEST(strict_nests_and_drops_nothing),
+        RIG_TEST(the_deepest_mail_is_converted),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
