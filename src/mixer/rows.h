@@ -17,6 +17,8 @@ enum mixer_row {
     MIXER_ROW_ENVELOPE = 'e',  /* digest of a P1 envelope: its stored form */
     MIXER_ROW_ENVID = 'm',     /* Message-ID, reverse path: ENVID */
     MIXER_ROW_RECIPIENT = 'r', /* ENVID, reverse path, recipient: the envelope, and places in it */
+    MIXER_ROW_TOLD =
+        't', /* an envelope, a place in it: digest of the first DSN that was reported */
 };
 
 /* If there is no such row, *value is absent. Errors: X4_ENOMEM, those of the memory. */

@@ -147,6 +147,31 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
     return X4_OK;
 }
 
+/* A mail can fail after it was "relayed". An MTA takes a second report on one recipient for a
+ * duplicate and drops it, so that failure has to be told in a message. */
+static int leave_out_late_failures(struct reading *r)
+{
+    struct mixer_findings *f = &r->findings;
+    size_t kept = 0;
+    int error = X4_OK;
+
+    for (size_t i = 0; i < f->count && !error; i++) {
+        const struct mts_outcome o = f->outcomes[i];
+        const struct mts_recipient *recipient = BER_ITEM(
+            f->subject.apdu->message.envelope.recipients, struct mts_recipient, o.recipient);
+        bool is_first = true;
+
+        if (!o.delivered || mts_report_rule(&recipient->indicators)->on_success)
+            error = mixer_note_told(r->m, r->envelope, o.recipient, r->notice->mail, &is_first);
+        if (is_first || o.delivered)
+            f->outcomes[kept++] = o;
+        else
+            r->untold++;
+    }
+    f->count = kept;
+    return error;
+}
+
 int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
                       const struct mixer_apdu_sink *sink, struct smtp_reply *verdict)
 {
@@ -163,6 +188,8 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
         if (i > 0 || mime_find(notice->groups, "Action"))
             error = read_recipient(&r, &notice->groups[i]);
     }
+    if (!error)
+        error = leave_out_late_failures(&r);
     if (!error && r.findings.count > 0)
         error = mixer_report_findings(m, &r.findings, sink);
     if (error || r.untold > 0)

@@ -23,8 +23,8 @@ void letter_init(struct letter *l, const struct mixer *m, const char *type)
 
 void letter_note(struct letter *l, int error)
 {
-    if (!l->error)
-        l->error = error;
+    if (!l->error) /* a full arena would be full again */
+        l->error = error == X4_ENOMEM ? arena_error(l->m->arena) : error;
 }
 
 static int release(struct letter *l)
@@ -70,7 +70,7 @@ const char *letter_address(struct letter *l, const struct or_name *name, enum ad
 {
     struct address_result r;
 
-    if (!name)
+    if (!name || or_address_absent(&name->address))
         return NULL;
     letter_note(l, mixer_address_to_internet(l->m, &name->address, role, &r));
     return l->error || r.refusal || r.internet.len == 0 ? NULL : (const char *)r.internet.p;

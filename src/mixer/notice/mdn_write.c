@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
  * words of RFC 2156 5.3.5. */
-#include "base/limits.h"
-#include "ipm/charset.h"
 #include "ipm/open.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
@@ -10,11 +8,9 @@
 #include "mixer/notice/letter.h"
 #include "mixer/notice/notice.h"
 #include "mixer/notice/sent.h"
-#include "mixer/result.h"
-#include "mixer/rows.h"
 #include "mixer/to_internet/message.h"
 
-enum { AUTO_FORWARDED = 1, NAME_MAX_OCTETS = 256 };
+enum { AUTO_FORWARDED = 1 };
 
 struct mdn {
     const struct ipm_ipn *ipn;
@@ -24,36 +20,21 @@ struct mdn {
     const char *subject; /* of the original; NULL: not known */
 };
 
-struct person {
-    struct slice name;
-    const char *address; /* NULL: none */
-};
-
-static struct person person_of(struct letter *l, const struct ipm_or_descriptor *descriptor)
+/* Returns its address. */
+static const char *put_from(struct letter *l, const struct mdn *mdn)
 {
-    struct person p = {.address = NULL};
-    struct buf name;
+    struct or_name fallback = {.address = mdn->sender ? mdn->sender->address
+                                                      : *address_map_gateway(l->m->settings->map)};
+    struct ipm_or_descriptor from = {.formal_name = NULL};
+    const char *address = NULL;
 
-    if (!descriptor)
-        return p;
-    buf_init(&name, LIMIT_MIXER_NOTICE);
-    charset_to_utf8(slice_sub(descriptor->free_form_name, 0, NAME_MAX_OCTETS), CHARSET_T61, &name);
-    letter_note(l, mixer_keep(l->m, &name, &p.name));
-    p.address = letter_address(l, descriptor->formal_name, ADDRESS_ORIGINATOR);
-    return p;
-}
-
-static struct person originator_of(struct letter *l, const struct mdn *mdn)
-{
-    struct person p = person_of(l, mdn->ipn->originator);
-
-    if (!p.address)
-        p.address = letter_address(l, mdn->sender, ADDRESS_ORIGINATOR);
-    if (!p.address)
-        p.address = arena_printf(l->m->arena, "postmaster@%s", l->m->settings->domain);
-    if (!p.address)
-        letter_note(l, X4_ENOMEM);
-    return p;
+    if (mdn->ipn->originator)
+        from = *mdn->ipn->originator;
+    if (!letter_address(l, from.formal_name, ADDRESS_ORIGINATOR))
+        from.formal_name = &fallback;
+    letter_note(l, mixer_add_descriptor(l->m, &from, &l->value, &address));
+    mime_put_built(&l->header, "From", &l->value);
+    return address ? address : "postmaster";
 }
 
 static void put_receipt(struct letter *l, const struct ipm_receipt *receipt)
@@ -98,30 +79,26 @@ static void put_other(struct letter *l, const struct ipm_ipn *ipn)
 static void compose(struct letter *l, const struct mdn *mdn)
 {
     const struct ipm_ipn_choice *choice = &mdn->ipn->choice;
-    const struct person from = originator_of(l, mdn);
-    struct person intended = person_of(l, mdn->ipn->intended_recipient);
+    const struct ipm_or_descriptor *preferred = mdn->ipn->intended_recipient;
+    const char *intended =
+        preferred ? letter_address(l, preferred->formal_name, ADDRESS_HEADING) : NULL;
+    const char *from = put_from(l, mdn);
 
-    if (!intended.address)
+    if (!intended)
         intended = from;
-    if (!intended.address)
-        return;
-    mime_add_mailbox(&l->value, from.name, slice_str(from.address));
-    mime_put_built(&l->header, "From", &l->value);
     buf_printf(&l->header, "Subject: X.400 Inter-Personal Notification%s\r\n",
                choice->which == IPM_NOTIFY_NON_RECEIPT ? " (failure)" : "");
     mime_put_field(&l->header, "References", slice_str(mdn->original_id));
     mime_put_field(&l->header, "In-Reply-To", slice_str(mdn->original_id));
 
-    buf_text(&l->words, "Your message to: ");
-    utf8_put_safe(intended.name, 1, &l->words);
-    buf_printf(&l->words, intended.name.len ? " <%s>\n" : "%s\n", intended.address);
+    buf_printf(&l->words, "Your message to: %s\n", intended);
     if (mdn->subject && *mdn->subject)
         buf_printf(&l->words, "with the subject: %s\n", mdn->subject);
 
     letter_field(l, "Reporting-UA", "", "x400gw");
     letter_field(l, "MDN-Gateway", "dns; ", l->m->settings->domain);
-    letter_field(l, "Original-Recipient", "rfc822;", intended.address);
-    letter_field(l, "Final-Recipient", "rfc822;", from.address);
+    letter_field(l, "Original-Recipient", "rfc822;", intended);
+    letter_field(l, "Final-Recipient", "rfc822;", from);
     letter_field(l, "Original-Message-ID", "", mdn->original_id);
     switch (choice->which) {
     case IPM_NOTIFY_RECEIPT: put_receipt(l, &choice->receipt); break;

@@ -1,0 +1,496 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reports and probes. The message that a notice is about really crosses first. */
+#include "notices.h"
+
+#include "mixer/date.h"
+#include "mixer/notice/forwarded.h"
+
+static const struct mts_outcome delivered = {.delivered = true, .delivery_ms = RIG_NOW_MS};
+static const struct mts_outcome unknown = {.reason = 1, .diagnostic = 0};
+
+static struct mts_reported_recipient *reported(const struct mts_apdu *apdu, size_t i)
+{
+    assert_int_equal(mts_apdu_kind(apdu), MTS_REPORT);
+    assert_true(i < apdu->report.content.recipients.count);
+    return BER_ITEM(apdu->report.content.recipients, struct mts_reported_recipient, i);
+}
+
+static void expect_failure(const struct mts_reported_recipient *r, int64_t reason,
+                           int64_t diagnostic)
+{
+    const struct mts_non_delivery_report *failure = &r->last_trace.report_type.non_delivery;
+
+    assert_int_equal(r->last_trace.report_type.which, MTS_REPORT_NON_DELIVERY);
+    assert_int_equal(failure->reason, reason);
+    assert_int_equal(failure->diagnostic.present ? failure->diagnostic.value : -1, diagnostic);
+}
+
+/* ---- DSN to report --------------------------------------------------------------------------- */
+
+/* The message that the vectors dsn-* are about. */
+static struct slice send_g1(struct rig *rig, struct mts_apdu *apdu)
+{
+    struct slice content;
+    struct buf octets;
+
+    apdu->message.envelope.identifier.local = SLICE_LIT("mta1-261218-7");
+    buf_init(&octets, 4096);
+    assert_int_equal(ipm_compose(&(struct ipm_message){.this_ipm.local = "G1"}, &octets), X4_OK);
+    content = rig_keep(rig, &octets);
+    assert_non_null(leave(rig, rig_recode(rig, apdu), content).p);
+    return content;
+}
+
+static int64_t number_at(json_t *value, const char *path)
+{
+    return vector_at(value, path) ? json_integer_value(vector_at(value, path)) : -1;
+}
+
+static void expect_reported(struct rig *rig, const struct mts_reported_recipient *r,
+                            json_t *expected)
+{
+    const struct mts_delivery_report *delivery = &r->last_trace.report_type.delivery;
+    struct mixer_time t;
+
+    expect_name(rig, &r->actual, vector_text(expected, "actual-recipient-name"));
+    assert_int_equal(r->number, number_at(expected, "originally-specified-recipient-number"));
+    expect_text(r->supplementary, vector_text(expected, "supplementary-information"));
+    assert_null(r->extensions.items);
+    if (vector_at(expected, "non-delivery")) {
+        expect_failure(r, number_at(expected, "non-delivery/reason"),
+                       number_at(expected, "non-delivery/diagnostic"));
+        return;
+    }
+    assert_true(mixer_utctime_read(delivery->delivery_time, &t));
+    assert_string_equal(mixer_utctime(t).text,
+                        vector_text(expected, "delivery/message-delivery-time"));
+    assert_int_equal(delivery->type_of_user, number_at(expected, "delivery/type-of-MTS-user"));
+}
+
+/* Q152928: "relayed" gives a report. Q230288, Q164049: it keeps all bounds, and has no empty
+ * extensions. */
+static void dsn_vectors(void **state)
+{
+    static const char *const names[] = {"dsn-01-unknown-user", "dsn-02-two-outcomes",
+                                        "dsn-03-relayed", "dsn-04-delayed", "dsn-06-without-envid"};
+    struct rig *rig = *state;
+
+    for (size_t n = 0; n < sizeof(names) / sizeof(names[0]); n++) {
+        json_t *vector = vector_load(names[n]), *sent = vector_at(vector, "given/sent");
+        json_t *list = vector_at(vector, "expected/report/recipients");
+        struct ber_error bounds;
+        struct mts_apdu got;
+
+        rig->rows = NULL;
+        json_object_set_new(sent, "originator", json_string(ANN));
+        send_g1(rig, vector_message(rig, sent));
+        vector_to_x400(rig, vector);
+        assert_int_equal(rig->apdu_count, list != NULL);
+        if (!list)
+            continue;
+        assert_int_equal(rig->apdus->cover_count, 1);
+        assert_int_equal(
+            ber_decode(&ber_type_mts_apdu, rig->apdus->apdu.raw, &rig->arena, &got, NULL, &bounds),
+            X4_OK);
+        assert_int_equal(bounds.code, X4_OK);
+        assert_null(got.report.content.extensions.items);
+        expect_name(rig, &got.report.envelope.destination, ANN);
+        expect_text(got.report.content.subject.local, "mta1-261218-7");
+        expect_text(got.report.content.content_identifier, "Test");
+        assert_int_equal(got.report.content.recipients.count, json_array_size(list));
+        for (size_t i = 0; i < json_array_size(list); i++)
+            expect_reported(rig, reported(&got, i), json_array_get(list, i));
+    }
+}
+
+static void a_dsn_is_matched_however_it_is_spelled(void **state)
+{
+    static const char *const changes[][2] = {
+        {ENVID, "X400-MTS-Identifier:+20[/PRMD+3DAcme/ADMD+3DNetOne/C+3DXA/;mta1-261218-7]"},
+        {"Identifier: [", "Identifier:\r\n\t["},
+        {"Final-Recipient: rfc822;jo", "Final-Recipient: rfc822;elsewhere"},
+        {"Original-Recipient: rfc822;" JO_MAIL "\r\nFinal-Recipient: rfc822;" JO_MAIL,
+         "final-recipient: RFC822; <Jo.Stone@EXAMPLE.org>"},
+        {"+0000\r\n\r\n", "+0000\r\n"},
+        {"Action: failed", "Action: Failure (bad)"},
+        {"message/delivery-status", "message/global-delivery-status"},
+    };
+    struct rig *rig = *state;
+    const struct slice dsn =
+        replaced(rig, rig_file(rig, "dsn-01-unknown-user.eml"), "<G1*", "<no*");
+
+    for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
+        rig->rows = NULL;
+        send_g1(rig, rig_message(rig, ANN, JO, NULL));
+        arrive(rig, "", ANN_MAIL, replaced(rig, dsn, changes[i][0], changes[i][1]));
+        assert_int_equal(rig->apdu_count, 1);
+        expect_failure(reported(&rig->apdus->apdu, 0), 1, 0);
+    }
+}
+
+static void a_dsn_that_no_report_can_tell_is_a_message(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice dsn = rig_file(rig, "dsn-01-unknown-user.eml");
+
+    expect_plain_message(rig, arrive(rig, "", ANN_MAIL, dsn));
+    send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    expect_plain_message(rig, arrive(rig, "", MAX_MAIL, dsn));
+    expect_plain_message(rig, arrive(rig, JO_MAIL, ANN_MAIL, dsn));
+    expect_plain_message(rig, arrive(rig, "", ANN_MAIL, replaced(rig, dsn, "failed", "eaten")));
+    rig->settings.relayed_as_ipm = true;
+    expect_plain_message(rig, arrive(rig, "", ANN_MAIL, replaced(rig, dsn, "failed", "relayed")));
+
+    arrive(rig, "", ANN_MAIL, rig_file(rig, "dsn-02-two-outcomes.eml")); /* Kim is not known */
+    assert_int_equal(rig->apdu_count, 2);
+    expect_failure(reported(&rig->apdus[0].apdu, 0), 1, 4);
+    expect_plain_message(rig, &rig->apdus[1]);
+}
+
+static void a_failure_after_a_delivery_report_is_a_message(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice failed = rig_file(rig, "dsn-01-unknown-user.eml");
+
+    send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    reported(&arrive(rig, "", ANN_MAIL, replaced(rig, failed, "failed", "relayed"))->apdu, 0);
+    expect_plain_message(rig, arrive(rig, "", ANN_MAIL, failed));
+}
+
+static void a_repeated_dsn_gives_the_same_octets(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice dsn = rig_file(rig, "dsn-02-two-outcomes.eml");
+    struct slice first;
+
+    send_g1(rig, rig_message(rig, ANN, JO, KIM, NULL));
+    first = arrive(rig, "", ANN_MAIL, dsn)->apdu.raw;
+    rig->mixer.now_ms += 3600000;
+    assert_true(slice_eq(arrive(rig, "", ANN_MAIL, dsn)->apdu.raw, first));
+}
+
+static void copies_of_one_message_are_told_apart(void **state)
+{
+    struct rig *rig = *state;
+
+    send_g1(rig, rig_message(rig, ANN, JO, KIM, JO, NULL));
+    send_g1(rig, rig_message(rig, ANN, KIM, NULL));
+    arrive(rig, "", ANN_MAIL, rig_file(rig, "dsn-01-unknown-user.eml"));
+    assert_int_equal(reported(&rig->apdus->apdu, 0)->number, 1);
+    assert_int_equal(reported(&rig->apdus->apdu, 1)->number, 3);
+}
+
+static void statuses_become_codes(void **state)
+{
+    static const struct {
+        const char *status, *text;
+        int reason, diagnostic;
+    } rows[] = {
+        {"5.1.10", "", 1, 0},
+        {"5.1.9", "", 1, -1},
+        {"4.4.7", "", 1, 5},
+        {"5.4.99", "", 0, -1},
+        {"5.3.5", "", 1, -1},
+        {"5.6.7", "", 2, -1},
+        {"5.7.26", "", 1, 46},
+        {"5.9.1", "", 1, -1},
+        {"bad", "", 1, -1},
+        {"5.7.1", "smtp; you are on our block list", 5, -1},
+        {"5.7.1", "smtp; closed mailing list", 1, 29},
+        {"5.0.0", "x400; Reason 4 (x); Diagnostic 36", 4, 36},
+        {"5.1.1", "x400; Reason 7", 7, -1},
+        {"5.1.4", "x400; Reason -1", 1, 1}, /* Q230288 */
+        {"5.1.4", "x400; Reason 1; Diagnostic 99999999999999999999", 1, 1},
+    };
+    struct rig *rig = *state;
+    const struct slice dsn = rig_file(rig, "dsn-06-without-envid.eml");
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const char *fields =
+            arena_printf(&rig->arena, "%s\r\nDiagnostic-Code: %s", rows[i].status, rows[i].text);
+
+        rig->rows = NULL;
+        send_g1(rig, rig_message(rig, ANN, JO, NULL));
+        arrive(rig, "", ANN_MAIL, replaced(rig, dsn, "5.4.4", fields));
+        expect_failure(reported(&rig->apdus->apdu, 0), rows[i].reason, rows[i].diagnostic);
+    }
+}
+
+static void a_refusal_is_reported_with_the_same_octets_again(void **state)
+{
+    struct rig *rig = *state;
+    struct mts_apdu *apdu = rig_message(rig, ANN, JO, KIM, NULL);
+    const struct slice content = send_g1(rig, apdu);
+    const struct smtp_reply reply = smtp_reply_make(550, "5.1.1", "<kim_hill@x>%0300d", 0);
+    struct rig_apdu first;
+
+    assert_int_equal(rig_report(rig, apdu, content), X4_OK);
+    assert_int_equal(rig->apdu_count, 0);
+    mixer_outcome_of_reply(&reply, &rig->outcomes[1]);
+    assert_int_equal(rig_report(rig, apdu, content), X4_OK);
+    first = rig->apdus[0];
+    assert_int_equal(reported(&first.apdu, 0)->number, 2);
+    expect_failure(reported(&first.apdu, 0), 1, 0);
+    expect_within(reported(&first.apdu, 0)->supplementary, "550 5.1.1  kim(u)hill(a)x 0");
+    assert_int_equal(reported(&first.apdu, 0)->supplementary.len, 256);
+    assert_null(first.content.p);
+
+    rig->mixer.now_ms += 3600000;
+    apdu->message.envelope.indicators.octets = SLICE_LIT("\x10"); /* content-return-request */
+    assert_int_equal(rig_report(rig, apdu, content), X4_OK);
+    assert_true(slice_eq(rig->apdus->apdu.raw, first.apdu.raw));
+    assert_true(slice_eq(rig->apdus->content, content));
+
+    mixer_outcome_of_reply(&reply, &rig->outcomes[0]);
+    assert_int_equal(rig_report(rig, apdu, content), X4_OK);
+    assert_false(mts_identifier_equal(&rig->apdus->apdu.report.envelope.identifier,
+                                      &first.apdu.report.envelope.identifier));
+}
+
+static void the_gateway_answers_probes(void **state)
+{
+    struct rig *rig = *state;
+    struct mts_apdu probe = {.which = MTS_PROBE + 1};
+
+    probe.probe = rig_message(rig, ANN, JO, NULL)->message.envelope;
+    rig->settings.max_content = 1000;
+    for (int len = 1000; len <= 1001; len++) {
+        probe.probe.content_length = (struct ber_optint){true, len};
+        assert_int_equal(rig_to_internet(rig, rig_recode(rig, &probe), SLICE_NONE), X4_OK);
+        assert_int_equal(rig->mail_count, 0);
+        assert_int_equal(rig_report(rig, &probe, SLICE_NONE), X4_OK);
+        if (len == 1000)
+            expect_text(reported(&rig->apdus->apdu, 0)->supplementary, "probe answered by gateway");
+        else
+            expect_failure(reported(&rig->apdus->apdu, 0), 1, 7);
+    }
+}
+
+/* ---- report to DSN --------------------------------------------------------------------------- */
+
+static struct rig_apdu *send_figures(struct rig *rig, unsigned notify)
+{
+    struct smtp_envelope *e = rig_envelope(rig, JO_MAIL, ANN_MAIL, NULL);
+
+    e->envid = "QQ314159";
+    e->recipients[0].orcpt = "rfc822;" ANN_MAIL;
+    e->recipients[0].notify = notify;
+    assert_int_equal(rig_to_x400(rig, e, SLICE_LIT(FIGURES)), X4_OK);
+    return rig->apdus;
+}
+
+/* As an MTA makes it. */
+static struct mts_apdu *report_on(struct rig *rig, const struct rig_apdu *subject,
+                                  struct mts_outcome outcome)
+{
+    const struct mts_identity mta = {rig->settings.own.gdi, SLICE_LIT("mta1")};
+    const struct mts_report_params p = {&mta,       {.gdi = mta.gdi, .local = SLICE_LIT("r1")},
+                                        RIG_NOW_MS, &subject->apdu,
+                                        RIG_NOW_MS, &outcome,
+                                        1};
+    struct mts_apdu *report = rig_array(rig, 1, sizeof(*report));
+    struct buf stored;
+
+    buf_init(&stored, 65536);
+    assert_int_equal(mts_report_build(&p, MTS_REPORT_PLAIN, &rig->arena, &stored), X4_OK);
+    assert_int_equal(mts_apdu_decode(rig_keep(rig, &stored), &rig->arena, report, NULL), X4_OK);
+    return report;
+}
+
+/* Q177793: the destination is an Internet address in a DDA. */
+static void report_vectors(void **state)
+{
+    struct rig *rig = *state;
+    const struct rig_apdu *subject = send_figures(rig, SMTP_NOTIFY_SUCCESS | SMTP_NOTIFY_FAILURE);
+
+    for (int good = 0; good < 2; good++) {
+        json_t *vector = vector_load(good ? "rep-02-delivered" : "rep-01-unknown");
+        json_t *given = json_array_get(vector_at(vector, "given/report/recipients"), 0);
+        const struct mts_apdu *report = report_on(rig, subject, good ? delivered : unknown);
+        struct mts_reported_recipient *r = reported(report, 0);
+
+        r->supplementary = slice_str(vector_text(given, "supplementary-information"));
+        r->last_trace.arrival_time =
+            slice_str(vector_text(vector, "given/report/last-trace arrival"));
+        r->last_trace.report_type.delivery.delivery_time =
+            slice_str(vector_text(given, "delivery/message-delivery-time"));
+        expect_within(leave(rig, report, SLICE_NONE), "your message:\r\n Figures\r\nof Fri, 18");
+        expect_transactions(rig, vector);
+    }
+}
+
+static void codes_become_statuses(void **state)
+{
+    static const struct {
+        int reason, diagnostic;
+        const char *status, *words;
+    } rows[] = {
+        {0, -1, "4.4.0", "could not be reached"}, {0, 7, "5.2.3", "too large"},
+        {4, 43, "5.1.6", "new address unknown"},  {8, 58, "5.7.1", "unauthorised originator"},
+        {7, 200, "5.3.3", "deferred delivery"},   {99, -1, "5.0.0", "Reason 99\r\n"},
+    };
+    struct rig *rig = *state;
+    const struct rig_apdu *subject = send_figures(rig, 0);
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const struct mts_outcome o = {.reason = rows[i].reason, .diagnostic = rows[i].diagnostic};
+        const struct slice dsn = leave(rig, report_on(rig, subject, o), SLICE_NONE);
+
+        expect_within(dsn, rows[i].status);
+        expect_within(dsn, rows[i].words);
+    }
+}
+
+/* Q258999, Q238498: least of all does the null sender get one. */
+static void only_who_has_asked_gets_a_dsn(void **state)
+{
+    struct rig *rig = *state;
+    const struct rig_apdu *subjects[] = {send_figures(rig, SMTP_NOTIFY_SUCCESS),
+                                         arrive(rig, "", ANN_MAIL, SLICE_LIT(FIGURES))};
+
+    assert_non_null(leave(rig, report_on(rig, subjects[0], delivered), SLICE_NONE).p);
+    for (size_t i = 0; i < 2; i++) {
+        const struct mts_apdu *report = report_on(rig, subjects[i], unknown);
+
+        reported(report, 0)->indicators.octets = SLICE_LIT("\xd0");
+        assert_null(leave(rig, report, SLICE_NONE).p);
+        rig->outcomes[0].fate = MIXER_FAILED;
+        assert_int_equal(rig_report(rig, report, SLICE_NONE), X4_OK);
+        assert_int_equal(rig->apdu_count, 0);
+    }
+    assert_null(
+        leave(rig, report_on(rig, send_figures(rig, SMTP_NOTIFY_NEVER), unknown), SLICE_NONE).p);
+}
+
+static void a_dsn_returns_the_content_but_relays_none(void **state)
+{
+    struct rig *rig = *state;
+    const struct rig_apdu *subject = send_figures(rig, 0);
+    const struct mts_apdu *report = report_on(rig, subject, unknown);
+    const struct mime_entity *dsn;
+
+    reported(report, 0)->actual = *rig_name(rig, FOREIGN);
+    dsn = rig_parse(rig, leave(rig, report, subject->content));
+    assert_int_equal(dsn->part_count, 3);
+    expect_text(rig_read(rig, &dsn->parts[2].parts->body), "what next?\r\n");
+    expect_within(leave(rig, report, SLICE_LIT("broken")), "text/rfc822-headers");
+    rig->rows = NULL;
+    dsn = rig_parse(rig, leave(rig, report, subject->content));
+    assert_int_equal(dsn->part_count, 2);
+    assert_string_equal(mime_find_raw(dsn->parts[1].groups, "Original-Envelope-Id"), "QQ314159");
+}
+
+static void a_report_adds_no_fields_and_tells_others_nothing(void **state)
+{
+    struct rig *rig = *state;
+    struct mts_apdu *report = report_on(rig, send_figures(rig, 0), unknown);
+    const struct mime_entity *dsn;
+
+    report->report.envelope.destination = *rig_name(rig, KIM);
+    report->report.content.content_identifier = reported(report, 0)->supplementary =
+        SLICE_LIT("a\r\nBad: b\r\n\r\n--=_report\r\n\xff\0");
+    dsn = rig_parse(rig, leave(rig, report, SLICE_NONE));
+    assert_int_equal(dsn->part_count, 2);
+    assert_int_equal(dsn->parts[1].group_count, 2);
+    assert_null(slice_find(rig->mails->data, SLICE_LIT("\nBad")));
+    assert_null(slice_find(rig->mails->data, SLICE_LIT("Figures")));
+}
+
+static void a_member_of_a_list_is_not_taken_for_the_rcpt_of_its_number(void **state)
+{
+    struct rig *rig = *state;
+    struct mts_dl_expansion list = {.name = *rig_name(rig, ANN), .time = SLICE_LIT("2612180830Z")};
+    struct mts_extension history = {.type = SLICE_LIT("\x80\x01\x1a")};
+    struct mts_apdu *report;
+    struct buf value;
+
+    assert_int_equal(
+        rig_to_x400(rig, rig_envelope(rig, JO_MAIL, MAX_MAIL, ANN_MAIL, NULL), SLICE_LIT(FIGURES)),
+        X4_OK);
+    buf_init(&value, 4096);
+    ber_encode(&ber_type_dl_expansion_history, &(struct ber_list){&list, 1}, &value, NULL);
+    history.value = rig_keep(rig, &value);
+    rig->apdus->apdu.message.envelope.extensions = (struct ber_list){&history, 1};
+    report = report_on(rig, rig->apdus, unknown);
+    report->report.envelope.destination = *rig_name(rig, JO);
+    expect_within(leave(rig, report, SLICE_NONE), "Original-Recipient: rfc822;" ANN_MAIL);
+}
+
+static void a_forwarded_report_is_a_dsn(void **state)
+{
+    /* [/ADMD=A/C=XA/;7]: not delivered to O=o, 1/7 */
+    const struct slice tlv =
+        SLICE_LIT("\x31\x27\x64\x10\x63\x0b\x61\x04\x13\x02XA\x62\x03\x13\x01\x41"
+                  "\x16\x01\x37\x30\x13\x31\x11\xa0\x05\x30\x03\x83\x01o"
+                  "\xa1\x08\xa1\x06\x80\x01\x01\x81\x01\x07");
+    struct rig *rig = *state;
+    const struct mime_entity *dsn;
+    struct buf out;
+
+    buf_init(&out, 65536);
+    assert_int_equal(mixer_forwarded_report(&rig->mixer, slice_sub(tlv, 0, 9), &out), X4_EUNSUPP);
+    assert_int_equal(mixer_forwarded_report(&rig->mixer, tlv, &out), X4_OK);
+    dsn = rig_parse(rig, rig_keep(rig, &out));
+    assert_string_equal(mime_find_raw(&dsn->parts[1].groups[1], "Status"), "5.2.3");
+}
+
+static void a_memory_that_fails_means_try_again(void **state)
+{
+    struct rig *rig = *state;
+    const struct mts_apdu *report = report_on(rig, send_figures(rig, 0), unknown);
+    const struct smtp_envelope *e = rig_envelope(rig, "", ANN_MAIL, NULL);
+
+    rig->memory_error = X4_EBUSY;
+    assert_int_equal(rig_to_x400(rig, e, rig_file(rig, "dsn-03-relayed.eml")), X4_EBUSY);
+    assert_int_equal(rig_to_x400(rig, e, rig_file(rig, "mdn-01-displayed.eml")), X4_EBUSY);
+    assert_int_equal(rig_to_internet(rig, report, SLICE_NONE), X4_EBUSY);
+    assert_int_equal(
+        rig_to_internet(rig, rig_message(rig, ANN, JO, NULL), rig_file(rig, "ipn-01-receipt.p22")),
+        X4_EBUSY);
+}
+
+/* Wherever the arena ends, a DSN is written whole or not at all. */
+static void a_full_arena_gives_no_half_dsn(void **state)
+{
+    struct rig *rig = *state;
+    const struct mts_apdu *report = report_on(rig, send_figures(rig, 0), unknown);
+    const struct slice whole = leave(rig, report, SLICE_NONE);
+    struct arena small;
+
+    rig->mixer.arena = &small;
+    rig->mail_count = 0;
+    for (size_t max = 0; rig->mail_count == 0; max += 32) {
+        arena_init(&small, max);
+        if (rig_to_internet(rig, report, SLICE_NONE) == X4_OK && rig->mail_count == 0)
+            assert_int_equal(rig->outcomes->fate, MIXER_DROPPED);
+        arena_free(&small);
+    }
+    rig->mixer.arena = &rig->arena;
+    assert_true(slice_eq(rig->mails->data, whole));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(dsn_vectors),
+        RIG_TEST(a_dsn_is_matched_however_it_is_spelled),
+        RIG_TEST(a_dsn_that_no_report_can_tell_is_a_message),
+        RIG_TEST(a_failure_after_a_delivery_report_is_a_message),
+        RIG_TEST(a_repeated_dsn_gives_the_same_octets),
+        RIG_TEST(copies_of_one_message_are_told_apart),
+        RIG_TEST(statuses_become_codes),
+        RIG_TEST(a_refusal_is_reported_with_the_same_octets_again),
+        RIG_TEST(the_gateway_answers_probes),
+        RIG_TEST(report_vectors),
+        RIG_TEST(codes_become_statuses),
+        RIG_TEST(only_who_has_asked_gets_a_dsn),
+        RIG_TEST(a_dsn_returns_the_content_but_relays_none),
+        RIG_TEST(a_report_adds_no_fields_and_tells_others_nothing),
+        RIG_TEST(a_member_of_a_list_is_not_taken_for_the_rcpt_of_its_number),
+        RIG_TEST(a_forwarded_report_is_a_dsn),
+        RIG_TEST(a_memory_that_fails_means_try_again),
+        RIG_TEST(a_full_arena_gives_no_half_dsn),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
