@@ -2,6 +2,7 @@
 /* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
  * words of RFC 2156 5.3.5. */
 #include "ipm/open.h"
+#include "ipm/part.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/notice/forwarded.h"
@@ -9,6 +10,10 @@
 #include "mixer/notice/notice.h"
 #include "mixer/notice/sent.h"
 #include "mixer/to_internet/message.h"
+
+/* 2.6.1.19.0 and 2.6.1.19.1 */
+#define ABSENCE_ADVICE           "\x56\x01\x13\x00"
+#define CHANGE_OF_ADDRESS_ADVICE "\x56\x01\x13\x01"
 
 enum { AUTO_FORWARDED = 1 };
 
@@ -68,12 +73,53 @@ static void put_non_receipt(struct letter *l, const struct ipm_non_receipt *non_
                  non_receipt->reason == AUTO_FORWARDED ? "dispatched" : "deleted");
 }
 
-/* An advice of absence, for one, is no disposition. */
-static void put_other(struct letter *l, const struct ipm_ipn *ipn)
+/* One member of an AbsenceAdvice or a ChangeOfAddressAdvice. What cannot be read is left out. */
+static void put_advice(struct letter *l, bool is_absence, const struct ber_tlv *member)
+{
+    struct mixer_time t;
+    struct ipm_part part;
+    struct ber_tlv formal;
+    struct or_name name;
+    const char *address = NULL;
+    int error = X4_OK;
+
+    if (mixer_utctime_read(member->value, &t)) {
+        buf_printf(&l->words, "%s %s\n", is_absence ? "until" : "from", mixer_date(t).text);
+    } else if (is_absence) {
+        error = ipm_part_read(member->raw, l->m->arena, &part);
+        if (!error)
+            utf8_put_safe(part.text, 0, &l->words);
+        buf_u8(&l->words, '\n');
+    } else if (ber_find(member->value, ber_type_or_name.tag, &formal) == X4_OK) {
+        error = ber_decode(&ber_type_or_name, formal.raw, l->m->arena, &name, NULL, NULL);
+        address = error ? NULL : letter_address(l, &name, ADDRESS_HEADING);
+    }
+    if (address)
+        buf_printf(&l->words, " %s\n", address);
+    if (error == X4_ENOMEM)
+        letter_note(l, error);
+}
+
+/* These are no dispositions, so there is only a text. */
+static void put_others(struct letter *l, const struct ber_list *others)
 {
     l->type = NULL;
-    buf_text(&l->words, "was answered by this notification:\n\n");
-    ipm_dump(ipn->raw, 0, &l->words);
+    buf_text(&l->words, "was answered automatically.\n\n");
+    for (size_t i = 0; i < others->count; i++) {
+        const struct ipm_extension *e = BER_ITEM(*others, struct ipm_extension, i);
+        const bool is_absence = slice_eq(e->type, SLICE_LIT(ABSENCE_ADVICE));
+        struct ber_tlv advice, member;
+
+        if ((!is_absence && !slice_eq(e->type, SLICE_LIT(CHANGE_OF_ADDRESS_ADVICE))) ||
+            ber_single(e->value, &advice)) {
+            buf_text(&l->words, "The notification is of a kind that the gateway does not know:\n");
+            ber_dump_tree(e->raw, 1, &l->words);
+            continue;
+        }
+        buf_printf(&l->words, "The recipient %s:\n", is_absence ? "is away" : "has a new address");
+        while (ber_next(&advice.value, &member) == X4_OK)
+            put_advice(l, is_absence, &member);
+    }
 }
 
 static void compose(struct letter *l, const struct mdn *mdn)
@@ -103,7 +149,7 @@ static void compose(struct letter *l, const struct mdn *mdn)
     switch (choice->which) {
     case IPM_NOTIFY_RECEIPT: put_receipt(l, &choice->receipt); break;
     case IPM_NOTIFY_NON_RECEIPT: put_non_receipt(l, &choice->non_receipt); break;
-    default: put_other(l, mdn->ipn); break;
+    default: put_others(l, &choice->other); break;
     }
     if (mdn->ipn->conversion_eits)
         buf_text(&l->words, "The message was converted on its way.\n");

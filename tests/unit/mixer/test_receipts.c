@@ -166,14 +166,20 @@ static void a_non_receipt_returns_the_message(void **state)
     expect_text(rig_read(rig, &mdn->parts[2].parts->body), "what next?\r\n");
 }
 
-static void an_advice_of_absence_is_a_text(void **state)
+static void advices_are_texts(void **state)
 {
     const struct slice advice =
         SLICE_LIT("\xa1\x21\x6b\x03\x13\x01Z\xa0\x1a\xa2\x18\x30\x16\x06\x04\x56\x01\x13\x00"
                   "\x30\x0e\xa0\x0c\x31\x00\x16\x08on leave");
+    const struct slice moved =
+        SLICE_LIT("\xa1\x29\x6b\x03\x13\x01Z\xa0\x22\xa2\x20\x30\x1e\x06\x04\x56\x01\x13\x01"
+                  "\x30\x16\xa0\x07\x60\x05\x30\x03\x83\x01o\x81\x0b"
+                  "2701010000Z");
     const struct slice mail = leave(*state, rig_message(*state, ANN, JO, NULL), advice);
 
-    expect_within(mail, "on leave");
+    expect_within(leave(*state, rig_message(*state, ANN, JO, NULL), moved),
+                  "new address:\r\n /O=o/@" RIG_DOMAIN "\r\nfrom Fri, 01 Jan 2027");
+    expect_within(mail, "is away:\r\non leave");
     assert_null(slice_find(mail, SLICE_LIT("Disposition")));
 }
 
@@ -188,7 +194,7 @@ int main(void)
         RIG_TEST(a_receipt_names_subject_and_message_id),
         RIG_TEST(receipts_and_reports_are_asked_for_apart),
         RIG_TEST(a_non_receipt_returns_the_message),
-        RIG_TEST(an_advice_of_absence_is_a_text),
+        RIG_TEST(advices_are_texts),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
