@@ -239,11 +239,11 @@ static int internet_born_to_internet(const struct mixer *m, const struct ipm_ide
     error = or_printable_to_ascii(local, m->arena, &text);
     if (error || !is_internet_born(text))
         return error;
-    *out = text;
     error = address_escape(text, m->arena, &again);
-    if (error || (slice_eq(again, local) && local.len <= LOCAL_MAX))
-        return error;
-    return remember_tlv(m, id, text);
+    if (error || (!slice_eq(again, local) && memchr(text.p, '(', text.len)))
+        return error; /* brackets that are no escape */
+    *out = text;
+    return slice_eq(again, local) && local.len <= LOCAL_MAX ? X4_OK : remember_tlv(m, id, text);
 }
 
 static int x400_born_to_internet(const struct mixer *m, const struct ipm_identifier *id,

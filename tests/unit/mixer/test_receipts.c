@@ -178,7 +178,8 @@ static void advices_are_texts(void **state)
     const struct slice mail = leave(*state, rig_message(*state, ANN, JO, NULL), advice);
 
     expect_within(leave(*state, rig_message(*state, ANN, JO, NULL), moved),
-                  "new address:\r\n /O=o/@" RIG_DOMAIN "\r\nfrom Fri, 01 Jan 2027");
+                  "new address:\r\n x4."); /* O=o alone has a short address */
+    expect_within(((struct rig *)*state)->mails->data, "\r\nfrom Fri, 01 Jan 2027");
     expect_within(mail, "is away:\r\non leave");
     assert_null(slice_find(mail, SLICE_LIT("Disposition")));
 }
