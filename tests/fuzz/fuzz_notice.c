@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_mixer_rig */
-/* slow: 32 */
+/* slow: 16 */
 /* A DSN or MDN about a message that has crossed; or, if it decodes so, a report, a probe or an IPN.
  * Each gets an answer, never "try again", and the rig checks what is written. The input is also
  * tried as a date and as a Message-ID, which must survive being written and read. */
