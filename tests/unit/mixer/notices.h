@@ -53,7 +53,8 @@ static inline const struct rig_apdu *arrive(struct rig *rig, const char *from, c
 {
     assert_int_equal(rig_to_x400(rig, rig_envelope(rig, from, to, NULL), mail), X4_OK);
     assert_int_equal(rig->verdicts[0].code, 250);
-    return rig->apdu_count ? rig->apdus : NULL;
+    assert_true(rig->apdu_count > 0);
+    return rig->apdus;
 }
 
 /* Absent: it is dropped. */
