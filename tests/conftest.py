@@ -14,6 +14,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).parent / 'system'), str(pathlib.Path(
 from differential.asn1ct import oracle  # noqa: E402,F401
 from harness import capture  # noqa: E402
 from harness.console import Console, trust  # noqa: E402
+from harness.crossing import crossing  # noqa: E402,F401
 from harness.mta import Mta, X400CTL, X400D, X400LOAD  # noqa: E402
 from harness.p1client import P1Client  # noqa: E402
 from harness.site import NETWORK, NOBODY, Place, site  # noqa: E402

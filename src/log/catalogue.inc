@@ -397,4 +397,48 @@ EVENT(CONVERTED, 20420, INFO, X400,
 EVENT(NOT_CONVERTED, 20421, WARNING, X400,
       "{mts-id}: cannot be converted for {connector}: {detail}",
       "It takes another route or is returned. If the peer takes more, add it to body-parts or character-sets.")
+EVENT(GATEWAY_STARTED, 20500, INFO, X400,
+      "x400gw {version} has started: LMTP on {lmtp}, P1 on {p1}", "")
+EVENT(GATEWAY_STOPPED, 20501, INFO, X400,
+      "x400gw {version} has stopped", "")
+EVENT(GATEWAY_CONFIGURED, 20502, INFO, CONFIG,
+      "the gateway {domain} has its settings from {source}", "")
+EVENT(GATEWAY_NOT_CONFIGURED, 20503, WARNING, CONFIG,
+      "the gateway cannot get its settings: {detail}; {effect}",
+      "Start x400d, and let the user of x400gw open its control socket; x400gw -t checks the settings.")
+EVENT(GATEWAY_STATE_FAILED, 20504, ERROR, SYSTEM,
+      "the gateway's state.db cannot be used: {detail}",
+      "Mail waits. Make room on the disk; if the file is damaged, stop x400gw and move it away.")
+EVENT(GATEWAY_BIND_REFUSED, 20505, WARNING, SECURITY,
+      "the gateway refuses the bind from {peer}: {detail}",
+      "Compare the gateway's node file with the name and password of the MTA.")
+EVENT(GATEWAY_BUSY, 20506, WARNING, X400,
+      "the gateway takes no mail from X.400: {detail}",
+      "Mail waits in the MTA. Start the mail server, and check smtp in the node file.")
+EVENT(GATEWAY_TO_X400, 20510, INFO, X400,
+      "{mts-id}: from <{sender}> to X.400 (recipients: {recipients}, {size} octets)", "")
+EVENT(GATEWAY_MAIL_REFUSED, 20511, INFO, X400,
+      "mail from <{sender}> to {recipient} is refused: {reply}", "")
+EVENT(GATEWAY_MAIL_DEFERRED, 20512, WARNING, X400,
+      "mail from <{sender}> to {recipient} has to wait: {reply}",
+      "The mail server tries again; mailq shows what waits.")
+EVENT(GATEWAY_MAIL_ENDS, 20513, INFO, X400,
+      "mail from <{sender}> to {recipient} ends at the gateway: {detail}", "")
+EVENT(GATEWAY_TO_INTERNET, 20520, INFO, X400,
+      "{mts-id}: to the Internet as {message-id} (recipients: {recipients}, {size} octets): {reply}", "")
+EVENT(GATEWAY_RETURNED, 20521, INFO, X400,
+      "{mts-id}: returned by the gateway for {recipient}: {detail}", "")
+EVENT(GATEWAY_DEFERRED, 20522, WARNING, X400,
+      "{mts-id}: has to wait for the Internet: {detail}",
+      "The MTA tries again, up to max-transfer-retries of its connector.")
+EVENT(GATEWAY_DROPPED, 20523, INFO, X400,
+      "{mts-id}: ends at the gateway for {recipient}: {detail}", "")
+EVENT(GATEWAY_REPEATED, 20524, INFO, X400,
+      "{mts-id}: has come to the gateway before; {detail}", "")
+EVENT(GATEWAY_QUARANTINED, 20530, ERROR, INTERNAL,
+      "{detail}; a copy is in {file}",
+      "The sender is told, where there is one. Look at the file, then delete it.")
+EVENT(GATEWAY_NOT_QUARANTINED, 20531, ERROR, INTERNAL,
+      "{detail}; no copy can be kept in {directory}: {cause}",
+      "Delete old files there: it holds 1000 files or 1 GiB.")
 /* clang-format on */

@@ -63,12 +63,11 @@ void mta_work_free(struct mta_work **work)
 
 int mta_work_set_mts_id(struct mta_work *w)
 {
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     struct buf text;
     int error;
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
-    mts_identifier_print(env ? &env->identifier : &w->apdu.report.envelope.identifier, &text);
+    mts_identifier_print(mts_apdu_identifier(&w->apdu), &text);
     free(w->mts_id);
     w->mts_id = buf_cstr(&text) ? strdup(buf_cstr(&text)) : NULL;
     error = text.error ? text.error : w->mts_id ? X4_OK : X4_ENOMEM;

@@ -106,20 +106,13 @@ static void extensions_block(struct out *o, const struct mts_apdu *apdu)
 
 /* ---- APDU ----------------------------------------------------------------------------------- */
 
-static const struct mts_identifier *identifier_of(const struct mts_apdu *apdu)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(apdu);
-
-    return env ? &env->identifier : &apdu->report.envelope.identifier;
-}
-
 static void put_head(struct out *o, const struct mts_apdu *apdu, size_t octets)
 {
     const struct mts_envelope *env = mts_apdu_envelope(apdu);
     struct buf text;
 
     buf_init(&text, 4096);
-    mts_identifier_print(identifier_of(apdu), &text);
+    mts_identifier_print(mts_apdu_identifier(apdu), &text);
     out_field(o, "MTS-identifier", "%s", buf_cstr(&text) ? buf_cstr(&text) : "?");
     buf_reset(&text);
     mts_content_type_print(env ? &env->content_type : &apdu->report.content.content_type, &text);

@@ -8,3 +8,5 @@ test('wipe', executable('test_wipe', 'test_wipe.c', link_args: '-Wl,--wrap=free'
     dependencies: [dep_lib_base, dep_cmocka]), suite: 'unit')
 test('console', executable('test_console', 'test_console.c',
     dependencies: [dep_lib_console, dep_cmocka]), suite: 'unit')
+test('gateway', executable('test_gateway', 'test_gateway.c', link_args: '-Wl,--wrap=wall_ms',
+    dependencies: [dep_lib_gateway, dep_cmocka]), suite: 'unit')

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400gw/api.h"
+
+#include <curl/curl.h>
+#include <pthread.h>
+#include <stdlib.h>
+
+enum { PATIENCE_S = 10, URL_MAX = 4 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
+
+struct api {
+    pthread_mutex_t lock;
+    const char *socket;
+    CURL *curl;
+};
+
+static size_t on_body(char *octets, size_t size, size_t count, void *ctx)
+{
+    struct buf *body = ctx;
+
+    buf_append(body, octets, size * count);
+    return body->error ? 0 : size * count;
+}
+
+struct api *api_new(const char *socket)
+{
+    struct api *api = malloc(sizeof(*api));
+
+    if (!api)
+        return NULL;
+    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, curl_easy_init()};
+    if (!api->curl || curl_easy_setopt(api->curl, CURLOPT_UNIX_SOCKET_PATH, socket) ||
+        curl_easy_setopt(api->curl, CURLOPT_PROXY, "") ||
+        curl_easy_setopt(api->curl, CURLOPT_NOSIGNAL, 1L) ||
+        curl_easy_setopt(api->curl, CURLOPT_TIMEOUT, (long)PATIENCE_S) ||
+        curl_easy_setopt(api->curl, CURLOPT_WRITEFUNCTION, on_body))
+        api_free(&api);
+    return api;
+}
+
+void api_free(struct api **api)
+{
+    if (*api) {
+        curl_easy_cleanup((*api)->curl);
+        curl_global_cleanup();
+    }
+    free(*api);
+    *api = NULL;
+}
+
+static int fetch(struct api *api, const char *target, struct buf *body, struct why *why)
+{
+    char url[URL_MAX + sizeof("http://x400d")];
+    long status = 0, cause = 0;
+    CURLcode result;
+
+    snprintf(url, sizeof(url), "http://x400d%s", target);
+    pthread_mutex_lock(&api->lock);
+    curl_easy_setopt(api->curl, CURLOPT_URL, url);
+    curl_easy_setopt(api->curl, CURLOPT_WRITEDATA, body);
+    result = curl_easy_perform(api->curl);
+    curl_easy_getinfo(api->curl, CURLINFO_RESPONSE_CODE, &status);
+    if (result == CURLE_COULDNT_CONNECT)
+        curl_easy_getinfo(api->curl, CURLINFO_OS_ERRNO, &cause);
+    pthread_mutex_unlock(&api->lock);
+    if (result)
+        return why_set(why, X4_ENET, "%s: %s", api->socket,
+                       cause ? strerror((int)cause) : curl_easy_strerror(result));
+    if (status != HTTP_OK)
+        return why_set(why, status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
+                       "x400d answers %ld %.*s", status, SLICE_ARG(buf_view(body)));
+    return X4_OK;
+}
+
+int api_get(struct api *api, const char *target, json_t **answer, struct why *why)
+{
+    struct buf body;
+    int error;
+
+    buf_init(&body, CONF_FILE_MAX);
+    error = fetch(api, target, &body, why);
+    *answer = error ? NULL : json_loadb((const char *)body.p, body.len, 0, NULL);
+    buf_free(&body);
+    return error || *answer ? error : why_set(why, X4_ENET, "the answer of x400d is no JSON");
+}
+
+static void put_parameter(struct buf *target, const char *before, struct slice value)
+{
+    buf_text(target, before);
+    for (size_t i = 0; i < value.len; i++)
+        buf_printf(target, "%%%02X", value.p[i]);
+}
+
+int api_check_address(struct api *api, const struct or_address *address, const char *connector,
+                      struct why *why)
+{
+    struct buf text, target;
+    json_t *answer = NULL;
+    int error;
+
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    buf_init(&target, URL_MAX);
+    error = or_address_print(address, OR_TEXT_B, &text);
+    put_parameter(&target, "/v1/route?address=", buf_view(&text));
+    if (connector)
+        put_parameter(&target, "&source=", slice_str(connector));
+    if (error || !buf_cstr(&target))
+        error = why_no_memory(why);
+    else
+        error = api_get(api, buf_cstr(&target), &answer, why);
+    if (error == X4_ESYNTAX || (json_is_true(json_object_get(answer, "unknown")) &&
+                                !json_object_get(answer, "default-recipient")))
+        error =
+            why_set(why, X4_ENOTFOUND, "no such X.400 recipient: %.*s", SLICE_ARG(buf_view(&text)));
+    json_decref(answer);
+    buf_free(&text);
+    buf_free(&target);
+    return error;
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Questions to x400d, over one connection to its control socket. They need the right to view. */
+#pragma once
+
+#include "oraddr/oraddr.h"
+#include "prog/x400gw/gateway.h"
+
+struct api *api_new(const char *socket); /* NULL: out of memory */
+void api_free(struct api **api);
+
+/* target: "/v1/status". X4_ESYNTAX: x400d finds fault with the question; X4_ENET. */
+int api_get(struct api *api, const char *target, json_t **answer, struct why *why);
+/* Is there a recipient or a route for mail that comes over this connector, which may be NULL?
+ * X4_ENOTFOUND: no. */
+int api_check_address(struct api *api, const struct or_address *address, const char *connector,
+                      struct why *why);

@@ -1,0 +1,248 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each of these processes converts one message and ends, so it frees nothing. */
+#include "prog/x400gw/converter.h"
+
+#include "mime/read/read.h"
+#include "p1/p1_whole.h"
+#include "prog/x400gw/frame.h"
+#include "prog/x400gw/settings.h"
+#include "prog/x400gw/spool.h"
+
+#include <openssl/sha.h>
+#include <time.h>
+
+enum { MEMORY = 256 * 1024 * 1024 };
+
+static struct settings *settings; /* inherited from the process that makes the converters */
+
+struct converter {
+    int fd;
+    struct mixer mixer;
+    struct ipm_source input;
+    struct buf body; /* of the next frame */
+    struct buf data; /* of the product, until it is worth a frame */
+};
+
+static int say(struct converter *c, enum frame_kind kind)
+{
+    return frame_flush(c->fd, kind, &c->body) ? X4_OK : X4_EIO;
+}
+
+/* ---- the memory ------------------------------------------------------------------------------ */
+
+static int get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,
+               struct slice *value)
+{
+    struct converter *c = ctx;
+    enum frame_kind answer;
+
+    frame_put_number(&c->body, table);
+    frame_put_octets(&c->body, key);
+    answer = say(c, FRAME_GET) ? FRAME_NONE : frame_read(c->fd, &c->body);
+    if (answer != FRAME_VALUE)
+        return answer == FRAME_NO_VALUE ? X4_ENOTFOUND : X4_EIO;
+    *value = arena_dup(arena, buf_view(&c->body));
+    buf_reset(&c->body);
+    return value->p ? X4_OK : X4_ENOMEM;
+}
+
+static int put(void *ctx, enum mixer_table table, struct slice key, struct slice value)
+{
+    struct converter *c = ctx;
+
+    frame_put_number(&c->body, table);
+    frame_put_octets(&c->body, key);
+    buf_slice(&c->body, value);
+    return say(c, FRAME_PUT);
+}
+
+/* ---- products -------------------------------------------------------------------------------- */
+
+static void put_head(struct converter *c, const char *id, const size_t *covers, size_t count)
+{
+    frame_put_text(&c->body, id);
+    frame_put_number(&c->body, (int64_t)count);
+    for (size_t i = 0; i < count; i++)
+        frame_put_number(&c->body, (int64_t)covers[i]);
+}
+
+static int write_data(void *ctx, struct slice data)
+{
+    struct converter *c = ctx;
+
+    buf_slice(&c->data, data);
+    return c->data.len < PIECE || frame_flush(c->fd, FRAME_DATA, &c->data) ? X4_OK : X4_EIO;
+}
+
+static int end_product(void *ctx, bool complete)
+{
+    struct converter *c = ctx;
+
+    return frame_flush(c->fd, complete ? FRAME_DATA : FRAME_CANCEL, &c->data) ? X4_OK : X4_EIO;
+}
+
+static int begin_transaction(void *ctx, const struct mixer_transaction *t)
+{
+    struct converter *c = ctx;
+
+    put_head(c, t->message_id, t->covers, t->envelope->recipient_count);
+    frame_put_envelope(&c->body, t->envelope);
+    return say(c, FRAME_BEGIN);
+}
+
+static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
+{
+    struct mts_apdu decoded;
+    const int error = mts_apdu_decode(apdu->stored, c->mixer.arena, &decoded, NULL);
+
+    if (error)
+        return error;
+    mts_identifier_print(mts_apdu_identifier(&decoded), &c->data);
+    put_head(c, buf_cstr(&c->data), apdu->covers, apdu->cover_count);
+    buf_reset(&c->data);
+    return say(c, FRAME_BEGIN);
+}
+
+static int take_apdu(void *ctx, const struct mixer_apdu *apdu)
+{
+    struct converter *c = ctx;
+    struct run content = {apdu->content, 0, apdu->content ? apdu->content->len : 0};
+    uint8_t room[PIECE];
+    int error = begin_apdu(c, apdu);
+
+    if (!error)
+        error = p1_whole_prefix(apdu->stored, content.len, &c->data);
+    while (!error && content.len > 0) {
+        const struct slice piece = run_take(&content, room, sizeof(room));
+
+        error = piece.p ? write_data(c, piece) : X4_EIO;
+    }
+    return error ? error : end_product(c, true);
+}
+
+/* ---- the two directions ---------------------------------------------------------------------- */
+
+static int judge_mail(struct converter *c, struct mixer_mail *mail, struct smtp_reply *verdicts)
+{
+    struct mime_entity *message = NULL;
+    const int error = mime_read(&c->input, c->mixer.settings->fallback_charset, &message);
+
+    if (error == X4_ELIMIT) {
+        for (size_t i = 0; i < mail->envelope->recipient_count; i++)
+            verdicts[i] = smtp_reply_make(554, "5.6.0", "the message has too many parts or fields");
+        return X4_OK;
+    }
+    mail->message = message;
+    return error
+               ? error
+               : mixer_to_x400(&c->mixer, mail, &(struct mixer_apdu_sink){take_apdu, c}, verdicts);
+}
+
+static int to_x400(struct converter *c, struct cursor *request)
+{
+    struct smtp_envelope envelope;
+    struct mixer_mail mail = {.envelope = &envelope};
+    struct smtp_reply *verdicts;
+    int error;
+
+    for (size_t i = 0; i < MIXER_DIGEST; i++)
+        mail.digest[i] = (uint8_t)cursor_u8(request);
+    frame_take_envelope(request, c->mixer.arena, &envelope);
+    if (request->error)
+        return request->error;
+    verdicts = arena_array(c->mixer.arena, envelope.recipient_count, sizeof(*verdicts));
+    error = verdicts ? judge_mail(c, &mail, verdicts) : X4_ENOMEM;
+    for (size_t i = 0; !error && i < envelope.recipient_count; i++)
+        frame_put_verdict(&c->body, &verdicts[i]);
+    return error;
+}
+
+static int to_internet(struct converter *c, struct cursor *request)
+{
+    const struct mixer_mail_sink sink = {begin_transaction, write_data, end_product, c};
+    struct mts_apdu apdu;
+    const struct mixer_object object = {&apdu, cursor_u8(request) ? &c->input : NULL};
+    struct mixer_outcome *outcomes;
+    int error = mts_apdu_decode(cursor_rest(request), c->mixer.arena, &apdu, NULL);
+
+    if (error)
+        return error;
+    outcomes = arena_array(c->mixer.arena, mixer_outcome_count(&apdu), sizeof(*outcomes));
+    error = outcomes ? mixer_to_internet(&c->mixer, &object, &sink, outcomes) : X4_ENOMEM;
+    for (size_t i = 0; !error && i < mixer_outcome_count(&apdu); i++)
+        frame_put_outcome(&c->body, &outcomes[i]);
+    return error;
+}
+
+static void serve(int fd)
+{
+    struct converter c = {.fd = fd};
+    const struct mixer_memory memory = {get, put, &c};
+    struct spool file = {.fd = SANDBOX_FILE};
+    enum frame_kind kind;
+    struct cursor request;
+    struct arena arena;
+    struct buf asked;
+    int error;
+
+    arena_init(&arena, MEMORY);
+    buf_init(&asked, FRAME_MAX);
+    buf_init(&c.body, FRAME_MAX);
+    buf_init(&c.data, FRAME_MAX);
+    kind = frame_read(fd, &asked);
+    if (kind == FRAME_NONE)
+        return;
+    request = cursor_make(buf_view(&asked));
+    c.mixer =
+        (struct mixer){settings->mixer, &memory, &arena, frame_take_number(&request, 0, INT64_MAX)};
+    file.len = (uint64_t)frame_take_number(&request, 0, INT64_MAX);
+    c.input = spool_source(&file);
+    error = kind == FRAME_MAIL ? to_x400(&c, &request) : to_internet(&c, &request);
+    if (error)
+        frame_write(fd, FRAME_ERROR, slice_str(x4_strerror(error)));
+    else
+        say(&c, FRAME_RESULT);
+}
+
+/* ---- in the process that makes the converters ------------------------------------------------ */
+
+/* They open files when they are first used, which a converter cannot. */
+static void load_libraries(void)
+{
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+
+    mime_read_prepare();
+    SHA256((const uint8_t *)"", 0, digest);
+    tzset();
+}
+
+static void prepare(int fd)
+{
+    json_t *extract = NULL;
+    struct settings *made;
+    struct buf text;
+    struct why why;
+
+    if (!settings)
+        load_libraries();
+    buf_init(&text, FRAME_MAX);
+    if (frame_read(fd, &text) == FRAME_SETTINGS)
+        extract = json_loadb((const char *)text.p, text.len, 0, NULL);
+    if (extract && settings_make(extract, &made, &why) == X4_OK) {
+        settings_unref(&settings);
+        settings = made;
+        frame_write(fd, FRAME_RESULT, SLICE_NONE);
+    }
+    json_decref(extract);
+    buf_free(&text);
+}
+
+const struct sandbox_params converter_sandbox = {
+    .serve = serve,
+    .prepare = prepare,
+    .at_once = 8,
+    .cpu_s = 60,
+    .life_s = 300,
+    .silence_s = 120,
+    .memory = MEMORY,
+};

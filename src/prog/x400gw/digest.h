@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* SHA-256, by which a message is known when its sender repeats it. */
+#pragma once
+
+#include "mixer/mixer.h"
+#include "prog/x400gw/spool.h"
+
+struct digest {
+    uint8_t octets[MIXER_DIGEST];
+};
+
+/* Of an envelope and what is spooled with it; this ends the spool. */
+int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why);
+
+static inline struct slice digest_view(const struct digest *d)
+{
+    return slice_make(d->octets, sizeof(d->octets));
+}

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400gw/spool.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static int open_nameless(const char *directory)
+{
+    char path[PATH_MAX];
+    int fd = open(directory, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+
+    if (fd >= 0 || errno != EOPNOTSUPP)
+        return fd;
+    snprintf(path, sizeof(path), "%s/spool.XXXXXX", directory);
+    fd = mkostemp(path, O_CLOEXEC);
+    if (fd >= 0)
+        unlink(path);
+    return fd;
+}
+
+void spool_open(struct spool *s, const struct gateway *g)
+{
+    *s = (struct spool){.fd = open_nameless(conf_str(&g->node.keys, "state"))};
+    s->file = s->fd >= 0 ? fdopen(s->fd, "w") : NULL;
+    s->cause = s->file ? 0 : errno;
+    if (!s->file && s->fd >= 0)
+        close(s->fd);
+}
+
+void spool_write(struct spool *s, struct slice octets)
+{
+    if (!s->cause && octets.len && fwrite(octets.p, 1, octets.len, s->file) < octets.len)
+        s->cause = errno;
+    s->len += octets.len;
+}
+
+int spool_end(struct spool *s, struct why *why)
+{
+    if (!s->cause && fflush(s->file))
+        s->cause = errno;
+    errno = s->cause;
+    return s->cause ? why_errno(why, "the gateway's spool") : X4_OK;
+}
+
+static int read_at(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct spool *s = ctx;
+    const ssize_t count = pread(s->fd, to, len, (off_t)offset);
+
+    *got = count > 0 ? (size_t)count : 0;
+    return count < 0 ? X4_EIO : X4_OK;
+}
+
+struct ipm_source spool_source(struct spool *s)
+{
+    return (struct ipm_source){.read = read_at, .ctx = s, .len = s->len};
+}
+
+void spool_close(struct spool *s)
+{
+    if (s->file)
+        fclose(s->file);
+    *s = (struct spool){.fd = -1};
+}
+
+struct slice run_take(struct run *run, uint8_t *room, size_t max)
+{
+    const size_t len = run->len < max ? (size_t)run->len : max;
+
+    if (ipm_source_read(run->source, run->offset, room, len))
+        return SLICE_NONE;
+    run->offset += len;
+    run->len -= len;
+    return slice_make(room, len);
+}

@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400gw/state.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <pthread.h>
+#include <sqlite3.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#define DAYS(n) ((int64_t)(n)*DAY_MS)
+#define FOREVER (INT64_MAX / 2)
+
+static const struct table {
+    const char *name;
+    int64_t keep_ms;
+} tables[STATE_TABLES] = {
+    [MIXER_IDS] = {"ids", DAYS(MIXER_IDS_DAYS)},
+    [MIXER_SENT] = {"sent", DAYS(MIXER_SENT_DAYS)},
+    [MIXER_ALIASES] = {"aliases", FOREVER},
+    [STATE_DONE] = {"done", DAYS(14)}, /* longer than an MTA repeats a message */
+    [STATE_FAILURES] = {"failures", DAYS(14)},
+    [STATE_RATES] = {"rates", (int64_t)60 * SECOND_MS},
+    [STATE_SETTINGS] = {"settings", FOREVER},
+};
+
+static const char schema[] =
+    "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+    "PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY; BEGIN EXCLUSIVE;"
+    "CREATE TABLE IF NOT EXISTS kept (kind TEXT NOT NULL, key BLOB NOT NULL,"
+    " expires_ms INTEGER NOT NULL, value NOT NULL, UNIQUE (kind, key));"
+    "CREATE INDEX IF NOT EXISTS kept_expiry ON kept (expires_ms); COMMIT";
+
+enum parameter { NOW = 1, KIND, KEY, EXPIRES, VALUE };
+enum statement { GET, PUT, ADD, SWEEP, STATEMENTS };
+static const char *const texts[STATEMENTS] = {
+    [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
+    [PUT] = "REPLACE INTO kept VALUES (?2, ?3, ?4, ?5)",
+    [ADD] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET"
+             " value = iif(expires_ms > ?1, value, 0) + ?5,"
+             " expires_ms = iif(expires_ms > ?1, expires_ms, ?4) RETURNING value"),
+    [SWEEP] = ("DELETE FROM kept WHERE rowid IN"
+               " (SELECT rowid FROM kept WHERE expires_ms <= ?1 LIMIT 2000)"),
+};
+
+struct state {
+    const struct gateway *gateway;
+    pthread_mutex_t lock;
+    sqlite3 *db;
+    sqlite3_stmt *statements[STATEMENTS];
+    int64_t silent_until; /* about failures */
+};
+
+int state_open(struct gateway *g, struct why *why)
+{
+    const char *directory = conf_str(&g->node.keys, "state");
+    struct state *s = g->state = malloc(sizeof(*s));
+    char path[PATH_MAX];
+    int result;
+
+    if (!s)
+        return why_no_memory(why);
+    *s = (struct state){.gateway = g, .lock = PTHREAD_MUTEX_INITIALIZER};
+    if (mkdir(directory, 0700) && errno != EEXIST)
+        return why_errno(why, directory);
+    snprintf(path, sizeof(path), "%s/state.db", directory);
+    result = sqlite3_open(path, &s->db);
+    if (!result)
+        result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
+    for (size_t i = 0; !result && i < STATEMENTS; i++)
+        result = sqlite3_prepare_v2(s->db, texts[i], -1, &s->statements[i], NULL);
+    if (result == SQLITE_BUSY)
+        return why_set(why, X4_EBUSY, "%s is in use by another process", path);
+    return result ? why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(s->db)) : X4_OK;
+}
+
+void state_close(struct state **state)
+{
+    if (!*state)
+        return;
+    for (size_t i = 0; i < STATEMENTS; i++)
+        sqlite3_finalize((*state)->statements[i]);
+    sqlite3_close((*state)->db);
+    free(*state);
+    *state = NULL;
+}
+
+static void bind_octets(sqlite3_stmt *q, enum parameter at, struct slice octets)
+{
+    sqlite3_bind_blob64(q, at, octets.p ? (const void *)octets.p : "", octets.len, SQLITE_STATIC);
+}
+
+/* Takes the lock. A statement ignores the parameters that it does not have. */
+static sqlite3_stmt *begin(struct state *s, enum statement which, unsigned table, struct slice key)
+{
+    sqlite3_stmt *q = s->statements[which];
+    const int64_t now = wall_ms();
+
+    pthread_mutex_lock(&s->lock);
+    sqlite3_bind_int64(q, NOW, now);
+    sqlite3_bind_text(q, KIND, tables[table].name, -1, SQLITE_STATIC);
+    bind_octets(q, KEY, key);
+    sqlite3_bind_int64(q, EXPIRES, now + tables[table].keep_ms);
+    return q;
+}
+
+/* Releases it. Returns the result of the statement's step. */
+static int end(struct state *s, sqlite3_stmt *q)
+{
+    const int result = sqlite3_reset(q);
+
+    if (result && monotonic_ms() >= s->silent_until) {
+        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED,
+                      EV_STR("detail", sqlite3_errstr(result)));
+        s->silent_until = monotonic_ms() + (int64_t)60 * SECOND_MS;
+    }
+    pthread_mutex_unlock(&s->lock);
+    return result ? X4_EIO : X4_OK;
+}
+
+int state_get(struct state *s, unsigned table, struct slice key, struct arena *arena,
+              struct slice *value)
+{
+    sqlite3_stmt *q = begin(s, GET, table, key);
+    int error = X4_ENOTFOUND;
+
+    if (sqlite3_step(q) == SQLITE_ROW) {
+        const void *p = sqlite3_column_blob(q, 0);
+
+        *value =
+            arena_dup(arena, p ? slice_make(p, (size_t)sqlite3_column_bytes(q, 0)) : SLICE_LIT(""));
+        error = value->p ? X4_OK : X4_ENOMEM;
+    }
+    return end(s, q) ? X4_EIO : error;
+}
+
+int state_put(struct state *s, unsigned table, struct slice key, struct slice value)
+{
+    sqlite3_stmt *q = begin(s, PUT, table, key);
+
+    bind_octets(q, VALUE, value);
+    if (table == STATE_DONE)
+        sqlite3_exec(s->db, "PRAGMA synchronous = FULL", NULL, NULL, NULL);
+    sqlite3_step(q);
+    if (table == STATE_DONE)
+        sqlite3_exec(s->db, "PRAGMA synchronous = NORMAL", NULL, NULL, NULL);
+    return end(s, q);
+}
+
+int64_t state_add(struct state *s, unsigned table, struct slice key, int64_t amount)
+{
+    sqlite3_stmt *q = begin(s, ADD, table, key);
+    int64_t sum = 0;
+
+    sqlite3_bind_int64(q, VALUE, amount);
+    while (sqlite3_step(q) == SQLITE_ROW)
+        sum = sqlite3_column_int64(q, 0);
+    return end(s, q) ? X4_EIO : sum;
+}
+
+void state_sweep(struct state *s)
+{
+    sqlite3_stmt *q = begin(s, SWEEP, 0, SLICE_NONE);
+
+    sqlite3_step(q);
+    end(s, q);
+}
+
+static int memory_get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,
+                      struct slice *value)
+{
+    return state_get(ctx, table, key, arena, value);
+}
+
+static int memory_put(void *ctx, enum mixer_table table, struct slice key, struct slice value)
+{
+    return state_put(ctx, table, key, value);
+}
+
+struct mixer_memory state_memory(struct state *s)
+{
+    return (struct mixer_memory){.get = memory_get, .put = memory_put, .ctx = s};
+}

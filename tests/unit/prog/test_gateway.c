@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of x400gw under a clock of the test, and its front against a converter that lies. */
+#include "confine/sandbox.h"
+#include "prog/x400gw/convert.h"
+#include "prog/x400gw/frame.h"
+#include "prog/x400gw/state.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+static char directory[] = "/tmp/x400gw-XXXXXX";
+static struct gateway gateway;
+static int64_t now = 1;
+
+int64_t __wrap_wall_ms(void);
+int64_t __wrap_wall_ms(void)
+{
+    return now;
+}
+
+static const char *file_named(const char *name)
+{
+    static char path[64];
+
+    snprintf(path, sizeof(path), "%s/%s", directory, name);
+    return path;
+}
+
+static int set_up(void **unused)
+{
+    FILE *file = mkdtemp(directory) ? fopen(file_named("node"), "we") : NULL;
+    struct conf_errors errors;
+    struct why why;
+
+    (void)unused;
+    if (!file)
+        return -1;
+    fprintf(file, "{remote-mta-name: a, remote-password: b, state: %s}", directory);
+    fclose(file);
+    conf_errors_init(&errors, NULL);
+    return conf_gateway_node_load(file_named("node"), &gateway.node, &errors) ||
+           state_open(&gateway, &why);
+}
+
+static int tear_down(void **unused)
+{
+    (void)unused;
+    state_close(&gateway.state);
+    conf_node_free(&gateway.node.keys);
+    return unlink(file_named("node")) || unlink(file_named("state.db")) || rmdir(directory);
+}
+
+/* ---- the state ------------------------------------------------------------------------------- */
+
+static bool has_row(unsigned table)
+{
+    struct arena arena;
+    struct slice value;
+    int error;
+
+    arena_init(&arena, PIECE);
+    error = state_get(gateway.state, table, SLICE_LIT("key"), &arena, &value);
+    arena_free(&arena);
+    return error == X4_OK;
+}
+
+static void rows_expire_by_their_table(void **unused)
+{
+    const int64_t start = now;
+
+    (void)unused;
+    for (unsigned table = 0; table < MIXER_TABLES; table++)
+        assert_int_equal(state_put(gateway.state, table, SLICE_LIT("key"), SLICE_NONE), X4_OK);
+    now += (int64_t)MIXER_SENT_DAYS * DAY_MS;
+    assert_true(!has_row(MIXER_SENT) && has_row(MIXER_IDS));
+    now += (int64_t)36500 * DAY_MS;
+    state_sweep(gateway.state);
+    now = start; /* what was only hidden would be back */
+    assert_true(!has_row(MIXER_SENT) && !has_row(MIXER_IDS) && has_row(MIXER_ALIASES));
+}
+
+static void a_rate_starts_anew_a_minute_after_its_first_count(void **unused)
+{
+    (void)unused;
+    assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 2), 2);
+    now += 59999;
+    assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 3), 5);
+    now++;
+    assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 1), 1);
+}
+
+/* ---- a converter that lies ------------------------------------------------------------------- */
+
+enum lie { NO_LIE, OTHER_TABLE, DATA_FIRST, OTHER_RECIPIENT, ENDLESS_TEXT, NO_VERDICT, LIES };
+
+/* The message is one octet: the lie. */
+static void converter(int fd)
+{
+    const struct smtp_reply verdict = {550, {5, 6, 0}, "no\r\n250 yes"};
+    struct buf body;
+    uint8_t lie;
+
+    buf_init(&body, FRAME_MAX);
+    if (frame_read(fd, &body) != FRAME_MAIL || pread(SANDBOX_FILE, &lie, 1, 0) != 1)
+        return;
+    buf_reset(&body);
+    frame_put_number(&body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
+    frame_put_octets(&body, SLICE_LIT("key"));
+    frame_flush(fd, FRAME_PUT, &body);
+    if (lie == DATA_FIRST)
+        frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
+    frame_put_octets(&body, slice_make("id", lie == ENDLESS_TEXT ? 2 : 3));
+    frame_put_number(&body, 1);
+    frame_put_number(&body, lie == OTHER_RECIPIENT);
+    frame_flush(fd, FRAME_BEGIN, &body);
+    if (lie != NO_VERDICT)
+        frame_put_verdict(&body, &verdict);
+    frame_flush(fd, FRAME_RESULT, &body);
+}
+
+static int convert_with(uint8_t lie, struct smtp_reply *verdict)
+{
+    struct smtp_recipient to = {"ann@example.com"};
+    const struct smtp_envelope envelope = {"", .recipients = &to, .recipient_count = 1};
+    struct conversion c;
+    struct spool input;
+    int error;
+
+    spool_open(&input, &gateway);
+    spool_write(&input, slice_make(&lie, 1));
+    conversion_init(&c, &gateway, &input);
+    assert_int_equal(digest_make(SLICE_NONE, &input, &c.digest, &c.why), X4_OK);
+    error = convert_mail(&c, &envelope, verdict);
+    conversion_free(&c);
+    spool_close(&input);
+    return error;
+}
+
+static void a_lie_counts_as_a_crash(void **unused)
+{
+    struct smtp_reply verdict;
+
+    (void)unused;
+    assert_int_equal(convert_with(NO_LIE, &verdict), X4_OK);
+    assert_string_equal(verdict.text, "no??250 yes");
+    for (unsigned lie = NO_LIE + 1; lie < LIES; lie++) {
+        assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EPROTO);
+        assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EUNSUPP);
+    }
+    assert_false(has_row(STATE_SETTINGS));
+}
+
+int main(void)
+{
+    const struct sandbox_params params = {.serve = converter,
+                                          .at_once = 1,
+                                          .cpu_s = 10,
+                                          .life_s = 60,
+                                          .silence_s = 60,
+                                          .memory = 1 << 28};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rows_expire_by_their_table),
+        cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
+        cmocka_unit_test(a_lie_counts_as_a_crash),
+    };
+
+    return !sandbox_start(&params) || cmocka_run_group_tests(tests, set_up, tear_down);
+}
