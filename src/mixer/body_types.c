@@ -11,7 +11,6 @@ enum { FILE_NAME_MAX = 255, EXTENSION_MAX = 16 };
 
 MIXER_OID(mixer_oid_eit, "\3\5");
 MIXER_OID(mixer_oid_mime_data, "\2\1\1");
-MIXER_OID(mixer_oid_mime_parameters, "\2\2\1");
 MIXER_OID(mixer_oid_multipart, "\1\3");
 
 #define OFFICE "application/vnd.openxmlformats-officedocument."

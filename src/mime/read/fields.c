@@ -121,6 +121,9 @@ static void read_mailboxes(struct mime_reader *r, const char *value,
     }
     if (all->len == 0 && *field->text)
         g_array_append_val(all, unread);
+    r->mailboxes += all->len;
+    if (r->mailboxes > LIMIT_RECIPIENTS)
+        reader_fail(r, X4_ELIMIT);
     field->mailboxes = mime_reader_array(r, all, &field->mailbox_count);
 }
 

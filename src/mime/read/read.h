@@ -13,7 +13,7 @@ void mime_read_prepare(void);
 /* The tree is valid until mime_read_free(), and as long as what the source reads. Anything is a
  * message: what does not begin with a field is a body without header. fallback: the character set
  * of text that names none that is known and is not UTF-8; NULL: windows-1252.
- * Errors: X4_ELIMIT (parts, depth, fields), X4_ENOMEM, those of the source. */
+ * Errors: X4_ELIMIT (parts, depth, fields, addresses), X4_ENOMEM, those of the source. */
 int mime_read(const struct ipm_source *source, const char *fallback, struct mime_entity **out);
 /* The same for a message in memory. */
 int mime_read_octets(struct slice octets, struct mime_entity **out);

@@ -20,7 +20,7 @@ struct mime_reader {
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
-    size_t tnef_files, tnef_reads;
+    size_t mailboxes, tnef_files, tnef_reads;
     int error; /* the first failure */
 };
 

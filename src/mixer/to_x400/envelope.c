@@ -2,6 +2,7 @@
 /* The P1 envelope, from the SMTP envelope and the header (RFC 2156 5.1.5 to 5.1.7, appendix A). */
 #include "base/ascii.h"
 #include "ipm/spelling.h"
+#include "mime/write.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
@@ -31,7 +32,7 @@ static struct slice content_identifier(struct inbound *in)
         buf_text(&text, "...");
     }
     out.p = inbound_items(in, &text, 1, &out.len);
-    return out;
+    return out.len ? out : SLICE_NONE;
 }
 
 static struct slice correlator(struct inbound *in)
@@ -42,7 +43,7 @@ static struct slice correlator(struct inbound *in)
     struct buf text = inbound_list();
     struct slice out;
 
-    if (envid && charset_choose(slice_str(envid)) == CHARSET_ASCII) {
+    if (envid && mime_is_ascii(slice_str(envid))) {
         buf_printf(&text, "SMTP/NOTARY ENVID: %s", envid);
     } else {
         for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
@@ -54,7 +55,7 @@ static struct slice correlator(struct inbound *in)
         }
     }
     out.p = inbound_items(in, &text, 1, &out.len);
-    return slice_sub(out, 0, MTS_UB_CONTENT_CORRELATOR);
+    return out.len ? slice_sub(out, 0, MTS_UB_CONTENT_CORRELATOR) : SLICE_NONE;
 }
 
 /* The levels are -4, 0 and 4, and what lies between counts as the next higher (RFC 6710). */

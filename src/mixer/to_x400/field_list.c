@@ -19,13 +19,6 @@ static const char NEVER[] =
     "Received*|Return-Path|DKIM-*|ARC-*|Authentication-*|X-Spam-*|X400-*|Message-Type|Discarded-*|"
     "Original-Encoded-Information-Types";
 
-static bool is_ascii(const char *text)
-{
-    while (*text && !(*text & 0x80))
-        text++;
-    return !*text;
-}
-
 static void add_label(struct buf *value, const struct mime_label *label)
 {
     buf_text(value, label->value);
@@ -56,7 +49,7 @@ const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
     struct buf line = inbound_list();
     size_t len = 0;
 
-    if (is_ascii(field->raw))
+    if (mime_is_ascii(slice_str(field->raw)))
         buf_printf(&line, "%s: %s", field->name, field->raw);
     else
         put_encoded(entity, field, &line);

@@ -41,7 +41,7 @@ static const struct ipm_person *one_of(struct ipm_people all)
         if (slice_present(all.items[i].or_name))
             return &all.items[i];
     }
-    return all.items;
+    return all.count ? all.items : NULL;
 }
 
 static void map_people(struct heading *h)

@@ -32,8 +32,7 @@ struct buf inbound_list(void)
 
 void *inbound_items(struct inbound *in, struct buf *list, size_t size, size_t *count)
 {
-    void *items =
-        inbound_ok(in, list->error) && list->len ? inbound_keep(in, list->p, list->len) : NULL;
+    void *items = inbound_ok(in, list->error) ? inbound_keep(in, list->p, list->len) : NULL;
 
     *count = items ? list->len / size : 0;
     buf_free(list);

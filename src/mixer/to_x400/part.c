@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A leaf of the tree becomes a text, a file, or both (RFC 2157). */
-#include "base/limits.h"
 #include "mime/flowed.h"
 #include "mime/html.h"
 #include "mime/write.h"
@@ -117,11 +116,6 @@ static struct ipm_new_part file_transfer(struct inbound *in, const struct mime_e
     return part;
 }
 
-static bool is_ascii(struct slice text)
-{
-    return charset_choose(text) == CHARSET_ASCII;
-}
-
 /* With its quotes; beyond ASCII as RFC 2231 has it. */
 static struct ipm_mime_parameter mime_parameter(struct inbound *in,
                                                 const struct mime_attribute *given)
@@ -133,11 +127,8 @@ static struct ipm_mime_parameter mime_parameter(struct inbound *in,
     buf_text(&name, given->name);
     if (mime_is_token(text)) {
         buf_slice(&value, text);
-    } else if (is_ascii(text)) {
-        buf_u8(&value, '"');
-        for (size_t i = 0; i < text.len; i++)
-            buf_printf(&value, "%s%c", strchr("\"\\", text.p[i]) ? "\\" : "", text.p[i]);
-        buf_u8(&value, '"');
+    } else if (mime_is_ascii(text)) {
+        mime_add_quoted(&value, text);
     } else {
         buf_u8(&name, '*');
         buf_text(&value, "utf-8''");
@@ -149,14 +140,6 @@ static struct ipm_mime_parameter mime_parameter(struct inbound *in,
     return out;
 }
 
-static const char *dotted(struct inbound *in, struct slice oid)
-{
-    char text[LIMIT_OID] = "";
-
-    (void)ber_oid_print(oid, text, sizeof(text));
-    return inbound_keep(in, text, strlen(text));
-}
-
 /* 3.1.2 */
 static struct ipm_new_part mime_body_part(struct inbound *in, const struct mime_entity *leaf)
 {
@@ -165,10 +148,10 @@ static struct ipm_new_part mime_body_part(struct inbound *in, const struct mime_
     struct ipm_mime_parameters p = {.content_type = slice_str(leaf->type.value)};
     struct buf parameters = inbound_list(), fields = inbound_list();
     struct ipm_new_part part = {.kind = IPM_PART_OTHER,
-                                .oid = dotted(in, mixer_oid_mime_data),
-                                .parameters_oid = dotted(in, mixer_oid_mime_parameters)};
+                                .oid = MIXER_MIME_PART,
+                                .parameters_oid = MIXER_MIME_PART_PARAMETERS};
 
-    if (!is_ascii(p.content_type))
+    if (!mime_is_ascii(p.content_type))
         p.content_type = slice_str(mixer_media_unknown.type);
     for (size_t i = 0; i < leaf->type.parameter_count; i++) {
         const struct ipm_mime_parameter item = mime_parameter(in, &leaf->type.parameters[i]);

@@ -234,6 +234,7 @@ static void limits_hold(void **state)
     assert_int_equal(parse_repeated("To: ", ":", 100000), X4_ELIMIT);
     assert_int_equal(parse_repeated("Content-Type: message/rfc822\r\n\r\nTo: ", ":", 100000),
                      X4_ELIMIT);
+    assert_int_equal(parse_repeated("To: ", "a@b,", LIMIT_RECIPIENTS + 1), X4_ELIMIT);
     assert_null(tree);
 }
 

@@ -282,7 +282,9 @@ static void people_can_be_answered(void **state)
     }
     assert_true(slice_eq(RECIPIENT(h->primary_recipients, 1)->recipient.formal_name->raw,
                          BER_ITEM(p1(rig, 0)->recipients, struct mts_recipient, 0)->name.raw));
-    assert_int_equal(h->reply_recipients.count, 0);
+    assert_null(h->reply_recipients.items);
+    assert_null(h->blind_copy_recipients.items);
+    assert_null(h->related_ipms.items);
     assert_true(slice_eq(h->originator->formal_name->raw, p1(rig, 0)->originator.raw));
 }
 

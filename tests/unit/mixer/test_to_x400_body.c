@@ -117,6 +117,7 @@ static void attachments_take_the_form_that_is_set(void **state)
     assert_int_equal(rig->apdu_count, 0);
 
     rig->settings.attachments = MIXER_ATTACH_MIME;
+    expect_within(convert(rig, LEAF("a/b", "no parameters")).parts[0].parameters, "a/b");
     part = convert(rig, "Content-Disposition: inline; filename=ä\r\n" NAMED("a b", "1")).parts[0];
     assert_string_equal(part.oid, "1.3.6.1.7.1.2.1.1");
     expect_within(part.parameters, "name\x16\5\"a b\"");
