@@ -15,8 +15,10 @@ _x400ctl_values() { # PLACEHOLDER DOC
     CONNECTOR*) _x400ctl_names connector ;;
     MAILBOX) _x400ctl_names mailbox ;;
     LIST) _x400ctl_names list ;;
+    GATEWAY) _x400ctl_names gateway ;;
     NAME) _x400ctl_names ;;
-    CLASS) printf '%s\n' organization site mta-defaults server stack connector mailbox list ;;
+    CLASS) printf '%s\n' organization site mta-defaults server stack connector mailbox list \
+        gateway alias mapping ;;
     ENTRY) printf '%s\n' first last ;;
     ITEM) "${_x400ctl[@]}" --json queue list 2>/dev/null | sed -n 's/^ *"item": \([0-9]*\).*/\1/p' ;;
     PRIORITY | KIND | LEVEL | STATE) # "report to request: none, non-delivery (default) or delivery"

@@ -41,6 +41,16 @@ static void print_json(json_t *json, struct buf *out)
     json_decref(json);
 }
 
+/* What a table shows of it; NULL: it has none. */
+static json_t *address_of(const json_t *object)
+{
+    json_t *address = json_array_get(json_object_get(object, "addresses"), 0);
+
+    if (!address)
+        address = json_object_get(object, "internet-address");
+    return address ? address : json_object_get(object, "domain");
+}
+
 /* object NULL: a container. The walk has gone on to the first object after the node itself. */
 static void found(struct walk *w, const char *dn, const struct conf_object *object, struct buf *out)
 {
@@ -56,8 +66,7 @@ static void found(struct walk *w, const char *dn, const struct conf_object *obje
     print_json(json_pack("{s:s, s:s, s:s?, s:b, s:O*, s:O*}", "dn", dn, "name", conf_dn_leaf(dn),
                          "class", object ? object->class_->name : NULL, "has-children",
                          w->at && conf_dn_is_below(w->at->dn, dn), "display-name",
-                         json_object_get(own, "display-name"), "address",
-                         json_array_get(json_object_get(own, "addresses"), 0)),
+                         json_object_get(own, "display-name"), "address", address_of(own)),
                out);
     snprintf(w->cursor, sizeof(w->cursor), "%s", dn);
     w->effort += EFFORT_TO_PRINT;

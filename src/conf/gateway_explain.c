@@ -132,5 +132,7 @@ int conf_gateway_explain(const struct directory *directory, const struct conf_ob
                              role_json(&t, ADDRESS_ORIGINATOR, "originator"),
                              role_json(&t, ADDRESS_HEADING, "heading"));
     arena_free(&t.arena);
+    if (!*out && error != X4_ESYNTAX)
+        buf_text(why, x4_strerror(X4_ENOMEM));
     return error || *out ? error : X4_ENOMEM;
 }

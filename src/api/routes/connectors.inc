@@ -35,6 +35,10 @@ CALL(GET, "/v1/expansion", VIEW, NONE, JSON, expansion,
      {"size", "integer", "as if its content had so many octets"},
      {"failing", "boolean", "only those that would fail"},
      {"limit", "integer", "maximum number to return; default all", 1})
+CALL(GET, "/v1/gateway/map", VIEW, NONE, JSON, gateway_map,
+     "What a gateway to Internet mail makes of an address, and by which rule",
+     {"address", "string", "Internet address or O/R address"},
+     {"gateway", "string", "its name or DN; default the only one"})
 ROUTE(POST, "/v1/ping", OPERATE, JSON, JSON, admin_post_ping,
       "Open a test association to a connector, draft or host and return every step", NO_PARAMS)
 CALL(GET, "/v1/pings", VIEW, NONE, JSON, pings,

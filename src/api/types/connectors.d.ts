@@ -233,7 +233,43 @@ declare namespace Api {
     action: string;
   }
 
+  /** One crossing of a gateway. */
+  interface MappedAddress {
+    /** Absent if it is refused, or a short address that only the gateway can read. */
+    address?: string;
+    /** The status of RFC 3463: "5.7.1". */
+    refused?: string;
+    rule:
+      | 'none'
+      | 'alias'
+      | 'short-address'
+      | 'imcea'
+      | 'local-part'
+      | 'mapping'
+      | 'preferred-gateway'
+      | 'dda'
+      | 'postmaster'
+      | 'null-sender';
+    why: string;
+    /** Name of the alias or mapping. */
+    object?: string;
+  }
+
+  interface MappedRole {
+    role: 'recipient' | 'originator' | 'heading';
+    there: MappedAddress;
+    /** What becomes of the result in an answer. */
+    back?: MappedAddress;
+  }
+
+  interface GatewayMap {
+    gateway: Dn;
+    direction: 'to-x400' | 'to-internet';
+    roles: MappedRole[];
+  }
+
   interface Routes {
+    'GET /v1/gateway/map': { answer: GatewayMap };
     'GET /v1/connectors': { answer: Connector[] };
     'GET /v1/connectors{dn}': { answer: Connector };
     'POST /v1/connectors{dn}/open': { answer: ConnectorAction };

@@ -245,6 +245,7 @@ command_fn cmd_queue_reroute, cmd_queue_priority;
 /* Gives the order that the command names, and waits for its end. done: "held". */
 int order_as_job(struct ctl *ctl, const char *done);
 command_fn cmd_events_ack, cmd_events_explain;
+command_fn cmd_gateway_map, cmd_gateway_import;
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;

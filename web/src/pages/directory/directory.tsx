@@ -12,6 +12,7 @@ import { connectedSitesTab } from '../connectors/sites';
 import { TestConnection } from '../connectors/test';
 import { classOf, DeleteDialog, newItems, nodeItems } from './actions';
 import type { ExtraTab } from './form';
+import { TryAddress } from './gateway';
 import { isWithin, newHref, objectHref, parentOf, sameDn } from './names';
 import { NewObject } from './new-object';
 import { Properties } from './properties';
@@ -20,6 +21,11 @@ import { ObjectTable } from './table';
 import { Tree } from './tree';
 import './directory.css';
 
+const tryAtItsGateway = (dn: Api.Dn): [string, string] => [
+  'Try an address',
+  objectHref(parentOf(parentOf(dn)), 'try'),
+];
+
 /** Where one usually goes on from an object of a class. */
 const NEXT_STEP: Record<string, (dn: Api.Dn) => [label: string, href: string]> = {
   connector: (dn) => ['Status', connectorHref(dn)],
@@ -27,6 +33,9 @@ const NEXT_STEP: Record<string, (dn: Api.Dn) => [label: string, href: string]> =
   server: () => ['Queues', '/queue'],
   mailbox: (dn) => ['Entries', `/mailboxes/${encodeURIComponent(dn)}`],
   list: (dn) => ['Whom it reaches', `/route?list=${encodeURIComponent(dn)}`],
+  gateway: (dn) => ['New alias', newHref('alias', dn)],
+  alias: tryAtItsGateway,
+  mapping: tryAtItsGateway,
   account: (dn) => ['Password and sessions', `/accounts/${encodeURIComponent(nameOf(dn))}`],
 };
 
@@ -55,6 +64,7 @@ function ConnectorsOf({ stack }: { stack: Api.Dn }) {
 
 const EXTRA_TABS: Record<string, (dn: Api.Dn) => ExtraTab[]> = {
   connector: (dn) => [connectedSitesTab(dn)],
+  gateway: (dn) => [{ id: 'try', title: 'Try an Address', content: <TryAddress gateway={dn} /> }],
   stack: (dn) => [{ id: 'connectors', title: 'Connectors', content: <ConnectorsOf stack={dn} /> }],
 };
 

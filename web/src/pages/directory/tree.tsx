@@ -31,7 +31,8 @@ function Node({
 }: BranchProps & { node: Api.DirectoryNode; at: number; of: number }) {
   const { dn } = node;
   const { level, current, onMenu } = branch;
-  const people = !node.class && /^(Recipients|Distribution Lists|Administrators)$/i.test(node.name);
+  const people =
+    !node.class && /^(Recipients|Distribution Lists|Administrators|Aliases)$/i.test(node.name);
   const parent = node['has-children'] && !people;
   const open = parent && (opened.value[dn] ?? (of <= FEW || isWithin(current, dn)));
   const toggle = () => (opened.value = { ...opened.value, [dn]: !open });
