@@ -71,10 +71,6 @@ static int cross(struct trial *t, bool to_x400, const struct address_result *fro
 
 static json_t *role_json(struct trial *t, enum address_role role, const char *name)
 {
-    /* The answer comes from the recipient, and goes to the originator. */
-    const enum address_role answer = role == ADDRESS_RECIPIENT    ? ADDRESS_ORIGINATOR
-                                     : role == ADDRESS_ORIGINATOR ? ADDRESS_RECIPIENT
-                                                                  : role;
     struct address_result there, back;
 
     if (cross(t, t->to_x400, &t->given, role, &there))
@@ -83,13 +79,13 @@ static json_t *role_json(struct trial *t, enum address_role role, const char *na
         there.refusal = address_check_sender(t->mapper.map, there.internet);
     if (there.refusal || there.rule == ADDRESS_BY_NULL_SENDER)
         return json_pack("{s:s, s:o}", "role", name, "there", step_json(&there, t->to_x400));
-    if (cross(t, !t->to_x400, &there, answer, &back))
+    if (cross(t, !t->to_x400, &there, role == ADDRESS_RECIPIENT ? ADDRESS_ORIGINATOR : role, &back))
         return NULL;
     return json_pack("{s:s, s:o, s:o}", "role", name, "there", step_json(&there, t->to_x400),
                      "back", step_json(&back, !t->to_x400));
 }
 
-/* Either kind may have "@" and "=". What is a valid O/R address is taken for one. */
+/* Either kind may have "@" and "=". What can be an Internet address is taken for one. */
 static int read_address(struct trial *t, struct slice text, struct buf *why)
 {
     struct address_result tried;
@@ -98,21 +94,17 @@ static int read_address(struct trial *t, struct slice text, struct buf *why)
     if (text.len >= 2 && text.p[0] == '<' && text.p[text.len - 1] == '>')
         text = slice_sub(text, 1, text.len - 2);
     t->given.internet = text;
-    error = or_name_check(text, &t->arena, &t->given.x400, NULL);
-    if (!error || error == X4_ENOMEM)
-        return error;
-    t->to_x400 = true;
     error = cross(t, true, &t->given, ADDRESS_HEADING, &tried);
-    if (error || !tried.refusal || tried.internet.len)
+    t->to_x400 = !tried.refusal || tried.internet.len;
+    if (error || t->to_x400)
         return error;
-    if (slice_find(text, SLICE_LIT("="))) {
-        buf_text(why, "not an O/R address: ");
-        or_name_check(text, &t->arena, &t->given.x400, why);
-    } else {
+    if (!slice_find(text, SLICE_LIT("="))) {
         buf_text(why, "neither an Internet address such as ann@example.com nor an O/R address such "
                       "as S=Smith; P=ACME; C=GB");
+        return X4_ESYNTAX;
     }
-    return X4_ESYNTAX;
+    error = or_name_check(text, &t->arena, &t->given.x400, why);
+    return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
 }
 
 int conf_gateway_explain(const struct directory *directory, const struct conf_object *gateway,
@@ -128,9 +120,9 @@ int conf_gateway_explain(const struct directory *directory, const struct conf_ob
     *out = error ? NULL
                  : json_pack("{s:s, s:s, s:[o, o, o]}", "gateway", gateway->dn, "direction",
                              t.to_x400 ? "to-x400" : "to-internet", "roles",
-                             role_json(&t, ADDRESS_RECIPIENT, "recipient"),
                              role_json(&t, ADDRESS_ORIGINATOR, "originator"),
-                             role_json(&t, ADDRESS_HEADING, "heading"));
+                             role_json(&t, ADDRESS_HEADING, "heading"),
+                             role_json(&t, ADDRESS_RECIPIENT, "recipient"));
     arena_free(&t.arena);
     if (!*out && error != X4_ESYNTAX)
         buf_text(why, x4_strerror(X4_ENOMEM));

@@ -101,6 +101,12 @@ struct conf_class {
     size_t count;
 };
 
+/* Can connectors and routes depend on objects of this class? */
+static inline bool conf_class_concerns_transfer(enum conf_class_id id)
+{
+    return id >= CONF_SITE && id <= CONF_CONNECTOR;
+}
+
 const struct conf_class *conf_class(enum conf_class_id id);
 const struct conf_class *conf_class_find(const char *name); /* NULL: none */
 const struct conf_attribute *conf_attribute_find(const struct conf_class *class_,

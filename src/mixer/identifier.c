@@ -177,7 +177,7 @@ static int internet_born_to_x400(const struct mixer *m, struct slice id, struct 
 {
     char hashed[sizeof(HASHED) + LONG_DIGEST] = HASHED;
     struct slice local = SLICE_NONE;
-    int error = is_internet_born(id) ? address_escape(id, m->arena, &local) : X4_OK;
+    int error = is_internet_born(id) ? or_ascii_escape(id, m->arena, &local) : X4_OK;
 
     if (!error && (local.len == 0 || local.len > LOCAL_MAX)) {
         error = address_digest(id, LONG_DIGEST, hashed + strlen(HASHED));
@@ -239,7 +239,7 @@ static int internet_born_to_internet(const struct mixer *m, const struct ipm_ide
     error = or_printable_to_ascii(local, m->arena, &text);
     if (error || !is_internet_born(text))
         return error;
-    error = address_escape(text, m->arena, &again);
+    error = or_ascii_escape(text, m->arena, &again);
     if (error || (!slice_eq(again, local) && memchr(text.p, '(', text.len)))
         return error; /* brackets that are no escape */
     *out = text;

@@ -125,7 +125,7 @@ static void update(void *ctx, enum directory_change change, const struct conf_ob
     struct update *u = ctx;
     const enum conf_class_id id = (before ? before : after)->class_->id;
 
-    if (id == CONF_MAILBOX || id == CONF_LIST || id == CONF_ORGANIZATION)
+    if (!conf_class_concerns_transfer(id))
         return;
     if (change != DIRECTORY_CHANGED)
         u->other_rows = true;

@@ -27,7 +27,7 @@ static enum address_rule from_x400(const struct address_mapper *m, const struct 
     struct address_result out, back;
 
     require(!address_to_internet(m, x400, ADDRESS_RECIPIENT, arena, &out));
-    require(!address_check_relay(m->map, x400, arena, &out));
+    require(!address_check_relay(m->map, x400, &out));
     require(!address_to_internet(m, x400, ADDRESS_HEADING, arena, &out));
     for (size_t i = 0; i < out.internet.len; i++)
         require(out.internet.p[i] >= ' ' && out.internet.p[i] <= '~');

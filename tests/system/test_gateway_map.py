@@ -39,6 +39,7 @@ def test_tables_are_imported_and_kept(mta, tmp_path):
     mta.ctl('set', 'ann', 'quota=5')
     assert mapped(mta, smith) == 'Smith@works.acme.example.com'
     assert mapped(mta, 'Hill@sales.flat.example.org') == 'S=Hill; OU1=sales; P=Flat; A=NetOne; C=XA'
+    assert mapped(mta, '/C=XC/P=p/S=x@x400.example.com') == 'S=x; P=p; A= ; C=XC'
     assert 'O=Relay' in mapped(mta, '<ann@partner.example.net>')
     assert mapped(mta, 'ann@partner.example.net', 'recipient') == '5.7.1'
     assert mapped(mta, f'S=Сидоров; {ACME}', way='back') == f'S=Сидоров; {ACME}'

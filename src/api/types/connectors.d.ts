@@ -258,7 +258,7 @@ declare namespace Api {
   interface MappedRole {
     role: 'recipient' | 'originator' | 'heading';
     there: MappedAddress;
-    /** What becomes of the result in an answer. */
+    /** What becomes of the result on the way back. */
     back?: MappedAddress;
   }
 

@@ -111,7 +111,7 @@ declare namespace Api {
     class: string | null;
     'has-children': boolean;
     'display-name'?: string;
-    /** The first O/R address of a mailbox. */
+    /** The first O/R address of a mailbox; the Internet side of a gateway, alias or mapping. */
     address?: string;
   }
 

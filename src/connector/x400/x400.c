@@ -322,7 +322,7 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
     struct x400_connector *c;
 
     (void)change;
-    if (id == CONF_MAILBOX || id == CONF_LIST || id == CONF_ORGANIZATION)
+    if (!conf_class_concerns_transfer(id))
         return;
     if (id == CONF_SERVER && before && after)
         f->named = f->named || !same_value(before, after, "mta-name") ||

@@ -71,7 +71,7 @@ const struct address_refusal *address_check_sender(const struct address_map *map
 /* May this originator send to a result of address_to_internet() (local-domains, relay-from)? If
  * not, recipient->refusal is set. X4_ENOMEM. */
 int address_check_relay(const struct address_map *map, const struct or_address *originator,
-                        struct arena *arena, struct address_result *recipient);
+                        struct address_result *recipient);
 
 const char *address_map_domain(const struct address_map *map);
 const struct or_address *address_map_gateway(const struct address_map *map);
@@ -81,9 +81,6 @@ const struct or_address *address_map_gateway(const struct address_map *map);
 /* Appends /S=Smith/O=Acme/ADMD= /C=XA/ in ASCII, unquoted (RFC 2156 4.1.3); or_address_parse()
  * reads it. X4_EUNSUPP: the address has characters beyond T.61; nothing is appended. */
 int address_print_std(const struct or_address *x400, bool with_blank_admd, struct buf *out);
-/* ASCII as PrintableString (RFC 2156 3.4), brackets too; or_printable_to_ascii() undoes it.
- * X4_EUNSUPP: not ASCII. X4_ENOMEM. */
-int address_escape(struct slice ascii, struct arena *arena, struct slice *out);
 /* Can this stand left of the @ without quotes? */
 bool address_is_dot_atom(struct slice text);
 /* The first len (at most 52) characters of SHA-256 in lower-case base 32, and a NUL. X4_ENOMEM. */

@@ -208,8 +208,3 @@ int address_write_dda(struct slice internet, bool smtp, struct arena *arena,
         out->items[0].type = SLICE_LIT("SMTP");
     return text.len ? X4_EBOUNDS : X4_OK;
 }
-
-int address_escape(struct slice ascii, struct arena *arena, struct slice *out)
-{
-    return or_ascii_escape(ascii, arena, out);
-}

@@ -77,13 +77,14 @@ static int put_label(struct slice label, struct arena *arena, struct buf *out)
 {
     const size_t start = out->len;
 
-    if (!address_is_ascii(label) && or_attribute_fold(OR_O, label, arena, &label))
-        return X4_ENOMEM;
     if (address_is_ascii(label)) {
         buf_slice(out, label);
     } else {
+        if (or_attribute_fold(OR_O, label, arena, &label))
+            return X4_ENOMEM;
         buf_text(out, "xn--");
-        if (!punycode_put(label, out))
+        /* What only folding makes ASCII would pass for another's domain. */
+        if (address_is_ascii(label) || !punycode_put(label, out))
             return X4_ESYNTAX;
     }
     if (out->error)

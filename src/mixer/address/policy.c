@@ -126,8 +126,8 @@ static int check_own(const struct address_map *map, const struct or_address *ori
     return X4_OK;
 }
 
-int address_check_relay(const struct address_map *map, const struct or_address *originator,
-                        struct arena *arena, struct address_result *recipient)
+static int check_relay(const struct address_map *map, const struct or_address *originator,
+                       struct arena *arena, struct address_result *recipient)
 {
     struct route_candidates spaces = {0};
     bool allowed;
@@ -144,5 +144,17 @@ int address_check_relay(const struct address_map *map, const struct or_address *
         error = check_own(map, originator, arena, &allowed);
     if (!allowed && !spaces.count)
         recipient->refusal = &bad_originator;
+    return error;
+}
+
+int address_check_relay(const struct address_map *map, const struct or_address *originator,
+                        struct address_result *recipient)
+{
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = check_relay(map, originator, &arena, recipient);
+    arena_free(&arena);
     return error;
 }

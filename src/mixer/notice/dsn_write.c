@@ -285,8 +285,8 @@ static bool may_return(struct dsn *d, struct address_result destination)
     const struct mixer *m = d->l.m;
 
     if (!d->sent.header)
-        letter_note(&d->l, address_check_relay(m->settings->map, &first->actual.address, m->arena,
-                                               &destination));
+        letter_note(&d->l,
+                    address_check_relay(m->settings->map, &first->actual.address, &destination));
     return !destination.refusal;
 }
 

@@ -115,7 +115,7 @@ static int check_recipient(const struct mixer *m, const struct mts_envelope *env
         return X4_OK;
     }
     if (!to.refusal)
-        error = address_check_relay(m->settings->map, &envelope->originator.address, m->arena, &to);
+        error = address_check_relay(m->settings->map, &envelope->originator.address, &to);
     if (to.refusal)
         mixer_fail(out, to.refusal->reason, to.refusal->diagnostic, "%s", to.refusal->text);
     else

@@ -3,3 +3,7 @@ test('mixer-address',
     dependencies: [dep_lib_mixer_address, dep_cmocka]),
   workdir: meson.project_source_root() / 'tests/vectors/mixer',
   suite: 'unit')
+test('mixer-configured',
+  executable('test_mixer_configured', 'test_configured.c',
+    dependencies: [dep_lib_mixer_configured, dep_cmocka]),
+  suite: 'unit')

@@ -215,6 +215,7 @@ static void forms(void **state)
         {"!reject 5.1.3", "<", "a@c..org"},
         {"!reject 5.1.3", "<", "\"a@c.org"},
         {"!reject 5.1.3", "<", "a"},
+        {"!reject 5.1.3", "<", "a@mİxer.example.net"},
     };
 
     (void)state;
@@ -284,7 +285,7 @@ static bool relays(const char *originator, const char *to)
 {
     struct address_result r = {.internet = slice_str(to)};
 
-    assert_int_equal(address_check_relay(map, parsed(originator), &arena, &r), X4_OK);
+    assert_int_equal(address_check_relay(map, parsed(originator), &r), X4_OK);
     assert_true(!r.refusal || (r.refusal->reason == 1 && r.refusal->diagnostic == 17));
     return !r.refusal;
 }
