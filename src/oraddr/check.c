@@ -59,7 +59,7 @@ static const char *missing(enum or_address_form form, uint64_t has)
     return NULL;
 }
 
-static enum or_address_form form_of(const struct or_attributes *attributes, struct buf *why)
+enum or_address_form or_attributes_form(const struct or_attributes *attributes, struct buf *why)
 {
     enum or_address_form form;
     const char *reason;
@@ -86,7 +86,7 @@ enum or_address_form or_address_form(const struct or_address *a, struct buf *why
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = or_address_attributes(a, &arena, &attributes);
     if (!error)
-        form = form_of(&attributes, why);
+        form = or_attributes_form(&attributes, why);
     else if (why)
         buf_text(why, x4_strerror(error));
     arena_free(&arena);
@@ -239,6 +239,12 @@ unsigned or_attributes_bounds(const struct or_attributes *attributes, enum or_bo
 
     check_attributes(&c, attributes);
     return c.violations;
+}
+
+bool or_attributes_valid(const struct or_attributes *attributes)
+{
+    return or_attributes_form(attributes, NULL) != OR_FORM_INVALID &&
+           !or_attributes_bounds(attributes, OR_BOUNDS_OF_ADDRESS, NULL);
 }
 
 unsigned or_address_bounds(const struct or_address *a, struct buf *why)

@@ -133,22 +133,29 @@ int or_address_meaning(const struct or_address *a, struct arena *arena, struct o
     return X4_OK;
 }
 
-bool or_address_equal(const struct or_address *a, const struct or_address *b)
+int or_address_compare(const struct or_address *a, const struct or_address *b, bool *equal)
 {
     struct or_attributes x;
     struct or_attributes y;
     struct arena arena;
-    bool equal = false;
     int error;
 
+    *equal = false;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = or_address_meaning(a, &arena, &x);
     if (!error)
         error = or_address_meaning(b, &arena, &y);
     if (!error)
-        error = attributes_equal(&x, &y, &arena, &equal);
+        error = attributes_equal(&x, &y, &arena, equal);
     arena_free(&arena);
-    return !error && equal;
+    return error;
+}
+
+bool or_address_equal(const struct or_address *a, const struct or_address *b)
+{
+    bool equal;
+
+    return !or_address_compare(a, b, &equal) && equal;
 }
 
 /* ---- domain names ---------------------------------------------------------------------------- */

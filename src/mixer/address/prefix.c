@@ -127,9 +127,9 @@ int address_join(const struct address_prefix *prefix, const struct or_attributes
         all.items[all.count++].index += left->items[i].attr == OR_OU ? units : 0;
     }
     error = or_address_build(&all, arena, out);
+    if (!error)
+        error = or_address_attributes(out, arena, &all);
     if (error == X4_ENOMEM)
         return error;
-    if (error || or_address_form(out, NULL) == OR_FORM_INVALID || or_address_bounds(out, NULL))
-        return X4_ENOTFOUND;
-    return X4_OK;
+    return !error && or_attributes_valid(&all) ? X4_OK : X4_ENOTFOUND;
 }

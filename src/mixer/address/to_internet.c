@@ -14,6 +14,15 @@ struct task {
     struct slice prefix_key;
 };
 
+/* X4_ENOTFOUND: they differ. */
+static int match(const struct or_address *a, const struct or_address *b)
+{
+    bool equal;
+    const int error = or_address_compare(a, b, &equal);
+
+    return error || equal ? error : X4_ENOTFOUND;
+}
+
 /* Is t->base.mailbox fit to stand for the address? A one-way line counts as if it went both ways.
  */
 static int try_mailbox(const struct task *t, const struct address_row *line)
@@ -36,9 +45,9 @@ static int try_mailbox(const struct task *t, const struct address_row *line)
     if (line) /* digits and letters are one country to the tables */
         expected.standard.country_name = or_domain_name_make(line->prefix->level[OR_C]);
     error = address_recognize(&back);
-    if (!error && (back.result.refusal || !or_address_equal(&back.result.x400.address, &expected)))
-        return X4_ENOTFOUND;
-    return error;
+    if (error)
+        return error;
+    return back.result.refusal ? X4_ENOTFOUND : match(&back.result.x400.address, &expected);
 }
 
 static int by_dda(struct task *t)
@@ -57,7 +66,7 @@ static int by_dda(struct task *t)
 static int by_null_sender(struct task *t)
 {
     t->base.mailbox = (struct address_mailbox){SLICE_LIT("MAILER-DAEMON"), t->base.map->domain};
-    return or_address_equal(t->x400, &t->base.map->null_sender) ? X4_OK : X4_ENOTFOUND;
+    return match(t->x400, &t->base.map->null_sender);
 }
 
 static int by_alias(struct task *t)
@@ -108,7 +117,7 @@ static int by_table(struct task *t)
     int error = X4_ENOTFOUND;
     unsigned depth;
 
-    if (!line || or_address_form(t->x400, NULL) != OR_FORM_MNEMONIC)
+    if (!line || or_attributes_form(&t->attributes, NULL) != OR_FORM_MNEMONIC)
         return X4_ENOTFOUND;
     t->base.row = line;
     for (depth = line->prefix->depth;
@@ -186,10 +195,11 @@ static int check_recipient(struct task *t)
     if (result->refusal || !address_is_x400_domain(mapper.map, t->base.mailbox.domain))
         return X4_OK;
     error = address_to_x400(&mapper, result->internet, ADDRESS_RECIPIENT, t->base.arena, &back);
-    if (!error && (result->rule == ADDRESS_BY_TABLE || back.refusal ||
-                   or_address_equal(&back.x400.address, t->x400)))
+    if (!error && result->rule != ADDRESS_BY_TABLE && !back.refusal)
+        error = match(&back.x400.address, t->x400);
+    if (!error)
         result->refusal = &address_leads_back;
-    return error;
+    return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
 /* Far beyond all bounds it is not worth a row of the memory. */

@@ -1,6 +1,7 @@
 test('mixer-address',
   executable('test_mixer_address', 'test_address.c',
-    dependencies: [dep_lib_mixer_address, dep_cmocka]),
+    dependencies: [dep_lib_mixer_address, dep_cmocka],
+    link_args: ['-Wl,--wrap=arena_alloc', '-Wl,--wrap=arena_array']),
   workdir: meson.project_source_root() / 'tests/vectors/mixer',
   suite: 'unit')
 test('mixer-configured',

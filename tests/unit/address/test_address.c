@@ -404,6 +404,47 @@ static void bad_tables(void **state)
     }
 }
 
+static long until_failure; /* allocations; 0 or less: none fails */
+
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
+void *__real_arena_alloc(struct arena *a, size_t size);
+void *__wrap_arena_alloc(struct arena *a, size_t size);
+void *__wrap_arena_array(struct arena *a, size_t count, size_t size);
+
+void *__wrap_arena_alloc(struct arena *a, size_t size)
+{
+    return --until_failure == 0 ? NULL : __real_arena_alloc(a, size);
+}
+
+void *__wrap_arena_array(struct arena *a, size_t count, size_t size)
+{
+    return __wrap_arena_alloc(a, count * size);
+}
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+
+static void lack_of_memory_gives_no_other_address(void **state)
+{
+    static const char *const addresses[] = {"G=Ann; S=Smith; O=works; " ACME,
+                                            "CN=Müller; P=Far; C=XC", "S=Mailer-Daemon; " GATE};
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(addresses); i++) {
+        const struct or_address *x400 = parsed(addresses[i]);
+        const char *wanted = out(addresses[i], ADDRESS_HEADING);
+
+        for (long n = 1; until_failure <= 0; n++) {
+            struct address_result r;
+            int error;
+
+            until_failure = n;
+            error = address_to_internet(MAPPER, x400, ADDRESS_HEADING, &arena, &r);
+            if (error != X4_ENOMEM)
+                assert_string_equal(r.internet.p, wanted);
+        }
+        until_failure = 0;
+    }
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
 int main(void)
@@ -419,6 +460,7 @@ int main(void)
         TEST(every_length),
         TEST(short_addresses),
         TEST(bad_tables),
+        TEST(lack_of_memory_gives_no_other_address),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
