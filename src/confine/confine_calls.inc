@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The system calls of both daemons, by what they serve. ALLOW: with any arguments. FATAL: nothing
+/* The system calls of our daemons, by what they serve. ALLOW: with any arguments. FATAL: nothing
  * in them makes it, nor may a library on its behalf; what is in neither list fails with EPERM.
  * The list is what the system tests were seen to use, and what the same functions of libc use on
  * other machines. Some with restricted arguments are in confine.c. */

@@ -40,6 +40,12 @@ def wait_for(condition, what, seconds=WAIT, every=0.02):
         last = now
 
 
+def memory_kib(pid):
+    """The largest resident size so far."""
+    status = pathlib.Path(f'/proc/{pid}/status').read_text()
+    return int(status.split('VmHWM:')[1].split()[0])
+
+
 class CtlError(Exception):
     """x400ctl failed; code is its exit status."""
 
@@ -103,9 +109,7 @@ class Daemon:
         return self.start()
 
     def memory_kib(self):
-        """The largest resident size so far."""
-        status = pathlib.Path(f'/proc/{self.process.pid}/status').read_text()
-        return int(status.split('VmHWM:')[1].split()[0])
+        return memory_kib(self.process.pid)
 
     # ---- events ---------------------------------------------------------------------------------
 
