@@ -3,34 +3,80 @@
 /* slow: 2 */
 /* Contents (P2, P22): read, shown, dumped and taken apart. */
 #include "ipm/convert.h"
+#include "ipm/fax.h"
 #include "ipm/ipm.h"
 #include "ipm/notify.h"
 #include "ipm/types.h"
+#include "ipm/write.h"
 #include "mutate.h"
 
 #include "base/error.h"
 
 #include <stdlib.h>
 
-enum { ARENA_MAX = 16 * 1024 * 1024, TEXT_MAX = 16 * 1024 * 1024, PARTS_TRIED = 8 };
+enum {
+    ARENA_MAX = 16 * 1024 * 1024,
+    TEXT_MAX = 16 * 1024 * 1024,
+    PARTS_TRIED = 8,
+    DEPTH_TRIED = 4
+};
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max, unsigned seed);
 
-static int read_source(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+/* What was opened can be read to its end. Absent: the arena is full. */
+static struct slice all_of(const struct ipm_source *source, struct arena *arena)
 {
-    const struct slice part = slice_sub(*(const struct slice *)ctx, (size_t)offset, len);
+    struct slice octets = SLICE_NONE;
 
-    if (part.len)
-        memcpy(to, part.p, part.len);
-    *got = part.len;
-    return X4_OK;
+    if (ipm_source_load(source, SIZE_MAX, arena, &octets) && !arena->full)
+        abort();
+    return octets;
+}
+
+/* A text is UTF-8 without NULs; a file survives being written again. */
+static void check_part(const struct ipm_opened_part *part, struct arena *arena)
+{
+    const struct slice data = all_of(&part->data, arena);
+    const struct ipm_new_part copy = {.kind = part->about.kind, .source = &part->data};
+    const struct ipm_message m = {.this_ipm.local = "1", .parts = &copy, .part_count = 1};
+    struct ipm_written written;
+    struct ipm_opened again;
+    struct ipm_source tiff;
+    bool same;
+
+    if (copy.kind == IPM_PART_TEXT && data.len &&
+        (!utf8_valid(data) || memchr(data.p, 0, data.len)))
+        abort();
+    if (ipm_fax_to_tiff(part, arena, &tiff) == X4_OK)
+        all_of(&tiff, arena);
+    same = !ipm_write(&m, arena, &written) && !ipm_open(&written.content, arena, &again) &&
+           slice_eq(all_of(&again.parts[0].data, arena), data);
+    if (!same && !arena->full && (copy.kind == IPM_PART_FILE || copy.kind == IPM_PART_BILATERAL))
+        abort();
+}
+
+static void open_all(struct ipm_source content, struct arena *arena, unsigned depth)
+{
+    struct ipm_opened m;
+
+    if (depth > DEPTH_TRIED || ipm_open(&content, arena, &m))
+        return;
+    if (m.returned.len)
+        open_all(m.returned, arena, depth + 1);
+    for (size_t i = 0; i < m.part_count && i < PARTS_TRIED; i++) {
+        const enum ipm_part_kind kind = m.parts[i].about.kind;
+
+        check_part(&m.parts[i], arena);
+        if (kind == IPM_PART_MESSAGE || kind == IPM_PART_NOTIFICATION)
+            open_all(m.parts[i].data, arena, depth + 1);
+    }
 }
 
 /* What was made has the length that it says, to the last octet. */
 static void to_1984(struct slice content, struct arena *arena)
 {
-    const struct ipm_source source = {.read = read_source, .ctx = &content, .len = content.len};
+    const struct ipm_source source = ipm_source_of(&content);
     struct ipm_converted made;
     uint8_t piece[1000];
     uint64_t at = 0;
@@ -91,6 +137,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     confirm(content, &arena, &text);
     arena_reset(&arena);
     to_1984(content, &arena);
+    arena_reset(&arena);
+    open_all(ipm_source_of(&content), &arena, 0);
     buf_free(&text);
     arena_free(&arena);
     return 0;
