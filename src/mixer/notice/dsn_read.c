@@ -22,7 +22,8 @@ struct reading {
     struct slice envids[ENVIDS];
     const char *envelope; /* of the first recipient that is known */
     struct mixer_findings findings;
-    size_t delayed, untold; /* recipients; the report does not tell of the latter */
+    size_t delayed, outdated; /* recipients of whom nothing is told, */
+    size_t untold;            /* and of whom a message has to tell */
 };
 
 static int read_envids(struct reading *r)
@@ -148,8 +149,9 @@ static int read_recipient(struct reading *r, const struct mime_entity *group)
 }
 
 /* A mail can fail after it was "relayed". An MTA takes a second report on one recipient for a
- * duplicate and drops it, so that failure has to be told in a message. */
-static int leave_out_late_failures(struct reading *r)
+ * duplicate and drops it, so that failure has to be told in a message. In the other order, which
+ * Postfix has for an alias, "expanded" must not turn the failure into a success. */
+static int leave_out_latecomers(struct reading *r)
 {
     struct mixer_findings *f = &r->findings;
     size_t kept = 0;
@@ -163,8 +165,10 @@ static int leave_out_late_failures(struct reading *r)
 
         if (!o.delivered || mts_report_rule(&recipient->indicators)->on_success)
             error = mixer_note_told(r->m, r->envelope, o.recipient, r->notice->mail, &is_first);
-        if (is_first || o.delivered)
+        if (is_first || (o.delivered && o.type_of_user != MTS_USER_OTHER))
             f->outcomes[kept++] = o;
+        else if (o.delivered)
+            r->outdated++;
         else
             r->untold++;
     }
@@ -189,13 +193,15 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
             error = read_recipient(&r, &notice->groups[i]);
     }
     if (!error)
-        error = leave_out_late_failures(&r);
+        error = leave_out_latecomers(&r);
     if (!error && r.findings.count > 0)
         error = mixer_report_findings(m, &r.findings, sink);
     if (error || r.untold > 0)
         return error;
     if (r.findings.reports > 0)
         *verdict = smtp_reply_make(250, "2.0.0", "passed on as a report");
+    else if (r.outdated > 0)
+        *verdict = smtp_reply_make(250, "2.0.0", "the result has been reported already");
     else if (r.delayed > 0)
         *verdict = smtp_reply_make(250, "2.0.0", "delivery is delayed; X.400 has no such report");
     else if (r.findings.count > 0)

@@ -157,6 +157,19 @@ static void a_failure_after_a_delivery_report_is_a_message(void **state)
     expect_plain_message(rig, arrive(rig, "", ANN_MAIL, failed));
 }
 
+static void expanded_after_a_failure_gives_nothing(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice failed = rig_file(rig, "dsn-01-unknown-user.eml");
+    const struct slice expanded = replaced(rig, failed, "failed", "expanded");
+
+    send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    expect_failure(reported(&arrive(rig, "", ANN_MAIL, failed)->apdu, 0), 1, 0);
+    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, "", ANN_MAIL, NULL), expanded), X4_OK);
+    assert_int_equal(rig->verdicts->code, 250);
+    assert_int_equal(rig->apdu_count, 0);
+}
+
 static void a_repeated_dsn_gives_the_same_octets(void **state)
 {
     struct rig *rig = *state;
@@ -476,6 +489,7 @@ int main(void)
         RIG_TEST(a_dsn_is_matched_however_it_is_spelled),
         RIG_TEST(a_dsn_that_no_report_can_tell_is_a_message),
         RIG_TEST(a_failure_after_a_delivery_report_is_a_message),
+        RIG_TEST(expanded_after_a_failure_gives_nothing),
         RIG_TEST(a_repeated_dsn_gives_the_same_octets),
         RIG_TEST(copies_of_one_message_are_told_apart),
         RIG_TEST(statuses_become_codes),
