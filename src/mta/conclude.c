@@ -37,6 +37,7 @@ static void go_on(void *ctx)
     struct conclusion *c = ctx;
     const struct mta_done done = c->done;
     struct mta_work *w;
+    int error;
 
     if (!c->step(c->work)) {
         plan_next(c->work->mta);
@@ -44,8 +45,9 @@ static void go_on(void *ctx)
     }
     w = take_work(c);
     plan_next(w->mta);
-    if (mta_work_replace(&w, done) != X4_OK && done.fn)
-        done.fn(done.ctx, X4_ENOMEM);
+    error = mta_work_replace(&w, done);
+    if (error && done.fn)
+        done.fn(done.ctx, error);
 }
 
 /* The text of a failure is its caller's. Most have that of the one before. */

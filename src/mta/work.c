@@ -564,7 +564,7 @@ int mta_work_replace(struct mta_work **work, struct mta_done done)
     if (item->place != MTA_PLACE_TAKEN)
         mta_queue_move(item, MTA_PLACE_TAKEN);
     if (!p) {
-        const int error = w->error == X4_EBUSY ? X4_EBUSY : X4_ENOMEM;
+        const int error = w->error ? w->error : X4_ENOMEM;
 
         mta_item_retry_later(w->mta, item);
         mta_work_free(work);

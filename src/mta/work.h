@@ -207,7 +207,7 @@ struct mta_pending {
  * Consumes *work, and pending (calloc), which must have done and ctx. */
 void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 /* The same for the work on an item, which is deleted with it, or tried again later if the commit
- * fails. X4_ENOMEM, X4_EBUSY: done will not be called. */
+ * fails. X4_ENOMEM, X4_EBUSY, X4_EIO: done will not be called. */
 int mta_work_replace(struct mta_work **work, struct mta_done done);
 /* The same after its tasks and reports, which are done in portions. */
 int mta_work_conclude(struct mta_work **work, struct mta_done done);

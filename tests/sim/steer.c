@@ -23,6 +23,7 @@ struct order {
     struct subject subject;
     enum admin_queue_action action;
     bool answered, refused, placed;
+    bool attempted; /* refused, but only by the disk: like one whose commit fails */
 };
 
 /* ---- which item ------------------------------------------------------------------------------ */
@@ -154,6 +155,7 @@ static void carried_out(void *ctx, int error, json_t *body, const char *text)
         sim_say(o->world, o->node, "order %s: %s", error ? "refused" : "carried out", text);
     o->answered = true;
     o->refused = error != X4_OK;
+    o->attempted = error == X4_EIO;
     if (!o->placed)
         return;
     if (!error && !o->node->dying)
@@ -190,8 +192,8 @@ void sim_operate_steer(struct sim_world *w, const struct sim_entry *e)
     control_queue_do(n->control, &order,
                      sim_reply_new(&(struct admin_reply){.done = carried_out, .ctx = o}));
     o->placed = true;
-    if (!o->refused)
-        note(&o->subject, o->action, o->answered);
+    if (!o->refused || o->attempted)
+        note(&o->subject, o->action, o->answered && !o->refused);
     if (!o->refused && o->subject.is_quarantined && puts_an_end(o->action))
         w->ledger.unquarantined[n->number]++;
     if (o->answered)
