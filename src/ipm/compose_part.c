@@ -49,8 +49,10 @@ static void set_application(struct composer *c, const struct ipm_new_part *part,
     const char *application = part->application;
     struct slice s = slice_str(application);
     bool dotted = s.len > 0 && ascii_is_digit(s.p[0]) && strchr(application, '.');
+    const int error = dotted ? ber_oid_parse(application, &c->arena, &out->registered) : X4_ESYNTAX;
 
-    if (dotted && ber_oid_parse(application, &c->arena, &out->registered) == X4_OK) {
+    if (!error || error == X4_ENOMEM) {
+        composer_fail(c, error);
         out->which = 1;
         return;
     }

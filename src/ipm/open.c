@@ -44,8 +44,8 @@ static int open_message(struct ipm_elements *e, const struct ipm_element *ipm,
     if (error)
         return error;
     out->heading = heading;
-    out->subject = ipm_subject(heading, e->arena);
-    return open_body(e, &body, out);
+    error = ipm_subject(heading, e->arena, &out->subject);
+    return error ? error : open_body(e, &body, out);
 }
 
 /* Copies a notification but for its returned-ipm, which may be of any size. */
@@ -101,7 +101,7 @@ int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_o
         error = object.tag == BER_CONTEXT(0)   ? open_message(&e, &object, out)
                 : object.tag == BER_CONTEXT(1) ? open_notification(&e, &object, out)
                                                : X4_ESYNTAX;
-    if (arena->full) /* which may have cost a name, or passed for a problem of a part */
+    if (arena->full) /* which may have passed for a limit that one part exceeds */
         error = X4_ELIMIT;
     if (error)
         *out = (struct ipm_opened){.heading = NULL};

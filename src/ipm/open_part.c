@@ -59,9 +59,10 @@ static int open_file(struct ipm_elements *e, const struct ipm_located *x,
     out->about.kind = IPM_PART_FILE;
     if (slice_present(out->parameters))
         error = ber_decode(&ipm_type_file_parameters, out->parameters, e->arena, &p, NULL, NULL);
+    if (!error)
+        error = ipm_file_describe(&p, e->arena, &out->about);
     if (error)
         return error;
-    ipm_file_describe(&p, e->arena, &out->about);
     if (!ipm_file_is(&p, ipm_oid_unstructured_binary) &&
         !ipm_file_is(&p, ipm_oid_unstructured_text))
         return X4_EUNSUPP;
@@ -93,10 +94,12 @@ static int open_forwarded(struct ipm_elements *e, const struct ipm_located *x,
 {
     const bool message = x->type == IPM_EXT_MESSAGE;
     struct ipm_message_parameters p;
+    const int error = ber_decode(ipm_extended_parameters_type(x->type), out->parameters, e->arena,
+                                 &p, NULL, NULL);
 
-    /* A message is worth reading even if the account of its delivery is not. */
-    if (slice_present(out->parameters) && !ber_decode(ipm_extended_parameters_type(x->type),
-                                                      out->parameters, e->arena, &p, NULL, NULL))
+    if (error == X4_ENOMEM)
+        return error;
+    if (!error) /* a message is worth reading even if the account of its delivery is not */
         out->delivered = p.delivery_time;
     if (x->type == IPM_EXT_CONTENT)
         return open_content(e, x, out);
@@ -175,9 +178,9 @@ static int take_apart(struct ipm_elements *e, const struct ipm_element *part,
     } else if (part->tag == BER_CONTEXT(7)) {
         x.type = IPM_EXT_NATIONALLY_DEFINED;
     } else if (part->tag == BER_CONTEXT(15) && !error) {
-        out->oid = ipm_oid_text(x.data.oid, e->arena);
+        error = ipm_oid_text(x.data.oid, e->arena, &out->oid);
         if (!out->oid)
-            return X4_ESYNTAX;
+            return error ? error : X4_ESYNTAX;
         out->about.type = x.type == IPM_EXT_UNKNOWN ? out->oid : ipm_extended_name(x.type);
     }
     out->type = x.type;

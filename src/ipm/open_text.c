@@ -49,15 +49,8 @@ static size_t decode_block(void *state, struct slice in, bool more, struct buf *
 }
 
 /* The upper half at the start. IA5: nothing says which it is; NONE: one that we do not know. */
-static enum charset stated_set(const struct ipm_opened_part *part, struct arena *arena)
+static enum charset stated_set(struct ber_list sets)
 {
-    struct ber_list sets;
-
-    if (part->type == IPM_EXT_TELETEX)
-        return CHARSET_T61;
-    if (part->type == IPM_EXT_IA5_TEXT || !slice_present(part->parameters) ||
-        ber_decode(&ipm_type_general_text_parameters, part->parameters, arena, &sets, NULL, NULL))
-        return CHARSET_IA5;
     if (ipm_named_set(&sets) != CHARSET_ASCII)
         return ipm_named_set(&sets);
     for (size_t i = 0; i < sets.count; i++) {
@@ -67,9 +60,8 @@ static enum charset stated_set(const struct ipm_opened_part *part, struct arena 
     return CHARSET_IA5;
 }
 
-int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
+static int decode_text(struct ipm_opened_part *part, enum charset set, struct arena *arena)
 {
-    const enum charset set = stated_set(part, arena);
     const bool ia5 = part->type == IPM_EXT_IA5_TEXT;
     struct text_reader r = {AS_ISO_2022, charset_begin(set)};
     const struct ipm_filter decoder = {decode_block, &r, sizeof(r)};
@@ -89,4 +81,18 @@ int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
     if (!error && !ia5 && (r.state.unknown_set || (set == CHARSET_NONE && r.state.bad)))
         return X4_EUNSUPP;
     return error;
+}
+
+int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
+{
+    struct ber_list sets;
+    int error;
+
+    if (part->type != IPM_EXT_GENERAL_TEXT)
+        return decode_text(part, part->type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, arena);
+    error =
+        ber_decode(&ipm_type_general_text_parameters, part->parameters, arena, &sets, NULL, NULL);
+    if (error == X4_ENOMEM)
+        return error;
+    return decode_text(part, error ? CHARSET_IA5 : stated_set(sets), arena);
 }

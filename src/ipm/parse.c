@@ -6,28 +6,40 @@
 
 enum { NAME_MAX_OCTETS = 255 /* of a file name, on most systems */ };
 
-const char *ipm_subject(const struct ipm_heading *heading, struct arena *arena)
+/* Any error but X4_ENOMEM: it is no extended-subject that can be read. */
+static int read_extended_subject(const struct ipm_extension *e, struct arena *arena,
+                                 const char **out)
 {
-    for (size_t i = 0; i < heading->extensions.count; i++) {
-        const struct ipm_extension *e = BER_ITEM(heading->extensions, struct ipm_extension, i);
-        struct ipm_wide_string wide;
-        struct slice characters;
-        struct buf text;
-        const char *subject;
+    struct ipm_wide_string wide;
+    struct buf text;
+    int error;
 
-        if (!slice_eq(e->type, ipm_oid_extended_subject) || !slice_present(e->value) ||
-            ber_decode(&ipm_type_wide_string, e->value, arena, &wide, NULL, NULL))
-            continue;
-        characters = wide.encoding.characters;
-        buf_init(&text, characters.len * 2 + 8);
-        charset_wide_to_utf8(characters, wide.encoding.which == 1 ? 2 : 4, &text);
-        subject = ipm_string(buf_view(&text), arena);
-        buf_free(&text);
-        return subject;
+    if (!slice_eq(e->type, ipm_oid_extended_subject) || !slice_present(e->value))
+        return X4_ENOTFOUND;
+    error = ber_decode(&ipm_type_wide_string, e->value, arena, &wide, NULL, NULL);
+    if (error)
+        return error;
+    buf_init(&text, wide.encoding.characters.len * 2 + 8);
+    charset_wide_to_utf8(wide.encoding.characters, wide.encoding.which == 1 ? 2 : 4, &text);
+    *out = text.error ? NULL : ipm_string(buf_view(&text), arena);
+    buf_free(&text);
+    return *out ? X4_OK : X4_ENOMEM;
+}
+
+int ipm_subject(const struct ipm_heading *heading, struct arena *arena, const char **out)
+{
+    struct slice text;
+
+    for (size_t i = 0; i < heading->extensions.count; i++) {
+        const int error = read_extended_subject(
+            BER_ITEM(heading->extensions, struct ipm_extension, i), arena, out);
+
+        if (!error || error == X4_ENOMEM)
+            return error;
     }
-    if (!slice_present(heading->subject))
-        return NULL;
-    return ipm_string(ipm_text(heading->subject, CHARSET_T61, arena), arena);
+    text = ipm_text(heading->subject, CHARSET_T61, arena);
+    *out = slice_present(text) ? ipm_string(text, arena) : NULL;
+    return *out || !slice_present(heading->subject) ? X4_OK : X4_ENOMEM;
 }
 
 static int read_parts(const struct ber_list *body, struct arena *arena, struct ipm_content *out)
@@ -61,8 +73,8 @@ int ipm_parse(struct slice content, struct arena *arena, struct ipm_content *out
         return X4_OK;
     }
     out->heading = &object->ipm.heading;
-    out->subject = ipm_subject(out->heading, arena);
-    return read_parts(&object->ipm.body, arena, out);
+    error = ipm_subject(out->heading, arena, &out->subject);
+    return error ? error : read_parts(&object->ipm.body, arena, out);
 }
 
 /* ---- extraction ----------------------------------------------------------------------------- */

@@ -56,13 +56,14 @@ const char *ipm_string(struct slice in, struct arena *arena)
     return text;
 }
 
-const char *ipm_oid_text(struct slice oid, struct arena *arena)
+int ipm_oid_text(struct slice oid, struct arena *arena, const char **out)
 {
     char text[OID_TEXT];
 
     if (ber_oid_print(oid, text, sizeof(text)) < 0)
-        return NULL;
-    return arena_printf(arena, "%s", text);
+        return X4_OK;
+    *out = arena_str(arena, slice_str(text));
+    return *out ? X4_OK : X4_ENOMEM;
 }
 
 /* ---- EXTERNAL ------------------------------------------------------------------------------- */
@@ -208,56 +209,70 @@ static struct slice file_time(const struct ipm_file_time *time)
     return time->which == 2 ? time->time : SLICE_NONE;
 }
 
-static const struct ipm_identifier *content_id(const struct ber_list *related, struct arena *arena)
+static int read_content_id(const struct ber_list *related, struct arena *arena,
+                           struct ipm_part *out)
 {
-    for (size_t i = 0; i < related->count; i++) {
+    for (size_t i = 0; i < related->count && !out->content_id; i++) {
         struct ipm_related_file r;
+        const int error = ber_decode(&ipm_type_related_file, *BER_ITEM(*related, struct slice, i),
+                                     arena, &r, NULL, NULL);
 
-        if (ber_decode(&ipm_type_related_file, *BER_ITEM(*related, struct slice, i), arena, &r,
-                       NULL, NULL) ||
-            !slice_eq(r.descriptive_relationship, IPM_MIME_RELATIONSHIP) ||
+        if (error == X4_ENOMEM)
+            return error;
+        if (error || !slice_eq(r.descriptive_relationship, IPM_MIME_RELATIONSHIP) ||
             !r.cross_reference.message)
             continue;
         r.cross_reference.message->raw = SLICE_NONE; /* so that it encodes as an IPMIdentifier */
-        return r.cross_reference.message;
+        out->content_id = r.cross_reference.message;
     }
-    return NULL;
+    return X4_OK;
 }
 
-void ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
-                       struct ipm_part *out)
+static int join(const struct ber_list *strings, char separator, struct arena *arena,
+                struct slice *out)
+{
+    *out = ipm_joined(strings, separator, arena);
+    return slice_present(*out) || !strings->items ? X4_OK : X4_ENOMEM;
+}
+
+static int read_environment(const struct ipm_environment *e, struct arena *arena,
+                            struct ipm_part *out)
+{
+    const struct ipm_graphic_strings *app = &e->application_reference;
+    const struct ber_list *visible = &e->user_visible_string;
+    const char *oid = NULL;
+    int error = app->which == 1 ? ipm_oid_text(app->registered, arena, &oid) : X4_OK;
+
+    out->application = slice_str(oid);
+    if (app->which == 2)
+        error = join(&app->descriptive, ' ', arena, &out->application);
+    if (!error && visible->count)
+        error = join(&(struct ber_list){visible->items, 1}, ' ', arena, &out->description);
+    /* Others put the name where people see it (RFC 2157 2.3.2). */
+    return error || out->name.len ? error : join(visible, ' ', arena, &out->name);
+}
+
+int ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
+                      struct ipm_part *out)
 {
     const struct ipm_file_attributes *a = p->file_attributes;
     struct ipm_extensions extensions;
+    int error = ipm_extensions_read(&p->extensions, arena, &extensions);
 
-    out->content_id = content_id(&p->related_stored_file, arena);
-    if (ipm_extensions_read(&p->extensions, arena, &extensions) == X4_OK)
-        out->fields = extensions.fields;
-    if (p->environment) {
-        const struct ipm_graphic_strings *app = &p->environment->application_reference;
-        const struct ber_list *visible = &p->environment->user_visible_string;
-
-        if (visible->count)
-            out->description =
-                ipm_text(*BER_ITEM(*visible, struct slice, 0), CHARSET_8859_1, arena);
-        if (app->which == 1)
-            out->application = slice_str(ipm_oid_text(app->registered, arena));
-        else if (app->which == 2)
-            out->application = ipm_joined(&app->descriptive, ' ', arena);
-    }
-    if (a) {
-        out->name = ipm_joined(&a->pathname.names, '/', arena);
+    out->fields = extensions.fields;
+    if (!error && a) {
+        error = join(&a->pathname.names, '/', arena, &out->name);
         out->modified = file_time(&a->last_modification);
         out->created = file_time(&a->creation);
         out->read = file_time(&a->last_read_access);
         if (a->object_size.which == 2)
             out->size = a->object_size.octets;
     }
-    /* Others put the name where people see it (RFC 2157 2.3.2). */
-    if (!out->name.len && p->environment)
-        out->name = ipm_joined(&p->environment->user_visible_string, ' ', arena);
+    if (!error && p->environment)
+        error = read_environment(p->environment, arena, out);
     if (p->compression)
         out->problem = "the file is compressed";
+    return error ? error : read_content_id(&p->related_stored_file, arena, out);
 }
 
 /* FileTransferData: a SEQUENCE OF EXTERNAL that are the file one after the other. */
@@ -308,9 +323,8 @@ static void read_file(const struct ipm_extended_part *part, struct arena *arena,
     struct slice octets = SLICE_NONE;
 
     out->kind = IPM_PART_FILE;
-    if (ipm_extended_parameters(part, &ipm_type_file_parameters, arena, &p) == X4_OK)
-        ipm_file_describe(&p, arena, out);
-    else if (part->parameters)
+    if (part->parameters && (ipm_extended_parameters(part, &ipm_type_file_parameters, arena, &p) ||
+                             ipm_file_describe(&p, arena, out)))
         out->problem = "the file's parameters cannot be read";
     if (slice_present(data) && read_file_data(data, out->size, arena, &octets) == X4_OK)
         out->octets = octets;
@@ -395,8 +409,9 @@ static void read_extended(const struct ipm_extended_part *part, struct arena *ar
 
     if (slice_present(tlv))
         out->octets = tlv;
-    out->type = type == IPM_EXT_UNKNOWN && slice_present(oid) ? ipm_oid_text(oid, arena)
-                                                              : ipm_extended_name(type);
+    out->type = ipm_extended_name(type);
+    if (type == IPM_EXT_UNKNOWN && slice_present(oid) && ipm_oid_text(oid, arena, &out->type))
+        return;
     switch (type) {
     case IPM_EXT_IA5_TEXT: read_text(part, BER_T_IA5, CHARSET_IA5, arena, out); break;
     case IPM_EXT_GENERAL_TEXT:

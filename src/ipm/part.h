@@ -12,18 +12,18 @@ enum { IPM_NESTING_MAX = 16 /* forwarded messages inside of each other that are 
 /* Reads a BodyPart. Malformed input is described in out->problem; the only error is X4_ENOMEM. */
 int ipm_part_read(struct slice tlv, struct arena *arena, struct ipm_part *out);
 
-/* Sets the members of *out that the parameters of a file have. */
-void ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
-                       struct ipm_part *out);
+/* Sets the members of *out that the parameters of a file have; X4_ENOMEM. */
+int ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
+                      struct ipm_part *out);
 /* The upper half that the parameters of a general text name; ASCII if none of ours. */
 enum charset ipm_named_set(const struct ber_list *registrations);
 /* The only error is X4_ENOMEM. */
 int ipm_extensions_read(const struct ber_list *list, struct arena *arena,
                         struct ipm_extensions *out);
-/* extended-subject when it can be read, else the teletex one; NULL: there is none. */
-const char *ipm_subject(const struct ipm_heading *heading, struct arena *arena);
-/* In dots; NULL: it is malformed, or there is no memory. */
-const char *ipm_oid_text(struct slice oid, struct arena *arena);
+/* extended-subject when it can be read, else the teletex one; NULL: there is none. X4_ENOMEM. */
+int ipm_subject(const struct ipm_heading *heading, struct arena *arena, const char **out);
+/* In dots; *out stays if it is malformed. X4_ENOMEM. */
+int ipm_oid_text(struct slice oid, struct arena *arena, const char **out);
 /* A string of all octets but the NULs, which would hide what follows them; NULL: no memory. */
 const char *ipm_string(struct slice in, struct arena *arena);
 

@@ -8,6 +8,8 @@ test('apdu-faults', executable('test_apdu_faults', ['test_apdu_faults.c', 'fault
 test('stack-faults', executable('test_stack_faults', ['test_stack_faults.c', 'faults.c'],
     link_args: fault_args, dependencies: [dep_lib_stack, dep_cmocka]),
   suite: 'unit', timeout: 120)
+test('ipm-faults', executable('test_ipm_faults', ['test_ipm_faults.c', 'faults.c'],
+    link_args: fault_args, dependencies: [dep_lib_ipm, dep_cmocka]), suite: 'unit')
 test('layer-faults', executable('test_layer_faults', ['test_layer_faults.c', 'faults.c'],
     link_args: fault_args, dependencies: [dep_lib_session, dep_lib_mts, dep_cmocka]), suite: 'unit')
 test('mta-faults', executable('test_mta_faults', ['test_mta_faults.c', 'faults.c'],
