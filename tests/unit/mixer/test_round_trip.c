@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* There and back: what crosses the gateway twice is what it was. */
+#include "outgoing.h"
+
+#include "ipm/convert.h"
+
+#define JO          "jo@example.org"
+#define PEOPLE      "From: Jo Stone <" JO ">\r\nTo: Ann Smith <" ANN_MAIL ">\r\n"
+#define PRINTF(...) arena_printf(&rig->arena, __VA_ARGS__)
+
+static struct ipm_content to_x400(struct rig *rig, const char *mail)
+{
+    struct ipm_content ipm;
+
+    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, JO, ANN_MAIL, NULL), slice_str(mail)),
+                     X4_OK);
+    if (rig->apdu_count != 1)
+        fail_msg("not sent: %s", rig->verdicts->text);
+    assert_int_equal(ipm_parse(rig->apdus->content, &rig->arena, &ipm), X4_OK);
+    return ipm;
+}
+
+static const struct mime_entity *to_internet(struct rig *rig, struct slice content)
+{
+    assert_int_equal(rig_to_internet(rig, outgoing_new(rig, NULL).apdu, content), X4_OK);
+    assert_int_equal(rig->mail_count, 1);
+    return rig_parse(rig, rig->mails->data);
+}
+
+static const char *last_mail(const struct rig *rig)
+{
+    return (const char *)rig->mails->data.p;
+}
+
+static void expect_same_label(const struct mime_label *got, const struct mime_label *sent)
+{
+    if (sent->value[0])
+        assert_string_equal(got->value, sent->value);
+    for (size_t i = 0; i < sent->parameter_count; i++) {
+        const struct mime_attribute *p = &sent->parameters[i];
+
+        if (!mime_name_in(p->name, "boundary|charset"))
+            expect_text(slice_str(mime_label_parameter(got, p->name)), p->value);
+    }
+}
+
+/* All that was sent is there; how it is encoded is free. */
+static void expect_same(struct rig *rig, const struct mime_entity *got,
+                        const struct mime_entity *sent)
+{
+    for (size_t i = 0; i < sent->field_count; i++) {
+        const struct mime_header_field *f = &sent->fields[i];
+
+        if (!mime_name_in(f->name, "content-type|content-disposition|content-transfer-encoding"))
+            expect_field(got, f->name, f->text);
+    }
+    expect_same_label(&got->type, &sent->type);
+    expect_same_label(&got->disposition, &sent->disposition);
+    if (mime_is(sent, "multipart/signed"))
+        expect_octets(rig_read(rig, &got->encoded), rig_read(rig, &sent->encoded));
+    else if (mime_is(sent, "text/*") && !sent->disposition.value[0])
+        expect_octets(rig_read(rig, &got->text), rig_read(rig, &sent->text));
+    else if (sent->kind == MIME_LEAF)
+        expect_octets(rig_read(rig, &got->body), rig_read(rig, &sent->body));
+    assert_int_equal(got->part_count, sent->part_count);
+    for (size_t i = 0; i < sent->part_count; i++)
+        expect_same(rig, &got->parts[i], &sent->parts[i]);
+}
+
+/* The way back is through a gateway that has not seen the mail. */
+static void expect_round_trip(struct rig *rig, const char *mail)
+{
+    to_x400(rig, mail);
+    rig->rows = NULL;
+    expect_same(rig, to_internet(rig, rig->apdus->content), rig_parse(rig, slice_str(mail)));
+}
+
+#define FILE_PART(type, name, base64)                                                              \
+    "\r\n--b\r\nContent-Type: " type "\r\nContent-Disposition: attachment; filename" name          \
+    "\r\nContent-Transfer-Encoding: base64\r\n\r\n" base64
+#define LONG_ID(n)                                                                                 \
+    "<" #n "AF1x_9+0123456789012345678901234567890123456789012345678=@mail.example.org>"
+
+static const char with_files[] = PEOPLE
+    "Cc: =?iso-8859-1?q?Kim_M=FCller?= <kim_m@example.net>, a/b/c@example.net\r\n"
+    "Subject: =?utf-8?b?0J/RgNC40LLQtdGC?= again\r\n"
+    "Message-ID: " LONG_ID(3) "\r\nIn-Reply-To: " LONG_ID(
+        2) "\r\n"
+           "References: <0@example.org> " LONG_ID(1) " " LONG_ID(
+               2) "\r\n"
+                  "Keywords: one, two\r\nContent-Language: de-CH\r\nSensitivity: Private\r\n"
+                  "Content-Type: multipart/mixed; boundary=b\r\n"
+                  "\r\n--b\r\nContent-Type: text/plain; charset=iso-8859-1\r\n\r\nGr\xfc\xdf "
+                  "\r\n.\r\n" FILE_PART("application/pdf", "*=utf-8''%C3%9Cbersicht.pdf",
+                                        "JVBERgD/")
+                      FILE_PART("application/octet-stream", "=empty", "")
+                          FILE_PART("image/jpeg", "*=utf-8''%D0%AF.jpg", "/9j/")
+                              FILE_PART("text/csv", "=\"a b.csv\"", "YQpiDQ==")
+                                  FILE_PART("application/msword", "=e.doc", "AAAA") "\r\n--b--\r\n";
+
+static void mail_comes_back_with_its_fields_and_files(void **state)
+{
+    struct rig *rig = *state;
+
+    expect_round_trip(rig, with_files);
+    rig->settings.attachments = MIXER_ATTACH_MIME;
+    expect_round_trip(rig, with_files);
+    expect_round_trip(rig, PRINTF(PEOPLE "Subject: %s.\r\n\r\nx", repeated(rig, "Jä ", 100).p));
+}
+
+/* Q217193, Q187643: wrapping lost characters and moved blanks. */
+static void lines_of_any_length_come_back(void **state)
+{
+    static const char *const pieces[] = {"a", " ", "ü", "Я", "aaaaaaaaaaa ü="};
+    static const size_t lengths[] = {0, 1, 75, 76, 77, 998, 999, 10000};
+    struct rig *rig = *state;
+
+    for (size_t p = 0; p < COUNT(pieces); p++) {
+        for (size_t l = 0; l < COUNT(lengths); l++) {
+            const uint8_t *line = repeated(rig, pieces[p], lengths[l]).p;
+
+            expect_round_trip(
+                rig, PRINTF(PEOPLE "Content-Type: text/plain; charset=utf-8\r\n\r\nx\r\n%s\r\n%s",
+                            line, line));
+        }
+    }
+}
+
+static void a_strict_gateway_keeps_the_structure(void **state)
+{
+    struct rig *rig = *state;
+
+    rig->settings.strict = true;
+    expect_round_trip(rig, with_files);
+    expect_round_trip(rig, PEOPLE
+                      "Content-Type: multipart/report; report-type=feedback-report; boundary=b\r\n"
+                      "\r\n--b\r\n\r\ntext"
+                      "\r\n--b\r\nContent-Type: message/feedback-report\r\n\r\nVersion: 1\r\n"
+                      "\r\n--b--\r\n");
+    expect_round_trip(
+        rig,
+        PEOPLE "Content-Type: multipart/mixed; boundary=b\r\n"
+               "\r\n--b\r\nContent-Type: multipart/alternative; boundary=a\r\n"
+               "\r\n--a\r\n\r\nplain"
+               "\r\n--a\r\nContent-Type: multipart/related; type=\"text/html\"; boundary=r\r\n"
+               "\r\n--r\r\nContent-Type: text/html; charset=koi8-r\r\n\r\n\xf1<img src=cid:i@x>"
+               "\r\n--r\r\nContent-Type: image/png\r\nContent-ID: <i@x>\r\n"
+               "Content-Description: logo\r\nContent-Disposition: inline\r\n\r\nPNG"
+               "\r\n--r--\r\n--a--"
+               "\r\n--b\r\nContent-Type: text/calendar; method=REQUEST\r\n\r\nBEGIN:VCALENDAR\r\n"
+               "\r\n--b\r\nContent-Type: message/rfc822\r\n\r\n" PEOPLE
+               "Date: Thu, 17 Dec 2026 10:00:00 -0500\r\n"
+               "Content-Type: multipart/parallel; boundary=p\r\n\r\n--p\r\n\r\nalone\r\n--p--"
+               "\r\n--b--\r\n");
+    expect_round_trip(rig, PEOPLE
+                      "Content-Type: multipart/signed; boundary=b;\r\n"
+                      " protocol=\"application/pkcs7-signature\"; micalg=sha-256\r\n"
+                      "\r\n--b\r\ncontent-type:  text/plain\r\n\r\nsigned \r\n" FILE_PART(
+                          "application/pkcs7-signature", "=smime.p7s", "MAA=") "\r\n--b--\r\n");
+}
+
+static void mail_comes_back_through_a_system_of_1984(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail;
+    struct ipm_converted old;
+    struct ipm_source content;
+
+    to_x400(rig, with_files);
+    assert_int_equal(ipm_convert(rig_source(rig, rig->apdus->content),
+                                 &(struct ipm_target){.to_1984 = true}, &rig->arena, &old),
+                     X4_OK);
+    assert_int_equal(ipm_pieces_source(&old.content, &content), X4_OK);
+    mail = to_internet(rig, rig_read(rig, &content));
+    expect_field(mail, "Keywords", "one, two");
+    assert_int_equal(mail->part_count, 6);
+    expect_part(rig, mail->parts, "text/plain", NULL, SLICE_LIT("Grüß \r\n.\r\n"));
+    expect_octets(rig_read(rig, &mail->parts[1].body), SLICE_LIT("%PDF\0\xff"));
+}
+
+/* Under whichever tag they stand. */
+static void expect_same_id(const struct ipm_identifier *got, const struct ipm_identifier *sent)
+{
+    assert_non_null(got);
+    expect_octets(slice_from(got->raw, 1), slice_from(sent->raw, 1));
+}
+
+static struct ipm_content sent_ipm(struct outgoing *o)
+{
+    struct ipm_content ipm;
+
+    assert_int_equal(ipm_parse(outgoing_content(o), &o->rig->arena, &ipm), X4_OK);
+    return ipm;
+}
+
+static void a_message_comes_back_with_its_heading_and_parts(void **state)
+{
+    const struct ipm_person max = {.address = "S=Max; OU1=a b; " WORKS,
+                                   .free_form_name = "Müller, Max"};
+    struct rig *rig = *state;
+    struct outgoing o = outgoing_new(rig, NULL);
+    const struct ipm_recipient_specifier *to, *cc;
+    struct ipm_content sent, got;
+
+    o.ipm.this_ipm = (struct ipm_id){.address = ANN, .local = "3 (three)"};
+    o.ipm.in_reply_to = (struct ipm_id){.address = max.address, .local = "2"};
+    o.ipm.related = (struct ipm_ids){&(struct ipm_id){.local = "1"}, 1};
+    o.ipm.cc = (struct ipm_people){&max, 1};
+    o.ipm.subject = "Привет,  März";
+    outgoing_add(&o, TEXT("Grüße \r\n"));
+    outgoing_add(&o, TEXT("Привет"));
+    outgoing_add(&o, PART(IPM_PART_OTHER, "\xa6\5\x31\0\x15\1x"));
+    for (size_t i = 0; i < 5; i++)
+        outgoing_add(&o, (struct ipm_new_part){.kind = IPM_PART_FILE,
+                                               .name = PRINTF("Ü %zu.txt", i),
+                                               .data = repeated(rig, "\xff\n\r", i * 11111)});
+    sent = sent_ipm(&o);
+    outgoing_send(&o);
+    got = to_x400(rig, last_mail(rig));
+
+    to = got.heading->primary_recipients.items;
+    cc = got.heading->copy_recipients.items;
+    expect_name(rig, got.heading->originator->formal_name, ANN);
+    expect_name(rig, to->recipient.formal_name, OUTSIDE("jo"));
+    expect_name(rig, cc->recipient.formal_name, max.address);
+    expect_text(cc->recipient.free_form_name, "M\xc8uller, Max");
+    assert_string_equal(got.subject, o.ipm.subject);
+    expect_same_id(&got.heading->this_ipm, &sent.heading->this_ipm);
+    expect_same_id(got.heading->replied_to_ipm, sent.heading->replied_to_ipm);
+    expect_same_id(got.heading->related_ipms.items, sent.heading->related_ipms.items);
+    assert_int_equal(got.part_count, sent.part_count);
+    for (size_t i = 0; i < sent.part_count; i++) {
+        assert_string_equal(got.parts[i].type, sent.parts[i].type);
+        expect_octets(got.parts[i].name, sent.parts[i].name);
+        expect_octets(got.parts[i].octets, sent.parts[i].octets);
+    }
+}
+
+/* Each side answers five times, as its programs do. Q275504: a long subject grew blanks. */
+static void expect_one_thread(struct rig *rig, int id_len)
+{
+    const char *subject = PRINTF("%send", repeated(rig, "long subject ", 23).p);
+    const char *thread = "", *reply_fields = "";
+    struct ipm_content answer = {0};
+    struct ipm_id related[10];
+
+    for (int round = 0; round <= 5; round++) {
+        const char *id = PRINTF("<%0*d@example.org>", id_len - 12, round);
+        const struct ipm_content got =
+            to_x400(rig, PRINTF(PEOPLE "Message-ID: %s\r\nSubject: %s\r\n%s\r\ntext\r\n", id,
+                                subject, reply_fields));
+        const struct ber_list *earlier = &got.heading->related_ipms;
+        struct outgoing o = outgoing_new(rig, NULL);
+        const struct mime_entity *mail;
+
+        if (round)
+            expect_same_id(got.heading->replied_to_ipm, &answer.heading->this_ipm);
+        assert_in_range(earlier->count, 0, COUNT(related));
+        for (size_t i = 0; i < earlier->count; i++)
+            related[i] = (struct ipm_id){.tlv = BER_ITEM(*earlier, struct ipm_identifier, i)->raw};
+        o.ipm.related = (struct ipm_ids){related, earlier->count};
+        o.ipm.this_ipm = (struct ipm_id){.address = round % 3 ? ANN : NULL,
+                                         .local = PRINTF("no%c%d", round % 2 ? ' ' : '-', round)};
+        o.ipm.in_reply_to.tlv = got.heading->this_ipm.raw;
+        o.ipm.subject = got.subject;
+        answer = sent_ipm(&o);
+        mail = outgoing_send(&o);
+        thread = PRINTF("%s %s", thread, id);
+        expect_field(mail, "In-Reply-To", id);
+        expect_field(mail, "References", thread + 1);
+        expect_field(mail, "Subject", PRINTF("%.256s", subject)); /* all that X.420 holds */
+        id = mime_find_raw(mail, "Message-ID");
+        thread = PRINTF("%s %s", thread, id);
+        reply_fields = PRINTF("In-Reply-To: %s\r\nReferences:%s\r\n", id, thread);
+    }
+}
+
+static void replies_stay_one_thread_with_identifiers_of_any_length(void **state)
+{
+    static const int lengths[] = {20, 62, 63, 90, 900};
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < 2 * COUNT(lengths); i++) {
+        rig->settings.no_extra_fields = i % 2;
+        rig->rows = NULL;
+        expect_one_thread(rig, lengths[i / 2]);
+    }
+}
+
+/* Q262124: each side redirects to the other. */
+static void expect_loop_to_end(struct rig *rig)
+{
+    const char *mail = PEOPLE "\r\ntext\r\n";
+
+    for (int pass = 0; pass < 5; pass++) {
+        struct mts_envelope *envelope;
+
+        to_x400(rig, mail);
+        envelope = &rig->apdus->apdu.message.envelope;
+        envelope->originator = *rig_name(rig, ANN);
+        BER_ITEM(envelope->recipients, struct mts_recipient, 0)->name =
+            *rig_name(rig, OUTSIDE("jo"));
+        assert_int_equal(
+            rig_to_internet(rig, rig_recode(rig, &rig->apdus->apdu), rig->apdus->content), X4_OK);
+        assert_int_equal(rig->mail_count, 1);
+        mail = last_mail(rig);
+    }
+    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, JO, ANN_MAIL, NULL), slice_str(mail)),
+                     X4_OK);
+    assert_int_equal(rig->apdu_count, 0);
+    assert_int_equal(rig->verdicts->code, 554);
+}
+
+static void a_loop_ends_after_five_passes(void **state)
+{
+    struct rig *rig = *state;
+
+    for (unsigned options = 0; options < 4; options++) {
+        rig->settings.no_extra_fields = options & 1;
+        rig->settings.full_trace = options & 2;
+        expect_loop_to_end(rig);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(mail_comes_back_with_its_fields_and_files),
+        RIG_TEST(lines_of_any_length_come_back),
+        RIG_TEST(a_strict_gateway_keeps_the_structure),
+        RIG_TEST(mail_comes_back_through_a_system_of_1984),
+        RIG_TEST(a_message_comes_back_with_its_heading_and_parts),
+        RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),
+        RIG_TEST(a_loop_ends_after_five_passes),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
