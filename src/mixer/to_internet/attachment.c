@@ -60,7 +60,9 @@ static const struct mixer_media *media_of(struct draft *d, const struct ipm_open
     /* Agents give a .docx the reference of Word, so the name of such a file says more. */
     if (!media->magic && mixer_media_by_name(name) != &mixer_media_unknown)
         return mixer_media_by_name(name);
-    if (media != &mixer_media_unknown || slice_find(name, SLICE_LIT(".")))
+    /* An extension that we do not know still says more than the first octets: a .jar is a zip. */
+    if (media != &mixer_media_unknown ||
+        (slice_find(name, SLICE_LIT(".")) && name.p[name.len - 1] != '.'))
         return media;
     return mixer_media_by_magic(draft_read(d, &part->data, 0, room, sizeof(room)));
 }

@@ -5,6 +5,8 @@
 #include "mixer/body_types.h"
 #include "mixer/notice/forwarded.h"
 
+enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
+
 static void put_body(struct draft *d, const struct ipm_opened *ipm);
 
 /* RFC 2156 appendix B. Unless all of it is fields, it stays a text. */
@@ -137,20 +139,42 @@ static void put_part(struct draft *d, const struct ipm_opened_part *part, size_t
     draft_attachment(d, part, number);
 }
 
+/* The heading keeps no parameters of a multipart, but two mandatory ones only name the type of a
+ * part (RFC 2387 3.1, RFC 6522 3). place: of part i, whose first field is its type. */
+static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, size_t place)
+{
+    const bool related = i == 0 && slice_eq_nocase(subtype, SLICE_LIT("related"));
+    const char *type;
+
+    if (!related && !(i == 1 && slice_eq_nocase(subtype, SLICE_LIT("report"))))
+        return false;
+    type = draft_media_type(
+        d, slice_sub(buf_view(&d->text), place + strlen("Content-Type: "), MEDIA_TYPE_MAX));
+    if (type && related)
+        buf_printf(&d->value, ";\r\n type=\"%s\"", type);
+    else if (type)
+        buf_printf(&d->value, ";\r\n report-type=%s", type + strcspn(type, "/") + 1);
+    return type != NULL;
+}
+
 static void put_multipart(struct draft *d, const struct ipm_opened *ipm, struct slice subtype)
 {
     const unsigned number = ++d->multiparts;
+    size_t type_end, part_place;
 
     /* The last dot keeps one boundary from being the beginning of another. */
     buf_printf(&d->value, "multipart/%.*s; boundary=\"%s.%u.\"", SLICE_ARG(subtype),
                d->delimiter + strlen("--"), number);
     draft_built(d, "Content-Type");
+    type_end = d->text.len - strlen("\r\n");
     d->depth++;
     d->open_multiparts++;
     for (size_t i = 0; i < ipm->part_count && !d->error; i++) {
         buf_printf(&d->text, "\r\n%s.%u.\r\n", d->delimiter, number);
-        d->header_place = d->text.len;
+        d->header_place = part_place = d->text.len;
         put_part(d, &ipm->parts[i], i + 1);
+        if (add_type_parameter(d, subtype, i, part_place))
+            draft_insert(d, type_end);
     }
     buf_printf(&d->text, "\r\n%s.%u.--\r\n", d->delimiter, number);
     d->open_multiparts--;
@@ -166,12 +190,11 @@ static bool is_digest(const struct ipm_opened *ipm)
     return true;
 }
 
-/* These are void without their parameters, which the heading does not keep. */
-static bool needs_parameters(struct slice subtype)
+/* These hold only with their very octets, which are gone. */
+static bool is_protected(struct slice subtype)
 {
     return slice_eq_nocase(subtype, SLICE_LIT("signed")) ||
-           slice_eq_nocase(subtype, SLICE_LIT("encrypted")) ||
-           slice_eq_nocase(subtype, SLICE_LIT("report"));
+           slice_eq_nocase(subtype, SLICE_LIT("encrypted"));
 }
 
 static void put_body(struct draft *d, const struct ipm_opened *ipm)
@@ -181,7 +204,7 @@ static void put_body(struct draft *d, const struct ipm_opened *ipm)
     if (!ipm->part_count)
         mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
     else if (subtype.len)
-        put_multipart(d, ipm, needs_parameters(subtype) ? SLICE_LIT("mixed") : subtype);
+        put_multipart(d, ipm, is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
     else if (ipm->part_count == 1)
         put_part(d, ipm->parts, 1);
     else

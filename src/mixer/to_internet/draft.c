@@ -100,6 +100,19 @@ void draft_time(struct draft *d, const char *name, struct slice utctime)
         draft_field(d, name, mixer_date(time).text);
 }
 
+void draft_insert(struct draft *d, size_t place)
+{
+    const size_t len = d->value.len, rest = d->text.len - place;
+
+    if (draft_ok(d, d->value.error) && buf_grow(&d->text, len)) {
+        memmove(d->text.p + place + len, d->text.p + place, rest);
+        memcpy(d->text.p + place, d->value.p, len);
+        for (struct draft_body *body = d->bodies; body; body = body->next)
+            body->place += body->place > place ? len : 0;
+    }
+    buf_reset(&d->value);
+}
+
 void draft_add_body(struct draft *d, struct draft_body body)
 {
     struct draft_body *kept = draft_array(d, 1, sizeof(*kept));

@@ -59,6 +59,8 @@ struct buf *draft_item(struct draft *d);
 /* Makes a field of d->value, unless that is empty. */
 void draft_built(struct draft *d, const char *name);
 void draft_time(struct draft *d, const char *name, struct slice utctime); /* unreadable: none */
+/* Moves d->value into a header that has been written. */
+void draft_insert(struct draft *d, size_t place);
 void draft_add_body(struct draft *d, struct draft_body body);
 /* The next octets of a source, at most size; empty at its end and after an error. */
 struct slice draft_read(struct draft *d, const struct ipm_source *source, uint64_t at, uint8_t *to,

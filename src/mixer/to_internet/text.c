@@ -22,7 +22,7 @@ const char *draft_media_type(struct draft *d, struct slice value)
     size_t slash = 0, len = 0;
     char *type;
 
-    for (; len < value.len && !strchr("; \t(", value.p[len]); len++)
+    for (; len < value.len && !strchr("; \t\r(", value.p[len]); len++)
         slash = value.p[len] == '/' ? len : slash;
     value.len = len;
     if (!mime_is_token(slice_sub(value, 0, slash)) || !mime_is_token(slice_from(value, slash + 1)))
