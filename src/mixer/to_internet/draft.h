@@ -99,9 +99,9 @@ struct draft_message {
 };
 
 /* trace.c */
-void draft_trace(struct draft *d, const struct carried *fields);
-/* How often a message has been converted to X.400. fields may be NULL. */
-unsigned trace_passes(const struct ber_list *trace, const struct carried *fields);
+void draft_trace(struct draft *d);
+/* How often a message has been converted to X.400. */
+unsigned trace_passes(const struct ber_list *trace);
 void trace_add_oid(struct buf *value, struct slice oid);
 void trace_add_eits(struct buf *value, const struct mts_eits *eits);
 
@@ -109,7 +109,6 @@ void trace_add_eits(struct buf *value, const struct mts_eits *eits);
 bool envelope_honours(const struct mts_extension *extension);
 enum envelope_content { CONTENT_OTHER, CONTENT_IPM, CONTENT_MIME, CONTENT_CMS };
 enum envelope_content envelope_content(const struct mts_envelope *envelope);
-#define TOO_MANY_PASSES "it has passed between X.400 and the Internet too often"
 
 /* envelope_fields.c */
 void draft_envelope_fields(struct draft *d, const struct ipm_heading *heading);

@@ -76,8 +76,9 @@ static int check_message(const struct mixer *m, const struct mts_envelope *envel
 
     if (error)
         return error;
-    if (trace_passes(&envelope->trace, NULL) > MIXER_PASSES_MAX)
-        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, TOO_MANY_PASSES);
+    if (trace_passes(&envelope->trace) > MIXER_PASSES_MAX)
+        mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+                   "it has passed between X.400 and the Internet too often");
     else if (latest != MTS_NO_TIME && latest < m->now_ms)
         mixer_fail(out, MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED,
                    "its latest delivery time has passed");

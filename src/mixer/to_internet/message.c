@@ -14,7 +14,7 @@ static void convert_ipm(struct draft *d, struct draft_message *message)
         refuse_malformed(d);
         return;
     }
-    draft_trace(d, &message->fields);
+    draft_trace(d);
     draft_envelope_fields(d, message->ipm.heading);
     draft_message(d, message);
 }
@@ -29,7 +29,7 @@ static void unwrap_smime(struct draft *d, struct draft_message *message)
     message->ipm.heading = &empty;
     if (is_mime)
         body.from = carried_read(d, &d->content, &message->fields);
-    draft_trace(d, &message->fields);
+    draft_trace(d);
     draft_envelope_fields(d, &empty);
     draft_heading(d, message);
     if (!is_mime)

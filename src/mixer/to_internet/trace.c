@@ -2,7 +2,6 @@
 /* Trace as X400-Received fields (RFC 2156 5.3.7), and the count of conversions that ends loops. */
 #include "mixer/to_internet/draft.h"
 
-#include "mime/entity.h"
 #include "mixer/body_types.h"
 
 void trace_add_oid(struct buf *value, struct slice oid)
@@ -46,20 +45,12 @@ static bool marks_a_pass(const struct mts_eits *eits)
     return false;
 }
 
-static bool tells_of_a_pass(const struct carried_field *field)
-{
-    return mime_name_in(field->name, "x400-received") &&
-           slice_find(field->value, SLICE_LIT(MIXER_EIT_TEXT));
-}
-
-unsigned trace_passes(const struct ber_list *trace, const struct carried *fields)
+unsigned trace_passes(const struct ber_list *trace)
 {
     unsigned passes = 0;
 
     for (size_t i = 0; i < trace->count; i++)
         passes += marks_a_pass(BER_ITEM(*trace, struct mts_trace_element, i)->info.converted_eits);
-    for (const struct carried_field *f = fields ? fields->first : NULL; f; f = f->next)
-        passes += tells_of_a_pass(f);
     return passes;
 }
 
@@ -160,13 +151,11 @@ int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
     return error ? error : header->error;
 }
 
-void draft_trace(struct draft *d, const struct carried *fields)
+void draft_trace(struct draft *d)
 {
     const struct ber_list *trace = &d->envelope->trace;
     struct mixer_time time = mixer_trace_time(d->m, trace);
 
-    if (trace_passes(trace, fields) > MIXER_PASSES_MAX)
-        draft_refuse(d, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, TOO_MANY_PASSES);
     /* The arrival in the last domain stands for now, which would differ in a repetition. */
     for (size_t i = 0; i < trace->count; i++)
         mixer_utctime_read(BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time, &time);
@@ -174,8 +163,4 @@ void draft_trace(struct draft *d, const struct carried *fields)
                mixer_date(time).text);
     draft_built(d, "Received");
     draft_ok(d, mixer_put_trace(d->m, trace, &d->envelope->extensions, &d->text));
-    for (const struct carried_field *f = fields->first; f; f = f->next) {
-        if (tells_of_a_pass(f))
-            mime_put_field(&d->text, "X400-Received", f->value);
-    }
 }

@@ -205,7 +205,6 @@ static void a_sixth_conversion_is_a_loop(void **state)
     struct slice oid = mixer_oid_eit;
     struct mts_eits eits = {.built_in = {SLICE_LIT("\x20"), 0}, .extended = {&oid, 1}};
     struct mts_trace_element trace[6];
-    const char *earlier = "X400-Received: by " ACME "; converted (" MIXER_EIT_TEXT ")";
 
     for (size_t i = 0; i < COUNT(trace); i++)
         trace[i] = (struct mts_trace_element){
@@ -214,8 +213,6 @@ static void a_sixth_conversion_is_a_loop(void **state)
     outgoing_fails(&o, 1, 3);
     o.envelope->trace.count = 5;
     outgoing_send(&o);
-    o.ipm.extensions.fields = (struct ipm_strings){&earlier, 1};
-    outgoing_fails(&o, 1, 3);
 }
 
 static void an_empty_heading_makes_a_legal_mail(void **state)

@@ -287,41 +287,6 @@ static void replies_stay_one_thread_with_identifiers_of_any_length(void **state)
     }
 }
 
-/* Q262124: each side redirects to the other. */
-static void expect_loop_to_end(struct rig *rig)
-{
-    const char *mail = PEOPLE "\r\ntext\r\n";
-
-    for (int pass = 0; pass < 5; pass++) {
-        struct mts_envelope *envelope;
-
-        to_x400(rig, mail);
-        envelope = &rig->apdus->apdu.message.envelope;
-        envelope->originator = *rig_name(rig, ANN);
-        BER_ITEM(envelope->recipients, struct mts_recipient, 0)->name =
-            *rig_name(rig, OUTSIDE("jo"));
-        assert_int_equal(
-            rig_to_internet(rig, rig_recode(rig, &rig->apdus->apdu), rig->apdus->content), X4_OK);
-        assert_int_equal(rig->mail_count, 1);
-        mail = last_mail(rig);
-    }
-    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, JO, ANN_MAIL, NULL), slice_str(mail)),
-                     X4_OK);
-    assert_int_equal(rig->apdu_count, 0);
-    assert_int_equal(rig->verdicts->code, 554);
-}
-
-static void a_loop_ends_after_five_passes(void **state)
-{
-    struct rig *rig = *state;
-
-    for (unsigned options = 0; options < 4; options++) {
-        rig->settings.no_extra_fields = options & 1;
-        rig->settings.full_trace = options & 2;
-        expect_loop_to_end(rig);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -331,7 +296,6 @@ int main(void)
         RIG_TEST(mail_comes_back_through_a_system_of_1984),
         RIG_TEST(a_message_comes_back_with_its_heading_and_parts),
         RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),
-        RIG_TEST(a_loop_ends_after_five_passes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
