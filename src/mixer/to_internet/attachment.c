@@ -133,17 +133,18 @@ static bool put_mime(struct draft *d, const struct ipm_opened_part *part,
                      const struct carried *fields, size_t number)
 {
     const struct slice value = carried_find(fields, "content-type");
-    const char *type = draft_media_type(d, value);
+    const char *type = draft_media_type(d, value), *name;
 
     if (!type)
         return false;
     if (mime_name_in(type, "multipart/*|message/*")) /* may not be encoded, RFC 2045 6.4 */
         return draft_entity(d, fields, (struct draft_body){.source = part->data});
     mime_put_field(&d->text, "Content-Type", value);
-    if (part->about.name.len && !carried_find(fields, "content-disposition").len)
-        put_disposition(d, part,
-                        file_name(d, part->about.name, number,
-                                  mixer_media_by_type(slice_str(type))->extension));
+    /* A name of our own making must not turn the HTML of a letter into an attachment. */
+    name = file_name(d, part->about.name, number, mixer_media_unknown.extension);
+    if (name && !mime_name_in(name, MIXER_MADE_UP_NAMES) &&
+        !carried_find(fields, "content-disposition").len)
+        put_disposition(d, part, name);
     put_labels(d, &part->about, fields);
     carried_put_part_fields(d, fields);
     put_base64(d, &part->data);

@@ -129,20 +129,64 @@ static void add_reachable(struct draft *d, const struct ber_list *list, enum add
     }
 }
 
-static void put_senders(struct draft *d, const struct ipm_heading *heading, bool outermost)
+static const struct ipm_or_descriptor nobody;
+
+static void put_senders(struct draft *d, const struct ipm_heading *heading, const char *otherwise)
 {
-    static const struct ipm_or_descriptor nobody;
     const struct ipm_or_descriptor *sender = heading->originator ? heading->originator : &nobody;
     const char *address = address_as(d, formal_name(sender), ADDRESS_ORIGINATOR);
     bool has_authors;
 
-    if (!address && outermost)
-        address = address_as(d, &d->envelope->originator.address, ADDRESS_ORIGINATOR);
     add_reachable(d, &heading->authorizing_users, ADDRESS_ORIGINATOR);
     has_authors = d->value.len > 0;
     draft_built(d, "From");
-    add_person(d, sender, address);
+    add_person(d, sender, address ? address : otherwise);
     draft_built(d, has_authors ? "Sender" : "From");
+}
+
+static bool is_of_the_internet(struct draft *d, const struct or_address *x400)
+{
+    struct address_result result;
+
+    return x400 &&
+           draft_ok(d, mixer_address_to_internet(d->m, x400, ADDRESS_ORIGINATOR, &result)) &&
+           !result.refusal &&
+           (result.rule == ADDRESS_BY_DDA || result.rule == ADDRESS_BY_NULL_SENDER);
+}
+
+/* An Internet address under which an X.400 user writes, or NULL. As From it would fail DMARC, or
+ * get our signature although anybody can put it into a heading. */
+static const struct ipm_or_descriptor *borrowed_name(struct draft *d, const struct ipm_heading *h)
+{
+    if (is_of_the_internet(d, &d->envelope->originator.address))
+        return NULL;
+    for (size_t i = 0; i < h->authorizing_users.count; i++) {
+        const struct ipm_or_descriptor *author =
+            BER_ITEM(h->authorizing_users, struct ipm_or_descriptor, i);
+
+        if (is_of_the_internet(d, formal_name(author)))
+            return author;
+    }
+    return h->originator && is_of_the_internet(d, formal_name(h->originator)) ? h->originator
+                                                                              : NULL;
+}
+
+static void put_origin(struct draft *d, const struct ipm_heading *heading, bool outermost)
+{
+    const struct ipm_or_descriptor *borrowed = outermost ? borrowed_name(d, heading) : NULL;
+    const char *submitter =
+        outermost ? address_as(d, &d->envelope->originator.address, ADDRESS_ORIGINATOR) : NULL;
+
+    if (borrowed) {
+        add_person(d, &nobody, submitter);
+        draft_built(d, "From");
+    } else {
+        put_senders(d, heading, submitter);
+    }
+    add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
+    if (borrowed && !d->value.len)
+        draft_add_person(d, borrowed);
+    draft_built(d, "Reply-To");
 }
 
 void draft_people(struct draft *d, const struct ipm_heading *heading)
@@ -150,9 +194,7 @@ void draft_people(struct draft *d, const struct ipm_heading *heading)
     const bool outermost = d->envelope && !d->depth;
     size_t before;
 
-    put_senders(d, heading, outermost);
-    add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
-    draft_built(d, "Reply-To");
+    put_origin(d, heading, outermost);
     before = d->text.len;
     add_recipients(d, &heading->primary_recipients);
     draft_built(d, "To");

@@ -339,6 +339,24 @@ static void carried_fields_forge_nothing(void **state)
     expect_part(o.rig, mail, "text/plain", NULL, SLICE_LIT("text"));
 }
 
+static void an_x400_user_cannot_borrow_an_internet_address(void **state)
+{
+    const struct ipm_person boss = {.address = OUTSIDE("boss")};
+
+    for (int as_author = 0; as_author < 2; as_author++) {
+        struct outgoing o = outgoing_new(*state, NULL);
+        const struct mime_entity *mail;
+
+        if (as_author)
+            o.ipm.authorizing = (struct ipm_people){&boss, 1};
+        else
+            o.ipm.originator = &boss;
+        mail = outgoing_send(&o);
+        expect_field(mail, "From", ANN_MAIL);
+        expect_field(mail, "Reply-To", "boss@example.org");
+    }
+}
+
 static void a_repetition_has_the_same_octets(void **state)
 {
     struct outgoing o = outgoing_new(*state, NULL);
@@ -369,6 +387,7 @@ int main(void)
         RIG_TEST(the_rarer_fields_of_a_heading_pass),
         RIG_TEST(no_string_adds_a_field),
         RIG_TEST(carried_fields_forge_nothing),
+        RIG_TEST(an_x400_user_cannot_borrow_an_internet_address),
         RIG_TEST(a_repetition_has_the_same_octets),
     };
 

@@ -22,7 +22,9 @@ static struct ipm_content to_x400(struct rig *rig, const char *mail)
 
 static const struct mime_entity *to_internet(struct rig *rig, struct slice content)
 {
-    assert_int_equal(rig_to_internet(rig, outgoing_new(rig, NULL).apdu, content), X4_OK);
+    assert_int_equal(
+        rig_to_internet(rig, rig_message(rig, OUTSIDE("jo"), OUTSIDE("kim"), NULL), content),
+        X4_OK);
     assert_int_equal(rig->mail_count, 1);
     return rig_parse(rig, rig->mails->data);
 }
@@ -34,8 +36,7 @@ static const char *last_mail(const struct rig *rig)
 
 static void expect_same_label(const struct mime_label *got, const struct mime_label *sent)
 {
-    if (sent->value[0])
-        assert_string_equal(got->value, sent->value);
+    assert_string_equal(got->value, sent->value);
     for (size_t i = 0; i < sent->parameter_count; i++) {
         const struct mime_attribute *p = &sent->parameters[i];
 
