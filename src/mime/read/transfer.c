@@ -59,13 +59,13 @@ static size_t soft_break_len(struct slice rest)
 
 size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more)
 {
-    const struct slice in = slice_make(octets, *len);
-    const size_t end = more ? in.len - MIME_QUOTED_AHEAD : in.len;
+    const size_t end = more ? *len - MIME_QUOTED_AHEAD : *len;
     size_t taken = 0, made = 0;
 
     while (taken < end) {
         const uint8_t c = octets[taken++];
-        const struct slice rest = c == '=' ? slice_sub(in, taken, MIME_QUOTED_AHEAD) : SLICE_NONE;
+        const struct slice rest =
+            slice_make(octets + taken, c == '=' ? MIN(*len - taken, MIME_QUOTED_AHEAD) : 0);
 
         if (rest.len >= 2 && ascii_hex_value(rest.p[0]) >= 0 && ascii_hex_value(rest.p[1]) >= 0) {
             octets[made++] =
