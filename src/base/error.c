@@ -28,6 +28,9 @@ static const char *const texts[] = {
     [-X4_EDENIED] = "permission denied",
     [-X4_EAGAIN] = "more input needed",
     [-X4_EREADONLY] = "the file system is read-only",
+    [-X4_ELOST] = "no answer from the database",
+    [-X4_EFENCED] = "this node was taken for dead",
+    [-X4_ESTALE] = "changed meanwhile",
 };
 
 const char *x4_strerror(int error)

@@ -28,6 +28,9 @@ enum x4_error {
     X4_EDENIED = -20,   /* the caller may not do this */
     X4_EAGAIN = -21,    /* more input is needed before anything can be said */
     X4_EREADONLY = -22, /* the file system cannot be written */
+    X4_ELOST = -23,     /* the line to a shared store is lost */
+    X4_EFENCED = -24,   /* the other nodes have taken this one for dead */
+    X4_ESTALE = -25,    /* another node has changed it since it was read */
 };
 
 /* The error's text, never NULL, for logs and users. */

@@ -7,7 +7,7 @@
 
 #include "base/error.h"
 #include "base/list.h"
-#include "store/store.h"
+#include "store/shared.h"
 
 enum {
     ENGINE_TEXT = 256,                  /* room for an error's text */
@@ -37,6 +37,24 @@ enum op_kind {
     OP_DELETE_NOTE,
     OP_EXPIRE,
     OP_BACKUP,
+    /* Those of shared.h, which only a shared engine gets, and their members of op.u: */
+    OP_TELL,         /* news */
+    OP_SET_ITEM,     /* item */
+    OP_END_ITEM,     /* gone */
+    OP_END_DELIVERY, /* gone */
+    OP_EXPECT,       /* number */
+    OP_SET_NODE,     /* node.state */
+    OP_TAKE_NODE,    /* node: epoch, session, beat */
+    OP_FORGET_NODE,  /* number */
+    OP_ADD_QUEUE,    /* queue: dn, id */
+    OP_MOVE_QUEUE,   /* queue: dn, id and moves as seen, the new home */
+    OP_SET_QUEUE,    /* queue: dn, state */
+    OP_DROP_QUEUE,   /* queue.dn */
+    OP_TAKE_CALL,    /* call */
+    OP_END_CALL,     /* number */
+    OP_PUT_ORDER,    /* order */
+    OP_ANSWER_ORDER, /* order: id, answer */
+    OP_DELETE_ORDER, /* number */
     OP_COUNT
 };
 
@@ -73,6 +91,12 @@ struct op_expire {
     int64_t now_ms;
 };
 
+struct op_call {
+    int64_t id;
+    struct slice queue;
+    int limit;
+};
+
 /* One operation of a transaction; the octets lie in the transaction's arena. */
 struct op {
     struct op *next;
@@ -93,6 +117,12 @@ struct op {
         struct store_note note;   /* OP_DELETE_NOTE: topic and key only */
         struct op_expire expire;
         struct store_backup *backup;
+        struct store_news news;
+        struct store_node node;
+        struct store_queue queue;
+        struct op_call call;
+        struct store_order order;
+        int64_t number;
     } u;
 };
 
@@ -103,9 +133,10 @@ struct store_txn {
     struct op *first;
     struct op **last;
     struct fill_change *fill_changes;
-    uint64_t number; /* in the order of store_commit() */
-    int result;      /* while it is built: the first error of adding an operation */
-    bool lazy;       /* no caller waits for it */
+    uint64_t number;   /* in the order of store_commit() */
+    int64_t handed_ms; /* shared: when, for the lease */
+    int result;        /* while it is built: the first error of adding an operation */
+    bool lazy;         /* no caller waits for it */
     void (*done)(void *ctx, int result);
     void *ctx;
 };
@@ -159,7 +190,37 @@ struct engine {
     int64_t epoch; /* ids of this opening start at epoch << 32; larger than any epoch before */
 };
 
+/* What a shared engine has besides, see shared.h.
+ *
+ * Its commit() ends with the fence, also if there was no operation, and then sends the news. Errors
+ * of operations may come as late as from commit(). Each function from begin() to commit() may
+ * return X4_EFENCED or X4_ELOST; rollback() follows as after any error. */
+struct engine_shared_ops {
+    /* -- writing -- */
+    /* After X4_ELOST, and before any other writing: one attempt to make a new line and shut out the
+     * old one. *committed: the transaction that got X4_ELOST is stored; then its news are sent now.
+     * X4_EFENCED; after any other error it is called again. */
+    int (*settle_line)(struct engine *engine, bool *committed);
+
+    /* -- on the caller's thread -- */
+    /* Does not wait. Not called again before hear() has given the answer. */
+    void (*ask_look)(struct engine *engine);
+    /* Passes what has come to looked() and heard(), which may read, commit and ask for a look. The
+     * engine calls params.wake when there is something. */
+    void (*hear)(struct engine *engine, const struct store_listener *to);
+    int (*look_now)(struct engine *engine, struct arena *arena, struct store_look *out);
+    void (*set_upkeep)(struct engine *engine, bool ours);
+    int (*scan_queue)(struct engine *engine, const struct store_page *page, store_queued_fn *each,
+                      void *ctx);
+    int (*scan_ids)(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
+                    void *ctx);
+    int (*scan_lengths)(struct engine *engine, store_length_fn *each, void *ctx);
+    int (*scan_orders)(struct engine *engine, store_order_fn *each, void *ctx);
+    int (*directory_version)(struct engine *engine, int64_t *out);
+};
+
 struct engine_ops {
+    const struct engine_shared_ops *shared; /* NULL: one node has the store for itself */
     /* text: ENGINE_TEXT octets, filled on failure. */
     int (*open)(const struct store_params *params, struct engine **out, char *text);
     void (*close)(struct engine **engine);

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a store offers when several nodes have it open at once (docs/internals/active.md).
+ *
+ * store_open() joins: it adds a row for this start of the node, named params.owner, under a new
+ * epoch. store_close() marks that row dead if it can. A read-only opening has no row.
+ *
+ * Every group of commits ends with the fence, which advances the row's beat, or fails with
+ * X4_EFENCED if the row is dead. So do all later commits: the process must end.
+ *
+ * While the line to the store is lost, commits wait and reads fail with X4_EAGAIN. Only
+ * store_flush() and store_close() give up: then all commits end with X4_ELOST for good, and it is
+ * unknown whether the oldest were stored.
+ *
+ * Functions marked "any store" also work on one that is not shared; others yield X4_EUNSUPP. */
+#pragma once
+
+#include "store/store.h"
+
+/* By monotonic clocks. */
+enum {
+    STORE_LOOK_MS = 200,
+    STORE_BEAT_MS = 400,
+    STORE_LEASE_MS = 1200, /* from handing over a transaction that succeeded */
+    STORE_DEAD_MS = 1600,  /* in which a beat stood still although looks were answered */
+};
+
+bool store_is_shared(const struct store *store); /* any store */
+int64_t store_epoch(const struct store *store);  /* any store */
+/* Who has made an id. */
+static inline int64_t store_epoch_of(int64_t id)
+{
+    return id >> 32;
+}
+/* Any store: transactions whose completions have not run. */
+uint64_t store_in_hand(const struct store *store);
+
+/* ---- what is kept ---------------------------------------------------------------------------- */
+
+/* What a node says about itself; opaque to the store. At first zero and empty. */
+struct store_node_state {
+    int64_t directory; /* the version that is in force there */
+    int flags;
+    struct slice addresses; /* text: those that its machine has now */
+    struct slice json;      /* for operators */
+};
+
+/* One start of a node. */
+struct store_node {
+    int64_t epoch;
+    struct slice name;
+    int64_t session; /* grows when its line is made anew */
+    int64_t beat;    /* grows with each group */
+    bool dead;       /* for good */
+    int speaks;      /* the highest schema that its program knows */
+    struct store_node_state state;
+};
+
+/* What a home says about a queue; opaque to the store. At first zero and empty. */
+struct store_queue_state {
+    int activation;
+    bool open_retry;
+    int64_t length;
+    struct slice json; /* all else that other nodes need to know */
+};
+
+struct store_queue {
+    struct slice dn; /* compared by its octets, as store_item.queue is */
+    int64_t id;      /* tells a row from an earlier one of that DN */
+    int64_t home;    /* an epoch, which may be dead or have no row any more; 0: none */
+    int64_t moves;   /* from 0; grows by one with each store_move_queue() */
+    struct store_queue_state state;
+};
+
+/* Leave for one incoming association. store_epoch_of(id) has it. */
+struct store_call {
+    int64_t id;
+    struct slice queue;
+};
+
+/* A request of store_epoch_of(id) to another node. */
+struct store_order {
+    int64_t id;
+    int64_t to;
+    struct slice what;   /* JSON */
+    struct slice answer; /* JSON; absent: not done yet */
+};
+
+/* ---- looks and news -------------------------------------------------------------------------- */
+
+/* The cluster at one moment between store_ask_look() and the answer. So it may be older than a
+ * commit whose completion has run, and newer than one whose completion has not. */
+struct store_look {
+    const struct store_node *nodes; /* by epoch, also the dead */
+    size_t node_count;
+    const struct store_queue *queues; /* by DN */
+    size_t queue_count;
+    const struct store_call *calls; /* by id */
+    size_t call_count;
+    int64_t directory;  /* its version */
+    int64_t clock_ms;   /* the store's wall clock */
+    int64_t last_event; /* seq */
+    bool has_orders;    /* store_scan_orders() would find some */
+};
+
+enum store_news_kind {
+    STORE_NEWS_MISSED,    /* by the store: it listens again, or there was too much to tell */
+    STORE_NEWS_ITEM,      /* there is a new one */
+    STORE_NEWS_DELIVERY,  /* a mailbox has changed */
+    STORE_NEWS_HOMES,     /* a look is worth while */
+    STORE_NEWS_DIRECTORY, /* it has a new version */
+    STORE_NEWS_ORDER,     /* there is a new one, or an answer */
+    STORE_NEWS_NOTE,      /* one has changed */
+    STORE_NEWS_KINDS
+};
+
+/* The numbers are opaque to the store. */
+struct store_news {
+    enum store_news_kind kind;
+    int64_t id;
+    int64_t about; /* lets those whom it does not concern skip it: a queue's id, a hash, an epoch */
+};
+
+/* Called by store_dispatch(); each may be NULL. Arguments are valid during the call. */
+struct store_listener {
+    struct store_listener *next; /* the store's */
+    /* look is NULL if the store did not answer. */
+    void (*looked)(void *ctx, const struct store_look *look);
+    void (*heard)(void *ctx, const struct store_news *news, size_t count);
+    /* Once, before the first completion with X4_EFENCED. */
+    void (*fenced)(void *ctx);
+    void *ctx;
+};
+
+/* Any store. All listeners get everything, in the order in which they were added. */
+void store_listen(struct store *store, struct store_listener *listener);
+void store_unlisten(struct store *store, struct store_listener *listener);
+/* Leads to one call of looked(). Does nothing while a look is under way. */
+void store_ask_look(struct store *store);
+/* A look that the caller waits for, as at the start. Listeners do not get it. */
+int store_look_now(struct store *store, struct arena *arena, struct store_look *out);
+/* Any store. Tells all other nodes after the commit. News may be late or come twice. They are lost
+ * only if the teller dies or is fenced, or if STORE_NEWS_MISSED follows. */
+void store_tell(struct store_txn *txn, enum store_news_kind kind, int64_t id, int64_t about);
+
+/* ---- the lease ------------------------------------------------------------------------------- */
+
+/* The monotonic clock of the lease, in ms; NULL takes it away. */
+void store_set_clock(struct store *store, int64_t (*now)(void *ctx), void *ctx);
+/* Any store: until when no other node takes this one for dead. INT64_MAX: not shared. INT64_MIN:
+ * fenced, or nothing was committed since the clock was set. */
+int64_t store_lease(const struct store *store);
+/* Call it each STORE_LOOK_MS: commits an empty transaction if the lease is STORE_BEAT_MS old. */
+void store_beat(struct store *store);
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* Any store. As store_put_item(), store_delete_item() and store_delete_delivery(), but a shared
+ * store fails with X4_ENOTFOUND if it is gone: somebody else has decided about it. */
+void store_set_item(struct store_txn *txn, const struct store_item *item);
+void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id);
+void store_end_delivery(struct store_txn *txn, int64_t id, int64_t object_id);
+/* Any store. A shared one advances the directory's version, which begins at 0, by one; X4_ESTALE:
+ * it is not this one. */
+void store_expect(struct store_txn *txn, int64_t directory);
+
+void store_set_node(struct store_txn *txn, const struct store_node_state *state); /* this one's */
+/* Marks another node dead, and deletes its calls, the orders from it, and the chunks it has put
+ * that belong to neither an object nor a partial. Its queues are for store_move_queue(). X4_ESTALE:
+ * it is dead already, or session or beat are not as seen. X4_EBUSY: it is committing. */
+void store_take_node(struct store_txn *txn, const struct store_node *seen);
+/* Deletes the row if it is dead. */
+void store_forget_node(struct store_txn *txn, int64_t epoch);
+
+/* Adds a row without a home, unless there is one of that DN. */
+void store_add_queue(struct store_txn *txn, struct slice dn);
+/* Gives or takes a queue; to may be 0. X4_ESTALE: dn, id and moves are not as seen. It is for the
+ * caller to move only its own queues and those without a living home. */
+void store_move_queue(struct store_txn *txn, const struct store_queue *seen, int64_t to);
+/* These two do nothing unless this node is the home; the second, nor if the queue has items. */
+void store_set_queue(struct store_txn *txn, struct slice dn, const struct store_queue_state *state);
+void store_drop_queue(struct store_txn *txn, struct slice dn);
+
+/* call->id is from store_new_id(). X4_EBUSY: all nodes together have limit calls of that queue. */
+void store_take_call(struct store_txn *txn, const struct store_call *call, int limit);
+void store_end_call(struct store_txn *txn, int64_t id);
+
+/* order->id is from store_new_id(). The first two tell STORE_NEWS_ORDER, about the epoch that it is
+ * for. Answering or deleting one that is gone does nothing. */
+void store_put_order(struct store_txn *txn, const struct store_order *order);
+void store_answer_order(struct store_txn *txn, int64_t id, struct slice answer);
+void store_delete_order(struct store_txn *txn, int64_t id);
+
+/* Says whether this node does what only one should: numbering events, reclaiming space, upgrading
+ * the schema. It does no harm if two do so for a moment. */
+void store_set_upkeep(struct store *store, bool ours);
+
+/* ---- reading, as in store.h ------------------------------------------------------------------ */
+
+typedef bool store_queued_fn(void *ctx, const struct store_queued *queued);
+
+/* A place in the order of store_scan_items(); zeros: before the first. */
+struct store_place {
+    int rank; /* 0 urgent, 1 normal, 2 non-urgent */
+    int64_t arrival_ms;
+    int64_t id;
+};
+struct store_place store_place_of(const struct store_queued *queued);
+
+struct store_page {
+    struct slice queue;
+    struct store_place after;
+    unsigned limit; /* fewer are given only at the end */
+};
+int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
+                     void *ctx);
+/* Those of the items that exist, in any order. */
+int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_queued_fn *each,
+                   void *ctx);
+/* Each DN that items have, with or without a row, and how many they are; in any order. */
+typedef bool store_length_fn(void *ctx, struct slice queue, int64_t items);
+int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx);
+/* Orders to this node without an answer, and from it with one; by id. */
+typedef bool store_order_fn(void *ctx, const struct store_order *order);
+int store_scan_orders(struct store *store, store_order_fn *each, void *ctx);
+/* Any store; 0 if it is not shared. Read it before store_scan_entries(), which gives that version
+ * or a later one. */
+int store_directory_version(struct store *store, int64_t *out);
