@@ -26,13 +26,13 @@ static const struct conf_attribute gateway_attributes[] = {
       .example = "G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB"),
     CHOICE("dda-type", ENUM, dda_values, "\"RFC-822\"", LIVE, 0,
            "Type of the domain-defined attribute in which Internet addresses are written; SMTP is "
-           "for Exchange. Both are read",
+           "for Exchange; both are read",
            .page = "Addresses", .label = "DDA type"),
     A("short-addresses", BOOL, 0, 0, "true", "", LIVE, 0,
       "Replace a local part of more than 64 octets, which many mail servers refuse, by a short one "
       "that the gateway keeps"),
     A("local-domains", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Our Internet domains, with their subdomains: every X.400 originator may send there. Name a "
+      "Our Internet domains, with their subdomains: every X.400 originator may send there; name a "
       "mapped domain here if it has users on the Internet side",
       .page = "Relaying", .example = "example.com"),
     A("relay-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
@@ -40,8 +40,8 @@ static const struct conf_attribute gateway_attributes[] = {
       "and P of or-address, or C, A and O if it has no P",
       .example = "C=GB; A= ; P=ACME"),
     A("allow-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
-      "Internet addresses, and domains with their subdomains, that may send to X.400; none = all. "
-      "The null sender of reports always may",
+      "Internet addresses, and domains with their subdomains, that may send to X.400; none = all; "
+      "the null sender of reports always may",
       .example = "partner.example.net"),
     CHOICE("body-mapping", ENUM, body_mapping_values, "\"plain\"", LIVE, 0,
            "plain = text and files in a row, as X.400 users can read them; strict = nested as in "

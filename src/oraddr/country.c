@@ -97,7 +97,8 @@ static const struct {
     {"ZM", "ZMB", "Zambia"}, {"ZW", "ZWE", "Zimbabwe"},
 };
 
-/* Data country codes of X.121, each with its two letters. */
+/* Data country codes of X.121, each with its two letters. The numbers are those of E.212, which
+ * took them over, without its later ones. */
 static const char numbered[][6] = {
     "202GR", "204NL", "206BE", "208FR", "212MC", "213AD", "214ES", "216HU", "218BA", "219HR",
     "220RS", "222IT", "225VA", "226RO", "228CH", "230CZ", "231SK", "232AT", "234GB", "235GB",
