@@ -192,9 +192,9 @@ def test_nine_megabytes_of_empty_parts_are_refused_within_a_second(crossing):
 def watch_converters(gateway, over):
     """{process: its largest resident size in KiB} of the converters until then."""
     def children(pid):
-        return subprocess.run(['pgrep', '-P', str(pid)], stdout=subprocess.PIPE, check=False).stdout.split()
+        return pathlib.Path(f'/proc/{pid}/task/{pid}/children').read_text().split()
     [maker], peaks = children(gateway.process.pid), {}
-    while not over.wait(0.05):
+    while not over.wait(0.01):
         for pid in map(int, children(int(maker))):
             with contextlib.suppress(OSError, IndexError):  # it has ended
                 peaks[pid] = memory_kib(pid)
