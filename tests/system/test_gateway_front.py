@@ -191,13 +191,15 @@ def test_nine_megabytes_of_empty_parts_are_refused_within_a_second(crossing):
 
 def watch_converters(gateway, over):
     """{process: its largest resident size in KiB} of the converters until then."""
-    def children(pid):
-        return pathlib.Path(f'/proc/{pid}/task/{pid}/children').read_text().split()
-    [maker], peaks = children(gateway.process.pid), {}
+    maker = subprocess.check_output(['pgrep', '-P', str(gateway.process.pid)], text=True).strip()
+    peaks, others = {}, set()
     while not over.wait(0.01):
-        for pid in map(int, children(int(maker))):
+        for pid in set(filter(str.isdigit, os.listdir('/proc'))) - others:
             with contextlib.suppress(OSError, IndexError):  # it has ended
-                peaks[pid] = memory_kib(pid)
+                if f'PPid:\t{maker}\n' in pathlib.Path(f'/proc/{pid}/status').read_text(errors='replace'):
+                    peaks[pid] = memory_kib(pid)
+                else:
+                    others.add(pid)
     return peaks
 
 
