@@ -398,7 +398,7 @@ EVENT(NOT_CONVERTED, 20421, WARNING, X400,
       "{mts-id}: cannot be converted for {connector}: {detail}",
       "It takes another route or is returned. If the peer takes more, add it to body-parts or character-sets.")
 EVENT(GATEWAY_STARTED, 20500, INFO, X400,
-      "x400gw {version} has started: LMTP on {lmtp}, P1 on {p1}", "")
+      "x400gw {version} has started: LMTP on {lmtp}, P1 on {local}", "")
 EVENT(GATEWAY_STOPPED, 20501, INFO, X400,
       "x400gw {version} has stopped", "")
 EVENT(GATEWAY_CONFIGURED, 20502, INFO, CONFIG,

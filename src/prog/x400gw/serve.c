@@ -216,7 +216,7 @@ static int start(struct server *s, struct why *why)
         return why_no_memory(why);
     GATEWAY_EVENT(g, EVENT_GATEWAY_STARTED, EV_STR("version", X400D_VERSION),
                   EV_STR("lmtp", conf_str(&g->node.keys, "lmtp")),
-                  EV_STR("p1", conf_str(&g->node.keys, "p1-listen")));
+                  EV_STR("local", conf_str(&g->node.keys, "p1-listen")));
     notify("READY=1");
     return X4_OK;
 }
