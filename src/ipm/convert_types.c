@@ -5,6 +5,8 @@
 /* id-eit-file-transfer; id-cs-eit-authority, which a registration follows */
 #define FILE_TRANSFER SLICE_LIT("\x56\x01\x0c\x00")
 #define CHARACTER_SET SLICE_LIT("\x28\xce\x25\x07\x01\x00")
+/* Marks the conversion by a mail gateway (RFC 2156 5.1.5); no body part has this type. */
+#define MIXER SLICE_LIT("\x2b\x06\x01\x07\x01\x03\x05")
 
 enum { BUILT_IN_BITS = 16, REGISTRATION_MAX = 32767, ENCODED_MAX = 1024 };
 
@@ -189,6 +191,8 @@ static int foresee_extended(const struct ber_list *oids, const struct ipm_target
         const int64_t registration = registration_of(oid);
         const enum charset set = charset_by_registration(registration);
 
+        if (slice_eq(oid, MIXER))
+            continue;
         if (slice_eq(oid, FILE_TRANSFER)) {
             error = foresee_file(target, out);
         } else if (!registration || (!refused && ipm_takes_set(target, registration))) {
