@@ -6,7 +6,7 @@ PREFIX ?= /usr/local
 FUZZ_SECONDS ?= 20
 # What is installed: tests need not be built for that.
 program = src/prog/$(1)/$(1)
-PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400load,$(call program,$(name)))
+PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400gw x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
 # Files for "make lint"; none: all. With LINTED=yes "make test" also reads what has changed.
@@ -21,11 +21,12 @@ MESON_ASAN = -Db_sanitize=address,undefined -Db_lundef=false -Dwerror=false
 # The tests also count which lines they run. -O1 and line numbers alone compile in half the time.
 MESON_TESTED = $(MESON_ASAN) -Db_coverage=true -Doptimization=1 -Dc_args=-g1
 
-.PHONY: help build page dist demo demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-mail demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message and its delivery report"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
+	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
 	@echo "make test     build and run every test"
 	@echo "make build    build into build/"
 	@echo "make page     the web page of x400-admin, with packages from npm"
@@ -59,12 +60,19 @@ demo:
 	ninja -C build $(call program,x400d) $(call program,x400ctl)
 	examples/demo/run build
 
+demo-mail:
+	tools/deps build mail
+	tools/setup build
+	ninja -C build $(foreach name,x400d x400ctl x400gw,$(call program,$(name)))
+	examples/demo/mail build
+
 demo-web: page build
 	examples/demo/web build
 
 test:
 	tools/deps build test $(if $(LINTED),lint)
 	-tools/deps page npm browser
+	-tools/deps mail
 	tools/setup build
 	tools/setup build-asan $(MESON_TESTED)
 	$(if $(LINTED),CC=clang tools/setup build-clang)

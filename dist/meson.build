@@ -4,7 +4,7 @@ paths = configuration_data({
   'sbindir': prefix / get_option('sbindir'),
   'sysconfdir': prefix / get_option('sysconfdir'),
 })
-foreach unit : ['x400d.service', 'x400-admin.service']
+foreach unit : ['x400d.service', 'x400-admin.service', 'x400gw.service']
   configure_file(input: unit + '.in', output: unit, configuration: paths,
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
@@ -13,12 +13,15 @@ install_data('x400d.tmpfiles', rename: 'x400d.conf', install_dir: prefix / 'lib/
 install_data('x400d.logrotate', rename: 'x400d',
   install_dir: get_option('sysconfdir') / 'logrotate.d', install_mode: 'rw-r--r--')
 install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/cluster-site.yaml',
-  '../examples/admin.yaml',
+  '../examples/admin.yaml', '../examples/gateway.yaml', '../examples/gateway-site.yaml',
   install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
-install_data('../examples/demo/run', '../examples/demo/web', install_mode: 'rwxr-xr-x',
+install_data('../examples/demo/run', '../examples/demo/web', '../examples/demo/mail',
+  '../examples/demo/postfix', install_mode: 'rwxr-xr-x',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
 install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',
-  '../examples/demo/berne.yaml', '../examples/demo/common.sh',
+  '../examples/demo/berne.yaml', '../examples/demo/common.sh', '../examples/demo/internet.yaml',
+  '../examples/demo/letter.eml', '../examples/demo/receipt.eml',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
+install_data('x400gw-postfix', install_mode: 'rwxr-xr-x', install_dir: paths.get('sbindir'))
 install_data('x400ctl.bash', rename: 'x400ctl',
   install_dir: prefix / get_option('datadir') / 'bash-completion/completions')

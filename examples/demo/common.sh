@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-# What both demos need: the programs, a scratch directory, and MTAs that end with the script.
+# What the demos need: the programs, a scratch directory, and MTAs that end with the script.
 # shellcheck shell=sh disable=SC2034 # the demos use these variables
 if [ $# -gt 0 ]; then
     build=$(cd "$1" && pwd)
     x400d=$build/src/prog/x400d/x400d
     x400ctl=$build/src/prog/x400ctl/x400ctl
     x400admin=$build/src/prog/x400-admin/x400-admin
+    x400gw=$build/src/prog/x400gw/x400gw
 else
     PATH=$PATH:/usr/local/sbin:/usr/sbin
     x400d=$(command -v x400d)
     x400ctl=$(command -v x400ctl)
     x400admin=x400-admin
+    x400gw=x400gw
     build=
 fi
 here=$(cd "$(dirname "$0")" && pwd)
@@ -40,6 +42,24 @@ ctl() { # MTA COMMAND...
     mta=$1
     shift
     "$x400ctl" --socket "$scratch/$mta/control" "$@"
+}
+say() {
+    printf '\n== %s\n' "$*"
+}
+# Shows the command as a user would type it, and its output; keeps the output in the file "shown".
+show() { # MTA COMMAND...
+    mta=$1
+    shift
+    printf '%s$ x400ctl' "$mta"
+    for word in "$@"; do
+        case $word in
+        *[!A-Za-z0-9/=_.-]*) printf ' "%s"' "$word" ;;
+        *) printf ' %s' "$word" ;;
+        esac
+    done
+    printf '\n'
+    ctl "$mta" "$@" >"$scratch/shown"
+    sed 's/^/    /' "$scratch/shown"
 }
 # Runs a command every tenth of a second until it succeeds.
 until_true() {

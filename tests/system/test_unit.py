@@ -27,7 +27,7 @@ def run(*command):
     return subprocess.run(command, capture_output=True, text=True, timeout=HANGS, check=False)
 
 
-@pytest.fixture(params=['x400d', 'x400-admin'])
+@pytest.fixture(params=['x400d', 'x400-admin', 'x400gw'])
 def unit(tmp_path, request):
     """A unit file with a daemon that exists."""
     text = (ROOT / f'dist/{request.param}.service.in').read_text()
@@ -76,7 +76,8 @@ def test_unit_lets_the_daemon_do_its_work(unit):
     allowed = allowed_by(unit)
     assert len(own) > 100 and 'read' in allowed
     other_machines = {'fcntl64', 'fstatat64'}
-    not_needed = {'capset', 'chown', 'fchown', 'fchownat'} if unit.stem == 'x400-admin' else set()
+    not_needed = {'x400d': set(), 'x400gw': {'capset'},
+                  'x400-admin': {'capset', 'chown', 'fchown', 'fchownat'}}[unit.stem]
     assert not (own | AT_START) - allowed - other_machines - not_needed
     assert 'ptrace' in fatal
     assert not (fatal & allowed) - MAY_STAY
