@@ -42,6 +42,15 @@ def test_relay_changes_only_the_trace(bed, mode):
     assert [step.mta for step in got.internal_trace] == ([] if mode == '1984' else ['iutland'])
 
 
+def test_relay_keeps_the_type_of_a_dda(bed):
+    """Q245585: a gateway reads SMTP as RFC-822, but an MTA must not write one for the other."""
+    one, two, _ = bed.start()
+    to = [f'/DD.{kind}=a(u)b(a)example.org{two.user("bob")}' for kind in ('SMTP', 'RFC-822')]
+    one.send(to)
+    [], [got], [] = bed.outcome()
+    assert [r.fields.child(0x60).encoded() for r in got.recipients] == [apdu.orname(name) for name in to]
+
+
 @element('A-T2', 'Multi-destination delivery', 'Disclosure of other recipients')
 def test_one_copy_for_each_hop(bed):
     one, two, three = bed.start()

@@ -38,7 +38,9 @@ def oraddress(text):
 
 
 def orname(text):
-    return tlv(0x60, oraddress(text))
+    ddas = [tlv(0x30, printable(key[3:]), printable(value))
+            for key, value in address_parts(text).items() if key.startswith('DD.')]
+    return tlv(0x60, oraddress(text), tlv(0x30, *ddas) if ddas else b'')
 
 
 def domain(text):

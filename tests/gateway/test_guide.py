@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The commands of docs/gateway.md as they stand, on a machine without a network that has systemd, the
+installed programs, and Postfix with Debian's configuration."""
+import re
+
+import pytest
+
+from harness import postfix, systemd
+from harness.mta import BUILD, wait_for
+
+GUIDE = (postfix.ROOT / 'docs/gateway.md').read_text()
+EXAMPLES = '/usr/share/doc/x400d/examples'
+BEFORE = f"""
+systemd-tmpfiles --create x400d.conf
+install -g x400d -m 640 {EXAMPLES}/node.yaml {EXAMPLES}/site.yaml /etc/x400d
+ip link set lo up
+mount -t tmpfs tmpfs /var/mail
+cp /usr/share/postfix/main.cf.debian /etc/postfix/main.cf
+cp /usr/share/postfix/master.cf.dist /etc/postfix/master.cf
+postconf myhostname=mail.example.com alias_maps=
+systemctl daemon-reload
+systemctl start systemd-journald x400d postfix
+"""
+
+
+@pytest.mark.skipif(bool(postfix.missing()), reason=str(postfix.missing()))
+def test_guide_can_be_followed(tmp_path):
+    def shell(script):
+        done = machine.run('sh', '-ec', 'editor() { ls "$@"; }\n' + script.replace(EXAMPLES, examples))
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def mailbox():
+        return machine.run('cat', '/var/mail/root').stdout
+
+    tree = tmp_path / 'tree'
+    postfix.run('meson', 'install', '-C', BUILD, '--no-rebuild', '--destdir', tree)
+    examples = f'/{next(tree.rglob("examples")).relative_to(tree)}'
+    *steps, answer = re.findall(r'```sh\n(.*?)```', GUIDE, re.S)
+    addresses = re.findall(r'^\| `(\S+@\S+)` \| `(.*?)` \|', GUIDE, re.M)
+    assert steps and addresses
+    with systemd.Machine(tree, tmp_path / 'log') as machine:
+        try:
+            for step in (BEFORE, *steps):
+                print(shell(step))
+            wait_for(lambda: 'Action: delivered' in mailbox(), 'the notice of delivery')
+            assert 'Hello' in shell(answer)
+            wait_for(lambda: 'It works.' in mailbox(), 'the answer')
+            for internet, x400 in addresses:
+                assert x400 in shell(f"x400ctl gateway map '{internet}'")
+                assert internet in shell(f"x400ctl gateway map '{x400}'")
+            shell('systemctl reload x400gw; systemctl stop x400gw')
+            assert machine.property('x400gw', 'Result') == 'success'
+        finally:
+            print(machine.run('journalctl', '--no-pager', '-n', '80').stdout)
+
+
+def test_the_tests_that_the_readme_names_exist():
+    tests = postfix.ROOT / 'tests'
+    source = ''.join(path.read_text(errors='replace')
+                     for pattern in ('unit/*/*.c', '*/test_*.py') for path in tests.glob(pattern))
+    named = set(re.findall(r'`(\w+)`(?:,| \|)', (tests / 'gateway/README.md').read_text()))
+    assert named and not named - set(re.findall(r'^(?:def|static void) (\w+)\(', source, re.M))
