@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A mailbox is counted when it is first asked about. From then on its deliveries are added in
  * memory. Deletions are not subtracted, since two transactions may delete the same entry: the
- * mailbox is counted again if it seems full after one. */
+ * mailbox is counted again if it seems full after one. In a shared store it is counted each time,
+ * as other nodes deliver too. */
 #include "store/fill.h"
 
 #include "base/error.h"
@@ -86,7 +87,8 @@ int store_mailbox_is_full(struct store *store, struct slice mailbox, int64_t quo
     *full = false;
     if (!fill && !(fill = add(store, mailbox)))
         return X4_ENOMEM;
-    if (fill->quota != quota || (fill->may_be_less && fill->stored + fill->pending >= quota))
+    if (fill->quota != quota || store_is_shared(store) ||
+        (fill->may_be_less && fill->stored + fill->pending >= quota))
         error = count(store, fill, quota);
     *full = fill->stored + fill->pending >= quota;
     return error;
@@ -117,7 +119,7 @@ void fill_note_delete(struct store_txn *txn, int64_t delivery_id)
     struct store_delivery delivery;
     int error;
 
-    if (!*store_fills(txn->store))
+    if (!*store_fills(txn->store) || store_is_shared(txn->store))
         return;
     error = store_get_delivery(txn->store, delivery_id, &txn->arena, &delivery);
     if (!error)

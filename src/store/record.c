@@ -58,6 +58,26 @@ const struct record_shape record_entry = {
     .slices = {AT(store_entry, dn), AT(store_entry, class_name), AT(store_entry, json)},
     .count = 3,
 };
+const struct record_shape record_node = {
+    .size = sizeof(struct store_node),
+    .slices = {AT(store_node, name), AT(store_node, state.addresses), AT(store_node, state.json)},
+    .count = 3,
+};
+const struct record_shape record_queue = {
+    .size = sizeof(struct store_queue),
+    .slices = {AT(store_queue, dn), AT(store_queue, state.json)},
+    .count = 2,
+};
+const struct record_shape record_call = {
+    .size = sizeof(struct op_call),
+    .slices = {AT(op_call, queue)},
+    .count = 1,
+};
+const struct record_shape record_order = {
+    .size = sizeof(struct store_order),
+    .slices = {AT(store_order, what), AT(store_order, answer)},
+    .count = 2,
+};
 
 static struct slice get_slice(const void *record, size_t offset)
 {

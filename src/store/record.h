@@ -23,6 +23,10 @@ extern const struct record_shape record_track;
 extern const struct record_shape record_event;
 extern const struct record_shape record_entry;
 extern const struct record_shape record_note;
+extern const struct record_shape record_node;
+extern const struct record_shape record_queue;
+extern const struct record_shape record_call; /* struct op_call */
+extern const struct record_shape record_order;
 
 /* Copies the record at from to to (both of the shape's size), its octets into the arena.
  * X4_ENOMEM. */

@@ -5,7 +5,8 @@
  * epoch. store_close() marks that row dead if it can. A read-only opening has no row.
  *
  * Every group of commits ends with the fence, which advances the row's beat, or fails with
- * X4_EFENCED if the row is dead. So do all later commits: the process must end.
+ * X4_EFENCED if the row is dead. So do all later commits: the process must end. A group
+ * whose line was lost may have been stored before that.
  *
  * While the line to the store is lost, commits wait and reads fail with X4_EAGAIN. Only
  * store_flush() and store_close() give up: then all commits end with X4_ELOST for good, and it is
@@ -110,6 +111,7 @@ enum store_news_kind {
     STORE_NEWS_DIRECTORY, /* it has a new version */
     STORE_NEWS_ORDER,     /* there is a new one, or an answer */
     STORE_NEWS_NOTE,      /* one has changed */
+    STORE_NEWS_MTA,       /* anything else that MTAs tell each other */
     STORE_NEWS_KINDS
 };
 

@@ -4,34 +4,13 @@
 #include "store/store.h"
 
 #include "store/fill.h"
-#include "store/prefetch.h"
-#include "store/writer.h"
+#include "store/front.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 /* Objects among the last so many octets count as still in memory; up to twice as many do. */
 enum { RECENT_OCTETS = 32 * 1024 * 1024 };
-
-struct store {
-    struct engine *engine;
-    struct writer writer;
-    struct prefetcher prefetcher;
-    int64_t recent_after; /* ids above this one are recent */
-    int64_t recent_next;  /* its next value, */
-    size_t recent_octets; /* when so many have been committed since */
-    struct list ended;    /* struct store_txn whose completion has not run */
-    uint64_t handed;      /* transactions committed */
-    uint64_t completed;   /* transactions whose completion has run, or is running */
-    size_t pending;       /* their octets */
-    int64_t last_id;
-    void *fills;
-    bool read_only;
-    bool closing;
-    void (*fault)(void *ctx, int error, const char *text);
-    void *fault_ctx;
-    struct writer_fault trouble; /* as last returned */
-};
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
@@ -65,6 +44,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     store->read_only = params->read_only;
     store->fault = params->fault;
     store->fault_ctx = params->fault_ctx;
+    store->sharing.lease = INT64_MIN;
     *out = store;
     return X4_OK;
 }
@@ -133,6 +113,8 @@ void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), v
     store->recent_octets += t->arena.used;
     if (store->recent_octets >= RECENT_OCTETS)
         store_age(store);
+    if (store->engine->ops->shared)
+        sharing_handed(store, t);
     writer_submit(&store->writer, t);
 }
 
@@ -158,6 +140,8 @@ static unsigned complete(struct store *store)
         store->pending -= txn->arena.used;
         store->completed = txn->number;
         fill_settle(txn, txn->result == X4_OK);
+        if (store->engine->ops->shared)
+            sharing_ended(store, txn);
         if (txn->done)
             txn->done(txn->ctx, txn->result);
         store_abandon(&txn);
@@ -174,8 +158,13 @@ void store_write(struct store *store)
 
 unsigned store_complete(struct store *store)
 {
+    unsigned n;
+
     collect(store);
-    return complete(store) + prefetcher_complete(&store->prefetcher);
+    n = complete(store);
+    if (store->engine->ops->shared)
+        sharing_hear(store);
+    return n + prefetcher_complete(&store->prefetcher);
 }
 
 unsigned store_dispatch(struct store *store)
@@ -189,7 +178,9 @@ void store_flush(struct store *store)
     const uint64_t last = store->handed;
 
     while (store->completed < last) {
-        if (store->writer.threaded && list_empty(&store->ended))
+        if (!store->writer.threaded)
+            writer_insist(&store->writer);
+        else if (list_empty(&store->ended))
             writer_wait(&store->writer);
         store_dispatch(store);
     }
@@ -411,6 +402,8 @@ int store_scan_entries(struct store *store,
 
 bool store_is_recent(const struct store *store, int64_t object_id)
 {
+    if (store->engine->ops->shared && object_id > store->last_id)
+        return false; /* of a node that was started later */
     return object_id > store->recent_after;
 }
 

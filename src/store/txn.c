@@ -291,3 +291,132 @@ void store_put_backup(struct store_txn *txn, struct store_backup *backup)
     op->u.backup = backup;
     add(txn, op);
 }
+
+/* ---- shared stores --------------------------------------------------------------------------- */
+
+static void add_shared(struct store_txn *txn, enum op_kind kind, const struct record_shape *shape,
+                       const void *record)
+{
+    if (store_is_shared(txn->store))
+        add_record(txn, kind, shape, record);
+    else
+        fail_txn(txn, X4_EUNSUPP);
+}
+
+static void add_number(struct store_txn *txn, enum op_kind kind, int64_t number)
+{
+    add_shared(txn, kind, &(struct record_shape){.size = sizeof(number)}, &number);
+}
+
+void store_tell(struct store_txn *txn, enum store_news_kind kind, int64_t id, int64_t about)
+{
+    const struct store_news news = {kind, id, about};
+
+    if (store_is_shared(txn->store))
+        add_record(txn, OP_TELL, &(struct record_shape){.size = sizeof(news)}, &news);
+}
+
+void store_set_item(struct store_txn *txn, const struct store_item *item)
+{
+    if (check_id(txn, item->id))
+        add_record(txn, store_is_shared(txn->store) ? OP_SET_ITEM : OP_PUT_ITEM, &record_item,
+                   item);
+}
+
+void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id)
+{
+    add_delete(txn, store_is_shared(txn->store) ? OP_END_ITEM : OP_DELETE_ITEM, item_id, object_id);
+}
+
+void store_end_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
+{
+    if (store_is_shared(txn->store))
+        add_delete(txn, OP_END_DELIVERY, id, object_id);
+    else
+        store_delete_delivery(txn, id, object_id);
+}
+
+void store_expect(struct store_txn *txn, int64_t directory)
+{
+    if (store_is_shared(txn->store))
+        add_number(txn, OP_EXPECT, directory);
+}
+
+void store_set_node(struct store_txn *txn, const struct store_node_state *state)
+{
+    add_shared(txn, OP_SET_NODE, &record_node, &(struct store_node){.state = *state});
+}
+
+void store_take_node(struct store_txn *txn, const struct store_node *seen)
+{
+    const struct store_node node = {
+        .epoch = seen->epoch, .session = seen->session, .beat = seen->beat};
+
+    if (seen->epoch == store_epoch(txn->store))
+        fail_txn(txn, X4_EINVAL);
+    add_shared(txn, OP_TAKE_NODE, &record_node, &node);
+}
+
+void store_forget_node(struct store_txn *txn, int64_t epoch)
+{
+    add_number(txn, OP_FORGET_NODE, epoch);
+}
+
+static void add_queue(struct store_txn *txn, enum op_kind kind, const struct store_queue *queue)
+{
+    if (check_key(txn, queue->dn))
+        add_shared(txn, kind, &record_queue, queue);
+}
+
+void store_add_queue(struct store_txn *txn, struct slice dn)
+{
+    add_queue(txn, OP_ADD_QUEUE, &(struct store_queue){dn, .id = store_new_id(txn->store)});
+}
+
+void store_move_queue(struct store_txn *txn, const struct store_queue *seen, int64_t to)
+{
+    add_queue(txn, OP_MOVE_QUEUE,
+              &(struct store_queue){seen->dn, .id = seen->id, .home = to, .moves = seen->moves});
+}
+
+void store_set_queue(struct store_txn *txn, struct slice dn, const struct store_queue_state *state)
+{
+    add_queue(txn, OP_SET_QUEUE, &(struct store_queue){dn, .state = *state});
+}
+
+void store_drop_queue(struct store_txn *txn, struct slice dn)
+{
+    add_queue(txn, OP_DROP_QUEUE, &(struct store_queue){.dn = dn});
+}
+
+void store_take_call(struct store_txn *txn, const struct store_call *call, int limit)
+{
+    if (check_id(txn, call->id) && check_key(txn, call->queue))
+        add_shared(txn, OP_TAKE_CALL, &record_call,
+                   &(struct op_call){call->id, call->queue, limit});
+}
+
+void store_end_call(struct store_txn *txn, int64_t id)
+{
+    add_number(txn, OP_END_CALL, id);
+}
+
+void store_put_order(struct store_txn *txn, const struct store_order *order)
+{
+    if (check_id(txn, order->id))
+        add_shared(txn, OP_PUT_ORDER, &record_order, order);
+    store_tell(txn, STORE_NEWS_ORDER, order->id, order->to);
+}
+
+void store_answer_order(struct store_txn *txn, int64_t id, struct slice answer)
+{
+    if (!slice_present(answer))
+        fail_txn(txn, X4_EINVAL);
+    add_shared(txn, OP_ANSWER_ORDER, &record_order, &(struct store_order){id, .answer = answer});
+    store_tell(txn, STORE_NEWS_ORDER, id, store_epoch_of(id));
+}
+
+void store_delete_order(struct store_txn *txn, int64_t id)
+{
+    add_number(txn, OP_DELETE_ORDER, id);
+}

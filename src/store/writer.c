@@ -68,6 +68,47 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
     return rc;
 }
 
+/* False: there is no line yet. */
+static bool settle_line(struct writer *w, bool *committed)
+{
+    const int rc = w->engine->ops->shared->settle_line(w->engine, committed);
+
+    if (rc == X4_EFENCED)
+        w->out = rc;
+    w->lost = rc && !w->out;
+    if (w->lost && !w->loss_told)
+        note_engine_fault(w, X4_ELOST);
+    w->loss_told = w->lost;
+    return !w->lost;
+}
+
+/* Commits the range exactly once, however often the line breaks. If w->lost is set afterwards,
+ * there is no result yet, and the call is to be repeated later. */
+static int commit_once(struct writer *w, struct list *from, const struct list *to)
+{
+    int rc = X4_ELOST;
+
+    for (int round = 0; round < 2 && rc == X4_ELOST; round++) {
+        bool committed = false;
+
+        if (w->lost && !settle_line(w, &committed))
+            break;
+        if (w->out || committed)
+            return w->out;
+        rc = commit_range(w, from, to);
+        w->lost = rc == X4_ELOST;
+    }
+    if (rc == X4_EFENCED)
+        w->out = rc;
+    return rc;
+}
+
+static void give_up_line(struct writer *w)
+{
+    w->lost = false;
+    w->out = X4_ELOST;
+}
+
 static void fail_range(struct writer *w, struct list *from, const struct list *to, int error)
 {
     for (struct list *link = from; link != to; link = link->next) {
@@ -76,7 +117,7 @@ static void fail_range(struct writer *w, struct list *from, const struct list *t
         if (txn->result)
             continue;
         txn->result = error;
-        if (!txn->done)
+        if (!txn->done && !w->out)
             note_engine_fault(w, error);
     }
 }
@@ -102,42 +143,53 @@ static void note_unbuilt(struct writer *w, struct list *group)
     }
 }
 
-/* Executes the group as one transaction of the engine, with one flush for all. If that fails,
- * nothing of it is stored, and each is executed alone, so that one failing transaction does not
- * affect the others. */
-static void execute_group(struct writer *w, struct list *group)
+static void execute_together(struct writer *w, struct list *group)
 {
-    bool alone = group->next->next == group;
-    int rc;
+    const bool alone = group->next->next == group;
+    const int rc = commit_once(w, group->next, group);
 
-    note_unbuilt(w, group);
-    rc = commit_range(w, group->next, group);
-    if (rc == X4_EFULL) /* the engine frees space if it can */
-        alone = false;
+    if (!rc || w->lost)
+        return;
     if (rc == X4_EIO)
         fail_on_device(w, group->next, group);
-    else if (rc && alone)
+    else if (alone && rc != X4_EFULL) /* the engine frees space if it can */
         fail_range(w, group->next, group, rc);
-    if (!rc || rc == X4_EIO || alone)
-        return;
-    LIST_EACH(link, group)
-    {
-        rc = commit_range(w, link, link->next);
-        if (rc == X4_EIO) {
-            fail_on_device(w, link, group);
+    else
+        w->single = group->next;
+}
+
+/* Executes the group as one transaction of the engine, with one flush for all. If that fails,
+ * nothing of it is stored, and each is executed alone, so that one failing transaction does not
+ * affect the others. After a lost line the next call goes on where this one stopped. */
+static void execute_group(struct writer *w, struct list *group)
+{
+    if (!w->lost && !w->out)
+        note_unbuilt(w, group);
+    if (!w->single)
+        execute_together(w, group);
+    for (; w->single && w->single != group; w->single = w->single->next) {
+        const int rc = commit_once(w, w->single, w->single->next);
+
+        if (w->lost)
             return;
+        if (rc == X4_EIO) {
+            fail_on_device(w, w->single, group);
+            break;
         }
         if (rc)
-            fail_range(w, link, link->next, rc);
+            fail_range(w, w->single, w->single->next, rc);
     }
+    w->single = NULL;
 }
 
 /* Reports a failure once, and again only after upkeep has succeeded in between. */
 static void execute_upkeep(struct writer *w)
 {
     bool more = false;
-    int rc = w->engine->ops->upkeep(w->engine, &more);
+    int rc = w->out ? X4_OK : w->engine->ops->upkeep(w->engine, &more);
 
+    if (rc == X4_ELOST || rc == X4_EFENCED) /* the next commit finds that too */
+        w->upkeep_error = rc;
     if (rc && rc != w->upkeep_error)
         note_engine_fault(w, rc);
     w->upkeep_error = rc;
@@ -152,7 +204,6 @@ static void take_group(struct writer *w, struct list *group)
 {
     size_t octets = 0;
 
-    list_init(group);
     for (unsigned n = 0; n < GROUP_TXNS_MAX && !list_empty(&w->queue); n++) {
         struct list *link = w->queue.next;
 
@@ -179,17 +230,19 @@ static void move_all(struct list *from, struct list *to)
  * return, and released in between. */
 static void work_once(struct writer *w)
 {
-    struct list group;
     bool first;
 
-    take_group(w, &group);
+    if (list_empty(&w->group))
+        take_group(w, &w->group);
     pthread_mutex_unlock(&w->lock);
-    if (!list_empty(&group))
-        execute_group(w, &group);
+    if (!list_empty(&w->group))
+        execute_group(w, &w->group);
     pthread_mutex_lock(&w->lock);
-    first = list_empty(&w->ended) && !list_empty(&group);
+    if (w->lost)
+        return;
+    first = list_empty(&w->ended) && !list_empty(&w->group);
     w->engine->awaited = !list_empty(&w->queue);
-    move_all(&group, &w->ended);
+    move_all(&w->group, &w->ended);
     pthread_cond_signal(&w->news);
     pthread_mutex_unlock(&w->lock);
     if (first && w->wake)
@@ -200,14 +253,15 @@ static void work_once(struct writer *w)
 
 /* ---- lazy transactions ----------------------------------------------------------------------- */
 
-static void set_lazy_deadline(struct writer *w)
+static struct timespec after_ms(long ms)
 {
-    clock_gettime(CLOCK_MONOTONIC, &w->due);
-    w->due.tv_nsec += LAZY_MS * MS_NS;
-    if (w->due.tv_nsec >= SECOND_NS) {
-        w->due.tv_nsec -= SECOND_NS;
-        w->due.tv_sec++;
-    }
+    struct timespec due;
+
+    clock_gettime(CLOCK_MONOTONIC, &due);
+    due.tv_nsec += ms % 1000 * MS_NS;
+    due.tv_sec += ms / 1000 + due.tv_nsec / SECOND_NS;
+    due.tv_nsec %= SECOND_NS;
+    return due;
 }
 
 static bool is_over(const struct timespec *due)
@@ -233,6 +287,18 @@ static void upkeep_once(struct writer *w)
     pthread_mutex_lock(&w->lock);
 }
 
+/* The lock is held at entry and at return. */
+static void retry_line(struct writer *w)
+{
+    const struct timespec next = after_ms(LINE_RETRY_MS);
+
+    while (!is_over(&next))
+        pthread_cond_timedwait(&w->work, &w->lock, &next);
+    if (w->stop || (w->hurry && is_over(&w->patience)))
+        give_up_line(w);
+    work_once(w);
+}
+
 static void *thread_main(void *ctx)
 {
     struct writer *w = ctx;
@@ -241,7 +307,9 @@ static void *thread_main(void *ctx)
     for (;;) {
         bool idle = list_empty(&w->queue);
 
-        if (!idle && is_due(w))
+        if (w->lost)
+            retry_line(w);
+        else if (!idle && is_due(w))
             work_once(w);
         else if (w->upkeep_due && !w->stop)
             upkeep_once(w);
@@ -260,7 +328,7 @@ void writer_submit(struct writer *w, struct store_txn *txn)
 {
     pthread_mutex_lock(&w->lock);
     if (w->queued == 0)
-        set_lazy_deadline(w);
+        w->due = after_ms(LAZY_MS);
     if (w->queued == 0 || !txn->lazy || w->queued + 1 == LAZY_TXNS_MAX)
         pthread_cond_signal(&w->work);
     list_push_back(&w->queue, &txn->link);
@@ -274,7 +342,7 @@ void writer_run(struct writer *w)
     pthread_mutex_lock(&w->lock);
     do
         work_once(w);
-    while (!list_empty(&w->queue));
+    while (!list_empty(&w->queue) && !w->lost);
     pthread_mutex_unlock(&w->lock);
 }
 
@@ -282,11 +350,20 @@ void writer_wait(struct writer *w)
 {
     pthread_mutex_lock(&w->lock);
     w->hurry = true;
+    w->patience = after_ms(LINE_PATIENCE_MS);
     pthread_cond_signal(&w->work);
     while (list_empty(&w->ended))
         pthread_cond_wait(&w->news, &w->lock);
     w->hurry = false;
     pthread_mutex_unlock(&w->lock);
+}
+
+void writer_insist(struct writer *w)
+{
+    if (w->lost)
+        writer_run(w);
+    if (w->lost)
+        give_up_line(w);
 }
 
 void writer_trouble(struct writer *w, struct writer_fault *out)
@@ -315,6 +392,7 @@ int writer_start(struct writer *w, struct engine *engine, const struct store_par
         w->wake = params->wake;
         w->wake_ctx = params->wake_ctx;
     }
+    list_init(&w->group);
     list_init(&w->queue);
     list_init(&w->ended);
     pthread_mutex_init(&w->lock, NULL);

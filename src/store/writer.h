@@ -15,6 +15,8 @@ enum {
      * another one comes: so they share a flush instead of delaying others with their own. */
     LAZY_MS = 20,
     LAZY_TXNS_MAX = GROUP_TXNS_MAX / 2,
+    LINE_RETRY_MS = 100,     /* between attempts to settle a lost line */
+    LINE_PATIENCE_MS = 5000, /* of writer_wait() with one */
 };
 
 /* The last failure that concerns more than one caller. */
@@ -29,15 +31,21 @@ struct writer {
     void (*wake)(void *ctx);
     void *wake_ctx;
     pthread_t thread;
-    pthread_mutex_t lock; /* guards what is below */
-    pthread_cond_t work;  /* the queue is not empty, or stop */
-    pthread_cond_t news;  /* ended is not empty */
-    struct list queue;    /* committed struct store_txn */
-    unsigned queued;      /* in it */
-    unsigned awaited;     /* those that a caller waits for */
-    bool hurry;           /* writer_wait() waits for all */
-    struct timespec due;  /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
-    struct list ended;    /* struct store_txn with results */
+    struct list group;   /* being executed; it stays here while the line is lost */
+    struct list *single; /* its next transaction to be executed alone; NULL: all together */
+    bool lost;           /* the fate of that commit is unknown */
+    bool loss_told;
+    int out;                  /* X4_EFENCED or X4_ELOST: all transactions end with it */
+    pthread_mutex_t lock;     /* guards what is below */
+    pthread_cond_t work;      /* the queue is not empty, or stop */
+    pthread_cond_t news;      /* ended is not empty */
+    struct list queue;        /* committed struct store_txn */
+    unsigned queued;          /* in it */
+    unsigned awaited;         /* those that a caller waits for */
+    bool hurry;               /* writer_wait() waits for all */
+    struct timespec patience; /* until when it does so for a lost line */
+    struct timespec due; /* CLOCK_MONOTONIC: when the oldest lazy transaction must be executed */
+    struct list ended;   /* struct store_txn with results */
     struct writer_fault fault;
     struct writer_fault trouble; /* error of the last commit if the disk caused it; else error 0 */
     int upkeep_error;            /* already reported, so that a full disk is reported once */
@@ -52,7 +60,9 @@ void writer_stop(struct writer *w);
 void writer_submit(struct writer *w, struct store_txn *txn);
 /* Not threaded: executes the queued transactions and a part of the upkeep. */
 void writer_run(struct writer *w);
-/* Threaded: waits until a transaction has ended. */
+/* Not threaded: gives up a lost line that cannot be settled now. */
+void writer_insist(struct writer *w);
+/* Threaded: waits until a transaction has ended, if need be by giving up a lost line. */
 void writer_wait(struct writer *w);
 /* Copies w->trouble. */
 void writer_trouble(struct writer *w, struct writer_fault *out);

@@ -1,4 +1,4 @@
-store_fixture = static_library('store_fixture', ['fixture.c', 'fault_vfs.c'],
+store_fixture = static_library('store_fixture', ['fixture.c', 'fault_vfs.c', 'shared_cases.c'],
   dependencies: [dep_memory_store, dep_cmocka])
 dep_store_test = declare_dependency(link_with: store_fixture,
   include_directories: include_directories('.'),
@@ -8,7 +8,7 @@ dep_store_test = declare_dependency(link_with: store_fixture,
 released_store = meson.project_source_root() / 'tests/upgrade/0.1.0/store.tar.xz'
 foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
-                'store_prefetch']
+                'store_prefetch', 'store_shared']
   test(name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c', dependencies: [dep_store_test],
       c_args: '-DRELEASED_STORE="' + released_store + '"'),

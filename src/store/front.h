@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What store.c and shared.c have in common. */
+#pragma once
+
+#include "store/prefetch.h"
+#include "store/writer.h"
+
+struct sharing {
+    struct store_listener *listeners;
+    int64_t (*now)(void *ctx);
+    void *now_ctx;
+    int64_t lease;
+    bool looking;
+    bool beating; /* an empty transaction is in hand */
+    bool fenced;
+};
+
+struct store {
+    struct engine *engine;
+    struct writer writer;
+    struct prefetcher prefetcher;
+    int64_t recent_after; /* ids above this one are recent */
+    int64_t recent_next;  /* its next value, */
+    size_t recent_octets; /* when so many have been committed since */
+    struct list ended;    /* struct store_txn whose completion has not run */
+    uint64_t handed;      /* transactions committed */
+    uint64_t completed;   /* transactions whose completion has run, or is running */
+    size_t pending;       /* their octets */
+    int64_t last_id;
+    void *fills;
+    bool read_only;
+    bool closing;
+    void (*fault)(void *ctx, int error, const char *text);
+    void *fault_ctx;
+    struct writer_fault trouble; /* as last returned */
+    struct sharing sharing;
+};
+
+/* For a shared store: a transaction is handed over; its completion is about to run. */
+void sharing_handed(struct store *store, struct store_txn *txn);
+void sharing_ended(struct store *store, const struct store_txn *txn);
+/* Passes looks and news on to the listeners. */
+void sharing_hear(struct store *store);

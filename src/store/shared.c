@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The engine-independent part of a shared store: listeners and the lease. */
+#include "store/shared.h"
+
+#include "store/front.h"
+
+static const struct engine_shared_ops *ops_of(const struct store *store)
+{
+    return store->engine->ops->shared;
+}
+
+bool store_is_shared(const struct store *store)
+{
+    return ops_of(store) != NULL;
+}
+
+int64_t store_epoch(const struct store *store)
+{
+    return store->engine->epoch;
+}
+
+uint64_t store_in_hand(const struct store *store)
+{
+    return store->handed - store->completed;
+}
+
+void store_set_upkeep(struct store *store, bool ours)
+{
+    if (ops_of(store))
+        ops_of(store)->set_upkeep(store->engine, ours);
+}
+
+/* ---- looks and news -------------------------------------------------------------------------- */
+
+/* The pointer to it, or the one at the end of the chain. */
+static struct store_listener **link_to(struct store *store, const struct store_listener *listener)
+{
+    struct store_listener **link = &store->sharing.listeners;
+
+    while (*link && *link != listener)
+        link = &(*link)->next;
+    return link;
+}
+
+void store_listen(struct store *store, struct store_listener *listener)
+{
+    listener->next = NULL;
+    *link_to(store, listener) = listener;
+}
+
+void store_unlisten(struct store *store, struct store_listener *listener)
+{
+    struct store_listener **link = link_to(store, listener);
+
+    if (*link)
+        *link = listener->next;
+}
+
+void store_ask_look(struct store *store)
+{
+    if (!ops_of(store) || store->sharing.looking)
+        return;
+    store->sharing.looking = true;
+    ops_of(store)->ask_look(store->engine);
+}
+
+static void looked(void *ctx, const struct store_look *look)
+{
+    struct sharing *s = ctx;
+
+    s->looking = false;
+    for (const struct store_listener *l = s->listeners; l; l = l->next) {
+        if (l->looked)
+            l->looked(l->ctx, look);
+    }
+}
+
+static void heard(void *ctx, const struct store_news *news, size_t count)
+{
+    const struct sharing *s = ctx;
+
+    for (const struct store_listener *l = s->listeners; l; l = l->next) {
+        if (l->heard)
+            l->heard(l->ctx, news, count);
+    }
+}
+
+void sharing_hear(struct store *store)
+{
+    const struct store_listener all = {.looked = looked, .heard = heard, .ctx = &store->sharing};
+
+    ops_of(store)->hear(store->engine, &all);
+}
+
+/* ---- the lease ------------------------------------------------------------------------------- */
+
+void store_set_clock(struct store *store, int64_t (*now)(void *ctx), void *ctx)
+{
+    store->sharing.now = now;
+    store->sharing.now_ctx = ctx;
+}
+
+int64_t store_lease(const struct store *store)
+{
+    return ops_of(store) ? store->sharing.lease : INT64_MAX;
+}
+
+void sharing_handed(struct store *store, struct store_txn *txn)
+{
+    const struct sharing *s = &store->sharing;
+
+    txn->handed_ms = s->now ? s->now(s->now_ctx) : INT64_MIN;
+}
+
+/* The beat has moved at some time after the handing over; the completion may be much later. */
+void sharing_ended(struct store *store, const struct store_txn *txn)
+{
+    struct sharing *s = &store->sharing;
+
+    if (txn->result == X4_OK && txn->handed_ms != INT64_MIN)
+        s->lease = txn->handed_ms + STORE_LEASE_MS;
+    if (txn->result != X4_EFENCED || s->fenced)
+        return;
+    s->fenced = true;
+    s->lease = INT64_MIN;
+    for (const struct store_listener *l = s->listeners; l; l = l->next) {
+        if (l->fenced)
+            l->fenced(l->ctx);
+    }
+}
+
+static void beaten(void *ctx, int result)
+{
+    (void)result;
+    ((struct sharing *)ctx)->beating = false;
+}
+
+void store_beat(struct store *store)
+{
+    struct sharing *s = &store->sharing;
+    struct store_txn *txn;
+
+    if (!s->now || s->beating || s->fenced ||
+        store_lease(store) > s->now(s->now_ctx) + STORE_LEASE_MS - STORE_BEAT_MS)
+        return;
+    txn = store_begin(store);
+    s->beating = txn != NULL;
+    if (txn)
+        store_commit(&txn, beaten, s);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct store_place store_place_of(const struct store_queued *queued)
+{
+    const int priority = queued->object.priority;
+    const int rank = priority == 2 ? 0 : priority == 0 ? 1 : 2;
+
+    return (struct store_place){rank, queued->object.arrival_ms, queued->item.id};
+}
+
+int store_look_now(struct store *store, struct arena *arena, struct store_look *out)
+{
+    return ops_of(store) ? ops_of(store)->look_now(store->engine, arena, out) : X4_EUNSUPP;
+}
+
+int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
+                     void *ctx)
+{
+    return ops_of(store) ? ops_of(store)->scan_queue(store->engine, page, each, ctx) : X4_EUNSUPP;
+}
+
+int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_queued_fn *each,
+                   void *ctx)
+{
+    return ops_of(store) ? ops_of(store)->scan_ids(store->engine, ids, count, each, ctx)
+                         : X4_EUNSUPP;
+}
+
+int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx)
+{
+    return ops_of(store) ? ops_of(store)->scan_lengths(store->engine, each, ctx) : X4_EUNSUPP;
+}
+
+int store_scan_orders(struct store *store, store_order_fn *each, void *ctx)
+{
+    return ops_of(store) ? ops_of(store)->scan_orders(store->engine, each, ctx) : X4_EUNSUPP;
+}
+
+int store_directory_version(struct store *store, int64_t *out)
+{
+    *out = 0;
+    return ops_of(store) ? ops_of(store)->directory_version(store->engine, out) : X4_OK;
+}

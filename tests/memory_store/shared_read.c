@@ -1,0 +1,345 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "memory_store/member.h"
+#include "store/record.h"
+
+#include <time.h>
+
+/* The tables, locked; NULL: there is no line. */
+static struct engine_memory *reach(struct engine *engine)
+{
+    const struct member *m = member_of(engine);
+
+    pthread_mutex_lock(&m->db->tables->lock);
+    if (!(m->faults & MEMORY_OFFLINE))
+        return m->db->tables;
+    pthread_mutex_unlock(&m->db->tables->lock);
+    return NULL;
+}
+
+static int leave(struct engine_memory *e, int rc)
+{
+    pthread_mutex_unlock(&e->lock);
+    return rc;
+}
+
+const void *member_next(const struct engine_memory *e, char table, struct kv_entry *at)
+{
+    struct memory_key prefix;
+
+    memory_key_table(&prefix, table);
+    return memory_next(e, &prefix, at) ? at->value : NULL;
+}
+
+/* ---- what every engine answers --------------------------------------------------------------- */
+
+#define PASS_ON(read, ...)                                                                         \
+    struct engine_memory *e = reach(engine);                                                       \
+    return e ? leave(e, read(&e->base, __VA_ARGS__)) : X4_EAGAIN
+
+static int get_object(struct engine *engine, int64_t id, struct arena *arena,
+                      struct store_object *out)
+{
+    PASS_ON(memory_get_object, id, arena, out);
+}
+
+static int read_content(struct engine *engine, int64_t id, struct content_span *span)
+{
+    PASS_ON(memory_read_content, id, span);
+}
+
+static int get_partial(struct engine *engine, int64_t id, struct arena *arena,
+                       struct store_partial *out)
+{
+    PASS_ON(memory_get_partial, id, arena, out);
+}
+
+static int read_partial(struct engine *engine, int64_t id, uint32_t seq, void *to, size_t *got)
+{
+    PASS_ON(memory_read_partial, id, seq, to, got);
+}
+
+static int scan_partials(struct engine *engine, store_partial_fn *each, void *ctx)
+{
+    PASS_ON(memory_scan_partials, each, ctx);
+}
+
+static int get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
+{
+    PASS_ON(memory_get_item, id, arena, out);
+}
+
+static int scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
+{
+    PASS_ON(memory_scan_items, each, ctx);
+}
+
+static int has_digest(struct engine *engine, struct slice digest, bool *out)
+{
+    PASS_ON(memory_has_digest, digest, out);
+}
+
+static int scan_deliveries(struct engine *engine, const struct delivery_range *range,
+                           bool (*each)(void *ctx, const struct store_delivery *delivery),
+                           void *ctx)
+{
+    PASS_ON(memory_scan_deliveries, range, each, ctx);
+}
+
+static int tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
+{
+    PASS_ON(memory_tally_deliveries, mailbox, out);
+}
+
+static int get_delivery(struct engine *engine, int64_t id, struct arena *arena,
+                        struct store_delivery *out)
+{
+    PASS_ON(memory_get_delivery, id, arena, out);
+}
+
+static int scan_track(struct engine *engine, struct slice local_id, int64_t after,
+                      bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+{
+    PASS_ON(memory_scan_track, local_id, after, each, ctx);
+}
+
+static int scan_track_before(struct engine *engine, int64_t before,
+                             bool (*each)(void *ctx, const struct store_track *track), void *ctx)
+{
+    PASS_ON(memory_scan_track_before, before, each, ctx);
+}
+
+static int scan_events(struct engine *engine, const struct store_event_filter *range,
+                       bool (*each)(void *ctx, const struct store_event *event), void *ctx)
+{
+    PASS_ON(memory_scan_events, range, each, ctx);
+}
+
+static int scan_notes(struct engine *engine, const struct store_note_range *range,
+                      bool (*each)(void *ctx, const struct store_note *note), void *ctx)
+{
+    PASS_ON(memory_scan_notes, range, each, ctx);
+}
+
+static int scan_entries(struct engine *engine,
+                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
+{
+    PASS_ON(memory_scan_entries, each, ctx);
+}
+
+static int check(struct engine *engine, char *text, size_t size)
+{
+    PASS_ON(memory_check, text, size);
+}
+
+/* ---- queues ---------------------------------------------------------------------------------- */
+
+static struct store_queued queued_of(const struct engine_memory *e, const struct store_item *item)
+{
+    const struct store_object *object = memory_get(e, 'O', item->object_id);
+    struct store_queued queued = {.item = *item, .object = *object};
+
+    queued.object.envelope = queued.object.content = SLICE_NONE;
+    return queued;
+}
+
+static int scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
+                      void *ctx)
+{
+    struct memory_key after = memory_key_of2('Q', page->after.rank, page->after.arrival_ms);
+    struct engine_memory *e = reach(engine);
+    struct kv_entry at = {.value = NULL};
+    unsigned left = page->limit;
+    const int64_t *id;
+
+    if (!e)
+        return X4_EAGAIN;
+    memory_key_int(&after, page->after.id);
+    at.key = memory_key(&after);
+    while (left > 0 && (id = member_next(e, 'Q', &at))) {
+        const struct store_queued queued = queued_of(e, memory_get(e, 'I', *id));
+
+        if (slice_eq(queued.item.queue, page->queue))
+            left = each(ctx, &queued) ? left - 1 : 0;
+    }
+    return leave(e, X4_OK);
+}
+
+static int scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
+                    void *ctx)
+{
+    struct engine_memory *e = reach(engine);
+    bool go_on = true;
+
+    if (!e)
+        return X4_EAGAIN;
+    for (size_t i = 0; go_on && i < count; i++) {
+        const struct store_item *item = memory_get(e, 'I', ids[i]);
+
+        if (item) {
+            const struct store_queued queued = queued_of(e, item);
+
+            go_on = each(ctx, &queued);
+        }
+    }
+    return leave(e, X4_OK);
+}
+
+int64_t member_queue_length(const struct engine_memory *e, struct slice dn)
+{
+    struct kv_entry at = {.value = NULL};
+    const struct store_item *item;
+    int64_t length = 0;
+
+    while ((item = member_next(e, 'I', &at)))
+        length += slice_eq(item->queue, dn);
+    return length;
+}
+
+/* False: the slice is among them already. */
+static bool add_new(struct buf *slices, struct slice dn)
+{
+    struct slice known;
+
+    for (size_t at = 0; at < slices->len; at += sizeof(known)) {
+        memcpy(&known, slices->p + at, sizeof(known));
+        if (slice_eq(known, dn))
+            return false;
+    }
+    buf_append(slices, &dn, sizeof(dn));
+    return true;
+}
+
+static int scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
+{
+    struct engine_memory *e = reach(engine);
+    struct kv_entry at = {.value = NULL};
+    const struct store_item *item;
+    struct buf told;
+    int rc;
+
+    if (!e)
+        return X4_EAGAIN;
+    buf_init(&told, MEMBER_OCTETS_MAX);
+    while (!told.error && (item = member_next(e, 'I', &at))) {
+        if (add_new(&told, item->queue) &&
+            !each(ctx, item->queue, member_queue_length(e, item->queue)))
+            break;
+    }
+    rc = told.error;
+    buf_free(&told);
+    return leave(e, rc);
+}
+
+/* ---- the cluster ----------------------------------------------------------------------------- */
+
+static int scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
+{
+    struct engine_memory *e = reach(engine);
+    struct kv_entry at = {.value = NULL};
+    const struct store_order *order;
+
+    if (!e)
+        return X4_EAGAIN;
+    while ((order = member_next(e, 'o', &at))) {
+        const int64_t turn = slice_present(order->answer) ? store_epoch_of(order->id) : order->to;
+
+        if (turn == engine->epoch && !each(ctx, order))
+            break;
+    }
+    return leave(e, X4_OK);
+}
+
+int64_t member_directory(const struct engine_memory *e)
+{
+    const int64_t *version = memory_get(e, 'v', 0);
+
+    return version ? *version : 0;
+}
+
+static int directory_version(struct engine *engine, int64_t *out)
+{
+    struct engine_memory *e = reach(engine);
+
+    if (!e)
+        return X4_EAGAIN;
+    *out = member_directory(e);
+    return leave(e, X4_OK);
+}
+
+/* All its records as an array; NULL: out of memory. */
+static const void *copy_table(const struct engine_memory *e, char table,
+                              const struct record_shape *shape, struct arena *arena, size_t *count)
+{
+    struct kv_entry at = {.value = NULL};
+    char *rows;
+
+    while (member_next(e, table, &at))
+        ++*count;
+    rows = arena_array(arena, *count + 1, shape->size);
+    at.key = SLICE_NONE;
+    for (size_t i = 0; rows && i < *count; i++) {
+        if (record_copy(shape, arena, member_next(e, table, &at), rows + i * shape->size))
+            return NULL;
+    }
+    return rows;
+}
+
+static bool note_order(void *ctx, const struct store_order *order)
+{
+    (void)order;
+    *(bool *)ctx = true;
+    return false;
+}
+
+static int64_t clock_ms(const struct memory_hooks *hooks)
+{
+    struct timespec now;
+
+    if (hooks->clock_ms)
+        return hooks->clock_ms(hooks->ctx);
+    clock_gettime(CLOCK_REALTIME, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static int look_now(struct engine *engine, struct arena *arena, struct store_look *out)
+{
+    struct engine_memory *e = reach(engine);
+
+    if (!e)
+        return X4_EAGAIN;
+    *out = (struct store_look){.directory = member_directory(e),
+                               .clock_ms = clock_ms(&member_of(engine)->db->hooks),
+                               .last_event = e->last_event};
+    out->nodes = copy_table(e, 'n', &record_node, arena, &out->node_count);
+    out->queues = copy_table(e, 'q', &record_queue, arena, &out->queue_count);
+    out->calls = copy_table(e, 'c', &member_call, arena, &out->call_count);
+    (void)scan_orders(engine, note_order, &out->has_orders);
+    return leave(e, out->nodes && out->queues && out->calls ? X4_OK : X4_ENOMEM);
+}
+
+void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
+{
+    ops->get_object = get_object;
+    ops->read_content = read_content;
+    ops->get_partial = get_partial;
+    ops->read_partial = read_partial;
+    ops->scan_partials = scan_partials;
+    ops->get_item = get_item;
+    ops->scan_items = scan_items;
+    ops->has_digest = has_digest;
+    ops->scan_deliveries = scan_deliveries;
+    ops->tally_deliveries = tally_deliveries;
+    ops->get_delivery = get_delivery;
+    ops->scan_track = scan_track;
+    ops->scan_track_before = scan_track_before;
+    ops->scan_events = scan_events;
+    ops->scan_notes = scan_notes;
+    ops->scan_entries = scan_entries;
+    ops->check = check;
+    shared->look_now = look_now;
+    shared->scan_queue = scan_queue;
+    shared->scan_ids = scan_ids;
+    shared->scan_lengths = scan_lengths;
+    shared->scan_orders = scan_orders;
+    shared->directory_version = directory_version;
+}

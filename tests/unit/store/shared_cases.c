@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "shared_cases.h"
+
+#include "fixture.h"
+#include "store/shared.h"
+
+#include <poll.h>
+
+enum { PATIENCE_MS = 30000, ARENA_MAX = 16 * 1024 * 1024 };
+#define OUT SLICE_LIT("/cn=out")
+
+static const struct shared_engine *engine;
+static struct fixture nodes[2];
+static struct fixture *const a = &nodes[0], *const b = &nodes[1];
+static struct seen told; /* to b */
+static int64_t now_ms;
+
+static void looked(void *ctx, const struct store_look *look)
+{
+    assert_non_null(look);
+    see(ctx, "nodes=%zu ", look->node_count);
+}
+
+static void heard(void *ctx, const struct store_news *news, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (news[i].kind == STORE_NEWS_ITEM)
+            see(ctx, "%lld/%lld ", (long long)news[i].id, (long long)news[i].about);
+    }
+}
+
+static void fenced(void *ctx)
+{
+    see(ctx, "fenced ");
+}
+
+static int64_t read_clock(void *ctx)
+{
+    return *(const int64_t *)ctx;
+}
+
+static int setup(void **state)
+{
+    static struct store_listener listener = {NULL, looked, heard, fenced, &told};
+    struct store_params params = {.engine = NULL};
+
+    (void)state;
+    engine->create(&params);
+    for (struct fixture *f = a; f <= b; f++) {
+        *f = (struct fixture){.params = params};
+        f->params.owner = f == a ? "a" : "b";
+        arena_init(&f->arena, ARENA_MAX);
+        fixture_reopen(f);
+    }
+    told = (struct seen){.count = 0};
+    store_listen(b->store, &listener);
+    store_set_clock(b->store, read_clock, &now_ms);
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    for (struct fixture *f = a; f <= b; f++) {
+        store_close(&f->store);
+        arena_free(&f->arena);
+    }
+    engine->destroy();
+    return 0;
+}
+
+static struct store_look look(struct fixture *f)
+{
+    struct store_look seen;
+
+    assert_int_equal(store_look_now(f->store, &f->arena, &seen), X4_OK);
+    return seen;
+}
+
+static void await_told(unsigned count, const char *text)
+{
+    for (int ms = 0; ms < PATIENCE_MS && told.count < count; ms++) {
+        poll(NULL, 0, 1);
+        store_dispatch(b->store);
+    }
+    assert_string_equal(told.text, text);
+}
+
+static void each_start_has_a_row(void **state)
+{
+    const struct store_node_state said = {7, 1, SLICE_LIT("192.0.2.1"), SLICE_LIT("{}")};
+    const int64_t first = store_epoch(b->store);
+    struct store_look seen;
+
+    (void)state;
+    fixture_reopen(b);
+    COMMIT_OK(b, store_set_node(txn, &said));
+    seen = look(a);
+    assert_int_equal(seen.node_count, 3);
+    assert_true(!seen.nodes[0].dead && seen.nodes[1].dead && !seen.nodes[2].dead);
+    assert_int_equal(seen.nodes[2].epoch, store_epoch_of(store_new_id(b->store)));
+    assert_slice(seen.nodes[2].name, "b");
+    assert_int_equal(seen.nodes[2].state.directory, 7);
+    assert_int_equal(seen.nodes[2].state.flags, 1);
+    assert_slice(seen.nodes[2].state.addresses, "192.0.2.1");
+    assert_slice(seen.nodes[2].state.json, "{}");
+    COMMIT_OK(a, store_forget_node(txn, first));
+    COMMIT_OK(a, store_forget_node(txn, store_epoch(b->store)));
+    assert_int_equal(look(a).node_count, 2);
+}
+
+static void a_node_that_was_taken_stores_nothing(void **state)
+{
+    struct store_node seen = look(a).nodes[1];
+
+    (void)state;
+    COMMIT_OK(b, (void)txn);
+    COMMIT_FAILS(a, X4_ESTALE, store_take_node(txn, &seen));
+    seen = look(a).nodes[1];
+    COMMIT_OK(a, store_take_node(txn, &seen));
+    COMMIT_FAILS(a, X4_ESTALE, store_take_node(txn, &seen));
+    assert_int_equal(put_message(b, 1, 2, "late"), X4_EFENCED);
+    COMMIT_FAILS(b, X4_EFENCED, (void)txn);
+    assert_string_equal(told.text, "fenced ");
+    assert_true(store_lease(b->store) == INT64_MIN);
+    assert_int_equal(count_items(a), 0);
+}
+
+static void a_partial_outlives_its_node(void **state)
+{
+    static uint8_t chunk[LIMIT_CHUNK];
+    const int64_t id = store_new_id(b->store);
+    const struct store_item item = make_item(1, id);
+    struct store_object object = make_object(a, id, NULL);
+
+    (void)state;
+    COMMIT_OK(b, store_put_chunk(txn, id, 0, slice_make(chunk, sizeof(chunk))));
+    COMMIT_OK(b, store_put_partial(txn, &(struct store_partial){id, .chunks = 1}));
+    COMMIT_OK(b, store_put_chunk(txn, id, 1, slice_make(chunk, sizeof(chunk))));
+    COMMIT_OK(b, store_put_chunk(txn, id, 2, slice_make(chunk, sizeof(chunk))));
+    COMMIT_OK(a, store_take_node(txn, &look(a).nodes[1]));
+    COMMIT_OK(a, store_put_chunk(txn, id, 1, SLICE_LIT("end")));
+    object.content_len = LIMIT_CHUNK + 3;
+    COMMIT_OK(a, {
+        store_delete_partial(txn, id);
+        store_put_object(txn, &object);
+        store_put_item(txn, &item);
+    });
+    assert_sound(a);
+}
+
+static void the_lease_counts_from_the_handing_over(void **state)
+{
+    (void)state;
+    assert_true(store_lease(b->store) == INT64_MIN);
+    now_ms = 5000;
+    store_beat(b->store);
+    now_ms += STORE_BEAT_MS - 1;
+    store_beat(b->store);
+    store_flush(b->store);
+    store_beat(b->store);
+    assert_int_equal(store_in_hand(b->store), 0);
+    COMMIT_FAILS(b, X4_ENOTFOUND, store_end_item(txn, 1, 2));
+    assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
+    now_ms++;
+    store_beat(b->store);
+    store_flush(b->store);
+    assert_int_equal(store_lease(b->store), now_ms + STORE_LEASE_MS);
+}
+
+static void others_hear_of_what_was_committed(void **state)
+{
+    (void)state;
+    store_ask_look(b->store);
+    store_ask_look(b->store);
+    await_told(1, "nodes=2 ");
+    COMMIT_OK(b, store_tell(txn, STORE_NEWS_ITEM, 1, 0));
+    COMMIT_FAILS(a, X4_ESTALE, {
+        store_tell(txn, STORE_NEWS_ITEM, 2, 0);
+        store_expect(txn, 9);
+    });
+    COMMIT_OK(a, store_tell(txn, STORE_NEWS_ITEM, 3, -4));
+    await_told(2, "nodes=2 3/-4 ");
+}
+
+static void a_queue_moves_only_as_it_was_seen(void **state)
+{
+    struct store_queue seen;
+
+    (void)state;
+    COMMIT_OK(a, store_add_queue(txn, OUT));
+    seen = look(a).queues[0];
+    COMMIT_OK(a, store_move_queue(txn, &seen, store_epoch(a->store)));
+    COMMIT_OK(b, store_add_queue(txn, OUT));
+    COMMIT_FAILS(b, X4_ESTALE, store_move_queue(txn, &seen, store_epoch(b->store)));
+    COMMIT_OK(a, store_set_queue(txn, OUT, &(struct store_queue_state){.length = 5}));
+    COMMIT_OK(b, store_set_queue(txn, OUT, &(struct store_queue_state){.length = 6}));
+    COMMIT_OK(b, store_drop_queue(txn, OUT));
+    assert_int_equal(put_message(b, 1, 2, "x"), X4_OK);
+    COMMIT_OK(a, store_drop_queue(txn, OUT));
+    assert_int_equal(look(b).queue_count, 1);
+    assert_int_equal(look(b).queues[0].home, store_epoch(a->store));
+    assert_int_equal(look(b).queues[0].moves, 1);
+    assert_int_equal(look(b).queues[0].state.length, 5);
+    COMMIT_OK(a, store_end_item(txn, 2, 1));
+    COMMIT_OK(a, store_drop_queue(txn, OUT));
+    assert_int_equal(look(b).queue_count, 0);
+    COMMIT_OK(a, store_add_queue(txn, OUT));
+    COMMIT_FAILS(b, X4_ESTALE, store_move_queue(txn, &seen, store_epoch(b->store)));
+}
+
+static void only_the_first_decision_counts(void **state)
+{
+    const struct store_delivery delivery = {3, 1, .mailbox = SLICE_LIT("/cn=box")};
+    const struct store_item item = make_item(2, 1);
+    struct store_object object;
+    int64_t version;
+    bool full;
+
+    (void)state;
+    assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
+    assert_true(store_mailbox_is_full(b->store, delivery.mailbox, 1, &full) == X4_OK && !full);
+    COMMIT_OK(a, store_put_delivery(txn, &delivery));
+    assert_true(store_mailbox_is_full(b->store, delivery.mailbox, 1, &full) == X4_OK && full);
+    COMMIT_OK(b, store_set_item(txn, &item));
+    COMMIT_OK(b, store_end_item(txn, 2, 1));
+    COMMIT_FAILS(a, X4_ENOTFOUND, store_end_item(txn, 2, 1));
+    COMMIT_FAILS(a, X4_ENOTFOUND, store_set_item(txn, &item));
+    COMMIT_OK(a, store_end_delivery(txn, 3, 1));
+    COMMIT_FAILS(b, X4_ENOTFOUND, store_end_delivery(txn, 3, 1));
+    assert_int_equal(store_get_object(a->store, 1, &a->arena, &object), X4_ENOTFOUND);
+    COMMIT_OK(a, store_claim_digest(txn, SLICE_LIT("d"), 9));
+    COMMIT_FAILS(b, X4_EEXIST, store_claim_digest(txn, SLICE_LIT("d"), 9));
+    COMMIT_OK(a, store_expect(txn, 0));
+    COMMIT_FAILS(b, X4_ESTALE, store_expect(txn, 0));
+    assert_true(store_directory_version(b->store, &version) == X4_OK && version == 1);
+    assert_int_equal(look(b).directory, 1);
+}
+
+static int call(struct fixture *f, const char *queue)
+{
+    struct store_txn *txn = store_begin(f->store);
+
+    store_take_call(txn, &(struct store_call){store_new_id(f->store), slice_str(queue)}, 2);
+    return commit_wait(f, &txn);
+}
+
+static void calls_are_counted_over_all_nodes(void **state)
+{
+    (void)state;
+    assert_int_equal(call(a, "/cn=1"), X4_OK);
+    assert_int_equal(call(b, "/cn=1"), X4_OK);
+    assert_int_equal(call(b, "/cn=1"), X4_EBUSY);
+    assert_int_equal(call(a, "/cn=2"), X4_OK);
+    COMMIT_OK(a, store_end_call(txn, look(a).calls[0].id));
+    assert_int_equal(call(b, "/cn=1"), X4_OK);
+    COMMIT_OK(a, store_take_node(txn, &look(a).nodes[1]));
+    assert_int_equal(look(a).call_count, 1);
+    assert_slice(look(a).calls[0].queue, "/cn=2");
+}
+
+static bool see_order(void *ctx, const struct store_order *order)
+{
+    see(ctx, "%.*s", SLICE_ARG(order->what));
+    return !slice_present(order->answer) || see(ctx, "=%.*s", SLICE_ARG(order->answer));
+}
+
+static void assert_orders(struct fixture *f, const char *text)
+{
+    struct seen seen = {.count = 0};
+
+    assert_int_equal(store_scan_orders(f->store, see_order, &seen), X4_OK);
+    assert_string_equal(seen.text, text);
+    assert_int_equal(look(f).has_orders, *text != 0);
+}
+
+static void an_order_goes_there_and_back(void **state)
+{
+    const struct store_order order = {store_new_id(a->store), store_epoch(b->store),
+                                      .what = SLICE_LIT("1")};
+
+    (void)state;
+    COMMIT_OK(a, store_put_order(txn, &order));
+    assert_orders(a, "");
+    assert_orders(b, "1");
+    COMMIT_OK(b, store_answer_order(txn, order.id, SLICE_LIT("2")));
+    assert_orders(a, "1=2");
+    assert_orders(b, "");
+    COMMIT_OK(a, store_delete_order(txn, order.id));
+    COMMIT_OK(b, store_answer_order(txn, order.id, SLICE_LIT("3")));
+    assert_orders(a, "");
+}
+
+static bool see_queued(void *ctx, const struct store_queued *queued)
+{
+    ((struct store_page *)ctx)->after = store_place_of(queued);
+    return see(&told, "%lld", (long long)queued->item.id);
+}
+
+static bool see_length(void *ctx, struct slice queue, int64_t items)
+{
+    assert_int_equal(items, slice_eq(queue, OUT) ? 5 : 1);
+    return see(ctx, "q");
+}
+
+static void a_queue_is_read_in_pages(void **state)
+{
+    struct store_page page = {OUT, .limit = 2};
+
+    (void)state;
+    for (int id = 1; id <= 6; id++) {
+        struct store_object object = make_object(a, id, "x");
+        struct store_item item = make_item(id, id);
+
+        object.priority = id % 3;
+        object.arrival_ms = id == 4 ? 1 : 2;
+        if (id == 5)
+            item.queue = SLICE_LIT("/cn=other");
+        COMMIT_OK(a, {
+            store_put_object(txn, &object);
+            store_put_item(txn, &item);
+        });
+    }
+    for (int i = 0; i < 4; i++) {
+        assert_int_equal(store_scan_queue(b->store, &page, see_queued, &page), X4_OK);
+        see(&told, "|");
+    }
+    assert_int_equal(store_scan_ids(b->store, (int64_t[]){9, 5}, 2, see_queued, &page), X4_OK);
+    assert_int_equal(store_scan_lengths(b->store, see_length, &told), X4_OK);
+    assert_string_equal(told.text, "23|64|1||5qq");
+}
+
+#define SHARED(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int run_shared_cases(const struct shared_engine *with)
+{
+    const struct CMUnitTest tests[] = {
+        SHARED(each_start_has_a_row),
+        SHARED(a_node_that_was_taken_stores_nothing),
+        SHARED(a_partial_outlives_its_node),
+        SHARED(the_lease_counts_from_the_handing_over),
+        SHARED(others_hear_of_what_was_committed),
+        SHARED(a_queue_moves_only_as_it_was_seen),
+        SHARED(only_the_first_decision_counts),
+        SHARED(calls_are_counted_over_all_nodes),
+        SHARED(an_order_goes_there_and_back),
+        SHARED(a_queue_is_read_in_pages),
+    };
+
+    engine = with;
+    return cmocka_run_group_tests_name(with->name, tests, NULL, NULL);
+}
