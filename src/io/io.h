@@ -89,6 +89,8 @@ enum { IO_RESERVED_FILES = 128 };
 struct io_ops {
     int64_t (*now)(struct io *io);  /* monotonic ms */
     int64_t (*wall)(struct io *io); /* ms since 1970 UTC */
+    /* now() may stand still during a turn of the loop: this moves it on. NULL: there is no need. */
+    void (*update_now)(struct io *io);
     struct io_timer *(*timer_new)(struct io *io, void (*fire)(void *ctx), void *ctx);
     void (*timer_set)(struct io_timer *t, int64_t delay_ms); /* resets; < 0 stops */
     void (*timer_free)(struct io_timer **t);

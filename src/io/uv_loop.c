@@ -54,6 +54,11 @@ static int64_t op_now(struct io *io)
     return (int64_t)uv_now(&uv_of(io)->loop);
 }
 
+static void op_update_now(struct io *io)
+{
+    uv_update_time(&uv_of(io)->loop);
+}
+
 static int64_t op_wall(struct io *io)
 {
     uv_timeval64_t now;
@@ -303,6 +308,7 @@ void io_uv_unpoll_fd(struct io *io, int fd)
 
 static const struct io_ops ops = {
     .now = op_now,
+    .update_now = op_update_now,
     .wall = op_wall,
     .timer_new = op_timer_new,
     .timer_set = op_timer_set,

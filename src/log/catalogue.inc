@@ -441,4 +441,34 @@ EVENT(GATEWAY_QUARANTINED, 20530, ERROR, INTERNAL,
 EVENT(GATEWAY_NOT_QUARANTINED, 20531, ERROR, INTERNAL,
       "{detail}; no copy can be kept in {directory}: {cause}",
       "Delete old files there: it holds 1000 files or 1 GiB.")
+EVENT(NODE_GONE, 20620, WARNING, X400,
+      "node {name} is gone; the others take over its queues ({count})",
+      "Mail goes on. Look at that machine and its way to the database.")
+EVENT(NODE_FENCED, 20621, ERROR, X400,
+      "this node (epoch {epoch}) was taken for dead, and has to start again",
+      "It stood still, or was cut off from the database. No mail is lost.")
+EVENT(NODE_FROZEN, 20622, WARNING, X400,
+      "no answer from the database for {ms} ms: binds are refused, transfers wait",
+      "Check the database and the network. The node goes on by itself.")
+EVENT(NODE_THAWED, 20623, INFO, X400,
+      "the database answers again after {seconds} s", "")
+EVENT(NODE_DRAINS, 20624, INFO, X400,
+      "this node drains: binds are refused, associations end (queued here: {count})", "")
+EVENT(NODE_RESUMES, 20625, INFO, X400,
+      "this node no longer drains (queued here: {count})", "")
+EVENT(QUEUE_ADOPTED, 20626, INFO, X400,
+      "this node is now the home of {queue} (items: {count})", "")
+EVENT(ITEMS_MISSED, 20627, ERROR, INTERNAL,
+      "the home of {queue} has not heard of some items ({count}), and reads them now",
+      "They are only late. Report this if it happens again.")
+EVENT(CLOCKS_APART, 20628, WARNING, X400,
+      "this node's clock differs from the database's by {ms} ms",
+      "Run NTP on all nodes and database servers.")
+EVENT(CLOCK_WRONG, 20629, ERROR, X400,
+      "this node's clock differs from the database's by {ms} ms: it refuses binds and gives up its queues",
+      "Set the clock that is wrong. The node goes on by itself.")
+EVENT(CLOCKS_AGREE, 20630, INFO, X400,
+      "this node's clock agrees with the database's again (difference: {ms} ms)", "")
+EVENT(NODE_BUSY, 20631, INFO, X400,
+      "bind of {connector} from {peer} is refused as busy, state of this node: {detail}", "")
 /* clang-format on */

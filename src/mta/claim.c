@@ -331,7 +331,7 @@ bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
     const int result = store_find_digest(w->mta->store, slice_make(digest, MTA_DIGEST));
 
     if (result && result != X4_ENOTFOUND && !w->error)
-        w->error = result;
+        w->error = mta_read_result(w->mta, result);
     return result == X4_OK;
 }
 
@@ -354,6 +354,17 @@ bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
 
     make_key(w, claim, key);
     return mta_work_finds(w, key);
+}
+
+bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
+{
+    if (w->root->claimed && *slot(w->root, key))
+        return true;
+    if (!w->root->is_hasty && mta_work_finds(w, key))
+        return false;
+    remember(w, key);
+    store_claim_digest(w->txn, slice_make(key, MTA_DIGEST), until_ms);
+    return true;
 }
 
 bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)

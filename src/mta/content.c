@@ -37,6 +37,8 @@ static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t 
     const int error = store_read_content(c->store, c->object_id, offset, to, len, got);
 
     c->unreadable |= error != X4_OK;
+    if (error && c->store == c->mta->store)
+        (void)mta_read_result(c->mta, error);
     return error ? X4_EIO : X4_OK;
 }
 

@@ -48,3 +48,23 @@ enum mta_node_state mta_node_state_of(int flags);
 int64_t mta_node_silence_ms(const struct mta *mta, int64_t epoch);
 /* By how much this node's clock is ahead of the store's, at least. */
 int64_t mta_node_skew_ms(const struct mta *mta);
+
+/* ---- for connectors -------------------------------------------------------------------------- */
+
+/* changed() follows a change of the node's state, or of whose a queue is. There is one observer. */
+void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx);
+/* Those that connectors can call from on this machine; the text is opaque. X4_ENOMEM. */
+int mta_node_set_addresses(struct mta *mta, struct slice addresses);
+/* May a transfer of the queue's items begin here? */
+bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
+/* Is it certain at this very moment that no other node has taken our queues? */
+bool mta_has_lease(const struct mta *mta);
+/* Has a read failed only because the store does not answer for now? */
+bool mta_is_stalled(const struct mta *mta);
+/* The peer offers to take its mail at this node: asks the home for the queue. again: only if the
+ * home is known not to reach the peer. */
+void mta_want_queue(struct mta *mta, const struct mta_queue *queue, bool again);
+/* News about a queue, in a transaction of their own; and whether some are about this one. */
+void mta_tell_about(struct mta *mta, const struct mta_queue *queue, enum store_news_kind kind,
+                    int64_t id);
+bool mta_news_concern(const struct store_news *news, const struct mta_queue *queue);

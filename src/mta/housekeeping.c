@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Periodic work: items whose retry is due, expired items, old records. */
+#include "mta/cluster.h"
 #include "mta/work.h"
 
 #include "base/error.h"
@@ -51,7 +52,7 @@ static size_t expire_some(struct mta *mta, size_t most)
         if (item->place != MTA_PLACE_TAKEN && mta_batch_must_wait(mta, item, true))
             break;
         mta_ages_put(&mta->ages, item, now + MTA_HOUSEKEEPING_MS); /* in case it stays */
-        if (item->place != MTA_PLACE_TAKEN) {
+        if (item->place != MTA_PLACE_TAKEN && !item->queue->tenure.leaving) {
             expire(mta, item);
             returned++;
         }
@@ -68,7 +69,7 @@ static size_t redecide_orphans(struct mta *mta, size_t most)
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 
         if (done < most && q->ready_count && *q->dn == '/' &&
-            !directory_find(mta->settings->directory, q->dn))
+            !directory_find(mta->settings->directory, q->dn) && mta_directory_is_current(mta))
             done += mta_queue_redecide(mta, q, most - done);
     }
     return done;
@@ -89,7 +90,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 /* It is then run again by what it waits for. */
 static bool batch_waits(const struct mta *mta)
 {
-    return mta->batch_reading || !list_empty(&mta->concluding);
+    return mta->batch_reading || !list_empty(&mta->concluding) || mta_is_halted(mta);
 }
 
 bool mta_batch_is_full(const struct mta *mta)
@@ -205,7 +206,7 @@ void mta_housekeeping(void *ctx)
     }
     mta_check_queues(mta);
     mta_run_batch(mta); /* also reroutes items of removed connectors */
-    if (now >= mta->next_expire_ms)
+    if (now >= mta->next_expire_ms && mta_does_upkeep(mta) && !mta_is_halted(mta))
         clean_up(mta, now);
     mta_housekeeping_by(mta, next);
 }

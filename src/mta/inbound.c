@@ -13,6 +13,8 @@
 
 #include <stdlib.h>
 
+enum { DECISIONS_MAX = 8 }; /* upon one reception, on a shared store */
+
 static void in_free(struct mta_in *in)
 {
     list_remove(&in->link);
@@ -197,6 +199,13 @@ void mta_in_drop(struct mta_in **handle)
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
+/* On a shared store a read may get no answer, and another node may be quicker with a claim. Neither
+ * is a reason to refuse the peer. A submission has more in its transaction than we could repeat. */
+static bool may_decide_again(const struct mta_in *in)
+{
+    return in->mta->cluster && !in->submission && !in->error && in->decisions < DECISIONS_MAX;
+}
+
 /* Writes the object. Short contents are part of it, of long ones the last chunk is still to be
  * written. */
 static void put_object(struct mta_in *in, struct mta_work *w)
@@ -204,7 +213,10 @@ static void put_object(struct mta_in *in, struct mta_work *w)
     if (in->pending->kept)
         store_delete_partial(w->txn, in->object_id);
     if (in->chunks) {
-        store_give_chunk(w->txn, in->object_id, in->chunks, &in->chunk);
+        if (may_decide_again(in))
+            store_put_chunk(w->txn, in->object_id, in->chunks, buf_view(&in->chunk));
+        else
+            store_give_chunk(w->txn, in->object_id, in->chunks, &in->chunk);
         mta_work_put_object(w, SLICE_NONE);
     } else {
         mta_work_put_object(w, buf_view(&in->chunk));
@@ -340,11 +352,11 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
         return error;
     if (error)
         return quarantine(in, w, x4_strerror(error), in->framed.error_at);
-    error = mta_digest_end(in->digest, in->source, p1_in_head(&in->split), w->digest);
-    if (error)
-        return error;
+    memcpy(w->digest, in->apdu_digest, MTA_DIGEST);
     if (mta_work_is_duplicate(w) && !mta_work_accept_resend(w))
         return w->error ? w->error : drop_duplicate(in, w);
+    if (w->error)
+        return w->error;
     store_claim_digest(w->txn, slice_make(w->digest, sizeof(w->digest)),
                        w->arrival_ms + in->mta->settings->duplicate_ms);
     in->mta->counters.received++;
@@ -354,15 +366,21 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     return X4_OK;
 }
 
+static int end_digests(struct mta_in *in)
+{
+    const int error = in->content_len ? mta_digest_content(in->digest, in->checksum) : X4_OK;
+
+    if (error || in->submission || in->framing)
+        return error;
+    return mta_digest_end(in->digest, in->source, p1_in_head(&in->split), in->apdu_digest);
+}
+
 /* The content distinguishes objects with the same identifier. */
 static int take_checksum(struct mta_in *in, struct mta_work *w)
 {
-    uint8_t sum[MTA_CHECKSUM];
-    int error = in->content_len ? mta_digest_content(in->digest, sum) : X4_OK;
-
-    if (error || !in->content_len)
-        return error;
-    w->next_history.checksum = arena_dup(w->arena, slice_make(sum, sizeof(sum)));
+    if (!in->content_len)
+        return X4_OK;
+    w->next_history.checksum = arena_dup(w->arena, slice_make(in->checksum, MTA_CHECKSUM));
     return slice_present(w->next_history.checksum) ? X4_OK : X4_ENOMEM;
 }
 
@@ -372,7 +390,8 @@ static int begin_decision(struct mta_in *in, struct mta_work *w)
     w->from_other_md = in->from_other_md;
     w->arrival_ms = mta_wall(in->mta);
     w->content_len = in->content_len;
-    if (take_checksum(in, w))
+    w->is_hasty = in->decisions++ == 0;
+    if ((w->is_hasty && end_digests(in)) || take_checksum(in, w))
         return X4_ENOMEM;
     if (!in->submission)
         return decide_received(in, w);
@@ -380,6 +399,39 @@ static int begin_decision(struct mta_in *in, struct mta_work *w)
     take_over(in, w);
     mta_archive_submission(w, in->user);
     return X4_OK;
+}
+
+static void decide_again(struct mta_in *in)
+{
+    in->mta->counters.received -= in->taken;
+    in->taken = false;
+    mta_in_finish(in);
+}
+
+bool mta_in_retry(struct mta_in *in, int result)
+{
+    if (result == X4_EEXIST && !in->mta->hurried) {
+        decide_again(in);
+        return true;
+    }
+    in->pending = NULL;
+    in_free(in);
+    return false;
+}
+
+static bool must_park(const struct mta_in *in)
+{
+    return in->mta->stalled && may_decide_again(in) && !in->mta->hurried;
+}
+
+void mta_in_unpark(struct mta *mta)
+{
+    while (!list_empty(&mta->parked) && (!mta->stalled || mta->hurried)) {
+        struct mta_in *in = LIST_ITEM(mta->parked.next, struct mta_in, link);
+
+        list_remove(&in->link);
+        decide_again(in);
+    }
 }
 
 static void commit(struct mta_in *in, int error)
@@ -393,9 +445,19 @@ static void commit(struct mta_in *in, int error)
         error = drop_duplicate(in, w);
     if (!error)
         error = w->error;
+    list_remove(&in->link);
     if (error) {
+        error = mta_read_result(in->mta, error);
         mta_work_free(&w);
+        if (error == X4_EBUSY && must_park(in)) {
+            list_push_back(&in->mta->parked, &in->link);
+            return;
+        }
         mta_pending_fail(in->pending, error); /* mta_in_end() never calls back itself */
+    } else if (may_decide_again(in)) {
+        in->pending->again = in;
+        mta_work_commit_as(&w, in->pending);
+        return;
     } else {
         mta_resumable_accept(in, w->txn);
         mta_work_commit_as(&w, in->pending);
@@ -464,6 +526,7 @@ void mta_in_finish(struct mta_in *in)
 void mta_decide_all(struct mta *mta)
 {
     mta->hurried = true;
+    mta_in_unpark(mta);
     mta_conclude_all(mta);
     while (!list_empty(&mta->deciding))
         decide_on(LIST_ITEM(mta->deciding.next, struct mta_in, link));
@@ -472,6 +535,8 @@ void mta_decide_all(struct mta *mta)
 void mta_in_free_deciding(struct mta *mta)
 {
     mta_lines_clear(&mta->lines, in_free);
+    while (!list_empty(&mta->parked))
+        in_free(LIST_ITEM(mta->parked.next, struct mta_in, link));
     while (!list_empty(&mta->deciding))
         in_free(LIST_ITEM(mta->deciding.next, struct mta_in, link));
 }

@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "conf/parties.h"
+#include "mta/home.h"
 #include "mta/inbound.h"
 #include "mta/kept.h"
 #include "mta/line.h"
@@ -104,6 +105,13 @@ struct mta {
     struct mta_counters counters;
     struct mta_loop_cache loop_cache; /* recent transfers inside the domain */
     struct mta_lines lines;
+    struct mta_cluster *cluster; /* NULL: the store is not shared */
+    enum mta_node_state state;
+    bool draining;
+    bool stalled;       /* a read got no answer, and no look has had one since */
+    struct list parked; /* receptions that wait for that */
+    void (*changed)(void *ctx);
+    void *changed_ctx;
 };
 
 /* The next hop behind a connector of the directory in force. False: there is no such connector. */
@@ -122,9 +130,17 @@ uint64_t mta_hash(struct slice text); /* whatever its case */
 /* Adds a new item to its queue and to the MTA's tables. */
 void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queue,
                   enum mta_place place);
+/* The same for a row of the store, in doubt. NULL: out of memory. */
+struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
+                               const struct store_queued *row);
+/* Notes the size limit that holds when its items are loaded. */
+void mta_queue_note_limit(const struct mta *mta, struct mta_queue *queue);
 void mta_item_drop(struct mta *mta, struct mta_item **item);
 /* Decides upon a reception that has ended, or lets it wait in line. */
 void mta_in_finish(struct mta_in *in);
+/* The commit of a reception has ended. True: it has lost a claim, and is decided upon again. */
+bool mta_in_retry(struct mta_in *in, int result);
+void mta_in_unpark(struct mta *mta);
 void mta_in_free_deciding(struct mta *mta);
 void mta_conclude_all(struct mta *mta);
 void mta_free_concluding(struct mta *mta);
@@ -133,6 +149,10 @@ void mta_kick(struct mta_queue *queue);
 /* Processing an item failed for a reason that will pass: puts it back to where it was, and lets
  * MTA_REPAIR_MS go by. */
 void mta_item_retry_later(struct mta *mta, struct mta_item *item);
+/* Passes on the result of a read, but X4_EAGAIN stalls the MTA and becomes X4_EBUSY. */
+int mta_read_result(struct mta *mta, int result);
+/* Must it leave its items alone for now? */
+bool mta_is_halted(const struct mta *mta);
 /* Was this identifier made by this MTA? */
 bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id);
 

@@ -3,7 +3,7 @@
  * the peer drops the duplicate. So a deletion is written with the next flush instead of causing one
  * (store_set_lazy()). If it fails it is tried again, because the item would otherwise be sent once
  * more after a later restart, when the peer no longer remembers it. */
-#include "mta/internal.h"
+#include "mta/cluster.h"
 
 #include "base/error.h"
 
@@ -13,15 +13,22 @@ struct gone {
     struct list link; /* in mta->unfinished_deletes */
     struct mta *mta;
     int64_t item_id, object_id;
+    struct mta_item *ghost;
 };
+
+static void gone_free(struct gone *g)
+{
+    mta_ghost_free(g->mta, &g->ghost);
+    free(g);
+}
 
 static void committed(void *ctx, int result)
 {
     struct gone *g = ctx;
     struct mta *mta = g->mta;
 
-    if (result == X4_OK) {
-        free(g);
+    if (result == X4_OK || result == X4_EFENCED) {
+        gone_free(g);
         return;
     }
     if (list_empty(&mta->unfinished_deletes)) {
@@ -45,6 +52,7 @@ void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_
     }
     *g = (struct gone){.mta = mta, .item_id = item->id, .object_id = item->object_id};
     list_init(&g->link);
+    g->ghost = mta_ghost_new(mta, item);
     store_set_lazy(*txn);
     store_commit(txn, committed, g);
 }
@@ -83,6 +91,6 @@ void mta_free_deletes(struct mta *mta)
         struct list *first = mta->unfinished_deletes.next;
 
         list_remove(first);
-        free(LIST_ITEM(first, struct gone, link));
+        gone_free(LIST_ITEM(first, struct gone, link));
     }
 }

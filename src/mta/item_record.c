@@ -137,7 +137,7 @@ void mta_recipients_restore(struct slice octets, struct mta_item *item)
 int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
                   struct store_item *row, struct mta_recipients *recipients)
 {
-    int error = store_get_item(mta->store, item->id, arena, row);
+    int error = mta_read_result(mta, store_get_item(mta->store, item->id, arena, row));
 
     if (error || (error = mta_recipients_read(row->recipients, arena, recipients)))
         return error;
@@ -175,7 +175,7 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
         row.state = state;
         row.attempts = item->attempts;
         row.next_ms = item->next_ms;
-        store_put_item(*txn, &row);
+        store_set_item(*txn, &row);
         item->rewritten = true;
     }
     arena_free(&arena);

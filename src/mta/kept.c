@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "mta/work.h"
+#include "mta/cluster.h"
+#include "mta/reception.h"
 
 #include "base/cursor.h"
 
@@ -340,4 +341,81 @@ int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
         give_up(mta, k, why);
     }
     return freed;
+}
+
+/* ---- several nodes --------------------------------------------------------------------------- */
+
+static bool is_listed(const struct mta *mta, int64_t id)
+{
+    LIST_EACH(it, &mta->kept)
+    {
+        if (kept_at(it)->id == id)
+            return true;
+    }
+    return false;
+}
+
+static bool inherit(void *ctx, const struct store_partial *partial)
+{
+    struct mta *mta = ctx;
+    const struct mta_queue *q;
+    struct mta_kept k;
+
+    if (!mta_epoch_is_dead(mta, store_epoch_of(partial->object_id)) ||
+        is_listed(mta, partial->object_id) || mta_kept_decode(partial->state, &k.state))
+        return true;
+    q = mta_find_queue(mta, connector_of(&k));
+    if (q && mta_is_home(q))
+        return load(mta, partial);
+    if ((!q || !q->tenure.row) && k.state.time_ms < mta_wall(mta) - MTA_KEPT_MS)
+        mta_drop_chunks(mta, partial->object_id);
+    return true;
+}
+
+int mta_kept_inherit(struct mta *mta)
+{
+    return store_scan_partials(mta->store, inherit, mta);
+}
+
+bool mta_kept_disinherit(struct mta *mta, const char *connector)
+{
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
+        if (store_epoch_of(k->id) == mta->cluster->epoch ||
+            !conf_dn_equal(connector_of(k), connector))
+            continue;
+        if (k->ending)
+            return false;
+        if (k->owner)
+            mta_resumable_leave(k->owner);
+        mta_kept_free(&k);
+    }
+    return true;
+}
+
+struct namesakes {
+    const struct mta_kept *of;
+    const struct mta_in_key *key;
+    bool found;
+};
+
+static bool find_namesake(void *ctx, const struct store_partial *partial)
+{
+    struct namesakes *n = ctx;
+    struct mta_kept k;
+
+    n->found = partial->object_id != n->of->id && !mta_kept_decode(partial->state, &k.state) &&
+               is_called(&k, n->key->connection, &n->key->activity) &&
+               conf_dn_equal(connector_of(&k), connector_of(n->of));
+    return !n->found;
+}
+
+int mta_kept_check_alone(struct mta *mta, const struct mta_kept *kept, const struct mta_in_key *key)
+{
+    struct namesakes n = {.of = kept, .key = key};
+    const int error = store_scan_partials(mta->store, find_namesake, &n);
+
+    return n.found ? X4_ENOTFOUND : error;
 }

@@ -79,3 +79,12 @@ void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result);
 /* Gives up what exceeds the limits, and more if the disk lacks octets. Returns how many it frees.
  */
 int64_t mta_kept_trim(struct mta *mta, int64_t lacking);
+
+/* On a shared store, a reception belongs to the node where it began, and after that node's death to
+ * the home of its connector. */
+int mta_kept_inherit(struct mta *mta);
+/* The connector gets another home. False: not yet, one is being accepted. */
+bool mta_kept_disinherit(struct mta *mta, const char *connector);
+/* X4_ENOTFOUND: the peer has used this key at another node too. */
+int mta_kept_check_alone(struct mta *mta, const struct mta_kept *kept,
+                         const struct mta_in_key *key);

@@ -66,6 +66,16 @@ static void make_recent_key(struct mta_work *w, uint32_t recipient, const struct
     buf_free(&text);
 }
 
+/* The ring may lead to another node, so memory is not enough. */
+static bool any_node_has_just_sent(struct mta_work *w, uint8_t passage[MTA_DIGEST])
+{
+    const int64_t second = mta_wall(w->mta) / MTA_SECOND_MS;
+
+    for (size_t i = 0; i < sizeof(second); i++)
+        passage[i] ^= (uint8_t)(second >> 8 * i);
+    return !mta_work_claim_briefly(w, passage, (second + 2) * MTA_SECOND_MS);
+}
+
 static bool was_just_sent_there(struct mta_work *w, uint32_t recipient,
                                 const struct mta_queue *queue)
 {
@@ -75,6 +85,8 @@ static bool was_just_sent_there(struct mta_work *w, uint32_t recipient,
     if (w->replaced) /* its copies have a different trace */
         return false;
     make_recent_key(w, recipient, queue, passage);
+    if (w->mta->cluster)
+        return any_node_has_just_sent(w, passage);
     error = mta_loop_cache_add(&w->mta->loop_cache, mta_wall(w->mta) / MTA_SECOND_MS, passage,
                                w->digest);
     if (error == X4_ENOMEM)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/cluster.h"
 #include "mta/content.h"
 #include "mta/work.h"
 
@@ -36,6 +37,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta_lines_init(&mta->lines);
     list_init(&mta->concluding);
     list_init(&mta->kept);
+    list_init(&mta->parked);
     list_init(&mta->failed);
     list_init(&mta->unfinished_deletes);
     mta->store_name = strdup(params->store_name);
@@ -46,7 +48,8 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->receipts = mta_receipts_new(mta);
     mta_ages_init(&mta->ages, mta_wall(mta));
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping && mta->batch &&
-        mta_table_init(&mta->items) == X4_OK) {
+        mta_table_init(&mta->items) == X4_OK &&
+        (!store_is_shared(mta->store) || mta_cluster_new(mta) == X4_OK)) {
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
@@ -76,6 +79,7 @@ void mta_free(struct mta **handle)
         free(LIST_ITEM(first, struct mta_pending, link));
     }
     mta_free_deletes(mta);
+    mta_cluster_free(mta);
     mta_sweep_free(&mta->archive_expiry);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(&mta->loop_cache);
@@ -126,18 +130,13 @@ int mta_configure(struct mta *mta, struct directory *directory, char *text, size
 
 /* ---- loading --------------------------------------------------------------------------------- */
 
-static bool load_item(void *ctx, const struct store_queued *row)
+struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
+                               const struct store_queued *row)
 {
-    struct mta *mta = ctx;
     struct mta_item *item = calloc(1, sizeof(*item));
-    char *dn = slice_strdup(row->item.queue);
-    struct mta_queue *queue = item && dn ? mta_queue_of(mta, dn) : NULL;
 
-    free(dn);
-    if (!queue) {
-        free(item);
-        return false;
-    }
+    if (!item)
+        return NULL;
     list_init(&item->in_place);
     list_init(&item->by_id);
     list_init(&item->by_age);
@@ -158,26 +157,40 @@ static bool load_item(void *ctx, const struct store_queued *row)
                  row->item.state == STORE_HELD       ? MTA_PLACE_HELD
                  : row->item.state == STORE_DEFERRED ? MTA_PLACE_WAITING
                                                      : MTA_PLACE_READY);
-    return true;
+    return item;
+}
+
+static bool load_item(void *mta, const struct store_queued *row)
+{
+    char *dn = slice_strdup(row->item.queue);
+    struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
+
+    free(dn);
+    return queue && mta_item_load(mta, queue, row);
+}
+
+void mta_queue_note_limit(const struct mta *mta, struct mta_queue *queue)
+{
+    struct mta_next_hop hop;
+
+    if (*queue->dn == '/' && mta_describe_next_hop(mta, queue->dn, &hop))
+        queue->limit_at_start = hop.size_limit;
+}
+
+static int load_all(struct mta *mta)
+{
+    int error;
+
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
+        mta_queue_note_limit(mta, q);
+    error = store_scan_items(mta->store, load_item, mta);
+    return error && error != X4_ENOTFOUND ? error : mta_kept_load(mta);
 }
 
 int mta_load(struct mta *mta)
 {
-    struct mta_next_hop hop;
-    int error;
+    const int error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
 
-    LIST_EACH(it, &mta->queues)
-    {
-        struct mta_queue *queue = LIST_ITEM(it, struct mta_queue, link);
-
-        if (*queue->dn == '/' && mta_describe_next_hop(mta, queue->dn, &hop))
-            queue->limit_at_start = hop.size_limit;
-    }
-    error = store_scan_items(mta->store, load_item, mta);
-    if (error == X4_ENOTFOUND)
-        error = X4_OK;
-    if (!error)
-        error = mta_kept_load(mta);
     mta_run_batch(mta); /* a crash may have interrupted this */
     mta_housekeeping_by(mta, mta_wall(mta));
     return error;
@@ -236,6 +249,7 @@ void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queu
                   enum mta_place place)
 {
     mta_table_add(&mta->items, item);
+    queue->tenure.ceiling++;
     mta_ages_put(&mta->ages, item, item->expires_ms);
     mta_queue_put(queue, item, place);
 }

@@ -189,8 +189,11 @@ int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
         mta_work_note_deleted(w);
         if (w->kind != STORE_QUARANTINE)
             mta_track_order(w, "deleted", done.user);
-    } else /* an unreadable object can be deleted too */
+    } else if (mta->stalled) {
+        return X4_EBUSY;
+    } else { /* an unreadable object can be deleted too */
         w = mta_work_new(mta, item->object_id);
+    }
     if (!w)
         return X4_ENOMEM;
     w->replaced = item;

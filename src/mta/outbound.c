@@ -40,7 +40,7 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
         return X4_ENOMEM;
     w->object_exists = true;
     w->replaced = item;
-    error = store_get_object(mta->store, item->object_id, w->arena, &object);
+    error = mta_read_result(mta, store_get_object(mta->store, item->object_id, w->arena, &object));
     if (!error)
         error = mta_item_read(mta, item, w->arena, &row, &w->recipients);
     if (!error) {
@@ -55,12 +55,12 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
     }
     if (!error && object.kind != STORE_QUARANTINE)
         error = mta_work_decode(w, NULL);
-    if (error) {
+    if (error && !mta->stalled)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
                   EV_STR("where", "reading a queued item"), EV_INT("item", item->id),
                   EV_STR("detail", x4_strerror(error)));
+    if (error)
         mta_work_free(&w);
-    }
     *out = w;
     return error;
 }
@@ -304,7 +304,7 @@ int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_
     *got = head + more;
     if (offset + more > o->read_to)
         o->read_to = offset + more;
-    return error;
+    return mta_read_result(o->mta, error);
 }
 
 struct mta_item *mta_out_item(const struct mta_out *o)

@@ -59,7 +59,7 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
 {
     struct mta_item *item = queue->reading ? NULL : mta_queue_first(queue, worst);
 
-    if (!item || mta_content_is_busy(item->content))
+    if (!item || mta->stalled || mta_content_is_busy(item->content))
         return NULL;
     queue->reading = prefetch(mta, item, MTA_FOR_SENDING, false);
     queue->coming += queue->reading;

@@ -8,7 +8,7 @@
 #include "base/buf.h"
 #include "base/list.h"
 #include "mta/takes.h"
-#include "store/store.h"
+#include "mta/tenure.h"
 
 #include <limits.h>
 #include <stdbool.h>
@@ -56,6 +56,7 @@ struct mta_item {
     bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
     bool interrupted;       /* a transfer that could be resumed has broken before */
     bool too_long_at_start; /* for the size limit of its connector */
+    bool told;              /* not yet committed, and for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
     uint8_t waits;          /* how often it could not be offered again, see unfit.c */
@@ -77,10 +78,16 @@ enum mta_activation {
     MTA_NEVER,       /* only after an operator has changed something */
 };
 
+/* The associations that could carry a queue's items. */
+enum mta_lines_out { MTA_NO_LINE, MTA_PEERS_LINE, MTA_OWN_LINE };
+
 /* Implemented by connectors. */
 struct mta_queue_ops {
     void (*kick)(void *ctx);                      /* there is something to send */
     enum mta_activation (*activation)(void *ctx); /* NULL: no route leads to the queue */
+    /* For several nodes; both or neither. addresses: of mta_node_set_addresses() on any node. */
+    bool (*can_call_from)(void *ctx, struct slice addresses);
+    enum mta_lines_out (*lines)(void *ctx);
 };
 
 /* What a peer has shown since the start about the extensions that it can read. */
@@ -146,6 +153,7 @@ struct mta_queue {
     bool wanted;            /* items in other queues could take this route if it worked */
     bool open_retry;        /* the last open failed: prefer other routes */
     struct mta_census census, counting; /* the last whole one, and the one in progress */
+    struct mta_tenure tenure;
 };
 
 void mta_queue_init(struct mta_queue *q);

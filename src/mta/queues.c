@@ -110,6 +110,8 @@ struct mta_queue *mta_queue_of(struct mta *mta, const char *dn)
     if (!q)
         return NULL;
     mta_queue_init(q);
+    if (mta->cluster)
+        q->tenure = mta_tenure_unknown(mta);
     q->dn = strdup(dn);
     if (!q->dn) {
         free(q);
@@ -131,5 +133,5 @@ struct mta_queue *mta_next_queue(const struct mta *mta, const struct mta_queue *
 
 size_t mta_quarantine_count(const struct mta *mta)
 {
-    return mta->quarantine->count;
+    return mta_queue_length(mta->quarantine);
 }

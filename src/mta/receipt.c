@@ -294,6 +294,14 @@ static void sent(void *ctx, int result)
     done.fn(done.ctx, result);
 }
 
+/* Against another node that has not seen the note either. */
+static void claim(struct store_txn *txn, int64_t entry, int64_t until_ms)
+{
+    char key[KEY_MAX];
+
+    store_claim_digest(txn, key_of(entry, key), until_ms);
+}
+
 /* In the transaction of the submission, which makes it exactly once. */
 static int record(const struct order *o, struct mta_in *in, struct sending *s)
 {
@@ -316,7 +324,9 @@ static int record(const struct order *o, struct mta_in *in, struct sending *s)
     mta_track(o->mta, txn, subject, "notified", json_incref(s->told));
     json_object_set_new(s->told, "subject", json_string(subject));
     if (o->shelved)
-        store_delete_delivery(txn, o->shelved, o->entry.object_id);
+        store_end_delivery(txn, o->shelved, o->entry.object_id);
+    if (o->mta->cluster)
+        claim(txn, o->entry.id, now + AFTERLIFE_MS);
     return X4_OK;
 }
 
@@ -426,6 +436,7 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
     if (error || entry->recipient < 0 || !mta_receipt_has_rule(mta, entry->mailbox, change))
         return error;
     mta_sweep_expect(mta->receipts->sweep);
+    store_tell(txn, STORE_NEWS_RECEIPT, 0, 0);
     return mta_shelve(mta, txn, MTA_RECEIPTS, entry->object_id,
                       json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox",
                                 entry->mailbox, "recipient", (json_int_t)entry->recipient,
@@ -439,6 +450,7 @@ static enum mta_swept judge(const struct order *o, int error)
     case X4_ESTATE:
     case X4_EEXIST: return MTA_SWEPT_REMOVE;
     case X4_EBUSY:
+    case X4_EAGAIN:
     case X4_EFULL:
     case X4_EIO:
     case X4_ENOMEM: return MTA_SWEPT_FAILED;
@@ -514,4 +526,9 @@ void mta_receipts_free(struct mta_receipts **receipts)
 void mta_receipts_catch_up(struct mta_receipts *receipts)
 {
     mta_sweep_start(receipts->sweep);
+}
+
+void mta_receipts_expect(struct mta_receipts *receipts)
+{
+    mta_sweep_expect(receipts->sweep);
 }

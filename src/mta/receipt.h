@@ -39,3 +39,5 @@ struct mta_receipts *mta_receipts_new(struct mta *mta);
 void mta_receipts_free(struct mta_receipts **receipts);
 /* Sends those that are due, as after a start. */
 void mta_receipts_catch_up(struct mta_receipts *receipts);
+/* The same, also if a pass is under way: another node has put something on the shelf. */
+void mta_receipts_expect(struct mta_receipts *receipts);

@@ -6,7 +6,7 @@
 #include "p1/p1_in.h"
 
 struct mta_in {
-    struct list link;       /* of mta.deciding, or by itself */
+    struct list link;       /* of mta.deciding or mta.parked, or by itself */
     struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
     struct mta *mta;
     char *source; /* DN; "" = submitted here */
@@ -21,6 +21,8 @@ struct mta_in {
     int framing;                /* and its error */
     struct ber_error decoding;  /* of its envelope */
     struct mta_digest *digest;
+    uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
+    unsigned decisions;                                      /* that have begun */
     int64_t object_id;
     struct buf chunk;     /* content that the store does not have yet */
     uint32_t chunks;      /* given to the store */
@@ -48,5 +50,7 @@ bool mta_in_is_in_store(const struct mta_in *in);
 void mta_resumable_end(struct mta_in *in);
 /* The transaction that accepts the APDU also notes that it is complete. */
 void mta_resumable_accept(struct mta_in *in, struct store_txn *txn);
+/* Leaves what is in the store to whoever resumes it; the reception fails. */
+void mta_resumable_leave(struct mta_in *in);
 void mta_resumable_drop(struct mta_in *in);
 void mta_resumable_free(struct mta_in *in);

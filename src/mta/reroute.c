@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds other routes: for items whose connector fails or cannot take them, and for those whose
  * connector was removed. */
+#include "mta/cluster.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -144,7 +145,7 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_rerouting *r = &q->rerouting;
     size_t tried = 0;
 
-    if (!q->open_retry || !q->ready_count)
+    if (!q->open_retry || !q->ready_count || q->tenure.leaving)
         r->left = 0;
     for (; r->left && tried < most && !mta_batch_is_full(mta); tried++) {
         struct mta_item *item = r->next ? r->next : mta_queue_first(q, MTA_RANK_NON_URGENT);
@@ -163,7 +164,7 @@ size_t mta_queue_reroute(struct mta *mta, struct mta_queue *q, size_t most)
 
 static bool works(const struct mta_queue *q)
 {
-    return !q->open_retry && (!q->ops || q->ops->activation(q->ctx) == MTA_ACTIVE);
+    return !q->open_retry && mta_queue_activation(q) == MTA_ACTIVE;
 }
 
 /* What has found no other way is read again only when there may be one: after a change of the
@@ -200,7 +201,8 @@ void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempt
 
 void mta_queue_end_open_retry(struct mta_queue *q)
 {
-    q->open_retry = false;
+    if (mta_tenure_holds(&q->tenure))
+        q->open_retry = false;
 }
 
 /* ---- the connector is gone, or a deferred object's time has come ----------------------------- */
@@ -245,7 +247,7 @@ size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
     struct mta_item *item;
     size_t n = 0;
 
-    while (n < most && !mta_batch_is_full(mta) &&
+    while (n < most && !q->tenure.leaving && !mta_batch_is_full(mta) &&
            (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
            !mta_batch_must_wait(mta, item, false)) {
         mta_queue_move(item, MTA_PLACE_TAKEN);

@@ -109,8 +109,8 @@ static void stop_confirming(struct mta_in *in)
         in->mta->io->ops->timer_free(&in->resumable->timer);
 }
 
-/* Leaves what is in the store to whoever resumes it. The error stops all further writing. */
-static void leave(struct mta_in *in)
+/* The error stops all further writing. */
+void mta_resumable_leave(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
 
@@ -159,7 +159,7 @@ void mta_in_suspend(struct mta_in **handle)
 
     if (in && in->resumable && in->resumable->kept && !in->error) {
         in->resumable->kept->chunks = in->chunks;
-        leave(in);
+        mta_resumable_leave(in);
         mta_kept_trim(in->mta, 0);
     }
     mta_in_drop(handle);
@@ -398,6 +398,8 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     if (!k || k->state.ambiguous || mta_kept_find(in->mta, in->source, old, k) ||
         (k->owner && k->owner->error == X4_EINVAL))
         return X4_ENOTFOUND;
+    if (in->mta->cluster && (error = mta_kept_check_alone(in->mta, k, old)))
+        return error;
     if (k->ending)
         return X4_EBUSY;
     if (k->state.kind == MTA_KEPT_COMPLETE)
@@ -412,7 +414,7 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     if (error)
         return error;
     if (k->owner)
-        leave(k->owner);
+        mta_resumable_leave(k->owner);
     k->owner = in;
     in->object_id = k->id;
     r->kept = k;
@@ -518,7 +520,7 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
 {
     struct mta_kept *k = in->pending->kept;
 
-    if (!k)
+    if (!k || in->mta->cluster) /* another node would not see that the peer repeats its names */
         return;
     in->resumable->state.kind = MTA_KEPT_COMPLETE;
     if (mta_kept_set(in->mta, k, &in->resumable->state))

@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/cluster.h"
 #include "p1/p1_out.h"
 
 #include <stdio.h>
@@ -193,7 +194,7 @@ static bool better(const struct candidate *a, const struct candidate *b)
         return a->row->cost < b->row->cost;
     if (a->hop->to_1984 != b->hop->to_1984)
         return !a->hop->to_1984;
-    return a->queue->count < b->queue->count;
+    return mta_queue_length(a->queue) < mta_queue_length(b->queue);
 }
 
 /* Before the connector has started, only the configuration is known. */
@@ -201,7 +202,7 @@ static enum mta_activation activation_of(const struct mta_queue *q, const struct
 {
     if (t->closed)
         return MTA_NEVER;
-    return q->ops ? q->ops->activation(q->ctx) : MTA_ACTIVE;
+    return mta_queue_activation(q);
 }
 
 /* Why this next hop cannot take it; MTA_ROUTE_FOUND: it can. */

@@ -86,7 +86,12 @@ static bool sweep_row(void *ctx, const struct store_delivery *row)
     case MTA_SWEPT_KEEP: break;
     case MTA_SWEPT_BUSY: s->waits++; break;
     case MTA_SWEPT_FAILED: s->failed = true; break;
-    case MTA_SWEPT_END: return false;
+    case MTA_SWEPT_END:
+        if (s->mta->cluster) { /* ids are in order of time only within one epoch */
+            s->after |= UINT32_MAX;
+            s->at_end = false;
+        }
+        return false;
     }
     s->at_end = ++p->rows < s->ops->portion && p->octets < MTA_BATCH_OCTETS;
     return s->at_end;
@@ -132,6 +137,11 @@ static void step(void *sweep)
     struct portion p = {.sweep = s};
     int error;
 
+    if (!mta_does_upkeep(s->mta) || mta_is_halted(s->mta)) {
+        s->failed = mta_does_upkeep(s->mta);
+        s->expects = false;
+        s->at_end = true;
+    }
     if (s->at_end || s->mta->hurried) {
         end_pass(s);
         return;

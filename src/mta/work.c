@@ -35,7 +35,7 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     return w;
 }
 
-static void free_items(struct list *items)
+void mta_free_items(struct list *items)
 {
     while (!list_empty(items)) {
         struct list *first = items->next;
@@ -54,7 +54,7 @@ void mta_work_free(struct mta_work **work)
     if (w->txn)
         store_abandon(&w->txn);
     mta_work_drop_tasks(w);
-    free_items(&w->items);
+    mta_free_items(&w->items);
     free(w->mts_id);
     arena_free(w->arena);
     free(w);
@@ -400,190 +400,4 @@ void mta_work_queue(struct mta_work *w)
 
         mta_work_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
     }
-}
-
-/* ---- commit ---------------------------------------------------------------------------------- */
-
-static void place_item(struct mta *mta, struct mta_item *item)
-{
-    struct mta_queue *queue = item->queue;
-    enum mta_place place = MTA_PLACE_READY;
-
-    if (queue == mta->quarantine)
-        place = MTA_PLACE_HELD;
-    else if (item->next_ms)
-        place = MTA_PLACE_WAITING;
-    mta_item_add(mta, item, queue, place);
-}
-
-static void place_items(struct mta_pending *p)
-{
-    while (!list_empty(&p->items)) {
-        struct mta_item *item = LIST_ITEM(p->items.next, struct mta_item, in_place);
-        struct mta_queue *queue = item->queue;
-
-        list_remove(&item->in_place);
-        place_item(p->mta, item);
-        mta_kick(queue);
-    }
-}
-
-static bool is_known(const struct mta *mta, const uint8_t digest[MTA_DIGEST])
-{
-    return store_has_digest(mta->store, slice_make(digest, MTA_DIGEST));
-}
-
-/* Out of memory: they are deleted at the next start. */
-void mta_drop_chunks(struct mta *mta, int64_t object_id)
-{
-    struct store_txn *txn = store_begin(mta->store);
-
-    if (!txn)
-        return;
-    store_drop_chunks(txn, object_id);
-    store_commit(&txn, NULL, NULL);
-}
-
-enum commit_outcome {
-    COMMIT_STORED,
-    COMMIT_DUPLICATE, /* another copy of the APDU was accepted at the same moment */
-    COMMIT_CONFLICT,  /* another transaction has claimed a recipient: the peer must send again */
-    COMMIT_FAILED,
-};
-
-static enum commit_outcome outcome_of(const struct mta_pending *p, int result)
-{
-    if (result != X4_EEXIST) /* which means that a claim existed, see claim.h */
-        return result == X4_OK ? COMMIT_STORED : COMMIT_FAILED;
-    return !p->is_resend && is_known(p->mta, p->digest) ? COMMIT_DUPLICATE : COMMIT_CONFLICT;
-}
-
-static void undo(struct mta_pending *p, int result)
-{
-    mta_loop_cache_remove(&p->mta->loop_cache, p->digest);
-    if (result != X4_EBUSY && p->result != X4_EINVAL && p->result != X4_ESTATE) /* see resume.c */
-        LOG_EVENT(p->mta->log, mta_wall(p->mta),
-                  result == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
-                  EV_STR("store", p->mta->store_name), EV_STR("detail", x4_strerror(result)));
-    if (p->replaced)
-        mta_item_retry_later(p->mta, p->replaced);
-    free_items(&p->items);
-}
-
-void mta_pending_committed(void *ctx, int result)
-{
-    struct mta_pending *p = ctx;
-    struct mta_in *next;
-
-    if (p->result)
-        result = p->result;
-    list_remove(&p->link);
-    if (result && p->received)
-        mta_drop_chunks(p->mta, p->received);
-    if (p->kept)
-        mta_kept_ended(p->mta, p->kept, result);
-    switch (outcome_of(p, result)) {
-    case COMMIT_STORED:
-        if (p->replaced)
-            mta_item_drop(p->mta, &p->replaced);
-        place_items(p);
-        break;
-    case COMMIT_DUPLICATE:
-        p->mta->counters.duplicates++;
-        free_items(&p->items);
-        result = X4_OK;
-        break;
-    case COMMIT_CONFLICT:
-        result = X4_EBUSY;
-        undo(p, result);
-        break;
-    case COMMIT_FAILED: undo(p, result); break;
-    }
-    if (p->done)
-        p->done(p->ctx, result);
-    next = mta_line_leave(&p->ticket);
-    free(p);
-    if (next)
-        mta_in_finish(next);
-}
-
-void mta_pending_fail(struct mta_pending *p, int error)
-{
-    struct store_txn *txn = store_begin(p->mta->store);
-
-    p->result = error;
-    if (txn) { /* an empty transaction calls back in turn, also when the store is closed */
-        store_commit(&txn, mta_pending_committed, p);
-        return;
-    }
-    list_push_back(&p->mta->failed, &p->link);
-    mta_housekeeping_by(p->mta, mta_wall(p->mta));
-}
-
-void mta_item_retry_later(struct mta *mta, struct mta_item *item)
-{
-    const int64_t later = mta_wall(mta) + MTA_REPAIR_MS;
-
-    if (item->expires_ms < later)
-        item->expires_ms = later; /* in memory only */
-    if (item->taken_from == MTA_PLACE_HELD) {
-        mta_queue_move(item, MTA_PLACE_HELD);
-        return;
-    }
-    item->next_ms = later;
-    mta_queue_move(item, MTA_PLACE_WAITING);
-    mta_housekeeping_by(mta, later);
-}
-
-void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
-{
-    struct mta_work *w = *work;
-
-    p->mta = w->mta;
-    p->replaced = w->replaced;
-    p->is_resend = w->is_resend;
-    memcpy(p->digest, w->digest, sizeof(p->digest));
-    list_init(&p->items);
-    while (!list_empty(&w->items)) {
-        struct list *first = w->items.next;
-
-        list_remove(first);
-        list_push_back(&p->items, first);
-    }
-    list_init(&p->link);
-    store_commit(&w->txn, mta_pending_committed, p);
-    mta_work_free(work);
-}
-
-int mta_work_replace(struct mta_work **work, struct mta_done done)
-{
-    struct mta_work *w = *work;
-    struct mta_item *item = w->replaced;
-    struct mta_pending *p = w->error ? NULL : calloc(1, sizeof(*p));
-
-    if (item->place != MTA_PLACE_TAKEN)
-        mta_queue_move(item, MTA_PLACE_TAKEN);
-    if (!p) {
-        const int error = w->error ? w->error : X4_ENOMEM;
-
-        mta_item_retry_later(w->mta, item);
-        mta_work_free(work);
-        return error;
-    }
-    store_delete_item(w->txn, item->id, item->object_id);
-    p->done = done.fn;
-    p->ctx = done.ctx;
-    list_init(&p->link);
-    mta_work_commit_as(work, p);
-    return X4_OK;
-}
-
-bool mta_work_is_duplicate(const struct mta_work *w)
-{
-    return is_known(w->mta, w->digest);
-}
-
-void mta_in_forget(struct mta_pending *pending)
-{
-    pending->done = NULL;
 }

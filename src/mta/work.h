@@ -118,6 +118,8 @@ struct mta_work {
     uint32_t listed;          /* recipients that its lists know of, see expand.c */
     struct ber_list exempted; /* dl-exempted-recipients that they do not know of yet */
 
+    bool is_hasty; /* a claim that fails leads to another decision, see loops.c */
+
     /* copies that are accepted again (resend.c) */
     bool is_resend;
     const bool *resent_for; /* by recipient; NULL: for all, or no resend */
@@ -139,6 +141,8 @@ struct mta_work {
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
+/* Frees new items that are in no queue. */
+void mta_free_items(struct list *items);
 /* Loads the object of an item, to process the item again. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 
@@ -186,7 +190,7 @@ bool mta_work_is_needed(const struct mta_work *work);
 /* Makes the items of all groups. */
 void mta_work_queue(struct mta_work *work);
 
-/* ---- commit ---------------------------------------------------------------------------------- */
+/* ---- commit (pending.c) ---------------------------------------------------------------------- */
 
 /* A work whose transaction waits for the disk. */
 struct mta_pending {
@@ -196,6 +200,7 @@ struct mta_pending {
     struct mta_item *replaced;
     int64_t received;      /* object whose content is in the store already; 0: none */
     struct mta_kept *kept; /* its reception, if that could have been resumed */
+    struct mta_in *again;  /* on a shared store: the reception, to be decided upon once more */
     struct mta_ticket ticket;
     int result; /* X4_OK, or an error found before the commit */
     bool is_resend;
@@ -255,7 +260,7 @@ void mta_work_dead_letter(struct mta_work *work, uint32_t recipient, const char 
 
 /* Was this APDU accepted before, durably? One that is still being committed is found by the claim
  * in its transaction: acknowledging it here could lose it. */
-bool mta_work_is_duplicate(const struct mta_work *work);
+bool mta_work_is_duplicate(struct mta_work *work);
 /* May the recipient be delivered to? Not when it was before. If two transactions claim the same at
  * the same moment, which line.h makes rare, the second ends with X4_EBUSY. */
 bool mta_work_may_deliver(struct mta_work *work, uint32_t recipient);

@@ -112,6 +112,11 @@ enum store_news_kind {
     STORE_NEWS_ORDER,     /* there is a new one, or an answer */
     STORE_NEWS_NOTE,      /* one has changed */
     STORE_NEWS_MTA,       /* anything else that MTAs tell each other */
+    STORE_NEWS_WANTED,    /* a peer waits for its queue at this node */
+    STORE_NEWS_CALLED,    /* a peer that its home cannot reach is up */
+    STORE_NEWS_CROWDED,   /* a peer finds no free call */
+    STORE_NEWS_PEER,      /* it has shown what it can read */
+    STORE_NEWS_RECEIPT,   /* one is to be sent */
     STORE_NEWS_KINDS
 };
 

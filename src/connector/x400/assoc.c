@@ -54,6 +54,7 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_reception_lost(a);
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
+    x400_slot_release(a);
     link_free(&a->line);
     tls_bundle_free(&a->signer);
     list_remove(&a->link);
@@ -177,20 +178,6 @@ void x400_assoc_incoming(struct x400_stack *s, struct io_conn *conn, const struc
         x400_assoc_free(a);
     else
         a->stack = a->line.stack;
-}
-
-const struct io_addr *x400_source_address(const struct x400 *x, const struct x400_profile *p,
-                                          const struct io_addr *remote)
-{
-    const struct x400_stack *s = x400_stack_of(x, p->stack_dn);
-
-    if (p->has_local_address)
-        return &p->local_address;
-    for (unsigned i = 0; s && i < s->profile.source_count; i++) {
-        if (s->profile.source[i].u.any.sa_family == remote->u.any.sa_family)
-            return &s->profile.source[i];
-    }
-    return NULL;
 }
 
 void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, bool urgent)
@@ -424,9 +411,9 @@ static void throttle(struct x400_assoc *a)
  * scheduled time is over. */
 static bool may_stay(const struct x400_assoc *a)
 {
-    return a->state != X400_OPEN ||
-           (a->connector->profile.enabled && a->connector->profile.schedule != CONF_NEVER &&
-            !(a->initiator && x400_off_hours(a->connector)));
+    return a->state != X400_OPEN || (!x400_must_go(a) && a->connector->profile.enabled &&
+                                     a->connector->profile.schedule != CONF_NEVER &&
+                                     !(a->initiator && x400_off_hours(a->connector)));
 }
 
 static int64_t next_look(const struct x400_assoc *a)
@@ -436,13 +423,23 @@ static int64_t next_look(const struct x400_assoc *a)
 
     if (a->initiator && a->state == X400_OPEN && x400_hours_change(a->connector) < at)
         at = x400_hours_change(a->connector);
-    return (a->owes_checkpoint || a->paused) && poll < at ? poll : at;
+    if (a->slot && x400_queue_awaited_until(a) < at)
+        at = x400_queue_awaited_until(a);
+    return (a->owes_checkpoint || a->paused || a->put_off ||
+            (a->slot && a->state == X400_OPENING)) &&
+                   poll < at
+               ? poll
+               : at;
 }
 
 static int64_t look(void *ctx)
 {
     struct x400_assoc *a = ctx;
 
+    if (a->slot)
+        x400_slot_poll(a);
+    if (a->put_off)
+        x400_send_poll(a);
     x400_receive_octets(a);
     x400_timeouts_check(a);
     if (!may_stay(a))

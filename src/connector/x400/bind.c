@@ -43,6 +43,7 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     a->checkpoint_kib = stack_checkpoint_kib(a->stack);
     a->window = stack_window(a->stack);
     a->opened_ms = x400_wall(a->x);
+    a->bound_at = x400_now(a->x);
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_OPENED,
               EV_INT("association", a->number), EV_STR("connector", c->dn),
               EV_STR("direction", a->initiator ? "outgoing" : "incoming"),
@@ -89,7 +90,7 @@ static unsigned incoming(const struct x400_connector *c)
     return n;
 }
 
-static unsigned incoming_limit(const struct x400_connector *c)
+unsigned x400_incoming_limit(const struct x400_connector *c)
 {
     return c->profile.max_associations + c->profile.urgent_associations;
 }
@@ -102,7 +103,7 @@ static unsigned fitness(const struct x400_connector *c, const struct x400_eviden
     const bool wanted[] = {
         p->enabled && p->schedule != CONF_NEVER,
         p->two_way || !e->two_way,
-        incoming(c) < incoming_limit(c),
+        incoming(c) < x400_incoming_limit(c),
         p->mode == e->mode,
         p->two_way == e->two_way,
         x400_calls_as_configured(p, e),
@@ -239,7 +240,7 @@ static void refuse_bind(struct x400_assoc *a, int bind_error)
 /* Some MTAs leave idle associations open, by mistake or for later use. When a limit is reached, the
  * incoming association that has been idle longest is released, and the new one accepted. c: only
  * associations of this connector; NULL: all. */
-static bool make_room(struct x400 *x, const struct x400_connector *c)
+bool x400_make_room(struct x400 *x, const struct x400_connector *c)
 {
     struct x400_assoc *oldest = NULL;
 
@@ -254,9 +255,18 @@ static bool make_room(struct x400 *x, const struct x400_connector *c)
             continue;
         oldest = a;
     }
-    if (oldest)
-        x400_assoc_finish(oldest);
-    return oldest != NULL;
+    if (!oldest)
+        return false;
+    x400_assoc_finish(oldest);
+    x400_slot_release(oldest);
+    return true;
+}
+
+static void tell_limit(const struct x400_connector *c)
+{
+    LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_ASSOCIATION_LIMIT,
+              EV_INT("limit", x400_incoming_limit(c)), EV_STR("connector", c->dn),
+              EV_STR("direction", "incoming"));
 }
 
 /* May the peer of this connector open an association now? -1: yes, else the bind error. */
@@ -278,14 +288,12 @@ static int admission(struct x400_assoc *a, const struct x400_connector *c,
                   EV_STR("offered", "two-way alternate"), EV_STR("allowed", "monologue"));
         return P1_BIND_UNACCEPTABLE_DIALOGUE_MODE;
     }
-    if (x400_is_full(a->x) && !make_room(a->x, NULL)) {
+    if (x400_is_full(a->x) && !x400_make_room(a->x, NULL)) {
         x400_tell_full(c, "incoming");
         return P1_BIND_BUSY;
     }
-    if (incoming(c) >= incoming_limit(c) && !make_room(a->x, c)) {
-        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_LIMIT,
-                  EV_INT("limit", incoming_limit(c)), EV_STR("connector", c->dn),
-                  EV_STR("direction", "incoming"));
+    if (incoming(c) >= x400_incoming_limit(c) && !x400_make_room(a->x, c)) {
+        tell_limit(c);
         return P1_BIND_BUSY;
     }
     return -1;
@@ -304,19 +312,29 @@ static int answer(struct x400_assoc *a, enum p1_credentials kind, bool roomy)
     return error;
 }
 
-static void admit(struct x400_assoc *a, struct x400_connector *c, const struct stack_open *open,
-                  enum p1_credentials kind)
+static void tell_busy(const struct x400_assoc *a, const struct x400_connector *c, int error)
 {
-    int bind_error = admission(a, c, open);
-    int error;
+    if (error == X4_EBUSY)
+        tell_limit(c);
+    else
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_NODE_BUSY, EV_STR("peer", a->peer_text),
+                  EV_STR("connector", c->dn),
+                  EV_STR("detail", error == X4_ESTATE
+                                       ? mta_node_state_name(mta_node_state(a->x->mta))
+                                       : x4_strerror(error)));
+}
 
-    x400_assoc_join(a, c);
-    if (bind_error >= 0) {
-        refuse_bind(a, bind_error);
+void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, int error)
+{
+    struct x400_connector *c = a->connector;
+
+    if (error) {
+        tell_busy(a, c, error);
+        refuse_bind(a, P1_BIND_BUSY);
         return;
     }
     stack_choose_checkpoint(a->stack, c->profile.checkpoint_kib);
-    error = answer(a, kind, open->offers_version_2);
+    error = answer(a, caller->kind, caller->open.offers_version_2);
     if (error) {
         LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_CANNOT_ANSWER, EV_STR("peer", a->peer_text),
                   EV_STR("connector", c->dn),
@@ -324,8 +342,29 @@ static void admit(struct x400_assoc *a, struct x400_connector *c, const struct s
         refuse_bind(a, P1_BIND_BUSY);
         return;
     }
-    x400_bound(a, open);
+    x400_bound(a, &caller->open);
     x400_connector_opened(c, a);
+    if (a->two_way)
+        mta_want_queue(a->x->mta, c->queue, false);
+    else if (!mta_is_home(c->queue) && c->queue->open_retry)
+        mta_tell_about(a->x->mta, c->queue, STORE_NEWS_CALLED, 0);
+    if (a->two_way && caller->open.recover)
+        x400_send_next(a);
+}
+
+static void admit(struct x400_assoc *a, struct x400_connector *c, const struct x400_caller *caller)
+{
+    const int bind_error = admission(a, c, &caller->open);
+
+    x400_assoc_join(a, c);
+    if (bind_error >= 0)
+        refuse_bind(a, bind_error);
+    else if (mta_node_state(a->x->mta) != MTA_NODE_READY)
+        x400_answer_bind(a, caller, X4_ESTATE);
+    else if (a->x->node.shared)
+        x400_slot_ask(a, caller);
+    else
+        x400_answer_bind(a, caller, X4_OK);
 }
 
 /* A connector that goes by the certificate alone nearly fits every caller. It must not hide the
@@ -351,9 +390,7 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
     struct x400_connector *c = x400_recover_identify(a, e, open->recover);
 
     if (c) {
-        admit(a, c, open, P1_CREDENTIALS_NONE);
-        if (a->two_way)
-            x400_send_next(a);
+        admit(a, c, &(struct x400_caller){.open = *open, .kind = P1_CREDENTIALS_NONE});
         return;
     }
     if (x400_call_may_tell(a))
@@ -393,10 +430,15 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
     if (j.proof.signer && !x400_strong_spend(a->x, &j.proof)) {
         refuse_proof(a, j.connector, &j.proof);
     } else if (j.connector) {
+        const struct x400_caller caller = {
+            .open = *open,
+            .kind = bind->credentials == P1_CREDENTIALS_OCTETS ? P1_CREDENTIALS_OCTETS
+                                                               : P1_CREDENTIALS_IA5,
+            .token = j.proof.signer ? j.proof.digest : NULL,
+        };
+
         a->signer = j.proof.signer;
-        admit(a, j.connector, open,
-              bind->credentials == P1_CREDENTIALS_OCTETS ? P1_CREDENTIALS_OCTETS
-                                                         : P1_CREDENTIALS_IA5);
+        admit(a, j.connector, &caller);
     } else if (is_meant(j.but_for_proof, &j, bind)) {
         refuse_proof(a, j.but_for_proof, &j.disproof);
     } else if (is_meant(j.but_for_tls, &j, bind)) {

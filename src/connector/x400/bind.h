@@ -3,6 +3,7 @@
 #pragma once
 
 #include "connector/x400/failure.h"
+#include "connector/x400/node.h"
 #include "connector/x400/recovery.h"
 #include "connector/x400/strong.h"
 #include "connector/x400/x400.h"
@@ -17,6 +18,12 @@ int x400_bind_build(struct x400 *x, const struct x400_profile *p, enum p1_creden
 void x400_bound(struct x400_assoc *a, const struct stack_open *open);
 /* OPEN_IND: identifies the caller and responds; false: refused. */
 void x400_accept(struct x400_assoc *a, const struct stack_open *open);
+/* Accepts a caller, or refuses it as busy. X4_EBUSY: its limit is reached; X4_ESTATE: the node is
+ * not ready. */
+void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, int error);
+unsigned x400_incoming_limit(const struct x400_connector *c);
+/* Ends an incoming association that is idle; c NULL: of any connector. False: there is none. */
+bool x400_make_room(struct x400 *x, const struct x400_connector *c);
 
 /* ---- as initiator (open.c) ------------------------------------------------------------------- */
 

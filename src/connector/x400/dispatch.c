@@ -92,7 +92,8 @@ bool x400_may_open(struct x400_connector *c)
 {
     const struct x400_profile *p = &c->profile;
 
-    return p->enabled && !c->removed && !c->x->draining &&
+    return p->enabled && !c->removed && !c->x->draining && mta_may_send(c->x->mta, c->queue) &&
+           !x400_awaits_address(c) &&
            (p->schedule == CONF_ALWAYS || (p->schedule == CONF_TIMES && !x400_off_hours(c)));
 }
 
@@ -387,13 +388,15 @@ void x400_dispatch(void *ctx)
         json_decref(c->pause.json);
         c->pause.json = NULL;
     }
+    if (c->x->node.shared)
+        x400_follow_address(c);
     if (c->recovery.calls_due)
         call_to_recover(c);
     if (!x400_sendable(c)) {
         give_turns_back(c);
         /* With nothing to send, we cannot find out whether the peer is back. So after the delay it
          * counts as usable: otherwise messages with another route would never try it. */
-        if (!set_wake_up(c))
+        if (!set_wake_up(c) && mta_may_send(c->x->mta, c->queue))
             mta_queue_end_open_retry(c->queue);
         collect(c);
         return;
@@ -493,7 +496,7 @@ static bool give_up_calls(struct x400_connector *c)
 /* The peer has called us, so it is up, and we may be able to call it. This allows one early
  * attempt; the next one only after the retry timer has fired or a transfer has succeeded. So a peer
  * that calls often does not use up the attempts. */
-static void try_again(struct x400_connector *c)
+void x400_peer_has_called(struct x400_connector *c)
 {
     const bool waits = x400_next_attempt(c) > x400_now(c->x);
 
@@ -508,7 +511,7 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
 {
     c->opened++;
     if (!a->initiator && !a->two_way) {
-        try_again(c);
+        x400_peer_has_called(c);
         return;
     }
     if (c->open_attempts)

@@ -8,6 +8,7 @@
 #include "connector/x400/failure.h"
 #include "connector/x400/guard.h"
 #include "connector/x400/identify.h"
+#include "connector/x400/node.h"
 #include "connector/x400/profile.h"
 #include "connector/x400/recovery.h"
 #include "connector/x400/schedule.h"
@@ -54,6 +55,7 @@ struct x400_pause {
     json_t *json;     /* as the API shows it; NULL: there is none */
     int64_t until_ms; /* wall; INT64_MAX: until it is resumed */
     bool urgent_passes;
+    bool stale; /* while they are read: not found in the store yet */
 };
 
 struct x400_connector {
@@ -86,6 +88,7 @@ struct x400_connector {
     struct x400_pause pause;
     struct x400_collect collect;
     struct x400_recovery recovery;
+    struct x400_residence residence;
     uint64_t sent, received, opened, refused;
 };
 
@@ -98,6 +101,7 @@ struct x400_assoc {
     struct x400_connector *connector;
     struct x400_stack *called;  /* responder: the stack that was called */
     struct guard_ticket ticket; /* responder */
+    struct x400_slot *slot;     /* responder on a shared store */
     struct link line;
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
@@ -114,6 +118,7 @@ struct x400_assoc {
     bool two_way;
     unsigned checkpoint_kib, window;
     int64_t opened_ms;  /* wall */
+    int64_t bound_at;   /* the same, monotonic */
     int64_t idle_since; /* monotonic; of the last event */
     uint64_t sent, received;
     bool peer_wants_turn;
@@ -128,6 +133,7 @@ struct x400_assoc {
     uint64_t out_offset;
     int64_t out_deadline; /* monotonic */
     int64_t out_limit_ms;
+    size_t put_off; /* octets that the stack has asked for, and that wait for the store */
     /* receiving */
     struct mta_in *in;
     struct mta_pending *pending; /* waits for the disk before the ACTIVITY END ACK */
@@ -182,6 +188,7 @@ struct x400 {
     struct io_timer *listen_timer; /* retries listeners that could not be opened */
     struct list files;             /* of certificates: trust.c */
     struct io_timer *files_timer;
+    struct x400_node node;
     bool draining;
     struct io_timer *drain_timer;
     int64_t drain_until; /* monotonic */
@@ -191,6 +198,7 @@ struct x400 {
 
 int64_t x400_now(const struct x400 *x);
 int64_t x400_wall(const struct x400 *x);
+int64_t x400_stop_timeout_ms(const struct x400 *x);
 const char *x400_mode_name(enum stack_mode mode);
 const char *x400_layer_name(enum stack_layer layer);
 /* NULL: the queue has no connector. */
@@ -341,6 +349,7 @@ void x400_connector_kick(struct x400_connector *c);
 void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
                            struct x400_failure failure);
 void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a);
+void x400_peer_has_called(struct x400_connector *c);
 /* Lets connectors try again that had to wait because of the server's limit. */
 void x400_kick_limited(struct x400 *x);
 /* The event of x400_is_full(); direction: "incoming" or "outgoing". */

@@ -438,23 +438,9 @@ void x400_add_problems(const struct x400 *x, json_t *problems)
     }
 }
 
-/* Without freebind the system binds only to addresses that the machine has. The socket is closed
- * before the event loop could accept anything. */
 static bool is_here(const struct x400_listener *l)
 {
-    struct io *io = l->stack->x->io;
-    struct io_listen_params params = {.freebind = false};
-    struct io_listener *trial = NULL;
-    char text[X400_TEXT];
-
-    io_addr_print(&l->wanted, false, text);
-    if (is_every_address(&l->wanted))
-        return true;
-    if (io_addr_parse(text, 0, &params.local) ||
-        io->ops->listen(io, &params, &trial, text, sizeof(text)))
-        return false;
-    io->ops->listener_free(&trial);
-    return true;
+    return is_every_address(&l->wanted) || x400_has_address(l->stack->x->io, &l->wanted);
 }
 
 json_t *x400_addresses(const struct x400 *x)

@@ -17,6 +17,8 @@ bool x400_is_paused(const struct x400_connector *c)
 
 size_t x400_sendable(const struct x400_connector *c)
 {
+    if (!mta_may_send(c->x->mta, c->queue))
+        return 0;
     if (!x400_is_paused(c))
         return c->queue->ready_count;
     return c->pause.urgent_passes && !list_empty(&c->queue->ready[MTA_RANK_URGENT]);
@@ -68,10 +70,24 @@ static bool load(void *ctx, const struct store_note *note)
 
 int x400_load_pauses(struct x400 *x)
 {
-    const int error =
-        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, x);
+    int error;
 
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    LIST_EACH(it, &x->connectors)
+    {
+        LIST_ITEM(it, struct x400_connector, link)->pause.stale = true;
+    }
+    error =
+        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, x);
+    if (error && error != X4_ENOTFOUND)
+        return error;
+    LIST_EACH(it, &x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->pause.json && c->pause.stale && !c->removed) /* ended at another node */
+            adopt(x, c->dn, NULL);
+    }
+    return X4_OK;
 }
 
 struct pending {
@@ -85,8 +101,10 @@ static void committed(void *ctx, int result)
 {
     struct pending *p = ctx;
 
-    if (result == X4_OK)
+    if (result == X4_OK) {
         adopt(p->x, p->dn, p->pause);
+        p->x->node.pauses_stale = true; /* another node may have been later */
+    }
     p->done.fn(p->done.ctx, result);
     json_decref(p->pause);
     free(p);
@@ -104,6 +122,8 @@ static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t
         store_put_note(txn, &(struct store_note){TOPIC, key, end_of(pause), slice_str(text)});
     else if (txn)
         store_delete_note(txn, TOPIC, key);
+    if (txn)
+        store_tell(txn, STORE_NEWS_NOTE, 0, 0);
     if (text)
         conf_json_text_free(text);
     return txn;

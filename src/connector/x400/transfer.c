@@ -44,6 +44,7 @@ static void begin_transfer(struct x400_assoc *a)
     int error;
 
     a->out_offset = 0;
+    a->put_off = 0;
     if (a->x->ahead.of == a)
         a->x->ahead.of = NULL; /* read for the previous transfer */
     a->out_limit_ms = time_limit_ms(a);
@@ -111,13 +112,36 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
     struct slice octets;
 
     if (!a->out || (!is_there(a) && !read_ahead(a, want))) {
-        stack_discard(a->stack, x400_now(a->x));
+        if (a->out && mta_is_stalled(a->x->mta))
+            a->put_off = want;
+        else
+            stack_discard(a->stack, x400_now(a->x));
         return;
     }
     octets = slice_sub(slice_make(ahead->octets, ahead->len),
                        (size_t)(a->out_offset - ahead->offset), want);
+    if (a->out_offset + octets.len == mta_out_len(a->out) && !mta_has_lease(a->x->mta)) {
+        a->put_off = want; /* rule 2: the queue may have another home by now */
+        return;
+    }
     a->out_offset += octets.len;
     stack_send_segment(a->stack, octets, x400_now(a->x));
+}
+
+void x400_send_poll(struct x400_assoc *a)
+{
+    const size_t want = a->put_off;
+
+    if (!a->out || a->abort_why) { /* the transfer has ended meanwhile */
+        a->put_off = 0;
+        return;
+    }
+    a->out_deadline = x400_now(a->x) + a->out_limit_ms; /* it is not the peer that is slow */
+    if (mta_is_stalled(a->x->mta) || !mta_has_lease(a->x->mta))
+        return;
+    a->put_off = 0;
+    x400_send_segment(a, want);
+    link_wake(&a->line);
 }
 
 void x400_send_done(struct x400_assoc *a)

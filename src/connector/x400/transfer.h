@@ -17,6 +17,8 @@ enum x400_loss {
 /* Sends the next item of the queue, if there is one. */
 void x400_send_next(struct x400_assoc *a);
 void x400_send_segment(struct x400_assoc *a, size_t want);
+/* Sends a segment that was put off, if the store allows it now. */
+void x400_send_poll(struct x400_assoc *a);
 void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
 /* The association ended during a transfer. */

@@ -60,7 +60,7 @@ void x400_pass_turn(struct x400_assoc *a)
     if (a->state != X400_OPEN || !a->two_way || !stack_has_turn(a->stack) ||
         !stack_is_idle(a->stack) || (a->initiator && !a->peer_wants_turn))
         return;
-    if (a->connector->queue->coming && !a->initiator)
+    if (!a->initiator && (a->connector->queue->coming || x400_queue_awaited_until(a) != INT64_MAX))
         return; /* keep it: messages for the peer are about to enter the queue */
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)
         return;

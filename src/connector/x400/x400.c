@@ -52,7 +52,10 @@ static enum mta_activation activation(void *ctx)
     return x400_connector_activation(ctx);
 }
 
-static const struct mta_queue_ops queue_ops = {.kick = kicked, .activation = activation};
+static const struct mta_queue_ops queue_ops = {.kick = kicked,
+                                               .activation = activation,
+                                               .can_call_from = x400_can_call_from,
+                                               .lines = x400_lines};
 
 struct x400_connector *x400_serving(const struct mta_queue *q)
 {
@@ -83,7 +86,7 @@ struct x400 *x400_new(struct mta *mta)
     list_init(&x->questions);
     x->ahead.octets = malloc(X400_AHEAD);
     if (!x->ahead.octets || x400_calls_init(x) || x400_receive_limit_init(x) ||
-        x400_listen_init(x) || x400_names_init(x) || x400_trust_init(x))
+        x400_listen_init(x) || x400_names_init(x) || x400_trust_init(x) || x400_node_init(x))
         x400_free(&x);
     return x;
 }
@@ -358,6 +361,10 @@ void x400_configure(struct x400 *x)
     }
     if (f.some || f.all)
         x400_trust_configure(x);
+    if (x->node.shared) {
+        x400_sources_look(x);
+        x->node.pauses_stale = true;
+    }
 }
 
 /* ---- steering -------------------------------------------------------------------------------- */
@@ -368,7 +375,8 @@ int x400_open_now(struct x400 *x, const char *dn)
 
     if (!c)
         return X4_ENOTFOUND;
-    if (!c->profile.enabled || c->profile.schedule == CONF_NEVER || x400_off_hours(c))
+    if (!c->profile.enabled || c->profile.schedule == CONF_NEVER || x400_off_hours(c) ||
+        !mta_may_send(x->mta, c->queue))
         return X4_ESTATE;
     x400_connector_may_call(c);
     return x400_connector_call(c);
@@ -389,7 +397,7 @@ int x400_close_all(struct x400 *x, const char *dn)
     return X4_OK;
 }
 
-static int64_t stop_timeout_ms(const struct x400 *x)
+int64_t x400_stop_timeout_ms(const struct x400 *x)
 {
     return conf_int(mta_server(x->mta), "stop-timeout") * SECOND_MS;
 }
@@ -398,7 +406,7 @@ static int64_t stop_timeout_ms(const struct x400 *x)
 static void give_up_transfers(struct x400 *x)
 {
     LOG_EVENT(x->log, x400_wall(x), EVENT_STOP_OVERDUE, EV_INT("count", x->association_count),
-              EV_INT("seconds", stop_timeout_ms(x) / SECOND_MS));
+              EV_INT("seconds", x400_stop_timeout_ms(x) / SECOND_MS));
     LIST_EACH_SAFE(it, &x->associations)
     {
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
@@ -408,6 +416,11 @@ static void give_up_transfers(struct x400 *x)
         else
             x400_assoc_free(a);
     }
+}
+
+static bool has_queues_to_give(const struct x400 *x)
+{
+    return !mta_node_has_given_all(x->mta) && mta_has_lease(x->mta) && x400_now(x) < x->drain_until;
 }
 
 static void drain_step(void *ctx)
@@ -428,7 +441,7 @@ static void drain_step(void *ctx)
     }
     if (!list_empty(&x->associations) && x400_now(x) >= x->drain_until)
         give_up_transfers(x);
-    if (list_empty(&x->associations)) {
+    if (list_empty(&x->associations) && !has_queues_to_give(x)) {
         if (x->drained)
             x->drained(x->drained_ctx);
         return;
@@ -439,9 +452,11 @@ static void drain_step(void *ctx)
 void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx)
 {
     x->draining = true;
-    x->drain_until = x400_now(x) + stop_timeout_ms(x);
+    x->drain_until = x400_now(x) + x400_stop_timeout_ms(x);
     x->drained = done;
     x->drained_ctx = ctx;
+    if (x->node.shared)
+        mta_node_drain(x->mta, true);
     LIST_EACH(it, &x->stacks)
     {
         x400_listen_no_more(LIST_ITEM(it, struct x400_stack, link));
@@ -477,6 +492,7 @@ void x400_free(struct x400 **handle)
     if (x->room_timer)
         x->io->ops->timer_free(&x->room_timer);
     x400_trust_free(x);
+    x400_node_free(x);
     guard_free(&x->guard);
     free(x->replay);
     if (x->followed)

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* On a shared store each incoming association has a call there, so that its connector's limit holds
+ * for all nodes together. The bind waits for that commit. */
+#include "connector/x400/internal.h"
+
+#include "base/error.h"
+
+#include <stdlib.h>
+
+enum {
+    TRIES = 4, /* another node may just be ending an association */
+    AGAIN_MS = 100,
+    TOKEN_MS = 60 * 1000, /* by then replay.c finds it */
+};
+
+struct x400_slot {
+    struct x400_assoc *a; /* NULL: it has ended before the commit */
+    enum { SLOT_TO_ASK, SLOT_ASKED, SLOT_ANSWERED, SLOT_DONE } step;
+    int64_t id;
+    int result;
+    unsigned tries;
+    int64_t ask_at;
+    struct x400_caller caller;
+    uint8_t token[TLS_DIGEST];
+};
+
+static void call_ended(void *ctx, int result)
+{
+    (void)ctx;
+    (void)result; /* see x400_slots_look() */
+}
+
+static void end_call(struct x400 *x, int64_t id)
+{
+    struct store_txn *txn = store_begin(mta_store(x->mta));
+
+    if (!txn)
+        return;
+    store_end_call(txn, id);
+    store_commit(&txn, call_ended, NULL);
+}
+
+static void answered(void *ctx, int result)
+{
+    struct x400_slot *s = ctx;
+
+    if (!s->a) {
+        free(s);
+        return;
+    }
+    s->step = SLOT_ANSWERED;
+    s->result = result;
+    link_wake(&s->a->line);
+}
+
+static void ask(struct x400_slot *s)
+{
+    const struct x400_connector *c = s->a->connector;
+    struct store_txn *txn = store_begin(mta_store(c->x->mta));
+
+    if (!txn) {
+        answered(s, X4_ENOMEM);
+        return;
+    }
+    s->step = SLOT_ASKED;
+    s->result = X4_OK;
+    s->tries++;
+    store_take_call(txn, &(struct store_call){s->id, slice_str(c->queue->dn)},
+                    (int)x400_incoming_limit(c));
+    if (s->caller.token) /* it may be shown to two nodes at once */
+        store_claim_digest(txn, slice_make(s->token, TLS_DIGEST), x400_wall(c->x) + TOKEN_MS);
+    store_commit(&txn, answered, s);
+}
+
+void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
+{
+    struct x400_slot *s = calloc(1, sizeof(*s));
+
+    if (!s) {
+        x400_answer_bind(a, caller, X4_ENOMEM);
+        return;
+    }
+    a->slot = s;
+    s->a = a;
+    s->id = store_new_id(mta_store(a->x->mta));
+    s->caller.kind = caller->kind;
+    s->caller.open = (struct stack_open){
+        /* without what the event only lends */
+        .mode = caller->open.mode,
+        .two_way_alternate = caller->open.two_way_alternate,
+        .offers_version_2 = caller->open.offers_version_2,
+        .recover = caller->open.recover ? stack_origin(a->stack) : NULL,
+    };
+    if (caller->token)
+        s->caller.token = memcpy(s->token, caller->token, TLS_DIGEST);
+    ask(s);
+}
+
+void x400_slot_release(struct x400_assoc *a)
+{
+    struct x400_slot *s = a->slot;
+
+    if (!s)
+        return;
+    a->slot = NULL;
+    if (s->result == X4_OK)
+        end_call(a->x, s->id);
+    if (s->step == SLOT_ASKED)
+        s->a = NULL;
+    else
+        free(s);
+}
+
+static void ask_again_later(struct x400_slot *s)
+{
+    struct x400_connector *c = s->a->connector;
+
+    if (s->tries == 1 && !x400_make_room(c->x, c))
+        mta_tell_about(c->x->mta, c->queue, STORE_NEWS_CROWDED, 0);
+    s->step = SLOT_TO_ASK;
+    s->ask_at = x400_now(c->x) + AGAIN_MS;
+}
+
+void x400_slot_poll(struct x400_assoc *a)
+{
+    struct x400_slot *s = a->slot;
+
+    if (s->step == SLOT_DONE || a->abort_why || a->refused_here)
+        return;
+    if (mta_node_state(a->x->mta) != MTA_NODE_READY) {
+        x400_answer_bind(a, &s->caller, X4_ESTATE);
+        link_wake(&a->line);
+    } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY && s->tries < TRIES) {
+        ask_again_later(s);
+    } else if (s->step == SLOT_ANSWERED) {
+        s->step = SLOT_DONE;
+        x400_answer_bind(a, &s->caller, s->result);
+        link_wake(&a->line);
+    } else if (s->step == SLOT_TO_ASK && x400_now(a->x) >= s->ask_at) {
+        ask(s);
+    }
+}
+
+static bool is_held(const struct x400 *x, int64_t id)
+{
+    LIST_EACH(it, &x->associations)
+    {
+        const struct x400_slot *s = LIST_ITEM(it, struct x400_assoc, link)->slot;
+
+        if (s && s->id == id)
+            return true;
+    }
+    return false;
+}
+
+void x400_slots_look(struct x400 *x, const struct store_look *look)
+{
+    for (size_t i = 0; i < look->call_count; i++) {
+        const int64_t id = look->calls[i].id;
+
+        if (store_epoch_of(id) == store_epoch(mta_store(x->mta)) && !is_held(x, id))
+            end_call(x, id);
+    }
+}

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files behind home.h share, and what the rest of the MTA tells them. Numbers of rules are
+ * those of docs/internals/active.md. */
+#pragma once
+
+#include "mta/internal.h"
+
+/* A living node, also this one. */
+struct mta_member {
+    int64_t epoch, session, beat;
+    int64_t still_since; /* monotonic */
+    bool takes_queues;
+    size_t queues;
+    struct slice addresses; /* valid during a look */
+};
+
+struct mta_audit {
+    enum { MTA_AUDIT_IDLE, MTA_AUDIT_COUNTING, MTA_AUDIT_WAITING } step;
+    int64_t next_at;
+    struct buf lengths; /* each an int64_t and a DN with its NUL */
+    bool counted;
+};
+
+/* Times are monotonic. */
+struct mta_cluster {
+    struct store_listener listener;
+    struct io_timer *tick;
+    int64_t epoch;
+    int64_t started_at, frozen_at, answered_at;
+    uint64_t looks;
+    bool look_again; /* the look under way may be too old */
+    bool fenced;
+    int64_t skew_ms;
+    bool skew_told;
+
+    struct mta_member *members;
+    size_t member_count;
+    int64_t newest_epoch; /* that any look has had */
+    bool taking;          /* a node for dead */
+
+    /* for our rows */
+    int64_t directory;
+    struct buf addresses, json;
+    bool publishing;
+    int64_t lengths_at, balance_at;
+
+    struct mta_queue *upkeep;
+    struct io_timer *reader;
+    struct buf heard;           /* ids of items still to be read */
+    struct mta_table unsettled; /* items that a commit of ours is adding or deleting */
+    bool inherits;              /* receptions of dead nodes are to be looked for */
+    struct mta_audit audit;
+};
+
+/* ---- home.c: this node ----------------------------------------------------------------------- */
+
+int mta_cluster_new(struct mta *mta); /* X4_ENOMEM */
+int mta_cluster_start(struct mta *mta);
+void mta_cluster_free(struct mta *mta);
+int64_t mta_now(const struct mta *mta);
+void mta_look_soon(struct mta *mta);
+void mta_tell_observer(struct mta *mta);
+/* Has no other node changed the directory since ours was read? */
+bool mta_directory_is_current(struct mta *mta);
+
+/* ---- home_nodes.c: the others ---------------------------------------------------------------- */
+
+/* unbroken: the store has served us ever since the last look. X4_ENOMEM. */
+int mta_members_look(struct mta *mta, const struct store_look *look, bool unbroken);
+struct mta_member *mta_member(const struct mta *mta, int64_t epoch); /* or NULL */
+bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch);
+
+/* ---- home_rows.c: what nodes tell each other ------------------------------------------------- */
+
+/* Brings the tenures up to date, and adopts what has become ours. */
+void mta_rows_read(struct mta *mta, const struct store_look *look);
+/* Writes those of our rows that differ from the look. */
+void mta_rows_write(struct mta *mta, const struct store_look *look);
+/* Leaves in the row what the next home should know. */
+void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *queue,
+                       int64_t doubt_until_ms);
+void mta_queue_learn_traits(struct mta_queue *queue, int64_t traits);
+enum mta_activation mta_queue_activation(const struct mta_queue *queue);
+int64_t mta_queue_tag(const struct mta_queue *queue); /* for store_news.about */
+
+/* ---- home_moves.c: who gets which queue ------------------------------------------------------ */
+
+void mta_moves_look(struct mta *mta);
+void mta_moves_wanted(struct mta *mta, struct mta_queue *queue, int64_t by);
+
+/* ---- home_items.c: the items of our queues --------------------------------------------------- */
+
+void mta_queue_adopt(struct mta *mta, struct mta_queue *queue);
+/* Its items leave the memory. Returns the latest arrival of one in doubt, or 0. */
+int64_t mta_queue_let_go(struct mta *mta, struct mta_queue *queue);
+/* News may have been lost. */
+void mta_items_read_again(struct mta *mta);
+void mta_items_heard(struct mta *mta, int64_t id);
+void mta_items_read(void *mta);
+/* New items are about to be committed; and that has ended. Those that are not for our memory are
+ * then removed from the list. */
+void mta_items_committing(struct mta *mta, struct store_txn *txn, struct list *items);
+void mta_items_committed(struct mta *mta, struct list *items);
+/* Stands for an item that was sent until its deletion is durable. NULL: there is no need. */
+struct mta_item *mta_ghost_new(struct mta *mta, const struct mta_item *item);
+void mta_ghost_free(struct mta *mta, struct mta_item **ghost);
+
+/* ---- home_audit.c ---------------------------------------------------------------------------- */
+
+enum { MTA_AUDIT_MS = 60 * 1000 };
+void mta_audit_look(struct mta *mta, bool unbroken);

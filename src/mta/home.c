@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of this node, and the round in which it beats, looks and listens. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+#include "mta/receipt.h"
+
+#include <stdlib.h>
+
+#define UPKEEP_QUEUE "(upkeep)"
+
+enum {
+    SKEW_TOLD_MS = 500,
+    SKEW_WRONG_MS = 5000,
+    SKEW_RIGHT_MS = 4000, /* from wrong back to ready */
+    GAP_MS = 1000, /* between two answers, after which the store counts as having been away */
+    TEXT_MAX = 1024 * 1024,
+    HEARD_MAX = 1024 * 1024,
+    LOOK_MEMORY = 64 * 1024 * 1024,
+};
+
+/* The process may have been stopped in the middle of a turn of the loop. */
+int64_t mta_now(const struct mta *mta)
+{
+    if (mta->io->ops->update_now)
+        mta->io->ops->update_now(mta->io);
+    return mta->io->ops->now(mta->io);
+}
+
+/* ---- the state ------------------------------------------------------------------------------- */
+
+enum mta_node_state mta_node_state(const struct mta *mta)
+{
+    return mta->state;
+}
+
+const char *mta_node_state_name(enum mta_node_state state)
+{
+    static const char *const names[] = {[MTA_NODE_READY] = "ready",
+                                        [MTA_NODE_DRAINING] = "draining",
+                                        [MTA_NODE_WRONG_CLOCK] = "wrong-clock",
+                                        [MTA_NODE_FROZEN] = "frozen",
+                                        [MTA_NODE_FENCED] = "fenced"};
+
+    return names[state];
+}
+
+bool mta_has_lease(const struct mta *mta)
+{
+    return !mta->cluster || mta_now(mta) < store_lease(mta->store);
+}
+
+bool mta_is_stalled(const struct mta *mta)
+{
+    return mta->stalled;
+}
+
+bool mta_is_halted(const struct mta *mta)
+{
+    return mta->stalled || mta->state > MTA_NODE_DRAINING;
+}
+
+bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
+{
+    return mta->state == MTA_NODE_READY && !mta->stalled && mta_tenure_holds(&q->tenure) &&
+           !q->tenure.leaving;
+}
+
+int mta_read_result(struct mta *mta, int result)
+{
+    if (result != X4_EAGAIN || !mta->cluster)
+        return result;
+    mta->stalled = true;
+    return X4_EBUSY;
+}
+
+void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx)
+{
+    mta->changed = changed;
+    mta->changed_ctx = ctx;
+}
+
+void mta_tell_observer(struct mta *mta)
+{
+    if (mta->changed)
+        mta->changed(mta->changed_ctx);
+}
+
+/* Takes up whatever had to wait. */
+static void go_on(struct mta *mta)
+{
+    mta_tell_observer(mta);
+    if (!mta->cluster)
+        return;
+    mta->io->ops->timer_set(mta->batch, 0);
+    mta->io->ops->timer_set(mta->cluster->reader, 0);
+    mta_in_unpark(mta);
+}
+
+static enum mta_node_state present_state(const struct mta *mta)
+{
+    const struct mta_cluster *c = mta->cluster;
+
+    if (c && c->fenced)
+        return MTA_NODE_FENCED;
+    if (c && !mta_has_lease(mta) && mta_now(mta) >= c->started_at + STORE_LEASE_MS)
+        return MTA_NODE_FROZEN;
+    if (c &&
+        llabs(c->skew_ms) > (mta->state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
+        return MTA_NODE_WRONG_CLOCK;
+    return mta->draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
+}
+
+static void tell_state(struct mta *mta, enum mta_node_state before)
+{
+    const struct mta_cluster *c = mta->cluster;
+
+    if (mta->state == MTA_NODE_FENCED)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FENCED, EV_INT("epoch", c->epoch));
+    else if (before == MTA_NODE_FROZEN)
+        LOG_EVENT(
+            mta->log, mta_wall(mta), EVENT_NODE_THAWED,
+            EV_INT("seconds", (mta_now(mta) - c->frozen_at + STORE_LEASE_MS) / MTA_SECOND_MS));
+    if (mta->state == MTA_NODE_FROZEN)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN, EV_INT("ms", STORE_LEASE_MS));
+    if (mta->state == MTA_NODE_WRONG_CLOCK)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_WRONG, EV_INT("ms", c->skew_ms));
+}
+
+static void review_state(struct mta *mta)
+{
+    const enum mta_node_state before = mta->state;
+
+    mta->state = present_state(mta);
+    if (mta->state == before)
+        return;
+    if (mta->cluster) {
+        tell_state(mta, before);
+        mta->cluster->frozen_at = mta_now(mta);
+    }
+    go_on(mta);
+}
+
+void mta_node_drain(struct mta *mta, bool drain)
+{
+    if (drain != mta->draining)
+        LOG_EVENT(mta->log, mta_wall(mta), drain ? EVENT_NODE_DRAINS : EVENT_NODE_RESUMES,
+                  EV_INT("count", mta_item_count(mta)));
+    mta->draining = drain;
+    review_state(mta);
+    if (mta->cluster)
+        mta_look_soon(mta);
+}
+
+bool mta_does_upkeep(const struct mta *mta)
+{
+    return !mta->cluster || mta_is_home(mta->cluster->upkeep);
+}
+
+bool mta_directory_is_current(struct mta *mta)
+{
+    int64_t version;
+
+    return !mta->cluster || (store_directory_version(mta->store, &version) == X4_OK &&
+                             version <= mta->cluster->directory);
+}
+
+/* ---- clocks ---------------------------------------------------------------------------------- */
+
+int64_t mta_node_skew_ms(const struct mta *mta)
+{
+    return mta->cluster ? mta->cluster->skew_ms : 0;
+}
+
+/* The store has read its clock at some moment of the last span_ms. */
+static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
+{
+    struct mta_cluster *c = mta->cluster;
+    const int64_t ahead = mta_wall(mta) - theirs;
+    bool apart;
+
+    c->skew_ms = ahead < 0 ? ahead : ahead > span_ms ? ahead - span_ms : 0;
+    apart = c->skew_told ? llabs(ahead) > SKEW_TOLD_MS / 2 : llabs(c->skew_ms) > SKEW_TOLD_MS;
+    if (apart != c->skew_told)
+        LOG_EVENT(mta->log, mta_wall(mta), apart ? EVENT_CLOCKS_APART : EVENT_CLOCKS_AGREE,
+                  EV_INT("ms", c->skew_ms));
+    c->skew_told = apart;
+}
+
+/* ---- looks and news -------------------------------------------------------------------------- */
+
+void mta_look_soon(struct mta *mta)
+{
+    mta->cluster->look_again = true;
+    store_ask_look(mta->store);
+}
+
+static void use_look(struct mta *mta, const struct store_look *look)
+{
+    struct mta_cluster *c = mta->cluster;
+    const int64_t gap = mta_now(mta) - c->answered_at;
+    bool unbroken;
+
+    c->answered_at += gap;
+    c->looks++;
+    if (gap < GAP_MS)
+        compare_clocks(mta, look->clock_ms, gap);
+    review_state(mta);
+    unbroken = gap < GAP_MS && mta->state != MTA_NODE_FROZEN;
+    if (mta_members_look(mta, look, unbroken))
+        return;
+    mta_rows_read(mta, look);
+    mta_audit_look(mta, unbroken);
+    if (mta->state == MTA_NODE_FROZEN)
+        return;
+    mta_rows_write(mta, look);
+    mta_moves_look(mta);
+}
+
+static void looked(void *ctx, const struct store_look *look)
+{
+    struct mta *mta = ctx;
+    const bool again = mta->cluster->look_again, was_stalled = mta->stalled;
+
+    if (mta->hurried || mta->cluster->fenced)
+        return;
+    mta->cluster->look_again = false;
+    mta->stalled = !look;
+    if (!look) {
+        mta->cluster->answered_at = mta_now(mta) - GAP_MS;
+        return;
+    }
+    use_look(mta, look);
+    if (was_stalled)
+        go_on(mta);
+    if (again)
+        mta->io->ops->timer_set(mta->cluster->tick, 0);
+}
+
+static void hear_of_queue(struct mta *mta, const struct store_news *news)
+{
+    struct list *bucket = &mta->queue_by_dn[(size_t)news->about & (mta->queue_buckets - 1)];
+
+    LIST_EACH(it, bucket)
+    {
+        struct mta_queue *q = LIST_ITEM(it, struct mta_queue, by_dn);
+
+        if (!mta_news_concern(news, q))
+            continue;
+        if (news->kind == STORE_NEWS_PEER)
+            mta_queue_learn_traits(q, news->id);
+        else if (news->kind == STORE_NEWS_WANTED)
+            mta_moves_wanted(mta, q, news->id);
+        else if (mta_is_home(q)) /* rule 5: also while it is being read */
+            mta_items_heard(mta, news->id);
+    }
+}
+
+static void heard(void *ctx, const struct store_news *news, size_t count)
+{
+    struct mta *mta = ctx;
+
+    for (size_t i = 0; i < count && !mta->hurried; i++) {
+        switch (news[i].kind) {
+        case STORE_NEWS_MISSED: mta_items_read_again(mta); break; /* rule 4 */
+        case STORE_NEWS_HOMES: mta_look_soon(mta); break;
+        case STORE_NEWS_RECEIPT: mta_receipts_expect(mta->receipts); break;
+        case STORE_NEWS_ITEM:
+        case STORE_NEWS_PEER:
+        case STORE_NEWS_WANTED: hear_of_queue(mta, &news[i]); break;
+        default: break;
+        }
+    }
+}
+
+static void fenced(void *ctx)
+{
+    struct mta *mta = ctx;
+
+    mta->cluster->fenced = true;
+    review_state(mta);
+}
+
+static void tick(void *ctx)
+{
+    struct mta *mta = ctx;
+
+    if (mta->cluster->fenced || mta->hurried)
+        return;
+    mta->io->ops->timer_set(mta->cluster->tick, STORE_LOOK_MS);
+    store_beat(mta->store);
+    store_ask_look(mta->store);
+    review_state(mta);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+int mta_cluster_new(struct mta *mta)
+{
+    struct mta_cluster *c = calloc(1, sizeof(*c));
+
+    if (!c)
+        return X4_ENOMEM;
+    mta->cluster = c;
+    c->epoch = store_epoch(mta->store);
+    c->listener =
+        (struct store_listener){.looked = looked, .heard = heard, .fenced = fenced, .ctx = mta};
+    buf_init(&c->addresses, TEXT_MAX);
+    buf_init(&c->json, TEXT_MAX);
+    buf_init(&c->heard, HEARD_MAX);
+    buf_init(&c->audit.lengths, LOOK_MEMORY);
+    c->tick = mta->io->ops->timer_new(mta->io, tick, mta);
+    c->reader = mta->io->ops->timer_new(mta->io, mta_items_read, mta);
+    c->upkeep = mta_queue_of(mta, UPKEEP_QUEUE);
+    return c->tick && c->reader && c->upkeep ? mta_table_init(&c->unsettled) : X4_ENOMEM;
+}
+
+static int64_t lease_clock(void *mta)
+{
+    return mta_now(mta);
+}
+
+/* Nothing is routed before the first look. */
+int mta_cluster_start(struct mta *mta)
+{
+    struct mta_cluster *c = mta->cluster;
+    struct store_look look;
+    struct arena arena;
+    int error;
+
+    c->started_at = c->answered_at = mta_now(mta);
+    c->audit.next_at = c->started_at + MTA_AUDIT_MS;
+    store_set_clock(mta->store, lease_clock, mta);
+    store_listen(mta->store, &c->listener);
+    arena_init(&arena, LOOK_MEMORY);
+    error = store_look_now(mta->store, &arena, &look);
+    looked(mta, error ? NULL : &look);
+    arena_free(&arena);
+    mta->io->ops->timer_set(c->tick, 0);
+    return error == X4_EAGAIN ? X4_OK : error;
+}
+
+void mta_cluster_free(struct mta *mta)
+{
+    struct mta_cluster *c = mta->cluster;
+
+    if (!c)
+        return;
+    if (c->tick)
+        mta->io->ops->timer_free(&c->tick);
+    if (c->reader)
+        mta->io->ops->timer_free(&c->reader);
+    buf_free(&c->addresses);
+    buf_free(&c->json);
+    buf_free(&c->heard);
+    buf_free(&c->audit.lengths);
+    mta_table_free(&c->unsettled);
+    free(c->members);
+    free(c);
+    mta->cluster = NULL;
+}

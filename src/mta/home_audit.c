@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A net below the news: once a minute the store's items are counted, on another thread. A queue
+ * cannot have more than it had in memory before, and has got until a while after. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+
+enum { NEWS_WAIT_MS = 15 * 1000 };
+
+static bool note_length(void *lengths, struct slice queue, int64_t items)
+{
+    buf_append(lengths, &items, sizeof(items));
+    buf_slice(lengths, queue);
+    buf_u8(lengths, 0);
+    return true;
+}
+
+static void count(struct store *store, void *ctx)
+{
+    struct mta_audit *audit = ctx;
+
+    if (store_scan_lengths(store, note_length, &audit->lengths) || audit->lengths.error)
+        buf_reset(&audit->lengths);
+    audit->counted = true;
+}
+
+static void counted(void *ctx)
+{
+    struct mta *mta = ctx;
+
+    mta->cluster->audit.step = MTA_AUDIT_WAITING;
+    mta->cluster->audit.next_at = mta_now(mta) + NEWS_WAIT_MS;
+}
+
+static void begin(struct mta *mta, struct mta_audit *audit)
+{
+    const struct store_prefetch batch = {
+        .scan = count, .scan_ctx = audit, .done = counted, .ctx = mta};
+
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
+        q->tenure.ceiling = q->count + q->tenure.undeleted;
+    buf_reset(&audit->lengths);
+    audit->counted = false;
+    if (store_prefetch(mta->store, &batch))
+        audit->step = MTA_AUDIT_COUNTING;
+}
+
+static void compare(struct mta *mta, const char *dn, size_t items)
+{
+    struct mta_queue *q = mta_queue_of(mta, dn);
+
+    if (!q)
+        return;
+    q->tenure.needs_row = true;
+    if (!mta_queue_is_loaded(q) || q->tenure.reading || items <= q->tenure.ceiling)
+        return;
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_ITEMS_MISSED, EV_STR("queue", q->dn),
+              EV_INT("count", items - q->tenure.ceiling));
+    mta_items_read_again(mta);
+}
+
+static void finish(struct mta *mta, struct mta_audit *audit)
+{
+    for (size_t at = 0; at < audit->lengths.len;) {
+        const char *dn = (const char *)audit->lengths.p + at + sizeof(int64_t);
+        int64_t items;
+
+        memcpy(&items, audit->lengths.p + at, sizeof(items));
+        compare(mta, dn, (size_t)items);
+        at += sizeof(items) + strlen(dn) + 1;
+    }
+    audit->step = MTA_AUDIT_IDLE;
+    audit->next_at = mta_now(mta) + MTA_AUDIT_MS - NEWS_WAIT_MS;
+}
+
+void mta_audit_look(struct mta *mta, bool unbroken)
+{
+    struct mta_audit *audit = &mta->cluster->audit;
+
+    if (!unbroken) /* news and completions are late */
+        audit->next_at = mta->cluster->answered_at + NEWS_WAIT_MS;
+    if (audit->step == MTA_AUDIT_COUNTING || mta->cluster->answered_at < audit->next_at)
+        return;
+    if (audit->step == MTA_AUDIT_IDLE) {
+        begin(mta, audit);
+    } else if (audit->counted) {
+        finish(mta, audit);
+    } else { /* the store has no other thread */
+        count(mta->store, audit);
+        counted(mta);
+    }
+}

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps in memory exactly the items of this node's queues. Others only add items, so reading never
+ * changes one that is there. But a read may be ahead of our own completions, or behind our commits:
+ * it skips the items that these add or delete. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+#include "mta/receipt.h"
+
+#include <stdlib.h>
+
+enum { PAGE = 1000, IDS_AT_ONCE = 256 };
+
+static void read_soon(struct mta *mta)
+{
+    mta->io->ops->timer_set(mta->cluster->reader, 0);
+}
+
+static void read_from_start(struct mta *mta, struct mta_queue *q)
+{
+    q->tenure.reading = true;
+    q->tenure.read_to = (struct store_place){.id = 0};
+    mta->cluster->inherits = true;
+    read_soon(mta);
+}
+
+void mta_items_read_again(struct mta *mta)
+{
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
+        if (mta_is_home(q))
+            read_from_start(mta, q);
+    }
+    mta_receipts_expect(mta->receipts);
+}
+
+void mta_items_heard(struct mta *mta, int64_t id)
+{
+    struct buf *heard = &mta->cluster->heard;
+
+    buf_append(heard, &id, sizeof(id));
+    if (heard->error) {
+        buf_reset(heard);
+        mta_items_read_again(mta);
+    }
+    read_soon(mta);
+}
+
+/* ---- coming and going ------------------------------------------------------------------------ */
+
+void mta_queue_adopt(struct mta *mta, struct mta_queue *q)
+{
+    q->tenure.holding = MTA_LOADING;
+    q->tenure.last_used = mta->cluster->answered_at;
+    q->tenure.ceiling = SIZE_MAX / 2;
+    mta_queue_note_limit(mta, q);
+    read_from_start(mta, q);
+    if (q != mta->cluster->upkeep)
+        return;
+    store_set_upkeep(mta->store, true);
+    mta->next_expire_ms = 0;
+    mta_receipts_expect(mta->receipts);
+}
+
+static void drop_all(struct mta *mta, struct list *items, int64_t *doubt_until_ms)
+{
+    while (!list_empty(items)) {
+        struct mta_item *item = LIST_ITEM(items->prev, struct mta_item, in_place);
+
+        if (item->in_doubt && item->arrival_ms > *doubt_until_ms)
+            *doubt_until_ms = item->arrival_ms;
+        mta_item_drop(mta, &item);
+    }
+}
+
+int64_t mta_queue_let_go(struct mta *mta, struct mta_queue *q)
+{
+    struct mta_tenure *t = &q->tenure;
+    int64_t doubt_until_ms = t->holding == MTA_LOADING ? t->doubt_until_ms : 0;
+
+    t->length = mta_queue_length(q);
+    t->activation = -1;
+    t->holding = MTA_MOVING;
+    for (int rank = 0; rank < MTA_RANKS; rank++)
+        drop_all(mta, &q->ready[rank], &doubt_until_ms);
+    drop_all(mta, &q->waiting, &doubt_until_ms);
+    drop_all(mta, &q->held, &doubt_until_ms);
+    t->leaving = t->reading = false;
+    q->backlog = false;
+    if (q == mta->cluster->upkeep)
+        store_set_upkeep(mta->store, false);
+    return doubt_until_ms;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct reading {
+    struct mta *mta;
+    struct mta_queue *queue; /* NULL: any */
+    unsigned rows;
+    int error;
+};
+
+/* By an earlier home. That may have had our own items, which are read after their completion. */
+static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
+{
+    return item->arrival_ms <= item->queue->tenure.doubt_until_ms &&
+           (!mta_queue_is_loaded(item->queue) || store_epoch_of(item->id) == mta->cluster->epoch);
+}
+
+static int admit(struct mta *mta, struct mta_queue *q, const struct store_queued *row)
+{
+    struct mta_item *item;
+
+    if (mta_find_item(mta, row->item.id) || mta_table_find(&mta->cluster->unsettled, row->item.id))
+        return X4_OK;
+    item = mta_item_load(mta, q, row);
+    if (!item)
+        return X4_ENOMEM;
+    if (!may_have_been_sent(mta, item))
+        item->in_doubt = false;
+    if (item->place == MTA_PLACE_WAITING)
+        mta_housekeeping_by(mta, item->next_ms);
+    return X4_OK;
+}
+
+static bool read_in_order(void *ctx, const struct store_queued *row)
+{
+    struct reading *r = ctx;
+
+    r->error = admit(r->mta, r->queue, row);
+    if (!r->error)
+        r->queue->tenure.read_to = store_place_of(row);
+    r->rows++;
+    return !r->error;
+}
+
+static int read_page(struct reading *r, struct mta_queue *q)
+{
+    const struct store_page page = {slice_str(q->dn), q->tenure.read_to, PAGE};
+    const unsigned before = r->rows;
+    int error;
+
+    r->queue = q;
+    error = store_scan_queue(r->mta->store, &page, read_in_order, r);
+    if (r->error || (error && error != X4_ENOTFOUND))
+        return r->error ? r->error : error;
+    q->tenure.reading = r->rows - before == PAGE;
+    if (!q->tenure.reading && q->tenure.holding == MTA_LOADING) {
+        q->tenure.holding = MTA_OURS;
+        LOG_EVENT(r->mta->log, mta_wall(r->mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),
+                  EV_INT("count", q->count));
+        mta_tell_observer(r->mta);
+    }
+    mta_kick(q);
+    return X4_OK;
+}
+
+static bool read_heard_one(void *ctx, const struct store_queued *row)
+{
+    struct reading *r = ctx;
+    char *dn = slice_strdup(row->item.queue);
+    struct mta_queue *q = dn ? mta_find_queue(r->mta, dn) : NULL;
+
+    if (!dn)
+        r->error = X4_ENOMEM;
+    if (q && mta_is_home(q) && strcmp(q->dn, dn) == 0) {
+        r->error = admit(r->mta, q, row);
+        mta_kick(q);
+    }
+    free(dn);
+    return !r->error;
+}
+
+static int read_heard(struct reading *r)
+{
+    struct buf *heard = &r->mta->cluster->heard;
+    int64_t ids[IDS_AT_ONCE];
+    const size_t len = heard->len < sizeof(ids) ? heard->len : sizeof(ids);
+    int error;
+
+    if (len == 0)
+        return X4_OK;
+    memcpy(ids, heard->p, len);
+    error = store_scan_ids(r->mta->store, ids, len / sizeof(ids[0]), read_heard_one, r);
+    if (r->error || (error && error != X4_ENOTFOUND))
+        return r->error ? r->error : error;
+    heard->len -= len;
+    memmove(heard->p, heard->p + len, heard->len);
+    return X4_OK;
+}
+
+/* The one with the fewest items in memory, so that a long queue does not hold up the others. */
+static struct mta_queue *next_to_read(const struct mta *mta)
+{
+    struct mta_queue *next = NULL;
+
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
+        if (q->tenure.reading && (!next || q->count < next->count))
+            next = q;
+    }
+    return next;
+}
+
+void mta_items_read(void *ctx)
+{
+    struct mta *mta = ctx;
+    struct mta_cluster *c = mta->cluster;
+    struct reading r = {.mta = mta};
+    struct mta_queue *q = next_to_read(mta);
+    int error;
+
+    if (mta->stalled || mta->hurried || c->fenced)
+        return;
+    error = q ? read_page(&r, q) : X4_OK;
+    if (!error)
+        error = read_heard(&r);
+    if (!error && c->inherits) {
+        error = mta_kept_inherit(mta);
+        c->inherits = error != X4_OK;
+    }
+    if (mta_read_result(mta, error) || q || c->heard.len)
+        mta->io->ops->timer_set(c->reader, error ? STORE_LOOK_MS : 0);
+}
+
+/* ---- our own commits ------------------------------------------------------------------------- */
+
+void mta_items_committing(struct mta *mta, struct store_txn *txn, struct list *items)
+{
+    LIST_EACH(it, items)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
+
+        mta_table_add(&mta->cluster->unsettled, item);
+        item->told = !mta_is_home(item->queue);
+        if (item->told)
+            store_tell(txn, STORE_NEWS_ITEM, item->id, mta_queue_tag(item->queue));
+    }
+}
+
+/* If the queue has come here meanwhile, its last home may have sent or changed the item. */
+void mta_items_committed(struct mta *mta, struct list *items)
+{
+    LIST_EACH_SAFE(it, items)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
+
+        mta_table_remove(&mta->cluster->unsettled, item);
+        if (mta_is_home(item->queue) && !item->told)
+            continue;
+        if (mta_is_home(item->queue))
+            mta_items_heard(mta, item->id);
+        item->queue->tenure.needs_row = true;
+        list_remove(it);
+        free(item);
+    }
+}
+
+/* Without memory the item may be read and sent again, as after a crash. */
+struct mta_item *mta_ghost_new(struct mta *mta, const struct mta_item *item)
+{
+    struct mta_item *ghost = mta->cluster ? calloc(1, sizeof(*ghost)) : NULL;
+
+    if (!ghost)
+        return NULL;
+    ghost->id = item->id;
+    ghost->queue = item->queue;
+    ghost->queue->tenure.undeleted++;
+    mta_table_add(&mta->cluster->unsettled, ghost);
+    return ghost;
+}
+
+void mta_ghost_free(struct mta *mta, struct mta_item **ghost)
+{
+    if (!*ghost)
+        return;
+    (*ghost)->queue->tenure.undeleted--;
+    mta_table_remove(&mta->cluster->unsettled, *ghost);
+    free(*ghost);
+    *ghost = NULL;
+}

@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Who gets which queue. A living home gives; a queue without one is taken by the node that suits it
+ * best, which all nodes find from the same rows. If two disagree, the store lets one move pass. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+
+enum {
+    BALANCE_MS = 1000,     /* between two queues that are given for evenness alone */
+    UNUSED_MS = 60 * 1000, /* until the row of a removed connector goes */
+};
+
+static bool can_call(const struct mta_queue *q, const struct mta_member *m)
+{
+    return !q->ops || !q->ops->can_call_from || q->ops->can_call_from(q->ctx, m->addresses);
+}
+
+static enum mta_lines_out lines_of(const struct mta_queue *q)
+{
+    return q->ops && q->ops->lines ? q->ops->lines(q->ctx) : MTA_NO_LINE;
+}
+
+static bool takes_queues(const struct mta *mta, int64_t epoch)
+{
+    const struct mta_member *m = mta_member(mta, epoch);
+
+    return m && m->takes_queues;
+}
+
+/* Where the calling address is, then who has the fewest queues, then the oldest. NULL: nobody. */
+static struct mta_member *best_home(const struct mta *mta, const struct mta_queue *q)
+{
+    struct mta_member *best = NULL;
+    bool best_calls = false;
+
+    for (size_t i = 0; i < mta->cluster->member_count; i++) {
+        struct mta_member *m = &mta->cluster->members[i];
+        const bool calls = m->takes_queues && can_call(q, m);
+
+        if (m->takes_queues &&
+            (!best || (calls != best_calls ? calls : m->queues < best->queues))) {
+            best = m;
+            best_calls = calls;
+        }
+    }
+    return best;
+}
+
+/* ---- moving ---------------------------------------------------------------------------------- */
+
+/* Whatever the result, the next look that is new enough says whose it is. */
+static void moved(void *ctx, int result)
+{
+    struct mta_queue *q = ctx;
+
+    q->tenure.holding = MTA_AWAY;
+    if (result)
+        return;
+    q->tenure.home = q->tenure.heir;
+    q->tenure.moves++;
+    mta_look_soon(q->tenure.mta);
+}
+
+static void put_move(struct store_txn *txn, struct mta_queue *q, int64_t to)
+{
+    const struct store_queue seen = {.dn = slice_str(q->dn),
+                                     .id = q->tenure.row,
+                                     .home = q->tenure.home,
+                                     .moves = q->tenure.moves};
+
+    q->tenure.holding = MTA_MOVING;
+    q->tenure.heir = to;
+    store_move_queue(txn, &seen, to);
+    store_tell(txn, STORE_NEWS_HOMES, 0, 0);
+}
+
+static void take(struct mta *mta, struct mta_queue *q)
+{
+    struct store_txn *txn = store_begin(mta->store);
+
+    if (!txn)
+        return;
+    put_move(txn, q, mta->cluster->epoch);
+    store_commit(&txn, moved, q);
+}
+
+/* Rule 6. What the writer still has in hand is committed before the move. */
+static bool is_in_use(const struct mta_queue *q)
+{
+    return !list_empty(&q->taken) || q->tenure.undeleted || lines_of(q) == MTA_OWN_LINE;
+}
+
+/* A row is dropped with a move to ourselves: if it stays for a new item, it is adopted again. */
+static void give_if_idle(struct mta *mta, struct mta_queue *q)
+{
+    struct store_txn *txn;
+
+    if (is_in_use(q) || !mta_kept_disinherit(mta, q->dn) || !(txn = store_begin(mta->store)))
+        return;
+    mta_rows_bequeath(txn, q, mta_queue_let_go(mta, q));
+    put_move(txn, q, q->tenure.heir);
+    if (q->tenure.heir == mta->cluster->epoch)
+        store_drop_queue(txn, slice_str(q->dn));
+    store_commit(&txn, moved, q);
+    mta_tell_observer(mta);
+}
+
+static void leave(struct mta *mta, struct mta_queue *q, struct mta_member *heir)
+{
+    q->tenure.leaving = true;
+    q->tenure.heir = heir ? heir->epoch : 0;
+    if (heir)
+        heir->queues++;
+    give_if_idle(mta, q);
+    mta_tell_observer(mta);
+}
+
+static void go_on_leaving(struct mta *mta, struct mta_queue *q)
+{
+    if (!q->tenure.heir || takes_queues(mta, q->tenure.heir)) {
+        give_if_idle(mta, q);
+        return;
+    }
+    q->tenure.leaving = false;
+    mta_tell_observer(mta);
+}
+
+int mta_give_queue(struct mta *mta, const char *dn, int64_t to)
+{
+    struct mta_queue *q = mta_find_queue(mta, dn);
+
+    if (!q || !mta_is_home(q))
+        return X4_ESTATE;
+    if (!takes_queues(mta, to))
+        return X4_ENOTFOUND;
+    if (to != mta->cluster->epoch)
+        leave(mta, q, mta_member(mta, to));
+    return X4_OK;
+}
+
+bool mta_node_has_given_all(const struct mta *mta)
+{
+    const struct mta_cluster *c = mta->cluster;
+    bool has_heir = false;
+
+    for (size_t i = 0; c && i < c->member_count; i++)
+        has_heir |= c->members[i].takes_queues && c->members[i].epoch != c->epoch;
+    for (const struct mta_queue *q = NULL; has_heir && (q = mta_next_queue(mta, q)) != NULL;) {
+        if (q->tenure.holding != MTA_AWAY || q->tenure.home == c->epoch)
+            return false;
+    }
+    return true;
+}
+
+/* ---- a peer that calls another node ---------------------------------------------------------- */
+
+static bool reaches_peer(const struct mta_queue *q)
+{
+    return mta_queue_activation(q) == MTA_ACTIVE && !q->open_retry;
+}
+
+void mta_want_queue(struct mta *mta, const struct mta_queue *q, bool again)
+{
+    if (q->tenure.holding == MTA_AWAY && mta->state == MTA_NODE_READY &&
+        !(again && reaches_peer(q)))
+        mta_tell_about(mta, q, STORE_NEWS_WANTED, mta->cluster->epoch);
+}
+
+void mta_moves_wanted(struct mta *mta, struct mta_queue *q, int64_t by)
+{
+    if (mta_is_home(q) && !q->tenure.leaving && !reaches_peer(q) && lines_of(q) != MTA_PEERS_LINE)
+        (void)mta_give_queue(mta, q->dn, by); /* it asks again */
+}
+
+/* ---- at each look ---------------------------------------------------------------------------- */
+
+/* A move would forget the retry timer, or be undone by the peer's next call. */
+static bool is_easy_to_move(const struct mta_queue *q)
+{
+    return mta_queue_is_loaded(q) && lines_of(q) == MTA_NO_LINE && list_empty(&q->taken) &&
+           !q->open_retry && mta_queue_activation(q) != MTA_WHEN_CALLED;
+}
+
+static void review(struct mta *mta, struct mta_queue *q, struct mta_member *self)
+{
+    struct mta_cluster *c = mta->cluster;
+    struct mta_member *best = best_home(mta, q);
+
+    if (q->ops || *q->dn != '/' || q->count)
+        q->tenure.last_used = c->answered_at;
+    if (mta->state != MTA_NODE_READY) {
+        if (best || mta->state == MTA_NODE_WRONG_CLOCK)
+            leave(mta, q, best);
+    } else if (c->answered_at - q->tenure.last_used > UNUSED_MS) {
+        leave(mta, q, self);
+    } else if (!best || best == self) {
+        return;
+    } else if (can_call(q, best) && !can_call(q, self)) {
+        if (lines_of(q) != MTA_PEERS_LINE && mta_queue_activation(q) != MTA_WHEN_CALLED)
+            leave(mta, q, best);
+    } else if (self->queues > best->queues + 1 && c->answered_at >= c->balance_at &&
+               is_easy_to_move(q)) {
+        c->balance_at = c->answered_at + BALANCE_MS;
+        leave(mta, q, best);
+    }
+}
+
+static struct mta_member *next_home(const struct mta *mta, const struct mta_queue *q)
+{
+    const struct mta_tenure *t = &q->tenure;
+
+    return mta_member(mta, t->leaving || t->holding == MTA_MOVING ? t->heir : t->home);
+}
+
+/* Nodes list their queues in different orders, so two may each leave one to the other. But who has
+ * the fewest takes its first, and the next look follows at once. */
+static void place(struct mta *mta, struct mta_queue *q, const struct mta_member *self)
+{
+    struct mta_member *best = best_home(mta, q);
+
+    if (best)
+        best->queues++;
+    if (best == self)
+        take(mta, q);
+}
+
+void mta_moves_look(struct mta *mta)
+{
+    struct mta_member *self = mta_member(mta, mta->cluster->epoch);
+    struct mta_queue *q = NULL;
+
+    while ((q = mta_next_queue(mta, q)) != NULL) {
+        struct mta_member *home = next_home(mta, q);
+
+        if (home)
+            home->queues++;
+    }
+    while (self && (q = mta_next_queue(mta, q)) != NULL) {
+        if (q->tenure.leaving)
+            go_on_leaving(mta, q);
+        else if (mta_is_home(q))
+            review(mta, q, self);
+        else if (q->tenure.holding == MTA_AWAY && q->tenure.row &&
+                 mta_epoch_is_dead(mta, q->tenure.home))
+            place(mta, q, self);
+    }
+}

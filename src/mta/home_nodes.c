@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Watches the beats of the other nodes, and takes one for dead when its lease must have ended. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    STARTING_MS = 60 * 1000, /* a node reads the directory before it beats, and has no queue yet */
+    RECONNECT_MS = 2000,     /* others may need so much longer than we to find the store again */
+    NAME_MAX_LEN = 256,
+    DEAD_ROWS = 16, /* that stay for operators to see */
+};
+
+struct mta_member *mta_member(const struct mta *mta, int64_t epoch)
+{
+    for (size_t i = 0; mta->cluster && i < mta->cluster->member_count; i++) {
+        if (mta->cluster->members[i].epoch == epoch)
+            return &mta->cluster->members[i];
+    }
+    return NULL;
+}
+
+bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch)
+{
+    return epoch <= mta->cluster->newest_epoch && !mta_member(mta, epoch);
+}
+
+int64_t mta_node_silence_ms(const struct mta *mta, int64_t epoch)
+{
+    const struct mta_member *m = mta_member(mta, epoch);
+    const int64_t silence = m ? mta->cluster->answered_at - m->still_since : 0;
+
+    return silence > 0 ? silence : 0;
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+struct taking {
+    struct mta *mta;
+    size_t queues;
+    char name[NAME_MAX_LEN];
+};
+
+static void taken(void *ctx, int result)
+{
+    struct taking *t = ctx;
+
+    if (result == X4_OK)
+        LOG_EVENT(t->mta->log, mta_wall(t->mta), EVENT_NODE_GONE, EV_STR("name", t->name),
+                  EV_INT("count", t->queues));
+    t->mta->cluster->taking = false;
+    if (result == X4_OK)
+        mta_look_soon(t->mta);
+    free(t);
+}
+
+static void take(struct mta *mta, const struct store_look *look, const struct store_node *node)
+{
+    struct taking *t = mta->cluster->taking ? NULL : calloc(1, sizeof(*t));
+    struct store_txn *txn = t ? store_begin(mta->store) : NULL;
+
+    if (!txn) {
+        free(t);
+        return;
+    }
+    t->mta = mta;
+    snprintf(t->name, sizeof(t->name), "%.*s", (int)node->name.len, (const char *)node->name.p);
+    for (size_t i = 0; i < look->queue_count; i++)
+        t->queues += look->queues[i].home == node->epoch;
+    mta->cluster->taking = true;
+    store_take_node(txn, node);
+    store_tell(txn, STORE_NEWS_HOMES, 0, 0);
+    store_commit(&txn, taken, t);
+}
+
+static bool has_started_again(const struct store_look *look, size_t n)
+{
+    for (size_t i = n + 1; i < look->node_count; i++) {
+        if (slice_eq(look->nodes[i].name, look->nodes[n].name))
+            return true;
+    }
+    return false;
+}
+
+/* The newest row always stays: by it a node learns of one that came and went between two looks. */
+static void forget_one(struct mta *mta, const struct store_look *look)
+{
+    const bool too_many = look->node_count > mta->cluster->member_count + DEAD_ROWS;
+
+    for (size_t i = 0; i + 1 < look->node_count; i++) {
+        struct store_txn *txn;
+
+        if (!look->nodes[i].dead || !(too_many || has_started_again(look, i)))
+            continue;
+        txn = store_begin(mta->store);
+        if (txn) {
+            store_forget_node(txn, look->nodes[i].epoch);
+            store_commit(&txn, NULL, NULL);
+        }
+        return;
+    }
+}
+
+/* ---- watching -------------------------------------------------------------------------------- */
+
+static struct mta_member watch(const struct mta *mta, const struct store_node *node, bool unbroken)
+{
+    const struct mta_member *before = mta_member(mta, node->epoch);
+    const int64_t now = mta->cluster->answered_at;
+    struct mta_member m = {.epoch = node->epoch,
+                           .session = node->session,
+                           .beat = node->beat,
+                           .still_since = now,
+                           .addresses = node->state.addresses};
+
+    if (before && before->beat == m.beat && before->session == m.session)
+        m.still_since = before->still_since;
+    if (!unbroken)
+        m.still_since = now + RECONNECT_MS;
+    m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&
+                     now - m.still_since < STORE_LEASE_MS;
+    if (m.epoch == mta->cluster->epoch)
+        m.takes_queues = node->state.flags && mta->state == MTA_NODE_READY;
+    return m;
+}
+
+int mta_members_look(struct mta *mta, const struct store_look *look, bool unbroken)
+{
+    struct mta_cluster *c = mta->cluster;
+    struct mta_member *members = calloc(look->node_count + 1, sizeof(*members));
+    const int64_t newest = look->node_count ? look->nodes[look->node_count - 1].epoch : 0;
+    size_t count = 0, survivors = 0;
+
+    if (!members)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < look->node_count; i++) {
+        const struct store_node *node = &look->nodes[i];
+
+        if (node->dead)
+            continue;
+        survivors += mta_member(mta, node->epoch) != NULL;
+        members[count] = watch(mta, node, unbroken);
+        if (node->epoch != c->epoch && c->answered_at - members[count].still_since >=
+                                           (node->state.flags ? STORE_DEAD_MS : STARTING_MS))
+            take(mta, look, node);
+        count++;
+    }
+    /* Rule 3: it may have died between a commit and its news. */
+    if (survivors < c->member_count || newest > c->newest_epoch)
+        mta_items_read_again(mta);
+    free(c->members);
+    c->members = members;
+    c->member_count = count;
+    c->newest_epoch = newest;
+    if (unbroken && mta_does_upkeep(mta))
+        forget_one(mta, look);
+    return X4_OK;
+}

@@ -1,0 +1,315 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rows of nodes and queues. A node writes its own when a look shows that they are out of date,
+ * so a commit that fails needs no repair. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { LENGTHS_MS = 1000, JSON_MAX = 128, TRAIT_READS = 3, TRAIT_ELSEWHERE = 4 };
+
+/* ---- this node's row ------------------------------------------------------------------------- */
+
+enum mta_node_state mta_node_state_of(int flags)
+{
+    return flags > 0 && flags <= MTA_NODE_FENCED ? (enum mta_node_state)(flags - 1)
+                                                 : MTA_NODE_FROZEN;
+}
+
+void mta_node_set_directory(struct mta *mta, int64_t version)
+{
+    if (!mta->cluster)
+        return;
+    mta->cluster->directory = version;
+    if (mta->cluster->looks)
+        mta_look_soon(mta);
+}
+
+static int replace(struct buf *text, struct slice by)
+{
+    buf_reset(text);
+    buf_slice(text, by);
+    return text->error;
+}
+
+int mta_node_set_json(struct mta *mta, struct slice json)
+{
+    return mta->cluster ? replace(&mta->cluster->json, json) : X4_OK;
+}
+
+int mta_node_set_addresses(struct mta *mta, struct slice addresses)
+{
+    return mta->cluster ? replace(&mta->cluster->addresses, addresses) : X4_OK;
+}
+
+/* ---- queues ---------------------------------------------------------------------------------- */
+
+bool mta_is_home(const struct mta_queue *q)
+{
+    return mta_tenure_holds(&q->tenure);
+}
+
+bool mta_queue_is_loaded(const struct mta_queue *q)
+{
+    return q->tenure.holding == MTA_OURS;
+}
+
+size_t mta_queue_length(const struct mta_queue *q)
+{
+    return mta_queue_is_loaded(q) || q->count > q->tenure.length ? q->count : q->tenure.length;
+}
+
+int64_t mta_queue_home(const struct mta_queue *q)
+{
+    return q->tenure.home;
+}
+
+enum mta_activation mta_queue_activation(const struct mta_queue *q)
+{
+    if (!mta_tenure_holds(&q->tenure) && q->tenure.activation >= 0)
+        return (enum mta_activation)q->tenure.activation;
+    return q->ops && q->ops->activation ? q->ops->activation(q->ctx) : MTA_ACTIVE;
+}
+
+int64_t mta_queue_tag(const struct mta_queue *q)
+{
+    return (int64_t)(mta_hash(slice_str(q->dn)) & INT32_MAX);
+}
+
+bool mta_news_concern(const struct store_news *news, const struct mta_queue *q)
+{
+    return news->about == mta_queue_tag(q);
+}
+
+static void told(void *ctx, int result)
+{
+    (void)ctx;
+    (void)result; /* only a hint; but without a completion it would wait for other commits */
+}
+
+void mta_tell_about(struct mta *mta, const struct mta_queue *q, enum store_news_kind kind,
+                    int64_t id)
+{
+    struct store_txn *txn = store_begin(mta->store);
+
+    if (!txn)
+        return;
+    store_tell(txn, kind, id, mta_queue_tag(q));
+    store_commit(&txn, told, NULL);
+}
+
+/* What a peer has shown at any node decides about the octets of its copies, at every later home. */
+static int traits_of(const struct mta_queue *q)
+{
+    return (int)q->seen.reads | (q->seen.elsewhere ? TRAIT_ELSEWHERE : 0);
+}
+
+void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
+{
+    if (traits & TRAIT_READS)
+        q->seen.reads = (enum mta_reads)(traits & TRAIT_READS);
+    q->seen.elsewhere = traits & TRAIT_ELSEWHERE;
+    q->tenure.known_traits = traits_of(q);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* All items are in doubt, as after a restart, unless this is the first home or the last one has
+ * said otherwise. */
+static void read_bequest(struct mta_queue *q, const struct store_queue *row)
+{
+    json_t *json = json_loadb((const char *)row->state.json.p, row->state.json.len, 0, NULL);
+    json_int_t traits = 0, given = 1, doubt = 0;
+
+    json_unpack(json, "{s?I, s?I, s?I}", "traits", &traits, "given", &given, "doubt", &doubt);
+    json_decref(json);
+    if (traits)
+        mta_queue_learn_traits(q, traits);
+    q->tenure.doubt_until_ms =
+        given == row->moves && q->tenure.held_at != row->moves ? doubt : INT64_MAX;
+    q->tenure.held_at = row->moves;
+}
+
+static struct mta_queue *queue_of(struct mta *mta, const struct store_queue *row)
+{
+    char dn[CONF_DN_MAX + 1];
+
+    if (row->dn.len > CONF_DN_MAX)
+        return NULL;
+    memcpy(dn, row->dn.p, row->dn.len);
+    dn[row->dn.len] = '\0';
+    return mta_queue_of(mta, dn);
+}
+
+/* A home may not have heard yet that its connector is enabled again; that it is not, we see too. */
+static int told_activation(const struct store_queue_state *s)
+{
+    return s->json.len && s->activation < MTA_NEVER ? s->activation : -1;
+}
+
+static void read_row(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
+{
+    struct mta_tenure *t = &q->tenure;
+
+    if (!t->row) {
+        t->row = row->id;
+        memcpy(q->dn, row->dn.p, strlen(q->dn)); /* the store tells upper from lower case */
+    }
+    if (t->row != row->id)
+        return;
+    t->look = mta->cluster->looks;
+    t->needs_row = false;
+    if (t->holding != MTA_AWAY)
+        return;
+    if (row->moves < t->moves) /* rule 7 */
+        return;
+    t->home = row->home;
+    t->moves = row->moves;
+    t->activation = told_activation(&row->state);
+    t->length = (size_t)row->state.length;
+    q->open_retry = row->state.open_retry;
+    if (row->home == mta->cluster->epoch) { /* rule 8 */
+        read_bequest(q, row);
+        mta_queue_adopt(mta, q);
+    }
+}
+
+void mta_rows_read(struct mta *mta, const struct store_look *look)
+{
+    for (size_t i = 0; i < look->queue_count; i++) {
+        struct mta_queue *q = queue_of(mta, &look->queues[i]);
+
+        if (q)
+            read_row(mta, q, &look->queues[i]);
+    }
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
+        if (q->tenure.row && q->tenure.look != mta->cluster->looks && q->tenure.holding == MTA_AWAY)
+            q->tenure = mta_tenure_unknown(mta);
+    }
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+struct writing {
+    struct mta *mta;
+    struct store_txn *txn; /* made when first needed */
+    bool with_lengths;
+    bool urgent; /* somebody waits for it */
+};
+
+static bool begin(struct writing *w)
+{
+    if (!w->txn)
+        w->txn = store_begin(w->mta->store);
+    return w->txn != NULL;
+}
+
+static bool same_text(struct slice a, struct slice b)
+{
+    return a.len == b.len && (a.len == 0 || slice_eq(a, b));
+}
+
+static void write_node(struct writing *w, const struct store_node_state *seen)
+{
+    const struct mta_cluster *c = w->mta->cluster;
+    const struct store_node_state state = {.directory = c->directory,
+                                           .flags = (int)w->mta->state + 1,
+                                           .addresses = buf_view(&c->addresses),
+                                           .json = buf_view(&c->json)};
+
+    w->urgent = state.directory != seen->directory || state.flags != seen->flags ||
+                !same_text(state.addresses, seen->addresses);
+    if ((w->urgent || !same_text(state.json, seen->json)) && begin(w))
+        store_set_node(w->txn, &state);
+}
+
+static struct store_queue_state state_of(const struct mta_queue *q, const char *json)
+{
+    return (struct store_queue_state){.activation = (int)mta_queue_activation(q),
+                                      .open_retry = q->open_retry,
+                                      .length = (int64_t)mta_queue_length(q),
+                                      .json = slice_str(json)};
+}
+
+static void write_queue(struct writing *w, const struct store_queue *row)
+{
+    const struct mta_queue *q = queue_of(w->mta, row);
+    const struct store_queue_state *seen = &row->state;
+    struct store_queue_state state;
+    char json[JSON_MAX];
+
+    if (!q || !mta_is_home(q))
+        return;
+    snprintf(json, sizeof(json), "{\"traits\":%d}", traits_of(q));
+    state = state_of(q, json);
+    if ((state.activation != seen->activation || state.open_retry != seen->open_retry ||
+         (w->with_lengths && state.length != seen->length) || !same_text(state.json, seen->json)) &&
+        begin(w))
+        store_set_queue(w->txn, row->dn, &state);
+}
+
+void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *q, int64_t doubt_until_ms)
+{
+    const int64_t given = q->tenure.moves + (q->tenure.heir ? 1 : 2);
+    struct store_queue_state state;
+    char json[JSON_MAX];
+
+    snprintf(json, sizeof(json), "{\"traits\":%d,\"given\":%" PRId64 ",\"doubt\":%" PRId64 "}",
+             traits_of(q), given, doubt_until_ms);
+    state = state_of(q, json);
+    store_set_queue(txn, slice_str(q->dn), &state);
+}
+
+static void make_known(struct writing *w, struct mta_queue *q)
+{
+    if (!q->tenure.row && (q->ops || *q->dn != '/' || q->tenure.needs_row) && begin(w)) {
+        store_add_queue(w->txn, slice_str(q->dn));
+        w->urgent = true;
+    }
+    if (q->tenure.known_traits != traits_of(q) && begin(w)) {
+        q->tenure.known_traits = traits_of(q);
+        store_tell(w->txn, STORE_NEWS_PEER, traits_of(q), mta_queue_tag(q));
+    }
+}
+
+static void written(void *mta, int result)
+{
+    (void)result;
+    ((struct mta *)mta)->cluster->publishing = false;
+}
+
+static void written_urgently(void *mta, int result)
+{
+    written(mta, result);
+    if (result == X4_OK)
+        mta_look_soon(mta);
+}
+
+void mta_rows_write(struct mta *mta, const struct store_look *look)
+{
+    struct mta_cluster *c = mta->cluster;
+    struct writing w = {.mta = mta, .with_lengths = c->answered_at >= c->lengths_at};
+
+    if (c->publishing)
+        return;
+    if (w.with_lengths)
+        c->lengths_at = c->answered_at + LENGTHS_MS;
+    for (size_t i = 0; i < look->node_count; i++) {
+        if (look->nodes[i].epoch == c->epoch)
+            write_node(&w, &look->nodes[i].state);
+    }
+    for (size_t i = 0; i < look->queue_count; i++) {
+        if (look->queues[i].home == c->epoch)
+            write_queue(&w, &look->queues[i]);
+    }
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
+        make_known(&w, q);
+    if (!w.txn)
+        return;
+    if (w.urgent)
+        store_tell(w.txn, STORE_NEWS_HOMES, 0, 0);
+    c->publishing = true;
+    store_commit(&w.txn, w.urgent ? written_urgently : written, mta);
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whose a queue is, on a shared store. All zeros: it is ours, as on a store of our own. */
+#pragma once
+
+#include "store/shared.h"
+
+struct mta;
+
+/*   AWAY -- a look says that it is ours --> LOADING -- last page --> OURS
+ *    ^  \-- we take it --> MOVING <-- we give it away ---------------/
+ *    \---- the commit has ended --/                                    */
+enum mta_holding { MTA_OURS, MTA_LOADING, MTA_MOVING, MTA_AWAY };
+
+struct mta_tenure {
+    struct mta *mta; /* NULL: the store is not shared */
+    enum mta_holding holding;
+
+    /* its row, as last seen */
+    int64_t row; /* the id; 0: it has none */
+    int64_t home, moves;
+    int activation; /* negative: not told */
+    size_t length;
+    uint64_t look;    /* number of the last look that had the row */
+    bool needs_row;   /* it has items */
+    int64_t held_at;  /* moves when we had it last */
+    int known_traits; /* of the peer, that the other nodes know */
+
+    /* at its home */
+    bool reading; /* its items, page by page */
+    struct store_place read_to;
+    int64_t doubt_until_ms; /* what arrived up to then, an earlier home may have sent */
+    size_t undeleted;       /* items that were sent, and are still in the store */
+    size_t ceiling;         /* items that the audit may find */
+    int64_t last_used;      /* monotonic: when it had a connector or items */
+    bool leaving;
+    int64_t heir; /* 0: nobody */
+};
+
+static inline bool mta_tenure_holds(const struct mta_tenure *t)
+{
+    return t->holding == MTA_OURS || t->holding == MTA_LOADING;
+}
+
+static inline struct mta_tenure mta_tenure_unknown(struct mta *mta)
+{
+    return (struct mta_tenure){.mta = mta, .holding = MTA_AWAY, .activation = -1};
+}
