@@ -31,6 +31,7 @@ struct mta_cluster {
     bool look_again; /* the look under way may be too old */
     bool fenced;
     int64_t skew_ms;
+    int64_t wall_lead_ms; /* of the wall clock over the monotonic one, when that was measured */
     bool skew_told;
 
     struct mta_member *members;

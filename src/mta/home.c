@@ -55,9 +55,16 @@ bool mta_is_stalled(const struct mta *mta)
     return mta->stalled;
 }
 
+/* Nothing may expire by a clock that was set, before it is compared with the store's. */
+static bool clock_has_jumped(const struct mta *mta)
+{
+    return llabs(mta_wall(mta) - mta_now(mta) - mta->cluster->wall_lead_ms) > SKEW_WRONG_MS;
+}
+
 bool mta_is_halted(const struct mta *mta)
 {
-    return mta->stalled || mta->state > MTA_NODE_DRAINING;
+    return mta->stalled || mta->state > MTA_NODE_DRAINING ||
+           (mta->cluster && clock_has_jumped(mta));
 }
 
 bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
@@ -179,6 +186,7 @@ static void compare_clocks(struct mta *mta, int64_t theirs, int64_t span_ms)
     const int64_t ahead = mta_wall(mta) - theirs;
     bool apart;
 
+    c->wall_lead_ms = mta_wall(mta) - c->answered_at;
     c->skew_ms = ahead < 0 ? ahead : ahead > span_ms ? ahead - span_ms : 0;
     apart = c->skew_told ? llabs(ahead) > SKEW_TOLD_MS / 2 : llabs(c->skew_ms) > SKEW_TOLD_MS;
     if (apart != c->skew_told)

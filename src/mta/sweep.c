@@ -86,12 +86,7 @@ static bool sweep_row(void *ctx, const struct store_delivery *row)
     case MTA_SWEPT_KEEP: break;
     case MTA_SWEPT_BUSY: s->waits++; break;
     case MTA_SWEPT_FAILED: s->failed = true; break;
-    case MTA_SWEPT_END:
-        if (s->mta->cluster) { /* ids are in order of time only within one epoch */
-            s->after |= UINT32_MAX;
-            s->at_end = false;
-        }
-        return false;
+    case MTA_SWEPT_END: return false;
     }
     s->at_end = ++p->rows < s->ops->portion && p->octets < MTA_BATCH_OCTETS;
     return s->at_end;

@@ -32,8 +32,10 @@ enum mta_lines_out x400_lines(void *connector)
 /* A peer that collects its mail hangs up when the turn comes back. */
 int64_t x400_queue_awaited_until(const struct x400_assoc *a)
 {
-    if (!a->two_way || a->initiator || mta_queue_is_loaded(a->connector->queue) ||
-        a->peer_wants_turn || x400_now(a->x) >= a->bound_at + QUEUE_WAIT_MS)
+    if (!a->two_way || !a->slot || a->peer_wants_turn ||
+        x400_now(a->x) >= a->bound_at + QUEUE_WAIT_MS)
+        return INT64_MAX;
+    if (mta_queue_is_loaded(a->connector->queue) && !x400_sendable(a->connector))
         return INT64_MAX;
     return a->bound_at + QUEUE_WAIT_MS;
 }

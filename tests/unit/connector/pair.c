@@ -19,7 +19,7 @@ static const char site_text[] =
     "  /o=Net: {}\n"
     "  ou=Site: {gdi: {country: %s, admd: ' ', prmd: %s}}\n"
     "  ou=Site/cn=Configuration/cn=Servers/cn=S: {mta-name: %s, %s}\n"
-    "  ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP: {local-addresses: ['%s'], %s}\n"
+    "  ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP: {local-addresses: [%s], %s}\n"
     "  ou=Site/cn=Configuration/cn=Connections/cn=other: {\n"
     "    stack: ou=Site/cn=Configuration/cn=Servers/cn=S/cn=TCP, remote-mta-name: %s,\n"
     "    address-spaces: ['C=%s'], remote-gdi: {country: %s, admd: ' ', prmd: %s}%s}\n"
@@ -79,10 +79,10 @@ static void configure(struct site *s)
     x400_configure(s->x400);
 }
 
-static void start(struct site *s)
+static void start(struct site *s, const struct engine_ops *engine)
 {
     const struct store_params store = {
-        .engine = &engine_memory, .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
+        .engine = engine, .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
     struct mta_params params = {.io = s->io, .store_name = s->name};
     char text[256];
     int error = store_open(&store, &s->store, text, sizeof(text));
@@ -114,6 +114,8 @@ void site_close(struct site *s)
     x400_free(&s->x400);
     store_flush(s->store);
     error = store_check(s->store, text, sizeof(text));
+    if (error == X4_EAGAIN) /* a node that is cut off; the others check */
+        error = X4_OK;
     if (error)
         fprintf(stderr, "%s: %s\n", s->name, text);
     assert(!error); /* whatever happened: no object is left over, none is missing */
@@ -139,6 +141,7 @@ static void describe(struct site *s, bool first, const struct pair_options *o)
     const char *server = or_nothing(first ? o->a_server : o->b_server);
     const char *stack = or_nothing(first ? o->a_stack : o->b_stack);
     const char *connector = or_nothing(first ? o->a_connector : o->b_connector);
+    const char *addresses = o->a_addresses ? o->a_addresses : "10.0.0.1";
     char extra[512];
     char text[4096];
 
@@ -149,7 +152,7 @@ static void describe(struct site *s, bool first, const struct pair_options *o)
              : first                           ? "10.0.0.2"
                                                : "10.0.0.1");
     snprintf(text, sizeof(text), site_text, own[0], own[1], own[2], server,
-             first ? "10.0.0.1" : "10.0.0.2", stack, other[2], other[0], other[0], other[1], extra,
+             first ? addresses : "10.0.0.2", stack, other[2], other[0], other[0], other[1], extra,
              own[3], first ? or_nothing(o->a_more) : "");
     s->directory = make_directory(text);
 }
@@ -160,7 +163,15 @@ void site_open(struct site *s, bool is_london, struct sim_net *net,
     *s = (struct site){.is_london = is_london};
     s->io = sim_host(net, is_london ? "10.0.0.1" : "10.0.0.2");
     describe(s, is_london, options);
-    start(s);
+    start(s, &engine_memory);
+}
+
+void site_join(struct site *s, struct io *io, const struct engine_ops *engine,
+               const struct pair_options *options)
+{
+    *s = (struct site){.is_london = true, .io = io};
+    describe(s, true, options);
+    start(s, engine);
 }
 
 struct pair *pair_new(const struct pair_options *options)

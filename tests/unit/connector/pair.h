@@ -36,8 +36,9 @@ struct pair {
 struct pair_options {
     const char *a_connector, *b_connector, *a_server, *b_server;
     const char *a_stack, *b_stack;
-    int64_t wall_ms;    /* at the start; 0: 2026-11-18 11:06:40 UTC */
-    const char *a_more; /* objects of LONDON besides, each "  DN: {...}\n" */
+    const char *a_addresses; /* of its stack */
+    int64_t wall_ms;         /* at the start; 0: 2026-11-18 11:06:40 UTC */
+    const char *a_more;      /* objects of LONDON besides, each "  DN: {...}\n" */
 };
 
 struct pair *pair_new(const struct pair_options *options);
@@ -45,6 +46,9 @@ struct pair *pair_new(const struct pair_options *options);
 struct pair *pair_of(const char *a_connector, const char *b_connector);
 /* One of them alone, on a machine of its own in a network where the other is missing. */
 void site_open(struct site *s, bool is_london, struct sim_net *net,
+               const struct pair_options *options);
+/* LONDON as one node of several over a shared store. */
+void site_join(struct site *s, struct io *io, const struct engine_ops *engine,
                const struct pair_options *options);
 void site_close(struct site *s);
 void pair_free(struct pair **pair);

@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Queues and their homes, with three nodes over one store. */
+#include "trio.h"
+
+#include "base/error.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+static const struct parcel letter = {.octets = 100};
+
+#define WAITS "schedule: remote-initiated, two-way-alternate: true"
+
+static bool first_is_in_doubt(struct trio *t)
+{
+    return mta_queue_first(trio_queue(t, trio_home(t)), MTA_RANK_NON_URGENT)->in_doubt;
+}
+
+static void all_accept_and_the_home_sends(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    int keepers = 0;
+
+    (void)state;
+    for (int i = 0; i < NODES; i++) {
+        site_send(&t->node[i], &letter);
+        keepers += mta_does_upkeep(t->node[i].mta);
+        assert_true(site_events(&t->node[i], EVENT_QUEUE_ADOPTED) > 0);
+    }
+    trio_advance(t, 0);
+    assert_int_equal(keepers, 1);
+    assert_int_equal(site_messages(&t->paris), NODES);
+    assert_int_equal(mta_counters(t->node[0].mta)->sent, NODES);
+    trio_advance(t, 100 * 1000);
+    assert_int_equal(trio_events(t, EVENT_ITEMS_MISSED) + trio_events(t, EVENT_NODE_FROZEN), 0);
+    trio_free(&t);
+}
+
+static void a_dead_home_is_replaced_after_its_lease(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    trio_kill(t, 0);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, STORE_LEASE_MS - 1);
+    assert_int_equal(site_messages(&t->paris), 0);
+    trio_advance(t, 1000);
+    assert_int_equal(site_messages(&t->paris), 1);
+    assert_int_equal(trio_events(t, EVENT_NODE_GONE), 1);
+    trio_free(&t);
+}
+
+static void a_long_queue_moves_whole_and_in_doubt_only_after_a_death(void **state)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+
+    (void)state;
+    for (int i = 0; i < 1100; i++)
+        site_send(&t->node[i % NODES], &letter);
+    trio_advance(t, 1500);
+    assert_int_equal(mta_queue_length(trio_queue(t, 2)), 1100);
+    trio_give(t, 1);
+    trio_advance(t, 200);
+    assert_int_equal(site_queued(&t->node[0]), 0);
+    assert_int_equal(site_queued(&t->node[1]), 1100);
+    assert_false(first_is_in_doubt(t));
+    trio_kill(t, 1);
+    trio_advance(t, 2200);
+    assert_int_equal(site_queued(&t->node[0]) + site_queued(&t->node[2]), 1100);
+    assert_true(first_is_in_doubt(t));
+    trio_give(t, 2 - trio_home(t));
+    trio_advance(t, 200);
+    assert_true(first_is_in_doubt(t));
+    trio_free(&t);
+}
+
+static void a_node_dies_between_commit_and_news(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    trio_fault(t, 1, MEMORY_CUT_AFTER);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    trio_kill(t, 1);
+    assert_int_equal(site_messages(&t->paris), 0);
+    trio_advance(t, 2200);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void the_home_does_not_hear(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    trio_fault(t, 0, MEMORY_DEAF);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 500);
+    assert_int_equal(site_messages(&t->paris), 0);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 400);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void the_audit_finds_what_no_news_has_told(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    trio_fault(t, 0, MEMORY_LATE_NEWS);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 100 * 1000);
+    assert_int_equal(site_messages(&t->paris), 1);
+    assert_int_equal(site_events(&t->node[0], EVENT_ITEMS_MISSED), 1);
+    trio_free(&t);
+}
+
+static void an_old_look_does_not_bring_a_queue_back(void **state)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    trio_fault(t, 0, MEMORY_LATE_LOOKS);
+    trio_fault(t, 1, MEMORY_LATE_NEWS);
+    trio_advance(t, 200);
+    trio_give(t, 1);
+    trio_advance(t, 200);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 200);
+    assert_int_equal(site_queued(&t->node[0]), 0);
+    assert_int_equal(site_queued(&t->node[1]), 1);
+    trio_free(&t);
+}
+
+static void a_queue_leaves_after_its_transfers_and_associations(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    sim_distance(t->net, 5);
+    for (int i = 0; i < 20; i++)
+        site_send(&t->node[0], &letter);
+    trio_advance(t, 70);
+    assert_in_range(site_messages(&t->paris), 1, 19);
+    trio_give(t, 1);
+    for (int i = 0; i < 1000; i++) {
+        trio_advance(t, 1);
+        assert_false(site_associations(&t->node[0]) && site_associations(&t->node[1]));
+    }
+    assert_int_equal(trio_home(t), 1);
+    assert_int_equal(site_messages(&t->paris), 20);
+    assert_int_equal(site_events(&t->paris, EVENT_DUPLICATE_DROPPED), 0);
+    trio_free(&t);
+}
+
+static void a_queue_follows_its_address(void **state)
+{
+    struct trio *t = trio_of("local-address: " VIRTUAL, CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    sim_host_move(t->node[0].io, t->node[2].io, VIRTUAL);
+    trio_advance(t, 1000);
+    assert_int_equal(trio_home(t), 2);
+    trio_kill(t, 2);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 5000);
+    sim_host_move(t->node[2].io, t->node[1].io, VIRTUAL);
+    trio_advance(t, 600);
+    assert_int_equal(site_messages(&t->paris), 2);
+    assert_int_equal(trio_events(t, EVENT_OPEN_FAILED), 0);
+    trio_free(&t);
+}
+
+static void an_address_that_stays_away_is_a_failure(void **state)
+{
+    struct trio *t = trio_of("local-address: " VIRTUAL, CALLS(VIRTUAL));
+
+    (void)state;
+    trio_kill(t, 0);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 20 * 1000);
+    assert_int_equal(trio_events(t, EVENT_OPEN_FAILED), 1);
+    assert_true(trio_queue(t, 1)->open_retry && trio_queue(t, 2)->open_retry);
+    sim_host_move(t->node[0].io, t->node[trio_home(t) == 1 ? 1 : 2].io, VIRTUAL);
+    trio_advance(t, 400);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void a_peer_collects_at_any_node(void **state)
+{
+    struct trio *t = trio_of(WAITS, CALLS("10.0.1.3") ", two-way-alternate: true");
+
+    (void)state;
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    trio_fault(t, 0, MEMORY_LATE_NEWS);
+    assert_int_equal(x400_collect_now(t->paris.x400, t->paris.connector), X4_OK);
+    trio_advance(t, 500);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 200);
+    assert_int_equal(trio_home(t), 2);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void a_call_at_another_node_ends_the_wait_of_the_home(void **state)
+{
+    struct trio *t = trio_of("", CALLS("10.0.1.3"));
+
+    (void)state;
+    sim_host_refuse(t->paris.io, true);
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 1000);
+    sim_host_refuse(t->paris.io, false);
+    site_send(&t->paris, &letter);
+    trio_advance(t, 200);
+    assert_int_equal(site_messages(&t->paris), 1);
+    assert_true(trio_queue(t, 0)->seen.elsewhere);
+    trio_free(&t);
+}
+
+static void a_removed_connector_returns_its_mail_and_loses_its_row(void **state)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    for (int i = 0; i < NODES; i++)
+        site_change(&t->node[i], "null");
+    trio_advance(t, 70 * 1000);
+    assert_int_equal(site_reports(&t->node[2]), 1);
+    assert_int_equal(trio_home(t), -1);
+    trio_free(&t);
+}
+
+static void a_home_with_an_old_directory_returns_nothing(void **state)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+    struct store_txn *txn = store_begin(t->node[1].store);
+
+    (void)state;
+    store_expect(txn, 0);
+    store_commit(&txn, NULL, NULL);
+    site_change(&t->node[0], "null");
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 6000);
+    assert_int_equal(site_reports(&t->node[2]), 0);
+    mta_node_set_directory(t->node[0].mta, 1);
+    trio_advance(t, 6000);
+    assert_int_equal(site_reports(&t->node[2]), 1);
+    trio_free(&t);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(all_accept_and_the_home_sends),
+        cmocka_unit_test(a_dead_home_is_replaced_after_its_lease),
+        cmocka_unit_test(a_long_queue_moves_whole_and_in_doubt_only_after_a_death),
+        cmocka_unit_test(a_node_dies_between_commit_and_news),
+        cmocka_unit_test(the_home_does_not_hear),
+        cmocka_unit_test(the_audit_finds_what_no_news_has_told),
+        cmocka_unit_test(an_old_look_does_not_bring_a_queue_back),
+        cmocka_unit_test(a_queue_leaves_after_its_transfers_and_associations),
+        cmocka_unit_test(a_queue_follows_its_address),
+        cmocka_unit_test(an_address_that_stays_away_is_a_failure),
+        cmocka_unit_test(a_peer_collects_at_any_node),
+        cmocka_unit_test(a_call_at_another_node_ends_the_wait_of_the_home),
+        cmocka_unit_test(a_removed_connector_returns_its_mail_and_loses_its_row),
+        cmocka_unit_test(a_home_with_an_old_directory_returns_nothing),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,303 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What peers see of three nodes over one store: limits, outages, draining. */
+#include "trio.h"
+
+#include "base/error.h"
+#include "base/limits.h"
+#include "mta/inbound.h"
+#include "mta/outbound.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+static const struct parcel letter = {.octets = 100};
+static const struct parcel book = {.octets = 3 * 1024 * 1024};
+
+static void set_all(struct trio *t, unsigned faults)
+{
+    for (int i = 0; i < NODES; i++)
+        trio_fault(t, i, faults);
+}
+
+static void run_for_octets(struct trio *t, uint64_t octets)
+{
+    const uint64_t goal = sim_octets(t->net) + octets;
+
+    while (sim_octets(t->net) < goal)
+        assert_true(trio_step(t));
+}
+
+static void call(struct trio *t, const char *hosts)
+{
+    site_change(&t->paris, hosts);
+    assert_int_equal(x400_open_now(t->paris.x400, t->paris.connector), X4_OK);
+    trio_advance(t, 500);
+}
+
+static void count_success(void *count, int result)
+{
+    *(int *)count += result == X4_OK;
+}
+
+static bool note_item(void *id, const struct store_queued *row)
+{
+    *(int64_t *)id = row->item.id;
+    return false;
+}
+
+/* Gives a node the APDU that PARIS would send next. */
+static void receive(struct trio *t, int node, int *secured)
+{
+    const struct mta_peer peer = {.own = mta_identity(t->paris.mta)};
+    struct mta_in *in = mta_in_new(t->node[node].mta,
+                                   &(struct mta_in_source){.connector = t->node[node].connector});
+    struct mta_out *out;
+    uint8_t octets[4096];
+    int64_t id = 0;
+    size_t got;
+
+    store_scan_items(t->paris.store, note_item, &id);
+    assert_int_equal(mta_out_open(t->paris.mta, mta_find_item(t->paris.mta, id), &peer, &out),
+                     MTA_OUT_READY);
+    for (uint64_t at = 0; at < mta_out_len(out); at += got) {
+        assert_int_equal(mta_out_read(out, at, octets, sizeof(octets), &got), X4_OK);
+        mta_in_put(in, slice_make(octets, got));
+    }
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_ABANDON, .text = "-"});
+    mta_in_end(&in, count_success, secured);
+}
+
+static void the_limit_holds_for_all_nodes_together(void **state)
+{
+    struct trio *t = trio_of("max-associations: 1, urgent-associations: 1", CALLS(VIRTUAL));
+
+    (void)state;
+    call(t, "{\"remote-hosts\": [\"10.0.1.1\"]}");
+    call(t, "{\"remote-hosts\": [\"10.0.1.1\"]}");
+    call(t, "{\"remote-hosts\": [\"10.0.1.3\"]}");
+    assert_int_equal(site_associations(&t->paris), 2);
+    assert_int_equal(site_events(&t->node[2], EVENT_ASSOCIATION_LIMIT), 1);
+    trio_advance(t, 3000); /* then an idle one makes room */
+    call(t, "{}");
+    assert_int_equal(site_associations(&t->node[0]), 1);
+    assert_int_equal(site_associations(&t->node[2]), 1);
+    trio_free(&t);
+}
+
+static void two_nodes_get_the_same_copy_at_once(void **state)
+{
+    struct trio *t =
+        trio_of("", CALLS(VIRTUAL) ", schedule: remote-initiated, two-way-alternate: true");
+    int secured = 0;
+
+    (void)state;
+    site_send(&t->paris, &(struct parcel){.octets = 100 * 1000});
+    trio_advance(t, 0);
+    receive(t, 1, &secured);
+    receive(t, 2, &secured);
+    trio_advance(t, 0);
+    assert_int_equal(secured, 2);
+    assert_int_equal(site_messages(&t->node[0]), 1);
+    assert_int_equal(trio_events(t, EVENT_MESSAGE_RECEIVED),
+                     2); /* neither saw the other at first */
+    assert_int_equal(trio_events(t, EVENT_DUPLICATE_DROPPED), 1);
+    trio_free(&t);
+}
+
+static void transfers_outlast_a_failover_of_the_store(void **state)
+{
+    struct trio *t = trio_of("", CALLS("10.0.1.2"));
+
+    (void)state;
+    site_send(&t->paris, &letter);
+    site_send(&t->node[0], &book);
+    run_for_octets(t, 500 * 1000);
+    assert_int_equal(site_messages(&t->node[0]), 1);
+    set_all(t, MEMORY_OFFLINE);
+    site_send(&t->paris, &letter);
+    trio_advance(t, 30 * 1000);
+    assert_int_equal(trio_events(t, EVENT_NODE_FROZEN), NODES);
+    assert_int_equal(site_queued(&t->paris), 1);
+    trio_fault(t, 2, 0);
+    trio_advance(t, 2500);
+    set_all(t, 0);
+    trio_advance(t, 1000);
+    assert_int_equal(site_messages(&t->node[0]), 2);
+    assert_int_equal(site_messages(&t->paris), 1);
+    assert_int_equal(trio_events(t, EVENT_NODE_THAWED), NODES);
+    assert_int_equal(trio_events(t, EVENT_NODE_GONE) + trio_events(t, EVENT_ASSOCIATION_ABORTED) +
+                         trio_events(t, EVENT_TRANSFER_FAILED),
+                     0);
+    trio_free(&t);
+}
+
+static void an_item_that_cannot_be_read_is_not_delayed(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    store_dispatch(t->node[0].store);
+    trio_fault(t, 0, MEMORY_OFFLINE);
+    trio_advance(t, 400);
+    assert_int_equal(site_messages(&t->paris), 0);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 200);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void a_node_that_is_cut_off_is_busy_and_then_fenced(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 0);
+    trio_fault(t, 0, MEMORY_OFFLINE);
+    site_send(&t->paris, &letter);
+    trio_advance(t, 1500);
+    assert_true(site_event_says(&t->paris, EVENT_LOCAL_OPEN_REFUSED, "busy"));
+    trio_advance(t, 1000);
+    assert_int_equal(site_associations(&t->node[0]), 1);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 200);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_FENCED);
+    assert_int_equal(site_associations(&t->node[0]), 0);
+    trio_free(&t);
+}
+
+static void no_last_octet_without_a_lease(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &book);
+    run_for_octets(t, 500 * 1000);
+    sim_set_time(t->net, sim_time(t->net) + STORE_LEASE_MS);
+    while (store_dispatch(t->paris.store) || sim_step(t->net)) /* LONDON's commits do not end */
+        ;
+    assert_true(sim_octets(t->net) > book.octets - LIMIT_CHUNK);
+    assert_int_equal(site_messages(&t->paris), 0);
+    trio_advance(t, 200);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void a_reception_is_resumed_where_the_address_goes(void **state)
+{
+    struct trio *t = trio_of("local-address: " VIRTUAL, CALLS(VIRTUAL) ", open-interval: 3");
+
+    (void)state;
+    site_send(&t->paris, &book);
+    run_for_octets(t, 2500 * 1000);
+    trio_kill(t, 0);
+    trio_advance(t, 2200);
+    sim_host_move(t->node[0].io, t->node[2].io, VIRTUAL);
+    trio_advance(t, 10 * 1000);
+    assert_int_equal(site_events(&t->node[2], EVENT_RECEPTION_RESUMED), 1);
+    assert_int_equal(site_messages(&t->node[1]), 1);
+    trio_free(&t);
+}
+
+static void a_node_drains_and_resumes(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    site_send(&t->paris, &letter);
+    trio_advance(t, 0);
+    mta_node_drain(t->node[0].mta, true);
+    assert_false(mta_node_has_given_all(t->node[0].mta));
+    trio_advance(t, 500);
+    assert_true(mta_node_has_given_all(t->node[0].mta));
+    assert_int_equal(site_associations(&t->node[0]), 0);
+    call(t, "{}");
+    assert_true(site_event_says(&t->node[0], EVENT_NODE_BUSY, "draining"));
+    mta_node_drain(t->node[0].mta, false);
+    call(t, "{}");
+    assert_int_equal(site_associations(&t->node[0]), 1);
+    trio_free(&t);
+}
+
+static void a_single_node_drains_too(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 0);
+    mta_node_drain(t->paris.mta, true);
+    site_send(&t->paris, &letter);
+    trio_advance(t, 500);
+    assert_int_equal(site_associations(&t->paris), 0);
+    assert_int_equal(site_queued(&t->paris), 1);
+    mta_node_drain(t->paris.mta, false);
+    trio_advance(t, 0);
+    assert_int_equal(site_queued(&t->paris), 0);
+    trio_free(&t);
+}
+
+static void a_wrong_clock_expires_nothing(void **state)
+{
+    struct trio *t = trio_of("schedule: remote-initiated, two-way-alternate: true", CALLS(VIRTUAL));
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    sim_host_clock(t->node[0].io, -1000);
+    trio_advance(t, 4900); /* housekeeping is next */
+    assert_int_equal(site_events(&t->node[0], EVENT_CLOCKS_APART), 1);
+    assert_int_equal(trio_home(t), 0);
+    sim_host_clock(t->node[0].io, INT64_C(400) * 24 * 3600 * 1000);
+    trio_advance(t, 10 * 1000);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_WRONG_CLOCK);
+    assert_int_equal(site_queued(&t->node[1]) + site_queued(&t->node[2]), 1);
+    sim_host_clock(t->node[0].io, 0);
+    trio_advance(t, 400);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+    trio_free(&t);
+}
+
+static void a_pause_holds_on_all_nodes(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    json_t *pause = json_object();
+    int durable = 0;
+    const struct mta_done done = {.fn = count_success, .ctx = &durable};
+
+    (void)state;
+    x400_pause(t->node[1].x400, t->node[1].connector, pause, done);
+    json_decref(pause);
+    trio_advance(t, 0);
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 1000);
+    assert_int_equal(site_messages(&t->paris), 0);
+    x400_pause(t->node[2].x400, t->node[2].connector, NULL, done);
+    trio_advance(t, 0);
+    assert_int_equal(durable, 2);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_limit_holds_for_all_nodes_together),
+        cmocka_unit_test(two_nodes_get_the_same_copy_at_once),
+        cmocka_unit_test(transfers_outlast_a_failover_of_the_store),
+        cmocka_unit_test(an_item_that_cannot_be_read_is_not_delayed),
+        cmocka_unit_test(a_node_that_is_cut_off_is_busy_and_then_fenced),
+        cmocka_unit_test(no_last_octet_without_a_lease),
+        cmocka_unit_test(a_reception_is_resumed_where_the_address_goes),
+        cmocka_unit_test(a_node_drains_and_resumes),
+        cmocka_unit_test(a_single_node_drains_too),
+        cmocka_unit_test(a_wrong_clock_expires_nothing),
+        cmocka_unit_test(a_pause_holds_on_all_nodes),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
