@@ -51,6 +51,7 @@ enum conf_type {
     CONF_GDI,       /* {country:, admd:, prmd:}: global domain identifier */
     CONF_MODE,      /* permissions in octal digits */
     CONF_PATH,      /* absolute file name */
+    CONF_STORE,     /* that, or the address of a database */
     CONF_SINKS,     /* list of {to: stderr|system|FILE, level: debug|info|warning|error} */
 
     /* see conf/parties.h */

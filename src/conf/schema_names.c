@@ -26,6 +26,7 @@ static const char *const type_names[CONF_TYPE_COUNT] = {
     [CONF_GDI] = "global domain identifier",
     [CONF_MODE] = "octal permissions",
     [CONF_PATH] = "file name",
+    [CONF_STORE] = "file name or address",
     [CONF_SINKS] = "list of log sinks",
 };
 

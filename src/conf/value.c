@@ -427,6 +427,19 @@ static json_t *normal_path(const struct task *task, const json_t *value)
     return json_string(text);
 }
 
+/* What may be an address is not quoted, because of its password. */
+static json_t *normal_store(const struct task *task, const json_t *value)
+{
+    const char *text = json_string_value(value);
+
+    if (text && (*text == '/' || !strpbrk(text, ":=@")))
+        return normal_path(task, value);
+    if (!text || (strstr(text, "postgresql://") != text && strstr(text, "postgres://") != text) ||
+        (int64_t)strlen(text) > task->attribute->max)
+        return REFUSE(task, "must be an absolute file name, or %s", "postgresql://HOST/DATABASE");
+    return json_string(text);
+}
+
 static json_t *normal_mode(const struct task *task, const json_t *value)
 {
     const char *text = json_string_value(value);
@@ -565,6 +578,7 @@ static normal_fn *const normalisers[CONF_TYPE_COUNT] = {
     [CONF_GDI] = normal_gdi,
     [CONF_MODE] = normal_mode,
     [CONF_PATH] = normal_path,
+    [CONF_STORE] = normal_store,
     [CONF_SINKS] = normal_sinks,
 };
 

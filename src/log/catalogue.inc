@@ -441,6 +441,29 @@ EVENT(GATEWAY_QUARANTINED, 20530, ERROR, INTERNAL,
 EVENT(GATEWAY_NOT_QUARANTINED, 20531, ERROR, INTERNAL,
       "{detail}; no copy can be kept in {directory}: {cause}",
       "Delete old files there: it holds 1000 files or 1 GiB.")
+EVENT(DATABASE_UNREACHABLE, 20600, ERROR, RESOURCE,
+      "cannot connect to {store}: {detail}",
+      "Check the database, the network and the password; x400d goes on trying.")
+EVENT(DATABASE_FORGETFUL, 20601, ERROR, INTERNAL,
+      "{store} has lost commits, and accepted mail may be gone: {detail}",
+      "Promote only synchronous standbys. Find the messages in the logs; this node starts again.")
+EVENT(DATABASE_LOCKED, 20602, WARNING, RESOURCE,
+      "commits to {store} wait: {detail}",
+      "Find the session in pg_locks, and end it.")
+EVENT(DATABASE_AWAITS_STANDBY, 20603, WARNING, RESOURCE,
+      "commits to {store} wait for its standby: {detail}",
+      "Bring the standby back, or let the database go on without it.")
+EVENT(DATABASE_UNSAFE, 20604, WARNING, RESOURCE,
+      "{store} may lose accepted mail when it fails: {detail}",
+      "Set fsync and synchronous_standby_names in the server.")
+EVENT(DATABASE_OLD_SNAPSHOT, 20605, WARNING, RESOURCE,
+      "{store} grows because a snapshot is over a minute old: {detail}",
+      "End that transaction. Make dumps on a standby without hot_standby_feedback.")
+EVENT(DATABASE_UNKEPT, 20606, WARNING, RESOURCE,
+      "reclaiming space or upgrading fails in {store}: {detail}",
+      "See the server's log; x400d goes on trying.")
+EVENT(DATABASE_RECOVERED, 20609, INFO, RESOURCE,
+      "{store} {detail}, after {seconds} s", "")
 EVENT(NODE_GONE, 20620, WARNING, X400,
       "node {name} is gone; the others take over its queues ({count})",
       "Mail goes on. Look at that machine and its way to the database.")

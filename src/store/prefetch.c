@@ -107,14 +107,18 @@ static void *thread_main(void *ctx)
     struct store *store = NULL;
     char text[ENGINE_TEXT];
 
-    if (octets && store_open(&p->params, &store, text, sizeof(text)) != X4_OK)
-        store = NULL;
     pthread_mutex_lock(&p->lock);
     while (!p->stop) {
-        if (list_empty(&p->wanted))
+        if (list_empty(&p->wanted)) {
             pthread_cond_wait(&p->work, &p->lock);
-        else
-            read_batch(p, store, octets);
+            continue;
+        }
+        if (octets && !store) { /* for each batch, because a database may come back */
+            pthread_mutex_unlock(&p->lock);
+            (void)store_open(&p->params, &store, text, sizeof(text));
+            pthread_mutex_lock(&p->lock);
+        }
+        read_batch(p, store, octets);
     }
     pthread_mutex_unlock(&p->lock);
     store_close(&store);

@@ -68,7 +68,7 @@ int daemon_load(struct daemon *d, const char *path)
     error = conf_node_load(path, &d->node, &errors);
     conf_errors_print(&errors);
     conf_errors_free(&errors);
-    if (error || !find_accounts(d))
+    if (error || !find_accounts(d) || storage_choose(d))
         return X4_ECONFIG;
     name = conf_str(&d->node, "node-name");
     if (name)
@@ -111,58 +111,6 @@ static int open_log(struct daemon *d)
     return log_write_behind(d->log);
 }
 
-/* ---- the store ------------------------------------------------------------------------------- */
-
-static void store_wake(void *ctx)
-{
-    struct daemon *d = ctx;
-
-    d->io->ops->wake(d->io);
-}
-
-static void on_wake(void *ctx)
-{
-    struct daemon *d = ctx;
-
-    if (d->store)
-        store_dispatch(d->store);
-}
-
-static void store_fault(void *ctx, int error, const char *text)
-{
-    struct daemon *d = ctx;
-
-    LOG_EVENT(d->log, wall(d), error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
-              EV_STR("store", conf_str(&d->node, "store")),
-              EV_STR("detail", text ? text : x4_strerror(error)));
-}
-
-static int open_store(struct daemon *d)
-{
-    const struct store_params params = {
-        .engine = &engine_sqlite,
-        .directory = conf_str(&d->node, "store"),
-        .owner = d->name,
-        .threaded = true,
-        .wake = store_wake,
-        .wake_ctx = d,
-        .fault = store_fault,
-        .fault_ctx = d,
-    };
-    int error;
-
-    d->io->on_wake = on_wake;
-    d->io->wake_ctx = d;
-    error = store_open(&params, &d->store, d->why, sizeof(d->why));
-    if (error)
-        LOG_EVENT(d->log, wall(d), error == X4_EBUSY ? EVENT_STORE_LOCKED : EVENT_STORE_FATAL,
-                  EV_STR("store", params.directory), EV_STR("detail", d->why));
-    else
-        LOG_EVENT(d->log, wall(d), EVENT_STORE_OPENED, EV_STR("store", params.directory),
-                  EV_STR("node", d->name));
-    return wrong_path(error);
-}
-
 /* ---- parts ----------------------------------------------------------------------------------- */
 
 static int make_parts(struct daemon *d)
@@ -171,13 +119,13 @@ static int make_parts(struct daemon *d)
         .io = d->io,
         .store = d->store,
         .log = d->log,
-        .store_name = conf_str(&d->node, "store"),
+        .store_name = d->storage.name,
         .server_dn = conf_str(&d->node, "server"),
     };
     struct control_params control = {
         .version = X400D_VERSION,
         .node = d->name,
-        .store_path = conf_str(&d->node, "store"),
+        .store_path = d->storage.name,
         .started_ms = wall(d),
     };
     int error = mta_new(&mta, &d->mta);
@@ -316,7 +264,7 @@ static int watch_signals(struct daemon *d)
 
 static void say_stopped(struct daemon *d)
 {
-    if (d->started)
+    if (d->started && !d->storage.fenced)
         LOG_EVENT(d->log, wall(d), EVENT_STOPPED,
                   EV_STR("mta-name", conf_str(mta_server(d->mta), "mta-name")),
                   EV_STR("detail", d->hurried ? "immediately, after a second signal" : "in order"));
@@ -359,7 +307,7 @@ static void take_apart(struct daemon *d)
 static int start(struct daemon *d)
 {
     struct directory *directory = NULL;
-    int error = open_store(d);
+    int error = wrong_path(storage_open(d));
 
     if (!error)
         error = site_load(d, &directory);
@@ -393,7 +341,7 @@ static int give_up_rights(struct daemon *d)
     confine_memory(shown);
     confine_files(OPEN_FILES);
     /* Where the kernel leaves a core, as far as its core_pattern has no path. */
-    if (!error && shown && chdir(conf_str(&d->node, "store")))
+    if (!error && shown && chdir(d->storage.name))
         return X4_OK; /* made by the first start; cores lie there from the second on */
     return error;
 }
@@ -457,13 +405,15 @@ int daemon_run(struct daemon *d)
         LOG_EVENT(d->log, wall(d), EVENT_STARTED,
                   EV_STR("mta-name", conf_str(mta_server(d->mta), "mta-name")),
                   EV_STR("version", X400D_VERSION), EV_STR("node", d->name),
-                  EV_STR("store", conf_str(&d->node, "store")));
+                  EV_STR("store", d->storage.name));
 #ifdef HAVE_SYSTEMD
         sd_notify(0, "READY=1");
 #endif
         tell_state(d);
         admin_ready(d);
-        io_uv_run(d->io);
+        if (!d->storage.fenced)
+            io_uv_run(d->io);
+        error = d->storage.fenced && !d->stopping ? X4_EFENCED : X4_OK;
     }
     take_apart(d);
     return error;

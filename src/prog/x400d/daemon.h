@@ -5,6 +5,7 @@
 #include "conf/error.h"
 #include "control/control.h"
 #include "io/io_uv.h"
+#include "prog/x400d/storage.h"
 
 #include <sys/types.h>
 
@@ -19,6 +20,7 @@ struct daemon {
     uid_t gateway;      /* that of x400gw, likewise */
     struct log *log;
     struct io *io;
+    struct storage storage;
     struct store *store;
     struct mta *mta;
     struct mailboxes *mailboxes;

@@ -85,7 +85,7 @@ static bool is_edited(const struct daemon *d)
     struct statx store, seed;
     char path[PATH_MAX];
 
-    snprintf(path, sizeof(path), "%s/store.db", conf_str(&d->node, "store"));
+    snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
     return statx(AT_FDCWD, path, 0, STATX_BTIME, &store) == 0 && store.stx_mask & STATX_BTIME &&
            statx(AT_FDCWD, seed_of(d), 0, STATX_MTIME, &seed) == 0 &&
            seed.stx_mtime.tv_sec > store.stx_btime.tv_sec;
@@ -217,7 +217,7 @@ static void warn_if_readable(const char *path, const struct directory *directory
 static int look_into_store(struct daemon *d, struct directory **out)
 {
     const struct store_params params = {
-        .engine = &engine_sqlite, .directory = conf_str(&d->node, "store"), .read_only = true};
+        .engine = d->storage.engine, .directory = conf_str(&d->node, "store"), .read_only = true};
     struct store *store;
     int error = store_open(&params, &store, d->why, sizeof(d->why));
 
@@ -311,6 +311,10 @@ int daemon_test(struct daemon *d)
 
     if (error == X4_ENOTFOUND && seed_of(d))
         return test_first_seed(d);
+    if (error && error != X4_ENOTFOUND && d->storage.engine != &engine_sqlite) {
+        fprintf(stderr, "%s: %s\n", d->storage.name, d->why);
+        return error;
+    }
     if (error && has_seed) /* it cannot be looked into by this user, or now */
         return test_first_seed(d);
     if (error) {
@@ -319,7 +323,7 @@ int daemon_test(struct daemon *d)
     }
     error = test_server(d, present);
     if (!error)
-        printf("%s: in order, %zu objects\n", conf_str(&d->node, "store"), directory_size(present));
+        printf("%s: in order, %zu objects\n", d->storage.name, directory_size(present));
     if (has_seed)
         test_old_seed(d, present);
     if (!error)

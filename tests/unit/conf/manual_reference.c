@@ -38,9 +38,10 @@ static void put_type(struct buf *out, const struct conf_attribute *a)
         buf_printf(out, " %" PRId64 " to %" PRId64, a->min, a->max);
     else if (a->max > 0)
         buf_printf(out, ", %" PRId64 " to %" PRId64 " %s", a->min, a->max,
-                   a->type == CONF_IA5 || a->type == CONF_TEXT        ? "characters"
-                   : a->type == CONF_SELECTOR || a->type == CONF_PATH ? "octets"
-                                                                      : "items");
+                   a->type == CONF_IA5 || a->type == CONF_TEXT ? "characters"
+                   : a->type == CONF_SELECTOR || a->type == CONF_PATH || a->type == CONF_STORE
+                       ? "octets"
+                       : "items");
     if (a->type == CONF_INT && *a->unit)
         buf_printf(out, " %s", a->unit);
 }

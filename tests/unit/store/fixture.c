@@ -3,6 +3,7 @@
 
 #include "fault_vfs.h"
 #include "memory_store/engine.h"
+#include "server.h"
 
 #include <dirent.h>
 #include <stdio.h>
@@ -26,6 +27,8 @@ static void open_store(struct fixture *f)
 
     if (rc)
         fail_msg("store_open: %s: %s", x4_strerror(rc), f->text);
+    if (store_is_shared(f->store))
+        store_set_upkeep(f->store, true);
 }
 
 void fixture_open(struct fixture *f, const struct engine_ops *engine, bool threaded)
@@ -44,6 +47,8 @@ void fixture_open(struct fixture *f, const struct engine_ops *engine, bool threa
                                       .threaded = threaded,
                                       .fault = on_fault,
                                       .fault_ctx = f};
+    if (engine == &engine_sqlite && server_address())
+        server_new_store(&f->params);
     open_store(f);
 }
 
@@ -281,6 +286,10 @@ int run_everywhere(const struct CMUnitTest *tests, size_t count)
 {
     int failed = 0;
 
+    if (server_address()) {
+        configuration = 3;
+        return _cmocka_run_group_tests("postgresql, threaded", tests, count, NULL, NULL);
+    }
     for (configuration = 0; configuration < 4; configuration++)
         failed +=
             _cmocka_run_group_tests(configurations[configuration].name, tests, count, NULL, NULL);

@@ -25,7 +25,8 @@ struct fixture {
     char fault_text[FIXTURE_TEXT];
 };
 
-/* Makes the directory and opens the store; params.directory, owner and fault are filled in here. */
+/* Makes the directory and opens the store; params.directory, owner and fault are filled in here.
+ * Under ./with-postgresql that engine takes the place of SQLite. */
 void fixture_open(struct fixture *f, const struct engine_ops *engine, bool threaded);
 /* Closes, and opens what is there again. */
 void fixture_reopen(struct fixture *f);

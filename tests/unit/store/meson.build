@@ -1,19 +1,28 @@
-store_fixture = static_library('store_fixture', ['fixture.c', 'fault_vfs.c', 'shared_cases.c'],
-  dependencies: [dep_memory_store, dep_cmocka])
+store_fixture = static_library('store_fixture', ['fixture.c', 'fault_vfs.c', 'shared_cases.c', 'server.c'],
+  dependencies: [dep_lib_postgresql, dep_memory_store, dep_cmocka])
 dep_store_test = declare_dependency(link_with: store_fixture,
   include_directories: include_directories('.'),
-  dependencies: [dep_memory_store, dep_sqlite, dep_threads, dep_cmocka])
+  dependencies: [dep_lib_postgresql, dep_memory_store, dep_sqlite, dep_threads, dep_cmocka])
 
 # The path is for the test that opens the store of an earlier release.
 released_store = meson.project_source_root() / 'tests/upgrade/0.1.0/store.tar.xz'
+store_tests = {}
 foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
                 'store_prefetch', 'store_shared']
-  test(name.replace('_', '-'),
-    executable('test_' + name, 'test_' + name + '.c', dependencies: [dep_store_test],
-      c_args: '-DRELEASED_STORE="' + released_store + '"'),
-    suite: 'unit', timeout: 120)
+  store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
+    dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
+  test(name.replace('_', '-'), store_tests[name], suite: 'unit', timeout: 120)
 endforeach
+
+# All in one, because making the server takes a second.
+on_server = [executable('test_store_postgresql', 'test_store_postgresql.c',
+  dependencies: [dep_store_test])]
+foreach name : ['content', 'queue', 'tables', 'txn', 'model', 'kill']
+  on_server += store_tests['store_' + name]
+endforeach
+test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'unit',
+  timeout: 400)
 
 sim_disk = files('../../sim/disk.c', '../../sim/disk_medium.c', '../../sim/disk_process.c',
                  '../../sim/disk_vfs.c')

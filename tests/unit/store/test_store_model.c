@@ -321,6 +321,17 @@ static const char *dump_all(struct dump *d, struct store *store)
     return buf_cstr(&d->text);
 }
 
+/* From the first line that differs, because cmocka shortens what it shows. */
+static void assert_same(const char *a, const char *b)
+{
+    size_t line = 0;
+
+    for (size_t i = 0; a[i] && a[i] == b[i]; i++)
+        line = a[i] == '\n' ? i + 1 : line;
+    if (strcmp(a, b) != 0)
+        fail_msg("%.300s\ndiffers from\n%.300s", a + line, b + line);
+}
+
 static void engines_agree(void **state)
 {
     struct fixture *const stores = *state;
@@ -346,8 +357,7 @@ static void engines_agree(void **state)
         if (results[0] != results[1]) /* more than one thing was wrong */
             assert_true(results[0] != X4_OK && results[1] != X4_OK);
         failures += results[0] != X4_OK;
-        assert_string_equal(dump_all(&dumps[0], stores[0].store),
-                            dump_all(&dumps[1], stores[1].store));
+        assert_same(dump_all(&dumps[0], stores[0].store), dump_all(&dumps[1], stores[1].store));
     }
     assert_in_range(failures, ROUNDS / 10, ROUNDS * 9 / 10); /* both kinds were there */
     buf_free(&dumps[0].text);

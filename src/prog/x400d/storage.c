@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "prog/x400d/daemon.h"
+
+#include "base/error.h"
+
+#include <stdio.h>
+
+static int64_t wall(const struct daemon *d)
+{
+    return d->io->ops->wall(d->io);
+}
+
+int storage_choose(struct daemon *d)
+{
+    const char *place = conf_str(&d->node, "store");
+    struct storage *s = &d->storage;
+    const struct database_module *module;
+
+    if (*place == '/') {
+        s->engine = &engine_sqlite;
+        s->name = place;
+        return X4_OK;
+    }
+    module = database_load(s->address, sizeof(s->address));
+    if (!module || module->describe(place, s->address, sizeof(s->address))) {
+        fprintf(stderr, "%s: store: %s\n", d->config, s->address);
+        return X4_ECONFIG;
+    }
+    s->engine = module->engine;
+    s->name = s->address;
+    return X4_OK;
+}
+
+/* ---- what the store reports ------------------------------------------------------------------ */
+
+static void store_wake(void *ctx)
+{
+    struct daemon *d = ctx;
+
+    d->io->ops->wake(d->io);
+}
+
+static void on_wake(void *ctx)
+{
+    struct daemon *d = ctx;
+
+    if (d->store)
+        store_dispatch(d->store);
+}
+
+static void on_fault(void *ctx, int error, const char *text)
+{
+    struct daemon *d = ctx;
+
+    if (error == X4_ELOST) /* on_condition() tells the cause, and the MTA the effect */
+        return;
+    LOG_EVENT(d->log, wall(d), error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
+              EV_STR("store", d->storage.name), EV_STR("detail", text ? text : x4_strerror(error)));
+}
+
+static void on_condition(void *ctx, enum database_condition condition, const char *text)
+{
+    static const struct {
+        enum event_number event;
+        const char *end;
+    } conditions[DATABASE_CONDITIONS] = {
+        [DATABASE_UNREACHABLE] = {EVENT_DATABASE_UNREACHABLE, "is connected again"},
+        [DATABASE_FORGETFUL] = {EVENT_DATABASE_FORGETFUL, ""},
+        [DATABASE_LOCKED] = {EVENT_DATABASE_LOCKED, "is no longer locked"},
+        [DATABASE_AWAITS_STANDBY] = {EVENT_DATABASE_AWAITS_STANDBY,
+                                     "waits for no standby any more"},
+        [DATABASE_UNSAFE] = {EVENT_DATABASE_UNSAFE, "has safe settings again"},
+        [DATABASE_OLD_SNAPSHOT] = {EVENT_DATABASE_OLD_SNAPSHOT, "is rid of the old snapshot"},
+        [DATABASE_UNKEPT] = {EVENT_DATABASE_UNKEPT, "is kept up again"},
+    };
+    struct daemon *d = ctx;
+    struct storage *s = &d->storage;
+    const int64_t now = d->io->ops->now(d->io);
+
+    if (text)
+        LOG_EVENT(d->log, wall(d), conditions[condition].event, EV_STR("store", s->name),
+                  EV_STR("detail", text));
+    else
+        LOG_EVENT(d->log, wall(d), EVENT_DATABASE_RECOVERED, EV_STR("store", s->name),
+                  EV_STR("detail", conditions[condition].end),
+                  EV_INT("seconds", (now - s->since_ms[condition] + 500) / 1000));
+    s->since_ms[condition] = now;
+}
+
+/* Nothing repairs a memory that is out of date: the service manager starts a new process. */
+static void on_fenced(void *ctx)
+{
+    struct daemon *d = ctx;
+
+    d->storage.fenced = true;
+    io_uv_stop(d->io);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+/* Of a database, that the start has failed says it all. */
+static void tell_not_opened(struct daemon *d, int error)
+{
+    if (d->storage.engine == &engine_sqlite)
+        LOG_EVENT(d->log, wall(d), error == X4_EBUSY ? EVENT_STORE_LOCKED : EVENT_STORE_FATAL,
+                  EV_STR("store", d->storage.name), EV_STR("detail", d->why));
+}
+
+int storage_open(struct daemon *d)
+{
+    struct storage *s = &d->storage;
+    const struct database_params database = {
+        .limit = conf_int(&d->node, "database-limit") * 1024 * 1024,
+        .condition = on_condition,
+        .ctx = d,
+    };
+    const struct store_params params = {
+        .engine = s->engine,
+        .directory = conf_str(&d->node, "store"),
+        .database = &database,
+        .owner = d->name,
+        .threaded = true,
+        .wake = store_wake,
+        .wake_ctx = d,
+        .fault = on_fault,
+        .fault_ctx = d,
+    };
+    int error;
+
+    d->io->on_wake = on_wake;
+    d->io->wake_ctx = d;
+    error = store_open(&params, &d->store, d->why, sizeof(d->why));
+    if (error) {
+        tell_not_opened(d, error);
+        return error;
+    }
+    LOG_EVENT(d->log, wall(d), EVENT_STORE_OPENED, EV_STR("store", s->name),
+              EV_STR("node", d->name));
+    s->listener = (struct store_listener){.fenced = on_fenced, .ctx = d};
+    store_listen(d->store, &s->listener);
+    return X4_OK;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The daemon's store: which kind it is, opening it, and what it has to report. */
+#pragma once
+
+#include "store/database.h"
+#include "store/shared.h"
+
+struct daemon;
+
+struct storage {
+    const struct engine_ops *engine;
+    const char *name; /* for people: without a password */
+    char address[256];
+    struct store_listener listener;
+    int64_t since_ms[DATABASE_CONDITIONS];
+    bool fenced; /* the event loop was stopped for that */
+};
+
+/* By the node file, and before the process is confined. X4_ECONFIG: stderr has the reason. */
+int storage_choose(struct daemon *d);
+int storage_open(struct daemon *d);

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A store in a database server. Its engine is a module (store/postgresql), so that a node without a
+ * database neither needs nor loads libpq and the twenty libraries behind it. */
+#pragma once
+
+#include "store/store.h"
+
+/* What can be wrong with a database for a while. */
+enum database_condition {
+    DATABASE_UNREACHABLE,
+    DATABASE_FORGETFUL,
+    DATABASE_LOCKED,
+    DATABASE_AWAITS_STANDBY,
+    DATABASE_UNSAFE,
+    DATABASE_OLD_SNAPSHOT,
+    DATABASE_UNKEPT,
+    DATABASE_CONDITIONS
+};
+
+struct database_params {
+    int64_t limit; /* octets that it may take; 0: any */
+    /* May be NULL. Called by store_dispatch() when a condition begins, and with text NULL when it
+     * has ended. */
+    void (*condition)(void *ctx, enum database_condition condition, const char *text);
+    void *ctx;
+};
+
+struct database_module {
+    const char *version;             /* of the program that it belongs to */
+    const struct engine_ops *engine; /* store_params.directory is the address */
+    /* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
+    int (*describe)(const char *address, char *text, size_t size);
+};
+
+/* Loads the module for good. NULL: text says why not. */
+const struct database_module *database_load(char *text, size_t size);

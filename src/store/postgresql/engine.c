@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Opening and closing, what the threads have in common, and the tables of functions. */
+#include "store/postgresql/reader.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+enum { WATCHER_PATIENCE_MS = 3000, KEEPER_PATIENCE_MS = 60 * 60 * 1000 };
+
+/* ---- for all threads ------------------------------------------------------------------------- */
+
+void pg_wake_caller(const struct engine_pg *e)
+{
+    if (e->wake)
+        e->wake(e->wake_ctx);
+}
+
+/* The lock is held. */
+static void note_condition(struct engine_pg *e, enum database_condition condition, const char *text)
+{
+    const bool holds = text != NULL;
+
+    if (holds == e->exchange.conditions[condition].holds)
+        return;
+    e->exchange.conditions[condition].holds = holds;
+    snprintf(e->exchange.conditions[condition].text, ENGINE_TEXT, "%s", text ? text : "");
+    pg_wake_caller(e);
+}
+
+void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text)
+{
+    pthread_mutex_lock(&e->exchange.lock);
+    note_condition(e, condition, text);
+    pthread_mutex_unlock(&e->exchange.lock);
+}
+
+int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
+               const struct pg_line *beside)
+{
+    static const char *const roles[] = {"writer", "reader", "watcher", "keeper"};
+    char name[64];
+    int rc;
+
+    snprintf(name, sizeof(name), "x400d %s %.40s", roles[role], e->name);
+    rc = pg_open(line, e->address, name, beside);
+    if (role == PG_KEEPER) /* mail goes on without it */
+        return rc;
+    pthread_mutex_lock(&e->exchange.lock);
+    e->unreachable = rc ? e->unreachable | 1U << role : e->unreachable & ~(1U << role);
+    note_condition(e, DATABASE_UNREACHABLE, e->unreachable ? line->text : NULL);
+    pthread_mutex_unlock(&e->exchange.lock);
+    return rc;
+}
+
+void pg_ring(const struct pg_thread *thread)
+{
+    (void)eventfd_write(thread->bell, 1);
+}
+
+void pg_sleep(struct pg_thread *thread, int ms)
+{
+    struct pollfd fds[] = {{thread->bell, POLLIN, 0}, {PQsocket(thread->line.conn), POLLIN, 0}};
+    eventfd_t rings;
+
+    if (poll(fds, 2, ms) <= 0)
+        return;
+    if (fds[0].revents)
+        (void)eventfd_read(thread->bell, &rings);
+    if (fds[1].revents)
+        (void)pg_receive(&thread->line);
+}
+
+/* ---- opening and closing --------------------------------------------------------------------- */
+
+static bool start_thread(struct engine_pg *e, struct pg_thread *thread, void *(*run)(void *))
+{
+    thread->bell = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    thread->started = thread->bell >= 0 && pthread_create(&thread->id, NULL, run, e) == 0;
+    return thread->started;
+}
+
+static void end_thread(struct pg_thread *thread)
+{
+    if (thread->started) {
+        pg_ring(thread);
+        pthread_join(thread->id, NULL);
+    }
+    if (thread->bell >= 0)
+        close(thread->bell);
+    pg_close(&thread->line);
+}
+
+static void engine_close(struct engine **engine)
+{
+    struct engine_pg *e = pg_of(*engine);
+
+    if (e->base.epoch)
+        pg_leave(e);
+    e->stop = true;
+    end_thread(&e->watcher);
+    end_thread(&e->keeper);
+    pg_close(&e->writer.line);
+    pg_close(&e->reader.line);
+    pg_close(&e->exchange.spare);
+    pg_close_windows(&e->reader, INT64_MAX);
+    pg_group_clear(&e->writer.group);
+    buf_free(&e->writer.news);
+    buf_free(&e->exchange.to_tell);
+    buf_free(&e->exchange.heard);
+    PQclear(e->exchange.look);
+    pthread_mutex_destroy(&e->exchange.lock);
+    free(e->address);
+    free(e->name);
+    free(e);
+    *engine = NULL;
+}
+
+static void init(struct engine_pg *e, const struct store_params *params)
+{
+    e->base.ops = database_postgresql.engine;
+    e->address = strdup(params->directory);
+    e->name = strdup(params->owner ? params->owner : "");
+    e->read_only = params->read_only;
+    e->threaded = params->threaded && !params->read_only;
+    e->wake = params->wake;
+    e->wake_ctx = params->wake_ctx;
+    if (params->database)
+        e->params = *params->database;
+    e->writer.line.patience_ms = e->reader.line.patience_ms = PG_PATIENCE_MS;
+    e->watcher.line.patience_ms = WATCHER_PATIENCE_MS;
+    e->keeper.line.patience_ms = KEEPER_PATIENCE_MS;
+    e->watcher.line.stop = e->keeper.line.stop = &e->stop;
+    e->watcher.bell = e->keeper.bell = -1;
+    pg_group_clear(&e->writer.group);
+    buf_init(&e->writer.news, PG_NEWS_MAX);
+    buf_init(&e->exchange.to_tell, PG_NEWS_MAX);
+    buf_init(&e->exchange.heard, PG_NEWS_MAX);
+    pthread_mutex_init(&e->exchange.lock, NULL);
+}
+
+static int told(int rc, const struct pg_line *line, char *text)
+{
+    if (rc)
+        memcpy(text, line->text, ENGINE_TEXT);
+    return rc;
+}
+
+static int open_for_reading(struct engine_pg *e, char *text)
+{
+    struct pg_line *line = &e->reader.line;
+    const int rc = pg_connect(e, PG_READER, line, NULL);
+    int64_t version;
+
+    return told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
+}
+
+/* Joins last, because from then on the others expect a beat. */
+static int open_for_writing(struct engine_pg *e, char *text)
+{
+    struct pg_line *watcher = &e->watcher.line;
+    struct pg_line *writer = &e->writer.line;
+    int rc = told(pg_listen(e), watcher, text);
+
+    if (!rc)
+        rc = told(pg_check_health(e), watcher, text);
+    if (!rc)
+        rc = told(pg_connect(e, PG_READER, &e->reader.line, watcher), &e->reader.line, text);
+    if (!rc)
+        rc = told(pg_connect(e, PG_WRITER, writer, watcher), writer, text);
+    if (!rc)
+        rc = told(pg_join(writer, &pg_schema, e->name, &e->base.epoch), writer, text);
+    if (!rc && !(start_thread(e, &e->watcher, pg_watch) && start_thread(e, &e->keeper, pg_keep)))
+        rc = X4_ENOMEM;
+    return rc;
+}
+
+static int engine_open(const struct store_params *params, struct engine **out, char *text)
+{
+    struct engine_pg *e;
+    int rc = pg_describe(params->directory, text, ENGINE_TEXT);
+
+    if (rc)
+        return rc;
+    snprintf(text, ENGINE_TEXT, "%s", x4_strerror(X4_ENOMEM));
+    e = calloc(1, sizeof(*e));
+    if (!e)
+        return X4_ENOMEM;
+    init(e, params);
+    *out = &e->base;
+    if (!e->address || !e->name)
+        rc = X4_ENOMEM;
+    else
+        rc = e->read_only ? open_for_reading(e, text) : open_for_writing(e, text);
+    if (rc)
+        engine_close(out);
+    return rc;
+}
+
+/* ---- the tables ------------------------------------------------------------------------------ */
+
+/* What the server has refused, it has rolled back. */
+static int engine_recover(struct engine *engine)
+{
+    (void)engine;
+    return X4_OK;
+}
+
+static const char *engine_text(const struct engine *engine)
+{
+    return ((const struct engine_pg *)engine)->writer.line.text;
+}
+
+static void set_upkeep(struct engine *engine, bool ours)
+{
+    pg_of(engine)->upkeep = ours;
+}
+
+static const struct engine_shared_ops shared_ops = {
+    .settle_line = pg_settle_line,
+    .ask_look = pg_ask_look,
+    .hear = pg_hear,
+    .look_now = pg_look_now,
+    .set_upkeep = set_upkeep,
+    .scan_queue = pg_scan_queue,
+    .scan_ids = pg_scan_ids,
+    .scan_lengths = pg_scan_lengths,
+    .scan_orders = pg_scan_orders,
+    .directory_version = pg_directory_version,
+};
+
+static const struct engine_ops ops = {
+    .shared = &shared_ops,
+    .open = engine_open,
+    .close = engine_close,
+    .begin = pg_begin,
+    .apply = pg_apply,
+    .settle = pg_settle,
+    .commit = pg_commit_group,
+    .rollback = pg_rollback,
+    .recover = engine_recover,
+    .upkeep = pg_expire_more,
+    .text = engine_text,
+    .get_object = pg_get_object,
+    .read_content = pg_read_content,
+    .get_partial = pg_get_partial,
+    .read_partial = pg_read_partial,
+    .scan_partials = pg_scan_partials,
+    .get_item = pg_get_item,
+    .scan_items = pg_scan_items,
+    .has_digest = pg_has_digest,
+    .scan_deliveries = pg_scan_deliveries,
+    .tally_deliveries = pg_tally_deliveries,
+    .get_delivery = pg_get_delivery,
+    .scan_track = pg_scan_track,
+    .scan_track_before = pg_scan_track_before,
+    .scan_events = pg_scan_events,
+    .scan_entries = pg_scan_entries,
+    .scan_notes = pg_scan_notes,
+    .check = pg_check,
+    .free_space = pg_free_space,
+};
+
+const struct database_module database_postgresql = {X400D_VERSION, &ops, pg_describe};

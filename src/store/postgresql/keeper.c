@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The thread that gets space back and upgrades the schema. None of it needs the fence: it is right
+ * whoever does it. */
+#include "store/postgresql/postgresql.h"
+
+#include <stdio.h>
+
+enum {
+    ROUND_MS = 2000,
+    DOOMED_PORTION = 32,  /* chunks */
+    MEASURING_SHARE = 50, /* it takes no more than this part of the time */
+};
+
+/* A living node loses nothing by it: it settles its line and goes on. */
+int pg_end_stalled(struct pg_line *line)
+{
+    static const struct pg_statement end = {
+        "", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+            " WHERE datname = current_database() AND usename = current_user"
+            " AND application_name LIKE 'x400d %' AND state_change < now() - INTERVAL '200 ms'"
+            " AND (wait_event = 'ClientRead' AND xact_start IS NOT NULL"
+            "  OR wait_event = 'ClientWrite' AND application_name NOT LIKE 'x400d reader %')"};
+
+    return pg_run(line, &end, NULL, NULL);
+}
+
+/* ---- space ----------------------------------------------------------------------------------- */
+
+static bool is_tight(const struct engine_pg *e)
+{
+    return e->params.limit && e->size > e->params.limit / 2;
+}
+
+/* The last tenth is for sending what is there, and for VACUUM, which needs room to make room. */
+int64_t pg_free_space(struct engine *engine)
+{
+    const struct engine_pg *e = pg_of(engine);
+    const int64_t limit = e->params.limit;
+    const int64_t left = limit - limit / 10 - e->size + e->reusable;
+
+    if (limit == 0)
+        return INT64_MAX;
+    return left < 0 || e->size >= limit ? 0 : left;
+}
+
+/* Files shrink only at their ends, so a queue that has drained may leave them as large as they
+ * were. Pages are taken to be two thirds full. */
+static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
+{
+    static const struct pg_statement measure = {
+        "", "SELECT (GREATEST(0, pg_table_size('objects') - 1.5 * (SELECT COALESCE(SUM(200"
+            "  + length(envelope) + COALESCE(length(content), 0)), 0) FROM objects))"
+            " + GREATEST(0, pg_table_size('chunks')"
+            "  - 1.5 * (SELECT COALESCE(SUM(length(data)), 0) FROM chunks)))::BIGINT"};
+    const int64_t began = pg_now_ms();
+    int64_t octets;
+    int rc;
+
+    if (began < *next_ms)
+        return X4_OK;
+    rc = pg_run_int(&e->keeper.line, &measure, NULL, &octets);
+    if (rc)
+        return rc;
+    e->reusable = octets;
+    *next_ms = began + (pg_now_ms() - began) * MEASURING_SHARE;
+    return X4_OK;
+}
+
+/* A content that no object has cannot get one again. */
+static int remove_doomed(struct engine_pg *e, int64_t *more)
+{
+    static const struct pg_statement remove = {
+        "i",
+        "WITH d AS (SELECT id, content FROM doomed ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED),"
+        " c AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT ctid FROM chunks"
+        "  WHERE content = (SELECT content FROM d) LIMIT $1)) AND NOT EXISTS"
+        "  (SELECT FROM objects WHERE chunked = (SELECT content FROM d)) RETURNING 1),"
+        " done AS (DELETE FROM doomed"
+        "  WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM c) < $1)"
+        " SELECT COUNT(*) FROM d"};
+    const int64_t until = pg_now_ms() + ROUND_MS;
+    int rc;
+
+    do
+        rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({DOOMED_PORTION}), more);
+    while (*more && pg_now_ms() < until);
+    return rc;
+}
+
+/* Autovacuum comes once a minute, by when a queue has turned over many times. Rows of long values
+ * count too. Truncating locks a table, so it is done only when space is short. */
+static int vacuum(struct engine_pg *e)
+{
+    static const struct pg_statement due = {
+        "i", "SELECT string_agg(oid::regclass::TEXT, ', ') FROM pg_class"
+             " WHERE relnamespace = 'x400'::regnamespace AND relkind = 'r'"
+             " AND pg_stat_get_dead_tuples(oid) + pg_stat_get_dead_tuples(reltoastrelid) > $1"
+             " + (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid)) / 10"};
+    enum { DEAD_ROWS = 10000, DEAD_ROWS_TIGHT = 200 };
+    struct pg_line *line = &e->keeper.line;
+    const bool tight = is_tight(e);
+    PGresult *rows;
+    int rc = pg_run(line, &due, PG_VALUES({tight ? DEAD_ROWS_TIGHT : DEAD_ROWS}), &rows);
+    const struct slice tables = pg_octets(&(struct pg_row){.rows = rows});
+    char sql[1024];
+
+    if (tables.len) {
+        snprintf(sql, sizeof(sql), "VACUUM (SKIP_LOCKED, TRUNCATE %d) %.*s", tight,
+                 SLICE_ARG(tables));
+        pg_send_once(line, sql);
+        rc = pg_commit(line, NULL);
+    }
+    PQclear(rows);
+    return rc;
+}
+
+/* ---- the thread ------------------------------------------------------------------------------ */
+
+static int open_line(struct engine_pg *e)
+{
+    struct pg_line *line = &e->keeper.line;
+
+    if (line->conn)
+        return X4_OK;
+    if (pg_connect(e, PG_KEEPER, line, NULL))
+        return X4_ELOST;
+    pg_send_once(line, "SET synchronous_commit = off");
+    return pg_commit(line, NULL);
+}
+
+static int keep_up(struct engine_pg *e, int64_t *more)
+{
+    int rc = remove_doomed(e, more);
+
+    if (!rc)
+        rc = vacuum(e);
+    return rc ? rc : pg_upgrade(&e->keeper.line, &pg_schema);
+}
+
+void *pg_keep(void *engine)
+{
+    struct engine_pg *e = engine;
+    int64_t measure_ms = 0;
+    int64_t more = false;
+
+    for (pg_sleep(&e->keeper, ROUND_MS); !e->stop; pg_sleep(&e->keeper, more ? 0 : ROUND_MS)) {
+        const bool ours = e->upkeep;
+        const bool tight = is_tight(e);
+        int rc = ours || tight ? open_line(e) : X4_OK;
+
+        more = false;
+        if (!rc && tight)
+            rc = measure_reusable(e, &measure_ms);
+        if (!tight)
+            e->reusable = 0;
+        if (!rc && ours)
+            rc = keep_up(e, &more);
+        if (rc != X4_ETIMEOUT && (rc != X4_ELOST || !e->unreachable))
+            pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);
+        if (!ours && !tight)
+            pg_close(&e->keeper.line);
+    }
+    return NULL;
+}

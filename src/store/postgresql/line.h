@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A connection to the database, used by one thread at a time. It is always in pipeline mode: all
+ * statements up to pg_commit() are one transaction and one round trip. Values are binary, and of
+ * two types only, BIGINT and BYTEA, so that neither encoding nor locale of the database matters. */
+#pragma once
+
+#include "store/engine.h"
+
+#include <libpq-fe.h>
+#include <stdatomic.h>
+
+enum {
+    PG_VALUES_MAX = 10,
+    PG_PREPARED_MAX = 96,
+    PG_PATIENCE_MS = 10 * 1000,
+    PG_OID_BYTEA = 17,
+    PG_OID_BIGINT = 20,
+};
+
+/* The SQLSTATE by which a statement refuses: this class, and the negated enum x4_error. */
+#define PG_REFUSAL "X4"
+
+struct pg_statement {
+    const char *types; /* of the parameters: i BIGINT, b BYTEA; I, B: arrays of them */
+    const char *sql;
+};
+
+union pg_value {
+    int64_t i;
+    struct slice b; /* absent counts as empty; an array is in its binary form */
+};
+#define PG_VALUES(...) ((const union pg_value[PG_VALUES_MAX]){__VA_ARGS__})
+
+struct pg_line {
+    PGconn *conn;            /* NULL: closed */
+    int patience_ms;         /* for silence of the server */
+    const atomic_bool *stop; /* ends any waiting; may be NULL */
+    uint64_t sent, answered; /* commands */
+    bool warned;             /* the server has sent a warning */
+    struct {
+        const struct pg_statement *statement;
+        uint64_t command;
+    } prepared[PG_PREPARED_MAX];
+    unsigned prepared_count;
+    char text[ENGINE_TEXT]; /* of the last error */
+};
+
+int64_t pg_now_ms(void); /* monotonic */
+
+/* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
+int pg_describe(const char *address, char *text, size_t size);
+/* name: for pg_stat_activity. beside: NULL, or an open line whose server is taken. X4_ELOST. */
+int pg_open(struct pg_line *line, const char *address, const char *name,
+            const struct pg_line *beside);
+void pg_close(struct pg_line *line);
+
+/* Failures of these two show in pg_commit(). The statement must be static. */
+void pg_send(struct pg_line *line, const struct pg_statement *statement,
+             const union pg_value *values);
+void pg_send_once(struct pg_line *line, const char *sql);
+/* Waits for the outcome. rows may be NULL; else it gets the result of the last statement,
+ * for PQclear(), or NULL on failure. X4_ELOST: the line is closed, and the outcome unknown.
+ * X4_ETIMEOUT: a lock was in the way. */
+int pg_commit(struct pg_line *line, PGresult **rows);
+/* Sends and commits. */
+int pg_run(struct pg_line *line, const struct pg_statement *statement, const union pg_value *values,
+           PGresult **rows);
+/* The same for a single number, which is 0 if there is no row. */
+int pg_run_int(struct pg_line *line, const struct pg_statement *statement,
+               const union pg_value *values, int64_t *out);
+/* Takes what has come unasked. X4_ELOST. */
+int pg_receive(struct pg_line *line);
+
+/* A place in a result; each call takes a column. NULL is 0, or absent. */
+struct pg_row {
+    const PGresult *rows;
+    int row;
+    int column;
+};
+int64_t pg_int(struct pg_row *row);
+struct slice pg_octets(struct pg_row *row);
+
+/* An array of type I or B in its binary form: the head, then each of count values. */
+void pg_array_begin(struct buf *array, char type, size_t count);
+void pg_array_add(struct buf *array, char type, union pg_value value);

@@ -1,0 +1,19 @@
+# The engine for PostgreSQL: a module for the daemon, a library for tests, and what loads the module.
+module_directory = get_option('prefix') / get_option('libdir') / 'x400d'
+version_arg = '-DX400D_VERSION="@0@"'.format(meson.project_version())
+dep_lib_database = declare_dependency(
+  link_with: static_library('database', '../database.c', include_directories: src_inc,
+    c_args: [version_arg, '-DMODULE_DIRECTORY="@0@"'.format(module_directory)]),
+  dependencies: dependency('dl'))
+
+lib_postgresql = static_library('postgresql',
+  ['engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'read.c', 'read_content.c', 'reader.c',
+   'schema.c', 'steps.c', 'watcher.c', 'write.c'],
+  c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
+dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,
+  dependencies: [dep_lib_store, dep_pq])
+module_postgresql = shared_module('x400d-postgresql', name_prefix: '',
+  objects: [lib_postgresql.extract_all_objects(recursive: false),
+            lib_store.extract_objects('record.c')],
+  dependencies: [dep_lib_base, dep_pq, dep_threads],
+  install: true, install_dir: module_directory)

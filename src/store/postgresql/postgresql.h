@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a line of its
+ * own, and a thread: the store's writer, its caller, and two of the engine. */
+#pragma once
+
+#include "store/database.h"
+#include "store/postgresql/group.h"
+#include "store/postgresql/schema.h"
+
+#include <pthread.h>
+
+extern const struct database_module database_postgresql __attribute__((visibility("default")));
+
+enum {
+    PG_NEWS_MAX = 64 * 1024 * sizeof(struct store_news), /* more become STORE_NEWS_MISSED */
+    PG_WINDOWS = 32,
+};
+
+struct pg_writer {
+    struct pg_line line;
+    int64_t session;
+    int64_t beat; /* of the last group that is known to be stored */
+    int64_t numbered_ms;
+    int64_t locked_ms; /* since when a lock is in the way; 0: none is */
+    union pg_value expire[PG_VALUES_MAX];
+    bool expiring;
+    /* of the group under way */
+    struct pg_group group;
+    struct buf news;
+    int64_t made; /* its latest new object, which needs no lock */
+    bool has_events, takes_node, expires;
+};
+
+/* A part of a content that was read before it was asked for. */
+struct pg_window {
+    int64_t object_id;
+    int64_t used_ms;
+    uint64_t offset;
+    uint64_t content_len;
+    PGresult *rows; /* holds the octets; NULL: it is free */
+    struct slice octets;
+};
+
+struct pg_reader {
+    struct pg_line line;
+    bool hurried; /* an event loop runs on this thread, and must not wait */
+    struct pg_window windows[PG_WINDOWS];
+};
+
+struct pg_thread {
+    struct pg_line line;
+    pthread_t id;
+    bool started;
+    int bell; /* an eventfd */
+};
+
+/* What the threads leave for each other. */
+struct pg_exchange {
+    pthread_mutex_t lock;
+    struct buf to_tell, heard; /* struct store_news */
+    bool looked;
+    PGresult *look;       /* NULL: no answer */
+    struct pg_line spare; /* the reader's next */
+    struct {
+        bool holds, told;
+        char text[ENGINE_TEXT];
+    } conditions[DATABASE_CONDITIONS];
+};
+
+struct engine_pg {
+    struct engine base;
+    char *address;
+    char *name;
+    bool read_only;
+    bool threaded;
+    struct database_params params;
+    void (*wake)(void *ctx);
+    void *wake_ctx;
+    struct pg_writer writer;
+    struct pg_reader reader;
+    struct pg_thread watcher;
+    struct pg_thread keeper;
+    struct pg_exchange exchange;
+    struct {
+        int64_t xmin, since_ms;
+    } oldest_snapshot; /* the watcher's */
+    atomic_bool stop;
+    atomic_bool upkeep; /* is this node's */
+    atomic_bool wants_look, wants_spare;
+    atomic_uint unreachable;        /* a bit for each line that cannot be opened */
+    _Atomic int64_t size, reusable; /* octets of the database's files, and free ones in them */
+};
+
+static inline struct engine_pg *pg_of(struct engine *engine)
+{
+    return (struct engine_pg *)engine;
+}
+
+/* ---- engine.c ---- */
+enum pg_role { PG_WRITER, PG_READER, PG_WATCHER, PG_KEEPER };
+/* As pg_open(), and keeps DATABASE_UNREACHABLE. */
+int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
+               const struct pg_line *beside);
+/* text NULL: it does not hold. */
+void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
+void pg_wake_caller(const struct engine_pg *e);
+void pg_ring(const struct pg_thread *thread);
+/* Until its bell rings, its line has something, or that time has passed. */
+void pg_sleep(struct pg_thread *thread, int ms);
+
+/* ---- write.c ---- */
+int pg_begin(struct engine *engine);
+int pg_apply(struct engine *engine, const struct op *op);
+int pg_settle(struct engine *engine, const struct op *op);
+int pg_commit_group(struct engine *engine);
+void pg_rollback(struct engine *engine);
+int pg_settle_line(struct engine *engine, bool *committed);
+int pg_expire_more(struct engine *engine, bool *more);
+void pg_leave(struct engine_pg *e);
+
+/* ---- watcher.c ---- */
+int pg_listen(struct engine_pg *e);
+int pg_check_health(struct engine_pg *e);
+void *pg_watch(void *engine);
+void pg_tell(struct engine_pg *e, const struct buf *news);
+void pg_ask_look(struct engine *engine);
+void pg_hear(struct engine *engine, const struct store_listener *to);
+
+/* ---- keeper.c ---- */
+void *pg_keep(void *engine);
+/* Ends connections of nodes that hold locks and have stopped talking. */
+int pg_end_stalled(struct pg_line *line);
+int64_t pg_free_space(struct engine *engine);
+
+/* ---- look.c ---- */
+extern const struct pg_statement pg_look; /* takes the epoch */
+int pg_look_of(const PGresult *rows, struct arena *arena, struct store_look *out);
+int pg_look_now(struct engine *engine, struct arena *arena, struct store_look *out);

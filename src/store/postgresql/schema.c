@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/schema.h"
+
+#include <stdio.h>
+
+#define INT    " BIGINT NOT NULL"
+#define OCTETS " BYTEA NOT NULL"
+#define ZERO   INT " DEFAULT 0"
+#define EMPTY  OCTETS " DEFAULT ''"
+#define KEY    " BIGINT PRIMARY KEY"
+#define DRAWN  " BIGINT GENERATED ALWAYS AS IDENTITY"
+
+/* As in store/sql.c and store/shared.h, and besides:
+ * chunks: longer contents, by a number of their own, which objects.chunked or loose.content has.
+ * loose: contents that are being received, and by which node.
+ * doomed: contents that have lost an owner; the keeper removes them unless they have another.
+ * events_new: events that have no number yet.
+ * Mail is not compressed: most of it is gone within a second. Where an index repeats a key, it has
+ * "id + 0": while a table is empty, the planner would take either index for the other, for good. */
+static const char *const version_1[] = {
+    "CREATE SCHEMA IF NOT EXISTS x400",
+    "CREATE TABLE meta (name TEXT PRIMARY KEY, value" INT ")",
+    "INSERT INTO meta VALUES ('schema', 0), ('epoch', 0), ('directory', 0)",
+    "CREATE FUNCTION refuse(code INTEGER, why TEXT, id BIGINT) RETURNS BOOLEAN LANGUAGE plpgsql AS"
+    " $$BEGIN RAISE '%', concat_ws(' ', why, id)"
+    " USING ERRCODE = '" PG_REFUSAL "' || lpad((-code)::TEXT, 3, '0'); END$$",
+    "CREATE TABLE objects (id" KEY ", kind" INT ", priority" INT ", arrival_ms" INT
+    ", content_len" INT ", chunked BIGINT, chunked_len BIGINT, mts_id" OCTETS ", source" OCTETS
+    ", envelope" OCTETS ", content BYTEA) WITH (toast_tuple_target = 8160)",
+    "ALTER TABLE objects ALTER envelope SET STORAGE EXTERNAL, ALTER content SET STORAGE EXTERNAL",
+    "CREATE INDEX objects_by_content ON objects (chunked) WHERE chunked IS NOT NULL",
+    "CREATE TABLE chunks (content" INT ", seq" INT ", data" OCTETS ", PRIMARY KEY (content, seq))",
+    "ALTER TABLE chunks ALTER data SET STORAGE EXTERNAL",
+    "CREATE TABLE loose (object_id" KEY ", content" DRAWN ", node" INT ")",
+    "CREATE TABLE doomed (id" DRAWN " PRIMARY KEY, content" INT ")",
+    "CREATE TABLE partials (object_id" KEY ", chunks" INT ", state" OCTETS ", tail" OCTETS ")",
+    "ALTER TABLE partials ALTER tail SET STORAGE EXTERNAL",
+    "CREATE TABLE frames (object_id" INT ", start" INT ", octets" OCTETS
+    ", PRIMARY KEY (object_id, start))",
+    "CREATE TABLE items (id" KEY ", object_id" INT ", state" INT ", attempts" INT ", next_ms" INT
+    ", expires_ms" INT ", queue" OCTETS ", recipients" OCTETS ", reason" OCTETS ", kind" INT
+    ", priority" INT ", arrival_ms" INT ", content_len" INT ", mts_id" OCTETS ", source" OCTETS
+    ", rank" INT ")",
+    "CREATE INDEX items_by_queue ON items (queue, rank, arrival_ms, (id + 0))",
+    "CREATE INDEX items_by_object ON items (object_id)",
+    "CREATE TABLE deliveries (id" KEY ", object_id" INT ", mailbox" OCTETS ", delivered_ms" INT
+    ", seen" INT ", envelope" OCTETS ")",
+    "CREATE INDEX deliveries_by_mailbox ON deliveries (mailbox, (id + 0))",
+    "CREATE INDEX deliveries_by_object ON deliveries (object_id)",
+    "CREATE TABLE digests (digest BYTEA PRIMARY KEY, until_ms" INT ")",
+    "CREATE INDEX digests_by_time ON digests (until_ms)",
+    "CREATE TABLE track (id" DRAWN " PRIMARY KEY, time_ms" INT ", mts_id" OCTETS ", action" OCTETS
+    ", detail" OCTETS ")",
+    "CREATE INDEX track_by_local_id ON track (" PG_LOCAL_ID ", (id + 0))",
+    "CREATE TABLE events_new (id" DRAWN " PRIMARY KEY, time_ms" INT ", number" INT ", severity" INT
+    ", json" OCTETS ")",
+    "CREATE TABLE events (seq" KEY ", time_ms" INT ", number" INT ", severity" INT ", json" OCTETS
+    ")",
+    "CREATE INDEX events_grave ON events ((seq + 0)) WHERE severity >= 2",
+    "CREATE TABLE entries (dn BYTEA PRIMARY KEY, class_name" OCTETS ", json" OCTETS ")",
+    "CREATE TABLE notes (topic" OCTETS ", name" OCTETS ", until_ms" INT ", json" OCTETS
+    ", PRIMARY KEY (topic, name))",
+    "CREATE INDEX notes_by_time ON notes (until_ms)",
+    "CREATE TABLE nodes (epoch" KEY ", session" ZERO ", beat" ZERO ", dead" ZERO ", speaks" INT
+    ", directory" ZERO ", flags" ZERO ", name" OCTETS ", addresses" EMPTY ", json" EMPTY
+    ") WITH (fillfactor = 20)",
+    "CREATE TABLE queues (dn BYTEA PRIMARY KEY, id" INT ", home" ZERO ", moves" ZERO
+    ", activation" ZERO ", open_retry" ZERO ", length" ZERO ", json" EMPTY
+    ") WITH (fillfactor = 50)",
+    "CREATE TABLE calls (id" KEY ", queue" OCTETS ")",
+    "CREATE TABLE orders (id" KEY ", node" INT ", what" OCTETS ", answer BYTEA)",
+    NULL,
+};
+
+const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
+
+#define VERSION "(SELECT value FROM meta WHERE name = 'schema')"
+#define ALL_KNOW_NEXT                                                                              \
+    "(" VERSION " = $1 AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0 AND speaks <= $1))"
+
+int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
+{
+    static const struct pg_statement exists = {"", "SELECT to_regclass('x400.meta') IS NOT NULL"};
+    static const struct pg_statement get = {"", VERSION};
+    int rc = pg_run_int(line, &exists, NULL, version);
+
+    if (!rc && !*version) {
+        snprintf(line->text, sizeof(line->text), "no MTA has used this database yet");
+        return X4_ENOTFOUND;
+    }
+    if (!rc)
+        rc = pg_run_int(line, &get, NULL, version);
+    if (rc || (*version > 0 && *version <= schema->version))
+        return rc;
+    snprintf(line->text, sizeof(line->text), "the database has schema %lld, this program knows %d",
+             (long long)*version, schema->version);
+    return X4_EUNSUPP;
+}
+
+/* Nobody joins in the midst of a step. */
+static void await_turn(struct pg_line *line)
+{
+    pg_send_once(line, "SELECT set_config('lock_timeout', '8s', TRUE)");
+    pg_send_once(line, PG_TURN("'schema'"));
+}
+
+static void send_step(struct pg_line *line, const char *const *step)
+{
+    for (; *step; step++)
+        pg_send_once(line, *step);
+    pg_send_once(line, "UPDATE meta SET value = value + 1 WHERE name = 'schema'");
+}
+
+/* Of nodes that start together all but one fail, and find the tables then. */
+static int create(struct pg_line *line, const struct pg_schema *schema)
+{
+    char why[ENGINE_TEXT];
+    int64_t version;
+    int rc;
+
+    await_turn(line);
+    for (int i = 0; i < schema->version; i++)
+        send_step(line, schema->steps[i]);
+    rc = pg_commit(line, NULL);
+    memcpy(why, line->text, sizeof(why));
+    if (!rc || pg_check_schema(line, schema, &version) == X4_OK)
+        return X4_OK;
+    snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.200s", why);
+    return rc;
+}
+
+/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids.
+ * Living nodes also differ in its low 12 bits, see store_new_delivery_id(). */
+int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch)
+{
+    static const struct pg_statement join = {
+        "bi",
+        "WITH e AS (UPDATE meta SET value = (SELECT low + n FROM GREATEST(value + 1,"
+        "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000) low,"
+        "  generate_series(0, 4095) n"
+        "  WHERE (low + n) % 4096 NOT IN (SELECT epoch % 4096 FROM nodes WHERE dead = 0) LIMIT 1)"
+        " WHERE name = 'epoch' RETURNING value)"
+        " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING "
+        "epoch," PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema",
+                           VERSION)};
+    int64_t version;
+    int rc = pg_check_schema(line, schema, &version);
+
+    if (rc == X4_ENOTFOUND)
+        rc = create(line, schema);
+    if (rc)
+        return rc;
+    await_turn(line);
+    return pg_run_int(line, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
+}
+
+int pg_upgrade(struct pg_line *line, const struct pg_schema *schema)
+{
+    static const struct pg_statement ask = {"i", "SELECT " ALL_KNOW_NEXT};
+    static const struct pg_statement prove = {
+        "i", "SELECT" PG_UNLESS("NOT " ALL_KNOW_NEXT, PG_ESTALE, "no step from schema", "$1")};
+    int64_t version = 0;
+    int64_t due = false;
+    int rc = pg_check_schema(line, schema, &version);
+
+    if (!rc && version < schema->version)
+        rc = pg_run_int(line, &ask, PG_VALUES({version}), &due);
+    if (rc || !due)
+        return rc;
+    pg_send_once(line, PG_TURN("'schema'"));
+    pg_send(line, &prove, PG_VALUES({version}));
+    send_step(line, schema->steps[version]);
+    rc = pg_commit(line, NULL);
+    return rc == X4_ESTALE ? X4_OK : rc;
+}

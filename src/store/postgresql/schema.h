@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The tables, and how a node joins those who use them. */
+#pragma once
+
+#include "store/postgresql/line.h"
+
+/* An expression that is true, or else fails the transaction with one of the errors below. Results
+ * come only after the commit, so a statement has to prove itself. */
+#define PG_UNLESS(condition, error, text, id)                                                      \
+    " CASE WHEN " condition " THEN refuse(" error ", '" text "', " id ") ELSE TRUE END "
+#define PG_EUNSUPP   "-8"
+#define PG_EMISSING  "-9"
+#define PG_ENOTFOUND "-12"
+#define PG_EEXIST    "-13"
+#define PG_EBUSY     "-16"
+#define PG_EFENCED   "-24"
+#define PG_ESTALE    "-25"
+
+/* Takes a lock of that name until the end of the transaction. Only later statements see what its
+ * last holder has done. */
+#define PG_TURN(name) "SELECT pg_advisory_xact_lock(400, hashtext(" name "))"
+
+/* See store_local_id(). */
+#define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
+/* See store_scan_orders(); $1 is the epoch. */
+#define PG_OUR_ORDERS " FROM orders WHERE $1 = CASE WHEN answer IS NULL THEN node ELSE id >> 32 END"
+
+/* steps[n] leads from version n to n + 1; each ends with NULL. A step only adds, because running
+ * programs go on with their statements. */
+struct pg_schema {
+    int version;
+    const char *const *const *steps;
+};
+extern const struct pg_schema pg_schema;
+
+/* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version. */
+int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version);
+/* Makes the tables if there are none, and adds a row for this start of the node. */
+int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch);
+/* Takes the next step, if there is one and all living nodes know it. */
+int pg_upgrade(struct pg_line *line, const struct pg_schema *schema);

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/postgresql/steps.h"
+
+#include "store/postgresql/schema.h"
+
+/* OFFSET 0 keeps a subquery from becoming a join, which might read a whole table. */
+
+/* clang-format off */
+
+#define RANK(priority) "CASE " priority " WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
+#define REPEATED       "kind, priority, arrival_ms, content_len, mts_id, source"
+#define KEPT(id)       "COALESCE((SELECT chunks FROM partials p WHERE p.object_id = " id "), 0)"
+#define RECEIVED       "(SELECT content FROM loose WHERE object_id = $1)"
+#define NO_SECOND(condition, id)                                                                   \
+    PG_UNLESS(condition, PG_EEXIST, "content is there already: object", id)
+#define COMPLETE_UNLESS(condition, id)                                                             \
+    PG_UNLESS(condition, PG_EMISSING, "content is incomplete, or there twice: object", id)
+#define ALL_OF(rows)                                                                               \
+    "WITH found AS (" rows ") SELECT"                                                              \
+    PG_UNLESS("COUNT(*) < cardinality($1)", PG_ENOTFOUND, "it is gone already", "NULL")            \
+    "FROM found"
+#define AS_SEEN(update, what, id)                                                                  \
+    "WITH hit AS (" update " RETURNING 1) SELECT"                                                  \
+    PG_UNLESS("COUNT(*) = 0", PG_ESTALE, "changed meanwhile: " what, id) "FROM hit"
+/* The newest stays, so that the numbers continue after it. */
+#define EXPIRE_OLDEST(table, key, before)                                                          \
+    "(DELETE FROM " table " WHERE time_ms < " before " AND " key " = ANY (ARRAY(SELECT " key       \
+    " FROM " table " WHERE " key " < (SELECT MAX(" key ") FROM " table ") ORDER BY 1 LIMIT $4))"   \
+    " RETURNING 1)"
+#define EXPIRE_DUE(table)                                                                          \
+    "(DELETE FROM " table " WHERE ctid = ANY (ARRAY(SELECT ctid FROM " table                       \
+    " WHERE until_ms < $3 ORDER BY until_ms LIMIT $4 FOR UPDATE SKIP LOCKED)) RETURNING 1)"
+
+const struct pg_step pg_steps[STEP_COUNT] = {
+    /* Else two nodes that end the last two references at once would each leave the object. */
+    [STEP_LOCK_OBJECTS] = {"", {"I",
+        "SELECT COUNT(*) FROM (SELECT FROM objects WHERE id = ANY ($1) ORDER BY id FOR UPDATE) o"}},
+
+    /* ---- receptions ---- */
+    [STEP_DELETE_PARTIAL] = {"o", {"ii",
+        "WITH p AS (DELETE FROM partials WHERE object_id = $1),"
+        " f AS (DELETE FROM frames WHERE object_id = $1)"
+        " UPDATE loose SET node = $2 WHERE object_id = $1"}},
+    [STEP_PUT_CHUNK] = {"o", {"iibi",
+        "WITH l AS (INSERT INTO loose (object_id, node) VALUES ($1, $4)"
+        "  ON CONFLICT (object_id) DO UPDATE SET node = $4 RETURNING content)"
+        " INSERT INTO chunks SELECT content, $2, $3 FROM l WHERE"
+        NO_SECOND("(SELECT chunked FROM objects WHERE id = $1) IS NOT NULL OR $2 < " KEPT("$1"), "$1")
+        "ON CONFLICT (content, seq) DO UPDATE SET data = $3"}},
+    [STEP_PUT_PARTIAL] = {"o", {"iibbii",
+        "WITH c AS (DELETE FROM chunks WHERE content = " RECEIVED " AND seq >= $2),"
+        " l AS (DELETE FROM loose WHERE object_id = $1 AND $2 = 0),"
+        " f AS (DELETE FROM frames WHERE object_id = $1 AND start >= $5)"
+        " INSERT INTO partials SELECT $1, $2, $3, $4 WHERE"
+        COMPLETE_UNLESS("$2 > " KEPT("$1") " + (SELECT COUNT(*) FROM chunks WHERE content = " RECEIVED
+                        " AND seq >= " KEPT("$1") " AND seq < $2 AND length(data) = $6)", "$1")
+        "ON CONFLICT (object_id) DO UPDATE SET chunks = $2, state = $3, tail = $4"}},
+    [STEP_PUT_FRAME] = {"o", {"iib", "INSERT INTO frames VALUES ($1, $2, $3)"}},
+    [STEP_DROP_CHUNKS] = {"o", {"i",
+        "WITH l AS (DELETE FROM loose WHERE object_id = $1 RETURNING content)"
+        " INSERT INTO doomed (content) TABLE l"}},
+
+    /* ---- objects ---- */
+    [STEP_NEW_OBJECTS] = {"O", {"IIIIIBBBB",
+        "INSERT INTO objects (id, " REPEATED ", envelope, content)"
+        " SELECT * FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9)"}},
+    [STEP_PUT_OBJECT] = {"o", {"iiiiibbb",
+        "WITH i AS (UPDATE items SET (" REPEATED ", rank) = ($2, $3, $4, $5, $6, $7, " RANK("$3") ")"
+        "  WHERE object_id = $1)"
+        " INSERT INTO objects (id, " REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
+        " ON CONFLICT (id) DO UPDATE SET (" REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
+    [STEP_NO_CHUNKS] = {"o", {"I",
+        "SELECT" COMPLETE_UNLESS("EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", "object_id")
+        "FROM loose WHERE object_id = ANY ($1)"}},
+    /* As content_is_complete(). */
+    [STEP_ADOPT] = {"o", {"ii",
+        "WITH o AS (SELECT kind, content_len, length(content) AS inside, chunked_len"
+        "  FROM objects WHERE id = $1),"
+        " l AS (DELETE FROM loose WHERE object_id = $1 AND EXISTS (TABLE o) RETURNING content),"
+        " c AS (SELECT SUM(length(data)) AS total, MAX(seq * $2 + length(data)) AS reach"
+        "  FROM chunks WHERE content = (TABLE l)),"
+        " u AS (UPDATE objects SET chunked = l.content, chunked_len = total FROM l, c WHERE id = $1)"
+        " SELECT" NO_SECOND(KEPT("$1") " > 0", "$1") ","
+        COMPLETE_UNLESS("total <> reach OR num_nonnulls(inside, total) > 1 OR content_len <> COALESCE("
+                        "inside, total, chunked_len, CASE kind WHEN 2 THEN content_len ELSE 0 END)", "$1")
+        "FROM o, c"}},
+    [STEP_SHARE] = {"oo", {"ii",
+        "WITH f AS (SELECT content, chunked, chunked_len FROM objects WHERE id = $1),"
+        " t AS (SELECT num_nonnulls(content, chunked) FROM objects WHERE id = $2),"
+        " u AS (UPDATE objects SET (content, chunked, chunked_len) = (TABLE f) WHERE id = $2)"
+        " SELECT" PG_UNLESS("NOT (EXISTS (TABLE f) AND EXISTS (TABLE t))", PG_ENOTFOUND,
+                            "content shared with what is not there: object", "$2") ","
+        NO_SECOND("(TABLE t) > 0 OR EXISTS (SELECT FROM loose WHERE object_id = $2)", "$2")}},
+    [STEP_REAP] = {"o", {"I",
+        "WITH g AS (DELETE FROM objects o WHERE id = ANY ($1)"
+        "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id OFFSET 0)"
+        "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id OFFSET 0)"
+        "  RETURNING id, chunked, content IS NULL AS outside),"
+        " l AS (DELETE FROM loose WHERE object_id = ANY (ARRAY(SELECT id FROM g WHERE outside))"
+        "  AND " KEPT("loose.object_id") " = 0 RETURNING content)"
+        " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL UNION ALL TABLE l"}},
+
+    /* ---- items and deliveries ---- */
+    [STEP_FIND_ITEMS] = {"Io", {"I", ALL_OF("SELECT FROM items WHERE id = ANY ($1)")}},
+    [STEP_END_ITEMS] = {"Io", {"I", ALL_OF("DELETE FROM items WHERE id = ANY ($1) RETURNING 1")}},
+    [STEP_DELETE_ITEMS] = {"io", {"I", "DELETE FROM items WHERE id = ANY ($1)"}},
+    [STEP_PUT_ITEMS] = {"Io", {"IIIIIIBBB",
+        "INSERT INTO items SELECT *, " RANK("priority")
+        " FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) n (id, object_id)"
+        " LEFT JOIN LATERAL (SELECT " REPEATED " FROM objects WHERE id = object_id OFFSET 0) o ON TRUE"
+        " WHERE" PG_UNLESS("kind IS NULL", PG_ENOTFOUND, "item for an object that is not there:", "object_id")
+        "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, state = excluded.state,"
+        " attempts = excluded.attempts, next_ms = excluded.next_ms, expires_ms = excluded.expires_ms,"
+        " queue = excluded.queue, recipients = excluded.recipients, reason = excluded.reason,"
+        " kind = excluded.kind, priority = excluded.priority, arrival_ms = excluded.arrival_ms,"
+        " content_len = excluded.content_len, mts_id = excluded.mts_id, source = excluded.source,"
+        " rank = excluded.rank"}},
+    [STEP_PUT_DELIVERIES] = {"Do", {"IIBIIB",
+        "INSERT INTO deliveries SELECT * FROM unnest($1, $2, $3, $4, $5, $6) n (id, object_id) WHERE"
+        PG_UNLESS("NOT EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", PG_ENOTFOUND,
+                  "delivery of an object that is not there:", "object_id")
+        "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, mailbox = excluded.mailbox,"
+        " delivered_ms = excluded.delivered_ms, seen = excluded.seen, envelope = excluded.envelope"}},
+    [STEP_SET_READ] = {"d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"}},
+    [STEP_END_DELIVERIES] = {"Do", {"I", ALL_OF("DELETE FROM deliveries WHERE id = ANY ($1) RETURNING 1")}},
+    [STEP_DELETE_DELIVERIES] = {"do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"}},
+
+    /* ---- tracking, events, directory, digests ---- */
+    [STEP_PUT_TRACK] = {"", {"IBBB",
+        "INSERT INTO track (time_ms, mts_id, action, detail) SELECT * FROM unnest($1, $2, $3, $4)"}},
+    [STEP_PUT_EVENTS] = {"", {"IIIB",
+        "INSERT INTO events_new (time_ms, number, severity, json) SELECT * FROM unnest($1, $2, $3, $4)"}},
+    [STEP_PUT_ENTRIES] = {"E", {"BBB",
+        "INSERT INTO entries SELECT * FROM unnest($1, $2, $3)"
+        " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name, json = excluded.json"}},
+    [STEP_DELETE_ENTRY] = {"e", {"b", "DELETE FROM entries WHERE dn = $1"}},
+    [STEP_PUT_NOTE] = {"n", {"bbib",
+        "INSERT INTO notes VALUES ($1, $2, $3, $4)"
+        " ON CONFLICT (topic, name) DO UPDATE SET until_ms = $3, json = $4"}},
+    [STEP_DELETE_NOTE] = {"n", {"bb", "DELETE FROM notes WHERE topic = $1 AND name = $2"}},
+    [STEP_PUT_DIGESTS] = {"G", {"BI",
+        "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
+        " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms"}},
+    [STEP_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"}},
+    [STEP_TURN] = {NULL, {"b", PG_TURN("encode($1, 'hex')")}},
+    [STEP_NUMBER_EVENTS] = {NULL, {"",
+        "WITH n AS (DELETE FROM events_new"
+        "  WHERE id = ANY (ARRAY(SELECT id FROM events_new ORDER BY id LIMIT 20000)) RETURNING *)"
+        " INSERT INTO events SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
+        " + ROW_NUMBER() OVER (ORDER BY id), time_ms, number, severity, json FROM n"}},
+    /* The session remembers whether there may be more. */
+    [STEP_EXPIRE] = {NULL, {"iiii",
+        "WITH t AS " EXPIRE_OLDEST("track", "id", "$1") ", e AS " EXPIRE_OLDEST("events", "seq", "$2") ","
+        " d AS " EXPIRE_DUE("digests") ", n AS " EXPIRE_DUE("notes")
+        " SELECT set_config('x400.expiring', (COUNT(*) >= $4)::TEXT, FALSE)"
+        " FROM (TABLE t UNION ALL TABLE e UNION ALL TABLE d UNION ALL TABLE n) gone"}},
+
+    /* ---- between the nodes ---- */
+    [STEP_EXPECT] = {NULL, {"i",
+        AS_SEEN("UPDATE meta SET value = value + 1 WHERE name = 'directory' AND value = $1",
+                "directory", "$1")}},
+    [STEP_SET_NODE] = {NULL, {"iiibb",
+        "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1"}},
+    [STEP_TAKE_NODE] = {NULL, {"iii",
+        AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND session = $2 AND beat = $3 AND dead = 0",
+                "node", "$1")}},
+    [STEP_BURY_NODE] = {NULL, {"i",
+        "WITH n AS (UPDATE nodes SET dead = 1 WHERE epoch = $1),"
+        " c AS (DELETE FROM calls WHERE id >> 32 = $1), o AS (DELETE FROM orders WHERE id >> 32 = $1),"
+        " k AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT k.ctid FROM loose, LATERAL (SELECT ctid"
+        "  FROM chunks WHERE content = loose.content AND seq >= NULLIF(" KEPT("loose.object_id") ", 0)"
+        "  OFFSET 0) k WHERE node = $1))),"
+        " l AS (DELETE FROM loose WHERE node = $1 AND " KEPT("loose.object_id") " = 0 RETURNING content)"
+        " INSERT INTO doomed (content) TABLE l"}},
+    [STEP_FORGET_NODE] = {NULL, {"i", "DELETE FROM nodes WHERE epoch = $1 AND dead = 1"}},
+    [STEP_ADD_QUEUE] = {NULL, {"bi", "INSERT INTO queues (dn, id) VALUES ($1, $2) ON CONFLICT DO NOTHING"}},
+    [STEP_MOVE_QUEUE] = {NULL, {"biii",
+        AS_SEEN("UPDATE queues SET home = $4, moves = moves + 1 WHERE dn = $1 AND id = $2 AND moves = $3",
+                "queue", "$2")}},
+    [STEP_SET_QUEUE] = {NULL, {"biiiib",
+        "UPDATE queues SET activation = $3, open_retry = $4, length = $5, json = $6"
+        " WHERE dn = $1 AND home = $2"}},
+    [STEP_DROP_QUEUE] = {NULL, {"bi",
+        "DELETE FROM queues WHERE dn = $1 AND home = $2"
+        " AND NOT EXISTS (SELECT FROM items WHERE queue = $1)"}},
+    [STEP_TAKE_CALL] = {NULL, {"ibi",
+        "INSERT INTO calls SELECT $1, $2 WHERE"
+        PG_UNLESS("(SELECT COUNT(*) FROM calls WHERE queue = $2) >= $3", PG_EBUSY,
+                  "associations are limited to", "$3")}},
+    [STEP_END_CALL] = {NULL, {"i", "DELETE FROM calls WHERE id = $1"}},
+    [STEP_PUT_ORDER] = {NULL, {"iib", "INSERT INTO orders VALUES ($1, $2, $3)"}},
+    [STEP_ANSWER_ORDER] = {NULL, {"ib", "UPDATE orders SET answer = $2 WHERE id = $1"}},
+    [STEP_DELETE_ORDER] = {NULL, {"i", "DELETE FROM orders WHERE id = $1"}},
+};
+
+/* clang-format on */

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The statements that write. An operation becomes one or more rows of values, each for a step. */
+#pragma once
+
+#include "store/postgresql/line.h"
+
+/* In the order in which they are sent, which is the same on all nodes so that their locks do not
+ * cross. */
+enum pg_step_id {
+    STEP_LOCK_OBJECTS,
+    STEP_DELETE_PARTIAL,
+    STEP_PUT_CHUNK,
+    STEP_PUT_PARTIAL,
+    STEP_PUT_FRAME,
+    STEP_DROP_CHUNKS,
+    STEP_NEW_OBJECTS,
+    STEP_PUT_OBJECT,
+    STEP_FIND_ITEMS,
+    STEP_END_ITEMS,
+    STEP_PUT_ITEMS,
+    STEP_PUT_DELIVERIES,
+    STEP_DELETE_ITEMS,
+    STEP_SET_READ,
+    STEP_END_DELIVERIES,
+    STEP_DELETE_DELIVERIES,
+    STEP_NO_CHUNKS,
+    STEP_ADOPT,
+    STEP_SHARE,
+    STEP_REAP,
+    STEP_PUT_TRACK,
+    STEP_PUT_EVENTS,
+    STEP_PUT_ENTRIES,
+    STEP_DELETE_ENTRY,
+    STEP_PUT_NOTE,
+    STEP_DELETE_NOTE,
+    STEP_PUT_DIGESTS,
+    STEP_CLAIM_DIGESTS,
+    STEP_TURN,
+    STEP_NUMBER_EVENTS,
+    STEP_EXPIRE,
+    STEP_EXPECT,
+    STEP_SET_NODE,
+    STEP_TAKE_NODE,
+    STEP_BURY_NODE,
+    STEP_FORGET_NODE,
+    STEP_ADD_QUEUE,
+    STEP_MOVE_QUEUE,
+    STEP_SET_QUEUE,
+    STEP_DROP_QUEUE,
+    STEP_TAKE_CALL,
+    STEP_END_CALL,
+    STEP_PUT_ORDER,
+    STEP_ANSWER_ORDER,
+    STEP_DELETE_ORDER,
+    STEP_COUNT
+};
+
+struct pg_step {
+    /* What each of the first values names: o object, i item, d delivery, g digest, e entry, n note.
+     * Rows that name the same keep their order; with a capital they also get separate statements.
+     * NULL: it keeps its order with all rows. */
+    const char *keys;
+    struct pg_statement statement; /* if it takes arrays, it serves many rows at once */
+};
+extern const struct pg_step pg_steps[STEP_COUNT];

@@ -1,0 +1,373 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Operations become rows of steps; the commit sends them all, and the fence. */
+#include "base/limits.h"
+#include "store/postgresql/postgresql.h"
+
+#include <stdio.h>
+
+enum { NUMBERING_MS = 100, LEAVING_MS = 2000, LOCKED_MS = 2000 };
+
+#define ADD(w, step, ...) pg_group_add(&(w)->group, step, PG_VALUES(__VA_ARGS__))
+
+static int fail(struct pg_writer *w, int error, const char *text)
+{
+    snprintf(w->line.text, sizeof(w->line.text), "%s", text ? text : x4_strerror(error));
+    return error;
+}
+
+/* ---- operations ------------------------------------------------------------------------------ */
+
+static void lock_object(struct pg_writer *w, int64_t id)
+{
+    if (id != w->made)
+        ADD(w, STEP_LOCK_OBJECTS, {id});
+}
+
+static void put_object(struct pg_writer *w, const struct store_object *o)
+{
+    const bool is_new = slice_present(o->content);
+
+    if (is_new)
+        w->made = o->id;
+    lock_object(w, o->id);
+    ADD(w, is_new ? STEP_NEW_OBJECTS : STEP_PUT_OBJECT, {o->id}, {o->kind}, {o->priority},
+        {o->arrival_ms}, {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source},
+        {.b = o->envelope}, {.b = o->content});
+}
+
+static void put_partial(struct pg_writer *w, const struct store_partial *p)
+{
+    ADD(w, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state}, {.b = p->tail},
+        {p->frame_at}, {LIMIT_CHUNK});
+    if (p->frame.len)
+        ADD(w, STEP_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
+}
+
+static void adopt(struct pg_writer *w, int64_t object_id)
+{
+    ADD(w, STEP_ADOPT, {object_id}, {LIMIT_CHUNK});
+}
+
+static void share_content(struct pg_writer *w, const struct op_share *share)
+{
+    lock_object(w, share->from);
+    adopt(w, share->from); /* it may be new in this transaction */
+    ADD(w, STEP_SHARE, {share->from}, {share->to});
+}
+
+static void put_item(struct pg_writer *w, const struct store_item *i, bool must_exist)
+{
+    lock_object(w, i->object_id);
+    if (must_exist)
+        ADD(w, STEP_FIND_ITEMS, {i->id}, {i->object_id});
+    ADD(w, STEP_PUT_ITEMS, {i->id}, {i->object_id}, {i->state}, {i->attempts}, {i->next_ms},
+        {i->expires_ms}, {.b = i->queue}, {.b = i->recipients}, {.b = i->reason});
+}
+
+static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
+{
+    lock_object(w, d->object_id);
+    ADD(w, STEP_PUT_DELIVERIES, {d->id}, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms},
+        {d->read}, {.b = d->envelope});
+}
+
+static void end_reference(struct pg_writer *w, enum pg_step_id step, const struct op_delete *gone)
+{
+    lock_object(w, gone->object_id);
+    ADD(w, step, {gone->id}, {gone->object_id});
+}
+
+static void put_event(struct pg_writer *w, const struct store_event *event)
+{
+    w->has_events = true;
+    ADD(w, STEP_PUT_EVENTS, {event->time_ms}, {event->number}, {event->severity},
+        {.b = event->json});
+}
+
+/* Numbers without gaps need a lock until the commit, so only one node gives them. */
+static void number_events(struct engine_pg *e)
+{
+    struct pg_writer *w = &e->writer;
+    const int64_t now = pg_now_ms();
+
+    if (!e->upkeep || (!w->has_events && now - w->numbered_ms < NUMBERING_MS))
+        return;
+    w->numbered_ms = now;
+    ADD(w, STEP_TURN, {.b = SLICE_LIT("events")});
+    ADD(w, STEP_NUMBER_EVENTS, {0});
+}
+
+static void expire(struct engine_pg *e, const struct op_expire *x)
+{
+    struct pg_writer *w = &e->writer;
+    const union pg_value *values =
+        PG_VALUES({x->track_before_ms}, {x->events_before_ms}, {x->now_ms}, {EXPIRE_PORTION});
+
+    number_events(e);
+    w->expires = true;
+    memcpy(w->expire, values, sizeof(w->expire));
+    pg_group_add(&w->group, STEP_EXPIRE, values);
+}
+
+static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
+{
+    const struct store_node *n = &op->u.node;
+    const struct store_queue *q = &op->u.queue;
+    const struct store_order *order = &op->u.order;
+
+    switch (op->kind) {
+    case OP_TELL: buf_append(&w->news, &op->u.news, sizeof(op->u.news)); break;
+    case OP_SET_ITEM: put_item(w, &op->u.item, true); break;
+    case OP_END_ITEM: end_reference(w, STEP_END_ITEMS, &op->u.gone); break;
+    case OP_END_DELIVERY: end_reference(w, STEP_END_DELIVERIES, &op->u.gone); break;
+    case OP_EXPECT: ADD(w, STEP_EXPECT, {op->u.number}); break;
+    case OP_SET_NODE:
+        ADD(w, STEP_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
+            {.b = n->state.addresses}, {.b = n->state.json});
+        break;
+    case OP_TAKE_NODE:
+        w->takes_node = true;
+        ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->beat});
+        ADD(w, STEP_BURY_NODE, {n->epoch});
+        break;
+    case OP_FORGET_NODE: ADD(w, STEP_FORGET_NODE, {op->u.number}); break;
+    case OP_ADD_QUEUE: ADD(w, STEP_ADD_QUEUE, {.b = q->dn}, {q->id}); break;
+    case OP_MOVE_QUEUE:
+        ADD(w, STEP_MOVE_QUEUE, {.b = q->dn}, {q->id}, {q->moves}, {q->home});
+        break;
+    case OP_SET_QUEUE:
+        ADD(w, STEP_SET_QUEUE, {.b = q->dn}, {epoch}, {q->state.activation}, {q->state.open_retry},
+            {q->state.length}, {.b = q->state.json});
+        break;
+    case OP_DROP_QUEUE: ADD(w, STEP_DROP_QUEUE, {.b = q->dn}, {epoch}); break;
+    case OP_TAKE_CALL:
+        ADD(w, STEP_TURN, {.b = SLICE_LIT("calls")});
+        ADD(w, STEP_TAKE_CALL, {op->u.call.id}, {.b = op->u.call.queue}, {op->u.call.limit});
+        break;
+    case OP_END_CALL: ADD(w, STEP_END_CALL, {op->u.number}); break;
+    case OP_PUT_ORDER: ADD(w, STEP_PUT_ORDER, {order->id}, {order->to}, {.b = order->what}); break;
+    case OP_ANSWER_ORDER: ADD(w, STEP_ANSWER_ORDER, {order->id}, {.b = order->answer}); break;
+    case OP_DELETE_ORDER: ADD(w, STEP_DELETE_ORDER, {op->u.number}); break;
+    default: return fail(w, X4_EUNSUPP, NULL);
+    }
+    return X4_OK;
+}
+
+int pg_apply(struct engine *engine, const struct op *op)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+    const struct op_chunk *chunk = &op->u.chunk;
+    const struct store_track *t = &op->u.track;
+    const struct store_entry *entry = &op->u.entry;
+    const struct store_note *n = &op->u.note;
+
+    switch (op->kind) {
+    case OP_PUT_OBJECT: put_object(w, &op->u.object); break;
+    case OP_PUT_CHUNK:
+        ADD(w, STEP_PUT_CHUNK, {chunk->object_id}, {chunk->seq}, {.b = chunk->data},
+            {engine->epoch});
+        break;
+    case OP_DROP_CHUNKS: ADD(w, STEP_DROP_CHUNKS, {chunk->object_id}); break;
+    case OP_PUT_PARTIAL: put_partial(w, &op->u.partial); break;
+    case OP_DELETE_PARTIAL: ADD(w, STEP_DELETE_PARTIAL, {chunk->object_id}, {engine->epoch}); break;
+    case OP_SHARE_CONTENT: share_content(w, &op->u.share); break;
+    case OP_PUT_ITEM: put_item(w, &op->u.item, false); break;
+    case OP_DELETE_ITEM: end_reference(w, STEP_DELETE_ITEMS, &op->u.gone); break;
+    case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
+    case OP_DELETE_DELIVERY: end_reference(w, STEP_DELETE_DELIVERIES, &op->u.gone); break;
+    case OP_SET_READ: ADD(w, STEP_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
+    case OP_PUT_DIGEST:
+        ADD(w, op->u.digest.claim ? STEP_CLAIM_DIGESTS : STEP_PUT_DIGESTS,
+            {.b = op->u.digest.digest}, {op->u.digest.until_ms});
+        break;
+    case OP_PUT_TRACK:
+        ADD(w, STEP_PUT_TRACK, {t->time_ms}, {.b = t->mts_id}, {.b = t->action}, {.b = t->detail});
+        break;
+    case OP_PUT_EVENT: put_event(w, &op->u.event); break;
+    case OP_PUT_ENTRY:
+        ADD(w, STEP_PUT_ENTRIES, {.b = entry->dn}, {.b = entry->class_name}, {.b = entry->json});
+        break;
+    case OP_DELETE_ENTRY: ADD(w, STEP_DELETE_ENTRY, {.b = entry->dn}); break;
+    case OP_PUT_NOTE:
+        ADD(w, STEP_PUT_NOTE, {.b = n->topic}, {.b = n->key}, {n->until_ms}, {.b = n->json});
+        break;
+    case OP_DELETE_NOTE: ADD(w, STEP_DELETE_NOTE, {.b = n->topic}, {.b = n->key}); break;
+    case OP_EXPIRE: expire(pg_of(engine), &op->u.expire); break;
+    case OP_BACKUP: return fail(w, X4_EUNSUPP, "a database is saved with its own tools");
+    default: return apply_shared(w, engine->epoch, op);
+    }
+    return X4_OK;
+}
+
+int pg_settle(struct engine *engine, const struct op *op)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+
+    switch (op->kind) {
+    case OP_PUT_OBJECT:
+        if (slice_present(op->u.object.content))
+            ADD(w, STEP_NO_CHUNKS, {op->u.object.id});
+        else
+            adopt(w, op->u.object.id);
+        break;
+    case OP_PUT_CHUNK:
+        if (op_is_last_chunk(op))
+            adopt(w, op->u.chunk.object_id);
+        break;
+    case OP_SHARE_CONTENT: adopt(w, op->u.share.to); break;
+    case OP_DELETE_ITEM:
+    case OP_DELETE_DELIVERY:
+    case OP_END_ITEM:
+    case OP_END_DELIVERY: ADD(w, STEP_REAP, {op->u.gone.object_id}); break;
+    default: break;
+    }
+    return X4_OK;
+}
+
+/* ---- committing ------------------------------------------------------------------------------ */
+
+int pg_begin(struct engine *engine)
+{
+    struct pg_writer *w = &pg_of(engine)->writer;
+
+    buf_reset(&w->news);
+    w->made = 0;
+    w->has_events = w->takes_node = w->expires = false;
+    return pg_of(engine)->read_only ? X4_EDENIED : X4_OK;
+}
+
+void pg_rollback(struct engine *engine)
+{
+    pg_group_clear(&pg_of(engine)->writer.group);
+}
+
+/* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */
+static int run_durably(struct pg_writer *w, const struct pg_statement *statement,
+                       const union pg_value *values, int64_t *out)
+{
+    const int rc = pg_run_int(&w->line, statement, values, out);
+
+    return !rc && w->line.warned ? fail(w, X4_ELOST, "the server has warned of a commit") : rc;
+}
+
+/* Changes this node's row, or fails. Yields the beat. */
+#define FENCE(change, condition)                                                                   \
+    "WITH f AS (UPDATE nodes SET " change " WHERE epoch = $1 AND dead = 0 AND " condition          \
+    " RETURNING beat) SELECT MAX(beat)," PG_UNLESS("COUNT(*) = 0", PG_EFENCED,                     \
+                                                   "taken for dead: node", "$1") "FROM f"
+
+static int run_group(struct pg_writer *w, int64_t epoch)
+{
+    static const struct pg_statement fence = {"iii", FENCE("beat = $3", "session = $2")};
+    int64_t beat;
+
+    if (pg_group_send(&w->group, &w->line))
+        return fail(w, X4_ENOMEM, NULL);
+    return run_durably(w, &fence, PG_VALUES({epoch}, {w->session}, {w->beat + 1}), &beat);
+}
+
+static void note_stored(struct engine_pg *e)
+{
+    e->writer.beat++;
+    e->writer.expiring |= e->writer.expires;
+    pg_tell(e, &e->writer.news);
+}
+
+/* The group has failed before its fence, perhaps because of what a successor has done. */
+static int unless_fenced(struct pg_writer *w, int64_t epoch, int error)
+{
+    static const struct pg_statement lives = {"i", "SELECT dead = 0 FROM nodes WHERE epoch = $1"};
+    int64_t alive;
+
+    if (pg_run_int(&w->line, &lives, PG_VALUES({epoch}), &alive) || alive)
+        return error;
+    return fail(w, X4_EFENCED, NULL);
+}
+
+static void note_lock(struct engine_pg *e, bool in_the_way)
+{
+    const int64_t now = pg_now_ms();
+
+    if (!in_the_way || !e->writer.locked_ms)
+        e->writer.locked_ms = in_the_way ? now : 0;
+    pg_set_condition(e, DATABASE_LOCKED,
+                     in_the_way && now - e->writer.locked_ms > LOCKED_MS
+                         ? "another session holds a lock"
+                         : NULL);
+}
+
+/* A lock that stays counts as a lost line: the group waits, and settling shows the other nodes that
+ * this one lives. */
+int pg_commit_group(struct engine *engine)
+{
+    struct engine_pg *e = pg_of(engine);
+    struct pg_writer *w = &e->writer;
+    int rc;
+
+    number_events(e);
+    rc = run_group(w, engine->epoch);
+    if (rc == X4_ETIMEOUT) {
+        (void)pg_end_stalled(&w->line);
+        rc = run_group(w, engine->epoch);
+    }
+    note_lock(e, rc == X4_ETIMEOUT);
+    if (rc == X4_ETIMEOUT)
+        return fail(w, w->takes_node ? X4_EBUSY : X4_ELOST, "another session holds a lock");
+    if (rc)
+        return unless_fenced(w, engine->epoch, rc);
+    note_stored(e);
+    pg_group_clear(&w->group);
+    return X4_OK;
+}
+
+/* The update waits for a commit that is still going on, one that has not begun fails by its old
+ * session, and its own commit takes all earlier ones to the standby. We choose the session, so that
+ * an attempt that arrives after a later one changes nothing. */
+int pg_settle_line(struct engine *engine, bool *committed)
+{
+    static const struct pg_statement settle = {"ii", FENCE("session = $2", "session < $2")};
+    struct engine_pg *e = pg_of(engine);
+    struct pg_writer *w = &e->writer;
+    int64_t beat = 0;
+    int rc = w->line.conn ? X4_OK : pg_connect(e, PG_WRITER, &w->line, NULL);
+
+    w->session++;
+    if (!rc)
+        rc = run_durably(w, &settle, PG_VALUES({engine->epoch}, {w->session}), &beat);
+    if (rc == X4_ETIMEOUT)
+        (void)pg_end_stalled(&w->line);
+    if (!rc && beat < w->beat) { /* what this node has in memory is no longer true */
+        pg_set_condition(e, DATABASE_FORGETFUL,
+                         "it was restored, or a standby that lagged took over");
+        rc = fail(w, X4_EFENCED, "the database has lost commits");
+    }
+    *committed = !rc && beat > w->beat;
+    if (*committed)
+        note_stored(e);
+    return rc;
+}
+
+/* A lost line shows at the next commit. */
+int pg_expire_more(struct engine *engine, bool *more)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT current_setting('x400.expiring', TRUE) = 'true'"};
+    struct pg_writer *w = &pg_of(engine)->writer;
+    int64_t left = false;
+    int rc = X4_OK;
+
+    if (w->expiring)
+        rc = pg_run_int(&w->line, &ask, NULL, &left);
+    if (left)
+        rc = pg_run(&w->line, &pg_steps[STEP_EXPIRE].statement, w->expire, NULL);
+    *more = w->expiring = left && !rc;
+    return rc == X4_ELOST || rc == X4_ETIMEOUT ? X4_OK : rc;
+}
+
+/* If this fails, the others find out by the beat. */
+void pg_leave(struct engine_pg *e)
+{
+    e->writer.line.patience_ms = LEAVING_MS;
+    (void)pg_run(&e->writer.line, &pg_steps[STEP_BURY_NODE].statement, PG_VALUES({e->base.epoch}),
+                 NULL);
+}
