@@ -8,7 +8,7 @@
 /* A living node, also this one. */
 struct mta_member {
     int64_t epoch, session, beat;
-    int64_t still_since; /* monotonic */
+    int64_t seen_at, lived_at, still_since; /* monotonic */
     bool takes_queues;
     size_t queues;
     struct slice addresses; /* valid during a look */

@@ -59,6 +59,8 @@ int mta_node_set_addresses(struct mta *mta, struct slice addresses);
 bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
 /* Is it certain at this very moment that no other node has taken our queues? */
 bool mta_has_lease(const struct mta *mta);
+/* Is it certain that all nodes that are not taken for dead still lived at that time (monotonic)? */
+bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time);
 /* Has a read failed only because the store does not answer for now? */
 bool mta_is_stalled(const struct mta *mta);
 /* The peer offers to take its mail at this node: asks the home for the queue. again: only if the

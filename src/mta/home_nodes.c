@@ -36,6 +36,17 @@ int64_t mta_node_silence_ms(const struct mta *mta, int64_t epoch)
     return silence > 0 ? silence : 0;
 }
 
+bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time)
+{
+    for (size_t i = 0; i < mta->cluster->member_count; i++) {
+        const struct mta_member *m = &mta->cluster->members[i];
+
+        if (m->epoch != mta->cluster->epoch && m->lived_at <= time)
+            return false;
+    }
+    return true;
+}
+
 /* ---- taking ---------------------------------------------------------------------------------- */
 
 struct taking {
@@ -114,10 +125,15 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
                            .session = node->session,
                            .beat = node->beat,
                            .still_since = now,
+                           .seen_at = now,
                            .addresses = node->state.addresses};
 
-    if (before && before->beat == m.beat && before->session == m.session)
+    if (before && before->beat == m.beat && before->session == m.session) {
         m.still_since = before->still_since;
+        m.lived_at = before->lived_at;
+    } else if (before) {
+        m.lived_at = before->seen_at;
+    }
     if (!unbroken)
         m.still_since = now + RECONNECT_MS;
     m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&

@@ -71,6 +71,8 @@ static void undo(struct mta_pending *p, int result)
         LOG_EVENT(p->mta->log, mta_wall(p->mta),
                   result == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
                   EV_STR("store", p->mta->store_name), EV_STR("detail", x4_strerror(result)));
+    if (p->replaced && result == X4_ENOTFOUND && p->mta->cluster) /* see store_end_item() */
+        mta_item_drop(p->mta, &p->replaced);
     if (p->replaced)
         mta_item_retry_later(p->mta, p->replaced);
     mta_free_items(&p->items);

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 enum {
-    TRIES = 4, /* another node may just be ending an association */
+    PATIENCE_MS = 2 * STORE_DEAD_MS,
     AGAIN_MS = 100,
     TOKEN_MS = 60 * 1000, /* by then replay.c finds it */
 };
@@ -19,7 +19,8 @@ struct x400_slot {
     int64_t id;
     int result;
     unsigned tries;
-    int64_t ask_at;
+    int64_t since, ask_at;
+    bool last_try;
     struct x400_caller caller;
     uint8_t token[TLS_DIGEST];
 };
@@ -65,6 +66,9 @@ static void ask(struct x400_slot *s)
     s->step = SLOT_ASKED;
     s->result = X4_OK;
     s->tries++;
+    /* Another node may just be ending an association, or have died with the peer's. */
+    s->last_try =
+        mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + PATIENCE_MS;
     store_take_call(txn, &(struct store_call){s->id, slice_str(c->queue->dn)},
                     (int)x400_incoming_limit(c));
     if (s->caller.token) /* it may be shown to two nodes at once */
@@ -82,6 +86,7 @@ void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
     }
     a->slot = s;
     s->a = a;
+    s->since = x400_now(a->x);
     s->id = store_new_id(mta_store(a->x->mta));
     s->caller.kind = caller->kind;
     s->caller.open = (struct stack_open){
@@ -130,7 +135,8 @@ void x400_slot_poll(struct x400_assoc *a)
     if (mta_node_state(a->x->mta) != MTA_NODE_READY) {
         x400_answer_bind(a, &s->caller, X4_ESTATE);
         link_wake(&a->line);
-    } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY && s->tries < TRIES) {
+    } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY &&
+               (s->tries == 1 || !s->last_try)) {
         ask_again_later(s);
     } else if (s->step == SLOT_ANSWERED) {
         s->step = SLOT_DONE;

@@ -34,7 +34,7 @@ static void call(struct trio *t, const char *hosts)
 {
     site_change(&t->paris, hosts);
     assert_int_equal(x400_open_now(t->paris.x400, t->paris.connector), X4_OK);
-    trio_advance(t, 500);
+    trio_advance(t, 1000);
 }
 
 static void count_success(void *count, int result)
@@ -84,6 +84,19 @@ static void the_limit_holds_for_all_nodes_together(void **state)
     call(t, "{}");
     assert_int_equal(site_associations(&t->node[0]), 1);
     assert_int_equal(site_associations(&t->node[2]), 1);
+    trio_free(&t);
+}
+
+static void the_calls_of_a_dead_node_make_nobody_busy(void **state)
+{
+    struct trio *t = trio_of("max-associations: 1, urgent-associations: 0", CALLS("10.0.1.2"));
+
+    (void)state;
+    call(t, "{}");
+    trio_kill(t, 1);
+    call(t, "{\"remote-hosts\": [\"10.0.1.3\"]}");
+    trio_advance(t, 1200);
+    assert_int_equal(site_events(&t->node[2], EVENT_ASSOCIATION_OPENED), 1);
     trio_free(&t);
 }
 
@@ -287,6 +300,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_limit_holds_for_all_nodes_together),
+        cmocka_unit_test(the_calls_of_a_dead_node_make_nobody_busy),
         cmocka_unit_test(two_nodes_get_the_same_copy_at_once),
         cmocka_unit_test(transfers_outlast_a_failover_of_the_store),
         cmocka_unit_test(an_item_that_cannot_be_read_is_not_delayed),

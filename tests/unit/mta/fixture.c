@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "connector/x400/next_hop.h"
 #include "memory_store/engine.h"
+#include "memory_store/shared.h"
 #include "p1/p1_in.h"
 
 #include <assert.h>
@@ -253,9 +254,10 @@ struct bench *bench_new(const char *server_extra)
     return bench_new_with(server_extra, "");
 }
 
-struct bench *bench_new_with(const char *server_extra, const char *berlin_extra)
+static struct bench *open_on(const struct engine_ops *engine, const char *server_extra,
+                             const char *berlin_extra)
 {
-    const struct store_params params = {.engine = &engine_memory, .owner = "test"};
+    const struct store_params params = {.engine = engine, .owner = "test"};
     struct bench *b = calloc(1, sizeof(*b));
     char text[256];
     int error;
@@ -272,6 +274,27 @@ struct bench *bench_new_with(const char *server_extra, const char *berlin_extra)
     b->log = log_new();
     log_add_callback(b->log, SEVERITY_INFO, note_event, b);
     b->directory = make_directory(server_extra, berlin_extra);
+    return b;
+}
+
+struct bench *bench_new_with(const char *server_extra, const char *berlin_extra)
+{
+    struct bench *b = open_on(&engine_memory, server_extra, berlin_extra);
+
+    make_mta(b);
+    return b;
+}
+
+static int64_t clock_of(void *b)
+{
+    return bench_now(b);
+}
+
+struct bench *bench_join(struct memory_database *db)
+{
+    struct bench *b = open_on(memory_database_engine(db), "", "");
+
+    memory_database_hook(db, &(struct memory_hooks){.clock_ms = clock_of, .ctx = b});
     make_mta(b);
     return b;
 }

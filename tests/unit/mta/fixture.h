@@ -42,6 +42,9 @@ struct bench {
 struct bench *bench_new(const char *server_extra);
 /* berlin_extra: lines of the connector to Berlin ("    conformance: '1984'\n"), or "". */
 struct bench *bench_new_with(const char *server_extra, const char *berlin_extra);
+/* One of several nodes. Each has a clock of its own; the database has that of the last. */
+struct memory_database;
+struct bench *bench_join(struct memory_database *db);
 void bench_free(struct bench **b);
 /* The same for cmocka: *state is a bench. */
 int bench_setup(void **state);

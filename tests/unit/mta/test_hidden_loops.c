@@ -4,6 +4,7 @@
 #include "lists.h"
 
 #include "base/error.h"
+#include "memory_store/shared.h"
 #include "mta/work.h"
 #include "mts/report.h"
 
@@ -311,6 +312,25 @@ static void a_ring_within_a_second(void **state)
     assert_int_equal(mta_counters(b->mta)->loops, 1);
 }
 
+static void a_ring_through_another_node(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *a = bench_join(db), *b = bench_join(db);
+    const struct letter letter = {.originator = BOB, .recipients = {MAX}};
+    const struct slice apdu = bench_foreign(b, &letter, CONTENT);
+
+    (void)state;
+    assert_int_equal(bench_receive(a, TO_PARIS, apdu), X4_OK);
+    assert_int_equal(bench_receive(b, RING, apdu), X4_OK);
+    assert_int_equal(mta_counters(b->mta)->loops, 1);
+    bench_advance(b, SECOND_MS);
+    assert_int_equal(bench_receive(b, "/cn=another one of the ring", apdu), X4_OK);
+    assert_int_equal(mta_counters(b->mta)->loops, 1);
+    bench_free(&a);
+    bench_free(&b);
+    memory_database_free(&db);
+}
+
 /* What could not be taken over has not passed: the peer sends it again at once. */
 static void what_failed_has_not_passed(void **state)
 {
@@ -427,6 +447,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(it_may_come_back_in_another_form, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_ring_within_a_second, bench_setup, bench_teardown),
+        cmocka_unit_test(a_ring_through_another_node),
         cmocka_unit_test_setup_teardown(what_failed_has_not_passed, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_passage_that_shows_is_not_noted, bench_setup,
                                         bench_teardown),

@@ -2,6 +2,9 @@
 /* The note that a receipt was sent lasts as long as its entry, and not for ever. */
 #include "lists.h"
 
+#include "base/error.h"
+#include "memory_store/shared.h"
+#include "mta/home.h"
 #include "mta/receipt.h"
 
 #include <setjmp.h>
@@ -120,6 +123,55 @@ static void confirmed_while_the_deletion_is_committed(void **state)
     assert_int_equal(notes_after_a_year(*state), 0);
 }
 
+static void note_result(void *to, int result)
+{
+    *(int *)to = result;
+}
+
+static void confirmed_at_two_nodes_at_once(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *a = bench_join(db), *b = bench_join(db);
+    const struct mta_entry entry = deliver(a);
+    int late = 0;
+
+    (void)state;
+    confirm(a, &entry);
+    assert_int_equal(mta_receipt_confirm(b->mta, &entry,
+                                         (struct mta_done){.fn = note_result, .ctx = &late}, NULL),
+                     0);
+    bench_settle(a);
+    bench_settle(b);
+    assert_int_equal(late, X4_EBUSY);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    bench_free(&a);
+    bench_free(&b);
+    memory_database_free(&db);
+}
+
+static void one_node_applies_the_rules_for_all(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *a = bench_join(db), *b = bench_join(db);
+    struct bench *keeper, *other;
+
+    (void)state;
+    for (int i = 0; i < 4; i++)
+        bench_advance(i % 2 ? a : b, STORE_LOOK_MS);
+    keeper = mta_does_upkeep(a->mta) ? a : b;
+    other = keeper == a ? b : a;
+    bench_change(other, BOX_ANN, "{\"receipts\": \"on-delivery\"}");
+    deliver(other);
+    bench_advance(other, STORE_LOOK_MS);
+    assert_int_equal(bench_entries(b, BOX_JIM), 0);
+    bench_settle(keeper);
+    bench_advance(keeper, STORE_LOOK_MS);
+    assert_int_equal(bench_entries(b, BOX_JIM), 1);
+    bench_free(&a);
+    bench_free(&b);
+    memory_database_free(&db);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -128,6 +180,8 @@ int main(void)
         TEST(the_note_stays_with_its_entry),
         TEST(deleted_while_the_receipt_is_committed),
         TEST(confirmed_while_the_deletion_is_committed),
+        cmocka_unit_test(confirmed_at_two_nodes_at_once),
+        cmocka_unit_test(one_node_applies_the_rules_for_all),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
