@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "store/ahead.h"
 
 #include <stdlib.h>
 
@@ -40,6 +41,7 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
         return X4_ENOMEM;
     w->object_exists = true;
     w->replaced = item;
+    store_will_read(mta->store, item->id, item->object_id);
     error = mta_read_result(mta, store_get_object(mta->store, item->object_id, w->arena, &object));
     if (!error)
         error = mta_item_read(mta, item, w->arena, &row, &w->recipients);

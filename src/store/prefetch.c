@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "store/ahead.h"
 #include "store/engine.h"
 
 #include <stdlib.h>
@@ -33,9 +34,12 @@ static void read_one(const struct reader *r, int64_t item_id, int64_t object_id)
     size_t got;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    (void)store_get_item(r->store, item_id, &arena, &item);
+    if (item_id)
+        store_will_read(r->store, item_id, object_id);
     if (r->batch->offset == 0)
         (void)store_get_object(r->store, object_id, &arena, &object);
+    if (item_id)
+        (void)store_get_item(r->store, item_id, &arena, &item);
     if (r->batch->content)
         (void)store_read_content(r->store, object_id, r->batch->offset, r->octets, PREFETCH_OCTETS,
                                  &got);

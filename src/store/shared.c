@@ -2,6 +2,7 @@
 /* The engine-independent part of a shared store: listeners and the lease. */
 #include "store/shared.h"
 
+#include "store/ahead.h"
 #include "store/front.h"
 
 static const struct engine_shared_ops *ops_of(const struct store *store)
@@ -162,6 +163,12 @@ struct store_place store_place_of(const struct store_queued *queued)
 int store_look_now(struct store *store, struct arena *arena, struct store_look *out)
 {
     return ops_of(store) ? ops_of(store)->look_now(store->engine, arena, out) : X4_EUNSUPP;
+}
+
+void store_will_read(struct store *store, int64_t item_id, int64_t object_id)
+{
+    if (ops_of(store) && ops_of(store)->will_read)
+        ops_of(store)->will_read(store->engine, item_id, object_id);
 }
 
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The schema and the statements, in the common subset of SQLite and PostgreSQL: parameters are $1,
- * $2 ... in the order of their first use, text is compared by octets, and rows are found only by
- * declared keys. The two marks below stand for what the engines spell differently; SQLite's INSTR
- * is PostgreSQL's STRPOS. */
+/* SQLite's schema and statements: parameters are $1, $2 ... in the order of their first use, text
+ * is compared by octets, and rows are found only by declared keys. */
 #pragma once
 
 /* In schema statements: a 64-bit integer primary key, and the clause for a table that is stored in

@@ -3,12 +3,15 @@
  *
  *     bench_store [DIRECTORY [SECONDS [BACKLOG]]]
  *
+ * Under tests/unit/store/with-postgresql (with FSYNC=on) each load runs on SQLite and then on that
+ * server, whose CPU time counts too.
+ *
  * A message is put durably (object, item, digest, track), and when that is done its item is deleted
  * again: two transactions. "lazy" does not wait for the second. R is durable messages per flush of
  * the disk: with one at a time and no grouping it could be at most 0.5, or 1 when lazy. */
 #include "base/error.h"
 #include "base/limits.h"
-#include "store/store.h"
+#include "store/postgresql/postgresql.h"
 
 #include <fcntl.h>
 #include <semaphore.h>
@@ -24,6 +27,7 @@ struct bench {
     struct store *store;
     sem_t woken;
     const char *directory;
+    const char *database; /* NULL: SQLite */
     double seconds;
     uint8_t *octets; /* LIMIT_CHUNK of something */
 };
@@ -55,19 +59,45 @@ static double now(void)
     return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
 }
 
-static double cpu_seconds(void)
-{
-    struct rusage r;
-
-    getrusage(RUSAGE_SELF, &r);
-    return (double)(r.ru_utime.tv_sec + r.ru_stime.tv_sec) +
-           (double)(r.ru_utime.tv_usec + r.ru_stime.tv_usec) / 1e6;
-}
-
 static void die(const char *what, int rc)
 {
     fprintf(stderr, "bench_store: %s: %s\n", what, x4_strerror(rc));
     exit(1);
+}
+
+/* Of the processes that the database server has at present. */
+static double server_seconds(void)
+{
+    const char *server = getenv("X400_TEST_SERVER");
+    char path[128];
+    double seconds = 0;
+    FILE *children;
+    int pid;
+
+    if (!server)
+        return 0;
+    snprintf(path, sizeof(path), "/proc/%s/task/%s/children", server, server);
+    children = fopen(path, "r");
+    if (!children)
+        die(path, X4_EIO);
+    while (fscanf(children, "%d", &pid) == 1) {
+        struct timespec t;
+        clockid_t clock;
+
+        if (clock_getcpuclockid(pid, &clock) == 0 && clock_gettime(clock, &t) == 0)
+            seconds += (double)t.tv_sec + (double)t.tv_nsec / 1e9;
+    }
+    fclose(children);
+    return seconds;
+}
+
+static double cpu_seconds(const struct bench *b)
+{
+    struct rusage r;
+
+    getrusage(RUSAGE_SELF, &r);
+    return (b->database ? server_seconds() : 0) + (double)(r.ru_utime.tv_sec + r.ru_stime.tv_sec) +
+           (double)(r.ru_utime.tv_usec + r.ru_stime.tv_usec) / 1e6;
 }
 
 /* ---- the disk -------------------------------------------------------------------------------- */
@@ -200,7 +230,7 @@ static void run_load(struct bench *b, unsigned concurrent, uint64_t size, bool l
     struct load load = {.bench = b, .size = size, .lazy = lazy, .under_way = concurrent};
     struct message *messages = calloc(concurrent, sizeof(*messages));
     const double flush_rate = measure_flushes(b);
-    const double cpu = cpu_seconds();
+    const double cpu = cpu_seconds(b);
     const double start = now();
     double took;
 
@@ -219,13 +249,14 @@ static void run_load(struct bench *b, unsigned concurrent, uint64_t size, bool l
     store_flush(b->store);
     took = now() - start;
     qsort(load.accept_us, load.samples, sizeof(float), by_value);
+    printf("%-10s ", b->database ? "postgresql" : "sqlite");
     printf(
         "%7llu octets %3u concurrent%s: disk %5.0f flushes/s, %6.0f messages/s, R %5.2f, accept "
         "p50 %6.0f p99 %6.0f max %7.0f us, cpu %4.0f us/message\n",
         (unsigned long long)size, concurrent, lazy ? " lazy" : "     ", flush_rate,
         (double)load.done / took, (double)load.done / took / flush_rate,
         (double)load.accept_us[load.samples / 2], (double)load.accept_us[load.samples * 99 / 100],
-        (double)load.accept_us[load.samples - 1], (cpu_seconds() - cpu) * 1e6 / (double)load.done);
+        (double)load.accept_us[load.samples - 1], (cpu_seconds(b) - cpu) * 1e6 / (double)load.done);
     free(load.accept_us);
     free(messages);
 }
@@ -246,8 +277,9 @@ static void on_wake(void *ctx)
 
 static void open_store(struct bench *b)
 {
-    const struct store_params params = {.engine = &engine_sqlite,
-                                        .directory = b->directory,
+    const struct store_params params = {.engine = b->database ? database_postgresql.engine
+                                                              : &engine_sqlite,
+                                        .directory = b->database ? b->database : b->directory,
                                         .owner = "bench",
                                         .threaded = true,
                                         .wake = on_wake,
@@ -257,6 +289,7 @@ static void open_store(struct bench *b)
 
     if (rc)
         die(text, rc);
+    store_set_upkeep(b->store, true);
 }
 
 static void run_backlog(struct bench *b, unsigned long count)
@@ -307,6 +340,8 @@ int main(int argc, char **argv)
     static const unsigned concurrent[] = {1, 10, 50};
     struct bench b = {.seconds = argc > 2 ? atof(argv[2]) : 1.0};
     const unsigned long backlog = argc > 3 ? strtoul(argv[3], NULL, 10) : 100000;
+    struct bench both[2];
+    const size_t engines = getenv("X400_TEST_DATABASE") ? 2 : 1;
     char directory[400];
 
     snprintf(directory, sizeof(directory), "%s/x400d-bench-XXXXXX", argc > 1 ? argv[1] : ".");
@@ -316,15 +351,20 @@ int main(int argc, char **argv)
         die(directory, X4_EINVAL);
     for (size_t i = 0; i < LIMIT_CHUNK; i++)
         b.octets[i] = (uint8_t)(i * 131);
-    sem_init(&b.woken, 0, 0);
     printf("flushes: fdatasync of 4 KiB in a preallocated file\n");
-    open_store(&b);
-    for (size_t i = 0; i < 6; i++)
-        run_load(&b, concurrent[i % 3], PAYLOAD, i >= 3);
-    run_load(&b, 1, 1024 * 1024, true);
-    run_load(&b, 10, 1024 * 1024, true);
-    run_backlog(&b, backlog);
-    store_close(&b.store);
+    both[0] = both[1] = b;
+    both[1].database = getenv("X400_TEST_DATABASE");
+    for (size_t e = 0; e < engines; e++) {
+        sem_init(&both[e].woken, 0, 0);
+        open_store(&both[e]);
+    }
+    for (size_t i = 0; i < 8; i++)
+        for (size_t e = 0; e < engines; e++)
+            run_load(&both[e], concurrent[i % 3], i < 6 ? PAYLOAD : 1024 * 1024, i >= 3);
+    for (size_t e = 0; e < engines; e++) {
+        run_backlog(&both[e], backlog);
+        store_close(&both[e].store);
+    }
     remove_files(directory);
     free(b.octets);
     return 0;

@@ -106,6 +106,7 @@ static void engine_close(struct engine **engine)
     pg_close(&e->reader.line);
     pg_close(&e->exchange.spare);
     pg_close_windows(&e->reader, INT64_MAX);
+    pg_drop_copies(&e->reader, INT64_MAX);
     pg_group_clear(&e->writer.group);
     buf_free(&e->writer.news);
     buf_free(&e->exchange.to_tell);
@@ -224,6 +225,7 @@ static const struct engine_shared_ops shared_ops = {
     .hear = pg_hear,
     .look_now = pg_look_now,
     .set_upkeep = set_upkeep,
+    .will_read = pg_will_read,
     .scan_queue = pg_scan_queue,
     .scan_ids = pg_scan_ids,
     .scan_lengths = pg_scan_lengths,

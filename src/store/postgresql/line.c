@@ -3,6 +3,8 @@
 
 #include <assert.h>
 #include <endian.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -141,13 +143,30 @@ int pg_describe(const char *address, char *text, size_t size)
     return good ? X4_OK : X4_ECONFIG;
 }
 
+/* libpq gives a dead host 2 s at least, before it tries the next; TCP can be told to give it less.
+ */
+#define CONNECTING_MS 900
+#define QUOTED(text)  #text
+#define TEXT_OF(name) QUOTED(name)
+
+static void relax_timeout(int socket)
+{
+    const int connected_ms = 3000;
+    int ms = 0;
+    socklen_t len = sizeof(ms);
+
+    if (getsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, &len) == 0 && ms == CONNECTING_MS)
+        (void)setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &connected_ms,
+                         sizeof(connected_ms));
+}
+
 int pg_open(struct pg_line *line, const char *address, const char *name,
             const struct pg_line *beside)
 {
     /* The address may override what comes before it. Kerberos asks the kernel's keyring. */
     const char *const options[][2] = {
         {"connect_timeout", "2"},
-        {"tcp_user_timeout", "3000"},
+        {"tcp_user_timeout", TEXT_OF(CONNECTING_MS)},
         {"keepalives_idle", "1"},
         {"keepalives_interval", "1"},
         {"gssencmode", "disable"},
@@ -174,6 +193,7 @@ int pg_open(struct pg_line *line, const char *address, const char *name,
         return lose(line, NULL);
     if (PQserverVersion(line->conn) < 150000)
         return lose(line, "the server is older than PostgreSQL 15");
+    relax_timeout(PQsocket(line->conn));
     pg_send_once(line, setup);
     if (pg_commit(line, NULL))
         pg_close(line);

@@ -14,12 +14,15 @@ extern const struct database_module database_postgresql __attribute__((visibilit
 enum {
     PG_NEWS_MAX = 64 * 1024 * sizeof(struct store_news), /* more become STORE_NEWS_MISSED */
     PG_WINDOWS = 32,
+    PG_COPIES = 1021, /* primes, because ids come in strides */
+    PG_TOUCHED = 8191,
 };
 
 struct pg_writer {
     struct pg_line line;
     int64_t session;
-    int64_t beat; /* of the last group that is known to be stored */
+    _Atomic int64_t beat;                /* of the last group that is known to be stored */
+    _Atomic int64_t touched[PG_TOUCHED]; /* by object: the beat of its last change */
     int64_t numbered_ms;
     int64_t locked_ms; /* since when a lock is in the way; 0: none is */
     union pg_value expire[PG_VALUES_MAX];
@@ -41,10 +44,21 @@ struct pg_window {
     struct slice octets;
 };
 
+/* An item and its object, with the content if that is short. */
+struct pg_copy {
+    struct store_item *item; /* NULL: it is free */
+    struct store_object *object;
+    int64_t beat; /* the writer's, before it was read */
+    int64_t read_ms;
+};
+
 struct pg_reader {
     struct pg_line line;
     bool hurried; /* an event loop runs on this thread, and must not wait */
     struct pg_window windows[PG_WINDOWS];
+    struct pg_copy copies[PG_COPIES];
+    int64_t used;      /* copies, since the last were fetched */
+    int64_t announced; /* the object of store_will_read(), until its item is read */
 };
 
 struct pg_thread {
@@ -117,6 +131,15 @@ void pg_rollback(struct engine *engine);
 int pg_settle_line(struct engine *engine, bool *committed);
 int pg_expire_more(struct engine *engine, bool *more);
 void pg_leave(struct engine_pg *e);
+
+/* ---- ahead.c ---- */
+void pg_will_read(struct engine *engine, int64_t item_id, int64_t object_id);
+/* NULL: there is none that is up to date. */
+struct pg_copy *pg_find_copy(struct engine_pg *e, int64_t object_id);
+void pg_drop_copy(struct pg_reader *reader, int64_t object_id);
+void pg_drop_copies(struct pg_reader *reader, int64_t before_ms);
+/* For the writer: the group under way changes the object, or one of its items. */
+void pg_touch(struct pg_writer *w, int64_t object_id);
 
 /* ---- watcher.c ---- */
 int pg_listen(struct engine_pg *e);

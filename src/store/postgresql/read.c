@@ -8,9 +8,6 @@
 
 enum { PAGE = 1000, PAGE_OF_LARGE = 128 };
 
-#define REPEATED "kind, priority, arrival_ms, content_len, mts_id, source"
-#define ITEM     "id, object_id, state, attempts, next_ms, expires_ms, queue, recipients, reason"
-#define QUEUED   ITEM ", " REPEATED
 #define DELIVERY "object_id, mailbox, delivered_ms, seen, envelope, id"
 #define TRACK    "time_ms, mts_id, action, detail, id"
 
@@ -38,13 +35,23 @@ static struct store_object object_of(struct pg_row *row, int64_t id)
     return o;
 }
 
+static const struct pg_copy *announced_copy(struct engine *engine)
+{
+    return pg_find_copy(pg_of(engine), pg_of(engine)->reader.announced);
+}
+
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out)
 {
     static const struct pg_scan get = {
-        {"i", "SELECT " REPEATED ", envelope FROM objects WHERE id = $1"}};
+        {"i", "SELECT " PG_REPEATED ", envelope FROM objects WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
+    const struct pg_copy *copy = announced_copy(engine);
 
-    if (pg_find(&c)) {
+    if (copy && copy->object->id == id) {
+        *out = *copy->object;
+        out->content = SLICE_NONE;
+        c.error = record_copy(&record_object, arena, out, out);
+    } else if (pg_find(&c)) {
         *out = object_of(&c.row, id);
         out->envelope = pg_octets(&c.row);
         c.error = record_copy(&record_object, arena, out, out);
@@ -69,22 +76,34 @@ static struct store_item item_of(struct pg_row *row)
 
 int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out)
 {
-    static const struct pg_scan get = {{"i", "SELECT " ITEM " FROM items WHERE id = $1"}};
+    static const struct pg_scan get = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
+    const struct pg_copy *copy = announced_copy(engine);
 
-    if (pg_find(&c)) {
+    pg_of(engine)->reader.announced = 0;
+    if (copy && copy->item->id == id) {
+        c.error = record_copy(&record_item, arena, copy->item, out);
+    } else if (pg_find(&c)) {
         *out = item_of(&c.row);
         c.error = record_copy(&record_item, arena, out, out);
     }
     return pg_end(&c);
 }
 
+struct store_queued pg_queued_of(struct pg_row *row)
+{
+    struct store_queued queued = {.item = item_of(row)};
+
+    queued.object = object_of(row, queued.item.object_id);
+    return queued;
+}
+
 static int give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx)
 {
     for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_queued queued = {.item = item_of(&c.row)};
+        const struct store_queued queued = pg_queued_of(&c.row);
 
-        queued.object = object_of(&c.row, queued.item.object_id);
+        pg_drop_copy(&pg_of(c.engine)->reader, queued.object.id);
         go_on = each(ctx, &queued);
     }
     return pg_end(&c);
@@ -101,7 +120,7 @@ int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
         {"iiii",
          "WITH RECURSIVE q (dn) AS ((SELECT queue FROM items ORDER BY queue LIMIT 1)"
          " UNION ALL SELECT (SELECT queue FROM items WHERE queue > dn ORDER BY queue LIMIT 1)"
-         " FROM q WHERE dn IS NOT NULL) SELECT " QUEUED ", rank, arrival_ms, id FROM q,"
+         " FROM q WHERE dn IS NOT NULL) SELECT " PG_QUEUED ", rank, arrival_ms, id FROM q,"
          " LATERAL (SELECT *" PAGE_OF("dn") ") i ORDER BY rank, arrival_ms, id LIMIT $1"},
         .keys = 3,
         .page_max = PAGE};
@@ -112,7 +131,7 @@ int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx)
 int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
                   void *ctx)
 {
-    static const struct pg_scan scan = {{"iiiib", "SELECT " QUEUED PAGE_OF("$5")}};
+    static const struct pg_scan scan = {{"iiiib", "SELECT " PG_QUEUED PAGE_OF("$5")}};
     const struct store_place *after = &page->after;
     const union pg_value *values = PG_VALUES({page->limit}, {after->rank}, {after->arrival_ms},
                                              {after->id}, {.b = page->queue});
@@ -123,7 +142,8 @@ int pg_scan_queue(struct engine *engine, const struct store_page *page, store_qu
 int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
                 void *ctx)
 {
-    static const struct pg_scan scan = {{"I", "SELECT " QUEUED " FROM items WHERE id = ANY ($1)"}};
+    static const struct pg_scan scan = {
+        {"I", "SELECT " PG_QUEUED " FROM items WHERE id = ANY ($1)"}};
     struct buf array;
     int rc;
 
@@ -369,23 +389,24 @@ int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
 int pg_check(struct engine *engine, char *text, size_t size)
 {
     static const struct pg_scan check = {
-        {"", "SELECT 'item without its object', id FROM items"
-             "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
-             " UNION ALL SELECT 'delivery without its object', id FROM deliveries"
-             "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
-             " UNION ALL SELECT 'item that contradicts its object', id FROM items"
-             "  WHERE (" REPEATED ") <> (SELECT " REPEATED " FROM objects WHERE id = object_id)"
-             " UNION ALL SELECT 'content that is incomplete, or there twice', id FROM objects o"
-             "  WHERE kind <> 2 AND content_len <> COALESCE(length(content), 0)"
-             "  + (SELECT COALESCE(SUM(length(data)), 0) FROM chunks WHERE content = chunked)"
-             " UNION ALL SELECT 'frame without its partial', object_id FROM frames"
-             "  WHERE object_id NOT IN (SELECT object_id FROM partials)"
-             " UNION ALL SELECT 'content that nothing owns', content FROM chunks c"
-             "  WHERE NOT EXISTS (SELECT FROM objects WHERE chunked = c.content)"
-             "  AND content NOT IN (SELECT content FROM loose UNION ALL SELECT content FROM doomed)"
-             " UNION ALL SELECT 'object that nothing refers to', id FROM objects o WHERE kind <> 3"
-             "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
-             "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
+        {"",
+         "SELECT 'item without its object', id FROM items"
+         "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
+         " UNION ALL SELECT 'delivery without its object', id FROM deliveries"
+         "  WHERE NOT EXISTS (SELECT FROM objects WHERE id = object_id)"
+         " UNION ALL SELECT 'item that contradicts its object', id FROM items"
+         "  WHERE (" PG_REPEATED ") <> (SELECT " PG_REPEATED " FROM objects WHERE id = object_id)"
+         " UNION ALL SELECT 'content that is incomplete, or there twice', id FROM objects o"
+         "  WHERE kind <> 2 AND content_len <> COALESCE(length(content), 0)"
+         "  + (SELECT COALESCE(SUM(length(data)), 0) FROM chunks WHERE content = chunked)"
+         " UNION ALL SELECT 'frame without its partial', object_id FROM frames"
+         "  WHERE object_id NOT IN (SELECT object_id FROM partials)"
+         " UNION ALL SELECT 'content that nothing owns', content FROM chunks c"
+         "  WHERE NOT EXISTS (SELECT FROM objects WHERE chunked = c.content)"
+         "  AND content NOT IN (SELECT content FROM loose UNION ALL SELECT content FROM doomed)"
+         " UNION ALL SELECT 'object that nothing refers to', id FROM objects o WHERE kind <> 3"
+         "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id)"
+         "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id) LIMIT 1"}};
     struct pg_cursor c = pg_cursor(engine, &check, NULL);
 
     if (pg_next(&c)) {

@@ -63,30 +63,49 @@ static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, 
     return X4_OK;
 }
 
+/* Returns how many octets. */
+static size_t give(struct content_span *span, struct slice octets, uint64_t from)
+{
+    const struct slice part = slice_sub(octets, (size_t)from, span->len - span->got);
+
+    if (part.len)
+        memcpy(span->to + span->got, part.p, part.len);
+    span->got += part.len;
+    return part.len;
+}
+
 /* A read from the front always asks, and so finds out whether the object is still there. */
-int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
+static int read_windows(struct engine *engine, int64_t object_id, struct content_span *span)
 {
     for (;;) {
         const uint64_t at = span->offset + span->got;
         struct pg_window *w = choose_window(&pg_of(engine)->reader, object_id, at);
         const int rc = at > 0 && shows(w, object_id, at) ? X4_OK : fetch(engine, w, object_id, at);
-        struct slice part;
+        size_t len;
         bool done;
 
         if (rc || at >= w->content_len || span->len == 0)
             return rc;
-        part = slice_sub(w->octets, (size_t)(at - w->offset), span->len - span->got);
-        if (part.len == 0)
+        len = give(span, w->octets, at - w->offset);
+        if (len == 0)
             return X4_EIO;
-        memcpy(span->to + span->got, part.p, part.len);
-        span->got += part.len;
         w->used_ms = pg_now_ms();
-        done = span->got == span->len || at + part.len == w->content_len;
-        if (!shows(w, object_id, at + part.len))
+        done = span->got == span->len || at + len == w->content_len;
+        if (!shows(w, object_id, at + len))
             close_window(w);
         if (done)
             return X4_OK;
     }
+}
+
+int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
+{
+    const struct pg_copy *copy = pg_find_copy(pg_of(engine), object_id);
+
+    if (!copy || !slice_present(copy->object->content))
+        return read_windows(engine, object_id, span);
+    give(span, copy->object->content, span->offset);
+    return X4_OK;
 }
 
 /* ---- partials -------------------------------------------------------------------------------- */

@@ -36,6 +36,9 @@ int pg_end(struct pg_cursor *c);
 /* For a statement of one row: as pg_next(), but without a row the error is X4_ENOTFOUND. */
 bool pg_find(struct pg_cursor *c);
 
+/* Takes the columns PG_QUEUED. */
+struct store_queued pg_queued_of(struct pg_row *row);
+
 /* ---- the engine's functions: read.c, read_content.c ---- */
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);

@@ -20,6 +20,10 @@
  * last holder has done. */
 #define PG_TURN(name) "SELECT pg_advisory_xact_lock(400, hashtext(" name "))"
 
+/* Columns; items repeat some of their objects'. */
+#define PG_REPEATED "kind, priority, arrival_ms, content_len, mts_id, source"
+#define PG_ITEM     "id, object_id, state, attempts, next_ms, expires_ms, queue, recipients, reason"
+#define PG_QUEUED   PG_ITEM ", " PG_REPEATED
 /* See store_local_id(). */
 #define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
 /* See store_scan_orders(); $1 is the epoch. */

@@ -8,7 +8,6 @@
 /* clang-format off */
 
 #define RANK(priority) "CASE " priority " WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
-#define REPEATED       "kind, priority, arrival_ms, content_len, mts_id, source"
 #define KEPT(id)       "COALESCE((SELECT chunks FROM partials p WHERE p.object_id = " id "), 0)"
 #define RECEIVED       "(SELECT content FROM loose WHERE object_id = $1)"
 #define NO_SECOND(condition, id)                                                                   \
@@ -62,13 +61,13 @@ const struct pg_step pg_steps[STEP_COUNT] = {
 
     /* ---- objects ---- */
     [STEP_NEW_OBJECTS] = {"O", {"IIIIIBBBB",
-        "INSERT INTO objects (id, " REPEATED ", envelope, content)"
+        "INSERT INTO objects (id, " PG_REPEATED ", envelope, content)"
         " SELECT * FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9)"}},
     [STEP_PUT_OBJECT] = {"o", {"iiiiibbb",
-        "WITH i AS (UPDATE items SET (" REPEATED ", rank) = ($2, $3, $4, $5, $6, $7, " RANK("$3") ")"
+        "WITH i AS (UPDATE items SET (" PG_REPEATED ", rank) = ($2, $3, $4, $5, $6, $7, " RANK("$3") ")"
         "  WHERE object_id = $1)"
-        " INSERT INTO objects (id, " REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
-        " ON CONFLICT (id) DO UPDATE SET (" REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
+        " INSERT INTO objects (id, " PG_REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
+        " ON CONFLICT (id) DO UPDATE SET (" PG_REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
     [STEP_NO_CHUNKS] = {"o", {"I",
         "SELECT" COMPLETE_UNLESS("EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", "object_id")
         "FROM loose WHERE object_id = ANY ($1)"}},
@@ -107,7 +106,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     [STEP_PUT_ITEMS] = {"Io", {"IIIIIIBBB",
         "INSERT INTO items SELECT *, " RANK("priority")
         " FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) n (id, object_id)"
-        " LEFT JOIN LATERAL (SELECT " REPEATED " FROM objects WHERE id = object_id OFFSET 0) o ON TRUE"
+        " LEFT JOIN LATERAL (SELECT " PG_REPEATED " FROM objects WHERE id = object_id OFFSET 0) o ON TRUE"
         " WHERE" PG_UNLESS("kind IS NULL", PG_ENOTFOUND, "item for an object that is not there:", "object_id")
         "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, state = excluded.state,"
         " attempts = excluded.attempts, next_ms = excluded.next_ms, expires_ms = excluded.expires_ms,"

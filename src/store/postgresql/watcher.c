@@ -11,7 +11,7 @@ enum {
     RETRY_MS = 200,
     HEALTH_MS = 1000,
     OLD_SNAPSHOT_MS = 60 * 1000,
-    WINDOW_MS = 10 * 1000,
+    UNUSED_MS = 10 * 1000, /* of what was read ahead */
     PAYLOAD_MAX = 7900,
     ONE_NEWS_MAX = 64, /* of its text */
     LOOK_OCTETS_MAX = 256 * 1024 * 1024,
@@ -264,7 +264,8 @@ void pg_ask_look(struct engine *engine)
     struct engine_pg *e = pg_of(engine);
 
     e->reader.hurried = e->threaded;
-    pg_close_windows(&e->reader, pg_now_ms() - WINDOW_MS);
+    pg_close_windows(&e->reader, pg_now_ms() - UNUSED_MS);
+    pg_drop_copies(&e->reader, pg_now_ms() - UNUSED_MS);
     e->wants_look = true;
     pg_ring(&e->watcher);
 }

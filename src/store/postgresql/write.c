@@ -19,6 +19,7 @@ static int fail(struct pg_writer *w, int error, const char *text)
 
 static void lock_object(struct pg_writer *w, int64_t id)
 {
+    pg_touch(w, id);
     if (id != w->made)
         ADD(w, STEP_LOCK_OBJECTS, {id});
 }
@@ -313,6 +314,8 @@ int pg_commit_group(struct engine *engine)
     note_lock(e, rc == X4_ETIMEOUT);
     if (rc == X4_ETIMEOUT)
         return fail(w, w->takes_node ? X4_EBUSY : X4_ELOST, "another session holds a lock");
+    if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
+        w->numbered_ms = pg_now_ms() + STORE_LEASE_MS;
     if (rc)
         return unless_fenced(w, engine->epoch, rc);
     note_stored(e);

@@ -30,7 +30,13 @@ int64_t server_sql(const char *sql)
 
 void server_new_store(struct store_params *params)
 {
-    server_sql("DROP SCHEMA IF EXISTS x400 CASCADE");
+    /* Much quicker than making the tables again. */
+    server_sql("DO $$DECLARE statement TEXT; BEGIN FOR statement IN SELECT CASE"
+               " WHEN relname = 'meta' THEN 'UPDATE meta SET value = 0 WHERE name <> ''schema'''"
+               " WHEN relkind = 'r' THEN 'DELETE FROM ' || relname"
+               " ELSE format('SELECT setval(%L, 1, FALSE)', relname) END FROM pg_class"
+               " WHERE relnamespace = to_regnamespace('x400') AND relkind IN ('r', 'S')"
+               " LOOP EXECUTE statement; END LOOP; END$$");
     params->engine = database_postgresql.engine;
     params->directory = server_address();
 }

@@ -1,8 +1,429 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is special about the engine for PostgreSQL. Runs under ./with-postgresql. */
+/* What is special about the engine for PostgreSQL. Runs under ./with-postgresql; an argument
+ * selects cases by a pattern. */
 #include "fixture.h"
 #include "server.h"
 #include "shared_cases.h"
+#include "store/ahead.h"
+#include "store/front.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum { MIB = 1024 * 1024, PENDING = 1 };
+
+static struct fixture nodes[2];
+static struct fixture *const a = &nodes[0], *const b = &nodes[1];
+static struct database_params database;
+static unsigned begun[DATABASE_CONDITIONS], ended[DATABASE_CONDITIONS]; /* at a */
+
+#define AWAIT(condition)                                                                           \
+    for (const int64_t end = pg_now_ms() + 60 * 1000; !(condition); store_dispatch(a->store)) {    \
+        if (pg_now_ms() > end)                                                                     \
+            fail_msg("never: %s", #condition);                                                     \
+        usleep(10 * 1000);                                                                         \
+    }
+
+static struct engine_pg *engine_of(const struct fixture *f)
+{
+    return pg_of(f->store->engine);
+}
+
+static void on_condition(void *ctx, enum database_condition condition, const char *text)
+{
+    (void)ctx;
+    (text ? begun : ended)[condition]++;
+}
+
+static void keep_result(void *ctx, int result)
+{
+    *(int *)ctx = result;
+}
+
+static int join_b(void)
+{
+    b->params = (struct store_params){a->params.engine, a->params.directory, "b", .threaded = true};
+    return store_open(&b->params, &b->store, b->text, sizeof(b->text));
+}
+
+static int setup(void **state)
+{
+    (void)state;
+    memset(begun, 0, sizeof(begun));
+    memset(ended, 0, sizeof(ended));
+    database = (struct database_params){.condition = on_condition};
+    a->params = (struct store_params){.owner = "a", .database = &database, .threaded = true};
+    arena_init(&a->arena, 64 * MIB);
+    server_new_store(&a->params);
+    fixture_reopen(a);
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    server_sql("ROLLBACK");
+    store_close(&a->store);
+    store_close(&b->store);
+    arena_free(&a->arena);
+    return 0;
+}
+
+/* Messages whose items have the same ids. */
+static void put_messages(struct store_txn *txn, int64_t first, int64_t last)
+{
+    for (int64_t id = first; id <= last; id++) {
+        const struct store_object object = make_object(a, id, "text");
+        const struct store_item item = make_item(id, id);
+
+        store_put_object(txn, &object);
+        store_put_item(txn, &item);
+    }
+}
+
+/* A tracking record would be there twice if its commit were repeated. */
+static void commit_track(int *result)
+{
+    struct store_txn *txn = store_begin(a->store);
+
+    *result = PENDING;
+    store_put_track(txn, &(struct store_track){.time_ms = 1});
+    store_commit(&txn, keep_result, result);
+}
+
+static void end_all_lines(void)
+{
+    server_sql("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity"
+               " WHERE application_name LIKE 'x400d %'");
+}
+
+/* ---- lost lines ------------------------------------------------------------------------------ */
+
+static int fates[2]; /* not committed, committed */
+
+static int count_fate(struct engine *engine, bool *committed)
+{
+    const int rc = pg_settle_line(engine, committed);
+
+    fates[*committed] += !rc;
+    return rc;
+}
+
+static void a_commit_in_doubt_is_stored_once(void **state)
+{
+    static struct engine_shared_ops shared;
+    static struct engine_ops ops;
+    const char *given = getenv("CUTS");
+    const int cuts = given ? atoi(given) : 40;
+    unsigned seed = 1;
+    int result;
+
+    (void)state;
+    ops = *database_postgresql.engine;
+    shared = *ops.shared;
+    shared.settle_line = count_fate;
+    ops.shared = &shared;
+    a->store->engine->ops = &ops;
+    for (int commits = 1; fates[false] + fates[true] < cuts || !fates[false] || !fates[true];
+         commits++) {
+        const int line = dup(PQsocket(engine_of(a)->writer.line.conn));
+
+        assert_in_range(commits, 1, 100 * cuts);
+        commit_track(&result);
+        usleep((unsigned)rand_r(&seed) % (64U << commits % 8));
+        shutdown(line, SHUT_RDWR);
+        close(line);
+        store_flush(a->store);
+        assert_int_equal(result, X4_OK);
+        assert_int_equal(server_sql("SELECT COUNT(*) FROM track"), commits);
+    }
+    print_message("%d were stored before the cut, %d were repeated\n", fates[true], fates[false]);
+}
+
+static void a_read_only_database_is_waited_for(void **state)
+{
+    int result;
+
+    (void)state;
+    server_sql("ALTER USER mta SET default_transaction_read_only = on");
+    end_all_lines();
+    commit_track(&result);
+    AWAIT(begun[DATABASE_UNREACHABLE]);
+    assert_int_equal(join_b(), X4_ELOST);
+    assert_non_null(strstr(b->text, "read-only"));
+    assert_int_equal(result, PENDING);
+    server_sql("ALTER USER mta RESET ALL");
+    AWAIT(result == X4_OK && ended[DATABASE_UNREACHABLE]);
+    assert_int_equal(begun[DATABASE_UNREACHABLE], 1);
+}
+
+static void lost_commits_end_the_node(void **state)
+{
+    (void)state;
+    assert_int_equal(put_message(a, 1, 1, "text"), X4_OK);
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    end_all_lines();
+    assert_int_equal(put_message(a, 2, 2, "text"), X4_EFENCED);
+    AWAIT(begun[DATABASE_FORGETFUL]);
+}
+
+static void an_event_loop_does_not_wait_for_a_silent_server(void **state)
+{
+    const pid_t backend = PQbackendPID(engine_of(a)->reader.line.conn);
+    const int64_t began = pg_now_ms();
+    int rc;
+
+    (void)state;
+    store_ask_look(a->store);
+    assert_true(backend > 0 && kill(backend, SIGSTOP) == 0);
+    rc = store_find_digest(a->store, SLICE_LIT("d"));
+    kill(backend, SIGCONT);
+    assert_int_equal(rc, X4_EAGAIN);
+    assert_in_range(pg_now_ms() - began, 0, PG_PATIENCE_MS / 2);
+    AWAIT(store_find_digest(a->store, SLICE_LIT("d")) == X4_ENOTFOUND);
+}
+
+/* ---- locks ----------------------------------------------------------------------------------- */
+
+static void a_foreign_lock_is_waited_for_with_signs_of_life(void **state)
+{
+    int result;
+
+    (void)state;
+    server_sql("BEGIN; LOCK TABLE track");
+    commit_track(&result);
+    AWAIT(begun[DATABASE_LOCKED]);
+    assert_true(server_sql("SELECT session FROM nodes") > 0);
+    server_sql("COMMIT");
+    AWAIT(result == X4_OK && ended[DATABASE_LOCKED]);
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM track"), 1);
+}
+
+static void a_node_that_stalls_before_its_commit_is_taken(void **state)
+{
+    struct pg_line *line;
+    struct store_node seen;
+    int rc = X4_EBUSY;
+
+    (void)state;
+    assert_int_equal(join_b(), X4_OK);
+    seen = (struct store_node){.epoch = store_epoch(b->store)};
+    server_sql("BEGIN; UPDATE nodes SET beat = 1 WHERE name = 'b'");
+    COMMIT_FAILS(a, X4_EBUSY, store_take_node(txn, &seen)); /* a stranger is not thrown out */
+    server_sql("ROLLBACK");
+    line = &engine_of(b)->writer.line;
+    pg_send_once(line, "UPDATE nodes SET beat = 1 WHERE name = 'b'");
+    PQflush(line->conn);
+    AWAIT(!server_sql("SELECT 1 FROM nodes WHERE name = 'b' FOR UPDATE SKIP LOCKED"));
+    for (int i = 0; i < 20 && rc == X4_EBUSY; i++) {
+        struct store_txn *txn = store_begin(a->store);
+
+        store_take_node(txn, &seen);
+        rc = commit_wait(a, &txn);
+    }
+    assert_int_equal(rc, X4_OK);
+    COMMIT_FAILS(b, X4_EFENCED, (void)txn);
+}
+
+static void an_object_goes_when_two_end_its_items_at_once(void **state)
+{
+    const struct store_item second = make_item(2, 1);
+    struct store_txn *txn;
+
+    (void)state;
+    assert_int_equal(join_b(), X4_OK);
+    txn = store_begin(a->store);
+    put_messages(txn, 1, 1);
+    store_put_item(txn, &second);
+    assert_int_equal(commit_wait(a, &txn), X4_OK);
+    server_sql("BEGIN; UPDATE nodes SET flags = 0"); /* keeps them before their fences */
+    for (int i = 0; i < 2; i++) {
+        txn = store_begin(nodes[i].store);
+        store_end_item(txn, 1 + i, 1);
+        store_commit(&txn, NULL, NULL);
+    }
+    AWAIT(server_sql("SELECT COUNT(*) FROM pg_locks WHERE NOT granted") == 2);
+    server_sql("COMMIT");
+    store_flush(a->store);
+    store_flush(b->store);
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM objects"), 0);
+}
+
+/* ---- cost ------------------------------------------------------------------------------------ */
+
+static struct store_item read_own(int64_t id)
+{
+    struct store_object object;
+    struct store_item item;
+
+    store_will_read(a->store, id, id);
+    assert_int_equal(store_get_object(a->store, id, &a->arena, &object), X4_OK);
+    assert_int_equal(object.arrival_ms, make_object(a, id, NULL).arrival_ms);
+    assert_false(slice_present(object.content));
+    assert_int_equal(store_get_item(a->store, id, &a->arena, &item), X4_OK);
+    assert_int_equal(item.id, id);
+    assert_content(a, id, "text");
+    return item;
+}
+
+static bool skip_queued(void *ctx, const struct store_queued *queued)
+{
+    return ctx || queued;
+}
+
+static void a_queue_is_read_ahead_but_never_out_of_date(void **state)
+{
+    struct store_item item = make_item(2, 2);
+    uint64_t commands;
+
+    (void)state;
+    assert_int_equal(join_b(), X4_OK);
+    COMMIT_OK(a, put_messages(txn, 1, 100));
+    read_own(1);
+    item.attempts = 1;
+    COMMIT_OK(a, store_set_item(txn, &item));
+    assert_int_equal(read_own(2).attempts, 1);
+    item.attempts = 2; /* the queue has been away, and is loaded again */
+    COMMIT_OK(b, store_set_item(txn, &item));
+    assert_int_equal(store_get_item(a->store, 2, &a->arena, &item), X4_OK);
+    assert_int_equal(item.attempts, 2);
+    store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
+    assert_int_equal(read_own(2).attempts, 2);
+    commands = engine_of(a)->reader.line.sent;
+    for (int64_t id = 3; id <= 100; id++)
+        read_own(id);
+    assert_in_range(engine_of(a)->reader.line.sent - commands, 1, 10);
+}
+
+static int64_t rows_read(void)
+{
+    static const struct pg_statement flush = {"", "SELECT pg_stat_force_next_flush()"};
+
+    assert_int_equal(pg_run(&engine_of(a)->writer.line, &flush, NULL, NULL), X4_OK);
+    assert_int_equal(pg_run(&engine_of(a)->reader.line, &flush, NULL, NULL), X4_OK);
+    return server_sql("SELECT SUM(pg_stat_get_tuples_returned(oid)) FROM pg_class"
+                      " WHERE relnamespace = 'x400'::regnamespace");
+}
+
+static void use_message(int64_t id)
+{
+    const struct store_item item = make_item(id + 1, id);
+    const struct store_delivery delivery = {id, id};
+
+    put_large(a, id, id, LIMIT_CHUNK + 1);
+    COMMIT_OK(a, store_put_item(txn, &item); store_set_item(txn, &item));
+    COMMIT_OK(a, store_put_delivery(txn, &delivery); store_end_item(txn, id, id));
+    store_will_read(a->store, item.id, id);
+    store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
+    COMMIT_OK(a, store_end_delivery(txn, id, id); store_delete_item(txn, item.id, id));
+}
+
+static void plans_made_for_empty_tables_suit_full_ones(void **state)
+{
+    enum { MANY = 3000 };
+    int64_t before;
+
+    (void)state;
+    store_set_upkeep(a->store, false);
+    server_sql("VACUUM (FULL, ANALYZE) objects, items, deliveries, chunks, loose");
+    use_message(MANY + 10);
+    COMMIT_OK(a, put_messages(txn, 1, MANY));
+    assert_in_range(engine_of(a)->writer.line.sent, 1, 200); /* not a statement for each */
+    before = rows_read();
+    use_message(MANY + 20);
+    assert_in_range(rows_read() - before, 1, MANY / 2);
+    assert_int_equal(count_items(a), MANY);
+}
+
+static void space_comes_back_although_the_files_stay_long(void **state)
+{
+    const char *vacuums = "SELECT pg_stat_get_vacuum_count('chunks'::regclass)";
+    const int64_t before = server_sql(vacuums);
+
+    (void)state;
+    assert_true(store_free_space(a->store) == INT64_MAX);
+    put_large(a, 1, 1, 6 * MIB);
+    put_large(a, 2, 2, 2 * LIMIT_CHUNK);
+    database.limit = server_sql("SELECT pg_database_size(current_database())") / 92 * 100;
+    fixture_reopen(a);
+    assert_int_equal(store_free_space(a->store), 0);
+    COMMIT_OK(a, store_end_item(txn, 1, 1));
+    AWAIT((pg_ring(&engine_of(a)->keeper), store_free_space(a->store) > 4 * MIB));
+    AWAIT((pg_ring(&engine_of(a)->keeper), server_sql(vacuums) > before));
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM chunks"), 2);
+    assert_int_equal(begun[DATABASE_UNKEPT], 0);
+    assert_sound(a);
+}
+
+static void a_shared_content_stays_for_its_other_object(void **state)
+{
+    struct store_object report = make_object(a, 2, NULL);
+    const struct store_item item = make_item(2, 2);
+
+    (void)state;
+    report.content_len = 2 * LIMIT_CHUNK;
+    put_large(a, 1, 1, report.content_len);
+    COMMIT_OK(a, store_put_object(txn, &report); store_share_content(txn, 1, 2);
+              store_put_item(txn, &item));
+    for (int id = 1; id <= 2; id++) {
+        COMMIT_OK(a, store_end_item(txn, id, id));
+        pg_ring(&engine_of(a)->keeper);
+        AWAIT(server_sql("SELECT COUNT(*) FROM doomed") == 0);
+        assert_int_equal(server_sql("SELECT COUNT(*) FROM chunks"), id == 1 ? 2 : 0);
+    }
+}
+
+/* ---- schema and address ---------------------------------------------------------------------- */
+
+static void the_schema_advances_when_all_nodes_know_it(void **state)
+{
+    static const char *const step[] = {"ALTER TABLE items ADD novelty BIGINT", NULL};
+    const char *const *steps[16] = {NULL};
+    const struct pg_schema next = {pg_schema.version + 1, steps};
+    struct pg_line line = {.patience_ms = PG_PATIENCE_MS};
+    int64_t number;
+
+    (void)state;
+    steps[pg_schema.version] = step;
+    store_set_upkeep(a->store, false);
+    COMMIT_OK(a, put_messages(txn, 1, 1));
+    read_own(1);
+    assert_int_equal(pg_open(&line, server_address(), "next", NULL), X4_OK);
+    assert_int_equal(pg_join(&line, &next, "next", &number), X4_OK);
+    assert_int_equal(pg_upgrade(&line, &next), X4_OK);
+    assert_int_equal(join_b(), X4_OK); /* the way back is open */
+    store_close(&b->store);
+    server_sql("UPDATE nodes SET speaks = speaks + 1 WHERE name = 'a'");
+    AWAIT(pg_upgrade(&line, &next) == X4_OK);
+    pg_close(&line);
+    COMMIT_OK(a, put_messages(txn, 2, 2)); /* with statements that were prepared before */
+    read_own(2);
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM items WHERE novelty IS NULL"), 2);
+    assert_int_equal(join_b(), X4_EUNSUPP);
+    assert_string_equal(b->text, "the database has schema 2, this program knows 1");
+    server_sql("DROP SCHEMA x400 CASCADE");
+}
+
+static void no_address_shows_its_password(void **state)
+{
+    static const char *const wrong[] = {
+        "postgresql://u:se/cret@db/x",          "postgresql://u:se@cret@db/x",
+        "postgresql://u:se%cret@db/x",          "postgresql://u:secret@[db/x",
+        "postgresql://db/x?password=se&cret=1", "postgresql://db?password=se@cret"};
+    char text[ENGINE_TEXT];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+        assert_int_equal(pg_describe(wrong[i], text, sizeof(text)), X4_ECONFIG);
+        assert_null(strstr(text, "cret"));
+    }
+    assert_int_equal(pg_describe("postgres://u:s@db1:5,db2/x?password=s", text, sizeof(text)),
+                     X4_OK);
+    assert_string_equal(text, "postgresql://db1,db2/x");
+}
 
 static void create(struct store_params *params)
 {
@@ -10,11 +431,35 @@ static void create(struct store_params *params)
     params->threaded = true;
 }
 
-static void destroy(void)
+static void keep_server(void)
 {
 }
 
-int main(void)
+#define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(int argc, char **argv)
 {
-    return run_shared_cases(&(struct shared_engine){"postgresql", create, destroy});
+    static const struct CMUnitTest tests[] = {
+        ON_SERVER(a_commit_in_doubt_is_stored_once),
+        ON_SERVER(a_read_only_database_is_waited_for),
+        ON_SERVER(lost_commits_end_the_node),
+        ON_SERVER(an_event_loop_does_not_wait_for_a_silent_server),
+        ON_SERVER(a_foreign_lock_is_waited_for_with_signs_of_life),
+        ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
+        ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
+        ON_SERVER(a_queue_is_read_ahead_but_never_out_of_date),
+        ON_SERVER(space_comes_back_although_the_files_stay_long),
+        ON_SERVER(a_shared_content_stays_for_its_other_object),
+        ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
+        ON_SERVER(the_schema_advances_when_all_nodes_know_it),
+        cmocka_unit_test(no_address_shows_its_password),
+    };
+
+    if (!server_address()) {
+        fputs("run it with tests/unit/store/with-postgresql\n", stderr);
+        return 1;
+    }
+    cmocka_set_test_filter(argc > 1 ? argv[1] : "*");
+    return cmocka_run_group_tests(tests, NULL, NULL) +
+           run_shared_cases(&(struct shared_engine){"postgresql", create, keep_server});
 }

@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "store/store.h"
+
+/* Says that this node is the home of the item, and is about to read its object, it, and its
+ * content. Nobody else changes them, so a store across a network may fetch them, and the next of
+ * the queue, in one go. */
+void store_will_read(struct store *store, int64_t item_id, int64_t object_id);
