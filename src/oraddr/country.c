@@ -97,32 +97,35 @@ static const struct {
     {"ZM", "ZMB", "Zambia"}, {"ZW", "ZWE", "Zimbabwe"},
 };
 
-/* Data country codes of X.121, each with its two letters. The numbers are those of E.212, which
- * took them over, without its later ones. */
+/* Data country codes of X.121 Annex J, each with its two letters. The annex is taken as OpenSS7
+ * (dcc.h) and Wildboar (or-address) list it; the first has Syria in Jordan's place. Yugoslavia's
+ * 220 is Serbia here; 340 and 362 have no single pair of letters. */
 static const char numbered[][6] = {
-    "202GR", "204NL", "206BE", "208FR", "212MC", "213AD", "214ES", "216HU", "218BA", "219HR",
-    "220RS", "222IT", "225VA", "226RO", "228CH", "230CZ", "231SK", "232AT", "234GB", "235GB",
-    "238DK", "240SE", "242NO", "244FI", "246LT", "247LV", "248EE", "250RU", "255UA", "257BY",
-    "259MD", "260PL", "262DE", "266GI", "268PT", "270LU", "272IE", "274IS", "276AL", "278MT",
-    "280CY", "282GE", "283AM", "284BG", "286TR", "288FO", "290GL", "292SM", "293SI", "294MK",
-    "295LI", "297ME", "302CA", "308PM", "310US", "311US", "312US", "313US", "314US", "315US",
-    "316US", "330PR", "332VI", "334MX", "338JM", "342BB", "344AG", "346KY", "348VG", "350BM",
+    "202GR", "204NL", "205NL", "206BE", "208FR", "209FR", "210FR", "211FR", "212MC", "213AD",
+    "214ES", "215ES", "216HU", "218BA", "219HR", "220RS", "222IT", "223IT", "224IT", "225VA",
+    "226RO", "228CH", "229CH", "230CZ", "231SK", "232AT", "233AT", "234GB", "235GB", "236GB",
+    "237GB", "238DK", "239DK", "240SE", "242NO", "243NO", "244FI", "246LT", "247LV", "248EE",
+    "250RU", "251RU", "255UA", "257BY", "259MD", "260PL", "261PL", "262DE", "263DE", "264DE",
+    "265DE", "266GI", "268PT", "269PT", "270LU", "272IE", "274IS", "276AL", "278MT", "280CY",
+    "282GE", "283AM", "284BG", "286TR", "288FO", "290GL", "292SM", "293SI", "294MK", "295LI",
+    "302CA", "303CA", "308PM", "310US", "311US", "312US", "313US", "314US", "315US", "316US",
+    "330PR", "332VI", "334MX", "335MX", "338JM", "342BB", "344AG", "346KY", "348VG", "350BM",
     "352GD", "354MS", "356KN", "358LC", "360VC", "363AW", "364BS", "365AI", "366DM", "368CU",
-    "370DO", "372HT", "374TT", "376TC", "400AZ", "401KZ", "404IN", "410PK", "412AF", "413LK",
-    "414MM", "415LB", "416JO", "417SY", "418IQ", "419KW", "420SA", "421YE", "422OM", "424AE",
-    "425IL", "426BH", "427QA", "428MN", "429NP", "430AE", "431AE", "432IR", "434UZ", "436TJ",
-    "437KG", "438TM", "440JP", "441JP", "450KR", "452VN", "454HK", "455MO", "456KH", "457LA",
-    "460CN", "466TW", "467KP", "470BD", "472MV", "502MY", "505AU", "510ID", "515PH", "520TH",
-    "525SG", "528BN", "530NZ", "536NR", "537PG", "539TO", "540SB", "541VU", "542FJ", "543WF",
-    "544AS", "545KI", "546NC", "547PF", "548CK", "549WS", "550FM", "551MH", "552PW", "602EG",
-    "603DZ", "604MA", "605TN", "606LY", "607GM", "608SN", "609MR", "610ML", "611GN", "612CI",
-    "613BF", "614NE", "615TG", "616BJ", "617MU", "618LR", "619SL", "620GH", "621NG", "622TD",
-    "623CF", "624CM", "625CV", "626ST", "627GQ", "628GA", "629CG", "630CD", "631AO", "632GW",
-    "633SC", "634SD", "635RW", "636ET", "637SO", "638DJ", "639KE", "640TZ", "641UG", "642BI",
-    "643MZ", "645ZM", "646MG", "648ZW", "649NA", "650MW", "651LS", "652BW", "653SZ", "654KM",
-    "655ZA", "702BZ", "704GT", "706SV", "708HN", "710NI", "712CR", "714PA", "716PE", "722AR",
-    "724BR", "730CL", "732CO", "734VE", "736BO", "738GY", "740EC", "742GF", "744PY", "746SR",
-    "748UY",
+    "370DO", "372HT", "374TT", "376TC", "400AZ", "401KZ", "404IN", "410PK", "411PK", "412AF",
+    "413LK", "414MM", "415LB", "416JO", "417SY", "418IQ", "419KW", "420SA", "421YE", "422OM",
+    "424AE", "425IL", "426BH", "427QA", "428MN", "429NP", "430AE", "431AE", "432IR", "434UZ",
+    "436TJ", "437KG", "438TM", "440JP", "441JP", "442JP", "443JP", "450KR", "452VN", "453HK",
+    "454HK", "455MO", "456KH", "457LA", "460CN", "466TW", "467KP", "470BD", "472MV", "480KR",
+    "481KR", "502MY", "505AU", "510ID", "515PH", "520TH", "525SG", "528BN", "530NZ", "534MP",
+    "535GU", "536NR", "537PG", "539TO", "540SB", "541VU", "542FJ", "543WF", "544AS", "545KI",
+    "546NC", "547PF", "548CK", "549WS", "550FM", "602EG", "603DZ", "604MA", "605TN", "606LY",
+    "607GM", "608SN", "609MR", "610ML", "611GN", "612CI", "613BF", "614NE", "615TG", "616BJ",
+    "617MU", "618LR", "619SL", "620GH", "621NG", "622TD", "623CF", "624CM", "625CV", "626ST",
+    "627GQ", "628GA", "629CG", "630CD", "631AO", "632GW", "633SC", "634SD", "635RW", "636ET",
+    "637SO", "638DJ", "639KE", "640TZ", "641UG", "642BI", "643MZ", "645ZM", "646MG", "647RE",
+    "648ZW", "649NA", "650MW", "651LS", "652BW", "653SZ", "654KM", "655ZA", "658ER", "702BZ",
+    "704GT", "706SV", "708HN", "710NI", "712CR", "714PA", "716PE", "722AR", "724BR", "725BR",
+    "730CL", "732CO", "734VE", "736BO", "738GY", "740EC", "742GF", "744PY", "746SR", "748UY",
 };
 /* clang-format on */
 

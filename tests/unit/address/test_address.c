@@ -240,6 +240,7 @@ static void replies_reach_nobody_else(void **state)
         {"S=Hill; " ACME, "<", "POSTMASTER@works.acme.example.com"},
         {"S=Hill; " ACME, "<", "Postmaster"},
         {"G=Maximiliane-Charlotte; S=x; " ACME, "<>", "x4.<"},
+        {"S=x; P=p; A=net; C=265", ">", "x@p.net.de.example"},
         {"S=x; P=p; A=net; C=262", ">", "x@p.net.de.example"},
         {"S=x; A=NetNine; C=XB", "<>", "/S=x/ADMD=NetNine/C=XB/@mixer.example.net"},
     };
