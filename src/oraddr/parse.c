@@ -306,6 +306,9 @@ static int add_dda(struct parser *p, const struct label *label, const struct sca
     if (p->mode != OR_PARSE_PATTERN && or_dda_is_internet(type)) {
         error = or_ascii_to_printable(text, p->scan.arena, &text);
         error = error == X4_EUNSUPP ? X4_OK : error;
+        /* SMTP has no continuation, but may fit as teletex. */
+        if (text.len > or_attr_info(OR_DDA)->max && slice_eq_nocase(type, SLICE_LIT("SMTP")))
+            text = trim(value->plain);
     }
     if (!error)
         error = choose_variant(p, label, type, &of_type);

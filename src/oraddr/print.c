@@ -85,22 +85,12 @@ static void put_pair_a(struct printer *p, const struct or_group *g)
 
 /* ---- form B ---------------------------------------------------------------------------------- */
 
-/* A ";" in front of "DD." would end the value at the next "=", wherever that is. */
-static bool seems_separator(struct slice text, size_t i)
-{
-    if (text.p[i++] != ';')
-        return false;
-    while (i < text.len && text.p[i] == ' ')
-        i++;
-    return or_dda_prefix(slice_from(text, i));
-}
-
 /* Text outside of a teletex part; what is special there but not printable is quoted as well, our
  * own parser takes it. */
 static void put_plain_b(struct printer *p, struct slice text)
 {
     for (size_t i = 0; i < text.len; i++) {
-        if (strchr("/=$*{}|", text.p[i]) || seems_separator(text, i))
+        if (strchr("/=$*{}|", text.p[i]))
             buf_text(p->out, "$");
         buf_u8(p->out, text.p[i]);
     }

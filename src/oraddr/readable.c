@@ -23,13 +23,25 @@ static size_t plain_length(struct slice text)
     return 0;
 }
 
+/* Where the next value begins that is an Internet address; 0: there is none. */
+static size_t next_value(struct slice text)
+{
+    const struct slice labels[] = {SLICE_LIT("/DD.RFC-822="), SLICE_LIT("/DD.SMTP=")};
+
+    for (size_t at = 0; at < text.len; at++) {
+        for (size_t i = 0; text.p[at] == '/' && i < sizeof(labels) / sizeof(labels[0]); i++) {
+            if (slice_eq_nocase(slice_sub(text, at, labels[i].len), labels[i]))
+                return at + labels[i].len;
+        }
+    }
+    return 0;
+}
+
 void or_text_readable(struct slice text, struct buf *out)
 {
-    const struct slice label = SLICE_LIT("/DD.RFC-822=");
-    const uint8_t *at;
+    size_t begin;
 
-    while ((at = slice_find(text, label)) != NULL) {
-        const size_t begin = (size_t)(at - text.p) + label.len;
+    while ((begin = next_value(text)) != 0) {
         const size_t end = begin + plain_length(slice_from(text, begin));
 
         buf_slice(out, slice_sub(text, 0, begin));

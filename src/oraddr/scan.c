@@ -203,6 +203,18 @@ static bool is_doubled(const struct scanner *s, bool in_label, size_t start)
     return in_label && c == '=' && or_dda_prefix(slice_make(s->out + start, s->out_len - start));
 }
 
+/* In printed text a value's "=" is quoted, and the next label's comes after a "/". So nothing that
+ * was printed is cut at a ";". */
+static bool pair_follows(struct slice rest)
+{
+    for (size_t i = 0; i < rest.len && !strchr("/$;", rest.p[i]); i++) {
+        if (rest.p[i] == '=')
+            return or_pair_ahead(rest) ||
+                   slice_eq_nocase(slice_sub(rest, 0, i), SLICE_LIT("RFC-822"));
+    }
+    return false;
+}
+
 static bool is_end(const struct scanner *s, bool in_label)
 {
     uint8_t c = peek(s, 0);
@@ -213,7 +225,7 @@ static bool is_end(const struct scanner *s, bool in_label)
         return false;
     /* RFC 2156 lets the separators be mixed. What people type may have a ";" in a name, or a whole
      * address in a DDA. */
-    return s->mode == OR_PARSE_STD || (!s->in_dda && or_pair_ahead(slice_from(s->in, s->pos + 1)));
+    return s->mode == OR_PARSE_STD || (!s->in_dda && pair_follows(slice_from(s->in, s->pos + 1)));
 }
 
 static int scan(struct scanner *s, bool in_label, struct scanned *out)
@@ -262,7 +274,7 @@ int or_scan_label(struct scanner *s, struct scanned *out)
 {
     int error = scan(s, true, out);
 
-    s->in_dda = or_dda_prefix(out->plain);
+    s->in_dda = or_dda_prefix(out->plain) || slice_eq_nocase(out->plain, SLICE_LIT("RFC-822"));
     return error;
 }
 

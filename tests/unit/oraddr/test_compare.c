@@ -2,6 +2,8 @@
 /* Which addresses are the same (X.402 18.4), and their keys. */
 #include "fixture.h"
 
+#include "oraddr/readable.h"
+
 static const struct {
     const char *a;
     const char *b;
@@ -17,6 +19,11 @@ static const struct {
     {"OU1=a", "OU1=a; OU2=b", false, false},
     {"S=a; G=b", "S=a", false, false},
     {"S=a; G=b", "S=b; G=a", false, false},
+    /* release 7d7cb82 has encoded the text on the left as teletex */
+    {"DDA:SMTP=a_b@c", "/DD.SMTP=*a{095}b{064}c/", true, true},
+    {"DDA:SMTP=a@c; DDA:X=1", "/DD.X=1/DD.SMTP=*a{064}c/", true, true},
+    {"DDA:X=1; DDA:SMTP=a@c", "/DD.SMTP=*a{064}c/DD.X=1/", true, true},
+    {"/RFC-822=a;S=b/", "DDA:RFC-822=a;;S=b", true, true},
     /* the ADMD: blank, empty, absent */
     {"P=x; C=GB", "P=x; A= ; C=GB", true, true},
     {"P=x; C=GB", "P=x; A=y; C=GB", false, false},
@@ -170,6 +177,37 @@ static void compares_long_domain_names(void **state)
     assert_false(or_domain_name_equal(&a, &b));
 }
 
+static void values_with_a_semicolon_come_back(void **state)
+{
+    static const char *const labels[] = {"O", "CN", "PRMD", "DD.x", "DD.SMTP", "PD-ADDRESS"};
+    static const char *const rests[] = {"",        "$;",   "S",        "S$=b",
+                                        " OU1$=b", "DD.b", "DDA:b$=c", "ü$;G$=x"};
+    struct fixture *f = *state;
+
+    for (size_t l = 0; l < COUNT(labels); l++) {
+        for (size_t r = 0; r < COUNT(rests) - (strcmp(labels[l], "PRMD") == 0); r++) {
+            const struct or_address a =
+                parse(f, arena_printf(&f->arena, "/%s=a$;%s/C=GB/", labels[l], rests[r]));
+            const struct or_address others[] = {
+                parse(f, arena_printf(&f->arena, "/%s=a;%s/C=GB/", labels[l], rests[r])),
+                parse(f, print(f, &a, OR_TEXT_A)), parse(f, print(f, &a, OR_TEXT_B))};
+
+            for (size_t i = 0; i < COUNT(others); i++)
+                assert_octets(encode(f, &others[i]), encode(f, &a));
+        }
+    }
+}
+
+static void escapes_neither_overfill_nor_hide_an_smtp_address(void **state)
+{
+    struct fixture *f = *state;
+    const struct or_address a = parse(f, arena_printf(&f->arena, "DDA:SMTP=%0126d@b; C=GB", 0));
+
+    assert_int_equal(or_address_bounds(&a, NULL), 0);
+    or_text_readable(SLICE_LIT("/DD.SMTP=a(a)b/DD.X=(a)/DD.RFC-822=c(u)/"), &f->out);
+    assert_string_equal(buf_cstr(&f->out), "/DD.SMTP=a@b/DD.X=(a)/DD.RFC-822=c_/");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -178,6 +216,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(compares_encodings, setup, teardown),
         cmocka_unit_test(compares_domain_names),
         cmocka_unit_test(compares_long_domain_names),
+        cmocka_unit_test_setup_teardown(values_with_a_semicolon_come_back, setup, teardown),
+        cmocka_unit_test_setup_teardown(escapes_neither_overfill_nor_hide_an_smtp_address, setup,
+                                        teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -149,6 +149,8 @@ static const struct {
     {"SMTP:*@acme.com", "DDA:SMTP=fred(a)acme.org", false},
     {"SMTP:*@acme.com", "DDA:X=1; DDA:SMTP=fred(a)acme.com; C=GB", true},
     {"SMTP:fred(a)acme.com", "DDA:SMTP=fred(a)acme.com", true},
+    {"SMTP:*@acme.com", "/DD.SMTP=*fred{064}acme.com/", true},
+    {"DDA:SMTP=a_%@b", "DDA:SMTP=a_c@b", true},
     {"SMTP:", "DDA:SMTP=x", true},
     {"MS:NET/PO/*", "DDA:MS=NET/PO/FRED", true},
     {"DDA:A=1; DDA:B=2", "DDA:B=2; DDA:A=1", true},
