@@ -5,6 +5,7 @@
  * field: control characters in values become blanks. Errors are those of the buffer. */
 #pragma once
 
+#include "text/ascii_text.h"
 #include "text/transfer.h"
 
 enum { MIME_LINE_MAX = 998 };
@@ -29,7 +30,6 @@ void mime_add_mailbox(struct buf *value, struct slice utf8_name, struct slice ad
 void mime_add_parameter(struct buf *value, const char *name, struct slice utf8);
 /* RFC 2045 5.1 */
 bool mime_is_token(struct slice text);
-bool mime_is_ascii(struct slice text);
 
 /* ---- texts ----------------------------------------------------------------------------------- */
 

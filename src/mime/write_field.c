@@ -18,11 +18,6 @@ static bool is_control(uint32_t code)
     return code < ' ' || (code >= 0x7f && code < 0xa0) || code == 0x2028 || code == 0x2029;
 }
 
-static bool is_blank(uint8_t c)
-{
-    return c <= ' ' || c == 0x7f;
-}
-
 static bool is_graphic_but(uint8_t c, const char *specials)
 {
     return c > ' ' && c <= '~' && !strchr(specials, c);
@@ -45,24 +40,6 @@ bool mime_is_token(struct slice text)
     return all_graphic_but(text, TOKEN_SPECIALS);
 }
 
-bool mime_is_ascii(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.p[i] > 0x7f)
-            return false;
-    }
-    return true;
-}
-
-static struct slice trimmed(struct slice text)
-{
-    while (text.len && is_blank(text.p[0]))
-        text = slice_from(text, 1);
-    while (text.len && is_blank(text.p[text.len - 1]))
-        text.len--;
-    return text;
-}
-
 /* Up to the next place to fold: a single blank outside of quotes. Readers disagree on what a fold
  * anywhere else stands for. */
 static struct slice first_word(struct slice text)
@@ -74,8 +51,8 @@ static struct slice first_word(struct slice text)
             i++;
         else if (text.p[i] == '"')
             quoted = !quoted;
-        else if (i && is_blank(text.p[i]) && !is_blank(text.p[i - 1]) && !is_blank(text.p[i + 1]) &&
-                 (!quoted || i > QUOTED_MAX))
+        else if (i && text_is_blank(text.p[i]) && !text_is_blank(text.p[i - 1]) &&
+                 !text_is_blank(text.p[i + 1]) && (!quoted || i > QUOTED_MAX))
             return slice_sub(text, 0, i);
     }
     return text;
@@ -88,9 +65,9 @@ static size_t put_word(struct buf *out, struct slice word, size_t column)
         const struct slice part = slice_sub(word, 0, MIME_LINE_MAX - column);
 
         for (size_t i = 0; i < part.len; i++)
-            buf_u8(out, is_blank(part.p[i]) ? ' ' : part.p[i] > '~' ? '?' : part.p[i]);
+            buf_u8(out, text_is_blank(part.p[i]) ? ' ' : part.p[i] > '~' ? '?' : part.p[i]);
         column += part.len;
-        word = trimmed(slice_from(word, part.len));
+        word = text_trim(slice_from(word, part.len));
         if (word.len) {
             buf_text(out, "\r\n ");
             column = 1;
@@ -104,7 +81,7 @@ void mime_put_field(struct buf *out, const char *name, struct slice value)
     size_t column = strlen(name) + 1;
 
     buf_printf(out, "%s:", name);
-    value = trimmed(value);
+    value = text_trim(value);
     for (size_t limit = MIME_LINE_MAX; value.len; limit = FOLD_AT) {
         const struct slice word = first_word(value);
 
@@ -183,7 +160,7 @@ static void add_encoded_words(struct buf *value, struct slice utf8, size_t max)
 /* What looks like an encoded word would be decoded, to line ends if its author wishes. */
 static bool needs_encoding(struct slice text)
 {
-    return !mime_is_ascii(text) || slice_find(text, SLICE_LIT("=?"));
+    return !text_is_ascii(text) || slice_find(text, SLICE_LIT("=?"));
 }
 
 static bool survives_folding(struct slice text)
@@ -202,7 +179,7 @@ void mime_put_text_field(struct buf *out, const char *name, struct slice utf8)
 {
     struct buf value;
 
-    utf8 = trimmed(utf8);
+    utf8 = text_trim(utf8);
     if (!needs_encoding(utf8) && survives_folding(utf8)) {
         mime_put_field(out, name, utf8);
         return;
@@ -219,7 +196,7 @@ void mime_add_quoted(struct buf *value, struct slice text)
     for (size_t i = 0; i < text.len; i++) {
         if (text.p[i] == '"' || text.p[i] == '\\')
             buf_u8(value, '\\');
-        buf_u8(value, is_blank(text.p[i]) ? ' ' : text.p[i]);
+        buf_u8(value, text_is_blank(text.p[i]) ? ' ' : text.p[i]);
     }
     buf_u8(value, '"');
 }
@@ -244,7 +221,7 @@ static bool is_atoms(struct slice text)
 
 void mime_add_mailbox(struct buf *value, struct slice utf8_name, struct slice address)
 {
-    const struct slice name = trimmed(utf8_name);
+    const struct slice name = text_trim(utf8_name);
     const bool encoded = needs_encoding(name) || name.len > QUOTED_MAX;
 
     if (!name.len) {

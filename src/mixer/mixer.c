@@ -149,12 +149,6 @@ size_t mixer_outcome_count(const struct mts_apdu *apdu)
     return envelope ? envelope->recipients.count : 1;
 }
 
-static bool is_interpersonal(const struct mts_content_type *type)
-{
-    return type->which == MTS_CONTENT_BUILT_IN &&
-           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22);
-}
-
 int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
                       const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes)
 {
@@ -170,7 +164,7 @@ int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
         return mixer_report_to_internet(m, object, sink, outcomes);
     if (mts_apdu_kind(apdu) == MTS_PROBE)
         return mixer_answer_probe(m, &apdu->probe, outcomes);
-    if (is_interpersonal(&apdu->message.envelope.content_type) && object->content &&
+    if (envelope_content(&apdu->message.envelope) == CONTENT_IPM && object->content &&
         object->content->len > 0)
         error = ipm_source_read(object->content, 0, &first, 1);
     if (error)

@@ -14,11 +14,6 @@ enum {
     BYTE_ORDER_MARK = 0xfeff,
 };
 
-struct run {
-    const struct ipm_source *source;
-    uint64_t from, len;
-};
-
 struct body {
     struct mime_reader *reader;
     struct ipm_source encoded;
@@ -39,26 +34,14 @@ struct mime_decoder {
     bool malformed; /* some octets are not of the character set */
 };
 
-static int read_run(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
-{
-    const struct run *run = ctx;
-
-    *got = 0;
-    if (offset >= run->len)
-        return X4_OK;
-    return run->source->read(run->source->ctx, run->from + offset, to, MIN(len, run->len - offset),
-                             got);
-}
-
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
                                   uint64_t from, uint64_t to)
 {
-    struct run *run = reader_alloc(r, 1, sizeof(*run));
+    struct ipm_source run = {0};
 
-    if (!run)
-        return (struct ipm_source){0};
-    *run = (struct run){source, from, to - from};
-    return (struct ipm_source){read_run, run, run->len};
+    if (!r->error && ipm_source_run(source, from, to - from, &r->arena, &run))
+        reader_fail(r, arena_error(&r->arena));
+    return run;
 }
 
 /* ---- decoding -------------------------------------------------------------------------------- */

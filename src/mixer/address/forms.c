@@ -40,7 +40,7 @@ int address_write_std(const struct or_attributes *left, struct arena *arena, str
 
     buf_init(&text, LIMIT_ORADDR_TEXT);
     error = or_attributes_print(left, OR_TEXT_STD, &text);
-    if (error == X4_ELIMIT || !address_is_ascii(buf_view(&text)))
+    if (error == X4_ELIMIT || !text_is_ascii(buf_view(&text)))
         error = X4_ENOTFOUND;
     if (!error)
         error = address_keep(&text, arena, out);
@@ -147,7 +147,7 @@ enum { DDAS = sizeof(dda_types) / sizeof(dda_types[0]) };
 static const struct or_attribute *find_dda(const struct or_attributes *in, const char *type)
 {
     for (size_t i = 0; i < in->count; i++)
-        if (slice_eq_nocase(address_trim(in->items[i].type), slice_str(type)))
+        if (slice_eq_nocase(text_trim(in->items[i].type), slice_str(type)))
             return &in->items[i];
     return NULL;
 }
@@ -183,8 +183,8 @@ int address_read_dda(const struct or_attributes *attributes, struct arena *arena
     if (!error && !address_has_any(text, "@")) /* Exchange escaped some twice (KB 254725) */
         error = or_printable_to_ascii(text, arena, &text);
     if (!error)
-        error = address_mailbox_parse(address_trim(text), arena, out);
-    return error == X4_ESYNTAX || (!error && !address_is_ascii(out->local)) ? X4_ENOTFOUND : error;
+        error = address_mailbox_parse(text_trim(text), arena, out);
+    return error == X4_ESYNTAX || (!error && !text_is_ascii(out->local)) ? X4_ENOTFOUND : error;
 }
 
 int address_write_dda(struct slice internet, bool smtp, struct arena *arena,

@@ -16,29 +16,12 @@ struct slice address_take(struct slice *text, char separator)
     return first;
 }
 
-struct slice address_trim(struct slice text)
-{
-    while (text.len && text.p[0] <= ' ')
-        text = slice_from(text, 1);
-    while (text.len && text.p[text.len - 1] <= ' ')
-        text.len--;
-    return text;
-}
-
 bool address_has_any(struct slice text, const char *characters)
 {
     for (; text.len && *characters; characters++)
         if (memchr(text.p, *characters, text.len))
             return true;
     return false;
-}
-
-bool address_is_ascii(struct slice text)
-{
-    for (size_t i = 0; i < text.len; i++)
-        if (text.p[i] >= 0x80)
-            return false;
-    return true;
 }
 
 int address_keep(struct buf *text, struct arena *arena, struct slice *out)
@@ -77,14 +60,14 @@ static int put_label(struct slice label, struct arena *arena, struct buf *out)
 {
     const size_t start = out->len;
 
-    if (address_is_ascii(label)) {
+    if (text_is_ascii(label)) {
         buf_slice(out, label);
     } else {
         if (or_attribute_fold(OR_O, label, arena, &label))
             return X4_ENOMEM;
         buf_text(out, "xn--");
         /* What only folding makes ASCII would pass for another's domain. */
-        if (address_is_ascii(label) || !punycode_put(label, out))
+        if (text_is_ascii(label) || !punycode_put(label, out))
             return X4_ESYNTAX;
     }
     if (out->error)
@@ -139,7 +122,7 @@ static bool needs_quotes(struct slice text)
 
 bool address_is_dot_atom(struct slice text)
 {
-    return address_is_ascii(text) && !needs_quotes(text);
+    return text_is_ascii(text) && !needs_quotes(text);
 }
 
 /* Takes the local part and the "@" off *text. Dots may stand anywhere, as some providers have them.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "mixer/address/address.h"
+#include "text/ascii_text.h"
 
 enum { MAILBOX_LOCAL_MAX = 64, MAILBOX_LABEL_MAX = 63, MAILBOX_DOMAIN_MAX = 253 };
 
@@ -27,8 +28,6 @@ bool address_is_label(struct slice text);
 
 /* Takes what is in front of the first separator off *text, and the separator. */
 struct slice address_take(struct slice *text, char separator);
-struct slice address_trim(struct slice text);
 bool address_has_any(struct slice text, const char *characters);
-bool address_is_ascii(struct slice text);
 /* Copies a buffer into the arena, with a NUL behind it, and frees it. */
 int address_keep(struct buf *text, struct arena *arena, struct slice *out);

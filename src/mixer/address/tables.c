@@ -65,7 +65,7 @@ static int read_mapping(struct reader *r, struct slice text)
         return refuse(r, "has its fields in the wrong order for this table");
     buf_reset(&r->domain);
     buf_reset(&r->prefix);
-    buf_slice(&r->domain, address_trim(prefix_first ? second : first));
+    buf_slice(&r->domain, text_trim(prefix_first ? second : first));
     put_prefix(prefix_first ? first : second, &r->prefix);
     line.internet = buf_cstr(&r->domain);
     line.x400 = buf_cstr(&r->prefix);
@@ -96,7 +96,7 @@ int address_tables_read(struct slice text, enum address_table table, address_lin
     buf_init(&r.why, LIMIT_EVENT_TEXT);
     for (size_t number = 1; !error && text.len; number++) {
         snprintf(r.name, sizeof(r.name), "line %zu", number);
-        error = read_line(&r, address_trim(address_take(&text, '\n')));
+        error = read_line(&r, text_trim(address_take(&text, '\n')));
     }
     if (error && why)
         buf_printf(why, "%s: %.*s", r.name, SLICE_ARG(buf_view(&r.why)));

@@ -147,7 +147,7 @@ int letter_send(struct letter *l, const struct letter_addressee *to,
     struct smtp_recipient recipient = {to->address, SMTP_NOTIFY_NEVER};
     const struct smtp_envelope envelope = {
         .reverse_path = "",
-        .smtputf8 = charset_choose(slice_str(to->address)) != CHARSET_ASCII,
+        .smtputf8 = !text_is_ascii(slice_str(to->address)),
         .recipients = &recipient,
         .recipient_count = 1,
     };

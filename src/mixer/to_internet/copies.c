@@ -125,7 +125,7 @@ static void mark(struct draft *d, struct copies *copies, const struct ber_list *
         const struct ipm_recipient_specifier *r =
             BER_ITEM(*list, struct ipm_recipient_specifier, i);
         const bool receipt = (ipm_requests_of(r) & IPM_REQUEST_RN) && copies->originator[0] &&
-                             mime_is_ascii(slice_str(copies->originator));
+                             text_is_ascii(slice_str(copies->originator));
         const struct or_name *name = r->recipient.formal_name;
         const char *address = name && (receipt || blind) ? draft_address(d, &name->address) : NULL;
         struct copy *copy =
@@ -193,11 +193,11 @@ static void send_next(struct draft *d, struct copies *copies, struct smtp_envelo
     size_t covers[LIMIT_SMTP_RECIPIENTS], n = 0;
     struct buf fields;
 
-    envelope.smtputf8 = !mime_is_ascii(slice_str(envelope.reverse_path));
+    envelope.smtputf8 = !text_is_ascii(slice_str(envelope.reverse_path));
     for (; n < copies->count && n < max && kind_of(&first[n]) == kind_of(first); n++) {
         recipients[n] = first[n].smtp;
         covers[n] = first[n].recipient;
-        envelope.smtputf8 |= !mime_is_ascii(slice_str(recipients[n].address));
+        envelope.smtputf8 |= !text_is_ascii(slice_str(recipients[n].address));
     }
     envelope.recipients = recipients;
     envelope.recipient_count = n;

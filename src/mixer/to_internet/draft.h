@@ -107,8 +107,6 @@ void trace_add_eits(struct buf *value, const struct mts_eits *eits);
 
 /* envelope.c */
 bool envelope_honours(const struct mts_extension *extension);
-enum envelope_content { CONTENT_OTHER, CONTENT_IPM, CONTENT_MIME, CONTENT_CMS };
-enum envelope_content envelope_content(const struct mts_envelope *envelope);
 
 /* envelope_fields.c */
 void draft_envelope_fields(struct draft *d, const struct ipm_heading *heading);

@@ -6,6 +6,9 @@
 #include "ipm/types.h"
 #include "mixer/mixer.h"
 
+enum envelope_content { CONTENT_OTHER, CONTENT_IPM, CONTENT_MIME, CONTENT_CMS };
+enum envelope_content envelope_content(const struct mts_envelope *envelope);
+
 /* As mixer_to_internet(), for a message that is no notification. */
 int mixer_message_to_internet(const struct mixer *m, const struct mixer_object *object,
                               const struct mixer_mail_sink *sink, struct mixer_outcome *outcomes);

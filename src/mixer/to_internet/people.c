@@ -55,7 +55,7 @@ static int add_mailbox(struct buf *value, struct slice free_form_name, const cha
 
     buf_init(&name, LIMIT_MIME_HEADER);
     charset_to_utf8(slice_sub(free_form_name, 0, NAME_MAX_OCTETS), CHARSET_T61, &name);
-    if (!mime_is_ascii(slice_str(address))) { /* RFC 6857 3.1.8: it becomes a group's name */
+    if (!text_is_ascii(slice_str(address))) { /* RFC 6857 3.1.8: it becomes a group's name */
         buf_printf(&name, " %s", address);
         address = NULL;
     }

@@ -43,7 +43,7 @@ static struct slice correlator(struct inbound *in)
     struct buf text = inbound_list();
     struct slice out;
 
-    if (envid && mime_is_ascii(slice_str(envid))) {
+    if (envid && text_is_ascii(slice_str(envid))) {
         buf_printf(&text, "SMTP/NOTARY ENVID: %s", envid);
     } else {
         for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {

@@ -49,7 +49,7 @@ const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
     struct buf line = inbound_list();
     size_t len = 0;
 
-    if (mime_is_ascii(slice_str(field->raw)))
+    if (text_is_ascii(slice_str(field->raw)))
         buf_printf(&line, "%s: %s", field->name, field->raw);
     else
         put_encoded(entity, field, &line);

@@ -127,7 +127,7 @@ static struct ipm_mime_parameter mime_parameter(struct inbound *in,
     buf_text(&name, given->name);
     if (mime_is_token(text)) {
         buf_slice(&value, text);
-    } else if (mime_is_ascii(text)) {
+    } else if (text_is_ascii(text)) {
         mime_add_quoted(&value, text);
     } else {
         buf_u8(&name, '*');
@@ -151,7 +151,7 @@ static struct ipm_new_part mime_body_part(struct inbound *in, const struct mime_
                                 .oid = MIXER_MIME_PART,
                                 .parameters_oid = MIXER_MIME_PART_PARAMETERS};
 
-    if (!mime_is_ascii(p.content_type))
+    if (!text_is_ascii(p.content_type))
         p.content_type = slice_str(mixer_media_unknown.type);
     for (size_t i = 0; i < leaf->type.parameter_count; i++) {
         const struct ipm_mime_parameter item = mime_parameter(in, &leaf->type.parameters[i]);

@@ -44,7 +44,7 @@ static const struct mime_header_field *read_back(size_t width)
         assert_in_range(strcspn(line, "\r"), strspn(line, " ") + 1, width);
         assert_int_equal(strcspn(line, "\r") + 1, strcspn(line, "\n"));
     }
-    assert_true(mime_is_ascii(buf_view(&out)));
+    assert_true(text_is_ascii(buf_view(&out)));
     buf_text(&out, "\r\n");
     mime_read_free(&entity);
     assert_int_equal(mime_read_octets(buf_view(&out), &entity), 0);

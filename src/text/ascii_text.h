@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs of octets in the protocols of the Internet. */
+#pragma once
+
+#include "base/slice.h"
+
+static inline bool text_is_ascii(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.p[i] > 0x7f)
+            return false;
+    }
+    return true;
+}
+
+/* A space or a control character. */
+static inline bool text_is_blank(uint8_t c)
+{
+    return c <= ' ' || c == 0x7f;
+}
+
+/* Without those at its ends. */
+static inline struct slice text_trim(struct slice text)
+{
+    while (text.len && text_is_blank(text.p[0]))
+        text = slice_from(text, 1);
+    while (text.len && text_is_blank(text.p[text.len - 1]))
+        text.len--;
+    return text;
+}
