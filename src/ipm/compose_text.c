@@ -13,6 +13,9 @@ struct text_writer {
     uint8_t before;
 };
 
+/* ESC, SO and SI. Outside of an ia5-text they would change what the octets behind them mean. */
+static const uint8_t SWITCHES[] = {0x1b, 0x0e, 0x0f};
+
 static size_t take_census(void *census, struct slice in, bool more, struct buf *out)
 {
     (void)out;
@@ -39,6 +42,8 @@ int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *s
             *set = each;
         }
     }
+    for (size_t i = 0; *set > CHARSET_ASCII && i < sizeof(SWITCHES); i++)
+        *missing += census->count[SWITCHES[i]];
     free(census);
     return !error && *set == CHARSET_NONE ? X4_EINVAL : error;
 }
@@ -58,6 +63,10 @@ static size_t write_block(void *state, struct slice in, bool more, struct buf *o
         }
     }
     buf_slice(out, slice_from(in, from));
+    for (size_t i = 0; w->set != CHARSET_ASCII && i < out->len; i++) {
+        if (out->p[i] < ' ' && memchr(SWITCHES, out->p[i], sizeof(SWITCHES)))
+            out->p[i] = '?';
+    }
     spelling_change(out, w->set);
     return in.len;
 }

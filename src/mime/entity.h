@@ -61,10 +61,11 @@ struct mime_entity {
     const struct mime_entity *groups;
     size_t group_count;
 
-    /* application/ms-tnef (winmail.dat): the files in it, as leaves with a body and a file name. */
+    /* application/ms-tnef (winmail.dat): its text and its files, as leaves with a body and a name.
+     */
     const struct mime_entity *packed;
     size_t packed_count;
-    bool unpacked; /* all else in it is an ordinary message's text and properties */
+    bool unpacked; /* all else in it is an ordinary message's properties */
 };
 
 /* The next field of that name, which may be a list as for mime_name_in(); or NULL. */

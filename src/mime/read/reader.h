@@ -20,7 +20,7 @@ struct mime_reader {
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
-    size_t mailboxes, tnef_files, tnef_reads;
+    size_t mailboxes, tnef_files, tnef_reads, rtf_octets;
     int error; /* the first failure */
 };
 
@@ -74,6 +74,9 @@ size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more);
 
 /* tnef.c: what is packed in a leaf, from its body. */
 void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf);
+
+/* rtf.c: the value of PR_RTF_COMPRESSED as plain RTF. false: it is malformed or too large. */
+bool mime_reader_rtf(struct mime_reader *r, struct ipm_source *value);
 
 /* extent.c. What a part is within, innermost first. A message has no boundary. */
 struct mime_enclosure {

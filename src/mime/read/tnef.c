@@ -13,18 +13,32 @@ enum {
 
 enum attribute {
     MESSAGE_CLASS = 0x8008,
+    MESSAGE_TEXT = 0x800c,
     FILE_DATA = 0x800f,
     FILE_TITLE = 0x8010, /* often in the form 8.3 */
     FILE_BEGIN = 0x9002,
+    MESSAGE_PROPERTIES = 0x9003,
     FILE_PROPERTIES = 0x9005,
     CODE_PAGE = 0x9007,
 };
 
-enum property { DATA = 0x3701, LONG_NAME = 0x3707, FIRST_NAMED = 0x8000 };
+enum property {
+    TEXT = 0x1000,
+    RTF = 0x1009,
+    HTML = 0x1013,
+    DATA = 0x3701,
+    LONG_NAME = 0x3707,
+    FIRST_NAMED = 0x8000
+};
 enum type { OBJECT = 0x0d, STRING = 0x1e, UNICODE = 0x1f, BINARY = 0x102, MULTIPLE = 0x1000 };
 
 struct span {
     uint64_t at, end;
+};
+
+struct property_value {
+    unsigned id, type;
+    struct span octets; /* of a type that is counted */
 };
 
 struct tnef {
@@ -34,6 +48,7 @@ struct tnef {
     bool has_more; /* than files and an ordinary message */
     char code_page[16];
     GArray *files;
+    struct property_value text; /* the richest form of it, which has the highest id */
     struct packed_file {
         bool begun, is_object;
         const char *name;
@@ -112,7 +127,7 @@ static void skip_name(struct tnef *t, struct span *in)
         (void)take_number(t, in);
 }
 
-static void take_property(struct tnef *t, struct span *in)
+static struct property_value take_property(struct tnef *t, struct span *in)
 {
     const uint32_t tag = take_number(t, in);
     const unsigned id = tag >> 16, type = tag & (MULTIPLE - 1), size = fixed_size(type);
@@ -124,40 +139,82 @@ static void take_property(struct tnef *t, struct span *in)
     count = size && !(tag & MULTIPLE) ? 1 : take_number(t, in);
     if (size) {
         (void)take(t, in, count * size);
-        return;
+        return (struct property_value){0};
     }
     t->broken |= type != OBJECT && type != STRING && type != UNICODE && type != BINARY;
     for (; count && !t->broken; count--)
         value = take_counted(t, in);
-    if (id == LONG_NAME && value.end - value.at > 2)
-        t->file.name = text_of(t, value, type == UNICODE ? "UTF-16LE" : t->code_page);
-    else if (id == DATA && type == BINARY)
-        t->file.data = value;
-    else if (id == DATA)
+    return (struct property_value){id, type, value};
+}
+
+static void note_of_file(struct tnef *t, struct property_value p)
+{
+    if (p.id == LONG_NAME && p.octets.end - p.octets.at > 2)
+        t->file.name = text_of(t, p.octets, p.type == UNICODE ? "UTF-16LE" : t->code_page);
+    else if (p.id == DATA && p.type == BINARY)
+        t->file.data = p.octets;
+    else if (p.id == DATA)
         t->file.is_object = true; /* a message or an OLE object, in Outlook's own form */
+}
+
+static void note_of_message(struct tnef *t, struct property_value p)
+{
+    if ((p.id == TEXT || p.id == RTF || p.id == HTML) && p.id > t->text.id &&
+        p.octets.end - p.octets.at > 2)
+        t->text = p;
+}
+
+/* If they cannot be read, the files still can. */
+static void read_message_properties(struct tnef *t, struct span in)
+{
+    if (t->broken)
+        return;
+    for (uint32_t count = take_number(t, &in); count && !t->broken; count--)
+        note_of_message(t, take_property(t, &in));
+    t->has_more |= t->broken;
+    t->broken = false;
 }
 
 /* ---- attributes ------------------------------------------------------------------------------ */
 
-static void end_file(struct tnef *t)
+static void add_file(struct tnef *t, const char *file_name, struct ipm_source body)
 {
-    const struct packed_file file = t->file;
-    struct mime_entity entity = {.disposition = {"attachment"}};
-    struct mime_attribute *name;
+    struct mime_attribute *name = reader_alloc(t->reader, 1, sizeof(*name));
+    const struct mime_entity entity = {
+        .type = {"application/octet-stream", name, 1}, .disposition = {"attachment"}, .body = body};
 
-    t->file = (struct packed_file){.begun = true};
-    if (file.is_object || !file.data.end) {
-        t->has_more |= file.begun;
-        return;
-    }
-    name = reader_alloc(t->reader, 1, sizeof(*name));
     t->broken |= ++t->reader->tnef_files > LIMIT_MIME_PARTS;
     if (!name)
         return;
-    *name = (struct mime_attribute){"name", file.name ? file.name : ""};
-    entity.type = (struct mime_label){"application/octet-stream", name, 1};
-    entity.body = mime_reader_run(t->reader, t->source, file.data.at, file.data.end);
+    *name = (struct mime_attribute){"name", file_name};
     g_array_append_val(t->files, entity);
+}
+
+static struct ipm_source source_of(struct tnef *t, struct span in)
+{
+    return mime_reader_run(t->reader, t->source, in.at, in.end);
+}
+
+static void end_file(struct tnef *t)
+{
+    if (t->file.is_object || !t->file.data.end)
+        t->has_more |= t->file.begun;
+    else
+        add_file(t, t->file.name ? t->file.name : "", source_of(t, t->file.data));
+    t->file = (struct packed_file){.begun = true};
+}
+
+/* Outlook usually sends the text in front of its winmail.dat too, but what stands there may as well
+ * be a disclaimer. */
+static void add_text(struct tnef *t)
+{
+    const unsigned id = t->text.id;
+    struct ipm_source text = source_of(t, t->text.octets);
+
+    if (id == RTF && !mime_reader_rtf(t->reader, &text))
+        t->has_more = true;
+    else
+        add_file(t, id == RTF ? "message.rtf" : id == HTML ? "message.html" : "text.txt", text);
 }
 
 static void read_attribute(struct tnef *t, enum attribute which, struct span value)
@@ -170,6 +227,8 @@ static void read_attribute(struct tnef *t, enum attribute which, struct span val
     case CODE_PAGE:
         g_snprintf(t->code_page, sizeof(t->code_page), "CP%u", take_number(t, &value));
         break;
+    case MESSAGE_TEXT: note_of_message(t, (struct property_value){TEXT, STRING, value}); break;
+    case MESSAGE_PROPERTIES: read_message_properties(t, value); break;
     case FILE_BEGIN: end_file(t); break;
     case FILE_DATA: t->file.data = value; break;
     case FILE_TITLE:
@@ -178,7 +237,7 @@ static void read_attribute(struct tnef *t, enum attribute which, struct span val
         break;
     case FILE_PROPERTIES:
         for (uint32_t count = take_number(t, &value); count && !t->broken; count--)
-            take_property(t, &value);
+            note_of_file(t, take_property(t, &value));
         break;
     }
 }
@@ -201,6 +260,8 @@ void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf)
         (void)take(&t, &in, MIN(in.end - in.at, 2)); /* checksum, which some writers get wrong */
     }
     end_file(&t);
+    if (t.text.id && !t.broken)
+        add_text(&t);
     if (t.broken)
         g_array_set_size(t.files, 0);
     leaf->packed = mime_reader_array(r, t.files, &leaf->packed_count);

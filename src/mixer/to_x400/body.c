@@ -8,10 +8,7 @@
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"
 
-enum {
-    STUB_MAX = 400,          /* octets of a text that only points to the HTML */
-    CID_SEARCH = 256 * 1024, /* octets of HTML; images that are named later stay */
-};
+enum { STUB_MAX = 400 }; /* octets of a text that only points to the HTML */
 
 static const char RENDITIONS[] =
     "text/plain|text/html|text/enriched|text/richtext|text/watch-html|text/x-amp-html";
@@ -20,7 +17,6 @@ struct body {
     struct inbound *in;
     struct buf parts;  /* of struct ipm_new_part */
     bool text_is_said; /* within an alternative that was not chosen: only its files count */
-    const struct mime_entity *dropped_html;
 };
 
 static void add_entity(struct body *b, const struct mime_entity *entity);
@@ -120,43 +116,16 @@ static size_t root_of(const struct mime_entity *multipart)
     return 0;
 }
 
-static bool is_image_of(const struct mime_entity *entity, struct slice html)
-{
-    struct slice id = slice_str(mime_find_raw(entity, "Content-ID"));
-    const uint8_t *at;
-
-    id = mime_next_id(&id);
-    if (!id.len || !mime_is(entity, "image/*") ||
-        strcmp(entity->disposition.value, "attachment") == 0)
-        return false;
-    while ((at = slice_find(html, SLICE_LIT("cid:")))) {
-        html = slice_from(html, (size_t)(at - html.p) + strlen("cid:"));
-        if (html.len > id.len && strchr("\"'>) \t\r", html.p[id.len]) &&
-            slice_eq(slice_sub(html, 0, id.len), id))
-            return true;
-    }
-    return false;
-}
-
-/* Images share the fate of the HTML that shows them. */
+/* Images stay even if their HTML does not: nothing tells a logo from a pasted screenshot. */
 static void add_related(struct body *b, const struct mime_entity *multipart)
 {
     const size_t root = root_of(multipart);
-    struct buf html = inbound_list();
 
-    b->dropped_html = NULL;
     add_entity(b, &multipart->parts[root]);
-    if (b->dropped_html) {
-        struct ipm_source start = b->dropped_html->text;
-
-        start.len = start.len < CID_SEARCH ? start.len : CID_SEARCH;
-        inbound_ok(b->in, ipm_source_append(&start, &html));
-    }
     for (size_t i = 0; i < multipart->part_count; i++) {
-        if (i != root && !is_image_of(&multipart->parts[i], buf_view(&html)))
+        if (i != root)
             add_entity(b, &multipart->parts[i]);
     }
-    buf_free(&html);
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
@@ -205,9 +174,7 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                       struct ipm_message *out)
 {
     struct body b = {.in = in, .parts = inbound_list()};
-    const bool outer_has_text = in->has_text;
 
-    in->has_text = false;
     if (in->strict && entity->kind == MIME_MULTIPART && !stays_mime(in, entity)) {
         if (!is_a_message || !is_implied(entity))
             name_multipart(in,
@@ -218,7 +185,6 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
     } else {
         add_entity(&b, entity);
     }
-    in->has_text = outer_has_text;
     out->parts = inbound_items(in, &b.parts, sizeof(*out->parts), &out->part_count);
 }
 
@@ -270,11 +236,9 @@ static void add_message(struct body *b, const struct mime_entity *entity)
 
 static void add_entity(struct body *b, const struct mime_entity *entity)
 {
-    if (b->in->error)
+    if (b->in->error || (b->text_is_said && inbound_is_shown(entity, RENDITIONS)))
         return;
-    if (b->text_is_said && inbound_is_shown(entity, RENDITIONS))
-        b->dropped_html = mime_is(entity, "text/html") ? entity : b->dropped_html;
-    else if (stays_mime(b->in, entity))
+    if (stays_mime(b->in, entity))
         inbound_add_harpoon(b->in, entity, &b->parts);
     else if (entity->kind == MIME_LEAF)
         inbound_add_leaf(b->in, entity, &b->parts);

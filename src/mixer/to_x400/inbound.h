@@ -16,7 +16,6 @@ struct inbound {
     bool strict;        /* by the settings, or because the sender prohibits loss */
     bool lost;          /* the name or type of a file */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */
-    bool has_text;      /* so far, in the message that is being converted */
     unsigned made_ids;
     int error;
 };

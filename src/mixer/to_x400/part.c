@@ -305,20 +305,16 @@ static bool is_body_part(struct inbound *in, const struct mime_entity *leaf)
     return error != X4_EINVAL && inbound_ok(in, error);
 }
 
-/* Outlook sends the text in front of its winmail.dat too. If it has not, the only copy is inside.
- */
 static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
     for (size_t i = 0; i < leaf->packed_count; i++)
         add_file(in, &leaf->packed[i], parts);
-    if (!leaf->unpacked || !in->has_text)
+    if (!leaf->unpacked || !parts->len)
         add_file(in, leaf, parts);
 }
 
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
-    in->has_text |=
-        inbound_is_shown(leaf, "text/plain|text/html") && leaf->text.len > strlen("\r\n");
     if (inbound_is_shown(leaf, in->strict ? "text/plain" : TEXTS))
         add_plain(in, leaf, parts);
     else if (is_body_part(in, leaf))

@@ -292,6 +292,39 @@ static void winmail_is_unpacked(void **state)
     assert_int_equal(tree->packed_count, 2);
 }
 
+static void winmail_gives_its_richest_text(void **state)
+{
+#define RTF(size)                                                                                  \
+    "\1\0\0\0\2\1\x09\x10\1\0\0\0\x1a\0\0\0\x16\0\0\0" size "LZFucrc."                             \
+    "\x29\0\4 a\x0d\x61}\x0d\xb0\0\0"
+    const struct slice bad[] = {SLICE_LIT(RTF("\x0d\0\0\0")), SLICE_LIT(RTF("\xff\xff\xff\xff")),
+                                SLICE_LIT("\1\0\0\0")};
+    size_t before;
+
+    (void)state;
+    buf_text(&input, "Content-Type: application/ms-tnef\r\n\r\n\x78\x9f\x3e\x22\1\1");
+    put_attribute(0x800f, SLICE_LIT("one\0\0"));
+    put_attribute(0x800c, SLICE_LIT("aaaa"));
+    before = input.len;
+    assert_int_equal(try_parse(buf_view(&input)), X4_OK);
+    assert_int_equal(tree->packed[0].body.len,
+                     5); /* a .doc ends in zeros, which some readers cut */
+    expect_source(&tree->packed[1].body, "aaaa");
+
+    put_attribute(0x9003, SLICE_LIT(RTF("\x0c\0\0\0")));
+    assert_int_equal(try_parse(buf_view(&input)), X4_OK);
+    assert_true(tree->unpacked);
+    assert_string_equal(mime_label_parameter(&tree->packed[1].type, "name"), "message.rtf");
+    expect_source(&tree->packed[1].body, "{\\rtf1 aaaa}");
+
+    for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
+        input.len = before;
+        put_attribute(0x9003, bad[i]);
+        assert_int_equal(try_parse(buf_view(&input)), X4_OK);
+        assert_true(!tree->unpacked && tree->packed_count);
+    }
+}
+
 int main(void)
 {
 #define TEST(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
@@ -307,6 +340,7 @@ int main(void)
         TEST(reports_have_groups_of_fields),
         TEST(a_failing_source_is_no_empty_message),
         TEST(winmail_is_unpacked),
+        TEST(winmail_gives_its_richest_text),
         TEST(limits_hold),
     };
 

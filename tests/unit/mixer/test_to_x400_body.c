@@ -70,6 +70,10 @@ static void text_finds_a_character_set(void **state)
     EXPECT(TEXT("日本語"), "text.txt(日本語)");
     EXPECT(TEXT("Thank you all 🙂"), "ia5-text(Thank you all ?) text.txt(Thank you all 🙂)");
     EXPECT(TEXT("MIME-Version: 1.0"), "general-text(MIME-Version: 1.0)");
+    EXPECT(TEXT("\033-L Grüße \016and the rest\017 of it"),
+           "general-text(?-L Grüße ?and the rest? of it) "
+           "text.txt(\033-L Grüße \016and the rest\017 of it)");
+    EXPECT(TEXT("\033[1mbold"), "ia5-text(\033[1mbold)");
     rig->settings.utf8_text = true;
     EXPECT(TEXT("日本語"), "general-text(日本語)");
 }
@@ -142,15 +146,16 @@ static void one_alternative_is_read_and_no_file_lost(void **state)
            "ia5-text(a) ia5-text(footer)");
 }
 
-static void images_go_with_their_html(void **state)
+static void images_outlive_their_html(void **state)
 {
 #define SHOWING HTML("See<img src='cid:ab'>")
     struct rig *rig = *state;
 
-    EXPECT(TWO(alternative, TEXT("See"), TWO(related, SHOWING, IMAGE("ab"))), "ia5-text(See)");
+    EXPECT(TWO(alternative, TEXT("See"), TWO(related, SHOWING, IMAGE("ab"))),
+           "ia5-text(See) part-2.gif(ab)");
     EXPECT(
         TWO(related, TWO(alternative, TEXT("See"), SHOWING), IMAGE("ab") NEXT(related) IMAGE("a")),
-        "ia5-text(See) part-2.gif(a)");
+        "ia5-text(See) part-2.gif(ab) part-3.gif(a)");
     EXPECT(TWO(related, SHOWING, IMAGE("ab")),
            "ia5-text(See\r\n) message.html(See<img src='cid:ab'>) part-3.gif(ab)");
 }
@@ -180,7 +185,8 @@ static void other_structures(void **state)
     EXPECT(TWO(digest, "\r\nSubject: A\r\n\r\n1", "\r\nSubject: B\r\n\r\n2"),
            "A{ia5-text(1)} B{ia5-text(2)}");
     EXPECT(TWO(mixed, TEXT("See"), WINMAIL), "ia5-text(See) part-2.bin(F)");
-    expect_text(convert(rig, WINMAIL).parts[1].about.name, "winmail.dat");
+    EXPECT(TWO(mixed, TEXT("Disclaimer"), WINMAIL "=01=0C=80=02=00=03=00=00=00Seecc"),
+           "ia5-text(Disclaimer) part-2.bin(F) text.txt(See)");
     EXPECT(TWO(mixed, TEXT("See"), LEAF("application/ms-tnef", "?")),
            "ia5-text(See) winmail.dat(?)");
     EXPECT(EXTERNAL, "ia5-text(MIME-Version: 1.0\r\n" EXTERNAL ")");
@@ -230,7 +236,7 @@ int main(void)
         RIG_TEST(files_have_their_attributes),
         RIG_TEST(attachments_take_the_form_that_is_set),
         RIG_TEST(one_alternative_is_read_and_no_file_lost),
-        RIG_TEST(images_go_with_their_html),
+        RIG_TEST(images_outlive_their_html),
         RIG_TEST(signed_and_encrypted),
         RIG_TEST(other_structures),
         RIG_TEST(strict_nests_and_drops_nothing),
