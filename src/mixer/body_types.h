@@ -53,3 +53,5 @@ struct mixer_multipart {
     bool is_a_message;
 };
 extern const struct ber_type mixer_type_multipart;
+/* It has no place for parameters. Those but the boundary are in this field of the field list. */
+#define MIXER_MULTIPART_PARAMETERS "Content-Parameters"

@@ -7,7 +7,7 @@
 
 enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
 
-static void put_body(struct draft *d, const struct ipm_opened *ipm);
+static void put_body(struct draft *d, const struct draft_message *message);
 
 /* RFC 2156 appendix B. Unless all of it is fields, it stays a text. */
 static void take_header_part(struct draft *d, struct draft_message *message)
@@ -59,7 +59,7 @@ static struct mixer_multipart multipart_of(struct draft *d, const struct ipm_ope
 void draft_message(struct draft *d, const struct draft_message *message)
 {
     draft_heading(d, message);
-    put_body(d, &message->ipm);
+    put_body(d, message);
 }
 
 static void begin_forwarded(struct draft *d, const struct ipm_opened_part *part)
@@ -91,7 +91,7 @@ static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
     if (!draft_open(d, &part->data, &message))
         return false;
     if (!multipart_of(d, &message.ipm).is_a_message) {
-        put_body(d, &message.ipm);
+        put_body(d, &message);
         return true;
     }
     begin_forwarded(d, part);
@@ -139,7 +139,7 @@ static void put_part(struct draft *d, const struct ipm_opened_part *part, size_t
     draft_attachment(d, part, number);
 }
 
-/* The heading keeps no parameters of a multipart, but two mandatory ones only name the type of a
+/* Other gateways keep no parameters of a multipart, but two mandatory ones only name the type of a
  * part (RFC 2387 3.1, RFC 6522 3). place: of part i, whose first field is its type. */
 static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, size_t place)
 {
@@ -157,14 +157,30 @@ static bool add_type_parameter(struct draft *d, struct slice subtype, size_t i, 
     return type != NULL;
 }
 
-static void put_multipart(struct draft *d, const struct ipm_opened *ipm, struct slice subtype)
+/* With a boundary of their own, a text could pass for parts that nobody has checked. */
+static struct slice carried_parameters(const struct draft_message *message)
 {
+    const struct slice text = carried_find(&message->fields, MIXER_MULTIPART_PARAMETERS);
+    const char *chars = (const char *)text.p;
+
+    return text.len && text.len <= MIME_LINE_MAX && *chars == ';' && strlen(chars) == text.len &&
+                   !strcasestr(chars, "boundary") && !strstr(chars, "=?")
+               ? text
+               : SLICE_NONE;
+}
+
+static void put_multipart(struct draft *d, const struct draft_message *message,
+                          struct slice subtype)
+{
+    const struct ipm_opened *ipm = &message->ipm;
+    const struct slice parameters = carried_parameters(message);
     const unsigned number = ++d->multiparts;
     size_t type_end, part_place;
 
     /* The last dot keeps one boundary from being the beginning of another. */
     buf_printf(&d->value, "multipart/%.*s; boundary=\"%s.%u.\"", SLICE_ARG(subtype),
                d->delimiter + strlen("--"), number);
+    buf_slice(&d->value, parameters);
     draft_built(d, "Content-Type");
     type_end = d->text.len - strlen("\r\n");
     d->depth++;
@@ -173,7 +189,7 @@ static void put_multipart(struct draft *d, const struct ipm_opened *ipm, struct 
         buf_printf(&d->text, "\r\n%s.%u.\r\n", d->delimiter, number);
         d->header_place = part_place = d->text.len;
         put_part(d, &ipm->parts[i], i + 1);
-        if (add_type_parameter(d, subtype, i, part_place))
+        if (!parameters.len && add_type_parameter(d, subtype, i, part_place))
             draft_insert(d, type_end);
     }
     buf_printf(&d->text, "\r\n%s.%u.--\r\n", d->delimiter, number);
@@ -197,16 +213,17 @@ static bool is_protected(struct slice subtype)
            slice_eq_nocase(subtype, SLICE_LIT("encrypted"));
 }
 
-static void put_body(struct draft *d, const struct ipm_opened *ipm)
+static void put_body(struct draft *d, const struct draft_message *message)
 {
+    const struct ipm_opened *ipm = &message->ipm;
     const struct slice subtype = multipart_of(d, ipm).subtype;
 
     if (!ipm->part_count)
         mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
     else if (subtype.len)
-        put_multipart(d, ipm, is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
+        put_multipart(d, message, is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
     else if (ipm->part_count == 1)
         put_part(d, ipm->parts, 1);
     else
-        put_multipart(d, ipm, slice_str(is_digest(ipm) ? "digest" : "mixed"));
+        put_multipart(d, message, slice_str(is_digest(ipm) ? "digest" : "mixed"));
 }

@@ -110,6 +110,30 @@ struct slice carried_find(const struct carried *fields, const char *name)
     return SLICE_NONE;
 }
 
+struct slice carried_take_name(struct slice *mailboxes, const char *address)
+{
+    /* Not all of it: the search is made for each of thousands. */
+    const struct slice next = slice_sub(*mailboxes, 0, MIME_LINE_MAX), wanted = slice_str(address);
+    bool quoted = false;
+
+    for (size_t i = 0, begin = 0; i + wanted.len + 1 < next.len; i++) {
+        const uint8_t c = next.p[i];
+
+        if (quoted && c == '\\') {
+            i++;
+        } else if (quoted || c == '"') {
+            quoted = quoted != (c == '"');
+        } else if (c == '<' && next.p[i + wanted.len + 1] == '>' &&
+                   slice_eq_nocase(slice_sub(next, i + 1, wanted.len), wanted)) {
+            *mailboxes = slice_from(*mailboxes, i + wanted.len + 2);
+            return text_trim(slice_sub(next, begin, i - begin));
+        } else if (strchr("()<>@,;:\\[]", c)) {
+            begin = i + 1;
+        }
+    }
+    return SLICE_NONE;
+}
+
 static bool is_written(const struct draft *d, const char *name)
 {
     const struct slice wanted = slice_str(name);

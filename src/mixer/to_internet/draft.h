@@ -32,6 +32,7 @@ struct draft {
 
     struct buf text;
     struct buf value;    /* of the field that is being made */
+    struct slice names;  /* the rest of the carried field that has the same people */
     size_t header_place; /* where the header that is being made begins */
     size_t copy_place;   /* of the fields that differ between copies */
     struct draft_body *bodies, **last_body;
@@ -86,6 +87,9 @@ void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings
 /* The header that a text begins with; returns where the body begins. 0: there is no header. */
 uint64_t carried_read(struct draft *d, const struct ipm_source *text, struct carried *out);
 struct slice carried_find(const struct carried *fields, const char *name);
+/* The display name of this address, ready for a header, if it is among the next of a list of
+ * mailboxes, which moves on. Else empty. */
+struct slice carried_take_name(struct slice *mailboxes, const char *address);
 /* Those that a message may have besides the ones that are written. */
 void carried_put_message_fields(struct draft *d, const struct carried *fields);
 /* Likewise Content-*, but for the transfer encoding. */
@@ -117,7 +121,7 @@ struct ber_list draft_history(struct draft *d, const struct ber_list *extensions
 /* NULL: it has no Internet address. */
 const char *draft_address(struct draft *d, const struct or_address *x400);
 void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person);
-void draft_people(struct draft *d, const struct ipm_heading *heading);
+void draft_people(struct draft *d, const struct draft_message *message);
 
 /* heading.c */
 void draft_heading(struct draft *d, const struct draft_message *message);

@@ -131,7 +131,7 @@ static void put_extensions(struct draft *d, const struct draft_message *message)
 
 void draft_heading(struct draft *d, const struct draft_message *message)
 {
-    draft_people(d, message->ipm.heading);
+    draft_people(d, message);
     put_subject(d, message);
     put_ids(d, message);
     put_marks(d, message->ipm.heading);

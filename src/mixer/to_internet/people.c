@@ -7,6 +7,7 @@
 
 enum {
     NAME_MAX_OCTETS = 256, /* X.420 allows 64 */
+    NAME_CUT = 63,         /* a name that was cut has at least these */
     TELEPHONE_MAX = 32,
     LIST_MAX = LIMIT_MIME_HEADER * 2 / 5, /* To and Cc leave room for the rest */
 };
@@ -84,11 +85,26 @@ static void add_telephone(struct buf *value, struct slice number)
     buf_u8(value, ')');
 }
 
+/* Towards X.400 a long name is cut, and the local part stands for one that T.61 cannot hold. */
+static struct slice whole_name(struct draft *d, struct slice name, const char *address)
+{
+    const struct slice whole = address ? carried_take_name(&d->names, address) : SLICE_NONE;
+
+    return name.len >= NAME_CUT ||
+                   (name.len && slice_eq_nocase(name, slice_sub(slice_str(address), 0, name.len)))
+               ? whole
+               : SLICE_NONE;
+}
+
 static void add_person(struct draft *d, const struct ipm_or_descriptor *person, const char *address)
 {
     const size_t before = d->value.len, begin = draft_item(d)->len;
+    const struct slice name = whole_name(d, person->free_form_name, address);
 
-    draft_ok(d, add_mailbox(&d->value, person->free_form_name, address));
+    if (name.len)
+        buf_printf(&d->value, "%.*s <%s>", SLICE_ARG(name), address);
+    else
+        draft_ok(d, add_mailbox(&d->value, person->free_form_name, address));
     if (d->value.len == begin)
         d->value.len = before;
     else if (d->m->settings->heading_comments && person->telephone_number.len)
@@ -131,15 +147,18 @@ static void add_reachable(struct draft *d, const struct ber_list *list, enum add
 
 static const struct ipm_or_descriptor nobody;
 
-static void put_senders(struct draft *d, const struct ipm_heading *heading, const char *otherwise)
+static void put_senders(struct draft *d, const struct draft_message *message, const char *otherwise)
 {
+    const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *sender = heading->originator ? heading->originator : &nobody;
     const char *address = address_as(d, formal_name(sender), ADDRESS_ORIGINATOR);
     bool has_authors;
 
+    d->names = carried_find(&message->fields, "From");
     add_reachable(d, &heading->authorizing_users, ADDRESS_ORIGINATOR);
     has_authors = d->value.len > 0;
     draft_built(d, "From");
+    d->names = carried_find(&message->fields, has_authors ? "Sender" : "From");
     add_person(d, sender, address ? address : otherwise);
     draft_built(d, has_authors ? "Sender" : "From");
 }
@@ -171,8 +190,9 @@ static const struct ipm_or_descriptor *borrowed_name(struct draft *d, const stru
                                                                               : NULL;
 }
 
-static void put_origin(struct draft *d, const struct ipm_heading *heading, bool outermost)
+static void put_origin(struct draft *d, const struct draft_message *message, bool outermost)
 {
+    const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *borrowed = outermost ? borrowed_name(d, heading) : NULL;
     const char *submitter =
         outermost ? address_as(d, &d->envelope->originator.address, ADDRESS_ORIGINATOR) : NULL;
@@ -181,25 +201,30 @@ static void put_origin(struct draft *d, const struct ipm_heading *heading, bool 
         add_person(d, &nobody, submitter);
         draft_built(d, "From");
     } else {
-        put_senders(d, heading, submitter);
+        put_senders(d, message, submitter);
     }
+    d->names = carried_find(&message->fields, "Reply-To");
     add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
     if (borrowed && !d->value.len)
         draft_add_person(d, borrowed);
     draft_built(d, "Reply-To");
 }
 
-void draft_people(struct draft *d, const struct ipm_heading *heading)
+void draft_people(struct draft *d, const struct draft_message *message)
 {
+    const struct ipm_heading *heading = message->ipm.heading;
     const bool outermost = d->envelope && !d->depth;
     size_t before;
 
-    put_origin(d, heading, outermost);
+    put_origin(d, message, outermost);
     before = d->text.len;
+    d->names = carried_find(&message->fields, "To");
     add_recipients(d, &heading->primary_recipients);
     draft_built(d, "To");
+    d->names = carried_find(&message->fields, "Cc");
     add_recipients(d, &heading->copy_recipients);
     draft_built(d, "Cc");
+    d->names = SLICE_NONE;
     if (!outermost)
         return;
     if (d->text.len == before)

@@ -181,6 +181,7 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                            &(struct mixer_multipart){.subtype = subtype_of(entity),
                                                      .is_a_message = is_a_message},
                            out);
+        inbound_list_parameters(in, entity, &out->extensions.fields);
         add_all(&b, entity);
     } else {
         add_entity(&b, entity);

@@ -26,6 +26,19 @@ static void add_label(struct buf *value, const struct mime_label *label)
         mime_add_parameter(value, label->parameters[i].name, slice_str(label->parameters[i].value));
 }
 
+static void add_mailboxes(struct buf *value, const struct mime_header_field *field)
+{
+    for (size_t i = 0; i < field->mailbox_count; i++) {
+        const struct slice address = slice_str(field->mailboxes[i].address);
+
+        buf_text(value, i ? ", " : "");
+        if (text_is_ascii(address))
+            mime_add_mailbox(value, slice_str(field->mailboxes[i].name), address);
+        else /* RFC 6857 3.1.8 */
+            mime_add_mailbox(value, address, SLICE_NONE);
+    }
+}
+
 /* One that came with octets beyond ASCII, in the encoding that its syntax has for them. */
 static void put_encoded(const struct mime_entity *entity, const struct mime_header_field *field,
                         struct buf *out)
@@ -36,6 +49,8 @@ static void put_encoded(const struct mime_entity *entity, const struct mime_head
         add_label(&value, &entity->type);
     else if (mime_name_in(field->name, "Content-Disposition"))
         add_label(&value, &entity->disposition);
+    else
+        add_mailboxes(&value, field);
     if (value.len)
         mime_put_built(out, field->name, &value);
     else
@@ -117,4 +132,27 @@ struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_
     }
     out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
     return out;
+}
+
+void inbound_list_parameters(struct inbound *in, const struct mime_entity *multipart,
+                             struct ipm_strings *fields)
+{
+    struct buf value = inbound_list(), list = inbound_list();
+    const char *line;
+    size_t len;
+
+    for (size_t i = 0; i < multipart->type.parameter_count; i++) {
+        const struct mime_attribute *p = &multipart->type.parameters[i];
+
+        if (!mime_is_token(slice_str(p->name)) || strcmp(p->name, "boundary") == 0)
+            continue;
+        buf_text(&value, value.len ? "" : MIXER_MULTIPART_PARAMETERS ": ");
+        mime_add_parameter(&value, p->name, slice_str(p->value));
+    }
+    line = inbound_items(in, &value, 1, &len);
+    if (!len || in->m->settings->no_extra_fields)
+        return;
+    buf_append(&list, fields->items, fields->count * sizeof(line));
+    buf_append(&list, &line, sizeof(line));
+    fields->items = inbound_items(in, &list, sizeof(line), &fields->count);
 }

@@ -61,6 +61,9 @@ struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_
 /* The Content- fields of an entity, but for those named. */
 struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_entity *entity,
                                           const char *except);
+/* Adds MIXER_MULTIPART_PARAMETERS, if there are any. */
+void inbound_list_parameters(struct inbound *in, const struct mime_entity *multipart,
+                             struct ipm_strings *fields);
 
 /* With all blind copy recipients, and without requests for notifications. */
 struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message);

@@ -371,6 +371,21 @@ static void a_repetition_has_the_same_octets(void **state)
     expect_octets(o.rig->mails->data, first);
 }
 
+static void carried_names_and_parameters_forge_nothing(void **state)
+{
+    static const char *const fields[] = {"To: <forged@x>, Joe <jo@example.org>, forged@x",
+                                         "From: forged <" ANN_MAIL ">",
+                                         "Content-Parameters: ; Boundary*0=forged"};
+    struct outgoing o = outgoing_new(*state, NULL);
+
+    o.ipm.to.items = &(struct ipm_person){.address = OUTSIDE("jo"), .free_form_name = "jo"};
+    o.ipm.extensions.fields = (struct ipm_strings){fields, COUNT(fields)};
+    outgoing_add(&o, TEXT("one"));
+    outgoing_add(&o, TEXT("two"));
+    expect_field(outgoing_send(&o), "To", "Joe <jo@example.org>");
+    assert_null(slice_find(o.rig->mails->data, SLICE_LIT("forged")));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -389,6 +404,7 @@ int main(void)
         RIG_TEST(carried_fields_forge_nothing),
         RIG_TEST(an_x400_user_cannot_borrow_an_internet_address),
         RIG_TEST(a_repetition_has_the_same_octets),
+        RIG_TEST(carried_names_and_parameters_forge_nothing),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

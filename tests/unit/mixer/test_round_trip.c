@@ -288,6 +288,32 @@ static void replies_stay_one_thread_with_identifiers_of_any_length(void **state)
     }
 }
 
+static void display_names_come_back_whole(void **state)
+{
+    struct rig *rig = *state;
+
+    expect_round_trip(rig, PRINTF("From: =?utf-8?b?0K/QvQ==?= <" JO ">\r\n"
+                                  "Sender: 山田 <y_y@example.org>\r\n"
+                                  "To: a@example.org, Ян <b@example.org>, Cy <c@example.org>\r\n"
+                                  "Cc: \"Long, %070d\" <d@example.org>\r\n\r\nx",
+                                  0));
+}
+
+static void a_strict_gateway_keeps_the_parameters_of_multiparts(void **state)
+{
+    struct rig *rig = *state;
+
+    rig->settings.strict = true;
+    expect_round_trip(
+        rig,
+        PEOPLE "Content-Type: multipart/mixed; x*=utf-8''%D0%AF; boundary=b\r\n"
+               "\r\n--b\r\n\r\ntext\r\n--b\r\n"
+               "Content-Type: multipart/related; boundary=r; start=\"<2@x>\"; type=\"text/xml\"\r\n"
+               "\r\n--r\r\nContent-Type: image/png\r\n\r\nPNG"
+               "\r\n--r\r\nContent-Type: text/xml\r\nContent-ID: <2@x>\r\n\r\n<a/>"
+               "\r\n--r--\r\n--b--\r\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -297,6 +323,8 @@ int main(void)
         RIG_TEST(mail_comes_back_through_a_system_of_1984),
         RIG_TEST(a_message_comes_back_with_its_heading_and_parts),
         RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),
+        RIG_TEST(display_names_come_back_whole),
+        RIG_TEST(a_strict_gateway_keeps_the_parameters_of_multiparts),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
