@@ -73,6 +73,7 @@ static void begin_map(struct making *m, const struct slot *slot)
     judge(m, error, slot, error == X4_EINVAL ? "domain" : "or-address");
     add_list(m, slot, "local-domains", ADDRESS_LOCAL_DOMAINS);
     add_list(m, slot, "relay-from", ADDRESS_RELAY_FROM);
+    add_list(m, slot, "trusted-gateways", ADDRESS_TRUSTED_GATEWAYS);
     add_list(m, slot, "allow-from", ADDRESS_ALLOW_FROM);
 }
 

@@ -39,9 +39,13 @@ static const struct conf_attribute gateway_attributes[] = {
       "Address spaces of the originators who may send to the rest of the Internet; none = C, A "
       "and P of or-address, or C, A and O if it has no P",
       .example = "C=GB; A= ; P=ACME"),
+    A("trusted-gateways", TEXTS, 0, 10000, "[]", "", LIVE, 0,
+      "Address spaces of other gateways: their messages may have any Internet address as From, "
+      "and reports go to their Internet senders; none = only for mail that came in here",
+      .example = "C=GB; A= ; P=ACME; O=Gate2"),
     A("allow-from", TEXTS, 0, 10000, "[]", "", LIVE, 0,
       "Internet addresses, and domains with their subdomains, that may send to X.400; none = all; "
-      "the null sender of reports always may",
+      "the null sender may answer mail that left here",
       .example = "partner.example.net"),
     CHOICE("body-mapping", ENUM, body_mapping_values, "\"plain\"", LIVE, 0,
            "plain = text and files in a row, as X.400 users can read them; strict = nested as in "

@@ -3,6 +3,7 @@
 #include "mixer/mixer.h"
 
 #include "base/limits.h"
+#include "mixer/address/address.h"
 #include "mixer/notice/notice.h"
 #include "mixer/notice/sent.h"
 #include "mixer/to_internet/message.h"
@@ -87,6 +88,25 @@ static int without_reports(const struct inbound *in, struct smtp_reply *verdicts
     return mixer_message_to_x400(in->m, &mail, in->sink, verdicts);
 }
 
+/* Does the mail name a message that its one recipient has sent? part: that of a notice, or NULL. */
+static int check_answer(const struct mixer *m, const struct mixer_mail *mail,
+                        const struct mime_entity *part, bool *is_answer)
+{
+    const struct mixer_notice notice = {mail, part ? part->groups : NULL,
+                                        part ? part->group_count : 0,
+                                        original_header(mail->message)};
+    struct slice envid;
+    int error;
+
+    if (mail->envelope->recipient_count != 1)
+        return X4_OK;
+    error = mixer_find_envid(m, mixer_answered_id(&notice), mail->envelope->recipients->address,
+                             &envid);
+    *is_answer = !error && slice_present(envid);
+    return error || *is_answer || !notice.group_count ? error
+                                                      : mixer_dsn_is_known(m, &notice, is_answer);
+}
+
 int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
                   const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
 {
@@ -94,8 +114,15 @@ int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
     struct inbound in = {m, mail, sink};
     const struct mixer_apdu_sink noting = {note_and_take, &in};
     struct smtp_reply verdict = {.code = 0};
-    int error;
+    /* The null sender has passed allow-from unseen, and anybody can be that. */
+    bool allowed = *mail->envelope->reverse_path || address_allows_all(m->settings->map);
+    int error = allowed ? X4_OK : check_answer(m, mail, part, &allowed);
 
+    for (size_t i = 0; !allowed && i < mail->envelope->recipient_count; i++)
+        verdicts[i] =
+            smtp_reply_make(550, "5.7.1", "mail without a sender must answer a message from X.400");
+    if (error || !allowed)
+        return error;
     if (!part)
         return mixer_message_to_x400(m, mail, &noting, verdicts);
     error = try_as_notice(&in, part, &verdict);

@@ -29,6 +29,8 @@ static void as_mail(struct rig *rig, struct slice in)
     int error = rig_to_internet(rig, rig_message(rig, ANN, JO, KIM, NULL), g1);
 
     require(!error && rig->mail_count == 1);
+    if (in.len % 4 == 0)
+        rig_set_line(rig, ADDRESS_ALLOW_FROM, "example.com");
     error = rig_to_x400(rig, rig_envelope(rig, "", "Ann.Smith@works.acme.example.com", NULL), in);
     require(error == X4_ELIMIT || (!error && rig->verdicts->code >= 250));
 }
@@ -44,6 +46,7 @@ static void as_ber(struct rig *rig, struct slice in)
         apdu = *rig_message(rig, ANN, JO, NULL);
     else if (mts_apdu_kind(&apdu) == MTS_REPORT)
         content = apdu.report.content.returned_content;
+    rig_set_line(rig, ADDRESS_TRUSTED_GATEWAYS, "*"); /* or no report would be written */
     require(rig_to_internet(rig, &apdu, content) == X4_OK);
     require(rig_report(rig, &apdu, content) == X4_OK);
     buf_init(&out, 1 << 24);

@@ -68,13 +68,19 @@ int address_to_internet(const struct address_mapper *mapper, const struct or_add
 /* May this reverse path send to X.400 (allow-from)? The null sender may. NULL: yes. */
 const struct address_refusal *address_check_sender(const struct address_map *map,
                                                    struct slice internet);
+/* Is there no allow-from? */
+bool address_allows_all(const struct address_map *map);
+/* Is this address in trusted-gateways? X4_ENOMEM. */
+int address_check_trusted(const struct address_map *map, const struct or_address *x400,
+                          bool *trusted);
 /* May this originator send to a result of address_to_internet() (local-domains, relay-from)? If
- * not, recipient->refusal is set. X4_ENOMEM. */
+ * not, recipient->refusal is set. originator NULL: a stranger. X4_ENOMEM. */
 int address_check_relay(const struct address_map *map, const struct or_address *originator,
                         struct address_result *recipient);
 
 const char *address_map_domain(const struct address_map *map);
 const struct or_address *address_map_gateway(const struct address_map *map);
+const struct or_address *address_map_null_sender(const struct address_map *map);
 
 /* ---- pieces that identifiers and notices use too --------------------------------------------- */
 

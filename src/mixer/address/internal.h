@@ -51,7 +51,7 @@ struct address_map {
     struct or_address gateway, null_sender;
     bool smtp_dda, long_local_parts;
     struct buf rows[ADDRESS_INDEXES]; /* of struct address_row; sealed: by key */
-    struct route_table *relay_from;
+    struct route_table *relay_from, *trusted_gateways;
 };
 
 /* NULL: there is none. By domain and by prefix: the longest match. */

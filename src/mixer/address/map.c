@@ -70,6 +70,11 @@ const struct or_address *address_map_gateway(const struct address_map *map)
     return &map->gateway;
 }
 
+const struct or_address *address_map_null_sender(const struct address_map *map)
+{
+    return &map->null_sender;
+}
+
 /* ---- reading the two sides of a line --------------------------------------------------------- */
 
 static int refuse_internet(int error, const char *text, const char *wanted, struct buf *why)
@@ -174,6 +179,8 @@ int address_map_new(const struct address_options *options, struct address_map **
         buf_init(&map->rows[i], MAP_MAX);
     error = route_table_new(&map->relay_from);
     if (!error)
+        error = route_table_new(&map->trusted_gateways);
+    if (!error)
         error = read_options(map, options, why);
     if (error)
         address_map_free(out);
@@ -212,12 +219,13 @@ static int read_alias(struct address_map *map, const struct address_line *line,
     return error ? error : read_address(map, line->x400, &row->x400, key, why);
 }
 
-static int add_space(struct address_map *map, struct slice space, struct buf *why)
+static int add_space(struct address_map *map, struct route_table *table, struct slice space,
+                     struct buf *why)
 {
     int error = slice_eq(space, SLICE_LIT("*")) ? X4_OK : or_space_check(space, &map->arena, why);
 
     if (!error)
-        error = route_table_add(map->relay_from, space, ROUTE_COST_MIN, 0, why);
+        error = route_table_add(table, space, ROUTE_COST_MIN, 0, why);
     return error && error != X4_ENOMEM ? X4_ESYNTAX : error;
 }
 
@@ -230,7 +238,9 @@ int address_map_add(struct address_map *map, const struct address_line *line, st
     if (!row.name)
         return X4_ENOMEM;
     if (line->table == ADDRESS_RELAY_FROM)
-        return add_space(map, slice_str(line->x400), why);
+        return add_space(map, map->relay_from, slice_str(line->x400), why);
+    if (line->table == ADDRESS_TRUSTED_GATEWAYS)
+        return add_space(map, map->trusted_gateways, slice_str(line->x400), why);
     if (line->table <= ADDRESS_OR_TO_GATEWAY)
         error = read_mapping(map, line, &row, why);
     else if (line->table <= ADDRESS_ALIAS_TO_INTERNET)
@@ -262,6 +272,7 @@ int address_map_seal(struct address_map *map, struct buf *why)
         [ADDRESS_ALIAS_TO_X400] = "Internet address",
         [ADDRESS_ALIAS_TO_INTERNET] = "O/R address",
     };
+    const int error = route_table_seal(map->trusted_gateways);
 
     for (unsigned table = 0; table < ADDRESS_INDEXES; table++) {
         struct address_row *rows = (void *)map->rows[table].p;
@@ -278,7 +289,7 @@ int address_map_seal(struct address_map *map, struct buf *why)
             return X4_EDUP;
         }
     }
-    return route_table_seal(map->relay_from);
+    return error ? error : route_table_seal(map->relay_from);
 }
 
 void address_map_free(struct address_map **map)
@@ -288,6 +299,7 @@ void address_map_free(struct address_map **map)
     for (unsigned i = 0; i < ADDRESS_INDEXES; i++)
         buf_free(&(*map)->rows[i]);
     route_table_free(&(*map)->relay_from);
+    route_table_free(&(*map)->trusted_gateways);
     arena_free(&(*map)->arena);
     free(*map);
     *map = NULL;

@@ -23,9 +23,10 @@ enum address_table {
     ADDRESS_OR_TO_GATEWAY,
     ADDRESS_ALIAS_TO_X400,
     ADDRESS_ALIAS_TO_INTERNET,
-    ADDRESS_LOCAL_DOMAINS, /* a domain only */
-    ADDRESS_ALLOW_FROM,    /* a domain or an address only; none: everybody */
-    ADDRESS_RELAY_FROM,    /* an address space only; none: the gateway's management domain */
+    ADDRESS_LOCAL_DOMAINS,    /* a domain only */
+    ADDRESS_ALLOW_FROM,       /* a domain or an address only; none: everybody */
+    ADDRESS_RELAY_FROM,       /* an address space only; none: the gateway's management domain */
+    ADDRESS_TRUSTED_GATEWAYS, /* an address space only */
     ADDRESS_TABLES
 };
 

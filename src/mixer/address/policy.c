@@ -73,6 +73,25 @@ bool address_is_x400_domain(const struct address_map *map, struct slice domain)
     return false;
 }
 
+bool address_allows_all(const struct address_map *map)
+{
+    return map->rows[ADDRESS_ALLOW_FROM].len == 0;
+}
+
+int address_check_trusted(const struct address_map *map, const struct or_address *x400,
+                          bool *trusted)
+{
+    struct route_candidates spaces = {0};
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = route_lookup(map->trusted_gateways, x400, &arena, &spaces);
+    *trusted = spaces.count > 0;
+    arena_free(&arena);
+    return error;
+}
+
 const struct address_refusal *address_check_sender(const struct address_map *map,
                                                    struct slice internet)
 {
@@ -82,7 +101,7 @@ const struct address_refusal *address_check_sender(const struct address_map *map
     bool allowed;
     int error;
 
-    if (!internet.len || !map->rows[ADDRESS_ALLOW_FROM].len)
+    if (!internet.len || address_allows_all(map))
         return NULL;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = address_mailbox_parse(internet, &arena, &mailbox);
@@ -138,9 +157,9 @@ static int check_relay(const struct address_map *map, const struct or_address *o
     error = check_local(map, recipient->internet, arena, &allowed);
     if (error || allowed)
         return error;
-    if (route_table_rows(map->relay_from))
+    if (originator && route_table_rows(map->relay_from))
         error = route_lookup(map->relay_from, originator, arena, &spaces);
-    else
+    else if (originator)
         error = check_own(map, originator, arena, &allowed);
     if (!allowed && !spaces.count)
         recipient->refusal = &bad_originator;

@@ -57,6 +57,18 @@ static int find_recipient(const struct reading *r, const struct mime_entity *gro
     return error;
 }
 
+int mixer_dsn_is_known(const struct mixer *m, const struct mixer_notice *notice, bool *known)
+{
+    struct reading r = {m, notice, notice->mail->envelope->recipients[0].address};
+    struct mixer_sent_recipient sent = {.place_count = 0};
+    int error = read_envids(&r);
+
+    for (size_t i = 0; i < notice->group_count && i <= LIMIT_SMTP_RECIPIENTS && !error; i++)
+        error = find_recipient(&r, &notice->groups[i], &sent);
+    *known = sent.place_count > 0;
+    return error;
+}
+
 static int load_envelope(struct reading *r, const char *envelope)
 {
     struct mixer_findings *f = &r->findings;

@@ -278,16 +278,18 @@ static void compose(struct dsn *d, bool all_recipients)
     put_header(d);
 }
 
-/* Else anybody could relay a message by calling it returned. */
-static bool may_return(struct dsn *d, struct address_result destination)
+/* A report names no sender whom relay-from could judge. Without this, anybody could write to any
+ * address by calling it a report. */
+static bool is_awaited(struct dsn *d, struct address_result to)
 {
-    const struct mts_reported_recipient *first = d->report->content.recipients.items;
-    const struct mixer *m = d->l.m;
+    const struct address_map *map = d->l.m->settings->map;
+    bool trusted;
 
-    if (!d->sent.header)
-        letter_note(&d->l,
-                    address_check_relay(m->settings->map, &first->actual.address, &destination));
-    return !destination.refusal;
+    if (d->sent.header)
+        return true;
+    letter_note(&d->l, address_check_trusted(map, &to.x400.address, &trusted));
+    letter_note(&d->l, address_check_relay(map, NULL, &to));
+    return trusted || !to.refusal;
 }
 
 int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *object,
@@ -307,12 +309,14 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
         return letter_drop(&d.l, "the report is about a mail without a sender", outcome);
     if (to.refusal)
         return letter_drop(&d.l, to.refusal->text, outcome);
+    if (!is_awaited(&d, to))
+        return letter_drop(&d.l, "the report is about no mail that the gateway remembers", outcome);
     letter_trace(&d.l, &e->trace, &e->extensions);
     compose(&d, false);
     if (d.delivered + d.failed == 0)
         return letter_drop(&d.l, "the sender has not asked for this report", outcome);
     d.l.returned_header = d.sent.header;
-    if (d.failed > 0 && may_return(&d, to))
+    if (d.failed > 0)
         letter_return(&d.l, object->content);
     return letter_send(&d.l,
                        &(struct letter_addressee){object->apdu, 0, (const char *)to.internet.p},

@@ -48,11 +48,12 @@ static bool read_disposition(const struct mime_entity *fields, struct ipm_notifi
 }
 
 /* Exchange names the message in the header only. */
-static struct slice original_id(const struct mixer_notice *notice)
+struct slice mixer_answered_id(const struct mixer_notice *notice)
 {
-    const char *const places[] = {mime_find_raw(notice->groups, "Original-Message-ID"),
-                                  mime_find_raw(notice->original, "Message-ID"),
-                                  mime_find_raw(notice->mail->message, "In-Reply-To")};
+    const char *const places[] = {
+        notice->group_count ? mime_find_raw(notice->groups, "Original-Message-ID") : NULL,
+        mime_find_raw(notice->original, "Message-ID"),
+        mime_find_raw(notice->mail->message, "In-Reply-To")};
     struct slice id = SLICE_NONE;
 
     for (size_t i = 0; i < sizeof(places) / sizeof(places[0]) && id.len == 0; i++) {
@@ -144,7 +145,7 @@ int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
 {
     const struct mime_mailbox *from = mime_find_mailbox(notice->mail->message, "From");
     const struct mixer_time_text time = mixer_utctime(mixer_mail_time(m, notice->mail->message));
-    const struct slice id = original_id(notice);
+    const struct slice id = mixer_answered_id(notice);
     struct ipm_person originator;
     struct ipm_notification ipn = {
         .originator = &originator, .receipt_time = time.text, .discard_reason = -1};

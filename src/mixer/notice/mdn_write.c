@@ -20,22 +20,32 @@ enum { AUTO_FORWARDED = 1 };
 struct mdn {
     const struct ipm_ipn *ipn;
     const struct ipm_source *returned;
-    const struct or_name *sender; /* of the envelope, or NULL */
+    const struct mts_envelope *envelope; /* NULL: it is forwarded */
     const char *original_id;
     const char *subject; /* of the original; NULL: not known */
 };
 
+static bool may_be_from(struct letter *l, const struct mdn *mdn, const struct or_name *name)
+{
+    bool may = letter_address(l, name, ADDRESS_ORIGINATOR) != NULL;
+
+    if (may && mdn->envelope)
+        letter_note(l, mixer_check_author(l->m, mdn->envelope, name, &may));
+    return may;
+}
+
 /* Returns its address. */
 static const char *put_from(struct letter *l, const struct mdn *mdn)
 {
-    struct or_name fallback = {.address = mdn->sender ? mdn->sender->address
-                                                      : *address_map_gateway(l->m->settings->map)};
+    struct or_name fallback = {.address = *address_map_null_sender(l->m->settings->map)};
     struct ipm_or_descriptor from = {.formal_name = NULL};
     const char *address = NULL;
 
     if (mdn->ipn->originator)
         from = *mdn->ipn->originator;
-    if (!letter_address(l, from.formal_name, ADDRESS_ORIGINATOR))
+    if (mdn->envelope && may_be_from(l, mdn, &mdn->envelope->originator))
+        fallback = mdn->envelope->originator;
+    if (!may_be_from(l, mdn, from.formal_name))
         from.formal_name = &fallback;
     letter_note(l, mixer_add_descriptor(l->m, &from, &l->value, &address));
     mime_put_built(&l->header, "From", &l->value);
@@ -199,7 +209,7 @@ int mixer_ipn_to_internet(const struct mixer *m, const struct mixer_object *obje
     const struct mts_envelope *e = &object->apdu->message.envelope;
     const char **addresses = arena_array(m->arena, e->recipients.count, sizeof(*addresses));
     struct ipm_opened content;
-    struct mdn mdn = {.returned = &content.returned, .sender = &e->originator};
+    struct mdn mdn = {.returned = &content.returned, .envelope = e};
     int error = addresses ? ipm_open(object->content, m->arena, &content) : X4_ENOMEM;
 
     if (error == X4_ENOMEM || error == X4_EIO)

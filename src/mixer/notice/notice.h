@@ -19,6 +19,10 @@ int mixer_dsn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
                       const struct mixer_apdu_sink *sink, struct smtp_reply *verdict);
 int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
                       const struct mixer_apdu_sink *sink, struct smtp_reply *verdict);
+/* The Message-ID that a mail answers, or empty. Here a notice may be without groups. */
+struct slice mixer_answered_id(const struct mixer_notice *notice);
+/* Is the DSN about a message that its recipient has sent? */
+int mixer_dsn_is_known(const struct mixer *m, const struct mixer_notice *notice, bool *known);
 
 /* As mixer_to_internet(). */
 int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *object,

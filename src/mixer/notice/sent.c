@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "mime/entity.h"
 #include "mime/write.h"
-#include "mixer/address/address.h"
+#include "mixer/addresses.h"
 #include "mixer/rows.h"
 
 #include <stdlib.h>
@@ -126,6 +126,19 @@ static const char *short_field(const struct mime_entity *message, const char *na
     return raw && strlen(raw) <= FIELD_MAX ? raw : NULL;
 }
 
+static void put_authors(const struct mixer_mail *mail, struct buf *value)
+{
+    buf_printf(value, "%s\n", mail->envelope->reverse_path);
+    for (const struct mime_header_field *f = NULL;
+         (f = mime_find_next(mail->message, "From|Sender", f));) {
+        for (size_t i = 0; i < f->mailbox_count; i++) {
+            if (f->mailboxes[i].address)
+                buf_printf(value, "%s\n", f->mailboxes[i].address);
+        }
+    }
+    buf_u8(value, '\0');
+}
+
 static void put_mail(const struct mixer_mail *mail, const struct mixer_apdu *apdu,
                      struct buf *value)
 {
@@ -152,6 +165,7 @@ static void put_mail(const struct mixer_mail *mail, const struct mixer_apdu *apd
         put_item(value, r->orcpt);
         put_number(value, r->notify);
     }
+    put_authors(mail, value);
 }
 
 static int note_subject(const struct mixer *m, const struct mime_entity *message,
@@ -215,7 +229,34 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
         out->recipients[i].orcpt = take_item(&value);
         out->recipients[i].notify = (unsigned)take_number(&value);
     }
+    out->authors = take_item(&value);
     return X4_OK;
+}
+
+static bool has_line(const char *lines, struct slice wanted)
+{
+    for (const char *end; lines && (end = strchr(lines, '\n')); lines = end + 1) {
+        if (slice_eq_nocase(slice_make(lines, (size_t)(end - lines)), wanted))
+            return true;
+    }
+    return false;
+}
+
+int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
+                       const struct or_name *name, bool *genuine)
+{
+    struct mixer_sent_mail sent;
+    struct address_result author;
+    int error = mixer_address_to_internet(m, &name->address, ADDRESS_ORIGINATOR, &author);
+
+    *genuine = !error && author.rule != ADDRESS_BY_DDA;
+    if (!error && !*genuine)
+        error = address_check_trusted(m->settings->map, &envelope->originator.address, genuine);
+    if (error || *genuine)
+        return error;
+    error = mixer_find_mail(m, &envelope->identifier, &envelope->originator, &sent);
+    *genuine = !error && has_line(sent.authors, author.internet);
+    return error;
 }
 
 int mixer_find_subject(const struct mixer *m, const char *message_id,

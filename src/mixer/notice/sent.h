@@ -13,6 +13,7 @@
 struct mixer_sent_mail {
     const char *header; /* the fields by which people and programs know it */
     const char *message_id, *subject, *date, *envid;
+    const char *authors; /* reverse path, From and Sender, with a line feed behind each address */
     struct smtp_recipient *recipients; /* by originally-specified-recipient-number, less one */
     size_t recipient_count;
 };
@@ -21,6 +22,11 @@ int mixer_note_mail(const struct mixer *m, const struct mixer_mail *mail,
                     const struct mixer_apdu *apdu);
 int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
                     const struct or_name *originator, struct mixer_sent_mail *out);
+/* May this name be From of a message? Anybody can write an Internet address into a DDA, and the
+ * mail server would sign for it. So it must be an author of the mail that this message was, or
+ * come from a trusted gateway. */
+int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
+                       const struct or_name *name, bool *genuine);
 /* message_id: with < >. *subject: NULL if the mail is not known, empty if it had none. */
 int mixer_find_subject(const struct mixer *m, const char *message_id,
                        const struct or_name *originator, const char **subject);

@@ -4,6 +4,7 @@
 
 #include "ipm/charset.h"
 #include "mixer/addresses.h"
+#include "mixer/notice/sent.h"
 
 enum {
     NAME_MAX_OCTETS = 256, /* X.420 allows 64 */
@@ -163,39 +164,41 @@ static void put_senders(struct draft *d, const struct draft_message *message, co
     draft_built(d, has_authors ? "Sender" : "From");
 }
 
-static bool is_of_the_internet(struct draft *d, const struct or_address *x400)
+static bool is_borrowed(struct draft *d, const struct or_name *name)
 {
-    struct address_result result;
+    bool genuine;
 
-    return x400 &&
-           draft_ok(d, mixer_address_to_internet(d->m, x400, ADDRESS_ORIGINATOR, &result)) &&
-           !result.refusal &&
-           (result.rule == ADDRESS_BY_DDA || result.rule == ADDRESS_BY_NULL_SENDER);
+    return name && !d->error &&
+           draft_ok(d, mixer_check_author(d->m, d->envelope, name, &genuine)) && !genuine;
 }
 
-/* An Internet address under which an X.400 user writes, or NULL. As From it would fail DMARC, or
- * get our signature although anybody can put it into a heading. */
+/* An author who cannot be From, or NULL. */
 static const struct ipm_or_descriptor *borrowed_name(struct draft *d, const struct ipm_heading *h)
 {
-    if (is_of_the_internet(d, &d->envelope->originator.address))
-        return NULL;
     for (size_t i = 0; i < h->authorizing_users.count; i++) {
         const struct ipm_or_descriptor *author =
             BER_ITEM(h->authorizing_users, struct ipm_or_descriptor, i);
 
-        if (is_of_the_internet(d, formal_name(author)))
+        if (is_borrowed(d, author->formal_name))
             return author;
     }
-    return h->originator && is_of_the_internet(d, formal_name(h->originator)) ? h->originator
-                                                                              : NULL;
+    return h->originator && is_borrowed(d, h->originator->formal_name) ? h->originator : NULL;
+}
+
+static const char *submitter_of(struct draft *d)
+{
+    const struct or_name *name = &d->envelope->originator;
+
+    return address_as(
+        d, is_borrowed(d, name) ? address_map_null_sender(d->m->settings->map) : &name->address,
+        ADDRESS_ORIGINATOR);
 }
 
 static void put_origin(struct draft *d, const struct draft_message *message, bool outermost)
 {
     const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *borrowed = outermost ? borrowed_name(d, heading) : NULL;
-    const char *submitter =
-        outermost ? address_as(d, &d->envelope->originator.address, ADDRESS_ORIGINATOR) : NULL;
+    const char *submitter = outermost ? submitter_of(d) : NULL;
 
     if (borrowed) {
         add_person(d, &nobody, submitter);

@@ -2,7 +2,6 @@
 #include "rig.h"
 
 #include "mime/read/read.h"
-#include "mixer/address/map.h"
 #include "mts/submit.h"
 
 #include <assert.h>
@@ -294,19 +293,26 @@ static int end_mail(void *ctx, bool complete)
 
 /* ---- the gateway ----------------------------------------------------------------------------- */
 
-struct rig *rig_new(void)
+void rig_set_line(struct rig *rig, enum address_table table, const char *text)
 {
     const struct address_options options = {.domain = RIG_DOMAIN, .gateway = RIG_GATEWAY};
+
+    address_map_free(&rig->map);
+    MUST(address_map_new(&options, &rig->map, NULL));
+    MUST(address_map_add_tables(rig->map, rig_file(rig, "mcgam.txt"), NULL));
+    if (text)
+        MUST(address_map_add(rig->map, &(struct address_line){table, NULL, text, text}, NULL));
+    MUST(address_map_seal(rig->map, NULL));
+    rig->settings.map = rig->map;
+}
+
+struct rig *rig_new(void)
+{
     struct rig *rig = calloc(1, sizeof(*rig));
-    struct buf why;
 
     assert(rig);
     arena_init(&rig->arena, ROOM);
-    buf_init(&why, ROOM);
-    MUST(address_map_new(&options, &rig->map, &why));
-    MUST(address_map_add_tables(rig->map, rig_file(rig, "mcgam.txt"), &why));
-    MUST(address_map_seal(rig->map, &why));
-    buf_free(&why);
+    rig_set_line(rig, ADDRESS_TABLES, NULL);
     rig->settings = (struct mixer_settings){
         .map = rig->map,
         .domain = RIG_DOMAIN,

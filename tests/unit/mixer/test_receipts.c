@@ -184,6 +184,17 @@ static void advices_are_texts(void **state)
     assert_null(slice_find(mail, SLICE_LIT("Disposition")));
 }
 
+static void a_receipt_cannot_borrow_an_internet_address(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice ipn =
+        arrive(rig, "", ANN_MAIL, rig_file(rig, "mdn-01-displayed.eml"))->content;
+
+    expect_within(leave(rig, rig_message(rig, ANN, KIM, NULL), ipn), "From: Jo Stone <" ANN_MAIL);
+    expect_within(leave(rig, rig_message(rig, JO, KIM, NULL), ipn),
+                  "From: Jo Stone <MAILER-DAEMON@");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -196,6 +207,7 @@ int main(void)
         RIG_TEST(receipts_and_reports_are_asked_for_apart),
         RIG_TEST(a_non_receipt_returns_the_message),
         RIG_TEST(advices_are_texts),
+        RIG_TEST(a_receipt_cannot_borrow_an_internet_address),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -388,8 +388,11 @@ static void a_dsn_returns_the_content_but_relays_none(void **state)
     expect_text(rig_read(rig, &dsn->parts[2].parts->body), "what next?\r\n");
     expect_within(leave(rig, report, SLICE_LIT("broken")), "text/rfc822-headers");
     rig->rows = NULL;
+    assert_null(leave(rig, report, subject->content).p);
+    reported(report, 0)->actual = *rig_name(rig, ANN);
+    assert_null(leave(rig, report, SLICE_NONE).p);
+    rig_set_line(rig, ADDRESS_TRUSTED_GATEWAYS, RIG_GATEWAY);
     dsn = rig_parse(rig, leave(rig, report, subject->content));
-    assert_int_equal(dsn->part_count, 2);
     assert_string_equal(mime_find_raw(dsn->parts[1].groups, "Original-Envelope-Id"), "QQ314159");
 }
 
@@ -400,6 +403,8 @@ static void a_report_adds_no_fields_and_tells_others_nothing(void **state)
     const struct mime_entity *dsn;
 
     report->report.envelope.destination = *rig_name(rig, KIM);
+    assert_null(leave(rig, report, SLICE_NONE).p);
+    rig_set_line(rig, ADDRESS_LOCAL_DOMAINS, "example.net");
     report->report.content.content_identifier = reported(report, 0)->supplementary =
         SLICE_LIT("a\r\nBad: b\r\n\r\n--=_report\r\n\xff\0");
     dsn = rig_parse(rig, leave(rig, report, SLICE_NONE));
@@ -482,6 +487,33 @@ static void a_full_arena_gives_no_half_dsn(void **state)
     assert_true(slice_eq(rig->mails->data, whole));
 }
 
+static void with_allow_from_the_null_sender_may_only_answer(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice answers[] = {
+        replaced(rig, rig_file(rig, "dsn-01-unknown-user.eml"), "<G1*", "<no*"),
+        rig_file(rig, "dsn-06-without-envid.eml"),
+        replaced(rig, rig_file(rig, "mdn-01-displayed.eml"),
+                 "Original-Message-ID:", "Original-Message-ID: <G1*@MHS>\r\nX:"),
+        SLICE_LIT("In-Reply-To: <G1*@MHS>\r\n\r\nI am away\r\n")};
+    const struct smtp_envelope *others[] = {rig_envelope(rig, "", MAX_MAIL, NULL),
+                                            rig_envelope(rig, "", ANN_MAIL, MAX_MAIL, NULL)};
+
+    rig_set_line(rig, ADDRESS_ALLOW_FROM, "partner.example");
+    send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
+        arrive(rig, "", ANN_MAIL, answers[i]);
+        for (size_t e = 0; e < 2; e++) {
+            assert_int_equal(rig_to_x400(rig, others[e], answers[i]), X4_OK);
+            assert_int_equal(rig->verdicts[e].code, 550);
+            assert_int_equal(rig->apdu_count, 0);
+        }
+    }
+    assert_int_equal(rig_to_x400(rig, rig_envelope(rig, "", ANN_MAIL, NULL), SLICE_LIT(FIGURES)),
+                     X4_OK);
+    assert_int_equal(rig->verdicts->code, 550);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -504,6 +536,7 @@ int main(void)
         RIG_TEST(a_forwarded_report_is_a_dsn),
         RIG_TEST(a_memory_that_fails_means_try_again),
         RIG_TEST(a_full_arena_gives_no_half_dsn),
+        RIG_TEST(with_allow_from_the_null_sender_may_only_answer),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

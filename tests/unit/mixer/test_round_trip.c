@@ -22,6 +22,7 @@ static struct ipm_content to_x400(struct rig *rig, const char *mail)
 
 static const struct mime_entity *to_internet(struct rig *rig, struct slice content)
 {
+    rig_set_line(rig, ADDRESS_TRUSTED_GATEWAYS, RIG_GATEWAY);
     assert_int_equal(
         rig_to_internet(rig, rig_message(rig, OUTSIDE("jo"), OUTSIDE("kim"), NULL), content),
         X4_OK);
@@ -314,6 +315,24 @@ static void a_strict_gateway_keeps_the_parameters_of_multiparts(void **state)
                "\r\n--r--\r\n--b--\r\n");
 }
 
+static void only_mail_that_came_in_leaves_with_its_internet_author(void **state)
+{
+    struct rig *rig = *state;
+    struct outgoing o = outgoing_new(rig, rig_message(rig, OUTSIDE("jo"), OUTSIDE("kim"), NULL));
+    struct ipm_person author = {.address = OUTSIDE("author")};
+
+    to_x400(rig, "From: author@example.org\r\nTo: boss@example.org\r\n\r\nx");
+    o.ipm.originator = NULL;
+    expect_field(outgoing_send(&o), "From", "MAILER-DAEMON@" RIG_DOMAIN);
+    o.ipm.originator = &author;
+    expect_field(outgoing_send(&o), "From", "MAILER-DAEMON@" RIG_DOMAIN);
+    expect_field(outgoing_send(&o), "Reply-To", "author@example.org");
+    o.envelope->identifier = rig->apdus->apdu.message.envelope.identifier;
+    expect_field(outgoing_send(&o), "From", "author@example.org");
+    author.address = OUTSIDE("boss");
+    expect_field(outgoing_send(&o), "From", JO);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -325,6 +344,7 @@ int main(void)
         RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),
         RIG_TEST(display_names_come_back_whole),
         RIG_TEST(a_strict_gateway_keeps_the_parameters_of_multiparts),
+        RIG_TEST(only_mail_that_came_in_leaves_with_its_internet_author),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
