@@ -104,7 +104,7 @@ int mixer_to_internet(const struct mixer *m, const struct mixer_object *object,
 /* The SMTP server has refused a recipient for good. */
 void mixer_outcome_of_reply(const struct smtp_reply *reply, struct mixer_outcome *out);
 
-/* The reports that the outcomes call for, at most two; they cover nothing, and may return the
+/* The reports that the outcomes call for; they cover nothing, and may return the
  * object's content, which is not read here. None about a report. The memory is not used. */
 int mixer_report(const struct mixer *m, const struct mixer_object *object,
                  const struct mixer_outcome *outcomes, const struct mixer_apdu_sink *sink);

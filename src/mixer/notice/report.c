@@ -9,6 +9,10 @@
 #include "mixer/result.h"
 #include "mixer/to_internet/message.h"
 
+/* Recipients and their texts fit after that many. If what is left does not, the subject has
+ * fields of megabytes that each report repeats, and there can be none. */
+enum { HALVINGS_MAX = 3 };
+
 /* The latest time of the subject's traces. The clock would differ when the report is made again. */
 static int last_seen(const struct mixer *m, const struct mts_envelope *subject, int64_t *ms)
 {
@@ -61,36 +65,53 @@ static int build(const struct mixer *m, struct mts_report_params p, enum mts_rep
     error = mts_report_build(&p, class, &scratch, out);
     if (!error)
         error = mixer_made_mts_id(m, buf_view(out), 0, &p.identifier);
-    arena_reset(&scratch);
-    buf_reset(out);
-    if (!error)
+    if (!error) {
+        arena_reset(&scratch);
+        buf_reset(out);
         error = mts_report_build(&p, class, &scratch, out);
+    }
+    if (error == X4_ENOMEM)
+        error = arena_error(&scratch);
     arena_free(&scratch);
     return error;
 }
 
-static int report_class(const struct mixer *m, const struct mts_report_params *p,
-                        enum mts_report_class class, struct mixer_findings *findings,
-                        const struct mixer_apdu_sink *sink)
+struct reporting {
+    const struct mixer *m;
+    struct mixer_findings *findings;
+    const struct mixer_apdu_sink *sink;
+};
+
+static int report_class(const struct reporting *r, struct mts_report_params p,
+                        enum mts_report_class class, unsigned halvings)
 {
     static const size_t only_recipient = 0;
-    const struct ipm_source *content = findings->subject.content;
-    struct mixer_apdu apdu = {.covers = &only_recipient, .cover_count = findings->of_dsn};
+    const struct ipm_source *content = r->findings->subject.content;
+    struct mixer_apdu apdu = {.covers = &only_recipient, .cover_count = r->findings->of_dsn};
+    struct mts_report_params rest = p;
     struct buf stored;
+    bool fits;
     int error;
 
-    if (!mts_report_due(p, class))
+    if (halvings > HALVINGS_MAX || !mts_report_due(&p, class))
         return X4_OK;
-    if (content && mts_report_returns_content(p, class, content->len, LIMIT_MIXER_RETURNED))
+    if (content && mts_report_returns_content(&p, class, content->len, LIMIT_MIXER_RETURNED))
         apdu.content = content;
-    buf_init(&stored, LIMIT_ENVELOPE);
-    error = build(m, *p, class, &stored);
+    buf_init(&stored, LIMIT_ENVELOPE - LIMIT_CHUNK); /* MTAs add their trace */
+    error = build(r->m, p, class, &stored);
+    fits = error != X4_ELIMIT;
     apdu.stored = buf_view(&stored);
     if (!error)
-        error = sink->take(sink->ctx, &apdu);
+        error = r->sink->take(r->sink->ctx, &apdu);
     buf_free(&stored);
-    findings->reports++;
-    return error;
+    r->findings->reports += fits;
+    if (fits)
+        return error;
+    p.outcome_count /= 2;
+    rest.outcomes += p.outcome_count;
+    rest.outcome_count -= p.outcome_count;
+    error = report_class(r, p, class, halvings + 1);
+    return error ? error : report_class(r, rest, class, halvings + 1);
 }
 
 int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings,
@@ -101,13 +122,14 @@ int mixer_report_findings(const struct mixer *m, struct mixer_findings *findings
                                   .subject = findings->subject.apdu,
                                   .outcomes = findings->outcomes,
                                   .outcome_count = findings->count};
+    const struct reporting r = {m, findings, sink};
     int error = last_seen(m, mts_apdu_envelope(p.subject), &p.subject_arrival_ms);
 
     for (size_t i = 0; i < findings->count && !error; i++)
         error = make_printable(m, &findings->outcomes[i].supplementary);
     if (!error)
-        error = report_class(m, &p, MTS_REPORT_PLAIN, findings, sink);
-    return error ? error : report_class(m, &p, MTS_REPORT_AUDITED, findings, sink);
+        error = report_class(&r, p, MTS_REPORT_PLAIN, 0);
+    return error ? error : report_class(&r, p, MTS_REPORT_AUDITED, 0);
 }
 
 int mixer_report(const struct mixer *m, const struct mixer_object *object,

@@ -2,7 +2,9 @@
 /* Reports and probes. The message that a notice is about really crosses first. */
 #include "notices.h"
 
+#include "base/limits.h"
 #include "mixer/date.h"
+#include "mixer/notice/codes.h"
 #include "mixer/notice/forwarded.h"
 
 static const struct mts_outcome delivered = {.delivered = true, .delivery_ms = RIG_NOW_MS};
@@ -514,6 +516,92 @@ static void with_allow_from_the_null_sender_may_only_answer(void **state)
     assert_int_equal(rig->verdicts->code, 550);
 }
 
+static void a_report_that_is_too_large_is_split_or_given_up(void **state)
+{
+    struct rig *rig = *state;
+    struct mts_apdu *apdu = rig_message(rig, ANN, JO, KIM, NULL);
+    struct mts_recipient *r = apdu->message.envelope.recipients.items;
+    const struct slice content = send_g1(rig, apdu);
+    const void *filler = memset(rig_array(rig, LIMIT_ENVELOPE, 1), 'o', LIMIT_ENVELOPE);
+
+    for (size_t i = 0; i < 2; i++) {
+        r[i].name = *rig_name(rig, FOREIGN);
+        r[i].name.address.standard.organization_name = slice_make(filler, LIMIT_ENVELOPE / 2);
+        rig->outcomes[i] = (struct mixer_outcome){MIXER_FAILED, 1, 0};
+    }
+    assert_int_equal(rig_report(rig, apdu, content), X4_OK);
+    assert_int_equal(rig->apdu_count, 2);
+    for (size_t i = 0; i < 2; i++)
+        assert_int_equal(reported(&rig->apdus[i].apdu, 0)->number, i + 1);
+    r[0].name.address.standard.organization_name.len = LIMIT_ENVELOPE;
+    assert_int_equal(rig_report(rig, apdu, content), X4_OK);
+    assert_int_equal(rig->apdu_count, 1);
+    assert_int_equal(reported(&rig->apdus->apdu, 0)->number, 2);
+}
+
+/* RFC 2156 5.3.8.2, but for diagnostic 9 and the codes that are younger. Ten to a line. */
+static void every_code_has_its_status(void **state)
+{
+    static const char reasons[] = "4.4.0 5.0.0 5.6.3 5.6.0 5.1.0 5.7.1 5.4.3 5.3.3 5.7.0";
+    static const char diagnostics[] = "5.1.1 5.1.4 4.3.1 5.4.6 4.2.1 4.4.7 5.6.1 5.2.3 5.6.3 5.6.2 "
+                                      "5.6.3 5.5.2 5.5.2 5.5.2 5.5.0 5.6.1 5.5.3 5.4.4 5.3.3 5.6.2 "
+                                      "5.6.0 5.6.0 5.6.2 5.6.2 5.6.2 5.6.2 5.4.0 5.4.6 5.7.2 5.7.1 "
+                                      "4.2.4 5.6.0 5.1.0 5.1.0 5.1.0 5.1.0 5.1.0 5.1.0 5.1.0 5.1.0 "
+                                      "5.1.0 5.1.0 5.1.0 5.1.6 5.1.0 5.1.0 5.7.0 5.3.3 5.3.4 4.4.7 "
+                                      "5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.1 5.7.1 5.7.1 5.7.1 5.7.1 "
+                                      "5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 "
+                                      "5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0 5.7.0";
+    struct buf text;
+
+    (void)state;
+    buf_init(&text, 1000);
+    for (struct mixer_code c = {0}, read; c.reason <= 8; c.reason++) {
+        for (c.diagnostic = -1; c.diagnostic <= 78; c.diagnostic++) {
+            assert_memory_equal(
+                mixer_code_status(c),
+                c.diagnostic < 0 ? &reasons[6 * c.reason] : &diagnostics[6 * c.diagnostic], 5);
+            buf_reset(&text);
+            mixer_code_print(c, &text);
+            assert_true(mixer_code_read(buf_cstr(&text), &read));
+            assert_memory_equal(&read, &c, sizeof(c));
+            buf_reset(&text);
+            mixer_code_explain(c, &text);
+            assert_true(text.len > 0);
+        }
+    }
+    buf_free(&text);
+}
+
+/* RFC 2156 5.1.8.4: a line for each subject, with the details from 0 to 10. */
+static void every_status_has_its_code(void **state)
+{
+    static const char *const subjects[] = {
+        "1 1 1 1 1 1 1 1 1 1 1 ",
+        "1 1/0 1/0 1/0 1/1 1 1/43 1/11 1/11 1 1/0 ",
+        "1 1/4 1/4 1/7 1/30 1 1 1 1 1 1 ",
+        "0 1/2 1/2 1/18 1/7 1 0 0 0 0 0 ",
+        "0 0 0 6 0 1/2 1/3 1/5 0 0 0 ",
+        "1 1/14 1/14 1/16 1/14 1/18 1 1 1 1 1 ",
+        "2 1/6 1/9 2/8 2 2/47 2 2 2 2 2 ",
+        "1/46 1/29 1/28 1/46 1/46 1/46 1/46 1/46 1/46 1/46 1/46 ",
+    };
+
+    for (struct smtp_status s = {4}; s.class <= 5; s.class ++) {
+        for (s.subject = 0; s.subject < 8; s.subject++) {
+            struct buf line;
+
+            buf_init(&line, 1000);
+            for (s.detail = 0; s.detail <= 10; s.detail++) {
+                const struct mixer_code c = mixer_code_of_status(s, "mailing list");
+
+                buf_printf(&line, c.diagnostic < 0 ? "%d " : "%d/%d ", (int)c.reason,
+                           (int)c.diagnostic);
+            }
+            expect_text(rig_keep(*state, &line), subjects[s.subject]);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -537,6 +625,9 @@ int main(void)
         RIG_TEST(a_memory_that_fails_means_try_again),
         RIG_TEST(a_full_arena_gives_no_half_dsn),
         RIG_TEST(with_allow_from_the_null_sender_may_only_answer),
+        RIG_TEST(a_report_that_is_too_large_is_split_or_given_up),
+        RIG_TEST(every_code_has_its_status),
+        RIG_TEST(every_status_has_its_code),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
