@@ -9,6 +9,7 @@
 
 #include "base/ascii.h"
 #include "base/limits.h"
+#include "mime/entity.h"
 #include "mixer/address/address.h"
 #include "mixer/rows.h"
 #include "oraddr/charset.h"
@@ -21,6 +22,7 @@ enum {
     ENVID_MAX = 100,  /* RFC 3461 5.4 */
     LONG_DIGEST = 52, /* all of SHA-256 */
     SHORT_DIGEST = 30,
+    THREAD_MAX = 2048, /* octets of the newest references, which are kept with the first */
 };
 
 static bool all_are(struct slice text, bool (*is)(uint8_t))
@@ -45,6 +47,12 @@ static bool is_writable(struct slice id)
 static bool is_local_identifier(struct slice text)
 {
     return text.len <= LOCAL_MAX && all_are(text, ascii_is_printablestring);
+}
+
+static struct slice without_brackets(struct slice id)
+{
+    return id.len >= 2 && id.p[0] == '<' && id.p[id.len - 1] == '>' ? slice_sub(id, 1, id.len - 2)
+                                                                    : id;
 }
 
 static bool ends_in_mhs(struct slice id)
@@ -197,8 +205,7 @@ int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out)
     struct slice tlv;
     int error;
 
-    if (id.len >= 2 && id.p[0] == '<' && id.p[id.len - 1] == '>')
-        id = slice_sub(id, 1, id.len - 2);
+    id = without_brackets(id);
     error = mixer_recall(m, MIXER_ROW_IPM_ID, id, &tlv);
     if (!error && !slice_present(tlv))
         error = x400_born_to_x400(m, id, &tlv);
@@ -272,6 +279,30 @@ int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id,
         return error;
     *out = arena_printf(m->arena, "<%.*s>", SLICE_ARG(text));
     return *out ? X4_OK : X4_ENOMEM;
+}
+
+/* ---- threads --------------------------------------------------------------------------------- */
+
+int mixer_note_thread(const struct mixer *m, struct slice id, struct slice references)
+{
+    struct buf kept;
+    int error;
+
+    buf_init(&kept, LIMIT_MIXER_IDENTIFIER);
+    for (struct slice each; slice_present(each = mime_next_id(&references));) {
+        if (is_writable(each) && (!kept.len || references.len < THREAD_MAX))
+            buf_printf(&kept, " <%.*s>", SLICE_ARG(each));
+    }
+    error = kept.error;
+    if (!error && kept.len)
+        error = remember_first(m, MIXER_ROW_THREAD, without_brackets(id), buf_view(&kept));
+    buf_free(&kept);
+    return error;
+}
+
+int mixer_find_thread(const struct mixer *m, struct slice id, struct slice *references)
+{
+    return mixer_recall(m, MIXER_ROW_THREAD, without_brackets(id), references);
 }
 
 /* ---- made here ------------------------------------------------------------------------------- */

@@ -16,6 +16,11 @@ bool mixer_id_is_hashed(const struct ipm_id *id);
 /* *out: with < >; printing ASCII that fits into a line. */
 int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id, const char **out);
 
+/* An X.400 reply mostly names its parent alone, but mail programs thread by all of References
+ * (RFC 5322 3.6.4). id: with or without < >. *references: empty if none are known. */
+int mixer_note_thread(const struct mixer *m, struct slice id, struct slice references);
+int mixer_find_thread(const struct mixer *m, struct slice id, struct slice *references);
+
 /* A Message-ID, with < >, for what has none: the same for the same seed and number. */
 int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned number,
                           const char **out);

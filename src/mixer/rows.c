@@ -7,7 +7,9 @@ enum { KEY_DIGEST = 32 };
 
 static enum mixer_table table_of(enum mixer_row kind)
 {
-    return kind == MIXER_ROW_IPM_ID || kind == MIXER_ROW_MESSAGE_ID ? MIXER_IDS : MIXER_SENT;
+    return kind == MIXER_ROW_IPM_ID || kind == MIXER_ROW_MESSAGE_ID || kind == MIXER_ROW_THREAD
+               ? MIXER_IDS
+               : MIXER_SENT;
 }
 
 int mixer_recall(const struct mixer *m, enum mixer_row kind, struct slice name, struct slice *value)

@@ -10,6 +10,7 @@ enum mixer_row {
     /* ids */
     MIXER_ROW_IPM_ID = 'x',     /* Message-ID written for an IPM identifier: its TLV */
     MIXER_ROW_MESSAGE_ID = 'h', /* what a Message-ID has become: its own spelling */
+    MIXER_ROW_THREAD = 'p',     /* Message-ID: those of the messages before it, as in References */
     /* sent, to X.400 */
     MIXER_ROW_MAIL = 'i',    /* MTS identifier, originator: SMTP envelope and header */
     MIXER_ROW_SUBJECT = 's', /* Message-ID, originator: subject */

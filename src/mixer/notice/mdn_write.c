@@ -52,7 +52,7 @@ static const char *put_from(struct letter *l, const struct mdn *mdn)
     return address ? address : "postmaster";
 }
 
-static void put_receipt(struct letter *l, const struct ipm_receipt *receipt)
+static void put_receipt(struct letter *l, const struct ipm_receipt *receipt, bool subject_is_told)
 {
     const char *mode = receipt->acknowledgment_mode ? "automatically" : "manually";
     struct mixer_time t;
@@ -61,7 +61,11 @@ static void put_receipt(struct letter *l, const struct ipm_receipt *receipt)
     if (mixer_utctime_read(receipt->receipt_time, &t))
         buf_printf(&l->words, " at %s", mixer_date(t).text);
     buf_printf(&l->words, "\n\nThis notification was generated %s.\n", mode);
-    letter_quote(l, "The following extra information was given:\n ", receipt->suppl_receipt_info);
+    if (!subject_is_told ||
+        !slice_eq(slice_sub(receipt->suppl_receipt_info, 0, strlen("Subject: ")),
+                  SLICE_LIT("Subject: ")))
+        letter_quote(l, "The following extra information was given:\n ",
+                     receipt->suppl_receipt_info);
     buf_printf(&l->fields, "Disposition: manual-action/MDN-sent-%s; displayed\r\n", mode);
 }
 
@@ -157,7 +161,7 @@ static void compose(struct letter *l, const struct mdn *mdn)
     letter_field(l, "Final-Recipient", "rfc822;", from);
     letter_field(l, "Original-Message-ID", "", mdn->original_id);
     switch (choice->which) {
-    case IPM_NOTIFY_RECEIPT: put_receipt(l, &choice->receipt); break;
+    case IPM_NOTIFY_RECEIPT: put_receipt(l, &choice->receipt, mdn->subject && *mdn->subject); break;
     case IPM_NOTIFY_NON_RECEIPT: put_non_receipt(l, &choice->non_receipt); break;
     default: put_others(l, &choice->other); break;
     }

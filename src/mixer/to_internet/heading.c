@@ -44,7 +44,7 @@ static void add_ids(struct draft *d, const struct ber_list *ids)
 static void put_ids(struct draft *d, const struct draft_message *message)
 {
     const struct ipm_heading *h = message->ipm.heading;
-    const struct slice references = carried_find(&message->fields, "references");
+    struct slice references = carried_find(&message->fields, "references");
     const char *own = NULL, *answered;
 
     learn_ids(d, carried_find(&message->fields, "message-id"));
@@ -60,6 +60,8 @@ static void put_ids(struct draft *d, const struct draft_message *message)
     draft_field(d, "Message-ID", own);
     answered = message_id(d, h->replied_to_ipm);
     draft_field(d, "In-Reply-To", answered);
+    if (answered && !references.len && !h->related_ipms.count)
+        draft_ok(d, mixer_find_thread(d->m, slice_str(answered), &references));
     if (references.len && references.len < IDS_ROOM)
         buf_slice(&d->value, references);
     else

@@ -129,6 +129,12 @@ static void map_identifiers(struct heading *h)
         h->out.in_reply_to = map_id(h, "In-Reply-To", answered);
     h->out.related = map_ids(h, answered.len ? "References" : "References|In-Reply-To");
     h->out.obsoletes = map_ids(h, "Supersedes|Obsoletes");
+    if (own.len && h->message == h->in->mail->message) {
+        const char *field = mime_find(h->message, "References") ? "References" : "In-Reply-To";
+
+        inbound_ok(h->in,
+                   mixer_note_thread(h->in->m, own, slice_str(mime_find_raw(h->message, field))));
+    }
 }
 
 /* ---- the others ------------------------------------------------------------------------------ */

@@ -116,6 +116,7 @@ static void a_receipt_names_subject_and_message_id(void **state)
     assert_string_equal(mime_find_raw(mdn->parts[1].groups, "Original-Recipient"),
                         "rfc822;" ANN_MAIL);
     expect_within(rig_read(rig, &mdn->parts[0].text), "with the subject: Figures");
+    assert_null(slice_find(rig->mails->data, SLICE_LIT("Subject: Figures")));
     assert_null(leave(rig, rig_message(rig, FOREIGN, KIM, NULL), ipn).p);
 }
 

@@ -333,6 +333,24 @@ static void only_mail_that_came_in_leaves_with_its_internet_author(void **state)
     expect_field(outgoing_send(&o), "From", JO);
 }
 
+static void a_reply_that_names_only_its_parent_gets_the_thread(void **state)
+{
+    struct rig *rig = *state;
+    struct outgoing o = outgoing_new(rig, NULL);
+    const char *references;
+
+    to_x400(rig, "Message-ID: <2@x>\r\nIn-Reply-To: <1@x>\r\n\r\nx");
+    o.ipm.in_reply_to.local = "2(a)x";
+    expect_field(outgoing_send(&o), "References", "<1@x> <2@x>");
+
+    to_x400(rig, PRINTF("Message-ID: <9@x>\r\nReferences: <1@x> <2@x>%s <8@x>\r\n\r\nx",
+                        repeated(rig, " <5@x>", 5000).p));
+    o.ipm.in_reply_to.local = "9(a)x";
+    references = mime_find_raw(outgoing_send(&o), "References");
+    expect_within(slice_str(references), "<1@x> <5@x>");
+    expect_within(slice_str(references), "<5@x> <8@x> <9@x>");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -345,6 +363,7 @@ int main(void)
         RIG_TEST(display_names_come_back_whole),
         RIG_TEST(a_strict_gateway_keeps_the_parameters_of_multiparts),
         RIG_TEST(only_mail_that_came_in_leaves_with_its_internet_author),
+        RIG_TEST(a_reply_that_names_only_its_parent_gets_the_thread),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
