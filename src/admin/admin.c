@@ -144,6 +144,7 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     admin->epoll = -1;
     list_init(&admin->waiting);
     list_init(&admin->stalled);
+    list_init(&admin->inner);
     list_init(&admin->followers);
     list_init(&admin->clients);
     admin->socket = strdup(params->socket);
@@ -193,6 +194,8 @@ void admin_free(struct admin **admin)
     admin_retry_uploads(a, true);
     admin_follow_run(a, true);
     aside_free(&a->aside);
+    while (!list_empty(&a->inner))
+        admin_inner_run(a);
     MHD_run(a->daemon);
     json_decref(a->keys);
     release(a);
@@ -226,7 +229,7 @@ int admin_timeout_ms(const struct admin *admin)
         least = sooner(least, admin->next_poll_ms);
     if (!list_empty(&admin->stalled))
         least = sooner(least, admin->next_retry_ms);
-    if (!admin->changing && !list_empty(&admin->waiting))
+    if ((!admin->changing && !list_empty(&admin->waiting)) || !list_empty(&admin->inner))
         least = 0;
     return least == INT64_MAX ? -1 : (int)least;
 }
@@ -251,6 +254,7 @@ void admin_run(struct admin *admin)
     admin_clients_check(admin);
     admin_follow_run(admin, false);
     admin_retry_uploads(admin, false);
+    admin_inner_run(admin);
     MHD_run(admin->daemon);
     run_waiting(admin);
 }

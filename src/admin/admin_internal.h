@@ -6,6 +6,7 @@
 
 #include "admin/admin.h"
 #include "admin/aside.h"
+#include "admin/inner.h"
 #include "api/path.h"
 #include "api/rights.h"
 #include "base/list.h"
@@ -64,12 +65,13 @@ extern const char admin_schemas[];
 /* What a handler is in the middle of. */
 struct admin_reply {
     struct admin *admin;
-    struct MHD_Connection *connection;
-    struct MHD_Response *response; /* the answer, when finished */
+    struct MHD_Connection *connection; /* NULL: see inner.h */
+    struct MHD_Response *response;     /* the answer, when finished */
     unsigned status;
     bool finished;
     bool suspended;
     bool unconfirmed; /* the person has not lately given the password again */
+    unsigned rights;  /* of who asks */
     char user[ADMIN_USER_MAX];
 };
 
@@ -83,6 +85,7 @@ struct request {
     struct admin_reply reply; /* first: admin_reply and request are cast into each other */
     const struct route *route;
     struct route_match match;
+    json_t *described; /* what one without a connection is made from */
     struct buf body;
     struct upload upload;
     uint64_t digest; /* of envelope and content, */
@@ -120,7 +123,10 @@ struct admin {
     unsigned connected; /* all clients */
     struct list followers;
     int64_t next_poll_ms;
-    json_t *keys; /* of submissions; may be NULL */
+    json_t *keys;      /* of submissions; may be NULL */
+    struct list inner; /* requests without a connection whose answers can go on */
+    admin_divert_fn *divert;
+    void *divert_ctx;
     bool stopping;
 };
 
@@ -132,6 +138,7 @@ void admin_resume(struct admin *admin, struct MHD_Connection *connection);
 /* NULL: not given. */
 const char *request_param(const struct request *request, const char *name);
 bool request_flag(const struct request *request, const char *name);
+bool request_says_yes(const char *value);
 /* "yes" must not pass for no. False after an error reply. */
 bool request_check_flag(struct request *request, const char *name);
 /* The default when absent; false after an error reply when it is not in min..max. */
@@ -180,6 +187,15 @@ void admin_reply_text(struct admin_reply *reply, const char *content_type, struc
 void admin_reply_errors(struct admin_reply *reply, const struct conf_errors *errors);
 void admin_reply_status(struct admin_reply *reply, unsigned status, const char *error,
                         const char *message);
+
+/* ---- inner.c --------------------------------------------------------------------------------- */
+
+/* With pieces, or else with text. */
+void admin_inner_finish(struct admin_reply *reply, unsigned status, const char *text,
+                        const struct admin_pieces *pieces);
+void admin_inner_resume(struct admin_reply *reply);
+/* One step of one answer. */
+void admin_inner_run(struct admin *admin);
 
 /* ---- change.c -------------------------------------------------------------------------------- */
 

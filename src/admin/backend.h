@@ -89,6 +89,8 @@ enum admin_queue_action {
     ADMIN_QUEUE_PRIORITY,
 };
 
+enum { ADMIN_PAGE_ROWS = 100 }; /* unless a request has a limit */
+
 struct admin_queue_filter {
     const char *value[QUEUE_FILTER_COUNT]; /* of each of QUEUE_FILTERS; NULL: all */
     unsigned limit;                        /* at most so many, 1..10000 */

@@ -5,13 +5,7 @@
 #include "base/limits.h"
 #include "base/words.h"
 
-enum {
-    LIMIT_DEFAULT = 100,
-    LIMIT_MAX = 10000,
-    TRACK_MAX = 1000,
-    UNABLE_TO_TRANSFER = 1,
-    CODE_MAX = 32767
-};
+enum { LIMIT_MAX = 10000, TRACK_MAX = 1000, UNABLE_TO_TRANSFER = 1, CODE_MAX = 32767 };
 
 #define BACKEND(request) (request)->reply.admin->params.backend
 #define CTX(request)     (request)->reply.admin->params.backend_ctx
@@ -123,7 +117,7 @@ void admin_get_queue(struct request *request)
 {
     struct admin_queue_filter filter = {.sort = request_param(request, "sort"),
                                         .cursor = request_param(request, "cursor")};
-    int64_t limit = LIMIT_DEFAULT;
+    int64_t limit = ADMIN_PAGE_ROWS;
 
     if (!request_int(request, "limit", &limit, 1, LIMIT_MAX) ||
         !request_int(request, "after", &filter.after, 0, INT64_MAX) ||
@@ -236,7 +230,7 @@ static void search_track(struct request *request)
         .recipient = request_param(request, "recipient"),
         .until_ms = INT64_MAX,
     };
-    int64_t limit = LIMIT_DEFAULT;
+    int64_t limit = ADMIN_PAGE_ROWS;
 
     if (!request_int(request, "since-ms", &filter.since_ms, 0, INT64_MAX) ||
         !request_int(request, "until-ms", &filter.until_ms, 0, INT64_MAX) ||

@@ -109,6 +109,7 @@ bool admin_peer_may(struct admin_reply *reply, unsigned rights, char *why, size_
     snprintf(reply->user, sizeof(reply->user), "%s", peer.name);
     if (person)
         has = peer.console ? read_person(person, reply) : 0;
+    reply->rights = has;
     if (!(rights & ~has))
         return true;
     if (person && !peer.console)

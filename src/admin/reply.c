@@ -24,6 +24,10 @@ static const struct {
     {X4_EBOUNDS, MHD_HTTP_BAD_REQUEST, "out-of-bounds"},
     {X4_ECONFIG, MHD_HTTP_UNPROCESSABLE_CONTENT, "configuration"},
     {X4_EBUSY, MHD_HTTP_SERVICE_UNAVAILABLE, "busy"},
+    {X4_EAGAIN, MHD_HTTP_SERVICE_UNAVAILABLE, "busy"},
+    {X4_ELOST, MHD_HTTP_SERVICE_UNAVAILABLE, "busy"},
+    {X4_EFENCED, MHD_HTTP_SERVICE_UNAVAILABLE, "busy"},
+    {X4_ESTALE, MHD_HTTP_CONFLICT, "changed-meanwhile"},
     {X4_EFULL, MHD_HTTP_INSUFFICIENT_STORAGE, "full"},
     {X4_EREADONLY, MHD_HTTP_INSUFFICIENT_STORAGE, "read-only"},
     {X4_ETIMEOUT, MHD_HTTP_GATEWAY_TIMEOUT, "timeout"},
@@ -55,26 +59,38 @@ void admin_reply_response(struct admin_reply *reply, unsigned status, struct MHD
         admin_change_ended(request);
 }
 
+static struct MHD_Response *copy_of(struct slice text)
+{
+    return MHD_create_response_from_buffer(text.len, (void *)(uintptr_t)text.p,
+                                           MHD_RESPMEM_MUST_COPY);
+}
+
 void admin_reply_text(struct admin_reply *reply, const char *content_type, struct slice text)
 {
-    struct MHD_Response *response =
-        MHD_create_response_from_buffer(text.len, (void *)(uintptr_t)text.p, MHD_RESPMEM_MUST_COPY);
+    admin_reply_response(reply, MHD_HTTP_OK, copy_of(text), content_type);
+}
 
-    admin_reply_response(reply, MHD_HTTP_OK, response, content_type);
+void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json)
+{
+    admin_reply_response(reply, status, copy_of(json), "application/json");
 }
 
 static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)
 {
     char *text = body ? json_dumps(body, JSON_COMPACT) : NULL;
-    struct MHD_Response *response = text ? MHD_create_response_from_buffer_with_free_callback(
-                                               strlen(text), text, conf_json_text_free)
-                                         : NULL;
+    struct MHD_Response *response = text && reply->connection
+                                        ? MHD_create_response_from_buffer_with_free_callback(
+                                              strlen(text), text, conf_json_text_free)
+                                        : NULL;
 
     admin_key_settle((struct request *)(void *)reply, status == MHD_HTTP_OK ? body : NULL);
     json_decref(body);
+    if (reply->connection)
+        admin_reply_response(reply, status, response, "application/json");
+    else
+        admin_inner_finish(reply, status, text, NULL);
     if (!response)
         conf_json_text_free(text);
-    admin_reply_response(reply, status, response, "application/json");
 }
 
 void admin_reply_json(struct admin_reply *reply, json_t *body)
@@ -178,9 +194,14 @@ static void end_pieces(void *ctx)
 
 void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces)
 {
-    struct pieces *p = calloc(1, sizeof(*p));
     struct MHD_Response *response = NULL;
+    struct pieces *p;
 
+    if (!reply->connection) {
+        admin_inner_finish(reply, MHD_HTTP_OK, NULL, pieces);
+        return;
+    }
+    p = calloc(1, sizeof(*p));
     if (p) {
         p->how = *pieces;
         p->reply = reply;

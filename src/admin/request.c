@@ -4,23 +4,34 @@
 #include "base/error.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 const char *request_param(const struct request *request, const char *name)
 {
+    if (!request->reply.connection)
+        return json_string_value(
+            json_object_get(json_object_get(request->described, "params"), name));
     return MHD_lookup_connection_value(request->reply.connection, MHD_GET_ARGUMENT_KIND, name);
 }
 
 /* "?dry-run", "?dry-run=1" and "?dry-run=true" say yes. */
+bool request_says_yes(const char *value)
+{
+    return !value || !*value || strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
+}
+
 bool request_flag(const struct request *request, const char *name)
 {
     const char *value = NULL;
     size_t size = 0;
 
+    if (!request->reply.connection)
+        return admin_described_flag(request->described, name);
     if (MHD_lookup_connection_value_n(request->reply.connection, MHD_GET_ARGUMENT_KIND, name,
                                       strlen(name), &value, &size) == MHD_NO)
         return false;
-    return !value || size == 0 || strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
+    return (size == 0 || *value) && request_says_yes(value);
 }
 
 bool request_check_flag(struct request *request, const char *name)
@@ -70,9 +81,11 @@ void request_refuse_json(struct request *request, const json_error_t *error)
 
 json_t *request_json(struct request *request)
 {
-    json_error_t error;
-    json_t *json = json_loadb((const char *)buf_view(&request->body).p, request->body.len,
-                              JSON_REJECT_DUPLICATES, &error);
+    json_error_t error = {.line = 0};
+    json_t *json = request->described
+                       ? json_incref(json_object_get(request->described, "body"))
+                       : json_loadb((const char *)buf_view(&request->body).p, request->body.len,
+                                    JSON_REJECT_DUPLICATES, &error);
 
     if (!json)
         request_refuse_json(request, &error);
@@ -116,13 +129,21 @@ static void refuse_long(struct request *request)
                       request->body.max);
 }
 
+static bool may(struct admin_reply *reply, unsigned rights, char *why, size_t size)
+{
+    if (reply->connection)
+        return admin_peer_may(reply, rights, why, size);
+    snprintf(why, size, "%s may not do this", reply->user);
+    return !(rights & ~reply->rights);
+}
+
 bool request_admit(struct request *request, unsigned rights, const char *method, const char *path)
 {
     const struct admin_params *params = &request->reply.admin->params;
     const unsigned secrets = request_flag(request, "secrets") ? API_CONFIGURE : 0;
     char why[2 * ADMIN_USER_MAX];
 
-    if (admin_peer_may(&request->reply, rights | secrets, why, sizeof(why)))
+    if (may(&request->reply, rights | secrets, why, sizeof(why)))
         return true;
     LOG_EVENT(params->log, params->wall ? params->wall(params->wall_ctx) : 0, EVENT_ADMIN_DENIED,
               EV_STR("user", request->reply.user), EV_STR("method", method), EV_STR("path", path));
@@ -214,14 +235,17 @@ static void take_data(struct request *request, const char *data, size_t *size)
 
 static void dispatch(struct request *request)
 {
+    const struct admin *admin = request->reply.admin;
+
     request->dispatched = true;
-    if (request->reply.admin->stopping)
+    if (admin->stopping)
         refuse_stopping(request);
     if (request->reply.finished || !admin_confirm_request(request))
         return;
     if (request->route->body == BODY_SUBMISSION)
         admin_upload_end(request);
-    else
+    else if (!admin->divert || !admin->divert(admin->divert_ctx, request->route->method,
+                                              request->route->path, &request->reply))
         request->route->handler(request);
 }
 
@@ -289,6 +313,8 @@ void admin_reply_resume(struct admin_reply *reply)
 {
     struct request *request = (struct request *)(void *)reply;
 
+    if (!reply->connection)
+        admin_inner_resume(reply);
     if ((request->upload.waiting || reply->finished) && reply->suspended) {
         list_remove(&request->link);
         reply->suspended = false;

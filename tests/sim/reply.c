@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
-#include "admin/admin.h"
+#include "admin/inner.h"
 #include "base/error.h"
 
 #include <stdio.h>
@@ -113,6 +113,14 @@ void admin_aside(struct admin *admin, void (*run)(void *ctx), void *ctx)
 {
     (void)admin;
     run(ctx);
+}
+
+bool admin_work_alone(struct admin *admin, void (*run)(void *ctx), void (*done)(void *ctx),
+                      void *ctx)
+{
+    admin_aside(admin, run, ctx);
+    done(ctx);
+    return true;
 }
 
 void admin_events_changed(struct admin *admin)
