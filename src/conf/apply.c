@@ -123,12 +123,13 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
         conf_error_add(spot, "a %s needs attributes; null removes the object", class_->name);
         return;
     }
-    json = conf_normal_object(spot, class_, object, old ? old->json : known, run->base);
-    if (old && json_equal(old->json, json)) { /* nothing changes */
+    json = conf_normal_object(spot, class_, object, old && !known ? old->json : known, run->base);
+    if (old && json_equal(old->json, json) &&
+        (!known || old->revision == revision)) { /* nothing changes */
         entry = conf_entry_ref(slot->entry);
         json_decref(json);
     } else {
-        entry = conf_entry_new(old ? old->dn : spot->dn, class_, json);
+        entry = conf_entry_new(old && !known ? old->dn : spot->dn, class_, json);
         if (entry)
             entry->slot.object.revision = revision;
     }
@@ -190,10 +191,10 @@ static void read_head(struct run *run, const struct conf_document *document)
     }
 }
 
-int directory_apply(const struct directory *from, const struct conf_document *document,
-                    enum directory_mode mode, struct directory **out, struct conf_errors *errors)
+static int apply(struct run run, const struct conf_document *document, enum directory_mode mode,
+                 struct directory **out)
 {
-    struct run run = {.from = from, .errors = errors, .loading = from->loading != NULL};
+    struct conf_errors *errors = run.errors;
     int result;
 
     *out = NULL;
@@ -206,11 +207,18 @@ int directory_apply(const struct directory *from, const struct conf_document *do
     else
         result = errors->count > 0 ? X4_ECONFIG : X4_OK;
     if (result == X4_OK)
-        result = conf_builder_finish(&run.builder, from, mode == DIRECTORY_REPLACE, out, errors);
+        result =
+            conf_builder_finish(&run.builder, run.from, mode == DIRECTORY_REPLACE, out, errors);
     else
         conf_builder_free(&run.builder);
     free(run.base);
     return result;
+}
+
+int directory_apply(const struct directory *from, const struct conf_document *document,
+                    enum directory_mode mode, struct directory **out, struct conf_errors *errors)
+{
+    return apply((struct run){.from = from, .errors = errors}, document, mode, out);
 }
 
 /* Sets one object; object NULL: removes it. */
@@ -282,16 +290,24 @@ void directory_load_revision(struct directory *directory, int64_t revision)
     directory->revision = revision;
 }
 
+int directory_finish_after(struct directory *loaded, const struct directory *before,
+                           struct directory **out, struct conf_errors *errors)
+{
+    const struct run run = {.from = before, .errors = errors, .loading = true};
+    struct conf_document document = {.root = json_pack("{s:O?}", "objects", loaded->loading)};
+    const int result = document.root ? apply(run, &document, DIRECTORY_REPLACE, out) : X4_ENOMEM;
+
+    conf_document_free(&document);
+    if (result == X4_OK)
+        (*out)->revision = loaded->revision;
+    return result;
+}
+
 int directory_finish(struct directory *directory, struct conf_errors *errors)
 {
-    struct conf_document document = {.root = json_object()};
     struct directory *built = NULL;
-    int result = X4_ENOMEM;
+    const int result = directory_finish_after(directory, directory, &built, errors);
 
-    if (json_object_set(document.root, "objects",
-                        directory->loading ? directory->loading : json_null()) == 0)
-        result = directory_apply(directory, &document, DIRECTORY_REPLACE, &built, errors);
-    conf_document_free(&document);
     if (result == X4_OK) {
         const struct sorted objects = directory->objects, addresses = directory->addresses;
 

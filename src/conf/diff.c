@@ -22,6 +22,7 @@ static void note_removed(void *ctx, void *before, void *after)
     c->removed = slot->entry;
 }
 
+/* Over several revisions an object can have been changed, and changed back. */
 static void tell_others(void *ctx, void *before, void *after)
 {
     const struct comparison *c = ctx;
@@ -29,7 +30,8 @@ static void tell_others(void *ctx, void *before, void *after)
 
     if (!old)
         c->each(c->ctx, DIRECTORY_ADDED, NULL, &slot->object);
-    else if (slot && !json_equal(old->entry->json, slot->entry->json))
+    else if (slot && (old->object.revision != slot->object.revision ||
+                      !json_equal(old->entry->json, slot->entry->json)))
         c->each(c->ctx, DIRECTORY_CHANGED, &old->object, &slot->object);
 }
 

@@ -82,6 +82,10 @@ int directory_load(struct directory *directory, const char *dn, const char *clas
                    json_t *json);
 void directory_load_revision(struct directory *directory, int64_t revision);
 int directory_finish(struct directory *directory, struct conf_errors *errors);
+/* Instead of that: a snapshot of what was loaded that shares unchanged objects with an older one.
+ */
+int directory_finish_after(struct directory *loaded, const struct directory *before,
+                           struct directory **out, struct conf_errors *errors);
 
 enum directory_change { DIRECTORY_ADDED, DIRECTORY_CHANGED, DIRECTORY_REMOVED };
 /* A change of an mta-defaults object shows as its own change only, not in the connectors that
