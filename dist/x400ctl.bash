@@ -19,6 +19,7 @@ _x400ctl_values() { # PLACEHOLDER DOC
     NAME) _x400ctl_names ;;
     CLASS) printf '%s\n' organization site mta-defaults server stack connector mailbox list \
         gateway alias mapping ;;
+    NODE) "${_x400ctl[@]}" --json node list 2>/dev/null | sed -n 's/^ *"node": "\(.*\)".*/\1/p' ;;
     ENTRY) printf '%s\n' first last ;;
     ITEM) "${_x400ctl[@]}" --json queue list 2>/dev/null | sed -n 's/^ *"item": \([0-9]*\).*/\1/p' ;;
     PRIORITY | KIND | LEVEL | STATE) # "report to request: none, non-delivery (default) or delivery"

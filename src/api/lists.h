@@ -63,6 +63,7 @@ enum { QUEUE_FILTERS(INDEX) QUEUE_FILTER_COUNT };
     X("connector", json_string(c->dn), NULL, NULL)                                                 \
     X("name", json_string(conf_dn_leaf(c->dn)), "CONNECTOR", table_add_member)                     \
     X("state", json_string(connector_state(c)), "=STATE", table_add_member)                        \
+    X("home", NULL, "?=HOME", table_add_member) /* by control/connectors.c */                      \
     X("schedule", json_string(conf_str(c->profile.object, "schedule")), "SCHEDULE",                \
       table_add_member)                                                                            \
     X("enabled", json_boolean(c->profile.enabled), NULL, NULL)                                     \

@@ -5,6 +5,7 @@
 #include "control/alerts.h"
 #include "control/event_row.h"
 #include "control/internal.h"
+#include "store/shared.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -186,10 +187,12 @@ static void commit(struct act_order *o)
         if (txn && put_notes(o, txn, group, row))
             store_abandon(&txn);
     }
-    if (txn)
-        store_commit(&txn, stored, o);
-    else
+    if (!txn) {
         stored(o, X4_ENOMEM);
+        return;
+    }
+    store_tell(txn, STORE_NEWS_NOTE, 0, ALERT_NEWS);
+    store_commit(&txn, stored, o);
 }
 
 static void begin(struct control *c, enum act act, json_t *body, struct admin_reply *reply)

@@ -12,6 +12,7 @@
 enum {
     GROUPS_MOST = 2048, /* further ones appear when some have been acknowledged */
     EVENTS_AT_ONCE = 256,
+    GROUPS_AT_ONCE = 16,
     EXPIRY_CHECK_MS = 3600 * 1000,
 };
 
@@ -27,6 +28,7 @@ struct group {
     struct tally counted;
     struct tally shown; /* stays while the group is counted again, so that no alert flickers */
     bool recounting;
+    bool doubted;  /* mark and words may be out of date */
     json_t *words; /* {text, connector, peer, mta-name, taken} of the last event shown */
     char key[];
 };
@@ -264,6 +266,27 @@ void control_alert_changed(struct control *c, const char *group)
     if (g->mark.up_to != before.up_to || g->mark.quiet_until_ms != before.quiet_until_ms)
         recount(c->alerts, g);
     read_words(c, g);
+}
+
+void control_alerts_doubt(struct control *c)
+{
+    for (size_t i = 0; c->alerts && i < c->alerts->count; i++)
+        c->alerts->groups[i]->doubted = true;
+}
+
+void control_alerts_review(struct control *c)
+{
+    int left = c->alerts && c->admin ? GROUPS_AT_ONCE : 0;
+
+    for (size_t i = 0; left > 0 && i < c->alerts->count; i++) {
+        struct group *g = c->alerts->groups[i];
+
+        if (!g->doubted)
+            continue;
+        g->doubted = false;
+        control_alert_changed(c, g->key);
+        left--;
+    }
 }
 
 static const char *text_in(const json_t *object, const char *name)

@@ -26,4 +26,8 @@ json_t *control_unacknowledged(struct control *c);
 void control_alerts_follow(struct control *c);
 /* The notes about this group (control/event_group.h) have changed. */
 void control_alert_changed(struct control *c, const char *group);
+/* Another node may have changed some notes. Each review then reads those of a few groups again. */
+enum { ALERT_NEWS = 1 }; /* store_news.about of such a STORE_NEWS_NOTE */
+void control_alerts_doubt(struct control *c);
+void control_alerts_review(struct control *c);
 void control_alerts_free(struct control *c);

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Matters: findings over time. One begins when a rule first holds, and is forgotten a minute after
- * it has ceased to. Owner and comment are notes in the store, so they outlast a restart. */
+ * it has ceased to. Owner and comment are notes in the store, so they outlast a restart. Of
+ * several nodes one has the matter, and reads its note when it comes to have it. */
 #include "control/attention.h"
 
 #include "base/error.h"
 #include "conf/console.h"
 #include "control/internal.h"
+#include "mta/home.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,7 +22,8 @@ enum {
     LISTED_MAX = 100,
     MATTERS_MAX = 8192,
     COMMENT_MAX = 500,
-    ID_MAX = CONF_DN_MAX + 64,
+    ID_MAX = CONF_DN_MAX + 256,
+    NOTE_MS = 14 * 24 * 3600 * 1000, /* in a shared store: who should delete it may have died */
 };
 #define TOPIC SLICE_LIT("attention")
 
@@ -138,18 +141,40 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
 
 /* ---- looking --------------------------------------------------------------------------------- */
 
+static bool load_note(void *ctx, const struct store_note *row)
+{
+    struct attention *a = ctx;
+    json_t *stored = json_loadb((const char *)row->json.p, row->json.len, 0, NULL);
+    json_t *note = json_object_get(stored, "note");
+    const char *id = noted(note, "id", NULL);
+    struct matter *m = id ? find_or_add(a, id) : NULL;
+
+    if (m && !m->note) {
+        m->note = json_incref(note);
+        m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
+        m->forget_at = a->io->ops->now(a->io) + RETURN_MS;
+    }
+    json_decref(stored);
+    return true;
+}
+
 static void found(void *ctx, const struct finding *f)
 {
     struct attention *a = ctx;
     struct mta *mta = a->c->p.mta;
+    const bool own = a->c->roster && !f->duty;
     char id[ID_MAX];
     struct matter *m;
 
-    snprintf(id, sizeof(id), "%s:%s%s", f->rule, f->part ? f->part : "",
-             f->object ? f->object : "");
+    snprintf(id, sizeof(id), "%s%s%s:%s%s", f->rule, own ? "@" : "", own ? a->c->p.node : "",
+             f->part ? f->part : "", f->object ? f->object : "");
     m = find_or_add(a, id);
     if (!m || m->found)
         return;
+    if (!m->since_ms && a->c->roster)
+        store_scan_notes(mta_store(mta),
+                         &(struct store_note_range){TOPIC, slice_str(id), slice_str(id)}, load_note,
+                         a);
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
         if (!f->event)
@@ -158,6 +183,9 @@ static void found(void *ctx, const struct finding *f)
                       EV_STR("detail", f->text));
     }
     m->finding = *f;
+    if (own)
+        m->finding.text =
+            arena_printf(&a->arenas[a->looks % 2], "On %s: %s", a->c->p.node, f->text);
     m->found = true;
     m->solved_ms = 0;
 }
@@ -173,6 +201,11 @@ static bool fade(struct attention *a, struct matter *m, struct arena *arena)
     const struct finding last = m->finding;
     const int64_t now = a->io->ops->now(a->io);
 
+    if (last.duty && !mta_is_home(last.duty) && !m->solved_ms) { /* another node goes on with it */
+        json_decref(m->note);
+        m->note = NULL;
+        return false;
+    }
     if (last.event)
         return false;
     if (last.text && !m->solved_ms) {
@@ -219,6 +252,7 @@ static void look(void *ctx)
         a->by_id[i]->found = false;
     drop_observations(a, NULL);
     attention_find(a->c, a->consoles, arena, found, a);
+    attention_find_nodes(a->c, arena, found, a);
     for (size_t i = 0; i < a->count; i++) {
         struct matter *m = a->by_id[i];
 
@@ -262,13 +296,14 @@ static json_t *matter_json(const struct matter *m)
     for (size_t i = 0; i < ATTENTION_OFFERS && f->offers[i].action; i++)
         json_array_append_new(offers, json_pack("{s:s, s:s*}", "action", f->offers[i].action,
                                                 "with", f->offers[i].with));
-    return json_pack("{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*}",
-                     "id", m->id, "rule", f->rule, "level", levels[f->level], "object", f->object,
-                     "headline", f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms,
-                     "solved-ms", m->solved_ms ? json_integer(m->solved_ms) : NULL, "count",
-                     (json_int_t)f->count, "alarm", f->alarm, "offers", offers, "owner",
-                     noted(m->note, "owner", f->owner), "comment",
-                     noted(m->note, "comment", f->comment), "event", event);
+    return json_pack(
+        "{s:s, s:s, s:s, s:s*, s:s, s:s, s:I, s:o*, s:I, s:b, s:o, s:s*, s:s*, s:o*, s:o*}", "id",
+        m->id, "rule", f->rule, "level", levels[f->level], "object", f->object, "headline",
+        f->headline, "text", f->text, "since-ms", (json_int_t)m->since_ms, "solved-ms",
+        m->solved_ms ? json_integer(m->solved_ms) : NULL, "count", (json_int_t)f->count, "alarm",
+        f->alarm, "offers", offers, "owner", noted(m->note, "owner", f->owner), "comment",
+        noted(m->note, "comment", f->comment), "event", event, "urgent",
+        f->urgent ? json_true() : NULL);
 }
 
 /* Stands for those that are not listed; first is the worst of them. */
@@ -311,8 +346,10 @@ static void keep_note(struct attention *a, const struct matter *m, struct admin_
     struct store_txn *txn = wait ? store_begin(control_store(a->c)) : NULL;
 
     if (txn) {
+        const int64_t until_ms = a->c->roster ? mta_wall(a->c->p.mta) + NOTE_MS : INT64_MAX;
+
         store_put_note(txn,
-                       &(struct store_note){TOPIC, slice_str(m->id), INT64_MAX, slice_str(text)});
+                       &(struct store_note){TOPIC, slice_str(m->id), until_ms, slice_str(text)});
         store_commit(&txn, control_wait_done, wait);
     } else if (wait) {
         control_wait_done(wait, X4_ENOMEM);
@@ -361,23 +398,6 @@ void control_attend(void *ctx, const struct admin_query *query, struct admin_rep
     keep_note(c->attention, m, reply);
 }
 
-static bool load_note(void *ctx, const struct store_note *row)
-{
-    struct attention *a = ctx;
-    json_t *stored = json_loadb((const char *)row->json.p, row->json.len, 0, NULL);
-    json_t *note = json_object_get(stored, "note");
-    const char *id = noted(note, "id", NULL);
-    struct matter *m = id ? find_or_add(a, id) : NULL;
-
-    if (m && !m->note) {
-        m->note = json_incref(note);
-        m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
-        m->forget_at = a->io->ops->now(a->io) + RETURN_MS;
-    }
-    json_decref(stored);
-    return true;
-}
-
 struct attention *attention_new(struct control *c)
 {
     struct attention *a = calloc(1, sizeof(*a));
@@ -394,7 +414,9 @@ struct attention *attention_new(struct control *c)
     a->consoles = json_array();
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
-    store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note, a);
+    if (!c->roster)
+        store_scan_notes(control_store(c), &(struct store_note_range){.topic = TOPIC}, load_note,
+                         a);
     a->io->ops->timer_set(a->timer, LOOK_MS);
     return a;
 }

@@ -31,12 +31,16 @@ struct finding {
         const char *with;
     } offers[ATTENTION_OFFERS];
     const char *owner, *comment; /* of events that have been taken */
+    /* Of several nodes, the home of this queue looks after it; NULL: it is about this node. */
+    const struct mta_queue *duty;
 };
 
 /* Tests all rules. consoles: their latest observations. Texts are made in the arena. */
 typedef void finding_fn(void *ctx, const struct finding *finding);
 void attention_find(struct control *c, const json_t *consoles, struct arena *arena,
                     finding_fn *found, void *ctx);
+/* Those about nodes. */
+void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *found, void *ctx);
 
 struct attention;
 struct attention *attention_new(struct control *c); /* NULL: out of memory */

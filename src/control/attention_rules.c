@@ -8,6 +8,7 @@
 #include "control/internal.h"
 #include "control/overdue.h"
 #include "control/queue.h"
+#include "mta/home.h"
 
 #include <stdio.h>
 
@@ -22,6 +23,7 @@ struct subject {
     void *ctx;
     const json_t *problem;         /* EACH_PROBLEM */
     const struct mta_queue *queue; /* EACH_QUEUE: of a connector, not empty */
+    const struct mta_queue *duty;
     const char *name;
     struct x400_figures connector;
     const struct control_alert *alert; /* EACH_ALERT */
@@ -472,6 +474,7 @@ static bool not_acknowledged(const struct subject *s, struct finding *f)
 
 enum scope {
     ONCE,
+    QUARANTINE,
     EACH_PROBLEM,
     EACH_CONNECTOR,
     EACH_QUEUE,
@@ -501,7 +504,7 @@ static const struct rule {
     {"refused", EACH_ALERT, ATTENTION_REFUSED, false, peer_refused},
     {"closed", EACH_QUEUE, ATTENTION_LOOK, false, is_closed},
     {"held", EACH_QUEUE, ATTENTION_LOOK, false, held_long},
-    {"quarantine", ONCE, ATTENTION_LOOK, false, in_quarantine},
+    {"quarantine", QUARANTINE, ATTENTION_LOOK, false, in_quarantine},
     {"dead-letters", ONCE, ATTENTION_LOOK, false, dead_letters},
     {"events", EACH_ALERT, ATTENTION_LOOK, false, not_acknowledged},
     {"disk", ONCE, ATTENTION_SOON, false, disk_fills},
@@ -517,12 +520,13 @@ static void test_rules(const struct subject *s, enum scope scope)
         const struct rule *r = &rules[i];
         struct finding f;
 
-        if (r->scope != scope)
+        if (r->scope != scope || (s->duty && !mta_is_home(s->duty)))
             continue;
         f = (struct finding){.rule = r->name,
                              .level = r->level,
                              .alarm = r->alarm,
                              .count = 1,
+                             .duty = s->duty,
                              .urgent = scope == EACH_PROBLEM};
         if (scope == EACH_CONNECTOR || scope == EACH_QUEUE) {
             f.object = s->queue->dn;
@@ -556,7 +560,6 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     for (size_t i = 0; (s.file = json_array_get(files, i)) != NULL; i++)
         test_rules(&s, EACH_FILE);
     json_decref(files);
-    test_rules(&s, ONCE);
     for (size_t i = 0; (s.console = json_array_get(consoles, i)) != NULL; i++) {
         const json_t *peers = json_object_get(s.console, "peers");
 
@@ -567,10 +570,15 @@ void attention_find(struct control *c, const json_t *consoles, struct arena *are
     while ((s.queue = mta_next_queue(c->p.mta, s.queue)) != NULL) {
         if (!x400_figures(s.queue, &s.connector))
             continue;
+        s.duty = s.queue;
         s.name = conf_dn_leaf(s.queue->dn);
         test_rules(&s, EACH_CONNECTOR);
         if (s.queue->count)
             test_rules(&s, EACH_QUEUE);
     }
+    s.duty = mta_find_queue(c->p.mta, "(quarantine)");
+    test_rules(&s, QUARANTINE);
+    s.duty = mta_find_queue(c->p.mta, "(upkeep)");
+    test_rules(&s, ONCE);
     control_each_alert(c, test_alert, &s);
 }

@@ -39,7 +39,9 @@ static void send_backup(void *ctx, int result)
     if (result) {
         admin_reply_error(b->reply, result, "%s",
                           result == X4_EBUSY ? "another backup is being made"
-                                             : x4_strerror(result));
+                          : result == X4_EUNSUPP && b->c->roster
+                              ? "the store is a database: use pg_basebackup or pg_dump"
+                              : x4_strerror(result));
         end_backup(b);
         return;
     }

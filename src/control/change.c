@@ -6,13 +6,17 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/change_routes.h"
+#include "control/reload.h"
 #include "control/revision.h"
+#include "control/roster.h"
+#include "mta/home.h"
+#include "store/shared.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { LOOKS_AT_ONCE = 256, PRINTED_AT_ONCE = 64 };
+enum { LOOKS_AT_ONCE = 256, PRINTED_AT_ONCE = 64, NODES_WAIT_MS = 5000, NODES_POLL_MS = 50 };
 
 /* ---- on a thread ----------------------------------------------------------------------------- */
 
@@ -59,8 +63,11 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
 
     if (!error && !change->dry_run) {
         p->txn = store_begin(control_store(c));
-        if (p->txn)
+        if (p->txn) {
+            store_expect(p->txn, c->version);
+            store_tell(p->txn, STORE_NEWS_DIRECTORY, c->version + 1, 0);
             directory_diff(change->before, change->after, put_change, p);
+        }
         error = p->txn ? p->error : X4_ENOMEM;
         p->revision_part = c->revision_part;
         if (!error)
@@ -86,10 +93,11 @@ struct change {
     struct prepared *prepared;
     bool dry_run;
     bool committing;
-    json_t *changes;  /* removed objects come first */
-    json_t *warnings; /* texts */
-    json_t *stranded; /* names of removed connectors that have a queue */
-    size_t looked_at; /* of the changes */
+    int64_t wait_until; /* for other nodes, once it is in force here; monotonic */
+    json_t *changes;    /* removed objects come first */
+    json_t *warnings;   /* texts */
+    json_t *stranded;   /* names of removed connectors that have a queue */
+    size_t looked_at;   /* of the changes */
     struct route_survey *survey;
     json_t *queued;       /* its result */
     json_t *not_reverted; /* of a revert */
@@ -132,7 +140,11 @@ static void change_free(struct change *ch)
 
 static void refuse_change(struct change *ch, int error)
 {
-    admin_reply_error(ch->reply, error, "%s", x4_strerror(error));
+    admin_reply_error(
+        ch->reply, error, "%s",
+        error == X4_ESTALE
+            ? "the configuration was changed meanwhile at another node; nothing was done"
+            : x4_strerror(error));
     change_free(ch);
 }
 
@@ -215,9 +227,9 @@ static void tell_stranded(const struct change *ch)
     {
         const struct mta_queue *q = mta_find_queue(mta, json_string_value(dn));
 
-        if (q && q->count)
-            LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_STRANDED, EV_INT("count", q->count),
-                      EV_STR("connector", q->dn));
+        if (q && mta_queue_length(q))
+            LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_CONFIG_STRANDED,
+                      EV_INT("count", mta_queue_length(q)), EV_STR("connector", q->dn));
     }
 }
 
@@ -282,9 +294,32 @@ static void tell_applied(const struct change *ch)
     control_audit_accounts(mta, ch->changes, admin_reply_user(ch->reply));
 }
 
+/* Whoever has the answer can count on the change at every node, or is told at which not. */
+static void wait_for_nodes(struct change *ch)
+{
+    const struct control *c = ch->c;
+    const struct roster_view *view = roster_view(c);
+    struct io *io = mta_io(c->p.mta);
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        const struct roster_node *n = &view->nodes[i];
+
+        if (n->dead || n->version >= c->version || n->epoch == store_epoch(control_store(c)))
+            continue;
+        if (io->ops->now(io) < ch->wait_until) {
+            io->ops->timer_set(ch->timer, NODES_POLL_MS);
+            return;
+        }
+        json_array_append_new(
+            ch->warnings, json_sprintf("node %s: the change is not in force there yet", n->name));
+    }
+    answer(ch);
+}
+
 static void change_done(void *ctx, int result)
 {
     struct change *ch = ctx;
+    struct io *io = mta_io(ch->c->p.mta);
 
     if (result) {
         refuse_change(ch, result);
@@ -294,7 +329,10 @@ static void change_done(void *ctx, int result)
     tell_stranded(ch);
     put_in_force(ch);
     tell_applied(ch);
-    answer(ch);
+    if (ch->c->roster)
+        control_set_version(ch->c, ch->c->version + 1);
+    ch->wait_until = io->ops->now(io) + NODES_WAIT_MS;
+    wait_for_nodes(ch);
 }
 
 /* ---- what would be left behind --------------------------------------------------------------- */
@@ -306,10 +344,11 @@ static void look_at_connector(struct change *ch, const char *dn)
     if (!q)
         return;
     json_array_append_new(ch->stranded, json_string(dn));
-    if (q->count)
+    if (mta_queue_length(q))
         json_array_append_new(ch->warnings,
-                              json_sprintf("%s: %zu queued %s will be rerouted", dn, q->count,
-                                           q->count == 1 ? "message" : "messages"));
+                              json_sprintf("%s: %zu queued %s will be rerouted", dn,
+                                           mta_queue_length(q),
+                                           mta_queue_length(q) == 1 ? "message" : "messages"));
 }
 
 static void look_at_mailbox(struct change *ch, const char *dn)
@@ -374,6 +413,10 @@ static void look_on(void *ctx)
 {
     struct change *ch = ctx;
 
+    if (ch->wait_until) {
+        wait_for_nodes(ch);
+        return;
+    }
     for (unsigned n = 0; n < LOOKS_AT_ONCE; n++) {
         if (look_at_next(ch))
             continue;
@@ -391,7 +434,9 @@ static void look_on(void *ctx)
 
 void control_end_change(struct control *c)
 {
-    if (c->changing && !c->changing->committing)
+    if (c->changing && c->changing->wait_until)
+        answer(c->changing);
+    else if (c->changing && !c->changing->committing)
         refuse_change(c->changing, X4_EBUSY);
 }
 

@@ -4,6 +4,8 @@
 
 #include "base/error.h"
 #include "control/census.h"
+#include "control/roster.h"
+#include "mta/home.h"
 
 #include <stdlib.h>
 
@@ -17,6 +19,12 @@ static json_t *state_of(struct control *c, const char *dn)
 
     if (state && q->count)
         json_object_set_new(state, "priorities", census_json(&q->census));
+    if (state && c->roster) {
+        const struct roster_node *home = roster_living(c, mta_queue_home(q));
+
+        json_object_set_new(state, "home", home ? json_string(home->name) : json_null());
+        json_object_set_new(state, "queued", json_integer((json_int_t)mta_queue_length(q)));
+    }
     return state;
 }
 

@@ -8,8 +8,11 @@
 #include "control/census.h"
 #include "control/overdue.h"
 #include "control/queue_texts.h"
+#include "control/reload.h"
 #include "control/revision.h"
+#include "control/roster.h"
 #include "control/series.h"
+#include "store/shared.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -71,6 +74,8 @@ int control_configure(struct control *c, struct directory *directory, char *text
 
     if (!error)
         x400_configure(c->p.x400);
+    if (!error && c->reload)
+        reload_start(c->reload);
     return error;
 }
 
@@ -122,6 +127,13 @@ int control_put_entries(struct store_txn *txn, const struct directory *d)
 
 /* ---- the whole ------------------------------------------------------------------------------- */
 
+static bool join(struct control *c)
+{
+    c->reload = reload_new(c);
+    c->roster = c->reload ? roster_new(c) : NULL;
+    return c->roster != NULL;
+}
+
 struct control *control_new(const struct control_params *params)
 {
     struct control *c = calloc(1, sizeof(*c));
@@ -142,7 +154,7 @@ struct control *control_new(const struct control_params *params)
         return NULL;
     }
     c->census = census_new(params->mta);
-    if (!c->census)
+    if (!c->census || (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
 }
@@ -150,8 +162,10 @@ struct control *control_new(const struct control_params *params)
 int control_watch(struct control *c)
 {
     c->attention = attention_new(c);
-    c->series = series_new(c->p.mta);
+    c->series = series_new(c);
     census_refresh(c->census);
+    if (c->roster)
+        roster_publish(c->roster);
     return c->attention && c->series ? x400_load_pauses(c->p.x400) : X4_ENOMEM;
 }
 
@@ -169,6 +183,8 @@ void control_free(struct control **handle)
     if (!c)
         return;
     control_end_orders(c);
+    if (c->roster)
+        control_end_change(c);
     if (c->events)
         store_abandon(&c->events);
     control_alerts_free(c);
@@ -176,6 +192,8 @@ void control_free(struct control **handle)
     mta_io(c->p.mta)->ops->timer_free(&c->event_timer);
     attention_free(&c->attention);
     series_free(&c->series);
+    roster_free(&c->roster);
+    reload_free(&c->reload);
     census_free(&c->census);
     queue_texts_forget(c);
     free(c);

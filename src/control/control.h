@@ -28,7 +28,7 @@ struct control *control_new(const struct control_params *params);
 int control_watch(struct control *control);
 /* At the stop, while connectors and store are still there. */
 void control_save_series(struct control *control);
-void control_free(struct control **control);
+void control_free(struct control **control);       /* after a shared store is closed */
 extern const struct admin_backend control_backend; /* its ctx is the struct control */
 
 /* Puts all objects of a directory into a transaction. X4_OK, X4_ENOMEM: not all are there. */

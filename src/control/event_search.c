@@ -13,7 +13,20 @@
 enum { PORTION = 1000, COST_OF_PARSING = 10, COST_OF_NOTES = 30 };
 enum { WORK_MOST = 1000 * PORTION, GROUPS_MOST = 500, MARKS_MOST = 2048, LIMIT_DEFAULT = 100 };
 
-enum field { SINCE, UNTIL, NUMBER, SEVERITY, CATEGORY, ACKED, CONNECTOR, ID, USER, TEXT, FIELDS };
+enum field {
+    SINCE,
+    UNTIL,
+    NUMBER,
+    SEVERITY,
+    CATEGORY,
+    ACKED,
+    CONNECTOR,
+    ID,
+    USER,
+    NODE,
+    TEXT,
+    FIELDS
+};
 
 static const struct filter_field fields[FIELDS + 1] = {
     [SINCE] = {"since", FILTER_SINCE, NULL, "at or after this time"},
@@ -25,6 +38,7 @@ static const struct filter_field fields[FIELDS + 1] = {
     [CONNECTOR] = {"connector", FILTER_TEXT, NULL, "name or DN of the connector"},
     [ID] = {"id", FILTER_TEXT, NULL, "MTS identifier of a message or its report"},
     [USER] = {"user", FILTER_TEXT, NULL, "who acted; * for anybody"},
+    [NODE] = {"node", FILTER_TEXT, NULL, "which of several active nodes logged it"},
     [TEXT] = {"text", FILTER_TEXT, NULL, "the sentence, or the number"},
 };
 
@@ -140,6 +154,8 @@ static bool test(void *ctx, size_t field, const struct filter_term *term)
     case ID:
         return fits(term, field_of(s, "mts-id")) || fits(term, field_of(s, "subject-mts-id")) ||
                fits(term, field_of(s, "report-mts-id"));
+    case NODE:
+        return filter_text(term, slice_str(json_string_value(json_object_get(parsed(s), "node"))));
     case USER: return fits(term, field_of(s, "user"));
     default: return fits_text(s, term);
     }

@@ -36,6 +36,23 @@ static bool is_per_message(int number)
            number == EVENT_RECEIPT_SENT || number == EVENT_CONVERTED;
 }
 
+/* All nodes write one log, so each event says whose it is. */
+static void put_signed(struct control *c, struct store_event event)
+{
+    struct buf json;
+    bool any = false;
+
+    buf_init(&json, CONTROL_ARENA);
+    buf_slice(&json, slice_sub(event.json, 0, event.json.len - 1));
+    buf_text(&json, ",\"node\":");
+    control_print(control_text(slice_str(c->p.node)), &any, &json);
+    buf_u8(&json, '}');
+    if (!json.error)
+        event.json = buf_view(&json);
+    store_put_event(c->events, &event);
+    buf_free(&json);
+}
+
 void control_event(void *ctx, const struct event_record *record)
 {
     struct control *c = ctx;
@@ -52,7 +69,11 @@ void control_event(void *ctx, const struct event_record *record)
         mta_io(c->p.mta)->ops->timer_set(c->event_timer, EVENT_DELAY_MS);
     }
     event.json = event_json(record);
-    if (c->events && slice_present(event.json))
+    if (!c->events || !slice_present(event.json))
+        return;
+    if (c->roster)
+        put_signed(c, event);
+    else
         store_put_event(c->events, &event);
 }
 

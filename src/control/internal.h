@@ -18,6 +18,9 @@ struct control {
     struct census *census;
     struct attention *attention; /* these two from control_watch() on */
     struct series *series;
+    struct roster *roster; /* these three only with a shared store */
+    struct reload *reload;
+    int64_t version; /* of the directory in force */
     struct admin *admin;
     struct store_txn *events; /* collected, and committed together by the timer */
     struct io_timer *event_timer;
@@ -96,6 +99,9 @@ void control_wait_cancel(struct control_wait *wait);
 
 /* All present problems of the MTA: [{kind, object, text}]. Each part adds its own. */
 json_t *control_problems(const struct control *c);
+
+/* The figures of this node that can be added to those of others: Counts of the API. */
+json_t *control_counts(const struct control *c);
 
 /* The functions of the table. */
 #define ROUTE(...)

@@ -317,10 +317,11 @@ void job_run(struct job *job)
 {
     const struct mta *mta = control_mta(job->c);
 
-    LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
-              EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
-              EV_STR("filter", job->search.value[QUEUE_BY_FILTER]),
-              EV_STR("comment", json_string_value(json_object_get(job->request, "comment"))));
+    if (job->count || !job->c->roster)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
+                  EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
+                  EV_STR("filter", job->search.value[QUEUE_BY_FILTER]),
+                  EV_STR("comment", json_string_value(json_object_get(job->request, "comment"))));
     enter(job, job->delay_ms ? JOB_HOLDING : JOB_RUNNING);
 }
 

@@ -183,6 +183,8 @@ void control_orders(void *ctx, const struct admin_query *query, struct admin_rep
     } else if (w.selection) {
         run_selection(ctx, &w, query->body, reply);
     } else if ((job = job_new(ctx, &w.order, reply))) {
+        if (query->id) /* the parts of a job have the same id at all nodes */
+            job->id = query->id;
         adopt(job, &w, query->body);
         job->selected = dry_run ? answer_preview : answer_and_run;
         job_select(job, w.ids);

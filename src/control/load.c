@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loads the directory from the store. */
-#include "control/revision.h"
+#include "control/reload.h"
 
 #include "base/error.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 
@@ -32,26 +33,44 @@ static bool load_entry(void *ctx, const struct store_entry *entry)
 }
 
 /* A store that cannot be read must not count as empty: the seed would replace its configuration. */
-int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors)
+int control_read_directory(struct store *store, struct stored_directory *out)
 {
     struct loading l = {.directory = directory_empty()};
-    int error = l.directory ? store_scan_entries(store, load_entry, &l) : X4_ENOMEM;
-    struct revision_head head;
+    int error = l.directory ? store_directory_version(store, &out->version) : X4_ENOMEM;
+    int64_t version = 0;
 
-    *out = NULL;
+    if (!error)
+        error = store_scan_entries(store, load_entry, &l);
     if (!error)
         error = l.error;
     if (!error && l.count == 0)
         error = X4_ENOTFOUND;
     if (!error)
-        error = revision_read_head(store, &head);
-    if (!error) {
-        directory_load_revision(l.directory, head.revision);
-        error = directory_finish(l.directory, errors);
-    }
+        error = revision_read_head(store, &out->head);
     if (!error)
-        *out = l.directory;
-    else if (l.directory)
+        error = store_directory_version(store, &version);
+    if (!error && version != out->version)
+        error = X4_ESTALE;
+    if (error)
         directory_unref(&l.directory);
+    else
+        directory_load_revision(l.directory, out->head.revision);
+    out->loaded = l.directory;
+    return error;
+}
+
+int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors)
+{
+    enum { ATTEMPTS = 10 };
+    struct stored_directory stored = {.loaded = NULL};
+    int error = X4_ESTALE;
+
+    for (int i = 0; i < ATTEMPTS && error == X4_ESTALE; i++)
+        error = control_read_directory(store, &stored);
+    if (!error)
+        error = directory_finish(stored.loaded, errors);
+    if (error)
+        directory_unref(&stored.loaded);
+    *out = stored.loaded;
     return error;
 }

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -163,7 +164,9 @@ int control_find_entry(const struct control_request *w, struct arena *arena,
 
     if (!error && !slice_eq_nocase(out->mailbox, slice_str(w->dn)))
         error = X4_ENOTFOUND;
-    if (error)
+    if (error && error != X4_ENOTFOUND)
+        admin_reply_error(w->reply, error, "the store cannot be read");
+    else if (error)
         admin_reply_error(w->reply, error, "%s has no entry %lld", control_place_of(w),
                           (long long)w->id);
     return error;
@@ -273,7 +276,7 @@ static void put_change(const struct control_request *q, const struct store_deliv
     if (q->read < 0) {
         error = mta_receipt_note(mta, txn, &entry,
                                  d->read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
-        store_delete_delivery(txn, q->id, d->object_id);
+        store_end_delivery(txn, q->id, d->object_id);
     } else {
         if (q->read && !d->read)
             error = mta_receipt_note(mta, txn, &entry, MTA_ENTRY_READ);

@@ -132,11 +132,20 @@ static void send_entry(const struct control_request *q)
 static void send_item(const struct control_request *q)
 {
     const struct mta_item *item = mta_find_item(control_mta(q->c), q->id);
+    struct store_item row = {.object_id = item ? item->object_id : 0};
+    int error = item ? X4_OK : X4_ENOTFOUND;
+    struct arena arena;
 
-    if (item)
-        send_object(q, item->object_id, q->content ? CONTENT : ENVELOPE);
+    arena_init(&arena, CONTROL_ARENA);
+    if (!item && q->c->roster) /* its home may be another node */
+        error = store_get_item(control_store(q->c), q->id, &arena, &row);
+    arena_free(&arena);
+    if (!error)
+        send_object(q, row.object_id, q->content ? CONTENT : ENVELOPE);
+    else if (error == X4_ENOTFOUND)
+        admin_reply_error(q->reply, error, "no item %lld in the queue", (long long)q->id);
     else
-        admin_reply_error(q->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)q->id);
+        admin_reply_error(q->reply, error, "the store cannot be read");
 }
 
 void control_mailbox_content(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)

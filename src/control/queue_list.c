@@ -104,6 +104,19 @@ static void print_end(const struct listing *l, struct buf *out)
         buf_text(out, "},\"next\":null}");
 }
 
+/* Otherwise the store does not answer. */
+static bool is_gone(struct control *c, const struct mta_item *item)
+{
+    struct store_item row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    error = store_get_item(control_store(c), item->id, &arena, &row);
+    arena_free(&arena);
+    return error == X4_ENOTFOUND;
+}
+
 /* Skips items that have left the queue since the search. */
 static bool list_on(void *ctx, struct buf *out)
 {
@@ -127,6 +140,12 @@ static bool list_on(void *ctx, struct buf *out)
         const struct mta_item *item = mta_find_item(control_mta(c), ids[i]);
         json_t *row = item ? control_item_json(c, item) : NULL;
 
+        if (item && !row && c->roster && !is_gone(c, item))
+            out->error = X4_EBUSY;
+        if (row && c->roster) /* the pages of all nodes are merged by it */
+            json_object_set_new(
+                row, "cursor",
+                json_sprintf("%" PRId64 "_%" PRId64, l->best[l->printed].key, item->id));
         if (row)
             control_print(row, &l->any, out);
     }

@@ -2,6 +2,10 @@
 #include "control/series.h"
 
 #include "base/ascii.h"
+#include "control/internal.h"
+#include "control/roster.h"
+#include "mta/home.h"
+#include "store/shared.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -45,6 +49,7 @@ struct subject {
 };
 
 struct series {
+    struct control *c;
     struct mta *mta;
     struct io_timer *timer;
     int64_t started_ms;
@@ -163,14 +168,33 @@ static struct series_row read_connector(const struct mta_queue *q)
     }};
 }
 
+static void take_own_share(const struct series *s, const struct mta_queue *q,
+                           struct series_row *now, struct series_row *row)
+{
+    if (!(q ? mta_is_home(q) : mta_does_upkeep(s->mta))) {
+        row->column[SERIES_SECONDS] = 0;
+        now->column[SERIES_QUEUED] = now->column[SERIES_ASSOCIATIONS] = 0;
+        now->column[SERIES_DISK_FREE] = 0;
+    } else if (!q) {
+        json_t *sum = json_object();
+
+        control_add_other_nodes(s->c, sum);
+        now->column[SERIES_QUEUED] = json_integer_value(json_object_get(sum, "queued"));
+        now->column[SERIES_ASSOCIATIONS] +=
+            json_integer_value(json_object_get(sum, "associations"));
+        json_decref(sum);
+    }
+}
+
 /* Fills the row with what has happened since the last reading. False: all is zero. The disk does
  * not count for that, since other programs change it all the time. */
 static bool measure(struct series *s, struct subject *subject, struct series_row *row)
 {
-    const struct series_row now =
-        subject->queue ? read_connector(subject->queue) : read_whole(s->mta);
+    struct series_row now = subject->queue ? read_connector(subject->queue) : read_whole(s->mta);
     bool any = false;
 
+    if (s->c->roster)
+        take_own_share(s, subject->queue, &now, row);
     for (size_t i = 0; i < SERIES_KINDS; i++) {
         const enum series_column at = series_kinds[i].column;
         const int64_t value = now.column[at], last = subject->last.column[at];
@@ -220,6 +244,9 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
             (*b)->number = number;
             series_key(i, subject->queue ? subject->queue->dn : "", number, mta_wall(s->mta),
                        (*b)->key);
+            if (s->c->roster)
+                snprintf(strchr((*b)->key, '\0'), SERIES_KEY - strlen((*b)->key), "/%" PRId64,
+                         store_epoch(mta_store(s->mta)));
         }
         if (row && *b)
             series_row_add(&(*b)->row[at_s / scale->row_s % scale->rows], row);
@@ -228,7 +255,8 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
     remember(subject, at_s, row);
 }
 
-/* Blocks are stored after a minute in which something has changed, else at the end of the hour. */
+/* Blocks are stored after a minute in which something has changed, else at the end of the hour. For
+ * other nodes to see, a change is stored at once. */
 static void sample(struct series *s, struct subject *subject)
 {
     const int64_t now_s = mta_wall(s->mta) / SECOND_MS;
@@ -241,7 +269,7 @@ static void sample(struct series *s, struct subject *subject)
     record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
     subject->last_s = now_s;
     if (now_s / HOUR_S != at_s / HOUR_S ||
-        (subject->changed && now_s / MINUTE_S != at_s / MINUTE_S))
+        (subject->changed && (s->c->roster || now_s / MINUTE_S != at_s / MINUTE_S)))
         save(s, subject);
 }
 
@@ -304,6 +332,8 @@ bool series_remembers(struct series *s, const char *dn, int64_t from_s)
     struct store_note_range range = {.topic = SERIES_TOPIC};
     bool earlier = false;
 
+    if (s->c->roster)
+        return false;
     if (from_s * SECOND_MS >= s->started_ms)
         return true;
     series_key(SERIES_MINUTES, dn, from_s / HOUR_S, 0, first);
@@ -314,13 +344,15 @@ bool series_remembers(struct series *s, const char *dn, int64_t from_s)
     return !earlier;
 }
 
-struct series *series_new(struct mta *mta)
+struct series *series_new(struct control *c)
 {
+    struct mta *mta = c->p.mta;
     struct series *s = calloc(1, sizeof(*s));
     struct io *io = mta_io(mta);
 
     if (!s)
         return NULL;
+    s->c = c;
     s->mta = mta;
     s->started_ms = mta_wall(mta);
     s->tail = &s->whole;

@@ -8,6 +8,9 @@
  * Rows can be added up. So a restart or a changed clock just opens another note for the same block,
  * and recording never reads.
  *
+ * Nodes that share a store each record their own counts, with their epoch after the key. Levels and
+ * seconds are recorded by one: a connector's by its home, the MTA's by the node that does upkeep.
+ *
  * The last hour also has rows of 10 s, whose blocks are only in memory. */
 #pragma once
 
@@ -59,7 +62,7 @@ struct series_block {
 };
 
 struct series;
-struct series *series_new(struct mta *mta); /* NULL: out of memory */
+struct series *series_new(struct control *c); /* NULL: out of memory */
 /* Stores what is only in memory. */
 void series_flush(struct series *series);
 void series_free(struct series **series);

@@ -4,6 +4,8 @@
 #include "control/internal.h"
 
 #include "control/census.h"
+#include "control/roster.h"
+#include "mta/home.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -48,6 +50,7 @@ json_t *control_problems(const struct control *c)
 {
     json_t *list = json_array();
 
+    control_add_node_problems(c, list);
     add_store_problems(c, list);
     x400_add_problems(c->p.x400, list);
     return list;
@@ -87,20 +90,6 @@ static void add_machine(const struct control *c, json_t *body)
                         (json_int_t)conf_int(server, "minimum-free-disk")));
 }
 
-static void add_census(const struct control *c, json_t *body)
-{
-    const struct mta_census *total = census_total(c->census);
-
-    census_refresh(c->census);
-    json_object_update_new(
-        body,
-        json_pack("{s:I, s:I, s:I, s:o}", "quarantine", (json_int_t)mta_quarantine_count(c->p.mta),
-                  "dead-letters", (json_int_t)census_dead_letters(c->census), "expiring",
-                  (json_int_t)total->expiring, "priorities", census_json(total)));
-    if (census_time(c->census))
-        json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
-}
-
 static void add_certificates(const struct control *c, json_t *body)
 {
     json_t *files = x400_certificate_files(c->p.x400);
@@ -110,28 +99,18 @@ static void add_certificates(const struct control *c, json_t *body)
     json_decref(files);
 }
 
-void control_status(void *ctx, struct admin_reply *reply)
+json_t *control_counts(const struct control *c)
 {
-    struct control *c = ctx;
-    struct mta *mta = c->p.mta;
+    const struct mta *mta = c->p.mta;
     const struct mta_counters *n = mta_counters(mta);
     json_int_t queued = 0, held = 0, waiting = 0;
-    json_t *body =
-        json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
-                  conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
-                  "store", c->p.store_path, "calls", x400_calls(c->p.x400), "listeners",
-                  x400_listeners(c->p.x400), "problems", control_problems(c));
+    json_t *body = json_object();
 
-    add_certificates(c, body);
     count_places(mta, &queued, &held, &waiting);
     const struct {
         const char *name;
         json_int_t value;
     } numbers[] = {
-        {"revision", directory_revision(mta_directory(mta))},
-        {"started-ms", c->p.started_ms},
-        {"uptime-s", (mta_wall(mta) - c->p.started_ms) / SECOND_MS},
-        {"store-pending", (json_int_t)store_pending(control_store(c))},
         {"associations", x400_association_count(c->p.x400)},
         {"queued", queued},
         {"held", held},
@@ -144,27 +123,60 @@ void control_status(void *ctx, struct admin_reply *reply)
         {"reports", (json_int_t)n->reports_made},
         {"duplicates", (json_int_t)n->duplicates},
         {"quarantined", (json_int_t)n->quarantined},
+        {"quarantine", (json_int_t)mta_quarantine_count(mta)},
+        {"expiring", (json_int_t)census_total(c->census)->expiring},
     };
     for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
         json_object_set_new(body, numbers[i].name, json_integer(numbers[i].value));
+    json_object_set_new(body, "priorities", census_json(census_total(c->census)));
+    return body;
+}
+
+void control_status(void *ctx, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    struct mta *mta = c->p.mta;
+    json_t *body =
+        json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
+                  conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
+                  "store", c->p.store_path, "calls", x400_calls(c->p.x400), "listeners",
+                  x400_listeners(c->p.x400), "problems", control_problems(c));
+
+    add_certificates(c, body);
+    json_object_update_new(body,
+                           json_pack("{s:I, s:I, s:I, s:I}", "revision",
+                                     (json_int_t)directory_revision(mta_directory(mta)),
+                                     "started-ms", (json_int_t)c->p.started_ms, "uptime-s",
+                                     (json_int_t)((mta_wall(mta) - c->p.started_ms) / SECOND_MS),
+                                     "store-pending", (json_int_t)store_pending(control_store(c))));
+    census_refresh(c->census);
+    json_object_update_new(body, control_counts(c));
+    if (census_time(c->census))
+        json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
+    json_object_set_new(body, "dead-letters",
+                        json_integer((json_int_t)census_dead_letters(c->census)));
     json_object_set_new(body, "unacknowledged", control_unacknowledged(c));
-    add_census(c, body);
+    if (c->roster)
+        control_add_other_nodes(c, body);
     add_machine(c, body);
     admin_reply_json(reply, body);
 }
 
-/* x400d does not run without the lock of the store, so whoever answers has had it since its start.
+/* x400d does not run without the lock of a store of its own, so whoever answers has had it since
+ * its start.
  */
 void control_cluster(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const struct control *c = ctx;
 
     (void)query;
-    admin_reply_json(reply, json_pack("{s:s, s:s, s:s, s:{s:s, s:s, s:I}, s:o}", "node", c->p.node,
-                                      "mta-name", conf_str(mta_server(c->p.mta), "mta-name"),
-                                      "version", c->p.version, "store", "path", c->p.store_path,
-                                      "owner", c->p.node, "since-ms", (json_int_t)c->p.started_ms,
-                                      "addresses", x400_addresses(c->p.x400)));
+    admin_reply_json(reply,
+                     json_pack("{s:s, s:s, s:s, s:{s:s, s:s, s:I}, s:o, s:b, s:o}", "node",
+                               c->p.node, "mta-name", conf_str(mta_server(c->p.mta), "mta-name"),
+                               "version", c->p.version, "store", "path", c->p.store_path, "owner",
+                               c->p.node, "since-ms", (json_int_t)c->p.started_ms, "addresses",
+                               x400_addresses(c->p.x400), "shared", c->roster != NULL, "nodes",
+                               control_all_nodes(c)));
 }
 
 static void call_metrics(struct control *c, struct admin_metrics *out)
@@ -224,7 +236,11 @@ void control_metrics(void *ctx, struct admin_metrics *out)
     }
     call_metrics(c, out);
     problem_metrics(c, out);
+    control_node_metrics(c, out);
     admin_metric(out, ADMIN_GAUGE, "x400d_queue_length", "Items in a queue");
-    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q))
-        admin_metric_value(out, "queue", q->dn, (double)q->count);
+    for (struct mta_queue *q = mta_next_queue(c->p.mta, NULL); q; q = mta_next_queue(c->p.mta, q)) {
+        /* Each queue at one node, so that sums are right. */
+        if (mta_is_home(q) || (!mta_queue_home(q) && mta_does_upkeep(c->p.mta)))
+            admin_metric_value(out, "queue", q->dn, (double)mta_queue_length(q));
+    }
 }

@@ -494,4 +494,10 @@ EVENT(CLOCKS_AGREE, 20630, INFO, X400,
       "this node's clock agrees with the database's again (difference: {ms} ms)", "")
 EVENT(NODE_BUSY, 20631, INFO, X400,
       "bind of {connector} from {peer} is refused as busy, state of this node: {detail}", "")
+EVENT(CONFIG_FOLLOWED, 20650, INFO, CONFIG,
+      "revision {revision} of the configuration is in force at node {node}", "")
+EVENT(CONFIG_NOT_FOLLOWED, 20651, ERROR, CONFIG,
+      "node {node} cannot use the new configuration, and keeps the old one: {detail}",
+      "Revert the change at another node, or upgrade this one.")
+EVENT(NODE_ORDERED, 20652, INFO, CONFIG, "node {node} was told to {action} by {user}", "")
 /* clang-format on */

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "mta/internal.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 
@@ -35,12 +36,13 @@ int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_
     json_decref(label);
     if (len == 0 || len > sizeof(text))
         return X4_ENOMEM;
-    store_put_delivery(txn, &(struct store_delivery){.id = store_new_id(mta->store),
-                                                     .object_id = object_id,
-                                                     .mailbox = slice_str(shelf),
-                                                     .delivered_ms = mta_wall(mta),
-                                                     .read = true, /* saves an index entry */
-                                                     .envelope = slice_make(text, len)});
+    store_put_delivery(
+        txn, &(struct store_delivery){.id = store_new_delivery_id(mta->store, mta_wall(mta)),
+                                      .object_id = object_id,
+                                      .mailbox = slice_str(shelf),
+                                      .delivered_ms = mta_wall(mta),
+                                      .read = true, /* saves an index entry */
+                                      .envelope = slice_make(text, len)});
     return X4_OK;
 }
 

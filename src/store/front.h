@@ -19,13 +19,14 @@ struct store {
     struct engine *engine;
     struct writer writer;
     struct prefetcher prefetcher;
-    int64_t recent_after; /* ids above this one are recent */
-    int64_t recent_next;  /* its next value, */
-    size_t recent_octets; /* when so many have been committed since */
-    struct list ended;    /* struct store_txn whose completion has not run */
-    uint64_t handed;      /* transactions committed */
-    uint64_t completed;   /* transactions whose completion has run, or is running */
-    size_t pending;       /* their octets */
+    int64_t delivery_tick; /* see store_new_delivery_id() */
+    int64_t recent_after;  /* ids above this one are recent */
+    int64_t recent_next;   /* its next value, */
+    size_t recent_octets;  /* when so many have been committed since */
+    struct list ended;     /* struct store_txn whose completion has not run */
+    uint64_t handed;       /* transactions committed */
+    uint64_t completed;    /* transactions whose completion has run, or is running */
+    size_t pending;        /* their octets */
     int64_t last_id;
     void *fills;
     bool read_only;

@@ -32,6 +32,10 @@ static inline int64_t store_epoch_of(int64_t id)
 {
     return id >> 32;
 }
+/* Any store: the id for a delivery. Those of a shared store are in the order of time over all
+ * nodes, and have only the low bits of the epoch, in which no two nodes agree. */
+enum { STORE_EPOCH_LOW_BITS = 12 };
+int64_t store_new_delivery_id(struct store *store, int64_t now_ms);
 /* Any store: transactions whose completions have not run. */
 uint64_t store_in_hand(const struct store *store);
 

@@ -74,6 +74,19 @@ int64_t store_new_id(struct store *store)
     return store->read_only ? 0 : ++store->last_id;
 }
 
+int64_t store_new_delivery_id(struct store *store, int64_t now_ms)
+{
+    enum { IN_A_MS = 512, NODES = 1 << STORE_EPOCH_LOW_BITS };
+    const int64_t last_ms = INT64_MAX / NODES / IN_A_MS - INT32_MAX; /* in the year 2109 */
+
+    if (!store_is_shared(store))
+        return store_new_id(store);
+    store->delivery_tick++;
+    if (now_ms < last_ms && now_ms > store->delivery_tick / IN_A_MS)
+        store->delivery_tick = now_ms * IN_A_MS;
+    return store->delivery_tick * NODES + store_epoch(store) % NODES;
+}
+
 void **store_fills(struct store *store)
 {
     return &store->fills;

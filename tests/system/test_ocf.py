@@ -124,6 +124,18 @@ def test_store_without_room(agent):
     assert 'refusing new messages' in agent.reason
 
 
+def test_drained_node(agent):
+    """A restart would undo what the operator has ordered."""
+    assert agent('start') == SUCCESS, agent.said
+    assert agent.mta.ctl('node', 'drain')['state'] == 'drained'
+    assert agent('monitor') == DEGRADED
+    assert 'until the node is resumed' in agent.reason
+    assert [node['state'] for node in agent.mta.ctl('node', 'list')] == ['drained']
+    agent.mta.ctl('node', 'resume')
+    assert agent.mta.ctl('node', 'ready')['state'] == 'ready'
+    assert agent('monitor') == SUCCESS
+
+
 def test_long_name_of_the_program(agent, tmp_path):
     """The kernel keeps 15 characters of it."""
     program = tmp_path / 'x400d-of-another-release'

@@ -4,7 +4,13 @@
 ROUTE(GET, "/v1/status", VIEW, NONE, JSON, admin_get_status,
       "State of the MTA: version, uptime, listeners, counts", NO_PARAMS)
 CALL(GET, "/v1/cluster", VIEW, NONE, JSON, cluster,
-     "The node that has the store, and whether it has the addresses of the stacks", NO_PARAMS)
+     "The nodes that have the store, and whether this one has the addresses of the stacks", NO_PARAMS)
+#define WHICH_NODE {"node", "string", "its node-name; default: the node that is asked"}
+CALL(GET, "/v1/nodes", VIEW, NONE, JSON, nodes, "The nodes of this MTA, with their queues", NO_PARAMS)
+CALL(GET, "/v1/node", VIEW, NONE, JSON, node, "One node: whether it is ready, and why not", WHICH_NODE)
+CALL(POST, "/v1/node/drain", OPERATE, NONE, JSON, drain_node,
+     "Refuse calls, end associations, and give queues to other nodes", WHICH_NODE)
+CALL(POST, "/v1/node/resume", OPERATE, NONE, JSON, resume_node, "End draining", WHICH_NODE)
 CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, "What needs an operator, worst first",
      NO_PARAMS)
 CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend,

@@ -48,6 +48,8 @@ declare namespace Api {
     connector: Dn;
     name: string;
     state: ConnectorState;
+    /** With a shared store: the node that sends its mail; null: none does. */
+    home?: string | null;
     schedule: string;
     enabled: boolean;
     conformance: string;
@@ -89,6 +91,8 @@ declare namespace Api {
 
   interface Association {
     association: Integer;
+    /** With a shared store: at which node. */
+    node?: string;
     /** Empty until the caller is known. */
     connector: Dn;
     direction: 'outgoing' | 'incoming';
@@ -143,6 +147,8 @@ declare namespace Api {
   }
 
   interface PingProgress {
+    /** With a shared store: at which node. */
+    node?: string;
     connector: Dn;
     tag?: string;
     /** bind: the one answer of all layers from session to MTA. */

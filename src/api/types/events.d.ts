@@ -18,6 +18,8 @@ declare namespace Api {
     seq: Integer;
     /** ISO 8601, in UTC. */
     time: string;
+    /** With a shared store: at which node. */
+    node?: string;
     fields: Record<string, string | Integer | boolean>;
   }
 

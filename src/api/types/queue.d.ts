@@ -38,6 +38,9 @@ declare namespace Api {
     from: string;
     'content-length': Integer;
     recipients: Integer;
+    /** With a shared store: the home of its queue, and the cursor of a page that follows it. */
+    node?: string;
+    cursor?: string;
   }
 
   interface QueueEntry extends ItemPlace, Envelope {}

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 declare namespace Api {
   interface Problem {
-    kind: 'store' | 'listener';
-    /** The path of the store, or the DN of a stack. */
+    kind: 'store' | 'listener' | 'node';
+    /** The path of the store, the DN of a stack, or the name of this node. */
     object: string;
     text: string;
   }
@@ -33,7 +33,60 @@ declare namespace Api {
     problem?: string;
   }
 
-  interface Status {
+  interface Counts {
+    associations: Integer;
+    queued: Integer;
+    held: Integer;
+    deferred: Integer;
+    /** Items in quarantine now. */
+    quarantine: Integer;
+    priorities: ByPriority;
+    /** Items in the last tenth of their lifetime. */
+    expiring: Integer;
+    /** This counter and those after it begin at 0 with each start. */
+    received: Integer;
+    submitted: Integer;
+    sent: Integer;
+    delivered: Integer;
+    'non-delivered': Integer;
+    reports: Integer;
+    duplicates: Integer;
+    quarantined: Integer;
+  }
+
+  /** From starting on, as another node sees it. */
+  type NodeState =
+    | 'ready'
+    | 'draining'
+    | 'drained'
+    | 'broken'
+    | 'wrong-clock'
+    | 'frozen'
+    | 'fenced'
+    | 'starting'
+    | 'silent'
+    | 'gone'
+    | 'stopped'
+    | 'unknown';
+
+  interface ClusterNode {
+    node: string;
+    state: NodeState;
+    /** It is not ready, in its own words. */
+    why?: string;
+    /** It is the one that answers. */
+    self: boolean;
+    /** Whose home it is: connectors, "(deferred)", "(quarantine)", "(upkeep)". */
+    queues: string[];
+    version?: string;
+    'started-ms'?: Instant;
+    /** Of the directory in force there. */
+    revision?: Integer;
+    problems?: Problem[];
+    counts?: Counts;
+  }
+
+  interface Status extends Counts {
     'mta-name': string;
     /** The server object of this MTA. */
     server: Dn;
@@ -64,28 +117,12 @@ declare namespace Api {
     disk: { 'free-mib': Integer; 'limit-mib': Integer };
     /** Octets that wait to be written. */
     'store-pending': Integer;
-    associations: Integer;
-    queued: Integer;
-    held: Integer;
-    deferred: Integer;
-    /** Items in quarantine now. */
-    quarantine: Integer;
     /** Entries of the dead-letter mailbox, counted up to 100. */
     'dead-letters': Integer;
-    priorities: ByPriority;
-    /** Items in the last tenth of their lifetime. */
-    expiring: Integer;
     /** When priorities and expiring were counted: a long queue is counted in the background. */
     'counted-ms'?: Instant;
-    /** This counter and those after it begin at 0 with each start. */
-    received: Integer;
-    submitted: Integer;
-    sent: Integer;
-    delivered: Integer;
-    'non-delivered': Integer;
-    reports: Integer;
-    duplicates: Integer;
-    quarantined: Integer;
+    /** Only with a shared store. Then the counts are those of all nodes that run. */
+    nodes?: Record<string, NodeState>;
   }
 
   /** Worst first. What is solved stays in the list for a minute. */
@@ -128,6 +165,8 @@ declare namespace Api {
     count: Integer;
     /** Worth a sound until somebody takes it. */
     alarm: boolean;
+    /** Urgent mail is affected. */
+    urgent?: boolean;
     offers: Offer[];
     /** If it is about events that nobody has acknowledged. */
     event?: { number: Integer; severity: Severity };
@@ -147,11 +186,14 @@ declare namespace Api {
   }
 
   interface Cluster {
-    /** The node that answers. It has the lock of the store. */
+    /** The node that answers. It has the lock of a store that is not shared. */
     node: string;
     'mta-name': string;
     version: string;
     store: { path: string; owner: string; 'since-ms': Instant };
+    /** The store is a database, in which all nodes work at once. */
+    shared: boolean;
+    nodes: ClusterNode[];
     addresses: {
       stack: Dn;
       /** With its port. */
@@ -180,6 +222,10 @@ declare namespace Api {
   interface Routes {
     'GET /v1/status': { answer: Status };
     'GET /v1/cluster': { answer: Cluster };
+    'GET /v1/nodes': { answer: ClusterNode[] };
+    'GET /v1/node': { answer: ClusterNode };
+    'POST /v1/node/drain': { answer: ClusterNode };
+    'POST /v1/node/resume': { answer: ClusterNode };
     'GET /v1/attention': { answer: Attention[] };
     /** take: true makes who asks the owner, false leaves it without one. */
     'POST /v1/attention': {

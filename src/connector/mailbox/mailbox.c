@@ -6,6 +6,7 @@
 #include "connector/mailbox/screen.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
+#include "store/shared.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -131,7 +132,7 @@ static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d
     *v = (struct mta_verdict){.delivered = true, .type_of_user = MTS_USER_PRIVATE};
     if (d->test_only)
         return;
-    row.id = store_new_id(mta_store(m->mta));
+    row.id = store_new_delivery_id(mta_store(m->mta), mta_wall(m->mta));
     put_entry(m->mta, d, o->dn, &row);
 }
 

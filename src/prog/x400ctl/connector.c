@@ -123,13 +123,19 @@ static void add_tls(struct table *table, const json_t *object, const char *name)
 
 static void show_associations(const json_t *json)
 {
-    static const struct column columns[] = {
-        {"association", ">NUMBER", table_add_member},  {"connector", "CONNECTOR", table_add_leaf},
-        {"direction", "=DIRECTION", table_add_member}, {"peer", "PEER", table_add_member},
-        {"local", "+LOCAL", table_add_member},         {"mode", "+MODE", table_add_member},
-        {"dialogue", "+DIALOGUE", table_add_member},   {"tls", "TLS", add_tls},
-        {"state", "=STATE", table_add_member},         {"sent", ">SENT", table_add_member},
-        {"received", ">RECEIVED", table_add_member},   {NULL}};
+    static const struct column columns[] = {{"node", "?=NODE", table_add_member},
+                                            {"association", ">NUMBER", table_add_member},
+                                            {"connector", "CONNECTOR", table_add_leaf},
+                                            {"direction", "=DIRECTION", table_add_member},
+                                            {"peer", "PEER", table_add_member},
+                                            {"local", "+LOCAL", table_add_member},
+                                            {"mode", "+MODE", table_add_member},
+                                            {"dialogue", "+DIALOGUE", table_add_member},
+                                            {"tls", "TLS", add_tls},
+                                            {"state", "=STATE", table_add_member},
+                                            {"sent", ">SENT", table_add_member},
+                                            {"received", ">RECEIVED", table_add_member},
+                                            {NULL}};
 
     show_list(json, columns, "no associations");
 }

@@ -18,7 +18,7 @@ enum ctl_exit {
     EXIT_DENIED = 4,    /* the user may not */
     EXIT_CONFIG = 5,    /* the configuration given is wrong; nothing was changed */
     EXIT_TEMPORARY = 6, /* busy, full, too late: try again */
-    EXIT_PROBLEMS = 7,  /* status --check: the MTA runs, and something is wrong with it */
+    EXIT_PROBLEMS = 7,  /* status --check, node ready: the MTA runs, and something is wrong */
 };
 
 /* ---- command line ---------------------------------------------------------------------------- */
@@ -179,7 +179,7 @@ void table_add_leaf(struct table *table, const json_t *object, const char *name)
 /* The same with a list of objects. */
 struct column {
     const char *name;  /* of the member; NULL ends the columns */
-    const char *title; /* as above; NULL: not shown */
+    const char *title; /* as above; NULL: not shown; after '?': only if the first row has it */
     void (*cell)(struct table *table, const json_t *object, const char *name);
 };
 void show_list(const json_t *list, const struct column *columns, const char *empty);
@@ -246,6 +246,7 @@ command_fn cmd_queue_reroute, cmd_queue_priority;
 int order_as_job(struct ctl *ctl, const char *done);
 command_fn cmd_events_ack, cmd_events_explain;
 command_fn cmd_gateway_map, cmd_gateway_import;
+command_fn cmd_node_list, cmd_node_ready, cmd_node_drain, cmd_node_resume;
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;

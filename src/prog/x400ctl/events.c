@@ -46,6 +46,10 @@ static bool show_event(void *ctx, int64_t seq, const json_t *event)
 
         event_time_text(text_member(event, "time"), when);
         before = printf("%s %-7s %5" PRId64 " ", when, severity, int_member(event, "number"));
+        if (text_member(event, "node")) {
+            print_safe(stdout, text_member(event, "node"));
+            before += (int)strlen(text_member(event, "node")) + printf(" ");
+        }
         print_wrapped(text_member(event, "text") ? text_member(event, "text") : "", before);
     }
     fflush(stdout);

@@ -126,8 +126,8 @@ static int run_job(struct ctl *ctl, json_t *order, const json_t *preview, const 
         show_counts(skipped, "skipped: ");
         show_counts(json_object_get(job.json, "refused"), "refused: ");
     }
-    if (status == EXIT_DONE &&
-        (json_object_size(skipped) || int_member(job.json, "done") < int_member(job.json, "of")))
+    if (status == EXIT_DONE && (json_object_size(skipped) ||
+                                int_member(job.json, "done") < int_member(preview, "matched")))
         status = EXIT_REFUSED;
     answer_free(&job);
     return status;

@@ -75,6 +75,13 @@ void table_begin(struct table *table, const char *titles)
     }
 }
 
+static const char *title_of(const struct column *c, const json_t *list)
+{
+    if (!c->title || *c->title != '?')
+        return c->title;
+    return json_object_get(json_array_get(list, 0), c->name) ? c->title + 1 : NULL;
+}
+
 void show_list(const json_t *list, const struct column *columns, const char *empty)
 {
     struct table table = {.columns = 0};
@@ -83,13 +90,13 @@ void show_list(const json_t *list, const struct column *columns, const char *emp
     json_t *item;
 
     for (c = columns; c->name; c++) {
-        if (c->title)
-            add_column(&table, c->title);
+        if (title_of(c, list))
+            add_column(&table, title_of(c, list));
     }
     json_array_foreach(list, i, item)
     {
         for (c = columns; c->name; c++) {
-            if (c->title)
+            if (title_of(c, list))
                 c->cell(&table, item, c->name);
         }
     }

@@ -3,9 +3,11 @@
 
 #include "base/error.h"
 #include "base/heap.h"
+#include "cluster/cluster.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "prog/x400d/site.h"
+#include "store/shared.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -176,6 +178,8 @@ static int open_admin(struct daemon *d)
         return wrong_path(error);
     LOG_EVENT(d->log, wall(d), EVENT_ADMIN_LISTENING, EV_STR("socket", params.socket));
     control_set_admin(d->control, d->admin);
+    if (store_is_shared(d->store) && !(d->cluster = cluster_new(d->mta, d->control, d->admin)))
+        return X4_ENOMEM;
     d->admin_timer = d->io->ops->timer_new(d->io, admin_ready, d);
     if (!d->admin_timer)
         return X4_ENOMEM;
@@ -275,6 +279,8 @@ static void say_stopped(struct daemon *d)
 
 static void take_apart(struct daemon *d)
 {
+    if (d->cluster)
+        cluster_stop(d->cluster);
     if (d->store)
         store_stop_prefetch(d->store); /* requests that wait for it need all parts */
     if (d->mta)
@@ -299,9 +305,25 @@ static void take_apart(struct daemon *d)
         store_close(&d->store);
     log_free(&d->log);
     mailboxes_free(&d->mailboxes);
+    cluster_free(&d->cluster);
     control_free(&d->control);
     mta_free(&d->mta);
     io_uv_free(&d->io);
+}
+
+/* Of nodes that start at once on an empty database, all go on with the seed of the first. */
+static int keep_seed(struct daemon *d, struct directory **directory)
+{
+    int error = site_keep(d, *directory);
+
+    if (error == X4_ESTALE) {
+        *d->why = '\0';
+        directory_unref(directory);
+        error = site_load(d, directory);
+    }
+    if (!error && store_is_shared(d->store))
+        error = control_configure(d->control, *directory, d->why, sizeof(d->why));
+    return error;
 }
 
 static int start(struct daemon *d)
@@ -316,7 +338,7 @@ static int start(struct daemon *d)
     if (!error)
         error = control_configure(d->control, directory, d->why, sizeof(d->why));
     if (!error && d->seeded)
-        error = site_keep(d, directory);
+        error = keep_seed(d, &directory);
     if (directory)
         directory_unref(&directory);
     if (!error)

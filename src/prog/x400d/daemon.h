@@ -27,6 +27,7 @@ struct daemon {
     struct x400 *x400;
     struct control *control;
     struct admin *admin;
+    struct cluster *cluster; /* NULL: the store is not shared */
     struct io_timer *admin_timer;
     struct io_timer *memory_timer;
     bool seeded;   /* the configuration comes from the site file, and is not in the store yet */

@@ -4,6 +4,6 @@ if dep_systemd.found()
 endif
 x400d = executable('x400d', ['daemon.c', 'main.c', 'site.c', 'storage.c'],
   c_args: x400d_args,
-  dependencies: [dep_lib_confine, dep_lib_control, dep_lib_database, dep_lib_io, dep_systemd],
+  dependencies: [dep_lib_confine, dep_lib_cluster, dep_lib_database, dep_lib_io, dep_systemd],
   link_depends: module_postgresql,
   install: true, install_dir: get_option('sbindir'))

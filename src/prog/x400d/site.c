@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "confine/privileges.h"
+#include "store/shared.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -173,6 +174,7 @@ int site_keep(struct daemon *d, const struct directory *directory)
     int error = X4_ENOMEM;
 
     if (txn) {
+        store_expect(txn, 0);
         delete_remains(d->store, txn);
         error = control_put_entries(txn, directory);
     }

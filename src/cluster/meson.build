@@ -1,0 +1,3 @@
+lib_cluster = static_library('cluster', ['cluster.c', 'merge.c', 'post.c', 'rules.c'],
+  dependencies: dep_lib_control)
+dep_lib_cluster = declare_dependency(link_with: lib_cluster, dependencies: dep_lib_control)

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rules about nodes. */
+#include "control/attention.h"
+
+#include "control/reload.h"
+#include "control/roster.h"
+#include "mta/home.h"
+
+static bool is_not_ready(struct control *c, struct finding *f)
+{
+    const bool drains = mta_node_state(c->p.mta) == MTA_NODE_DRAINING;
+
+    *f = (struct finding){.rule = "node-not-ready",
+                          .level = drains && c->roster ? ATTENTION_LOOK : ATTENTION_STOPPED,
+                          .alarm = !drains,
+                          .headline = drains ? "A node is drained" : "A node does not work",
+                          .text = control_why_not_ready(c->p.mta),
+                          .count = 1,
+                          .offers = {{"cluster"}}};
+    return f->text != NULL;
+}
+
+static bool is_behind(struct control *c, struct arena *arena, struct finding *f)
+{
+    const char *why = c->reload ? reload_trouble(c->reload) : NULL;
+
+    *f = (struct finding){.rule = "node-behind",
+                          .level = ATTENTION_LOOK,
+                          .alarm = true,
+                          .headline = "A node keeps an old configuration",
+                          .text = why ? arena_str(arena, slice_str(why)) : NULL,
+                          .count = 1,
+                          .offers = {{"cluster"}}};
+    return f->text != NULL;
+}
+
+static bool is_gone(json_t *node, struct arena *arena, struct finding *f)
+{
+    const char *name, *state;
+
+    if (json_unpack(node, "{s:s, s:s}", "node", &name, "state", &state) ||
+        strcmp(state, "gone") != 0)
+        return false;
+    *f = (struct finding){
+        .rule = "node-gone",
+        .level = ATTENTION_LOOK,
+        .alarm = true,
+        .part = arena_str(arena, slice_str(name)),
+        .headline = "A node is gone",
+        .text = arena_printf(arena, "%s has failed, and the others have taken over. Start it again",
+                             name),
+        .count = 1,
+        .offers = {{"cluster"}}};
+    return f->text != NULL;
+}
+
+void attention_find_nodes(struct control *c, struct arena *arena, finding_fn *found, void *ctx)
+{
+    const struct mta *mta = c->p.mta;
+    json_t *nodes = c->roster && mta_does_upkeep(mta) ? control_all_nodes(c) : NULL;
+    const struct mta_queue *upkeep = mta_find_queue(mta, "(upkeep)");
+    struct finding f;
+
+    if (is_not_ready(c, &f))
+        found(ctx, &f);
+    if (is_behind(c, arena, &f))
+        found(ctx, &f);
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        if (is_gone(json_array_get(nodes, i), arena, &f)) {
+            f.duty = upkeep;
+            found(ctx, &f);
+        }
+    }
+    json_decref(nodes);
+}

@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "control/reload.h"
+
+#include "admin/inner.h"
+#include "base/error.h"
+#include "mta/home.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+struct reload {
+    struct control *c;
+    struct io_timer *timer; /* because the store also calls back while the MTA is taken apart */
+    enum { IDLE, WANTED, READING, PREPARING } state;
+    bool with_api;
+    int64_t refused;               /* a version that this node cannot use, */
+    char trouble[CONF_ERROR_TEXT]; /* and why */
+
+    /* The threads', while they work. */
+    bool read;
+    int error;
+    char why[CONF_ERROR_TEXT];
+    struct stored_directory stored;
+    struct mta_settings *settings;
+};
+
+void control_set_version(struct control *c, int64_t version)
+{
+    c->version = version;
+    mta_node_set_directory(c->p.mta, version);
+}
+
+static void go_on_soon(void *ctx)
+{
+    const struct reload *r = ctx;
+
+    mta_io(r->c->p.mta)->ops->timer_set(r->timer, 0);
+}
+
+static void read_directory(struct store *store, void *ctx)
+{
+    struct reload *r = ctx;
+
+    r->error = control_read_directory(store, &r->stored);
+    r->read = true;
+}
+
+static void prepare(void *ctx)
+{
+    struct reload *r = ctx;
+    struct mta *mta = r->c->p.mta;
+    struct directory *directory = NULL;
+    struct conf_errors errors;
+
+    conf_errors_init(&errors, NULL);
+    if (r->stored.version > r->c->version)
+        r->error =
+            directory_finish_after(r->stored.loaded, mta_directory(mta), &directory, &errors);
+    if (errors.count)
+        conf_error_print(&errors, 0, r->why);
+    if (directory)
+        r->error = mta_prepare(mta, directory, &r->settings, r->why, sizeof(r->why));
+    conf_errors_free(&errors);
+    directory_unref(&directory);
+    directory_unref(&r->stored.loaded);
+}
+
+static void free_settings(void *ctx)
+{
+    struct mta_settings *settings = ctx;
+
+    mta_settings_free(&settings);
+}
+
+static void put_in_force(struct reload *r)
+{
+    struct control *c = r->c;
+
+    mta_adopt(c->p.mta, &r->settings);
+    x400_configure(c->p.x400);
+    c->revision_part = r->stored.head.part;
+    control_set_version(c, r->stored.version);
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_FOLLOWED,
+              EV_INT("revision", r->stored.head.revision), EV_STR("node", c->p.node));
+    if (c->admin)
+        admin_aside(c->admin, free_settings, r->settings);
+    else
+        free_settings(r->settings);
+    r->settings = NULL;
+}
+
+/* After an error that may pass, the next look is the next attempt. */
+static void conclude(void *ctx)
+{
+    struct reload *r = ctx;
+    const struct control *c = r->c;
+
+    if (r->with_api && !c->admin)
+        return; /* the MTA stops */
+    r->state = IDLE;
+    directory_unref(&r->stored.loaded);
+    if (r->settings)
+        put_in_force(r);
+    if (r->error != X4_ECONFIG && r->error != X4_ESYNTAX)
+        return;
+    r->refused = r->stored.version;
+    snprintf(r->trouble, sizeof(r->trouble), "%s", *r->why ? r->why : x4_strerror(r->error));
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_NOT_FOLLOWED,
+              EV_STR("node", c->p.node), EV_STR("detail", r->trouble));
+}
+
+static void step(void *ctx)
+{
+    struct reload *r = ctx;
+    const struct store_prefetch batch = {
+        .scan = read_directory, .scan_ctx = r, .done = go_on_soon, .ctx = r};
+
+    if (r->state == WANTED) {
+        r->state = READING;
+        r->read = false;
+        *r->why = '\0';
+        if (store_prefetch(control_store(r->c), &batch))
+            return;
+    }
+    if (!r->read)
+        read_directory(control_store(r->c), r);
+    r->state = PREPARING;
+    r->with_api = r->c->admin != NULL;
+    if (!r->error && r->with_api && admin_work_alone(r->c->admin, prepare, conclude, r))
+        return;
+    if (!r->error && !r->with_api && !r->c->changing)
+        prepare(r);
+    conclude(r);
+}
+
+void reload_follow(struct reload *r, int64_t version)
+{
+    if (r->state != IDLE || version <= r->c->version || version <= r->refused)
+        return;
+    r->state = WANTED;
+    go_on_soon(r);
+}
+
+void reload_start(struct reload *r)
+{
+    struct store *store = control_store(r->c);
+    struct revision_head head;
+    int64_t version;
+
+    if (store_directory_version(store, &version) == X4_OK &&
+        revision_read_head(store, &head) == X4_OK &&
+        head.revision == directory_revision(mta_directory(r->c->p.mta)))
+        control_set_version(r->c, version);
+}
+
+const char *reload_trouble(const struct reload *r)
+{
+    return r->refused > r->c->version ? r->trouble : NULL;
+}
+
+struct reload *reload_new(struct control *c)
+{
+    struct reload *r = calloc(1, sizeof(*r));
+    struct io *io = mta_io(c->p.mta);
+
+    if (!r)
+        return NULL;
+    r->c = c;
+    r->timer = io->ops->timer_new(io, step, r);
+    if (r->timer)
+        return r;
+    free(r);
+    return NULL;
+}
+
+void reload_free(struct reload **handle)
+{
+    struct reload *r = *handle;
+
+    *handle = NULL;
+    if (!r)
+        return;
+    mta_io(r->c->p.mta)->ops->timer_free(&r->timer);
+    directory_unref(&r->stored.loaded);
+    mta_settings_free(&r->settings);
+    free(r);
+}

@@ -1,0 +1,3 @@
+test('cluster-api', executable('test_cluster_api', 'test_api.c', 'trio.c', '../admin/http.c',
+    dependencies: [dep_lib_cluster, dep_pair, dep_cmocka]),
+  suite: 'unit', timeout: 120)

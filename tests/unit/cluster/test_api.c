@@ -1,0 +1,395 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One MTA through the API of each of its nodes. */
+#include "cluster/merge.h"
+#include "mta/home.h"
+#include "network.h"
+#include "trio.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#define ORDERS                             "POST /v1/queue/orders"
+#define ANN                                "/S=Ann/PRMD=ACME/ADMD= /C=GB/"
+#define assert_number(object, name, value) assert_int_equal(cluster_number(object, name), value)
+#define assert_text(object, name, value)   assert_string_equal(cluster_text(object, name), value)
+
+static json_t *ask(int node, const char *request, const char *body, int status)
+{
+    return trio_finish(trio_begin(node, request, body), status);
+}
+
+static json_t *get(int node, const char *path)
+{
+    return ask(node, TEXT("GET /v1/%s", path), NULL, 200);
+}
+
+static const char *column(const json_t *list, const char *name)
+{
+    const char *all = "";
+
+    for (size_t i = 0; i < json_array_size(list); i++)
+        all = TEXT("%s%s ", all, cluster_text(json_array_get(list, i), name));
+    return all;
+}
+
+static json_t *row_with(const json_t *list, const char *name, const char *value)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (strcmp(cluster_text(json_array_get(list, i), name), value) == 0)
+            return json_array_get(list, i);
+    }
+    return NULL;
+}
+
+static const char *submit(int node, const char *to)
+{
+    const json_t *answer =
+        ask(node, "POST /v1/messages",
+            TEXT("{'originator':'" ANN
+                 "','content-type':'unidentified','recipients':[{'address':'%s'}]}\nabc",
+                 to),
+            200);
+
+    trio_advance(10);
+    return cluster_text(answer, "mts-id");
+}
+
+/* Nine items, three in each queue; the first is of c0. Returns their MTS identifiers by age. */
+static const char *fill(void)
+{
+    const char *all = "";
+
+    for (int i = 0; i < 9; i++)
+        all = TEXT("%s%s ", all, submit(2 - i / 3, TEXT("/S=Bob/PRMD=P%d/ADMD= /C=FR/", i % 3)));
+    return all;
+}
+
+static const char *item(size_t n)
+{
+    return cluster_text(json_array_get(json_object_get(get(0, "queue?sort=age"), "items"), n),
+                        "id");
+}
+
+static void kill_node(int node)
+{
+    trio_fault(node, MEMORY_OFFLINE);
+    trio_stop(node);
+}
+
+/* ---- the queue ------------------------------------------------------------------------------- */
+
+static void test_pages_are_those_of_one_queue(void **state)
+{
+    const char *expected = fill();
+
+    (void)state;
+    for (int limit = 1; limit <= 10; limit++) {
+        const char *seen = "", *next = "";
+        int pages = 0;
+
+        do {
+            const json_t *page = get(limit % NODES, TEXT("queue?sort=age&limit=%d%s%s", limit,
+                                                         *next ? "&cursor=" : "", next));
+
+            assert_number(page, "total", 9);
+            seen = TEXT("%s%s", seen, column(json_object_get(page, "items"), "mts-id"));
+            next = cluster_text(page, "next");
+        } while (++pages < 20 && *next);
+        assert_string_equal(seen, expected);
+        assert_int_equal(pages, (9 + limit - 1) / limit);
+    }
+    assert_string_equal(column(json_object_get(get(0, "queue?filter=to:P2"), "items"), "node"),
+                        "ex2 ex2 ex2 ");
+    ask(0, "GET /v1/queue?limit=0", NULL, 400);
+    ask(0, "GET /v1/queue?filter=%ff", NULL, 400);
+}
+
+static void test_a_short_page_of_one_node_hides_no_rows(void **state)
+{
+    json_t *answers = json_pack("{s:{s:[], s:s}, s:{s:[{s:s}, {s:s}], s:n}}", "a", "items", "next",
+                                "-5_10", "b", "items", "cursor", "-5_9", "cursor", "-4_1", "next");
+    json_t *page = merge_pages(answers, NULL);
+
+    (void)state;
+    assert_string_equal(column(json_object_get(page, "items"), "cursor"), "-5_9 ");
+    assert_text(page, "next", "-5_10");
+    json_decref(page);
+    json_decref(answers);
+}
+
+static void test_orders_reach_the_home_through_any_node(void **state)
+{
+    const char *id;
+
+    (void)state;
+    fill();
+    id = item(0);
+    for (int n = 0; n < NODES; n++) {
+        ask(n, TEXT("POST /v1/queue/%s/hold", id), NULL, 200);
+        assert_text(get((n + 1) % NODES, TEXT("queue/%s", id)), "state", "held");
+        ask(n, TEXT("POST /v1/queue/%s/release", id), NULL, 200);
+    }
+    trio_fault(0, MEMORY_LATE_NEWS); /* looks find orders too */
+    trio_role = "operator";
+    ask(1, TEXT("DELETE /v1/queue/%s", id), NULL, 200);
+    ask(2, TEXT("DELETE /v1/queue/%s", id), NULL, 404);
+    assert_number(ask(1, "POST /v1/queue/hold?all", NULL, 200), "done", 8);
+    ask(1, "DELETE /v1/queue", NULL, 400);
+    trio_advance(1000);
+    assert_number(get(2, "status"), "held", 8);
+    assert_number(get(2, "status"), "submitted", 9);
+    assert_string_equal(
+        column(json_object_get(get(2, "events/search?filter=user:otto+node:ex0"), "items"), "node"),
+        "ex0 ");
+}
+
+static void test_a_job_is_counted_as_a_whole(void **state)
+{
+    const json_t *preview, *job;
+    const char *id;
+
+    (void)state;
+    fill();
+    ask(0, ORDERS, "{'action':'delete','filter':'','count':3}", 409);
+    ask(0, ORDERS, "{'action':'delete','filter':'','count':'9'}", 400);
+    ask(0, ORDERS, "[]", 400);
+    preview = ask(0, ORDERS "?dry-run",
+                  TEXT("{'action':'delete','ids':['%s','%s','7']}", item(1), item(2)), 200);
+    assert_number(preview, "matched", 2);
+    assert_number(json_object_get(preview, "skipped"), "it is not in the queue", 1);
+    id = cluster_text(preview, "selection");
+    ask(1, ORDERS, TEXT("{'action':'delete','selection':'%s','count':1}", id), 409);
+    ask(1, ORDERS, TEXT("{'action':'hold','selection':'%s'}", id), 404);
+    assert_number(get(0, "queue"), "total", 9);
+    ask(1, ORDERS, TEXT("{'action':'delete','selection':'%s','count':2}", id), 202);
+    assert_number(get(2, TEXT("jobs/%s", id)), "done", 2);
+
+    job = ask(2, ORDERS, "{'action':'delete','filter':'','count':7,'delay-s':5}", 202);
+    assert_number(get(0, "queue?state=held"), "total", 7);
+    assert_number(ask(0, TEXT("DELETE /v1/jobs/%s", cluster_text(job, "job")), NULL, 200), "of", 7);
+    trio_advance(6000);
+    assert_string_equal(column(get(1, "jobs"), "state"), "done stopped ");
+    assert_number(get(0, "queue?state=ready"), "total", 7);
+}
+
+static void test_a_listing_is_whole_while_a_queue_moves(void **state)
+{
+    (void)state;
+    fill();
+    sim_host_address(nodes[1].io, "10.0.0.12");
+    trio_advance(1500);
+    trio_fault(1, MEMORY_LATE_LOOKS); /* it does not learn what it is given */
+    assert_int_equal(mta_give_queue(nodes[2].mta, CONNECTOR "2", store_epoch(nodes[1].store)), 0);
+    trio_advance(300);
+    const int listing = trio_begin(0, "GET /v1/queue", NULL);
+    trio_advance(300);
+    trio_fault(1, 0);
+    assert_number(trio_finish(listing, 200), "total", 9);
+}
+
+static void test_a_dead_node_is_told_and_its_queue_stays_in_reach(void **state)
+{
+    const char *hold;
+
+    (void)state;
+    fill();
+    hold = TEXT("POST /v1/queue/%s/hold", item(2));
+    trio_advance(1500);
+    kill_node(2);
+    assert_text(ask(0, hold, NULL, 503), "message",
+                "node ex2 has not answered; it may have carried out the order or not");
+    assert_number(get(0, "queue"), "total", 9);
+    assert_number(get(1, "status"), "queued", 9);
+    assert_string_equal(column(get(1, "nodes"), "state"), "ready ready gone ");
+    assert_non_null(row_with(get(1, "attention"), "id", "node-gone:ex2"));
+    ask(0, hold, NULL, 200);
+}
+
+static void test_without_the_database_a_node_says_so(void **state)
+{
+    int64_t began;
+    int waiting;
+
+    (void)state;
+    trio_fault(0, MEMORY_OFFLINE);
+    trio_advance(1500);
+    began = trio_time();
+    assert_text(get(0, "node"), "state", "frozen");
+    assert_string_equal(column(get(0, "nodes"), "state"), "frozen unknown unknown ");
+    assert_text(row_with(get(0, "attention"), "rule", "node-not-ready"), "level", "stopped");
+    assert_int_equal(trio_time(), began);
+    ask(0, "GET /v1/queue", NULL, 503);
+    ask(0, "GET /v1/mailboxes" MAILBOX "/1", NULL, 503);
+    waiting = trio_begin(0, "GET /v1/queue/1", NULL);
+    trio_advance(100);
+    trio_stop(0);
+    trio_finish(waiting, 503);
+}
+
+/* ---- connectors, nodes ----------------------------------------------------------------------- */
+
+static void test_connectors_are_shown_and_tested_at_home(void **state)
+{
+    (void)state;
+    submit(0, "/S=Bob/PRMD=P1/ADMD= /C=FR/");
+    ask(0, "POST /v1/connectors" CONNECTOR "2/pause", "{}", 200);
+    assert_string_equal(column(get(0, "connectors"), "home"), "ex0 ex1 ex2 ");
+    assert_string_equal(column(get(0, "connectors"), "state"), "idle retrying paused ");
+    ask(2, "POST /v1/connectors" CONNECTOR "1/open", NULL, 200);
+    assert_number(get(0, "connectors" CONNECTOR "1"), "open-attempts", 2);
+    ask(0, "GET /v1/connectors" CONNECTOR "7", NULL, 404);
+    trio_role = "operator";
+    ask(0, "POST /v1/ping", "{'connector':'" CONNECTOR "1','draft':{}}", 403);
+    ask(0, "POST /v1/ping", "{'connector':'" CONNECTOR "1','draft':{}}", 200);
+}
+
+static void test_a_matter_keeps_its_owner_when_its_node_is_drained(void **state)
+{
+    const char *id = "cannot-open:" CONNECTOR "1";
+
+    (void)state;
+    submit(0, "/S=Bob/PRMD=P1/ADMD= /C=FR/");
+    get(0, "attention");
+    trio_role = "operator";
+    ask(0, "POST /v1/attention", TEXT("{'id':'%s','take':true}", id), 200);
+    ask(0, "POST /v1/node/drain?node=ex7", NULL, 404);
+    ask(0, "POST /v1/node/drain?node=ex1", NULL, 200);
+    sim_host_move(nodes[1].io, nodes[2].io, "10.0.0.11");
+    trio_advance(3000);
+    assert_string_equal(column(get(2, "nodes"), "state"), "ready drained ready ");
+    assert_text(row_with(get(1, "attention"), "id", id), "owner", "otto");
+    assert_text(row_with(get(1, "attention"), "id", id), "level", "stopped");
+    assert_text(ask(2, "POST /v1/node/resume?node=ex1", NULL, 200), "state", "ready");
+}
+
+/* ---- configuration --------------------------------------------------------------------------- */
+
+#define PATCH "PATCH /v1/objects" CONNECTOR "0"
+
+static const struct conf_object *connector(int node, const char *dn)
+{
+    return directory_find(mta_directory(nodes[node].mta), dn);
+}
+
+static void test_a_change_is_answered_when_all_have_it(void **state)
+{
+    const struct conf_object *untouched = connector(2, CONNECTOR "1");
+    const int64_t began = trio_time();
+
+    (void)state;
+    trio_fault(2, MEMORY_LATE_NEWS);
+    assert_number(ask(0, PATCH, "{'window-size':7}", 200), "revision", 2);
+    assert_in_range(trio_time() - began, 0, 1000);
+    assert_int_equal(conf_int(connector(2, CONNECTOR "0"), "window-size"), 7);
+    assert_ptr_equal(connector(2, CONNECTOR "1"), untouched);
+    ask(1, "DELETE /v1/objects" MAILBOX, NULL, 200);
+    ask(2, "GET /v1/objects" MAILBOX, NULL, 404);
+    ask(2, "POST /v1/revisions/2/revert", NULL, 200);
+    assert_int_not_equal(conf_int(connector(0, CONNECTOR "0"), "window-size"), 7);
+}
+
+static void test_a_node_that_lags_is_named_and_cannot_overwrite(void **state)
+{
+    const json_t *answer;
+
+    (void)state;
+    trio_fault(1, MEMORY_LATE_NEWS | MEMORY_LATE_LOOKS);
+    answer = ask(0, PATCH, "{'window-size':7}", 200);
+    assert_string_equal(json_string_value(json_array_get(json_object_get(answer, "warnings"), 0)),
+                        "node ex1: the change is not in force there yet");
+    assert_text(ask(1, PATCH, "{'window-size':8}", 409), "error", "changed-meanwhile");
+    ask(0, PATCH, "{'window-size':null}", 200);
+    trio_fault(1, 0);
+    trio_advance(500);
+    assert_int_equal(connector(1, CONNECTOR "0")->revision, 3); /* its ETag */
+    submit(1, "/S=Bob/PRMD=P0/ADMD= /C=FR/");
+    ask(1, PATCH, "{'window-size':8}", 200);
+}
+
+static void test_a_directory_of_a_later_version_is_a_problem(void **state)
+{
+    struct store_txn *txn = store_begin(nodes[0].store);
+
+    (void)state;
+    store_expect(txn, 0);
+    store_put_entry(txn, &(struct store_entry){SLICE_LIT("/o=Net"), SLICE_LIT("organization"),
+                                               SLICE_LIT("{\"colour\":1}")});
+    store_commit(&txn, NULL, NULL);
+    trio_advance(2000);
+    assert_string_equal(column(json_object_get(get(1, "status"), "problems"), "kind"), "node ");
+    assert_int_equal(
+        json_array_size(json_object_get(get(1, "events/search?filter=number:20651"), "items")),
+        NODES);
+}
+
+/* ---- what is in the store -------------------------------------------------------------------- */
+
+static void test_a_mailbox_is_in_the_order_of_delivery(void **state)
+{
+    const char *expected = "";
+
+    (void)state;
+    for (int i = 5; i >= 0; i--)
+        expected = TEXT("%s%s ", expected, submit(i % NODES, ANN));
+    assert_string_equal(column(get(1, "mailboxes" MAILBOX), "mts-id"), expected);
+}
+
+static void test_an_acknowledgement_counts_at_all_nodes(void **state)
+{
+    const json_t *event;
+
+    (void)state;
+    LOG_EVENT(nodes[0].log, mta_wall(nodes[0].mta), EVENT_CONFIG_NOT_FOLLOWED,
+              EV_STR("node", "ex0"), EV_STR("detail", "a test"));
+    trio_advance(1000);
+    assert_number(json_object_get(get(2, "status"), "unacknowledged"), "errors", 1);
+    event = json_array_get(get(1, "events?severity=error"), 0);
+    ask(1, "POST /v1/events/ack", TEXT("{'events':[%lld]}", cluster_number(event, "seq")), 200);
+    assert_number(json_object_get(get(2, "status"), "unacknowledged"), "errors", 0);
+}
+
+static void test_series_count_each_message_once(void **state)
+{
+    json_t *submitted, *queued;
+    json_int_t sum = 0;
+
+    (void)state;
+    fill();
+    trio_advance(50000);
+    assert_int_equal(
+        json_unpack(get(1, TEXT("series?from=%lld", (long long)mta_wall(nodes[0].mta) - 300000)),
+                    "{s:{s:o}, s:{s:{s:o}}}", "counts", "submitted", &submitted, "levels", "queued",
+                    "mean", &queued),
+        0);
+    for (size_t i = 0; i < json_array_size(submitted); i++)
+        sum += json_integer_value(json_array_get(submitted, i));
+    assert_int_equal(sum, 9);
+    assert_int_equal(json_integer_value(json_array_get(queued, json_array_size(queued) - 1)), 9);
+}
+
+#define CASE(test) cmocka_unit_test_setup_teardown(test, trio_start, trio_end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(test_pages_are_those_of_one_queue),
+        CASE(test_a_short_page_of_one_node_hides_no_rows),
+        CASE(test_orders_reach_the_home_through_any_node),
+        CASE(test_a_job_is_counted_as_a_whole),
+        CASE(test_a_listing_is_whole_while_a_queue_moves),
+        CASE(test_a_dead_node_is_told_and_its_queue_stays_in_reach),
+        CASE(test_without_the_database_a_node_says_so),
+        CASE(test_connectors_are_shown_and_tested_at_home),
+        CASE(test_a_matter_keeps_its_owner_when_its_node_is_drained),
+        CASE(test_a_change_is_answered_when_all_have_it),
+        CASE(test_a_node_that_lags_is_named_and_cannot_overwrite),
+        CASE(test_a_directory_of_a_later_version_is_a_problem),
+        CASE(test_a_mailbox_is_in_the_order_of_delivery),
+        CASE(test_an_acknowledgement_counts_at_all_nodes),
+        CASE(test_series_count_each_message_once),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

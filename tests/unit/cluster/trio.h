@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Three nodes, ex0 to ex2, with their APIs, over a database in memory and under virtual time. Node
+ * N has the address from which connector cN calls, so it is its home. No peer answers. */
+#pragma once
+
+#include "cluster/cluster.h"
+#include "memory_store/shared.h"
+
+#define SITE      "/o=Net/ou=Site"
+#define CONNECTOR SITE "/cn=Configuration/cn=Connections/cn=c"
+#define MAILBOX   SITE "/cn=Recipients/cn=ann"
+
+enum { NODES = 3 };
+extern struct node {
+    char name[16], socket[64];
+    struct io *io;
+    struct log *log;
+    struct store *store;
+    struct mta *mta;
+    struct mailboxes *mailboxes;
+    struct x400 *x400;
+    struct control *control;
+    struct admin *admin;
+    struct cluster *cluster;
+} nodes[NODES];
+
+int trio_start(void **state);
+int trio_end(void **state);
+void trio_stop(int node);
+void trio_fault(int node, unsigned faults);
+void trio_advance(int64_t ms);
+int64_t trio_time(void);
+
+/* Texts and answers live until trio_end(). In a body, ' stands for ". */
+extern struct arena trio_texts;
+#define TEXT(...) arena_printf(&trio_texts, __VA_ARGS__)
+extern const char *trio_role; /* of the next request, which is then otto's */
+int trio_begin(int node, const char *request, const char *body);
+/* Lets time pass until it is answered, with this status. */
+json_t *trio_finish(int begun, int status);
