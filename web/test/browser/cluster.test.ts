@@ -88,3 +88,36 @@ test('a missing standby node needs attention', async (world) => {
   await otto.sees(otto.row('node-b').getByText('Its console runs'));
   await otto.check('cluster-standby');
 });
+
+test('active nodes are shown, drained and missed', async (world) => {
+  const store = await world.database();
+  const [one, two] = [await world.mta('London'), await world.mta('London')];
+  const paris = await world.mta('Paris');
+  one.seed(one.stack, { port: 0 }); // both are on this machine
+  await one.connect(paris, { schedule: 'never' }).start('ex1', store);
+  await two.start('ex2', store);
+  await two.send(paris.user('bob'));
+  const otto = await world.signIn(await world.console(one), 'otto', '/cluster');
+  const [ex1, ex2] = [otto.role('region', 'Node ex1'), otto.role('region', 'Node ex2')];
+  await otto.sees(ex2.getByText('ready'));
+  await otto.click(ex1.getByRole('button', { name: 'Drain…' }));
+  await otto.click(otto.role('dialog').getByRole('button', { name: 'Drain' }));
+  await otto.sees(ex1.getByText('drained'));
+  await otto.sees(ex2.getByRole('link', { name: 'to Paris' }));
+  await otto.check('cluster-active');
+  await otto.open('/queue');
+  await otto.sees(otto.row('bob'));
+  await otto.open('/connectors');
+  await otto.sees(otto.row('to Paris').getByText('ex2'));
+  await otto.check('connectors-homes');
+
+  await otto.open('/cluster');
+  await otto.click(otto.button('Resume'));
+  await otto.sees(ex1.getByText('ready'));
+  await two.kill();
+  await otto.sees(ex2.getByText('gone'));
+  await otto.sees(ex1.getByRole('link', { name: 'to Paris' }));
+  await otto.open('/now');
+  await otto.sees('ex2 has failed');
+  await otto.check('now-node-gone');
+});

@@ -121,12 +121,12 @@ export class Mta {
   }
 
   /** Starting again as another node is what a cluster does when it switches. */
-  async start(node = 'node-a'): Promise<this> {
+  async start(node = 'node-a', store = `${this.directory}/store`): Promise<this> {
     const { directory, socket, objects } = this;
     const seed = `${directory}/site.yaml`;
     const settings = {
       'node-name': node,
-      store: `${directory}/store`,
+      store,
       socket,
       seed,
       'admin-user': userInfo().username,

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import type { BrowserContext } from 'playwright-core';
 import { newProfile } from './browser';
 import { AdminConsole } from './console';
+import { startDatabase, type Database } from './database';
 import { freePort, freshAddress, Mta, PASSWORD, type ACCOUNTS, type Attributes } from './mta';
 import { Operator } from './operator';
 import { until } from './process';
@@ -14,7 +15,7 @@ export class World {
   readonly acts: string[] = [];
   readonly faults: string[] = [];
   readonly profiles: BrowserContext[] = [];
-  private daemons: (Mta | AdminConsole)[] = [];
+  private daemons: (Mta | AdminConsole | Database)[] = [];
 
   /** Not started yet. It has the mailboxes ann and bob, and ACCOUNTS. */
   async mta(name: string): Promise<Mta> {
@@ -22,6 +23,13 @@ export class World {
     const mta = new Mta(name, `${this.directory}/${address}`, address, await freePort(address));
     this.daemons.push(mta);
     return mta;
+  }
+
+  /** The address of an empty one, for several nodes to share. */
+  async database(): Promise<string> {
+    const database = await startDatabase();
+    this.daemons.push(database);
+    return database.address;
   }
 
   /** Started, with these keys of admin.yaml. Each of the peers gets a console too; nodes have theirs. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which node runs the MTA, when that changed, and how the other MTAs are.
+// Which nodes run the MTA, when that changed, and how the other MTAs are.
 import { live, liveState } from '../../live';
 import { useApi, useLoad } from '../../resource';
 import { session } from '../../session';
@@ -17,6 +17,7 @@ import {
   type Column,
 } from '../../ui';
 import './cluster.css';
+import { Members } from './members';
 import { ActiveNode, OtherNode } from './nodes';
 import { askPeers, type Peer } from './peers';
 import { loadStarts, type Start } from './starts';
@@ -91,6 +92,13 @@ const START_COLUMNS: Column<Start>[] = [
   { title: 'Version', width: 80, cell: ({ version }) => version },
 ];
 
+/** Where all nodes are active, a start is no switch. */
+const JOIN_COLUMNS: Column<Start>[] = [
+  { title: 'When', width: 130, cell: ({ ms }) => <Time ms={ms} /> },
+  { title: 'Node', width: 240, grow: 1, cell: ({ node }) => node },
+  { title: 'Version', width: 80, cell: ({ version }) => version },
+];
+
 /** On a node without x400d. If it has never run here, any peer may be the active node. */
 function ActiveElsewhere({ peers }: { peers: Peer[] }) {
   const ours = live.status.value?.server;
@@ -115,12 +123,14 @@ function ActiveElsewhere({ peers }: { peers: Peer[] }) {
 
 export default function Cluster() {
   const names = session.value?.peers ?? [];
-  const cluster = useApi('GET /v1/cluster', {}, { every: 5000 });
+  const states = JSON.stringify(live.status.value?.nodes);
+  const cluster = useApi('GET /v1/cluster', {}, { every: 2000, on: [states] });
+  const shared = cluster.data?.shared;
   const peers = useLoad(names.join(), (signal) => askPeers(names, signal), {
     every: 10_000,
     on: [live.link.value?.up],
   });
-  const events = useLoad('starts', loadStarts, { on: [cluster.data?.store['since-ms']] });
+  const events = useLoad('starts', loadStarts, { on: [cluster.data?.store['since-ms'], states] });
   const starts = events.data ?? [];
   const standbys = liveState.value.peers?.filter(({ standby }) => standby) ?? [];
   const nodes = new Set([...starts.map(({ node }) => node), ...standbys.map(({ name }) => name)]);
@@ -136,28 +146,32 @@ export default function Cluster() {
       <PageHead title="Cluster" />
       {live.link.value?.up === false && <ActiveElsewhere peers={peers.data ?? []} />}
       <Loaded resource={cluster}>
-        {(active) => (
-          <div class="cluster-nodes">
-            <ActiveNode cluster={active} />
-            {others.map((node) => (
-              <OtherNode
-                key={node}
-                node={node}
-                start={starts.find((start) => start.node === node)}
-                peer={peers.data?.find(({ name }) => name === node)}
-                observed={observedAs(node)}
-              />
-            ))}
-            {events.data && !others.length && (
-              <Empty
-                title="No other node has run this MTA lately"
-                action={<a href="/help/ocf_x400d_x400d.7#EXAMPLES">How to add one</a>}
-              >
-                With a shared disk and Pacemaker, a second node takes over when this one fails.
-              </Empty>
-            )}
-          </div>
-        )}
+        {(active) =>
+          shared ? (
+            <Members cluster={active} onChange={cluster.reload} />
+          ) : (
+            <div class="cluster-nodes">
+              <ActiveNode cluster={active} onChange={cluster.reload} />
+              {others.map((node) => (
+                <OtherNode
+                  key={node}
+                  node={node}
+                  start={starts.find((start) => start.node === node)}
+                  peer={peers.data?.find(({ name }) => name === node)}
+                  observed={observedAs(node)}
+                />
+              ))}
+              {events.data && !others.length && (
+                <Empty
+                  title="No other node has run this MTA lately"
+                  action={<a href="/help/ocf_x400d_x400d.7#EXAMPLES">How to add one</a>}
+                >
+                  With a shared disk and Pacemaker, a second node takes over when this one fails.
+                </Empty>
+              )}
+            </div>
+          )
+        }
       </Loaded>
       <Section title="Other MTAs and nodes">
         <Loaded resource={peers}>
@@ -172,12 +186,12 @@ export default function Cluster() {
           )}
         </Loaded>
       </Section>
-      <Section title="Starts and switches">
+      <Section title={shared ? 'Starts' : 'Starts and switches'}>
         <Loaded resource={events}>
           {(rows) => (
             <Grid
               label="Starts"
-              columns={START_COLUMNS}
+              columns={shared ? JOIN_COLUMNS : START_COLUMNS}
               rows={rows.slice(0, STARTS_SHOWN)}
               id={({ seq }) => String(seq)}
               href={({ seq }) => `/events/${seq}`}

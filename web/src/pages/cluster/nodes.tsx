@@ -4,10 +4,16 @@ import type { ComponentChildren } from 'preact';
 import { stale } from '../../live';
 import { shellCommand } from '../../text';
 import { Command, Facts, State, Text, Time, type Tone } from '../../ui';
+import { Drain, TONES } from './drain';
 import type { Peer } from './peers';
 import type { Start } from './starts';
 
-function Card(props: { node: string; tone: Tone; state: string; children: ComponentChildren }) {
+export function Card(props: {
+  node: string;
+  tone: Tone;
+  state: string;
+  children: ComponentChildren;
+}) {
   return (
     <section class="card stack" aria-label={`Node ${props.node}`}>
       <div class="row">
@@ -36,28 +42,37 @@ function Address({ address, listening, here, why }: Api.Cluster['addresses'][num
   );
 }
 
-export function ActiveNode({
-  cluster: { node, store, version, addresses },
-}: {
-  cluster: Api.Cluster;
-}) {
+export function Addresses({ cluster: { addresses, shared } }: { cluster: Api.Cluster }) {
+  // With several active nodes, each has only some of the addresses.
+  const ours = addresses.filter(({ here, listening }) => !shared || here || !listening);
+  return <>{ours.length ? ours.map((one) => <Address key={one.address} {...one} />) : 'nowhere'}</>;
+}
+
+export function ActiveNode({ cluster, onChange }: { cluster: Api.Cluster; onChange: () => void }) {
+  const {
+    node,
+    store,
+    version,
+    nodes: [own],
+  } = cluster;
+  const state = own?.state ?? 'ready';
+  const word = state === 'ready' ? 'active' : state;
   return (
     <Card
       node={node}
-      tone={stale.value ? 'off' : 'ok'}
-      state={stale.value ? 'was active' : 'active'}
+      tone={stale.value ? 'off' : TONES[state]}
+      state={stale.value ? `was ${word}` : word}
     >
       <Facts
         facts={{
           Since: <Time ms={store['since-ms']} age />,
           Version: version,
-          Listens: addresses.length
-            ? addresses.map((one) => <Address key={one.address} {...one} />)
-            : 'nowhere',
+          Listens: <Addresses cluster={cluster} />,
           Store: store.path,
           'Locked by': store.owner,
         }}
       />
+      {own && <Drain node={own} {...{ cluster, onChange }} />}
     </Card>
   );
 }

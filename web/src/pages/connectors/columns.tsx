@@ -83,6 +83,12 @@ export const ALL_COLUMNS: Column<Api.Connector>[] = [
   { title: 'Peer', optional: true, cell: (c) => c['remote-mta-name'] },
 ];
 
+export const COLUMNS_WITH_HOME: Column<Api.Connector>[] = [
+  ...ALL_COLUMNS.slice(0, 2),
+  { title: 'Home', width: 90, optional: true, cell: (c) => c.home },
+  ...ALL_COLUMNS.slice(2),
+];
+
 export function sorted(connectors: readonly Api.Connector[], sort: string) {
   return sortRows(worstFirst(connectors), sort, {
     state: (c) => -badness(c),

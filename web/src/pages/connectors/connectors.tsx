@@ -17,7 +17,7 @@ import {
 import { NewObject } from '../directory/new-object';
 import { Jobs } from '../queue/jobs';
 import { ConnectorActions } from './actions';
-import { ALL_COLUMNS, sorted } from './columns';
+import { ALL_COLUMNS, COLUMNS_WITH_HOME, sorted } from './columns';
 import { Connector } from './connector';
 import { health, passesMail } from './health';
 import { TestDialog } from './test';
@@ -77,7 +77,7 @@ function List() {
       <Grid
         main
         label="Connectors"
-        columns={ALL_COLUMNS}
+        columns={live.status.value?.nodes ? COLUMNS_WITH_HOME : ALL_COLUMNS}
         rows={rows}
         id={(c) => c.connector}
         href={(c) => connectorHref(c.connector)}

@@ -17,6 +17,7 @@ export function health(connector: Api.Connector): { tone: Tone; word: string } {
   const { state, failure, schedule, queued, held } = connector;
   if (TONES[state] === 'off') return { tone: 'off', word: state };
   if (schedule === 'never') return { tone: 'off', word: 'closed' };
+  if (connector.home === null) return { tone: 'bad', word: 'no home' };
   if (failure)
     return queued > held ? { tone: 'bad', word: 'stopped' } : { tone: 'warn', word: 'failed' };
   return { tone: TONES[state] ?? 'idle', word: state };

@@ -143,6 +143,13 @@ function Figures({ connector: c }: Props) {
     Held: link(c.held, 'state:held'),
     Oldest: c.queued ? <Age ms={c['oldest-ms']} /> : '–',
     Volume: c.queued ? size(c['queued-octets']) : '–',
+    ...(c.home !== undefined && {
+      Home: (
+        <a href="/cluster">
+          <Text>{c.home ?? 'none'}</Text>
+        </a>
+      ),
+    }),
   };
   return (
     <dl class="connector-figures">
@@ -239,6 +246,11 @@ const ASSOCIATIONS: Column<Api.Association>[] = [
   { title: 'Mode', width: 240, optional: true, cell: (a) => a.mode && `${a.mode}, ${a.dialogue}` },
 ];
 
+const AT_NODES: Column<Api.Association>[] = [
+  { title: 'Node', width: 80, optional: true, cell: (a) => a.node },
+  ...ASSOCIATIONS,
+];
+
 export function Status({ dn }: { dn: Api.Dn }) {
   const connector = live.connectorsByDn.value[dn];
   if (!connector) return <Notice tone="off">This connector does not run on this server.</Notice>;
@@ -251,9 +263,9 @@ export function Status({ dn }: { dn: Api.Dn }) {
       <Section title="Associations">
         <Grid
           label="Associations"
-          columns={ASSOCIATIONS}
+          columns={connector.home === undefined ? ASSOCIATIONS : AT_NODES}
           rows={associations}
-          id={(a) => String(a.association)}
+          id={(a) => `${a.node ?? ''} ${a.association}`}
           empty={<p class="dim">None is open.</p>}
         />
       </Section>

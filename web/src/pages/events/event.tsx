@@ -75,7 +75,7 @@ function Fields({ event }: { event: Api.Event }) {
       ),
     ] as const;
   });
-  return <Facts facts={Object.fromEntries(facts)} />;
+  return <Facts facts={{ ...Object.fromEntries(facts), 'logged by': event.node }} />;
 }
 
 function Remedies({ event }: { event: Api.Event }) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The traffic of the last ten minutes, each figure over a line of six hours.
 import { count, size, withQuery } from '../../format';
+import { live } from '../../live';
 import { Sparkline } from '../../ui/plot';
 import type { Values } from '../../ui/plot-scale';
 import { fieldHref } from '../connectors/links';
@@ -42,6 +43,7 @@ function Card(props: {
 export function Cards({ status: { disk, server } }: { status: Api.Status }) {
   const recent = useSeries(HOUR_MS / 6, 61).data;
   const history = useSeries(6 * HOUR_MS, 73).data;
+  const limited = Number.isSafeInteger(disk['free-mib'] * MIB);
   return (
     <div class="now-cards">
       {TRAFFIC.map(({ title, of, filter }) => (
@@ -55,11 +57,11 @@ export function Cards({ status: { disk, server } }: { status: Api.Status }) {
         />
       ))}
       <Card
-        title="Disk"
-        figure={size(disk['free-mib'] * MIB)}
-        note="free"
+        title={live.status.value?.nodes ? 'Database' : 'Disk'}
+        figure={limited ? size(disk['free-mib'] * MIB) : '–'}
+        note={limited ? 'free' : 'no limit is set'}
         href={fieldHref(server, 'minimum-free-disk')}
-        values={history?.levels['disk-free']?.min ?? []}
+        values={(limited && history?.levels['disk-free']?.min) || []}
       />
     </div>
   );

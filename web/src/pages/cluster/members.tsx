@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// Nodes that work at once over one database.
+import { count, nameOf } from '../../format';
+import { connectorHref, stale } from '../../live';
+import { Facts, State, Text, Time } from '../../ui';
+import { Drain, TONES } from './drain';
+import { Addresses, Card } from './nodes';
+
+const QUEUES_SHOWN = 12;
+const MEANINGS: Partial<Record<Api.NodeState, string>> = {
+  silent: 'It gives no sign of life. The others are about to take over.',
+  gone: 'It has failed, and the others have taken over.',
+  unknown: 'Without the database, nothing is known of it here.',
+};
+
+function Queues({ queues }: { queues: string[] }) {
+  const isConnector = (dn: string) => dn.startsWith('/');
+  const ordered = [...queues.filter(isConnector), ...queues.filter((dn) => !isConnector(dn))];
+  return (
+    <span class="cluster-queues">
+      {ordered.slice(0, QUEUES_SHOWN).map((dn) =>
+        isConnector(dn) ? (
+          <a key={dn} href={connectorHref(dn)}>
+            <Text>{nameOf(dn)}</Text>
+          </a>
+        ) : (
+          <span key={dn} class="dim">
+            {dn}
+          </span>
+        ),
+      )}
+      {queues.length > QUEUES_SHOWN && (
+        <a href="/connectors">and {count(queues.length - QUEUES_SHOWN)} more</a>
+      )}
+    </span>
+  );
+}
+
+interface Props {
+  cluster: Api.Cluster;
+  onChange: () => void;
+}
+
+function Member({ node, cluster, onChange }: Props & { node: Api.ClusterNode }) {
+  const { state, counts, revision = 0, problems = [], 'started-ms': started } = node;
+  const behind = cluster.nodes.some((other) => (other.revision ?? 0) > revision);
+  return (
+    <Card
+      node={node.node}
+      tone={stale.value ? 'off' : TONES[state]}
+      state={stale.value ? `was ${state}` : state}
+    >
+      {MEANINGS[state] && <p>{MEANINGS[state]}</p>}
+      <Facts
+        facts={{
+          Problems: problems.map(({ text }) => text).join('; '),
+          Started: started && <Time ms={started} age />,
+          Version: node.version,
+          ...(counts && {
+            Configuration: behind ? (
+              <State tone="warn">still revision {revision}</State>
+            ) : (
+              `revision ${revision}`
+            ),
+            Associations: count(counts.associations),
+            Messages: `${count(counts.queued)} queued, ${count(counts.received)} received, ${count(counts.sent)} sent`,
+            'Home of': node.queues.length ? <Queues queues={node.queues} /> : 'nothing',
+          }),
+          Listens: node.self && <Addresses cluster={cluster} />,
+        }}
+      />
+      <Drain {...{ node, cluster, onChange }} />
+    </Card>
+  );
+}
+
+export function Members({ cluster, onChange }: Props) {
+  return (
+    <>
+      <div class="cluster-nodes">
+        {cluster.nodes.map((node) => (
+          <Member key={node.node} {...{ node, cluster, onChange }} />
+        ))}
+      </div>
+      <Facts facts={{ Database: cluster.store.path }} />
+    </>
+  );
+}
