@@ -41,6 +41,23 @@ def test_locked_store_names_its_holder(world):
     assert london.answers()
 
 
+@pytest.mark.parametrize('address, wanted, words', [
+    ('postgres:/mta:secret@/x', CONFIG, 'store: must be an absolute file name, or postgresql://'),
+    ('postgresql://mta:se/cret@/x', CONFIG, 'store: must be like postgresql://'),
+    ('postgresql://mta:secret@/x?host=/nowhere', FAILED, 'No such file or directory')])
+def test_database_is_named_without_its_password(world, address, wanted, words):
+    config = changed(world, store=address)
+    for options in (), ('-t',):
+        status, said = start(config, *options)
+        assert status == wanted and words in said and 'cret' not in said
+
+
+def test_node_without_a_database_loads_no_libpq(world):
+    assert 'libpq' not in subprocess.check_output(['ldd', X400D], text=True)
+    if os.geteuid() == 0:  # nobody else may look into the process
+        assert 'libpq' not in pathlib.Path(f'/proc/{world.single().process.pid}/maps').read_text()
+
+
 def test_socket_in_use_is_named(world, tmp_path):
     london = world.single()
     node = json.loads(london.config.read_text())

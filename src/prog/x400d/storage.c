@@ -4,6 +4,7 @@
 #include "base/error.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 static int64_t wall(const struct daemon *d)
 {
@@ -26,6 +27,10 @@ int storage_choose(struct daemon *d)
         fprintf(stderr, "%s: store: %s\n", d->config, s->address);
         return X4_ECONFIG;
     }
+    /* Else libpq looks for certificates in the home of who started us, and gives up TLS when it may
+     * not. */
+    if (conf_str(&d->node, "user"))
+        unsetenv("HOME");
     s->engine = module->engine;
     s->name = s->address;
     return X4_OK;

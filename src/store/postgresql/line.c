@@ -56,7 +56,7 @@ int64_t pg_now_ms(void)
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 
-/* libpq writes a line for each host, and indented hints. */
+/* libpq writes a line for each attempt, often the same, and indented hints. */
 static void keep_text(struct pg_line *line, const char *text)
 {
     static const char opening[] = "connection to ";
@@ -69,7 +69,7 @@ static void keep_text(struct pg_line *line, const char *text)
         if (strncmp(text, opening, strlen(opening)) == 0)
             text += strlen(opening);
         n = strcspn(text, "\n");
-        if (*text != '\t')
+        if (*text != '\t' && !memmem(line->text, len, text, n))
             len += (size_t)snprintf(line->text + len, sizeof(line->text) - len, "%s%.*s",
                                     len ? "; " : "", (int)n, text);
         text += n + (text[n] != 0);
@@ -160,6 +160,14 @@ static void relax_timeout(int socket)
                          sizeof(connected_ms));
 }
 
+/* An empty value would not replace the address's list. */
+static const char *port_of(const struct pg_line *line)
+{
+    const char *port = PQport(line->conn);
+
+    return port && *port ? port : "5432";
+}
+
 int pg_open(struct pg_line *line, const char *address, const char *name,
             const struct pg_line *beside)
 {
@@ -175,7 +183,7 @@ int pg_open(struct pg_line *line, const char *address, const char *name,
         {"application_name", name},
         {"host", beside ? PQhost(beside->conn) : NULL},
         {"hostaddr", beside ? PQhostaddr(beside->conn) : NULL},
-        {"port", beside ? PQport(beside->conn) : NULL},
+        {"port", beside ? port_of(beside) : NULL},
         {NULL, NULL},
     };
     enum { COUNT = sizeof(options) / sizeof(options[0]) };

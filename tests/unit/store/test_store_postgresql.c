@@ -407,6 +407,14 @@ static void the_schema_advances_when_all_nodes_know_it(void **state)
     server_sql("DROP SCHEMA x400 CASCADE");
 }
 
+static void the_second_host_is_tried(void **state)
+{
+    (void)state;
+    a->params.directory = arena_printf(&a->arena, "%s&host=/nowhere,%s&port=,", server_address(),
+                                       PQhost(engine_of(a)->reader.line.conn));
+    assert_int_equal(join_b(), X4_OK);
+}
+
 static void no_address_shows_its_password(void **state)
 {
     static const char *const wrong[] = {
@@ -452,6 +460,7 @@ int main(int argc, char **argv)
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
         ON_SERVER(the_schema_advances_when_all_nodes_know_it),
+        ON_SERVER(the_second_host_is_tried),
         cmocka_unit_test(no_address_shows_its_password),
     };
 
