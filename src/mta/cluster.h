@@ -47,6 +47,7 @@ struct mta_cluster {
 
     struct mta_queue *upkeep;
     struct io_timer *reader;
+    unsigned page;              /* items that it reads at a time; the simulator uses few */
     struct buf heard;           /* ids of items still to be read */
     struct mta_table unsettled; /* items that a commit of ours is adding or deleting */
     bool inherits;              /* receptions of dead nodes are to be looked for */

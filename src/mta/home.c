@@ -14,6 +14,7 @@ enum {
     SKEW_WRONG_MS = 5000,
     SKEW_RIGHT_MS = 4000, /* from wrong back to ready */
     GAP_MS = 1000, /* between two answers, after which the store counts as having been away */
+    PAGE = 1000,
     TEXT_MAX = 1024 * 1024,
     HEARD_MAX = 1024 * 1024,
     LOOK_MEMORY = 64 * 1024 * 1024,
@@ -311,6 +312,7 @@ int mta_cluster_new(struct mta *mta)
         return X4_ENOMEM;
     mta->cluster = c;
     c->epoch = store_epoch(mta->store);
+    c->page = PAGE;
     c->listener =
         (struct store_listener){.looked = looked, .heard = heard, .fenced = fenced, .ctx = mta};
     buf_init(&c->addresses, TEXT_MAX);

@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-enum { PAGE = 1000, IDS_AT_ONCE = 256 };
+enum { IDS_AT_ONCE = 256 };
 
 static void read_soon(struct mta *mta)
 {
@@ -136,7 +136,7 @@ static bool read_in_order(void *ctx, const struct store_queued *row)
 
 static int read_page(struct reading *r, struct mta_queue *q)
 {
-    const struct store_page page = {slice_str(q->dn), q->tenure.read_to, PAGE};
+    const struct store_page page = {slice_str(q->dn), q->tenure.read_to, r->mta->cluster->page};
     const unsigned before = r->rows;
     int error;
 
@@ -144,7 +144,7 @@ static int read_page(struct reading *r, struct mta_queue *q)
     error = store_scan_queue(r->mta->store, &page, read_in_order, r);
     if (r->error || (error && error != X4_ENOTFOUND))
         return r->error ? r->error : error;
-    q->tenure.reading = r->rows - before == PAGE;
+    q->tenure.reading = r->rows - before == page.limit;
     if (!q->tenure.reading && q->tenure.holding == MTA_LOADING) {
         q->tenure.holding = MTA_OURS;
         LOG_EVENT(r->mta->log, mta_wall(r->mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),

@@ -19,6 +19,8 @@ struct memory_hooks {
     int64_t (*clock_ms)(void *ctx); /* for store_look.clock_ms; else the system's */
     /* Each operation of a transaction that has been committed. */
     void (*committed)(void *ctx, int64_t epoch, const struct op *op);
+    /* store_scan_queue() has filled a page. */
+    void (*paged)(void *ctx, int64_t epoch);
     void *ctx;
 };
 void memory_database_hook(struct memory_database *db, const struct memory_hooks *hooks);

@@ -148,6 +148,7 @@ static int scan_queue(struct engine *engine, const struct store_page *page, stor
     struct memory_key after = memory_key_of2('Q', page->after.rank, page->after.arrival_ms);
     struct engine_memory *e = reach(engine);
     struct kv_entry at = {.value = NULL};
+    const struct memory_hooks *hooks = &member_of(engine)->db->hooks;
     unsigned left = page->limit;
     const int64_t *id;
 
@@ -161,6 +162,8 @@ static int scan_queue(struct engine *engine, const struct store_page *page, stor
         if (slice_eq(queued.item.queue, page->queue))
             left = each(ctx, &queued) ? left - 1 : 0;
     }
+    if (left == 0 && hooks->paged)
+        hooks->paged(hooks->ctx, engine->epoch);
     return leave(e, X4_OK);
 }
 

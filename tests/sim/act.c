@@ -8,9 +8,9 @@
 
 static struct io *host_of(struct sim_world *w, const struct sim_entry *e, const char *name)
 {
-    const int64_t i = sim_get(e, name);
+    const struct sim_node *n = sim_named(w, e, name);
 
-    return i >= 1 && i <= w->nodes ? sim_node_io(&w->node[i]) : NULL;
+    return n ? sim_node_io(n) : NULL;
 }
 
 static struct sim_disk *disk_of(struct sim_world *w, const struct sim_entry *e)
@@ -35,16 +35,22 @@ static void send_letter(struct sim_world *w, const struct sim_entry *e)
 
 /* ---- machines and processes ------------------------------------------------------------------ */
 
+static void crash(struct sim_world *w, const struct sim_entry *e, bool power)
+{
+    const struct sim_node *n = sim_named(w, e, "node");
+
+    if (n && n->running)
+        sim_world_crash(w, (int)n->index, power, sim_get(e, "down"));
+}
+
 static void kill_node(struct sim_world *w, const struct sim_entry *e)
 {
-    if (sim_running(w, e, "node"))
-        sim_world_crash(w, (int)sim_get(e, "node"), false, sim_get(e, "down"));
+    crash(w, e, false);
 }
 
 static void power_off(struct sim_world *w, const struct sim_entry *e)
 {
-    if (sim_running(w, e, "node"))
-        sim_world_crash(w, (int)sim_get(e, "node"), true, sim_get(e, "down"));
+    crash(w, e, true);
 }
 
 static void power_off_writing(struct sim_world *w, const struct sim_entry *e)
@@ -63,7 +69,7 @@ static void stop_node(struct sim_world *w, const struct sim_entry *e)
         return;
     sim_ledger_dying(w, n);
     sim_node_stop(n);
-    w->place[n->number].start_at = sim_now(w) + sim_get(e, "down");
+    w->place[n->index].start_at = sim_now(w) + sim_get(e, "down");
 }
 
 /* The other machine of a cluster takes over: address and disk are its own now. */
@@ -74,7 +80,9 @@ static void fail_over(struct sim_world *w, const struct sim_entry *e)
 
     if (!n)
         return;
-    sim_world_crash(w, n->number, true, sim_get(e, "down"));
+    crash(w, e, true);
+    if (n->member)
+        return;
     snprintf(address, sizeof(address), "10.0.0.%d", n->number);
     sim_host_move(n->host[n->at], n->host[1 - n->at], address);
     n->at = 1 - n->at;
@@ -275,5 +283,27 @@ const struct sim_kind sim_kinds[] = {
      "steer",
      "an operator deals with an item",
      sim_operate_steer},
+    {"cluster",
+     {"node", "members", "pinned", "float", "page"},
+     NULL,
+     "a node is several processes over one store",
+     NULL},
+    {"pause", {"node", "ms"}, "pause", "a member stands still", sim_cluster_fault},
+    {"offline", {"node", "ms"}, "offline", "a member has no line to the store", sim_cluster_fault},
+    {"snap",
+     {"node", "ms", "stored", "dies"},
+     "offline",
+     "the same from within its next commit, or it dies there",
+     sim_cluster_snap},
+    {"store-down", {"ms"}, "store-down", "no member has a line", sim_cluster_store_down},
+    {"deaf", {"node", "ms"}, "news", "news for a member are lost", sim_cluster_fault},
+    {"late-news", {"node", "ms"}, "news", "they are held back", sim_cluster_fault},
+    {"late-looks", {"node", "ms"}, "news", "so are the answers to its looks", sim_cluster_fault},
+    {"drain", {"node", "ms"}, "give", "a member is drained, and resumed", sim_cluster_fault},
+    {"give",
+     {"node", "nth"},
+     "give",
+     "a member is given the nth queue, or with 0 all",
+     sim_cluster_give},
     {.name = NULL},
 };

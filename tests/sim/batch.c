@@ -172,6 +172,8 @@ static void add(struct sim_result *sum, const struct sim_result *one)
     sum->transfers += one->transfers;
     sum->resumed += one->resumed;
     sum->crashes += one->crashes;
+    sum->takeovers += one->takeovers;
+    sum->moves += one->moves;
     sum->octets += one->octets;
     sum->steps += one->steps;
     sum->end_ms += one->end_ms;
@@ -251,6 +253,9 @@ bool sim_batch(const struct sim_batch *b)
             break;
     }
     ok = !r->failed;
+    if (r->sum.moves)
+        printf("clusters: %" PRIu64 " takeovers, %" PRIu64 " moves of queues\n", r->sum.takeovers,
+               r->sum.moves);
     printf("x400sim: %" PRIu64 " runs, %" PRIu64 " failed; %" PRIu64 " letters, %" PRIu64
            " transfers, %" PRIu64 " resumed, %" PRIu64 " crashes, %" PRIu64 " octets, %" PRId64
            " h of virtual time in %ld s\n",

@@ -77,23 +77,35 @@ static const struct sim_node *node_of(const struct sim_world *w, const char *rol
     return &w->node[sim_get(w->collect.entry, role)];
 }
 
-static bool mail_waits(const struct sim_node *node, const struct sim_node *peer)
+static bool is_transferring(const struct x400_connector *c)
 {
-    const struct x400_connector *c;
-    char dn[SIM_DN];
-
-    if (!node->running || !peer->running)
-        return false;
-    snprintf(dn, sizeof(dn), SIM_CONNECTIONS "%s", node->name);
-    c = x400_find(peer->x400, dn);
     LIST_EACH(it, &c->associations)
     {
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         if (a->out || a->in)
-            return false;
+            return true;
     }
-    return c->queue->ready_count > 0;
+    return false;
+}
+
+static bool mail_waits(const struct sim_node *node, const struct sim_node *peer)
+{
+    const struct sim_world *w = node->world;
+    bool waits = false;
+    char dn[SIM_DN];
+
+    if (!node->running)
+        return false;
+    snprintf(dn, sizeof(dn), SIM_CONNECTIONS "%s", node->name);
+    for (const struct sim_node *n = peer; n <= &w->node[w->processes]; n++) {
+        if (n->number != peer->number)
+            continue;
+        if (!n->running || is_transferring(x400_find(n->x400, dn)))
+            return false;
+        waits |= x400_find(n->x400, dn)->queue->ready_count > 0;
+    }
+    return waits;
 }
 
 /* A call may find such a server busy any number of times; "drains" still holds there. */

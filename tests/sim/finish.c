@@ -20,7 +20,7 @@ void sim_heal(struct sim_world *w)
 
     w->healed = true;
     sim_trip_set(w, NULL);
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         struct sim_node *n = &w->node[i];
 
         sim_pki_install(n, SIM_GOOD);
@@ -33,6 +33,7 @@ void sim_heal(struct sim_world *w)
             heal_host(w, i, n->host[h]);
     }
     sim_robots_heal(w);
+    sim_cluster_heal(w);
     sim_say(w, NULL, "all faults are over");
 }
 
@@ -40,7 +41,7 @@ bool sim_is_quiet(const struct sim_world *w)
 {
     if (!list_empty(&w->ledger.open) || !sim_robots_are_quiet(w) || !sim_collect_is_quiet(w))
         return false;
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         const struct sim_node *n = &w->node[i];
 
         if (!n->running || store_pending(n->store) || !list_empty(&n->mta->unfinished_deletes) ||
@@ -51,12 +52,12 @@ bool sim_is_quiet(const struct sim_world *w)
                 return false;
         }
     }
-    return true;
+    return sim_cluster_is_quiet(w);
 }
 
 void sim_tell_waiting(struct sim_world *w)
 {
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         struct sim_node *n = &w->node[i];
 
         if (!n->running) {
@@ -76,16 +77,32 @@ void sim_tell_waiting(struct sim_world *w)
     sim_violated(w, "drains", 0, "something still waits hours after the last fault");
 }
 
+static bool has_leftovers(const struct sim_node *n)
+{
+    const struct x400 *x = n->x400;
+
+    return x->association_count || x->memory || !list_empty(&x->pings) ||
+           n->mta->items.count != n->mta->quarantine->count || !list_empty(&n->mta->failed);
+}
+
+bool sim_is_put_away(const struct sim_world *w)
+{
+    for (unsigned i = 1; i <= w->processes; i++) {
+        if (!w->node[i].running || has_leftovers(&w->node[i]))
+            return false;
+    }
+    return sim_is_quiet(w);
+}
+
 void sim_check_idle(struct sim_world *w)
 {
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         const struct sim_node *n = &w->node[i];
         const struct x400 *x = n->x400;
 
         if (!n->running)
             sim_violated(w, "put-away", 0, "%s does not run any more", n->name);
-        else if (x->association_count || x->memory || !list_empty(&x->pings) ||
-                 n->mta->items.count != n->mta->quarantine->count || !list_empty(&n->mta->failed))
+        else if (has_leftovers(n))
             sim_violated(w, "put-away", 0,
                          "%s has %u associations, %llu octets for them, and %zu items when nothing "
                          "is to be done",
@@ -129,17 +146,24 @@ static void check_store(struct sim_world *w, struct sim_node *n)
         sim_violated(w, "store-sound", 0, "%s: %s", n->name, text);
 }
 
+static void restart(struct sim_world *w, struct sim_node *n)
+{
+    if (n->running && n->number % 2)
+        sim_node_stop(n);
+    else if (n->running)
+        sim_world_crash(w, n->number, true, 1);
+    sim_world_start(w, n->index);
+}
+
 void sim_inspect(struct sim_world *w)
 {
+    sim_cluster_restart(w);
     sim_ledger_clear(&w->ledger);
     for (unsigned i = 1; i <= w->nodes; i++) {
         struct sim_node *n = &w->node[i];
 
-        if (n->running && i % 2)
-            sim_node_stop(n);
-        else if (n->running)
-            sim_world_crash(w, (int)i, true, 1);
-        sim_world_start(w, i);
+        if (!n->member)
+            restart(w, n);
         if (!n->running)
             continue;
         check_store(w, n);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "generate.h"
 
+#include "cluster.h"
 #include "collect.h"
 #include "convert.h"
 #include "office.h"
@@ -23,6 +24,8 @@ struct making {
     struct sim_rng rng;
     int nodes, robots;
     bool dense;
+    bool small; /* few nodes, a short time */
+    bool cluster;
     bool mixed; /* the modes of a link differ often: a ring may hide what it has passed */
     bool times; /* connectors keep to times of the week */
 };
@@ -49,7 +52,7 @@ static void make_world(struct making *m)
     struct sim_entry *e = sim_plan_add(m->plan, 0, "world");
 
     m->nodes = percent(m, 60) ? (int)between(m, 2, 3) : (int)between(m, 3, percent(m, 80) ? 6 : 12);
-    if (m->dense && m->nodes > 4)
+    if (m->small && m->nodes > 4)
         m->nodes = (int)between(m, 2, 4);
     *sim_arg(e, "nodes") = m->nodes;
     *sim_arg(e, "shared") = percent(m, 30);
@@ -62,7 +65,7 @@ static void make_world(struct making *m)
     *sim_arg(e, "pieces") = percent(m, 50);
     *sim_arg(e, "most") = percent(m, 15) ? between(m, 1, 6) : 0;
     *sim_arg(e, "connections") = percent(m, 15) ? between(m, 1, 8) : 0;
-    *sim_arg(e, "zone") = percent(m, 15) ? between(m, 1, SIM_ZONES - 1) : 0;
+    *sim_arg(e, "zone") = percent(m, 15) && !m->cluster ? between(m, 1, SIM_ZONES - 1) : 0;
     m->times = *sim_arg(e, "zone") != 0;
     *sim_arg(e, "before") = m->times ? between(m, 0, 40 * MINUTE) : 0;
     *sim_arg(e, "commit") = percent(m, 30) ? 0 : between(m, 1, percent(m, 80) ? 30 : 2000);
@@ -259,7 +262,7 @@ static void as_probe(struct making *m, struct sim_entry *e)
 
 static void deferred(struct making *m, struct sim_entry *e)
 {
-    *sim_arg(e, "defer") = between(m, 1, 2 * HOUR);
+    *sim_arg(e, "defer") = between(m, 1, m->cluster ? MINUTE : 2 * HOUR);
 }
 
 static void with_latest(struct making *m, struct sim_entry *e)
@@ -308,7 +311,7 @@ static void make_letters(struct making *m, int64_t span)
 
 static int64_t any_while(struct making *m)
 {
-    return percent(m, 70) ? between(m, 1, MINUTE) : between(m, 1, 20 * MINUTE);
+    return percent(m, 70) || m->cluster ? between(m, 1, MINUTE) : between(m, 1, 20 * MINUTE);
 }
 
 static struct sim_entry *at_node(struct making *m, int64_t at, const char *kind)
@@ -560,9 +563,11 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     struct making m = {.plan = plan, .rng = sim_rng_make(seed, 2), .dense = choice->dense};
     int64_t span;
 
+    m.small = choice->dense || choice->cluster;
+    m.cluster = choice->cluster || sim_seed_has_cluster(seed);
     sim_plan_init(plan, seed);
     make_network(&m, choice);
-    span = between(&m, SECOND, percent(&m, 50) || m.dense ? MINUTE : 30 * MINUTE);
+    span = between(&m, SECOND, percent(&m, 50) || m.small ? MINUTE : 30 * MINUTE);
     make_letters(&m, span);
     if (percent(&m, 90))
         make_faults(&m, choice, span + span / 4);
@@ -577,5 +582,7 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     sim_lists_generate(plan, m.dense);
     sim_deputies_generate(plan, span, m.dense);
     sim_trip_generate(plan, choice, span);
+    if (m.cluster)
+        sim_cluster_generate(plan, choice, span);
     sim_plan_sort(plan);
 }

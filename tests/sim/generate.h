@@ -9,6 +9,7 @@ struct sim_choice {
     const char *only;    /* names of faults, joined by ','; NULL: all */
     const char *without; /* NULL: none is left out */
     bool dense;          /* lists, redirections and resumption in every plan, and little else */
+    bool cluster;        /* small plans that all have one */
 };
 void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_plan *plan);
 /* Is it one of the faults that are wanted? */

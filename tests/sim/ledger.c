@@ -132,7 +132,9 @@ static void answered(void *ctx, int error, json_t *body, const char *text)
     struct sim_letter *l = s->letter;
 
     list_remove(&s->link);
-    l->state = s->node->dying ? SIM_UNSURE : error ? SIM_REFUSED : SIM_ACCEPTED;
+    l->state = s->node->dying || error == X4_ELOST ? SIM_UNSURE
+               : error                             ? SIM_REFUSED
+                                                   : SIM_ACCEPTED;
     if (l->state == SIM_ACCEPTED) {
         snprintf(l->mts_id, sizeof(l->mts_id), "%s",
                  json_string_value(json_object_get(body, "mts-id")));

@@ -34,6 +34,7 @@ static const char usage[] =
     "  -F, --faults LIST    only these faults, joined by ','; \"none\": no faults\n"
     "  -W, --without LIST   not these faults\n"
     "  -d, --dense          small plans that all have lists, redirections and resumption\n"
+    "  -c, --cluster        small plans in which one MTA is several active nodes\n"
     "  -l, --list           the kinds of entries that a plan can have\n"
     "  -h, --help           this text\n"
     "\n"
@@ -70,6 +71,7 @@ static bool take_option(int c, const char *value, struct arguments *a)
     case 'F': a->batch.choice.only = value; return true;
     case 'W': a->batch.choice.without = value; return true;
     case 'd': a->batch.choice.dense = true; return true;
+    case 'c': a->batch.choice.cluster = true; return true;
     case 'p': a->plan = true; return true;
     case 'q': a->quiet = true; return true;
     case 'S': a->shrink = true; return true;
@@ -84,19 +86,28 @@ static bool take_option(int c, const char *value, struct arguments *a)
 static bool parse(int argc, char **argv, struct arguments *a)
 {
     static const struct option options[] = {
-        {"seed", required_argument, NULL, 's'},    {"replay", no_argument, NULL, 'r'},
-        {"plan", no_argument, NULL, 'p'},          {"quiet", no_argument, NULL, 'q'},
-        {"shrink", no_argument, NULL, 'S'},        {"runs", required_argument, NULL, 'n'},
-        {"from", required_argument, NULL, 'f'},    {"jobs", required_argument, NULL, 'j'},
-        {"keep-going", no_argument, NULL, 'k'},    {"faults", required_argument, NULL, 'F'},
-        {"without", required_argument, NULL, 'W'}, {"dense", no_argument, NULL, 'd'},
-        {"list", no_argument, NULL, 'l'},          {"help", no_argument, NULL, 'h'},
-        {"sweep", no_argument, NULL, 'w'},         {NULL, 0, NULL, 0},
+        {"seed", required_argument, NULL, 's'},
+        {"replay", no_argument, NULL, 'r'},
+        {"plan", no_argument, NULL, 'p'},
+        {"quiet", no_argument, NULL, 'q'},
+        {"shrink", no_argument, NULL, 'S'},
+        {"runs", required_argument, NULL, 'n'},
+        {"from", required_argument, NULL, 'f'},
+        {"jobs", required_argument, NULL, 'j'},
+        {"keep-going", no_argument, NULL, 'k'},
+        {"faults", required_argument, NULL, 'F'},
+        {"without", required_argument, NULL, 'W'},
+        {"dense", no_argument, NULL, 'd'},
+        {"list", no_argument, NULL, 'l'},
+        {"help", no_argument, NULL, 'h'},
+        {"sweep", no_argument, NULL, 'w'},
+        {"cluster", no_argument, NULL, 'c'},
+        {NULL, 0, NULL, 0},
     };
     int c;
 
     *a = (struct arguments){.batch = {.from = 1, .jobs = 1}};
-    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:dlh", options, NULL)) != -1) {
+    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:dclh", options, NULL)) != -1) {
         if (!take_option(c, optarg, a))
             return false;
     }

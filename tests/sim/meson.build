@@ -6,6 +6,7 @@ sim_sources = ['deputies.c',
 sim_sources += ['pki.c']
 sim_sources += 'office.c'
 sim_sources += ['lists.c', 'lists_judge.c']
+sim_sources += ['cluster.c', 'cluster_generate.c', 'cluster_watch.c']
 # memory.c counts what they do.
 sim_wrapped = []
 foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup', 'asprintf']
@@ -14,5 +15,5 @@ endforeach
 sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'
 x400sim = executable('x400sim', sim_sources, sim_network, link_args: sim_wrapped,
-  dependencies: [dep_lib_control, dep_sqlite, dep_crypto])
+  dependencies: [dep_lib_control, dep_memory_store, dep_sqlite, dep_crypto])
 test('simulator', x400sim, args: ['--runs', '150', '--jobs', '2'], suite: 'unit', timeout: 600)

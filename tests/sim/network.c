@@ -143,6 +143,11 @@ void sim_host_kill(struct io *io, bool silent)
     }
 }
 
+void sim_host_pause(struct io *io, bool paused)
+{
+    net_host_of(io)->paused = paused;
+}
+
 void sim_host_refuse(struct io *io, bool refuse)
 {
     net_host_of(io)->refuses = refuse;

@@ -53,6 +53,8 @@ void sim_distance(struct sim_net *net, int64_t ms);
  * who frees it. Peers are told by a reset, at once or after what is on the way to them; silent (the
  * machine lost its power): they are not told until they write again. */
 void sim_host_kill(struct io *host, bool silent);
+/* Its process stands still: nothing is called there, and what comes for it waits. */
+void sim_host_pause(struct io *host, bool paused);
 /* Calls to it are refused. */
 void sim_host_refuse(struct io *host, bool refuse);
 /* Its wall clock is so far ahead of the network's. */

@@ -18,7 +18,7 @@ struct host {
     struct io_addr address[SIM_HOST_ADDRESSES];
     unsigned address_count;
     int64_t wall; /* its clock is so far ahead of the network's */
-    bool down, woken, refuses;
+    bool down, woken, refuses, paused;
     sim_file_fn *file;
     void *file_ctx;
 };
@@ -26,6 +26,7 @@ struct host {
 struct io_timer {
     struct list link;
     struct sim_net *net;
+    const struct host *host;
     void (*fire)(void *ctx);
     void *ctx;
     int64_t at; /* -1: not set */

@@ -37,6 +37,7 @@ static struct io_timer *op_timer_new(struct io *io, void (*fire)(void *ctx), voi
     struct io_timer *t = net_obtain(sizeof(*t));
 
     *t = (struct io_timer){.net = net_host_of(io)->net, .fire = fire, .ctx = ctx, .at = -1};
+    t->host = net_host_of(io);
     list_push_back(&t->net->timers, &t->link);
     return t;
 }

@@ -13,7 +13,7 @@ static struct host *host_at(const struct sim_net *net, const struct io_addr *a)
         struct host *h = LIST_ITEM(it, struct host, link);
 
         if (net_owns(h, a))
-            return h->down ? NULL : h;
+            return h->down || h->paused ? NULL : h;
     }
     return NULL;
 }
@@ -40,7 +40,7 @@ static bool step_call(struct sim_net *net, struct connection *n)
         net_release_if_over(n);
         return true;
     }
-    if (net->now < n->ready_at)
+    if (net->now < n->ready_at || n->end[0].host->paused)
         return false;
     if (!h || n->end[0].host->down || net_is_severed(net, h, n->end[0].host)) {
         if (n->give_up < 0 || net->now < n->give_up)
@@ -103,6 +103,8 @@ static bool step_end(struct sim_net *net, struct io_conn *c)
 {
     struct io_conn *from = net_other(c);
 
+    if (c->host->paused)
+        return false;
     if (c->open && !c->dead && is_lost(net, c)) {
         net_end_closed(c, X4_ENET, "connection timed out");
         return true;
@@ -157,7 +159,7 @@ static bool step_timers(struct sim_net *net)
     {
         struct io_timer *t = LIST_ITEM(it, struct io_timer, link);
 
-        if (t->at >= 0 && t->at <= net->now && (!first || t->at < first->at))
+        if (t->at >= 0 && t->at <= net->now && !t->host->paused && (!first || t->at < first->at))
             first = t;
     }
     if (!first)
@@ -175,7 +177,7 @@ static bool step_hosts(struct sim_net *net)
     {
         struct host *h = LIST_ITEM(it, struct host, link);
 
-        if (h->woken) {
+        if (h->woken && !h->paused) {
             h->woken = false;
             if (h->io.on_wake)
                 h->io.on_wake(h->io.wake_ctx);
@@ -225,7 +227,10 @@ int64_t sim_next(const struct sim_net *net)
 
     LIST_EACH(it, &net->timers)
     {
-        next = sooner(LIST_ITEM(it, struct io_timer, link)->at, next);
+        const struct io_timer *t = LIST_ITEM(it, struct io_timer, link);
+
+        if (!t->host->paused)
+            next = sooner(t->at, next);
     }
     LIST_EACH(it, &net->lookups)
     {
@@ -235,11 +240,13 @@ int64_t sim_next(const struct sim_net *net)
     {
         const struct connection *n = LIST_ITEM(it, struct connection, link);
 
-        if (!n->established)
+        if (!n->established && !n->end[0].host->paused)
             next = sooner(n->give_up, next);
         if (!n->established && n->ready_at > net->now)
             next = sooner(n->ready_at, next);
         for (unsigned i = 0; i < 2; i++) {
+            if (n->end[i].host && n->end[i].host->paused)
+                continue;
             next = sooner(net_lands(&n->end[i]), next);
             if ((n->end[i].len || n->end[i].fin) && n->end[i].ready_at > net->now)
                 next = sooner(n->end[i].ready_at, next);

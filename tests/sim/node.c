@@ -2,6 +2,8 @@
 #include "node.h"
 
 #include "base/error.h"
+#include "mta/cluster.h"
+#include "world.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -29,7 +31,7 @@ static void fault(void *ctx, int error, const char *text)
 
 static int open_store(struct sim_node *n)
 {
-    struct store_params params = {.owner = n->name,
+    struct store_params params = {.owner = n->label,
                                   .fault = fault,
                                   .fault_ctx = n,
                                   .checkpoint_pages = CHECKPOINT_PAGES,
@@ -39,7 +41,8 @@ static int open_store(struct sim_node *n)
 
     n->process = sim_process_new(n->disk);
     sim_process_params(n->process, &params);
-    error = store_open(&params, &n->store, text, sizeof(text));
+    error = n->member ? sim_member_open(n, &params, text, sizeof(text))
+                      : store_open(&params, &n->store, text, sizeof(text));
     if (error)
         LOG_EVENT(n->log, wall(n), error == X4_EBUSY ? EVENT_STORE_LOCKED : EVENT_STORE_FATAL,
                   EV_STR("store", n->name), EV_STR("detail", text));
@@ -55,7 +58,7 @@ static int seed(struct sim_node *n, struct directory **out)
     int error;
 
     conf_errors_init(&errors, n->name);
-    error = conf_document_parse(slice_str(n->site), &document, &errors);
+    error = conf_document_parse(slice_str(n->world->node[n->number].site), &document, &errors);
     if (!error) {
         error = directory_apply(empty, &document, DIRECTORY_MERGE, out, &errors);
         conf_document_free(&document);
@@ -93,11 +96,13 @@ static int make_parts(struct sim_node *n)
     const struct mta_params mta = {
         .io = sim_node_io(n), .store = n->store, .log = n->log, .store_name = n->name};
     struct control_params control = {
-        .version = "0", .node = n->name, .store_path = n->name, .started_ms = wall(n)};
+        .version = "0", .node = n->label, .store_path = n->name, .started_ms = wall(n)};
     int error = mta_new(&mta, &n->mta);
 
     if (error)
         return error;
+    if (n->member && n->world->cluster.page)
+        n->mta->cluster->page = n->world->cluster.page;
     n->mailboxes = mailboxes_new(n->mta);
     n->x400 = x400_new(n->mta);
     control.mta = n->mta;
@@ -163,6 +168,8 @@ void sim_node_stop(struct sim_node *n)
 void sim_node_crash(struct sim_node *n, bool power)
 {
     n->dying = true;
+    if (n->member)
+        sim_member_dies(n);
     sim_host_kill(sim_node_io(n), power);
     if (power)
         sim_disk_cut(n->disk);

@@ -22,11 +22,14 @@ enum { SIM_DN = 96, SIM_HOSTS = 2 };
 struct sim_node {
     struct sim_world *world;
     int number;
-    char name[8];                       /* N1: of node and MTA */
-    struct io *host[SIM_HOSTS];         /* machines it can run on */
-    unsigned at;                        /* which it runs on */
-    struct sim_disk *disk;              /* shared by the machines */
-    char *site;                         /* YAML: what its directory is at first */
+    unsigned index;             /* in the world: its number, but for further members of a cluster */
+    struct sim_member *member;  /* NULL: it is no cluster's */
+    char label[8];              /* of the process: N1, in a cluster N1a */
+    char name[8];               /* N1: of the MTA */
+    struct io *host[SIM_HOSTS]; /* machines it can run on */
+    unsigned at;                /* which it runs on */
+    struct sim_disk *disk;      /* shared by the machines */
+    char *site; /* YAML: what its directory is at first; of a cluster in its first member */
     event_sink_fn *on_event;            /* ctx: this node */
     void *owner;                        /* of the maker */
     int64_t knows_since[SIM_NEWCOMERS]; /* users that were unknown; 0: it does not, or may not */

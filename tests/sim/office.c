@@ -226,10 +226,14 @@ void sim_office_handle(struct sim_world *w, const struct sim_entry *e)
 {
     struct sim_offices *o = &w->offices;
     struct sim_memo *m = o->count ? &o->memo[(uint64_t)sim_get(e, "nth") % o->count] : NULL;
-    struct sim_node *n = m ? sim_running(w, m->entry, "node") : NULL;
 
-    for (int64_t i = 0; n && i <= sim_get(e, "again"); i++)
-        handle(n, m, sim_get(e, "action") % ACTIONS);
+    for (unsigned i = 0; m && i <= sim_get(e, "again"); i++) {
+        struct sim_entry at = *m->entry;
+
+        at.member = e->member + i; /* in a cluster through two members at once */
+        if (sim_running(w, &at, "node"))
+            handle(sim_running(w, &at, "node"), m, sim_get(e, "action") % ACTIONS);
+    }
 }
 
 /* ---- invariants ------------------------------------------------------------------------------ */

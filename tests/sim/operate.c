@@ -187,7 +187,7 @@ void sim_operate_mailbox(struct sim_world *w, const struct sim_entry *e)
         return;
     sim_site_address(w->plan, (int)number * 100 + user, address);
     add_to_site(&w->node[number], user, address);
-    if (!sim_running(w, e, "node"))
+    if (sim_running(w, e, "node") != &w->node[number])
         return;
     snprintf(dn, sizeof(dn), SIM_RECIPIENTS "U%d", user);
     object = json_pack("{s:[s]}", "addresses", address);
@@ -235,12 +235,11 @@ bool sim_operate_restore(struct sim_world *w, struct sim_node *n)
     struct conf_errors errors;
     bool differs = false;
 
-    (void)w;
     if (n->control->changing) /* another change waits for the disk */
         return false;
     release_all(n);
     conf_errors_init(&errors, n->name);
-    if (conf_document_parse(slice_str(n->site), &document, &errors) == X4_OK) {
+    if (conf_document_parse(slice_str(w->node[n->number].site), &document, &errors) == X4_OK) {
         directory_apply(mta_directory(n->mta), &document, DIRECTORY_REPLACE, &after, &errors);
         conf_document_free(&document);
     }

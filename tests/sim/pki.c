@@ -103,11 +103,10 @@ void sim_pki_install(struct sim_node *n, enum sim_certificate how)
 
 void sim_pki_replace(struct sim_world *w, const struct sim_entry *e)
 {
-    const int64_t i = sim_get(e, "node");
+    struct sim_node *n = sim_named(w, e, "node");
 
-    if (i >= 1 && i <= w->nodes)
-        sim_pki_install(&w->node[i],
-                        (enum sim_certificate)((uint64_t)sim_get(e, "how") % SIM_CERTIFICATES));
+    if (n)
+        sim_pki_install(n, (enum sim_certificate)((uint64_t)sim_get(e, "how") % SIM_CERTIFICATES));
 }
 
 /* ---- the sites ------------------------------------------------------------------------------- */

@@ -93,6 +93,8 @@ void sim_entry_print(const struct sim_entry *e, struct buf *out)
         if (e->arg[i])
             buf_printf(out, " %s=%" PRId64, e->kind->arg[i], e->arg[i]);
     }
+    if (e->member)
+        buf_printf(out, " member=%u", e->member);
     for (unsigned i = 0; i < e->to_count; i++)
         buf_printf(out, "%s%d", i ? "," : " to=", e->to[i]);
     buf_text(out, "\n");
@@ -134,6 +136,10 @@ static bool parse_arg(struct sim_entry *e, char *word)
     *value++ = '\0';
     if (strcmp(word, "to") == 0)
         return parse_to(e, value);
+    if (strcmp(word, "member") == 0) {
+        e->member = (unsigned)strtoul(value, &end, 10);
+        return end != value && !*end;
+    }
     i = find_arg(e, word);
     if (i < 0)
         return false;

@@ -2,7 +2,7 @@
 /* What happens in a simulated world, as a list: how it is made, what is submitted, what breaks. A
  * seed makes a plan (generate.h), and a plan has a form in text, one entry a line:
  *
- *     AT KIND NAME=VALUE... [to=RECIPIENT,...]
+ *     AT KIND NAME=VALUE... [member=N] [to=RECIPIENT,...]
  *     4200 send node=1 size=300 priority=2 report=2 to=100,201
  *
  * AT is virtual milliseconds from the start. Entries can be left out one by one; that is how a plan
@@ -14,6 +14,8 @@
 
 enum {
     SIM_NODES = 12,
+    SIM_MEMBERS = 4, /* of a cluster */
+    SIM_PROCESSES = SIM_NODES + SIM_MEMBERS - 1,
     SIM_USERS = 3, /* per node, and per robot */
     SIM_ROBOTS = 3,
     SIM_ROBOT_NODE = 50, /* a robot's number as that of a node: this and its own */
@@ -39,7 +41,8 @@ struct sim_entry {
     int64_t arg[SIM_ARGS]; /* in the order of the kind's names */
     int to[SIM_TO];        /* recipients: node * 100 + user */
     unsigned to_count;
-    bool off; /* left out */
+    unsigned member; /* if its node is a cluster: which process, from 0 */
+    bool off;        /* left out */
 };
 
 struct sim_plan {

@@ -406,7 +406,7 @@ static void call(struct sim_robot *r, const struct sim_manner *manner, int64_t v
     struct buf bind;
 
     sim_robot_say(r, "calls, and %s", manner->name);
-    snprintf(address, sizeof(address), "10.0.0.%" PRId64, sim_get(r->entry, "a"));
+    sim_cluster_any_host(r->world, (int)sim_get(r->entry, "a"), address);
     make_bind(v, &bind);
     if (!sim_peer_call(&v->peer, address, &params, buf_view(&bind)))
         v->over = true;

@@ -71,6 +71,53 @@ void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_
         snprintf(text, SIM_ADDRESS, "/S=U%d/PRMD=P%d/ADMD= /C=GB/", user, node);
 }
 
+/* ---- clusters -------------------------------------------------------------------------------- */
+
+const struct sim_entry *sim_site_cluster(const struct sim_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct sim_entry *e = &plan->entry[i];
+
+        if (!e->off && strcmp(e->kind->name, "cluster") == 0 && sim_get(e, "members") > 0 &&
+            sim_get(e, "node") >= 1 && sim_get(e, "node") <= (int64_t)sim_site_nodes(plan))
+            return e;
+    }
+    return NULL;
+}
+
+unsigned sim_site_members(const struct sim_plan *plan, int node)
+{
+    const struct sim_entry *e = sim_site_cluster(plan);
+    const int64_t members = e && sim_get(e, "node") == node ? sim_get(e, "members") : 1;
+
+    return members < SIM_MEMBERS ? (unsigned)members : SIM_MEMBERS;
+}
+
+void sim_site_host(int node, unsigned member, char text[IO_ADDR_TEXT])
+{
+    snprintf(text, IO_ADDR_TEXT, "10.%u.0.%d", member, node);
+}
+
+int sim_site_pinned(const struct sim_plan *plan, int node, int peer)
+{
+    const int members = (int)sim_site_members(plan, node);
+
+    return members > 1 && sim_get(sim_site_cluster(plan), "pinned") == peer ? peer % members : -1;
+}
+
+/* The addresses of a node as a peer knows them; each tries another one first. */
+static void put_hosts(const struct sim_plan *plan, int node, int peer, struct buf *out)
+{
+    const unsigned members = sim_site_members(plan, node);
+    const unsigned known = peer != node && sim_site_pinned(plan, node, peer) >= 0 ? 1 : members;
+    char host[IO_ADDR_TEXT];
+
+    for (unsigned i = 0; i < known; i++) {
+        sim_site_host(node, ((unsigned)peer + i) % members, host);
+        buf_printf(out, "%s%s", i ? ", " : "", host);
+    }
+}
+
 /* ---- routes ---------------------------------------------------------------------------------- */
 
 /* Hops from one node to all others. */
@@ -193,8 +240,15 @@ static void put_connector(const struct sim_plan *plan, int node, int peer, struc
     buf_printf(out,
                "  cn=Configuration/cn=Connections/cn=N%d: {\n"
                "    stack: cn=Configuration/cn=Servers/cn=N%d/cn=TCP, remote-mta-name: N%d,\n"
-               "    remote-hosts: 10.0.0.%d,\n",
-               peer, node, peer, peer);
+               "    remote-hosts: [",
+               peer, node, peer);
+    put_hosts(plan, peer, node, out);
+    buf_text(out, "]");
+    if (sim_site_pinned(plan, node, peer) >= 0) {
+        buf_text(out, ", local-address: ");
+        put_hosts(plan, node, peer, out);
+    }
+    buf_text(out, ",\n");
     put_protocol(plan, link, mode, out);
     put_calls(plan, node, peer, out);
     buf_text(out, sim_pki_connector(plan, node, peer));
@@ -245,11 +299,13 @@ char *sim_site_text(const struct sim_plan *plan, int node)
                "    answer-timeout: %" PRId64 ", open-timeout: 30, message-timeout-urgent: %" PRId64
                ",\n"
                "    message-timeout-normal: %" PRId64 ", message-timeout-non-urgent: %" PRId64 "}\n"
-               "  cn=Configuration/cn=Servers/cn=N%d/cn=TCP: {local-addresses: ['10.0.0.%d']%s}\n",
+               "  cn=Configuration/cn=Servers/cn=N%d/cn=TCP: {local-addresses: [",
                node, sim_is_office(plan, node) ? "true" : "false",
                sim_get(world, "most") ? sim_get(world, "most") : 1000,
                sim_get(world, "connections") ? sim_get(world, "connections") : 2000,
-               SIM_ANSWER_S + sim_get(world, "delay"), minutes, minutes, minutes, node, node,
+               SIM_ANSWER_S + sim_get(world, "delay"), minutes, minutes, minutes, node);
+    put_hosts(plan, node, node, &out);
+    buf_printf(&out, "]%s%s}\n", sim_site_members(plan, node) > 1 ? ", freebind: true" : "",
                sim_pki_stack(plan));
     for (int peer = 1; peer <= (int)sim_site_nodes(plan); peer++) {
         if (peer != node && sim_site_link(plan, node, peer))

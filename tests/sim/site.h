@@ -7,6 +7,7 @@
  */
 #pragma once
 
+#include "io/io.h"
 #include "plan.h"
 
 /* By which a robot and its MTA know each other. */
@@ -24,6 +25,12 @@ const struct sim_entry *sim_site_world(const struct sim_plan *plan);
 const struct sim_entry *sim_site_link(const struct sim_plan *plan, int a, int b);
 /* The entry of a robot that has a node beside it; NULL: there is none. */
 const struct sim_entry *sim_site_robot(const struct sim_plan *plan, int robot);
+/* The entry "cluster", or NULL; and the processes of a node. */
+const struct sim_entry *sim_site_cluster(const struct sim_plan *plan);
+unsigned sim_site_members(const struct sim_plan *plan, int node);
+void sim_site_host(int node, unsigned member, char text[IO_ADDR_TEXT]);
+/* The only member whose address a peer knows; -1: it knows all. */
+int sim_site_pinned(const struct sim_plan *plan, int node, int peer);
 unsigned sim_site_nodes(const struct sim_plan *plan);
 /* The O/R address of a recipient as in struct sim_entry. */
 void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_ADDRESS]);

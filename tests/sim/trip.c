@@ -67,7 +67,7 @@ bool sim_trip_step(struct sim_world *w)
     w->result->trip.trips++;
     w->result->trip.resumable += t->confirmed && (!kind || t->confirmed != sim_node_io(n));
     if (kind) {
-        struct sim_entry e = {.kind = sim_kind_find(kind)};
+        struct sim_entry e = {.kind = sim_kind_find(kind), .member = t->entry->member};
 
         *sim_arg(&e, "node") = n->number;
         *sim_arg(&e, "down") = sim_get(t->entry, "down");
@@ -94,9 +94,11 @@ static bool disks_may_fail(const struct sim_plan *plan)
     return false;
 }
 
-/* Nodes resume only at checkpoints that were confirmed, and with the same octets. */
-void sim_trip_event(struct sim_world *w, const struct event_record *r)
+/* Nodes resume only at checkpoints that were confirmed, and with the same octets. Of a cluster
+ * they may reach another member than the one that has the reception. */
+void sim_trip_event(const struct sim_node *n, const struct event_record *r)
 {
+    struct sim_world *w = n->world;
     const int number = r->entry->number;
     const bool refused = number == EVENT_RESUME_REFUSED;
 
@@ -104,7 +106,7 @@ void sim_trip_event(struct sim_world *w, const struct event_record *r)
     if (!strstr(r->text, SIM_CONNECTIONS "N"))
         return;
     if (number == EVENT_RECEPTION_MISFIT || (refused && strstr(r->text, "do not fit")) ||
-        (refused && strstr(r->text, "no such transfer") && !disks_may_fail(w->plan)))
+        (refused && strstr(r->text, "no such transfer") && !n->member && !disks_may_fail(w->plan)))
         sim_violated(w, "no-octet-lost", 0, "%s", r->text);
 }
 

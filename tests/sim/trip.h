@@ -23,7 +23,7 @@ struct sim_trip_counts {
 
 void sim_trip_set(struct sim_world *world, const struct sim_entry *entry); /* NULL: none */
 bool sim_trip_step(struct sim_world *world);
-void sim_trip_event(struct sim_world *world, const struct event_record *record);
+void sim_trip_event(const struct sim_node *n, const struct event_record *record);
 /* Adds long letters that are tripped to a generated plan. */
 void sim_trip_generate(struct sim_plan *plan, const struct sim_choice *choice, int64_t span);
 /* Runs a plan of one letter with its first trip at each edge in turn. True: all runs hold. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "watch.h"
 
+#include "mta/home.h"
 #include "world.h"
 #include "zone.h"
 
@@ -62,6 +63,28 @@ static void check_size(struct sim_world *world, const struct sim_node *n,
                      (long long)kib);
 }
 
+static bool is_whole(const struct x400_assoc *a)
+{
+    return a->out && a->out_offset == mta_out_len(a->out);
+}
+
+static void check_home(struct sim_world *world, const struct sim_node *n, const struct sim_watch *w,
+                       const struct x400_assoc *a)
+{
+    const struct mta_item *item = mta_out_item(a->out);
+
+    for (unsigned i = 0; i < w->sending_count; i++) {
+        if (w->sending[i].association == a->number && w->sending[i].item == item->id &&
+            w->sending[i].whole)
+            return;
+    }
+    if (memory_database_home(world->cluster.db, slice_str(item->queue->dn)) !=
+        store_epoch(n->store))
+        sim_violated(world, "one-home", 0,
+                     "%s sends the last octet of %s, and is not the home of %s", n->label,
+                     mta_out_mts_id(a->out), item->queue->dn);
+}
+
 static void check_sending(struct sim_world *world, const struct sim_node *n,
                           const struct sim_watch *w)
 {
@@ -69,6 +92,8 @@ static void check_sending(struct sim_world *world, const struct sim_node *n,
     {
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
+        if (n->member && is_whole(a))
+            check_home(world, n, w, a);
         if (!a->out || was_sending(w, a->number, mta_out_item(a->out)->id))
             continue;
         check_turn(world, n, w, mta_out_item(a->out));
@@ -85,6 +110,7 @@ static void remember(const struct sim_node *n, struct sim_watch *w)
 
         if (a->out && w->sending_count < SIM_WATCHED) {
             w->sending[w->sending_count].association = a->number;
+            w->sending[w->sending_count].whole = is_whole(a);
             w->sending[w->sending_count++].item = mta_out_item(a->out)->id;
         }
     }
@@ -115,7 +141,7 @@ static bool is_in(const struct x400_assoc *a)
     return !a->initiator && !a->refused_here && a->state != X400_CLOSING;
 }
 
-static void count(const struct x400_connector *c, unsigned *out, unsigned *in)
+void sim_watch_count(const struct x400_connector *c, unsigned *out, unsigned *in)
 {
     *out = *in = 0;
     LIST_EACH(it, &c->associations)
@@ -123,7 +149,7 @@ static void count(const struct x400_connector *c, unsigned *out, unsigned *in)
         const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
         *out += a->initiator;
-        *in += is_in(a);
+        *in += is_in(a) && !(a->slot && a->state == X400_OPENING); /* else it waits for leave */
     }
 }
 
@@ -136,7 +162,7 @@ static void check_connector(struct sim_world *world, const struct sim_node *n,
     const unsigned in_before = i < 0 ? 0 : w->connector[i].in;
     unsigned out, in;
 
-    count(c, &out, &in);
+    sim_watch_count(c, &out, &in);
     if ((out > most && out > out_before) || (in > most && in > in_before))
         sim_violated(world, "limits", 0, "%s has %u associations out and %u in with %s, not %u",
                      n->name, out, in, c->dn, most);
@@ -206,7 +232,8 @@ static void check_times(struct sim_world *world, const struct sim_node *n,
 static bool could_begin(const struct x400_connector *c)
 {
     return is_on(c) && c->profile.enabled && !c->removed && !c->limited && !c->x->draining &&
-           !c->retry_at && c->queue->ready_count && list_empty(&c->associations);
+           !c->retry_at && c->queue->ready_count && list_empty(&c->associations) &&
+           mta_node_state(c->x->mta) == MTA_NODE_READY;
 }
 
 static void check_waiting(struct sim_world *world, const struct sim_node *n,
@@ -237,7 +264,7 @@ static void remember_connectors(struct sim_world *world, const struct sim_node *
         const unsigned i = w->connector_count++;
 
         w->connector[i].connector = c;
-        count(c, &w->connector[i].out, &w->connector[i].in);
+        sim_watch_count(c, &w->connector[i].out, &w->connector[i].in);
         w->connector[i].waits_since = !could_begin(c) ? -1
                                       : was >= 0 && before.connector[was].waits_since >= 0
                                           ? before.connector[was].waits_since

@@ -10,6 +10,7 @@ struct sim_watch {
     struct {
         uint32_t association;
         int64_t item;
+        bool whole; /* its last octet has gone */
     } sending[SIM_WATCHED];
     unsigned sending_count;
     struct {
@@ -31,6 +32,8 @@ struct sim_watch {
 
 struct sim_world;
 
+/* Associations that count towards its limits. */
+void sim_watch_count(const struct x400_connector *c, unsigned *out, unsigned *in);
 /* A process has just started. */
 void sim_watch_reset(struct sim_watch *watch);
 void sim_watch_node(struct sim_world *world, struct sim_node *node, struct sim_watch *watch);

@@ -38,7 +38,7 @@ static void put_line(struct sim_world *w, const struct sim_node *node, const cha
     const size_t from = t->len;
 
     buf_printf(t, "%9" PRId64 ".%03d %-4s %s\n", sim_now(w) / SECOND, (int)(sim_now(w) % SECOND),
-               node ? node->name : "*", text);
+               node ? node->label : "*", text);
     for (size_t i = from; i < t->len; i++)
         w->result->digest = (w->result->digest ^ t->p[i]) * 0x100000001b3u; /* FNV-1a */
     if (w->out)
@@ -185,16 +185,25 @@ static void on_event(void *ctx, const struct event_record *r)
     watch_event(w, r);
     if (r->entry->number == EVENT_ASSOCIATION_OPENED)
         sim_pki_watch(n, number_field(r, "association"));
-    sim_trip_event(w, r);
+    sim_trip_event(n, r);
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
 
-struct sim_node *sim_running(struct sim_world *w, const struct sim_entry *e, const char *name)
+struct sim_node *sim_named(struct sim_world *w, const struct sim_entry *e, const char *name)
 {
     const int64_t i = sim_get(e, name);
 
-    return i >= 1 && i <= w->nodes && w->node[i].running ? &w->node[i] : NULL;
+    if (i < 1 || i > w->nodes)
+        return NULL;
+    return w->node[i].member ? w->cluster.member[e->member % w->cluster.members].node : &w->node[i];
+}
+
+struct sim_node *sim_running(struct sim_world *w, const struct sim_entry *e, const char *name)
+{
+    struct sim_node *n = sim_named(w, e, name);
+
+    return n && sim_is_awake(n) ? n : NULL;
 }
 
 void sim_world_start(struct sim_world *w, unsigned i)
@@ -233,17 +242,23 @@ static bool is_reading(const struct mta *mta)
     return mta->batch_reading;
 }
 
+static bool has_work(const struct sim_node *n)
+{
+    return (n->member ? sim_member_has_work(n->member) : store_pending(n->store) > 0) ||
+           is_reading(n->mta);
+}
+
 /* A store has its turn when something waits for it: first the commits, later the completions; in
  * between the rest of the world goes on. */
 static bool step_store(struct sim_world *w, unsigned i)
 {
     struct sim_node *n = &w->node[i];
     struct sim_place *p = &w->place[i];
-    const int64_t most = sim_get(sim_site_world(w->plan), "commit");
+    const int64_t most = w->commit_ms;
 
-    if (!n->running)
+    if (!sim_is_awake(n))
         return false;
-    if (p->turn == SIM_TURN_NONE && (store_pending(n->store) > 0 || is_reading(n->mta))) {
+    if (p->turn == SIM_TURN_NONE && has_work(n)) {
         p->turn = SIM_TURN_WRITE;
         p->turn_at = sim_now(w) + sim_rng_between(&w->rng, 0, most);
     }
@@ -251,6 +266,8 @@ static bool step_store(struct sim_world *w, unsigned i)
         return false;
     if (p->turn == SIM_TURN_COMPLETE) {
         p->turn = SIM_TURN_NONE;
+        if (n->member)
+            n->member->woken = false;
         store_complete(n->store);
         return true;
     }
@@ -271,7 +288,7 @@ static bool step_idle_store(struct sim_world *w, unsigned i)
     struct sim_node *n = &w->node[i];
     bool did;
 
-    if (!n->running || w->place[i].turn != SIM_TURN_NONE)
+    if (!sim_is_awake(n) || w->place[i].turn != SIM_TURN_NONE)
         return false;
     did = store_dispatch(n->store) > 0;
     if (sim_process_is_dead(n->process))
@@ -285,7 +302,8 @@ static bool step_node(struct sim_world *w, unsigned i)
         sim_world_start(w, i);
         return true;
     }
-    if (w->node[i].running && w->place[i].restore_at >= 0 && w->place[i].restore_at <= sim_now(w)) {
+    if (sim_is_awake(&w->node[i]) && w->place[i].restore_at >= 0 &&
+        w->place[i].restore_at <= sim_now(w)) {
         const bool done = sim_operate_restore(w, &w->node[i]);
 
         w->place[i].restore_at = done ? -1 : sim_now(w) + SECOND;
@@ -316,21 +334,22 @@ static bool step_plan(struct sim_world *w)
 
 static bool step(struct sim_world *w)
 {
-    bool did = sim_trip_step(w) || step_plan(w);
+    bool did = sim_cluster_step(w) || sim_trip_step(w) || step_plan(w);
 
-    for (unsigned i = 1; i <= w->nodes && !did; i++)
+    for (unsigned i = 1; i <= w->processes && !did; i++)
         did = step_node(w, i);
     if (!did)
         did = sim_robots_step(w);
     if (!did)
         did = sim_step(w->net);
-    for (unsigned i = 1; i <= w->nodes && !did; i++)
+    for (unsigned i = 1; i <= w->processes && !did; i++)
         did = step_idle_store(w, i);
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         if (w->node[i].running)
             sim_watch_node(w, &w->node[i], &w->place[i].watch);
     }
     sim_collect_watch(w);
+    sim_cluster_watch(w);
     w->result->steps += did;
     return did;
 }
@@ -339,18 +358,20 @@ static int64_t next_time(const struct sim_world *w)
 {
     int64_t next = sim_next(w->net);
 
+    if (sim_cluster_next(w) < next)
+        next = sim_cluster_next(w);
     if (sim_robots_next(w) < next)
         next = sim_robots_next(w);
     if (w->next < w->plan->count && w->plan->entry[w->next].at < next)
         next = w->plan->entry[w->next].at;
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         const struct sim_place *p = &w->place[i];
 
         if (p->start_at >= 0 && p->start_at < next)
             next = p->start_at;
-        if (w->node[i].running && p->restore_at >= 0 && p->restore_at < next)
+        if (sim_is_awake(&w->node[i]) && p->restore_at >= 0 && p->restore_at < next)
             next = p->restore_at;
-        if (w->node[i].running && p->turn != SIM_TURN_NONE && p->turn_at < next)
+        if (sim_is_awake(&w->node[i]) && p->turn != SIM_TURN_NONE && p->turn_at < next)
             next = p->turn_at;
     }
     return next;
@@ -384,6 +405,11 @@ static bool run_until(struct sim_world *w, int64_t until, bool (*over)(const str
     return over && over(w);
 }
 
+void sim_world_wait(struct sim_world *w, int64_t ms)
+{
+    run_until(w, sim_now(w) + ms, NULL);
+}
+
 /* ---- the whole ------------------------------------------------------------------------------- */
 
 static void make_nodes(struct sim_world *w)
@@ -394,22 +420,26 @@ static void make_nodes(struct sim_world *w)
                                         .pieces = sim_get(world, "pieces") != 0};
 
     sim_weather(w->net, &weather);
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         struct sim_node *n = &w->node[i];
+        const unsigned member = i <= w->nodes ? 0 : i - w->nodes;
         char address[IO_ADDR_TEXT];
 
         n->world = w;
-        n->number = (int)i;
+        n->index = i;
+        n->number = i <= w->nodes ? (int)i : w->cluster.number;
         n->on_event = on_event;
-        snprintf(n->name, sizeof(n->name), "N%u", i);
-        snprintf(address, sizeof(address), "10.0.0.%u", i);
+        snprintf(n->name, sizeof(n->name), "N%u", (uint8_t)n->number);
+        snprintf(n->label, sizeof(n->label), "N%u%.*s", (uint8_t)n->number, n->member != NULL,
+                 &"abcd"[member]);
+        sim_site_host(n->number, member, address);
         n->host[0] = sim_host(w->net, address);
         snprintf(address, sizeof(address), "10.0.1.%u", i);
         n->host[1] = sim_host(w->net, address);
         sim_pki_install(n, SIM_GOOD);
         n->disk = sim_disk_new(w->plan->seed + i);
         sim_disk_set_readers(n->disk, PARTIAL);
-        n->site = sim_site_text(w->plan, (int)i);
+        n->site = member ? NULL : sim_site_text(w->plan, (int)i);
         w->place[i].start_at = 0;
         w->place[i].restore_at = -1;
     }
@@ -417,7 +447,7 @@ static void make_nodes(struct sim_world *w)
 
 static void end(struct sim_world *w)
 {
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         struct sim_node *n = &w->node[i];
 
         if (n->running) {
@@ -430,11 +460,12 @@ static void end(struct sim_world *w)
     w->result->letters = w->ledger.count;
     w->result->octets = sim_octets(w->net);
     sim_robots_free(w);
+    sim_cluster_free(w);
     if (sim_handles(w->net))
         sim_violated(w, "memory", 0, "%u timers, listeners and connections are left over",
                      sim_handles(w->net));
     sim_net_free(&w->net);
-    for (unsigned i = 1; i <= w->nodes; i++) {
+    for (unsigned i = 1; i <= w->processes; i++) {
         sim_disk_free(&w->node[i].disk);
         free(w->node[i].site);
     }
@@ -459,6 +490,23 @@ static void idle(struct sim_world *w)
     if (after.blocks > before.blocks)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
                      after.blocks - before.blocks);
+}
+
+/* A cluster is never still, so time is dear there. A block for each look would show, but not those
+ * of looks and beats that are under way. */
+static void idle_with_cluster(struct sim_world *w)
+{
+    enum { WHILE_MS = 15 * SECOND, UNDER_WAY = WHILE_MS / STORE_LOOK_MS };
+    int64_t blocks;
+
+    run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
+    sim_check_idle(w);
+    blocks = sim_memory_now().blocks;
+    sim_world_wait(w, WHILE_MS);
+    run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
+    blocks = sim_memory_now().blocks - blocks;
+    if (blocks > UNDER_WAY && !w->collect.entry)
+        sim_violated(w, "memory", 0, "%" PRId64 " blocks more in an idle cluster", blocks);
 }
 
 static void check_memory(struct sim_result *r, const struct sim_memory *before)
@@ -489,9 +537,11 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     w->result = result;
     w->out = out;
     w->rng = sim_rng_make(plan->seed, 1);
-    w->nodes = sim_site_nodes(plan);
+    w->processes = w->nodes = sim_site_nodes(plan);
+    w->commit_ms = sim_get(sim_site_world(plan), "commit");
     w->net = sim_net_new(sim_zone_begin(plan));
     sim_ledger_init(&w->ledger);
+    sim_cluster_make(w);
     make_nodes(w);
     sim_robots_start(w);
     sim_collect_start(w);
@@ -500,7 +550,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !result->failed)
         sim_tell_waiting(w);
     if (!result->failed)
-        idle(w);
+        (w->cluster.members ? idle_with_cluster : idle)(w);
     sim_inspect(w);
     if (!result->failed)
         sim_ledger_judge(w);

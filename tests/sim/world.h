@@ -3,6 +3,7 @@
  * watches over what must hold. */
 #pragma once
 
+#include "cluster.h"
 #include "collect.h"
 #include "ledger.h"
 #include "node.h"
@@ -22,7 +23,8 @@ struct sim_result {
     unsigned serial;    /* of the letter concerned, 0: none */
     uint64_t digest;    /* of the trace */
     uint64_t steps, letters, recipients, transfers, crashes, octets;
-    uint64_t resumed; /* receptions */
+    uint64_t resumed;          /* receptions */
+    uint64_t takeovers, moves; /* of members, of queues */
     struct sim_trip_counts trip;
     int64_t end_ms; /* virtual time */
     struct buf trace;
@@ -46,11 +48,14 @@ struct sim_world {
     size_t next; /* entry */
     struct sim_net *net;
     struct sim_rng rng;
+    int64_t commit_ms; /* a commit takes up to so long, and so does its completion */
     unsigned nodes;
-    struct sim_node node[SIM_NODES + 1]; /* from 1 */
-    struct sim_place place[SIM_NODES + 1];
+    unsigned processes;                      /* the nodes, then further members of the cluster */
+    struct sim_node node[SIM_PROCESSES + 1]; /* from 1 */
+    struct sim_place place[SIM_PROCESSES + 1];
     struct sim_robot robot[SIM_ROBOTS + 1]; /* from 1 */
     struct sim_ledger ledger;
+    struct sim_cluster cluster;
     struct sim_collect collect;
     struct sim_offices offices;
     struct sim_trip trip;
@@ -71,6 +76,7 @@ void sim_heal(struct sim_world *world);
 bool sim_is_quiet(const struct sim_world *world);
 void sim_tell_waiting(struct sim_world *world);
 /* Nothing has been to be done for some time: is everything put away? */
+bool sim_is_put_away(const struct sim_world *world);
 void sim_check_idle(struct sim_world *world);
 /* The machines are switched off and on again; what is there now is what is on the platters. */
 void sim_inspect(struct sim_world *world);
@@ -84,9 +90,13 @@ void sim_say(struct sim_world *world, const struct sim_node *node, const char *f
 /* An invariant does not hold; the first time is kept. serial: of the letter concerned, or 0. */
 void sim_violated(struct sim_world *world, const char *invariant, unsigned serial,
                   const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* The node of an entry's argument, NULL: there is none, or it does not run. */
+/* The node of an entry's argument, or that member of it; NULL: there is none. */
+struct sim_node *sim_named(struct sim_world *world, const struct sim_entry *entry,
+                           const char *name);
+/* The same if it runs, and is not paused. */
 struct sim_node *sim_running(struct sim_world *world, const struct sim_entry *entry,
                              const char *name);
 /* Starts a node that does not run; when it cannot be, that is tried again later. */
 void sim_world_start(struct sim_world *world, unsigned node);
 void sim_world_crash(struct sim_world *world, int node, bool power, int64_t down_ms);
+void sim_world_wait(struct sim_world *world, int64_t ms);

@@ -72,11 +72,11 @@ def test_the_same_seed_gives_the_same_trace(seed):
 
 def test_seeds_make_use_of_all_there_is():
     """Every kind of entry, and every argument of it: what no plan has is never shown to hold."""
-    lines = re.findall(r'^(\w+) +[\w-]+ +.*:((?: \w+)+)$', run('--list').stdout, re.M)
+    lines = re.findall(r'^([\w-]+) +[\w-]+ +.*:((?: \w+)+)$', run('--list').stdout, re.M)
     there_is = {(kind, argument) for kind, arguments in lines for argument in arguments.split()}
     assert len(there_is) > 80
     used = set()
-    for seed in range(1, 301):
+    for seed in [*range(1, 301), *range(1000000, 1000400, 20)]:  # those have clusters
         for line in run('--seed', seed, '--plan').stdout.splitlines()[1:]:
             _, kind, *arguments = line.split()
             used |= {(kind, argument.split('=')[0]) for argument in arguments}
@@ -160,7 +160,8 @@ def test_faults_can_still_be_planted(tmp_path):
     loader = importlib.machinery.SourceFileLoader('mutate', str(SOURCE / 'tests/sim/mutate'))
     mutate = importlib.util.module_from_spec(importlib.util.spec_from_loader('mutate', loader))
     loader.exec_module(mutate)
-    shutil.copytree(SOURCE / 'src', tmp_path / 'src')
+    for folder in 'src', 'tests/memory_store':
+        shutil.copytree(SOURCE / folder, tmp_path / folder)
     for edits in mutate.MUTATIONS.values():
         for path, text in mutate.plant(tmp_path, edits).items():
             path.write_text(text)

@@ -1,0 +1,387 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cluster.h"
+
+#include "base/error.h"
+#include "mta/cluster.h"
+#include "world.h"
+
+#include <stdlib.h>
+
+enum {
+    PAGE_MS = 100,
+    RECONNECT_MS = 2000, /* that a member grants the others when it has been out of touch */
+    ROUND_MS = 250,
+    RESTART_MS = 2000,
+    SETTLE_MS = 6000
+};
+
+static const struct {
+    const char *kind;
+    unsigned faults;
+    bool silences;
+} ailments[SIM_AILMENTS] = {
+    [SIM_PAUSED] = {"pause", 0, true},
+    [SIM_OFFLINE] = {"offline", MEMORY_OFFLINE, true},
+    [SIM_STORE_DOWN] = {"store-down", MEMORY_OFFLINE, false},
+    [SIM_DEAF] = {"deaf", MEMORY_DEAF, false},
+    [SIM_LATE_NEWS] = {"late-news", MEMORY_LATE_NEWS, false},
+    [SIM_LATE_LOOKS] = {"late-looks", MEMORY_LATE_LOOKS, false},
+    [SIM_DRAINED] = {"drain", 0, false},
+};
+
+/* ---- faults ---------------------------------------------------------------------------------- */
+
+static void disturb(struct sim_world *w, int64_t until)
+{
+    if (w->cluster.calm_at < until)
+        w->cluster.calm_at = until;
+}
+
+static unsigned faults_of(const struct sim_member *m)
+{
+    unsigned faults = !m->snap                     ? 0
+                      : sim_get(m->snap, "stored") ? MEMORY_CUT_AFTER
+                                                   : MEMORY_CUT_BEFORE;
+
+    for (int i = 0; i < SIM_AILMENTS; i++)
+        faults |= m->until[i] ? ailments[i].faults : 0;
+    return faults;
+}
+
+static void put_in_effect(struct sim_member *m)
+{
+    struct sim_node *n = m->node;
+
+    sim_host_pause(sim_node_io(n), m->until[SIM_PAUSED] != 0);
+    if (n->store)
+        memory_set_faults(n->world->cluster.db, store_epoch(n->store), faults_of(m));
+    if (sim_is_awake(n) && m->draining != (m->until[SIM_DRAINED] != 0)) {
+        m->draining = !m->draining;
+        mta_node_drain(n->mta, m->draining);
+    }
+}
+
+static void afflict(struct sim_member *m, int ailment, int64_t ms)
+{
+    const int64_t until = sim_now(m->node->world) + (ms > 0 ? ms : 1);
+
+    if (m->until[ailment] < until)
+        m->until[ailment] = until;
+    /* a member that was silent cannot make up for it while the store is down */
+    if ((ailments[ailment].silences || (ailment == SIM_STORE_DOWN && sim_member_was_silent(m))) &&
+        m->silent_until < until)
+        m->silent_until = until;
+    disturb(m->node->world, until + RECONNECT_MS);
+    put_in_effect(m);
+}
+
+static struct sim_member *member_of(struct sim_world *w, const struct sim_entry *e)
+{
+    const struct sim_node *n = sim_named(w, e, "node");
+
+    return n && n->running ? n->member : NULL;
+}
+
+void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e)
+{
+    for (int i = 0; i < SIM_AILMENTS; i++) {
+        if (member_of(w, e) && strcmp(e->kind->name, ailments[i].kind) == 0)
+            afflict(member_of(w, e), i, sim_get(e, "ms"));
+    }
+}
+
+void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e)
+{
+    struct sim_member *m = member_of(w, e);
+
+    if (!m)
+        return;
+    m->snap = e;
+    put_in_effect(m);
+}
+
+void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e)
+{
+    for (unsigned i = 0; i < w->cluster.members; i++)
+        afflict(&w->cluster.member[i], SIM_STORE_DOWN, sim_get(e, "ms"));
+}
+
+void sim_cluster_give(struct sim_world *w, const struct sim_entry *e)
+{
+    const struct sim_member *to = member_of(w, e);
+
+    for (unsigned i = 0; to && i < w->cluster.members; i++) {
+        const struct sim_node *n = w->cluster.member[i].node;
+        int64_t nth = 0;
+
+        if (!sim_is_awake(n) || n == to->node)
+            continue;
+        for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
+            if (++nth == sim_get(e, "nth") || !sim_get(e, "nth"))
+                (void)mta_give_queue(n->mta, q->dn, store_epoch(to->node->store));
+        }
+    }
+}
+
+/* What lasts for a while ends by itself. */
+void sim_cluster_heal(struct sim_world *w)
+{
+    for (unsigned i = 0; i < w->cluster.members; i++) {
+        struct sim_member *m = &w->cluster.member[i];
+
+        sim_host_clock(sim_node_io(m->node), 0);
+        m->snap = NULL;
+        put_in_effect(m);
+    }
+}
+
+/* ---- a member and its store ------------------------------------------------------------------ */
+
+static void wake(void *ctx)
+{
+    ((struct sim_member *)ctx)->woken = true;
+}
+
+/* The daemon ends without answering anybody. */
+static void fenced(void *ctx)
+{
+    struct sim_member *m = ctx;
+
+    m->fenced = m->node->dying = true;
+}
+
+int sim_member_open(struct sim_node *n, struct store_params *params, char *text, size_t size)
+{
+    struct sim_member *m = n->member;
+    int error;
+
+    m->snap = NULL;
+    m->until[SIM_PAUSED] = m->until[SIM_DRAINED] = 0;
+    m->fenced = m->taken = m->draining = false;
+    params->engine = memory_database_engine(n->world->cluster.db);
+    params->wake = wake;
+    params->wake_ctx = m;
+    error = faults_of(m) & MEMORY_OFFLINE ? X4_ELOST : store_open(params, &n->store, text, size);
+    if (error)
+        return error;
+    m->listener = (struct store_listener){.fenced = fenced, .ctx = m};
+    store_listen(n->store, &m->listener);
+    put_in_effect(m);
+    disturb(n->world, sim_now(n->world));
+    return X4_OK;
+}
+
+void sim_member_dies(struct sim_node *n)
+{
+    n->member->until[SIM_PAUSED] = 0;
+    sim_host_pause(sim_node_io(n), false);
+    memory_set_faults(n->world->cluster.db, store_epoch(n->store), MEMORY_OFFLINE);
+    disturb(n->world, sim_now(n->world));
+}
+
+bool sim_member_has_work(const struct sim_member *m)
+{
+    return m->woken || (store_in_hand(m->node->store) && !(faults_of(m) & MEMORY_OFFLINE));
+}
+
+bool sim_member_was_silent(const struct sim_member *m)
+{
+    const struct sim_world *w = m->node->world;
+
+    return m->silent_until && sim_now(w) <= m->silent_until + STORE_BEAT_MS + 4 * w->commit_ms;
+}
+
+/* ---- time ------------------------------------------------------------------------------------ */
+
+static bool step_snap(struct sim_world *w, struct sim_member *m)
+{
+    const struct sim_entry *e = m->snap;
+
+    if (!e || !m->node->running ||
+        memory_faults(w->cluster.db, store_epoch(m->node->store)) == faults_of(m))
+        return false;
+    sim_say(w, m->node, "the line breaks within a commit");
+    m->snap = NULL;
+    if (sim_get(e, "dies"))
+        sim_world_crash(w, (int)m->node->index, false, sim_get(e, "ms"));
+    else
+        afflict(m, SIM_OFFLINE, sim_get(e, "ms"));
+    return true;
+}
+
+static bool step_member(struct sim_world *w, struct sim_member *m)
+{
+    if (m->fenced && m->node->running) {
+        sim_say(w, m->node, "fenced");
+        sim_world_crash(w, (int)m->node->index, false, RESTART_MS);
+        return true;
+    }
+    if (m->has_read && m->node->running)
+        sim_node_io(m->node)->ops->timer_set(m->node->mta->cluster->reader, PAGE_MS);
+    m->has_read = false;
+    if (step_snap(w, m))
+        return true;
+    for (int i = 0; i < SIM_AILMENTS; i++) {
+        if (m->until[i] && m->until[i] <= sim_now(w)) {
+            sim_say(w, m->node, "%s is over", ailments[i].kind);
+            m->until[i] = 0;
+            put_in_effect(m);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* As keepalived does it. */
+static void float_address(struct sim_world *w, unsigned member)
+{
+    struct sim_cluster *c = &w->cluster;
+    struct sim_member *m = &c->member[member], *to = m;
+    char address[IO_ADDR_TEXT];
+
+    if (!m->ready && sim_now(w) - m->holder->ready_at < c->float_ms)
+        return;
+    for (unsigned i = 1; i < c->members && !to->ready; i++)
+        to = &c->member[(member + i) % c->members];
+    if (!to->ready || to == m->holder)
+        return;
+    sim_site_host(c->number, member, address);
+    sim_say(w, to->node, "has %s", address);
+    sim_host_move(sim_node_io(m->holder->node), sim_node_io(to->node), address);
+    m->holder = to;
+    disturb(w, sim_now(w));
+}
+
+static bool holds_items(const struct mta *mta)
+{
+    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
+        if (q->held_count && q != mta->quarantine)
+            return true;
+    }
+    return false;
+}
+
+static void make_round(struct sim_world *w)
+{
+    struct sim_cluster *c = &w->cluster;
+
+    for (struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        const bool ready = sim_is_awake(m->node) && mta_node_state(m->node->mta) == MTA_NODE_READY;
+
+        if (ready != m->ready)
+            disturb(w, sim_now(w));
+        m->ready = ready;
+        if (ready)
+            m->ready_at = sim_now(w);
+        if (ready && w->healed && holds_items(m->node->mta)) /* they may have come just now */
+            w->place[m->node->index].restore_at = sim_now(w);
+    }
+    for (unsigned i = 0; c->float_ms && i < c->members; i++)
+        float_address(w, i);
+    sim_cluster_watch_items(w);
+}
+
+bool sim_cluster_step(struct sim_world *w)
+{
+    struct sim_cluster *c = &w->cluster;
+
+    for (unsigned i = 0; i < c->members; i++) {
+        if (step_member(w, &c->member[i]))
+            return true;
+    }
+    if (!c->members || sim_now(w) < c->round_at)
+        return false;
+    c->round_at = sim_now(w) + ROUND_MS;
+    make_round(w);
+    return true;
+}
+
+int64_t sim_cluster_next(const struct sim_world *w)
+{
+    const struct sim_cluster *c = &w->cluster;
+    int64_t next = c->members ? c->round_at : INT64_MAX;
+
+    for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        for (int i = 0; i < SIM_AILMENTS; i++) {
+            if (m->until[i] && m->until[i] < next)
+                next = m->until[i];
+        }
+    }
+    return next;
+}
+
+/* ---- the whole ------------------------------------------------------------------------------- */
+
+struct sim_node *sim_cluster_node(struct sim_cluster *c, int64_t epoch)
+{
+    for (unsigned i = 0; i < c->members; i++) {
+        struct sim_node *n = c->member[i].node;
+
+        if (n->store && store_epoch(n->store) == epoch)
+            return n;
+    }
+    return NULL;
+}
+
+/* Reading takes time, in which news can come. */
+static void paged(void *ctx, int64_t epoch)
+{
+    struct sim_world *w = ctx;
+
+    sim_cluster_node(&w->cluster, epoch)->member->has_read = true;
+}
+
+static int64_t database_clock(void *ctx)
+{
+    struct io *host = ((struct sim_world *)ctx)->cluster.db_host;
+
+    return host->ops->wall(host);
+}
+
+void sim_cluster_make(struct sim_world *w)
+{
+    const struct sim_entry *e = sim_site_cluster(w->plan);
+    struct sim_cluster *c = &w->cluster;
+
+    if (!e)
+        return;
+    c->number = (int)sim_get(e, "node");
+    c->members = sim_site_members(w->plan, c->number);
+    c->float_ms = sim_get(e, "float");
+    c->page = (unsigned)sim_get(e, "page");
+    c->db_host = sim_host(w->net, "10.9.9.9");
+    c->db = memory_database_new();
+    c->homes = json_object();
+    if (!c->db)
+        abort();
+    memory_database_hook(c->db,
+                         &(struct memory_hooks){database_clock, sim_cluster_committed, paged, w});
+    for (struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        m->node = &w->node[m == c->member ? (unsigned)c->number : ++w->processes];
+        m->node->member = m->holder = m;
+    }
+}
+
+void sim_cluster_free(struct sim_world *w)
+{
+    memory_database_free(&w->cluster.db);
+    json_decref(w->cluster.homes);
+    free(w->cluster.stored);
+}
+
+void sim_cluster_restart(struct sim_world *w)
+{
+    w->cluster.page = 0;
+    for (unsigned i = 0; i < w->cluster.members; i++)
+        sim_world_crash(w, (int)w->cluster.member[i].node->index, true, i ? 2 * SETTLE_MS : 1);
+    if (w->cluster.members)
+        sim_world_wait(w, SETTLE_MS);
+}
+
+void sim_cluster_any_host(struct sim_world *w, int node, char text[IO_ADDR_TEXT])
+{
+    const bool several = node == w->cluster.number;
+
+    sim_site_host(node, several ? (unsigned)sim_rng_between(&w->rng, 0, w->cluster.members - 1) : 0,
+                  text);
+}

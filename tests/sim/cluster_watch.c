@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cluster.h"
+#include "mta/internal.h"
+#include "store/engine.h"
+#include "world.h"
+
+#include <stdlib.h>
+
+enum {
+    TAKEOVER_MS = 2000, /* after a fault, until homes must be settled */
+    KNOWN_MS = 1000,    /* until a home must have an item then, without the store's delays */
+    TURNS = 16,         /* of stores that both may take */
+};
+
+/* ---- commits --------------------------------------------------------------------------------- */
+
+static struct sim_stored *find_stored(struct sim_cluster *c, int64_t id)
+{
+    for (size_t i = c->stored_count; i-- > 0;) {
+        if (c->stored[i].id == id)
+            return &c->stored[i];
+    }
+    return NULL;
+}
+
+static void check_decision(struct sim_world *w, const struct sim_node *n,
+                           const struct sim_stored *s)
+{
+    if (s->ended)
+        sim_violated(w, "one-decision", 0, "%s decides about item %lld, which has ended", n->label,
+                     (long long)s->id);
+    else if (n->member->taken || json_integer_value(json_object_get(w->cluster.homes, s->queue)) !=
+                                     store_epoch(n->store))
+        sim_violated(w, "one-decision", 0, "%s decides about item %lld, and is not the home of %s",
+                     n->label, (long long)s->id, s->queue);
+}
+
+static void note_put(struct sim_world *w, const struct sim_node *n, const struct store_item *item)
+{
+    struct sim_cluster *c = &w->cluster;
+    struct sim_stored *s = find_stored(c, item->id);
+
+    if (s && s->made_in != w->result->steps) /* else its maker puts it twice */
+        check_decision(w, n, s);
+    if (!s) {
+        c->stored = reallocarray(c->stored, c->stored_count + 1, sizeof(*s));
+        if (!c->stored)
+            abort();
+        s = &c->stored[c->stored_count++];
+        *s = (struct sim_stored){
+            .id = item->id, .made_in = w->result->steps, .known_at = sim_now(w)};
+    }
+    snprintf(s->queue, sizeof(s->queue), "%.*s", SLICE_ARG(item->queue));
+}
+
+static void note_end(struct sim_world *w, const struct sim_node *n, int64_t id)
+{
+    struct sim_stored *s = find_stored(&w->cluster, id);
+
+    if (!s)
+        return;
+    check_decision(w, n, s);
+    s->ended = true;
+}
+
+static void note_move(struct sim_world *w, const struct sim_node *n, const struct store_queue *q)
+{
+    struct sim_cluster *c = &w->cluster;
+    const struct sim_node *to = sim_cluster_node(c, q->home);
+    char dn[SIM_DN];
+
+    snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(q->dn));
+    sim_say(w, n, "moves %s to %s", strrchr(dn, '=') ? strrchr(dn, '=') + 1 : dn,
+            to ? to->label : "nobody");
+    json_object_set_new(c->homes, dn, json_integer(q->home));
+    w->result->moves++;
+}
+
+static void note_take(struct sim_world *w, const struct sim_node *n, const struct sim_node *dead)
+{
+    w->result->takeovers += !w->healed;
+    if (!dead)
+        return;
+    dead->member->taken = true;
+    if (store_lease(dead->store) > sim_now(w))
+        sim_violated(w, "one-home", 0, "%s takes %s, whose lease is good", n->label, dead->label);
+    if (!sim_member_was_silent(dead->member))
+        sim_violated(w, "stays-alive", 0, "%s takes %s, which has no fault", n->label, dead->label);
+}
+
+void sim_cluster_committed(void *world, int64_t epoch, const struct op *op)
+{
+    struct sim_world *w = world;
+    const struct sim_node *n = sim_cluster_node(&w->cluster, epoch);
+
+    switch (op->kind) {
+    case OP_PUT_ITEM:
+    case OP_SET_ITEM: note_put(w, n, &op->u.item); break;
+    case OP_DELETE_ITEM:
+    case OP_END_ITEM: note_end(w, n, op->u.gone.id); break;
+    case OP_MOVE_QUEUE: note_move(w, n, &op->u.queue); break;
+    case OP_TAKE_NODE: note_take(w, n, sim_cluster_node(&w->cluster, op->u.node.epoch)); break;
+    default: break;
+    }
+}
+
+/* ---- items ----------------------------------------------------------------------------------- */
+
+/* Is there a member that could be home, and is the one that is not busy reading? */
+static bool can_be_known(const struct sim_cluster *c, const struct sim_node *home)
+{
+    for (struct mta_queue *q = NULL; home && (q = mta_next_queue(home->mta, q)) != NULL;) {
+        if (q->tenure.reading && c->page)
+            return false;
+    }
+    for (unsigned i = 0; i < c->members; i++) {
+        if (c->member[i].ready)
+            return true;
+    }
+    return false;
+}
+
+/* A home sends the most urgent of what it has (watch.c). So if it has all, that order holds for the
+ * cluster. */
+void sim_cluster_watch_items(struct sim_world *w)
+{
+    struct sim_cluster *c = &w->cluster;
+
+    for (size_t i = 0; i < c->stored_count; i++) {
+        struct sim_stored *s = &c->stored[i];
+        const struct sim_node *home;
+
+        if (s->ended)
+            continue;
+        home = sim_cluster_node(c, json_integer_value(json_object_get(c->homes, s->queue)));
+        if (sim_now(w) < c->calm_at + TAKEOVER_MS ||
+            (home && mta_table_find(&home->mta->items, s->id)) || !can_be_known(c, home))
+            s->known_at = sim_now(w);
+        else if (sim_now(w) > s->known_at + KNOWN_MS + TURNS * w->commit_ms)
+            sim_violated(w, "at-home", 0, "item %lld of %s is unknown to its home, %s",
+                         (long long)s->id, s->queue, home ? home->label : "nobody");
+    }
+}
+
+bool sim_cluster_is_quiet(const struct sim_world *w)
+{
+    const struct sim_cluster *c = &w->cluster;
+
+    for (size_t i = 0; i < c->stored_count; i++) {
+        if (!c->stored[i].ended &&
+            strcmp(c->stored[i].queue, c->member->node->mta->quarantine->dn) != 0)
+            return false;
+    }
+    return !c->members || sim_now(w) >= c->calm_at + TAKEOVER_MS;
+}
+
+/* ---- limits ---------------------------------------------------------------------------------- */
+
+/* Nodes, then robots; 0: the queue is no connector's. */
+static int peer_of(const char *dn)
+{
+    const char *leaf = strrchr(dn, '=');
+
+    return leaf ? (int)strtol(leaf + 2, NULL, 10) + (leaf[1] == 'R' ? SIM_NODES : 0) : 0;
+}
+
+/* A member that has not yet heard of a lower limit keeps to the one that it knows. */
+static void add_associations(const struct x400 *x, struct sim_open open[SIM_PEERS])
+{
+    LIST_EACH(it, &x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        const unsigned most = c->profile.max_associations + c->profile.urgent_associations;
+        struct sim_open *sum;
+        unsigned out, in;
+
+        if (list_empty(&c->associations))
+            continue;
+        sum = &open[peer_of(c->dn)];
+        sim_watch_count(c, &out, &in);
+        *sum = (struct sim_open){sum->out + out, sum->in + in, sum->most > most ? sum->most : most};
+    }
+}
+
+void sim_cluster_watch(struct sim_world *w)
+{
+    struct sim_cluster *c = &w->cluster;
+    struct sim_open open[SIM_PEERS] = {{0}};
+
+    for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        if (m->node->running && !m->taken)
+            add_associations(m->node->x400, open);
+    }
+    for (int i = 0; c->members && i < SIM_PEERS; i++) {
+        const struct sim_open *now = &open[i], *before = &c->open[i];
+
+        if ((now->out > now->most && now->out > before->out) ||
+            (now->in > now->most && now->in > before->in))
+            sim_violated(w, "limits", 0,
+                         "the cluster has %u associations out and %u in with peer %d, not %u",
+                         now->out, now->in, i, now->most);
+        c->open[i] = *now;
+    }
+}
