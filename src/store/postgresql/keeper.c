@@ -7,6 +7,7 @@
 
 enum {
     ROUND_MS = 2000,
+    FAILURES_TOLD = 5,    /* in a row; fewer come with any outage or lock */
     DOOMED_PORTION = 32,  /* chunks */
     MEASURING_SHARE = 50, /* it takes no more than this part of the time */
 };
@@ -142,6 +143,7 @@ void *pg_keep(void *engine)
     struct engine_pg *e = engine;
     int64_t measure_ms = 0;
     int64_t more = false;
+    unsigned failures = 0;
 
     for (pg_sleep(&e->keeper, ROUND_MS); !e->stop; pg_sleep(&e->keeper, more ? 0 : ROUND_MS)) {
         const bool ours = e->upkeep;
@@ -155,7 +157,8 @@ void *pg_keep(void *engine)
             e->reusable = 0;
         if (!rc && ours)
             rc = keep_up(e, &more);
-        if (rc != X4_ETIMEOUT && (rc != X4_ELOST || !e->unreachable))
+        failures = rc && !e->unreachable ? failures + 1 : 0;
+        if (!rc || failures == FAILURES_TOLD)
             pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);
         if (!ours && !tight)
             pg_close(&e->keeper.line);
