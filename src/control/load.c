@@ -59,7 +59,8 @@ int control_read_directory(struct store *store, struct stored_directory *out)
     return error;
 }
 
-int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors)
+int control_load_directory_after(struct store *store, const struct directory *before,
+                                 struct directory **out, struct conf_errors *errors)
 {
     enum { ATTEMPTS = 10 };
     struct stored_directory stored = {.loaded = NULL};
@@ -67,10 +68,17 @@ int control_load_directory(struct store *store, struct directory **out, struct c
 
     for (int i = 0; i < ATTEMPTS && error == X4_ESTALE; i++)
         error = control_read_directory(store, &stored);
+    *out = NULL;
     if (!error)
-        error = directory_finish(stored.loaded, errors);
-    if (error)
-        directory_unref(&stored.loaded);
-    *out = stored.loaded;
+        error = before ? directory_finish_after(stored.loaded, before, out, errors)
+                       : directory_finish(stored.loaded, errors);
+    if (!error && !before)
+        *out = directory_ref(stored.loaded);
+    directory_unref(&stored.loaded);
     return error;
+}
+
+int control_load_directory(struct store *store, struct directory **out, struct conf_errors *errors)
+{
+    return control_load_directory_after(store, NULL, out, errors);
 }

@@ -10,6 +10,11 @@ struct stored_directory {
     int64_t version;
     struct revision_head head;
 };
+/* As control_load_directory(), to succeed the directory in force (NULL: none): connectors go on
+ * pointing into the objects that have not changed. */
+int control_load_directory_after(struct store *store, const struct directory *before,
+                                 struct directory **out, struct conf_errors *errors);
+
 /* Fails like control_load_directory(); X4_ESTALE: it was changed meanwhile. */
 int control_read_directory(struct store *store, struct stored_directory *out);
 

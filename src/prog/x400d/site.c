@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "confine/privileges.h"
+#include "control/reload.h"
 #include "store/shared.h"
 
 #include <fcntl.h>
@@ -62,11 +63,12 @@ static int read_first_seed(struct daemon *d, struct directory **out)
  * needs a server. */
 static int read_stored(struct daemon *d, struct store *store, struct directory **out)
 {
+    const struct directory *in_force = d->control ? mta_directory(d->mta) : NULL;
     struct conf_errors errors;
     int error;
 
     conf_errors_init(&errors, "directory");
-    error = control_load_directory(store, out, &errors);
+    error = control_load_directory_after(store, in_force, out, &errors);
     conf_errors_print(&errors);
     conf_errors_free(&errors);
     if (error && error != X4_ENOTFOUND)
