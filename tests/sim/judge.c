@@ -222,13 +222,19 @@ static bool is_consistent(const struct case_ *c)
            !(c->fate->reported_delivered && !c->fate->delivered && !c->probe);
 }
 
+/* The other form lacks the extension that names him. */
+static bool has_lost_its_alternate(const struct case_ *c)
+{
+    return is_denied(c) && c->lead.steps > 0 && c->to == sim_get(c->letter->entry, "alternate");
+}
+
 static bool is_deserved(const struct case_ *c)
 {
     if (c->newcomer)
         return true;
     if (!c->exists)
         return !c->fate->delivered && !c->fate->reported_delivered;
-    return !c->fate->reported_failed || may_fail(c) || is_returned(c);
+    return !c->fate->reported_failed || may_fail(c) || is_returned(c) || has_lost_its_alternate(c);
 }
 
 /* What operators have been told to be done is done, if the item was all that there was of it. */
