@@ -56,10 +56,18 @@ static bool has_other_octets(const struct sim_world *w)
     return is_true_of_all(w, "alternates");
 }
 
-/* What a peer denies twice that it has it is offered in another form (extensions: auto). */
+/* What a peer denies twice that it has it is offered in another form (extensions: auto).
+ * So it is after one denial, and a crash forgets that form. */
 static bool is_denied(const struct case_ *c)
 {
-    return is_true_of_all(c->world, "extensions") && c->letter->denials > 1;
+    return is_true_of_all(c->world, "extensions") &&
+           c->letter->denials > (c->world->result->crashes ? 0u : 1u);
+}
+
+bool sim_may_lose_extensions(struct sim_world *world, const struct sim_letter *letter)
+{
+    return is_true_of_all(world, "extensions") &&
+           (letter->denials > 1 || world->ledger.peer_suspected);
 }
 
 /* An operator has returned it, and the report says his reason. */
@@ -225,7 +233,8 @@ static bool is_consistent(const struct case_ *c)
 /* The other form lacks the extension that names him. */
 static bool has_lost_its_alternate(const struct case_ *c)
 {
-    return is_denied(c) && c->lead.steps > 0 && c->to == sim_get(c->letter->entry, "alternate");
+    return sim_may_lose_extensions(c->world, c->letter) && c->lead.steps > 0 &&
+           c->to == sim_get(c->letter->entry, "alternate");
 }
 
 static bool is_deserved(const struct case_ *c)

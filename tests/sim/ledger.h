@@ -70,6 +70,7 @@ struct sim_ledger {
     struct list open;                      /* submissions that are not answered */
     unsigned reports_lost;                 /* that events say to have been dropped */
     unsigned unquarantined[SIM_NODES + 1]; /* that operators took out of quarantine */
+    bool peer_suspected; /* of not reading extensions: any letter may go without */
     struct sim_given_up *given_up;
     size_t given_up_count;
     struct sim_passed *passed;
@@ -112,6 +113,8 @@ void sim_ledger_clear(struct sim_ledger *ledger);
 void sim_ledger_collect(struct sim_world *world, struct sim_node *node);
 /* Has the plan a cause for this failure of a recipient who exists? */
 bool sim_may_fail(struct sim_world *world, const struct sim_letter *letter, int64_t diagnostic);
+/* May extensions: auto have sent it without its histories and alternate recipients? */
+bool sim_may_lose_extensions(struct sim_world *world, const struct sim_letter *letter);
 /* Holds all of it against what was promised. */
 void sim_ledger_judge(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

@@ -166,6 +166,12 @@ static void watch_event(struct sim_world *w, const struct event_record *r)
     }
 }
 
+static void note_suspicion(const struct sim_node *n)
+{
+    for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q))
+        n->world->ledger.peer_suspected |= q->seen.refusals > 1;
+}
+
 static void on_event(void *ctx, const struct event_record *r)
 {
     struct sim_node *n = ctx;
@@ -183,6 +189,8 @@ static void on_event(void *ctx, const struct event_record *r)
     text[len] = '\0';
     sim_say(w, n, "%d %s", r->entry->number, text);
     watch_event(w, r);
+    if (r->entry->number == EVENT_TRANSFER_FAILED)
+        note_suspicion(n);
     if (r->entry->number == EVENT_ASSOCIATION_OPENED)
         sim_pki_watch(n, number_field(r, "association"));
     sim_trip_event(n, r);
