@@ -24,6 +24,7 @@ enum mta_fact {
     MTA_FACT_SERVED,   /* the mailbox or list has the message */
     MTA_FACT_BY_LIST,  /* the same, and a list was on the way; holds for any form of the content */
     MTA_FACT_LED_HERE, /* the redirections that began with this name have ended at this MTA */
+    MTA_FACT_STOOD_IN, /* delivered after a redirection, whatever its history */
 };
 
 /* The recipient number alone is ambiguous, because all members of a list have the list's number. */

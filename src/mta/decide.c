@@ -170,6 +170,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
 
     mta_work_note_delivered(w, i);
     mta_work_end_redirections(w, i);
+    mta_work_note_stood_in(w, i);
     mta_work_outcome(w, &outcome);
     if (w->kind == STORE_PROBE) {
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
@@ -338,7 +339,8 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     if (w->error)
         return;
     if (mailbox) {
-        to_mailbox(w, i, mailbox);
+        if (!mta_work_has_stood_in(w, i))
+            to_mailbox(w, i, mailbox);
         return;
     }
     if (demands_too_much(w, &r->extensions, MTS_ROLE_RELAY)) {

@@ -7,6 +7,7 @@
  * is not reported as failed again. */
 #include "mta/claim.h"
 #include "mta/lists.h"
+#include "mta/redirect.h"
 #include "mta/resend.h"
 #include "mta/track.h"
 
@@ -60,6 +61,34 @@ void mta_work_note_delivered(struct mta_work *w, uint32_t recipient)
     mta_claim_insist(w, &claim);
     if (w->resent_for || is_claimed(w, recipient, MTA_FACT_RETURNED))
         mta_work_log_resend(w, recipient);
+}
+
+/* A second copy may have lost the redirection history, and with it the claim of the first. */
+static struct mta_claim as_deputy(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_STOOD_IN);
+
+    claim.resend_count = 0;
+    claim.bare = true;
+    return claim;
+}
+
+bool mta_work_has_stood_in(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_claim claim = as_deputy(w, recipient);
+
+    if (!*w->root->source || mta_work_is_expanded(w) || !mta_claim_is_stored(w, &claim))
+        return false;
+    log_duplicate(w);
+    return true;
+}
+
+void mta_work_note_stood_in(struct mta_work *w, uint32_t recipient)
+{
+    const struct mta_claim claim = as_deputy(w, recipient);
+
+    if (mts_extension_find(claim.extensions, MTS_EXT_REDIRECTION_HISTORY))
+        mta_claim_add(w, &claim);
 }
 
 /* ---- several ways through lists -------------------------------------------------------------- */

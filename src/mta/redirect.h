@@ -19,3 +19,6 @@ int mta_default_recipient(const struct mta *mta, const struct or_address *unknow
                           const char **out);
 /* The recipient ends here. If it was redirected, a later copy cannot be this one, come round. */
 void mta_work_end_redirections(struct mta_work *work, uint32_t recipient);
+/* Has the mailbox got this recipient's copy through a redirection? Noted at each delivery. */
+bool mta_work_has_stood_in(struct mta_work *work, uint32_t recipient);
+void mta_work_note_stood_in(struct mta_work *work, uint32_t recipient);
