@@ -9,6 +9,8 @@
 #include <stdlib.h>
 
 enum { MAX_BOUNDARY = 200 }; /* RFC 2046 5.1.1 allows 70 */
+/* Fields, addresses and parameters of all headers: each is an object of some 500 octets. */
+enum { MAX_ITEMS = 50000 };
 
 /* A multipart or message that the current line is in. */
 struct level {
@@ -19,7 +21,7 @@ struct level {
 
 struct mime_guard {
     const char *refusal;
-    size_t parts, depth, all_headers;
+    size_t parts, depth, all_headers, items;
     struct level levels[LIMIT_MIME_DEPTH];
 
     bool in_body;
@@ -139,7 +141,12 @@ static void header_line(struct mime_guard *g, struct slice line)
     }
     g->header += line.len;
     g->all_headers += line.len;
-    if (g->header > LIMIT_MIME_HEADER || g->all_headers > LIMIT_MIME_HEADERS) {
+    g->items += !is_space(line.p[0]);
+    for (size_t i = 0; i < line.len; i++)
+        g->items += line.p[i] == ',' || line.p[i] == ';' || line.p[i] == '@';
+    if (g->items > MAX_ITEMS) {
+        g->refusal = "the message has too many header fields and addresses";
+    } else if (g->header > LIMIT_MIME_HEADER || g->all_headers > LIMIT_MIME_HEADERS) {
         g->refusal = "the header fields of the message are too long";
     } else if (g->in_type) {
         /* It fits: the line has a name or a space more than the text. */

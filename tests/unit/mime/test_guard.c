@@ -122,6 +122,11 @@ static void headers_are_limited_each_and_together(void **state)
     expect("too long", MIXED "--b\r\nContent-Type: a\r\n", " b\r\n", LIMIT_MIME_HEADER / 4);
     snprintf(part, sizeof part, "--b\r\na: %3000s\r\n", "x");
     expect("too long", MIXED, part, 800);
+#define TEN(text) text text text text text text text text text text
+    expect("passes", MIXED, "--b\r\n" TEN(TEN("a:\r\n")), 490);
+    expect("many header", MIXED, "--b\r\n" TEN(TEN("a:\r\n")), 500);
+    expect("many header", MIXED, "--b\r\nTo: " TEN(TEN("a,")) "\r\n", 500);
+    expect("many header", MIXED, "--b\r\nContent-Type: a/b" TEN(TEN(";a=b")) "\r\n", 500);
 }
 
 int main(void)
