@@ -284,6 +284,8 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
 {
     if (ab->transfer_completed && x400_resume_end_has_left(a))
         return X400_COMPLETED;
+    if (ab->put_off)
+        return X400_PUT_OFF;
     if (a->abort_why || !ab->by_peer || a->line_failed || ab->reason == RT_ABORT_TEMPORARY_PROBLEM)
         return X400_LOST;
     return ab->unconfirmed ? X400_DROPPED : X400_LOST;

@@ -217,6 +217,8 @@ bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, con
 
     if (!a->resuming.sends || c->removed)
         return false;
+    if (abort && abort->put_off && !a->resuming.resumed)
+        return false; /* nothing broke */
     b = note_progress(a);
     if (!b)
         return lost_without_progress(a, abort, text);

@@ -208,9 +208,11 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     item = mta_out_item(a->out);
     failed.max_attempts =
         failed.dropped ? c->profile.max_transfer_retries : c->profile.max_open_retries;
-    failed.delay_ms =
-        failed.dropped && item->refusals ? c->profile.transfer_interval_ms : again_after(c, item);
-    x400_connector_broke(c);
+    failed.delay_ms = loss == X400_PUT_OFF || (failed.dropped && item->refusals)
+                          ? c->profile.transfer_interval_ms
+                          : again_after(c, item);
+    if (loss != X400_PUT_OFF) /* else the others go on; a peer that wants none refuses the bind */
+        x400_connector_broke(c);
     mta_out_failed(&a->out, &failed);
 }
 

@@ -12,6 +12,7 @@ enum x400_loss {
     X400_COMPLETED, /* the peer says that it has received the whole object */
     X400_DROPPED,   /* the peer ended the association after it had received everything, without
                        acknowledging it */
+    X400_PUT_OFF,   /* the peer has seen all of it, and wants it later */
 };
 
 /* Sends the next item of the queue, if there is one. */

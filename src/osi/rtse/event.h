@@ -104,6 +104,7 @@ struct stack_abort {
     bool transfer_completed; /* RTAB 7: the peer has secured our APDU */
     const char *text;
     bool unconfirmed; /* we had sent all of it, and every checkpoint was confirmed */
+    bool put_off;     /* we had sent all of it, and the peer said that it cannot take it now */
 };
 
 struct stack_failure {

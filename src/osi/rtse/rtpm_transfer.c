@@ -171,9 +171,17 @@ bool rt_jeopardized(const struct rtpm *r, const struct rt_input *in)
 /* Transfer-abort and provider-abort at once: a retry would not help now. */
 void rt_abort_jeopardized(struct rtpm *r, const struct rt_input *in)
 {
+    struct stack_event event = {.type = STACK_EV_ABORTED};
+
     (void)in;
-    rt_abort_here(r, RT_ABORT_TEMPORARY_PROBLEM,
-                  "the peer reported that its receiving ability is jeopardized");
+    event.u.abort = (struct stack_abort){
+        .layer = STACK_LAYER_LOCAL,
+        .reason = RT_ABORT_TEMPORARY_PROBLEM,
+        .text = "the peer reported that its receiving ability is jeopardized",
+        .put_off = r->state == RT_ENDING,
+    };
+    rt_send_rtab(r, RT_ABORT_TEMPORARY_PROBLEM);
+    r->sink->up(r->sink->ctx, &event);
 }
 
 /* ---- receiving ------------------------------------------------------------------------------- */
