@@ -19,5 +19,4 @@ objects:
     remote-hosts: [127.0.0.1]
     remote-port: 10102
     open-interval: 30
-    max-transfer-retries: 1000
     address-spaces: [C=GB; A= ; P=ACME; O=MailGate]

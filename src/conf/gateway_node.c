@@ -28,8 +28,10 @@ static const struct conf_attribute keys[] = {
     KEY("gateway", TEXT, 1, CONF_DN_MAX, NULL, ""),
     PATH("state", "\"/var/lib/x400gw\""),
     KEY("max-message-size", INT, 1, 2000000, "143360", "KiB"),
+    KEY("minimum-free-disk", INT, 0, 1000000000, "200", "MiB"),
     KEY("rate-limit", INT, 0, 1000000, "0", ""),
     KEY("timeout", INT, 1, 3600, "540", "s"),
+    KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
 };

@@ -102,15 +102,8 @@ static void after_recipients(struct smtp_client *c)
 {
     bool accepted = false;
 
-    for (size_t i = 0; i < c->count; i++) {
-        if (smtp_reply_positive(&c->results[i])) {
-            accepted = true;
-        } else if (!smtp_reply_permanent(&c->results[i])) {
-            c->reply = c->results[i];
-            finish(c);
-            return;
-        }
-    }
+    for (size_t i = 0; i < c->count; i++)
+        accepted |= smtp_reply_positive(&c->results[i]);
     if (accepted)
         command(c, "DATA", DATA);
     else

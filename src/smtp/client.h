@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The SMTP client of one connection, without I/O.
  *
- * After each call: call smtp_client_next() until SMTP_CLIENT_NOTHING, then send the output.
- *
- * Its user has no queue, so a transaction is never half done: if one recipient is refused for now
- * (4xx), the message is sent to none. */
+ * After each call: call smtp_client_next() until SMTP_CLIENT_NOTHING, then send the output. */
 #pragma once
 
 #include "smtp/envelope.h"
@@ -51,8 +48,7 @@ void smtp_client_data(struct smtp_client *client, struct slice piece);
 void smtp_client_end(struct smtp_client *client);
 void smtp_client_quit(struct smtp_client *client);
 
-/* From DONE to the next begin: the reply that decided for a recipient. If one is temporary, none is
- * positive. */
+/* From DONE to the next begin: the reply that decided for a recipient. */
 const struct smtp_reply *smtp_client_result(const struct smtp_client *client, size_t recipient);
 /* After CLOSE: why. It says nothing about any recipient, even if its code is 5xx. */
 const struct smtp_reply *smtp_client_reason(const struct smtp_client *client);

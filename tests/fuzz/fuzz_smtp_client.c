@@ -35,7 +35,7 @@ static void check_results(const struct smtp_client *client, bool sent)
 
     for (size_t i = 0; i < ENVELOPE.recipient_count; i++)
         classes[smtp_client_result(client, i)->code / 100] = true;
-    if (classes[0] || classes[3] || (classes[2] && (!sent || classes[4])))
+    if (classes[0] || classes[3] || (classes[2] && !sent))
         abort();
 }
 

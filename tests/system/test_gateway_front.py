@@ -74,7 +74,8 @@ def test_many_recipients_go_in_portions_and_only_the_deferred_one_is_repeated(cr
     x.send(names)
     x.mta.wait_idle()
     assert '450 later' in x.gateway.wait_event(DEFERRED)[0]['text']
-    assert [r for mail in x.server.mails for r in mail.recipients] == [f'{n}@example.org' for n in names]
+    assert [mail.recipients for mail in x.server.mails] == \
+        [[f'{n}@example.org' for n in portion] for portion in (names[:100], names[101:], [names[100]])]
 
 
 @unrecorded

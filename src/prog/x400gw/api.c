@@ -49,12 +49,14 @@ void api_free(struct api **api)
 
 static int fetch(struct api *api, const char *target, struct buf *body, struct why *why)
 {
+    const struct timespec until = timespec_of(monotonic_ms() + (int64_t)PATIENCE_S * SECOND_MS);
     char url[URL_MAX + sizeof("http://x400d")];
     long status = 0, cause = 0;
     CURLcode result;
 
     snprintf(url, sizeof(url), "http://x400d%s", target);
-    pthread_mutex_lock(&api->lock);
+    if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until)) /* or the waits add up */
+        return why_set(why, X4_ENET, "%s: no answer in time", api->socket);
     curl_easy_setopt(api->curl, CURLOPT_URL, url);
     curl_easy_setopt(api->curl, CURLOPT_WRITEDATA, body);
     result = curl_easy_perform(api->curl);

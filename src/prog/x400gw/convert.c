@@ -76,18 +76,20 @@ static int answer_get(struct talk *t, unsigned table, struct slice key)
 
 static int on_memory(struct talk *t, enum frame_kind kind)
 {
-    const unsigned table = (unsigned)frame_take_number(&t->in, 0, MIXER_TABLES - 1);
+    const unsigned table = kind == FRAME_GET_SETTINGS
+                               ? STATE_VERSIONS
+                               : (unsigned)frame_take_number(&t->in, 0, MIXER_TABLES - 1);
     const struct slice key = frame_take_octets(&t->in);
     int error;
 
     t->remembered += t->body.len;
     if (t->in.error || t->remembered > REMEMBERED_MAX)
         return nonsense(t);
-    if (kind == FRAME_GET)
+    if (kind != FRAME_PUT)
         error = answer_get(t, table, key);
     else
         error = state_put(t->c->gateway->state, table, key, cursor_rest(&t->in));
-    return error ? why_set(&t->c->why, error, "the gateway's state cannot be used") : X4_OK;
+    return error ? why_no_state(&t->c->why) : X4_OK;
 }
 
 static int on_begin(struct talk *t)
@@ -117,6 +119,8 @@ static int on_data(struct talk *t)
 {
     spool_write(&t->c->output, buf_view(&t->body));
     t->product->octets.len += t->body.len;
+    if (t->c->output.cause)
+        return spool_end(&t->c->output, &t->c->why);
     return t->c->output.len > OUTPUT_MAX ? failed(t, "makes more than 4 GiB of copies") : X4_OK;
 }
 
@@ -131,6 +135,7 @@ static int on_frame(struct talk *t, enum frame_kind kind)
 {
     t->in = cursor_make(buf_view(&t->body));
     switch (kind) {
+    case FRAME_GET_SETTINGS:
     case FRAME_GET:
     case FRAME_PUT: return on_memory(t, kind);
     case FRAME_BEGIN: return on_begin(t);
@@ -192,12 +197,13 @@ static int talk_end(struct talk *t, int error)
     return error;
 }
 
-int convert_mail(struct conversion *c, const struct smtp_envelope *envelope,
+int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,
                  struct smtp_reply *verdicts)
 {
     struct talk t = talk_begin(c, FRAME_MAIL, envelope->recipient_count);
     int error;
 
+    frame_put_octets(&t.body, version);
     buf_slice(&t.body, digest_view(&c->digest));
     frame_put_envelope(&t.body, envelope);
     error = talk_on(&t);

@@ -33,8 +33,8 @@ void conversion_free(struct conversion *c);
 /* For all later conversions. */
 int convert_configure(struct slice extract, struct why *why);
 /* X4_EUNSUPP: the converter has failed on this message, and not for the first time. After other
- * errors it is to be tried again. */
-int convert_mail(struct conversion *c, const struct smtp_envelope *envelope,
+ * errors it is to be tried again. version: of the settings, a key of STATE_VERSIONS. */
+int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,
                  struct smtp_reply *verdicts);
 int convert_object(struct conversion *c, const struct mixer_object *object,
                    struct mixer_outcome *outcomes);

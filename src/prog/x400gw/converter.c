@@ -28,6 +28,36 @@ static int say(struct converter *c, enum frame_kind kind)
     return frame_flush(c->fd, kind, &c->body) ? X4_OK : X4_EIO;
 }
 
+/* Reads settings from the next frame, and puts them in force. */
+static bool take_settings(int fd, enum frame_kind kind)
+{
+    struct settings *made = NULL;
+    json_t *extract = NULL;
+    struct buf text;
+    struct why why;
+
+    buf_init(&text, FRAME_MAX);
+    if (frame_read(fd, &text) == kind)
+        extract = json_loadb((const char *)text.p, text.len, 0, NULL);
+    if (extract && settings_make(extract, &made, &why) == X4_OK) {
+        settings_unref(&settings);
+        settings = made;
+    }
+    json_decref(extract);
+    buf_free(&text);
+    return made != NULL;
+}
+
+/* If that version is gone or no longer valid, the present one serves. */
+static void use_settings(struct converter *c, struct slice version)
+{
+    if (slice_eq(version, digest_view(&settings->version)))
+        return;
+    frame_put_octets(&c->body, version);
+    if (say(c, FRAME_GET_SETTINGS) == X4_OK && take_settings(c->fd, FRAME_VALUE))
+        c->mixer.settings = settings->mixer;
+}
+
 /* ---- the memory ------------------------------------------------------------------------------ */
 
 static int get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,
@@ -145,6 +175,7 @@ static int to_x400(struct converter *c, struct cursor *request)
     struct smtp_reply *verdicts;
     int error;
 
+    use_settings(c, frame_take_octets(request));
     for (size_t i = 0; i < MIXER_DIGEST; i++)
         mail.digest[i] = (uint8_t)cursor_u8(request);
     frame_take_envelope(request, c->mixer.arena, &envelope);
@@ -218,23 +249,10 @@ static void load_libraries(void)
 
 static void prepare(int fd)
 {
-    json_t *extract = NULL;
-    struct settings *made;
-    struct buf text;
-    struct why why;
-
     if (!settings)
         load_libraries();
-    buf_init(&text, FRAME_MAX);
-    if (frame_read(fd, &text) == FRAME_SETTINGS)
-        extract = json_loadb((const char *)text.p, text.len, 0, NULL);
-    if (extract && settings_make(extract, &made, &why) == X4_OK) {
-        settings_unref(&settings);
-        settings = made;
+    if (take_settings(fd, FRAME_SETTINGS))
         frame_write(fd, FRAME_RESULT, SLICE_NONE);
-    }
-    json_decref(extract);
-    buf_free(&text);
 }
 
 const struct sandbox_params converter_sandbox = {

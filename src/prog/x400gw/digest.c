@@ -19,6 +19,12 @@ static bool sum_up(EVP_MD_CTX *sum, struct slice envelope, struct run run, struc
     return EVP_DigestFinal_ex(sum, out->octets, NULL);
 }
 
+int digest_of(struct slice octets, struct digest *out)
+{
+    return EVP_Digest(octets.p, octets.len, out->octets, NULL, EVP_sha256(), NULL) ? X4_OK
+                                                                                   : X4_ENOMEM;
+}
+
 int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why)
 {
     const struct ipm_source source = spool_source(spool);

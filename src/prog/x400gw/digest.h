@@ -9,6 +9,8 @@ struct digest {
     uint8_t octets[MIXER_DIGEST];
 };
 
+/* X4_ENOMEM */
+int digest_of(struct slice octets, struct digest *out);
 /* Of an envelope and what is spooled with it; this ends the spool. */
 int digest_make(struct slice envelope, struct spool *spool, struct digest *out, struct why *why);
 

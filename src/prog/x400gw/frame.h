@@ -11,13 +11,14 @@ enum frame_kind {
     FRAME_NONE, /* the other end has gone */
     /* from the front */
     FRAME_SETTINGS, /* their extract */
-    FRAME_MAIL,     /* time, length of the file, digest, envelope */
+    FRAME_MAIL,     /* time, length of the file, version of the settings, digest, envelope */
     FRAME_OBJECT,   /* time, length of the file, whether it is a content, stored form */
     FRAME_VALUE,
     FRAME_NO_VALUE,
     /* from the converter */
-    FRAME_GET,   /* table, key */
-    FRAME_PUT,   /* table, key, value; has no answer */
+    FRAME_GET_SETTINGS, /* their version */
+    FRAME_GET,          /* table, key */
+    FRAME_PUT,          /* table, key, value; has no answer */
     FRAME_BEGIN, /* of a product: identifier, what it covers; of a transaction, its envelope */
     FRAME_DATA,
     FRAME_CANCEL, /* forget this product */
@@ -40,6 +41,7 @@ struct slice frame_take_octets(struct cursor *in);
 /* NULL stays NULL. */
 void frame_put_text(struct buf *out, const char *text);
 const char *frame_take_text(struct cursor *in);
+/* This form is also stored, in STATE_ATTEMPTS. */
 void frame_put_envelope(struct buf *out, const struct smtp_envelope *envelope);
 void frame_take_envelope(struct cursor *in, struct arena *arena, struct smtp_envelope *out);
 void frame_put_verdict(struct buf *out, const struct smtp_reply *verdict);

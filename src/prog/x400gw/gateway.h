@@ -8,6 +8,8 @@
 #include "conf/gateway_node.h"
 #include "log/event.h"
 
+#include <time.h>
+
 enum { SECOND_MS = 1000, DAY_MS = 24 * 3600 * SECOND_MS, PIECE = 64 * 1024 };
 
 /* The members do not change while there are threads; what they point to has its own lock. */
@@ -34,6 +36,10 @@ int why_no_memory(struct why *why);
 
 int64_t monotonic_ms(void);
 int64_t wall_ms(void);
+static inline struct timespec timespec_of(int64_t ms)
+{
+    return (struct timespec){ms / SECOND_MS, ms % SECOND_MS * 1000000};
+}
 /* For a step that begins now; monotonic, like all deadlines. */
 int64_t gateway_deadline(const struct gateway *g);
 uint64_t gateway_max_size(const struct gateway *g);

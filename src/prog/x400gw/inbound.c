@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/inbound.h"
 
-#include "mixer/address/address.h"
+#include "mixer/addresses.h"
 #include "prog/x400gw/api.h"
-#include "prog/x400gw/frame.h"
+#include "prog/x400gw/attempt.h"
 #include "prog/x400gw/in_force.h"
 #include "prog/x400gw/p1_pool.h"
 #include "prog/x400gw/quarantine.h"
@@ -22,10 +22,8 @@ struct smtp_reply inbound_check_sender(const struct gateway *g,
     if (!s)
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
     r = address_check_sender(s->mixer->map, slice_str(envelope->reverse_path));
-    if (r) {
-        reply = smtp_reply_make(r->code, "5.0.0", "%s", r->text);
-        reply.status = (struct smtp_status){r->class_, r->subject, r->detail};
-    }
+    if (r)
+        reply = mixer_address_reply(r);
     settings_unref(&s);
     return reply;
 }
@@ -70,29 +68,32 @@ struct smtp_reply inbound_check_recipient(const struct gateway *g,
 
 /* ---- the message ----------------------------------------------------------------------------- */
 
-static int make_digest(struct conversion *c, const struct smtp_envelope *envelope)
-{
-    struct buf octets;
-    int error;
+struct passage {
+    const struct gateway *gateway;
+    const struct smtp_envelope *envelope;
+    struct spool *data;
+    struct smtp_reply *verdicts; /* code 0: none yet */
+    int64_t deadline;
+    struct attempts attempts;
+    bool offered; /* the MTA may have something of the last attempt */
+    struct why why;
+};
 
-    buf_init(&octets, FRAME_MAX);
-    frame_put_envelope(&octets, envelope);
-    error = octets.error ? why_no_memory(&c->why)
-                         : digest_make(buf_view(&octets), c->input, &c->digest, &c->why);
-    buf_free(&octets);
-    return error;
-}
-
-static int hand_over(struct conversion *c, const struct smtp_envelope *envelope, int64_t deadline,
+static int hand_over(struct passage *in, struct conversion *c, const struct smtp_envelope *envelope,
                      struct smtp_reply *verdicts)
 {
     bool covered[LIMIT_SMTP_RECIPIENTS] = {false};
 
+    if (state_flush(c->gateway->state)) /* the attempt, and what its reports will be matched with */
+        return why_no_state(&c->why);
     LIST_EACH(it, &c->products)
     {
         const struct product *p = LIST_ITEM(it, struct product, link);
+        const int error =
+            p1_pool_send(c->gateway->pool, SLICE_NONE, p->octets, in->deadline, &c->why);
 
-        if (p1_pool_send(c->gateway->pool, SLICE_NONE, p->octets, deadline, &c->why))
+        in->offered |= error != X4_EBUSY;
+        if (error)
             return X4_ENET;
         GATEWAY_EVENT(c->gateway, EVENT_GATEWAY_TO_X400, EV_STR("mts-id", p->id),
                       EV_STR("sender", envelope->reverse_path),
@@ -122,24 +123,103 @@ static struct smtp_reply reply_to(int error, const struct why *why)
     }
 }
 
-/* An error is the answer for every recipient, even for those whose APDU has been taken: only with
- * all of them does the next attempt make the same APDUs, which the MTA recognizes. */
-void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
-                  struct smtp_reply *verdicts)
+/* Its place in the attempt, if the recipient is there and has no verdict yet; else -1. */
+static int place_in(const struct attempt *a, const struct passage *p, size_t recipient)
 {
-    const int64_t deadline = gateway_deadline(g);
+    const struct smtp_recipient *r = &p->envelope->recipients[recipient];
+
+    for (size_t i = 0; !p->verdicts[recipient].code && i < a->envelope.recipient_count; i++) {
+        const struct smtp_recipient *other = &a->envelope.recipients[i];
+
+        if (strcmp(r->address, other->address) == 0 && r->notify == other->notify &&
+            slice_eq(slice_str(r->orcpt), slice_str(other->orcpt)))
+            return (int)i;
+    }
+    return -1;
+}
+
+static bool is_wanted(const struct attempt *a, const struct passage *p)
+{
+    for (size_t i = 0; i < p->envelope->recipient_count; i++) {
+        if (place_in(a, p, i) >= 0)
+            return true;
+    }
+    return false;
+}
+
+static int make_attempt(struct passage *p, const struct attempt *a)
+{
+    struct smtp_reply *verdicts;
     struct conversion c;
     int error;
 
-    conversion_init(&c, g, data);
-    error = make_digest(&c, envelope);
+    p->offered = false;
+    conversion_init(&c, p->gateway, p->data);
+    verdicts = arena_array(&c.arena, a->envelope.recipient_count, sizeof(*verdicts));
+    if (!verdicts)
+        return why_no_memory(&p->why);
+    error = attempt_digest(&p->attempts, a, &c.digest, &c.why);
     if (!error)
-        error = convert_mail(&c, envelope, verdicts);
+        error = convert_mail(&c, a->version, &a->envelope, verdicts);
     if (error == X4_EUNSUPP)
         quarantine(&c, SLICE_NONE, ".eml");
     if (!error)
-        error = hand_over(&c, envelope, deadline, verdicts);
-    for (size_t i = 0; error && i < envelope->recipient_count; i++)
-        verdicts[i] = reply_to(error, &c.why);
+        error = hand_over(p, &c, &a->envelope, verdicts);
+    for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
+        const int place = place_in(a, p, i);
+
+        if (place >= 0)
+            p->verdicts[i] = verdicts[place];
+    }
+    p->why = c.why;
     conversion_free(&c);
+    return error;
+}
+
+/* For the recipients that no earlier one has. If nothing of it can have reached the MTA, it is
+ * forgotten, so that mail which waits gets the benefit of corrected settings. */
+static int make_new_attempt(struct passage *p)
+{
+    struct smtp_recipient rest[LIMIT_SMTP_RECIPIENTS];
+    struct smtp_envelope envelope = *p->envelope;
+    struct settings *s;
+    int64_t entry;
+    int error;
+
+    envelope.recipients = rest;
+    envelope.recipient_count = 0;
+    for (size_t i = 0; i < p->envelope->recipient_count; i++) {
+        if (!p->verdicts[i].code)
+            rest[envelope.recipient_count++] = p->envelope->recipients[i];
+    }
+    if (envelope.recipient_count == 0)
+        return X4_OK;
+    s = in_force_get(p->gateway, &p->why);
+    entry = s ? attempts_add(&p->attempts, s, &envelope, &p->why) : X4_ECONFIG;
+    error = entry < 0 ? (int)entry
+                      : make_attempt(p, &(struct attempt){digest_view(&s->version), envelope});
+    if (entry >= 0 && !p->offered)
+        state_withdraw(p->gateway->state, entry);
+    settings_unref(&s);
+    return error;
+}
+
+void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
+                  struct smtp_reply *verdicts)
+{
+    struct passage p = {g, envelope, data, verdicts, gateway_deadline(g)};
+    int error = attempts_open(&p.attempts, g, envelope, data, &p.why);
+    struct attempt earlier;
+
+    while (!error && attempts_next(&p.attempts, &earlier)) {
+        if (is_wanted(&earlier, &p))
+            error = make_attempt(&p, &earlier);
+    }
+    if (!error)
+        error = make_new_attempt(&p);
+    for (size_t i = 0; i < envelope->recipient_count; i++) {
+        if (!verdicts[i].code)
+            verdicts[i] = reply_to(error, &p.why);
+    }
+    attempts_close(&p.attempts);
 }

@@ -10,6 +10,6 @@ struct smtp_reply inbound_check_sender(const struct gateway *g,
 /* Its last recipient. */
 struct smtp_reply inbound_check_recipient(const struct gateway *g,
                                           const struct smtp_envelope *envelope);
-/* Converts the message and gives it to the MTA. verdicts: one for each recipient. */
+/* Converts the message and gives it to the MTA. verdicts: one for each recipient, all zeros. */
 void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
                   struct smtp_reply *verdicts);

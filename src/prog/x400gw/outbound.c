@@ -1,16 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/outbound.h"
 
+#include "mixer/result.h"
 #include "p1/p1_whole.h"
 #include "prog/x400gw/frame.h"
 #include "prog/x400gw/in_force.h"
 #include "prog/x400gw/p1_pool.h"
+#include "prog/x400gw/progress.h"
 #include "prog/x400gw/quarantine.h"
 #include "prog/x400gw/state.h"
 
 #include <pthread.h>
+#include <stdlib.h>
 
-enum { BATCH = 100 }; /* recipients that every server takes at once, RFC 5321 4.5.3.1.8 */
+enum {
+    BATCH = 100, /* recipients that every server takes at once, RFC 5321 4.5.3.1.8 */
+    LAST_CHANCE_MS = 300 * SECOND_MS, /* more than lies between two transfers by default */
+};
 
 struct passage {
     struct list link; /* in under_way */
@@ -22,7 +28,9 @@ struct passage {
     struct mts_apdu apdu;
     struct ipm_source content;
     struct mixer_object object;
-    struct mixer_outcome *outcomes;
+    size_t count; /* of outcomes; 0: too little could be decoded */
+    struct progress progress;
+    bool forgetful; /* some of it is not on the disk */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
 };
@@ -74,128 +82,95 @@ static int check_rate(struct passage *p)
     if (limit == 0 || mts_apdu_kind(&p->apdu) != MTS_MESSAGE)
         return X4_OK;
     or_address_key(&p->apdu.message.envelope.originator.address, &p->originator);
-    if (state_add(p->gateway->state, STATE_RATES, buf_view(&p->originator), 0) >= limit)
+    if (!p->progress.since_ms &&
+        state_add(p->gateway->state, STATE_RATES, buf_view(&p->originator), 0) >= limit)
         return why_set(&p->c.why, X4_EBUSY, "its originator has reached rate-limit");
     return X4_OK;
 }
 
+/* X4_EBUSY: some have to wait. */
 static int read_replies(struct passage *p, const struct product *t)
 {
     static const struct mixer_outcome relayed = {.fate = MIXER_DELIVERABLE,
                                                  .text = "relayed, no further report"};
     const struct smtp_client *client = p->mailer->client;
     const char *queued = NULL;
-    int64_t taken = 0;
+    int64_t taken = 0, settled = 0;
+    int error = X4_OK;
 
     for (size_t i = 0; i < t->cover_count; i++) {
         const struct smtp_reply *r = smtp_client_result(client, i);
+        struct mixer_outcome *outcome = &p->progress.outcomes[t->covers[i]];
 
         if (smtp_reply_permanent(r)) {
-            mixer_outcome_of_reply(r, &p->outcomes[t->covers[i]]);
+            mixer_outcome_of_reply(r, outcome);
+        } else if (smtp_reply_positive(r)) {
+            *outcome = smtp_client_offers(client, SMTP_DSN) ? *outcome : relayed;
+            queued = r->text;
+            taken++;
+        } else {
+            error = why_set(&p->c.why, X4_EBUSY, "the mail server says %u %s", r->code, r->text);
+            mixer_settle(outcome, MIXER_PASSED, p->c.why.text);
             continue;
         }
-        if (!smtp_reply_positive(r))
-            return why_set(&p->c.why, X4_EBUSY, "the mail server says %u %s", r->code, r->text);
-        if (!smtp_client_offers(client, SMTP_DSN))
-            p->outcomes[t->covers[i]] = relayed;
-        queued = r->text;
-        taken++;
+        progress_settle(&p->progress, t->covers[i]);
+        settled++;
     }
+    p->forgetful |= progress_flush(&p->progress) != X4_OK;
     if (taken)
         GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_TO_INTERNET, EV_SLICE("mts-id", buf_view(&p->id)),
                       EV_STR("message-id", t->id), EV_INT("recipients", taken),
                       EV_INT("size", t->octets.len), EV_STR("reply", queued));
     if (p->originator.len)
-        state_add(p->gateway->state, STATE_RATES, buf_view(&p->originator),
-                  (int64_t)t->cover_count);
-    return X4_OK;
+        state_add(p->gateway->state, STATE_RATES, buf_view(&p->originator), settled);
+    return error;
 }
 
-static bool recall_done(struct passage *p, const struct product *t, struct slice key)
+/* Each has the whole timeout: to give up just before the reply 250 would double the mail. */
+static int transact(struct passage *p, const struct product *t)
 {
-    struct cursor in = cursor_make(SLICE_NONE);
+    int error;
 
-    if (state_get(p->gateway->state, STATE_DONE, key, &p->c.arena, &in.in))
-        return false;
-    for (size_t i = 0; i < t->cover_count; i++)
-        p->outcomes[t->covers[i]] = frame_take_outcome(&in);
-    GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_REPEATED, EV_SLICE("mts-id", buf_view(&p->id)),
-                  EV_STR("detail", "it is not given to the mail server again"));
-    return true;
-}
-
-/* If this fails, to acknowledge the APDU is still the best way to prevent a second copy. */
-static void note_done(struct passage *p, const struct product *t, struct slice key)
-{
-    struct buf row;
-
-    buf_init(&row, FRAME_MAX);
-    for (size_t i = 0; i < t->cover_count; i++)
-        frame_put_outcome(&row, &p->outcomes[t->covers[i]]);
-    if (!row.error)
-        state_put(p->gateway->state, STATE_DONE, key, buf_view(&row));
-    buf_free(&row);
-}
-
-static int send_anew(struct passage *p, const struct product *t, struct slice key)
-{
-    int error = mailer_open(p->mailer, p->gateway, p->settings->mixer->domain, &p->c.why);
-
+    p->mailer->deadline = gateway_deadline(p->gateway);
+    error = mailer_open(p->mailer, p->gateway, p->settings->mixer->domain, &p->c.why);
     if (!error)
         error = mailer_send(p->mailer, &t->envelope, t->octets, &p->c.why);
-    if (!error)
-        error = read_replies(p, t);
-    if (!error)
-        note_done(p, t, key);
-    return error;
+    return error ? error : read_replies(p, t);
 }
 
-/* A transaction is known by its recipients. Its number would not do: after a change of the settings
- * that may be another's, which would be lost. */
-static int send_once(struct passage *p, const struct product *t)
+/* Takes the next recipients that are not settled off the start of rest. */
+static struct product next_batch(const struct passage *p, struct product *rest)
 {
-    struct buf key;
-    int error = X4_OK;
+    struct product batch = *rest;
+    size_t count = 0;
 
-    buf_init(&key, FRAME_MAX);
-    buf_slice(&key, digest_view(&p->c.digest));
-    for (size_t i = 0; i < t->cover_count; i++)
-        buf_be32(&key, (uint32_t)t->covers[i]);
-    if (key.error)
-        error = why_no_memory(&p->c.why);
-    else if (!recall_done(p, t, buf_view(&key)))
-        error = send_anew(p, t, buf_view(&key));
-    buf_free(&key);
-    return error;
-}
-
-static struct product batch_of(struct product t, size_t first)
-{
-    t.covers += first;
-    t.cover_count = t.cover_count - first < BATCH ? t.cover_count - first : BATCH;
-    t.envelope.recipients += first;
-    t.envelope.recipient_count = t.cover_count;
-    t.envelope.size = t.octets.len;
-    return t;
+    for (; rest->cover_count > 0 && count < BATCH; rest->cover_count--) {
+        batch.covers[count] = *rest->covers++;
+        batch.envelope.recipients[count] = *rest->envelope.recipients++;
+        count += !p->progress.settled[batch.covers[count]];
+    }
+    batch.cover_count = batch.envelope.recipient_count = count;
+    batch.envelope.size = batch.octets.len;
+    return batch;
 }
 
 static int send_all(struct passage *p)
 {
-    int error = X4_OK;
+    bool some_wait = false;
 
-    enter(p);
     LIST_EACH(it, &p->c.products)
     {
-        const struct product *t = LIST_ITEM(it, struct product, link);
+        struct product *rest = LIST_ITEM(it, struct product, link);
 
-        for (size_t first = 0; !error && first < t->cover_count; first += BATCH) {
-            const struct product batch = batch_of(*t, first);
+        for (struct product t; (t = next_batch(p, rest)).cover_count > 0;) {
+            const int error = transact(p, &t);
 
-            error = send_once(p, &batch);
+            if (error && error != X4_EBUSY)
+                return error;
+            some_wait |= error == X4_EBUSY;
         }
     }
-    leave(p);
-    return error;
+    return some_wait ? X4_EBUSY : X4_OK;
 }
 
 /* ---- reports --------------------------------------------------------------------------------- */
@@ -209,8 +184,8 @@ static int send_report(void *ctx, const struct mixer_apdu *report)
 
     buf_init(&head, FRAME_MAX);
     error = p1_whole_prefix(report->stored, content.len, &head);
-    if (!error &&
-        p1_pool_send(p->gateway->pool, buf_view(&head), content, p->mailer->deadline, &p->c.why))
+    if (!error && p1_pool_send(p->gateway->pool, buf_view(&head), content,
+                               gateway_deadline(p->gateway), &p->c.why))
         error = X4_EBUSY;
     buf_free(&head);
     return error;
@@ -222,7 +197,7 @@ static void tell_outcome(const struct passage *p, size_t index)
     const struct mts_recipient *recipients = envelope ? envelope->recipients.items : NULL;
     const struct or_name *name =
         recipients ? &recipients[index].name : &p->apdu.report.envelope.destination;
-    const struct mixer_outcome *o = &p->outcomes[index];
+    const struct mixer_outcome *o = &p->progress.outcomes[index];
     struct buf text;
 
     if (o->fate != MIXER_FAILED && o->fate != MIXER_DROPPED)
@@ -240,31 +215,83 @@ static void tell_outcome(const struct passage *p, size_t index)
 static int report(struct passage *p)
 {
     const struct mixer m = {p->settings->mixer, NULL, &p->c.arena, wall_ms()};
-    const int error =
-        mixer_report(&m, &p->object, p->outcomes, &(struct mixer_apdu_sink){send_report, p});
+    const int error = mixer_report(&m, &p->object, p->progress.outcomes,
+                                   &(struct mixer_apdu_sink){send_report, p});
 
     if (error)
         return why_set(&p->c.why, error, "its report cannot be sent: %s",
                        error == X4_EBUSY ? p->c.why.text : x4_strerror(error));
-    for (size_t i = 0; i < mixer_outcome_count(&p->apdu); i++)
+    for (size_t i = 0; i < p->count; i++)
         tell_outcome(p, i);
     return X4_OK;
 }
 
-/* A message or probe, for all recipients, with the text of c.why. */
+/* Of a message or probe, all recipients that have no result yet; the text is their own, or c.why.
+ */
+static void fail_rest(struct passage *p, enum mts_reason reason, enum mts_diagnostic diagnostic)
+{
+    const struct mts_recipient *recipients = mts_apdu_envelope(&p->apdu)->recipients.items;
+
+    for (size_t i = 0; i < p->count; i++) {
+        const struct mixer_outcome was = p->progress.outcomes[i];
+
+        if (p->progress.settled[i] || !mts_responsible(&recipients[i]) ||
+            (was.fate != MIXER_NOT_OURS && was.fate != MIXER_PASSED))
+            continue;
+        mixer_fail(&p->progress.outcomes[i], (int)reason, diagnostic, "%s",
+                   *was.text ? was.text : p->c.why.text);
+        progress_settle(&p->progress, i);
+    }
+    progress_flush(&p->progress);
+}
+
 static int give_back(struct passage *p, enum mts_reason reason, enum mts_diagnostic diagnostic)
 {
-    const struct mts_envelope *envelope = mts_apdu_envelope(&p->apdu);
-    const struct mts_recipient *recipients = envelope->recipients.items;
-    struct mixer_outcome outcome = {.reason = (int)reason, .diagnostic = diagnostic};
-
-    snprintf(outcome.text, sizeof(outcome.text), "%.*s", MIXER_TEXT - 1, p->c.why.text);
-    for (size_t i = 0; i < envelope->recipients.count; i++) {
-        outcome.fate = mts_responsible(&recipients[i]) ? MIXER_FAILED : MIXER_NOT_OURS;
-        p->outcomes[i] = outcome;
-    }
+    fail_rest(p, reason, diagnostic);
     p->object.content = NULL;
     return report(p);
+}
+
+/* ---- when only some recipients have to wait -------------------------------------------------- */
+
+/* An MTA that gives a message up reports failure for all its recipients, so we do it before, for
+ * the right ones. And without a record, each repetition would go to all again. */
+static bool is_last_chance(const struct passage *p)
+{
+    const int64_t now = wall_ms();
+    const int64_t latest = mts_latest_delivery_time(mts_apdu_envelope(&p->apdu), now);
+
+    return p->forgetful || (latest != MTS_NO_TIME && latest - now < LAST_CHANCE_MS) ||
+           now - p->progress.since_ms >=
+               conf_int(&p->gateway->node.keys, "partial-timeout") * SECOND_MS;
+}
+
+/* The report on the others does not wait, and is not made again. */
+static void report_so_far(struct passage *p)
+{
+    if (report(p))
+        return;
+    for (size_t i = 0; i < p->count; i++) {
+        struct mixer_outcome *o = &p->progress.outcomes[i];
+
+        if (o->fate != MIXER_NOT_OURS && o->fate != MIXER_PASSED) {
+            *o = (struct mixer_outcome){.fate = MIXER_PASSED};
+            progress_settle(&p->progress, i);
+        }
+    }
+    progress_flush(&p->progress);
+}
+
+static int put_off(struct passage *p, int cause)
+{
+    if (!p->progress.since_ms || !mts_apdu_envelope(&p->apdu))
+        return cause;
+    if (is_last_chance(p)) {
+        fail_rest(p, MTS_UNABLE_TO_TRANSFER, MTS_MAXIMUM_TIME_EXPIRED);
+        return report(p);
+    }
+    report_so_far(p);
+    return cause;
 }
 
 /* ---- an APDU --------------------------------------------------------------------------------- */
@@ -282,12 +309,12 @@ static int give_up(struct passage *p, struct slice head, enum mts_reason reason,
         head = buf_view(&prefix);
     kept = quarantine(&p->c, head, ".p1");
     buf_free(&prefix);
-    if (p->outcomes && mts_apdu_envelope(&p->apdu))
+    if (p->count && mts_apdu_envelope(&p->apdu))
         return give_back(p, reason, diagnostic);
     return kept ? X4_OK : X4_EFULL;
 }
 
-/* After an error, p->outcomes is set if enough could be read for a report. */
+/* After an error, p->count is set if enough could be read for a report. */
 static int decode(struct passage *p, struct p1_in *in)
 {
     struct arena *arena = &p->c.arena;
@@ -299,18 +326,37 @@ static int decode(struct passage *p, struct p1_in *in)
     if (error && mts_salvage(p->received.stored, arena, &p->apdu) != MTS_SALVAGED_ENOUGH)
         return error;
     mts_identifier_print(mts_apdu_identifier(&p->apdu), &p->id);
-    p->outcomes = arena_array(arena, mixer_outcome_count(&p->apdu), sizeof(*p->outcomes));
-    return p->outcomes ? error : X4_ENOMEM;
+    p->count = mixer_outcome_count(&p->apdu);
+    return error;
 }
 
-static int pass(struct passage *p, struct p1_in *in)
+/* What is settled stays so, whatever the settings or the clock say by now. */
+static int convert(struct passage *p)
 {
-    const int fault = decode(p, in);
-    const bool too_long = p->received.content_len > gateway_max_size(p->gateway);
-    int error = digest_make(p1_in_head(in), p->c.input, &p->c.digest, &p->c.why);
+    struct mixer_outcome *outcomes = calloc(p->count, sizeof(*outcomes));
+    int error;
 
-    if (error || fault == X4_ENOMEM)
-        return error ? error : why_no_memory(&p->c.why);
+    if (!outcomes)
+        return why_no_memory(&p->c.why);
+    error = convert_object(&p->c, &p->object, outcomes);
+    for (size_t i = 0; !error && i < p->count; i++) {
+        if (!p->progress.settled[i])
+            p->progress.outcomes[i] = outcomes[i];
+    }
+    free(outcomes);
+    return error;
+}
+
+static int pass_alone(struct passage *p, struct p1_in *in, int fault)
+{
+    const bool too_long = p->received.content_len > gateway_max_size(p->gateway);
+    int error = p->count ? progress_recall(&p->progress, &p->c, p->count) : X4_OK;
+
+    if (error)
+        return error;
+    if (p->progress.since_ms)
+        GATEWAY_EVENT(p->gateway, EVENT_GATEWAY_REPEATED, EV_SLICE("mts-id", buf_view(&p->id)),
+                      EV_STR("detail", "nobody gets it a second time"));
     p->content = spool_source(p->c.input);
     p->object =
         (struct mixer_object){&p->apdu, p->received.has_content && !too_long ? &p->content : NULL};
@@ -325,12 +371,25 @@ static int pass(struct passage *p, struct p1_in *in)
     }
     error = check_rate(p);
     if (!error)
-        error = convert_object(&p->c, &p->object, p->outcomes);
+        error = convert(p);
     if (error == X4_EUNSUPP)
         return give_up(p, p1_in_head(in), MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL);
     if (!error)
         error = send_all(p);
-    return error ? error : report(p);
+    return error ? put_off(p, error) : report(p);
+}
+
+static int pass(struct passage *p, struct p1_in *in)
+{
+    const int fault = decode(p, in);
+    int error = digest_make(p1_in_head(in), p->c.input, &p->c.digest, &p->c.why);
+
+    if (error || fault == X4_ENOMEM)
+        return error ? error : why_no_memory(&p->c.why);
+    enter(p);
+    error = pass_alone(p, in, fault);
+    leave(p);
+    return error;
 }
 
 int outbound_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
@@ -339,7 +398,6 @@ int outbound_pass(const struct gateway *g, struct p1_in *apdu, struct spool *con
     struct passage p = {.gateway = g, .mailer = mailer};
     int error;
 
-    mailer->deadline = gateway_deadline(g);
     conversion_init(&p.c, g, content);
     buf_init(&p.id, LIMIT_EVENT_TEXT);
     buf_init(&p.originator, LIMIT_ORADDR_TEXT);

@@ -6,6 +6,6 @@
 #include "prog/x400gw/mailer.h"
 
 /* Converts an APDU that has been received, gives it to the mail server, and reports to the MTA what
- * is refused. X4_OK: it may be acknowledged. X4_ENET: other APDUs would fail too. */
+ * is refused. X4_OK: it may be acknowledged. Else the MTA is to repeat it later. */
 int outbound_pass(const struct gateway *g, struct p1_in *apdu, struct spool *content,
                   struct mailer *mailer);

@@ -97,22 +97,32 @@ static void release(struct assoc **a)
 
 /* ---- the pool -------------------------------------------------------------------------------- */
 
-static struct line *first_free(struct p1_pool *pool)
+/* One with an association, if there is any. */
+static struct line *best_free(struct p1_pool *pool, bool may_call, bool *any_taken)
 {
-    for (size_t i = 0; i < ASSOCIATIONS; i++) {
-        if (!pool->lines[i].taken)
-            return &pool->lines[i];
+    struct line *closed = NULL;
+
+    *any_taken = false;
+    for (struct line *line = pool->lines; line < pool->lines + ASSOCIATIONS; line++) {
+        if (line->taken)
+            *any_taken = true;
+        else if (line->assoc)
+            return line;
+        else if (may_call && !closed)
+            closed = line;
     }
-    return NULL;
+    return closed;
 }
 
-static struct line *take(struct p1_pool *pool, int64_t deadline)
+static struct line *take(struct p1_pool *pool, bool may_call, int64_t deadline)
 {
-    const struct timespec until = {deadline / SECOND_MS, deadline % SECOND_MS * 1000000};
+    const struct timespec until = timespec_of(deadline);
     struct line *line;
+    bool any_taken;
 
     pthread_mutex_lock(&pool->lock);
-    while (!(line = first_free(pool)) && monotonic_ms() < deadline)
+    while (!(line = best_free(pool, may_call, &any_taken)) && any_taken &&
+           monotonic_ms() < deadline)
         pthread_cond_clockwait(&pool->returned, &pool->lock, CLOCK_MONOTONIC, &until);
     if (line)
         line->taken = true;
@@ -125,27 +135,41 @@ static void give_back(struct p1_pool *pool, struct line *line)
     pthread_mutex_lock(&pool->lock);
     line->used = monotonic_ms();
     line->taken = false;
-    pthread_cond_signal(&pool->returned);
+    pthread_cond_broadcast(&pool->returned);
     pthread_mutex_unlock(&pool->lock);
+}
+
+/* An MTA may allow fewer associations than we have lines. So after a call has failed, the message
+ * waits for one of those in use. */
+static struct line *take_open(struct p1_pool *pool, int64_t deadline, struct why *why)
+{
+    struct line *line;
+
+    why_set(why, X4_EBUSY, "it is busy with other messages");
+    for (bool may_call = true; (line = take(pool, may_call, deadline)); may_call = false) {
+        if (line->assoc && !wire_is_quiet(line->assoc->fd, 0)) /* the MTA has ended it meanwhile */
+            assoc_free(&line->assoc);
+        if (!line->assoc)
+            line->assoc = call(pool->gateway, deadline, why);
+        if (line->assoc)
+            break;
+        give_back(pool, line);
+    }
+    return line;
 }
 
 int p1_pool_send(struct p1_pool *pool, struct slice head, struct run rest, int64_t deadline,
                  struct why *why)
 {
-    struct line *line = take(pool, deadline);
-    int error;
+    struct why cause;
+    struct line *line = take_open(pool, deadline, &cause);
+    const int error = line ? transfer(line->assoc, head, rest, deadline, &cause) : X4_EBUSY;
 
-    if (!line)
-        return why_set(why, X4_ETIMEOUT, "the X.400 MTA is busy with other messages");
-    if (line->assoc && !wire_is_quiet(line->assoc->fd, 0)) /* the MTA has ended it meanwhile */
+    if (line && (error || !stack_is_open(line->assoc->stack)))
         assoc_free(&line->assoc);
-    if (!line->assoc)
-        line->assoc = call(pool->gateway, deadline, why);
-    error = line->assoc ? transfer(line->assoc, head, rest, deadline, why) : X4_ENET;
-    if (error || !stack_is_open(line->assoc->stack))
-        assoc_free(&line->assoc);
-    give_back(pool, line);
-    return error ? why_set(why, error, "the X.400 MTA is not available: %s", why->text) : X4_OK;
+    if (line)
+        give_back(pool, line);
+    return error ? why_set(why, error, "the X.400 MTA is not available: %s", cause.text) : X4_OK;
 }
 
 void p1_pool_release(struct p1_pool *pool, int64_t idle_ms)

@@ -44,13 +44,23 @@ static bool write_copy(FILE *file, struct slice head, struct spool *input)
     return fflush(file) == 0 && !ferror(file) && fsync(fileno(file)) == 0;
 }
 
+/* Also the directory's own name, which may be new. */
+static bool flush_names(DIR *directory)
+{
+    const int parent = openat(dirfd(directory), "..", O_RDONLY | O_CLOEXEC);
+    const bool flushed = parent >= 0 && fsync(parent) == 0 && fsync(dirfd(directory)) == 0;
+
+    if (parent >= 0)
+        close(parent);
+    return flushed;
+}
+
 /* Returns errno. */
 static int keep(const char *folder, const char *path, struct slice head, struct spool *input)
 {
     DIR *directory = mkdir(folder, 0700) == 0 || errno == EEXIST ? opendir(folder) : NULL;
     FILE *file = directory && has_room(directory) ? fopen(path, "we") : NULL;
-    const int cause =
-        file && write_copy(file, head, input) && fsync(dirfd(directory)) == 0 ? 0 : errno;
+    const int cause = file && write_copy(file, head, input) && flush_names(directory) ? 0 : errno;
 
     if (file)
         fclose(file);

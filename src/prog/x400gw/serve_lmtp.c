@@ -49,8 +49,7 @@ static void on_sender(struct session *s)
     answer(s, "anybody", inbound_check_sender(s->gateway, smtp_server_envelope(s->server)));
 }
 
-/* If one has to wait, all do: this may be a repetition, which would not be recognized with fewer
- * recipients. */
+/* If one has to wait, all do: an MTA that does not answer is not asked a thousand times. */
 static void on_recipient(struct session *s)
 {
     const struct smtp_envelope *e = smtp_server_envelope(s->server);

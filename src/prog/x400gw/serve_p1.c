@@ -47,8 +47,7 @@ static bool can_pass_mail(struct session *s)
     return can;
 }
 
-/* An MTA returns a message after a few failed transfers, but keeps it while binds fail. So trouble
- * that concerns all messages is shown here. */
+/* Trouble that concerns all messages is shown here, so that the MTA does not offer each of them. */
 static int on_open(struct session *s, struct slice bind)
 {
     if (assoc_check_bind(s->assoc, bind, &s->why)) {
@@ -92,10 +91,8 @@ static int on_end(struct session *s)
     const int error = outbound_pass(s->gateway, &s->apdu, &s->content, &s->mailer);
 
     forget_apdu(s);
-    if (error == X4_ENET) /* abort, so that the next messages are not even tried */
-        return error;
-    if (error)
-        return stack_receive_failed(s->assoc->stack, false, monotonic_ms());
+    if (error) /* never for good: what cannot pass is reported, and acknowledged */
+        return stack_receive_failed(s->assoc->stack, true, monotonic_ms());
     return stack_receive_secured(s->assoc->stack, monotonic_ms());
 }
 

@@ -167,8 +167,11 @@ int settings_make(json_t *extract, struct settings **out, struct why *why)
     if (!s)
         return why_no_memory(why);
     *s = (struct settings){1, json_incref(extract), NULL, text_of(extract, "connector")};
+    s->text = json_dumps(extract, JSON_COMPACT);
     conf_errors_init(&errors, NULL);
-    if (make_directory(&document, &directory, &errors))
+    if (!s->text || digest_of(slice_str(s->text), &s->version))
+        error = why_no_memory(why);
+    else if (make_directory(&document, &directory, &errors))
         error = first_of(&errors, why);
     else
         error = make_mixer(s, directory, why);
@@ -187,5 +190,6 @@ void settings_unref(struct settings **settings)
         return;
     mixer_settings_free(&s->mixer);
     json_decref(s->extract);
+    conf_json_text_free(s->text);
     free(s);
 }

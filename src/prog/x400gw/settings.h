@@ -4,7 +4,7 @@
 #pragma once
 
 #include "mixer/settings.h"
-#include "prog/x400gw/gateway.h"
+#include "prog/x400gw/digest.h"
 
 #include <stdatomic.h>
 
@@ -12,7 +12,10 @@ struct settings {
     atomic_uint refs;
     json_t *extract;
     struct mixer_settings *mixer;
-    const char *connector; /* x400d's, to the gateway; NULL: not known */
+    const char *connector;     /* x400d's, to the gateway; NULL: not known */
+    char *text;                /* of the extract */
+    struct digest version;     /* of that text */
+    _Atomic int64_t stored_ms; /* when it was last put into STATE_VERSIONS */
 };
 
 /* From x400d, or from the file. */

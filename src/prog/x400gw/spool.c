@@ -5,7 +5,10 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
+
+enum { MIB = 1024 * 1024 };
 
 static int open_nameless(const char *directory)
 {
@@ -24,14 +27,25 @@ static int open_nameless(const char *directory)
 void spool_open(struct spool *s, const struct gateway *g)
 {
     *s = (struct spool){.fd = open_nameless(conf_str(&g->node.keys, "state"))};
+    s->reserve = (uint64_t)conf_int(&g->node.keys, "minimum-free-disk") * MIB;
     s->file = s->fd >= 0 ? fdopen(s->fd, "w") : NULL;
     s->cause = s->file ? 0 : errno;
     if (!s->file && s->fd >= 0)
         close(s->fd);
 }
 
+static bool is_near_full(const struct spool *s)
+{
+    struct statvfs disk;
+
+    return fstatvfs(s->fd, &disk) == 0 && (uint64_t)disk.f_bavail * disk.f_frsize < s->reserve;
+}
+
+/* Both queues may be on this disk. The first MiB is always written, so that they can drain. */
 void spool_write(struct spool *s, struct slice octets)
 {
+    if (!s->cause && s->len / MIB != (s->len + octets.len) / MIB && is_near_full(s))
+        s->cause = ENOSPC;
     if (!s->cause && octets.len && fwrite(octets.p, 1, octets.len, s->file) < octets.len)
         s->cause = errno;
     s->len += octets.len;

@@ -12,7 +12,8 @@ struct spool {
     FILE *file;
     int fd;
     uint64_t len;
-    int cause; /* errno */
+    uint64_t reserve; /* octets of the disk that it leaves free */
+    int cause;        /* errno */
 };
 
 void spool_open(struct spool *s, const struct gateway *g);

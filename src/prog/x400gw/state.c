@@ -2,12 +2,14 @@
 #include "prog/x400gw/state.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
 #include <sqlite3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define DAYS(n) ((int64_t)(n)*DAY_MS)
 #define FOREVER (INT64_MAX / 2)
@@ -20,6 +22,8 @@ static const struct table {
     [MIXER_SENT] = {"sent", DAYS(MIXER_SENT_DAYS)},
     [MIXER_ALIASES] = {"aliases", FOREVER},
     [STATE_DONE] = {"done", DAYS(14)}, /* longer than an MTA repeats a message */
+    [STATE_ATTEMPTS] = {"attempts", DAYS(14)},
+    [STATE_VERSIONS] = {"versions", DAYS(15)}, /* renewed daily while in use */
     [STATE_FAILURES] = {"failures", DAYS(14)},
     [STATE_RATES] = {"rates", (int64_t)60 * SECOND_MS},
     [STATE_SETTINGS] = {"settings", FOREVER},
@@ -33,10 +37,15 @@ static const char schema[] =
     "CREATE INDEX IF NOT EXISTS kept_expiry ON kept (expires_ms); COMMIT";
 
 enum parameter { NOW = 1, KIND, KEY, EXPIRES, VALUE };
-enum statement { GET, PUT, ADD, SWEEP, STATEMENTS };
+enum statement { GET, PUT, APPEND, WITHDRAW, LIST, ADD, SWEEP, STATEMENTS };
 static const char *const texts[STATEMENTS] = {
     [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
     [PUT] = "REPLACE INTO kept VALUES (?2, ?3, ?4, ?5)",
+    [APPEND] = ("INSERT INTO kept VALUES (?2, CAST(?3 ||"
+                " printf('%016x', (SELECT max(rowid) FROM kept)) AS BLOB), ?4, ?5)"),
+    [WITHDRAW] = "DELETE FROM kept WHERE rowid = ?5",
+    [LIST] = ("SELECT value FROM kept WHERE kind = ?2 AND key > ?3"
+              " AND key < CAST(?3 || 'g' AS BLOB) AND expires_ms > ?1 ORDER BY key"),
     [ADD] = ("INSERT INTO kept VALUES (?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET"
              " value = iif(expires_ms > ?1, value, 0) + ?5,"
              " expires_ms = iif(expires_ms > ?1, expires_ms, ?4) RETURNING value"),
@@ -48,6 +57,7 @@ struct state {
     const struct gateway *gateway;
     pthread_mutex_t lock;
     sqlite3 *db;
+    int wal; /* its write-ahead log, which stays while db is open */
     sqlite3_stmt *statements[STATEMENTS];
     int64_t silent_until; /* about failures */
 };
@@ -61,7 +71,7 @@ int state_open(struct gateway *g, struct why *why)
 
     if (!s)
         return why_no_memory(why);
-    *s = (struct state){.gateway = g, .lock = PTHREAD_MUTEX_INITIALIZER};
+    *s = (struct state){.gateway = g, .lock = PTHREAD_MUTEX_INITIALIZER, .wal = -1};
     if (mkdir(directory, 0700) && errno != EEXIST)
         return why_errno(why, directory);
     snprintf(path, sizeof(path), "%s/state.db", directory);
@@ -72,7 +82,10 @@ int state_open(struct gateway *g, struct why *why)
         result = sqlite3_prepare_v2(s->db, texts[i], -1, &s->statements[i], NULL);
     if (result == SQLITE_BUSY)
         return why_set(why, X4_EBUSY, "%s is in use by another process", path);
-    return result ? why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(s->db)) : X4_OK;
+    if (result)
+        return why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(s->db));
+    s->wal = open(sqlite3_filename_wal(sqlite3_db_filename(s->db, "main")), O_RDONLY | O_CLOEXEC);
+    return s->wal < 0 ? why_errno(why, path) : X4_OK;
 }
 
 void state_close(struct state **state)
@@ -82,6 +95,8 @@ void state_close(struct state **state)
     for (size_t i = 0; i < STATEMENTS; i++)
         sqlite3_finalize((*state)->statements[i]);
     sqlite3_close((*state)->db);
+    if ((*state)->wal >= 0)
+        close((*state)->wal);
     free(*state);
     *state = NULL;
 }
@@ -140,12 +155,54 @@ int state_put(struct state *s, unsigned table, struct slice key, struct slice va
     sqlite3_stmt *q = begin(s, PUT, table, key);
 
     bind_octets(q, VALUE, value);
-    if (table == STATE_DONE)
-        sqlite3_exec(s->db, "PRAGMA synchronous = FULL", NULL, NULL, NULL);
     sqlite3_step(q);
-    if (table == STATE_DONE)
-        sqlite3_exec(s->db, "PRAGMA synchronous = NORMAL", NULL, NULL, NULL);
     return end(s, q);
+}
+
+/* This is all that "synchronous = FULL" would add. Without the lock, threads share their flushes.
+ */
+int state_flush(struct state *s)
+{
+    if (fdatasync(s->wal) == 0)
+        return X4_OK;
+    GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED, EV_STR("detail", strerror(errno)));
+    return X4_EIO;
+}
+
+int64_t state_append(struct state *s, unsigned table, struct slice key, const struct buf *entry)
+{
+    sqlite3_stmt *q;
+    int64_t number;
+
+    if (entry->error)
+        return entry->error;
+    q = begin(s, APPEND, table, key);
+    bind_octets(q, VALUE, buf_view(entry));
+    sqlite3_step(q);
+    number = sqlite3_last_insert_rowid(s->db);
+    return end(s, q) ? X4_EIO : number;
+}
+
+void state_withdraw(struct state *s, int64_t entry)
+{
+    sqlite3_stmt *q = begin(s, WITHDRAW, 0, SLICE_NONE);
+
+    sqlite3_bind_int64(q, VALUE, entry);
+    sqlite3_step(q);
+    end(s, q);
+}
+
+int state_list(struct state *s, unsigned table, struct slice key, struct buf *out)
+{
+    sqlite3_stmt *q = begin(s, LIST, table, key);
+
+    while (sqlite3_step(q) == SQLITE_ROW) {
+        const void *p = sqlite3_column_blob(q, 0);
+
+        if (p)
+            buf_append(out, p, (size_t)sqlite3_column_bytes(q, 0));
+    }
+    return end(s, q) ? X4_EIO : out->error;
 }
 
 int64_t state_add(struct state *s, unsigned table, struct slice key, int64_t amount)
@@ -165,6 +222,11 @@ void state_sweep(struct state *s)
 
     sqlite3_step(q);
     end(s, q);
+}
+
+int why_no_state(struct why *why)
+{
+    return why_set(why, X4_EIO, "the gateway's state cannot be used");
 }
 
 static int memory_get(void *ctx, enum mixer_table table, struct slice key, struct arena *arena,

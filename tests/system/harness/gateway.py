@@ -23,7 +23,7 @@ def gateway_objects(here, gate, **attributes):
     """For the site file of the MTA at here; gate is the Place of the gateway."""
     return {gateway_dn(here): {'domain': DOMAIN, 'or-address': gateway_address(here), **attributes},
             here.connector(gate): connector(here, gate, **{
-                'address-spaces': [f'{here.space}; O=MailGate'], 'max-transfer-retries': 1000})}
+                'address-spaces': [f'{here.space}; O=MailGate']})}
 
 
 class Gateway(Daemon):

@@ -15,6 +15,12 @@ def hang_up():
     raise ConnectionError
 
 
+def shut(*ends):
+    for end in ends:
+        with contextlib.suppress(OSError):
+            end.shutdown(socket.SHUT_RDWR)
+
+
 class Stepped:
     """A server. at[step] is called once, before that step is answered or passed on."""
 
@@ -52,10 +58,11 @@ class Stepped:
 
 class MailServer(Stepped):
     """Steps: each command, whose action may give the reply; "dot" before the mail is kept, and "queued"
-    after it. Recipients that begin with "unknown" are refused."""
+    after it. Recipients that begin with "unknown" are refused, and those in deferred get 450."""
 
     def __init__(self, host):
         self.mails = []
+        self.deferred = set()
         self.offers = ['PIPELINING', 'DSN']
         super().__init__((host, 0))
 
@@ -72,6 +79,8 @@ class MailServer(Stepped):
                     sender, recipients = path, []
                 elif verb == 'RCPT' and path.startswith('unknown'):
                     reply = '550 5.1.1 nobody of that name'
+                elif verb == 'RCPT' and path in self.deferred:
+                    reply = '450 4.1.2 no such domain now'
                 elif verb == 'RCPT':
                     recipients.append(path)
                 elif verb == 'DATA':
@@ -90,6 +99,28 @@ class MailServer(Stepped):
                 return data
             data += line.removeprefix(b'.')
         return hang_up()
+
+
+class SmtpTap(Stepped):
+    """Passes SMTP on to a Unix socket, with the steps of MailServer."""
+
+    def __init__(self, host, path):
+        self.path = path
+        super().__init__((host, 0))
+
+    def serve(self, connection):
+        with socket.socket(socket.AF_UNIX) as far:
+            far.connect(str(self.path))
+            threading.Thread(target=self.copy, args=[far, connection], daemon=True).start()
+            self.copy(connection, far)
+
+    def copy(self, source, to):
+        with contextlib.suppress(OSError), source.makefile('rb') as lines:
+            for line in lines:
+                step = 'dot' if line == b'.\r\n' else 'queued' if b'queued as' in line else line[:4].decode()
+                self.reach(step)
+                to.sendall(line)
+        shut(source, to)
 
 
 class Tap(Stepped):
@@ -115,6 +146,4 @@ class Tap(Stepped):
                 tpdu = packets.read(int.from_bytes(header[2:], 'big') - 4)
                 self.reach(self.STEPS.get(tpdu[3:6]))
                 to.sendall(header + tpdu)
-        for end in source, to:
-            with contextlib.suppress(OSError):
-                end.shutdown(socket.SHUT_RDWR)
+        shut(source, to)

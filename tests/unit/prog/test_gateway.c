@@ -93,6 +93,39 @@ static void a_rate_starts_anew_a_minute_after_its_first_count(void **unused)
     assert_int_equal(state_add(gateway.state, STATE_RATES, SLICE_LIT("ann"), 1), 1);
 }
 
+static int64_t append(struct slice key, struct slice octets)
+{
+    struct buf entry;
+    int64_t number;
+
+    buf_init(&entry, PIECE);
+    buf_slice(&entry, octets);
+    number = state_append(gateway.state, STATE_DONE, key, &entry);
+    buf_free(&entry);
+    assert_true(number >= 0);
+    return number;
+}
+
+static void a_list_keeps_its_order_under_a_key_of_any_octets(void **unused)
+{
+    const struct slice key = SLICE_LIT("\0\xff\xc3"),
+                       text = SLICE_LIT("more than\0sixteen entries");
+    struct buf list;
+
+    (void)unused;
+    for (size_t i = 0; i < text.len; i++) {
+        const int64_t withdrawn = append(key, SLICE_LIT("-"));
+
+        append(key, slice_sub(text, i, 1));
+        append(SLICE_LIT("\0\xff\xc4"), SLICE_LIT("+"));
+        state_withdraw(gateway.state, withdrawn);
+    }
+    buf_init(&list, PIECE);
+    assert_int_equal(state_list(gateway.state, STATE_DONE, key, &list), X4_OK);
+    assert_true(slice_eq(buf_view(&list), text));
+    buf_free(&list);
+}
+
 /* ---- a converter that lies ------------------------------------------------------------------- */
 
 enum lie { NO_LIE, OTHER_TABLE, DATA_FIRST, OTHER_RECIPIENT, ENDLESS_TEXT, NO_VERDICT, LIES };
@@ -134,7 +167,7 @@ static int convert_with(uint8_t lie, struct smtp_reply *verdict)
     spool_write(&input, slice_make(&lie, 1));
     conversion_init(&c, &gateway, &input);
     assert_int_equal(digest_make(SLICE_NONE, &input, &c.digest, &c.why), X4_OK);
-    error = convert_mail(&c, &envelope, verdict);
+    error = convert_mail(&c, SLICE_NONE, &envelope, verdict);
     conversion_free(&c);
     spool_close(&input);
     return error;
@@ -165,6 +198,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_expire_by_their_table),
         cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
+        cmocka_unit_test(a_list_keeps_its_order_under_a_key_of_any_octets),
         cmocka_unit_test(a_lie_counts_as_a_crash),
     };
 

@@ -92,14 +92,19 @@ static void each_recipient_has_the_reply_that_decided(void **state)
     turn(OK, "", SMTP_CLIENT_NOTHING);
 }
 
-static void a_temporary_refusal_holds_the_message_back_for_all(void **state)
+static void a_temporary_refusal_holds_back_no_other_recipient(void **state)
 {
     (void)state;
     begin(ALL);
     turn(OK OK "450 4.2.0 later\r\n", NULL, SMTP_CLIENT_NOTHING);
-    turn("550 2.0.0 never\r\n", "", SMTP_CLIENT_DONE);
-    result_is(0, "450 4.2.0 later");
+    turn("550 2.0.0 never\r\n354 go\r\n", "DATA\r\n", SMTP_CLIENT_SEND);
+    smtp_client_end(client);
+    turn("250 queued\r\n", NULL, SMTP_CLIENT_DONE);
+    result_is(0, "250 2.0.0 queued");
+    result_is(1, "450 4.2.0 later");
     result_is(2, "550 5.0.0 2.0.0 never");
+    begin(ALL);
+    turn(OK "450 later\r\n450 later\r\n550 never\r\n", NULL, SMTP_CLIENT_DONE);
     turn(OK, "RSET\r\n", SMTP_CLIENT_READY);
 }
 
@@ -193,7 +198,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(each_recipient_has_the_reply_that_decided, setup, teardown),
-        cmocka_unit_test_setup_teardown(a_temporary_refusal_holds_the_message_back_for_all, setup,
+        cmocka_unit_test_setup_teardown(a_temporary_refusal_holds_back_no_other_recipient, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(a_refusal_of_sender_or_data_holds_for_all, setup, teardown),
         cmocka_unit_test_setup_teardown(an_old_server_gets_one_plain_command_at_a_time, setup,
