@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands of docs/gateway.md as they stand, on a machine without a network that has systemd, the
-installed programs, and Postfix with Debian's configuration."""
+installed programs, and Postfix with Debian's configuration. tools/prove-fresh gives it the files of a fresh
+Debian with our packages instead."""
+import os
 import re
 
 import pytest
@@ -10,20 +12,25 @@ from harness.mta import BUILD, wait_for
 
 GUIDE = (postfix.ROOT / 'docs/gateway.md').read_text()
 EXAMPLES = '/usr/share/doc/x400d/examples'
+FRESH = os.environ.get('X400D_FRESH')
+MISSING = not FRESH and postfix.missing()
+CONFIGURE = """
+cp /usr/share/postfix/main.cf.debian /etc/postfix/main.cf
+cp /usr/share/postfix/master.cf.dist /etc/postfix/master.cf
+postconf myhostname=mail.example.com alias_maps=
+"""
 BEFORE = f"""
 systemd-tmpfiles --create x400d.conf
 install -g x400d -m 640 {EXAMPLES}/node.yaml {EXAMPLES}/site.yaml /etc/x400d
 ip link set lo up
 mount -t tmpfs tmpfs /var/mail
-cp /usr/share/postfix/main.cf.debian /etc/postfix/main.cf
-cp /usr/share/postfix/master.cf.dist /etc/postfix/master.cf
-postconf myhostname=mail.example.com alias_maps=
+{'' if FRESH else CONFIGURE}
 systemctl daemon-reload
 systemctl start systemd-journald x400d postfix
 """
 
 
-@pytest.mark.skipif(bool(postfix.missing()), reason=str(postfix.missing()))
+@pytest.mark.skipif(bool(MISSING), reason=str(MISSING))
 def test_guide_can_be_followed(tmp_path):
     def shell(script):
         done = machine.run('sh', '-ec', 'editor() { ls "$@"; }\n' + script.replace(EXAMPLES, examples))
@@ -33,13 +40,15 @@ def test_guide_can_be_followed(tmp_path):
     def mailbox():
         return machine.run('cat', '/var/mail/root').stdout
 
-    tree = tmp_path / 'tree'
-    postfix.run('meson', 'install', '-C', BUILD, '--no-rebuild', '--destdir', tree)
-    examples = f'/{next(tree.rglob("examples")).relative_to(tree)}'
+    tree, examples = tmp_path / 'tree', EXAMPLES
+    tree.mkdir()
+    if not FRESH:
+        postfix.run('meson', 'install', '-C', BUILD, '--no-rebuild', '--destdir', tree)
+        examples = f'/{next(tree.rglob("examples")).relative_to(tree)}'
     *steps, answer = re.findall(r'```sh\n(.*?)```', GUIDE, re.S)
     addresses = re.findall(r'^\| `(\S+@\S+)` \| `(.*?)` \|', GUIDE, re.M)
     assert steps and addresses
-    with systemd.Machine(tree, tmp_path / 'log') as machine:
+    with systemd.Machine(tree, tmp_path / 'log', FRESH or '/') as machine:
         try:
             for step in (BEFORE, *steps):
                 print(shell(step))
@@ -49,7 +58,7 @@ def test_guide_can_be_followed(tmp_path):
             for internet, x400 in addresses:
                 assert x400 in shell(f"x400ctl gateway map '{internet}'")
                 assert internet in shell(f"x400ctl gateway map '{x400}'")
-            shell('systemctl reload x400gw; systemctl stop x400gw')
+            shell('systemctl reload x400d x400gw; systemctl stop x400gw')
             assert machine.property('x400gw', 'Result') == 'success'
         finally:
             print(machine.run('journalctl', '--no-pager', '-n', '80').stdout)

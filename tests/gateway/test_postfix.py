@@ -15,7 +15,7 @@ from harness import postfix
 from harness.gateway import DOMAIN
 from harness.mta import BUILD, HANGS, wait_for
 from harness.postfix import ANN, BOB, CAROL, DAVE, MAPPED, OUTSIDE, ROOT, Office
-from harness.steps import Tap
+from harness.steps import SmtpTap, Tap, hang_up
 
 pytestmark = pytest.mark.skipif(bool(postfix.missing()), reason=str(postfix.missing()))
 POLICY = email.policy.SMTP.clone(max_line_length=998)
@@ -118,6 +118,7 @@ def test_replies_stay_in_one_thread_whatever_the_length_of_identifiers(office):
         office.mta.ctl('mailbox', 'reply', 'ann', 'last', '--text', 'Yes', '--cc', office.place.user('bob'))
         [answer] = office.postfix.take('carol', 1)
         assert answer['In-Reply-To'].strip() == answer['References'].split()[-1] == own
+        assert answer['References'].split()[0] == [*thread, own][0]  # the others are in another folder
         assert (answer['From'], answer['Cc']) == (ANN, BOB)
         thread += [own, answer['Message-ID'].strip()]
 
@@ -218,6 +219,32 @@ def test_nothing_is_lost_or_doubled_when_postfix_is_killed(planned):
     office.settle()
     assert f' to=<{ANN}>' in office.postfix.log.read_text().split('daemon started')[2]
     assert len(office.mta.messages('ann')) == len(office.postfix.take('dave', 1)) == 1
+
+
+def test_postfix_is_killed_at_each_other_step(planned):
+    """Only the loss of its reply 250 doubles a mail. It delivers at the end, for a kill might double that."""
+    p1 = Tap(planned.gateway.place, planned.place)
+    smtp = SmtpTap(postfix.INSIDE, planned.gateway.node['smtp'])
+    planned.callback(p1.close), planned.callback(smtp.close)
+    planned.gateway.configure({'mta': str(p1), 'smtp': str(smtp)})
+    planned.postfix.configure('defer_transports = virtual')
+    office = planned.start()
+    for tap, step in (p1, 'call'), (p1, 'end'), (smtp, 'RCPT'), (smtp, 'dot'), (smtp, 'queued'):
+        reached, restarted = threading.Event(), threading.Event()
+        tap.at[step] = lambda: (reached.set(), restarted.wait(HANGS), tap is smtp and hang_up())
+        if tap is p1:
+            office.mail(letter(Subject=step))
+        else:
+            office.send([DAVE], '--subject', step)
+        assert reached.wait(HANGS)
+        office.postfix.kill()
+        office.postfix.start()
+        restarted.set()
+        office.settle() if tap is p1 else office.mta.wait_idle()
+    wait_for(lambda: office.postfix.flush() or not office.postfix.queue(), 'Postfix has delivered')
+    mails = office.postfix.take('dave', 4)
+    assert sorted(mail['Subject'] for mail in mails) == ['RCPT', 'dot', 'queued', 'queued']
+    assert len({mail['Message-ID'] for mail in mails}) == 3 and len(office.mta.messages('ann')) == 2
 
 
 def test_postfix_keeps_the_mail_while_x400d_is_away(office):

@@ -12,7 +12,7 @@ import pytest
 from .mta import HANGS, wait_for
 
 HERE = pathlib.Path(__file__).parent
-SYSTEMD = pathlib.Path('/lib/systemd/systemd')
+SYSTEMD = pathlib.Path('lib/systemd/systemd')
 
 
 def cgroups():
@@ -22,14 +22,14 @@ def cgroups():
 
 
 class Machine:
-    """Runs while it is a context manager. tree is laid over the machine's files."""
+    """Runs while it is a context manager. tree is laid over the files below root."""
 
-    def __init__(self, tree, log):
-        if os.geteuid() != 0 or not SYSTEMD.exists() or not shutil.which('unshare'):
+    def __init__(self, tree, log, root='/'):
+        if os.geteuid() != 0 or not (root / SYSTEMD).exists() or not shutil.which('unshare'):
             pytest.skip('a systemd of its own needs root, systemd and util-linux')
         if not cgroups():
             pytest.skip('this machine has no control groups of version 2')
-        self.tree, self.log = tree, log
+        self.tree, self.log, self.root = tree, log, root
         self.group = cgroups() / f'x400-{os.getpid()}'
         self.process = self.first = None
 
@@ -39,10 +39,11 @@ class Machine:
         except OSError as error:
             pytest.skip(f'this machine lets nobody make control groups: {error}')
         enter = 'echo $$ >"$1/cgroup.procs" && exec unshare -m -u -i -n -p -f -C --kill-child=KILL ' \
-                '--propagation private "$2" "$3"'
+                '--propagation private "$2" "$3" "$4"'
         with open(self.log, 'wb') as log:
             self.process = subprocess.Popen(['sh', '-c', enter, 'sh', self.group, HERE / 'systemd-machine',
-                                             self.tree], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                                             self.tree, self.root],
+                                            stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         try:
             wait_for(self.is_up, 'systemd answers')
         except BaseException:
