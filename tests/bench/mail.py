@@ -11,7 +11,7 @@ import measure
 import x400
 
 SINK = 'erin@sink.example'
-LOADS = {'5 KB': (5000, 1000, 10), '10 MB': (10_000_000, 20, 2)}  # octets, messages, sessions
+LOADS = {'5 KB': (5000, 500, 10), '10 MB': (10_000_000, 10, 2)}  # octets, messages, sessions
 WAYS = ('Postfix alone', 'to X.400', 'from X.400')
 
 
