@@ -62,6 +62,7 @@ struct inquiry {
     json_t *request;
     json_t *first; /* the answer of the first of two rounds */
     int64_t began;
+    int64_t job_id; /* if it makes one */
     struct round round;
 };
 
@@ -236,7 +237,7 @@ static void begin_round(struct inquiry *q)
     const char *why;
 
     r->request = q->first ? cluster_second_request(q->request, q->first)
-                          : cluster_first_request(q->request, store_new_id(mta_store(cl->mta)));
+                          : cluster_first_request(q->request, q->job_id);
     r->parts = calloc(roster_view(cl->control)->node_count + 1, sizeof(*r->parts));
     if (!r->request || !r->parts) {
         fail(q, X4_ENOMEM, "out of memory");
@@ -426,6 +427,7 @@ static void inquire(struct cluster *cl, json_t *request, struct admin_reply *rep
                           .reply = reply,
                           .timer = timer,
                           .request = json_incref(request),
+                          .job_id = store_new_id(mta_store(cl->mta)),
                           .began = io->ops->now(io)};
     list_push_back(&cl->inquiries, &q->link);
     begin_round(q);
@@ -433,13 +435,18 @@ static void inquire(struct cluster *cl, json_t *request, struct admin_reply *rep
 
 static bool divert(void *ctx, const char *method, const char *route, struct admin_reply *reply)
 {
+    struct cluster *cl = ctx;
     json_t *request;
 
+    if (is_cut_off(cl) && cluster_reads_store(route) && !control_store_answers(cl->control)) {
+        admin_reply_error(reply, X4_EBUSY, "%s", NO_STORE);
+        return true;
+    }
     if (!cluster_rule(method, route))
         return false;
     request = admin_describe(reply);
     if (request)
-        inquire(ctx, request, reply);
+        inquire(cl, request, reply);
     json_decref(request);
     return true;
 }

@@ -50,6 +50,19 @@ const struct rule *cluster_rule(const char *method, const char *route)
     return NULL;
 }
 
+bool cluster_reads_store(const char *route)
+{
+    static const char *const beginnings[] = {
+        "/v1/archive", "/v1/events/groups", "/v1/events/search", "/v1/mailboxes",
+        "/v1/queue",   "/v1/revisions",     "/v1/series",        "/v1/track"};
+
+    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++) {
+        if (strncmp(route, beginnings[i], strlen(beginnings[i])) == 0)
+            return !strstr(route, "/fields");
+    }
+    return false;
+}
+
 static bool is_for(const json_t *request, const char *route)
 {
     return strcmp(cluster_text(request, "route"), route) == 0;

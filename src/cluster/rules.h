@@ -25,6 +25,8 @@ struct rule {
 
 const struct rule *cluster_rule(const char *method, const char *route); /* NULL: none */
 const struct rule *cluster_rule_of(const json_t *request);
+/* Its answer may begin before the store is read, too late for a status that says why it fails. */
+bool cluster_reads_store(const char *route);
 
 /* Some requests take two rounds. These give the request of each; NULL: out of memory.
  * new_id: for a job. first: the answer of the first round. */

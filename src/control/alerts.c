@@ -6,6 +6,7 @@
 
 #include "control/event_row.h"
 #include "control/internal.h"
+#include "control/roster.h"
 
 #include <stdlib.h>
 
@@ -100,6 +101,7 @@ static struct group *group_of(struct alerts *a, const struct store_event *event)
     memcpy(g->key, key, strlen(key) + 1);
     g->entry = event_find(event->number);
     g->mark = event_group_mark(control_store(a->c), key);
+    g->doubted = !control_store_answers(a->c);
     for (size_t i = a->count++; i > at; i--)
         a->groups[i] = a->groups[i - 1];
     a->groups[at] = g;
@@ -263,6 +265,11 @@ void control_alert_changed(struct control *c, const char *group)
         return;
     before = g->mark;
     g->mark = event_group_mark(control_store(c), group);
+    g->doubted = !control_store_answers(c);
+    if (g->doubted) {
+        g->mark = before;
+        return;
+    }
     if (g->mark.up_to != before.up_to || g->mark.quiet_until_ms != before.quiet_until_ms)
         recount(c->alerts, g);
     read_words(c, g);
@@ -283,7 +290,6 @@ void control_alerts_review(struct control *c)
 
         if (!g->doubted)
             continue;
-        g->doubted = false;
         control_alert_changed(c, g->key);
         left--;
     }

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "control/address_filter.h"
 #include "control/filter.h"
+#include "control/roster.h"
 
 #include <stdlib.h>
 
@@ -153,6 +154,8 @@ static bool examine_portion(struct search *s, struct buf *out)
     error = s->oldest_first
                 ? store_scan_deliveries_after(store, batch.mailbox, s->last, examine_entry, s)
                 : store_scan_deliveries_before(store, batch.mailbox, before, examine_entry, s);
+    if (!control_store_answers(s->c))
+        error = X4_EBUSY; /* entries may have been passed over */
     if (error)
         out->error = error; /* else the client would take the list for complete */
     return s->stop == PORTION_DONE;

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "control/internal.h"
+#include "control/roster.h"
 
 #include <inttypes.h>
 
@@ -80,6 +81,8 @@ void control_event_show(void *ctx, const struct admin_query *query, struct admin
 
     if (row)
         admin_reply_json(reply, row);
+    else if (!control_store_answers(ctx))
+        admin_reply_error(reply, X4_EBUSY, "the store cannot be read");
     else
         admin_reply_error(reply, X4_ENOTFOUND, "the store has no event #%" PRId64, query->id);
 }

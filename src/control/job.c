@@ -158,6 +158,7 @@ static void select_on(struct job *job)
     case CONTROL_GOES_ON: continue_in(job, 0); break;
     case CONTROL_WAITS: job->waiting++; break;
     case CONTROL_DONE: end_selection(job); break;
+    case CONTROL_NO_STORE: abandon(job, X4_EBUSY, "the store cannot be read"); break;
     case CONTROL_NO_MEMORY: abandon(job, X4_ENOMEM, "out of memory"); break;
     }
 }

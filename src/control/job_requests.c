@@ -169,6 +169,17 @@ static void run_selection(struct control *c, const struct wish *w, json_t *body,
     }
 }
 
+/* The parts of a job have the same id at all nodes. A selection that is repeated replaces the last.
+ */
+static void make_part_of(struct job *job, int64_t id)
+{
+    struct job *earlier = job_find(job->c, id);
+
+    if (earlier && earlier->state == JOB_SELECTED)
+        job_drop(earlier);
+    job->id = id;
+}
+
 void control_orders(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     const bool dry_run = admin_query_flag(query, "dry-run");
@@ -183,8 +194,8 @@ void control_orders(void *ctx, const struct admin_query *query, struct admin_rep
     } else if (w.selection) {
         run_selection(ctx, &w, query->body, reply);
     } else if ((job = job_new(ctx, &w.order, reply))) {
-        if (query->id) /* the parts of a job have the same id at all nodes */
-            job->id = query->id;
+        if (query->id)
+            make_part_of(job, query->id);
         adopt(job, &w, query->body);
         job->selected = dry_run ? answer_preview : answer_and_run;
         job_select(job, w.ids);

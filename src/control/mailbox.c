@@ -3,6 +3,7 @@
 #include "control/mailbox.h"
 
 #include "base/error.h"
+#include "control/roster.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
 #include "store/shared.h"
@@ -56,7 +57,7 @@ json_t *control_entry_summary(struct control *c, const char *dn, const struct st
                                         "content-length", "priority", "content-type",
                                         "subject-mts-id", "results"};
     json_t *whole = control_object_json(c, d->object_id);
-    json_t *out = json_object();
+    json_t *out = whole || control_store_answers(c) ? json_object() : NULL;
 
     show_times(out, d);
     hide_results(c, whole, dn);
@@ -214,6 +215,11 @@ static void show_entry(const struct control_request *q)
     arena_init(&arena, CONTROL_ARENA);
     if (control_find_entry(q, &arena, &d) == X4_OK) {
         out = control_object_json(q->c, d.object_id);
+        if (!out && !control_store_answers(q->c)) {
+            admin_reply_error(q->reply, X4_EBUSY, "the store cannot be read");
+            arena_free(&arena);
+            return;
+        }
         if (!out)
             out = json_object();
         show_times(out, &d);

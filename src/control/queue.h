@@ -21,6 +21,7 @@ struct control_search {
     int64_t now_ms;
     struct mta_walk walk;
     bool walked;
+    bool unanswered;                  /* by a shared store: an item could not be judged */
     size_t tests;                     /* of addresses, in this step */
     struct buf unread;                /* id_heap of the items that have to be read */
     int64_t portion[CONTROL_AT_ONCE]; /* the next of them, which are read ahead together */
@@ -36,7 +37,13 @@ struct control_search {
     } scans[FILTER_VALUES_MAX];
     size_t scan_count;
 };
-enum control_step { CONTROL_GOES_ON, CONTROL_WAITS, CONTROL_DONE, CONTROL_NO_MEMORY };
+enum control_step {
+    CONTROL_GOES_ON,
+    CONTROL_WAITS,
+    CONTROL_DONE,
+    CONTROL_NO_MEMORY,
+    CONTROL_NO_STORE
+};
 
 /* Set c, found and ctx first. False after an error reply; it must be ended in either case. */
 bool control_search_begin(struct control_search *s, const struct admin_queue_filter *filter,

@@ -3,6 +3,7 @@
 #include "control/queue.h"
 
 #include "base/error.h"
+#include "control/roster.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -176,6 +177,10 @@ static void show_item(const struct control_request *r)
         return;
     }
     body = control_object_json(r->c, item->object_id);
+    if (!body && !control_store_answers(r->c)) {
+        admin_reply_error(r->reply, X4_EBUSY, "the store cannot be read");
+        return;
+    }
     if (!body)
         body = json_pack("{s:s}", "problem", "the envelope cannot be read");
     arena_init(&arena, CONTROL_ARENA);
@@ -201,7 +206,7 @@ json_t *control_item_json(struct control *c, const struct mta_item *item)
     if (store_get_item(control_store(c), item->id, &arena, &row) == X4_OK) {
         json_t *envelope = control_object_json(c, item->object_id);
 
-        out = json_object();
+        out = envelope || control_store_answers(c) ? json_object() : NULL;
         put_columns(&(struct shown){c, item, &row, envelope, .listed = true}, out);
         json_decref(envelope);
     }

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "control/filter.h"
+#include "control/roster.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -84,6 +85,7 @@ static void search_on(struct listing *l, struct buf *out)
     case CONTROL_GOES_ON: buf_u8(out, ' '); break;
     case CONTROL_WAITS: break;
     case CONTROL_NO_MEMORY: out->error = X4_ENOMEM; break;
+    case CONTROL_NO_STORE: out->error = X4_EBUSY; break;
     case CONTROL_DONE:
         l->searched = true;
         keep_best(l);
@@ -102,19 +104,6 @@ static void print_end(const struct listing *l, struct buf *out)
         buf_printf(out, "},\"next\":\"%" PRId64 "_%" PRId64 "\"}", l->worst.key, l->worst.id);
     else
         buf_text(out, "},\"next\":null}");
-}
-
-/* Otherwise the store does not answer. */
-static bool is_gone(struct control *c, const struct mta_item *item)
-{
-    struct store_item row;
-    struct arena arena;
-    int error;
-
-    arena_init(&arena, CONTROL_ARENA);
-    error = store_get_item(control_store(c), item->id, &arena, &row);
-    arena_free(&arena);
-    return error == X4_ENOTFOUND;
 }
 
 /* Skips items that have left the queue since the search. */
@@ -140,7 +129,7 @@ static bool list_on(void *ctx, struct buf *out)
         const struct mta_item *item = mta_find_item(control_mta(c), ids[i]);
         json_t *row = item ? control_item_json(c, item) : NULL;
 
-        if (item && !row && c->roster && !is_gone(c, item))
+        if (item && !row && !control_store_answers(c))
             out->error = X4_EBUSY;
         if (row && c->roster) /* the pages of all nodes are merged by it */
             json_object_set_new(

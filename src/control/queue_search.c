@@ -8,6 +8,7 @@
 #include "control/address_filter.h"
 #include "control/id_heap.h"
 #include "control/queue_texts.h"
+#include "control/roster.h"
 #include "filter/term.h"
 
 enum { STEPS_AT_ONCE = 64, TESTS_AT_ONCE = 1024 };
@@ -112,13 +113,15 @@ enum { FIELDS(AS_NUMBER) };
 static const struct filter_field fields[] = {FIELDS(AS_ROW) {NULL}};
 /* clang-format on */
 
+/* A cached reason may also have been rewritten while another node was the home. */
 static bool find_text(struct candidate *q, size_t field)
 {
     if (!q->texts) {
         q->texts = queue_texts_cached(q->search->c, q->item);
         q->cached = true;
     }
-    return q->texts && !(field == BY_REASON && q->cached && q->item->rewritten);
+    return q->texts &&
+           !(field == BY_REASON && q->cached && (q->item->rewritten || q->search->c->roster));
 }
 
 static bool field_fits(void *ctx, size_t field, const struct filter_term *term)
@@ -175,6 +178,7 @@ static bool read_and_judge(struct control_search *s, int64_t id)
     if (item && !s->texts) {
         s->scan_count = 0;
         s->texts = queue_texts_read(s->c, item, &s->item_arena);
+        s->unanswered |= !s->texts && !control_store_answers(s->c);
     }
     if (item && s->texts && !judge(s, item))
         return false;
@@ -215,6 +219,8 @@ static void judge_portion(void *ctx)
 static enum control_step read_some(struct control_search *s, struct store_prefetch *batch)
 {
     store_read_together(control_store(s->c), judge_portion, s);
+    if (s->unanswered)
+        return CONTROL_NO_STORE;
     if (s->portion_at < s->portion_count)
         return CONTROL_GOES_ON;
     if (!s->unread.len)

@@ -39,6 +39,13 @@ const struct roster_node *roster_living(const struct control *c, int64_t epoch)
     return NULL;
 }
 
+bool control_store_answers(const struct control *c)
+{
+    int64_t version;
+
+    return !c->roster || store_directory_version(control_store(c), &version) == X4_OK;
+}
+
 bool roster_is_silent(const struct control *c, const struct roster_node *node)
 {
     return node->epoch != store_epoch(control_store(c)) &&

@@ -113,7 +113,7 @@ declare namespace Api {
       untold: Integer;
       refused: Record<string, Integer>;
     };
-    /** Below the limit, new messages are refused. */
+    /** Below the limit, new messages are refused. A database without a limit has 2^43 - 1 free. */
     disk: { 'free-mib': Integer; 'limit-mib': Integer };
     /** Octets that wait to be written. */
     'store-pending': Integer;

@@ -23,12 +23,21 @@ static void show_problems(const json_t *json)
     }
 }
 
+int64_t free_mib(const json_t *status)
+{
+    const int64_t mib = int_member(json_object_get(status, "disk"), "free-mib");
+
+    return mib < INT64_MAX / 1024 / 1024 ? mib : -1;
+}
+
 static void show_status(const json_t *json)
 {
     json_t *rest = json_copy((json_t *)(uintptr_t)json);
 
     show_problems(json);
     json_object_del(rest, "problems");
+    if (free_mib(json) == -1)
+        json_object_set_new(rest, "disk", json_string("no database-limit is set"));
     print_object(rest, 0);
     json_decref(rest);
 }

@@ -208,6 +208,8 @@ void print_json(const json_t *json);
 void print_safe(FILE *to, const char *text);
 const char *text_member(const json_t *object, const char *name);
 int64_t int_member(const json_t *object, const char *name);
+/* Of a Status; -1: the store is a database without a limit. */
+int64_t free_mib(const json_t *status);
 /* Prints the JSON if that is wanted, else calls show. EXIT_DONE. */
 int finish(struct ctl *ctl, const json_t *json, void (*show)(const json_t *json));
 /* "x400ctl: text" on stderr; gives back status. */

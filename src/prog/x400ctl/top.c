@@ -75,8 +75,10 @@ static void draw_head(const struct top *t)
 {
     const json_t *status = json_object_get(t->view, "status");
     const json_t *worst = json_array_get(json_object_get(t->view, "attention"), 0);
-    char now[CELL], up[CELL];
+    char now[CELL], up[CELL], room[CELL] = "";
 
+    if (free_mib(status) != -1)
+        snprintf(room, sizeof(room), "; %lld MiB free", (long long)free_mib(status));
     zoned_time_text(figure(t->view, "now-ms"), now);
     screen_line(SCREEN_PLAIN, "%s on %s, up %s, %s", text_of(status, "mta-name"),
                 text_of(status, "node"), span(t, figure(t->view, "started-ms"), up), now);
@@ -84,13 +86,11 @@ static void draw_head(const struct top *t)
                 t->lost ? "x400d does not answer. This is its last state; trying again"
                 : worst && !json_object_get(worst, "solved-ms") ? text_of(worst, "headline")
                                                                 : "Nothing needs you");
-    screen_line(SCREEN_PLAIN,
-                "%lld queued, %lld held; %lld in, %lld out, %lld not delivered; %lld MiB free",
+    screen_line(SCREEN_PLAIN, "%lld queued, %lld held; %lld in, %lld out, %lld not delivered%s",
                 figure(t->view, "queued"), figure(t->view, "held"),
                 figure(t->view, "received") + figure(t->view, "submitted"),
                 figure(t->view, "sent") + figure(t->view, "delivered"),
-                figure(t->view, "non-delivered"),
-                (long long)int_member(json_object_get(status, "disk"), "free-mib"));
+                figure(t->view, "non-delivered"), room);
     screen_line(SCREEN_PLAIN, "%s", "");
 }
 

@@ -176,17 +176,24 @@ static void test_a_job_is_counted_as_a_whole(void **state)
 
 static void test_a_listing_is_whole_while_a_queue_moves(void **state)
 {
+    int listing, order;
+    const char *job;
+
     (void)state;
     fill();
+    job = cluster_text(ask(0, ORDERS, "{'action':'release','filter':''}", 202), "job");
     sim_host_address(nodes[1].io, "10.0.0.12");
     trio_advance(1500);
     trio_fault(1, MEMORY_LATE_LOOKS); /* it does not learn what it is given */
     assert_int_equal(mta_give_queue(nodes[2].mta, CONNECTOR "2", store_epoch(nodes[1].store)), 0);
     trio_advance(300);
-    const int listing = trio_begin(0, "GET /v1/queue", NULL);
-    trio_advance(300);
+    listing = trio_begin(0, "GET /v1/queue", NULL);
+    order = trio_begin(0, ORDERS, "{'action':'hold','filter':''}");
+    trio_advance(4000);
     trio_fault(1, 0);
     assert_number(trio_finish(listing, 200), "total", 9);
+    assert_number(trio_finish(order, 202), "of", 9);
+    assert_number(get(0, TEXT("jobs/%s", job)), "of", 9); /* the attempts have not pushed it out */
 }
 
 static void test_a_dead_node_is_told_and_its_queue_stays_in_reach(void **state)
@@ -207,6 +214,19 @@ static void test_a_dead_node_is_told_and_its_queue_stays_in_reach(void **state)
     ask(0, hold, NULL, 200);
 }
 
+static void test_items_that_cannot_be_read_are_not_left_out(void **state)
+{
+    int order;
+
+    (void)state;
+    fill();
+    trio_fault(0, MEMORY_OFFLINE);
+    order = trio_begin(0, ORDERS "?dry-run", "{'action':'hold','filter':'to:bob'}");
+    trio_advance(100);
+    trio_fault(0, 0);
+    trio_finish(order, 503);
+}
+
 static void test_without_the_database_a_node_says_so(void **state)
 {
     int64_t began;
@@ -221,8 +241,9 @@ static void test_without_the_database_a_node_says_so(void **state)
     assert_text(row_with(get(0, "attention"), "rule", "node-not-ready"), "level", "stopped");
     assert_int_equal(trio_time(), began);
     ask(0, "GET /v1/queue", NULL, 503);
-    ask(0, "GET /v1/mailboxes" MAILBOX "/1", NULL, 503);
-    waiting = trio_begin(0, "GET /v1/queue/1", NULL);
+    ask(0, "GET /v1/mailboxes" MAILBOX, NULL, 503);
+    ask(0, "GET /v1/track/search", NULL, 503);
+    waiting = trio_begin(0, "GET /v1/jobs/1", NULL);
     trio_advance(100);
     trio_stop(0);
     trio_finish(waiting, 503);
@@ -380,6 +401,7 @@ int main(void)
         CASE(test_a_job_is_counted_as_a_whole),
         CASE(test_a_listing_is_whole_while_a_queue_moves),
         CASE(test_a_dead_node_is_told_and_its_queue_stays_in_reach),
+        CASE(test_items_that_cannot_be_read_are_not_left_out),
         CASE(test_without_the_database_a_node_says_so),
         CASE(test_connectors_are_shown_and_tested_at_home),
         CASE(test_a_matter_keeps_its_owner_when_its_node_is_drained),

@@ -62,7 +62,16 @@ function Clock() {
 
 function ActiveNode() {
   const node = live.status.value?.node;
+  const states = Object.values(live.status.value?.nodes ?? {});
+  const ready = states.filter((state) => state === 'ready').length;
   if (!node) return null;
+  if (states.length && !stale.value) {
+    return (
+      <State tone={ready === states.length ? 'ok' : ready ? 'warn' : 'bad'}>
+        <Text>{`on ${node}, ${ready} of ${states.length} nodes ready`}</Text>
+      </State>
+    );
+  }
   return (
     <State tone={stale.value ? 'off' : 'ok'}>
       <Text>{`${stale.value ? 'last seen' : 'active'} on ${node}`}</Text>

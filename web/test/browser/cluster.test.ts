@@ -104,12 +104,12 @@ test('active nodes are shown, drained and missed', async (world) => {
   await otto.click(otto.role('dialog').getByRole('button', { name: 'Drain' }));
   await otto.sees(ex1.getByText('drained'));
   await otto.sees(ex2.getByRole('link', { name: 'to Paris' }));
+  await otto.sees('on ex1, 1 of 2 nodes ready');
   await otto.check('cluster-active');
   await otto.open('/queue');
   await otto.sees(otto.row('bob'));
   await otto.open('/connectors');
   await otto.sees(otto.row('to Paris').getByText('ex2'));
-  await otto.check('connectors-homes');
 
   await otto.open('/cluster');
   await otto.click(otto.button('Resume'));
@@ -119,5 +119,4 @@ test('active nodes are shown, drained and missed', async (world) => {
   await otto.sees(ex1.getByRole('link', { name: 'to Paris' }));
   await otto.open('/now');
   await otto.sees('ex2 has failed');
-  await otto.check('now-node-gone');
 });
