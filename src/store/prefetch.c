@@ -73,7 +73,7 @@ static bool read_event(void *ctx, const struct store_event *event)
 /* Called with the lock held, which it releases while it reads. */
 static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octets)
 {
-    struct prefetch *next = first_of(&p->wanted);
+    struct prefetch *next = LIST_ITEM(p->wanted.next, struct prefetch, link);
     struct reader r = {store, &next->batch, octets};
     bool first;
 
