@@ -117,7 +117,7 @@ static void a_commit_in_doubt_is_stored_once(void **state)
     static struct engine_shared_ops shared;
     static struct engine_ops ops;
     const char *given = getenv("CUTS");
-    const int cuts = given ? atoi(given) : 40;
+    const int cuts = given ? (int)strtol(given, NULL, 10) : 40;
     unsigned seed = 1;
     int result;
 
