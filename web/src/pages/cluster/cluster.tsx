@@ -121,6 +121,13 @@ function ActiveElsewhere({ peers }: { peers: Peer[] }) {
   );
 }
 
+const NO_PEERS = (
+  <Empty title="No other console is known">
+    Name other MTAs and nodes under <a href="/help/x400-admin.conf.5#peers">peers</a> in admin.yaml
+    to see their state here, and to track messages beyond this MTA.
+  </Empty>
+);
+
 export default function Cluster() {
   const names = session.value?.peers ?? [];
   const states = JSON.stringify(live.status.value?.nodes);
@@ -135,12 +142,6 @@ export default function Cluster() {
   const standbys = liveState.value.peers?.filter(({ standby }) => standby) ?? [];
   const nodes = new Set([...starts.map(({ node }) => node), ...standbys.map(({ name }) => name)]);
   const others = [...nodes].filter((node) => node !== cluster.data?.node);
-  const noPeers = (
-    <Empty title="No other console is known">
-      Name other MTAs and nodes under <a href="/help/x400-admin.conf.5#peers">peers</a> in
-      admin.yaml to see their state here, and to track messages beyond this MTA.
-    </Empty>
-  );
   return (
     <>
       <PageHead title="Cluster" />
@@ -181,7 +182,7 @@ export default function Cluster() {
               columns={PEER_COLUMNS}
               rows={rows}
               id={({ name }) => name}
-              empty={noPeers}
+              empty={NO_PEERS}
             />
           )}
         </Loaded>
