@@ -7,6 +7,7 @@ FUZZ_SECONDS ?= 20
 # What is installed: tests need not be built for that.
 program = src/prog/$(1)/$(1)
 PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400gw x400load,$(call program,$(name)))
+CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
 # Files for "make lint"; none: all. With LINTED=yes "make test" also reads what has changed.
@@ -21,13 +22,15 @@ MESON_ASAN = -Db_sanitize=address,undefined -Db_lundef=false -Dwerror=false
 # The tests also count which lines they run. -O1 and line numbers alone compile in half the time.
 MESON_TESTED = $(MESON_ASAN) -Db_coverage=true -Doptimization=1 -Dc_args=-g1
 
-.PHONY: help build page dist demo demo-mail demo-web test asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-cluster demo-mail demo-web test test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message and its delivery report"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
 	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
+	@echo "make demo-cluster  three nodes over a private PostgreSQL; one is killed under load"
 	@echo "make test     build and run every test"
+	@echo "make test-cluster  the full forms of tests/cluster, with figures; as root on a quiet machine"
 	@echo "make build    build into build/"
 	@echo "make page     the web page of x400-admin, with packages from npm"
 	@echo "make asan     unit, scenario, interop and fuzz-replay tests under ASan and UBSan"
@@ -60,6 +63,12 @@ demo:
 	ninja -C build $(call program,x400d) $(call program,x400ctl)
 	examples/demo/run build
 
+demo-cluster:
+	tools/deps build cluster
+	tools/setup build
+	ninja -C build $(CLUSTER_PROGRAMS)
+	examples/demo/cluster build
+
 demo-mail:
 	tools/deps build mail
 	tools/setup build
@@ -79,6 +88,12 @@ test:
 	ninja -C build
 	ninja -C build-asan
 	tools/run-tests $(if $(LINTED),--lint build-clang) build build-asan
+
+test-cluster:
+	tools/deps build test
+	tools/setup build
+	ninja -C build $(CLUSTER_PROGRAMS)
+	X400D_FULL=1 pytest-3 -v -rs -p no:cacheprovider tests/cluster
 
 asan:
 	tools/deps build test

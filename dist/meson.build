@@ -14,9 +14,10 @@ install_data('x400d.logrotate', rename: 'x400d',
   install_dir: get_option('sysconfdir') / 'logrotate.d', install_mode: 'rw-r--r--')
 install_data('../examples/node.yaml', '../examples/site.yaml', '../examples/cluster-site.yaml',
   '../examples/admin.yaml', '../examples/gateway.yaml', '../examples/gateway-site.yaml',
+  '../examples/active-site.yaml', '../examples/keepalived.conf',
   install_dir: prefix / get_option('datadir') / 'doc/x400d/examples')
 install_data('../examples/demo/run', '../examples/demo/web', '../examples/demo/mail',
-  '../examples/demo/postfix', install_mode: 'rwxr-xr-x',
+  '../examples/demo/postfix', '../examples/demo/cluster', install_mode: 'rwxr-xr-x',
   install_dir: prefix / get_option('datadir') / 'x400d/demo')
 install_data('../examples/demo/london.yaml', '../examples/demo/paris.yaml',
   '../examples/demo/berne.yaml', '../examples/demo/common.sh', '../examples/demo/internet.yaml',

@@ -7,12 +7,14 @@ if [ $# -gt 0 ]; then
     x400ctl=$build/src/prog/x400ctl/x400ctl
     x400admin=$build/src/prog/x400-admin/x400-admin
     x400gw=$build/src/prog/x400gw/x400gw
+    x400load=$build/src/prog/x400load/x400load
 else
     PATH=$PATH:/usr/local/sbin:/usr/sbin
     x400d=$(command -v x400d)
     x400ctl=$(command -v x400ctl)
     x400admin=x400-admin
     x400gw=x400gw
+    x400load=x400load
     build=
 fi
 here=$(cd "$(dirname "$0")" && pwd)
@@ -21,6 +23,7 @@ port=$(shuf -i 20000-29999 -n 1)
 ann="/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/"
 bob="/G=Bob/S=Martin/O=Paris/PRMD=BISTRO/ADMD= /C=FR/"
 daemons=
+patience=200 # tenths of a second
 
 finish() {
     status=$?
@@ -63,25 +66,31 @@ show() { # MTA COMMAND...
 }
 # Runs a command every tenth of a second until it succeeds.
 until_true() {
-    tries=200
+    tries=$patience
     until "$@" >/dev/null 2>&1; do
         tries=$((tries - 1))
         [ $tries -gt 0 ] || return 1
         sleep 0.1
     done
 }
-launch() { # MTA [LINE OF THE NODE FILE]
+configure() { # MTA STORE [LINE OF THE NODE FILE], and the site file as input
     mkdir "$scratch/$1"
-    sed "s/@PORT@/$port/" "$here/$1.yaml" >"$scratch/$1/site.yaml"
+    cat >"$scratch/$1/site.yaml"
     cat >"$scratch/$1/node.yaml" <<END
 node-name: $1
-store: $scratch/$1/store
+store: $2
 socket: $scratch/$1/control
 seed: $scratch/$1/site.yaml
 log: [{to: stderr, level: info}]
-${2:-}
+${3:-}
 END
+}
+start() { # MTA
     "$x400d" -c "$scratch/$1/node.yaml" </dev/null >"$scratch/$1/log" 2>&1 &
     daemons="$daemons $!"
     until_true ctl "$1" status
+}
+launch() { # MTA [LINE OF THE NODE FILE]
+    sed "s/@PORT@/$port/" "$here/$1.yaml" | configure "$1" "$scratch/$1/store" "${2:-}"
+    start "$1"
 }

@@ -1,73 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an operator sees of a disk that is full, or cannot be written."""
 import os
-import pathlib
-import shutil
-import subprocess
 
 import pytest
 
+from harness.disk import MIB, Disk
 from harness.mta import HANGS, CtlError, wait_for
 from harness.site import Place, site
 
 TEMPORARY = 6
 DELETED, FAILED = 20042, 20054
-MIB = 1 << 20
-
-MOUNTS = {
-    'tmpfs': 'mount -t tmpfs -o size="$1"m none "$0"',
-    # blocks smaller than a page: what is mapped may lack some of a page's
-    'ext4': 'truncate -s "$1"M "$2" && mkfs.ext4 -q -b 1024 -m 0 "$2"'
-            ' && mount -o loop,errors=remount-ro "$2" "$0"',
-}
-
-
-class Disk:
-    """A small file system in a mount namespace, which lasts until close()."""
-
-    def __init__(self, directory, kind, size):
-        if os.geteuid() != 0 or not shutil.which('unshare') or not shutil.which('nsenter'):
-            pytest.skip('a file system of its own needs root, unshare and nsenter')
-        directory.mkdir(parents=True)
-        self.holder = subprocess.Popen(
-            ['unshare', '-m', 'sh', '-c', f'{MOUNTS[kind]} && echo mounted && exec sleep infinity',
-             directory, str(size // MIB), directory.parent / 'image'], stdout=subprocess.PIPE)
-        if self.holder.stdout.readline() != b'mounted\n':
-            self.close()
-            pytest.skip(f'{kind} cannot be mounted here')
-        self.prefix = ['nsenter', '-t', str(self.holder.pid), '-m', '--']
-        self.directory = directory
-        self.path = pathlib.Path(f'/proc/{self.holder.pid}/root{directory}')
-
-    def close(self):
-        self.holder.terminate()
-        self.holder.communicate()
-
-    def shell(self, command):
-        return subprocess.run([*self.prefix, 'sh', '-c', command, self.directory,
-                               self.directory.parent / 'image'], capture_output=True, text=True,
-                              check=True).stdout.strip()
-
-    def fail(self):
-        """The system finds a fault, and makes it read-only, as it does with a broken disk."""
-        device = pathlib.Path(self.shell('findmnt -no SOURCE "$0"')).name
-        trigger = pathlib.Path(f'/sys/fs/ext4/{device}/trigger_fs_error')
-        if not trigger.exists():
-            pytest.skip('the kernel cannot be told that an ext4 is broken')
-        trigger.write_text('1')
-
-    def mount_again(self):
-        self.shell('umount "$0" && mount -o loop "$1" "$0"')
-
-    def fill(self):
-        """Leaves no octet free; gives the file to remove."""
-        path = self.path / 'filling'
-        with open(path, 'wb', buffering=0) as file:
-            for size in (MIB, 4096, 1):
-                with pytest.raises(OSError):
-                    while True:
-                        file.write(bytes(size))
-        return path
 
 
 @pytest.fixture

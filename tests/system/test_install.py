@@ -38,6 +38,7 @@ BELOW_PREFIX = {
     'share/bash-completion/completions/x400ctl': DATA,
     'share/x400d/demo/run': PROGRAM,
     'share/x400d/demo/web': PROGRAM,
+    'share/x400d/demo/cluster': PROGRAM,
     'share/x400d/demo/mail': PROGRAM,
     'share/x400d/demo/postfix': PROGRAM,
     'share/x400d/demo/internet.yaml': DATA,
@@ -48,7 +49,8 @@ BELOW_PREFIX = {
     'share/x400d/demo/london.yaml': DATA,
     'share/x400d/demo/paris.yaml': DATA,
     **{f'{EXAMPLES}/{name}': DATA for name in ('node.yaml', 'site.yaml', 'cluster-site.yaml', 'admin.yaml',
-                                                'gateway.yaml', 'gateway-site.yaml')},
+                                                'gateway.yaml', 'gateway-site.yaml', 'active-site.yaml',
+                                                'keepalived.conf')},
     **{f'share/man/{page}': DATA for page in MANUALS},
 }
 PROGRAMS = [name for name in BELOW_PREFIX if 'bin/' in name and name != 'sbin/x400gw-postfix']  # a script

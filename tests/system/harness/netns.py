@@ -1,13 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 """Hosts on one machine: network namespaces on a bridge, without a way out."""
+import contextlib
+import ctypes
 import itertools
 import os
 import shutil
+import socket
 import subprocess
 
 import pytest
 
 _count = itertools.count()
+_libc = ctypes.CDLL(None, use_errno=True)
+NOBODYS_HARDWARE = '02:00:00:00:00:01'
+ETH_P_ARP, ARP_REQUEST = 0x0806, bytes.fromhex('0001 0800 06 04 0001')
 
 
 def need():
@@ -27,11 +33,17 @@ def ip(*arguments):
     subprocess.run(['ip', *arguments], check=True, capture_output=True)
 
 
+def enter(namespace):
+    if _libc.setns(namespace.fileno(), 0):
+        raise OSError(ctypes.get_errno(), 'setns')
+
+
 class Network:
     """A switch and hosts with an address each. Use as a context manager: what it made goes."""
 
     def __init__(self, **hosts):
         self.prefix = f'x4-{os.getpid()}-{next(_count)}'
+        self.hosts = hosts
         self.made = []
         try:
             self.build(hosts)
@@ -76,12 +88,38 @@ class Network:
         """What to put in front of a command that runs on host."""
         return ['ip', 'netns', 'exec', self.namespace(host)]
 
+    @contextlib.contextmanager
+    def inside(self, host):
+        """Sockets that this thread opens meanwhile are on host."""
+        with open('/proc/thread-self/ns/net') as here, open(f'/run/netns/{self.namespace(host)}') as there:
+            enter(there)
+            try:
+                yield
+            finally:
+                enter(here)
+
+    def unplug(self, host):
+        ip('-n', self.namespace('switch'), 'link', 'set', f'v-{host}', 'nomaster')
+
+    @contextlib.contextmanager
+    def cut(self, one, others):
+        """Meanwhile packets between one host and the others vanish without a word."""
+        ways = [(self.namespace(a), self.hosts[b])
+                for other in others for a, b in ((one, other), (other, one))]
+        for namespace, to in ways:
+            ip('-n', namespace, 'neigh', 'replace', to, 'lladdr', NOBODYS_HARDWARE, 'dev', 'eth0')
+        yield
+        for namespace, to in ways:
+            ip('-n', namespace, 'neigh', 'del', to, 'dev', 'eth0')
+
     def take_address(self, host, address):
-        """host gets a further address and tells its neighbours."""
+        """host gets a further address and tells its neighbours (RFC 5227, 2.3)."""
         ip('-n', self.namespace(host), 'addr', 'add', f'{address}/32', 'dev', 'eth0')
-        if shutil.which('arping'):
-            subprocess.run([*self.on(host), 'arping', '-q', '-U', '-c', '1', '-I', 'eth0', address],
-                           check=False, capture_output=True)
+        with self.inside(host), socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM) as s:
+            s.bind(('eth0', 0))
+            octets = socket.inet_aton(address)
+            s.sendto(ARP_REQUEST + s.getsockname()[4] + octets + bytes(6) + octets,
+                     ('eth0', ETH_P_ARP, 0, 0, 6 * b'\xff'))
 
     def drop_address(self, host, address):
         ip('-n', self.namespace(host), 'addr', 'del', f'{address}/32', 'dev', 'eth0')

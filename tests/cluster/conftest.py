@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Fixtures for clusters; the full forms end with a list of their figures."""
+import contextlib
+import shutil
+import statistics
+
+import pytest
+
+from harness import netns, postgresql
+from harness.form import Form
+from harness.lab import Active, Passive
+
+FIGURES = []
+
+
+@pytest.fixture
+def form(request):
+    made = Form()
+    yield made
+    if made.full:
+        FIGURES.extend((request.node.name, *key, values) for key, values in made.figures.items())
+        assert not {what: max(values) for (what, bound), values in made.figures.items()
+                    if bound is not None and max(values) > bound}
+
+
+def pytest_terminal_summary(terminalreporter):
+    for test, what, bound, values in FIGURES:
+        spread = f' at most, median of {len(values)}: {statistics.median(values):.2f}' if values[1:] else ''
+        terminalreporter.line(f'{test}: {what}: {round(max(values), 2)}{spread}'
+                              + ('' if bound is None else f' (bound: {bound})'))
+
+
+@pytest.fixture(scope='session')
+def namespaces():
+    netns.need()
+
+
+@pytest.fixture(scope='session')
+def template(namespaces):
+    if not postgresql.BIN:
+        pytest.skip('needs the PostgreSQL server: tools/deps test')
+    in_memory = not Form.full and shutil.disk_usage('/dev/shm').free > 1 << 30
+    with postgresql.template('/dev/shm' if in_memory else None) as data:
+        yield data
+
+
+@pytest.fixture
+def build(namespaces, tmp_path, form, request):
+    """Makes the hosts of a lab of that kind; nothing runs yet."""
+    labs = []
+    with contextlib.ExitStack() as stack:
+        def make(kind):
+            labs.append(stack.enter_context(kind()).build(tmp_path, form))
+            return labs[-1]
+        yield make
+        for made in labs:
+            if getattr(request.node, 'failed', True) or made.crashes:
+                made.show()
+            assert not made.crashes
+            assert not any(postgresql.PASSWORD in n.log.read_text() for n in made.nodes if n.process)
+
+
+@pytest.fixture
+def cold(template, build):
+    """Active/active; only the database runs."""
+    return build(Active).with_store(template)
+
+
+@pytest.fixture
+def lab(cold):
+    return cold.open()
+
+
+@pytest.fixture(params=['passive', 'active'])
+def either(request, build):
+    return request.getfixturevalue('lab') if request.param == 'active' else build(Passive).with_store().open()

@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Three nodes are one MTA, to peers and to operators."""
+import concurrent.futures
+import contextlib
+import itertools
+import os
+import threading
+import time
+
+from harness.api import Api
+from harness.mta import wait_for
+from harness.p1client import P1Error
+from harness.traffic import BUSY
+
+SEEDED, LISTENS, OPENED, CLOSED = 20002, 20010, 20020, 20021
+LIMIT = 5
+
+
+def together(function, items):
+    def run(item):
+        barrier.wait()
+        return function(item)
+    barrier = threading.Barrier(len(items))
+    with concurrent.futures.ThreadPoolExecutor(len(items)) as pool:
+        return list(pool.map(run, items))
+
+
+def send(lab, node, *options):
+    return node.send(lab.place.user('ann'), [lab.peers[0].place.user('ann')], 'test', 'text', *options)
+
+
+def test_limit_of_incoming_associations(lab, form):
+    def rush():
+        """Thirty call at once, and stay until all have their answer."""
+        def call(address):
+            try:
+                return calls.enter_context(lab.call(address))
+            except P1Error as error:
+                assert str(error) == BUSY
+        with contextlib.ExitStack() as calls:
+            accepted = list(filter(None, together(call, 10 * lab.addresses)))
+            for client in accepted:
+                client.release()
+        assert len(accepted) <= LIMIT
+        form.figure('associations at once', len(accepted), LIMIT)
+        return len(accepted)
+
+    lab.ask('set', 'to caller', f'max-associations={LIMIT}', 'urgent-associations=0')
+    for _ in range(form.pick(2, 50)):
+        wait_for(lambda: lab.undisturbed(rush) == LIMIT, 'the limit is reached')
+
+
+def test_limit_of_outgoing_associations(lab, form):
+    """By the peer's count, while the queue changes its home."""
+    def empty_a_queue():
+        lab.backlog(form.pick(300, 10_000))
+        home, old = lab.home('peer1'), len(peer.events(OPENED, CLOSED))
+        home.ctl('connector', 'resume', 'to peer1')
+        wait_for(lambda: counts()[old:], 'it has begun')
+        try:
+            home.ctl('node', 'drain')
+            lab.wait_idle()
+        finally:
+            home.run('node', 'resume')
+        assert 1 < max(counts()[old:]) <= LIMIT
+        form.figure('associations at once', max(counts()), LIMIT)
+
+    def counts():
+        return list(itertools.accumulate(1 if e['number'] == OPENED else -1
+                                         for e in peer.events(OPENED, CLOSED)))
+
+    peer = lab.peers[0]
+    peer.ctl('set', 'to cluster', 'max-associations=100')
+    lab.ask('set', 'to peer1', f'max-associations={LIMIT}', 'urgent-associations=0', 'threshold=1')
+    lab.undisturbed(empty_a_queue)
+
+
+def test_urgent_mail_from_another_node_overtakes(lab, form):
+    """The peer stands still until the home has heard of it, so that speed does not decide."""
+    def submit():
+        began = time.time()
+        mts_id = send(lab, lab.others(home)[0], '--priority', 'urgent')
+        wait_for(lambda: home.ask('queue', 'list', '--filter', 'priority:urgent')['items'], 'it is queued')
+        return began, mts_id
+
+    peer = lab.peers[0]
+    lab.ask('set', 'to peer1', 'max-associations=1', 'urgent-associations=0')
+    lab.backlog(form.pick(100, 10_000))
+    home = lab.home('peer1')
+    with peer.paused():
+        home.ask('connector', 'resume', 'to peer1')
+        began, mts_id = lab.undisturbed(submit)
+    [urgent] = wait_for(lambda: [e for e in peer.messages('ann') if e['mts-id'] == mts_id], 'it arrives')
+    form.figure('until it has arrived, s', urgent['delivered-ms'] / 1000 - began, 1)
+    assert min(e['entry'] for e in peer.wait_messages('bob', 1)) > urgent['entry']
+
+
+def test_one_queue(lab, form):
+    def item(node, mts_id):
+        return next((item for item in node.queue() if item['mts-id'] == mts_id), {})
+
+    def orders(node):
+        for verbs in (('hold', 'release', 'delete'), ('return',)):
+            mts_id = send(lab, node)
+            number = wait_for(lambda: item(node, mts_id), 'it is listed')['id']
+            for verb in verbs:
+                with form.within(1, 'an order, and its effect at all nodes'):
+                    node.ctl('queue', verb, number)
+                    states = {item(other, mts_id).get('state') for other in lab.nodes}
+                assert states == {{'hold': 'held', 'release': 'ready'}.get(verb)}
+            assert {other.run('queue', 'hold', number)[0] for other in lab.nodes} == {1}
+        for other in lab.nodes:
+            wait_for(lambda: mts_id in str(other.reports('ann')), f'{other.name} has the report')
+            wait_for(lambda: other.ctl('track', mts_id) == node.ctl('track', mts_id), 'one story')
+
+    lab.ask('connector', 'pause', 'to peer1')
+    for node in lab.nodes:
+        lab.undisturbed(lambda: orders(node))
+    assert not lab.peers[0].entries('ann')
+
+
+def test_configuration(lab, form):
+    def change():
+        lab.caller.password = f'word{next(numbers)}'
+        with form.within(1, 'until all nodes take the new password'):
+            lab.nodes[0].ctl('set', 'to caller', f'remote-mta-password={lab.caller.password}')
+            assert {lab.knock(node) for node in lab.nodes} == {'accepted'}
+
+    def race():
+        seen = {'If-Match': apis[0].ask('GET', path).headers['ETag']}
+        wishes = [(api, {'threshold': next(numbers)}) for api in apis]
+        statuses = together(lambda wish: wish[0].ask('PATCH', path, wish[1], seen).status, wishes)
+        assert statuses.count(200) == 1 and set(statuses) <= {200, 409, 412, 503}
+        _, winner = wishes[statuses.index(200)]
+        assert {api.get(path)['object']['threshold'] for api in apis} == {winner['threshold']}
+
+    numbers = itertools.count(100)
+    apis, path = [Api(node) for node in lab.nodes], f'/v1/objects{lab.place.connector(lab.caller)}'
+    for _ in range(form.pick(2, 30)):
+        lab.undisturbed(change)
+        lab.undisturbed(race)
+
+
+def test_nodes_that_start_at_once_agree_on_one_seed(cold):
+    """Each has read its own before any can store it."""
+    lab, first = cold, cold.nodes[0]
+    first.seed.rename(first.directory / 'away')
+    wait_for(lambda: first.spawn() or first.wait_end() == os.EX_CONFIG, 'it makes the tables')
+    (first.directory / 'away').rename(first.seed)
+    with lab.database.transaction('LOCK x400.entries IN SHARE MODE'):
+        lab.spawn(*lab.nodes)
+        for node in lab.nodes:
+            node.wait_event(LISTENS)
+    for address, node in zip(lab.addresses, lab.nodes):
+        lab.move(address, node)
+        wait_for(lambda: lab.knock(node) == 'accepted', f'{node.name} knows the caller', every=0.2)
+    assert len(lab.events(SEEDED)) == 1
