@@ -76,7 +76,10 @@ bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
 
 int mta_read_result(struct mta *mta, int result)
 {
-    if (result != X4_EAGAIN || !mta->cluster)
+    /* A node that wakes from a pause may miss what the next home has sent. */
+    const bool outdated = result == X4_ENOTFOUND && !mta_has_lease(mta);
+
+    if (!mta->cluster || (result != X4_EAGAIN && !outdated))
         return result;
     mta->stalled = true;
     return X4_EBUSY;

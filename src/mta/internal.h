@@ -149,7 +149,7 @@ void mta_kick(struct mta_queue *queue);
 /* Processing an item failed for a reason that will pass: puts it back to where it was, and lets
  * MTA_REPAIR_MS go by. */
 void mta_item_retry_later(struct mta *mta, struct mta_item *item);
-/* Passes on the result of a read, but X4_EAGAIN stalls the MTA and becomes X4_EBUSY. */
+/* Passes on the result of a read, but one that may pass stalls the MTA and becomes X4_EBUSY. */
 int mta_read_result(struct mta *mta, int result);
 /* Must it leave its items alone for now? */
 bool mta_is_halted(const struct mta *mta);

@@ -183,6 +183,24 @@ static void a_node_that_is_cut_off_is_busy_and_then_fenced(void **state)
     trio_free(&t);
 }
 
+static void a_node_that_wakes_misses_an_item_without_alarm(void **state)
+{
+    struct trio *t = trio_of("schedule: remote-initiated, two-way-alternate: true", CALLS(VIRTUAL));
+    struct store_txn *txn = store_begin(t->node[1].store);
+    const struct mta_item *item;
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 0);
+    item = mta_queue_first(trio_queue(t, 0), MTA_RANK_NON_URGENT);
+    sim_set_time(t->net, sim_time(t->net) + STORE_DEAD_MS);
+    store_delete_item(txn, item->id, item->object_id);
+    store_commit(&txn, NULL, NULL);
+    store_flush(t->node[1].store);
+    assert_int_equal(mta_delete(t->node[0].mta, item->id, (struct mta_done){.fn = NULL}), X4_EBUSY);
+    trio_free(&t);
+}
+
 static void no_last_octet_without_a_lease(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL));
@@ -305,6 +323,7 @@ int main(void)
         cmocka_unit_test(transfers_outlast_a_failover_of_the_store),
         cmocka_unit_test(an_item_that_cannot_be_read_is_not_delayed),
         cmocka_unit_test(a_node_that_is_cut_off_is_busy_and_then_fenced),
+        cmocka_unit_test(a_node_that_wakes_misses_an_item_without_alarm),
         cmocka_unit_test(no_last_octet_without_a_lease),
         cmocka_unit_test(a_reception_is_resumed_where_the_address_goes),
         cmocka_unit_test(a_node_drains_and_resumes),
