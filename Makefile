@@ -126,6 +126,7 @@ bench:
 
 sim: build
 	build/tests/sim/x400sim --runs 2000 --jobs 2 --from $(SIM_FROM)
+	build/tests/sim/x400sim --cluster --runs 2000 --jobs 2 --from $(SIM_FROM)
 
 sim-long: build
 	build/tests/sim/x400sim --runs 0 --jobs 2 --from $(SIM_FROM)

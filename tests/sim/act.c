@@ -289,6 +289,7 @@ const struct sim_kind sim_kinds[] = {
      "a node is several processes over one store",
      NULL},
     {"pause", {"node", "ms"}, "pause", "a member stands still", sim_cluster_fault},
+    {"doze", {"ms"}, "pause", "the next that has nearly sent a message does", sim_cluster_doze},
     {"offline", {"node", "ms"}, "offline", "a member has no line to the store", sim_cluster_fault},
     {"snap",
      {"node", "ms", "stored", "dies"},

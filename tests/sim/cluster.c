@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 enum {
+    APART_MS = 1000, /* members find the store again at different times */
     PAGE_MS = 100,
     RECONNECT_MS = 2000, /* that a member grants the others when it has been out of touch */
     ROUND_MS = 250,
@@ -90,6 +91,11 @@ void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e)
     }
 }
 
+void sim_cluster_doze(struct sim_world *w, const struct sim_entry *e)
+{
+    w->cluster.doze_ms = sim_get(e, "ms");
+}
+
 void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e)
 {
     struct sim_member *m = member_of(w, e);
@@ -103,7 +109,8 @@ void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e)
 void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e)
 {
     for (unsigned i = 0; i < w->cluster.members; i++)
-        afflict(&w->cluster.member[i], SIM_STORE_DOWN, sim_get(e, "ms"));
+        afflict(&w->cluster.member[i], SIM_STORE_DOWN,
+                sim_get(e, "ms") + sim_rng_between(&w->rng, 0, APART_MS));
 }
 
 void sim_cluster_give(struct sim_world *w, const struct sim_entry *e)
@@ -142,7 +149,7 @@ static void wake(void *ctx)
     ((struct sim_member *)ctx)->woken = true;
 }
 
-/* The daemon ends without answering anybody. */
+/* The process ends, and the fate of what it had in hand is unknown. */
 static void fenced(void *ctx)
 {
     struct sim_member *m = ctx;
@@ -209,6 +216,25 @@ static bool step_snap(struct sim_world *w, struct sim_member *m)
     return true;
 }
 
+static bool step_doze(struct sim_world *w, struct sim_member *m)
+{
+    if (!w->cluster.doze_ms || w->healed || !sim_is_awake(m->node))
+        return false;
+    LIST_EACH(it, &m->node->x400->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+        const uint64_t left = a->out ? mta_out_len(a->out) - a->out_offset : 0;
+
+        if (left == 0 || left / 1024 >= a->checkpoint_kib)
+            continue;
+        sim_say(w, m->node, "is paused");
+        afflict(m, SIM_PAUSED, w->cluster.doze_ms);
+        w->cluster.doze_ms = 0;
+        return true;
+    }
+    return false;
+}
+
 static bool step_member(struct sim_world *w, struct sim_member *m)
 {
     if (m->fenced && m->node->running) {
@@ -219,7 +245,7 @@ static bool step_member(struct sim_world *w, struct sim_member *m)
     if (m->has_read && m->node->running)
         sim_node_io(m->node)->ops->timer_set(m->node->mta->cluster->reader, PAGE_MS);
     m->has_read = false;
-    if (step_snap(w, m))
+    if (step_snap(w, m) || step_doze(w, m))
         return true;
     for (int i = 0; i < SIM_AILMENTS; i++) {
         if (m->until[i] && m->until[i] <= sim_now(w)) {

@@ -58,6 +58,7 @@ struct sim_cluster {
     struct io *db_host;
     int64_t float_ms; /* an address leaves a member that is not ready for so long; 0: never */
     unsigned page;    /* items that a home reads at a time; 0: as usual */
+    int64_t doze_ms;  /* of a pause that waits for its moment */
     int64_t round_at;
     int64_t calm_at; /* the end of the last fault */
     json_t *homes;   /* epochs by DN, after the last operation */
@@ -92,6 +93,7 @@ bool sim_member_was_silent(const struct sim_member *m);
 
 /* Entries. */
 void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e);
+void sim_cluster_doze(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_give(struct sim_world *w, const struct sim_entry *e);

@@ -43,7 +43,7 @@ static int64_t any_while(struct making *m)
 }
 
 /* Out of the cluster, or into or through it. */
-static void add_letter(struct making *m, int64_t at)
+static struct sim_entry *add_letter(struct making *m, int64_t at)
 {
     const int64_t nodes = sim_site_nodes(m->plan);
     struct sim_entry *e = add(m, at, "send");
@@ -54,6 +54,7 @@ static void add_letter(struct making *m, int64_t at)
     *sim_arg(e, "priority") = between(m, 0, 2);
     *sim_arg(e, "report") = between(m, 1, 2);
     e->to[e->to_count++] = (int)((sim_get(e, "node") + between(m, 0, nodes - 2)) % nodes + 1) * 100;
+    return e;
 }
 
 static void lasting(struct making *m, int64_t at, const char *kind)
@@ -83,8 +84,7 @@ static void snap(struct making *m, int64_t at, const char *kind)
     *sim_arg(e, "ms") = any_while(m);
     *sim_arg(e, "stored") = sim_rng_percent(&m->rng, 70);
     *sim_arg(e, "dies") = sim_rng_percent(&m->rng, 30);
-    add_letter(m, at);
-    m->plan->entry[m->plan->count - 1].member = member;
+    add_letter(m, at)->member = member;
 }
 
 static void give(struct making *m, int64_t at, const char *kind)
@@ -95,14 +95,30 @@ static void give(struct making *m, int64_t at, const char *kind)
         *sim_arg(add(m, at, kind), "nth") = nth;
 }
 
+/* The letter is longer than any window. */
+static void doze(struct making *m, int64_t at, const char *kind)
+{
+    *sim_arg(sim_plan_add(m->plan, at, kind), "ms") = SECOND + any_while(m);
+    *sim_arg(add_letter(m, at), "size") = 160 * KIB;
+}
+
+/* Letters keep coming while a queue that is not empty moves and is read. */
+static void give_filled(struct making *m, int64_t at, const char *kind)
+{
+    for (int64_t i = 0; i < 8; i++)
+        *sim_arg(add_letter(m, at + i * 100), "defer") = 10 * SECOND;
+    add(m, at + 400, kind);
+}
+
 static const struct {
     const char *kind;
     void (*make)(struct making *m, int64_t at, const char *kind);
 } faults[] = {
-    {"pause", lasting},     {"pause", lasting},      {"offline", lasting},   {"deaf", lasting},
-    {"late-news", lasting}, {"late-looks", lasting}, {"drain", lasting},     {"kill", ending},
-    {"power", ending},      {"stop", ending},        {"store-down", of_all}, {"snap", snap},
-    {"snap", snap},         {"give", give},          {"give", give},         {"give", give},
+    {"doze", doze},         {"give", give_filled}, {"pause", lasting},     {"pause", lasting},
+    {"offline", lasting},   {"deaf", lasting},     {"late-news", lasting}, {"late-looks", lasting},
+    {"drain", lasting},     {"kill", ending},      {"power", ending},      {"stop", ending},
+    {"store-down", of_all}, {"snap", snap},        {"snap", snap},         {"give", give},
+    {"give", give},         {"give", give},
 };
 
 /* A few faults and letters close together. */

@@ -293,7 +293,12 @@ static void make_letters(struct making *m, int64_t span)
 
     for (size_t i = 0; i < sizeof(services) / sizeof(services[0]); i++)
         total += services[i].weight;
-    for (int64_t n = m->dense ? 1 : between(m, 3, percent(m, 80) ? 40 : 120); n; n--) {
+    for (int64_t n = m->dense ? 1
+                              : between(m, 3,
+                                        m->small         ? 10
+                                        : percent(m, 80) ? 40
+                                                         : 120);
+         n; n--) {
         struct sim_entry *e = make_letter(m, between(m, 0, span));
         int64_t roll = between(m, 0, total - 1);
 

@@ -17,3 +17,4 @@ sim_wrapped += '-Wl,--wrap=getrandom'
 x400sim = executable('x400sim', sim_sources, sim_network, link_args: sim_wrapped,
   dependencies: [dep_lib_control, dep_memory_store, dep_sqlite, dep_crypto])
 test('simulator', x400sim, args: ['--runs', '150', '--jobs', '2'], suite: 'unit', timeout: 600)
+test('simulator-cluster', x400sim, args: ['--cluster', '--runs', '15'], suite: 'unit', timeout: 600)

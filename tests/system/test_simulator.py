@@ -27,6 +27,21 @@ def test_two_thousand_networks():
     assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 300
 
 
+def test_clusters():
+    done = run('--cluster', '--runs', 150, '--jobs', 2)
+    assert done.returncode == 0, done.stdout + done.stderr
+    takeovers, moves = map(int, re.search(r'(\d+) takeovers, (\d+) moves', done.stdout).groups())
+    assert takeovers > 150 and moves > 1500
+
+
+def test_a_plan_with_a_cluster_is_what_its_seed_does(tmp_path):
+    plan = tmp_path / 'plan'
+    plan.write_text(run('--cluster', '--seed', 17, '--plan').stdout)
+    trace = run('--replay', plan).stdout
+    assert ' moves (upkeep) to ' in trace
+    assert trace.splitlines()[:-1] == run('--cluster', '--seed', 17).stdout.splitlines()[:-1]
+
+
 @pytest.mark.parametrize('mode', [0, 1, 2], ids=['1988-normal', '1988-x410', '1984'])
 @pytest.mark.parametrize('node,how', [(2, 0), (1, 1), (2, 1), (2, 3)],
                          ids=['line cut', 'sender killed', 'receiver killed', 'other machine'])
