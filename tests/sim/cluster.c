@@ -294,8 +294,9 @@ static void make_round(struct sim_world *w)
     for (struct sim_member *m = c->member; m < c->member + c->members; m++) {
         const bool ready = sim_is_awake(m->node) && mta_node_state(m->node->mta) == MTA_NODE_READY;
 
-        if (ready != m->ready)
+        if (ready != m->ready || m->running != m->node->running)
             disturb(w, sim_now(w));
+        m->running = m->node->running;
         m->ready = ready;
         if (ready)
             m->ready_at = sim_now(w);

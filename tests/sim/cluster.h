@@ -27,10 +27,10 @@ struct sim_member {
     struct store_listener listener;
     bool woken; /* by its store */
     bool fenced, draining;
-    bool has_read;        /* a page, and is about to read the next */
-    bool taken;           /* for dead, which it may not know yet */
-    int64_t silent_until; /* the end of what last kept it alone from beating */
-    bool ready;
+    bool has_read;             /* a page, and is about to read the next */
+    bool taken;                /* for dead, which it may not know yet */
+    int64_t silent_until;      /* the end of what last kept it alone from beating */
+    bool running, ready;       /* at the last round */
     int64_t ready_at;          /* when it last was */
     struct sim_member *holder; /* of its address */
 };
