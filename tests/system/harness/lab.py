@@ -242,11 +242,11 @@ class Lab(contextlib.ExitStack):
         return self.stored()
 
     def wait_idle(self):
-        """However long it takes, as long as the queues get shorter."""
+        """However long it takes, as long as the queues get shorter. A failed deletion waits a minute."""
         def queued():
             return sum(peer.ask('status')['queued'] for peer in self.peers) + self.stored()
         while left := queued():
-            wait_for(lambda: queued() < left, f'fewer than {left} are queued', every=0.2)
+            wait_for(lambda: queued() < left, f'fewer than {left} are queued', 120, every=0.2)
 
 
 class Passive(Lab):
