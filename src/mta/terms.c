@@ -53,8 +53,8 @@ bool mta_terms_are_old(const struct mta_work *w)
 
 bool mta_terms_are_binding(const struct mta_item *item)
 {
-    return item->form ||
-           ((item->in_doubt || item->interrupted) && item->denials < MTA_DENIALS_THAT_TELL);
+    return item->form || item->in_doubt ||
+           (item->interrupted && item->denials < MTA_DENIALS_THAT_TELL);
 }
 
 void mta_terms_renew(struct mta_work *w)

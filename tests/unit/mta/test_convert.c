@@ -18,6 +18,7 @@ enum { LONG = 250000 }; /* lines: more than a portion */
 static const struct letter to_bob = {.recipients = {BOB}, .composed = true};
 static const struct mta_peer paris = {.same_domain = false};
 static const struct mta_failed broke_off = {.max_attempts = 9, .text = "line broke"};
+static const struct mta_failed refused = {.max_attempts = 9, .refused = true, .text = "refused"};
 static const struct mta_failed hung_up = {.max_attempts = 9, .dropped = true, .text = "hung up"};
 
 static struct slice lines(struct bench *b, size_t count)
@@ -128,7 +129,8 @@ static void downgrading_is_among_the_terms(void **state)
     assert_string_equal(part_of(b, transfer(b, NULL))->type, "ia5-text");
 }
 
-/* The operator mends the connector because the peer chokes on the message. */
+/* The operator mends the connector because the peer chokes on the message. One that only hangs up
+ * may have died with it on its disk. */
 static void terms_end_with_the_doubt(void **state)
 {
     struct bench *b = *state;
@@ -137,6 +139,7 @@ static void terms_end_with_the_doubt(void **state)
     transfer(b, &hung_up);
     bench_change(b, TO_PARIS, TELETEX);
     assert_string_equal(part_of(b, transfer(b, &hung_up))->type, "general-text");
+    assert_string_equal(part_of(b, transfer(b, &refused))->type, "general-text");
     assert_string_equal(part_of(b, transfer(b, NULL))->type, "teletex");
 }
 
