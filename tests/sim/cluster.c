@@ -354,8 +354,10 @@ struct sim_node *sim_cluster_node(struct sim_cluster *c, int64_t epoch)
 static void paged(void *ctx, int64_t epoch)
 {
     struct sim_world *w = ctx;
+    const struct sim_node *n = sim_cluster_node(&w->cluster, epoch);
 
-    sim_cluster_node(&w->cluster, epoch)->member->has_read = true;
+    if (n)
+        n->member->has_read = true;
 }
 
 static int64_t database_clock(void *ctx)

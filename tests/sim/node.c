@@ -108,6 +108,8 @@ static int make_parts(struct sim_node *n)
     control.mta = n->mta;
     control.x400 = n->x400;
     n->control = control_new(&control);
+    if (!n->control) /* it reads the store */
+        return X4_EIO;
     return log_add_callback(n->log, SEVERITY_INFO, control_event, n->control);
 }
 
