@@ -103,7 +103,8 @@ void state_close(struct state **state)
 
 static void bind_octets(sqlite3_stmt *q, enum parameter at, struct slice octets)
 {
-    sqlite3_bind_blob64(q, at, octets.p ? (const void *)octets.p : "", octets.len, SQLITE_STATIC);
+    sqlite3_bind_blob64(q, (int)at, octets.p ? (const void *)octets.p : "", octets.len,
+                        SQLITE_STATIC);
 }
 
 /* Takes the lock. A statement ignores the parameters that it does not have. */
