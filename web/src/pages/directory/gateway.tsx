@@ -5,7 +5,6 @@ import { live } from '../../live';
 import { useApi } from '../../resource';
 import { param, setParams } from '../../router';
 import { Button, Loaded, State, Text, TextField } from '../../ui';
-import '../route/route.css';
 import { objectHref } from './names';
 
 const ROLES = { recipient: 'As recipient', originator: 'As originator', heading: 'In a heading' };
