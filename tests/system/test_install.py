@@ -270,7 +270,7 @@ def test_packages_that_the_programs_need(tree):
     if not shutil.which('dpkg') or not shutil.which('objdump'):
         pytest.skip('dpkg or objdump is not installed')
     needed = set()
-    for program in PROGRAMS:
+    for program in [*PROGRAMS, tree.option['libdir'] + '/x400d/x400d-postgresql.so']:
         needed |= set(re.findall(r'NEEDED +(\S+)', run('objdump', '-p', tree.path(program)).stdout))
     owners = {run('dpkg', '-S', f'*/{library}').stdout.split(':')[0] for library in needed}
     assert owners - {'libc6'} == packages('run')
