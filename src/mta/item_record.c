@@ -35,6 +35,8 @@ static const struct ber_field history_fields[] = {
               BER_DEFAULT, 0),
     BER_FIELD("terms", struct mta_history, terms, &ber_type_integer, BER_CONTEXT(21), BER_DEFAULT,
               0),
+    BER_FIELD("traits", struct mta_history, traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT,
+              0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -93,7 +95,7 @@ static bool is_eventful(const struct mta_history *history)
            history->passage != MTA_PASSAGE_OPEN || history->domain || slice_present(history->mta) ||
            slice_present(history->checksum) || history->resend_count > 0 ||
            slice_present(history->apdu) || history->form > 0 || history->rank.present ||
-           history->composed || history->terms > 0;
+           history->composed || history->terms > 0 || history->traits > 0;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)

@@ -11,6 +11,8 @@
 
 #include <stdlib.h>
 
+enum { OFFER_AGAIN_MS = 10 * 1000 };
+
 struct mta_out {
     struct mta *mta;
     struct mta_item *item;
@@ -26,6 +28,7 @@ struct mta_out {
     unsigned refusals; /* of the peer, when this copy was made */
     uint32_t terms;
     uint8_t form;
+    bool adapts; /* its extensions to the peer */
     int priority;
 };
 
@@ -188,6 +191,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->item = w->replaced;
     o->association = peer->association;
     o->form = mta_peer_form(peer);
+    o->adapts = peer->adapt_extensions;
     o->terms = mta_terms_of(w);
     o->mts_id = strdup(w->mts_id);
     o->originator = strdup(mta_work_originator(w));
@@ -249,8 +253,14 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
 
     *out = NULL;
     if (!error) {
+        const bool adapted = mta_peer_adapt(asked, w);
+
         peer = mta_peer_for(asked, w);
         error = mta_check_peer(w, &peer, &converted, &decided);
+        if (!error && !decided && adapted) {
+            mta_work_requeue(w);
+            decided = true;
+        }
     }
     if (error == X4_EAGAIN) {
         mta_work_free(&w);
@@ -421,6 +431,7 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
     struct mta_item *item = o->item;
     struct mta *mta = o->mta;
     const bool whole = o->read_to >= mta_out_len(o);
+    struct mta_failed again = *f;
 
     /* If the peer got all of it, it may have it, unless it refused. A broken transfer changes
      * nothing. */
@@ -430,8 +441,11 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
         mta_ages_put(&mta->ages, item, item->expires_ms);
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
-    if (f->refused || f->dropped)
-        mta_peer_refused(item, o->extensions, o->refusals);
+    if (o->adapts && (f->refused || f->dropped) &&
+        mta_peer_refused(item, o->extensions, f->dropped, o->refusals)) {
+        again.uncounted = true;
+        again.delay_ms = f->delay_ms < OFFER_AGAIN_MS ? f->delay_ms : OFFER_AGAIN_MS;
+    }
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
               EV_STR("detail", f->text));
@@ -441,7 +455,7 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
     }
     out_free(out);
     switch (f->what) {
-    case MTA_FAIL_RETRY: retry(mta, item, f); break;
+    case MTA_FAIL_RETRY: retry(mta, item, &again); break;
     case MTA_FAIL_ABANDON:
         mta_queue_move(item, MTA_PLACE_READY);
         mta_kick(item->queue);

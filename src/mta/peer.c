@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Kept in memory only: after a start it is learnt again from the first objects. */
+/* After a start it is learnt again from the first objects. Only items keep the traits by which
+ * their copies are made. */
 #include "mta/peer.h"
 
 #include "base/error.h"
 #include "mta/terms.h"
 
-enum { REFUSALS_THAT_TELL = 2 };
+/* Evidence that a peer cannot read extensions. A crash or a broken line looks like a hang-up. */
+enum { HANG_UP = 1, REFUSAL = 2, ENOUGH = 4 };
+
+/* Stores have this layout. */
+enum { TRAIT_READS = 3, TRAIT_ELSEWHERE = 4 };
 
 /* Bits of a form; the rest are enum p1_extensions and enum p1_internal_trace. */
 enum {
@@ -78,23 +83,48 @@ void mta_peer_seen(struct mta_queue *queue, const struct mts_apdu *apdu, const s
         queue->seen.elsewhere = !mts_trace_ends_with(trace, own);
 }
 
-/* ---- for what it is sent --------------------------------------------------------------------- */
-
-/* Does the peer perhaps not read extensions? A single refusal can have a reason in that object. */
-static bool is_suspect(const struct mta_seen *seen, const struct mta_item *item)
+int64_t mta_peer_traits(const struct mta_seen *seen)
 {
-    return seen->refused_object == item->object_id || seen->refusals >= REFUSALS_THAT_TELL;
+    return (int64_t)seen->reads | (seen->elsewhere ? TRAIT_ELSEWHERE : 0);
 }
 
-static enum p1_extensions readable_by(const struct mta_seen *seen, const struct mta_item *item)
+/* ---- for what it is sent --------------------------------------------------------------------- */
+
+/* That the peer could not be reached afterwards explains its hang-ups better. */
+static unsigned evidence(const struct mta_queue *q)
 {
-    switch (seen->reads) {
-    case MTA_READS_ALL: return P1_EXTENSIONS_ALL;
+    return q->seen.open_failures == q->open_failures ? q->seen.evidence : 0;
+}
+
+/* Does the peer perhaps not read extensions? A single refusal can have a reason in that object. */
+static bool is_suspect(const struct mta_item *item)
+{
+    return item->unreadable || evidence(item->queue) >= ENOUGH;
+}
+
+static enum p1_extensions readable_by(int64_t traits)
+{
+    switch (traits & TRAIT_READS) {
     case MTA_READS_EXPLICIT: return P1_EXTENSIONS_EXPLICIT;
     case MTA_READS_CRITICAL: return P1_EXTENSIONS_CRITICAL;
-    case MTA_READS_UNKNOWN: break;
+    default: return P1_EXTENSIONS_ALL;
     }
-    return is_suspect(seen, item) ? P1_EXTENSIONS_CRITICAL : P1_EXTENSIONS_ALL;
+}
+
+/* A copy that the peer may have keeps its traits, unless the peer cannot have read it. */
+static int64_t traits_for(const struct mta_work *w)
+{
+    const struct mta_item *item = w->replaced;
+    const int64_t stored = w->recipients.history.traits;
+    int64_t today = mta_peer_traits(&item->queue->seen);
+
+    if (item->queue->seen.reads == MTA_READS_UNKNOWN && is_suspect(item))
+        today |= MTA_READS_CRITICAL;
+    if (!mta_terms_are_binding(item))
+        return today;
+    if (readable_by(stored) == P1_EXTENSIONS_ALL)
+        return (today & TRAIT_READS) | (stored & TRAIT_ELSEWHERE);
+    return stored;
 }
 
 uint8_t mta_peer_form(const struct mta_peer *peer)
@@ -138,7 +168,7 @@ void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_faile
 struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work *w)
 {
     const struct mta_item *item = w->replaced;
-    const struct mta_seen *seen = &item->queue->seen;
+    const int64_t traits = w->recipients.history.traits;
     struct mta_peer fit = *peer;
 
     /* 1984 P1 can be sent to 1988 systems, but not the reverse. */
@@ -147,14 +177,28 @@ struct mta_peer mta_peer_for(const struct mta_peer *peer, const struct mta_work 
     if (mta_terms_are_old(w))
         fit.to_p2 = mta_downgrades(mta_terms_unpack(mta_terms_of(w)).downgrade, peer->to_1984);
     if (peer->adapt_extensions)
-        fit.extensions = readable_by(seen, item);
-    if (peer->adapt_domain && seen->elsewhere) {
+        fit.extensions = readable_by(traits);
+    if (peer->adapt_domain && traits & TRAIT_ELSEWHERE) {
         fit.same_domain = false;
         fit.internal_trace = P1_INTERNAL_FLAGGED;
     }
     if (fit.extensions == P1_EXTENSIONS_CRITICAL)
         fit.internal_trace = P1_INTERNAL_NONE; /* it is an extension */
     return fit;
+}
+
+bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w)
+{
+    const int64_t stored = w->recipients.history.traits;
+    const struct mta_peer before = mta_peer_for(peer, w);
+    struct mta_peer after;
+
+    w->recipients.history.traits = traits_for(w);
+    after = mta_peer_for(peer, w);
+    if (mta_peer_form(&before) != mta_peer_form(&after) || before.same_domain != after.same_domain)
+        return true;
+    w->recipients.history.traits = stored;
+    return false;
 }
 
 static bool is_no_trace(void *ctx, const struct mts_extension *extension)
@@ -185,20 +229,39 @@ void mta_peer_took(struct mta *mta, const struct mta_item *item, enum mta_sent s
         seen->reads = MTA_READS_ALL;
     /* After one refusal the next object has all extensions again, because the peer may have
      * crashed. */
-    if (sent != MTA_SENT_CRITICAL || seen->refusals < REFUSALS_THAT_TELL)
+    if (sent != MTA_SENT_CRITICAL || (evidence(item->queue) < ENOUGH && item->hang_ups < ENOUGH))
         return;
     seen->reads = MTA_READS_CRITICAL;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_EXTENSIONS_LEFT_OUT,
               EV_STR("connector", item->queue->dn));
 }
 
-void mta_peer_refused(const struct mta_item *item, enum mta_sent sent, unsigned before)
+static void add_evidence(struct mta_queue *q, unsigned weight, unsigned before)
 {
-    struct mta_seen *seen = &item->queue->seen;
-
-    if (seen->reads != MTA_READS_UNKNOWN)
+    if (q->seen.refusals != before) /* one crash ends all transfers that are under way */
         return;
-    seen->refused_object = sent == MTA_SENT_ALL ? item->object_id : 0;
-    /* One crash ends all transfers that are under way: they count once. */
-    seen->refusals = sent == MTA_SENT_ALL ? seen->refusals + (seen->refusals == before) : 0;
+    q->seen.refusals++;
+    q->seen.evidence = evidence(q) + weight;
+    q->seen.open_failures = q->open_failures;
+}
+
+bool mta_peer_refused(struct mta_item *item, enum mta_sent sent, bool hung_up, unsigned before)
+{
+    if (item->queue->seen.reads != MTA_READS_UNKNOWN)
+        return false;
+    if (sent != MTA_SENT_ALL) { /* so extensions are not the reason */
+        item->queue->seen.evidence = 0;
+        item->unreadable = false;
+        return false;
+    }
+    add_evidence(item->queue, hung_up ? HANG_UP : REFUSAL, before);
+    if (!hung_up) {
+        item->unreadable = !item->in_doubt || item->denials == MTA_DENIALS_THAT_TELL;
+        return false;
+    }
+    if (item->hang_ups < ENOUGH && ++item->hang_ups < ENOUGH)
+        return item->hang_ups > 1;
+    item->unreadable = true;
+    item->form = 0;
+    return false;
 }

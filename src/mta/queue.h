@@ -59,6 +59,8 @@ struct mta_item {
     bool told;              /* not yet committed, and for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
+    uint8_t hang_ups;       /* of the peer, over its copies with all extensions */
+    bool unreadable;        /* perhaps, for the peer: the next copy has critical extensions only */
     uint8_t waits;          /* how often it could not be offered again, see unfit.c */
     uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
@@ -99,8 +101,9 @@ enum mta_reads {
 };
 struct mta_seen {
     enum mta_reads reads;
-    int64_t refused_object; /* the last one refused with all extensions; 0: none */
-    unsigned refusals;      /* of such objects in a row */
+    unsigned refusals;      /* of copies with all extensions */
+    unsigned evidence;      /* the weight of the last ones in a row, see peer.c */
+    unsigned open_failures; /* of the queue, at the last one */
     bool elsewhere;         /* in another domain */
 };
 

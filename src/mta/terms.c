@@ -60,7 +60,5 @@ bool mta_terms_are_binding(const struct mta_item *item)
 void mta_terms_renew(struct mta_work *w)
 {
     w->recipients.history.terms = mta_terms_for(w, w->replaced->queue);
-    for (size_t i = 0; i < w->recipients.count; i++)
-        mta_work_keep(w, w->recipients.index[i]);
-    mta_work_queue(w);
+    mta_work_requeue(w);
 }

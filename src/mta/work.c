@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects what becomes of one object's recipients in one transaction. */
 #include "mta/derive.h"
+#include "mta/peer.h"
 #include "mta/redirect.h"
 #include "mta/resend.h"
 #include "mta/terms.h"
@@ -345,6 +346,8 @@ struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, stru
         item->in_doubt = w->replaced->in_doubt;
         item->form = w->replaced->form;
         item->denials = w->replaced->denials;
+        item->hang_ups = w->replaced->hang_ups;
+        item->unreadable = w->replaced->unreadable;
     }
     item->expires_ms = w->kind == STORE_QUARANTINE ? INT64_MAX : expiry(w);
     list_push_back(&w->items, &item->in_place);
@@ -379,6 +382,7 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
     if (!stays_in(w, g->queue)) {
         history = w->next_history;
         history.terms = mta_terms_for(w, g->queue);
+        history.traits = mta_peer_traits(&g->queue->seen);
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }
@@ -400,4 +404,13 @@ void mta_work_queue(struct mta_work *w)
 
         mta_work_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
     }
+}
+
+void mta_work_requeue(struct mta_work *w)
+{
+    for (size_t i = 0; i < w->recipients.count; i++)
+        mta_work_keep(w, w->recipients.index[i]);
+    if (w->kind == STORE_REPORT)
+        mta_work_keep(w, 0);
+    mta_work_queue(w);
 }

@@ -31,6 +31,7 @@ struct mta_history {
     struct slice apdu;      /* in quarantine: digest of the APDU */
     int64_t form;           /* of the copy that the next hop may have, see mta_peer_form() */
     int64_t terms;          /* by which the content is converted, see terms.h */
+    int64_t traits;         /* of the next hop, by which copies are made; see mta_peer_traits() */
     bool composed;          /* by a user agent of this MTA */
     struct ber_optint rank; /* enum mta_rank that an operator has given it */
 };
@@ -189,6 +190,8 @@ void mta_work_put_item(struct mta_work *work, const struct mta_item *item, struc
 bool mta_work_is_needed(const struct mta_work *work);
 /* Makes the items of all groups. */
 void mta_work_queue(struct mta_work *work);
+/* Replaces the item by one with the same recipients, and the history as it is now. */
+void mta_work_requeue(struct mta_work *w);
 
 /* ---- commit (pending.c) ---------------------------------------------------------------------- */
 

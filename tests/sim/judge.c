@@ -56,18 +56,10 @@ static bool has_other_octets(const struct sim_world *w)
     return is_true_of_all(w, "alternates");
 }
 
-/* What a peer denies twice that it has it is offered in another form (extensions: auto).
- * So it is after one denial, and a crash forgets that form. */
+/* What a robot denies twice that it has it is offered in another form (extensions: auto). */
 static bool is_denied(const struct case_ *c)
 {
-    return is_true_of_all(c->world, "extensions") &&
-           c->letter->denials > (c->world->result->crashes ? 0u : 1u);
-}
-
-bool sim_may_lose_extensions(struct sim_world *world, const struct sim_letter *letter)
-{
-    return is_true_of_all(world, "extensions") &&
-           (letter->denials > 1 || world->ledger.peer_suspected);
+    return is_true_of_all(c->world, "extensions") && c->letter->denials > 1;
 }
 
 /* An operator has returned it, and the report says his reason. */
@@ -230,20 +222,13 @@ static bool is_consistent(const struct case_ *c)
            !(c->fate->reported_delivered && !c->fate->delivered && !c->probe);
 }
 
-/* The other form lacks the extension that names him. */
-static bool has_lost_its_alternate(const struct case_ *c)
-{
-    return sim_may_lose_extensions(c->world, c->letter) && c->lead.steps > 0 &&
-           c->to == sim_get(c->letter->entry, "alternate");
-}
-
 static bool is_deserved(const struct case_ *c)
 {
     if (c->newcomer)
         return true;
     if (!c->exists)
         return !c->fate->delivered && !c->fate->reported_delivered;
-    return !c->fate->reported_failed || may_fail(c) || is_returned(c) || has_lost_its_alternate(c);
+    return !c->fate->reported_failed || may_fail(c) || is_returned(c);
 }
 
 /* What operators have been told to be done is done, if the item was all that there was of it. */
@@ -352,18 +337,6 @@ static void note_given_up(struct sim_ledger *ledger, struct sim_letter *l)
     }
 }
 
-/* To a sender, a line that breaks is a peer that hangs up. */
-static void note_denials(const struct sim_ledger *ledger, struct sim_letter *l)
-{
-    for (size_t i = 0; *l->mts_id && i < ledger->passed_count; i++) {
-        const struct sim_passed *p = &ledger->passed[i];
-
-        if (p->failures > l->denials &&
-            (strcmp(p->mts_id, l->mts_id) == 0 || strcmp(p->subject, l->mts_id) == 0))
-            l->denials = p->failures;
-    }
-}
-
 static bool has_traces(const struct sim_letter *l)
 {
     for (unsigned i = 0; i < l->entry->to_count; i++) {
@@ -441,7 +414,6 @@ void sim_ledger_judge(struct sim_world *w)
         judge_passages(w, &w->ledger.passed[i]);
     for (size_t i = 0; i < w->ledger.count; i++) {
         note_given_up(&w->ledger, w->ledger.letter[i]);
-        note_denials(&w->ledger, w->ledger.letter[i]);
         judge_letter(w, w->ledger.letter[i]);
     }
 }

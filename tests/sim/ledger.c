@@ -59,21 +59,22 @@ void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t
     snprintf(g[n].mts_id, sizeof(g[n].mts_id), "%.*s", SLICE_ARG(mts_id));
 }
 
-struct sim_passed *sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id)
+void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id)
 {
     struct sim_passed *p = ledger->passed;
 
     for (size_t i = 0; i < ledger->passed_count; i++, p++) {
-        if (slice_eq(mts_id, slice_str(p->mts_id)))
-            return p;
+        if (slice_eq(mts_id, slice_str(p->mts_id))) {
+            p->times++;
+            return;
+        }
     }
     ledger->passed = realloc(ledger->passed, (ledger->passed_count + 1) * sizeof(*p));
     if (!ledger->passed)
         abort();
     p = &ledger->passed[ledger->passed_count++];
-    *p = (struct sim_passed){.times = 0};
+    p->times = 1;
     snprintf(p->mts_id, sizeof(p->mts_id), "%.*s", SLICE_ARG(mts_id));
-    return p;
 }
 
 /* A letter is reported on. */

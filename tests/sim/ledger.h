@@ -41,7 +41,7 @@ struct sim_letter {
     int64_t written_ms; /* by a robot: its clock */
     int64_t again_ms;   /* when the last copy that it sent once more was on its way */
     unsigned agains;    /* how many of them were accepted */
-    unsigned denials;   /* how often a peer was sent some of it, and did not confirm it */
+    unsigned denials;   /* how often a robot was sent some of it, and did not confirm it */
     bool unasked;       /* a copy in doubt could not be offered again */
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
@@ -60,8 +60,6 @@ struct sim_given_up {
 struct sim_passed {
     char mts_id[128];
     unsigned times;
-    unsigned failures; /* transfers that ended without a confirmation */
-    char subject[128]; /* of a report */
 };
 
 struct sim_ledger {
@@ -70,7 +68,6 @@ struct sim_ledger {
     struct list open;                      /* submissions that are not answered */
     unsigned reports_lost;                 /* that events say to have been dropped */
     unsigned unquarantined[SIM_NODES + 1]; /* that operators took out of quarantine */
-    bool peer_suspected; /* of not reading extensions: any letter may go without */
     struct sim_given_up *given_up;
     size_t given_up_count;
     struct sim_passed *passed;
@@ -101,8 +98,8 @@ void sim_ledger_submit(struct sim_world *world, struct sim_node *node,
 /* An event says so of a recipient (1, 2, ...) or of the letter (0). */
 void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t recipient,
                          enum sim_said said);
-/* What events have said of an APDU's transfers; valid until the next call. */
-struct sim_passed *sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id);
+/* An event says that something is handed on. */
+void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id);
 /* An event says that something is dropped: counts if it is a report. */
 void sim_ledger_dropped(struct sim_ledger *ledger, struct slice mts_id);
 /* Before a node is taken apart. */
@@ -113,8 +110,6 @@ void sim_ledger_clear(struct sim_ledger *ledger);
 void sim_ledger_collect(struct sim_world *world, struct sim_node *node);
 /* Has the plan a cause for this failure of a recipient who exists? */
 bool sim_may_fail(struct sim_world *world, const struct sim_letter *letter, int64_t diagnostic);
-/* May extensions: auto have sent it without its histories and alternate recipients? */
-bool sim_may_lose_extensions(struct sim_world *world, const struct sim_letter *letter);
 /* Holds all of it against what was promised. */
 void sim_ledger_judge(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

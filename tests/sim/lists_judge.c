@@ -88,7 +88,7 @@ struct case_ {
     int originator;
     int64_t report;
     bool probe;
-    bool has_1984;              /* or the like: histories may be lost */
+    bool has_1984;              /* on some link: histories may be lost */
     struct sim_steered steered; /* of any of its items */
 };
 
@@ -261,7 +261,7 @@ void sim_lists_judge(struct sim_world *w, const struct sim_letter *l)
                       .originator = (int)(sim_get(e, "node") * 100 + sim_get(e, "from")),
                       .report = sim_get(e, "report"),
                       .probe = sim_get(e, "probe") != 0,
-                      .has_1984 = sim_plan_has_1984(w->plan) || sim_may_lose_extensions(w, l)};
+                      .has_1984 = sim_plan_has_1984(w->plan)};
 
     if (!c.fact)
         abort();

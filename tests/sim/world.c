@@ -115,13 +115,6 @@ static bool sends_broken(const struct sim_world *w, struct slice connector)
     return false;
 }
 
-static void note_report(struct sim_world *w, const struct event_record *r)
-{
-    struct sim_passed *report = sim_ledger_passed(&w->ledger, field(r, "report-mts-id"));
-
-    snprintf(report->subject, sizeof(report->subject), "%.*s", SLICE_ARG(field(r, "mts-id")));
-}
-
 static void watch_event(struct sim_world *w, const struct event_record *r)
 {
     switch (r->entry->number) {
@@ -139,13 +132,8 @@ static void watch_event(struct sim_world *w, const struct event_record *r)
         break;
     case EVENT_MESSAGE_SENT:
         w->result->transfers++;
-        sim_ledger_passed(&w->ledger, field(r, "mts-id"))->times++;
+        sim_ledger_passed(&w->ledger, field(r, "mts-id"));
         break;
-    case EVENT_TRANSFER_FAILED:
-        sim_ledger_passed(&w->ledger, field(r, "mts-id"))->failures++;
-        break;
-    case EVENT_NON_DELIVERY:
-    case EVENT_DELIVERY_REPORT_MADE: note_report(w, r); break;
     case EVENT_LOOP_DETECTED:
     case EVENT_TRACE_TOO_LONG:
     case EVENT_REPORT_UNROUTABLE: sim_ledger_dropped(&w->ledger, field(r, "mts-id")); break;
@@ -166,12 +154,6 @@ static void watch_event(struct sim_world *w, const struct event_record *r)
     }
 }
 
-static void note_suspicion(const struct sim_node *n)
-{
-    for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q))
-        n->world->ledger.peer_suspected |= q->seen.refusals > 1;
-}
-
 static void on_event(void *ctx, const struct event_record *r)
 {
     struct sim_node *n = ctx;
@@ -189,8 +171,6 @@ static void on_event(void *ctx, const struct event_record *r)
     text[len] = '\0';
     sim_say(w, n, "%d %s", r->entry->number, text);
     watch_event(w, r);
-    if (r->entry->number == EVENT_TRANSFER_FAILED)
-        note_suspicion(n);
     if (r->entry->number == EVENT_ASSOCIATION_OPENED)
         sim_pki_watch(n, number_field(r, "association"));
     sim_trip_event(n, r);

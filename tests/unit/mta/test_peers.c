@@ -12,6 +12,8 @@
 #define INTERNAL_TRACE_TYPE_EXPLICIT "\xa0\x03\x02\x01\x26"
 
 static const struct letter to_bob = {.recipients = {BOB}};
+static const struct mta_peer neighbour = {
+    .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
 static const struct mta_failed refused = {.what = MTA_FAIL_RETRY,
                                           .delay_ms = 1000,
                                           .max_attempts = 2,
@@ -123,8 +125,6 @@ static struct slice next(struct bench *b, const struct mta_peer *peer, struct mt
  * no more than that. */
 static void unreadable_extensions_are_left_out(void **state)
 {
-    const struct mta_peer neighbour = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
     const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     struct bench *b = *state;
     struct mta_out *out;
@@ -147,8 +147,6 @@ static void unreadable_extensions_are_left_out(void **state)
 /* It crashed over the first one: the next has all extensions, and shows that they can be read. */
 static void one_refusal_tells_nothing_of_the_peer(void **state)
 {
-    const struct mta_peer neighbour = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
     const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     struct bench *b = *state;
     struct mta_out *out;
@@ -170,15 +168,13 @@ static void one_refusal_tells_nothing_of_the_peer(void **state)
 /* A peer that ends the association over each of many: the next one is tried without. */
 static void a_long_queue_waits_for_no_single_message(void **state)
 {
-    const struct mta_peer neighbour = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
     const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     struct bench *b = *state;
     struct mta_out *out;
 
-    for (int i = 0; i < 3; i++)
+    for (int i = 0; i < 5; i++)
         relay(b);
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 4; i++) {
         assert_true(holds(next(b, &neighbour, &out), trace));
         mta_out_failed(&out, &hung_up);
     }
@@ -187,18 +183,30 @@ static void a_long_queue_waits_for_no_single_message(void **state)
     assert_true(bench_has_event(b, 20140));
 }
 
+static void a_peer_that_goes_down_has_refused_nothing(void **state)
+{
+    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
+    struct bench *b = *state;
+    struct mta_out *out;
+
+    for (int i = 0; i < 8; i++) {
+        relay(b);
+        assert_true(holds(next(b, &neighbour, &out), trace));
+        mta_out_failed(&out, &hung_up);
+        mta_queue_of(b->mta, TO_PARIS)->open_failures++;
+    }
+}
+
 static void transfers_that_end_together_are_one_refusal(void **state)
 {
-    const struct mta_peer neighbour = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
     struct bench *b = *state;
-    struct mta_out *out[3];
+    struct mta_out *out[4];
 
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 4; i++) {
         relay(b);
         next(b, &neighbour, &out[i]);
     }
-    for (int i = 0; i < 3; i++)
+    for (int i = 0; i < 4; i++)
         mta_out_failed(&out[i], &hung_up);
     relay(b);
     assert_true(holds(next(b, &neighbour, out), SLICE_LIT(INTERNAL_TRACE_TYPE)));
@@ -209,8 +217,6 @@ static void transfers_that_end_together_are_one_refusal(void **state)
 /* Who has taken them once refuses something else. */
 static void a_refusal_is_not_always_about_extensions(void **state)
 {
-    const struct mta_peer neighbour = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
     const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     struct bench *b = *state;
     struct mta_out *out;
@@ -268,23 +274,77 @@ static void what_may_have_arrived_goes_again_in_the_same_octets(void **state)
     mta_out_sent(&out);
 }
 
-/* A peer that hangs up over extensions gets them twice, then none. */
-static void who_hangs_up_twice_does_not_have_it(void **state)
+/* A peer that hangs up over extensions gets them four times, then none. That needs no more of
+ * max-transfer-retries than the default, and one transfer-interval. */
+static void who_always_hangs_up_does_not_have_it(void **state)
 {
-    const struct mta_peer neighbour = {
-        .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
     const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
+    struct mta_failed slowly = hung_up;
     struct bench *b = *state;
     struct mta_out *out;
     struct slice first;
 
+    slowly.max_attempts = 2;
+    slowly.delay_ms = 600 * 1000;
     relay(b);
     first = next(b, &neighbour, &out);
     assert_true(holds(first, trace));
     mta_out_failed(&out, &hung_up);
-    assert_same_again(b, &neighbour, first, &hung_up);
-    bench_advance(b, 2000);
+    for (int i = 0; i < 3; i++) {
+        bench_advance(b, 10 * 1000);
+        assert_same_again(b, &neighbour, first, &slowly);
+    }
+    bench_advance(b, slowly.delay_ms + 1000);
     assert_false(holds(next(b, &neighbour, &out), trace));
+    mta_out_sent(&out);
+    assert_true(bench_has_event(b, 20140));
+}
+
+/* An abandoned transfer stores nothing, like a crash in the midst of it. */
+static struct slice assert_same_after_crash(struct bench *b, const struct mta_peer *peer)
+{
+    struct mta_out *out;
+    const struct slice first = next(b, peer, &out);
+
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_ABANDON, .text = "crash"});
+    bench_restart(b);
+    assert_slice(next(b, peer, &out), first);
+    mta_out_sent(&out);
+    bench_settle(b);
+    return first;
+}
+
+static void a_crash_changes_no_copy(void **state)
+{
+    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
+    const struct slice explicit = SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT);
+    struct mta_peer peer = neighbour;
+    struct bench *b = *state;
+    struct mta_out *out;
+
+    peer.adapt_domain = true;
+    mta_queue_of(b->mta, TO_PARIS)->seen.reads = MTA_READS_EXPLICIT;
+    relay(b);
+    assert_true(holds(assert_same_after_crash(b, &peer), explicit));
+    relay(b); /* learnt while it waits */
+    mta_queue_of(b->mta, TO_PARIS)->seen.elsewhere = true;
+    assert_false(holds(assert_same_after_crash(b, &peer), trace));
+    relay(b); /* only suspected */
+    next(b, &peer, &out);
+    mta_out_failed(&out, &refused);
+    bench_advance(b, 2000);
+    assert_false(holds(assert_same_after_crash(b, &peer), trace));
+}
+
+static void known_traits_cost_no_commit(void **state)
+{
+    struct bench *b = *state;
+    struct mta_out *out;
+
+    mta_queue_of(b->mta, TO_PARIS)->seen.reads = MTA_READS_EXPLICIT;
+    relay(b);
+    out = bench_open(b, TO_PARIS, &neighbour);
+    assert_non_null(out);
     mta_out_sent(&out);
 }
 
@@ -347,10 +407,10 @@ static void the_extra_hour_ends_with_the_doubt(void **state)
 
 static void extensions_are_sent_as_the_peer_sends_them(void **state)
 {
-    const struct mta_peer neighbour = {.same_domain = true,
-                                       .internal_trace = P1_INTERNAL_ALL,
-                                       .adapt_extensions = true,
-                                       .adapt_domain = true};
+    const struct mta_peer peer = {.same_domain = true,
+                                  .internal_trace = P1_INTERNAL_ALL,
+                                  .adapt_extensions = true,
+                                  .adapt_domain = true};
     struct bench *b = *state;
     struct mta_queue *paris = mta_queue_of(b->mta, TO_PARIS);
     struct mta_out *out;
@@ -358,14 +418,14 @@ static void extensions_are_sent_as_the_peer_sends_them(void **state)
 
     paris->seen.reads = MTA_READS_EXPLICIT;
     relay(b);
-    octets = next(b, &neighbour, &out);
+    octets = next(b, &peer, &out);
     assert_true(holds(octets, SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT)));
     assert_false(holds(octets, SLICE_LIT(INTERNAL_TRACE_TYPE)));
     bench_decode(b, octets);
     mta_out_sent(&out);
     paris->seen.elsewhere = true; /* no concern of another domain */
     relay(b);
-    assert_false(holds(next(b, &neighbour, &out), SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT)));
+    assert_false(holds(next(b, &peer, &out), SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT)));
     mta_out_sent(&out);
 }
 
@@ -405,7 +465,11 @@ int main(void)
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(what_may_have_arrived_goes_again_in_the_same_octets,
                                         bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(who_hangs_up_twice_does_not_have_it, bench_setup,
+        cmocka_unit_test_setup_teardown(a_peer_that_goes_down_has_refused_nothing, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(a_crash_changes_no_copy, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(known_traits_cost_no_commit, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(who_always_hangs_up_does_not_have_it, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_copy_of_1984_stays_one, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(the_extra_hour_ends_with_the_doubt, bench_setup,
