@@ -3,6 +3,7 @@
 #pragma once
 
 #include "control/control.h"
+#include "store/ahead.h"
 
 enum {
     CONTROL_ARENA = 128 * 1024 * 1024, /* of one request: a decoded envelope */
@@ -54,6 +55,8 @@ void control_print_rest(const json_t *members, struct buf *out);
 typedef json_t *control_element_fn(struct control *c, const struct conf_object *object);
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
                           struct admin_reply *reply);
+/* Of so many items that are left, those of the next portion: at most STORE_PORTION_MAX. */
+size_t control_portion(const struct control *c, size_t left);
 /* Adds those of one portion of items to the batch that are not recent. True: it is being read, wait
  * for its done(). */
 bool control_prefetch(struct control *c, struct store_prefetch *batch, const int64_t *items,

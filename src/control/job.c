@@ -7,13 +7,15 @@
 #include "control/queue.h"
 
 #include "base/error.h"
+#include "mta/home.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
 enum {
     JOBS_MAX = 32,
-    PENDING_MAX = 4 * 1024 * 1024, /* pause while more octets wait for the disk */
+    PENDING_MAX = 4 * 1024 * 1024,              /* pause while more octets wait for the disk */
+    SHARED_WAITING_MAX = 2 * STORE_PORTION_MAX, /* commits; the node's beat waits behind them */
     BEHIND_MS = 20,
     KEPT_MS = 5 * 60 * 1000, /* a selection, or a job that has ended */
 };
@@ -204,12 +206,18 @@ void job_select(struct job *job, const json_t *ids)
 
 /* ---- passes over the items ------------------------------------------------------------------- */
 
+static void count_refusal(struct job *job, const char *why)
+{
+    count_one(job->refused, why);
+    job->failed++;
+}
+
 static void count_result(struct job *job, int result)
 {
     if (result)
-        count_one(job->refused, control_order_refusal(&job->order, result));
-    job->failed += result != X4_OK;
-    job->done += result == X4_OK;
+        count_refusal(job, control_order_refusal(&job->order, result));
+    else
+        job->done++;
 }
 
 static void on_carried_out(void *ctx, int result)
@@ -224,7 +232,16 @@ static void on_moved(void *ctx, int result)
     resume(ctx);
 }
 
-/* True: a callback follows. */
+/* Of an item that is not in memory. */
+static bool has_moved(const struct job *job, int64_t id)
+{
+    const struct mta_queue *queue;
+
+    return job->c->roster && control_find_queue_of(job->c, id, &queue) == X4_OK &&
+           !(queue && mta_queue_is_loaded(queue));
+}
+
+/* True: a callback follows. Nothing is done or counted if that stalls the MTA. */
 static bool treat(struct job *job, struct job_item *entry)
 {
     struct mta *mta = control_mta(job->c);
@@ -240,13 +257,16 @@ static bool treat(struct job *job, struct job_item *entry)
     if (job->state == JOB_UNDOING)
         return entry->held && mta_undo_hold(mta, entry->id, moved) == X4_OK;
     if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* a later release prevails */
-        count_one(job->refused, "it was not held when the delay ended");
-        job->failed++;
+        count_refusal(job, "it was not held when the delay ended");
+        return false;
+    }
+    if (!item && has_moved(job, entry->id)) {
+        count_refusal(job, "its queue has moved to another node; repeat the order");
         return false;
     }
     job->order.item = entry->id;
     error = control_order(job->c, &job->order, (struct mta_done){on_carried_out, job, job->user});
-    if (error)
+    if (error && !mta_is_stalled(mta))
         count_result(job, error);
     return !error;
 }
@@ -254,21 +274,28 @@ static bool treat(struct job *job, struct job_item *entry)
 static void treat_portion(struct job *job)
 {
     struct store_prefetch batch = {.done = on_read, .ctx = job};
-    int64_t ids[CONTROL_AT_ONCE] = {0};
+    const struct mta *mta = control_mta(job->c);
+    int64_t ids[STORE_PORTION_MAX] = {0};
     size_t count = 0;
 
-    for (; count < CONTROL_AT_ONCE && job->at + count < job->count; count++)
+    for (; count < control_portion(job->c, job->count - job->at); count++)
         ids[count] = items_of(job)[job->at + count].id;
     job->reading = job->fetched = !job->fetched && control_prefetch(job->c, &batch, ids, count);
     job->waiting += job->reading;
     if (job->reading)
         return;
     job->c->envelopes = 0;
-    for (size_t i = 0; i < count && job->c->envelopes < CONTROL_PORTION; i++) {
+    store_begin_portion(control_store(job->c), ids, count);
+    for (size_t i = 0; i < count && job->c->envelopes < CONTROL_PORTION && !mta_is_stalled(mta);
+         i++) {
+        bool begun;
+
         job->waiting++;
-        if (!treat(job, &items_of(job)[job->at++]))
-            job->waiting--;
+        begun = treat(job, &items_of(job)[job->at]);
+        job->waiting -= !begun;
+        job->at += begun || !mta_is_stalled(mta);
     }
+    store_end_portion(control_store(job->c));
     continue_in(job, 0);
 }
 
@@ -285,13 +312,20 @@ static void end_pass(struct job *job)
     job_drop(job);
 }
 
+static bool is_store_behind(const struct job *job)
+{
+    return store_pending(control_store(job->c)) > PENDING_MAX ||
+           (job->c->roster && job->waiting > SHARED_WAITING_MAX) ||
+           mta_is_stalled(control_mta(job->c));
+}
+
 static void pass_on(struct job *job)
 {
     if (job->reading || (job->at == job->count && job->waiting))
         return;
     if (job->at == job->count)
         end_pass(job);
-    else if (store_pending(control_store(job->c)) > PENDING_MAX)
+    else if (is_store_behind(job))
         continue_in(job, BEHIND_MS);
     else
         treat_portion(job);

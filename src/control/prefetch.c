@@ -4,10 +4,19 @@
 
 #include <stdlib.h>
 
+/* With a database it is round trips that take the time. So portions are larger, and are fetched by
+ * store_begin_portion() alone: another thread's reads would only add to them. */
+size_t control_portion(const struct control *c, size_t left)
+{
+    const size_t most = c->roster ? STORE_PORTION_MAX : CONTROL_AT_ONCE;
+
+    return left < most ? left : most;
+}
+
 bool control_prefetch(struct control *c, struct store_prefetch *batch, const int64_t *items,
                       size_t count)
 {
-    for (size_t i = 0; i < count && i < CONTROL_AT_ONCE; i++) {
+    for (size_t i = 0; !c->roster && i < count && i < CONTROL_AT_ONCE; i++) {
         const struct mta_item *item = mta_find_item(control_mta(c), items[i]);
 
         if (item && !store_is_recent(control_store(c), item->object_id)) {

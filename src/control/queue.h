@@ -21,10 +21,10 @@ struct control_search {
     int64_t now_ms;
     struct mta_walk walk;
     bool walked;
-    bool unanswered;                  /* by a shared store: an item could not be judged */
-    size_t tests;                     /* of addresses, in this step */
-    struct buf unread;                /* id_heap of the items that have to be read */
-    int64_t portion[CONTROL_AT_ONCE]; /* the next of them, which are read ahead together */
+    bool unanswered;                    /* by a shared store: an item could not be judged */
+    size_t tests;                       /* of addresses, in this step */
+    struct buf unread;                  /* id_heap of the items that have to be read */
+    int64_t portion[STORE_PORTION_MAX]; /* the next of them, which are read ahead together */
     size_t portion_at, portion_count;
 
     /* The item that is being tested. With many recipients, that takes several steps. */
@@ -59,6 +59,8 @@ const char *control_rank_name(enum mta_rank rank);
 
 /* ---- queue_item.c ---------------------------------------------------------------------------- */
 
+/* By the store, so also for an item of another home. *out NULL: this node knows no such queue. */
+int control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out);
 /* A row of the list. NULL: it cannot be read. */
 json_t *control_item_json(struct control *c, const struct mta_item *item);
 

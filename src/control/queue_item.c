@@ -213,3 +213,18 @@ json_t *control_item_json(struct control *c, const struct mta_item *item)
     arena_free(&arena);
     return out;
 }
+
+int control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out)
+{
+    struct store_item row;
+    struct arena arena;
+    const char *dn;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    error = store_get_item(control_store(c), item, &arena, &row);
+    dn = error ? NULL : arena_str(&arena, row.queue);
+    *out = dn ? mta_find_queue(control_mta(c), dn) : NULL;
+    arena_free(&arena);
+    return error;
+}

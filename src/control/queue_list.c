@@ -112,19 +112,20 @@ static bool list_on(void *ctx, struct buf *out)
     struct listing *l = ctx;
     struct control *c = l->search.c;
     struct store_prefetch batch = {.done = control_resume, .ctx = l->reply};
-    int64_t ids[CONTROL_AT_ONCE] = {0};
+    int64_t ids[STORE_PORTION_MAX] = {0};
     size_t count = 0;
 
     if (!l->searched) {
         search_on(l, out);
         return true;
     }
-    for (; count < CONTROL_AT_ONCE && l->printed + count < l->count; count++)
+    for (; count < control_portion(c, l->count - l->printed); count++)
         ids[count] = l->best[l->printed + count].id;
     l->fetching = !l->fetching && control_prefetch(c, &batch, ids, count);
     if (l->fetching)
         return true;
     c->envelopes = 0;
+    store_begin_portion(control_store(c), ids, count);
     for (size_t i = 0; i < count && c->envelopes < CONTROL_PORTION; i++, l->printed++) {
         const struct mta_item *item = mta_find_item(control_mta(c), ids[i]);
         json_t *row = item ? control_item_json(c, item) : NULL;
@@ -138,6 +139,7 @@ static bool list_on(void *ctx, struct buf *out)
         if (row)
             control_print(row, &l->any, out);
     }
+    store_end_portion(control_store(c));
     if (l->printed < l->count)
         buf_u8(out, ' ');
     else

@@ -211,9 +211,13 @@ static void judge_portion(void *ctx)
     struct control_search *s = ctx;
 
     s->c->envelopes = 0;
+    if (!s->texts)
+        store_begin_portion(control_store(s->c), s->portion + s->portion_at,
+                            s->portion_count - s->portion_at);
     while (s->portion_at < s->portion_count && s->c->envelopes < CONTROL_PORTION &&
            read_and_judge(s, s->portion[s->portion_at]))
         s->portion_at++;
+    store_end_portion(control_store(s->c));
 }
 
 static enum control_step read_some(struct control_search *s, struct store_prefetch *batch)
@@ -226,7 +230,7 @@ static enum control_step read_some(struct control_search *s, struct store_prefet
     if (!s->unread.len)
         return CONTROL_DONE;
     s->portion_at = s->portion_count = 0;
-    while (s->unread.len && s->portion_count < CONTROL_AT_ONCE)
+    while (s->unread.len && s->portion_count < control_portion(s->c, SIZE_MAX))
         s->portion[s->portion_count++] = id_heap_pop(&s->unread);
     return control_prefetch(s->c, batch, s->portion, s->portion_count) ? CONTROL_WAITS
                                                                        : CONTROL_GOES_ON;

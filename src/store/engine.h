@@ -211,6 +211,8 @@ struct engine_shared_ops {
     int (*look_now)(struct engine *engine, struct arena *arena, struct store_look *out);
     void (*set_upkeep)(struct engine *engine, bool ours);
     void (*will_read)(struct engine *engine, int64_t item_id, int64_t object_id); /* or NULL */
+    /* Or NULL. Replaces the last portion. */
+    void (*set_portion)(struct engine *engine, const int64_t *item_ids, size_t count);
     int (*scan_queue)(struct engine *engine, const struct store_page *page, store_queued_fn *each,
                       void *ctx);
     int (*scan_ids)(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,

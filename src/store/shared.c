@@ -171,6 +171,17 @@ void store_will_read(struct store *store, int64_t item_id, int64_t object_id)
         ops_of(store)->will_read(store->engine, item_id, object_id);
 }
 
+void store_begin_portion(struct store *store, const int64_t *item_ids, size_t count)
+{
+    if (ops_of(store) && ops_of(store)->set_portion)
+        ops_of(store)->set_portion(store->engine, item_ids, count);
+}
+
+void store_end_portion(struct store *store)
+{
+    store_begin_portion(store, NULL, 0);
+}
+
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
                      void *ctx)
 {

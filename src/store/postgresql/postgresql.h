@@ -3,6 +3,7 @@
  * own, and a thread: the store's writer, its caller, and two of the engine. */
 #pragma once
 
+#include "store/ahead.h"
 #include "store/database.h"
 #include "store/postgresql/group.h"
 #include "store/postgresql/schema.h"
@@ -59,6 +60,11 @@ struct pg_reader {
     struct pg_copy copies[PG_COPIES];
     int64_t used;      /* copies, since the last were fetched */
     int64_t announced; /* the object of store_will_read(), until its item is read */
+    struct {
+        PGresult *rows; /* holds the octets */
+        struct store_queued queued[STORE_PORTION_MAX];
+        size_t count;
+    } portion;
 };
 
 struct pg_thread {
@@ -134,6 +140,9 @@ void pg_leave(struct engine_pg *e);
 
 /* ---- ahead.c ---- */
 void pg_will_read(struct engine *engine, int64_t item_id, int64_t object_id);
+void pg_set_portion(struct engine *engine, const int64_t *item_ids, size_t count);
+/* By the id of either; the other is 0. NULL: it is not in the portion. */
+const struct store_queued *pg_in_portion(struct engine *engine, int64_t item_id, int64_t object_id);
 /* NULL: there is none that is up to date. */
 struct pg_copy *pg_find_copy(struct engine_pg *e, int64_t object_id);
 void pg_drop_copy(struct pg_reader *reader, int64_t object_id);

@@ -46,8 +46,11 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
         {"i", "SELECT " PG_REPEATED ", envelope FROM objects WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
     const struct pg_copy *copy = announced_copy(engine);
+    const struct store_queued *fetched = pg_in_portion(engine, 0, id);
 
-    if (copy && copy->object->id == id) {
+    if (fetched) {
+        c.error = record_copy(&record_object, arena, &fetched->object, out);
+    } else if (copy && copy->object->id == id) {
         *out = *copy->object;
         out->content = SLICE_NONE;
         c.error = record_copy(&record_object, arena, out, out);
@@ -79,9 +82,12 @@ int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct s
     static const struct pg_scan get = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
     const struct pg_copy *copy = announced_copy(engine);
+    const struct store_queued *fetched = pg_in_portion(engine, id, 0);
 
     pg_of(engine)->reader.announced = 0;
-    if (copy && copy->item->id == id) {
+    if (fetched) {
+        c.error = record_copy(&record_item, arena, &fetched->item, out);
+    } else if (copy && copy->item->id == id) {
         c.error = record_copy(&record_item, arena, copy->item, out);
     } else if (pg_find(&c)) {
         *out = item_of(&c.row);
@@ -139,19 +145,23 @@ int pg_scan_queue(struct engine *engine, const struct store_page *page, store_qu
     return give_queued(pg_cursor(engine, &scan, values), each, ctx);
 }
 
+int pg_id_array(struct buf *out, const int64_t *ids, size_t count)
+{
+    buf_init(out, TXN_OCTETS_MAX);
+    pg_array_begin(out, 'I', count);
+    for (size_t i = 0; i < count; i++)
+        pg_array_add(out, 'I', (union pg_value){ids[i]});
+    return out->error;
+}
+
 int pg_scan_ids(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,
                 void *ctx)
 {
     static const struct pg_scan scan = {
         {"I", "SELECT " PG_QUEUED " FROM items WHERE id = ANY ($1)"}};
     struct buf array;
-    int rc;
+    int rc = pg_id_array(&array, ids, count);
 
-    buf_init(&array, TXN_OCTETS_MAX);
-    pg_array_begin(&array, 'I', count);
-    for (size_t i = 0; i < count; i++)
-        pg_array_add(&array, 'I', (union pg_value){ids[i]});
-    rc = array.error;
     if (!rc)
         rc = give_queued(pg_cursor(engine, &scan, PG_VALUES({.b = buf_view(&array)})), each, ctx);
     buf_free(&array);

@@ -36,6 +36,8 @@ int pg_end(struct pg_cursor *c);
 /* For a statement of one row: as pg_next(), but without a row the error is X4_ENOTFOUND. */
 bool pg_find(struct pg_cursor *c);
 
+/* Makes a parameter of type 'I', which is to be freed also after an error. */
+int pg_id_array(struct buf *out, const int64_t *ids, size_t count);
 /* Takes the columns PG_QUEUED. */
 struct store_queued pg_queued_of(struct pg_row *row);
 

@@ -298,6 +298,30 @@ static void a_queue_is_read_ahead_but_never_out_of_date(void **state)
     assert_in_range(engine_of(a)->reader.line.sent - commands, 1, 10);
 }
 
+static void a_portion_is_one_round_trip_and_is_not_kept(void **state)
+{
+    const int64_t ids[] = {9, 2, 5, 77};
+    struct store_item item = make_item(2, 2);
+    struct store_object object;
+    uint64_t commands;
+
+    (void)state;
+    COMMIT_OK(a, put_messages(txn, 1, 10));
+    store_begin_portion(a->store, ids, 4);
+    commands = engine_of(a)->reader.line.sent;
+    for (size_t i = 0; i < 3; i++) {
+        assert_int_equal(store_get_item(a->store, ids[i], &a->arena, &item), X4_OK);
+        assert_int_equal(store_get_object(a->store, item.object_id, &a->arena, &object), X4_OK);
+        assert_int_equal(object.id, ids[i]);
+        assert_true(slice_eq(object.envelope, make_object(a, ids[i], NULL).envelope));
+    }
+    assert_int_equal(engine_of(a)->reader.line.sent, commands);
+    assert_int_equal(store_get_item(a->store, 77, &a->arena, &item), X4_ENOTFOUND);
+    store_end_portion(a->store);
+    COMMIT_OK(a, store_end_item(txn, 2, 2));
+    assert_int_equal(store_get_item(a->store, 2, &a->arena, &item), X4_ENOTFOUND);
+}
+
 static int64_t rows_read(void)
 {
     static const struct pg_statement flush = {"", "SELECT pg_stat_force_next_flush()"};
@@ -317,6 +341,8 @@ static void use_message(int64_t id)
     COMMIT_OK(a, store_put_item(txn, &item); store_set_item(txn, &item));
     COMMIT_OK(a, store_put_delivery(txn, &delivery); store_end_item(txn, id, id));
     store_will_read(a->store, item.id, id);
+    store_begin_portion(a->store, &item.id, 1);
+    store_end_portion(a->store);
     store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
     COMMIT_OK(a, store_end_delivery(txn, id, id); store_delete_item(txn, item.id, id));
 }
@@ -456,6 +482,7 @@ int main(int argc, char **argv)
         ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
         ON_SERVER(a_queue_is_read_ahead_but_never_out_of_date),
+        ON_SERVER(a_portion_is_one_round_trip_and_is_not_kept),
         ON_SERVER(space_comes_back_although_the_files_stay_long),
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
