@@ -423,7 +423,7 @@ static void look_on(void *ctx)
         ch->committing = !ch->dry_run;
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
-        else if (ch->prepared->needs_survey && mta_item_count(ch->c->p.mta) > 0)
+        else if (ch->prepared->needs_survey && (ch->c->roster || mta_item_count(ch->c->p.mta) > 0))
             survey_routes(ch);
         else
             answer(ch);

@@ -3,6 +3,8 @@
 
 #include "base/error.h"
 #include "mta/foresee.h"
+#include "mta/home.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 
@@ -19,7 +21,10 @@ struct route_survey {
     int64_t *ids;
     size_t count, total; /* of ids; of all routed items */
     bool searching;
-    size_t at, fetched; /* of ids: examined, read from the disk */
+    const struct mta_queue *other; /* the next queue to look for in the store, */
+    struct store_place after;      /* from here */
+    size_t of_other;               /* ids so far */
+    size_t at, fetched;            /* of ids: examined, read from the disk */
     bool reading;
     struct io_timer *timer; /* NULL: it was freed while reading */
     json_t *result;
@@ -46,8 +51,39 @@ static void collect(void *ctx, const struct mta_item *item)
 {
     struct route_survey *s = ctx;
 
-    if (mta_item_is_routed(control_mta(s->c), item) && s->total++ < EXAMINED)
+    if (mta_queue_is_loaded(item->queue) && mta_item_is_routed(control_mta(s->c), item) &&
+        s->total++ < EXAMINED)
         s->ids[s->count++] = item->id;
+}
+
+static bool collect_stored(void *ctx, const struct store_queued *queued)
+{
+    struct route_survey *s = ctx;
+
+    s->after = store_place_of(queued);
+    s->ids[s->count++] = queued->item.id;
+    s->of_other++;
+    return s->count < EXAMINED;
+}
+
+/* One page of a queue that has another home. */
+static void collect_other(struct route_survey *s)
+{
+    enum { PAGE = 1000 };
+    const struct store_page page = {slice_str(s->other->dn), s->after, PAGE};
+    const bool wanted = *s->other->dn == '/' && !mta_queue_is_loaded(s->other);
+    const size_t before = s->count, told = wanted ? mta_queue_length(s->other) : 0;
+    bool cut_short = s->count == EXAMINED;
+
+    if (wanted && !cut_short)
+        cut_short =
+            store_scan_queue(control_store(s->c), &page, collect_stored, s) || s->count == EXAMINED;
+    if (!cut_short && s->count - before == PAGE)
+        return;
+    s->total += cut_short && told > s->of_other ? told : s->of_other;
+    s->other = mta_next_queue(control_mta(s->c), s->other);
+    s->after = (struct store_place){.id = 0};
+    s->of_other = 0;
 }
 
 struct route_survey *route_survey_new(struct control *c, struct mta_settings *settings)
@@ -58,6 +94,7 @@ struct route_survey *route_survey_new(struct control *c, struct mta_settings *se
         return NULL;
     *s = (struct route_survey){
         .c = c, .settings = settings, .walk = {.each = collect, .ctx = s}, .searching = true};
+    s->other = c->roster ? mta_next_queue(control_mta(c), NULL) : NULL;
     s->ids = calloc(EXAMINED, sizeof(*s->ids));
     s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
     if (!s->result || !s->ids)
@@ -150,13 +187,15 @@ static void examine_some(struct route_survey *s)
     if (s->at == s->fetched) {
         struct store_prefetch batch = {.done = items_read, .ctx = s};
 
-        s->fetched += left < CONTROL_AT_ONCE ? left : CONTROL_AT_ONCE;
+        s->fetched += control_portion(s->c, left);
         s->reading = control_prefetch(s->c, &batch, s->ids + s->at, s->fetched - s->at);
     }
+    store_begin_portion(control_store(s->c), s->ids + s->at, s->fetched - s->at);
     while (!s->reading && s->at < s->fetched && foresight.octets < CONTROL_PORTION) {
         if (mta_foresee(control_mta(s->c), s->ids[s->at++], &foresight))
             count_up(s->result, "not-examined", 1);
     }
+    store_end_portion(control_store(s->c));
 }
 
 int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **result)
@@ -165,6 +204,8 @@ int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **r
     s->timer = timer;
     if (s->searching) {
         s->searching = mta_walk_step(control_mta(s->c), &s->walk);
+    } else if (s->other) {
+        collect_other(s);
     } else if (s->at < s->count) {
         examine_some(s);
     } else {

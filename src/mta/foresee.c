@@ -43,13 +43,12 @@ static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct 
     return true;
 }
 
-int mta_foresee(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight *foresight)
 {
-    struct mta_item *item = mta_find_item(mta, id);
     struct mta_work *w;
     int error;
 
-    if (!item || !mta_item_is_routed(mta, item))
+    if (!mta_item_is_routed(mta, item))
         return X4_OK;
     error = mta_work_load(mta, item, &w);
     if (error)
@@ -63,4 +62,34 @@ int mta_foresee(struct mta *mta, int64_t id, struct mta_foresight *foresight)
     error = w->error;
     mta_work_free(&w);
     return error;
+}
+
+/* An item of another home is not in memory, so its row stands in for it. */
+static int foresee_stored(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+{
+    struct mta_item item = {.id = id};
+    struct store_item row;
+    struct arena arena;
+    const char *dn;
+    int error;
+
+    arena_init(&arena, MTA_ARENA);
+    error = store_get_item(mta->store, id, &arena, &row);
+    if (!error && (dn = arena_str(&arena, row.queue)) != NULL) {
+        item.object_id = row.object_id;
+        item.queue = mta_find_queue(mta, dn);
+    }
+    arena_free(&arena);
+    if (item.queue)
+        return foresee(mta, &item, foresight);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+int mta_foresee(struct mta *mta, int64_t id, struct mta_foresight *foresight)
+{
+    struct mta_item *item = mta_find_item(mta, id);
+
+    if (item)
+        return foresee(mta, item, foresight);
+    return mta->cluster ? foresee_stored(mta, id, foresight) : X4_OK;
 }
