@@ -47,8 +47,9 @@ static bool is_gone(json_t *node, struct arena *arena, struct finding *f)
         .alarm = true,
         .part = arena_str(arena, slice_str(name)),
         .headline = "A node is gone",
-        .text = arena_printf(arena, "%s has failed, and the others have taken over. Start it again",
-                             name),
+        .text = arena_printf(
+            arena, "%s has failed, and the others have taken over. Start it again, or forget it",
+            name),
         .count = 1,
         .offers = {{"cluster"}}};
     return f->text != NULL;

@@ -253,10 +253,16 @@ void control_node(void *ctx, const struct admin_query *query, struct admin_reply
         admin_reply_json(reply, this_node(ctx));
 }
 
+static void tell_order(const struct control *c, const char *node, const char *action,
+                       struct admin_reply *reply)
+{
+    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_NODE_ORDERED, EV_STR("node", node),
+              EV_STR("action", action), EV_STR("user", admin_reply_user(reply)));
+}
+
 static void drain(struct control *c, bool on, struct admin_reply *reply)
 {
-    LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_NODE_ORDERED, EV_STR("node", c->p.node),
-              EV_STR("action", on ? "drain" : "resume"), EV_STR("user", admin_reply_user(reply)));
+    tell_order(c, c->p.node, on ? "drain" : "resume", reply);
     mta_node_drain(c->p.mta, on);
     admin_reply_json(reply, this_node(c));
 }
@@ -271,4 +277,51 @@ void control_resume_node(void *ctx, const struct admin_query *query, struct admi
 {
     if (is_meant(ctx, query, reply))
         drain(ctx, false, reply);
+}
+
+/* False after an error reply. */
+static bool has_ended(const struct control *c, const char *name, struct admin_reply *reply)
+{
+    const struct roster_view *view = roster_view(c);
+    bool runs = strcmp(name, c->p.node) == 0, known = false;
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        if (strcmp(view->nodes[i].name, name) == 0) {
+            known = true;
+            runs |= !view->nodes[i].dead;
+        }
+    }
+    if (runs)
+        admin_reply_error(reply, X4_ESTATE, "node %s is running; stop it first", name);
+    else if (!known)
+        admin_reply_error(reply, X4_ENOTFOUND, "no node '%s' is known", name);
+    return known && !runs;
+}
+
+void control_forget_node(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control *c = ctx;
+    const struct roster_view *view = roster_view(c);
+    const char *name = text_of(query->params, "node");
+    struct control_wait *wait;
+    struct store_txn *txn;
+
+    if (!has_ended(c, name, reply))
+        return;
+    txn = store_begin(control_store(c));
+    wait =
+        txn ? control_wait_new(reply, json_pack("{s:s, s:s}", "node", name, "state", "forgotten"))
+            : NULL;
+    if (!wait) {
+        store_abandon(&txn);
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    for (size_t i = 0; i < view->node_count; i++) {
+        if (strcmp(view->nodes[i].name, name) == 0)
+            store_forget_node(txn, view->nodes[i].epoch);
+    }
+    store_tell(txn, STORE_NEWS_MISSED, 0, 0); /* rule 3, for a node that has never seen the row */
+    tell_order(c, name, "leave the list", reply);
+    store_commit(&txn, control_wait_done, wait);
 }

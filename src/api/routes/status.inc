@@ -11,6 +11,8 @@ CALL(GET, "/v1/node", VIEW, NONE, JSON, node, "One node: whether it is ready, an
 CALL(POST, "/v1/node/drain", OPERATE, NONE, JSON, drain_node,
      "Refuse calls, end associations, and give queues to other nodes", WHICH_NODE)
 CALL(POST, "/v1/node/resume", OPERATE, NONE, JSON, resume_node, "End draining", WHICH_NODE)
+CALL(DELETE, "/v1/node", OPERATE, NONE, JSON, forget_node,
+     "Take a node that is gone or stopped off the list", {"node", "string", "its name"})
 CALL(GET, "/v1/attention", VIEW, NONE, JSON, attention, "What needs an operator, worst first",
      NO_PARAMS)
 CALL(POST, "/v1/attention", OPERATE, JSON, JSON, attend,

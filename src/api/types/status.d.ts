@@ -226,6 +226,7 @@ declare namespace Api {
     'GET /v1/node': { answer: ClusterNode };
     'POST /v1/node/drain': { answer: ClusterNode };
     'POST /v1/node/resume': { answer: ClusterNode };
+    'DELETE /v1/node': { answer: { node: string; state: 'forgotten' } };
     'GET /v1/attention': { answer: Attention[] };
     /** take: true makes who asks the owner, false leaves it without one. */
     'POST /v1/attention': {

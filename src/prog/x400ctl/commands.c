@@ -85,6 +85,8 @@ const struct command commands[] = {
       {"no-wait", NULL, "return at once", NULL}}},
     {"node resume", "[NODE]", 0, 1, cmd_node_resume, "Put a drained node back into service",
      "x400ctl node resume", NONE},
+    {"node forget", "NODE", 1, 1, cmd_node_forget,
+     "Take a node that is gone or stopped off the list", "x400ctl node forget ex3", NONE},
     {"apply",
      "FILE",
      1,

@@ -98,7 +98,8 @@ enum { PATH_MAX_LEN = 8000 }; /* of a request */
 struct answer {
     long status; /* of HTTP; 0: there was none */
     struct buf body;
-    json_t *json; /* NULL: not JSON */
+    json_t *json;    /* NULL: not JSON */
+    bool incomplete; /* it lacks the part of a node */
 };
 
 struct upload {
@@ -248,7 +249,7 @@ command_fn cmd_queue_reroute, cmd_queue_priority;
 int order_as_job(struct ctl *ctl, const char *done);
 command_fn cmd_events_ack, cmd_events_explain;
 command_fn cmd_gateway_map, cmd_gateway_import;
-command_fn cmd_node_list, cmd_node_ready, cmd_node_drain, cmd_node_resume;
+command_fn cmd_node_list, cmd_node_ready, cmd_node_drain, cmd_node_resume, cmd_node_forget;
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;

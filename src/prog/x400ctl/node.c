@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* node: list, ready, drain, resume. */
+/* node: list, ready, drain, resume, forget. */
 #include "prog/x400ctl/ctl.h"
 
 #include "conf/directory.h"
@@ -125,6 +125,17 @@ int cmd_node_ready(struct ctl *ctl)
 int cmd_node_resume(struct ctl *ctl)
 {
     return expect_ready(ctl, "POST /v1/node/resume");
+}
+
+int cmd_node_forget(struct ctl *ctl)
+{
+    struct answer node;
+    int status = on_node(ctl, "DELETE /v1/node", &node);
+
+    if (status == EXIT_DONE)
+        status = finish(ctl, node.json, show_state);
+    answer_free(&node);
+    return status;
 }
 
 static int64_t seconds(void)
