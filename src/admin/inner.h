@@ -13,8 +13,9 @@ void admin_divert(struct admin *admin, admin_divert_fn *divert, void *ctx);
  * route is the path as api/routes.inc has it. NULL after an error reply. */
 json_t *admin_describe(struct admin_reply *reply);
 bool admin_described_flag(const json_t *request, const char *name);
-/* Finishes with JSON that is text already. */
-void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json);
+/* Finishes with JSON that is text already. incomplete: it lacks the part of a node. */
+void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json,
+                         bool incomplete);
 
 /* Handles such a request. admin_run() or admin_free() calls done. False: out of memory. */
 typedef void admin_answer_fn(void *ctx, unsigned status, struct slice json);

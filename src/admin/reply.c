@@ -70,9 +70,14 @@ void admin_reply_text(struct admin_reply *reply, const char *content_type, struc
     admin_reply_response(reply, MHD_HTTP_OK, copy_of(text), content_type);
 }
 
-void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json)
+void admin_reply_printed(struct admin_reply *reply, unsigned status, struct slice json,
+                         bool incomplete)
 {
-    admin_reply_response(reply, status, copy_of(json), "application/json");
+    struct MHD_Response *response = copy_of(json);
+
+    if (response && incomplete)
+        MHD_add_response_header(response, "X400-Incomplete", "yes");
+    admin_reply_response(reply, status, response, "application/json");
 }
 
 static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)

@@ -7,7 +7,7 @@
 #include "base/error.h"
 #include "cluster/post.h"
 #include "cluster/rules.h"
-#include "control/internal.h"
+#include "control/queue.h"
 #include "control/roster.h"
 #include "mta/home.h"
 #include "store/shared.h"
@@ -24,7 +24,7 @@ enum {
     NAME_SIZE = 128,
     FIRST_ERROR = 400, /* of HTTP */
     NOT_FOUND = 404,
-    SERVER_ERROR = 500,
+    CONFLICT = 409,
 };
 
 struct cluster {
@@ -49,6 +49,7 @@ struct round {
     bool at_home; /* the item was in the store when its home was asked */
 
     const struct part *missing; /* one without an answer */
+    bool incomplete;            /* a node was not asked, or its error was passed over */
     uint32_t shares;            /* less those that are expected */
     unsigned status;
     char *text;
@@ -62,7 +63,8 @@ struct inquiry {
     json_t *request;
     json_t *first; /* the answer of the first of two rounds */
     int64_t began;
-    int64_t job_id; /* if it makes one */
+    int64_t online_age; /* when this node last had its lease */
+    int64_t job_id;     /* if it makes one */
     struct round round;
 };
 
@@ -167,30 +169,25 @@ static const char *ask_all(struct inquiry *q)
         const bool other = !n->dead && n->figures.len && n->epoch != own_epoch(q->cl);
         const char *why = other ? ask(q, n->epoch) : NULL;
 
+        q->round.incomplete |= why != NULL;
         if (why && q->round.rule->audience != TO_ALL_AWAKE)
             trouble = why;
     }
     return trouble;
 }
 
-static int64_t home_of(const struct cluster *cl, const char *dn)
+static int64_t home_of(const struct mta_queue *queue)
 {
-    const struct mta_queue *queue = dn ? mta_find_queue(cl->mta, dn) : NULL;
-
     return queue ? mta_queue_home(queue) : 0;
 }
 
 static const char *ask_item_home(struct inquiry *q)
 {
-    struct store_item item;
-    struct arena arena;
-    int64_t home;
-    int error;
+    const struct mta_queue *queue;
+    const int error =
+        control_find_queue_of(q->cl->control, cluster_number(q->request, "id"), &queue);
+    const int64_t home = error ? own_epoch(q->cl) : home_of(queue);
 
-    arena_init(&arena, CONTROL_ARENA);
-    error = store_get_item(mta_store(q->cl->mta), cluster_number(q->request, "id"), &arena, &item);
-    home = error ? own_epoch(q->cl) : home_of(q->cl, arena_str(&arena, item.queue));
-    arena_free(&arena);
     q->round.at_home = !error;
     if (error && error != X4_ENOTFOUND)
         return NO_STORE;
@@ -199,7 +196,7 @@ static const char *ask_item_home(struct inquiry *q)
 
 static const char *ask_home(struct inquiry *q, const char *dn, const char *otherwise)
 {
-    const int64_t home = home_of(q->cl, *dn ? dn : otherwise);
+    const int64_t home = home_of(mta_find_queue(q->cl->mta, *dn ? dn : otherwise));
 
     return ask(q, home ? home : own_epoch(q->cl));
 }
@@ -261,7 +258,23 @@ static void begin_round(struct inquiry *q)
 /* Does this error of one node count although others have answered well? */
 static bool prevails(const struct rule *rule, unsigned status)
 {
-    return rule->audience == TO_ALL ? status >= SERVER_ERROR : rule->audience != TO_ALL_AWAKE;
+    if (rule->audience == TO_ALL)
+        return status != NOT_FOUND && status != CONFLICT;
+    return rule->audience != TO_ALL_AWAKE;
+}
+
+static bool is_worse(const struct rule *rule, unsigned status, unsigned than)
+{
+    return than && prevails(rule, status) != prevails(rule, than) ? prevails(rule, status)
+                                                                  : status > than;
+}
+
+static void blame(json_t *error, const char *node, const struct rule *rule)
+{
+    json_object_set_new(
+        error, "message",
+        json_sprintf("node %s: %s%s", node, cluster_text(error, "message"),
+                     rule->harmless ? "" : "; other nodes have carried out their part"));
 }
 
 /* On any thread. */
@@ -269,6 +282,7 @@ static void merge(void *ctx)
 {
     struct round *r = &((struct inquiry *)ctx)->round;
     json_t *good = json_object(), *bad = NULL, *merged;
+    const char *culprit = "";
     unsigned worst = 0;
 
     for (const struct part *p = r->parts; p < r->parts + r->count; p++) {
@@ -283,7 +297,8 @@ static void merge(void *ctx)
         } else if (status < FIRST_ERROR) {
             r->status = status;
             json_object_set_nocheck(good, p->node, body);
-        } else if (status > worst) {
+        } else if (is_worse(r->rule, status, worst)) {
+            culprit = p->node;
             worst = status;
             json_decref(bad);
             bad = json_incref(body);
@@ -291,9 +306,12 @@ static void merge(void *ctx)
         json_decref(answer);
     }
     if (!json_object_size(good) || (bad && prevails(r->rule, worst))) {
+        if (json_object_size(good))
+            blame(bad, culprit, r->rule);
         r->status = worst;
         merged = json_incref(bad);
     } else {
+        r->incomplete |= r->rule->audience == TO_ALL_AWAKE && (bad || r->missing);
         merged = r->rule->merge(good, r->request);
     }
     r->text = json_dumps(merged, JSON_COMPACT);
@@ -308,8 +326,11 @@ static void tell_missing(struct inquiry *q)
     char why[CONTROL_TEXT];
 
     if (part->letter.error)
-        snprintf(why, sizeof(why), "node %s cannot be asked: %s", part->node,
-                 x4_strerror(part->letter.error));
+        snprintf(why, sizeof(why), "node %s cannot be asked: %s%s", part->node,
+                 x4_strerror(part->letter.error),
+                 q->round.rule->harmless || q->round.count == 1
+                     ? ""
+                     : "; other nodes may have carried out their part");
     else
         snprintf(why, sizeof(why), "node %s has not answered%s", part->node,
                  q->round.rule->harmless ? "" : "; it may have carried out the order or not");
@@ -333,6 +354,7 @@ static void begin_second_round(struct inquiry *q)
     } else {
         end_round(q);
         q->began += age_of(q);
+        q->online_age = 0;
         begin_round(q);
     }
 }
@@ -347,7 +369,7 @@ static void conclude(void *ctx)
     list_push_back(&q->cl->inquiries, &q->link);
     if (q->cl->stopped) {
         fail(q, X4_EBUSY, "the MTA is stopping");
-    } else if (r->missing && r->rule->audience != TO_ALL_AWAKE) {
+    } else if (r->missing && (r->rule->audience != TO_ALL_AWAKE || !r->status)) {
         tell_missing(q);
     } else if (!r->text) {
         fail(q, X4_ENOMEM, "out of memory");
@@ -359,7 +381,7 @@ static void conclude(void *ctx)
     } else if (r->status < FIRST_ERROR && !q->first && cluster_takes_two(q->request)) {
         begin_second_round(q);
     } else {
-        admin_reply_printed(q->reply, r->status, slice_str(r->text));
+        admin_reply_printed(q->reply, r->status, slice_str(r->text), r->incomplete);
         end(q);
     }
 }
@@ -369,8 +391,8 @@ static bool is_worth_waiting(const struct inquiry *q, int64_t epoch)
     const struct roster_node *node = roster_living(q->cl->control, epoch);
 
     if (q->round.rule->audience != TO_ALL_AWAKE)
-        return (node || epoch == own_epoch(q->cl)) &&
-               age_of(q) < (is_cut_off(q->cl) ? SETTLE_MS : LONGEST_MS);
+        return (node || epoch == own_epoch(q->cl)) && age_of(q) < LONGEST_MS &&
+               age_of(q) < q->online_age + SETTLE_MS;
     return epoch == own_epoch(q->cl) || (node && !roster_is_silent(q->cl->control, node) &&
                                          !is_cut_off(q->cl) && age_of(q) < VIEW_MS);
 }
@@ -404,6 +426,8 @@ static void step(void *ctx)
 {
     struct inquiry *q = ctx;
 
+    if (!is_cut_off(q->cl))
+        q->online_age = age_of(q);
     if (q->round.parts)
         await_answers(q);
     else
@@ -438,7 +462,8 @@ static bool divert(void *ctx, const char *method, const char *route, struct admi
     struct cluster *cl = ctx;
     json_t *request;
 
-    if (is_cut_off(cl) && cluster_reads_store(route) && !control_store_answers(cl->control)) {
+    if (is_cut_off(cl) && cluster_needs_store(method, route) &&
+        !control_store_answers(cl->control)) {
         admin_reply_error(reply, X4_EBUSY, "%s", NO_STORE);
         return true;
     }

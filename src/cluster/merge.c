@@ -171,11 +171,12 @@ static int progress_of(const json_t *job)
                        cluster_text(job, "state"));
 }
 
-/* It is as far as its slowest part. */
+/* It is as far as its slowest part. Each part knows the size of the whole. */
 json_t *merge_job(json_t *answers, const json_t *request)
 {
     json_t *job = merge_sums(answers, request), *part, *slowest = NULL;
     const char *node;
+    json_int_t lost;
 
     json_object_foreach(answers, node, part)
     {
@@ -184,6 +185,14 @@ json_t *merge_job(json_t *answers, const json_t *request)
     }
     json_object_set(job, "state", json_object_get(slowest, "state"));
     json_object_set(job, "due-ms", json_object_get(slowest, "due-ms"));
+    json_object_del(job, "whole");
+    lost = cluster_number(slowest, "whole") - cluster_number(job, "of");
+    if (lost > 0) {
+        json_object_set(job, "of", json_object_get(slowest, "whole"));
+        json_object_set_new(json_object_get(job, "refused"),
+                            "its node no longer tells of this job; look at the queue",
+                            json_integer(lost));
+    }
     return job;
 }
 

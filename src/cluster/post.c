@@ -3,6 +3,7 @@
 
 #include "admin/inner.h"
 #include "base/error.h"
+#include "cluster/merge.h"
 #include "control/roster.h"
 #include "mta/home.h"
 #include "store/shared.h"
@@ -12,7 +13,10 @@
 
 enum {
     ANSWER_MAX = 64 * 1024 * 1024,
-    VALID_MS = 15000, /* of which the clocks of two working nodes may differ by 10 s */
+    SLICE_MAX = 256 * 1024,
+    MORE = '+',
+    VALID_MS = 15000,
+    KEPT_MS = 15000, /* an answer that no order asks for */
     SERVED_MAX = 1024,
 };
 
@@ -35,9 +39,24 @@ struct errand {
     struct post *post;
     int64_t id;
     uint32_t share;
-    int64_t until_ms;
-    bool unanswered; /* its answer could not be stored, and it must not be carried out again */
+
+    /* Of another node's: */
+    bool busy; /* a callback follows */
+    struct buf answer;
+    size_t stored;    /* octets of it */
+    int64_t asked_at; /* when its order was last seen; monotonic */
 };
+
+static int64_t now_of(const struct post *p)
+{
+    return mta_io(p->mta)->ops->now(mta_io(p->mta));
+}
+
+/* The store's, so that a node with a wrong clock can give and take orders. */
+static int64_t common_time(const struct post *p)
+{
+    return mta_wall(p->mta) - mta_node_skew_ms(p->mta);
+}
 
 static uint32_t checksum(const char *dn)
 {
@@ -147,7 +166,7 @@ static bool put_order(struct errand *e, int64_t to, json_t *request)
     struct store_txn *txn;
     char *text;
 
-    json_object_set_new(request, "until-ms", json_integer(mta_wall(mta) + VALID_MS));
+    json_object_set_new(request, "until-ms", json_integer(common_time(e->post) + VALID_MS));
     text = json_dumps(request, JSON_COMPACT);
     txn = text ? store_begin(mta_store(mta)) : NULL;
     if (txn)
@@ -159,13 +178,12 @@ static bool put_order(struct errand *e, int64_t to, json_t *request)
     return true;
 }
 
-void post_send(struct post *p, struct letter *l, json_t *request)
+static void send_letter(struct post *p, struct letter *l, json_t *request)
 {
     struct store *store = mta_store(p->mta);
     const int64_t id = store_new_id(store);
     struct errand *e = errand_new(p, id);
 
-    buf_init(&l->answer, ANSWER_MAX);
     if (e && (l->to == store_epoch(store) ? admin_perform(p->admin, request, answered_here, e)
                                           : put_order(e, l->to, request))) {
         l->id = id;
@@ -174,6 +192,28 @@ void post_send(struct post *p, struct letter *l, json_t *request)
         l->error = X4_ENOMEM;
         free(e);
     }
+}
+
+void post_send(struct post *p, struct letter *l, json_t *request)
+{
+    buf_init(&l->answer, ANSWER_MAX);
+    send_letter(p, l, request);
+}
+
+static void take_slice(struct post *p, struct letter *l, struct slice slice)
+{
+    const bool more = slice.len && slice.p[slice.len - 1] == MORE;
+    json_t *rest = more ? json_pack("{s:I}", "rest-of", (json_int_t)l->id) : NULL;
+
+    buf_slice(&l->answer, slice_sub(slice, 0, slice.len - more));
+    list_remove(&l->link);
+    l->id = 0;
+    l->error = l->answer.error;
+    if (rest && !l->error)
+        send_letter(p, l, rest);
+    json_decref(rest);
+    if (!l->id)
+        l->ended(l->ctx);
 }
 
 void post_recall(struct post *p, struct letter *l)
@@ -192,71 +232,109 @@ static void forget(struct errand *e)
 {
     e->post->served_count--;
     list_remove(&e->link);
+    buf_free(&e->answer);
     free(e);
 }
 
-static void answer_stored(void *ctx, int result)
+static bool is_at_last_slice(const struct errand *e)
+{
+    return e->answer.len - e->stored <= SLICE_MAX;
+}
+
+/* After an error the order is still there, and the next reading of it is the next attempt. */
+static void slice_stored(void *ctx, int result)
 {
     struct errand *e = ctx;
 
-    e->unanswered = true;
-    if (result == X4_OK)
+    e->busy = false;
+    if (result == X4_OK && is_at_last_slice(e))
         forget(e);
+    else if (result == X4_OK)
+        e->stored += SLICE_MAX;
+}
+
+static void store_slice(struct errand *e)
+{
+    const bool last = is_at_last_slice(e);
+    struct store_txn *txn;
+    struct buf slice;
+
+    buf_init(&slice, ANSWER_MAX);
+    buf_slice(&slice, slice_sub(buf_view(&e->answer), e->stored,
+                                last ? e->answer.len - e->stored : SLICE_MAX));
+    if (!last)
+        buf_u8(&slice, MORE);
+    txn = e->post->stopped || slice.error ? NULL : store_begin(mta_store(e->post->mta));
+    e->busy = txn != NULL;
+    if (txn) {
+        store_answer_order(txn, e->id, buf_view(&slice));
+        store_commit(&txn, slice_stored, e);
+    }
+    buf_free(&slice);
 }
 
 static void answer_order(void *ctx, unsigned status, struct slice body)
 {
     struct errand *e = ctx;
-    struct store_txn *txn = e->post->stopped ? NULL : store_begin(mta_store(e->post->mta));
-    struct buf answer;
 
-    if (!txn) {
-        answer_stored(e, X4_ENOMEM);
-        return;
-    }
-    buf_init(&answer, ANSWER_MAX);
-    print_answer(e, status, body, &answer);
-    store_answer_order(txn, e->id, buf_view(&answer));
-    store_commit(&txn, answer_stored, e);
-    buf_free(&answer);
+    print_answer(e, status, body, &e->answer);
+    store_slice(e);
 }
 
-static bool is_served(struct post *p, int64_t id)
+static struct errand *find_served(const struct post *p, int64_t id)
 {
-    LIST_EACH_SAFE(it, &p->served)
+    LIST_EACH(it, &p->served)
     {
-        struct errand *e = LIST_ITEM(it, struct errand, link);
-
-        if (e->unanswered && e->until_ms < mta_wall(p->mta))
-            forget(e);
-        else if (e->id == id)
-            return true;
+        if (LIST_ITEM(it, struct errand, link)->id == id)
+            return LIST_ITEM(it, struct errand, link);
     }
-    return false;
+    return NULL;
 }
 
 #define REFUSAL(error, message)                                                                    \
     SLICE_LIT("{\"error\":\"" error "\",\"message\":\"" message "\",\"where\":\"\"}")
 
-static void serve(struct post *p, const struct store_order *order)
+static void begin_errand(struct post *p, int64_t id, json_t *request)
 {
     enum { NOT_IMPLEMENTED = 501, UNAVAILABLE = 503 };
-    struct errand *e = errand_new(p, order->id);
-    json_t *request;
+    struct errand *e = errand_new(p, id);
 
     if (!e)
         return;
-    request = json_loadb((const char *)order->what.p, order->what.len, 0, NULL);
-    e->until_ms = json_integer_value(json_object_get(request, "until-ms"));
+    e->busy = true;
+    e->asked_at = now_of(p);
+    buf_init(&e->answer, ANSWER_MAX);
     list_push_back(&p->served, &e->link);
     p->served_count++;
     if (!p->accepts(request))
         answer_order(e, NOT_IMPLEMENTED,
                      REFUSAL("unsupported", "a node does not know this request"));
-    else if (e->until_ms < mta_wall(p->mta) && !json_object_get(request, "harmless"))
-        answer_order(e, UNAVAILABLE, REFUSAL("busy", "the request reached its node too late"));
+    else if (cluster_number(request, "until-ms") < common_time(p) &&
+             !json_object_get(request, "harmless"))
+        answer_order(
+            e, UNAVAILABLE,
+            REFUSAL("busy", "the request reached its node too late; nothing was done there"));
     else if (!admin_perform(p->admin, request, answer_order, e))
         forget(e);
+}
+
+/* A rest that is forgotten is refused like any unknown request, which leaves the answer unreadable.
+ */
+static void serve(struct post *p, const struct store_order *order)
+{
+    struct errand *e = find_served(p, order->id);
+    json_t *request = e ? NULL : json_loadb((const char *)order->what.p, order->what.len, 0, NULL);
+
+    if (!e)
+        e = find_served(p, cluster_number(request, "rest-of"));
+    if (e) {
+        e->id = order->id;
+        e->asked_at = now_of(p);
+        if (!e->busy)
+            store_slice(e);
+    } else if (p->served_count < SERVED_MAX) {
+        begin_errand(p, order->id, request);
+    }
     json_decref(request);
 }
 
@@ -268,15 +346,12 @@ static bool take_order(void *ctx, const struct store_order *order)
     struct letter *l = find_letter(p, order->id);
 
     if (!slice_present(order->answer)) {
-        if (!is_served(p, order->id) && p->served_count < SERVED_MAX)
-            serve(p, order);
+        serve(p, order);
         return true;
     }
     delete_order(p, order->id);
-    if (l) {
-        buf_slice(&l->answer, order->answer);
-        end_letter(l);
-    }
+    if (l)
+        take_slice(p, l, order->answer);
     return true;
 }
 
@@ -284,15 +359,24 @@ static bool take_order(void *ctx, const struct store_order *order)
 static void read_orders(void *ctx)
 {
     struct post *p = ctx;
+    const int64_t began = now_of(p);
 
-    (void)store_scan_orders(mta_store(p->mta), take_order, p);
+    if (store_scan_orders(mta_store(p->mta), take_order, p))
+        return;
+    LIST_EACH_SAFE(it, &p->served)
+    {
+        struct errand *e = LIST_ITEM(it, struct errand, link);
+
+        if (!e->busy && e->asked_at < began - KEPT_MS)
+            forget(e);
+    }
 }
 
 static void looked(void *ctx, const struct store_look *look)
 {
     const struct post *p = ctx;
 
-    if (look && look->has_orders)
+    if (look && (look->has_orders || p->served_count))
         mta_io(p->mta)->ops->timer_set(p->timer, 0);
 }
 

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Carries requests to other nodes and their answers back, as orders in the store.
  *     what    a request (admin/inner.h) with until-ms, after which it is begun only if "harmless"
- *     answer  [HTTP status, share, body] */
+ *     answer  [HTTP status, share, body]
+ * A long answer comes in slices, so that neither a commit nor a read takes long. All but the last
+ * end with an added '+', and the next is asked for by {"rest-of": id of the last order}. */
 #pragma once
 
 #include "control/control.h"
@@ -11,7 +13,7 @@ struct letter {
     int64_t to;
     void (*ended)(void *ctx);
     void *ctx;
-    struct buf answer; /* the caller frees it; empty: there is none */
+    struct buf answer; /* the caller frees it; unless it is JSON, there is none */
     int error;         /* why it could not be sent */
 
     struct list link;

@@ -24,6 +24,7 @@ static const struct rule rules[] = {
     {"DELETE", JOB, TO_ALL, merge_job, false},
     {"GET", "/v1/connectors", TO_ALL_AWAKE, merge_connectors, true},
     {"GET", "/v1/connectors{dn}", TO_ALL_AWAKE, merge_connector, true},
+    {"GET", "/v1/connectors{dn}/names", TO_CONNECTOR_HOME, merge_first, true},
     {"POST", "/v1/connectors{dn}/open", TO_CONNECTOR_HOME, merge_first, false},
     {"POST", "/v1/connectors{dn}/collect", TO_CONNECTOR_HOME, merge_first, false},
     {"POST", "/v1/connectors{dn}/pause", TO_CONNECTOR_HOME, merge_first, false},
@@ -50,17 +51,25 @@ const struct rule *cluster_rule(const char *method, const char *route)
     return NULL;
 }
 
-bool cluster_reads_store(const char *route)
+static bool begins_with_any(const char *route, const char *const *beginnings)
 {
-    static const char *const beginnings[] = {
-        "/v1/archive", "/v1/events/groups", "/v1/events/search", "/v1/mailboxes",
-        "/v1/queue",   "/v1/revisions",     "/v1/series",        "/v1/track"};
+    while (*beginnings && strncmp(route, *beginnings, strlen(*beginnings)) != 0)
+        beginnings++;
+    return *beginnings != NULL;
+}
 
-    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++) {
-        if (strncmp(route, beginnings[i], strlen(beginnings[i])) == 0)
-            return !strstr(route, "/fields");
-    }
-    return false;
+bool cluster_needs_store(const char *method, const char *route)
+{
+    static const char *const reading[] = {
+        "/v1/archive", "/v1/events/groups", "/v1/events/search", "/v1/events/{id}", "/v1/mailboxes",
+        "/v1/queue",   "/v1/revisions",     "/v1/series",        "/v1/track",       NULL};
+    static const char *const not_writing[] = {"/v1/audit", "/v1/node/",   "/v1/observations",
+                                              "/v1/ping",  "/v1/resolve", NULL};
+
+    if (strcmp(method, "GET") != 0)
+        return !begins_with_any(route, not_writing);
+    return strcmp(route, "/v1/events") == 0 ||
+           (begins_with_any(route, reading) && !strstr(route, "/fields"));
 }
 
 static bool is_for(const json_t *request, const char *route)
@@ -115,11 +124,16 @@ json_t *cluster_first_request(json_t *request, json_int_t new_id)
     return json_copy(request);
 }
 
+static json_int_t count_of(const json_t *first)
+{
+    return cluster_number(first, json_object_get(first, "job") ? "of" : "matched");
+}
+
 bool cluster_count_differs(const json_t *request, const json_t *first, json_int_t *found)
 {
     const json_t *count = json_object_get(json_object_get(request, "body"), "count");
 
-    *found = cluster_number(first, json_object_get(first, "job") ? "of" : "matched");
+    *found = count_of(first);
     return json_is_integer(count) && json_integer_value(count) != *found;
 }
 
@@ -133,8 +147,8 @@ json_t *cluster_second_request(json_t *request, const json_t *first)
     if (!is_for(request, ORDERS))
         return json_copy(request);
     order = json_copy(json_object_get(request, "body"));
-    if (json_is_integer(json_object_get(order, "count"))) /* anything else is to be refused */
-        json_object_del(order, "count");
+    if (!json_object_get(order, "count")) /* by it each part knows when another is lost */
+        json_object_set_new(order, "count", json_integer(count_of(first)));
     for (size_t i = 0; selection && i < sizeof(selecting) / sizeof(*selecting); i++)
         json_object_del(order, selecting[i]);
     if (selection)

@@ -12,7 +12,7 @@ enum audience {
     TO_RECORDER,       /* the home of the connector, or of the upkeep */
     TO_NAMED_NODE,
     TO_ALL_QUEUES, /* all nodes; their answers must cover the whole queue */
-    TO_ALL,        /* those that have nothing to do with it may refuse */
+    TO_ALL,        /* those that have nothing to do with it answer 404 or 409 */
     TO_ALL_AWAKE,  /* a view that is better incomplete than late */
 };
 
@@ -25,8 +25,9 @@ struct rule {
 
 const struct rule *cluster_rule(const char *method, const char *route); /* NULL: none */
 const struct rule *cluster_rule_of(const json_t *request);
-/* Its answer may begin before the store is read, too late for a status that says why it fails. */
-bool cluster_reads_store(const char *route);
+/* Without the store it would wait for as long as that is away, or fail when its answer has begun.
+ */
+bool cluster_needs_store(const char *method, const char *route);
 
 /* Some requests take two rounds. These give the request of each; NULL: out of memory.
  * new_id: for a job. first: the answer of the first round. */

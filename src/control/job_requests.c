@@ -20,12 +20,14 @@ static json_t *job_json(const struct job *job)
 {
     static const char *const states[] = {"selecting", "selected", "holding", "waiting",
                                          "running",   "undoing",  "done",    "stopped"};
+    const bool is_part = job->c->roster && job->state > JOB_SELECTED;
 
-    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?}", "job", control_id(job->id),
+    return json_pack("{s:o, s:s, s:s, s:s, s:I, s:I, s:o, s:o?, s:O*}", "job", control_id(job->id),
                      "action", job_action_name(job->order.action), "user", job->user, "state",
                      states[job->state], "done", (json_int_t)job->done, "of",
                      (json_int_t)job->count, "refused", json_deep_copy(job->refused), "due-ms",
-                     job->due_ms ? json_integer(job->due_ms) : NULL);
+                     job->due_ms ? json_integer(job->due_ms) : NULL, "whole",
+                     is_part ? json_object_get(job->request, "count") : NULL);
 }
 
 static void answer_preview(struct job *job)
@@ -39,12 +41,13 @@ static void answer_preview(struct job *job)
     job->reply = NULL;
 }
 
-/* False after an error reply. */
+/* False after an error reply. With several nodes it is the sum of their parts, checked before. */
 static bool has_count(const struct job *job, const json_t *request, struct admin_reply *reply)
 {
     const json_t *count = json_object_get(request, "count");
 
-    if (!count || json_integer_value(count) == (json_int_t)job->count)
+    if (!count || json_integer_value(count) == (json_int_t)job->count ||
+        (job->c->roster && json_integer_value(count) > (json_int_t)job->count))
         return true;
     admin_reply_error(reply, X4_ESTATE, "count: %zu items are selected; nothing was done",
                       job->count);

@@ -205,6 +205,15 @@ static bool wants_progress(const struct upload *upload)
            isatty(STDERR_FILENO);
 }
 
+static size_t take_header(char *line, size_t size, size_t count, void *ctx)
+{
+    struct answer *answer = ctx;
+
+    answer->incomplete |=
+        slice_eq(slice_make(line, size * count), SLICE_LIT("X400-Incomplete: yes\r\n"));
+    return size * count;
+}
+
 int api(struct ctl *ctl, const char *request, const struct upload *upload, struct answer *answer)
 {
     struct sending sending = {.upload = upload};
@@ -227,6 +236,8 @@ int api(struct ctl *ctl, const char *request, const struct upload *upload, struc
     }
     curl_easy_setopt(ctl->curl, CURLOPT_WRITEFUNCTION, take_body);
     curl_easy_setopt(ctl->curl, CURLOPT_WRITEDATA, &answer->body);
+    curl_easy_setopt(ctl->curl, CURLOPT_HEADERFUNCTION, take_header);
+    curl_easy_setopt(ctl->curl, CURLOPT_HEADERDATA, answer);
     code = curl_easy_perform(ctl->curl);
     if (shown >= 0)
         fputs("\r\033[K", stderr);

@@ -235,6 +235,8 @@ int get_and_show(struct ctl *ctl, const char *path, void (*show)(const json_t *j
     status = api(ctl, request, NULL, &answer);
     if (status == EXIT_DONE)
         status = finish(ctl, answer.json, show);
+    if (answer.incomplete)
+        complain(0, "this is incomplete: not all nodes could be asked; see x400ctl node list");
     answer_free(&answer);
     return status;
 }

@@ -74,7 +74,7 @@ void http_receive(int fd, struct http_answer *answer)
 
     *answer = (struct http_answer){.status = 0};
     buf_init(&answer->body, ANSWER_MAX);
-    while ((n = recv(fd, block, sizeof(block), 0)) > 0)
+    while ((n = read(fd, block, sizeof(block))) > 0)
         buf_append(&answer->body, block, (size_t)n);
     if (!buf_cstr(&answer->body) ||
         sscanf(buf_cstr(&answer->body), "HTTP/1.1 %d", &answer->status) != 1)

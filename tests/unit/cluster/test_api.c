@@ -7,6 +7,7 @@
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
@@ -239,6 +240,10 @@ static void test_without_the_database_a_node_says_so(void **state)
     assert_text(get(0, "node"), "state", "frozen");
     assert_string_equal(column(get(0, "nodes"), "state"), "frozen unknown unknown ");
     assert_text(row_with(get(0, "attention"), "rule", "node-not-ready"), "level", "stopped");
+    get(0, "associations");
+    assert_true(trio_incomplete);
+    ask(0, "DELETE /v1/objects" MAILBOX, NULL, 503);
+    ask(0, "GET /v1/events/1", NULL, 503);
     assert_int_equal(trio_time(), began);
     ask(0, "GET /v1/queue", NULL, 503);
     ask(0, "GET /v1/mailboxes" MAILBOX, NULL, 503);
@@ -258,6 +263,7 @@ static void test_connectors_are_shown_and_tested_at_home(void **state)
     ask(0, "POST /v1/connectors" CONNECTOR "2/pause", "{}", 200);
     assert_string_equal(column(get(0, "connectors"), "home"), "ex0 ex1 ex2 ");
     assert_string_equal(column(get(0, "connectors"), "state"), "idle retrying paused ");
+    assert_false(trio_incomplete);
     ask(2, "POST /v1/connectors" CONNECTOR "1/open", NULL, 200);
     assert_number(get(0, "connectors" CONNECTOR "1"), "open-attempts", 2);
     ask(0, "GET /v1/connectors" CONNECTOR "7", NULL, 404);
@@ -390,6 +396,181 @@ static void test_series_count_each_message_once(void **state)
     assert_int_equal(json_integer_value(json_array_get(queued, json_array_size(queued) - 1)), 9);
 }
 
+/* ---- trouble on the way ---------------------------------------------------------------------- */
+
+static void test_a_long_answer_comes_in_slices(void **state)
+{
+    enum { MANY = 1200 };
+    const json_t *items;
+
+    (void)state;
+    for (int i = 0; i < MANY; i++)
+        submit(1, "/S=Bob/PRMD=P1/ADMD= /C=FR/");
+    items = json_object_get(get(0, "queue?limit=2000"), "items");
+    assert_int_equal(json_array_size(items), MANY);
+    assert_true(json_equal(items, json_object_get(get(1, "queue?limit=2000"), "items")));
+    assert_in_range(trio_longest_answer, 1, json_dumpb(items, NULL, 0, JSON_COMPACT) / 2);
+    assert_number(
+        json_object_get(ask(0, "DELETE /v1/objects" CONNECTOR "1?dry-run", NULL, 200), "queued"),
+        "count", MANY);
+}
+
+static void test_an_order_is_told_as_done_however_late_that_can_be_stored(void **state)
+{
+    int order;
+
+    (void)state;
+    fill();
+    order = trio_begin(1, TEXT("DELETE /v1/queue/%s", item(0)), NULL);
+    trio_answers_fail = true;
+    trio_advance(40000);
+    trio_fault(1, MEMORY_OFFLINE); /* nor does it matter that the lease lapses for a moment */
+    trio_fault(0, MEMORY_OFFLINE);
+    trio_fault(2, MEMORY_OFFLINE);
+    trio_advance(2000);
+    trio_answers_fail = false;
+    for (int n = 0; n < NODES; n++)
+        trio_fault(n, 0);
+    trio_finish(order, 200);
+}
+
+static void test_a_wrong_clock_makes_no_order_late(void **state)
+{
+    (void)state;
+    sim_host_clock(nodes[1].io, 60000);
+    sim_host_clock(nodes[2].io, -60000);
+    trio_advance(1000);
+    ask(2, "POST /v1/node/drain?node=ex1", NULL, 200);
+}
+
+static void test_the_refusal_of_one_node_is_told(void **state)
+{
+    const char *selection;
+
+    (void)state;
+    fill();
+    selection = cluster_text(ask(0, ORDERS "?dry-run", "{'action':'reroute','filter':''}", 200),
+                             "selection");
+    mta_find_queue(nodes[2].mta, CONNECTOR "0")->ops = NULL; /* as with an old configuration */
+    assert_text(ask(0, ORDERS,
+                    TEXT("{'action':'reroute','to':'" CONNECTOR "0','selection':'%s'}", selection),
+                    400),
+                "message",
+                "node ex2: to: no connector of this server has this name; other nodes have carried "
+                "out their part");
+}
+
+static const char *delete_all_soon(void)
+{
+    fill();
+    return TEXT(
+        "jobs/%s",
+        cluster_text(ask(0, ORDERS, "{'action':'delete','filter':'','delay-s':5}", 202), "job"));
+}
+
+static void test_a_job_outlasts_an_outage(void **state)
+{
+    const char *job = delete_all_soon();
+
+    (void)state;
+    for (int n = 0; n < NODES; n++)
+        trio_fault(n, MEMORY_OFFLINE);
+    trio_advance(7000);
+    for (int n = 0; n < NODES; n++)
+        trio_fault(n, 0);
+    trio_advance(2000);
+    assert_number(get(1, job), "done", 9);
+}
+
+static void test_a_job_tells_what_it_has_lost(void **state)
+{
+    const char *job = delete_all_soon();
+    const json_t *refused;
+
+    (void)state;
+    ask(0, "POST /v1/node/drain?node=ex1", NULL, 200);
+    kill_node(2);
+    trio_advance(7000);
+    assert_number(get(0, job), "of", 9);
+    assert_number(get(0, job), "done", 3);
+    refused = json_object_get(get(0, job), "refused");
+    assert_number(refused, "its queue has moved to another node; repeat the order", 3);
+    assert_number(refused, "its node no longer tells of this job; look at the queue", 3);
+}
+
+static bool fail_at_order(void *ctx, const struct store_order *order)
+{
+    fail_msg("left behind: %.*s", SLICE_ARG(order->what));
+    return ctx != NULL;
+}
+
+static void test_a_draft_with_a_password_is_not_kept(void **state)
+{
+    const char *draft = "{'connector':'" CONNECTOR "1','draft':{'remote-mta-password':'sesame'}}";
+    char *events;
+
+    (void)state;
+    ask(0, "POST /v1/ping", draft, 200);
+    trio_advance(1000);
+    for (int n = 0; n < NODES; n++)
+        assert_int_equal(store_scan_orders(nodes[n].store, fail_at_order, NULL), 0);
+    events = json_dumps(get(2, "events?limit=1000"), 0);
+    assert_null(strstr(events, "sesame"));
+    conf_json_text_free(events);
+}
+
+/* ---- metrics --------------------------------------------------------------------------------- */
+
+/* The sum of those that begin so, over the nodes that run. */
+static int metric(const char *name)
+{
+    const char *line = TEXT("\nx400d_%s", name);
+    int sum = 0, found = 0;
+
+    for (int n = 0; n < NODES; n++) {
+        const char *at = nodes[n].mta ? json_string_value(ask(n, "GET /metrics", NULL, 200)) : "";
+
+        for (; (at = strstr(at, line)) != NULL; at++, found++)
+            sum += (int)strtol(at + strcspn(at, " "), NULL, 10);
+    }
+    assert_true(found);
+    return sum;
+}
+
+static void test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten(void **state)
+{
+    enum { QUEUES = 6 };
+
+    (void)state;
+    fill();
+    trio_advance(1500);
+    assert_int_equal(metric("submitted_total"), 9);
+    assert_int_equal(metric("queue_length"), 9);
+    assert_int_equal(metric("node_ready"), 3 * 3);
+    assert_int_equal(metric("node_queues"), 3 * QUEUES);
+    ask(0, "DELETE /v1/node?node=ex2", NULL, 409);
+    kill_node(2);
+    sim_host_clock(nodes[1].io, 3500);
+    trio_advance(4000);
+    assert_int_equal(metric("queue_length"), 9);
+    assert_int_equal(metric("node_ready{node=\"ex2\"}"), 0);
+    assert_int_equal(metric("node_queues"), 2 * QUEUES);
+    assert_int_equal(metric("queues_without_home"), 0);
+    assert_int_equal(metric("clock_ahead_seconds"), 3);
+
+    assert_text(row_with(get(1, "attention"), "id", "node-gone:ex2"), "level", "look");
+    ask(0, "DELETE /v1/node?node=ex2", NULL, 200);
+    trio_advance(500);
+    assert_string_equal(column(get(1, "nodes"), "node"), "ex0 ex1 ");
+    assert_text(row_with(get(1, "attention"), "id", "node-gone:ex2"), "level", "solved");
+    ask(1, "DELETE /v1/node?node=ex2", NULL, 404);
+
+    sim_host_clock(nodes[1].io, 60000);
+    kill_node(0);
+    trio_advance(5000);
+    assert_int_equal(metric("queues_without_home"), QUEUES);
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, trio_start, trio_end)
 
 int main(void)
@@ -411,6 +592,14 @@ int main(void)
         CASE(test_a_mailbox_is_in_the_order_of_delivery),
         CASE(test_an_acknowledgement_counts_at_all_nodes),
         CASE(test_series_count_each_message_once),
+        CASE(test_a_long_answer_comes_in_slices),
+        CASE(test_an_order_is_told_as_done_however_late_that_can_be_stored),
+        CASE(test_a_wrong_clock_makes_no_order_late),
+        CASE(test_the_refusal_of_one_node_is_told),
+        CASE(test_a_job_outlasts_an_outage),
+        CASE(test_a_job_tells_what_it_has_lost),
+        CASE(test_a_draft_with_a_password_is_not_kept),
+        CASE(test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

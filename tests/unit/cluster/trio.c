@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -38,6 +39,23 @@ static int64_t wall(void *ctx)
 {
     (void)ctx;
     return INT64_C(1795000000000) + (net ? sim_time(net) : 0);
+}
+
+bool trio_incomplete, trio_answers_fail;
+size_t trio_longest_answer;
+
+void real_answer(struct store_txn *txn, int64_t id,
+                 struct slice answer) __asm__("__real_store_answer_order");
+void watch_answer(struct store_txn *txn, int64_t id,
+                  struct slice answer) __asm__("__wrap_store_answer_order");
+
+void watch_answer(struct store_txn *txn, int64_t id, struct slice answer)
+{
+    if (trio_answers_fail)
+        store_expect(txn, INT32_MAX);
+    if (answer.len > trio_longest_answer)
+        trio_longest_answer = answer.len;
+    real_answer(txn, id, answer);
 }
 
 static void seed(struct store *store, struct conf_errors *errors)
@@ -201,15 +219,32 @@ int trio_begin(int node, const char *request, const char *body)
     return fd;
 }
 
+/* A long answer does not fit into the socket. True: it has ended. */
+static bool collect(int socket, int file)
+{
+    char octets[16384];
+    ssize_t got = 1;
+
+    while (has(socket, POLLIN) && (got = read(socket, octets, sizeof(octets))) > 0)
+        assert_int_equal(write(file, octets, (size_t)got), got);
+    return got <= 0;
+}
+
 json_t *trio_finish(int begun, int status)
 {
     const int64_t until = sim_time(net) + 20000;
+    const int file = memfd_create("answer", 0);
     struct http_answer answer;
 
-    for (settle(); !has(begun, POLLRDHUP); trio_advance(10))
+    for (settle(); !collect(begun, file); trio_advance(10))
         assert_true(sim_time(net) < until);
-    http_receive(begun, &answer);
+    lseek(file, 0, SEEK_SET);
+    http_receive(file, &answer);
+    close(file);
     close(begun);
+    trio_incomplete = strstr(answer.headers, "X400-Incomplete") != NULL;
+    if (strstr(answer.headers, "text/plain"))
+        answer.json = json_string(buf_cstr(&answer.body));
     if (answer.status != status || !answer.json)
         fail_msg("%d instead of %d: %s", answer.status, status, buf_cstr(&answer.body));
     json_array_append(answers, answer.json);

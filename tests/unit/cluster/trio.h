@@ -36,5 +36,10 @@ extern struct arena trio_texts;
 #define TEXT(...) arena_printf(&trio_texts, __VA_ARGS__)
 extern const char *trio_role; /* of the next request, which is then otto's */
 int trio_begin(int node, const char *request, const char *body);
-/* Lets time pass until it is answered, with this status. */
+/* Lets time pass until it is answered, with this status. What is not JSON comes as a string. */
 json_t *trio_finish(int begun, int status);
+extern bool trio_incomplete; /* was that answer marked so? */
+
+/* Of the answers that nodes give each other: */
+extern bool trio_answers_fail; /* the store refuses them */
+extern size_t trio_longest_answer;
