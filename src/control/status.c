@@ -6,6 +6,7 @@
 #include "control/census.h"
 #include "control/roster.h"
 #include "mta/home.h"
+#include "store/bulk.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -143,12 +144,13 @@ void control_status(void *ctx, struct admin_reply *reply)
                   x400_listeners(c->p.x400), "problems", control_problems(c));
 
     add_certificates(c, body);
-    json_object_update_new(body,
-                           json_pack("{s:I, s:I, s:I, s:I}", "revision",
-                                     (json_int_t)directory_revision(mta_directory(mta)),
-                                     "started-ms", (json_int_t)c->p.started_ms, "uptime-s",
-                                     (json_int_t)((mta_wall(mta) - c->p.started_ms) / SECOND_MS),
-                                     "store-pending", (json_int_t)store_pending(control_store(c))));
+    json_object_update_new(
+        body,
+        json_pack(
+            "{s:I, s:I, s:I, s:I}", "revision", (json_int_t)directory_revision(mta_directory(mta)),
+            "started-ms", (json_int_t)c->p.started_ms, "uptime-s",
+            (json_int_t)((mta_wall(mta) - c->p.started_ms) / SECOND_MS), "store-pending",
+            (json_int_t)(store_pending(control_store(c)) + store_bulk_pending(control_store(c)))));
     census_refresh(c->census);
     json_object_update_new(body, control_counts(c));
     if (census_time(c->census))

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "p1/p1_in.h"
+#include "store/bulk.h"
 
 #include <stdlib.h>
 
@@ -50,7 +51,7 @@ void mta_in_step_done(void *ctx, int result)
 
 static void put_chunk(struct mta_in *in)
 {
-    struct store_txn *txn = store_begin(in->mta->store);
+    struct store_txn *txn = store_begin_bulk(in->mta->store, in->object_id);
 
     if (!txn) {
         in->error = X4_ENOMEM;
@@ -177,9 +178,14 @@ size_t mta_in_memory(const struct mta_in *in)
            (size_t)in->outstanding * LIMIT_CHUNK + mta_resumable_memory(in);
 }
 
+/* Long contents hold up no short ones, and leave room for one that has nothing under way. */
 bool mta_in_congested(const struct mta_in *in)
 {
-    return store_pending(in->mta->store) > MTA_CONGESTED;
+    const struct store *store = in->mta->store;
+
+    return store_pending(store) > MTA_CONGESTED ||
+           (in->chunks &&
+            store_bulk_pending(store) > (in->outstanding ? MTA_CONGESTED : 2 * MTA_CONGESTED));
 }
 
 void mta_in_drop(struct mta_in **handle)

@@ -3,6 +3,7 @@
 #include "mta/reception.h"
 
 #include "base/cursor.h"
+#include "store/bulk.h"
 
 #include <stdlib.h>
 
@@ -392,7 +393,7 @@ bool mta_kept_disinherit(struct mta *mta, const char *connector)
             mta_resumable_leave(k->owner);
         mta_kept_free(&k);
     }
-    return true;
+    return !store_bulk_is_inherited(mta->store); /* else the move would overtake those writes */
 }
 
 struct namesakes {

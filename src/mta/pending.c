@@ -4,6 +4,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "store/bulk.h"
 
 #include <stdlib.h>
 
@@ -39,7 +40,7 @@ static bool is_known(const struct mta *mta, const uint8_t digest[MTA_DIGEST])
 /* Out of memory: they are deleted at the next start. */
 void mta_drop_chunks(struct mta *mta, int64_t object_id)
 {
-    struct store_txn *txn = store_begin(mta->store);
+    struct store_txn *txn = store_begin_bulk(mta->store, object_id);
 
     if (!txn)
         return;

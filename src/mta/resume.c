@@ -6,6 +6,7 @@
 #include "mta/replay.h"
 
 #include "base/error.h"
+#include "store/bulk.h"
 
 #include <stdlib.h>
 
@@ -265,7 +266,7 @@ static int put_partial(struct mta_in *in, struct store_txn *txn)
  */
 static void save(struct mta_in *in, mta_done_fn *done)
 {
-    struct store_txn *txn = store_begin(in->mta->store);
+    struct store_txn *txn = store_begin_bulk(in->mta->store, in->object_id);
 
     if (!txn) {
         fail(in, X4_ENOMEM);

@@ -133,10 +133,12 @@ struct store_txn {
     struct op *first;
     struct op **last;
     struct fill_change *fill_changes;
-    uint64_t number;   /* in the order of store_commit() */
-    int64_t handed_ms; /* shared: when, for the lease */
-    int result;        /* while it is built: the first error of adding an operation */
-    bool lazy;         /* no caller waits for it */
+    uint64_t number;      /* in the order of store_commit(), within its lane */
+    int64_t handed_ms;    /* shared: when, for the lease */
+    int result;           /* while it is built: the first error of adding an operation */
+    bool lazy;            /* no caller waits for it */
+    bool bulk, inherited; /* see bulk.h */
+    bool blamed;          /* see blame() */
     void (*done)(void *ctx, int result);
     void *ctx;
 };
@@ -201,8 +203,14 @@ struct engine_shared_ops {
      * old one. *committed: the transaction that got X4_ELOST is stored; then its news are sent now.
      * X4_EFENCED; after any other error it is called again. */
     int (*settle_line)(struct engine *engine, bool *committed);
+    /* May be NULL. After the transactions from one link up to another have failed together: sets
+     * blamed in those that are known to have that error. */
+    void (*blame)(struct engine *engine, int error, struct list *from, const struct list *to);
 
     /* -- on the caller's thread -- */
+    /* The part of the engine that takes the transactions of bulk.h, on a thread of their own. It
+     * has only the functions for writing, and no upkeep(). Its fence leaves the beat alone. */
+    struct engine *(*bulk)(struct engine *engine);
     /* Does not wait. Not called again before hear() has given the answer. */
     void (*ask_look)(struct engine *engine);
     /* Passes what has come to looked() and heard(), which may read, commit and ask for a look. The

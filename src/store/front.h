@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What store.c and shared.c have in common. */
+/* What store.c, shared.c and stream.c have in common. */
 #pragma once
 
 #include "store/prefetch.h"
@@ -13,20 +13,27 @@ struct sharing {
     bool looking;
     bool beating; /* an empty transaction is in hand */
     bool fenced;
+    unsigned inherited;          /* such transactions are in hand */
+    struct store_stream *stream; /* has been entered */
+};
+
+/* Transactions that end in their order. */
+struct lane {
+    struct writer writer; /* without an engine: not in use */
+    uint64_t handed;      /* transactions committed */
+    uint64_t completed;   /* transactions whose completion has run, or is running */
+    size_t pending;       /* octets of those in between */
 };
 
 struct store {
     struct engine *engine;
-    struct writer writer;
+    struct lane main, bulk;
     struct prefetcher prefetcher;
     int64_t delivery_tick; /* see store_new_delivery_id() */
     int64_t recent_after;  /* ids above this one are recent */
     int64_t recent_next;   /* its next value, */
     size_t recent_octets;  /* when so many have been committed since */
     struct list ended;     /* struct store_txn whose completion has not run */
-    uint64_t handed;       /* transactions committed */
-    uint64_t completed;    /* transactions whose completion has run, or is running */
-    size_t pending;        /* their octets */
     int64_t last_id;
     void *fills;
     bool read_only;
@@ -42,3 +49,5 @@ void sharing_handed(struct store *store, struct store_txn *txn);
 void sharing_ended(struct store *store, const struct store_txn *txn);
 /* Passes looks and news on to the listeners. */
 void sharing_hear(struct store *store);
+/* False: the stream does not have all of it. */
+bool stream_read(struct store_stream *stream, int64_t object_id, struct content_span *span);

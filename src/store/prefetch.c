@@ -28,6 +28,8 @@ struct reader {
 
 static void read_one(const struct reader *r, int64_t item_id, int64_t object_id)
 {
+    /* a stream will fetch what is longer */
+    const size_t len = item_id && store_is_shared(r->store) ? LIMIT_CHUNK : PREFETCH_OCTETS;
     struct store_object object;
     struct store_item item;
     struct arena arena;
@@ -41,8 +43,7 @@ static void read_one(const struct reader *r, int64_t item_id, int64_t object_id)
     if (item_id)
         (void)store_get_item(r->store, item_id, &arena, &item);
     if (r->batch->content)
-        (void)store_read_content(r->store, object_id, r->batch->offset, r->octets, PREFETCH_OCTETS,
-                                 &got);
+        (void)store_read_content(r->store, object_id, r->batch->offset, r->octets, len, &got);
     arena_free(&arena);
 }
 

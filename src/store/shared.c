@@ -3,6 +3,7 @@
 #include "store/shared.h"
 
 #include "store/ahead.h"
+#include "store/bulk.h"
 #include "store/front.h"
 
 static const struct engine_shared_ops *ops_of(const struct store *store)
@@ -22,13 +23,36 @@ int64_t store_epoch(const struct store *store)
 
 uint64_t store_in_hand(const struct store *store)
 {
-    return store->handed - store->completed;
+    return store->main.handed - store->main.completed + store->bulk.handed - store->bulk.completed;
 }
 
 void store_set_upkeep(struct store *store, bool ours)
 {
     if (ops_of(store))
         ops_of(store)->set_upkeep(store->engine, ours);
+}
+
+/* ---- bulk ------------------------------------------------------------------------------------ */
+
+struct store_txn *store_begin_bulk(struct store *store, int64_t object_id)
+{
+    struct store_txn *txn = store_begin(store);
+
+    if (txn && store->bulk.writer.engine) {
+        txn->bulk = true;
+        txn->inherited = store_epoch_of(object_id) != store_epoch(store);
+    }
+    return txn;
+}
+
+size_t store_bulk_pending(const struct store *store)
+{
+    return store->bulk.pending;
+}
+
+bool store_bulk_is_inherited(const struct store *store)
+{
+    return store->sharing.inherited > 0;
 }
 
 /* ---- looks and news -------------------------------------------------------------------------- */
@@ -106,11 +130,20 @@ int64_t store_lease(const struct store *store)
     return ops_of(store) ? store->sharing.lease : INT64_MAX;
 }
 
+/* Further ids would be those of the node that joined next. A new start brings a new epoch. */
+static bool is_out_of_ids(const struct store *store)
+{
+    return store_epoch_of(store->last_id) != store_epoch(store);
+}
+
 void sharing_handed(struct store *store, struct store_txn *txn)
 {
-    const struct sharing *s = &store->sharing;
+    struct sharing *s = &store->sharing;
 
-    txn->handed_ms = s->now ? s->now(s->now_ctx) : INT64_MIN;
+    txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : INT64_MIN;
+    s->inherited += txn->inherited;
+    if (s->fenced || is_out_of_ids(store))
+        txn->result = X4_EFENCED;
 }
 
 /* The beat has moved at some time after the handing over; the completion may be much later. */
@@ -118,12 +151,15 @@ void sharing_ended(struct store *store, const struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    if (txn->result == X4_OK && txn->handed_ms != INT64_MIN)
+    s->inherited -= txn->inherited;
+    if (txn->result == X4_OK && txn->handed_ms != INT64_MIN && !s->fenced)
         s->lease = txn->handed_ms + STORE_LEASE_MS;
     if (txn->result != X4_EFENCED || s->fenced)
         return;
     s->fenced = true;
     s->lease = INT64_MIN;
+    if (is_out_of_ids(store) && store->fault)
+        store->fault(store->fault_ctx, X4_ELIMIT, "this start of the node has used up its ids");
     for (const struct store_listener *l = s->listeners; l; l = l->next) {
         if (l->fenced)
             l->fenced(l->ctx);

@@ -14,6 +14,19 @@ enum { RECENT_OCTETS = 32 * 1024 * 1024 };
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
+static int start_writers(struct store *store, const struct store_params *params)
+{
+    const struct engine_shared_ops *shared = store->engine->ops->shared;
+    int rc = writer_start(&store->main.writer, store->engine, params);
+
+    if (rc || !shared || params->read_only)
+        return rc;
+    rc = writer_start(&store->bulk.writer, shared->bulk(store->engine), params);
+    if (rc)
+        writer_stop(&store->main.writer);
+    return rc;
+}
+
 int store_open(const struct store_params *params, struct store **out, char *text, size_t size)
 {
     const struct engine_ops *ops = params->engine;
@@ -27,7 +40,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     if (!rc) {
         rc = prefetcher_open(&store->prefetcher, params);
         if (!rc) {
-            rc = writer_start(&store->writer, store->engine, params);
+            rc = start_writers(store, params);
             if (rc)
                 prefetcher_close(&store->prefetcher);
         }
@@ -58,9 +71,11 @@ void store_close(struct store **store)
     prefetcher_close(&s->prefetcher);
     store_flush(s);
     s->closing = true;
-    while (s->completed < s->handed)
+    while (store_in_hand(s))
         store_flush(s);
-    writer_stop(&s->writer);
+    writer_stop(&s->main.writer);
+    if (s->bulk.writer.engine)
+        writer_stop(&s->bulk.writer);
     fill_close(s);
     s->engine->ops->close(&s->engine);
     free(s);
@@ -94,7 +109,7 @@ void **store_fills(struct store *store)
 
 size_t store_pending(const struct store *store)
 {
-    return store->pending;
+    return store->main.pending;
 }
 
 void store_age(struct store *store)
@@ -104,14 +119,22 @@ void store_age(struct store *store)
     store->recent_next = store->last_id;
 }
 
+static struct lane *lane_of(const struct store_txn *txn)
+{
+    return txn->bulk ? &txn->store->bulk : &txn->store->main;
+}
+
 /* An invalid transaction fails without the engine. But it must not overtake earlier ones, so it
  * waits in the queue with its result set. */
 void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), void *ctx)
 {
     struct store_txn *t = *txn;
     struct store *store = t->store;
+    struct lane *lane = lane_of(t);
 
     *txn = NULL;
+    if (store->engine->ops->shared)
+        sharing_handed(store, t);
     if (store->read_only)
         t->result = X4_EDENIED;
     else if (store->closing)
@@ -121,21 +144,19 @@ void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), v
     t->done = done;
     t->lazy = t->lazy || !done;
     t->ctx = ctx;
-    t->number = ++store->handed;
-    store->pending += t->arena.used;
+    t->number = ++lane->handed;
+    lane->pending += t->arena.used;
     store->recent_octets += t->arena.used;
     if (store->recent_octets >= RECENT_OCTETS)
         store_age(store);
-    if (store->engine->ops->shared)
-        sharing_handed(store, t);
-    writer_submit(&store->writer, t);
+    writer_submit(&lane->writer, t);
 }
 
-static void collect(struct store *store)
+static void collect(struct store *store, struct lane *lane)
 {
     struct writer_fault fault;
 
-    writer_collect(&store->writer, &store->ended, &fault);
+    writer_collect(&lane->writer, &store->ended, &fault);
     if (fault.error && store->fault)
         store->fault(store->fault_ctx, fault.error, fault.text);
 }
@@ -150,8 +171,8 @@ static unsigned complete(struct store *store)
         struct store_txn *txn = LIST_ITEM(store->ended.next, struct store_txn, link);
 
         list_remove(&txn->link);
-        store->pending -= txn->arena.used;
-        store->completed = txn->number;
+        lane_of(txn)->pending -= txn->arena.used;
+        lane_of(txn)->completed = txn->number;
         fill_settle(txn, txn->result == X4_OK);
         if (store->engine->ops->shared)
             sharing_ended(store, txn);
@@ -163,17 +184,27 @@ static unsigned complete(struct store *store)
     return n;
 }
 
+static void write_lane(struct lane *lane)
+{
+    if (lane->completed != lane->handed || lane->writer.upkeep_due)
+        writer_run(&lane->writer);
+}
+
 void store_write(struct store *store)
 {
-    if (!store->writer.threaded && (store->completed != store->handed || store->writer.upkeep_due))
-        writer_run(&store->writer);
+    if (store->main.writer.threaded)
+        return;
+    write_lane(&store->main);
+    write_lane(&store->bulk);
 }
 
 unsigned store_complete(struct store *store)
 {
     unsigned n;
 
-    collect(store);
+    collect(store, &store->main);
+    if (store->bulk.completed != store->bulk.handed)
+        collect(store, &store->bulk);
     n = complete(store);
     if (store->engine->ops->shared)
         sharing_hear(store);
@@ -186,17 +217,23 @@ unsigned store_dispatch(struct store *store)
     return store_complete(store);
 }
 
-void store_flush(struct store *store)
+static void flush_lane(struct store *store, struct lane *lane)
 {
-    const uint64_t last = store->handed;
+    const uint64_t last = lane->handed;
 
-    while (store->completed < last) {
-        if (!store->writer.threaded)
-            writer_insist(&store->writer);
+    while (lane->completed < last) {
+        if (!lane->writer.threaded)
+            writer_insist(&lane->writer);
         else if (list_empty(&store->ended))
-            writer_wait(&store->writer);
+            writer_wait(&lane->writer);
         store_dispatch(store);
     }
+}
+
+void store_flush(struct store *store)
+{
+    flush_lane(store, &store->bulk);
+    flush_lane(store, &store->main);
 }
 
 static void ignore_result(void *ctx, int result)
@@ -228,8 +265,13 @@ int store_read_content(struct store *store, int64_t object_id, uint64_t offset, 
                        size_t len, size_t *got)
 {
     struct content_span span = {.offset = offset, .to = to, .len = len};
-    int rc = store->engine->ops->read_content(store->engine, object_id, &span);
+    int rc;
 
+    if (store->sharing.stream && stream_read(store->sharing.stream, object_id, &span)) {
+        *got = span.got;
+        return X4_OK;
+    }
+    rc = store->engine->ops->read_content(store->engine, object_id, &span);
     *got = rc ? 0 : span.got;
     read_ahead(store, object_id, offset, *got);
     return rc;
@@ -434,7 +476,7 @@ const char *store_trouble(struct store *store, int *error)
 {
     struct store_txn *txn;
 
-    writer_trouble(&store->writer, &store->trouble);
+    writer_trouble(&store->main.writer, &store->trouble);
     *error = store->trouble.error;
     if (!*error)
         return NULL;

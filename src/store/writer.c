@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-enum { MS_NS = 1000 * 1000, SECOND_NS = 1000 * 1000 * 1000 };
+enum { MS_NS = 1000 * 1000, SECOND_NS = 1000 * 1000 * 1000, STRIDE_GROWTH = 8 };
 
 static struct store_txn *txn_of(struct list *link)
 {
@@ -138,55 +138,105 @@ static void note_unbuilt(struct writer *w, struct list *group)
     {
         const struct store_txn *txn = txn_of(link);
 
-        if (txn->result && !txn->done)
+        if (txn->result && txn->result != X4_EFENCED && !txn->done)
             note_fault(w, txn->result, x4_strerror(txn->result));
     }
 }
 
-static void execute_together(struct writer *w, struct list *group)
+/* Lets those fail that the engine can name. False: there are none. */
+static bool fail_blamed(struct writer *w, const struct list *to, int error)
 {
-    const bool alone = group->next->next == group;
-    const int rc = commit_once(w, group->next, group);
+    const struct engine_shared_ops *shared = w->engine->ops->shared;
+    bool found = false;
 
-    if (!rc || w->lost)
+    if (shared->blame)
+        shared->blame(w->engine, error, w->rest, to);
+    for (struct list *link = w->rest; link != to; link = link->next) {
+        if (!txn_of(link)->blamed || txn_of(link)->result)
+            continue;
+        fail_range(w, link, link->next, error);
+        txn_of(link)->first = NULL;
+        found = true;
+    }
+    return found;
+}
+
+/* So many have failed together. A shared store looks for the cause by halves, because hundreds of
+ * single commits would outlast the lease. */
+static void narrow(struct writer *w, const struct list *to, unsigned count, int error)
+{
+    if (!w->engine->ops->shared) {
+        w->stride = 1;
+    } else if (fail_blamed(w, to, error)) {
+        w->suspects = 0;
+    } else {
+        w->suspects = count;
+        w->stride = (count + 1) / 2;
+    }
+}
+
+/* So many have their outcome. */
+static void advance(struct writer *w, struct list *to, unsigned count, int result)
+{
+    w->rest = to;
+    if (!w->engine->ops->shared)
         return;
-    if (rc == X4_EIO)
-        fail_on_device(w, group->next, group);
-    else if (alone && rc != X4_EFULL) /* the engine frees space if it can */
-        fail_range(w, group->next, group, rc);
+    w->suspects = result || w->suspects < count ? 0 : w->suspects - count;
+    if (w->suspects)
+        w->stride = (w->suspects + 1) / 2;
     else
-        w->single = group->next;
+        w->stride = result ? 1 : count * STRIDE_GROWTH;
+}
+
+static void execute_stride(struct writer *w, struct list *group)
+{
+    struct list *to = w->rest;
+    unsigned count = 0;
+    int rc;
+
+    for (; to != group && count < w->stride; to = to->next)
+        count++;
+    rc = commit_once(w, w->rest, to);
+    if (w->lost)
+        return;
+    if (rc == X4_EIO) {
+        fail_on_device(w, w->rest, group);
+        w->rest = group;
+    } else if (rc && !w->out && count > 1) {
+        narrow(w, to, count, rc);
+    } else if (rc == X4_EFULL && w->stride > 1) {
+        w->stride = 1; /* once more: the engine frees space if it can */
+    } else {
+        if (rc)
+            fail_range(w, w->rest, to, rc);
+        advance(w, to, count, rc);
+    }
 }
 
 /* Executes the group as one transaction of the engine, with one flush for all. If that fails,
- * nothing of it is stored, and each is executed alone, so that one failing transaction does not
+ * nothing of it is stored, and it is executed in parts, so that one failing transaction does not
  * affect the others. After a lost line the next call goes on where this one stopped. */
 static void execute_group(struct writer *w, struct list *group)
 {
-    if (!w->lost && !w->out)
-        note_unbuilt(w, group);
-    if (!w->single)
-        execute_together(w, group);
-    for (; w->single && w->single != group; w->single = w->single->next) {
-        const int rc = commit_once(w, w->single, w->single->next);
-
-        if (w->lost)
-            return;
-        if (rc == X4_EIO) {
-            fail_on_device(w, w->single, group);
-            break;
-        }
-        if (rc)
-            fail_range(w, w->single, w->single->next, rc);
+    if (!w->rest) {
+        if (!w->out)
+            note_unbuilt(w, group);
+        w->rest = group->next;
+        w->stride = GROUP_TXNS_MAX;
+        w->suspects = 0;
     }
-    w->single = NULL;
+    do
+        execute_stride(w, group);
+    while (w->rest != group && !w->lost);
+    if (!w->lost)
+        w->rest = NULL;
 }
 
 /* Reports a failure once, and again only after upkeep has succeeded in between. */
 static void execute_upkeep(struct writer *w)
 {
     bool more = false;
-    int rc = w->out ? X4_OK : w->engine->ops->upkeep(w->engine, &more);
+    int rc = w->out || !w->engine->ops->upkeep ? X4_OK : w->engine->ops->upkeep(w->engine, &more);
 
     if (rc == X4_ELOST || rc == X4_EFENCED) /* the next commit finds that too */
         w->upkeep_error = rc;

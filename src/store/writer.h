@@ -31,9 +31,11 @@ struct writer {
     void (*wake)(void *ctx);
     void *wake_ctx;
     pthread_t thread;
-    struct list group;   /* being executed; it stays here while the line is lost */
-    struct list *single; /* its next transaction to be executed alone; NULL: all together */
-    bool lost;           /* the fate of that commit is unknown */
+    struct list group; /* being executed; it stays here while the line is lost */
+    struct list *rest; /* its first transaction without an outcome; NULL: it has not begun */
+    unsigned stride;   /* so many from there on are executed together */
+    unsigned suspects; /* among so many from there on, one fails; 0: not known */
+    bool lost;         /* the fate of that commit is unknown */
     bool loss_told;
     int out;                  /* X4_EFENCED or X4_ELOST: all transactions end with it */
     pthread_mutex_t lock;     /* guards what is below */

@@ -27,6 +27,7 @@ struct memory_database {
 
 enum member_look { LOOK_NONE, LOOK_TAKEN, LOOK_FAILED };
 
+/* They come in pairs; the second is for bulk, and in no list. */
 struct member {
     struct engine base; /* first; epoch 0: read-only */
     struct list link;

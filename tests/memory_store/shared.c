@@ -248,12 +248,65 @@ static void set_upkeep(struct engine *engine, bool ours)
     (void)ours;
 }
 
+/* ---- bulk ------------------------------------------------------------------------------------ */
+
+static int check_bulk(struct engine *engine)
+{
+    struct member *m = member_of(engine);
+    const unsigned faults = memory_faults(m->db, engine->epoch);
+
+    return faults & (MEMORY_OFFLINE | MEMORY_SLOW_BULK) ? refuse(m, X4_ELOST) : X4_OK;
+}
+
+static int begin_bulk(struct engine *engine)
+{
+    return check_bulk(engine) ? X4_ELOST : begin(engine);
+}
+
+static int commit_bulk(struct engine *engine)
+{
+    struct member *m = member_of(engine);
+
+    if (!living(m->db, engine->epoch))
+        return refuse(m, X4_EFENCED);
+    m->in_group = false;
+    return engine_memory.commit(&m->db->tables->base);
+}
+
+static int settle_bulk(struct engine *engine, bool *committed)
+{
+    *committed = false;
+    return check_bulk(engine);
+}
+
+static int recover_bulk(struct engine *engine)
+{
+    return engine_memory.recover(engine);
+}
+
+static struct engine *bulk(struct engine *engine)
+{
+    static const struct engine_shared_ops shared = {.settle_line = settle_bulk};
+    static const struct engine_ops ops = {.shared = &shared,
+                                          .begin = begin_bulk,
+                                          .apply = member_apply,
+                                          .settle = member_settle,
+                                          .commit = commit_bulk,
+                                          .rollback = rollback,
+                                          .recover = recover_bulk,
+                                          .text = text_of};
+    struct member *m = member_of(engine);
+
+    m[1] = (struct member){.base = {.ops = &ops, .epoch = engine->epoch}, .db = m->db};
+    return &m[1].base;
+}
+
 /* ---- joining and leaving --------------------------------------------------------------------- */
 
 static int join(const struct store_params *params, struct engine **out, char *text)
 {
     struct memory_database *db = ((const struct memory_database *)params->engine)->self;
-    struct member *m = calloc(1, sizeof(*m));
+    struct member *m = calloc(2, sizeof(*m));
     struct store_node node = {.name = slice_str(params->owner)};
 
     snprintf(text, ENGINE_TEXT, "out of memory");
@@ -290,6 +343,7 @@ static void leave(struct engine **engine)
     list_remove(&m->link);
     unlock(m->db, X4_OK);
     buf_free(&m->ops);
+    buf_free(&m[1].ops);
     buf_free(&m->inbox);
     arena_free(&m->look_arena);
     free(m);
@@ -310,8 +364,11 @@ struct memory_database *memory_database_new(void)
     }
     db->self = db;
     db->tables = memory_of(tables);
-    db->shared = (struct engine_shared_ops){
-        .settle_line = settle_line, .ask_look = ask_look, .hear = hear, .set_upkeep = set_upkeep};
+    db->shared = (struct engine_shared_ops){.settle_line = settle_line,
+                                            .bulk = bulk,
+                                            .ask_look = ask_look,
+                                            .hear = hear,
+                                            .set_upkeep = set_upkeep};
     db->ops = (struct engine_ops){.shared = &db->shared,
                                   .open = join,
                                   .close = leave,

@@ -36,6 +36,7 @@ enum memory_fault {
     /* At the next commit with operations these turn into MEMORY_OFFLINE: */
     MEMORY_CUT_BEFORE = 1 << 4, /* it is not stored */
     MEMORY_CUT_AFTER = 1 << 5,  /* it is stored, but neither answer nor news get out */
+    MEMORY_SLOW_BULK = 1 << 6,  /* the transactions of store/bulk.h are held back */
 };
 void memory_set_faults(struct memory_database *db, int64_t epoch, unsigned faults);
 unsigned memory_faults(struct memory_database *db, int64_t epoch);

@@ -3,6 +3,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "store/bulk.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,6 +56,7 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
     x400_slot_release(a);
+    store_stream_free(&a->stream);
     link_free(&a->line);
     tls_bundle_free(&a->signer);
     list_remove(&a->link);

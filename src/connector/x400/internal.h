@@ -130,6 +130,7 @@ struct x400_assoc {
     struct x400_resuming resuming;
     /* sending */
     struct mta_out *out;
+    struct store_stream *stream; /* of its content; mostly NULL */
     uint64_t out_offset;
     int64_t out_deadline; /* monotonic */
     int64_t out_limit_ms;

@@ -3,6 +3,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "store/bulk.h"
 
 #include <stdio.h>
 
@@ -39,10 +40,30 @@ static enum mta_out_outcome open_out(struct x400_assoc *a, struct mta_item *item
     return mta_out_open(a->x->mta, item, &peer, &a->out);
 }
 
+static void fetched(void *ctx)
+{
+    struct x400_assoc *a = ctx;
+
+    if (a->put_off)
+        link_wake(&a->line);
+}
+
+static void open_stream(struct x400_assoc *a)
+{
+    const struct mta_item *item = mta_out_item(a->out);
+
+    store_stream_free(&a->stream);
+    if (item->kind != STORE_PROBE)
+        a->stream =
+            store_stream_new(mta_store(a->x->mta), item->object_id, item->content_len, fetched, a);
+}
+
 static void begin_transfer(struct x400_assoc *a)
 {
     int error;
 
+    if (a->x->node.shared)
+        open_stream(a);
     a->out_offset = 0;
     a->put_off = 0;
     if (a->x->ahead.of == a)
@@ -82,20 +103,25 @@ void x400_send_next(struct x400_assoc *a)
         x400_connector_kick(a->connector);
 }
 
-/* Reads what the stack can send now, and at least want octets. False: nothing could be read. */
-static bool read_ahead(struct x400_assoc *a, size_t want)
+/* Reads what the stack can send now, and at least want octets. X4_EAGAIN: they are not there yet.
+ */
+static int read_ahead(struct x400_assoc *a, size_t want)
 {
     struct x400_ahead *ahead = &a->x->ahead;
     const size_t more = stack_send_ahead(a->stack);
-    const size_t len = want > more ? want : more;
+    const size_t most = want > more ? want : more;
+    const size_t len = most < X400_AHEAD ? most : X400_AHEAD;
+    int error;
 
-    ahead->of = a;
+    if (!store_stream_enter(a->stream, len))
+        return X4_EAGAIN;
+    error = mta_out_read(a->out, a->out_offset, ahead->octets, len, &ahead->len);
+    store_stream_leave(a->stream);
     ahead->offset = a->out_offset;
-    if (mta_out_read(a->out, a->out_offset, ahead->octets, len < X400_AHEAD ? len : X400_AHEAD,
-                     &ahead->len) ||
-        ahead->len == 0)
-        ahead->of = NULL;
-    return ahead->of != NULL;
+    ahead->of = error || ahead->len == 0 ? NULL : a;
+    if (ahead->of)
+        return X4_OK;
+    return mta_is_stalled(a->x->mta) ? X4_EAGAIN : X4_EIO;
 }
 
 static bool is_there(const struct x400_assoc *a)
@@ -109,10 +135,12 @@ static bool is_there(const struct x400_assoc *a)
 void x400_send_segment(struct x400_assoc *a, size_t want)
 {
     const struct x400_ahead *ahead = &a->x->ahead;
+    const int error = !a->out ? X4_ESTATE : is_there(a) ? X4_OK : read_ahead(a, want);
     struct slice octets;
 
-    if (!a->out || (!is_there(a) && !read_ahead(a, want))) {
-        if (a->out && mta_is_stalled(a->x->mta))
+    a->put_off = 0;
+    if (error) {
+        if (error == X4_EAGAIN)
             a->put_off = want;
         else
             stack_discard(a->stack, x400_now(a->x));
@@ -136,16 +164,19 @@ void x400_send_poll(struct x400_assoc *a)
         a->put_off = 0;
         return;
     }
-    a->out_deadline = x400_now(a->x) + a->out_limit_ms; /* it is not the peer that is slow */
-    if (mta_is_stalled(a->x->mta) || !mta_has_lease(a->x->mta))
-        return;
-    a->put_off = 0;
+    if (mta_is_stalled(a->x->mta) || !mta_has_lease(a->x->mta)) {
+        a->out_deadline = x400_now(a->x) + a->out_limit_ms; /* it is not the peer that is slow */
+        if (mta_is_stalled(a->x->mta) || a->out_offset + want >= mta_out_len(a->out))
+            return;
+    }
     x400_send_segment(a, want);
-    link_wake(&a->line);
+    if (!a->put_off)
+        link_wake(&a->line);
 }
 
 void x400_send_done(struct x400_assoc *a)
 {
+    store_stream_free(&a->stream);
     if (a->out) {
         x400_resume_sent(a);
         mta_out_sent(&a->out);

@@ -40,7 +40,7 @@ void pg_set_condition(struct engine_pg *e, enum database_condition condition, co
 int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
                const struct pg_line *beside)
 {
-    static const char *const roles[] = {"writer", "reader", "watcher", "keeper"};
+    static const char *const roles[] = {"writer", "reader", "watcher", "keeper", "bulk"};
     char name[64];
     int rc;
 
@@ -103,6 +103,7 @@ static void engine_close(struct engine **engine)
     end_thread(&e->watcher);
     end_thread(&e->keeper);
     pg_close(&e->writer.line);
+    pg_close(&e->bulk.line);
     pg_close(&e->reader.line);
     pg_close(&e->exchange.spare);
     pg_close_windows(&e->reader, INT64_MAX);
@@ -221,6 +222,8 @@ static void set_upkeep(struct engine *engine, bool ours)
 
 static const struct engine_shared_ops shared_ops = {
     .settle_line = pg_settle_line,
+    .blame = pg_blame,
+    .bulk = pg_bulk,
     .ask_look = pg_ask_look,
     .hear = pg_hear,
     .look_now = pg_look_now,

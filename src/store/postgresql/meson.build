@@ -7,7 +7,8 @@ dep_lib_database = declare_dependency(
   dependencies: dependency('dl'))
 
 lib_postgresql = static_library('postgresql',
-  ['ahead.c', 'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'read.c', 'read_content.c',
+  ['ahead.c', 'blame.c', 'bulk.c',
+   'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'read.c', 'read_content.c',
    'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],
   c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
 dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,

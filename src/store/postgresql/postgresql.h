@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a line of its
- * own, and a thread: the store's writer, its caller, and two of the engine. */
+ * own, and a thread: the store's two writers, its caller, and two of the engine. */
 #pragma once
 
 #include "store/ahead.h"
@@ -33,6 +33,14 @@ struct pg_writer {
     struct buf news;
     int64_t made; /* its latest new object, which needs no lock */
     bool has_events, takes_node, expires;
+};
+
+struct pg_bulk {
+    struct engine base;
+    struct engine_pg *owner;
+    struct pg_line line;
+    int64_t session, beat;
+    struct pg_group group;
 };
 
 /* A part of a content that was read before it was asked for. */
@@ -97,6 +105,7 @@ struct engine_pg {
     void (*wake)(void *ctx);
     void *wake_ctx;
     struct pg_writer writer;
+    struct pg_bulk bulk;
     struct pg_reader reader;
     struct pg_thread watcher;
     struct pg_thread keeper;
@@ -117,7 +126,7 @@ static inline struct engine_pg *pg_of(struct engine *engine)
 }
 
 /* ---- engine.c ---- */
-enum pg_role { PG_WRITER, PG_READER, PG_WATCHER, PG_KEEPER };
+enum pg_role { PG_WRITER, PG_READER, PG_WATCHER, PG_KEEPER, PG_BULK };
 /* As pg_open(), and keeps DATABASE_UNREACHABLE. */
 int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
                const struct pg_line *beside);
@@ -137,6 +146,17 @@ void pg_rollback(struct engine *engine);
 int pg_settle_line(struct engine *engine, bool *committed);
 int pg_expire_more(struct engine *engine, bool *more);
 void pg_leave(struct engine_pg *e);
+/* For both lines that write. False: it concerns neither a chunk nor a partial. */
+bool pg_add_reception(struct pg_group *group, int64_t epoch, const struct op *op);
+int pg_fail(struct pg_line *line, int error, const char *text); /* text may be NULL */
+int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
+                   const union pg_value *values, int64_t *out);
+int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error);
+int pg_forgotten(struct engine_pg *e, struct pg_line *line);
+
+/* ---- blame.c, bulk.c ---- */
+void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to);
+struct engine *pg_bulk(struct engine *engine);
 
 /* ---- ahead.c ---- */
 void pg_will_read(struct engine *engine, int64_t item_id, int64_t object_id);

@@ -39,20 +39,22 @@ static struct pg_window *choose_window(struct pg_reader *reader, int64_t object_
     return oldest;
 }
 
-/* Who reads the front often wants no more. A gap between chunks is damage, and yields nothing. */
-static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, uint64_t at)
+/* Who reads a little of the front often wants no more. A gap between chunks is damage, and yields
+ * nothing. */
+static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, uint64_t at,
+                 size_t len)
 {
     static const struct pg_statement get = {
         "iii", "SELECT content_len, COALESCE(o.content, (SELECT string_agg(data, '' ORDER BY seq)"
                " FROM chunks c WHERE c.content = chunked AND seq >= $2 AND seq < $2 + $3"
                " HAVING COUNT(*) = MAX(seq) - $2 + 1)) FROM objects o WHERE id = $1"};
     const int64_t first = (int64_t)(at / LIMIT_CHUNK);
+    const int count = first || len > LIMIT_CHUNK ? WINDOW_CHUNKS : 1;
     struct pg_row row = {.row = 0};
     int rc;
 
     close_window(w);
-    rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {first ? WINDOW_CHUNKS : 1}),
-                 &w->rows);
+    rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {count}), &w->rows);
     if (rc || PQntuples(w->rows) == 0)
         return rc ? rc : X4_ENOTFOUND;
     row.rows = w->rows;
@@ -80,7 +82,8 @@ static int read_windows(struct engine *engine, int64_t object_id, struct content
     for (;;) {
         const uint64_t at = span->offset + span->got;
         struct pg_window *w = choose_window(&pg_of(engine)->reader, object_id, at);
-        const int rc = at > 0 && shows(w, object_id, at) ? X4_OK : fetch(engine, w, object_id, at);
+        const int rc =
+            at > 0 && shows(w, object_id, at) ? X4_OK : fetch(engine, w, object_id, at, span->len);
         size_t len;
         bool done;
 

@@ -163,6 +163,8 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     [STEP_TAKE_NODE] = {NULL, {"iii",
         AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND session = $2 AND beat = $3 AND dead = 0",
                 "node", "$1")}},
+    /* Waits for chunks that are being committed, so that the next step sees them. */
+    [STEP_SHUT_BULK] = {NULL, {"i", "DELETE FROM meta WHERE name = " PG_BULK_ROW}},
     [STEP_BURY_NODE] = {NULL, {"i",
         "WITH n AS (UPDATE nodes SET dead = 1 WHERE epoch = $1),"
         " c AS (DELETE FROM calls WHERE id >> 32 = $1), o AS (DELETE FROM orders WHERE id >> 32 = $1),"

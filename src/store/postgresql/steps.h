@@ -4,6 +4,13 @@
 
 #include "store/postgresql/line.h"
 
+/* Changes a row of the node whose epoch is $1, or fails. Yields the beat. */
+#define PG_FENCE(change, beat)                                                                     \
+    "WITH f AS (" change " RETURNING " beat " AS beat) SELECT MAX(beat)," PG_UNLESS(               \
+        "COUNT(*) = 0", PG_EFENCED, "taken for dead: node", "$1") "FROM f"
+/* The name in meta of the row that fences its bulk line. */
+#define PG_BULK_ROW "'bulk ' || $1"
+
 /* In the order in which they are sent, which is the same on all nodes so that their locks do not
  * cross. */
 enum pg_step_id {
@@ -41,6 +48,7 @@ enum pg_step_id {
     STEP_EXPECT,
     STEP_SET_NODE,
     STEP_TAKE_NODE,
+    STEP_SHUT_BULK,
     STEP_BURY_NODE,
     STEP_FORGET_NODE,
     STEP_ADD_QUEUE,

@@ -7,11 +7,12 @@
 
 enum { NUMBERING_MS = 100, LEAVING_MS = 2000, LOCKED_MS = 2000 };
 
-#define ADD(w, step, ...) pg_group_add(&(w)->group, step, PG_VALUES(__VA_ARGS__))
+#define ADD_TO(group, step, ...) pg_group_add(group, step, PG_VALUES(__VA_ARGS__))
+#define ADD(w, step, ...)        ADD_TO(&(w)->group, step, __VA_ARGS__)
 
-static int fail(struct pg_writer *w, int error, const char *text)
+int pg_fail(struct pg_line *line, int error, const char *text)
 {
-    snprintf(w->line.text, sizeof(w->line.text), "%s", text ? text : x4_strerror(error));
+    snprintf(line->text, sizeof(line->text), "%s", text ? text : x4_strerror(error));
     return error;
 }
 
@@ -36,12 +37,26 @@ static void put_object(struct pg_writer *w, const struct store_object *o)
         {.b = o->envelope}, {.b = o->content});
 }
 
-static void put_partial(struct pg_writer *w, const struct store_partial *p)
+bool pg_add_reception(struct pg_group *group, int64_t epoch, const struct op *op)
 {
-    ADD(w, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state}, {.b = p->tail},
-        {p->frame_at}, {LIMIT_CHUNK});
-    if (p->frame.len)
-        ADD(w, STEP_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
+    const struct op_chunk *c = &op->u.chunk;
+    const struct store_partial *p = &op->u.partial;
+
+    switch (op->kind) {
+    case OP_PUT_CHUNK:
+        ADD_TO(group, STEP_PUT_CHUNK, {c->object_id}, {c->seq}, {.b = c->data}, {epoch});
+        break;
+    case OP_DROP_CHUNKS: ADD_TO(group, STEP_DROP_CHUNKS, {c->object_id}); break;
+    case OP_PUT_PARTIAL:
+        ADD_TO(group, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state},
+               {.b = p->tail}, {p->frame_at}, {LIMIT_CHUNK});
+        if (p->frame.len)
+            ADD_TO(group, STEP_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
+        break;
+    case OP_DELETE_PARTIAL: ADD_TO(group, STEP_DELETE_PARTIAL, {c->object_id}, {epoch}); break;
+    default: return false;
+    }
+    return true;
 }
 
 static void adopt(struct pg_writer *w, int64_t object_id)
@@ -129,6 +144,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
     case OP_TAKE_NODE:
         w->takes_node = true;
         ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->beat});
+        ADD(w, STEP_SHUT_BULK, {n->epoch});
         ADD(w, STEP_BURY_NODE, {n->epoch});
         break;
     case OP_FORGET_NODE: ADD(w, STEP_FORGET_NODE, {op->u.number}); break;
@@ -149,7 +165,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
     case OP_PUT_ORDER: ADD(w, STEP_PUT_ORDER, {order->id}, {order->to}, {.b = order->what}); break;
     case OP_ANSWER_ORDER: ADD(w, STEP_ANSWER_ORDER, {order->id}, {.b = order->answer}); break;
     case OP_DELETE_ORDER: ADD(w, STEP_DELETE_ORDER, {op->u.number}); break;
-    default: return fail(w, X4_EUNSUPP, NULL);
+    default: return pg_fail(&w->line, X4_EUNSUPP, NULL);
     }
     return X4_OK;
 }
@@ -157,20 +173,14 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 int pg_apply(struct engine *engine, const struct op *op)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
-    const struct op_chunk *chunk = &op->u.chunk;
     const struct store_track *t = &op->u.track;
     const struct store_entry *entry = &op->u.entry;
     const struct store_note *n = &op->u.note;
 
+    if (pg_add_reception(&w->group, engine->epoch, op))
+        return X4_OK;
     switch (op->kind) {
     case OP_PUT_OBJECT: put_object(w, &op->u.object); break;
-    case OP_PUT_CHUNK:
-        ADD(w, STEP_PUT_CHUNK, {chunk->object_id}, {chunk->seq}, {.b = chunk->data},
-            {engine->epoch});
-        break;
-    case OP_DROP_CHUNKS: ADD(w, STEP_DROP_CHUNKS, {chunk->object_id}); break;
-    case OP_PUT_PARTIAL: put_partial(w, &op->u.partial); break;
-    case OP_DELETE_PARTIAL: ADD(w, STEP_DELETE_PARTIAL, {chunk->object_id}, {engine->epoch}); break;
     case OP_SHARE_CONTENT: share_content(w, &op->u.share); break;
     case OP_PUT_ITEM: put_item(w, &op->u.item, false); break;
     case OP_DELETE_ITEM: end_reference(w, STEP_DELETE_ITEMS, &op->u.gone); break;
@@ -194,7 +204,7 @@ int pg_apply(struct engine *engine, const struct op *op)
         break;
     case OP_DELETE_NOTE: ADD(w, STEP_DELETE_NOTE, {.b = n->topic}, {.b = n->key}); break;
     case OP_EXPIRE: expire(pg_of(engine), &op->u.expire); break;
-    case OP_BACKUP: return fail(w, X4_EUNSUPP, "a database is saved with its own tools");
+    case OP_BACKUP: return pg_fail(&w->line, X4_EUNSUPP, "a database is saved with its own tools");
     default: return apply_shared(w, engine->epoch, op);
     }
     return X4_OK;
@@ -243,19 +253,16 @@ void pg_rollback(struct engine *engine)
 }
 
 /* If its wait for the standby is cancelled, a commit succeeds with a mere warning. */
-static int run_durably(struct pg_writer *w, const struct pg_statement *statement,
-                       const union pg_value *values, int64_t *out)
+int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
+                   const union pg_value *values, int64_t *out)
 {
-    const int rc = pg_run_int(&w->line, statement, values, out);
+    const int rc = pg_run_int(line, statement, values, out);
 
-    return !rc && w->line.warned ? fail(w, X4_ELOST, "the server has warned of a commit") : rc;
+    return !rc && line->warned ? pg_fail(line, X4_ELOST, "the server has warned of a commit") : rc;
 }
 
-/* Changes this node's row, or fails. Yields the beat. */
 #define FENCE(change, condition)                                                                   \
-    "WITH f AS (UPDATE nodes SET " change " WHERE epoch = $1 AND dead = 0 AND " condition          \
-    " RETURNING beat) SELECT MAX(beat)," PG_UNLESS("COUNT(*) = 0", PG_EFENCED,                     \
-                                                   "taken for dead: node", "$1") "FROM f"
+    PG_FENCE("UPDATE nodes SET " change " WHERE epoch = $1 AND dead = 0 AND " condition, "beat")
 
 static int run_group(struct pg_writer *w, int64_t epoch)
 {
@@ -263,8 +270,8 @@ static int run_group(struct pg_writer *w, int64_t epoch)
     int64_t beat;
 
     if (pg_group_send(&w->group, &w->line))
-        return fail(w, X4_ENOMEM, NULL);
-    return run_durably(w, &fence, PG_VALUES({epoch}, {w->session}, {w->beat + 1}), &beat);
+        return pg_fail(&w->line, X4_ENOMEM, NULL);
+    return pg_run_durably(&w->line, &fence, PG_VALUES({epoch}, {w->session}, {w->beat + 1}), &beat);
 }
 
 static void note_stored(struct engine_pg *e)
@@ -275,14 +282,21 @@ static void note_stored(struct engine_pg *e)
 }
 
 /* The group has failed before its fence, perhaps because of what a successor has done. */
-static int unless_fenced(struct pg_writer *w, int64_t epoch, int error)
+int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error)
 {
     static const struct pg_statement lives = {"i", "SELECT dead = 0 FROM nodes WHERE epoch = $1"};
     int64_t alive;
 
-    if (pg_run_int(&w->line, &lives, PG_VALUES({epoch}), &alive) || alive)
+    if (pg_run_int(line, &lives, PG_VALUES({epoch}), &alive) || alive)
         return error;
-    return fail(w, X4_EFENCED, NULL);
+    return pg_fail(line, X4_EFENCED, NULL);
+}
+
+/* What this node has in memory is no longer true. */
+int pg_forgotten(struct engine_pg *e, struct pg_line *line)
+{
+    pg_set_condition(e, DATABASE_FORGETFUL, "it was restored, or a standby that lagged took over");
+    return pg_fail(line, X4_EFENCED, "the database has lost commits");
 }
 
 static void note_lock(struct engine_pg *e, bool in_the_way)
@@ -313,11 +327,12 @@ int pg_commit_group(struct engine *engine)
     }
     note_lock(e, rc == X4_ETIMEOUT);
     if (rc == X4_ETIMEOUT)
-        return fail(w, w->takes_node ? X4_EBUSY : X4_ELOST, "another session holds a lock");
+        return pg_fail(&w->line, w->takes_node ? X4_EBUSY : X4_ELOST,
+                       "another session holds a lock");
     if (rc == X4_EFULL) /* deletions and beats must not fail for want of room for events */
         w->numbered_ms = pg_now_ms() + STORE_LEASE_MS;
     if (rc)
-        return unless_fenced(w, engine->epoch, rc);
+        return pg_unless_fenced(&w->line, engine->epoch, rc);
     note_stored(e);
     pg_group_clear(&w->group);
     return X4_OK;
@@ -336,14 +351,11 @@ int pg_settle_line(struct engine *engine, bool *committed)
 
     w->session++;
     if (!rc)
-        rc = run_durably(w, &settle, PG_VALUES({engine->epoch}, {w->session}), &beat);
+        rc = pg_run_durably(&w->line, &settle, PG_VALUES({engine->epoch}, {w->session}), &beat);
     if (rc == X4_ETIMEOUT)
         (void)pg_end_stalled(&w->line);
-    if (!rc && beat < w->beat) { /* what this node has in memory is no longer true */
-        pg_set_condition(e, DATABASE_FORGETFUL,
-                         "it was restored, or a standby that lagged took over");
-        rc = fail(w, X4_EFENCED, "the database has lost commits");
-    }
+    if (!rc && beat < w->beat)
+        rc = pg_forgotten(e, &w->line);
     *committed = !rc && beat > w->beat;
     if (*committed)
         note_stored(e);
@@ -371,6 +383,7 @@ int pg_expire_more(struct engine *engine, bool *more)
 void pg_leave(struct engine_pg *e)
 {
     e->writer.line.patience_ms = LEAVING_MS;
+    pg_send(&e->writer.line, &pg_steps[STEP_SHUT_BULK].statement, PG_VALUES({e->base.epoch}));
     (void)pg_run(&e->writer.line, &pg_steps[STEP_BURY_NODE].statement, PG_VALUES({e->base.epoch}),
                  NULL);
 }

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "mta/inbound.h"
 #include "mta/outbound.h"
+#include "store/bulk.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -209,7 +210,8 @@ static void no_last_octet_without_a_lease(void **state)
     site_send(&t->node[0], &book);
     run_for_octets(t, 500 * 1000);
     sim_set_time(t->net, sim_time(t->net) + STORE_LEASE_MS);
-    while (store_dispatch(t->paris.store) || sim_step(t->net)) /* LONDON's commits do not end */
+    /* LONDON reads, but its commits do not end */
+    while (store_dispatch(t->paris.store) || store_complete(t->node[0].store) || sim_step(t->net))
         ;
     assert_true(sim_octets(t->net) > book.octets - LIMIT_CHUNK);
     assert_int_equal(site_messages(&t->paris), 0);
@@ -231,6 +233,49 @@ static void a_reception_is_resumed_where_the_address_goes(void **state)
     trio_advance(t, 10 * 1000);
     assert_int_equal(site_events(&t->node[2], EVENT_RECEPTION_RESUMED), 1);
     assert_int_equal(site_messages(&t->node[1]), 1);
+    trio_free(&t);
+}
+
+static void long_contents_hold_up_neither_mail_nor_beats(void **state)
+{
+    static const uint8_t octets[256 * 1024];
+    const struct mta_in_source source = {.connector = "long"};
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    struct mta_in *in = mta_in_new(t->node[0].mta, &source);
+
+    (void)state;
+    trio_fault(t, 0, MEMORY_SLOW_BULK);
+    for (int i = 0; !mta_in_congested(in); i++) {
+        assert_in_range(i, 0, 20);
+        mta_in_content(in, slice_make(octets, sizeof(octets)));
+    }
+    site_send(&t->paris, &(struct parcel){.octets = 60 * 1000});
+    site_send(&t->paris, &book);
+    trio_advance(t, 5000);
+    assert_int_equal(site_messages(&t->node[1]), 1);
+    assert_true(mta_has_lease(t->node[0].mta));
+    mta_in_drop(&in);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 5000);
+    assert_int_equal(site_messages(&t->node[1]), 2);
+    trio_free(&t);
+}
+
+static void a_queue_stays_while_an_inherited_reception_is_written(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    struct store_txn *txn = store_begin_bulk(t->node[0].store, 1);
+
+    (void)state;
+    trio_fault(t, 0, MEMORY_SLOW_BULK);
+    store_drop_chunks(txn, 1);
+    store_commit(&txn, NULL, NULL);
+    mta_node_drain(t->node[0].mta, true);
+    trio_advance(t, 1000);
+    assert_int_equal(trio_home(t), 0);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 1000);
+    assert_in_range(trio_home(t), 1, 2);
     trio_free(&t);
 }
 
@@ -326,6 +371,8 @@ int main(void)
         cmocka_unit_test(a_node_that_wakes_misses_an_item_without_alarm),
         cmocka_unit_test(no_last_octet_without_a_lease),
         cmocka_unit_test(a_reception_is_resumed_where_the_address_goes),
+        cmocka_unit_test(long_contents_hold_up_neither_mail_nor_beats),
+        cmocka_unit_test(a_queue_stays_while_an_inherited_reception_is_written),
         cmocka_unit_test(a_node_drains_and_resumes),
         cmocka_unit_test(a_single_node_drains_too),
         cmocka_unit_test(a_wrong_clock_expires_nothing),

@@ -18,6 +18,7 @@ endforeach
 # All in one, because making the server takes a second.
 on_server = [executable('test_store_postgresql', 'test_store_postgresql.c',
   dependencies: [dep_store_test])]
+on_server += executable('test_store_bulk', 'test_store_bulk.c', dependencies: [dep_store_test])
 foreach name : ['content', 'queue', 'tables', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach

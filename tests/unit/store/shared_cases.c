@@ -2,7 +2,8 @@
 #include "shared_cases.h"
 
 #include "fixture.h"
-#include "store/shared.h"
+#include "store/bulk.h"
+#include "store/front.h"
 
 #include <poll.h>
 
@@ -330,6 +331,41 @@ static void a_queue_is_read_in_pages(void **state)
     assert_string_equal(told.text, "23|64|1||5qq");
 }
 
+static int put_bulk(struct fixture *f, int64_t id, uint32_t seq)
+{
+    static const uint8_t chunk[LIMIT_CHUNK];
+    struct store_txn *txn = store_begin_bulk(f->store, id);
+
+    store_put_chunk(txn, id, seq, slice_make(chunk, sizeof(chunk)));
+    return commit_wait(f, &txn);
+}
+
+static void bulk_is_fenced_but_no_sign_of_life(void **state)
+{
+    const struct store_node seen = look(a).nodes[1];
+    const struct store_partial partial = {.object_id = 1, .chunks = 1};
+
+    (void)state;
+    assert_int_equal(put_bulk(b, 1, 0), X4_OK);
+    assert_true(store_lease(b->store) == INT64_MIN);
+    COMMIT_OK(a, store_take_node(txn, &seen));
+    assert_int_equal(put_bulk(b, 1, 0), X4_EFENCED);
+    assert_string_equal(told.text, "fenced ");
+    COMMIT_FAILS(a, X4_EMISSING, store_put_partial(txn, &partial));
+    assert_int_equal(put_bulk(a, 1, 0), X4_OK);
+    COMMIT_OK(a, store_put_partial(txn, &partial));
+}
+
+static void no_node_runs_into_the_ids_of_the_next(void **state)
+{
+    (void)state;
+    b->store->last_id += UINT32_MAX - 1;
+    assert_int_equal(put_message(b, store_new_id(b->store), 1, "last"), X4_OK);
+    assert_int_equal(put_message(b, store_new_id(b->store), 2, "foreign"), X4_EFENCED);
+    assert_string_equal(told.text, "fenced ");
+    assert_int_equal(count_items(a), 1);
+}
+
 #define SHARED(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int run_shared_cases(const struct shared_engine *with)
@@ -337,6 +373,8 @@ int run_shared_cases(const struct shared_engine *with)
     const struct CMUnitTest tests[] = {
         SHARED(each_start_has_a_row),
         SHARED(a_node_that_was_taken_stores_nothing),
+        SHARED(bulk_is_fenced_but_no_sign_of_life),
+        SHARED(no_node_runs_into_the_ids_of_the_next),
         SHARED(a_partial_outlives_its_node),
         SHARED(the_lease_counts_from_the_handing_over),
         SHARED(others_hear_of_what_was_committed),

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The line for chunks and partials (store/bulk.h). It is fenced and settled like the writer's, but
+ * by a row of its own, because the node's row would stay locked while megabytes are flushed. The
+ * line begins as a lost one: so the first long content opens it, and makes the row. */
+#include "store/postgresql/postgresql.h"
+
+/* The row's value is the session, and the beat in its low bits. */
+#define BEAT_BITS "40"
+#define BEAT      "(meta.value % (1::BIGINT << " BEAT_BITS "))"
+#define SESSION   "(meta.value >> " BEAT_BITS ")"
+#define LIVING    " FROM nodes WHERE epoch = $1 AND dead = 0"
+
+static struct pg_bulk *bulk_of(struct engine *engine)
+{
+    return (struct pg_bulk *)engine;
+}
+
+static int nothing_to_do(struct engine *engine)
+{
+    (void)engine;
+    return X4_OK;
+}
+
+static int apply(struct engine *engine, const struct op *op)
+{
+    struct pg_bulk *b = bulk_of(engine);
+
+    if (!pg_add_reception(&b->group, engine->epoch, op))
+        return pg_fail(&b->line, X4_EUNSUPP, NULL);
+    return X4_OK;
+}
+
+/* Whether the content is complete shows when its object is put. */
+static int settle(struct engine *engine, const struct op *op)
+{
+    (void)op;
+    return nothing_to_do(engine);
+}
+
+static void clear(struct engine *engine)
+{
+    pg_group_clear(&bulk_of(engine)->group);
+}
+
+static int run(struct pg_bulk *b, const struct pg_statement *fence, int64_t *beat)
+{
+    const int rc = pg_run_durably(&b->line, fence, PG_VALUES({b->base.epoch}, {b->session}), beat);
+
+    if (rc != X4_ETIMEOUT)
+        return rc;
+    (void)pg_end_stalled(&b->line);
+    return pg_fail(&b->line, X4_ELOST, "another session holds a lock");
+}
+
+static int commit(struct engine *engine)
+{
+    static const struct pg_statement fence = {
+        "ii", PG_FENCE("UPDATE meta SET value = value + 1 WHERE name = " PG_BULK_ROW " AND " SESSION
+                       " = $2 AND EXISTS (SELECT" LIVING ")",
+                       BEAT)};
+    struct pg_bulk *b = bulk_of(engine);
+    int64_t beat;
+    int rc;
+
+    if (pg_group_send(&b->group, &b->line))
+        return pg_fail(&b->line, X4_ENOMEM, NULL);
+    rc = run(b, &fence, &beat);
+    if (rc)
+        return pg_unless_fenced(&b->line, engine->epoch, rc);
+    b->beat = beat;
+    clear(engine);
+    return X4_OK;
+}
+
+/* As pg_settle_line(). The lock keeps a takeover from missing a row that is just being made. */
+static int settle_line(struct engine *engine, bool *committed)
+{
+    static const struct pg_statement fence = {
+        "ii", PG_FENCE("INSERT INTO meta SELECT " PG_BULK_ROW ", $2 << " BEAT_BITS LIVING
+                       " FOR SHARE ON CONFLICT (name) DO UPDATE SET value = excluded.value + " BEAT
+                       " WHERE " SESSION " < $2",
+                       BEAT)};
+    struct pg_bulk *b = bulk_of(engine);
+    int64_t beat;
+    int rc = b->line.conn ? X4_OK : pg_connect(b->owner, PG_BULK, &b->line, NULL);
+
+    if (rc)
+        return rc;
+    b->session++;
+    rc = run(b, &fence, &beat);
+    if (rc)
+        return rc;
+    if (beat < b->beat)
+        return pg_forgotten(b->owner, &b->line);
+    *committed = beat > b->beat;
+    b->beat = beat;
+    return X4_OK;
+}
+
+static const char *text(const struct engine *engine)
+{
+    return ((const struct pg_bulk *)engine)->line.text;
+}
+
+struct engine *pg_bulk(struct engine *engine)
+{
+    static const struct engine_shared_ops shared = {.settle_line = settle_line};
+    static const struct engine_ops ops = {.shared = &shared,
+                                          .begin = nothing_to_do,
+                                          .apply = apply,
+                                          .settle = settle,
+                                          .commit = commit,
+                                          .rollback = clear,
+                                          .recover = nothing_to_do,
+                                          .text = text};
+    struct pg_bulk *b = &pg_of(engine)->bulk;
+
+    b->base = (struct engine){.ops = &ops, .epoch = engine->epoch};
+    b->owner = pg_of(engine);
+    b->line.patience_ms = PG_PATIENCE_MS;
+    clear(&b->base);
+    return &b->base;
+}
