@@ -197,7 +197,6 @@ void admin_free(struct admin **admin)
     while (!list_empty(&a->inner))
         admin_inner_run(a);
     MHD_run(a->daemon);
-    json_decref(a->keys);
     release(a);
 }
 

@@ -88,8 +88,7 @@ struct request {
     json_t *described; /* what one without a connection is made from */
     struct buf body;
     struct upload upload;
-    uint64_t digest; /* of envelope and content, */
-    json_t *claim;   /* and the entry in admin->keys: see idempotency.c */
+    uint64_t digest; /* of envelope and content: see idempotency.c */
     bool dispatched;
     struct list link;         /* among admin->waiting or admin->stalled */
     struct directory *before; /* of a change that runs */
@@ -123,7 +122,6 @@ struct admin {
     unsigned connected; /* all clients */
     struct list followers;
     int64_t next_poll_ms;
-    json_t *keys;      /* of submissions; may be NULL */
     struct list inner; /* requests without a connection whose answers can go on */
     admin_divert_fn *divert;
     void *divert_ctx;
@@ -219,12 +217,9 @@ void admin_upload_abandon(struct request *request);
 
 /* ---- idempotency.c --------------------------------------------------------------------------- */
 
-void admin_key_note_envelope(struct request *request, const json_t *envelope);
+/* False: the request has been refused. */
+bool admin_key_note_envelope(struct request *request, const json_t *envelope);
 void admin_key_note_content(struct request *request, struct slice octets);
-/* Right before the backend is asked to send it. False: it must not, and the request is answered. */
-bool admin_key_claim(struct request *request);
-/* The request is being answered; NULL: with an error. */
-void admin_key_settle(struct request *request, json_t *answer);
 
 /* ---- follow.c -------------------------------------------------------------------------------- */
 

@@ -213,8 +213,7 @@ static void probe_once(void *ctx, const json_t *envelope, struct admin_reply *re
 {
     struct request *request = (struct request *)(void *)reply;
 
-    admin_key_note_envelope(request, envelope);
-    if (admin_key_claim(request))
+    if (admin_key_note_envelope(request, envelope))
         BACKEND(request)->probe(ctx, envelope, reply);
 }
 

@@ -88,7 +88,6 @@ static void reply_json(struct admin_reply *reply, unsigned status, json_t *body)
                                               strlen(text), text, conf_json_text_free)
                                         : NULL;
 
-    admin_key_settle((struct request *)(void *)reply, status == MHD_HTTP_OK ? body : NULL);
     json_decref(body);
     if (reply->connection)
         admin_reply_response(reply, status, response, "application/json");

@@ -24,9 +24,9 @@ static void begin_submission(struct request *request, const json_t *envelope)
         admin_reply_error(&request->reply, X4_ESYNTAX, "the envelope must be a JSON object");
         return;
     }
-    admin_key_note_envelope(request, envelope);
-    request->upload.submission =
-        backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
+    if (admin_key_note_envelope(request, envelope))
+        request->upload.submission =
+            backend(request)->submit_begin(backend_ctx(request), envelope, &request->reply);
 }
 
 static void begin_with_line(struct request *request)
@@ -162,8 +162,6 @@ void admin_upload_end(struct request *request)
 
     if (request_is_json(request))
         submit_json(request);
-    if (!request->reply.finished && request->upload.submission && !admin_key_claim(request))
-        admin_upload_abandon(request);
     if (request->reply.finished)
         return;
     submission = request->upload.submission;

@@ -147,6 +147,7 @@ struct control *control_new(const struct control_params *params)
     c->revision_part = head.part;
     c->p = *params;
     list_init(&c->submissions);
+    list_init(&c->keyed);
     list_init(&c->orders);
     c->event_timer = io->ops->timer_new(io, control_flush_events, c);
     if (!c->event_timer) {

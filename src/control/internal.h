@@ -29,6 +29,7 @@ struct control {
     struct alerts *alerts;
     struct report_watch *reports;
     struct list submissions; /* uploads */
+    struct list keyed;       /* submissions with a key that are being stored */
     struct list orders;      /* orders about many items, in progress */
     int64_t revision_part;   /* see struct revision_head */
     struct change *changing; /* change of the directory in progress; or NULL */

@@ -6,7 +6,6 @@
 #include "control/roster.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
-#include "store/shared.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -282,7 +281,7 @@ static void put_change(const struct control_request *q, const struct store_deliv
     if (q->read < 0) {
         error = mta_receipt_note(mta, txn, &entry,
                                  d->read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
-        store_end_delivery(txn, q->id, d->object_id);
+        store_delete_delivery(txn, q->id, d->object_id);
     } else {
         if (q->read && !d->read)
             error = mta_receipt_note(mta, txn, &entry, MTA_ENTRY_READ);
@@ -290,6 +289,13 @@ static void put_change(const struct control_request *q, const struct store_deliv
     }
     if (error)
         store_fail(txn, error);
+}
+
+/* A rule finds no object if the entry was deleted at the same moment. The change came first, then.
+ */
+static void changed(void *wait, int result)
+{
+    control_wait_done(wait, result == X4_ENOTFOUND ? X4_OK : result);
 }
 
 static void change_entry(const struct control_request *q)
@@ -308,7 +314,7 @@ static void change_entry(const struct control_request *q)
             admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
         } else {
             put_change(q, &d, txn);
-            store_commit(&txn, control_wait_done, w);
+            store_commit(&txn, changed, w);
         }
     }
     arena_free(&arena);

@@ -2,9 +2,10 @@
 /* Messages and probes submitted through the API. */
 #include "control/internal.h"
 
+#include "admin/idempotency.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "mta/inbound.h"
+#include "control/once.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,6 +23,7 @@ struct submission {
     struct io_timer *timer; /* reads the next portion, or checks the disk again */
     struct admin_reply *reply;
     bool composed;
+    bool is_repeated;    /* its key is known: only its digest matters */
     bool is_long;        /* read in portions */
     struct slice stored; /* the encoded envelope, when it is complete */
     struct buf early;    /* content that came before the envelope was complete */
@@ -74,19 +76,26 @@ static void fail_submission(struct submission *s, int error)
     control_envelope_free(&s->envelope);
 }
 
+static void end_without_key(struct submission *s)
+{
+    struct control_wait *w =
+        control_wait_new(s->reply, json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
+
+    if (w)
+        mta_in_end(&s->in, control_wait_done, w);
+    else
+        admin_reply_error(s->reply, X4_ENOMEM, "out of memory");
+}
+
 /* Submits the object, or replies with the error. Frees s. */
 static void end(struct submission *s)
 {
-    struct control_wait *w = NULL;
-
-    if (!s->error)
-        w = control_wait_new(s->reply, json_pack("{s:s}", "mts-id", mta_in_mts_id(s->in)));
-    if (w)
-        mta_in_end(&s->in, control_wait_done, w);
-    else if (s->error)
+    if (s->error)
         admin_reply_error(s->reply, s->error, "%s", s->why);
+    else if (admin_reply_key(s->reply))
+        once_end(s->c, &s->in, s->reply);
     else
-        admin_reply_error(s->reply, X4_ENOMEM, "out of memory");
+        end_without_key(s);
     submission_free(s);
 }
 
@@ -115,7 +124,7 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
                                            const json_t *json, struct admin_reply *reply)
 {
     struct submission *s = calloc(1, sizeof(*s));
-    int error = X4_ENOMEM;
+    int error = once_check(c, reply);
 
     if (!s) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
@@ -124,11 +133,16 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
     *s = (struct submission){.c = c, .io = mta_io(c->p.mta), .reply = reply};
     list_push_back(&c->submissions, &s->link);
     buf_init(&s->early, LIMIT_ENVELOPE);
+    s->is_repeated = error == X4_EEXIST;
+    if (s->is_repeated)
+        return s;
     s->is_long = json_array_size(json_object_get(json, "recipients")) > CONTROL_NAMES_AT_ONCE;
     s->composed = json_is_true(json_object_get(json, "composed"));
     s->envelope = control_envelope_new(c, kind, json);
     s->timer = s->io->ops->timer_new(s->io, go_on, s);
-    if (s->envelope && s->timer)
+    if (!s->envelope || !s->timer)
+        error = X4_ENOMEM;
+    if (!error)
         error = mta_has_room(c->p.mta) ? read_on(s) : X4_EFULL;
     while (!error && !s->is_long && s->envelope)
         error = read_on(s);
@@ -167,7 +181,7 @@ int control_submit_data(void *ctx, void *submission, struct slice octets)
     struct submission *s = submission;
 
     (void)ctx;
-    if (s->error)
+    if (s->error || s->is_repeated)
         return X4_OK; /* reported at the end */
     if (s->envelope && !s->early.len) {
         buf_slice(&s->early, octets);

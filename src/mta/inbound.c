@@ -24,6 +24,7 @@ static void in_free(struct mta_in *in)
     mta_resumable_free(in);
     p1_in_free(&in->split);
     buf_free(&in->chunk);
+    buf_free(&in->envelope);
     mta_digest_free(&in->digest);
     mta_work_free(&in->work);
     free(in->source);
@@ -127,8 +128,11 @@ struct mta_in *mta_submit(struct mta *mta, struct slice stored)
     if (!in)
         return NULL;
     in->submission = true;
+    buf_init(&in->envelope, LIMIT_ENVELOPE);
+    if (mta->cluster)
+        buf_slice(&in->envelope, stored);
     in->work = mta_work_new(mta, in->object_id);
-    if (in->work) {
+    if (in->work && !in->envelope.error) {
         in->work->stored = arena_dup(in->work->arena, stored);
         if (mta_work_decode(in->work, NULL) == X4_OK)
             return in;
@@ -142,14 +146,15 @@ const char *mta_in_mts_id(const struct mta_in *in)
     return in->work && in->work->mts_id ? in->work->mts_id : "";
 }
 
-struct store_txn *mta_in_txn(const struct mta_in *in)
+void mta_in_record(struct mta_in *in, mta_record_fn *record, void *ctx)
 {
-    return in->work->txn;
+    in->record = record;
+    in->record_ctx = ctx;
 }
 
 void mta_in_composed(struct mta_in *in)
 {
-    in->work->next_history.composed = true;
+    in->composed = true;
 }
 
 void mta_in_user(struct mta_in *in, const char *user)
@@ -206,10 +211,10 @@ void mta_in_drop(struct mta_in **handle)
 /* ---- the end --------------------------------------------------------------------------------- */
 
 /* On a shared store a read may get no answer, and another node may be quicker with a claim. Neither
- * is a reason to refuse the peer. A submission has more in its transaction than we could repeat. */
+ * is a reason to refuse the object. */
 static bool may_decide_again(const struct mta_in *in)
 {
-    return in->mta->cluster && !in->submission && !in->error && in->decisions < DECISIONS_MAX;
+    return in->mta->cluster && !in->error && in->decisions < DECISIONS_MAX;
 }
 
 /* Writes the object. Short contents are part of it, of long ones the last chunk is still to be
@@ -372,6 +377,19 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     return X4_OK;
 }
 
+static int decide_submitted(struct mta_in *in, struct mta_work *w)
+{
+    const int error = in->record ? in->record(in->record_ctx, w->txn) : X4_OK;
+
+    if (error)
+        return error;
+    w->next_history.composed = in->composed;
+    in->mta->counters.submitted++;
+    take_over(in, w);
+    mta_archive_submission(w, in->user);
+    return X4_OK;
+}
+
 static int end_digests(struct mta_in *in)
 {
     const int error = in->content_len ? mta_digest_content(in->digest, in->checksum) : X4_OK;
@@ -399,17 +417,15 @@ static int begin_decision(struct mta_in *in, struct mta_work *w)
     w->is_hasty = in->decisions++ == 0;
     if ((w->is_hasty && end_digests(in)) || take_checksum(in, w))
         return X4_ENOMEM;
-    if (!in->submission)
-        return decide_received(in, w);
-    in->mta->counters.submitted++;
-    take_over(in, w);
-    mta_archive_submission(w, in->user);
-    return X4_OK;
+    return in->submission ? decide_submitted(in, w) : decide_received(in, w);
 }
 
 static void decide_again(struct mta_in *in)
 {
-    in->mta->counters.received -= in->taken;
+    if (in->submission)
+        in->mta->counters.submitted -= in->taken;
+    else
+        in->mta->counters.received -= in->taken;
     in->taken = false;
     mta_in_finish(in);
 }
@@ -425,9 +441,10 @@ bool mta_in_retry(struct mta_in *in, int result)
     return false;
 }
 
+/* A client of the API is told at once. */
 static bool must_park(const struct mta_in *in)
 {
-    return in->mta->stalled && may_decide_again(in) && !in->mta->hurried;
+    return in->mta->stalled && !in->submission && may_decide_again(in) && !in->mta->hurried;
 }
 
 void mta_in_unpark(struct mta *mta)
@@ -499,7 +516,7 @@ static int read_envelope(struct mta_in *in)
         return X4_ENOMEM;
     if (in->framing)
         return X4_OK;
-    in->work->stored = in->framed.stored;
+    in->work->stored = in->submission ? buf_view(&in->envelope) : in->framed.stored;
     in->decoding.code = mta_work_decode(in->work, &in->decoding);
     return in->decoding.code == X4_ENOMEM ? X4_ENOMEM : X4_OK;
 }
@@ -514,7 +531,7 @@ void mta_in_finish(struct mta_in *in)
 {
     int error = in->error;
 
-    if (!error && !in->submission)
+    if (!error && !in->work)
         error = read_envelope(in);
     if (!error && must_wait(in)) {
         mta_work_free(&in->work); /* decoded, the envelope is many times larger */

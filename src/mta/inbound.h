@@ -18,8 +18,10 @@ struct mta_in *mta_in_new(struct mta *mta, const struct mta_in_source *source);
 void mta_in_put(struct mta_in *in, struct slice octets);
 /* The user who submits, for tracking. */
 void mta_in_user(struct mta_in *in, const char *user);
-/* Submission: its transaction, for what must become durable with it. */
-struct store_txn *mta_in_txn(const struct mta_in *in);
+/* Submission: record() adds to its transaction what must become durable with it; again if that has
+ * lost a claim. An error ends the submission, X4_EEXIST as X4_EBUSY. */
+typedef int mta_record_fn(void *ctx, struct store_txn *txn);
+void mta_in_record(struct mta_in *in, mta_record_fn *record, void *ctx);
 /* Submission: the content was composed for it, so each peer may get the body parts it takes. */
 void mta_in_composed(struct mta_in *in);
 /* Submission: octets of the content, in order. */

@@ -26,7 +26,10 @@ struct mta_receipts {
 struct sending {
     struct list link;
     struct mta *mta;
-    int64_t entry;
+    int64_t entry, object_id;
+    int64_t shelved; /* as in struct order */
+    char *subject;   /* MTS identifier */
+    json_t *note;
     bool lasting; /* its note has no end, because the entry was there */
     bool deleted; /* the entry, meanwhile */
     json_t *told; /* for tracking and the event */
@@ -249,6 +252,8 @@ static void sending_free(struct sending *s)
 {
     list_remove(&s->link);
     json_decref(s->told);
+    json_decref(s->note);
+    free(s->subject);
     free(s);
 }
 
@@ -282,8 +287,7 @@ static void sent(void *ctx, int result)
     const struct mta_done done = s->done;
 
     if (result == X4_OK)
-        LOG_EVENT(s->mta->log, mta_wall(s->mta), EVENT_RECEIPT_SENT,
-                  EV_STR("mts-id", text_of(s->told, "subject")),
+        LOG_EVENT(s->mta->log, mta_wall(s->mta), EVENT_RECEIPT_SENT, EV_STR("mts-id", s->subject),
                   EV_STR("mailbox", text_of(s->told, "mailbox")),
                   EV_STR("kind", text_of(s->told, "kind")),
                   EV_STR("notification", text_of(s->told, "notification")),
@@ -294,40 +298,43 @@ static void sent(void *ctx, int result)
     done.fn(done.ctx, result);
 }
 
-/* Against another node that has not seen the note either. */
-static void claim(struct store_txn *txn, int64_t entry, int64_t until_ms)
+/* In the transaction of the submission, which makes it exactly once. The claim is against another
+ * node that has not seen the note either. */
+static int record(void *sending, struct store_txn *txn)
 {
+    const struct sending *s = sending;
+    const int64_t until_ms = mta_wall(s->mta) + AFTERLIFE_MS;
     char key[KEY_MAX];
 
-    store_claim_digest(txn, key_of(entry, key), until_ms);
+    if (s->mta->cluster) {
+        if (store_has_digest(s->mta->store, key_of(s->entry, key)))
+            return X4_EEXIST;
+        store_claim_digest(txn, slice_str(key), until_ms);
+    }
+    mta_track(s->mta, txn, s->subject, "notified", json_incref(s->told));
+    if (s->shelved)
+        store_delete_delivery(txn, s->shelved, s->object_id);
+    return put_note(txn, s->entry, s->note, s->lasting ? INT64_MAX : until_ms);
 }
 
-/* In the transaction of the submission, which makes it exactly once. */
-static int record(const struct order *o, struct mta_in *in, struct sending *s)
+/* False: out of memory. */
+static bool describe(struct sending *s, const struct order *o, const char *mts_id)
 {
     const char *subject = arena_str(&o->mail->arena, o->mail->object.mts_id);
-    const int64_t now = mta_wall(o->mta);
-    struct store_txn *txn = mta_in_txn(in);
-    const bool gone = is_gone(o->mta, o->entry.id);
-    json_t *note = json_pack("{s:s, s:I, s:s, s:b}", "state", "sent", "sent-ms", (json_int_t)now,
-                             "mts-id", mta_in_mts_id(in), "automatic", o->notice.automatic);
-    int error = put_note(txn, o->entry.id, note, gone ? now + AFTERLIFE_MS : INT64_MAX);
 
-    json_object_update_new(o->state, note);
-    s->lasting = !gone;
-    s->told = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
-                        o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
-                        o->entry.mailbox, "notification", mta_in_mts_id(in), "user",
-                        json_string(o->done.user));
-    if (error || !s->told || !subject)
-        return X4_ENOMEM;
-    mta_track(o->mta, txn, subject, "notified", json_incref(s->told));
-    json_object_set_new(s->told, "subject", json_string(subject));
-    if (o->shelved)
-        store_end_delivery(txn, o->shelved, o->entry.object_id);
-    if (o->mta->cluster)
-        claim(txn, o->entry.id, now + AFTERLIFE_MS);
-    return X4_OK;
+    s->object_id = o->entry.object_id;
+    s->shelved = o->shelved;
+    s->lasting = !is_gone(o->mta, o->entry.id);
+    s->subject = subject ? strdup(subject) : NULL;
+    s->note =
+        json_pack("{s:s, s:I, s:s, s:b}", "state", "sent", "sent-ms", (json_int_t)mta_wall(o->mta),
+                  "mts-id", mts_id, "automatic", o->notice.automatic);
+    s->told =
+        json_pack("{s:s, s:s, s:s, s:o*}", "kind",
+                  o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
+                  o->entry.mailbox, "notification", mts_id, "user", json_string(o->done.user));
+    json_object_update(o->state, s->note);
+    return s->subject && s->note && s->told;
 }
 
 static int submit(const struct order *o, struct slice envelope, struct slice content)
@@ -340,13 +347,14 @@ static int submit(const struct order *o, struct slice envelope, struct slice con
     *s = (struct sending){.mta = o->mta, .entry = o->entry.id, .done = o->done};
     list_push_back(&o->mta->receipts->sendings, &s->link);
     in = mta_submit(o->mta, envelope);
-    if (!in || record(o, in, s)) {
+    if (!in || !describe(s, o, mta_in_mts_id(in))) {
         mta_in_drop(&in);
         sending_free(s);
         return X4_ENOMEM;
     }
     if (o->done.user)
         mta_in_user(in, o->done.user);
+    mta_in_record(in, record, s);
     mta_in_content(in, content);
     mta_in_end(&in, sent, s);
     return X4_OK;
@@ -430,6 +438,7 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
     const bool deleted = change == MTA_ENTRY_DELETED || change == MTA_ENTRY_DELETED_UNREAD;
     struct sending *under_way = deleted ? sending_of(mta, entry->id) : NULL;
     const int error = deleted ? let_note_expire(mta, txn, entry->id) : X4_OK;
+    json_t *label;
 
     if (under_way)
         under_way->deleted = true;
@@ -437,20 +446,22 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
         return error;
     mta_sweep_expect(mta->receipts->sweep);
     store_tell(txn, STORE_NEWS_RECEIPT, 0, 0);
-    return mta_shelve(mta, txn, MTA_RECEIPTS, entry->object_id,
-                      json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox",
-                                entry->mailbox, "recipient", (json_int_t)entry->recipient,
-                                "discarded", deleted));
+    label =
+        json_pack("{s:I, s:s, s:I, s:b}", "entry", (json_int_t)entry->id, "mailbox", entry->mailbox,
+                  "recipient", (json_int_t)entry->recipient, "discarded", deleted);
+    return entry->id ? mta_shelve(mta, txn, MTA_RECEIPTS, entry->object_id, label)
+                     : mta_shelve_attached(mta, txn, MTA_RECEIPTS, entry->object_id, label);
 }
 
 static enum mta_swept judge(const struct order *o, int error)
 {
-    switch (error) {
+    switch (mta_read_result(o->mta, error)) {
     case X4_OK: return MTA_SWEPT_BUSY;
     case X4_ESTATE:
     case X4_EEXIST: return MTA_SWEPT_REMOVE;
-    case X4_EBUSY:
-    case X4_EAGAIN:
+    case X4_EBUSY: /* as after two deletions at once; other receipts must not wait for that */
+        mta_sweep_expect(o->mta->receipts->sweep);
+        return MTA_SWEPT_KEEP;
     case X4_EFULL:
     case X4_EIO:
     case X4_ENOMEM: return MTA_SWEPT_FAILED;
@@ -465,10 +476,11 @@ static enum mta_swept judge(const struct order *o, int error)
 static enum mta_swept apply_rule(struct mta *mta, const struct store_delivery *row, size_t *octets)
 {
     json_t *label = mta_shelf_label(row);
+    const int64_t entry = json_integer_value(json_object_get(label, "entry"));
     const bool discarded = json_is_true(json_object_get(label, "discarded"));
     struct order o = {
         .mta = mta,
-        .entry = {.id = json_integer_value(json_object_get(label, "entry")),
+        .entry = {.id = entry ? entry : row->id - 1, /* see store_attach() */
                   .object_id = row->object_id,
                   .mailbox = text_of(label, "mailbox"),
                   .recipient = json_integer_value(json_object_get(label, "recipient"))},

@@ -22,7 +22,7 @@ enum mta_entry_change {
 
 bool mta_receipt_has_rule(const struct mta *mta, const char *dn, enum mta_entry_change change);
 /* Adds to the transaction of a change what the rules of the mailbox want. After an error it must
- * not be committed. */
+ * not be committed. MTA_ENTRY_DELIVERED comes right after store_deliver(), with the id 0. */
 int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_entry *entry,
                      enum mta_entry_change change);
 /* *out: a Receipt of the API; NULL: none is requested, and none was sent. */

@@ -12,6 +12,10 @@ struct mta_in {
     char *source; /* DN; "" = submitted here */
     bool from_other_md;
     bool submission;
+    bool composed;
+    struct buf envelope;   /* of a submission that may be decided upon again */
+    mta_record_fn *record; /* or NULL */
+    void *record_ctx;
     char *user;              /* user who submits it, or NULL */
     struct mta_queue *queue; /* of the connector it comes over, or NULL */
     uint32_t association;

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "mta/internal.h"
-#include "store/shared.h"
+#include "store/deliver.h"
 
 #include <stdlib.h>
 
@@ -27,8 +27,8 @@ struct portion {
     size_t octets;
 };
 
-int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_t object_id,
-               json_t *label)
+static int put_row(struct store_txn *txn, struct store_delivery row, json_t *label,
+                   void (*put)(struct store_txn *txn, const struct store_delivery *row))
 {
     char text[LABEL_MAX];
     const size_t len = label ? json_dumpb(label, text, sizeof(text), JSON_COMPACT) : 0;
@@ -36,14 +36,29 @@ int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_
     json_decref(label);
     if (len == 0 || len > sizeof(text))
         return X4_ENOMEM;
-    store_put_delivery(
-        txn, &(struct store_delivery){.id = store_new_delivery_id(mta->store, mta_wall(mta)),
-                                      .object_id = object_id,
-                                      .mailbox = slice_str(shelf),
-                                      .delivered_ms = mta_wall(mta),
-                                      .read = true, /* saves an index entry */
-                                      .envelope = slice_make(text, len)});
+    row.envelope = slice_make(text, len);
+    put(txn, &row);
     return X4_OK;
+}
+
+static struct store_delivery row_of(struct mta *mta, const char *shelf, int64_t object_id)
+{
+    return (struct store_delivery){.object_id = object_id,
+                                   .mailbox = slice_str(shelf),
+                                   .delivered_ms = mta_wall(mta),
+                                   .read = true}; /* saves an index entry */
+}
+
+int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_t object_id,
+               json_t *label)
+{
+    return put_row(txn, row_of(mta, shelf, object_id), label, store_shelve);
+}
+
+int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *shelf,
+                        int64_t object_id, json_t *label)
+{
+    return put_row(txn, row_of(mta, shelf, object_id), label, store_attach);
 }
 
 json_t *mta_shelf_label(const struct store_delivery *row)
@@ -135,8 +150,8 @@ static void step(void *sweep)
     int error;
 
     if (!mta_does_upkeep(s->mta) || mta_is_halted(s->mta)) {
-        s->failed = mta_does_upkeep(s->mta);
-        s->expects = false;
+        s->expects = mta_does_upkeep(s->mta); /* goes on as soon as the node does */
+        s->failed = false;
         s->at_end = true;
     }
     if (s->at_end || s->mta->hurried) {
@@ -152,7 +167,7 @@ static void step(void *sweep)
     s->at_end = true;
     s->waits++;
     error = store_scan_deliveries_after(store, slice_str(s->ops->shelf), s->after, sweep_row, &p);
-    s->failed |= error && error != X4_ENOTFOUND;
+    s->failed |= error != X4_ENOTFOUND && mta_read_result(s->mta, error) != X4_OK;
     if (p.removals)
         store_commit(&p.removals, mta_sweep_done, s);
     else

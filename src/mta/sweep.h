@@ -9,6 +9,9 @@
 /* Puts an object on a shelf. Takes the reference to label. X4_OK, X4_ENOMEM. */
 int mta_shelve(struct mta *mta, struct store_txn *txn, const char *shelf, int64_t object_id,
                json_t *label);
+/* The same by store_attach(). */
+int mta_shelve_attached(struct mta *mta, struct store_txn *txn, const char *shelf,
+                        int64_t object_id, json_t *label);
 /* NULL: out of memory. */
 json_t *mta_shelf_label(const struct store_delivery *row);
 

@@ -41,7 +41,7 @@ enum op_kind {
     OP_TELL,         /* news */
     OP_SET_ITEM,     /* item */
     OP_END_ITEM,     /* gone */
-    OP_END_DELIVERY, /* gone */
+    OP_ADD_DELIVERY, /* addition; for other engines it becomes OP_PUT_DELIVERY */
     OP_EXPECT,       /* number */
     OP_SET_NODE,     /* node.state */
     OP_TAKE_NODE,    /* node: epoch, session, beat */
@@ -72,6 +72,13 @@ struct op_share {
 struct op_delete {
     int64_t id;
     int64_t object_id;
+};
+
+/* See deliver.h. */
+struct op_addition {
+    struct store_delivery row; /* first */
+    enum { ADD_DELIVERED, ADD_ATTACHED, ADD_SHELVED } how;
+    int64_t quota;
 };
 
 struct op_read {
@@ -109,6 +116,7 @@ struct op {
         struct store_item item;
         struct op_delete gone;
         struct store_delivery delivery;
+        struct op_addition addition;
         struct op_read flag;
         struct op_digest digest;
         struct store_track track;
@@ -132,6 +140,7 @@ struct store_txn {
     struct store *store;
     struct op *first;
     struct op **last;
+    struct op *first_addition;
     struct fill_change *fill_changes;
     uint64_t number;      /* in the order of store_commit(), within its lane */
     int64_t handed_ms;    /* shared: when, for the lease */

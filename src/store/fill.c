@@ -2,7 +2,8 @@
 /* A mailbox is counted when it is first asked about. From then on its deliveries are added in
  * memory. Deletions are not subtracted, since two transactions may delete the same entry: the
  * mailbox is counted again if it seems full after one. In a shared store it is counted each time,
- * as other nodes deliver too. */
+ * as other nodes deliver too. There a transaction that has been handed over is left to the check
+ * at the commit, for the count may include it already. */
 #include "store/fill.h"
 
 #include "base/error.h"

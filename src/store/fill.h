@@ -8,6 +8,7 @@
 void **store_fills(struct store *store);
 void fill_note_put(struct store_txn *txn, struct slice mailbox);
 void fill_note_delete(struct store_txn *txn, int64_t delivery_id);
-/* The transaction has ended. It may be abandoned after its store was closed. */
+/* The transaction has ended, or gone to a shared store. It may be abandoned after its store was
+ * closed. */
 void fill_settle(struct store_txn *txn, bool stored);
 void fill_close(struct store *store);

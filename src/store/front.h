@@ -29,11 +29,10 @@ struct store {
     struct engine *engine;
     struct lane main, bulk;
     struct prefetcher prefetcher;
-    int64_t delivery_tick; /* see store_new_delivery_id() */
-    int64_t recent_after;  /* ids above this one are recent */
-    int64_t recent_next;   /* its next value, */
-    size_t recent_octets;  /* when so many have been committed since */
-    struct list ended;     /* struct store_txn whose completion has not run */
+    int64_t recent_after; /* ids above this one are recent */
+    int64_t recent_next;  /* its next value, */
+    size_t recent_octets; /* when so many have been committed since */
+    struct list ended;    /* struct store_txn whose completion has not run */
     int64_t last_id;
     void *fills;
     bool read_only;

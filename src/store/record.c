@@ -28,6 +28,11 @@ const struct record_shape record_delivery = {
     .slices = {AT(store_delivery, mailbox), AT(store_delivery, envelope)},
     .count = 2,
 };
+const struct record_shape record_addition = {
+    .size = sizeof(struct op_addition),
+    .slices = {AT(op_addition, row.mailbox), AT(op_addition, row.envelope)},
+    .count = 2,
+};
 const struct record_shape record_digest = {
     .size = sizeof(struct op_digest),
     .slices = {AT(op_digest, digest)},

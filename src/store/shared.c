@@ -4,6 +4,7 @@
 
 #include "store/ahead.h"
 #include "store/bulk.h"
+#include "store/fill.h"
 #include "store/front.h"
 
 static const struct engine_shared_ops *ops_of(const struct store *store)
@@ -144,6 +145,7 @@ void sharing_handed(struct store *store, struct store_txn *txn)
     s->inherited += txn->inherited;
     if (s->fenced || is_out_of_ids(store))
         txn->result = X4_EFENCED;
+    fill_settle(txn, false);
 }
 
 /* The beat has moved at some time after the handing over; the completion may be much later. */

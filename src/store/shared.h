@@ -32,10 +32,6 @@ static inline int64_t store_epoch_of(int64_t id)
 {
     return id >> 32;
 }
-/* Any store: the id for a delivery. Those of a shared store are in the order of time over all
- * nodes, and have only the low bits of the epoch, in which no two nodes agree. */
-enum { STORE_EPOCH_LOW_BITS = 12 };
-int64_t store_new_delivery_id(struct store *store, int64_t now_ms);
 /* Any store: transactions whose completions have not run. */
 uint64_t store_in_hand(const struct store *store);
 
@@ -165,11 +161,10 @@ void store_beat(struct store *store);
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* Any store. As store_put_item(), store_delete_item() and store_delete_delivery(), but a shared
- * store fails with X4_ENOTFOUND if it is gone: somebody else has decided about it. */
+/* Any store. As store_put_item() and store_delete_item(), but a shared store fails with
+ * X4_ENOTFOUND if it is gone: somebody else has decided about it. */
 void store_set_item(struct store_txn *txn, const struct store_item *item);
 void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id);
-void store_end_delivery(struct store_txn *txn, int64_t id, int64_t object_id);
 /* Any store. A shared one advances the directory's version, which begins at 0, by one; X4_ESTALE:
  * it is not this one. */
 void store_expect(struct store_txn *txn, int64_t directory);

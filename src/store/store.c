@@ -89,19 +89,6 @@ int64_t store_new_id(struct store *store)
     return store->read_only ? 0 : ++store->last_id;
 }
 
-int64_t store_new_delivery_id(struct store *store, int64_t now_ms)
-{
-    enum { IN_A_MS = 512, NODES = 1 << STORE_EPOCH_LOW_BITS };
-    const int64_t last_ms = INT64_MAX / NODES / IN_A_MS - INT32_MAX; /* in the year 2109 */
-
-    if (!store_is_shared(store))
-        return store_new_id(store);
-    store->delivery_tick++;
-    if (now_ms < last_ms && now_ms > store->delivery_tick / IN_A_MS)
-        store->delivery_tick = now_ms * IN_A_MS;
-    return store->delivery_tick * NODES + store_epoch(store) % NODES;
-}
-
 void **store_fills(struct store *store)
 {
     return &store->fills;
@@ -124,6 +111,17 @@ static struct lane *lane_of(const struct store_txn *txn)
     return txn->bulk ? &txn->store->bulk : &txn->store->main;
 }
 
+/* A single node commits in the order of handing over. */
+static void number_deliveries(struct store_txn *txn)
+{
+    for (struct op *op = txn->first_addition; op; op = op->next) {
+        if (op->kind != OP_ADD_DELIVERY)
+            continue;
+        op->kind = OP_PUT_DELIVERY;
+        op->u.delivery.id = store_new_id(txn->store);
+    }
+}
+
 /* An invalid transaction fails without the engine. But it must not overtake earlier ones, so it
  * waits in the queue with its result set. */
 void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), void *ctx)
@@ -135,6 +133,8 @@ void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), v
     *txn = NULL;
     if (store->engine->ops->shared)
         sharing_handed(store, t);
+    else
+        number_deliveries(t);
     if (store->read_only)
         t->result = X4_EDENIED;
     else if (store->closing)

@@ -2,6 +2,7 @@
 /* Building a transaction: operations and their octets are copied into its arena. If one is invalid,
  * the error becomes the result of the commit. */
 #include "base/limits.h"
+#include "store/deliver.h"
 #include "store/engine.h"
 #include "store/fill.h"
 #include "store/record.h"
@@ -184,6 +185,33 @@ void store_put_delivery(struct store_txn *txn, const struct store_delivery *deli
         fill_note_put(txn, delivery->mailbox);
 }
 
+static void add_delivery(struct store_txn *txn, const struct op_addition *addition)
+{
+    struct op **place = txn->last;
+
+    if (check_key(txn, addition->row.mailbox))
+        add_record(txn, OP_ADD_DELIVERY, &record_addition, addition);
+    if (!txn->first_addition)
+        txn->first_addition = *place;
+}
+
+void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota)
+{
+    add_delivery(txn, &(struct op_addition){*delivery, ADD_DELIVERED, quota});
+    if (!txn->result)
+        fill_note_put(txn, delivery->mailbox);
+}
+
+void store_attach(struct store_txn *txn, const struct store_delivery *delivery)
+{
+    add_delivery(txn, &(struct op_addition){*delivery, .how = ADD_ATTACHED});
+}
+
+void store_shelve(struct store_txn *txn, const struct store_delivery *delivery)
+{
+    add_delivery(txn, &(struct op_addition){*delivery, .how = ADD_SHELVED});
+}
+
 static void add_delete(struct store_txn *txn, enum op_kind kind, int64_t id, int64_t object_id)
 {
     struct op *op = new_op(txn, kind);
@@ -326,14 +354,6 @@ void store_set_item(struct store_txn *txn, const struct store_item *item)
 void store_end_item(struct store_txn *txn, int64_t item_id, int64_t object_id)
 {
     add_delete(txn, store_is_shared(txn->store) ? OP_END_ITEM : OP_DELETE_ITEM, item_id, object_id);
-}
-
-void store_end_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
-{
-    if (store_is_shared(txn->store))
-        add_delete(txn, OP_END_DELIVERY, id, object_id);
-    else
-        store_delete_delivery(txn, id, object_id);
 }
 
 void store_expect(struct store_txn *txn, int64_t directory)

@@ -7,6 +7,7 @@
  * - c id: struct store_call
  * - o id: struct store_order
  * - l object: int64_t, the epoch that last put a chunk of it
+ * - d 0: int64_t, the last id of a delivery
  * - v 0: int64_t, the directory's version */
 #pragma once
 

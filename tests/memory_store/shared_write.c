@@ -15,7 +15,6 @@ static struct op plain(const struct op *op)
     switch (op->kind) {
     case OP_SET_ITEM: copy.kind = OP_PUT_ITEM; break;
     case OP_END_ITEM: copy.kind = OP_DELETE_ITEM; break;
-    case OP_END_DELIVERY: copy.kind = OP_DELETE_DELIVERY; break;
     default: break;
     }
     return copy;
@@ -27,7 +26,7 @@ static int decide(struct engine_memory *e, int64_t self, const struct op *op)
     const struct op change = plain(op);
 
     (void)self;
-    if (!memory_get(e, op->kind == OP_END_DELIVERY ? 'V' : 'I', id))
+    if (!memory_get(e, 'I', id))
         return memory_refuse(e, X4_ENOTFOUND, "decided already:", id);
     return engine_memory.apply(&e->base, &change);
 }
@@ -38,6 +37,36 @@ static int expect(struct engine_memory *e, int64_t self, const struct op *op)
     if (member_directory(e) != op->u.number)
         return memory_refuse(e, X4_ESTALE, "the directory has version", member_directory(e));
     return memory_set_id(e, memory_key_of('v', 0), op->u.number + 1);
+}
+
+/* ---- mailboxes ------------------------------------------------------------------------------- */
+
+static bool is_full(struct engine_memory *e, const struct op_addition *a)
+{
+    struct kv_entry at = {.value = NULL};
+    struct memory_key prefix;
+    int64_t entries = 0;
+
+    memory_key_table(&prefix, 'M');
+    memory_key_text(&prefix, a->row.mailbox);
+    while (entries < a->quota && memory_next(e, &prefix, &at))
+        entries++;
+    return a->quota && entries == a->quota;
+}
+
+static int add_delivery(struct engine_memory *e, int64_t self, const struct op *op)
+{
+    const int64_t *last = memory_get(e, 'd', 0);
+    struct op put = {.kind = OP_PUT_DELIVERY, .u.delivery = op->u.addition.row};
+    int rc;
+
+    (void)self;
+    if (is_full(e, &op->u.addition))
+        return memory_refuse(e, X4_EEXIST, "a mailbox has reached its quota of",
+                             op->u.addition.quota);
+    put.u.delivery.id = last ? *last + 1 : INT64_C(1) << 62;
+    rc = memory_set_id(e, memory_key_of('d', 0), put.u.delivery.id);
+    return rc ? rc : engine_memory.apply(&e->base, &put);
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
@@ -230,7 +259,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_PUT_CHUNK] = put_chunk,
     [OP_SET_ITEM] = decide,
     [OP_END_ITEM] = decide,
-    [OP_END_DELIVERY] = decide,
+    [OP_ADD_DELIVERY] = add_delivery,
     [OP_EXPECT] = expect,
     [OP_SET_NODE] = set_node,
     [OP_TAKE_NODE] = take_node,

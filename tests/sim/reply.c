@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "reply.h"
 
+#include "admin/idempotency.h"
 #include "admin/inner.h"
 #include "base/error.h"
 
@@ -76,6 +77,18 @@ void admin_reply_pieces(struct admin_reply *r, const struct admin_pieces *pieces
     body = json_loadb((const char *)buf_view(&text).p, text.len, 0, NULL);
     buf_free(&text);
     admin_reply_json(r, body);
+}
+
+const char *admin_reply_key(const struct admin_reply *reply)
+{
+    (void)reply;
+    return NULL;
+}
+
+uint64_t admin_reply_digest(const struct admin_reply *reply)
+{
+    (void)reply;
+    return 0;
 }
 
 const char *admin_reply_user(const struct admin_reply *r)

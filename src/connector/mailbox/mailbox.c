@@ -6,7 +6,7 @@
 #include "connector/mailbox/screen.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
-#include "store/shared.h"
+#include "store/deliver.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -94,15 +94,15 @@ static uint64_t length_of(const struct mta_delivery *d)
 }
 
 /* An entry never exists without its record in the archive and the receipt that it is due. */
-static void put_entry(struct mta *mta, const struct mta_delivery *d, const char *dn,
+static void put_entry(struct mta *mta, const struct mta_delivery *d, const struct conf_object *o,
                       const struct store_delivery *row)
 {
-    const struct mta_entry entry = {row->id, row->object_id, dn,
-                                    mailbox_recipient_of(row->envelope)};
+    const struct mta_entry entry = {0, row->object_id, o->dn, mailbox_recipient_of(row->envelope)};
+    const bool is_limited = entry.recipient != MAILBOX_NO_RECIPIENT && !d->no_limits;
 
-    store_put_delivery(d->txn, row);
-    if (mta_archive_delivery(mta, d, dn) ||
-        mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED))
+    store_deliver(d->txn, row, is_limited ? conf_int(o, "quota") : 0);
+    if (mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED) ||
+        mta_archive_delivery(mta, d, o->dn))
         store_fail(d->txn, X4_ENOMEM);
 }
 
@@ -116,7 +116,7 @@ static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d
     const uint8_t index[INDEX_OCTETS] = {(uint8_t)(d->recipient >> 24),
                                          (uint8_t)(d->recipient >> 16),
                                          (uint8_t)(d->recipient >> 8), (uint8_t)d->recipient};
-    struct store_delivery row = {
+    const struct store_delivery row = {
         .object_id = d->object_id,
         .mailbox = slice_str(o->dn),
         .delivered_ms = d->now_ms,
@@ -130,10 +130,8 @@ static void deliver(void *ctx, const void *mailbox, const struct mta_delivery *d
         return;
     }
     *v = (struct mta_verdict){.delivered = true, .type_of_user = MTS_USER_PRIVATE};
-    if (d->test_only)
-        return;
-    row.id = store_new_delivery_id(mta_store(m->mta), mta_wall(m->mta));
-    put_entry(m->mta, d, o->dn, &row);
+    if (!d->test_only)
+        put_entry(m->mta, d, o, &row);
 }
 
 int64_t mailbox_recipient_of(struct slice e)

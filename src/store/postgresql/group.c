@@ -32,16 +32,22 @@ static uint64_t place_of(const struct pg_group *group, enum pg_step_id step)
     return group->round * STEP_COUNT + step;
 }
 
-/* FNV-1a. Two things with one key cost a round, nothing else. */
+/* FNV-1a */
+uint64_t pg_hash(int kind, struct slice s)
+{
+    uint64_t hash = UINT64_C(0xcbf29ce484222325) * (uint64_t)kind;
+
+    for (size_t i = 0; i < s.len; i++)
+        hash = (hash ^ s.p[i]) * UINT64_C(0x100000001b3);
+    return hash;
+}
+
+/* Two things with one key cost a round, nothing else. */
 static uint64_t key_of(char letter, const union pg_value *value)
 {
     const int kind = tolower(letter);
-    const struct slice s = strchr("oid", kind) ? slice_make(&value->i, sizeof(value->i)) : value->b;
-    uint64_t key = UINT64_C(0xcbf29ce484222325) * (uint64_t)kind;
 
-    for (size_t i = 0; i < s.len; i++)
-        key = (key ^ s.p[i]) * UINT64_C(0x100000001b3);
-    return key;
+    return pg_hash(kind, strchr("oid", kind) ? slice_make(&value->i, sizeof(value->i)) : value->b);
 }
 
 /* The key's mark, or a free one, which is of an earlier round. */
@@ -63,7 +69,7 @@ static uint64_t find_place(struct pg_group *group, enum pg_step_id step,
     bool fits = letters && group->marked < PG_MARKS / 2;
     unsigned count = 0;
 
-    if (step == STEP_LOCK_OBJECTS) /* before all rounds */
+    if (step <= STEP_LOCK_COUNTERS) /* before all rounds */
         return step;
     for (; letters && count < KEYS_MAX && letters[count]; count++) {
         uint64_t last;

@@ -24,3 +24,5 @@ void pg_group_clear(struct pg_group *group);
 void pg_group_add(struct pg_group *group, enum pg_step_id step, const union pg_value *values);
 /* May be repeated. X4_ENOMEM: the line is closed if a part was sent. */
 int pg_group_send(struct pg_group *group, struct pg_line *line);
+/* Must not change: nodes of all versions find the counter of a mailbox by it. */
+uint64_t pg_hash(int kind, struct slice s);

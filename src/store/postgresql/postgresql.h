@@ -31,7 +31,8 @@ struct pg_writer {
     /* of the group under way */
     struct pg_group group;
     struct buf news;
-    int64_t made; /* its latest new object, which needs no lock */
+    int64_t counter; /* of its latest delivery */
+    int64_t made;    /* its latest new object, which needs no lock */
     bool has_events, takes_node, expires;
 };
 

@@ -129,20 +129,16 @@ static int create(struct pg_line *line, const struct pg_schema *schema)
     return rc;
 }
 
-/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids.
- * Living nodes also differ in its low 12 bits, see store_new_delivery_id(). */
+/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids. */
 int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch)
 {
     static const struct pg_statement join = {
-        "bi",
-        "WITH e AS (UPDATE meta SET value = (SELECT low + n FROM GREATEST(value + 1,"
-        "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000) low,"
-        "  generate_series(0, 4095) n"
-        "  WHERE (low + n) % 4096 NOT IN (SELECT epoch % 4096 FROM nodes WHERE dead = 0) LIMIT 1)"
-        " WHERE name = 'epoch' RETURNING value)"
-        " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING "
-        "epoch," PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema",
-                           VERSION)};
+        "bi", "WITH e AS (UPDATE meta SET value = GREATEST(value + 1,"
+              "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000)"
+              " WHERE name = 'epoch' RETURNING value)"
+              " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING "
+              "epoch," PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema",
+                                 VERSION)};
     int64_t version;
     int rc = pg_check_schema(line, schema, &version);
 

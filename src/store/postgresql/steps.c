@@ -9,11 +9,15 @@
 
 #define RANK(priority) "CASE " priority " WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
 #define KEPT(id)       "COALESCE((SELECT chunks FROM partials p WHERE p.object_id = " id "), 0)"
+#define COUNTER        "'counter ' || counter"
 #define RECEIVED       "(SELECT content FROM loose WHERE object_id = $1)"
 #define NO_SECOND(condition, id)                                                                   \
     PG_UNLESS(condition, PG_EEXIST, "content is there already: object", id)
 #define COMPLETE_UNLESS(condition, id)                                                             \
     PG_UNLESS(condition, PG_EMISSING, "content is incomplete, or there twice: object", id)
+#define HAS_OBJECT                                                                                 \
+    PG_UNLESS("NOT EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", PG_ENOTFOUND,      \
+              "delivery of an object that is not there:", "object_id")
 #define ALL_OF(rows)                                                                               \
     "WITH found AS (" rows ") SELECT"                                                              \
     PG_UNLESS("COUNT(*) < cardinality($1)", PG_ENOTFOUND, "it is gone already", "NULL")            \
@@ -34,6 +38,11 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     /* Else two nodes that end the last two references at once would each leave the object. */
     [STEP_LOCK_OBJECTS] = {"", {"I",
         "SELECT COUNT(*) FROM (SELECT FROM objects WHERE id = ANY ($1) ORDER BY id FOR UPDATE) o"}},
+    /* A counter keeps up with the clock, so that a restored database does not reuse ids. */
+    [STEP_LOCK_COUNTERS] = {"", {"I",
+        "INSERT INTO meta SELECT DISTINCT " COUNTER ", (LEAST(EXTRACT(EPOCH FROM now()), 4e9) * 512000)::BIGINT"
+        " FROM unnest($1) counter ORDER BY 1"
+        " ON CONFLICT (name) DO UPDATE SET value = GREATEST(meta.value, excluded.value)"}},
 
     /* ---- receptions ---- */
     [STEP_DELETE_PARTIAL] = {"o", {"ii",
@@ -115,13 +124,25 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " content_len = excluded.content_len, mts_id = excluded.mts_id, source = excluded.source,"
         " rank = excluded.rank"}},
     [STEP_PUT_DELIVERIES] = {"Do", {"IIBIIB",
-        "INSERT INTO deliveries SELECT * FROM unnest($1, $2, $3, $4, $5, $6) n (id, object_id) WHERE"
-        PG_UNLESS("NOT EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", PG_ENOTFOUND,
-                  "delivery of an object that is not there:", "object_id")
+        "INSERT INTO deliveries SELECT * FROM unnest($1, $2, $3, $4, $5, $6) n (id, object_id) WHERE" HAS_OBJECT
         "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, mailbox = excluded.mailbox,"
         " delivered_ms = excluded.delivered_ms, seen = excluded.seen, envelope = excluded.envelope"}},
+    /* All parts see counters and mailboxes as they were before. room: how many entries a mailbox
+     * may have had, if each new one is to be within its quota. */
+    [STEP_ADD_DELIVERIES] = {"o", {"IBIIBIII",
+        "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
+        "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
+        "  FROM unnest($1, $2, $3, $4, $5, $6, $7, $8) WITH ORDINALITY"
+        "  u (object_id, mailbox, delivered_ms, seen, envelope, counter, attached, quota, place)),"
+        " l AS (INSERT INTO meta SELECT " COUNTER ", MAX(nth) FROM n GROUP BY counter"
+        "  ON CONFLICT (name) DO UPDATE SET value = meta.value + excluded.value),"
+        " d AS (INSERT INTO deliveries"
+        "  SELECT ((SELECT value FROM meta WHERE name = " COUNTER ") + nth) * 4096 + counter * 2 + attached,"
+        "  object_id, mailbox, delivered_ms, seen, envelope FROM n WHERE" HAS_OBJECT ")"
+        " SELECT" PG_UNLESS("MIN(room) < (SELECT COUNT(*) FROM deliveries WHERE mailbox = n.mailbox)",
+                            PG_EEXIST, "a mailbox has reached its quota of", "MIN(quota)")
+        "FROM n WHERE quota > 0 GROUP BY mailbox"}},
     [STEP_SET_READ] = {"d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"}},
-    [STEP_END_DELIVERIES] = {"Do", {"I", ALL_OF("DELETE FROM deliveries WHERE id = ANY ($1) RETURNING 1")}},
     [STEP_DELETE_DELIVERIES] = {"do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"}},
 
     /* ---- tracking, events, directory, digests ---- */

@@ -87,6 +87,23 @@ static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
         {d->read}, {.b = d->envelope});
 }
 
+/* A counter for ids is locked until the commit. Mailboxes are spread over the first COUNTERS,
+ * and what nodes shelve over as many more. */
+static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_addition *a)
+{
+    enum { COUNTERS = 1024 };
+    const struct store_delivery *d = &a->row;
+
+    if (a->how == ADD_DELIVERED)
+        w->counter = (int64_t)(pg_hash(1, d->mailbox) % COUNTERS);
+    else if (a->how == ADD_SHELVED)
+        w->counter = COUNTERS + epoch % COUNTERS;
+    lock_object(w, d->object_id);
+    ADD(w, STEP_LOCK_COUNTERS, {w->counter});
+    ADD(w, STEP_ADD_DELIVERIES, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms}, {d->read},
+        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota});
+}
+
 static void end_reference(struct pg_writer *w, enum pg_step_id step, const struct op_delete *gone)
 {
     lock_object(w, gone->object_id);
@@ -135,7 +152,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
     case OP_TELL: buf_append(&w->news, &op->u.news, sizeof(op->u.news)); break;
     case OP_SET_ITEM: put_item(w, &op->u.item, true); break;
     case OP_END_ITEM: end_reference(w, STEP_END_ITEMS, &op->u.gone); break;
-    case OP_END_DELIVERY: end_reference(w, STEP_END_DELIVERIES, &op->u.gone); break;
+    case OP_ADD_DELIVERY: add_delivery(w, epoch, &op->u.addition); break;
     case OP_EXPECT: ADD(w, STEP_EXPECT, {op->u.number}); break;
     case OP_SET_NODE:
         ADD(w, STEP_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
@@ -228,8 +245,7 @@ int pg_settle(struct engine *engine, const struct op *op)
     case OP_SHARE_CONTENT: adopt(w, op->u.share.to); break;
     case OP_DELETE_ITEM:
     case OP_DELETE_DELIVERY:
-    case OP_END_ITEM:
-    case OP_END_DELIVERY: ADD(w, STEP_REAP, {op->u.gone.object_id}); break;
+    case OP_END_ITEM: ADD(w, STEP_REAP, {op->u.gone.object_id}); break;
     default: break;
     }
     return X4_OK;

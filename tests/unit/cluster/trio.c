@@ -180,7 +180,8 @@ static void settle(void)
         bool busy = sim_step(net);
 
         for (struct node *n = nodes; n < nodes + NODES; n++) {
-            busy |= n->store && store_dispatch(n->store);
+            if (n->store)
+                busy |= (n->is_slow ? store_complete(n->store) : store_dispatch(n->store)) > 0;
             if (n->admin &&
                 (admin_timeout_ms(n->admin) == 0 || has(admin_poll_fd(n->admin), POLLIN))) {
                 admin_run(n->admin);
@@ -204,7 +205,7 @@ void trio_advance(int64_t ms)
         sim_set_time(net, sim_next(net) < until ? sim_next(net) : until);
 }
 
-const char *trio_role;
+const char *trio_role, *trio_key;
 
 int trio_begin(int node, const char *request, const char *body)
 {
@@ -214,8 +215,10 @@ int trio_begin(int node, const char *request, const char *body)
 
     for (char *quote; (quote = strchr(json, '\'')) != NULL;)
         *quote = '"';
+    if (trio_key)
+        who = TEXT("%sIdempotency-Key: %s\r\n", who, trio_key);
     http_send(fd, request, who, slice_str(json));
-    trio_role = NULL;
+    trio_role = trio_key = NULL;
     return fd;
 }
 

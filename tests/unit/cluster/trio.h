@@ -22,6 +22,7 @@ extern struct node {
     struct control *control;
     struct admin *admin;
     struct cluster *cluster;
+    bool is_slow; /* its commits wait */
 } nodes[NODES];
 
 int trio_start(void **state);
@@ -35,6 +36,7 @@ int64_t trio_time(void);
 extern struct arena trio_texts;
 #define TEXT(...) arena_printf(&trio_texts, __VA_ARGS__)
 extern const char *trio_role; /* of the next request, which is then otto's */
+extern const char *trio_key;  /* its Idempotency-Key */
 int trio_begin(int node, const char *request, const char *body);
 /* Lets time pass until it is answered, with this status. What is not JSON comes as a string. */
 json_t *trio_finish(int begun, int status);

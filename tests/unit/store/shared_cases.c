@@ -3,6 +3,7 @@
 
 #include "fixture.h"
 #include "store/bulk.h"
+#include "store/deliver.h"
 #include "store/front.h"
 
 #include <poll.h>
@@ -227,8 +228,8 @@ static void only_the_first_decision_counts(void **state)
     COMMIT_OK(b, store_end_item(txn, 2, 1));
     COMMIT_FAILS(a, X4_ENOTFOUND, store_end_item(txn, 2, 1));
     COMMIT_FAILS(a, X4_ENOTFOUND, store_set_item(txn, &item));
-    COMMIT_OK(a, store_end_delivery(txn, 3, 1));
-    COMMIT_FAILS(b, X4_ENOTFOUND, store_end_delivery(txn, 3, 1));
+    COMMIT_OK(a, store_delete_delivery(txn, 3, 1));
+    COMMIT_OK(b, store_delete_delivery(txn, 3, 1));
     assert_int_equal(store_get_object(a->store, 1, &a->arena, &object), X4_ENOTFOUND);
     COMMIT_OK(a, store_claim_digest(txn, SLICE_LIT("d"), 9));
     COMMIT_FAILS(b, X4_EEXIST, store_claim_digest(txn, SLICE_LIT("d"), 9));
@@ -236,6 +237,66 @@ static void only_the_first_decision_counts(void **state)
     COMMIT_FAILS(b, X4_ESTALE, store_expect(txn, 0));
     assert_true(store_directory_version(b->store, &version) == X4_OK && version == 1);
     assert_int_equal(look(b).directory, 1);
+}
+
+static const struct store_delivery letter = {0, 1, .mailbox = {(const uint8_t *)"/cn=box", 7}};
+
+static struct store_tally tally_of(struct slice mailbox)
+{
+    struct store_tally tally;
+
+    assert_int_equal(store_tally_deliveries(a->store, mailbox, &tally), X4_OK);
+    return tally;
+}
+
+static void deliveries_are_numbered_in_the_order_of_commits(void **state)
+{
+    const struct store_delivery slip = {0, 1, .mailbox = SLICE_LIT("(slips)")};
+    const struct store_delivery copy = {0, 1, .mailbox = SLICE_LIT("(copies)")};
+    struct store_txn *slow = store_begin(a->store);
+    int64_t seen;
+
+    (void)state;
+    assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
+    for (int i = 0; i < 1500; i++) { /* more than one statement takes */
+        store_deliver(slow, &letter, 0);
+        store_attach(slow, &slip);
+        store_shelve(slow, &copy);
+    }
+    COMMIT_OK(b, store_deliver(txn, &letter, 0); store_shelve(txn, &copy));
+    seen = tally_of(letter.mailbox).last;
+    COMMIT_OK(b, store_delete_delivery(txn, seen, 1));
+    store_commit(&slow, NULL, NULL);
+    store_flush(a->store);
+    for (struct store_tally later = {.last = seen}; !later.complete;) {
+        assert_int_equal(store_tally_step(b->store, letter.mailbox, &later), X4_OK);
+        assert_int_equal(later.entries, 1500);
+    }
+    assert_int_equal(tally_of(slip.mailbox).last, tally_of(letter.mailbox).last + 1);
+    assert_int_equal(tally_of(copy.mailbox).entries, 1501);
+}
+
+static void a_quota_holds_over_all_nodes(void **state)
+{
+    struct store_txn *first = store_begin(a->store);
+    bool full;
+
+    (void)state;
+    assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
+    assert_true(store_mailbox_is_full(a->store, letter.mailbox, 2, &full) == X4_OK && !full);
+    store_deliver(first, &letter, 2);
+    store_commit(&first, NULL, NULL);
+    for (int ms = 0; !tally_of(letter.mailbox).entries; ms++, poll(NULL, 0, 1)) {
+        assert_true(ms < PATIENCE_MS);
+        store_write(a->store);
+    }
+    /* Stored but not completed, it counts once. */
+    assert_true(store_mailbox_is_full(a->store, letter.mailbox, 2, &full) == X4_OK && !full);
+    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, 2); store_deliver(txn, &letter, 2));
+    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, 0); store_deliver(txn, &letter, 2));
+    COMMIT_OK(b, store_deliver(txn, &letter, 2); store_deliver(txn, &letter, 0));
+    COMMIT_FAILS(a, X4_EEXIST, store_deliver(txn, &letter, 3));
+    assert_int_equal(tally_of(letter.mailbox).entries, 3);
 }
 
 static int call(struct fixture *f, const char *queue)
@@ -380,6 +441,8 @@ int run_shared_cases(const struct shared_engine *with)
         SHARED(others_hear_of_what_was_committed),
         SHARED(a_queue_moves_only_as_it_was_seen),
         SHARED(only_the_first_decision_counts),
+        SHARED(deliveries_are_numbered_in_the_order_of_commits),
+        SHARED(a_quota_holds_over_all_nodes),
         SHARED(calls_are_counted_over_all_nodes),
         SHARED(an_order_goes_there_and_back),
         SHARED(a_queue_is_read_in_pages),

@@ -5,6 +5,7 @@
 #include "server.h"
 #include "shared_cases.h"
 #include "store/ahead.h"
+#include "store/deliver.h"
 #include "store/front.h"
 
 #include <signal.h>
@@ -336,15 +337,19 @@ static void use_message(int64_t id)
 {
     const struct store_item item = make_item(id + 1, id);
     const struct store_delivery delivery = {id, id};
+    struct store_tally tally;
 
     put_large(a, id, id, LIMIT_CHUNK + 1);
     COMMIT_OK(a, store_put_item(txn, &item); store_set_item(txn, &item));
+    COMMIT_OK(a, store_deliver(txn, &delivery, 9));
+    store_tally_deliveries(a->store, delivery.mailbox, &tally);
+    COMMIT_OK(a, store_delete_delivery(txn, tally.last, id));
     COMMIT_OK(a, store_put_delivery(txn, &delivery); store_end_item(txn, id, id));
     store_will_read(a->store, item.id, id);
     store_begin_portion(a->store, &item.id, 1);
     store_end_portion(a->store);
     store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
-    COMMIT_OK(a, store_end_delivery(txn, id, id); store_delete_item(txn, item.id, id));
+    COMMIT_OK(a, store_delete_delivery(txn, id, id); store_delete_item(txn, item.id, id));
 }
 
 static void plans_made_for_empty_tables_suit_full_ones(void **state)
