@@ -7,6 +7,7 @@
 #include "control/roster.h"
 #include "mta/home.h"
 #include "store/bulk.h"
+#include "store/database.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -29,6 +30,42 @@ static void add_store_problem(const struct control *c, json_t *list, json_t *tex
                                           c->p.store_path, "text", text));
 }
 
+static void add_conditions(const struct control *c, json_t *list, enum database_condition from,
+                           enum database_condition to)
+{
+    static const char *const words[DATABASE_CONDITIONS] = {
+        [DATABASE_UNREACHABLE] = "cannot connect",
+        [DATABASE_FORGETFUL] = "has lost commits",
+        [DATABASE_LOCKED] = "commits wait",
+        [DATABASE_AWAITS_STANDBY] = "commits wait for its standby",
+        [DATABASE_FULL] = "is full",
+        [DATABASE_UNFIT] = "has the wrong schema",
+        [DATABASE_FAILING] = "fails",
+        [DATABASE_SLOW] = "is slow",
+        [DATABASE_UNSAFE] = "may lose accepted mail when it fails",
+        [DATABASE_OLD_SNAPSHOT] = "grows because of an old snapshot",
+        [DATABASE_UNKEPT] = "reclaiming space or upgrading fails",
+    };
+
+    for (enum database_condition i = from; i < to; i++) {
+        char text[512];
+        const size_t len = (size_t)snprintf(text, sizeof(text), "%s: ", words[i]);
+
+        if (store_has_condition(control_store(c), i, text + len, sizeof(text) - len))
+            add_store_problem(c, list, control_text(slice_str(text)));
+    }
+}
+
+static void add_warnings(const struct control *c, json_t *body)
+{
+    json_t *list = json_array();
+
+    add_conditions(c, list, DATABASE_FIRST_WARNING, DATABASE_CONDITIONS);
+    if (json_array_size(list))
+        json_object_set(body, "warnings", list);
+    json_decref(list);
+}
+
 static void add_store_problems(const struct control *c, json_t *list)
 {
     struct store *store = control_store(c);
@@ -37,7 +74,8 @@ static void add_store_problems(const struct control *c, json_t *list)
     int error;
     const char *trouble = store_trouble(store, &error);
 
-    if (trouble)
+    add_conditions(c, list, 0, DATABASE_FIRST_WARNING);
+    if (trouble && !store_tells_of(store, error))
         add_store_problem(c, list,
                           json_sprintf("cannot be written, %s: %s", x4_strerror(error), trouble));
     if (left < wanted)
@@ -143,6 +181,7 @@ void control_status(void *ctx, struct admin_reply *reply)
                   "store", c->p.store_path, "calls", x400_calls(c->p.x400), "listeners",
                   x400_listeners(c->p.x400), "problems", control_problems(c));
 
+    add_warnings(c, body);
     add_certificates(c, body);
     json_object_update_new(
         body,

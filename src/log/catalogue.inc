@@ -500,4 +500,10 @@ EVENT(CONFIG_NOT_FOLLOWED, 20651, ERROR, CONFIG,
       "node {node} cannot use the new configuration, and keeps the old one: {detail}",
       "Revert the change at another node, or upgrade this one.")
 EVENT(NODE_ORDERED, 20652, INFO, CONFIG, "node {node} was told to {action} by {user}", "")
+EVENT(DATABASE_SLOW, 20680, WARNING, RESOURCE,
+      "{store} is slow, and binds may be refused: {detail}",
+      "Check the load and the disks of the server and its standby, and the network.")
+EVENT(DATABASE_UNFIT, 20681, ERROR, RESOURCE,
+      "{store} has the wrong schema: {detail}",
+      "Undo what was done to the tables or their rights, or upgrade this node; x400d goes on trying.")
 /* clang-format on */

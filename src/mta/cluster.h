@@ -27,6 +27,7 @@ struct mta_cluster {
     struct io_timer *tick;
     int64_t epoch;
     int64_t started_at, frozen_at, answered_at;
+    bool frozen_told;
     uint64_t looks;
     bool look_again; /* the look under way may be too old */
     bool fenced;

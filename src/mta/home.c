@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "mta/receipt.h"
+#include "store/database.h"
 
 #include <stdlib.h>
 
@@ -122,18 +123,30 @@ static enum mta_node_state present_state(const struct mta *mta)
     return mta->draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
 
-static void tell_state(struct mta *mta, enum mta_node_state before)
+/* A database that is known to be slow freezes the node for a moment with each commit. */
+static void tell_frozen(struct mta *mta)
 {
-    const struct mta_cluster *c = mta->cluster;
+    struct mta_cluster *c = mta->cluster;
+
+    if (mta->state != MTA_NODE_FROZEN || c->frozen_told)
+        return;
+    c->frozen_told = mta_now(mta) - c->frozen_at > 2 * STORE_LEASE_MS ||
+                     !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
+    if (c->frozen_told)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN, EV_INT("ms", STORE_LEASE_MS));
+}
+
+static void tell_state(struct mta *mta)
+{
+    struct mta_cluster *c = mta->cluster;
 
     if (mta->state == MTA_NODE_FENCED)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FENCED, EV_INT("epoch", c->epoch));
-    else if (before == MTA_NODE_FROZEN)
+    else if (c->frozen_told)
         LOG_EVENT(
             mta->log, mta_wall(mta), EVENT_NODE_THAWED,
             EV_INT("seconds", (mta_now(mta) - c->frozen_at + STORE_LEASE_MS) / MTA_SECOND_MS));
-    if (mta->state == MTA_NODE_FROZEN)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN, EV_INT("ms", STORE_LEASE_MS));
+    c->frozen_told = false;
     if (mta->state == MTA_NODE_WRONG_CLOCK)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_WRONG, EV_INT("ms", c->skew_ms));
 }
@@ -143,13 +156,13 @@ static void review_state(struct mta *mta)
     const enum mta_node_state before = mta->state;
 
     mta->state = present_state(mta);
-    if (mta->state == before)
-        return;
-    if (mta->cluster) {
-        tell_state(mta, before);
+    if (mta->cluster && mta->state != before) {
+        tell_state(mta);
         mta->cluster->frozen_at = mta_now(mta);
     }
-    go_on(mta);
+    tell_frozen(mta);
+    if (mta->state != before)
+        go_on(mta);
 }
 
 void mta_node_drain(struct mta *mta, bool drain)

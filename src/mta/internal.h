@@ -149,6 +149,8 @@ void mta_kick(struct mta_queue *queue);
 /* Processing an item failed for a reason that will pass: puts it back to where it was, and lets
  * MTA_REPAIR_MS go by. */
 void mta_item_retry_later(struct mta *mta, struct mta_item *item);
+/* Logs that a commit has failed, unless the store tells that itself. */
+void mta_tell_not_stored(struct mta *mta, int error);
 /* Passes on the result of a read, but one that may pass stalls the MTA and becomes X4_EBUSY. */
 int mta_read_result(struct mta *mta, int result);
 /* Must it leave its items alone for now? */

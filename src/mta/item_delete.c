@@ -6,6 +6,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "store/database.h"
 
 #include <stdlib.h>
 
@@ -32,10 +33,10 @@ static void committed(void *ctx, int result)
         return;
     }
     if (list_empty(&mta->unfinished_deletes)) {
-        LOG_EVENT(mta->log, mta_wall(mta),
-                  result == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
-                  EV_STR("store", mta->store_name), EV_STR("detail", x4_strerror(result)));
-        mta->retry_deletes_at = mta_wall(mta) + MTA_REPAIR_MS;
+        mta_tell_not_stored(mta, result);
+        /* Soon, if that logs nothing: until then the queue cannot move to another node. */
+        mta->retry_deletes_at =
+            mta_wall(mta) + (store_tells_of(mta->store, result) ? MTA_SECOND_MS : MTA_REPAIR_MS);
         mta_housekeeping_by(mta, mta->retry_deletes_at);
     }
     list_push_back(&mta->unfinished_deletes, &g->link);

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "store/bulk.h"
+#include "store/database.h"
 
 #include <stdlib.h>
 
@@ -64,14 +65,20 @@ static enum commit_outcome outcome_of(const struct mta_pending *p, int result)
     return !p->is_resend && is_known(p->mta, p->digest) ? COMMIT_DUPLICATE : COMMIT_CONFLICT;
 }
 
+void mta_tell_not_stored(struct mta *mta, int error)
+{
+    if (!store_tells_of(mta->store, error))
+        LOG_EVENT(mta->log, mta_wall(mta),
+                  error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
+                  EV_STR("store", mta->store_name), EV_STR("detail", x4_strerror(error)));
+}
+
 static void undo(struct mta_pending *p, int result)
 {
     mta_loop_cache_remove(&p->mta->loop_cache, p->digest);
     if (result != X4_EBUSY && result != X4_EFENCED && p->result != X4_EINVAL &&
         p->result != X4_ESTATE) /* see resume.c */
-        LOG_EVENT(p->mta->log, mta_wall(p->mta),
-                  result == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
-                  EV_STR("store", p->mta->store_name), EV_STR("detail", x4_strerror(result)));
+        mta_tell_not_stored(p->mta, result);
     if (p->replaced && result == X4_ENOTFOUND && p->mta->cluster) /* see store_end_item() */
         mta_item_drop(p->mta, &p->replaced);
     if (p->replaced)

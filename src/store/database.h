@@ -11,11 +11,23 @@ enum database_condition {
     DATABASE_FORGETFUL,
     DATABASE_LOCKED,
     DATABASE_AWAITS_STANDBY,
+    DATABASE_FULL,
+    DATABASE_UNFIT,         /* its tables are not those of this program */
+    DATABASE_FAILING,       /* for any other reason */
+    DATABASE_FIRST_WARNING, /* with those from here on, mail still moves */
+    DATABASE_SLOW = DATABASE_FIRST_WARNING,
     DATABASE_UNSAFE,
     DATABASE_OLD_SNAPSHOT,
     DATABASE_UNKEPT,
     DATABASE_CONDITIONS
 };
+
+/* Any store: whether that holds now. If so, text has the details, unless it is NULL. */
+bool store_has_condition(struct store *store, enum database_condition condition, char *text,
+                         size_t size);
+/* Any store: whether a commit that fails so is told as a condition, and needs no event of its own.
+ */
+bool store_tells_of(const struct store *store, int error);
 
 struct database_params {
     int64_t limit; /* octets that it may take; 0: any */

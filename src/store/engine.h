@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/list.h"
+#include "store/database.h"
 #include "store/shared.h"
 
 enum {
@@ -237,6 +238,9 @@ struct engine_shared_ops {
     int (*scan_lengths)(struct engine *engine, store_length_fn *each, void *ctx);
     int (*scan_orders)(struct engine *engine, store_order_fn *each, void *ctx);
     int (*directory_version)(struct engine *engine, int64_t *out);
+    /* May be NULL. See store_has_condition(). */
+    bool (*condition)(struct engine *engine, enum database_condition condition, char *text,
+                      size_t size);
 };
 
 struct engine_ops {

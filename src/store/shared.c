@@ -56,6 +56,24 @@ bool store_bulk_is_inherited(const struct store *store)
     return store->sharing.inherited > 0;
 }
 
+/* ---- conditions ------------------------------------------------------------------------------ */
+
+static bool has_conditions(const struct store *store)
+{
+    return ops_of(store) && ops_of(store)->condition;
+}
+
+bool store_has_condition(struct store *store, enum database_condition condition, char *text,
+                         size_t size)
+{
+    return has_conditions(store) && ops_of(store)->condition(store->engine, condition, text, size);
+}
+
+bool store_tells_of(const struct store *store, int error)
+{
+    return has_conditions(store) && (error == X4_ELOST || error == X4_EFULL || error == X4_EIO);
+}
+
 /* ---- looks and news -------------------------------------------------------------------------- */
 
 /* The pointer to it, or the one at the end of the chain. */

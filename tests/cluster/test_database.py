@@ -11,13 +11,47 @@ import time
 import pytest
 
 from harness import postgresql
+from harness.api import Api
 from harness.disk import MIB, Disk
-from harness.lab import FENCED, FROZEN, GONE, PORT, TEMPORARY, Active
+from harness.form import Form
+from harness.lab import FENCED, FROZEN, GONE, HOSTS, PORT, TEMPORARY, Active
 from harness.mta import wait_for
 from harness.traffic import BUSY
 
-NO_ROOM, FULL, CANNOT_START = 9411, 20052, 20059
-UNREACHABLE, LOCKED, AWAITS_STANDBY, RECOVERED = 20600, 20602, 20603, 20609
+NO_ROOM, FULL, FAILS, CANNOT_START = 9411, 20052, 20054, 20059
+UNREACHABLE, LOCKED, AWAITS_STANDBY, UNSAFE, OLD_SNAPSHOT = 20600, 20602, 20603, 20604, 20605
+UNKEPT, RECOVERED, SLOW, WRONG_SCHEMA = 20606, 20609, 20680, 20681
+CAUSES = NO_ROOM, FULL, FAILS, UNREACHABLE, LOCKED, AWAITS_STANDBY, OLD_SNAPSHOT, UNKEPT, SLOW, WRONG_SCHEMA
+LONG = pytest.mark.skipif(not Form.full, reason='has only a full form: make test-cluster')
+
+
+def shown(node, label):
+    """Those lines of x400ctl status."""
+    return [line for line in node.run('status')[1].splitlines() if line.startswith(f'{label}: store ')]
+
+
+def wait_told(lab, number, words, label='PROBLEM'):
+    """By an event and in the status. Gives a node that has told it."""
+    def tells(node):
+        return words in str(node.events(number)) and words in str(shown(node, label))
+    return wait_for(lambda: next(filter(tells, lab.up), None), f'event {number}', 90, 0.2)
+
+
+def count_causes(lab):
+    lab.form.figure('events at a node', max(len(node.events(*CAUSES)) for node in lab.nodes), 1)
+
+
+@contextlib.contextmanager
+def altered(lab, change, back):
+    lab.database.sql(change)
+    yield
+    lab.database.sql(back)
+
+
+def triggered(lab, when, action):
+    return altered(
+        lab, f'CREATE FUNCTION public.ail() RETURNS TRIGGER LANGUAGE plpgsql AS $$BEGIN {action}; RETURN NULL; END$$;'
+        f'CREATE TRIGGER ail BEFORE {when} EXECUTE FUNCTION ail()', 'DROP FUNCTION ail CASCADE')
 
 
 @contextlib.contextmanager
@@ -55,24 +89,94 @@ def restarted(lab):
     lab.database.start()
 
 
-@pytest.mark.parametrize('trouble', [read_only, changed_password, locked, without_standby, restarted])
+@contextlib.contextmanager
+def without_table(lab):
+    with altered(lab, 'ALTER TABLE x400.objects RENAME TO old', 'ALTER TABLE x400.old RENAME TO objects'):
+        yield WRONG_SCHEMA, 'objects'
+
+
+@contextlib.contextmanager
+def without_column(lab):
+    with altered(lab, 'ALTER TABLE x400.nodes RENAME beat TO old', 'ALTER TABLE x400.nodes RENAME old TO beat'):
+        yield WRONG_SCHEMA, 'beat'
+
+
+@contextlib.contextmanager
+def without_rights(lab):
+    with altered(lab, 'REVOKE INSERT ON x400.items FROM x400d', 'GRANT INSERT ON x400.items TO x400d'):
+        yield WRONG_SCHEMA, 'items'
+
+
+@pytest.mark.parametrize('trouble', [read_only, changed_password, locked, without_standby, restarted, without_table,
+                                     *Form.pick([], [without_column, without_rights])])
 def test_trouble_is_told_once_and_heals(lab, form, trouble):
     traffic = lab.traffic()
     with trouble(lab) as (number, words):
-        node, *_ = wait_for(lambda: [n for n in lab.nodes for e in n.events(number) if words in e['text']],
-                            f'event {number}', every=0.1)
+        node = wait_told(lab, number, words)
         wait_for(lambda: BUSY in map(lab.knock, lab.nodes), 'binds are refused as busy')
         time.sleep(form.pick(0, 15))
-        form.figure('events at a node', max(len(n.events(number)) for n in lab.nodes), 1)
+        count_causes(lab)
     with form.within(3, 'until all nodes are ready'):
         lab.wait_ready()
     traffic.flows()
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers', len(lab.events(GONE)), 0)
     wait_for(lambda: node.events(RECOVERED, FENCED), 'the end is told')
+    wait_for(lambda: not shown(node, 'PROBLEM'), 'the status is clear', every=0.1)
 
 
-def test_start_says_what_is_wrong(cold):
+def test_slow_commits_are_told_once(cold, form):
+    """Each takes more than half of a lease, from the start."""
+    lab = cold
+    lab.start(lab.nodes[0])
+    lab.end(lab.nodes[0], signal.SIGTERM)
+    with triggered(lab, 'UPDATE OF beat ON x400.nodes', 'PERFORM pg_sleep(0.7)'):
+        lab.open()
+        traffic = form.full and lab.traffic()
+        node = wait_told(lab, SLOW, 'commits take', 'WARNING')
+        time.sleep(form.pick(0, 15))
+    count_causes(lab)
+    form.figure('times that freezing is told', len(node.events(FROZEN)), 2)
+    if traffic:
+        traffic.flows()
+        form.figure('deliveries', traffic.finish())
+        form.figure('takeovers', len(lab.events(GONE)), 0)
+        assert 'no longer slow' in node.wait_event(RECOVERED)[0]['text']
+
+
+@LONG
+def test_other_errors_are_told_once(lab, form):
+    traffic = lab.traffic()
+    with triggered(lab, 'INSERT ON x400.objects', "RAISE data_corrupted USING MESSAGE = 'invalid page'"):
+        node = wait_told(lab, FAILS, 'invalid page')
+        assert offer(lab, node) == TEMPORARY
+        time.sleep(15)
+    count_causes(lab)
+    traffic.flows()
+    form.figure('deliveries', traffic.finish())
+    node.wait_event(RECOVERED)
+
+
+@LONG
+def test_old_snapshot_is_told_once(lab):
+    with lab.database.transaction('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ'):
+        node = wait_told(lab, OLD_SNAPSHOT, 'server process', 'WARNING')
+    node.wait_event(RECOVERED)
+    count_causes(lab)
+
+
+def test_status_warns_of_an_asynchronous_standby(cold):
+    words, node = 'none of its standbys is synchronous: second', cold.nodes[0]
+    cold.server('db2', primary=HOSTS['db1'], cluster_name='second')
+    wait_for(lambda: cold.database.sql('SELECT state FROM pg_stat_replication'), 'the standby follows')
+    cold.start(node)
+    wait_told(cold, UNSAFE, words, 'WARNING')
+    assert words in str(Api(node).get('/v1/status')['warnings']) and words not in str(shown(node, 'PROBLEM'))
+    cold.database.set('synchronous_standby_names', 'second')
+    wait_for(lambda: words not in str(shown(node, 'WARNING')), 'the warning goes', every=0.1)
+
+
+def complains(node, words):
     def complaint():
         node.events_file.unlink(missing_ok=True)
         node.spawn()
@@ -80,32 +184,72 @@ def test_start_says_what_is_wrong(cold):
         [event] = [e for e in node.events() if e['severity'] == 'error']
         assert event['number'] == CANNOT_START
         return event['text']
+    wait_for(lambda: words in complaint(), words)  # on a busy machine it may be of a timeout
 
-    def complains(words):
-        wait_for(lambda: words in complaint(), words)  # on a busy machine it may be of a timeout
 
-    node, database = cold.nodes[0], cold.database
+def test_start_says_what_is_wrong(cold, form):
+    node = cold.nodes[0]
     cold.use('x400d', f'x400d:{postgresql.PASSWORD}-and-wrong')
-    complains('password authentication failed')
+    complains(node, 'password authentication failed')
     cold.use('typo')
-    complains('database "typo" does not exist')
+    complains(node, 'database "typo" does not exist')
     cold.use('postgres')
-    complains('permission denied')
+    complains(node, 'permission denied')
     cold.use('x400d')
+    cold.passfile.chmod(0o644)
+    complains(node, 'have mode 0600')
+    cold.passfile.chmod(0o600)
     cold.start(node)
     cold.end(node, signal.SIGTERM)
-    database.sql("UPDATE x400.meta SET value = 99 WHERE name = 'schema'")
-    complains('schema 99')
+    for trouble in without_table, without_rights, read_only, *form.pick([], [without_standby]):
+        with trouble(cold) as (_, words):
+            complains(node, words)
+    cold.start(node)
+    cold.database.sql("UPDATE x400.meta SET value = 99 WHERE name = 'schema'")
+    wait_for(lambda: 'schema 99' in str(node.events(WRONG_SCHEMA, CANNOT_START)), 'a running node tells it too')
+    cold.end(node, signal.SIGTERM)
+    complains(node, 'schema 99')
 
 
-def test_any_encoding_will_do(cold):
-    cold.database.sql("CREATE DATABASE latin OWNER x400d ENCODING 'LATIN1' TEMPLATE template0")
-    cold.use('latin')
-    first, second, _ = cold.nodes
-    cold.start(first)
-    first.ask('set', 'bob', 'display-name=Łukasz 李')
-    cold.start(second)
-    assert 'Łukasz 李' in str(second.ask('show', 'bob'))
+def test_any_encoding_will_do(cold, form):
+    """The server cannot convert between most of these and the encoding that its clients are to have."""
+    kinds = ["'EUC_JP'", "'UTF8' LOCALE_PROVIDER icu ICU_LOCALE 'en-US'",
+             *form.pick([], ["'LATIN1'", "'SQL_ASCII'", "'WIN1251'", "'MULE_INTERNAL'"])]
+    (first, second, _), name, octets = cold.nodes, 'Łukasz 李', cold.directory / 'octets'
+    octets.write_bytes(bytes(range(256)) * 300)
+    cold.database.sql("ALTER USER x400d SET client_encoding = 'LATIN2'")
+    for number, kind in enumerate(kinds):
+        cold.database.sql(f'CREATE DATABASE d{number} OWNER x400d TEMPLATE template0 ENCODING {kind}')
+        cold.use(f'd{number}')
+        cold.start(first)
+        first.ask('set', 'bob', f'display-name={name}')
+        first.ask('send', '--from', cold.place.user('ann'), '--to', cold.place.user('bob'), '--attach', octets)
+        cold.start(second)
+        assert name in str(second.ask('show', 'bob'))
+        wait_for(lambda: octets.read_bytes() in second.run('mailbox', 'export', 'bob', 'last', binary=True)[1],
+                 'the content is intact')
+        for node in first, second:
+            cold.end(node, signal.SIGKILL)
+    assert not cold.events(FAILS, WRONG_SCHEMA)
+
+
+def test_no_answer_shows_the_password_of_the_database(cold):
+    """The logs are searched after every test."""
+    def search():
+        said = [api.exchange('GET', path, None, {}, {}).body for path in paths]
+        said += [node.run('export', '--secrets'), node.events()]
+        assert HOSTS['db1'] in str(said) and postgresql.PASSWORD not in str(said)
+
+    node, api = cold.nodes[0], Api(cold.nodes[0])
+    cold.use('x400d', f'x400d:{postgresql.PASSWORD}')
+    cold.start(node)
+    paths = [path for method, path, _ in api.operations() if method == 'GET' and '{' not in path]
+    search()
+    with changed_password(cold) as (number, words):
+        wait_told(cold, number, words)
+        paths = cold.form.pick(['/v1/status', '/v1/node', '/v1/cluster'], paths)  # others wait for the database
+        search()
+    assert postgresql.PASSWORD not in cold.database.log.read_text()
 
 
 @pytest.fixture
@@ -145,17 +289,24 @@ def test_limit_refuses_mail_before_the_disk_is_full(small):
     lab.wait_idle()
     assert len(lab.peers[0].messages('bob')) == waiting
     wait_for(lambda: offer(lab, node) == 0, 'there is room again', every=0.2)
+    count_causes(lab)
     assert 'No space left' not in lab.database.log.read_text()
 
 
 def test_full_disk_loses_nothing(small, form):
-    lab, node = small.open(), small.nodes[0]
-    traffic = lab.traffic()
+    lab, node = small, small.nodes[0]
+    filling = lab.disk.fill()
+    complains(node, 'No space left')
+    filling.unlink()
+    traffic = lab.open().traffic()
     filling = lab.disk.fill()
     wait_for(lambda: offer(lab, node) == TEMPORARY and node.events(FULL), 'new mail is refused')
     time.sleep(form.pick(0, 15))
-    form.figure('events', len(node.events(FULL)), 1)
+    wait_told(lab, FULL, 'No space left')
+    assert len(node.events(FULL)) <= 1 + len(node.events(RECOVERED, FENCED))
+    count_causes(lab)
     filling.unlink()
+    wait_for(lambda: 'has room again' in str(lab.events(RECOVERED)), 'the end is told', every=0.1)
     traffic.flows()
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers', len(lab.events(GONE)), 0)

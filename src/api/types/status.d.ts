@@ -102,6 +102,8 @@ declare namespace Api {
     revision?: Integer;
     unacknowledged?: { errors: Integer; warnings: Integer };
     problems: Problem[];
+    /** About a database, with which mail still moves. */
+    warnings?: Problem[];
     /** Absent: stacks and connectors name no such file. */
     certificates?: CertificateFile[];
     listeners: { stack: Dn; local: string }[];

@@ -8,19 +8,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void show_problems(const json_t *json)
+static void show_each(const json_t *problems, const char *label)
 {
     size_t i;
     json_t *problem;
 
-    json_array_foreach(json_object_get(json, "problems"), i, problem)
+    json_array_foreach(problems, i, problem)
     {
-        printf("PROBLEM: %s ", text_member(problem, "kind"));
+        printf("%s: %s ", label, text_member(problem, "kind"));
         print_safe(stdout, text_member(problem, "object"));
         printf(": ");
         print_safe(stdout, text_member(problem, "text"));
         printf("\n");
     }
+}
+
+static void show_problems(const json_t *json)
+{
+    show_each(json_object_get(json, "problems"), "PROBLEM");
 }
 
 int64_t free_mib(const json_t *status)
@@ -35,7 +40,9 @@ static void show_status(const json_t *json)
     json_t *rest = json_copy((json_t *)(uintptr_t)json);
 
     show_problems(json);
+    show_each(json_object_get(json, "warnings"), "WARNING");
     json_object_del(rest, "problems");
+    json_object_del(rest, "warnings");
     if (free_mib(json) == -1)
         json_object_set_new(rest, "disk", json_string("no database-limit is set"));
     print_object(rest, 0);

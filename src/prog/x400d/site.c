@@ -217,6 +217,12 @@ static void warn_if_readable(const char *path, const struct directory *directory
         printf("%s: contains passwords, but everybody can read it\n", path);
 }
 
+static void become_user(struct daemon *d)
+{
+    if (geteuid() == 0 && privileges_drop(conf_str(&d->node, "user"), d->why, sizeof(d->why)))
+        fprintf(stderr, "%s: %s\n", d->config, d->why);
+}
+
 /* The directory of a store that may be in use. X4_ENOTFOUND: no store, or nothing in it. */
 static int look_into_store(struct daemon *d, struct directory **out)
 {
@@ -251,8 +257,7 @@ static int test_certificates(struct daemon *d, const struct directory *directory
     struct io *io;
     json_t *files, *file;
 
-    if (geteuid() == 0 && privileges_drop(conf_str(&d->node, "user"), d->why, sizeof(d->why)))
-        fprintf(stderr, "%s: %s\n", d->config, d->why);
+    become_user(d);
     io = io_uv_new();
     if (!io)
         return X4_ENOMEM;
@@ -311,8 +316,11 @@ int daemon_test(struct daemon *d)
 {
     bool has_seed = seed_of(d) && access(seed_of(d), F_OK) == 0;
     struct directory *present;
-    int error = look_into_store(d, &present);
+    int error;
 
+    if (d->storage.engine != &engine_sqlite) /* who has to read the password, or be the peer */
+        become_user(d);
+    error = look_into_store(d, &present);
     if (error == X4_ENOTFOUND && seed_of(d))
         return test_first_seed(d);
     if (error && error != X4_ENOTFOUND && d->storage.engine != &engine_sqlite) {

@@ -57,7 +57,7 @@ static void on_fault(void *ctx, int error, const char *text)
 {
     struct daemon *d = ctx;
 
-    if (error == X4_ELOST) /* on_condition() tells the cause, and the MTA the effect */
+    if (d->store && store_tells_of(d->store, error))
         return;
     LOG_EVENT(d->log, wall(d), error == X4_EFULL ? EVENT_STORE_FULL : EVENT_STORE_WRITE_FAILED,
               EV_STR("store", d->storage.name), EV_STR("detail", text ? text : x4_strerror(error)));
@@ -74,6 +74,10 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
         [DATABASE_LOCKED] = {EVENT_DATABASE_LOCKED, "is no longer locked"},
         [DATABASE_AWAITS_STANDBY] = {EVENT_DATABASE_AWAITS_STANDBY,
                                      "waits for no standby any more"},
+        [DATABASE_FULL] = {EVENT_STORE_FULL, "has room again"},
+        [DATABASE_UNFIT] = {EVENT_DATABASE_UNFIT, "has the right schema again"},
+        [DATABASE_FAILING] = {EVENT_STORE_WRITE_FAILED, "no longer fails"},
+        [DATABASE_SLOW] = {EVENT_DATABASE_SLOW, "is no longer slow"},
         [DATABASE_UNSAFE] = {EVENT_DATABASE_UNSAFE, "has safe settings again"},
         [DATABASE_OLD_SNAPSHOT] = {EVENT_DATABASE_OLD_SNAPSHOT, "is rid of the old snapshot"},
         [DATABASE_UNKEPT] = {EVENT_DATABASE_UNKEPT, "is kept up again"},

@@ -18,25 +18,6 @@ void pg_wake_caller(const struct engine_pg *e)
         e->wake(e->wake_ctx);
 }
 
-/* The lock is held. */
-static void note_condition(struct engine_pg *e, enum database_condition condition, const char *text)
-{
-    const bool holds = text != NULL;
-
-    if (holds == e->exchange.conditions[condition].holds)
-        return;
-    e->exchange.conditions[condition].holds = holds;
-    snprintf(e->exchange.conditions[condition].text, ENGINE_TEXT, "%s", text ? text : "");
-    pg_wake_caller(e);
-}
-
-void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text)
-{
-    pthread_mutex_lock(&e->exchange.lock);
-    note_condition(e, condition, text);
-    pthread_mutex_unlock(&e->exchange.lock);
-}
-
 int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
                const struct pg_line *beside)
 {
@@ -46,12 +27,7 @@ int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
 
     snprintf(name, sizeof(name), "x400d %s %.40s", roles[role], e->name);
     rc = pg_open(line, e->address, name, beside);
-    if (role == PG_KEEPER) /* mail goes on without it */
-        return rc;
-    pthread_mutex_lock(&e->exchange.lock);
-    e->unreachable = rc ? e->unreachable | 1U << role : e->unreachable & ~(1U << role);
-    note_condition(e, DATABASE_UNREACHABLE, e->unreachable ? line->text : NULL);
-    pthread_mutex_unlock(&e->exchange.lock);
+    pg_note_opening(e, role, line);
     return rc;
 }
 
@@ -159,6 +135,19 @@ static int open_for_reading(struct engine_pg *e, char *text)
     return told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
 }
 
+/* Silence and a lock may be mere effects. */
+static int join(struct engine_pg *e, char *text)
+{
+    struct pg_line *line = &e->writer.line;
+    const int rc = told(pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
+    char cause[ENGINE_TEXT / 2];
+
+    if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e) == X4_OK &&
+        pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
+        snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);
+    return rc;
+}
+
 /* Joins last, because from then on the others expect a beat. */
 static int open_for_writing(struct engine_pg *e, char *text)
 {
@@ -173,7 +162,7 @@ static int open_for_writing(struct engine_pg *e, char *text)
     if (!rc)
         rc = told(pg_connect(e, PG_WRITER, writer, watcher), writer, text);
     if (!rc)
-        rc = told(pg_join(writer, &pg_schema, e->name, &e->base.epoch), writer, text);
+        rc = join(e, text);
     if (!rc && !(start_thread(e, &e->watcher, pg_watch) && start_thread(e, &e->keeper, pg_keep)))
         rc = X4_ENOMEM;
     return rc;
@@ -235,6 +224,7 @@ static const struct engine_shared_ops shared_ops = {
     .scan_lengths = pg_scan_lengths,
     .scan_orders = pg_scan_orders,
     .directory_version = pg_directory_version,
+    .condition = pg_condition,
 };
 
 static const struct engine_ops ops = {

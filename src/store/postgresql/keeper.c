@@ -67,6 +67,19 @@ static int measure_reusable(struct engine_pg *e, int64_t *next_ms)
     return X4_OK;
 }
 
+/* Commits go on succeeding on a full disk while they fit into free pages, so they prove nothing. */
+static void try_for_room(struct engine_pg *e)
+{
+    struct pg_line *line = &e->keeper.line;
+
+    pg_send_once(
+        line,
+        "CREATE UNLOGGED TABLE room AS SELECT repeat('x', 1024) FROM generate_series(1, 2048)");
+    pg_send_once(line, "DROP TABLE room");
+    if (pg_commit(line, NULL) == X4_OK)
+        pg_set_condition(e, DATABASE_FULL, NULL);
+}
+
 /* A content that no object has cannot get one again. */
 static int remove_doomed(struct engine_pg *e, int64_t *more)
 {
@@ -99,7 +112,7 @@ static int vacuum(struct engine_pg *e)
              " + (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid)) / 10"};
     enum { DEAD_ROWS = 10000, DEAD_ROWS_TIGHT = 200 };
     struct pg_line *line = &e->keeper.line;
-    const bool tight = is_tight(e);
+    const bool tight = is_tight(e) || pg_condition(&e->base, DATABASE_FULL, NULL, 0);
     PGresult *rows;
     int rc = pg_run(line, &due, PG_VALUES({tight ? DEAD_ROWS_TIGHT : DEAD_ROWS}), &rows);
     const struct slice tables = pg_octets(&(struct pg_row){.rows = rows});
@@ -138,6 +151,15 @@ static int keep_up(struct engine_pg *e, int64_t *more)
     return rc ? rc : pg_upgrade(&e->keeper.line, &pg_schema);
 }
 
+static bool has_told_cause(struct engine_pg *e)
+{
+    for (enum database_condition c = 0; c < DATABASE_FIRST_WARNING; c++) {
+        if (pg_condition(&e->base, c, NULL, 0))
+            return true;
+    }
+    return false;
+}
+
 void *pg_keep(void *engine)
 {
     struct engine_pg *e = engine;
@@ -148,19 +170,23 @@ void *pg_keep(void *engine)
     for (pg_sleep(&e->keeper, ROUND_MS); !e->stop; pg_sleep(&e->keeper, more ? 0 : ROUND_MS)) {
         const bool ours = e->upkeep;
         const bool tight = is_tight(e);
-        int rc = ours || tight ? open_line(e) : X4_OK;
+        const bool full = pg_condition(&e->base, DATABASE_FULL, NULL, 0);
+        const bool has_work = ours || tight || full;
+        int rc = has_work ? open_line(e) : X4_OK;
 
         more = false;
+        if (!rc && full)
+            try_for_room(e);
         if (!rc && tight)
             rc = measure_reusable(e, &measure_ms);
         if (!tight)
             e->reusable = 0;
         if (!rc && ours)
             rc = keep_up(e, &more);
-        failures = rc && !e->unreachable ? failures + 1 : 0;
+        failures = rc && !has_told_cause(e) ? failures + 1 : 0;
         if (!rc || failures == FAILURES_TOLD)
             pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);
-        if (!ours && !tight)
+        if (!has_work)
             pg_close(&e->keeper.line);
     }
     return NULL;

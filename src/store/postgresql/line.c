@@ -14,7 +14,7 @@ enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1, POLL_MS = 10
 
 /* Queues go from empty to long within seconds, so a plan must not depend on statistics: it is made
  * once, and goes by indexes. Parameters hold mail and passwords, which stay out of the server's
- * log. The server notices a dead node as soon as we notice a dead server. */
+ * errors. The server notices a dead node as soon as we notice a dead server. */
 static const char setup[] =
     "SELECT set_config(name, value, FALSE) FROM (VALUES ('search_path', 'x400'),"
     " ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'), ('enable_seqscan', 'off'),"
@@ -29,21 +29,27 @@ static const char setup[] =
     " ('synchronous_commit', CASE current_setting('synchronous_commit')"
     "  WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END)) AS settings (name, value)";
 
-/* By the beginning of the SQLSTATE. Any other is X4_EIO. */
+/* By the beginning of the SQLSTATE. Any other is X4_EIO. Without the right tables nothing is
+ * given up: all waits, as for a server that is away. */
 static const struct {
     const char *state;
     int error;
+    bool unfit;
 } errors[] = {
-    {"08", X4_ELOST},       /* connection exception */
-    {"23505", X4_EEXIST},   /* unique violation */
-    {"25006", X4_ELOST},    /* read-only: the primary is elsewhere now, or will be */
-    {"25P03", X4_ELOST},    /* idle in a transaction */
-    {"40P01", X4_ETIMEOUT}, /* deadlock */
-    {"53100", X4_EFULL},    /* disk full */
-    {"53200", X4_ENOMEM},   /* out of memory */
-    {"54000", X4_ELIMIT},   /* a key is too long for an index */
-    {"55P03", X4_ETIMEOUT}, /* lock timeout */
-    {"57", X4_ELOST},       /* operator intervention */
+    {"08", X4_ELOST},          /* connection exception */
+    {"23505", X4_EEXIST},      /* unique violation */
+    {"25006", X4_ELOST},       /* read-only: the primary is elsewhere now, or will be */
+    {"25P03", X4_ELOST},       /* idle in a transaction */
+    {"40P01", X4_ETIMEOUT},    /* deadlock */
+    {"42501", X4_ELOST, true}, /* no permission */
+    {"42703", X4_ELOST, true}, /* no such column */
+    {"42804", X4_ELOST, true}, /* of another type */
+    {"42883", X4_ELOST, true}, /* no such function or operator */
+    {"42P01", X4_ELOST, true}, /* no such table */
+    {"53100", X4_EFULL},       /* disk full */
+    {"54000", X4_ELIMIT},      /* a key is too long for an index */
+    {"55P03", X4_ETIMEOUT},    /* lock timeout */
+    {"57", X4_ELOST},          /* operator intervention */
 };
 
 int64_t pg_now_ms(void)
@@ -98,9 +104,12 @@ static int error_of(struct pg_line *line, const PGresult *result)
 
         return number > 0 ? (int)-number : X4_EIO;
     }
-    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++)
-        if (strncmp(state, errors[i].state, strlen(errors[i].state)) == 0)
+    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+        if (strncmp(state, errors[i].state, strlen(errors[i].state)) == 0) {
+            line->unfit = errors[i].unfit;
             return errors[i].error;
+        }
+    }
     return X4_EIO;
 }
 
@@ -180,6 +189,7 @@ int pg_open(struct pg_line *line, const char *address, const char *name,
         {"gssencmode", "disable"},
         {"dbname", address},
         {"target_session_attrs", "read-write"},
+        {"client_encoding", "SQL_ASCII"}, /* no conversion, so none can be missing */
         {"application_name", name},
         {"host", beside ? PQhost(beside->conn) : NULL},
         {"hostaddr", beside ? PQhostaddr(beside->conn) : NULL},
@@ -196,6 +206,9 @@ int pg_open(struct pg_line *line, const char *address, const char *name,
     }
     pg_close(line);
     line->conn = PQconnectdbParams(keywords, values, true);
+    if (PQstatus(line->conn) != CONNECTION_OK && PQconnectionNeedsPassword(line->conn))
+        return lose(line, "the server wants a password: passfile must have a line for it,"
+                          " belong to the user of x400d, and have mode 0600");
     if (PQstatus(line->conn) != CONNECTION_OK || PQsetnonblocking(line->conn, true) ||
         !PQenterPipelineMode(line->conn))
         return lose(line, NULL);
@@ -309,6 +322,7 @@ static int await_result(struct pg_line *line)
         if (silent_ms >= line->patience_ms || (line->stop && *line->stop))
             return lose(line, "the server does not answer");
         silent_ms = poll(&fd, 1, POLL_MS) > 0 ? 0 : silent_ms + POLL_MS;
+        line->waited_ms += silent_ms ? POLL_MS : 0;
         if (pg_receive(line))
             return X4_ELOST;
     }
@@ -327,7 +341,8 @@ int pg_commit(struct pg_line *line, PGresult **rows)
     PGresult *last = NULL;
     int rc = X4_OK;
 
-    line->warned = false;
+    line->warned = line->unfit = false;
+    line->waited_ms = 0;
     PQsetNoticeReceiver(line->conn, on_notice, line);
     if (line->conn && !PQpipelineSync(line->conn))
         lose(line, NULL);
@@ -352,6 +367,8 @@ int pg_commit(struct pg_line *line, PGresult **rows)
     }
     line->answered = line->sent; /* a failed commit is an answer to no command */
     rc = line->conn ? rc : X4_ELOST;
+    if (line->observe)
+        line->observe(line->observer, line, rc);
     if (rows)
         *rows = rc ? NULL : last;
     if (rc || !rows)

@@ -36,7 +36,13 @@ struct pg_line {
     int patience_ms;         /* for silence of the server */
     const atomic_bool *stop; /* ends any waiting; may be NULL */
     uint64_t sent, answered; /* commands */
-    bool warned;             /* the server has sent a warning */
+    /* of the last pg_commit() */
+    bool warned;   /* the server has sent a warning */
+    bool unfit;    /* it has not got what a statement needs */
+    int waited_ms; /* at least */
+    /* May be NULL. Called at the end of each pg_commit(). */
+    void (*observe)(void *observer, const struct pg_line *line, int result);
+    void *observer;
     struct {
         const struct pg_statement *statement;
         uint64_t command;

@@ -7,7 +7,7 @@ dep_lib_database = declare_dependency(
   dependencies: dependency('dl'))
 
 lib_postgresql = static_library('postgresql',
-  ['ahead.c', 'blame.c', 'bulk.c',
+  ['ahead.c', 'blame.c', 'bulk.c', 'conditions.c',
    'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'read.c', 'read_content.c',
    'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],
   c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])

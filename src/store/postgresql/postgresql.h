@@ -83,6 +83,13 @@ struct pg_thread {
     int bell; /* an eventfd */
 };
 
+struct pg_condition {
+    bool holds;
+    bool told; /* the caller's own */
+    int64_t seen_ms;
+    char text[ENGINE_TEXT];
+};
+
 /* What the threads leave for each other. */
 struct pg_exchange {
     pthread_mutex_t lock;
@@ -90,10 +97,8 @@ struct pg_exchange {
     bool looked;
     PGresult *look;       /* NULL: no answer */
     struct pg_line spare; /* the reader's next */
-    struct {
-        bool holds, told;
-        char text[ENGINE_TEXT];
-    } conditions[DATABASE_CONDITIONS];
+    struct pg_condition conditions[DATABASE_CONDITIONS];
+    int64_t slow_commit_ms, slow_read_ms; /* when the last one ended */
 };
 
 struct engine_pg {
@@ -112,7 +117,7 @@ struct engine_pg {
     struct pg_thread keeper;
     struct pg_exchange exchange;
     struct {
-        int64_t xmin, since_ms;
+        _Atomic int64_t xmin, since_ms;
     } oldest_snapshot; /* the watcher's */
     atomic_bool stop;
     atomic_bool upkeep; /* is this node's */
@@ -131,12 +136,19 @@ enum pg_role { PG_WRITER, PG_READER, PG_WATCHER, PG_KEEPER, PG_BULK };
 /* As pg_open(), and keeps DATABASE_UNREACHABLE. */
 int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
                const struct pg_line *beside);
-/* text NULL: it does not hold. */
-void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
 void pg_wake_caller(const struct engine_pg *e);
 void pg_ring(const struct pg_thread *thread);
 /* Until its bell rings, its line has something, or that time has passed. */
 void pg_sleep(struct pg_thread *thread, int ms);
+
+/* ---- conditions.c ---- */
+/* text NULL: there is no sign of it. */
+void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
+bool pg_condition(struct engine *engine, enum database_condition condition, char *text,
+                  size_t size);
+void pg_pass_conditions(struct engine_pg *e);
+/* After pg_open(), whatever its result. From then on the line's failures become conditions. */
+void pg_note_opening(struct engine_pg *e, enum pg_role role, struct pg_line *line);
 
 /* ---- write.c ---- */
 int pg_begin(struct engine *engine);

@@ -78,6 +78,46 @@ const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
 #define ALL_KNOW_NEXT                                                                              \
     "(" VERSION " = $1 AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0 AND speaks <= $1))"
 
+static void list_tables(const char *const *step, struct buf *names)
+{
+    static const char create[] = "CREATE TABLE ";
+
+    for (; *step; step++) {
+        if (strncmp(*step, create, strlen(create)) == 0) {
+            const char *name = *step + strlen(create);
+
+            buf_printf(names, "%s%.*s", names->len ? " " : "", (int)strcspn(name, " "), name);
+        }
+    }
+}
+
+/* A restore may have broken off, or have been made by another user. */
+static int check_tables(struct pg_line *line, const struct pg_schema *schema, int64_t version)
+{
+    static const struct pg_statement find = {
+        "b", "SELECT name || CASE WHEN found IS NULL THEN ' is missing'"
+             "  ELSE ' denies ' || use || ' to ' || current_user END"
+             " FROM string_to_table(encode($1, 'escape'), ' ') name, to_regclass(name) found,"
+             "  unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) use"
+             " WHERE has_table_privilege(found, use) IS NOT TRUE LIMIT 1"};
+    enum { NAMES_MAX = 4096 };
+    PGresult *rows = NULL;
+    struct buf names;
+    int rc;
+
+    buf_init(&names, NAMES_MAX);
+    for (int i = 0; i < version; i++)
+        list_tables(schema->steps[i], &names);
+    rc = names.error ? names.error : pg_run(line, &find, PG_VALUES({.b = buf_view(&names)}), &rows);
+    if (PQntuples(rows)) {
+        snprintf(line->text, sizeof(line->text), "table x400.%s", PQgetvalue(rows, 0, 0));
+        rc = X4_EUNSUPP;
+    }
+    PQclear(rows);
+    buf_free(&names);
+    return rc;
+}
+
 int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
 {
     static const struct pg_statement exists = {"", "SELECT to_regclass('x400.meta') IS NOT NULL"};
@@ -90,8 +130,10 @@ int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_
     }
     if (!rc)
         rc = pg_run_int(line, &get, NULL, version);
-    if (rc || (*version > 0 && *version <= schema->version))
+    if (rc)
         return rc;
+    if (*version > 0 && *version <= schema->version)
+        return check_tables(line, schema, *version);
     snprintf(line->text, sizeof(line->text), "the database has schema %lld, this program knows %d",
              (long long)*version, schema->version);
     return X4_EUNSUPP;

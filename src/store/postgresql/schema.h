@@ -37,7 +37,7 @@ struct pg_schema {
 };
 extern const struct pg_schema pg_schema;
 
-/* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version. */
+/* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version, or incomplete. */
 int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version);
 /* Makes the tables if there are none, and adds a row for this start of the node. */
 int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch);

@@ -141,10 +141,10 @@ int pg_check_health(struct engine_pg *e)
         "WITH a AS (SELECT * FROM pg_stat_activity"
         "  WHERE usesysid IS NOT NULL AND COALESCE(datname = current_database(), TRUE))"
         " SELECT CASE WHEN $1 > 0 THEN pg_database_size(current_database()) END,"
-        " CASE WHEN current_setting('fsync') = 'off' THEN 'fsync is off'"
-        "  WHEN standbys = '' AND EXISTS (SELECT FROM pg_stat_replication"
-        "   WHERE application_name <> 'pg_basebackup') THEN 'none of its standbys is synchronous' "
-        "END,"
+        " NULLIF(concat_ws('; ', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' END,"
+        "  (SELECT 'none of its standbys is synchronous: ' || string_agg(application_name, ', ')"
+        "   FROM pg_stat_replication WHERE standbys = '' AND application_name <> 'pg_basebackup')"
+        " ), ''),"
         " (SELECT 'synchronous_standby_names is ' || standbys FROM a"
         "  WHERE wait_event = 'SyncRep' AND query_start < now() - INTERVAL '2 s' LIMIT 1), oldest.*"
         " FROM current_setting('synchronous_standby_names') standbys LEFT JOIN"
@@ -164,6 +164,23 @@ int pg_check_health(struct engine_pg *e)
     watch_snapshot(e, &row);
     PQclear(rows);
     return X4_OK;
+}
+
+/* Only a server that answers can have got better. */
+static void review_conditions(struct engine_pg *e)
+{
+    int64_t version;
+    int rc = pg_check_health(e);
+
+    if (rc)
+        return;
+    pg_set_condition(e, DATABASE_SLOW, NULL);
+    pg_set_condition(e, DATABASE_FAILING, NULL);
+    rc = pg_check_schema(&e->watcher.line, &pg_schema, &version);
+    if (rc == X4_ENOTFOUND)
+        pg_set_condition(e, DATABASE_UNFIT, "the tables are gone");
+    else if (rc == X4_OK || rc == X4_EUNSUPP)
+        pg_set_condition(e, DATABASE_UNFIT, rc ? e->watcher.line.text : NULL);
 }
 
 /* ---- the thread ------------------------------------------------------------------------------ */
@@ -249,7 +266,7 @@ void *pg_watch(void *engine)
         if (e->watcher.line.conn)
             send_news(e);
         if (is_due(&checked_ms, HEALTH_MS))
-            (void)pg_check_health(e);
+            review_conditions(e);
         receive_news(e);
         pg_sleep(&e->watcher, RETRY_MS);
     }
@@ -268,26 +285,6 @@ void pg_ask_look(struct engine *engine)
     pg_drop_copies(&e->reader, pg_now_ms() - UNUSED_MS);
     e->wants_look = true;
     pg_ring(&e->watcher);
-}
-
-static void pass_conditions(struct engine_pg *e)
-{
-    struct pg_exchange *x = &e->exchange;
-
-    pthread_mutex_lock(&x->lock);
-    for (int i = 0; i < DATABASE_CONDITIONS && e->params.condition; i++) {
-        const bool holds = x->conditions[i].holds;
-        char text[ENGINE_TEXT];
-
-        if (holds == x->conditions[i].told)
-            continue;
-        x->conditions[i].told = holds;
-        memcpy(text, x->conditions[i].text, sizeof(text));
-        pthread_mutex_unlock(&x->lock);
-        e->params.condition(e->params.ctx, (enum database_condition)i, holds ? text : NULL);
-        pthread_mutex_lock(&x->lock);
-    }
-    pthread_mutex_unlock(&x->lock);
 }
 
 static void pass_look(struct pg_exchange *x, const struct store_listener *to)
@@ -318,7 +315,7 @@ void pg_hear(struct engine *engine, const struct store_listener *to)
     size_t count;
     const struct store_news *news = news_of(&list, &count);
 
-    pass_conditions(e);
+    pg_pass_conditions(e);
     pass_look(&e->exchange, to);
     if (count)
         to->heard(to->ctx, news, count);

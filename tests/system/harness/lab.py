@@ -24,7 +24,7 @@ HOSTS = {'ex1': '192.0.2.1', 'ex2': '192.0.2.2', 'ex3': '192.0.2.3', 'db1': '192
 PORT = 102
 # An address that moves takes its connections away without a word.
 PEERS = {'server': {'answer-timeout': 5}, 'max-transfer-retries': 1000}
-GONE, FENCED, FROZEN, THAWED = 20620, 20621, 20622, 20623
+GONE, FENCED, FROZEN, THAWED, SLOW = 20620, 20621, 20622, 20623, 20680
 ROUTINE = re.compile(r' info (271|272|20031) ')
 NO_ANSWER, TEMPORARY, NOT_READY = 3, 6, 7  # exit statuses of x400ctl
 
@@ -189,7 +189,8 @@ class Lab(contextlib.ExitStack):
                 return step()
             except (AssertionError, CtlError, OSError, P1Error) as error:
                 self.wait_ready()
-                if len(self.events(*signs)) == before and getattr(error, 'code', 0) != TEMPORARY:
+                starved = len(self.events(*signs)) > before or self.events(SLOW)  # which hides short freezes
+                if not starved and getattr(error, 'code', 0) != TEMPORARY:
                     raise
         return step()
 

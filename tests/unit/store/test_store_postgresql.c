@@ -389,6 +389,25 @@ static void space_comes_back_although_the_files_stay_long(void **state)
     assert_sound(a);
 }
 
+static void an_old_snapshot_is_told_once(void **state)
+{
+    char text[ENGINE_TEXT];
+    int64_t backend;
+
+    (void)state;
+    server_sql("BEGIN ISOLATION LEVEL REPEATABLE READ");
+    backend = server_sql("SELECT pg_backend_pid()");
+    AWAIT(engine_of(a)->oldest_snapshot.xmin);
+    assert_int_equal(begun[DATABASE_OLD_SNAPSHOT], 0);
+    engine_of(a)->oldest_snapshot.since_ms -= 60 * 1000;
+    AWAIT(begun[DATABASE_OLD_SNAPSHOT]);
+    assert_true(store_has_condition(a->store, DATABASE_OLD_SNAPSHOT, text, sizeof(text)));
+    assert_string_equal(text, arena_printf(&a->arena, "server process %d", (int)backend));
+    server_sql("COMMIT");
+    AWAIT(ended[DATABASE_OLD_SNAPSHOT]);
+    assert_int_equal(begun[DATABASE_OLD_SNAPSHOT], 1);
+}
+
 static void a_shared_content_stays_for_its_other_object(void **state)
 {
     struct store_object report = make_object(a, 2, NULL);
@@ -418,6 +437,7 @@ static void the_schema_advances_when_all_nodes_know_it(void **state)
     int64_t number;
 
     (void)state;
+    memcpy(steps, pg_schema.steps, (size_t)pg_schema.version * sizeof(*steps));
     steps[pg_schema.version] = step;
     store_set_upkeep(a->store, false);
     COMMIT_OK(a, put_messages(txn, 1, 1));
@@ -489,6 +509,7 @@ int main(int argc, char **argv)
         ON_SERVER(a_queue_is_read_ahead_but_never_out_of_date),
         ON_SERVER(a_portion_is_one_round_trip_and_is_not_kept),
         ON_SERVER(space_comes_back_although_the_files_stay_long),
+        ON_SERVER(an_old_snapshot_is_told_once),
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
         ON_SERVER(the_schema_advances_when_all_nodes_know_it),

@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What is wrong with the database. Any thread may find that, however often; the store's caller is
+ * told once when a condition begins, and once when it has ended. */
+#include "store/postgresql/postgresql.h"
+
+#include <stdio.h>
+
+/* Two such commits in a row all but use up a lease. */
+enum { SLOW_MS = 500 };
+
+/* These show only now and then, so they last for at least this time after each sign. */
+static const int lingering_ms[DATABASE_CONDITIONS] = {
+    [DATABASE_FULL] = 1000,
+    [DATABASE_UNFIT] = 1000,
+    [DATABASE_FAILING] = 10 * 1000,
+    [DATABASE_SLOW] = 10 * 1000,
+};
+
+/* The lock is held. */
+static void note(struct engine_pg *e, enum database_condition condition, const char *text)
+{
+    struct pg_condition *c = &e->exchange.conditions[condition];
+    const bool held = c->holds;
+
+    if (text) {
+        snprintf(c->text, sizeof(c->text), "%s", text);
+        c->seen_ms = pg_now_ms();
+    }
+    c->holds = text || (held && pg_now_ms() - c->seen_ms < lingering_ms[condition]);
+    if (c->holds != held)
+        pg_wake_caller(e);
+}
+
+void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text)
+{
+    pthread_mutex_lock(&e->exchange.lock);
+    note(e, condition, text);
+    pthread_mutex_unlock(&e->exchange.lock);
+}
+
+bool pg_condition(struct engine *engine, enum database_condition condition, char *text, size_t size)
+{
+    struct pg_exchange *x = &pg_of(engine)->exchange;
+    bool holds;
+
+    pthread_mutex_lock(&x->lock);
+    holds = x->conditions[condition].holds;
+    if (holds && text)
+        snprintf(text, size, "%s", x->conditions[condition].text);
+    pthread_mutex_unlock(&x->lock);
+    return holds;
+}
+
+void pg_pass_conditions(struct engine_pg *e)
+{
+    for (enum database_condition c = 0; c < DATABASE_CONDITIONS && e->params.condition; c++) {
+        char text[ENGINE_TEXT];
+        const bool holds = pg_condition(&e->base, c, text, sizeof(text));
+
+        if (holds == e->exchange.conditions[c].told)
+            continue;
+        e->exchange.conditions[c].told = holds;
+        e->params.condition(e->params.ctx, c, holds ? text : NULL);
+    }
+}
+
+/* ---- what the lines show --------------------------------------------------------------------- */
+
+/* One late answer comes with any outage. */
+static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, int waited_ms)
+{
+    char text[ENGINE_TEXT];
+
+    if (waited_ms < SLOW_MS)
+        return;
+    snprintf(text, sizeof(text), "%s take %d ms or more", what, waited_ms);
+    pthread_mutex_lock(&e->exchange.lock);
+    if (*slow_ms && pg_now_ms() - *slow_ms < lingering_ms[DATABASE_SLOW])
+        note(e, DATABASE_SLOW, text);
+    *slow_ms = pg_now_ms();
+    pthread_mutex_unlock(&e->exchange.lock);
+}
+
+static void observe(void *engine, const struct pg_line *line, int result)
+{
+    struct engine_pg *e = engine;
+
+    if (result == X4_EFULL)
+        pg_set_condition(e, DATABASE_FULL, line->text);
+    else if (line == &e->keeper.line) /* see DATABASE_UNKEPT */
+        return;
+    else if (line->unfit)
+        pg_set_condition(e, DATABASE_UNFIT, line->text);
+    else if (result == X4_EIO)
+        pg_set_condition(e, DATABASE_FAILING, line->text);
+    else if (line == &e->writer.line && result == X4_OK)
+        note_wait(e, &e->exchange.slow_commit_ms, "commits", line->waited_ms);
+    else if (line == &e->reader.line && e->reader.hurried)
+        note_wait(e, &e->exchange.slow_read_ms, "reads", line->waited_ms);
+}
+
+void pg_note_opening(struct engine_pg *e, enum pg_role role, struct pg_line *line)
+{
+    line->observe = observe;
+    line->observer = e;
+    if (role == PG_KEEPER) /* mail goes on without it */
+        return;
+    pthread_mutex_lock(&e->exchange.lock);
+    e->unreachable = line->conn ? e->unreachable & ~(1U << role) : e->unreachable | 1U << role;
+    if (!line->conn || !e->unreachable)
+        note(e, DATABASE_UNREACHABLE, line->conn ? NULL : line->text);
+    pthread_mutex_unlock(&e->exchange.lock);
+}
