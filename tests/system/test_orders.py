@@ -197,6 +197,10 @@ def test_a_submission_with_a_key_is_sent_once(scene, path, more):
 
     assert ask('a', originator='nobody').status == ask('a' * 200).status == 400
     assert ask('a').body == ask('a').body != ask('b').body
+    first = ask('a').body
+    scene.mta.kill()
+    scene.mta.start()
+    assert ask('a').body == first
     assert ask('a', priority='urgent').status == 409
     assert not more or ask('a', content='MQA=').status == 409
     assert scene.count('') == 2

@@ -56,6 +56,10 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
     x400_slot_release(a);
+    if (a->claim) {
+        *a->claim = NULL;
+        x400_connector_broke(c); /* or a peer that hangs up at once is called without pause */
+    }
     store_stream_free(&a->stream);
     link_free(&a->line);
     tls_bundle_free(&a->signer);
@@ -503,6 +507,6 @@ void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why)
 
 bool x400_assoc_can_send(const struct x400_assoc *a)
 {
-    return a->state == X400_OPEN && !a->out && stack_is_open(a->stack) &&
+    return a->state == X400_OPEN && !a->out && !a->claim && stack_is_open(a->stack) &&
            stack_has_turn(a->stack) && stack_is_idle(a->stack);
 }

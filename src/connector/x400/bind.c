@@ -324,10 +324,25 @@ static void tell_busy(const struct x400_assoc *a, const struct x400_connector *c
                                        : x4_strerror(error)));
 }
 
+static void refuse_proof(struct x400_assoc *a, const struct x400_connector *c,
+                         const struct x400_proof *proof)
+{
+    if (x400_call_may_tell(a))
+        x400_strong_tell(a, c, proof);
+    refuse_bind(a, proof->cause == X400_CAUSE_LOCAL ? P1_BIND_BUSY : P1_BIND_AUTHENTICATION_ERROR);
+}
+
 void x400_answer_bind(struct x400_assoc *a, const struct x400_caller *caller, int error)
 {
     struct x400_connector *c = a->connector;
 
+    if (error == X4_EEXIST && caller->token) {
+        struct x400_proof proof = {.signer = NULL};
+
+        x400_strong_spent(&proof, error);
+        refuse_proof(a, c, &proof);
+        return;
+    }
     if (error) {
         tell_busy(a, c, error);
         refuse_bind(a, P1_BIND_BUSY);
@@ -373,14 +388,6 @@ static bool is_meant(const struct x400_connector *c, const struct judgement *j,
                      const struct p1_bind *bind)
 {
     return c && (!j->nearest || j->mismatches & X400_NAME || is_named(c, bind));
-}
-
-static void refuse_proof(struct x400_assoc *a, const struct x400_connector *c,
-                         const struct x400_proof *proof)
-{
-    if (x400_call_may_tell(a))
-        x400_strong_tell(a, c, proof);
-    refuse_bind(a, proof->cause == X400_CAUSE_LOCAL ? P1_BIND_BUSY : P1_BIND_AUTHENTICATION_ERROR);
 }
 
 /* X.228 lets peers try to recover their old associations: from them it is no failed bind. */

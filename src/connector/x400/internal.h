@@ -102,6 +102,7 @@ struct x400_assoc {
     struct x400_stack *called;  /* responder: the stack that was called */
     struct guard_ticket ticket; /* responder */
     struct x400_slot *slot;     /* responder on a shared store */
+    struct x400_assoc **claim;  /* initiator there: no transfer yet, see open.c */
     struct link line;
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */

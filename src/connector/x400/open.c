@@ -3,6 +3,9 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "connector/x400/replay.h"
+
+#include <stdlib.h>
 
 static uint32_t seconds(int64_t ms)
 {
@@ -131,6 +134,69 @@ struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profil
     return problem;
 }
 
+static void reject(struct x400_assoc *a, const struct x400_proof *proof,
+                   struct x400_failure problem)
+{
+    if (proof->check)
+        x400_strong_tell(a, a->connector, proof);
+    else
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
+                  EV_STR("mta-name", a->connector->profile.remote_name),
+                  EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->dn),
+                  EV_STR("detail", problem.text));
+    x400_connector_failed(a->connector, a, problem);
+    a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */
+    a->abort_why = "the responding MTA is not the expected one";
+    stack_abort(a->stack, RT_ABORT_LOCAL_SYSTEM_PROBLEM, x400_now(a->x));
+}
+
+static void begin_work(struct x400_assoc *a)
+{
+    x400_connector_opened(a->connector, a);
+    x400_collect_look(a->connector);
+    x400_send_next(a);
+}
+
+/* A store that is full is emptied only by sending, and the token was not found in it. */
+static void after_claim(struct x400_assoc *a, int result)
+{
+    struct x400_proof proof = {.signer = NULL};
+
+    a->claim = NULL;
+    if (a->state != X400_OPEN || !stack_is_open(a->stack))
+        return;
+    if (result == X4_EFULL || x400_strong_spent(&proof, result))
+        begin_work(a);
+    else
+        reject(a, &proof, x400_failure_of_proof(&proof));
+    link_wake(&a->line);
+}
+
+static void claimed(void *claim, int result)
+{
+    struct x400_assoc *a = *(struct x400_assoc **)claim; /* NULL: it has ended */
+
+    free(claim);
+    if (a)
+        after_claim(a, result);
+}
+
+/* The responder gets neither mail nor the turn until no other node can accept its token. */
+static void claim_token(struct x400_assoc *a, const uint8_t digest[TLS_DIGEST])
+{
+    struct store_txn *txn = store_begin(mta_store(a->x->mta));
+
+    a->claim = txn ? malloc(sizeof(struct x400_assoc *)) : NULL;
+    if (!a->claim) {
+        store_abandon(&txn);
+        after_claim(a, X4_ENOMEM);
+        return;
+    }
+    *a->claim = a;
+    x400_claim_token(txn, a->x->mta, digest);
+    store_commit(&txn, claimed, a->claim);
+}
+
 void x400_opened(struct x400_assoc *a, const struct stack_open *open)
 {
     struct x400_failure problem = {.text = NULL};
@@ -142,22 +208,13 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
         problem = x400_result_problem(a->x, &a->connector->profile, open->bind, &space, &proof);
     a->signer = proof.signer;
     if (problem.text) {
-        if (proof.check)
-            x400_strong_tell(a, a->connector, &proof);
-        else
-            LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_BAD_CREDENTIALS,
-                      EV_STR("mta-name", a->connector->profile.remote_name),
-                      EV_STR("peer", a->peer_text), EV_STR("connector", a->connector->dn),
-                      EV_STR("detail", problem.text));
-        x400_connector_failed(a->connector, a, problem);
-        a->state = X400_CLOSING; /* so that the failed attempt is not counted twice */
-        a->abort_why = "the responding MTA is not the expected one";
-        stack_abort(a->stack, RT_ABORT_LOCAL_SYSTEM_PROBLEM, x400_now(a->x));
+        reject(a, &proof, problem);
     } else {
         x400_bound(a, open);
-        x400_connector_opened(a->connector, a);
-        x400_collect_look(a->connector);
-        x400_send_next(a);
+        if (a->signer && a->x->node.shared)
+            claim_token(a, proof.digest);
+        else
+            begin_work(a);
     }
     buf_free(&space);
 }

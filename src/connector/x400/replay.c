@@ -87,3 +87,8 @@ int x400_spend_token(struct x400_replay **replay, struct mta *mta, const uint8_t
     error = look_up(mta_store(mta), &token);
     return error ? error : remember(*replay, mta, &token);
 }
+
+void x400_claim_token(struct store_txn *txn, struct mta *mta, const uint8_t digest[TLS_DIGEST])
+{
+    store_claim_digest(txn, slice_make(digest, TLS_DIGEST), mta_wall(mta) + KEEP_MS);
+}

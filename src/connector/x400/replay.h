@@ -15,3 +15,6 @@ struct x400_replay;
  * been used before. Other errors: that is not known, or could not be remembered. */
 int x400_spend_token(struct x400_replay **replay, struct mta *mta,
                      const uint8_t digest[TLS_DIGEST]);
+/* On a shared store another node may be spending the same token. The commit of this transaction
+ * decides: X4_EEXIST. */
+void x400_claim_token(struct store_txn *txn, struct mta *mta, const uint8_t digest[TLS_DIGEST]);

@@ -4,13 +4,13 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "connector/x400/replay.h"
 
 #include <stdlib.h>
 
 enum {
     PATIENCE_MS = 2 * STORE_DEAD_MS,
     AGAIN_MS = 100,
-    TOKEN_MS = 60 * 1000, /* by then replay.c finds it */
 };
 
 struct x400_slot {
@@ -71,8 +71,8 @@ static void ask(struct x400_slot *s)
         mta_all_nodes_lived_at(c->x->mta, s->since) || x400_now(c->x) > s->since + PATIENCE_MS;
     store_take_call(txn, &(struct store_call){s->id, slice_str(c->queue->dn)},
                     (int)x400_incoming_limit(c));
-    if (s->caller.token) /* it may be shown to two nodes at once */
-        store_claim_digest(txn, slice_make(s->token, TLS_DIGEST), x400_wall(c->x) + TOKEN_MS);
+    if (s->caller.token)
+        x400_claim_token(txn, c->x->mta, s->token);
     store_commit(&txn, answered, s);
 }
 

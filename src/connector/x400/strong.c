@@ -257,8 +257,11 @@ bool x400_strong_verify(struct x400 *x, const struct x400_profile *p, const stru
 
 bool x400_strong_spend(struct x400 *x, struct x400_proof *proof)
 {
-    const int error = x400_spend_token(&x->replay, x->mta, proof->digest);
+    return x400_strong_spent(proof, x400_spend_token(&x->replay, x->mta, proof->digest));
+}
 
+bool x400_strong_spent(struct x400_proof *proof, int error)
+{
     if (error)
         tls_bundle_free(&proof->signer);
     proof->check = "replay";

@@ -31,6 +31,8 @@ struct x400_failure x400_failure_to_bind(const struct x400_profile *p, int error
 bool x400_strong_verify(struct x400 *x, const struct x400_profile *p, const struct p1_bind *bind,
                         struct x400_proof *proof);
 bool x400_strong_spend(struct x400 *x, struct x400_proof *proof);
+/* Its second half, also for the result of x400_claim_token(). */
+bool x400_strong_spent(struct x400_proof *proof, int error);
 /* Borrows the text. */
 struct x400_failure x400_failure_of_proof(const struct x400_proof *proof);
 void x400_strong_tell(const struct x400_assoc *a, const struct x400_connector *c,

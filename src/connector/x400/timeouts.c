@@ -17,7 +17,8 @@ enum { CONVERSION_WAIT_MS = 30 * 1000 };
 
 static int64_t idle_until(const struct x400_assoc *a)
 {
-    if (a->state != X400_OPEN || !a->initiator || !stack_is_idle(a->stack) || x400_is_collecting(a))
+    if (a->state != X400_OPEN || !a->initiator || a->claim || !stack_is_idle(a->stack) ||
+        x400_is_collecting(a))
         return INT64_MAX;
     if (a->connector->profile.lifetime_ms < CONVERSION_WAIT_MS &&
         mta_out_is_converting(a->connector->queue))

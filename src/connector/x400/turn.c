@@ -57,7 +57,7 @@ bool x400_peer_comes_first(const struct x400_assoc *a)
 
 void x400_pass_turn(struct x400_assoc *a)
 {
-    if (a->state != X400_OPEN || !a->two_way || !stack_has_turn(a->stack) ||
+    if (a->state != X400_OPEN || !a->two_way || a->claim || !stack_has_turn(a->stack) ||
         !stack_is_idle(a->stack) || (a->initiator && !a->peer_wants_turn))
         return;
     if (!a->initiator && (a->connector->queue->coming || x400_queue_awaited_until(a) != INT64_MAX))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The contract of store.h on items and deliveries, over every engine. */
 #include "fixture.h"
+#include "store/deliver.h"
 
 /* ---- items ----------------------------------------------------------------------------------- */
 
@@ -235,6 +236,24 @@ static void mailboxes_are_apart(void **state)
     COMMIT_FAILS(f, X4_ENOTFOUND, store_put_delivery(txn, &delivery));
 }
 
+static void a_delivery_that_was_overtaken_comes_last(void **state)
+{
+    struct fixture *f = *state;
+    struct store_delivery delivery = {.object_id = 1, .mailbox = SLICE_LIT("/cn=ann")};
+    struct store_txn *slow = store_begin(f->store);
+    struct store_tally tally;
+
+    assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
+    store_deliver(slow, &delivery, 0);
+    delivery.read = true;
+    COMMIT_OK(f, store_deliver(txn, &delivery, 0));
+    store_commit(&slow, NULL, NULL);
+    store_flush(f->store);
+    assert_int_equal(store_tally_deliveries(f->store, delivery.mailbox, &tally), X4_OK);
+    assert_int_equal(store_get_delivery(f->store, tally.last, &f->arena, &delivery), X4_OK);
+    assert_true(tally.entries == 2 && !delivery.read);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -248,6 +267,7 @@ int main(void)
         CASE(changed_object_keeps_its_content_and_its_items_follow),
         CASE(scans_and_reads_nest),
         CASE(mailboxes_are_apart),
+        CASE(a_delivery_that_was_overtaken_comes_last),
     };
 
     return RUN_EVERYWHERE(tests);
