@@ -506,4 +506,7 @@ EVENT(DATABASE_SLOW, 20680, WARNING, RESOURCE,
 EVENT(DATABASE_UNFIT, 20681, ERROR, RESOURCE,
       "{store} has the wrong schema: {detail}",
       "Undo what was done to the tables or their rights, or upgrade this node; x400d goes on trying.")
+EVENT(QUEUE_UNREADABLE, 20695, ERROR, X400,
+      "the home of {queue} cannot read all its items: {detail}",
+      "See the log of the database. The node keeps trying; the other queues go on.")
 /* clang-format on */

@@ -5,6 +5,9 @@
 
 #include "mta/internal.h"
 
+/* A node that can commit but not read for so long stops beating, so that others get its queues. */
+enum { MTA_BLIND_MS = 10 * 1000 };
+
 /* A living node, also this one. */
 struct mta_member {
     int64_t epoch, session, beat;
@@ -29,7 +32,8 @@ struct mta_cluster {
     int64_t started_at, frozen_at, answered_at;
     bool frozen_told;
     uint64_t looks;
-    bool look_again; /* the look under way may be too old */
+    int64_t blind_ms; /* in which commits have worked, but looks or reads have not */
+    bool look_again;  /* the look under way may be too old */
     bool fenced;
     int64_t skew_ms;
     int64_t wall_lead_ms; /* of the wall clock over the monotonic one, when that was measured */
@@ -51,7 +55,6 @@ struct mta_cluster {
     unsigned page;              /* items that it reads at a time; the simulator uses few */
     struct buf heard;           /* ids of items still to be read */
     struct mta_table unsettled; /* items that a commit of ours is adding or deleting */
-    bool inherits;              /* receptions of dead nodes are to be looked for */
     struct mta_audit audit;
 };
 

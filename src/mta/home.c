@@ -109,13 +109,18 @@ static void go_on(struct mta *mta)
     mta_in_unpark(mta);
 }
 
+static bool is_blind(const struct mta_cluster *c)
+{
+    return c->blind_ms >= MTA_BLIND_MS;
+}
+
 static enum mta_node_state present_state(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
 
     if (c && c->fenced)
         return MTA_NODE_FENCED;
-    if (c && !mta_has_lease(mta) && mta_now(mta) >= c->started_at + STORE_LEASE_MS)
+    if (c && (!mta_has_lease(mta) || is_blind(c)) && mta_now(mta) >= c->started_at + STORE_LEASE_MS)
         return MTA_NODE_FROZEN;
     if (c &&
         llabs(c->skew_ms) > (mta->state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
@@ -133,7 +138,8 @@ static void tell_frozen(struct mta *mta)
     c->frozen_told = mta_now(mta) - c->frozen_at > 2 * STORE_LEASE_MS ||
                      !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
     if (c->frozen_told)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN, EV_INT("ms", STORE_LEASE_MS));
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN,
+                  EV_INT("ms", is_blind(c) ? MTA_BLIND_MS : STORE_LEASE_MS));
 }
 
 static void tell_state(struct mta *mta)
@@ -242,6 +248,14 @@ static void use_look(struct mta *mta, const struct store_look *look)
     mta_moves_look(mta);
 }
 
+/* Reads need not take the same line as looks. */
+static bool can_read(struct mta *mta)
+{
+    int64_t version;
+
+    return store_directory_version(mta->store, &version) != X4_EAGAIN;
+}
+
 static void looked(void *ctx, const struct store_look *look)
 {
     struct mta *mta = ctx;
@@ -250,13 +264,15 @@ static void looked(void *ctx, const struct store_look *look)
     if (mta->hurried || mta->cluster->fenced)
         return;
     mta->cluster->look_again = false;
-    mta->stalled = !look;
+    mta->stalled = !look || (was_stalled && !can_read(mta));
+    if (!mta->stalled)
+        mta->cluster->blind_ms = 0;
     if (!look) {
         mta->cluster->answered_at = mta_now(mta) - GAP_MS;
         return;
     }
     use_look(mta, look);
-    if (was_stalled)
+    if (was_stalled && !mta->stalled)
         go_on(mta);
     if (again)
         mta->io->ops->timer_set(mta->cluster->tick, 0);
@@ -313,7 +329,10 @@ static void tick(void *ctx)
     if (mta->cluster->fenced || mta->hurried)
         return;
     mta->io->ops->timer_set(mta->cluster->tick, STORE_LOOK_MS);
-    store_beat(mta->store);
+    if (mta_has_lease(mta))
+        mta->cluster->blind_ms += STORE_LOOK_MS;
+    if (!is_blind(mta->cluster))
+        store_beat(mta->store);
     store_ask_look(mta->store);
     review_state(mta);
 }

@@ -55,6 +55,9 @@ int64_t mta_node_skew_ms(const struct mta *mta);
 void mta_node_observe(struct mta *mta, void (*changed)(void *ctx), void *ctx);
 /* Those that connectors can call from on this machine; the text is opaque. X4_ENOMEM. */
 int mta_node_set_addresses(struct mta *mta, struct slice addresses);
+/* A shared store tells upper from lower case. A queue is spelled as its row is, and while it has
+ * none as this DN, so that all nodes make the same. */
+void mta_queue_spell(struct mta_queue *queue, struct slice dn);
 /* May a transfer of the queue's items begin here? */
 bool mta_may_send(const struct mta *mta, const struct mta_queue *queue);
 /* Is it certain at this very moment that no other node has taken our queues? */

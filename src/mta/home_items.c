@@ -9,7 +9,11 @@
 
 #include <stdlib.h>
 
-enum { IDS_AT_ONCE = 256 };
+enum {
+    IDS_AT_ONCE = 256,
+    PAGE_MS = 100, /* sorting into a long list of waiting items must not cost the lease */
+    AFTER_ERROR_MS = 5000,
+};
 
 static void read_soon(struct mta *mta)
 {
@@ -19,15 +23,18 @@ static void read_soon(struct mta *mta)
 static void read_from_start(struct mta *mta, struct mta_queue *q)
 {
     q->tenure.reading = true;
+    q->tenure.reads_again = false;
     q->tenure.read_to = (struct store_place){.id = 0};
-    mta->cluster->inherits = true;
     read_soon(mta);
 }
 
+/* A reading that is under way is finished first, or a long queue might never be read to its end. */
 void mta_items_read_again(struct mta *mta)
 {
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
-        if (mta_is_home(q))
+        if (q->tenure.reading)
+            q->tenure.reads_again = q->tenure.read_to.id != 0;
+        else if (mta_is_home(q))
             read_from_start(mta, q);
     }
     mta_receipts_expect(mta->receipts);
@@ -97,6 +104,8 @@ struct reading {
     struct mta *mta;
     struct mta_queue *queue; /* NULL: any */
     unsigned rows;
+    int64_t until; /* monotonic */
+    bool more;
     int error;
 };
 
@@ -127,32 +136,44 @@ static bool read_in_order(void *ctx, const struct store_queued *row)
 {
     struct reading *r = ctx;
 
+    if (r->rows++ == 0)
+        r->until = mta_now(r->mta) + PAGE_MS;
     r->error = admit(r->mta, r->queue, row);
     if (!r->error)
         r->queue->tenure.read_to = store_place_of(row);
-    r->rows++;
-    return !r->error;
+    r->more = r->rows == r->mta->cluster->page || mta_now(r->mta) > r->until;
+    return !r->error && !r->more;
 }
 
-static int read_page(struct reading *r, struct mta_queue *q)
+static void end_reading(struct mta *mta, struct mta_queue *q)
 {
-    const struct store_page page = {slice_str(q->dn), q->tenure.read_to, r->mta->cluster->page};
-    const unsigned before = r->rows;
-    int error;
+    q->tenure.reading = false;
+    if (q->tenure.reads_again)
+        read_from_start(mta, q);
+    if (q->tenure.holding != MTA_LOADING)
+        return;
+    q->tenure.holding = MTA_OURS;
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),
+              EV_INT("count", q->count));
+    mta_tell_observer(mta);
+}
 
-    r->queue = q;
-    error = store_scan_queue(r->mta->store, &page, read_in_order, r);
-    if (r->error || (error && error != X4_ENOTFOUND))
-        return r->error ? r->error : error;
-    q->tenure.reading = r->rows - before == page.limit;
-    if (!q->tenure.reading && q->tenure.holding == MTA_LOADING) {
-        q->tenure.holding = MTA_OURS;
-        LOG_EVENT(r->mta->log, mta_wall(r->mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),
-                  EV_INT("count", q->count));
-        mta_tell_observer(r->mta);
-    }
+static void read_page(struct mta *mta, struct mta_queue *q)
+{
+    const struct store_page page = {slice_str(q->dn), q->tenure.read_to, mta->cluster->page};
+    struct reading r = {.mta = mta, .queue = q};
+    const int result = store_scan_queue(mta->store, &page, read_in_order, &r);
+    const int error = result && result != X4_ENOTFOUND ? mta_read_result(mta, result) : r.error;
+
+    if (mta->stalled)
+        return;
+    if (error && !q->tenure.read_at)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_UNREADABLE, EV_STR("queue", q->dn),
+                  EV_STR("detail", x4_strerror(error)));
+    q->tenure.read_at = error ? mta_now(mta) + AFTER_ERROR_MS : 0;
+    if (!error && !r.more)
+        end_reading(mta, q);
     mta_kick(q);
-    return X4_OK;
 }
 
 static bool read_heard_one(void *ctx, const struct store_queued *row)
@@ -171,55 +192,61 @@ static bool read_heard_one(void *ctx, const struct store_queued *row)
     return !r->error;
 }
 
-static int read_heard(struct reading *r)
+static void read_heard(struct mta *mta)
 {
-    struct buf *heard = &r->mta->cluster->heard;
+    struct buf *heard = &mta->cluster->heard;
+    struct reading r = {.mta = mta};
     int64_t ids[IDS_AT_ONCE];
     const size_t len = heard->len < sizeof(ids) ? heard->len : sizeof(ids);
     int error;
 
-    if (len == 0)
-        return X4_OK;
     memcpy(ids, heard->p, len);
-    error = store_scan_ids(r->mta->store, ids, len / sizeof(ids[0]), read_heard_one, r);
-    if (r->error || (error && error != X4_ENOTFOUND))
-        return r->error ? r->error : error;
+    error = store_scan_ids(mta->store, ids, len / sizeof(ids[0]), read_heard_one, &r);
+    error = error && error != X4_ENOTFOUND ? mta_read_result(mta, error) : r.error;
+    if (mta->stalled)
+        return;
+    if (error) /* which finds out whose it is */
+        mta_items_read_again(mta);
     heard->len -= len;
     memmove(heard->p, heard->p + len, heard->len);
-    return X4_OK;
 }
 
-/* The one with the fewest items in memory, so that a long queue does not hold up the others. */
+/* Fewest items in memory first, so that a long queue does not hold up the others. */
+static bool is_read_before(const struct mta_queue *a, const struct mta_queue *b)
+{
+    return a->tenure.read_at != b->tenure.read_at ? a->tenure.read_at < b->tenure.read_at
+                                                  : a->count < b->count;
+}
+
 static struct mta_queue *next_to_read(const struct mta *mta)
 {
     struct mta_queue *next = NULL;
 
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
-        if (q->tenure.reading && (!next || q->count < next->count))
+        if (q->tenure.reading && (!next || is_read_before(q, next)))
             next = q;
     }
     return next;
 }
 
+/* The end of a stall calls it again. */
 void mta_items_read(void *ctx)
 {
     struct mta *mta = ctx;
     struct mta_cluster *c = mta->cluster;
-    struct reading r = {.mta = mta};
     struct mta_queue *q = next_to_read(mta);
-    int error;
+    const int64_t wait = q && q->tenure.read_at ? q->tenure.read_at - mta_now(mta) : 0;
 
     if (mta->stalled || mta->hurried || c->fenced)
         return;
-    error = q ? read_page(&r, q) : X4_OK;
-    if (!error)
-        error = read_heard(&r);
-    if (!error && c->inherits) {
-        error = mta_kept_inherit(mta);
-        c->inherits = error != X4_OK;
-    }
-    if (mta_read_result(mta, error) || q || c->heard.len)
-        mta->io->ops->timer_set(c->reader, error ? STORE_LOOK_MS : 0);
+    if (q)
+        mta->io->ops->timer_set(c->reader, wait > 0 ? wait : 0);
+    if (q && wait <= 0)
+        read_page(mta, q);
+    if (c->heard.len && !mta->stalled)
+        read_heard(mta);
+    if (c->heard.len)
+        read_soon(mta);
 }
 
 /* ---- our own commits ------------------------------------------------------------------------- */

@@ -95,7 +95,7 @@ static void give_if_idle(struct mta *mta, struct mta_queue *q)
 {
     struct store_txn *txn;
 
-    if (is_in_use(q) || !mta_kept_disinherit(mta, q->dn) || !(txn = store_begin(mta->store)))
+    if (is_in_use(q) || !(txn = store_begin(mta->store)))
         return;
     mta_rows_bequeath(txn, q, mta_queue_let_go(mta, q));
     put_move(txn, q, q->tenure.heir);

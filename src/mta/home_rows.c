@@ -4,11 +4,12 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "mta/peer.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { LENGTHS_MS = 1000, JSON_MAX = 128, TRAIT_READS = 3, TRAIT_ELSEWHERE = 4 };
+enum { LENGTHS_MS = 1000, JSON_MAX = 128 };
 
 /* ---- this node's row ------------------------------------------------------------------------- */
 
@@ -73,6 +74,12 @@ enum mta_activation mta_queue_activation(const struct mta_queue *q)
     return q->ops && q->ops->activation ? q->ops->activation(q->ctx) : MTA_ACTIVE;
 }
 
+void mta_queue_spell(struct mta_queue *q, struct slice dn)
+{
+    if (q->tenure.mta && !q->tenure.row && dn.len == strlen(q->dn))
+        memcpy(q->dn, dn.p, dn.len);
+}
+
 int64_t mta_queue_tag(const struct mta_queue *q)
 {
     return (int64_t)(mta_hash(slice_str(q->dn)) & INT32_MAX);
@@ -103,30 +110,42 @@ void mta_tell_about(struct mta *mta, const struct mta_queue *q, enum store_news_
 /* What a peer has shown at any node decides about the octets of its copies, at every later home. */
 static int traits_of(const struct mta_queue *q)
 {
-    return (int)q->seen.reads | (q->seen.elsewhere ? TRAIT_ELSEWHERE : 0);
+    return (int)mta_peer_traits(&q->seen);
 }
 
 void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
 {
-    if (traits & TRAIT_READS)
-        q->seen.reads = (enum mta_reads)(traits & TRAIT_READS);
-    q->seen.elsewhere = traits & TRAIT_ELSEWHERE;
+    mta_peer_learn(&q->seen, traits);
     q->tenure.known_traits = traits_of(q);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+static int64_t number_in(const struct store_queue *row, const char *name, json_int_t otherwise)
+{
+    json_t *json = json_loadb((const char *)row->state.json.p, row->state.json.len, 0, NULL);
+    json_int_t number = otherwise;
+
+    json_unpack(json, "{s?I}", name, &number);
+    json_decref(json);
+    return number;
+}
+
+static void read_traits(struct mta_queue *q, const struct store_queue *row)
+{
+    const int64_t traits = number_in(row, "traits", 0);
+
+    if (traits)
+        mta_queue_learn_traits(q, traits);
+}
+
 /* All items are in doubt, as after a restart, unless this is the first home or the last one has
  * said otherwise. */
 static void read_bequest(struct mta_queue *q, const struct store_queue *row)
 {
-    json_t *json = json_loadb((const char *)row->state.json.p, row->state.json.len, 0, NULL);
-    json_int_t traits = 0, given = 1, doubt = 0;
+    const int64_t given = number_in(row, "given", 1), doubt = number_in(row, "doubt", 0);
 
-    json_unpack(json, "{s?I, s?I, s?I}", "traits", &traits, "given", &given, "doubt", &doubt);
-    json_decref(json);
-    if (traits)
-        mta_queue_learn_traits(q, traits);
+    read_traits(q, row);
     q->tenure.doubt_until_ms =
         given == row->moves && q->tenure.held_at != row->moves ? doubt : INT64_MAX;
     q->tenure.held_at = row->moves;
@@ -154,8 +173,9 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
     struct mta_tenure *t = &q->tenure;
 
     if (!t->row) {
+        mta_queue_spell(q, row->dn);
+        read_traits(q, row);
         t->row = row->id;
-        memcpy(q->dn, row->dn.p, strlen(q->dn)); /* the store tells upper from lower case */
     }
     if (t->row != row->id)
         return;

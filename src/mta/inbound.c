@@ -52,7 +52,7 @@ void mta_in_step_done(void *ctx, int result)
 
 static void put_chunk(struct mta_in *in)
 {
-    struct store_txn *txn = store_begin_bulk(in->mta->store, in->object_id);
+    struct store_txn *txn = store_begin_bulk(in->mta->store);
 
     if (!txn) {
         in->error = X4_ENOMEM;

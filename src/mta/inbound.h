@@ -79,12 +79,15 @@ void mta_in_suspend(struct mta_in **in);
  * have already are compared; mta_in_end() reports X4_EINVAL if the parts do not fit together.
  * After an error, drop the reception:
  *   X4_EEXIST     the APDU was completed and accepted
- *   X4_EBUSY      it was completed and is being stored: the peer should ask again later
+ *   X4_EBUSY      it is being stored, or cannot be read now: the peer should ask again later
  *   X4_ENOTFOUND  no such reception; X4_EINVAL: no such checkpoint; X4_EIO, X4_ENOMEM */
 int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
                   const struct mta_in_keeping *how);
 /* Octets of the APDU that the peer has sent, including those before it resumed. */
 uint64_t mta_in_offset(const struct mta_in *in);
+/* On a shared store, before mta_in_resume() and mta_in_scan_kept(): reads what the other nodes
+ * keep. Errors of the store. */
+int mta_in_read_kept(struct mta *mta);
 /* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key
  * (absent: all), newest first, until each() returns false. */
 void mta_in_scan_kept(const struct mta *mta, struct slice connection,

@@ -3,7 +3,6 @@
 #include "mta/reception.h"
 
 #include "base/cursor.h"
-#include "store/bulk.h"
 
 #include <stdlib.h>
 
@@ -147,19 +146,30 @@ void mta_kept_free_all(struct mta *mta)
     }
 }
 
-/* What cannot be loaded is sent anew. */
-static bool load(void *ctx, const struct store_partial *partial)
+static int enlist(struct mta *mta, const struct store_partial *partial, struct mta_kept **out)
 {
-    struct mta *mta = ctx;
-    struct mta_kept *k = mta_kept_new(mta, partial->object_id);
     struct mta_kept_state state;
+    int error;
 
-    if (!k || mta_kept_decode(partial->state, &state) || mta_kept_set(mta, k, &state)) {
-        mta_kept_free(&k);
+    *out = mta_kept_new(mta, partial->object_id);
+    if (!*out)
+        return X4_ENOMEM;
+    (*out)->chunks = partial->chunks;
+    error = mta_kept_decode(partial->state, &state);
+    if (!error)
+        error = mta_kept_set(mta, *out, &state);
+    if (error)
+        mta_kept_free(out);
+    return error;
+}
+
+/* What cannot be loaded is sent anew. */
+static bool load(void *mta, const struct store_partial *partial)
+{
+    struct mta_kept *k;
+
+    if (enlist(mta, partial, &k))
         mta_drop_chunks(mta, partial->object_id);
-    } else {
-        k->chunks = partial->chunks;
-    }
     return true;
 }
 
@@ -293,6 +303,13 @@ void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept, struct
     }
 }
 
+static bool may_give_up(const struct mta *mta, const struct mta_kept *k)
+{
+    if (mta_kept_is_foreign(mta, k))
+        return mta_does_upkeep(mta) && mta_epoch_is_dead(mta, store_epoch_of(k->id));
+    return is_idle(k);
+}
+
 static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
 {
     if (k->state.kind == MTA_KEPT_PART)
@@ -309,14 +326,14 @@ static void give_up(struct mta *mta, struct mta_kept *k, const char *why)
  * another has left unfinished. */
 int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
 {
-    const int64_t oldest_ms = mta_wall(mta) - MTA_KEPT_MS;
+    const int64_t oldest_ms = mta_is_halted(mta) ? 0 : mta_wall(mta) - MTA_KEPT_MS;
     unsigned count[MTA_KEPT_COMPLETE + 1] = {0};
     int64_t chunks = 0;
     int64_t freed = 0;
 
     LIST_EACH(it, &mta->kept)
     {
-        if (!is_idle(kept_at(it)))
+        if (!may_give_up(mta, kept_at(it)))
             continue;
         count[kept_at(it)->state.kind]++;
         chunks += kept_at(it)->chunks;
@@ -334,7 +351,7 @@ int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
             why = "those that are waiting take too much space";
         else if (k->state.kind == MTA_KEPT_PART && freed < lacking)
             why = "the disk is nearly full";
-        if (!why || !is_idle(k))
+        if (!why || !may_give_up(mta, k))
             continue;
         count[k->state.kind]--;
         chunks -= k->chunks;
@@ -346,77 +363,97 @@ int64_t mta_kept_trim(struct mta *mta, int64_t lacking)
 
 /* ---- several nodes --------------------------------------------------------------------------- */
 
-static bool is_listed(const struct mta *mta, int64_t id)
+/* Only the node that has made an id writes under it. Who resumes another's reception moves it to an
+ * id of its own, so whatever the other still has on its way does no harm. */
+bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *k)
+{
+    return mta->cluster && store_epoch_of(k->id) != mta->cluster->epoch;
+}
+
+/* Ours stand first in the list. */
+static struct mta_kept *find_own(const struct mta *mta, int64_t id)
 {
     LIST_EACH(it, &mta->kept)
     {
-        if (kept_at(it)->id == id)
-            return true;
+        struct mta_kept *k = kept_at(it);
+
+        if (mta_kept_is_foreign(mta, k))
+            break;
+        if (k->id == id || k->former_id == id)
+            return k;
     }
-    return false;
+    return NULL;
 }
 
-static bool inherit(void *ctx, const struct store_partial *partial)
+void mta_kept_saved(struct mta *mta, int64_t id)
 {
-    struct mta *mta = ctx;
-    const struct mta_queue *q;
-    struct mta_kept k;
+    struct mta_kept *k = mta->cluster ? find_own(mta, id) : NULL;
 
-    if (!mta_epoch_is_dead(mta, store_epoch_of(partial->object_id)) ||
-        is_listed(mta, partial->object_id) || mta_kept_decode(partial->state, &k.state))
+    if (!k)
+        return;
+    k->saved = true;
+    k->former_id = 0;
+}
+
+struct survey {
+    struct mta *mta;
+    struct list *last_own;
+    int error;
+};
+
+/* One of ours that is not listed is being dropped. */
+static bool note_partial(void *ctx, const struct store_partial *partial)
+{
+    struct survey *s = ctx;
+    struct mta_kept *k = find_own(s->mta, partial->object_id);
+
+    if (k)
+        k->missing = false;
+    if (k || store_epoch_of(partial->object_id) == s->mta->cluster->epoch)
         return true;
-    q = mta_find_queue(mta, connector_of(&k));
-    if (q && mta_is_home(q))
-        return load(mta, partial);
-    if ((!q || !q->tenure.row) && k.state.time_ms < mta_wall(mta) - MTA_KEPT_MS)
-        mta_drop_chunks(mta, partial->object_id);
-    return true;
+    if (enlist(s->mta, partial, &k) == X4_ENOMEM)
+        s->error = X4_ENOMEM;
+    if (k) {
+        list_remove(&k->link);
+        list_push_front(s->last_own, &k->link);
+    }
+    return !s->error;
 }
 
-int mta_kept_inherit(struct mta *mta)
-{
-    return store_scan_partials(mta->store, inherit, mta);
-}
-
-bool mta_kept_disinherit(struct mta *mta, const char *connector)
+static void forget_taken(struct mta *mta)
 {
     LIST_EACH_SAFE(it, &mta->kept)
     {
         struct mta_kept *k = kept_at(it);
 
-        if (store_epoch_of(k->id) == mta->cluster->epoch ||
-            !conf_dn_equal(connector_of(k), connector))
+        if (!k->missing)
             continue;
-        if (k->ending)
-            return false;
         if (k->owner)
             mta_resumable_leave(k->owner);
+        mta_drop_chunks(mta, k->id); /* that we have put since */
         mta_kept_free(&k);
     }
-    return !store_bulk_is_inherited(mta->store); /* else the move would overtake those writes */
 }
 
-struct namesakes {
-    const struct mta_kept *of;
-    const struct mta_in_key *key;
-    bool found;
-};
-
-static bool find_namesake(void *ctx, const struct store_partial *partial)
+int mta_in_read_kept(struct mta *mta)
 {
-    struct namesakes *n = ctx;
-    struct mta_kept k;
+    struct survey s = {.mta = mta};
+    int error;
 
-    n->found = partial->object_id != n->of->id && !mta_kept_decode(partial->state, &k.state) &&
-               is_called(&k, n->key->connection, &n->key->activity) &&
-               conf_dn_equal(connector_of(&k), connector_of(n->of));
-    return !n->found;
-}
+    if (!mta->cluster)
+        return X4_OK;
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
 
-int mta_kept_check_alone(struct mta *mta, const struct mta_kept *kept, const struct mta_in_key *key)
-{
-    struct namesakes n = {.of = kept, .key = key};
-    const int error = store_scan_partials(mta->store, find_namesake, &n);
-
-    return n.found ? X4_ENOTFOUND : error;
+        k->missing = k->saved && !k->ending;
+        if (mta_kept_is_foreign(mta, k))
+            mta_kept_free(&k);
+    }
+    s.last_own = mta->kept.prev;
+    error = store_scan_partials(mta->store, note_partial, &s);
+    if (error || s.error)
+        return error ? mta_read_result(mta, error) : s.error;
+    forget_taken(mta);
+    return X4_OK;
 }

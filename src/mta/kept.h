@@ -50,6 +50,10 @@ struct mta_kept {
     uint32_t chunks;
     struct mta_in *owner; /* which is receiving it, or NULL */
     bool ending;          /* until mta_kept_ended() */
+    /* On a shared store: */
+    bool saved;        /* the commit that makes or takes its partial has ended; */
+    int64_t former_id; /* until then it may have this id */
+    bool missing;      /* during mta_in_read_kept() */
     struct mta_kept_state state;
     struct buf encoded; /* the state, whose slices point here */
 };
@@ -80,11 +84,7 @@ void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result);
  */
 int64_t mta_kept_trim(struct mta *mta, int64_t lacking);
 
-/* On a shared store, a reception belongs to the node where it began, and after that node's death to
- * the home of its connector. */
-int mta_kept_inherit(struct mta *mta);
-/* The connector gets another home. False: not yet, one is being accepted. */
-bool mta_kept_disinherit(struct mta *mta, const char *connector);
-/* X4_ENOTFOUND: the peer has used this key at another node too. */
-int mta_kept_check_alone(struct mta *mta, const struct mta_kept *kept,
-                         const struct mta_in_key *key);
+/* A transaction that puts the partial with this id has ended. */
+void mta_kept_saved(struct mta *mta, int64_t id);
+/* Is it in the hands of another node, living or dead? */
+bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *kept);

@@ -88,6 +88,13 @@ int64_t mta_peer_traits(const struct mta_seen *seen)
     return (int64_t)seen->reads | (seen->elsewhere ? TRAIT_ELSEWHERE : 0);
 }
 
+void mta_peer_learn(struct mta_seen *seen, int64_t traits)
+{
+    if (traits & TRAIT_READS)
+        seen->reads = (enum mta_reads)(traits & TRAIT_READS);
+    seen->elsewhere = traits & TRAIT_ELSEWHERE;
+}
+
 /* ---- for what it is sent --------------------------------------------------------------------- */
 
 /* That the peer could not be reached afterwards explains its hang-ups better. */

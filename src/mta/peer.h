@@ -8,6 +8,8 @@
 void mta_peer_seen(struct mta_queue *queue, const struct mts_apdu *apdu, const struct mts_gdi *own);
 /* What is known of it, packed. It is stored with each item that enters its queue. */
 int64_t mta_peer_traits(const struct mta_seen *seen);
+/* It has shown these to another node. */
+void mta_peer_learn(struct mta_seen *seen, int64_t traits);
 /* Gives the work's item what has been learnt since. True: that changes its copy, so it must be
  * stored before an octet is sent. */
 bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);

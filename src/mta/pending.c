@@ -41,7 +41,7 @@ static bool is_known(const struct mta *mta, const uint8_t digest[MTA_DIGEST])
 /* Out of memory: they are deleted at the next start. */
 void mta_drop_chunks(struct mta *mta, int64_t object_id)
 {
-    struct store_txn *txn = store_begin_bulk(mta->store, object_id);
+    struct store_txn *txn = store_begin_bulk(mta->store);
 
     if (!txn)
         return;
@@ -107,6 +107,8 @@ void mta_pending_committed(void *ctx, int result)
 
     if (p->result)
         result = p->result;
+    if (result == X4_EMISSING && p->kept && p->mta->cluster)
+        result = X4_EBUSY; /* the peer has resumed it at another node */
     list_remove(&p->link);
     if (p->mta->cluster && settle_with_others(p, result))
         return;

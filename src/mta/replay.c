@@ -2,6 +2,7 @@
 #include "mta/replay.h"
 
 #include "base/error.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 
@@ -26,13 +27,24 @@ void mta_replay_free(struct mta_replay **replay)
     *replay = NULL;
 }
 
+static int read_chunk(struct mta_replay *r, uint32_t seq)
+{
+    int error = store_read_partial(r->store, r->id, seq, r->chunk, &r->got);
+
+    if (error == X4_ENOTFOUND && r->next_id)
+        error = store_read_partial(r->store, r->next_id, seq, r->chunk, &r->got);
+    if (error == X4_ENOTFOUND && store_is_shared(r->store))
+        return X4_ESTALE;
+    return !error || error == X4_ENOMEM || error == X4_EAGAIN ? error : X4_EIO;
+}
+
 static int read_content(struct mta_replay *r, struct slice *out)
 {
     const uint32_t seq = (uint32_t)(r->split.content_len / LIMIT_CHUNK);
     int error = X4_OK;
 
     if (seq != r->seq || !r->got)
-        error = store_read_partial(r->store, r->id, seq, r->chunk, &r->got);
+        error = read_chunk(r, seq);
     r->seq = seq;
     *out = slice_from(slice_make(r->chunk, r->got), r->split.content_len % LIMIT_CHUNK);
     return error;
@@ -53,7 +65,7 @@ static int step(struct mta_replay *r, uint64_t most, bool skip, struct slice *ou
         error = read_content(r, out);
     *out = slice_sub(*out, 0, len);
     if (error || !out->len)
-        return error == X4_ENOMEM ? error : X4_EIO;
+        return error ? error : X4_EIO;
     p1_in_put(&r->split, *out);
     return !r->split.error || r->split.error == X4_ENOMEM ? r->split.error : X4_EIO;
 }

@@ -24,6 +24,7 @@ struct mta_resumable {
     struct mta_kept *kept; /* NULL: nothing was saved */
     struct buf frame;      /* the octets that are not content */
     size_t frame_saved;
+    int64_t saved_as;          /* the id of its partial; 0: it has none yet */
     struct mta_replay *replay; /* while the peer repeats what we have, and for the digest */
     unsigned unsaved;          /* checkpoints */
     uint32_t checkpoint;       /* the last one, */
@@ -40,10 +41,19 @@ struct mta_resumable {
 
 static void save_if_due(struct mta_in *in);
 
+/* A shared store does not answer, or another node has been quicker: the peer is to ask again. */
+static bool is_passing(int error)
+{
+    return error == X4_EAGAIN || error == X4_ESTALE;
+}
+
 static void fail(struct mta_in *in, int error)
 {
-    if (!in->error)
-        in->error = error;
+    if (in->error)
+        return;
+    if (is_passing(error) && in->resumable->kept)
+        mta_resumable_leave(in);
+    in->error = is_passing(error) ? X4_EBUSY : error;
 }
 
 static void refuse(struct mta_in *in, const char *why)
@@ -115,8 +125,10 @@ void mta_resumable_leave(struct mta_in *in)
 {
     struct mta_resumable *r = in->resumable;
 
+    r->kept->chunks = in->chunks;
     r->kept->owner = NULL;
-    r->kept = NULL;
+    r->kept->ending = false;
+    r->kept = in->pending->kept = NULL;
     r->left = true;
     in->error = X4_ESTATE;
 }
@@ -159,7 +171,6 @@ void mta_in_suspend(struct mta_in **handle)
     struct mta_in *in = *handle;
 
     if (in && in->resumable && in->resumable->kept && !in->error) {
-        in->resumable->kept->chunks = in->chunks;
         mta_resumable_leave(in);
         mta_kept_trim(in->mta, 0);
     }
@@ -257,7 +268,9 @@ static int put_partial(struct mta_in *in, struct store_txn *txn)
                                .frame = slice_from(buf_view(&r->frame), r->frame_saved),
                                .frame_at = (uint32_t)r->frame_saved,
                                .state = buf_view(&r->kept->encoded),
+                               .former_id = in->mta->cluster ? r->saved_as : 0,
                            });
+    r->saved_as = in->object_id;
     r->frame_saved = r->frame.len;
     return X4_OK;
 }
@@ -266,7 +279,7 @@ static int put_partial(struct mta_in *in, struct store_txn *txn)
  */
 static void save(struct mta_in *in, mta_done_fn *done)
 {
-    struct store_txn *txn = store_begin_bulk(in->mta->store, in->object_id);
+    struct store_txn *txn = store_begin_bulk(in->mta->store);
 
     if (!txn) {
         fail(in, X4_ENOMEM);
@@ -278,12 +291,18 @@ static void save(struct mta_in *in, mta_done_fn *done)
     store_commit(&txn, done, in);
 }
 
+static void note_saved(struct mta_in *in, int result)
+{
+    mta_kept_saved(in->mta, in->object_id);
+    fail(in, result);
+}
+
 static void checkpoint_saved(void *ctx, int result)
 {
     struct mta_in *in = ctx;
     struct mta_resumable *r = in->resumable;
 
-    fail(in, result);
+    note_saved(in, result);
     if (r->secured)
         r->secured(r->ctx, r->being_saved, in->error);
     r->saving = false;
@@ -370,6 +389,8 @@ static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct ar
     const struct mta_mark *mark;
     int error = store_get_partial(in->mta->store, id, arena, &partial);
 
+    if (in->mta->cluster && (error == X4_ENOTFOUND || error == X4_EAGAIN))
+        return X4_EBUSY; /* it is listed, so it is moving */
     if (!error)
         error = mta_kept_decode(partial.state, &stored);
     if (error)
@@ -388,6 +409,28 @@ static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct ar
     return wind(in, id, mark->offset);
 }
 
+static void resumption_saved(void *in, int result)
+{
+    note_saved(in, result);
+    mta_in_step_done(in, result);
+}
+
+static void take_up(struct mta_in *in, struct mta_kept *k)
+{
+    struct mta_resumable *r = in->resumable;
+
+    if (k->owner)
+        mta_resumable_leave(k->owner);
+    r->saved_as = k->id;
+    if (mta_kept_is_foreign(in->mta, k)) {
+        k->former_id = k->id;
+        k->id = r->replay->next_id = in->object_id;
+    }
+    k->owner = in;
+    in->object_id = k->id;
+    r->kept = k;
+}
+
 int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
                   const struct mta_in_keeping *how)
 {
@@ -399,8 +442,6 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     if (!k || k->state.ambiguous || mta_kept_find(in->mta, in->source, old, k) ||
         (k->owner && k->owner->error == X4_EINVAL))
         return X4_ENOTFOUND;
-    if (in->mta->cluster && (error = mta_kept_check_alone(in->mta, k, old)))
-        return error;
     if (k->ending)
         return X4_EBUSY;
     if (k->state.kind == MTA_KEPT_COMPLETE)
@@ -414,15 +455,11 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     arena_free(&arena);
     if (error)
         return error;
-    if (k->owner)
-        mta_resumable_leave(k->owner);
-    k->owner = in;
-    in->object_id = k->id;
-    r->kept = k;
+    take_up(in, k);
     r->state.keys[MTA_KEY_FIRST] = copy_key(r, &k->state.keys[MTA_KEY_FIRST]);
     r->state.keys[MTA_KEY_NAMED] = copy_key(r, old);
     r->resumed = r->eager = true;
-    save(in, mta_in_step_done); /* undoes what the former reception still had on its way */
+    save(in, resumption_saved); /* undoes what the former reception still had on its way */
     LOG_EVENT(in->mta->log, mta_wall(in->mta), EVENT_RECEPTION_RESUMED,
               EV_STR("connector", in->source), EV_INT("association", in->association),
               EV_INT("offset", mta_in_offset(in)));

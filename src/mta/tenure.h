@@ -26,8 +26,10 @@ struct mta_tenure {
     int known_traits; /* of the peer, that the other nodes know */
 
     /* at its home */
-    bool reading; /* its items, page by page */
+    bool reading;     /* its items, page by page */
+    bool reads_again; /* afterwards */
     struct store_place read_to;
+    int64_t read_at;        /* monotonic: not before, as the last page had an error; else 0 */
     int64_t doubt_until_ms; /* what arrived up to then, an earlier home may have sent */
     size_t undeleted;       /* items that were sent, and are still in the store */
     size_t ceiling;         /* items that the audit may find */

@@ -10,11 +10,9 @@
 /* Any store. As store_begin(), for nothing but chunks and the partial of an object that has not
  * been put. In a shared store such transactions keep their order only among themselves: so put the
  * object when they have ended. They are fenced, but do not renew the lease. */
-struct store_txn *store_begin_bulk(struct store *store, int64_t object_id);
+struct store_txn *store_begin_bulk(struct store *store);
 /* Octets of those that a shared store has in hand. store_pending() leaves them out. */
 size_t store_bulk_pending(const struct store *store);
-/* Is one of them for an object whose reception another node has begun? */
-bool store_bulk_is_inherited(const struct store *store);
 
 /* ---- reading --------------------------------------------------------------------------------- */
 

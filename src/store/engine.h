@@ -143,12 +143,12 @@ struct store_txn {
     struct op **last;
     struct op *first_addition;
     struct fill_change *fill_changes;
-    uint64_t number;      /* in the order of store_commit(), within its lane */
-    int64_t handed_ms;    /* shared: when, for the lease */
-    int result;           /* while it is built: the first error of adding an operation */
-    bool lazy;            /* no caller waits for it */
-    bool bulk, inherited; /* see bulk.h */
-    bool blamed;          /* see blame() */
+    uint64_t number;   /* in the order of store_commit(), within its lane */
+    int64_t handed_ms; /* shared: when, for the lease */
+    int result;        /* while it is built: the first error of adding an operation */
+    bool lazy;         /* no caller waits for it */
+    bool bulk;         /* see bulk.h */
+    bool blamed;       /* see blame() */
     void (*done)(void *ctx, int result);
     void *ctx;
 };

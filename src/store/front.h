@@ -13,7 +13,6 @@ struct sharing {
     bool looking;
     bool beating; /* an empty transaction is in hand */
     bool fenced;
-    unsigned inherited;          /* such transactions are in hand */
     struct store_stream *stream; /* has been entered */
 };
 

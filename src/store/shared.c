@@ -35,25 +35,18 @@ void store_set_upkeep(struct store *store, bool ours)
 
 /* ---- bulk ------------------------------------------------------------------------------------ */
 
-struct store_txn *store_begin_bulk(struct store *store, int64_t object_id)
+struct store_txn *store_begin_bulk(struct store *store)
 {
     struct store_txn *txn = store_begin(store);
 
-    if (txn && store->bulk.writer.engine) {
+    if (txn && store->bulk.writer.engine)
         txn->bulk = true;
-        txn->inherited = store_epoch_of(object_id) != store_epoch(store);
-    }
     return txn;
 }
 
 size_t store_bulk_pending(const struct store *store)
 {
     return store->bulk.pending;
-}
-
-bool store_bulk_is_inherited(const struct store *store)
-{
-    return store->sharing.inherited > 0;
 }
 
 /* ---- conditions ------------------------------------------------------------------------------ */
@@ -160,7 +153,6 @@ void sharing_handed(struct store *store, struct store_txn *txn)
     struct sharing *s = &store->sharing;
 
     txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : INT64_MIN;
-    s->inherited += txn->inherited;
     if (s->fenced || is_out_of_ids(store))
         txn->result = X4_EFENCED;
     fill_settle(txn, false);
@@ -171,7 +163,6 @@ void sharing_ended(struct store *store, const struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    s->inherited -= txn->inherited;
     if (txn->result == X4_OK && txn->handed_ms != INT64_MIN && !s->fenced)
         s->lease = txn->handed_ms + STORE_LEASE_MS;
     if (txn->result != X4_EFENCED || s->fenced)

@@ -100,6 +100,9 @@ struct store_partial {
     struct slice frame;
     uint32_t frame_at;
     struct slice state; /* opaque to the store */
+    /* put, on a shared store: unless 0, it must exist under this id (X4_ESTALE), and moves with its
+     * chunks to object_id, which is the same or new. So a node takes it away from another. */
+    int64_t former_id;
 };
 
 enum store_item_state { STORE_READY = 0, STORE_HELD = 1, STORE_DEFERRED = 2 };

@@ -23,6 +23,7 @@ struct memory_database {
     struct engine_memory *tables; /* its lock also guards the members */
     struct list members;
     struct memory_hooks hooks;
+    const char *damaged; /* queue */
     int64_t last_epoch;
 };
 

@@ -403,6 +403,11 @@ const struct engine_ops *memory_database_engine(struct memory_database *db)
     return &db->ops;
 }
 
+void memory_database_damage(struct memory_database *db, const char *queue)
+{
+    db->damaged = queue;
+}
+
 void memory_database_hook(struct memory_database *db, const struct memory_hooks *hooks)
 {
     db->hooks = *hooks;

@@ -24,6 +24,8 @@ struct memory_hooks {
     void *ctx;
 };
 void memory_database_hook(struct memory_database *db, const struct memory_hooks *hooks);
+/* store_scan_queue() of this one yields X4_EIO; NULL: no more. Borrows it. */
+void memory_database_damage(struct memory_database *db, const char *queue);
 /* The living home of a queue, or 0. */
 int64_t memory_database_home(struct memory_database *db, struct slice queue);
 
@@ -36,7 +38,9 @@ enum memory_fault {
     /* At the next commit with operations these turn into MEMORY_OFFLINE: */
     MEMORY_CUT_BEFORE = 1 << 4, /* it is not stored */
     MEMORY_CUT_AFTER = 1 << 5,  /* it is stored, but neither answer nor news get out */
-    MEMORY_SLOW_BULK = 1 << 6,  /* the transactions of store/bulk.h are held back */
+
+    MEMORY_SLOW_BULK = 1 << 6, /* the transactions of store/bulk.h are held back */
+    MEMORY_NO_READS = 1 << 7,  /* they fail; commits and looks work */
 };
 void memory_set_faults(struct memory_database *db, int64_t epoch, unsigned faults);
 unsigned memory_faults(struct memory_database *db, int64_t epoch);

@@ -5,15 +5,20 @@
 #include <time.h>
 
 /* The tables, locked; NULL: there is no line. */
-static struct engine_memory *reach(struct engine *engine)
+static struct engine_memory *reach_unless(struct engine *engine, unsigned faults)
 {
     const struct member *m = member_of(engine);
 
     pthread_mutex_lock(&m->db->tables->lock);
-    if (!(m->faults & MEMORY_OFFLINE))
+    if (!(m->faults & faults))
         return m->db->tables;
     pthread_mutex_unlock(&m->db->tables->lock);
     return NULL;
+}
+
+static struct engine_memory *reach(struct engine *engine)
+{
+    return reach_unless(engine, MEMORY_OFFLINE | MEMORY_NO_READS);
 }
 
 static int leave(struct engine_memory *e, int rc)
@@ -150,10 +155,13 @@ static int scan_queue(struct engine *engine, const struct store_page *page, stor
     struct kv_entry at = {.value = NULL};
     const struct memory_hooks *hooks = &member_of(engine)->db->hooks;
     unsigned left = page->limit;
+    const char *damaged = member_of(engine)->db->damaged;
     const int64_t *id;
 
     if (!e)
         return X4_EAGAIN;
+    if (damaged && slice_eq(page->queue, slice_str(damaged)))
+        return leave(e, X4_EIO);
     memory_key_int(&after, page->after.id);
     at.key = memory_key(&after);
     while (left > 0 && (id = member_next(e, 'Q', &at))) {
@@ -306,7 +314,7 @@ static int64_t clock_ms(const struct memory_hooks *hooks)
 
 static int look_now(struct engine *engine, struct arena *arena, struct store_look *out)
 {
-    struct engine_memory *e = reach(engine);
+    struct engine_memory *e = reach_unless(engine, MEMORY_OFFLINE);
 
     if (!e)
         return X4_EAGAIN;

@@ -78,6 +78,32 @@ static int put_chunk(struct engine_memory *e, int64_t self, const struct op *op)
     return rc ? rc : memory_set_id(e, memory_key_of('l', op->u.chunk.object_id), self);
 }
 
+static int move_partial(struct engine_memory *e, int64_t from, int64_t to)
+{
+    const struct memory_key key = memory_key_of('K', to);
+    const int64_t content = memory_content(e, from);
+    int rc = memory_set(e, &key, &record_partial, memory_get(e, 'K', from));
+
+    if (!rc && content)
+        rc = memory_set_id(e, memory_key_of('P', to), content);
+    if (!rc)
+        rc = memory_unset(e, memory_key_of('P', from));
+    return rc ? rc : memory_unset(e, memory_key_of('K', from));
+}
+
+static int put_partial(struct engine_memory *e, int64_t self, const struct op *op)
+{
+    const struct store_partial *p = &op->u.partial;
+    int rc = X4_OK;
+
+    (void)self;
+    if (p->former_id && !memory_get(e, 'K', p->former_id))
+        return memory_refuse(e, X4_ESTALE, "not as it was seen: reception", p->former_id);
+    if (p->former_id && p->former_id != p->object_id)
+        rc = move_partial(e, p->former_id, p->object_id);
+    return rc ? rc : memory_put_partial(e, op);
+}
+
 int member_put_node(struct engine_memory *e, const struct store_node *node)
 {
     const struct memory_key key = memory_key_of('n', node->epoch);
@@ -257,6 +283,7 @@ static int delete_row(struct engine_memory *e, int64_t self, const struct op *op
 
 static operation *const operations[OP_COUNT] = {
     [OP_PUT_CHUNK] = put_chunk,
+    [OP_PUT_PARTIAL] = put_partial,
     [OP_SET_ITEM] = decide,
     [OP_END_ITEM] = decide,
     [OP_ADD_DELIVERY] = add_delivery,

@@ -394,9 +394,16 @@ static bool is_meant(const struct x400_connector *c, const struct judgement *j,
 static void recover(struct x400_assoc *a, const struct stack_open *open,
                     const struct x400_evidence *e)
 {
-    struct x400_connector *c = x400_recover_identify(a, e, open->recover);
+    struct x400_connector *c;
+    const int error = x400_recover_identify(a, e, open->recover, &c);
 
-    if (c) {
+    if (error == X4_EAGAIN) { /* after any other refusal the peer would send all anew */
+        if (x400_call_may_tell(a))
+            tell_busy(a, c, error);
+        refuse_bind(a, P1_BIND_BUSY);
+        return;
+    }
+    if (!error) {
         admit(a, c, &(struct x400_caller){.open = *open, .kind = P1_CREDENTIALS_NONE});
         return;
     }

@@ -440,7 +440,7 @@ void x400_add_problems(const struct x400 *x, json_t *problems)
 
 static bool is_here(const struct x400_listener *l)
 {
-    return is_every_address(&l->wanted) || x400_has_address(l->stack->x->io, &l->wanted);
+    return is_every_address(&l->wanted) || x400_has_address(l->stack->x->io, &l->wanted, true);
 }
 
 json_t *x400_addresses(const struct x400 *x)

@@ -43,8 +43,8 @@ int64_t x400_queue_awaited_until(const struct x400_assoc *a);
 
 /* ---- sources.c ------------------------------------------------------------------------------- */
 
-/* Does the machine have this address? */
-bool x400_has_address(struct io *io, const struct io_addr *address);
+/* Does the machine have this address? If the system cannot tell now: as it was before. */
+bool x400_has_address(struct io *io, const struct io_addr *address, bool before);
 /* Finds out which calling addresses this node has now. */
 void x400_sources_look(struct x400 *x);
 bool x400_can_call_from(void *connector, struct slice addresses);

@@ -179,15 +179,21 @@ static bool is_candidate(const struct x400_assoc *a, const struct x400_connector
            x400_tls_admits(a, &c->profile, &verdict);
 }
 
-struct x400_connector *x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
-                                             const struct rt_connection *lost)
+int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
+                          const struct rt_connection *lost, struct x400_connector **out)
 {
+    bool has_read = false;
+
     LIST_EACH(it, &a->x->connectors)
     {
-        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
-
-        if (is_candidate(a, c, e) && had_connection(a, c, e, lost))
-            return c;
+        *out = LIST_ITEM(it, struct x400_connector, link);
+        if (!is_candidate(a, *out, e))
+            continue;
+        if (!has_read && mta_in_read_kept(a->x->mta))
+            return X4_EAGAIN;
+        has_read = true;
+        if (had_connection(a, *out, e, lost))
+            return X4_OK;
     }
     LIST_EACH(it, &a->x->connectors)
     {
@@ -195,7 +201,7 @@ struct x400_connector *x400_recover_identify(struct x400_assoc *a, const struct 
 
         c->recovery.guesses += is_candidate(a, c, e);
     }
-    return NULL;
+    return X4_ENOTFOUND;
 }
 
 /* If two connections have one identifier, a resumption could join parts of two messages. */
@@ -205,6 +211,8 @@ static void check_identifier(struct x400_assoc *a)
     struct x400_assoc *other = namesake(a->connector, a, id);
     uint8_t space[RT_CONNECTION_KEY];
 
+    if (a->connector->profile.resumes)
+        (void)mta_in_read_kept(a->x->mta); /* a resumption looks for namesakes again */
     if (other)
         other->resuming.ambiguous = true;
     if (other || rt_connection_key(id, space).len == 0 ||

@@ -87,10 +87,10 @@ void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF]);
 /* Our call has its connection: makes it a recover, if a break waits for one. */
 void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening);
 void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal);
-/* The connector whose association the caller may recover; NULL: none. Ends that association if it
- * still looks alive. */
-struct x400_connector *x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
-                                             const struct rt_connection *lost);
+/* Finds the connector whose association the caller may recover, and ends that association if it
+ * still looks alive. X4_ENOTFOUND; X4_EAGAIN: it may be *out, but the store cannot be read. */
+int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
+                          const struct rt_connection *lost, struct x400_connector **out);
 /* Any association has been opened. */
 void x400_recover_opened(struct x400_assoc *a, bool recovered);
 

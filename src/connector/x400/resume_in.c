@@ -82,7 +82,7 @@ void x400_reception_refuse(struct x400_assoc *a, int error)
     mta_in_drop(&a->in);
     if (!text) {
         x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
-                         error == X4_EBUSY ? "what the peer resumes is just being stored"
+                         error == X4_EBUSY ? "the store is busy with what the peer resumes"
                                            : "the received object cannot be stored");
         return;
     }
@@ -112,9 +112,10 @@ static int resume(struct x400_assoc *a, const struct rt_point *old,
     uint8_t space[KEY];
     const struct mta_in_key key = {key_of(a->mode, &old->connection, space),
                                    rt_reference_octets(&old->activity)};
+    const int error = a->resuming.keeps ? mta_in_read_kept(a->x->mta) : X4_EUNSUPP;
 
-    if (!a->resuming.keeps)
-        return X4_EUNSUPP;
+    if (error)
+        return error;
     if ((a->resuming.ambiguous &&
          rt_connection_equal(&old->connection, stack_connection(a->stack))) ||
         x400_reception_is_kept(a->connector, a->mode, &old->connection, ambiguous))

@@ -9,16 +9,19 @@ enum { MOVE_MS = 15 * 1000 }; /* until an address that is nowhere counts as a fa
 
 /* Without freebind the system binds only to addresses that the machine has. The socket is closed
  * before the event loop could accept anything. */
-bool x400_has_address(struct io *io, const struct io_addr *address)
+bool x400_has_address(struct io *io, const struct io_addr *address, bool before)
 {
     struct io_listen_params params = {.freebind = false};
     struct io_listener *trial = NULL;
     char text[X400_TEXT];
+    int error;
 
     io_addr_print(address, false, text);
-    if (io_addr_parse(text, 0, &params.local) ||
-        io->ops->listen(io, &params, &trial, text, sizeof(text)))
+    if (io_addr_parse(text, 0, &params.local))
         return false;
+    error = io->ops->listen(io, &params, &trial, text, sizeof(text));
+    if (error) /* these are a lack of descriptors, memory or ports */
+        return before && (error == X4_ELIMIT || error == X4_ENOMEM || error == X4_EBUSY);
     io->ops->listener_free(&trial);
     return true;
 }
@@ -87,12 +90,13 @@ struct survey {
 
 static void try_address(struct x400 *x, struct survey *s, const struct io_addr *address)
 {
+    const bool before = is_among(address, buf_view(&x->node.addresses));
     char text[IO_ADDR_TEXT];
 
     if (is_among(address, buf_view(&s->here)) || is_among(address, buf_view(&s->elsewhere)))
         return;
     io_addr_print(address, false, text);
-    buf_printf(x400_has_address(x->io, address) ? &s->here : &s->elsewhere, "%s ", text);
+    buf_printf(x400_has_address(x->io, address, before) ? &s->here : &s->elsewhere, "%s ", text);
 }
 
 static void try_all(struct x400 *x, struct survey *s)

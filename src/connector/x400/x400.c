@@ -194,6 +194,7 @@ static struct x400_connector *connector_new(struct x400 *x, const char *dn)
     list_init(&c->recovery.breaks);
     c->names_at = INT64_MAX;
     list_push_back(&x->connectors, &c->link);
+    mta_queue_spell(c->queue, slice_str(dn));
     mta_serve(c->queue, &queue_ops, c);
     return c;
 }

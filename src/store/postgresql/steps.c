@@ -55,6 +55,11 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " INSERT INTO chunks SELECT content, $2, $3 FROM l WHERE"
         NO_SECOND("(SELECT chunked FROM objects WHERE id = $1) IS NOT NULL OR $2 < " KEPT("$1"), "$1")
         "ON CONFLICT (content, seq) DO UPDATE SET data = $3"}},
+    /* Apart, so that each sees what was committed while the one before waited for its lock. */
+    [STEP_MOVE_CHUNKS] = {"oo", {"iii", "UPDATE loose SET object_id = $2, node = $3 WHERE object_id = $1"}},
+    [STEP_MOVE_PARTIAL] = {"oo", {"ii",
+        AS_SEEN("UPDATE partials SET object_id = $2 WHERE object_id = $1", "reception", "$1")}},
+    [STEP_MOVE_FRAME] = {"oo", {"ii", "UPDATE frames SET object_id = $2 WHERE object_id = $1"}},
     [STEP_PUT_PARTIAL] = {"o", {"iibbii",
         "WITH c AS (DELETE FROM chunks WHERE content = " RECEIVED " AND seq >= $2),"
         " l AS (DELETE FROM loose WHERE object_id = $1 AND $2 = 0),"

@@ -3,6 +3,7 @@
 #include "trio.h"
 
 #include "base/error.h"
+#include "mta/cluster.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -262,6 +263,124 @@ static void a_home_with_an_old_directory_returns_nothing(void **state)
     trio_free(&t);
 }
 
+static void assert_replaced_with(unsigned fault)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    trio_fault(t, 0, fault);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, MTA_BLIND_MS - 1000);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+    trio_advance(t, 3500);
+    assert_int_equal(site_events(&t->node[0], EVENT_NODE_FROZEN), 1);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
+static void a_home_that_can_commit_but_not_read_is_replaced(void **state)
+{
+    (void)state;
+    assert_replaced_with(MEMORY_DEAF);
+    assert_replaced_with(MEMORY_NO_READS);
+}
+
+static void a_queue_that_cannot_be_read_is_told_and_holds_up_no_other(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    memory_database_damage(t->db, "(deferred)");
+    trio_kill(t, 0);
+    trio_kill(t, 2);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 20 * 1000);
+    assert_int_equal(site_messages(&t->paris), 1);
+    assert_int_equal(trio_events(t, EVENT_QUEUE_UNREADABLE), 1);
+    memory_database_damage(t->db, NULL);
+    trio_advance(t, 5000);
+    assert_false(t->node[1].mta->deferred->tenure.reading);
+    trio_free(&t);
+}
+
+static struct trio *with_first_of_pages(unsigned pages)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+
+    for (unsigned i = 0; i < pages; i++)
+        site_send(&t->node[0], &letter);
+    trio_advance(t, 0);
+    t->node[1].mta->cluster->page = 1;
+    trio_give(t, 1);
+    while (site_queued(&t->node[1]) == 0)
+        assert_true(trio_step(t));
+    return t;
+}
+
+static void a_queue_is_read_to_its_end_however_often_news_are_lost(void **state)
+{
+    struct trio *t = with_first_of_pages(20);
+
+    (void)state;
+    for (int i = 0; i < 100; i++) {
+        if (i % 5 == 0)
+            mta_items_read_again(t->node[1].mta);
+        mta_items_read(t->node[1].mta);
+    }
+    assert_int_equal(site_queued(&t->node[1]), 20);
+    trio_free(&t);
+}
+
+static struct sim_net *slow_net;
+
+static void take_a_while(struct io *io)
+{
+    (void)io;
+    sim_set_time(slow_net, sim_time(slow_net) + 20);
+}
+
+static void a_page_that_takes_long_is_cut_short(void **state)
+{
+    struct trio *t = with_first_of_pages(20);
+    const struct io_ops *usual = t->node[1].io->ops;
+    struct io_ops slow = *usual;
+
+    (void)state;
+    slow_net = t->net;
+    slow.update_now = take_a_while;
+    t->node[1].mta->cluster->page = 1000;
+    t->node[1].io->ops = &slow;
+    mta_items_read(t->node[1].mta);
+    t->node[1].io->ops = usual;
+    assert_in_range(site_queued(&t->node[1]), 2, 10);
+    trio_advance(t, 0);
+    assert_int_equal(site_queued(&t->node[1]), 20);
+    trio_free(&t);
+}
+
+static int listen_in_vain(struct io *io, const struct io_listen_params *params,
+                          struct io_listener **out, char *text, size_t size)
+{
+    (void)io, (void)params, (void)out, (void)size;
+    *text = '\0';
+    return X4_ELIMIT;
+}
+
+static void a_node_without_descriptors_keeps_its_addresses(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    struct io_ops exhausted = *t->node[0].io->ops;
+
+    (void)state;
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 0);
+    exhausted.listen = listen_in_vain;
+    t->node[0].io->ops = &exhausted;
+    trio_advance(t, 1000);
+    assert_int_equal(site_associations(&t->node[0]), 1);
+    assert_int_equal(trio_home(t), 0);
+    trio_free(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -279,6 +398,11 @@ int main(void)
         cmocka_unit_test(a_call_at_another_node_ends_the_wait_of_the_home),
         cmocka_unit_test(a_removed_connector_returns_its_mail_and_loses_its_row),
         cmocka_unit_test(a_home_with_an_old_directory_returns_nothing),
+        cmocka_unit_test(a_home_that_can_commit_but_not_read_is_replaced),
+        cmocka_unit_test(a_queue_that_cannot_be_read_is_told_and_holds_up_no_other),
+        cmocka_unit_test(a_queue_is_read_to_its_end_however_often_news_are_lost),
+        cmocka_unit_test(a_page_that_takes_long_is_cut_short),
+        cmocka_unit_test(a_node_without_descriptors_keeps_its_addresses),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -261,22 +261,35 @@ static void long_contents_hold_up_neither_mail_nor_beats(void **state)
     trio_free(&t);
 }
 
-static void a_queue_stays_while_an_inherited_reception_is_written(void **state)
+static bool count_partial(void *count, const struct store_partial *partial)
 {
-    struct trio *t = trio_of("", CALLS(VIRTUAL));
-    struct store_txn *txn = store_begin_bulk(t->node[0].store, 1);
+    (void)partial;
+    ++*(int *)count;
+    return true;
+}
 
-    (void)state;
-    trio_fault(t, 0, MEMORY_SLOW_BULK);
-    store_drop_chunks(txn, 1);
-    store_commit(&txn, NULL, NULL);
-    mta_node_drain(t->node[0].mta, true);
-    trio_advance(t, 1000);
-    assert_int_equal(trio_home(t), 0);
-    trio_fault(t, 0, 0);
-    trio_advance(t, 1000);
-    assert_in_range(trio_home(t), 1, 2);
-    trio_free(&t);
+static int partials(struct trio *t)
+{
+    int count = 0;
+
+    store_scan_partials(t->node[1].store, count_partial, &count);
+    return count;
+}
+
+/* Only PARIS notices that the line breaks. */
+static void move_address(struct trio *t, int from, int to)
+{
+    sim_break(t->paris.io, t->node[from].io, true);
+    sim_host_move(t->node[from].io, t->node[to].io, VIRTUAL);
+}
+
+static void run_until_resumed(struct trio *t, int node)
+{
+    while (!site_events(&t->node[node], EVENT_RECEPTION_RESUMED)) {
+        if (!trio_step(t))
+            sim_set_time(t->net, sim_next(t->net));
+        assert_int_equal(site_queued(&t->paris), 1);
+    }
 }
 
 static void a_node_drains_and_resumes(void **state)
@@ -359,6 +372,61 @@ static void a_pause_holds_on_all_nodes(void **state)
     trio_free(&t);
 }
 
+static void a_reception_goes_round_the_living_nodes(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL) ", window-size: 4");
+
+    (void)state;
+    site_send(&t->paris, &book);
+    for (int i = 0; i < NODES; i++) {
+        run_for_octets(t, 700 * 1000);
+        move_address(t, i, (i + 1) % NODES);
+        run_until_resumed(t, (i + 1) % NODES);
+    }
+    trio_advance(t, 1000);
+    assert_int_equal(site_messages(&t->node[1]), 1);
+    assert_int_equal(trio_events(t, EVENT_ASSOCIATION_RECOVERED), NODES);
+    assert_true(sim_octets(t->net) < book.octets + 500 * 1000);
+    assert_int_equal(partials(t), 0);
+    trio_free(&t);
+}
+
+static void a_resumed_reception_outlasts_a_read_without_an_answer(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL) ", window-size: 4");
+
+    (void)state;
+    site_send(&t->paris, &book);
+    run_for_octets(t, 2500 * 1000);
+    move_address(t, 0, 1);
+    run_until_resumed(t, 1);
+    trio_fault(t, 1, MEMORY_NO_READS);
+    trio_advance(t, 500);
+    assert_int_equal(site_messages(&t->node[0]), 0);
+    trio_fault(t, 1, 0);
+    trio_advance(t, 30 * 1000);
+    assert_int_equal(site_messages(&t->node[0]), 1);
+    assert_true(sim_octets(t->net) < book.octets + 1000 * 1000);
+    trio_free(&t);
+}
+
+static void what_a_dead_node_has_kept_is_given_up_once(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL) ", window-size: 4");
+
+    (void)state;
+    site_send(&t->paris, &book);
+    run_for_octets(t, 500 * 1000);
+    trio_kill(t, 0);
+    trio_advance(t, 70 * 1000);
+    assert_int_equal(partials(t), 1);
+    sim_set_time(t->net, sim_time(t->net) + INT64_C(24) * 3600 * 1000);
+    trio_advance(t, 70 * 1000);
+    assert_int_equal(partials(t), 0);
+    assert_int_equal(trio_events(t, EVENT_RECEPTION_GIVEN_UP), 1);
+    trio_free(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -372,11 +440,13 @@ int main(void)
         cmocka_unit_test(no_last_octet_without_a_lease),
         cmocka_unit_test(a_reception_is_resumed_where_the_address_goes),
         cmocka_unit_test(long_contents_hold_up_neither_mail_nor_beats),
-        cmocka_unit_test(a_queue_stays_while_an_inherited_reception_is_written),
         cmocka_unit_test(a_node_drains_and_resumes),
         cmocka_unit_test(a_single_node_drains_too),
         cmocka_unit_test(a_wrong_clock_expires_nothing),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
+        cmocka_unit_test(a_reception_goes_round_the_living_nodes),
+        cmocka_unit_test(a_resumed_reception_outlasts_a_read_without_an_answer),
+        cmocka_unit_test(what_a_dead_node_has_kept_is_given_up_once),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -151,6 +151,42 @@ static void a_partial_outlives_its_node(void **state)
     assert_sound(a);
 }
 
+static void a_partial_is_taken_from_a_node_that_goes_on_writing(void **state)
+{
+    static uint8_t chunk[LIMIT_CHUNK] = "first", back[LIMIT_CHUNK];
+    const int64_t old = store_new_id(b->store), id = store_new_id(a->store);
+    const struct store_item item = make_item(1, id);
+    struct store_object object = make_object(a, id, NULL);
+    struct store_partial theirs = {old, .chunks = 1, .frame = SLICE_LIT("head")};
+    struct store_partial ours = {id, .chunks = 1, .frame_at = 4, .former_id = old};
+    size_t got;
+
+    (void)state;
+    COMMIT_OK(b, store_put_chunk(txn, old, 0, slice_make(chunk, sizeof(chunk))));
+    COMMIT_OK(b, store_put_partial(txn, &theirs));
+    theirs = (struct store_partial){old, 2, .frame = theirs.frame, .frame_at = 4, .former_id = old};
+    COMMIT_OK(b, store_put_chunk(txn, old, 1, slice_make(chunk, sizeof(chunk))));
+    COMMIT_OK(b, store_put_partial(txn, &theirs));
+    COMMIT_OK(a, store_put_partial(txn, &ours));
+    COMMIT_FAILS(b, X4_ESTALE, store_put_partial(txn, &theirs));
+    COMMIT_OK(a, store_put_chunk(txn, id, 1, SLICE_LIT("end")));
+    COMMIT_OK(b, store_put_chunk(txn, old, 1, SLICE_LIT("wrong")));
+    COMMIT_OK(b, store_drop_chunks(txn, old));
+    COMMIT_OK(a, store_take_node(txn, &look(a).nodes[1]));
+    assert_int_equal(store_get_partial(a->store, id, &a->arena, &ours), X4_OK);
+    assert_true(slice_eq(ours.frame, SLICE_LIT("head")));
+    object.content_len = LIMIT_CHUNK + 3;
+    COMMIT_OK(a, {
+        store_delete_partial(txn, id);
+        store_put_object(txn, &object);
+        store_put_item(txn, &item);
+    });
+    assert_int_equal(store_read_content(a->store, id, 3, back, sizeof(back), &got), X4_OK);
+    assert_memory_equal(back, "st", 2);
+    assert_memory_equal(back + sizeof(back) - 3, "end", 3);
+    assert_sound(a);
+}
+
 static void the_lease_counts_from_the_handing_over(void **state)
 {
     (void)state;
@@ -395,7 +431,7 @@ static void a_queue_is_read_in_pages(void **state)
 static int put_bulk(struct fixture *f, int64_t id, uint32_t seq)
 {
     static const uint8_t chunk[LIMIT_CHUNK];
-    struct store_txn *txn = store_begin_bulk(f->store, id);
+    struct store_txn *txn = store_begin_bulk(f->store);
 
     store_put_chunk(txn, id, seq, slice_make(chunk, sizeof(chunk)));
     return commit_wait(f, &txn);
@@ -437,6 +473,7 @@ int run_shared_cases(const struct shared_engine *with)
         SHARED(bulk_is_fenced_but_no_sign_of_life),
         SHARED(no_node_runs_into_the_ids_of_the_next),
         SHARED(a_partial_outlives_its_node),
+        SHARED(a_partial_is_taken_from_a_node_that_goes_on_writing),
         SHARED(the_lease_counts_from_the_handing_over),
         SHARED(others_hear_of_what_was_committed),
         SHARED(a_queue_moves_only_as_it_was_seen),

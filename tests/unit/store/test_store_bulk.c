@@ -71,7 +71,7 @@ static void keep_result(void *ctx, int result)
 static void commit_checkpoint(uint32_t seq, int *result)
 {
     static const uint8_t chunk[LIMIT_CHUNK];
-    struct store_txn *txn = store_begin_bulk(f->store, 1);
+    struct store_txn *txn = store_begin_bulk(f->store);
 
     *result = PENDING;
     store_put_chunk(txn, 1, seq, slice_make(chunk, sizeof(chunk)));
@@ -97,10 +97,10 @@ static void mail_overtakes_chunks(void **state)
     AWAIT(mail == X4_OK);
     assert_int_equal(bulk, PENDING);
     assert_int_equal(store_pending(f->store), 0);
-    assert_true(store_bulk_pending(f->store) > LIMIT_CHUNK && store_bulk_is_inherited(f->store));
+    assert_true(store_bulk_pending(f->store) > LIMIT_CHUNK);
     let_go_on();
     AWAIT(bulk == X4_OK);
-    assert_false(store_bulk_pending(f->store) || store_bulk_is_inherited(f->store));
+    assert_false(store_bulk_pending(f->store));
     store_close(&f->store);
     assert_int_equal(server_sql("SELECT COUNT(*) FROM meta WHERE name LIKE 'bulk %'"), 0);
 }
