@@ -19,15 +19,17 @@ enum {
 static const struct {
     const char *kind;
     unsigned faults;
-    bool silences;
+    bool silences, blinds;
+    bool is_made_up_for; /* while it lasts: all queues are served */
 } ailments[SIM_AILMENTS] = {
-    [SIM_PAUSED] = {"pause", 0, true},
-    [SIM_OFFLINE] = {"offline", MEMORY_OFFLINE, true},
-    [SIM_STORE_DOWN] = {"store-down", MEMORY_OFFLINE, false},
-    [SIM_DEAF] = {"deaf", MEMORY_DEAF, false},
-    [SIM_LATE_NEWS] = {"late-news", MEMORY_LATE_NEWS, false},
-    [SIM_LATE_LOOKS] = {"late-looks", MEMORY_LATE_LOOKS, false},
-    [SIM_DRAINED] = {"drain", 0, false},
+    [SIM_PAUSED] = {"pause", .silences = true, .is_made_up_for = true},
+    [SIM_OFFLINE] = {"offline", MEMORY_OFFLINE, .silences = true, .is_made_up_for = true},
+    [SIM_STORE_DOWN] = {"store-down", .faults = MEMORY_OFFLINE},
+    [SIM_DEAF] = {"deaf", MEMORY_DEAF, .blinds = true},
+    [SIM_LATE_NEWS] = {"late-news", .faults = MEMORY_LATE_NEWS},
+    [SIM_LATE_LOOKS] = {"late-looks", MEMORY_LATE_LOOKS, .blinds = true},
+    [SIM_SLOW_BULK] = {"slow-bulk", MEMORY_SLOW_BULK, .is_made_up_for = true},
+    [SIM_DRAINED] = {"drain", .is_made_up_for = true},
 };
 
 /* ---- faults ---------------------------------------------------------------------------------- */
@@ -62,17 +64,24 @@ static void put_in_effect(struct sim_member *m)
     }
 }
 
+/* Adds up: the store may be away between two such faults. */
+static bool silences(struct sim_member *m, int ailment, int64_t ms)
+{
+    if (ailments[ailment].blinds)
+        return (m->blind_ms += ms + STORE_LEASE_MS) >= MTA_BLIND_MS;
+    /* a member that was silent cannot make up for it while the store is down */
+    return ailments[ailment].silences || (ailment == SIM_STORE_DOWN && sim_member_was_silent(m));
+}
+
 static void afflict(struct sim_member *m, int ailment, int64_t ms)
 {
-    const int64_t until = sim_now(m->node->world) + (ms > 0 ? ms : 1);
+    const int64_t now = sim_now(m->node->world), until = now + (ms > 0 ? ms : 1);
 
     if (m->until[ailment] < until)
         m->until[ailment] = until;
-    /* a member that was silent cannot make up for it while the store is down */
-    if ((ailments[ailment].silences || (ailment == SIM_STORE_DOWN && sim_member_was_silent(m))) &&
-        m->silent_until < until)
+    if (silences(m, ailment, ms) && m->silent_until < until)
         m->silent_until = until;
-    disturb(m->node->world, until + RECONNECT_MS);
+    disturb(m->node->world, ailments[ailment].is_made_up_for ? now : until);
     put_in_effect(m);
 }
 
@@ -94,6 +103,12 @@ void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e)
 void sim_cluster_doze(struct sim_world *w, const struct sim_entry *e)
 {
     w->cluster.doze_ms = sim_get(e, "ms");
+}
+
+void sim_cluster_wander(struct sim_world *w, const struct sim_entry *e)
+{
+    w->cluster.wanders = sim_get(e, "times");
+    w->cluster.wander_ms = sim_get(e, "ms");
 }
 
 void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e)
@@ -188,7 +203,10 @@ void sim_member_dies(struct sim_node *n)
 
 bool sim_member_has_work(const struct sim_member *m)
 {
-    return m->woken || (store_in_hand(m->node->store) && !(faults_of(m) & MEMORY_OFFLINE));
+    const struct store *store = m->node->store;
+    const bool busy = m->until[SIM_SLOW_BULK] ? store_pending(store) > 0 : store_in_hand(store) > 0;
+
+    return m->woken || (busy && !(faults_of(m) & MEMORY_OFFLINE));
 }
 
 bool sim_member_was_silent(const struct sim_member *m)
@@ -235,6 +253,68 @@ static bool step_doze(struct sim_world *w, struct sim_member *m)
     return false;
 }
 
+static void move_address(struct sim_world *w, struct sim_member *of, struct sim_member *to)
+{
+    char address[IO_ADDR_TEXT];
+
+    if (to == of->holder)
+        return;
+    sim_site_host(w->cluster.number, (unsigned)(of - w->cluster.member), address);
+    sim_say(w, to->node, "has %s", address);
+    sim_host_move(sim_node_io(of->holder->node), sim_node_io(to->node), address);
+    of->holder = to;
+    disturb(w, sim_now(w));
+}
+
+static bool is_confirmed_at_a_node(const struct sim_world *w)
+{
+    for (const struct sim_node *n = w->node + 1; n <= w->node + w->nodes; n++) {
+        if (!n->running || n->member)
+            continue;
+        LIST_EACH(it, &n->x400->associations)
+        {
+            const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+            struct stack_mark mark;
+
+            if (a->out && stack_confirmed(a->stack, &mark))
+                return true;
+        }
+    }
+    return false;
+}
+
+static bool has_confirmed_part(const struct sim_node *n)
+{
+    LIST_EACH(it, &n->x400->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        if (a->in && !a->initiator && a->resuming.advanced && is_confirmed_at_a_node(n->world))
+            return true;
+    }
+    return false;
+}
+
+/* The member is not told, and may go on writing. */
+static void wander(struct sim_world *w, struct sim_member *m)
+{
+    struct sim_cluster *c = &w->cluster;
+    bool had_address = false;
+
+    for (struct sim_member *of = c->member; of < c->member + c->members; of++) {
+        if (of->holder != m)
+            continue;
+        had_address = true;
+        of->lent_until = sim_now(w) + c->wander_ms;
+        move_address(w, of, &c->member[(m - c->member + 1) % c->members]);
+    }
+    for (unsigned i = 1; had_address && i <= w->nodes; i++)
+        sim_break(sim_node_io(&w->node[i]), sim_node_io(m->node), true);
+    c->wanders -= had_address;
+    if (had_address && sim_rng_percent(&w->rng, 50))
+        afflict(m, SIM_SLOW_BULK, c->wander_ms);
+}
+
 static bool step_member(struct sim_world *w, struct sim_member *m)
 {
     if (m->fenced && m->node->running) {
@@ -245,12 +325,16 @@ static bool step_member(struct sim_world *w, struct sim_member *m)
     if (m->has_read && m->node->running)
         sim_node_io(m->node)->ops->timer_set(m->node->mta->cluster->reader, PAGE_MS);
     m->has_read = false;
+    if (w->cluster.wanders > 0 && !w->healed && sim_is_awake(m->node) &&
+        has_confirmed_part(m->node))
+        wander(w, m);
     if (step_snap(w, m) || step_doze(w, m))
         return true;
     for (int i = 0; i < SIM_AILMENTS; i++) {
         if (m->until[i] && m->until[i] <= sim_now(w)) {
             sim_say(w, m->node, "%s is over", ailments[i].kind);
             m->until[i] = 0;
+            disturb(w, sim_now(w) + RECONNECT_MS);
             put_in_effect(m);
             return true;
         }
@@ -263,19 +347,19 @@ static void float_address(struct sim_world *w, unsigned member)
 {
     struct sim_cluster *c = &w->cluster;
     struct sim_member *m = &c->member[member], *to = m;
-    char address[IO_ADDR_TEXT];
 
+    if (m->lent_until && m->lent_until <= sim_now(w)) {
+        m->lent_until = 0;
+        move_address(w, m, m);
+    }
+    if (m->lent_until || !c->float_ms)
+        return;
     if (!m->ready && sim_now(w) - m->holder->ready_at < c->float_ms)
         return;
     for (unsigned i = 1; i < c->members && !to->ready; i++)
         to = &c->member[(member + i) % c->members];
-    if (!to->ready || to == m->holder)
-        return;
-    sim_site_host(c->number, member, address);
-    sim_say(w, to->node, "has %s", address);
-    sim_host_move(sim_node_io(m->holder->node), sim_node_io(to->node), address);
-    m->holder = to;
-    disturb(w, sim_now(w));
+    if (to->ready)
+        move_address(w, m, to);
 }
 
 static bool holds_items(const struct mta *mta)
@@ -298,12 +382,14 @@ static void make_round(struct sim_world *w)
             disturb(w, sim_now(w));
         m->running = m->node->running;
         m->ready = ready;
+        if (ready && sim_now(w) > c->calm_at && !faults_of(m))
+            m->blind_ms = 0;
         if (ready)
             m->ready_at = sim_now(w);
         if (ready && w->healed && holds_items(m->node->mta)) /* they may have come just now */
             w->place[m->node->index].restore_at = sim_now(w);
     }
-    for (unsigned i = 0; c->float_ms && i < c->members; i++)
+    for (unsigned i = 0; i < c->members; i++)
         float_address(w, i);
     sim_cluster_watch_items(w);
 }

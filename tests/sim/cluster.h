@@ -16,6 +16,7 @@ enum sim_ailment {
     SIM_DEAF,
     SIM_LATE_NEWS,
     SIM_LATE_LOOKS,
+    SIM_SLOW_BULK,
     SIM_DRAINED,
     SIM_AILMENTS
 };
@@ -30,9 +31,11 @@ struct sim_member {
     bool has_read;             /* a page, and is about to read the next */
     bool taken;                /* for dead, which it may not know yet */
     int64_t silent_until;      /* the end of what last kept it alone from beating */
+    int64_t blind_ms;          /* for which faults have kept it from looking */
     bool running, ready;       /* at the last round */
     int64_t ready_at;          /* when it last was */
     struct sim_member *holder; /* of its address */
+    int64_t lent_until;        /* when that comes back from wandering; else 0 */
 };
 
 /* An item as the store's commits tell of it. */
@@ -59,8 +62,9 @@ struct sim_cluster {
     int64_t float_ms; /* an address leaves a member that is not ready for so long; 0: never */
     unsigned page;    /* items that a home reads at a time; 0: as usual */
     int64_t doze_ms;  /* of a pause that waits for its moment */
+    int64_t wanders, wander_ms; /* likewise */
     int64_t round_at;
-    int64_t calm_at; /* the end of the last fault */
+    int64_t calm_at; /* the last moment at which a fault excuses a home */
     json_t *homes;   /* epochs by DN, after the last operation */
     struct sim_stored *stored;
     size_t stored_count;
@@ -94,6 +98,7 @@ bool sim_member_was_silent(const struct sim_member *m);
 /* Entries. */
 void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_doze(struct sim_world *w, const struct sim_entry *e);
+void sim_cluster_wander(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_store_down(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_give(struct sim_world *w, const struct sim_entry *e);

@@ -110,6 +110,20 @@ static void give_filled(struct making *m, int64_t at, const char *kind)
     add(m, at + 400, kind);
 }
 
+/* A long letter to the cluster is cut off again and again, and goes on at other members. */
+static void wander(struct making *m, int64_t at, const char *kind)
+{
+    const int64_t nodes = sim_site_nodes(m->plan);
+    struct sim_entry *e = add_letter(m, at);
+
+    *sim_arg(e, "node") = (m->node + between(m, 0, nodes - 2)) % nodes + 1;
+    *sim_arg(e, "size") = between(m, 100 * KIB, 300 * KIB);
+    e->to[0] = (int)m->node * 100;
+    e = sim_plan_add(m->plan, at, kind);
+    *sim_arg(e, "ms") = SECOND + any_while(m);
+    *sim_arg(e, "times") = between(m, 1, 3);
+}
+
 static const struct {
     const char *kind;
     void (*make)(struct making *m, int64_t at, const char *kind);
@@ -118,7 +132,7 @@ static const struct {
     {"offline", lasting},   {"deaf", lasting},     {"late-news", lasting}, {"late-looks", lasting},
     {"drain", lasting},     {"kill", ending},      {"power", ending},      {"stop", ending},
     {"store-down", of_all}, {"snap", snap},        {"snap", snap},         {"give", give},
-    {"give", give},         {"give", give},
+    {"give", give},         {"give", give},        {"wander", wander},     {"slow-bulk", lasting},
 };
 
 /* A few faults and letters close together. */

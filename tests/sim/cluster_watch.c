@@ -106,13 +106,21 @@ void sim_cluster_committed(void *world, int64_t epoch, const struct op *op)
 
 /* ---- items ----------------------------------------------------------------------------------- */
 
-/* Is there a member that could be home, and is the one that is not busy reading? */
-static bool can_be_known(const struct sim_cluster *c, const struct sim_node *home)
+/* A member that stands still, or has lost its lease, serves nobody. */
+static bool is_known(const struct sim_stored *s, const struct sim_node *home)
 {
-    for (struct mta_queue *q = NULL; home && (q = mta_next_queue(home->mta, q)) != NULL;) {
-        if (q->tenure.reading && c->page)
-            return false;
-    }
+    return home && sim_is_awake(home) && mta_has_lease(home->mta) &&
+           mta_table_find(&home->mta->items, s->id);
+}
+
+/* Is there a member that could be home, and is the queue not being read in small pages? */
+static bool can_be_known(const struct sim_cluster *c, const struct sim_stored *s,
+                         const struct sim_node *home)
+{
+    const struct mta_queue *q = home ? mta_find_queue(home->mta, s->queue) : NULL;
+
+    if (q && q->tenure.reading && c->page)
+        return false;
     for (unsigned i = 0; i < c->members; i++) {
         if (c->member[i].ready)
             return true;
@@ -133,8 +141,7 @@ void sim_cluster_watch_items(struct sim_world *w)
         if (s->ended)
             continue;
         home = sim_cluster_node(c, json_integer_value(json_object_get(c->homes, s->queue)));
-        if (sim_now(w) < c->calm_at + TAKEOVER_MS ||
-            (home && mta_table_find(&home->mta->items, s->id)) || !can_be_known(c, home))
+        if (sim_now(w) < c->calm_at + TAKEOVER_MS || is_known(s, home) || !can_be_known(c, s, home))
             s->known_at = sim_now(w);
         else if (sim_now(w) > s->known_at + KNOWN_MS + TURNS * w->commit_ms)
             sim_violated(w, "at-home", 0, "item %lld of %s is unknown to its home, %s",
@@ -150,6 +157,12 @@ bool sim_cluster_is_quiet(const struct sim_world *w)
         if (!c->stored[i].ended &&
             strcmp(c->stored[i].queue, c->member->node->mta->quarantine->dn) != 0)
             return false;
+    }
+    for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        for (int i = 0; i < SIM_AILMENTS; i++) {
+            if (m->until[i])
+                return false;
+        }
     }
     return !c->members || sim_now(w) >= c->calm_at + TAKEOVER_MS;
 }

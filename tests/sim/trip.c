@@ -94,19 +94,58 @@ static bool disks_may_fail(const struct sim_plan *plan)
     return false;
 }
 
-/* Nodes resume only at checkpoints that were confirmed, and with the same octets. Of a cluster
- * they may reach another member than the one that has the reception. */
+/* The break that the association is just recovering or resuming, or NULL. */
+static const struct x400_break *break_in_hand(const struct x400_assoc *a)
+{
+    if (a->resuming.recovering && a->state < X400_OPEN)
+        return x400_break_of(a->connector, a->resuming.item);
+    return a->out && a->resuming.resumed ? x400_break_of(a->connector, mta_out_item(a->out)->id)
+                                         : NULL;
+}
+
+/* A cluster keeps no note of what it has completed. Is the refusal of a transfer whose end has
+ * never left its sender? */
+static bool refuses_unfinished(const struct sim_node *n, const char *text)
+{
+    char to[SIM_DN], from[SIM_DN], host[IO_ADDR_TEXT];
+    bool unfinished = false;
+
+    snprintf(to, sizeof(to), SIM_CONNECTIONS "%s", n->name);
+    for (const struct sim_node *s = n->world->node + 1; s <= n->world->node + n->world->nodes;
+         s++) {
+        snprintf(from, sizeof(from), SIM_CONNECTIONS "%s", s->name);
+        sim_site_host(s->number, 0, host);
+        if (!s->running || s->member || !(strstr(text, from) || strstr(text, host)))
+            continue;
+        LIST_EACH(it, &s->x400->associations)
+        {
+            const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+            const struct x400_break *b =
+                a->connector && strcmp(a->connector->dn, to) == 0 ? break_in_hand(a) : NULL;
+
+            if (b && b->ended)
+                return false;
+            unfinished |= b != NULL;
+        }
+    }
+    return unfinished;
+}
+
+/* Nodes resume only at checkpoints that were confirmed, and with the same octets. */
 void sim_trip_event(const struct sim_node *n, const struct event_record *r)
 {
     struct sim_world *w = n->world;
     const int number = r->entry->number;
-    const bool refused = number == EVENT_RESUME_REFUSED;
+    const bool of_node = strstr(r->text, SIM_CONNECTIONS "N") != NULL;
+    const bool refused = of_node && number == EVENT_RESUME_REFUSED;
+    const bool unknown = refused && strstr(r->text, "no such transfer");
+    const bool unrecovered = number == EVENT_REMOTE_OPEN_REFUSED && strstr(r->text, "is not kept");
 
     w->result->resumed += number == EVENT_RECEPTION_RESUMED;
-    if (!strstr(r->text, SIM_CONNECTIONS "N"))
-        return;
-    if (number == EVENT_RECEPTION_MISFIT || (refused && strstr(r->text, "do not fit")) ||
-        (refused && strstr(r->text, "no such transfer") && !n->member && !disks_may_fail(w->plan)))
+    if ((of_node && number == EVENT_RECEPTION_MISFIT) ||
+        (refused && strstr(r->text, "do not fit")) ||
+        (n->member ? (unknown || unrecovered) && refuses_unfinished(n, r->text)
+                   : unknown && !disks_may_fail(w->plan)))
         sim_violated(w, "no-octet-lost", 0, "%s", r->text);
 }
 
