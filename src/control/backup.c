@@ -39,9 +39,7 @@ static void send_backup(void *ctx, int result)
     if (result) {
         admin_reply_error(b->reply, result, "%s",
                           result == X4_EBUSY ? "another backup is being made"
-                          : result == X4_EUNSUPP && b->c->roster
-                              ? "the store is a database: use pg_basebackup or pg_dump"
-                              : x4_strerror(result));
+                                             : x4_strerror(result));
         end_backup(b);
         return;
     }
@@ -50,9 +48,8 @@ static void send_backup(void *ctx, int result)
     admin_reply_stream(b->reply, &stream);
 }
 
-void control_backup(void *ctx, struct admin_reply *reply)
+static void begin_backup(struct control *c, struct admin_reply *reply)
 {
-    struct control *c = ctx;
     struct backup *b = calloc(1, sizeof(*b));
     struct store_txn *txn = store_begin(control_store(c));
 
@@ -67,4 +64,15 @@ void control_backup(void *ctx, struct admin_reply *reply)
     }
     store_put_backup(txn, b->files);
     store_commit(&txn, send_backup, b);
+}
+
+void control_backup(void *ctx, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+
+    if (c->roster)
+        admin_reply_error(reply, X4_EUNSUPP,
+                          "the store is a database: use pg_basebackup or pg_dump");
+    else
+        begin_backup(c, reply);
 }

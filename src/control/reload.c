@@ -164,14 +164,12 @@ struct reload *reload_new(struct control *c)
     struct reload *r = calloc(1, sizeof(*r));
     struct io *io = mta_io(c->p.mta);
 
-    if (!r)
+    if (!r || !(r->timer = io->ops->timer_new(io, step, r))) {
+        free(r);
         return NULL;
+    }
     r->c = c;
-    r->timer = io->ops->timer_new(io, step, r);
-    if (r->timer)
-        return r;
-    free(r);
-    return NULL;
+    return r;
 }
 
 void reload_free(struct reload **handle)
