@@ -6,14 +6,33 @@
 #include "control/roster.h"
 #include "mta/home.h"
 
+static bool is_any_other_ready(const struct control *c)
+{
+    const struct roster_view *view = roster_view(c);
+
+    for (size_t i = 0; i < view->node_count; i++) {
+        const struct roster_node *n = &view->nodes[i];
+
+        if (!n->dead && mta_node_state_of(n->flags) == MTA_NODE_READY &&
+            strcmp(n->name, c->p.node) != 0)
+            return true;
+    }
+    return false;
+}
+
 static bool is_not_ready(struct control *c, struct finding *f)
 {
-    const bool drains = mta_node_state(c->p.mta) == MTA_NODE_DRAINING;
+    const enum mta_node_state state = mta_node_state(c->p.mta);
+    const bool drains = state == MTA_NODE_DRAINING;
+    const bool mail_flows = state < MTA_NODE_FROZEN && is_any_other_ready(c);
 
     *f = (struct finding){.rule = "node-not-ready",
-                          .level = drains && c->roster ? ATTENTION_LOOK : ATTENTION_STOPPED,
-                          .alarm = !drains,
-                          .headline = drains ? "A node is drained" : "A node does not work",
+                          .level = mail_flows ? ATTENTION_LOOK : ATTENTION_STOPPED,
+                          .alarm = !drains || (c->roster && !mail_flows),
+                          .headline = state == MTA_NODE_FROZEN   ? "The database does not answer"
+                                      : c->roster && !mail_flows ? "No node is ready"
+                                      : drains                   ? "A node is drained"
+                                                                 : "A node does not work",
                           .text = control_why_not_ready(c->p.mta),
                           .count = 1,
                           .offers = {{"cluster"}}};
@@ -47,9 +66,8 @@ static bool is_gone(json_t *node, struct arena *arena, struct finding *f)
         .alarm = true,
         .part = arena_str(arena, slice_str(name)),
         .headline = "A node is gone",
-        .text = arena_printf(
-            arena, "%s has failed, and the others have taken over. Start it again, or forget it",
-            name),
+        .text = arena_printf(arena, "%s has failed, and the others have taken over. Start it again",
+                             name),
         .count = 1,
         .offers = {{"cluster"}}};
     return f->text != NULL;

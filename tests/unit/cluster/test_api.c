@@ -243,6 +243,7 @@ static void test_without_the_database_a_node_says_so(void **state)
     get(0, "associations");
     assert_true(trio_incomplete);
     ask(0, "DELETE /v1/objects" MAILBOX, NULL, 503);
+    ask(0, "GET /v1/backup", NULL, 501);
     ask(0, "GET /v1/events/1", NULL, 503);
     assert_int_equal(trio_time(), began);
     ask(0, "GET /v1/queue", NULL, 503);
@@ -288,6 +289,11 @@ static void test_a_matter_keeps_its_owner_when_its_node_is_drained(void **state)
     assert_string_equal(column(get(2, "nodes"), "state"), "ready drained ready ");
     assert_text(row_with(get(1, "attention"), "id", id), "owner", "otto");
     assert_text(row_with(get(1, "attention"), "id", id), "level", "stopped");
+    assert_text(row_with(get(0, "attention"), "rule", "node-not-ready"), "level", "look");
+    ask(0, "POST /v1/node/drain", NULL, 200);
+    ask(2, "POST /v1/node/drain", NULL, 200);
+    trio_advance(1000);
+    assert_text(row_with(get(0, "attention"), "headline", "No node is ready"), "level", "stopped");
     assert_text(ask(2, "POST /v1/node/resume?node=ex1", NULL, 200), "state", "ready");
 }
 

@@ -49,6 +49,17 @@ function Outage() {
       </Notice>
     );
   }
+  const { node = '', nodes } = live.status.value ?? {};
+  if (nodes?.[node] === 'frozen') {
+    return (
+      <Notice tone="bad" actions={<Command>journalctl -u x400d</Command>}>
+        <strong>
+          <Text>{`${node} cannot use the database, and passes no mail.`}</Text>
+        </strong>{' '}
+        This is its last known state.
+      </Notice>
+    );
+  }
   if (!restart.value) return null;
   const { from, to, ms } = restart.value;
   return (

@@ -90,7 +90,8 @@ test('a missing standby node needs attention', async (world) => {
 });
 
 test('active nodes are shown, drained and missed', async (world) => {
-  const store = await world.database();
+  const database = await world.database();
+  const store = database.address;
   const [one, two] = [await world.mta('London'), await world.mta('London')];
   const paris = await world.mta('Paris');
   one.seed(one.stack, { port: 0 }); // both are on this machine
@@ -119,4 +120,12 @@ test('active nodes are shown, drained and missed', async (world) => {
   await otto.sees(ex1.getByRole('link', { name: 'to Paris' }));
   await otto.open('/now');
   await otto.sees('ex2 has failed');
+  await otto.open('/cluster');
+  await otto.click(otto.button('Forget'));
+  await otto.sees('on ex1, 1 of 1 nodes ready');
+
+  await otto.open('/now');
+  await database.kill();
+  await otto.sees('ex1 cannot use the database');
+  await otto.sees('No mail flows on ex1.');
 });

@@ -25,11 +25,11 @@ export class World {
     return mta;
   }
 
-  /** The address of an empty one, for several nodes to share. */
-  async database(): Promise<string> {
+  /** An empty one, for several nodes to share. */
+  async database(): Promise<Database> {
     const database = await startDatabase();
     this.daemons.push(database);
-    return database.address;
+    return database;
   }
 
   /** Started, with these keys of admin.yaml. Each of the peers gets a console too; nodes have theirs. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Nodes that work at once over one database.
+import { call } from '../../api';
 import { count, nameOf } from '../../format';
-import { connectorHref, stale } from '../../live';
-import { Facts, State, Text, Time } from '../../ui';
+import { connectorHref, live, stale } from '../../live';
+import { Button, Facts, Notice, State, Text, Time } from '../../ui';
 import { Drain, TONES } from './drain';
 import { Addresses, Card } from './nodes';
 
@@ -10,7 +11,7 @@ const QUEUES_SHOWN = 12;
 const MEANINGS: Partial<Record<Api.NodeState, string>> = {
   silent: 'It gives no sign of life. The others are about to take over.',
   gone: 'It has failed, and the others have taken over.',
-  unknown: 'Without the database, nothing is known of it here.',
+  unknown: 'This is what it told before the database fell silent.',
 };
 
 function Queues({ queues }: { queues: string[] }) {
@@ -70,6 +71,17 @@ function Member({ node, cluster, onChange }: Props & { node: Api.ClusterNode }) 
         }}
       />
       <Drain {...{ node, cluster, onChange }} />
+      {(state === 'gone' || state === 'stopped') && (
+        <div class="row cluster-order">
+          <Button
+            small
+            need="operate"
+            onClick={() => call('DELETE /v1/node', { query: { node: node.node } }).then(onChange)}
+          >
+            Forget
+          </Button>
+        </div>
+      )}
     </Card>
   );
 }
@@ -83,6 +95,11 @@ export function Members({ cluster, onChange }: Props) {
         ))}
       </div>
       <Facts facts={{ Database: cluster.store.path }} />
+      {live.status.value?.warnings?.map(({ text }) => (
+        <Notice key={text} tone="warn">
+          <Text>{`Database: ${text}`}</Text>
+        </Notice>
+      ))}
     </>
   );
 }

@@ -85,7 +85,7 @@ export const ALL_COLUMNS: Column<Api.Connector>[] = [
 
 export const COLUMNS_WITH_HOME: Column<Api.Connector>[] = [
   ...ALL_COLUMNS.slice(0, 2),
-  { title: 'Home', width: 90, optional: true, cell: (c) => c.home },
+  { title: 'Home', width: 70, cell: (c) => c.home },
   ...ALL_COLUMNS.slice(2),
 ];
 

@@ -71,6 +71,9 @@ export function verdict(
     };
   }
   const tone = worst.level === 'stopped' ? 'bad' : 'warn';
+  // Connectors look well then, because nothing is tried.
+  const halt = open.find(({ rule, level }) => rule === 'node-not-ready' && level === 'stopped');
+  if (halt) return { tone, headline: halt.headline, detail: `No mail flows on ${status.node}.` };
   if (worst.rule === 'store' || worst.rule === 'listener')
     return {
       tone,
