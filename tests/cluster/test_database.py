@@ -122,6 +122,7 @@ def test_trouble_is_told_once_and_heals(lab, form, trouble):
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers', len(lab.events(GONE)), 0)
     wait_for(lambda: node.events(RECOVERED, FENCED), 'the end is told')
+    assert not lab.events(FAILS)
     wait_for(lambda: not shown(node, 'PROBLEM'), 'the status is clear', every=0.1)
 
 

@@ -85,6 +85,8 @@ static void observe(void *engine, const struct pg_line *line, int result)
 {
     struct engine_pg *e = engine;
 
+    if (!e->base.epoch) /* joining expects some errors, and returns the others */
+        return;
     if (result == X4_EFULL)
         pg_set_condition(e, DATABASE_FULL, line->text);
     else if (line == &e->keeper.line) /* see DATABASE_UNKEPT */
