@@ -128,14 +128,14 @@ static enum mta_node_state present_state(const struct mta *mta)
     return mta->draining ? MTA_NODE_DRAINING : MTA_NODE_READY;
 }
 
-/* A database that is known to be slow freezes the node for a moment with each commit. */
+/* A database that is known to be slow freezes the node again and again. */
 static void tell_frozen(struct mta *mta)
 {
     struct mta_cluster *c = mta->cluster;
 
     if (mta->state != MTA_NODE_FROZEN || c->frozen_told)
         return;
-    c->frozen_told = mta_now(mta) - c->frozen_at > 2 * STORE_LEASE_MS ||
+    c->frozen_told = store_has_condition(mta->store, DATABASE_UNREACHABLE, NULL, 0) ||
                      !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
     if (c->frozen_told)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN,

@@ -126,23 +126,33 @@ def test_trouble_is_told_once_and_heals(lab, form, trouble):
     wait_for(lambda: not shown(node, 'PROBLEM'), 'the status is clear', every=0.1)
 
 
-def test_slow_commits_are_told_once(cold, form):
-    """Each takes more than half of a lease, from the start."""
-    lab = cold
-    lab.start(lab.nodes[0])
-    lab.end(lab.nodes[0], signal.SIGTERM)
-    with triggered(lab, 'UPDATE OF beat ON x400.nodes', 'PERFORM pg_sleep(0.7)'):
-        lab.open()
-        traffic = form.full and lab.traffic()
-        node = wait_told(lab, SLOW, 'commits take', 'WARNING')
-        time.sleep(form.pick(0, 15))
+def slowed(lab):
+    """Each commit takes more than half of a lease."""
+    return triggered(lab, 'UPDATE OF beat ON x400.nodes', 'PERFORM pg_sleep(0.7)')
+
+
+def test_node_starts_on_a_slow_database(cold):
+    node = cold.nodes[0]
+    cold.start(node)
+    cold.end(node, signal.SIGTERM)
+    with slowed(cold):
+        cold.spawn(node)
+        wait_told(cold, SLOW, 'take', 'WARNING')
+    cold.wait_ready()
+
+
+@LONG
+def test_slow_commits_are_told_once(lab, form):
+    traffic = lab.traffic()
+    with slowed(lab):
+        node = wait_told(lab, SLOW, 'take', 'WARNING')
+        time.sleep(15)
     count_causes(lab)
     form.figure('times that freezing is told', len(node.events(FROZEN)), 2)
-    if traffic:
-        traffic.flows()
-        form.figure('deliveries', traffic.finish())
-        form.figure('takeovers', len(lab.events(GONE)), 0)
-        assert 'no longer slow' in node.wait_event(RECOVERED)[0]['text']
+    traffic.flows()
+    form.figure('deliveries', traffic.finish())
+    form.figure('takeovers', len(lab.events(GONE)), 0)
+    wait_for(lambda: 'no longer slow' in str(node.events(RECOVERED)), 'the end is told', every=0.2)
 
 
 @LONG

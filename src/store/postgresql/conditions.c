@@ -16,12 +16,21 @@ static const int lingering_ms[DATABASE_CONDITIONS] = {
     [DATABASE_SLOW] = 10 * 1000,
 };
 
+/* Nodes hold locks too, for as long as their commits take. */
+static bool is_mere_effect(const struct pg_exchange *x, enum database_condition condition)
+{
+    return condition == DATABASE_LOCKED &&
+           (x->conditions[DATABASE_SLOW].holds || x->conditions[DATABASE_AWAITS_STANDBY].holds);
+}
+
 /* The lock is held. */
 static void note(struct engine_pg *e, enum database_condition condition, const char *text)
 {
     struct pg_condition *c = &e->exchange.conditions[condition];
     const bool held = c->holds;
 
+    if (!held && is_mere_effect(&e->exchange, condition))
+        return;
     if (text) {
         snprintf(c->text, sizeof(c->text), "%s", text);
         c->seen_ms = pg_now_ms();

@@ -189,7 +189,7 @@ class Lab(contextlib.ExitStack):
                 return step()
             except (AssertionError, CtlError, OSError, P1Error) as error:
                 self.wait_ready()
-                starved = len(self.events(*signs)) > before or self.events(SLOW)  # which hides short freezes
+                starved = len(self.events(*signs)) > before or self.events(SLOW)  # which hides freezes
                 if not starved and getattr(error, 'code', 0) != TEMPORARY:
                     raise
         return step()
