@@ -2,7 +2,6 @@
 """Fixtures for clusters; the full forms end with a list of their figures."""
 import contextlib
 import shutil
-import statistics
 
 import pytest
 
@@ -18,16 +17,14 @@ def form(request):
     made = Form()
     yield made
     if made.full:
-        FIGURES.extend((request.node.name, *key, values) for key, values in made.figures.items())
-        assert not {what: max(values) for (what, bound), values in made.figures.items()
-                    if bound is not None and max(values) > bound}
+        figures = made.figures.items()
+        FIGURES.extend(f'{request.node.name}: {figure.tell(values)}' for figure, values in figures)
+        assert not [figure.tell(values) for figure, values in figures if not figure.holds(values)]
 
 
 def pytest_terminal_summary(terminalreporter):
-    for test, what, bound, values in FIGURES:
-        spread = f' at most, median of {len(values)}: {statistics.median(values):.2f}' if values[1:] else ''
-        terminalreporter.line(f'{test}: {what}: {round(max(values), 2)}{spread}'
-                              + ('' if bound is None else f' (bound: {bound})'))
+    for line in FIGURES:
+        terminalreporter.line(line)
 
 
 @pytest.fixture(scope='session')
@@ -67,8 +64,16 @@ def cold(template, build):
 
 
 @pytest.fixture
-def lab(cold):
-    return cold.open()
+def replicated(cold, form):
+    """In the full form each commit waits for a standby."""
+    if form.full:
+        cold.add_standby()
+    return cold
+
+
+@pytest.fixture
+def lab(replicated):
+    return replicated.open()
 
 
 @pytest.fixture(params=['passive', 'active'])

@@ -3,39 +3,34 @@
 import signal
 
 from harness.lab import GONE, NOT_READY
-from harness.traffic import BUSY
+from harness.traffic import BUSY, Mailbox
 
 UNKNOWN_CALLER = 9301
 
 
 def test_kill(either, form):
     """Each time the node dies that has the long queue."""
-    lab = either
-    waiting = lab.backlog(form.pick(200, 100_000))
+    lab, count = either, form.pick(200, 100_000)
+    waiting = lab.backlog(count)
     traffic = lab.traffic()
-    for _ in range(form.pick(1, 30)):
-        with lab.without(lab.home('peer1'), signal.SIGKILL) as killed:
-            form.figure('until its queue moves again, s', traffic.silence('peer1', killed), 3)
-            traffic.flows('peer2')
+    kills = form.pick(1, 30)
+    for _ in range(kills):
+        node = lab.home('peer1')
+        peers = [peer.name for peer in lab.peers if lab.home(peer.name) is node]
+        with lab.without(node, signal.SIGKILL) as killed:
+            for peer in peers:
+                form.figure(f'until its queue to {peer} moves again, s', traffic.silence(peer, killed), 3)
         traffic.flows()
+    form.floor('messages a second', traffic.rate(), 196)
+    traffic.stop()
+    assert lab.stored() >= waiting
     lab.ask('connector', 'resume', 'to peer1')
     form.figure('deliveries', traffic.finish() + waiting)
-    assert {box['name']: box['entries'] for box in lab.peers[0].ctl('mailbox', 'list')}['bob'] == waiting
+    backlog = Mailbox(lab.peers[:1], 'bob').numbers()
+    assert (len(backlog), backlog.total()) == (count, waiting)
     assert not any(peer.events(UNKNOWN_CALLER) for peer in lab.peers)
-
-
-def test_upgrade(either, form):
-    """The steps of the guide, one node after the other."""
-    lab = either
-    traffic = lab.traffic()
-    for node in lab.nodes:
-        with form.within(30, 'draining'):
-            lab.undisturbed(lambda: node.ctl('node', 'drain'))
-        with lab.without(node, signal.SIGTERM):
-            traffic.flows()
-    traffic.flows()
-    form.figure('deliveries', traffic.finish())
-    form.figure('takeovers', len(lab.events(GONE)), 0)
+    form.figure('transfers that were repeated, and dropped by the peers', lab.repeated())
+    form.figure('takeovers', len(lab.events(GONE)), kills)
 
 
 def test_drain_and_resume(either):

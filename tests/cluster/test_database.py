@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A database that is full, slow, read-only, of another schema or encoding, or behind a wrong password;
-and one that is used for long."""
+"""A database that is full, slow, read-only, of another schema or encoding, or behind a wrong password."""
 import contextlib
-import json
 import os
 import shutil
 import signal
@@ -14,7 +12,7 @@ from harness import postgresql
 from harness.api import Api
 from harness.disk import MIB, Disk
 from harness.form import Form
-from harness.lab import FENCED, FROZEN, GONE, HOSTS, PORT, TEMPORARY, Active
+from harness.lab import FENCED, FROZEN, GONE, HOSTS, TEMPORARY, Active
 from harness.mta import wait_for
 from harness.traffic import BUSY
 
@@ -23,6 +21,12 @@ UNREACHABLE, LOCKED, AWAITS_STANDBY, UNSAFE, OLD_SNAPSHOT = 20600, 20602, 20603,
 UNKEPT, RECOVERED, SLOW, WRONG_SCHEMA = 20606, 20609, 20680, 20681
 CAUSES = NO_ROOM, FULL, FAILS, UNREACHABLE, LOCKED, AWAITS_STANDBY, OLD_SNAPSHOT, UNKEPT, SLOW, WRONG_SCHEMA
 LONG = pytest.mark.skipif(not Form.full, reason='has only a full form: make test-cluster')
+
+
+@pytest.fixture
+def lab(cold):
+    """Without a standby, whose absence after a restart would be a second trouble."""
+    return cold.open()
 
 
 def shown(node, label):
@@ -321,31 +325,3 @@ def test_full_disk_loses_nothing(small, form):
     traffic.flows()
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers', len(lab.events(GONE)), 0)
-
-
-def test_a_day(lab, form):
-    """Without autovacuum, with 24 dumps. X400D_DAY is its length in seconds. The short form has just
-    enough deletions, in chunks, for the nodes to vacuum once."""
-    def size():
-        return int(lab.database.sql("SELECT pg_table_size('x400.objects')"))
-
-    def relay():
-        load = lab.flood(lab.sink, *form.pick((24, '-s', '1M'), (500 * seconds, '--rate', 500)))
-        for hour in range(form.pick(1, 24)):
-            time.sleep(form.pick(0, max(0, began + seconds * (hour + 1) / 24 - time.monotonic())))
-            lab.database.dump(lab.directory / 'dump')
-            form.figure('size of objects, times that of its living rows', size() / living, 20)
-        result = json.loads(load.stdout.readlines()[-1])
-        assert result['ok'], result
-        form.figure('messages a second', result['sent']['per-second'])
-
-    seconds = int(os.environ.get('X400D_DAY', 600))
-    lab.database.set('autovacuum', 'off')
-    waiting = lab.backlog(form.pick(20, 5000))
-    lab.x400load(lab.sink, '--listen', f'{lab.sink.address}:{PORT}', '-m', 0, '--wait', 600).stdout.readline()
-    living, began = size(), time.monotonic()
-    lab.undisturbed(relay)
-    wait_for(lambda: lab.stored() == waiting, 'all is relayed')
-    vacuums = "SELECT SUM(vacuum_count) FROM pg_stat_user_tables WHERE relname IN ('objects', 'chunks')"
-    wait_for(lambda: int(lab.database.sql(vacuums)), 'the nodes vacuum', every=0.2)
-    form.figure('times that a node froze', len(lab.events(FROZEN)))

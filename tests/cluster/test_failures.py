@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Active/active under traffic, while nodes, lines and database servers fail. A sleep here is the length
 of a failure."""
+import collections
 import time
 
 import pytest
 
+from harness.cutter import Cutter
 from harness.form import Form
-from harness.lab import FENCED, FROZEN, GONE, THAWED
+from harness.lab import BROKEN, DUPLICATE, FENCED, FROZEN, GONE, THAWED
 from harness.mta import wait_for
 from harness.traffic import BUSY
 
@@ -19,7 +21,7 @@ def test_pause(lab, form):
     with lab.home('peer1').paused():
         time.sleep(form.pick(0.3, 1))
     traffic.flows()
-    form.figure('takeovers after a pause of 1 s', len(lab.events(GONE)), 0)
+    form.figure('takeovers and broken associations after 1 s', len(lab.events(GONE, BROKEN)), 0)
     for seconds in form.pick([0], [2, 5, 30]):
         node = lab.home('peer1')
         with node.paused():
@@ -30,12 +32,15 @@ def test_pause(lab, form):
             if seconds != 2:
                 form.figure('until its queue moves again, s', traffic.silence('peer1', began), 3)
             time.sleep(max(0, began + seconds - time.time()))
+            repeated = len(lab.peers[0].events(DUPLICATE))
         with form.within(5, 'from waking until it is ready again'):  # systemd adds 5 s
             with lab.lock:  # a new start would remove the row
                 wait_for(lambda: any(str(e['fields']['epoch']) == epoch for e in node.events(FENCED)),
                          'it learns of its death')
                 assert row() in (last, ''), 'it has committed since'
             lab.wait_ready(node)
+        if seconds != 2:  # its heir has sent all that it had
+            form.figure('transfers after waking', len(lab.peers[0].events(DUPLICATE)) - repeated, 0)
         traffic.flows()
     form.figure('deliveries', traffic.finish())
 
@@ -45,9 +50,9 @@ def test_cut_off(lab, form):
     traffic = lab.traffic()
     node = lab.home('peer1')
     with lab.network.cut('db1', [node.name]):
-        began, process = time.time(), node.process
+        began = time.time()
         with form.within(1.5, 'until binds are refused as busy'):
-            wait_for(lambda: lab.knock(node) == BUSY or process.poll(), 'busy')
+            wait_for(lambda: lab.knock(node) == BUSY, 'busy')
         wait_for(lambda: not node.is_ready(), 'it is not ready')
         form.figure('until its queue moves again, s', traffic.silence('peer1', began), 3)
         wait_for(lambda: any(e['fields']['name'] == node.name for e in lab.events(GONE)), 'it is gone')
@@ -56,11 +61,16 @@ def test_cut_off(lab, form):
     traffic.flows()
 
     gone = len(lab.events(GONE))
-    with lab.network.cut('db1', lab.names):
-        wait_for(lambda: not any(node.is_ready() for node in lab.nodes), 'no node is ready')
-        time.sleep(form.pick(0, 5))
-    with form.within(2, 'until all are back'):
-        lab.wait_ready()
+    for seconds in form.pick([0], [0, 0.5, 1, 2, 5, 10]):
+        with lab.network.cut('db1', lab.names):
+            wait_for(lambda: not any(node.is_ready() for node in lab.nodes), 'no node is ready')
+            time.sleep(seconds)
+            for node in form.pick([], lab.nodes):
+                with form.within(1.5, 'a bind meanwhile'):
+                    assert lab.knock(node) == BUSY
+        with form.within(2, 'until all are back'):
+            lab.wait_ready()
+        traffic.flows()
     form.figure('deliveries', traffic.finish())
     form.figure('takeovers when all were cut off', len(lab.events(GONE)) - gone, 0)
 
@@ -87,17 +97,23 @@ def test_failover(cold, form, seconds):
     assert lab.events(FROZEN) and lab.events(THAWED)
 
 
-def test_commit_in_doubt(lab, form):
-    """The server ends the line of a writer, if possible of one that is at work."""
-    def cut():
-        return lab.database.sql(
-            "SELECT pg_terminate_backend(pid) FROM (SELECT pid FROM pg_stat_activity WHERE application_name"
-            " LIKE 'x400d writer%' AND backend_start < now() - INTERVAL '200 ms'"
-            " ORDER BY state = 'idle', random() LIMIT 1) AS victim") == 't'
-
-    traffic = lab.traffic()
-    for _ in range(form.pick(20, 1000)):
-        wait_for(cut, 'a writer is connected')
+def test_commit_in_doubt(replicated, form):
+    """A group that is wrongly taken for stored loses mail or sends it again. One that is wrongly run again
+    fails, or meets its own digests."""
+    lab = replicated
+    cutter = lab.enter_context(Cutter(lab.network, 'db1'))
+    lab.use('x400d', servers='%s:%d' % cutter.server_address)
+    traffic = lab.open().traffic()
+    cutter.wanted = form.pick(12, 1000)
+    while (cuts := len(cutter.fates)) < cutter.wanted:
+        wait_for(lambda: len(cutter.fates) > cuts, 'another line is cut', every=0.2)
     traffic.flows()
+    form.figure('messages a second', traffic.rate())
     form.figure('deliveries', traffic.finish())
+    form.figure('cuts', len(cutter.fates))
+    for (way, committed), count in sorted(collections.Counter(cutter.fates).items()):
+        form.figure(f'came {way}, {"committed" if committed else "not committed"}', count)
+    assert ('at once', True) in cutter.fates and ('after the answer', True) not in cutter.fates
     form.figure('takeovers', len(lab.events(GONE)), 0)
+    if form.full or not lab.events(GONE, FROZEN):
+        assert not lab.events(BROKEN, DUPLICATE) and not lab.repeated()

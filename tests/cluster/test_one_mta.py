@@ -64,6 +64,8 @@ def test_limit_of_outgoing_associations(lab, form):
             home.run('node', 'resume')
         assert 1 < max(counts()[old:]) <= LIMIT
         form.figure('associations at once', max(counts()), LIMIT)
+        callers = {e['fields']['peer'].split(':')[0] for e in peer.events(OPENED)}
+        form.floor('nodes that called', len(callers), 2)
 
     def counts():
         return list(itertools.accumulate(1 if e['number'] == OPENED else -1
@@ -76,23 +78,30 @@ def test_limit_of_outgoing_associations(lab, form):
 
 
 def test_urgent_mail_from_another_node_overtakes(lab, form):
-    """The peer stands still until the home has heard of it, so that speed does not decide."""
+    """The peer stands still until the home has heard of the first, so that speed does not decide. The others
+    come while the queue is being sent."""
     def submit():
         began = time.time()
         mts_id = send(lab, lab.others(home)[0], '--priority', 'urgent')
         wait_for(lambda: home.ask('queue', 'list', '--filter', 'priority:urgent')['items'], 'it is queued')
         return began, mts_id
 
+    def arrival(began, mts_id):
+        [entry] = wait_for(lambda: [e for e in peer.messages('ann') if e['mts-id'] == mts_id], 'it arrives')
+        form.figure('until it has arrived, s', entry['delivered-ms'] / 1000 - began, 1)
+        return entry['entry']
+
     peer = lab.peers[0]
     lab.ask('set', 'to peer1', 'max-associations=1', 'urgent-associations=0')
-    lab.backlog(form.pick(100, 10_000))
+    lab.backlog(form.pick(100, 15_000))
     home = lab.home('peer1')
     with peer.paused():
         home.ask('connector', 'resume', 'to peer1')
         began, mts_id = lab.undisturbed(submit)
-    [urgent] = wait_for(lambda: [e for e in peer.messages('ann') if e['mts-id'] == mts_id], 'it arrives')
-    form.figure('until it has arrived, s', urgent['delivered-ms'] / 1000 - began, 1)
-    assert min(e['entry'] for e in peer.wait_messages('bob', 1)) > urgent['entry']
+    assert arrival(began, mts_id) < min(e['entry'] for e in peer.wait_messages('bob', 1))
+    for node in form.pick(0, 10) * lab.others(home):
+        arrival(time.time(), send(lab, node, '--priority', 'urgent'))
+    form.floor('messages that the last one has passed', lab.stored(), 10_000)
 
 
 def test_one_queue(lab, form):

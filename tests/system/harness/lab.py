@@ -14,7 +14,7 @@ import time
 
 from . import netns, postgresql
 from .api import Api
-from .mta import X400LOAD, CtlError, Mta, wait_for
+from .mta import X400D, X400LOAD, CtlError, Mta, wait_for
 from .p1client import P1Client, P1Error
 from .site import Place, site
 from .traffic import Traffic
@@ -25,6 +25,7 @@ PORT = 102
 # An address that moves takes its connections away without a word.
 PEERS = {'server': {'answer-timeout': 5}, 'max-transfer-retries': 1000}
 GONE, FENCED, FROZEN, THAWED, SLOW = 20620, 20621, 20622, 20623, 20680
+BROKEN, DUPLICATE = 1294, 20030
 ROUTINE = re.compile(r' info (271|272|20031) ')
 NO_ANSWER, TEMPORARY, NOT_READY = 3, 6, 7  # exit statuses of x400ctl
 
@@ -34,8 +35,11 @@ class Host(Mta):
 
     def __init__(self, lab, name, place, site_file):
         super().__init__(place, lab.directory / name, site_file, prefix=lab.network.on(name))
-        self.name = name
+        self.name, self.program = name, X400D
         self.configure(log=[{'to': to, 'level': 'info'} for to in ('stderr', str(self.events_file))])
+
+    def spawn(self, program=None):
+        super().spawn(program or self.program)
 
     def configure(self, **settings):
         changes = {name.replace('_', '-'): value for name, value in settings.items()}
@@ -179,6 +183,10 @@ class Lab(contextlib.ExitStack):
     def events(self, *numbers):
         return [event for node in self.nodes for event in node.events(*numbers)]
 
+    def repeated(self):
+        """Transfers that the peers have dropped as duplicates."""
+        return sum(len(peer.events(DUPLICATE)) for peer in self.peers)
+
     def undisturbed(self, step, signs=(GONE, FENCED, FROZEN)):
         """Runs step(). In the short form a failure does not count if a node was starved meanwhile, as
         these events or a temporary error show."""
@@ -227,15 +235,15 @@ class Lab(contextlib.ExitStack):
         self.callback(process.kill)
         return process
 
-    def flood(self, to, count, *options):
+    def flood(self, to, count, *options, at=None):
         """x400load sends to Bob of that place. Gives its process."""
-        return self.x400load(self.caller, '--to', f'{self.addresses[0]}:{PORT}', '-c', 20, '-m', count,
+        return self.x400load(self.caller, '--to', f'{at or self.addresses[0]}:{PORT}', '-c', 20, '-m', count,
                              '-O', self.caller.user('carol'), '-R', to.user('bob'), *options)
 
     def backlog(self, count):
         """At least so many messages wait for Bob at peer1, behind a pause. Gives how many."""
         def fill():
-            load = self.flood(self.peers[0].place, count)
+            load = self.flood(self.peers[0].place, count, '-c', self.form.pick(20, 80))
             said = load.stdout.read()
             assert load.wait() == 0, said
         self.ask('connector', 'pause', 'to peer1')
@@ -247,7 +255,7 @@ class Lab(contextlib.ExitStack):
         def queued():
             return sum(peer.ask('status')['queued'] for peer in self.peers) + self.stored()
         while left := queued():
-            wait_for(lambda: queued() < left, f'fewer than {left} are queued', 120, every=0.2)
+            wait_for(lambda: queued() < left, f'fewer than {left} are queued', 120, every=0.2 + left / 20_000)
 
 
 class Passive(Lab):
@@ -293,7 +301,7 @@ class Active(Lab):
         return made.start()
 
     def add_standby(self):
-        standby = self.server('db2', primary=HOSTS['db1'])
+        standby = self.server('db2', primary=HOSTS['db1'], wal_retrieve_retry_interval='200ms')
         self.database.set('synchronous_standby_names', '*')
         wait_for(lambda: self.database.sql('SELECT sync_state FROM pg_stat_replication') == 'sync',
                  'the standby is synchronous')
@@ -302,10 +310,9 @@ class Active(Lab):
     def set_password(self, password):
         self.passfile.write_text(f'*:*:*:x400d:{password}\n')
 
-    def use(self, database, user='x400d'):
+    def use(self, database, user='x400d', servers=f'{HOSTS["db1"]},{HOSTS["db2"]}'):
         for node in self.nodes:
-            node.configure(store=f'postgresql://{user}@{HOSTS["db1"]},{HOSTS["db2"]}/{database}'
-                                 f'?passfile={self.passfile}')
+            node.configure(store=f'postgresql://{user}@{servers}/{database}?passfile={self.passfile}')
 
     def stored(self):
         return int(self.database.sql('SELECT COUNT(*) FROM x400.items'))

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import time
@@ -117,8 +118,8 @@ class Daemon:
         """Events so far, as JSON objects; only those numbers when given."""
         if not self.events_file.exists():
             return []
-        out = []
-        for line in self.events_file.read_text(errors='replace').splitlines():
+        out, wanted = [], re.compile(f'"number":({"|".join(map(str, numbers))})')  # decoding all is slow
+        for line in filter(wanted.search, self.events_file.read_text(errors='replace').splitlines()):
             try:
                 event = json.loads(line)
             except ValueError:

@@ -3,8 +3,10 @@
 import collections
 import concurrent.futures
 import contextlib
+import functools
 import http.client
 import itertools
+import random
 import re
 import threading
 import time
@@ -18,14 +20,23 @@ from .p1client import P1Error
 BUSY = 'refused, bind error 0'
 URGENT = integer(2, 0x47)
 NO_DELIVERY_REPORT = '10101000'
+LOCAL_ID = b'number-%09d'
+CALL = 2  # seconds of an association; the next begins with the first address again
 PATIENCE = 3  # seconds without an answer, after which the next address gets the same message
 
 
-class Mailbox:
-    """Ann's, at an MTA with a store of its own or at any node. Reads only what is new."""
+@functools.cache
+def pattern(sender, to, size):
+    content = apdu.ipm(sender, to, 'test', b'x' * size)
+    recipients = [apdu.To(address, indicators=NO_DELIVERY_REPORT) for address in to]
+    return apdu.message(sender, recipients, (LOCAL_ID % 0).decode(), content, more=[URGENT])
 
-    def __init__(self, mtas):
-        self.mtas = mtas
+
+class Mailbox:
+    """A user's, at an MTA with a store of its own or at any node. Reads only what is new."""
+
+    def __init__(self, mtas, user='ann'):
+        self.mtas, self.user = mtas, user
         self.place = mtas[0].place
         self.arrivals = []  # (number of the message, time)
         self.last = None
@@ -33,7 +44,7 @@ class Mailbox:
     def page(self):
         for mta in self.mtas:
             with contextlib.suppress(OSError, http.client.HTTPException):
-                answer = Api(mta).exchange('GET', f'/v1/mailboxes{self.place.mailbox("ann")}', None, {},
+                answer = Api(mta).exchange('GET', f'/v1/mailboxes{self.place.mailbox(self.user)}', None, {},
                                            {'after': self.last, 'limit': 500})
                 if answer.status == 200:
                     return answer
@@ -41,7 +52,7 @@ class Mailbox:
 
     def read(self):
         while entries := wait_for(self.page, f'{self.place.name} lists a mailbox').body:
-            self.arrivals += [(int(re.search(r'number-(\d+)', e['mts-id'])[1]), e['delivered-ms'] / 1000)
+            self.arrivals += [(int(re.search(r'-(\d+)]', e['mts-id'])[1]), e['delivered-ms'] / 1000)
                               for e in entries]
             self.last = entries[-1]['entry']
         return self.arrivals
@@ -55,7 +66,8 @@ class Traffic:
     it passes a backlog at a paused connector."""
 
     def __init__(self, lab, rate):
-        self.lab = lab
+        pattern.cache_clear()  # a trace has a time
+        self.lab, self.began = lab, time.monotonic()
         self.numbers = itertools.count()
         self.mailboxes = {'cluster': Mailbox(lab.nodes), **{p.place.name: Mailbox([p]) for p in lab.peers}}
         self.due = {name: set() for name in self.mailboxes}
@@ -65,45 +77,53 @@ class Traffic:
         ring = list(lab.addresses)
         streams = [(ring[n:] + ring[:n], [list(self.due), ['peer1'], ['peer2']]) for n in range(len(ring))]
         streams += [([peer.place.address], [['cluster']]) for peer in lab.peers]
+        streams *= lab.form.pick(1, 3)  # each waits for its acknowledgements
         self.pool = concurrent.futures.ThreadPoolExecutor(len(streams))
         self.streams = [self.pool.submit(self.stream, *s, len(streams) / rate) for s in streams]
 
     def compose(self, names):
         """Each fiftieth is long enough to be stored in chunks."""
         number = next(self.numbers)
-        sender, to = self.lab.caller.user('carol'), [self.mailboxes[n].place.user('ann') for n in names]
+        sender, to = self.lab.caller.user('carol'), tuple(self.mailboxes[n].place.user('ann') for n in names)
         for name in names:
             self.due[name].add(number)
-        content = apdu.ipm(sender, to, 'test', b'x' * (800 if number % 50 else 150_000))
-        recipients = [apdu.To(address, indicators=NO_DELIVERY_REPORT) for address in to]
-        return apdu.message(sender, recipients, f'number-{number}', content, more=[URGENT])
+        return pattern(sender, to, 800 if number % 50 else 150_000).replace(LOCAL_ID % 0, LOCAL_ID % number)
 
     def paced(self, recipients, interval):
-        """The short form offers a busy machine less."""
-        due = time.monotonic()
+        """The short form offers a busy machine less; the full one makes up for an outage."""
+        due = time.monotonic() - random.uniform(0, interval)
         for names in itertools.cycle(recipients):
             yield self.compose(names)
-            due = max(due + interval / self.lab.form.pick(spared(), 1), time.monotonic() - 1)
+            due = due + interval if self.lab.form.full else max(due + interval / spared(), time.monotonic() - 1)
             if self.ending.wait(due - time.monotonic()):
                 return
 
     def stream(self, addresses, recipients, interval):
         messages = self.paced(recipients, interval)
         message = next(messages)
-        for address in itertools.cycle(addresses):
+        failures = 0
+        while message:
+            address = addresses[failures % len(addresses)]
             try:
                 with self.lab.call(address, timeout=PATIENCE) as client:
-                    while message:
+                    until = time.monotonic() + CALL
+                    while message and time.monotonic() < until:
                         client.transfer(message)
                         if address in self.lab.addresses:
                             self.acknowledged.append(time.time())
                         message = next(messages, None)
                     client.release()
+                failures = 0
             except (OSError, P1Error) as error:
+                failures += 1
                 if str(error).startswith('refused'):
                     self.refusals.add(str(error))
-            if not message or self.abandoned.wait(0.1):
-                return
+                if self.abandoned.wait(0.1):
+                    return
+
+    def rate(self):
+        """Messages a second so far."""
+        return len(set().union(*self.due.values())) / (time.monotonic() - self.began)
 
     def flows(self, *names):
         """Waits until something that is sent from now on has reached these peers, or both."""
@@ -118,12 +138,15 @@ class Traffic:
         times = [since] + sorted(when for _, when in self.mailboxes[name].arrivals if when > since)
         return max(itertools.pairwise(times), key=lambda pair: pair[1] - pair[0])[1] - since
 
-    def finish(self):
-        """Every message arrives once, and no bind was refused for good. Gives the number of deliveries."""
+    def stop(self):
         self.ending.set()
         wait_for(lambda: all(stream.done() for stream in self.streams), 'all is acknowledged')
         for stream in self.streams:
             stream.result()
+
+    def finish(self):
+        """Every message arrives once, and no bind was refused for good. Gives the number of deliveries."""
+        self.stop()
         self.lab.wait_idle()
         for name, mailbox in self.mailboxes.items():
             arrived = mailbox.numbers()
