@@ -61,6 +61,8 @@ def test_upgrade_of_active_nodes(replicated, releases, form):
 
     with lab.database.transaction('LOCK x400.objects IN ACCESS SHARE MODE'):  # as a dump does
         install(lab, traffic, second, new)
+        wait_for(lambda: old != X400D or 'ALTER TABLE objects ADD novelty' in lab.database.log.read_text(),
+                 'the step breaks off', every=0.1)
         time.sleep(form.pick(0, 10))
         traffic.flows()
     with form.within(10, 'from the end of a dump to the new schema'):

@@ -74,7 +74,10 @@ static const char *const version_1[] = {
 
 const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
 
-#define VERSION "(SELECT value FROM meta WHERE name = 'schema')"
+#define VERSION      "(SELECT value FROM meta WHERE name = 'schema')"
+#define NEXT_VERSION "UPDATE meta SET value = value + 1 WHERE name = 'schema'"
+/* How many statements of the next step have been run. */
+#define PROGRESS "COALESCE((SELECT value FROM meta WHERE name = 'step'), 0)"
 #define ALL_KNOW_NEXT                                                                              \
     "(" VERSION " = $1 AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0 AND speaks <= $1))"
 
@@ -139,7 +142,7 @@ int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_
     return X4_EUNSUPP;
 }
 
-/* Nobody joins in the midst of a step. */
+/* Nobody joins while the schema changes. */
 static void await_turn(struct pg_line *line)
 {
     pg_send_once(line, "SELECT set_config('lock_timeout', '8s', TRUE)");
@@ -150,7 +153,7 @@ static void send_step(struct pg_line *line, const char *const *step)
 {
     for (; *step; step++)
         pg_send_once(line, *step);
-    pg_send_once(line, "UPDATE meta SET value = value + 1 WHERE name = 'schema'");
+    pg_send_once(line, NEXT_VERSION);
 }
 
 /* Of nodes that start together all but one fail, and find the tables then. */
@@ -192,22 +195,42 @@ int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *na
     return pg_run_int(line, &join, PG_VALUES({.b = slice_str(name)}, {schema->version}), epoch);
 }
 
+/* sql: the statement of that number in the step from that version; NULL ends the step. It gives up
+ * a lock sooner than the writers that wait behind it. */
+static int advance(struct pg_line *line, int64_t version, int64_t number, const char *sql)
+{
+    static const struct pg_statement prove = {
+        "ii", "SELECT" PG_UNLESS("NOT " ALL_KNOW_NEXT " OR " PROGRESS " <> $2", PG_ESTALE,
+                                 "no step from schema", "$1")};
+    static const struct pg_statement note = {
+        "i", "INSERT INTO meta VALUES ('step', $1) ON CONFLICT (name) DO UPDATE SET value = $1"};
+
+    pg_send_once(line, "SELECT set_config('lock_timeout', '100ms', TRUE)");
+    pg_send_once(line, PG_TURN("'schema'"));
+    pg_send(line, &prove, PG_VALUES({version}, {number}));
+    pg_send_once(line, sql ? sql : NEXT_VERSION);
+    return pg_run(line, &note, PG_VALUES({sql ? number + 1 : 0}), NULL);
+}
+
+/* A transaction for each statement: one that held a table while it waited for the next would
+ * deadlock with the writers, and stop all nodes at each attempt. */
 int pg_upgrade(struct pg_line *line, const struct pg_schema *schema)
 {
-    static const struct pg_statement ask = {"i", "SELECT " ALL_KNOW_NEXT};
-    static const struct pg_statement prove = {
-        "i", "SELECT" PG_UNLESS("NOT " ALL_KNOW_NEXT, PG_ESTALE, "no step from schema", "$1")};
+    static const struct pg_statement ask = {"i", "SELECT CASE WHEN " ALL_KNOW_NEXT " THEN " PROGRESS
+                                                 " ELSE -1 END"};
     int64_t version = 0;
-    int64_t due = false;
+    int64_t done = -1;
     int rc = pg_check_schema(line, schema, &version);
 
     if (!rc && version < schema->version)
-        rc = pg_run_int(line, &ask, PG_VALUES({version}), &due);
-    if (rc || !due)
-        return rc;
-    pg_send_once(line, PG_TURN("'schema'"));
-    pg_send(line, &prove, PG_VALUES({version}));
-    send_step(line, schema->steps[version]);
-    rc = pg_commit(line, NULL);
+        rc = pg_run_int(line, &ask, PG_VALUES({version}), &done);
+    for (int64_t number = 0; !rc && done >= 0; number++) {
+        const char *sql = schema->steps[version][number];
+
+        if (number >= done)
+            rc = advance(line, version, number, sql);
+        if (!sql)
+            break;
+    }
     return rc == X4_ESTALE ? X4_OK : rc;
 }
