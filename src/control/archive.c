@@ -197,6 +197,8 @@ static bool examine_row(void *ctx, const struct store_delivery *delivery)
         control_print(json_incref(row.json), &s->any, &s->text);
         s->left--;
     }
+    if (s->text.error == X4_ENOTFOUND) /* another node has just let it expire */
+        s->text.error = X4_OK;
     json_decref(row.json);
     s->before = delivery->id;
     s->work += WORK_OF_A_ROW;

@@ -118,7 +118,7 @@ static bool examine_entry(void *ctx, const struct store_delivery *delivery)
     }
     if (s->next) {
         s->total += filter_matches(s->filter, test_field, &row);
-    } else if (filter_matches(s->filter, test_field, &row)) {
+    } else if (filter_matches(s->filter, test_field, &row) && !json_is_null(summary_of(&row))) {
         control_print(json_incref(summary_of(&row)), &s->any, s->out);
         s->left--;
     }

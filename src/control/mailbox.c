@@ -50,14 +50,30 @@ static void hide_results(struct control *c, json_t *whole, const char *mailbox)
     }
 }
 
+/* In a shared store a scan and the reads within it do not see the same moment. */
+static bool is_gone(struct control *c, int64_t id)
+{
+    struct store_delivery row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    error = store_get_delivery(control_store(c), id, &arena, &row);
+    arena_free(&arena);
+    return error == X4_ENOTFOUND;
+}
+
 json_t *control_entry_summary(struct control *c, const char *dn, const struct store_delivery *d)
 {
     static const char *const shown[] = {"kind",           "mts-id",   "originator",
                                         "content-length", "priority", "content-type",
                                         "subject-mts-id", "results"};
     json_t *whole = control_object_json(c, d->object_id);
-    json_t *out = whole || control_store_answers(c) ? json_object() : NULL;
+    json_t *out;
 
+    if (!whole && is_gone(c, d->id))
+        return json_null();
+    out = whole || control_store_answers(c) ? json_object() : NULL;
     show_times(out, d);
     hide_results(c, whole, dn);
     for (size_t i = 0; whole && i < sizeof(shown) / sizeof(shown[0]); i++) {
@@ -73,10 +89,13 @@ json_t *control_entry_summary(struct control *c, const char *dn, const struct st
 static bool print_entry(void *ctx, const struct store_delivery *d)
 {
     struct entries *e = ctx;
+    json_t *summary = control_entry_summary(e->c, e->dn, d);
 
-    control_print(control_entry_summary(e->c, e->dn, d), &e->any, e->out);
+    if (!json_is_null(summary)) {
+        control_print(summary, &e->any, e->out);
+        e->left--;
+    }
     e->after = d->id;
-    e->left--;
     e->more = e->left > 0 && (--e->portion == 0 || e->c->envelopes >= CONTROL_PORTION);
     return e->left > 0 && !e->more;
 }
@@ -214,8 +233,7 @@ static void show_entry(const struct control_request *q)
     arena_init(&arena, CONTROL_ARENA);
     if (control_find_entry(q, &arena, &d) == X4_OK) {
         out = control_object_json(q->c, d.object_id);
-        if (!out && !control_store_answers(q->c)) {
-            admin_reply_error(q->reply, X4_EBUSY, "the store cannot be read");
+        if (!out && control_find_entry(q, &arena, &d)) { /* deleted, or the store is away */
             arena_free(&arena);
             return;
         }

@@ -13,7 +13,7 @@ const char *control_place_of(const struct control_request *q);
 /* Finds the entry of the request. If there is none, replies with the error. */
 int control_find_entry(const struct control_request *w, struct arena *arena,
                        struct store_delivery *out);
-/* An EntrySummary; reads the envelope. */
+/* An EntrySummary; reads the envelope. JSON null: the entry has been deleted meanwhile. */
 json_t *control_entry_summary(struct control *c, const char *dn, const struct store_delivery *d);
 /* Ends the items of a page with the cursor of the next one; takes its reference.
  * total -1: none. */

@@ -383,7 +383,7 @@ bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
 void mta_claim_insist(struct mta_work *w, const struct mta_claim *claim)
 {
     if (!mta_claim_add(w, claim) && mta_claim_note(w, claim) && !w->error)
-        w->error = X4_EIO;
+        w->error = w->mta->cluster ? X4_EEXIST : X4_EIO;
 }
 
 bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)

@@ -56,7 +56,7 @@ bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
 bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
 
 /* Adds a claim on whose absence the work has acted. If the store has got it meanwhile, the work
- * fails. */
+ * fails: among several nodes with X4_EEXIST, as if it had lost the claim at the commit. */
 void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
 
 /* Claims a digest until then. False: another transaction has; a hasty work does not ask. */

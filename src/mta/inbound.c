@@ -476,6 +476,10 @@ static void commit(struct mta_in *in, int error)
             list_push_back(&in->mta->parked, &in->link);
             return;
         }
+        if (error == X4_EEXIST && in->taken && may_decide_again(in)) { /* mta_claim_insist() */
+            decide_again(in);
+            return;
+        }
         mta_pending_fail(in->pending, error); /* mta_in_end() never calls back itself */
     } else if (may_decide_again(in)) {
         in->pending->again = in;

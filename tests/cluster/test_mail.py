@@ -64,6 +64,13 @@ def test_a_poller_sees_each_submission_once(lab, form):
     assert answers[::2] == answers[1::2] and submit(lab, lab.nodes[0], 0, *to) == answers[0]
     assert poll() == count and {entry['mts-id'] for entry in seen} == set(answers)
     assert len(entries(lab, 'bob')) == count // 4
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:  # what goes meanwhile is not listed in part
+        box = f'/v1/mailboxes{lab.place.mailbox("ann")}'
+        for entry in reversed(seen):
+            last = pool.submit(Api(lab.nodes[1]).ask, 'DELETE', f'{box}/{entry["id"]}')
+        while not last.done():
+            listed = entries(lab, 'ann') + insist(lab.nodes[2], 'GET', f'{box}/entries')['items']
+            assert all('mts-id' in entry for entry in listed)
 
 
 def test_a_token_counts_once_before_its_note_is_there(lab, tmp_path):
@@ -94,9 +101,9 @@ def test_a_token_counts_once_before_its_note_is_there(lab, tmp_path):
     ours, theirs = root.issue(lab.place.name), root.issue(lab.caller.name)
     lab.ask('set', lab.place.stack, f'trust-anchors={root.path}', *map('='.join, ours.attributes().items()))
     lab.ask('set', 'to caller', 'authentication=strong', 'association-lifetime=0')
-    lab.database.sql("CREATE FUNCTION x400.skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';"
+    lab.database.sql("CREATE FUNCTION x400.no() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';"
                      "CREATE TRIGGER skip BEFORE INSERT ON x400.notes FOR EACH ROW WHEN (NEW.topic = 'token')"
-                     ' EXECUTE FUNCTION x400.skip()')
+                     ' EXECUTE FUNCTION x400.no()')
     first, second = lab.others(lab.home('caller'))
     shown, received, replays = [], [], [lab.undisturbed(lambda: bind(first, signed()))]
     lab.undisturbed(lambda: refuse(second, replays[0]))

@@ -2,10 +2,11 @@ mta_test_needs = [dep_lib_connector_mailbox, dep_lib_connector_x400, dep_memory_
 dep_mta_test = declare_dependency(
   link_with: static_library('mta_fixture', ['fixture.c', 'lists.c'], dependencies: mta_test_needs),
   include_directories: include_directories('.'), dependencies: mta_test_needs)
-wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=store_commit'}
+wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=store_commit',
+           'races': '-Wl,--wrap=store_find_digest'}
 foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
-                'order', 'peers', 'portions', 'prefetch', 'quarantine', 'receipt',
+                'order', 'peers', 'portions', 'prefetch', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',
