@@ -27,6 +27,13 @@ void __wrap_admin_reply_pieces(struct admin_reply *reply, const struct admin_pie
 }
 
 const char *__wrap_admin_reply_user(const struct admin_reply *reply);
+const char *__wrap_admin_reply_key(const struct admin_reply *reply);
+
+const char *__wrap_admin_reply_key(const struct admin_reply *reply)
+{
+    (void)reply;
+    return NULL;
+}
 
 const char *__wrap_admin_reply_user(const struct admin_reply *reply)
 {
