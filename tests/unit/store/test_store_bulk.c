@@ -4,6 +4,7 @@
 #include "fixture.h"
 #include "server.h"
 #include "store/bulk.h"
+#include "store/deliver.h"
 #include "store/front.h"
 
 #include <signal.h>
@@ -258,6 +259,30 @@ static void a_failing_group_is_not_run_one_by_one(void **state)
     assert_int_equal(commits_with(take_who_commits), 1);
 }
 
+/* One mailbox has a quota of 10, which reports (every 100th) ignore. The other has room. */
+static int overfill(struct store_txn *txn, int n)
+{
+    const struct store_delivery row = {0, 1, .mailbox = slice_str(n % 50 == 49 ? "wide" : "tight")};
+
+    store_deliver(txn, &row, n % 100 ? 10 : 0);
+    return n < 10 || n % 50 == 49 || n % 100 == 0 ? X4_OK : X4_EEXIST;
+}
+
+/* Commits that fail do not move the beat. */
+static void a_burst_beyond_a_quota_is_not_run_one_by_one(void **state)
+{
+    uint64_t commands;
+    int64_t commits;
+
+    (void)state;
+    open_node(false);
+    assert_int_equal(put_message(f, 1, 1, "text"), X4_OK);
+    commands = e->writer.line.sent;
+    commits = commits_with(overfill);
+    assert_in_range(e->writer.line.sent - commands, 1, 40);
+    assert_int_equal(commits, 1);
+}
+
 #define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void)
@@ -268,6 +293,7 @@ int main(void)
         ON_SERVER(a_stream_spares_the_caller_all_round_trips),
         ON_SERVER(a_stream_hides_no_error),
         ON_SERVER(a_failing_group_is_not_run_one_by_one),
+        ON_SERVER(a_burst_beyond_a_quota_is_not_run_one_by_one),
     };
 
     if (!server_address()) {

@@ -229,6 +229,29 @@ static void a_node_that_stalls_before_its_commit_is_taken(void **state)
     COMMIT_FAILS(b, X4_EFENCED, (void)txn);
 }
 
+static void a_node_that_stalls_in_a_delivery_loses_the_mailbox(void **state)
+{
+    const char *counter = "SELECT 1 FROM meta WHERE name LIKE 'counter %' FOR UPDATE SKIP LOCKED";
+    const struct store_delivery row = {0, 1, .mailbox = SLICE_LIT("box")};
+    struct pg_line *line;
+    int64_t began;
+
+    (void)state;
+    assert_int_equal(join_b(), X4_OK);
+    COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, 0));
+    assert_true(server_sql(counter));
+    line = &engine_of(b)->writer.line;
+    pg_send_once(line, "UPDATE meta SET value = value + 1 WHERE name LIKE 'counter %'");
+    PQflush(line->conn);
+    AWAIT(!server_sql(counter));
+    began = pg_now_ms();
+    COMMIT_OK(a, store_deliver(txn, &row, 0));
+    print_message("held up for %d ms\n", (int)(pg_now_ms() - began));
+    assert_in_range(engine_of(a)->writer.session, 0, 1); /* rounds of waiting in vain */
+    COMMIT_OK(b, store_deliver(txn, &row, 0));
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM deliveries"), 3);
+}
+
 static void an_object_goes_when_two_end_its_items_at_once(void **state)
 {
     const struct store_item second = make_item(2, 1);
@@ -505,6 +528,7 @@ int main(int argc, char **argv)
         ON_SERVER(an_event_loop_does_not_wait_for_a_silent_server),
         ON_SERVER(a_foreign_lock_is_waited_for_with_signs_of_life),
         ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
+        ON_SERVER(a_node_that_stalls_in_a_delivery_loses_the_mailbox),
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
         ON_SERVER(a_queue_is_read_ahead_but_never_out_of_date),
         ON_SERVER(a_portion_is_one_round_trip_and_is_not_kept),
