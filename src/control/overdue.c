@@ -4,6 +4,7 @@
 #include "control/overdue.h"
 
 #include "control/internal.h"
+#include "control/roster.h"
 #include "control/track_message.h"
 
 #include <stdlib.h>
@@ -27,6 +28,7 @@ struct report_watch {
     char *previous; /* read before it: many recipients make several records in a row */
     int work;
     bool at_end;
+    bool has_gaps; /* the database was away, so the next round reads all again */
 };
 
 static bool look_at(void *ctx, const struct store_track *t)
@@ -86,12 +88,14 @@ static void read_portion(void *ctx)
         else if (track_message_read(&w->message, &w->work))
             count_message(w);
     }
+    w->has_gaps |= !control_store_answers(w->c);
     if (!w->at_end) {
         mta_io(w->c->p.mta)->ops->timer_set(w->timer, PAUSE_MS);
         return;
     }
-    w->result = w->counting;
-    w->seen = w->newest;
+    if (!w->has_gaps)
+        w->result = w->counting;
+    w->seen = w->has_gaps ? 0 : w->newest;
     json_decref(w->again);
     w->again = NULL;
 }
@@ -103,7 +107,7 @@ static void begin_round(struct report_watch *w)
     w->awaited = json_object();
     w->counting = (struct control_overdue){.count = 0};
     w->before = INT64_MAX;
-    w->at_end = false;
+    w->at_end = w->has_gaps = false;
     mta_io(w->c->p.mta)->ops->timer_set(w->timer, 0);
 }
 
