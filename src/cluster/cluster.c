@@ -457,13 +457,23 @@ static void inquire(struct cluster *cl, json_t *request, struct admin_reply *rep
     begin_round(q);
 }
 
+/* A database that is locked, or waits for its standby, can still be read. */
+static bool is_hopeless(const struct cluster *cl, const char *method, const char *route)
+{
+    struct io *io = mta_io(cl->mta);
+    const int64_t lease = store_lease(mta_store(cl->mta));
+    const bool commits_hang = lease != INT64_MIN && lease < io->ops->now(io) - SETTLE_MS;
+
+    return is_cut_off(cl) && cluster_needs_store(method, route) &&
+           ((commits_hang && strcmp(method, "GET") != 0) || !control_store_answers(cl->control));
+}
+
 static bool divert(void *ctx, const char *method, const char *route, struct admin_reply *reply)
 {
     struct cluster *cl = ctx;
     json_t *request;
 
-    if (is_cut_off(cl) && cluster_needs_store(method, route) &&
-        !control_store_answers(cl->control)) {
+    if (is_hopeless(cl, method, route)) {
         admin_reply_error(reply, X4_EBUSY, "%s", NO_STORE);
         return true;
     }
