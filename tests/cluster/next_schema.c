@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The schema of a later release: the linker gives it to the engine instead of today's. Its step
  * touches the tables that mail passes through, against the order in which writers lock them. */
+#pragma redefine_extname pg_schema __real_pg_schema
 #include "store/postgresql/schema.h"
 
 #include <assert.h>
@@ -28,16 +29,15 @@ static const char *const step[] = {
     NULL,
 };
 
-extern const struct pg_schema todays_schema __asm__("__real_pg_schema");
 struct pg_schema next_schema __asm__("__wrap_pg_schema");
 
 __attribute__((constructor)) static void add_step(void)
 {
     static const char *const *steps[STEPS_MAX];
 
-    assert(todays_schema.version < STEPS_MAX);
-    for (int i = 0; i < todays_schema.version; i++)
-        steps[i] = todays_schema.steps[i];
-    steps[todays_schema.version] = step;
-    next_schema = (struct pg_schema){todays_schema.version + 1, steps};
+    assert(pg_schema.version < STEPS_MAX);
+    for (int i = 0; i < pg_schema.version; i++)
+        steps[i] = pg_schema.steps[i];
+    steps[pg_schema.version] = step;
+    next_schema = (struct pg_schema){pg_schema.version + 1, steps};
 }

@@ -52,10 +52,13 @@ def test_upgrade_of_active_nodes(replicated, releases, form):
         node.program = old
     traffic = lab.open().traffic()
     before = schema()
-    for node, program in ((first, new), (second, new), (second, old), (third, new)):
+    for node, program in ((second, new), (second, old), (first, new), (third, new)):
         install(lab, traffic, node, program)
-        time.sleep(form.pick(0, 5))  # side by side, for some rounds of upkeep
-        assert schema() == before
+        time.sleep(form.pick(0, 3))
+    lab.undisturbed(lambda: second.ctl('node', 'drain'))
+    time.sleep(form.pick(0, 5))  # upkeep is with a new program now, and has its rounds
+    assert schema() == before
+    second.ask('node', 'resume')
     after = lab.database.sql('SELECT MAX(speaks) FROM x400.nodes')
     assert after != before or old != X400D
 

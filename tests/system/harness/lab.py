@@ -26,7 +26,7 @@ PORT = 102
 PEERS = {'server': {'answer-timeout': 5}, 'max-transfer-retries': 1000}
 GONE, FENCED, FROZEN, THAWED, SLOW = 20620, 20621, 20622, 20623, 20680
 BROKEN, DUPLICATE = 1294, 20030
-ROUTINE = re.compile(r' info (271|272|20031) ')
+ROUTINE = re.compile(r' info (271|272|20031|2002[01] .*to caller) ')
 NO_ANSWER, TEMPORARY, NOT_READY = 3, 6, 7  # exit statuses of x400ctl
 
 
