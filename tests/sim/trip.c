@@ -94,18 +94,31 @@ static bool disks_may_fail(const struct sim_plan *plan)
     return false;
 }
 
-/* The break that the association is just recovering or resuming, or NULL. */
-static const struct x400_break *break_in_hand(const struct x400_assoc *a)
+/* Of an association that has had a checkpoint confirmed, which the receiver must therefore know. */
+static const struct x400_break *being_recovered(const struct x400_assoc *a)
 {
-    if (a->resuming.recovering && a->state < X400_OPEN)
-        return x400_break_of(a->connector, a->resuming.item);
-    return a->out && a->resuming.resumed ? x400_break_of(a->connector, mta_out_item(a->out)->id)
-                                         : NULL;
+    const struct x400_break *b = x400_break_of(a->connector, a->resuming.item);
+    const struct mta_item *item = b ? x400_break_item(a->connector, b) : NULL;
+
+    return item && item->place != MTA_PLACE_TAKEN && !b->fruitless ? b : NULL;
+}
+
+/* Does the association wait for the answer to such a request? *b: for which break, or NULL. */
+static bool asks(const struct x400_assoc *a, enum x400_request request, const struct x400_break **b)
+{
+    if (request == X400_RECOVER && a->resuming.recovering && a->state < X400_OPEN)
+        *b = being_recovered(a);
+    else if (request == X400_RESUME && a->out && a->resuming.resumed)
+        *b = x400_break_of(a->connector, mta_out_item(a->out)->id);
+    else
+        return false;
+    return true;
 }
 
 /* A cluster keeps no note of what it has completed. Is the refusal of a transfer whose end has
  * never left its sender? */
-static bool refuses_unfinished(const struct sim_node *n, const char *text)
+static bool refuses_unfinished(const struct sim_node *n, enum x400_request request,
+                               const char *text)
 {
     char to[SIM_DN], from[SIM_DN], host[IO_ADDR_TEXT];
     bool unfinished = false;
@@ -120,12 +133,13 @@ static bool refuses_unfinished(const struct sim_node *n, const char *text)
         LIST_EACH(it, &s->x400->associations)
         {
             const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-            const struct x400_break *b =
-                a->connector && strcmp(a->connector->dn, to) == 0 ? break_in_hand(a) : NULL;
+            const struct x400_break *b;
 
-            if (b && b->ended)
+            if (!a->connector || strcmp(a->connector->dn, to) != 0 || !asks(a, request, &b))
+                continue;
+            if (!b || b->ended)
                 return false;
-            unfinished |= b != NULL;
+            unfinished = true;
         }
     }
     return unfinished;
@@ -140,11 +154,12 @@ void sim_trip_event(const struct sim_node *n, const struct event_record *r)
     const bool refused = of_node && number == EVENT_RESUME_REFUSED;
     const bool unknown = refused && strstr(r->text, "no such transfer");
     const bool unrecovered = number == EVENT_REMOTE_OPEN_REFUSED && strstr(r->text, "is not kept");
+    const enum x400_request request = unrecovered ? X400_RECOVER : X400_RESUME;
 
     w->result->resumed += number == EVENT_RECEPTION_RESUMED;
     if ((of_node && number == EVENT_RECEPTION_MISFIT) ||
         (refused && strstr(r->text, "do not fit")) ||
-        (n->member ? (unknown || unrecovered) && refuses_unfinished(n, r->text)
+        (n->member ? (unknown || unrecovered) && refuses_unfinished(n, request, r->text)
                    : unknown && !disks_may_fail(w->plan)))
         sim_violated(w, "no-octet-lost", 0, "%s", r->text);
 }

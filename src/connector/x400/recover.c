@@ -107,7 +107,8 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
     if (!b)
         return;
     x400_break_release(c, b);
-    if (!refusal->transient && !line_broke) {
+    /* Of an association that confirmed nothing the peer may have no record, and yet the octets. */
+    if (!refusal->transient && !line_broke && !b->fruitless) {
         x400_peer_refused(c, X400_RESUME);
         x400_break_free(b);
     }

@@ -283,9 +283,9 @@ static void move_address(struct trio *t, int from, int to)
     sim_host_move(t->node[from].io, t->node[to].io, VIRTUAL);
 }
 
-static void run_until_resumed(struct trio *t, int node)
+static void run_until(struct trio *t, const struct site *site, int event)
 {
-    while (!site_events(&t->node[node], EVENT_RECEPTION_RESUMED)) {
+    while (!site_events(site, event)) {
         if (!trio_step(t))
             sim_set_time(t->net, sim_next(t->net));
         assert_int_equal(site_queued(&t->paris), 1);
@@ -381,7 +381,7 @@ static void a_reception_goes_round_the_living_nodes(void **state)
     for (int i = 0; i < NODES; i++) {
         run_for_octets(t, 700 * 1000);
         move_address(t, i, (i + 1) % NODES);
-        run_until_resumed(t, (i + 1) % NODES);
+        run_until(t, &t->node[(i + 1) % NODES], EVENT_RECEPTION_RESUMED);
     }
     trio_advance(t, 1000);
     assert_int_equal(site_messages(&t->node[1]), 1);
@@ -399,7 +399,7 @@ static void a_resumed_reception_outlasts_a_read_without_an_answer(void **state)
     site_send(&t->paris, &book);
     run_for_octets(t, 2500 * 1000);
     move_address(t, 0, 1);
-    run_until_resumed(t, 1);
+    run_until(t, &t->node[1], EVENT_RECEPTION_RESUMED);
     trio_fault(t, 1, MEMORY_NO_READS);
     trio_advance(t, 500);
     assert_int_equal(site_messages(&t->node[0]), 0);
@@ -407,6 +407,24 @@ static void a_resumed_reception_outlasts_a_read_without_an_answer(void **state)
     trio_advance(t, 30 * 1000);
     assert_int_equal(site_messages(&t->node[0]), 1);
     assert_true(sim_octets(t->net) < book.octets + 1000 * 1000);
+    trio_free(&t);
+}
+
+static void a_resumption_that_never_arrived_is_tried_again(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL) ", window-size: 4, open-interval: 3");
+
+    (void)state;
+    site_send(&t->paris, &book);
+    run_for_octets(t, 500 * 1000);
+    mta_node_drain(t->node[1].mta, true); /* the recover finds it busy, so a bind follows */
+    move_address(t, 0, 1);
+    trio_advance(t, 2000);
+    mta_node_drain(t->node[1].mta, false);
+    run_until(t, &t->paris, EVENT_TRANSFER_RESUMED);
+    sim_break(t->paris.io, t->node[1].io, false);
+    run_until(t, &t->node[1], EVENT_RECEPTION_RESUMED);
+    assert_true(site_event_says(&t->node[1], EVENT_REMOTE_OPEN_REFUSED, "not kept"));
     trio_free(&t);
 }
 
@@ -446,6 +464,7 @@ int main(void)
         cmocka_unit_test(a_pause_holds_on_all_nodes),
         cmocka_unit_test(a_reception_goes_round_the_living_nodes),
         cmocka_unit_test(a_resumed_reception_outlasts_a_read_without_an_answer),
+        cmocka_unit_test(a_resumption_that_never_arrived_is_tried_again),
         cmocka_unit_test(what_a_dead_node_has_kept_is_given_up_once),
     };
 
