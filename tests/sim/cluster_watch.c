@@ -203,6 +203,8 @@ void sim_cluster_watch(struct sim_world *w)
     for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
         if (m->node->running && !m->taken)
             add_associations(m->node->x400, open);
+        else if (m->node->running && store_lease(m->node->store) > sim_now(w))
+            sim_violated(w, "one-home", 0, "%s was taken, and has a lease", m->node->label);
     }
     for (int i = 0; c->members && i < SIM_PEERS; i++) {
         const struct sim_open *now = &open[i], *before = &c->open[i];

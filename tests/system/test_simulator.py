@@ -1,10 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The simulator: networks of MTAs under virtual time, thousands of them, and what must hold."""
-import importlib.machinery
-import importlib.util
 import pathlib
 import re
-import shutil
 import subprocess
 
 import pytest
@@ -170,13 +167,6 @@ def test_usage(args):
     assert done.stderr.startswith('usage:') or 'usage:' in done.stderr
 
 
-def test_faults_can_still_be_planted(tmp_path):
+def test_faults_can_still_be_planted():
     """tests/sim/mutate names places in the source, which must keep up with it."""
-    loader = importlib.machinery.SourceFileLoader('mutate', str(SOURCE / 'tests/sim/mutate'))
-    mutate = importlib.util.module_from_spec(importlib.util.spec_from_loader('mutate', loader))
-    loader.exec_module(mutate)
-    for folder in 'src', 'tests/memory_store':
-        shutil.copytree(SOURCE / folder, tmp_path / folder)
-    for edits in mutate.MUTATIONS.values():
-        for path, text in mutate.plant(tmp_path, edits).items():
-            path.write_text(text)
+    subprocess.run([SOURCE / 'tests/sim/mutate', '--check'], check=True)
