@@ -500,6 +500,8 @@ EVENT(CONFIG_NOT_FOLLOWED, 20651, ERROR, CONFIG,
       "node {node} cannot use the new configuration, and keeps the old one: {detail}",
       "Revert the change at another node, or upgrade this one.")
 EVENT(NODE_ORDERED, 20652, INFO, CONFIG, "node {node} was told to {action} by {user}", "")
+EVENT(DECIDED_ANEW, 20670, INFO, X400,
+      "{mts-id}: what was just logged of it has not taken effect; it is processed again", "")
 EVENT(DATABASE_SLOW, 20680, WARNING, RESOURCE,
       "{store} is slow, and binds may be refused: {detail}",
       "Check the load and the disks of the server and its standby, and the network.")

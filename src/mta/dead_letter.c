@@ -26,7 +26,7 @@ void mta_work_dead_letter(struct mta_work *w, uint32_t recipient, const char *de
         return;
     w->deliveries++;
     w->kept = true;
-    w->mta->counters.dead_letters++;
+    w->root->counters->dead_letters++;
     mta_work_track(
         w, "dead-letter",
         json_pack("{s:s, s:s}", "mailbox", local->dn(local->ctx, mailbox), "why", detail));

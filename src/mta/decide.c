@@ -128,7 +128,7 @@ static enum mts_loop loop_of(struct mta_work *w, const struct ber_list *trace,
     loop = check_loop(w, trace, &internal);
     if (loop == MTS_LOOP_NONE)
         return loop;
-    w->mta->counters.loops++;
+    w->root->counters->loops++;
     LOG_EVENT(w->mta->log, mta_wall(w->mta),
               loop == MTS_LOOP_TRACE_FULL ? EVENT_TRACE_TOO_LONG : EVENT_LOOP_DETECTED,
               EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
@@ -180,7 +180,7 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     }
     mta_work_note_copy(w, i, dn, false);
     w->deliveries++;
-    w->mta->counters.delivered++;
+    w->root->counters->delivered++;
     mta_track_delivered(w, i, dn);
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id),
               EV_STR("mailbox", dn), EV_INT("recipient", mta_work_recipient_number(w, i)),
@@ -299,7 +299,7 @@ void mta_work_fail_loop(struct mta_work *w, uint32_t recipient)
         "it has come back and would go over the same connector again, without "
         "anything in it that shows that";
 
-    w->mta->counters.loops++;
+    w->root->counters->loops++;
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_LOOP_DETECTED, EV_STR("mts-id", w->mts_id),
               EV_STR("connector", w->source), EV_STR("detail", why));
     if (w->kind == STORE_REPORT)

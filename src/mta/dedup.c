@@ -29,7 +29,7 @@ static bool add_claim(struct mta_work *w, uint32_t recipient, enum mta_fact fact
 
 static bool log_duplicate(struct mta_work *w)
 {
-    w->mta->counters.duplicates++;
+    w->root->counters->duplicates++;
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DUPLICATE_DROPPED, EV_STR("mts-id", w->mts_id),
               EV_STR("connector", w->source));
     return false;

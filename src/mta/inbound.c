@@ -250,7 +250,7 @@ static int quarantine(struct mta_in *in, struct mta_work *w, const char *why, ui
     w->apdu = (struct mts_apdu){.which = 0};
     /* a later version may decode it, see quarantine.c */
     w->stored = arena_dup(w->arena, in->framing ? p1_in_head(&in->split) : in->framed.stored);
-    w->mta->counters.quarantined++;
+    w->root->counters->quarantined++;
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_APDU_SYNTAX,
               EV_STR("mts-id", w->mts_id ? w->mts_id : "-"), EV_STR("connector", w->source),
               EV_INT("offset", at), EV_STR("detail", why));
@@ -348,7 +348,7 @@ static int drop_duplicate(struct mta_in *in, struct mta_work *w)
         store_drop_chunks(w->txn, in->object_id);
     if (w->resent_for) /* there was an event for each recipient */
         return X4_OK;
-    in->mta->counters.duplicates++;
+    w->root->counters->duplicates++;
     LOG_EVENT(in->mta->log, mta_wall(in->mta), EVENT_DUPLICATE_DROPPED,
               EV_STR("mts-id", w->mts_id ? w->mts_id : "-"), EV_STR("connector", w->source));
     return X4_OK;
@@ -370,7 +370,7 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
         return w->error;
     store_claim_digest(w->txn, slice_make(w->digest, sizeof(w->digest)),
                        w->arrival_ms + in->mta->settings->duplicate_ms);
-    in->mta->counters.received++;
+    w->root->counters->received++;
     if (in->decoding.code)
         return salvage(in, w, &in->decoding);
     take_over(in, w);
@@ -384,7 +384,7 @@ static int decide_submitted(struct mta_in *in, struct mta_work *w)
     if (error)
         return error;
     w->next_history.composed = in->composed;
-    in->mta->counters.submitted++;
+    w->root->counters->submitted++;
     take_over(in, w);
     mta_archive_submission(w, in->user);
     return X4_OK;
@@ -408,6 +408,17 @@ static int take_checksum(struct mta_in *in, struct mta_work *w)
     return slice_present(w->next_history.checksum) ? X4_OK : X4_ENOMEM;
 }
 
+/* What an earlier decision has logged cannot be taken back, and counters must never fall. */
+static void forget_decision(struct mta_in *in, struct mta_work *w)
+{
+    if (in->taken)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DECIDED_ANEW, EV_STR("mts-id", w->mts_id));
+    in->taken = false;
+    in->counted = (struct mta_counters){.received = 0};
+    if (may_decide_again(in))
+        w->counters = &in->counted;
+}
+
 static int begin_decision(struct mta_in *in, struct mta_work *w)
 {
     w->source = in->source;
@@ -415,27 +426,20 @@ static int begin_decision(struct mta_in *in, struct mta_work *w)
     w->arrival_ms = mta_wall(in->mta);
     w->content_len = in->content_len;
     w->is_hasty = in->decisions++ == 0;
+    forget_decision(in, w);
     if ((w->is_hasty && end_digests(in)) || take_checksum(in, w))
         return X4_ENOMEM;
     return in->submission ? decide_submitted(in, w) : decide_received(in, w);
 }
 
-static void decide_again(struct mta_in *in)
-{
-    if (in->submission)
-        in->mta->counters.submitted -= in->taken;
-    else
-        in->mta->counters.received -= in->taken;
-    in->taken = false;
-    mta_in_finish(in);
-}
-
 bool mta_in_retry(struct mta_in *in, int result)
 {
     if (result == X4_EEXIST && !in->mta->hurried) {
-        decide_again(in);
+        mta_in_finish(in);
         return true;
     }
+    if (result == X4_OK)
+        mta_add_counted(&in->mta->counters, &in->counted);
     in->pending = NULL;
     in_free(in);
     return false;
@@ -453,7 +457,7 @@ void mta_in_unpark(struct mta *mta)
         struct mta_in *in = LIST_ITEM(mta->parked.next, struct mta_in, link);
 
         list_remove(&in->link);
-        decide_again(in);
+        mta_in_finish(in);
     }
 }
 
@@ -477,7 +481,7 @@ static void commit(struct mta_in *in, int error)
             return;
         }
         if (error == X4_EEXIST && in->taken && may_decide_again(in)) { /* mta_claim_insist() */
-            decide_again(in);
+            mta_in_finish(in);
             return;
         }
         mta_pending_fail(in->pending, error); /* mta_in_end() never calls back itself */

@@ -179,7 +179,7 @@ bool mta_list_end_hidden_loop(struct mta_work *w, uint32_t recipient,
     if (w->kind != STORE_MESSAGE || !*w->source || mta_work_is_expanded(w) ||
         !mta_claim_is_stored(w, &way) || !mta_claim_add(w, &looped))
         return false;
-    w->mta->counters.loops++;
+    w->root->counters->loops++;
     mta_work_give_up(
         w,
         &(struct mts_outcome){

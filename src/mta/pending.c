@@ -86,6 +86,19 @@ static void undo(struct mta_pending *p, int result)
     mta_free_items(&p->items);
 }
 
+void mta_add_counted(struct mta_counters *sum, const struct mta_counters *c)
+{
+    sum->received += c->received;
+    sum->submitted += c->submitted;
+    sum->delivered += c->delivered;
+    sum->reports_made += c->reports_made;
+    sum->non_delivered += c->non_delivered;
+    sum->duplicates += c->duplicates;
+    sum->quarantined += c->quarantined;
+    sum->loops += c->loops;
+    sum->dead_letters += c->dead_letters;
+}
+
 /* True: the pending work goes on with another transaction. */
 static bool settle_with_others(struct mta_pending *p, int result)
 {

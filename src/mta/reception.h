@@ -27,6 +27,7 @@ struct mta_in {
     struct mta_digest *digest;
     uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
     unsigned decisions;                                      /* that have begun */
+    struct mta_counters counted;                             /* by one that may not be the last */
     int64_t object_id;
     struct buf chunk;     /* content that the store does not have yet */
     uint32_t chunks;      /* given to the store */

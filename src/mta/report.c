@@ -190,7 +190,7 @@ static void place(struct mta_work *subject, const struct mts_report_params *p,
         mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max);
 
     mta_derive_put(subject, report, with_content);
-    mta->counters.reports_made++;
+    subject->root->counters->reports_made++;
     tell(subject, p, which, report);
     mta_track_report_made(report);
     if (!mta_decide_report(report))

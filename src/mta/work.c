@@ -26,6 +26,7 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     w->source = "";
     w->from_other_md = true;
     w->root = w;
+    w->counters = &mta->counters;
     list_init(&w->items);
     list_init(&w->tasks);
     w->arena = &w->memory;
@@ -193,7 +194,7 @@ void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
 
     mta_work_outcome(w, failure);
     mta_work_end_redirections(w, recipient);
-    w->mta->counters.non_delivered++;
+    w->root->counters->non_delivered++;
     mta_track_failed(w, failure);
     LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
               EV_INT("recipient", mta_work_recipient_number(w, recipient)),

@@ -112,7 +112,8 @@ struct mta_work {
     int error;                       /* the first one; then the work must not be committed */
 
     /* derived objects (derive.h) */
-    struct mta_work *root; /* owns the transaction and its claims; may be this work */
+    struct mta_work *root;         /* owns the transaction and its claims; may be this work */
+    struct mta_counters *counters; /* of the root: the MTA's, unless it may be decided anew */
     struct list tasks;
     unsigned lists_passed;    /* by a report, in this transaction */
     size_t derived_octets;    /* of the root: all envelopes of further messages */
@@ -219,6 +220,8 @@ void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
 int mta_work_replace(struct mta_work **work, struct mta_done done);
 /* The same after its tasks and reports, which are done in portions. */
 int mta_work_conclude(struct mta_work **work, struct mta_done done);
+/* Adds those counters that a decision can change. */
+void mta_add_counted(struct mta_counters *sum, const struct mta_counters *c);
 /* The same after step has returned true. */
 int mta_work_conclude_by(struct mta_work **work, bool (*step)(struct mta_work *work),
                          struct mta_done done);

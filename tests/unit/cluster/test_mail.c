@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One set of mailboxes: nothing is missed or doubled, whichever nodes a client uses. */
 #include "cluster/merge.h"
+#include "mta/mail.h"
 #include "trio.h"
 
 #include <setjmp.h>
@@ -87,6 +88,7 @@ static void test_polling_finds_an_entry_that_was_overtaken(void **state)
 static void test_who_loses_the_last_place_gets_a_report(void **state)
 {
     int begun[2 * NODES];
+    uint64_t submitted = 0, delivered = 0, refused = 0;
 
     (void)state;
     set("{'quota':2}");
@@ -97,6 +99,14 @@ static void test_who_loses_the_last_place_gets_a_report(void **state)
         mts_id(begun[i]);
     assert_int_equal(count("message"), 2);
     assert_int_equal(count("report"), 4);
+    for (int i = 0; i < NODES; i++) {
+        submitted += mta_counters(nodes[i].mta)->submitted;
+        delivered += mta_counters(nodes[i].mta)->delivered;
+        refused += mta_counters(nodes[i].mta)->non_delivered;
+    }
+    assert_int_equal(submitted, 6);
+    assert_int_equal(delivered, 2);
+    assert_int_equal(refused, 4);
 }
 
 static void test_a_key_at_all_nodes_at_once(void **state)
@@ -203,6 +213,39 @@ static void test_a_rule_goes_on_when_the_database_is_back(void **state)
     ask(2, TEXT("POST " BOX "/%s/receipt", first_entry()), NULL, 409);
 }
 
+static bool next_is_gone;
+
+int real_read(struct mta_mail *mail, struct store *store, int64_t id,
+              size_t *octets) __asm__("__real_mta_mail_read");
+int late_read(struct mta_mail *mail, struct store *store, int64_t id,
+              size_t *octets) __asm__("__wrap_mta_mail_read");
+
+int late_read(struct mta_mail *mail, struct store *store, int64_t id, size_t *octets)
+{
+    if (next_is_gone)
+        id = INT64_MAX;
+    next_is_gone = false;
+    return real_read(mail, store, id, octets);
+}
+
+static void test_a_search_skips_what_expires_meanwhile(void **state)
+{
+    static const char *const searches[] = {"GET /v1/archive", "GET /v1/archive?filter=from:Ann"};
+
+    (void)state;
+    ask(0, "PATCH /v1/objects" SITE "/cn=Configuration/cn=Servers/cn=S", "{'archive':true}", 200);
+    mts_id(begin(0, NULL, "one"));
+    mts_id(begin(0, NULL, "two"));
+    for (int i = 0; i < 2; i++) {
+        json_t *all = json_object_get(ask(1, searches[i], NULL, 200), "items");
+
+        assert_int_equal(json_array_size(all), 4);
+        json_array_remove(all, 0);
+        next_is_gone = true;
+        assert_true(json_equal(json_object_get(ask(1, searches[i], NULL, 200), "items"), all));
+    }
+}
+
 #define CASE(test) cmocka_unit_test_setup_teardown(test, trio_start, trio_end)
 
 int main(void)
@@ -216,6 +259,7 @@ int main(void)
         CASE(test_deletions_at_once_succeed_and_notify_once),
         CASE(test_two_nodes_confirm_once),
         CASE(test_a_rule_goes_on_when_the_database_is_back),
+        CASE(test_a_search_skips_what_expires_meanwhile),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

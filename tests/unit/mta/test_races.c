@@ -43,6 +43,9 @@ static bool race(const char *to, int read)
     bench_settle(a);
     assert_int_equal(a->result, X4_OK);
     assert_int_equal(bench_entries(b, BOX_ANN), 1);
+    if (bench_has_event(a, 20031) && bench_has_event(b, 20031)) /* "delivered": one revokes it */
+        assert_true(bench_has_event(a, 20670) != bench_has_event(b, 20670));
+    assert_int_equal(mta_counters(a->mta)->delivered + mta_counters(b->mta)->delivered, 1);
     bench_free(&a);
     bench_free(&b);
     memory_database_free(&db);
