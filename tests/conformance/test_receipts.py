@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """Receipt and non-receipt notifications (X.420 8), and replies, as a tester gets them."""
+import contextlib
 import re
+import signal
+import socket
 import time
+import urllib.parse
 
 import pytest
 from harness.apdu import To, extension, extensions, orname, utc
 from harness.api import Api
 from harness.ber import bits, decode, ia5, integer, printable, tlv
-from harness.mta import wait_for
+from harness.mta import HANGS, wait_for
 from harness.received import Received, address, flags, number, seconds, text
 from harness.tester import ipm
 
@@ -170,6 +174,36 @@ def test_non_receipt(bed):
     long = ipm(tlv(0xa0, tlv(0x31), ia5('x' * 70000)), heading=[field(TO, (ann, NRN_AND_RETURN))])
     [returned] = deleted(long)
     assert returned.child(0x81).number() == 3 and returned.child(0xa3).value == decode(long)[0].value
+
+
+def at_once(mta, method, path, count):
+    """The statuses of requests that x400d finds waiting together."""
+    with contextlib.ExitStack() as stack:
+        clients = [stack.enter_context(socket.socket(socket.AF_UNIX)) for _ in range(count)]
+        mta.process.send_signal(signal.SIGSTOP)
+        try:
+            for client in clients:
+                client.settimeout(HANGS)
+                client.connect(str(mta.socket))
+                client.sendall(f'{method} {urllib.parse.quote(path)} HTTP/1.0\r\n\r\n'.encode())
+        finally:
+            mta.process.send_signal(signal.SIGCONT)
+        return [int(client.recv(4096).split()[1]) for client in clients]
+
+
+@element('Receipts')
+def test_deletions_at_once_notify_once(bed):
+    def overlap():
+        one.send([ann], content=asking(ann))
+        [entry] = bed.iut.entries('ann')
+        statuses = at_once(bed.iut, 'DELETE', f'/v1/mailboxes{bed.here.mailbox("ann")}/{entry["id"]}', 4)
+        assert set(statuses) <= {200, 404} and not bed.iut.entries('ann')
+        [got] = notifications(bed)
+        assert got.non_receipt
+        return statuses.count(200) > 1
+
+    one, ann = start(bed, **{'non-receipts': True}), bed.user('ann')
+    wait_for(overlap, 'a deletion begins before another is stored')
 
 
 @element('Receipts')
