@@ -460,12 +460,9 @@ static void inquire(struct cluster *cl, json_t *request, struct admin_reply *rep
 /* A database that is locked, or waits for its standby, can still be read. */
 static bool is_hopeless(const struct cluster *cl, const char *method, const char *route)
 {
-    struct io *io = mta_io(cl->mta);
-    const int64_t lease = store_lease(mta_store(cl->mta));
-    const bool commits_hang = lease != INT64_MIN && lease < io->ops->now(io) - SETTLE_MS;
-
     return is_cut_off(cl) && cluster_needs_store(method, route) &&
-           ((commits_hang && strcmp(method, "GET") != 0) || !control_store_answers(cl->control));
+           ((strcmp(method, "GET") != 0 && control_commits_wait(cl->control)) ||
+            !control_store_answers(cl->control));
 }
 
 static bool divert(void *ctx, const char *method, const char *route, struct admin_reply *reply)

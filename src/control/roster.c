@@ -6,6 +6,7 @@
 #include "control/census.h"
 #include "control/reload.h"
 #include "mta/home.h"
+#include "store/database.h"
 #include "store/shared.h"
 
 #include <stdlib.h>
@@ -44,6 +45,21 @@ bool control_store_answers(const struct control *c)
     int64_t version;
 
     return !c->roster || store_directory_version(control_store(c), &version) == X4_OK;
+}
+
+bool control_commits_wait(const struct control *c)
+{
+    enum { PATIENCE_MS = 5000 }; /* while no cause is known */
+    struct io *io = mta_io(c->p.mta);
+    const int64_t lease = store_lease(control_store(c));
+
+    if (mta_node_state(c->p.mta) < MTA_NODE_FROZEN)
+        return false;
+    for (enum database_condition i = 0; i < DATABASE_FIRST_WARNING; i++) {
+        if (store_has_condition(control_store(c), i, NULL, 0))
+            return true;
+    }
+    return lease != INT64_MIN && lease < io->ops->now(io) - PATIENCE_MS;
 }
 
 bool roster_is_silent(const struct control *c, const struct roster_node *node)

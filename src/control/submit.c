@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/once.h"
+#include "control/roster.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -142,6 +143,8 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
     s->timer = s->io->ops->timer_new(s->io, go_on, s);
     if (!s->envelope || !s->timer)
         error = X4_ENOMEM;
+    if (!error && control_commits_wait(c))
+        error = X4_ELOST;
     if (!error)
         error = mta_has_room(c->p.mta) ? read_on(s) : X4_EFULL;
     while (!error && !s->is_long && s->envelope)

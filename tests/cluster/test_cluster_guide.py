@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of docs/cluster.md as they stand, on one machine without a network that is both db1 and ex1. It
-has systemd, the installed programs, and Debian's PostgreSQL and keepalived. tools/prove-fresh gives it the files
-of a fresh Debian with our packages instead."""
+"""The commands of docs/cluster.md as they stand, on one machine without a network that is both db1 and ex1.
+It has systemd, the installed programs, and Debian's PostgreSQL and keepalived. tools/prove-fresh gives it
+the files of a fresh Debian with our packages instead."""
 import os
 import pathlib
 import re
@@ -62,7 +62,8 @@ def follow(machine, examples):
     machine.write('/tmp/node-lines', re.search(r'```yaml\n(.*?)```', GUIDE, re.S)[1])
     for step in BEFORE, database + 'cp db-ca.pem /tmp', nodes, addresses:
         shell(step)
-    wait_for(lambda: 'VRRP_Script(ready) succeeded' in shell('journalctl -u keepalived'), 'the check', every=0.5)
+    wait_for(lambda: 'VRRP_Script(ready) succeeded' in shell('journalctl -u keepalived'), 'the check',
+             every=0.5)
     wait_for(lambda: '192.0.2.13' in shell('ip -brief address'), 'the node has its addresses', every=0.5)
 
     shell('chown root /etc/x400d/pgpass')

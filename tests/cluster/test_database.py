@@ -12,11 +12,11 @@ from harness import postgresql
 from harness.api import Api
 from harness.disk import MIB, Disk
 from harness.form import Form
-from harness.lab import FENCED, FROZEN, GONE, HOSTS, TEMPORARY, Active
+from harness.lab import FENCED, FROZEN, GONE, HOSTS, NO_ANSWER, TEMPORARY, Active
 from harness.mta import wait_for
 from harness.traffic import BUSY
 
-NO_ROOM, FULL, FAILS, CANNOT_START = 9411, 20052, 20054, 20059
+NO_ROOM, REFUSED_FOR_NOW, FULL, FAILS, CANNOT_START = 9411, 20024, 20052, 20054, 20059
 UNREACHABLE, LOCKED, AWAITS_STANDBY, UNSAFE, OLD_SNAPSHOT = 20600, 20602, 20603, 20604, 20605
 UNKEPT, RECOVERED, SLOW, WRONG_SCHEMA = 20606, 20609, 20680, 20681
 CAUSES = NO_ROOM, FULL, FAILS, UNREACHABLE, LOCKED, AWAITS_STANDBY, OLD_SNAPSHOT, UNKEPT, SLOW, WRONG_SCHEMA
@@ -54,7 +54,8 @@ def altered(lab, change, back):
 
 def triggered(lab, when, action):
     return altered(
-        lab, f'CREATE FUNCTION public.ail() RETURNS TRIGGER LANGUAGE plpgsql AS $$BEGIN {action}; RETURN NULL; END$$;'
+        lab, f'CREATE FUNCTION public.ail() RETURNS TRIGGER LANGUAGE plpgsql'
+        f' AS $$BEGIN {action}; RETURN NULL; END$$;'
         f'CREATE TRIGGER ail BEFORE {when} EXECUTE FUNCTION ail()', 'DROP FUNCTION ail CASCADE')
 
 
@@ -101,7 +102,8 @@ def without_table(lab):
 
 @contextlib.contextmanager
 def without_column(lab):
-    with altered(lab, 'ALTER TABLE x400.nodes RENAME beat TO old', 'ALTER TABLE x400.nodes RENAME old TO beat'):
+    with altered(lab, 'ALTER TABLE x400.nodes RENAME beat TO old',
+                 'ALTER TABLE x400.nodes RENAME old TO beat'):
         yield WRONG_SCHEMA, 'beat'
 
 
@@ -111,15 +113,18 @@ def without_rights(lab):
         yield WRONG_SCHEMA, 'items'
 
 
-@pytest.mark.parametrize('trouble', [read_only, changed_password, locked, without_standby, restarted, without_table,
-                                     *Form.pick([], [without_column, without_rights])])
+@pytest.mark.parametrize('trouble', [read_only, changed_password, locked, without_standby, restarted,
+                                     without_table, *Form.pick([], [without_column, without_rights])])
 def test_trouble_is_told_once_and_heals(lab, form, trouble):
-    traffic = lab.traffic()
+    traffic, refused = lab.traffic(), form.pick([TEMPORARY, NO_ANSWER], [TEMPORARY])
     with trouble(lab) as (number, words):
         node = wait_told(lab, number, words)
         wait_for(lambda: BUSY in map(lab.knock, lab.nodes), 'binds are refused as busy')
         time.sleep(form.pick(0, 15))
         count_causes(lab)
+        if form.full or trouble is read_only:  # else a node that starts anew may be ready for a moment
+            wait_for(lambda: not node.is_ready(), 'it is frozen')
+            assert offer(lab, node) in refused and node.run('set', 'bob', 'display-name=B')[0] in refused
     with form.within(3, 'until all nodes are ready'):
         lab.wait_ready()
     traffic.flows()
@@ -164,7 +169,7 @@ def test_other_errors_are_told_once(lab, form):
     traffic = lab.traffic()
     with triggered(lab, 'INSERT ON x400.objects', "RAISE data_corrupted USING MESSAGE = 'invalid page'"):
         node = wait_told(lab, FAILS, 'invalid page')
-        assert offer(lab, node) == TEMPORARY
+        wait_for(lambda: lab.events(REFUSED_FOR_NOW), 'peers are told to try again')
         time.sleep(15)
     count_causes(lab)
     traffic.flows()
@@ -221,7 +226,7 @@ def test_start_says_what_is_wrong(cold, form):
             complains(node, words)
     cold.start(node)
     cold.database.sql("UPDATE x400.meta SET value = 99 WHERE name = 'schema'")
-    wait_for(lambda: 'schema 99' in str(node.events(WRONG_SCHEMA, CANNOT_START)), 'a running node tells it too')
+    wait_for(lambda: 'schema 99' in str(node.events(WRONG_SCHEMA, CANNOT_START)), 'a running node tells it')
     cold.end(node, signal.SIGTERM)
     complains(node, 'schema 99')
 
@@ -238,11 +243,12 @@ def test_any_encoding_will_do(cold, form):
         cold.use(f'd{number}')
         cold.start(first)
         first.ask('set', 'bob', f'display-name={name}')
-        first.ask('send', '--from', cold.place.user('ann'), '--to', cold.place.user('bob'), '--attach', octets)
+        first.ask('send', '--from', cold.place.user('ann'), '--to', cold.place.user('bob'),
+                  '--attach', octets)
         cold.start(second)
         assert name in str(second.ask('show', 'bob'))
-        wait_for(lambda: octets.read_bytes() in second.run('mailbox', 'export', 'bob', 'last', binary=True)[1],
-                 'the content is intact')
+        export = 'mailbox', 'export', 'bob', 'last'
+        wait_for(lambda: octets.read_bytes() in second.run(*export, binary=True)[1], 'the content is intact')
         for node in first, second:
             cold.end(node, signal.SIGKILL)
     assert not cold.events(FAILS, WRONG_SCHEMA)
@@ -262,7 +268,7 @@ def test_no_answer_shows_the_password_of_the_database(cold):
     search()
     with changed_password(cold) as (number, words):
         wait_told(cold, number, words)
-        paths = cold.form.pick(['/v1/status', '/v1/node', '/v1/cluster'], paths)  # others wait for the database
+        paths = cold.form.pick(['/v1/status', '/v1/node', '/v1/cluster'], paths)  # others may take long
         search()
     assert postgresql.PASSWORD not in cold.database.log.read_text()
 
