@@ -7,6 +7,7 @@
 #include "control/queue.h"
 
 #include "base/error.h"
+#include "mta/hold.h"
 #include "mta/home.h"
 
 #include <stdio.h>
@@ -241,6 +242,24 @@ static bool has_moved(const struct job *job, int64_t id)
            !(queue && mta_queue_is_loaded(queue));
 }
 
+/* The job does not follow an item to another home or through a restart, but this reason does. */
+static bool hold(const struct job *job, int64_t id, struct mta_done done)
+{
+    char reason[2 * CONTROL_TEXT];
+
+    snprintf(reason, sizeof(reason), "held for deletion by %s", job->user);
+    return mta_hold_for(control_mta(job->c), id, reason, done) == X4_OK;
+}
+
+static bool put_back(struct job *job, int64_t id, struct mta_done done)
+{
+    struct mta *mta = control_mta(job->c);
+
+    if (!mta_find_item(mta, id) && has_moved(job, id))
+        count_refusal(job, "its queue has moved to another node; it stays held until released");
+    return mta_undo_hold(mta, id, done) == X4_OK;
+}
+
 /* True: a callback follows. Nothing is done or counted if that stalls the MTA. */
 static bool treat(struct job *job, struct job_item *entry)
 {
@@ -250,18 +269,18 @@ static bool treat(struct job *job, struct job_item *entry)
     int error;
 
     if (job->state == JOB_HOLDING) {
-        entry->held =
-            item && item->place != MTA_PLACE_HELD && mta_hold(mta, entry->id, moved) == X4_OK;
+        entry->held = item && item->place != MTA_PLACE_HELD && hold(job, entry->id, moved);
         return entry->held;
     }
     if (job->state == JOB_UNDOING)
-        return entry->held && mta_undo_hold(mta, entry->id, moved) == X4_OK;
+        return entry->held && put_back(job, entry->id, moved);
     if (job->delay_ms && item && item->place != MTA_PLACE_HELD) { /* a later release prevails */
         count_refusal(job, "it was not held when the delay ended");
         return false;
     }
     if (!item && has_moved(job, entry->id)) {
         count_refusal(job, "its queue has moved to another node; repeat the order");
+        entry->held = false; /* or stopping would count it again */
         return false;
     }
     job->order.item = entry->id;

@@ -3,6 +3,7 @@
 #include "mta/track.h"
 
 #include "base/error.h"
+#include "mta/hold.h"
 #include "mta/quarantine.h"
 #include "mta/resend.h"
 #include "mta/terms.h"
@@ -32,10 +33,10 @@ static void track_order(struct mta *mta, struct store_txn *txn, const struct mta
 }
 
 static int save_state(struct mta *mta, struct mta_item *item, enum store_item_state state,
-                      struct mta_done done)
+                      const char *reason, struct mta_done done)
 {
     struct store_txn *txn;
-    int error = mta_item_rewrite(mta, item, state, NULL, &txn);
+    int error = mta_item_rewrite(mta, item, state, reason, &txn);
 
     if (error)
         return error;
@@ -46,11 +47,16 @@ static int save_state(struct mta *mta, struct mta_item *item, enum store_item_st
 
 int mta_hold(struct mta *mta, int64_t id, struct mta_done done)
 {
+    return mta_hold_for(mta, id, NULL, done);
+}
+
+int mta_hold_for(struct mta *mta, int64_t id, const char *reason, struct mta_done done)
+{
     struct mta_item *item;
     int error = find_movable(mta, id, &item);
 
     if (!error)
-        error = save_state(mta, item, STORE_HELD, done);
+        error = save_state(mta, item, STORE_HELD, reason, done);
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_HELD);
@@ -63,7 +69,7 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
     int error = X4_EAGAIN;
 
     if (item->place == MTA_PLACE_HELD)
-        error = save_state(mta, item, STORE_DEFERRED, done);
+        error = save_state(mta, item, STORE_DEFERRED, NULL, done);
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_WAITING);
@@ -85,7 +91,7 @@ int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
     item->attempts = 0;
     item->open_base = item->queue->open_failures;
     item->next_ms = 0;
-    error = save_state(mta, item, STORE_READY, done);
+    error = save_state(mta, item, STORE_READY, NULL, done);
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_READY);
@@ -104,7 +110,7 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
     if (item->queue == mta->deferred)
         return release_to_wait(mta, item, done);
     waits = item->next_ms > mta_wall(mta);
-    error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, done);
+    error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, NULL, done);
     if (error)
         return error;
     mta_queue_move(item, waits ? MTA_PLACE_WAITING : MTA_PLACE_READY);

@@ -502,6 +502,23 @@ static void test_a_job_tells_what_it_has_lost(void **state)
     refused = json_object_get(get(0, job), "refused");
     assert_number(refused, "its queue has moved to another node; repeat the order", 3);
     assert_number(refused, "its node no longer tells of this job; look at the queue", 3);
+    assert_number(get(0, "queue?state=held&filter=reason:deletion"), "total", 6);
+}
+
+static void test_a_stopped_job_tells_what_stays_held(void **state)
+{
+    const char *job = delete_all_soon();
+
+    (void)state;
+    ask(0, "POST /v1/node/drain?node=ex1", NULL, 200);
+    trio_advance(3000);
+    ask(0, TEXT("DELETE /v1/%s", job), NULL, 200);
+    trio_advance(100);
+    assert_number(json_object_get(get(0, job), "refused"),
+                  "its queue has moved to another node; it stays held until released", 3);
+    assert_number(ask(0, ORDERS, "{'action':'release','filter':'reason:deletion'}", 202), "of", 3);
+    assert_number(get(0, "queue?state=held"), "total", 0);
+    assert_number(get(0, "queue?filter=reason:deletion"), "total", 0);
 }
 
 static bool fail_at_order(void *ctx, const struct store_order *order)
@@ -604,6 +621,7 @@ int main(void)
         CASE(test_the_refusal_of_one_node_is_told),
         CASE(test_a_job_outlasts_an_outage),
         CASE(test_a_job_tells_what_it_has_lost),
+        CASE(test_a_stopped_job_tells_what_stays_held),
         CASE(test_a_draft_with_a_password_is_not_kept),
         CASE(test_metrics_add_up_and_show_a_dead_node_until_it_is_forgotten),
     };
