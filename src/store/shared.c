@@ -152,10 +152,16 @@ void sharing_handed(struct store *store, struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : INT64_MIN;
+    txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : WRITER_NO_BEAT;
     if (s->fenced || is_out_of_ids(store))
         txn->result = X4_EFENCED;
     fill_settle(txn, false);
+}
+
+static void renew_lease(struct sharing *s, int64_t from_ms)
+{
+    if (from_ms != WRITER_NO_BEAT && !s->fenced && from_ms + STORE_LEASE_MS > s->lease)
+        s->lease = from_ms + STORE_LEASE_MS;
 }
 
 /* The beat has moved at some time after the handing over; the completion may be much later. */
@@ -163,8 +169,8 @@ void sharing_ended(struct store *store, const struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    if (txn->result == X4_OK && txn->handed_ms != INT64_MIN && !s->fenced)
-        s->lease = txn->handed_ms + STORE_LEASE_MS;
+    if (txn->result == X4_OK)
+        renew_lease(s, txn->handed_ms);
     if (txn->result != X4_EFENCED || s->fenced)
         return;
     s->fenced = true;
@@ -187,9 +193,13 @@ void store_beat(struct store *store)
 {
     struct sharing *s = &store->sharing;
     struct store_txn *txn;
+    int64_t now;
 
-    if (!s->now || s->beating || s->fenced ||
-        store_lease(store) > s->now(s->now_ctx) + STORE_LEASE_MS - STORE_BEAT_MS)
+    if (!s->now || s->fenced)
+        return;
+    now = s->now(s->now_ctx);
+    renew_lease(s, writer_ask_beat(&store->main.writer, s->beating ? now : WRITER_NO_BEAT));
+    if (s->beating || store_lease(store) > now + STORE_LEASE_MS - STORE_BEAT_MS)
         return;
     txn = store_begin(store);
     s->beating = txn != NULL;

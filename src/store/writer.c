@@ -162,7 +162,7 @@ static bool fail_blamed(struct writer *w, const struct list *to, int error)
 }
 
 /* So many have failed together. A shared store looks for the cause by halves, because hundreds of
- * single commits would outlast the lease. */
+ * single commits would hold up all mail. */
 static void narrow(struct writer *w, const struct list *to, unsigned count, int error)
 {
     if (!w->engine->ops->shared) {
@@ -213,6 +213,30 @@ static void execute_stride(struct writer *w, struct list *group)
     }
 }
 
+/* Commits that fail do not move the beat, and the transaction that would waits behind them. */
+static void take_beat(struct writer *w)
+{
+    pthread_mutex_lock(&w->lock);
+    w->beating = w->beat_asked;
+    w->beat_asked = WRITER_NO_BEAT;
+    pthread_mutex_unlock(&w->lock);
+}
+
+static void execute_beat(struct writer *w)
+{
+    const int rc = commit_once(w, w->rest, w->rest);
+
+    if (w->lost)
+        return;
+    if (rc == X4_EIO)
+        fail_on_device(w, w->rest, w->rest);
+    pthread_mutex_lock(&w->lock);
+    if (!rc)
+        w->beat_made = w->beating;
+    pthread_mutex_unlock(&w->lock);
+    w->beating = WRITER_NO_BEAT;
+}
+
 /* Executes the group as one transaction of the engine, with one flush for all. If that fails,
  * nothing of it is stored, and it is executed in parts, so that one failing transaction does not
  * affect the others. After a lost line the next call goes on where this one stopped. */
@@ -225,9 +249,15 @@ static void execute_group(struct writer *w, struct list *group)
         w->stride = GROUP_TXNS_MAX;
         w->suspects = 0;
     }
-    do
+    do {
+        if (w->beating != WRITER_NO_BEAT) {
+            execute_beat(w);
+            continue;
+        }
         execute_stride(w, group);
-    while (w->rest != group && !w->lost);
+        if (w->rest != group && !w->lost)
+            take_beat(w);
+    } while (w->rest != group && !w->lost);
     if (!w->lost)
         w->rest = NULL;
 }
@@ -416,6 +446,17 @@ void writer_insist(struct writer *w)
         give_up_line(w);
 }
 
+int64_t writer_ask_beat(struct writer *w, int64_t now_ms)
+{
+    int64_t made;
+
+    pthread_mutex_lock(&w->lock);
+    w->beat_asked = now_ms;
+    made = w->beat_made;
+    pthread_mutex_unlock(&w->lock);
+    return made;
+}
+
 void writer_trouble(struct writer *w, struct writer_fault *out)
 {
     pthread_mutex_lock(&w->lock);
@@ -442,6 +483,7 @@ int writer_start(struct writer *w, struct engine *engine, const struct store_par
         w->wake = params->wake;
         w->wake_ctx = params->wake_ctx;
     }
+    w->beating = w->beat_asked = w->beat_made = WRITER_NO_BEAT;
     list_init(&w->group);
     list_init(&w->queue);
     list_init(&w->ended);

@@ -19,6 +19,8 @@ enum {
     LINE_PATIENCE_MS = 5000, /* of writer_wait() with one */
 };
 
+#define WRITER_NO_BEAT INT64_MIN
+
 /* The last failure that concerns more than one caller. */
 struct writer_fault {
     int error;
@@ -37,7 +39,8 @@ struct writer {
     unsigned suspects; /* among so many from there on, one fails; 0: not known */
     bool lost;         /* the fate of that commit is unknown */
     bool loss_told;
-    int out;                  /* X4_EFENCED or X4_ELOST: all transactions end with it */
+    int64_t beating; /* the beat_asked that is being committed; it stays while the line is lost */
+    int out;         /* X4_EFENCED or X4_ELOST: all transactions end with it */
     pthread_mutex_t lock;     /* guards what is below */
     pthread_cond_t work;      /* the queue is not empty, or stop */
     pthread_cond_t news;      /* ended is not empty */
@@ -51,6 +54,7 @@ struct writer {
     struct writer_fault fault;
     struct writer_fault trouble; /* error of the last commit if the disk caused it; else error 0 */
     int upkeep_error;            /* already reported, so that a full disk is reported once */
+    int64_t beat_asked, beat_made; /* see writer_ask_beat() */
     bool upkeep_due;
     bool stop;
 };
@@ -66,6 +70,9 @@ void writer_run(struct writer *w);
 void writer_insist(struct writer *w);
 /* Threaded: waits until a transaction has ended, if need be by giving up a lost line. */
 void writer_wait(struct writer *w);
+/* Shared: asks for an empty commit between the parts of a failing group; WRITER_NO_BEAT withdraws
+ * that. Returns the last now_ms after which one has succeeded, or WRITER_NO_BEAT. */
+int64_t writer_ask_beat(struct writer *w, int64_t now_ms);
 /* Copies w->trouble. */
 void writer_trouble(struct writer *w, struct writer_fault *out);
 /* Moves all ended transactions to the end of the list, and returns a fault (error 0: none). */

@@ -5,6 +5,7 @@
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
 #include "shared_cases.h"
+#include "store/front.h"
 
 #include <sched.h>
 
@@ -90,6 +91,101 @@ static void a_line_that_was_given_up_stays_so(void **state)
     destroy();
 }
 
+/* An engine whose failures take a round of the event loop each. */
+static struct slow_engine {
+    struct store *store;
+    const struct engine_ops *real;
+    int64_t now, beat_at;
+    int beats, settlings;
+    bool lapsed, unfounded;
+} slow;
+
+static int64_t slow_clock(void *ctx)
+{
+    (void)ctx;
+    return slow.now;
+}
+
+static void slow_rollback(struct engine *engine)
+{
+    slow.real->rollback(engine);
+    slow.now += STORE_LOOK_MS;
+    store_beat(slow.store);
+    slow.lapsed |= store_lease(slow.store) <= slow.now;
+    slow.unfounded |= store_lease(slow.store) > slow.beat_at + STORE_LEASE_MS;
+}
+
+static int slow_commit(struct engine *engine)
+{
+    const int rc = slow.real->commit(engine);
+
+    if (!rc)
+        slow.beat_at = slow.now;
+    return rc;
+}
+
+/* The line breaks at the third beat. The second attempt to settle finds that stored. */
+static int slow_begin(struct engine *engine)
+{
+    const bool is_beat = slow.store->main.writer.beating != WRITER_NO_BEAT;
+
+    return is_beat && ++slow.beats == 3 ? X4_ELOST : slow.real->begin(engine);
+}
+
+static int slow_settle(struct engine *engine, bool *committed)
+{
+    (void)engine;
+    *committed = ++slow.settlings == 2;
+    if (*committed)
+        slow.beat_at = slow.now;
+    return *committed ? X4_OK : X4_ELOST;
+}
+
+static void count_missing(void *count, int result)
+{
+    *(int *)count += result == X4_ENOTFOUND;
+}
+
+static void a_run_of_failures_does_not_cost_the_lease(void **state)
+{
+    enum { MANY = 40 };
+    struct engine_shared_ops shared;
+    struct engine_ops ops;
+    struct fixture f;
+    int missing = 0;
+
+    (void)state;
+    db = memory_database_new();
+    fixture_open(&f, memory_database_engine(db), false);
+    slow = (struct slow_engine){f.store, f.store->engine->ops};
+    ops = *slow.real;
+    shared = *ops.shared;
+    shared.settle_line = slow_settle;
+    ops.shared = &shared;
+    ops.begin = slow_begin;
+    ops.commit = slow_commit;
+    ops.rollback = slow_rollback;
+    f.store->engine->ops = &ops;
+    store_set_clock(f.store, slow_clock, NULL);
+    COMMIT_OK(&f, (void)txn);
+    for (int i = 0; i < MANY; i++) {
+        struct store_txn *txn = store_begin(f.store);
+
+        store_end_item(txn, 1, 1);
+        store_commit(&txn, count_missing, &missing);
+    }
+    store_dispatch(f.store);
+    store_flush(f.store);
+    f.store->engine->ops = slow.real;
+    assert_int_equal(missing, MANY); /* none has got the outcome of a beat */
+    assert_false(slow.lapsed);
+    assert_false(slow.unfounded);
+    assert_int_equal(slow.settlings, 2);
+    assert_true(store_lease(f.store) > slow.now);
+    fixture_close(&f);
+    destroy();
+}
+
 static void a_store_of_one_node_needs_no_lease(void **state)
 {
     struct fixture f;
@@ -111,6 +207,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_commit_whose_line_breaks_is_stored_once),
         cmocka_unit_test(a_line_that_was_given_up_stays_so),
+        cmocka_unit_test(a_run_of_failures_does_not_cost_the_lease),
         cmocka_unit_test(a_store_of_one_node_needs_no_lease),
     };
     int failed = run_shared_cases(&(struct shared_engine){"memory", create, destroy});
