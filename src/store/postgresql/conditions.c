@@ -90,6 +90,12 @@ static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, i
     pthread_mutex_unlock(&e->exchange.lock);
 }
 
+void pg_note_turn(struct engine_pg *e, int waited_ms)
+{
+    note_wait(e, &e->exchange.slow_commit_ms, "commits wait for those of other nodes, and",
+              waited_ms);
+}
+
 static void observe(void *engine, const struct pg_line *line, int result)
 {
     struct engine_pg *e = engine;

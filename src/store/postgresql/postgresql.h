@@ -26,6 +26,7 @@ struct pg_writer {
     _Atomic int64_t touched[PG_TOUCHED]; /* by object: the beat of its last change */
     int64_t numbered_ms;
     int64_t locked_ms; /* since when a lock is in the way; 0: none is */
+    bool takes_turns;  /* all that time, only commits of other nodes had locks */
     union pg_value expire[PG_VALUES_MAX];
     bool expiring;
     /* of the group under way */
@@ -146,6 +147,7 @@ void pg_sleep(struct pg_thread *thread, int ms);
 void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
 bool pg_condition(struct engine *engine, enum database_condition condition, char *text,
                   size_t size);
+void pg_note_turn(struct engine_pg *e, int waited_ms); /* a commit has waited for other nodes */
 void pg_pass_conditions(struct engine_pg *e);
 /* After pg_open(), whatever its result. From then on the line's failures become conditions. */
 void pg_note_opening(struct engine_pg *e, enum pg_role role, struct pg_line *line);

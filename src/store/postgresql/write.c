@@ -326,16 +326,41 @@ int pg_forgotten(struct engine_pg *e, struct pg_line *line)
     return pg_fail(line, X4_EFENCED, "the database has lost commits");
 }
 
-static void note_lock(struct engine_pg *e, bool in_the_way)
+/* Are all locks that can stop a writer those of nodes' transactions younger than LOCKED_MS? */
+static bool only_nodes_lock(struct pg_line *line)
 {
-    const int64_t now = pg_now_ms();
+    static const struct pg_statement ask = {
+        "i", "SELECT NOT EXISTS (SELECT FROM pg_locks LEFT JOIN pg_stat_activity USING (pid)"
+             " WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+             " AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock')"
+             " AND (pid IS NULL OR usename IS NOT NULL AND (application_name NOT LIKE 'x400d %'"
+             "  OR xact_start < now() - $1 * INTERVAL '1 ms')))"};
+    int64_t only;
 
-    if (!in_the_way || !e->writer.locked_ms)
-        e->writer.locked_ms = in_the_way ? now : 0;
+    return !pg_run_int(line, &ask, PG_VALUES({LOCKED_MS}), &only) && only;
+}
+
+/* Nodes that take turns at a mailbox are slow: there is no session that an operator should end. */
+static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
+{
+    struct pg_writer *w = &e->writer;
+    int64_t waited_ms;
+    bool stays;
+
+    if (in_the_way && !w->locked_ms) {
+        w->locked_ms = began_ms;
+        w->takes_turns = !w->takes_node;
+    }
+    waited_ms = w->locked_ms ? pg_now_ms() - w->locked_ms : 0;
+    stays = in_the_way && waited_ms > LOCKED_MS;
+    if (in_the_way)
+        w->takes_turns = w->takes_turns && only_nodes_lock(&w->line);
+    else
+        w->locked_ms = 0;
+    if (w->takes_turns && (stays || !in_the_way))
+        pg_note_turn(e, (int)waited_ms);
     pg_set_condition(e, DATABASE_LOCKED,
-                     in_the_way && now - e->writer.locked_ms > LOCKED_MS
-                         ? "another session holds a lock"
-                         : NULL);
+                     stays && !w->takes_turns ? "another session holds a lock" : NULL);
 }
 
 /* A lock that stays counts as a lost line: the group waits, and settling shows the other nodes that
@@ -344,6 +369,7 @@ int pg_commit_group(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
     struct pg_writer *w = &e->writer;
+    const int64_t began_ms = pg_now_ms();
     int rc;
 
     number_events(e);
@@ -352,7 +378,7 @@ int pg_commit_group(struct engine *engine)
         (void)pg_end_stalled(&w->line);
         rc = run_group(w, engine->epoch);
     }
-    note_lock(e, rc == X4_ETIMEOUT);
+    note_lock(e, rc == X4_ETIMEOUT, began_ms);
     if (rc == X4_ETIMEOUT)
         return pg_fail(&w->line, w->takes_node ? X4_EBUSY : X4_ELOST,
                        "another session holds a lock");

@@ -203,6 +203,29 @@ static void a_foreign_lock_is_waited_for_with_signs_of_life(void **state)
     assert_int_equal(server_sql("SELECT COUNT(*) FROM track"), 1);
 }
 
+/* No single statement of ours takes long, as each gives up the lock after 200 ms. */
+static void waiting_for_the_commits_of_others_is_told_as_slow(void **state)
+{
+    const struct store_delivery row = {0, 1, .mailbox = SLICE_LIT("box")};
+    PGconn *other = PQconnectdb(server_address());
+
+    (void)state;
+    COMMIT_OK(a, put_messages(txn, 1, 1); store_deliver(txn, &row, 0));
+    PQclear(PQexec(other, "SET application_name = 'x400d writer b'"));
+    for (int turn = 0; turn < 6 && !begun[DATABASE_SLOW]; turn++) {
+        PQsendQuery(other, "UPDATE x400.meta SET value = value + 1 WHERE name LIKE 'counter %';"
+                           "SELECT pg_sleep(0.8)");
+        AWAIT(server_sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'") ||
+              (PQconsumeInput(other) && !PQisBusy(other)));
+        COMMIT_OK(a, store_deliver(txn, &row, 0));
+        PQclear(PQexec(other, "")); /* drops the results */
+        store_dispatch(a->store);
+    }
+    PQfinish(other);
+    assert_int_equal(begun[DATABASE_SLOW], 1);
+    assert_int_equal(begun[DATABASE_LOCKED], 0);
+}
+
 static void a_node_that_stalls_before_its_commit_is_taken(void **state)
 {
     struct pg_line *line;
@@ -527,6 +550,7 @@ int main(int argc, char **argv)
         ON_SERVER(lost_commits_end_the_node),
         ON_SERVER(an_event_loop_does_not_wait_for_a_silent_server),
         ON_SERVER(a_foreign_lock_is_waited_for_with_signs_of_life),
+        ON_SERVER(waiting_for_the_commits_of_others_is_told_as_slow),
         ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
         ON_SERVER(a_node_that_stalls_in_a_delivery_loses_the_mailbox),
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
