@@ -65,7 +65,8 @@ static void count_message(struct report_watch *w)
     struct track_message *m = &w->message;
     const int64_t submitted_ms = json_integer_value(json_object_get(m->json, "time-ms"));
 
-    if (m->awaits_report && submitted_ms >= w->begun_ms - WATCHED_MS) {
+    if (m->awaits_report && submitted_ms >= w->begun_ms - WATCHED_MS &&
+        !json_object_get(w->awaited, m->mts_id)) {
         json_object_set_new(w->awaited, m->mts_id, json_true());
         if (m->overdue_ms && (w->counting.count++ == 0 || m->overdue_ms < w->counting.since_ms))
             w->counting.since_ms = m->overdue_ms;
@@ -107,6 +108,8 @@ static void begin_round(struct report_watch *w)
     w->awaited = json_object();
     w->counting = (struct control_overdue){.count = 0};
     w->before = INT64_MAX;
+    free(w->previous); /* reading it may have failed */
+    w->previous = NULL;
     w->at_end = w->has_gaps = false;
     mta_io(w->c->p.mta)->ops->timer_set(w->timer, 0);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One MTA through the API of each of its nodes. */
+#include "admin/inner.h"
 #include "cluster/merge.h"
+#include "control/overdue.h"
 #include "mta/home.h"
 #include "network.h"
 #include "trio.h"
@@ -466,6 +468,82 @@ static void test_the_refusal_of_one_node_is_told(void **state)
                 "out their part");
 }
 
+static bool next_answer_is_cut;
+static admin_answer_fn *take_answer;
+
+bool real_perform(struct admin *admin, json_t *request, admin_answer_fn *done,
+                  void *ctx) __asm__("__real_admin_perform");
+bool watch_perform(struct admin *admin, json_t *request, admin_answer_fn *done,
+                   void *ctx) __asm__("__wrap_admin_perform");
+
+static void cut_answer(void *ctx, unsigned status, struct slice json)
+{
+    take_answer(ctx, status, slice_sub(json, 0, 1));
+}
+
+bool watch_perform(struct admin *admin, json_t *request, admin_answer_fn *done, void *ctx)
+{
+    const bool cut = next_answer_is_cut;
+
+    next_answer_is_cut = false;
+    if (cut)
+        take_answer = done;
+    return real_perform(admin, request, cut ? cut_answer : done, ctx);
+}
+
+static void test_a_view_without_any_answer_is_asked_for_again(void **state)
+{
+    (void)state;
+    trio_fault(0, MEMORY_OFFLINE);
+    trio_advance(1500);
+    next_answer_is_cut = true;
+    get(0, "associations");
+    assert_false(next_answer_is_cut);
+}
+
+static void test_changes_are_refused_while_commits_hang(void **state)
+{
+    (void)state;
+    for (int n = 0; n < NODES; n++)
+        nodes[n].is_slow = true;
+    trio_advance(7000);
+    ask(0, PATCH, "{'window-size':7}", 503);
+    get(0, "mailboxes" MAILBOX);
+    for (int n = 0; n < NODES; n++)
+        nodes[n].is_slow = false;
+    trio_advance(2000);
+    assert_number(ask(0, PATCH, "{'window-size':8}", 200), "revision", 2);
+}
+
+static size_t overdue_after_a_round(unsigned faults)
+{
+    for (int n = 0; n < NODES; n++)
+        trio_fault(n, faults);
+    trio_advance(31000);
+    control_overdue(nodes[0].control);
+    trio_advance(100);
+    return control_overdue(nodes[0].control).count;
+}
+
+static void test_a_report_stays_overdue_through_an_outage(void **state)
+{
+    struct store_txn *txn = store_begin(nodes[0].store);
+    struct store_track record = {
+        .time_ms = mta_wall(nodes[0].mta) - 3600000,
+        .mts_id = SLICE_LIT("[/PRMD=ACME/ADMD= /C=GB/;1]"),
+        .action = SLICE_LIT("submitted"),
+        .detail = SLICE_LIT("{\"recipients\":[\"bob\"],\"report-requests\":[0]}")};
+
+    (void)state;
+    store_put_track(txn, &record);
+    record.action = slice_str("transfer-out");
+    store_put_track(txn, &record);
+    store_commit(&txn, NULL, NULL);
+    assert_int_equal(overdue_after_a_round(0), 1);
+    assert_int_equal(overdue_after_a_round(MEMORY_OFFLINE), 1);
+    assert_int_equal(overdue_after_a_round(0), 1);
+}
+
 static const char *delete_all_soon(void)
 {
     fill();
@@ -619,6 +697,9 @@ int main(void)
         CASE(test_an_order_is_told_as_done_however_late_that_can_be_stored),
         CASE(test_a_wrong_clock_makes_no_order_late),
         CASE(test_the_refusal_of_one_node_is_told),
+        CASE(test_a_view_without_any_answer_is_asked_for_again),
+        CASE(test_changes_are_refused_while_commits_hang),
+        CASE(test_a_report_stays_overdue_through_an_outage),
         CASE(test_a_job_outlasts_an_outage),
         CASE(test_a_job_tells_what_it_has_lost),
         CASE(test_a_stopped_job_tells_what_stays_held),

@@ -143,6 +143,7 @@ int trio_start(void **state)
     for (int i = 0; i < NODES; i++) {
         snprintf(nodes[i].name, sizeof(nodes[i].name), "ex%d", i);
         snprintf(nodes[i].socket, sizeof(nodes[i].socket), "%s/%d", sockets, i);
+        nodes[i].is_slow = false;
         nodes[i].io = sim_host(net, TEXT("10.0.0.1%d", i));
         sim_host(net, TEXT("10.0.1.1%d", i));
         start(&nodes[i]);
