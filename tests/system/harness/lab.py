@@ -25,7 +25,7 @@ PORT = 102
 # An address that moves takes its connections away without a word.
 PEERS = {'server': {'answer-timeout': 5}, 'max-transfer-retries': 1000}
 GONE, FENCED, FROZEN, THAWED, SLOW = 20620, 20621, 20622, 20623, 20680
-BROKEN, DUPLICATE = 1294, 20030
+BROKEN, STARTED, DUPLICATE, RECOVERED = 1294, 9298, 20030, 20609
 ROUTINE = re.compile(r' info (271|272|20031|2002[01] .*to caller) ')
 NO_ANSWER, TEMPORARY, NOT_READY = 3, 6, 7  # exit statuses of x400ctl
 
@@ -187,17 +187,23 @@ class Lab(contextlib.ExitStack):
         """Transfers that the peers have dropped as duplicates."""
         return sum(len(peer.events(DUPLICATE)) for peer in self.peers)
 
+    def is_slow(self):
+        """Has a node that is up told that the database is slow, and not yet the end of it?"""
+        told = ([event['number'] for event in node.events(STARTED, SLOW, RECOVERED)
+                 if event['number'] != RECOVERED or 'no longer slow' in event['text']] for node in self.up)
+        return any(numbers[-1:] == [SLOW] for numbers in told)
+
     def undisturbed(self, step, signs=(GONE, FENCED, FROZEN)):
         """Runs step(). In the short form a failure does not count if a node was starved meanwhile, as
         these events or a temporary error show."""
         for _ in range(0 if self.form.full else 5):
-            before = len(self.events(*signs))
+            before, was_slow = len(self.events(*signs, SLOW)), self.is_slow()  # which hides freezes
             self.wait_ready()
             try:
                 return step()
             except (AssertionError, CtlError, OSError, P1Error) as error:
                 self.wait_ready()
-                starved = len(self.events(*signs)) > before or self.events(SLOW)  # which hides freezes
+                starved = was_slow or len(self.events(*signs, SLOW)) > before
                 if not starved and getattr(error, 'code', 0) != TEMPORARY:
                     raise
         return step()
