@@ -37,6 +37,8 @@ static const struct ber_field history_fields[] = {
               0),
     BER_FIELD("traits", struct mta_history, traits, &ber_type_integer, BER_CONTEXT(22), BER_DEFAULT,
               0),
+    BER_FIELD("first-arrival", struct mta_history, first_arrival_ms, &ber_type_integer,
+              BER_CONTEXT(23), BER_DEFAULT, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the copies that connectors send, and handles failed transfers. */
 #include "mta/peer.h"
+#include "mta/resend.h"
 #include "mta/terms.h"
 #include "mta/track.h"
 #include "mta/unfit.h"
@@ -126,7 +127,7 @@ static int64_t released_at(const struct mta_work *w)
 
     if (w->recipients.history.released_ms.present)
         return w->recipients.history.released_ms.value;
-    return env ? mts_deferred_until(env, w->arrival_ms) : MTS_NO_TIME;
+    return env ? mts_deferred_until(env, mta_work_first_arrival(w)) : MTS_NO_TIME;
 }
 
 static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct mta_out *o)
@@ -136,7 +137,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
     bool made_here = *w->source == '\0';
     const struct mts_passage passage = {
         .own = peer->own,
-        .arrival_ms = w->arrival_ms,
+        .arrival_ms = mta_work_first_arrival(w),
         .deferred_ms = released_at(w),
         .attempted_domain = w->recipients.history.domain,
         .attempted_mta = w->recipients.history.mta,

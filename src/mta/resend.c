@@ -10,6 +10,10 @@
 
 #include "base/error.h"
 
+#include <stdio.h>
+
+#define ARRIVALS SLICE_LIT("arrival") /* notes, by MTS identifier */
+
 enum { MOST_RESENDS = 100 }; /* more are a fault of the peer */
 
 /* A digest of the APDU's digest and a word. */
@@ -86,6 +90,46 @@ static bool find_unreceived(struct mta_work *w)
     return any;
 }
 
+static bool take_arrival(void *history, const struct store_note *note)
+{
+    json_t *ms = json_loadb((const char *)note->json.p, note->json.len, JSON_DECODE_ANY, NULL);
+
+    ((struct mta_history *)history)->first_arrival_ms = json_integer_value(ms);
+    json_decref(ms);
+    return false;
+}
+
+static void find_first_arrival(struct mta_work *w)
+{
+    const struct slice id = slice_str(w->mts_id);
+    const struct store_note_range range = {.topic = ARRIVALS, .first = id, .last = id};
+    const int result = store_scan_notes(w->mta->store, &range, take_arrival, &w->next_history);
+
+    if (result && result != X4_ENOTFOUND && !w->error)
+        w->error = mta_read_result(w->mta, result);
+}
+
+int64_t mta_work_first_arrival(const struct mta_work *w)
+{
+    const int64_t first = w->recipients.history.first_arrival_ms;
+
+    return first ? first : w->arrival_ms;
+}
+
+void mta_work_keep_arrival(struct mta_work *w)
+{
+    char ms[sizeof("-9223372036854775808")];
+
+    if (!*w->source || !(w->replaced->in_doubt || w->recipients.history.first_arrival_ms))
+        return;
+    snprintf(ms, sizeof(ms), "%lld", (long long)mta_work_first_arrival(w));
+    store_put_note(
+        w->txn, &(struct store_note){.topic = ARRIVALS,
+                                     .key = slice_str(w->mts_id),
+                                     .until_ms = mta_wall(w->mta) + w->mta->settings->duplicate_ms,
+                                     .json = slice_str(ms)});
+}
+
 bool mta_work_accept_resend(struct mta_work *w)
 {
     uint8_t first[MTA_DIGEST];
@@ -94,6 +138,8 @@ bool mta_work_accept_resend(struct mta_work *w)
     if (find_last_resend(w) && (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
         make_next(w, w->digest, w->digest)) {
         w->next_history.resend_count++;
+        if (w->mts_id)
+            find_first_arrival(w);
         return true;
     }
     memcpy(w->digest, first, sizeof(first));
@@ -147,6 +193,7 @@ void mta_work_note_deleted(struct mta_work *w)
         note_deleted_unread(w);
         return;
     }
+    mta_work_keep_arrival(w);
     for (size_t i = 0; i < count; i++) {
         const struct mta_claim claim = mta_claim_for(
             w, w->kind == STORE_REPORT ? 0 : w->recipients.index[i], MTA_FACT_DELETED);

@@ -13,5 +13,10 @@ bool mta_work_was_returned(struct mta_work *work, uint32_t recipient);
 bool mta_work_resend_had_no_effect(const struct mta_work *work);
 /* Logs that this recipient is now delivered to or forwarded. */
 void mta_work_log_resend(struct mta_work *work, uint32_t recipient);
+/* The work's item ends unsent. If the next hop may have it all the same, a resend must get the same
+ * trace, so that it is known there by its octets. */
+void mta_work_keep_arrival(struct mta_work *work);
+/* The time of arrival for that trace. */
+int64_t mta_work_first_arrival(const struct mta_work *work);
 /* Claims that an operator deletes the item, so that a copy is accepted again. */
 void mta_work_note_deleted(struct mta_work *work);

@@ -23,17 +23,18 @@ struct mta_history {
     struct slice raw;
     struct ber_optint released_ms; /* when an operator released the deferred object */
     int64_t reroutes;
-    int64_t passage;        /* enum mta_passage */
-    struct mts_gdi *domain; /* of the next hop that failed last; NULL: none */
-    struct slice mta;       /* its name */
-    struct slice checksum;  /* of the content, see mta_digest_content(); absent: none */
-    int64_t resend_count;   /* how often the object was sent again and accepted, see resend.c */
-    struct slice apdu;      /* in quarantine: digest of the APDU */
-    int64_t form;           /* of the copy that the next hop may have, see mta_peer_form() */
-    int64_t terms;          /* by which the content is converted, see terms.h */
-    int64_t traits;         /* of the next hop, by which copies are made; see mta_peer_traits() */
-    bool composed;          /* by a user agent of this MTA */
-    struct ber_optint rank; /* enum mta_rank that an operator has given it */
+    int64_t passage;          /* enum mta_passage */
+    struct mts_gdi *domain;   /* of the next hop that failed last; NULL: none */
+    struct slice mta;         /* its name */
+    struct slice checksum;    /* of the content, see mta_digest_content(); absent: none */
+    int64_t resend_count;     /* how often the object was sent again and accepted, see resend.c */
+    int64_t first_arrival_ms; /* of such an object, if it ended in doubt; else 0 */
+    struct slice apdu;        /* in quarantine: digest of the APDU */
+    int64_t form;             /* of the copy that the next hop may have, see mta_peer_form() */
+    int64_t terms;            /* by which the content is converted, see terms.h */
+    int64_t traits;           /* of the next hop, by which copies are made; see mta_peer_traits() */
+    bool composed;            /* by a user agent of this MTA */
+    struct ber_optint rank;   /* enum mta_rank that an operator has given it */
 };
 
 struct mta_recipients {
