@@ -101,6 +101,7 @@ int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_fai
                   EV_STR("connector", item->queue->dn));
     w->is_ordered_back = why->ordered;
     mta_track_order(w, "returned", done.user);
+    mta_work_keep_arrival(w);
     return_work(w, why->reason, why->diagnostic, why->text);
     return mta_work_conclude(&w, done);
 }

@@ -120,7 +120,8 @@ void mta_work_keep_arrival(struct mta_work *w)
 {
     char ms[sizeof("-9223372036854775808")];
 
-    if (!*w->source || !(w->replaced->in_doubt || w->recipients.history.first_arrival_ms))
+    if (!*w->source || !w->mts_id ||
+        !(w->replaced->in_doubt || w->recipients.history.first_arrival_ms))
         return;
     snprintf(ms, sizeof(ms), "%lld", (long long)mta_work_first_arrival(w));
     store_put_note(

@@ -113,6 +113,36 @@ static void return_it(struct bench *b)
     bench_settle(b);
 }
 
+/* Berlin may have the first copy, and knows it only by its octets. */
+static void after_it_ended_in_doubt(void **state)
+{
+    const struct mta_failed unconfirmed = {.what = MTA_FAIL_ABANDON, .text = "crash"};
+    struct bench *b = *state;
+
+    for (int deleted = 0; deleted < 2; deleted++) {
+        const struct slice apdu = letter_to(b, EVA, NULL, CONTENT);
+        struct slice copy[2];
+
+        for (int i = 0; i < 2; i++) {
+            struct mta_out *out;
+
+            receive(b, apdu);
+            out = bench_open(b, TO_BERLIN, &(struct mta_peer){.same_domain = false});
+            assert_non_null(out);
+            copy[i] = bench_octets(b, out);
+            mta_out_failed(&out, &unconfirmed);
+            bench_restart(b);
+            if (deleted)
+                assert_int_equal(mta_delete(b->mta, only_item(b, TO_BERLIN), MTA_NO_CALLBACK),
+                                 X4_OK);
+            else
+                return_it(b);
+            bench_advance(b, HOUR_MS);
+        }
+        assert_true(slice_eq(copy[0], copy[1]));
+    }
+}
+
 static void after_it_was_returned(void **state)
 {
     struct bench *b = *state;
@@ -216,6 +246,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(when_the_mailbox_takes_it, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(over_another_connector, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(after_it_ended_in_doubt, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(after_it_was_deleted, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(after_it_was_returned, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(while_it_was_deferred, bench_setup, bench_teardown),
