@@ -226,9 +226,12 @@ void sim_ledger_submit(struct sim_world *w, struct sim_node *node, const struct 
     if (is_probe(l)) {
         control_probe(node->control, envelope, s->reply);
     } else {
-        s->handle = control_submit_begin(node->control, envelope, s->reply);
-        if (s->handle)
+        void *handle = control_submit_begin(node->control, envelope, s->reply);
+
+        if (handle) { /* else it is answered, and s is gone */
+            s->handle = handle;
             feed(s);
+        }
     }
     json_decref(envelope);
 }
