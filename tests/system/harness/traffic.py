@@ -94,7 +94,7 @@ class Traffic:
         due = time.monotonic() - random.uniform(0, interval)
         for names in itertools.cycle(recipients):
             yield self.compose(names)
-            due = due + interval if self.lab.form.full else max(due + interval / spared(), time.monotonic() - 1)
+            due = self.lab.form.pick(max(due + interval / spared(), time.monotonic() - 1), due + interval)
             if self.ending.wait(due - time.monotonic()):
                 return
 
