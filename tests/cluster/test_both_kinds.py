@@ -12,7 +12,7 @@ def test_kill(either, form):
     """Each time the node dies that has the long queue."""
     lab, count = either, form.pick(200, 100_000)
     waiting = lab.backlog(count)
-    traffic = lab.traffic()
+    traffic = lab.traffic(form.pick(1, 9) * ['peer2'])  # a paused connector opens a single association
     kills = form.pick(1, 30)
     for _ in range(kills):
         node = lab.home('peer1')

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A database that is full, slow, read-only, of another schema or encoding, or behind a wrong password."""
 import contextlib
+import http.client
 import os
 import shutil
 import signal
@@ -256,8 +257,14 @@ def test_any_encoding_will_do(cold, form):
 
 def test_no_answer_shows_the_password_of_the_database(cold):
     """The logs are searched after every test."""
+    def get(path):
+        try:
+            return api.exchange('GET', path, None, {}, {}).body
+        except http.client.IncompleteRead as error:  # a download breaks off without the database
+            return error.partial
+
     def search():
-        said = [api.exchange('GET', path, None, {}, {}).body for path in paths]
+        said = [get(path) for path in paths]
         said += [node.run('export', '--secrets'), node.events()]
         assert HOSTS['db1'] in str(said) and postgresql.PASSWORD not in str(said)
 

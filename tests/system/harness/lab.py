@@ -228,8 +228,8 @@ class Lab(contextlib.ExitStack):
             return str(error)
         return 'accepted'
 
-    def traffic(self):
-        made = Traffic(self, self.form.pick(30, 200))
+    def traffic(self, recipients=('peer1', 'peer2')):
+        made = Traffic(self, self.form.pick(30, 200), recipients)
         self.callback(made.abandon)
         made.flows()
         return made

@@ -63,9 +63,9 @@ class Mailbox:
 
 class Traffic:
     """Goes to each address of the cluster and through each peer, until finish(). All is urgent, so that
-    it passes a backlog at a paused connector."""
+    it passes a backlog at a paused connector. A message for all is followed by one for each of recipients."""
 
-    def __init__(self, lab, rate):
+    def __init__(self, lab, rate, recipients):
         pattern.cache_clear()  # a trace has a time
         self.lab, self.began = lab, time.monotonic()
         self.numbers = itertools.count()
@@ -74,10 +74,10 @@ class Traffic:
         self.acknowledged = []  # when, by the cluster itself
         self.refusals = set()
         self.ending, self.abandoned = threading.Event(), threading.Event()
-        ring = list(lab.addresses)
-        streams = [(ring[n:] + ring[:n], [list(self.due), ['peer1'], ['peer2']]) for n in range(len(ring))]
+        ring, turns = list(lab.addresses), [list(self.due), *([name] for name in recipients)]
+        streams = [(ring[n:] + ring[:n], turns) for n in range(len(ring))]
         streams += [([peer.place.address], [['cluster']]) for peer in lab.peers]
-        streams *= lab.form.pick(1, 3)  # each waits for its acknowledgements
+        streams *= lab.form.pick(1, 5)  # each waits for its acknowledgements
         self.pool = concurrent.futures.ThreadPoolExecutor(len(streams))
         self.streams = [self.pool.submit(self.stream, *s, len(streams) / rate) for s in streams]
 
