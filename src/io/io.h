@@ -107,6 +107,8 @@ struct io_ops {
     void (*accept)(struct io_conn *conn, const struct io_conn_cb *cb, void *ctx);
     /* Copies what the kernel does not accept at once. Returns the number of waiting octets. */
     size_t (*write)(struct io_conn *conn, struct slice octets);
+    /* From now on short writes do not wait for the end of the turn. NULL: they never do. */
+    void (*no_collecting)(struct io_conn *conn);
     void (*pause)(struct io_conn *conn, bool paused); /* stop or go on reading */
     /* In on_data: the peer waits for our answer, which carries TCP's acknowledgement, too. So none
      * has to be sent separately. */

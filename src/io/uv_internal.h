@@ -66,7 +66,8 @@ struct io_conn {
     struct io_uv *loop;
     struct list dirty; /* in loop->dirty while output waits for the flush */
     enum conn_state state;
-    unsigned handles;     /* of tcp and timer, not closed yet */
+    unsigned handles; /* of tcp and timer, not closed yet */
+    bool no_collecting;
     bool writing;         /* write_req is in progress, with the octets of sending */
     bool shut;            /* our FIN has been sent */
     bool eof;             /* the peer's FIN has been received */
@@ -146,6 +147,7 @@ uint64_t uv_op_file_stamp(struct io *io, const char *path);
 const char *uv_op_file_read(struct io *io, const char *path, struct buf *out);
 
 /* uv_output.c */
+void uv_op_no_collecting(struct io_conn *conn);
 size_t uv_op_write(struct io_conn *conn, struct slice octets);
 /* Sends the waiting output. Only from the loop. */
 void uv_conn_flush(struct io_conn *conn);

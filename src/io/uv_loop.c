@@ -320,6 +320,7 @@ static const struct io_ops ops = {
     .connect = uv_op_connect,
     .accept = uv_op_accept,
     .write = uv_op_write,
+    .no_collecting = uv_op_no_collecting,
     .pause = uv_op_pause,
     .no_separate_ack = uv_op_no_separate_ack,
     .close = uv_op_close,

@@ -35,8 +35,8 @@ static size_t write_at_once(struct io_conn *conn, struct slice octets)
     const unsigned skip = conn->waiting.len == 0;
     int taken;
 
-    if (octets.len < AT_ONCE || conn->waiting.len >= AT_ONCE || conn->writing ||
-        conn->state != CONN_OPEN)
+    if ((octets.len < AT_ONCE && !conn->no_collecting) || conn->waiting.len >= AT_ONCE ||
+        conn->writing || conn->state != CONN_OPEN)
         return 0;
     taken = uv_try_write((uv_stream_t *)&conn->tcp, all + skip, 2 - skip);
     if (taken <= 0)
@@ -48,6 +48,11 @@ static size_t write_at_once(struct io_conn *conn, struct slice octets)
     taken -= (int)conn->waiting.len;
     buf_reset(&conn->waiting);
     return (size_t)taken;
+}
+
+void uv_op_no_collecting(struct io_conn *conn)
+{
+    conn->no_collecting = true;
 }
 
 size_t uv_op_write(struct io_conn *conn, struct slice octets)

@@ -304,6 +304,12 @@ void link_no_separate_ack(struct link *l)
         l->io->ops->no_separate_ack(l->conn);
 }
 
+void link_no_collecting(struct link *l)
+{
+    if (l->conn && l->io->ops->no_collecting)
+        l->io->ops->no_collecting(l->conn);
+}
+
 bool link_local_addr(const struct link *l, struct io_addr *local)
 {
     struct io_addr remote;

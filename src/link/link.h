@@ -76,6 +76,8 @@ void link_free(struct link *l);
 
 /* Stops reading from the peer, or resumes. */
 void link_hold(struct link *l, bool held);
+/* From now on output goes to the kernel before other connections are served. */
+void link_no_collecting(struct link *l);
 /* The peer is waiting for our reply: TCP need not send a separate acknowledgement. */
 void link_no_separate_ack(struct link *l);
 /* False: there is no connection any more. */

@@ -347,6 +347,10 @@ static void one_round_is_one_write(void **state)
     RUN_UNTIL(b, client.writable && b->server.octets == 1000);
     assert_int_equal(client.writable, 1);
     assert_int_equal(b->io->ops->write(client.conn, SLICE_LIT("")), 0);
+    assert_int_equal(b->io->ops->write(client.conn, SLICE_LIT("y")), 1);
+    b->io->ops->no_collecting(client.conn);
+    assert_int_equal(b->io->ops->write(client.conn, SLICE_LIT("z")), 0);
+    RUN_UNTIL(b, b->server.octets == 1002);
     buf_free(&client.got);
     bench_free(b);
 }
