@@ -92,7 +92,7 @@ test:
 test-cluster:
 	tools/deps build test
 	tools/setup build-release $(MESON_RELEASE)
-	ninja -C build-release $(CLUSTER_PROGRAMS) tests/cluster/next-postgresql.so
+	ninja -C build-release $(CLUSTER_PROGRAMS) $(call program,x400gw) tests/cluster/next-postgresql.so
 	X400D_BUILD=build-release X400D_FULL=1 pytest-3 -v -rs -p no:cacheprovider tests/cluster
 
 asan:
