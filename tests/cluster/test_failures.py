@@ -104,9 +104,11 @@ def test_commit_in_doubt(replicated, form):
     cutter = lab.enter_context(Cutter(lab.network, 'db1'))
     lab.use('x400d', servers='%s:%d' % cutter.server_address)
     traffic = lab.open().traffic()
-    cutter.wanted = form.pick(12, 1000)
+    cutter.wanted = form.pick(8, 1000)
     while (cuts := len(cutter.fates)) < cutter.wanted:
         wait_for(lambda: len(cutter.fates) > cuts, 'another line is cut', every=0.2)
+        if ('at once', True) not in cutter.fates and cutter.wanted < 100:  # the node may win that race too
+            cutter.wanted = max(cutter.wanted, len(cutter.fates) + 1)
     traffic.flows()
     form.figure('messages a second', traffic.rate())
     form.figure('deliveries', traffic.finish())
