@@ -74,7 +74,8 @@ class Lab(contextlib.ExitStack):
 
     def build(self, directory, form):
         self.directory, self.form = directory, form
-        self.network = self.enter_context(netns.Network(**HOSTS))
+        nodes = {name: f'192.0.2.{n}' for n, name in enumerate(self.names, 1)}
+        self.network = self.enter_context(netns.Network(**HOSTS | nodes))
         self.place = Place('cluster', self.addresses[0], PORT)
         peer1, peer2, self.caller, self.sink = (Place(name, HOSTS[name], PORT)
                                                 for name in ('peer1', 'peer2', 'caller', 'sink'))
