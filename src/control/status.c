@@ -183,13 +183,14 @@ void control_status(void *ctx, struct admin_reply *reply)
 
     add_warnings(c, body);
     add_certificates(c, body);
-    json_object_update_new(
-        body,
-        json_pack(
-            "{s:I, s:I, s:I, s:I}", "revision", (json_int_t)directory_revision(mta_directory(mta)),
-            "started-ms", (json_int_t)c->p.started_ms, "uptime-s",
-            (json_int_t)((mta_wall(mta) - c->p.started_ms) / SECOND_MS), "store-pending",
-            (json_int_t)(store_pending(control_store(c)) + store_bulk_pending(control_store(c)))));
+    json_object_update_new(body,
+                           json_pack("{s:I, s:I, s:I, s:I}", "revision",
+                                     (json_int_t)directory_revision(mta_directory(mta)),
+                                     "started-ms", (json_int_t)c->p.started_ms, "uptime-s",
+                                     (json_int_t)((mta_wall(mta) - c->p.started_ms) / SECOND_MS),
+                                     "store-pending",
+                                     (json_int_t)store_pending(control_store(c)) +
+                                         (json_int_t)store_bulk_pending(control_store(c))));
     census_refresh(c->census);
     json_object_update_new(body, control_counts(c));
     if (census_time(c->census))
