@@ -244,6 +244,9 @@ static void use_look(struct mta *mta, const struct store_look *look)
     mta_audit_look(mta, unbroken);
     if (mta->state == MTA_NODE_FROZEN)
         return;
+    /* A database that is quite full cannot even delete, so this does not wait for housekeeping. */
+    if (mta->settings && !mta->no_room && store_free_space(mta->store) < mta->settings->min_free)
+        mta_check_room(mta);
     mta_rows_write(mta, look);
     mta_moves_look(mta);
 }

@@ -13,7 +13,8 @@ dep_pair = declare_dependency(
   link_with: static_library('pair', ['pair.c', 'trio.c', 'puppet.c', 'robot.c', sim_network],
     include_directories: sim_inc, dependencies: [pair_needs, dep_cmocka]),
   include_directories: sim_inc, dependencies: pair_needs)
-wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store_commit'}
+wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store_commit',
+           'homes': '-Wl,--wrap=store_free_space'}
 foreach name : ['association', 'collect', 'far', 'full', 'listen', 'names', 'patience', 'peer', 'schedule',
                 'homes', 'nodes', 'recover', 'siblings', 'stop', 'tokens', 'turn']
   test(name, executable('test_' + name, 'test_' + name + '.c',

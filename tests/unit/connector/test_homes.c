@@ -381,6 +381,30 @@ static void a_node_without_descriptors_keeps_its_addresses(void **state)
     trio_free(&t);
 }
 
+static int64_t free_space = INT64_MAX;
+
+int64_t __wrap_store_free_space(struct store *store);
+int64_t __wrap_store_free_space(struct store *store)
+{
+    (void)store;
+    return free_space;
+}
+
+static void lack_of_room_is_heeded_at_the_next_look(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    for (int round = 1; round <= 2; round++) { /* one might meet housekeeping */
+        free_space = 0;
+        trio_advance(t, STORE_LOOK_MS);
+        free_space = INT64_MAX;
+        assert_int_equal(trio_events(t, EVENT_DISK_FULL), round * NODES);
+        trio_advance(t, MTA_HOUSEKEEPING_MS);
+    }
+    trio_free(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -403,6 +427,7 @@ int main(void)
         cmocka_unit_test(a_queue_is_read_to_its_end_however_often_news_are_lost),
         cmocka_unit_test(a_page_that_takes_long_is_cut_short),
         cmocka_unit_test(a_node_without_descriptors_keeps_its_addresses),
+        cmocka_unit_test(lack_of_room_is_heeded_at_the_next_look),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
