@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The queue, mailboxes and events as operators list them and give orders, when there is a lot."""
+import contextlib
 import datetime
 import fcntl
 import http.client
@@ -131,11 +132,15 @@ def test_events_are_counted_after_the_filter(full):
 def on_terminal(mta, columns, *command):
     terminal, end = pty.openpty()
     fcntl.ioctl(end, termios.TIOCSWINSZ, struct.pack('HHHH', 24, columns, 0, 0))
-    subprocess.run([X400CTL, '--socket', mta.socket, *command], stdout=end, check=True, timeout=HANGS)
-    lines = os.read(terminal, 65536).decode().splitlines()
+    shown, line = b'', ['timeout', str(HANGS), X400CTL, '--socket', mta.socket, *command]
+    with subprocess.Popen(line, stdout=end) as ctl:
+        os.close(end)
+        with contextlib.suppress(OSError):  # a terminal holds little, and ends with EIO
+            while octets := os.read(terminal, 65536):
+                shown += octets
     os.close(terminal)
-    os.close(end)
-    return lines
+    assert ctl.returncode == 0
+    return shown.decode().splitlines()
 
 
 def test_times_on_a_terminal_are_local_and_say_so(full, monkeypatch):
