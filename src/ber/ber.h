@@ -165,14 +165,21 @@ struct ber_type {
     const struct ber_field *fields; /* SEQUENCE, SET, CHOICE: members, ended by name NULL. ANY: what
                                      * ber_dump() shows it as, may be NULL */
     const struct ber_type *element; /* SEQUENCE OF, SET OF */
-    int64_t min, max; /* bounds when max != 0: value of integers, octets of strings, items of lists,
-                       * bits of bit strings */
+    int64_t min, max; /* bounds when max != 0: value of integers, characters of strings, items of
+                       * lists, bits of bit strings; BER_MAX: no upper one */
+    bool ends_only;   /* nothing between min and max: SIZE (2 | 5) */
+    bool any_ascii;   /* names that exist break its alphabet, so ber/strict.h lets ASCII pass */
+    uint32_t string_type; /* BER_STRING with a tag of its own: the universal one, BER_T_PRINTABLE */
     const struct ber_name *names;
     size_t unread; /* SEQUENCE, SET: offsetof in the C struct of a `const char *` that takes the
                     * name of the first member that cannot be read, which is then absent (a struct
                     * keeps its raw octets) while the others are read; 0: it fails the whole */
     const char *(*name_of)(int64_t value); /* instead of names; NULL: it has none */
+    /* SEQUENCE of an identifier and an ANY: the type of the latter, or NULL. It stays undecoded. */
+    const struct ber_type *(*open_type)(const struct ber_tlv *identifier);
 };
+
+#define BER_MAX INT64_MAX
 
 enum ber_flags {
     BER_MANDATORY = 0,
@@ -237,13 +244,14 @@ struct ber_error {
 /* Decodes in, which must be exactly one value of the type, into *value (type->size octets, zeroed
  * here). Slices in *value point into in, which must live as long; lists, optional structs and
  * put-together strings come from the arena. Unknown members of SETs, and of SEQUENCEs at their
- * end or between members, are skipped (they stay in raw). Bounds are not an error: see bounds.
- * err and bounds may be NULL; bounds->code is X4_EBOUNDS after the first violation, else X4_OK. */
+ * end or between members, are skipped (they stay in raw). A value outside its constraints
+ * (constraint.h) is not an error. err and bounds may be NULL; bounds->code is X4_EBOUNDS after the
+ * first one that is outside its range or size, else X4_OK. */
 int ber_decode(const struct ber_type *type, struct slice in, struct arena *arena, void *value,
                struct ber_error *err, struct ber_error *bounds);
 
 /* Appends the encoding of *value. Errors: X4_EMISSING for an absent mandatory member, X4_ELIMIT
- * and X4_ENOMEM from the buffer. */
+ * and X4_ENOMEM from the buffer. Constraints are the caller's business, and in tests strict.h's. */
 int ber_encode(const struct ber_type *type, const void *value, struct buf *out,
                struct ber_error *err);
 /* The same with the type's own tag replaced by tag (as for [n] IMPLICIT) or, for CHOICE and ANY,

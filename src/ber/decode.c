@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/strict.h"
 
 #include <assert.h>
 
@@ -17,6 +18,7 @@ struct decoder {
     struct ber_error *bounds;
     const struct ber_type *type; /* innermost, for messages */
     const char *member;
+    bool strict;
 };
 
 static int decode_value(struct decoder *d, const struct ber_type *type, const struct ber_tlv *tlv,
@@ -36,28 +38,34 @@ static int fail_decoding(struct decoder *d, int code, const uint8_t *at)
     return code;
 }
 
-static void check_bounds(struct decoder *d, const struct ber_type *type, int64_t n,
-                         const uint8_t *at)
+/* Constraints cost time, so they are looked at only for those who ask. */
+static void note_constraints(struct decoder *d, const struct ber_type *type,
+                             const struct ber_tlv *tlv, const void *value)
 {
-    if (type->max == 0 || (n >= type->min && n <= type->max) || !d->bounds || d->bounds->code)
+    enum ber_breach breach;
+
+    if (d->strict && type->open_type)
+        ber_strict_read_octets(type, tlv->raw);
+    else if (d->strict)
+        ber_strict_read(type, value);
+    if (!d->bounds || d->bounds->code)
+        return;
+    breach = ber_breach_of(type, ber_measure_of(type, value));
+    if (breach != BER_BREACH_RANGE && breach != BER_BREACH_SIZE)
         return;
     *d->bounds = (struct ber_error){
         .code = X4_EBOUNDS,
-        .offset = (size_t)(at - d->start),
+        .offset = (size_t)(tlv->raw.p - d->start),
         .type = type->name,
         .member = d->member,
     };
 }
 
-static int decode_integer(struct decoder *d, const struct ber_type *type, const struct ber_tlv *tlv,
-                          int64_t *out)
+static int decode_integer(struct decoder *d, const struct ber_tlv *tlv, int64_t *out)
 {
     int error = tlv->constructed ? X4_ESYNTAX : ber_integer_value(tlv->value, out);
 
-    if (error)
-        return fail_decoding(d, error, tlv->raw.p);
-    check_bounds(d, type, *out, tlv->raw.p);
-    return X4_OK;
+    return error ? fail_decoding(d, error, tlv->raw.p) : X4_OK;
 }
 
 static int decode_boolean(struct decoder *d, const struct ber_tlv *tlv, bool *out)
@@ -119,8 +127,7 @@ static int join_bits(struct decoder *d, const struct ber_tlv *tlv, struct ber_bi
     return add_segments(tlv->value, to, out, 0);
 }
 
-static int decode_bits(struct decoder *d, const struct ber_type *type, const struct ber_tlv *tlv,
-                       struct ber_bits *out)
+static int decode_bits(struct decoder *d, const struct ber_tlv *tlv, struct ber_bits *out)
 {
     int error = X4_OK;
 
@@ -132,21 +139,14 @@ static int decode_bits(struct decoder *d, const struct ber_type *type, const str
     } else {
         error = X4_ESYNTAX;
     }
-    if (error)
-        return fail_decoding(d, error, tlv->raw.p);
-    check_bounds(d, type, (int64_t)out->octets.len * 8 - out->unused, tlv->raw.p);
-    return X4_OK;
+    return error ? fail_decoding(d, error, tlv->raw.p) : X4_OK;
 }
 
-static int decode_string(struct decoder *d, const struct ber_type *type, const struct ber_tlv *tlv,
-                         struct slice *out)
+static int decode_string(struct decoder *d, const struct ber_tlv *tlv, struct slice *out)
 {
     int error = ber_string_value(tlv, d->arena, out);
 
-    if (error)
-        return fail_decoding(d, error, tlv->raw.p);
-    check_bounds(d, type, (int64_t)out->len, tlv->raw.p);
-    return X4_OK;
+    return error ? fail_decoding(d, error, tlv->raw.p) : X4_OK;
 }
 
 static int decode_oid(struct decoder *d, const struct ber_tlv *tlv, struct slice *out)
@@ -220,7 +220,6 @@ static int decode_list(struct decoder *d, const struct ber_type *type, const str
     error = count_items(d, tlv, &out->count);
     if (error)
         return error;
-    check_bounds(d, type, (int64_t)out->count, tlv->raw.p);
     out->items = arena_array(d->arena, out->count, type->element->size);
     if (!out->items)
         return fail_decoding(d, X4_ENOMEM, tlv->raw.p);
@@ -423,12 +422,12 @@ static int decode_by_kind(struct decoder *d, const struct ber_type *type, const 
     switch (type->kind) {
     case BER_BOOLEAN: return decode_boolean(d, tlv, value);
     case BER_INTEGER:
-    case BER_ENUMERATED: return decode_integer(d, type, tlv, value);
+    case BER_ENUMERATED: return decode_integer(d, tlv, value);
     case BER_NULL: return decode_null(d, tlv, value);
-    case BER_BIT_STRING: return decode_bits(d, type, tlv, value);
+    case BER_BIT_STRING: return decode_bits(d, tlv, value);
     case BER_OCTET_STRING:
     case BER_STRING:
-    case BER_UTCTIME: return decode_string(d, type, tlv, value);
+    case BER_UTCTIME: return decode_string(d, tlv, value);
     case BER_OID: return decode_oid(d, tlv, value);
     case BER_ANY: *(struct slice *)value = tlv->raw; return X4_OK;
     case BER_SEQUENCE:
@@ -450,27 +449,44 @@ static int decode_value(struct decoder *d, const struct ber_type *type, const st
     if (++d->depth > LIMIT_BER_DEPTH)
         return fail_decoding(d, X4_ELIMIT, tlv->raw.p);
     error = decode_by_kind(d, type, tlv, value);
+    if (!error && (d->strict || d->bounds))
+        note_constraints(d, type, tlv, value);
     d->depth--;
     d->type = outer;
     return error;
 }
 
+static int decode_whole(struct decoder *d, struct slice in, void *value)
+{
+    struct ber_tlv tlv;
+    int error = ber_single(in, &tlv);
+
+    memset(value, 0, d->type->size);
+    if (!error && !ber_type_matches(d->type, tlv.tag))
+        error = X4_ESYNTAX;
+    return error ? fail_decoding(d, error, in.p) : decode_value(d, d->type, &tlv, value);
+}
+
 int ber_decode(const struct ber_type *type, struct slice in, struct arena *arena, void *value,
                struct ber_error *err, struct ber_error *bounds)
 {
-    struct decoder d = {.arena = arena, .start = in.p, .err = err, .bounds = bounds, .type = type};
-    struct ber_tlv tlv;
-    int error;
+    struct decoder d = {.arena = arena,
+                        .start = in.p,
+                        .err = err,
+                        .bounds = bounds,
+                        .type = type,
+                        .strict = ber_strict};
 
     if (err)
         *err = (struct ber_error){.code = X4_OK};
     if (bounds)
         *bounds = (struct ber_error){.code = X4_OK};
-    memset(value, 0, type->size);
-    error = ber_single(in, &tlv);
-    if (!error && !ber_type_matches(type, tlv.tag))
-        error = X4_ESYNTAX;
-    if (error)
-        return fail_decoding(&d, error, in.p);
-    return decode_value(&d, type, &tlv, value);
+    return decode_whole(&d, in, value);
+}
+
+int ber_decode_draft(const struct ber_type *type, struct slice in, struct arena *arena, void *value)
+{
+    struct decoder d = {.arena = arena, .start = in.p, .type = type};
+
+    return decode_whole(&d, in, value);
 }

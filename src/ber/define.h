@@ -34,7 +34,7 @@
                                    .min = (lo),                                                    \
                                    .max = (hi)}
 
-/* A character string of lo..hi octets. */
+/* A character string of lo..hi characters. */
 #define BER_STRING_TYPE(ident, nm, tg, lo, hi)                                                     \
     const struct ber_type ident = {.name = (nm),                                                   \
                                    .kind = BER_STRING,                                             \
@@ -42,6 +42,16 @@
                                    .size = sizeof(struct slice),                                   \
                                    .min = (lo),                                                    \
                                    .max = (hi)}
+
+/* A character string of either lo or hi characters. */
+#define BER_EITHER_TYPE(ident, nm, tg, lo, hi)                                                     \
+    const struct ber_type ident = {.name = (nm),                                                   \
+                                   .kind = BER_STRING,                                             \
+                                   .tag = (tg),                                                    \
+                                   .size = sizeof(struct slice),                                   \
+                                   .min = (lo),                                                    \
+                                   .max = (hi),                                                    \
+                                   .ends_only = true}
 
 /* An INTEGER or ENUMERATED of lo..hi with named values, or NULL. */
 #define BER_NUMBER_TYPE(ident, nm, knd, tg, lo, hi, values)                                        \

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The nodes of a walk as indented lines. */
-#include "ber/walk.h"
+#include "ber/constraint.h"
 
 #include "base/error.h"
 
@@ -11,6 +11,18 @@ static void dump_nodes(struct ber_walk *walk, unsigned indent, struct buf *out);
 static void put_indent(struct buf *out, unsigned indent)
 {
     buf_printf(out, "%*s", (int)indent, "");
+}
+
+static void put_mark(void *out, const struct ber_node *node, struct ber_measure value)
+{
+    buf_text(out, "  !! ");
+    ber_print_breach(node->type, value, out);
+}
+
+static void end_line(const struct ber_node *node, struct buf *out)
+{
+    ber_inspect_node(node, &(struct ber_inspector){put_mark, out});
+    buf_u8(out, '\n');
 }
 
 /* The rest of its line, and its children. */
@@ -26,9 +38,10 @@ static void dump_node(const struct ber_node *node, unsigned indent, struct buf *
         buf_u8(out, '\n');
     } else if (!ber_walk_into(node, &children)) {
         ber_print_value(node, out);
-        buf_u8(out, '\n');
+        end_line(node, out);
     } else if (node->type) {
-        buf_printf(out, "%s\n", node->type->name);
+        buf_text(out, node->type->name);
+        end_line(node, out);
         dump_nodes(&children, indent + INDENT, out);
     } else {
         buf_text(out, node->tlv.indefinite ? "{ (indefinite)\n" : "{\n");

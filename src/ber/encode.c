@@ -3,12 +3,14 @@
 #include "ber/table.h"
 
 #include "base/error.h"
+#include "ber/strict.h"
 
 struct encoder {
     struct buf *out;
     struct ber_error *err;
     const struct ber_type *type;
     const char *member;
+    bool strict;
 };
 
 static int encode_value(struct encoder *e, const struct ber_type *type, uint32_t tag,
@@ -234,6 +236,7 @@ static int encode_struct(struct encoder *e, const struct ber_type *type, uint32_
                          const void *value)
 {
     const struct ber_common *common = value;
+    const size_t before = e->out->len;
     size_t start;
 
     if (slice_present(common->raw))
@@ -246,6 +249,8 @@ static int encode_struct(struct encoder *e, const struct ber_type *type, uint32_
             return error;
     }
     close_tlv(e->out, start);
+    if (e->strict && type->open_type && !e->out->error)
+        ber_strict_written(type, slice_from(buf_view(e->out), before), SLICE_NONE);
     return e->out->error;
 }
 
@@ -298,6 +303,8 @@ static int encode_value(struct encoder *e, const struct ber_type *type, uint32_t
     const struct ber_type *outer = e->type;
     int error = X4_OK;
 
+    if (e->strict)
+        ber_strict_write(type, e->member, value);
     e->type = type;
     switch (type->kind) {
     case BER_BOOLEAN:
@@ -325,6 +332,22 @@ static int encode_value(struct encoder *e, const struct ber_type *type, uint32_t
     return error;
 }
 
+static int encode_whole(struct encoder *e, uint32_t tag, const void *value)
+{
+    const bool wrap = ber_is_tagless(e->type) && tag != BER_TAG_NONE;
+    size_t start = 0;
+    int error;
+
+    if (e->err)
+        *e->err = (struct ber_error){.code = X4_OK};
+    if (wrap)
+        start = open_tlv(e->out, tag);
+    error = encode_value(e, e->type, wrap ? BER_TAG_NONE : tag, value);
+    if (wrap)
+        close_tlv(e->out, start);
+    return error ? error : e->out->error;
+}
+
 int ber_encode(const struct ber_type *type, const void *value, struct buf *out,
                struct ber_error *err)
 {
@@ -334,17 +357,14 @@ int ber_encode(const struct ber_type *type, const void *value, struct buf *out,
 int ber_encode_tagged(const struct ber_type *type, uint32_t tag, const void *value, struct buf *out,
                       struct ber_error *err)
 {
-    struct encoder e = {.out = out, .err = err, .type = type};
-    size_t start = 0;
-    bool wrap = ber_is_tagless(type) && tag != BER_TAG_NONE;
-    int error;
+    struct encoder e = {.out = out, .err = err, .type = type, .strict = ber_strict};
 
-    if (err)
-        *err = (struct ber_error){.code = X4_OK};
-    if (wrap)
-        start = open_tlv(out, tag);
-    error = encode_value(&e, type, wrap ? BER_TAG_NONE : tag, value);
-    if (wrap)
-        close_tlv(out, start);
-    return error ? error : out->error;
+    return encode_whole(&e, tag, value);
+}
+
+int ber_encode_unchecked(const struct ber_type *type, const void *value, struct buf *out)
+{
+    struct encoder e = {.out = out, .type = type};
+
+    return encode_whole(&e, type->tag, value);
 }

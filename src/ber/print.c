@@ -2,6 +2,8 @@
 /* Single values as text for people. */
 #include "ber/walk.h"
 
+#include "ber/table.h"
+
 #include <inttypes.h>
 
 enum {
@@ -17,7 +19,7 @@ void ber_print_tag(uint32_t tag, struct buf *out)
     buf_printf(out, "[%s%u]", classes[tag >> 30], tag & 0x3fffffff);
 }
 
-static void put_text(struct buf *out, struct slice s)
+void ber_print_text(struct slice s, struct buf *out)
 {
     size_t shown = s.len < TEXT_SHOWN ? s.len : TEXT_SHOWN;
 
@@ -40,15 +42,6 @@ void ber_print_hex(struct slice s, struct buf *out)
         buf_printf(out, "... (%zu octets)", s.len);
 }
 
-static const char *name_of(const struct ber_name *names, int64_t value)
-{
-    for (; names && names->name; names++) {
-        if (names->value == value)
-            return names->name;
-    }
-    return NULL;
-}
-
 static void put_integer(struct buf *out, const struct ber_type *type, struct slice value)
 {
     const char *name;
@@ -58,7 +51,7 @@ static void put_integer(struct buf *out, const struct ber_type *type, struct sli
         ber_print_hex(value, out);
         return;
     }
-    name = type->name_of ? type->name_of(v) : name_of(type->names, v);
+    name = type->name_of ? type->name_of(v) : ber_name_of(type->names, v);
     if (name)
         buf_printf(out, "%s (%" PRId64 ")", name, v);
     else
@@ -83,7 +76,7 @@ static void put_bits(struct buf *out, const struct ber_type *type, const struct 
     }
     buf_u8(out, '{');
     for (unsigned i = 0, shown = 0; i < count; i++) {
-        const char *name = name_of(type->names, i);
+        const char *name = ber_name_of(type->names, i);
 
         if (!ber_bit(&bits, i))
             continue;
@@ -137,7 +130,7 @@ static void put_scalar(const struct ber_type *type, const struct ber_tlv *tlv, s
     else if (type->kind == BER_OCTET_STRING && !mostly_text(s))
         ber_print_hex(s, out);
     else
-        put_text(out, s);
+        ber_print_text(s, out);
     arena_free(&arena);
 }
 
@@ -187,7 +180,7 @@ void ber_print_value(const struct ber_node *node, struct buf *out)
     if (type && !node->error)
         put_scalar(type, tlv, out);
     else if (mostly_text(tlv->value))
-        put_text(out, tlv->value);
+        ber_print_text(tlv->value, out);
     else
         ber_print_hex(tlv->value, out);
 }

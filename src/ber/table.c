@@ -23,3 +23,12 @@ const struct ber_field *ber_alternative(const struct ber_type *choice, uint32_t 
     }
     return NULL;
 }
+
+const char *ber_name_of(const struct ber_name *names, int64_t value)
+{
+    for (; names && names->name; names++) {
+        if (names->value == value)
+            return names->name;
+    }
+    return NULL;
+}

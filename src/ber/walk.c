@@ -117,9 +117,23 @@ bool ber_walk_next(struct ber_walk *walk, struct ber_node *node)
         node->number = walk->count;
         ber_node_read_as(node, walk->parent->element);
     } else {
-        set_member(node, next_member(walk->parent, &walk->member, node->tlv.tag));
+        const struct ber_field *member = next_member(walk->parent, &walk->member, node->tlv.tag);
+
+        set_member(node, member);
+        if (member && member->type->kind == BER_ANY && !node->error)
+            ber_node_read_as(node, walk->open);
     }
     return true;
+}
+
+static const struct ber_type *open_type_of(const struct ber_node *node)
+{
+    struct slice members = node->tlv.value;
+    struct ber_tlv identifier;
+
+    if (!node->type || !node->type->open_type || ber_next(&members, &identifier))
+        return NULL;
+    return node->type->open_type(&identifier);
 }
 
 bool ber_walk_into(const struct ber_node *node, struct ber_walk *children)
@@ -131,6 +145,7 @@ bool ber_walk_into(const struct ber_node *node, struct ber_walk *children)
     *children = (struct ber_walk){.rest = node->tlv.value,
                                   .parent = type,
                                   .member = type ? type->fields : NULL,
+                                  .open = open_type_of(node),
                                   .depth = node->depth + 1};
     return true;
 }

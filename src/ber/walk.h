@@ -28,6 +28,7 @@ struct ber_walk {
     struct slice rest;
     const struct ber_type *parent;  /* or NULL */
     const struct ber_field *member; /* of a SEQUENCE: the first that can still come */
+    const struct ber_type *open;    /* of the ANY among them, if the parent has open_type */
     size_t count;
     unsigned depth;
 };
@@ -48,4 +49,5 @@ void ber_print_tag(uint32_t tag, struct buf *out);
 void ber_print_type(const struct ber_node *node, struct buf *out);
 /* Of a node without children. */
 void ber_print_value(const struct ber_node *node, struct buf *out);
+void ber_print_text(struct slice s, struct buf *out);
 void ber_print_hex(struct slice s, struct buf *out);

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/constraint.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,6 +28,12 @@ static int problem(struct control_envelope *r, const char *field, const char *va
                    const char *what)
 {
     snprintf(r->why, sizeof(r->why), "%s: \"%s\" %s", field, value, what);
+    return X4_EINVAL;
+}
+
+static int beyond(struct control_envelope *r, const char *field, int bound, const char *unit)
+{
+    snprintf(r->why, sizeof(r->why), "%s: X.411 allows at most %d %s", field, bound, unit);
     return X4_EINVAL;
 }
 
@@ -258,7 +265,11 @@ static int read_information_types(struct control_envelope *r)
             return problem(r, "encoded-information-types", text ? text : "",
                            "is neither a known name nor an object identifier");
     }
-    eits->extended.items = extended;
+    if (eits->extended.count > MTS_UB_INFORMATION_TYPES)
+        return beyond(r, "encoded-information-types", MTS_UB_INFORMATION_TYPES,
+                      "object identifiers");
+    if (eits->extended.count > 0) /* SET SIZE (1..ub): absent, never empty */
+        eits->extended.items = extended;
     r->s.eits = eits;
     return mts_eits_set_built_in(eits, bits, &r->arena);
 }
@@ -309,6 +320,11 @@ static int read_request(struct control_envelope *r)
     r->s.conversion_with_loss_prohibited =
         json_is_true(json_object_get(r->json, "conversion-with-loss-prohibited"));
     read_indicators(r);
+    if (!error && r->s.kind == MTS_PROBE && r->s.content_length > MTS_UB_CONTENT_LENGTH)
+        error = beyond(r, "content-length", MTS_UB_CONTENT_LENGTH, "octets");
+    if (!error && id && !ber_is_within(&ber_type_content_identifier, &r->s.content_identifier))
+        error = problem(r, "content-identifier", id,
+                        "is not 1 to 16 letters, digits, blanks and '()+,-./:=?");
     if (!error)
         error = begin_recipients(r);
     if (!error)

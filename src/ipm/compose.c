@@ -89,7 +89,7 @@ static void add_value(struct composer *c, struct ipm_heading *h, struct slice ty
 
 static void set_subject(struct composer *c, const char *subject, struct ipm_heading *h)
 {
-    struct ipm_wide_string wide = {.raw = SLICE_NONE};
+    struct or_universal_string wide = {.raw = SLICE_NONE};
     struct buf characters;
     bool lost = false;
 
@@ -103,7 +103,7 @@ static void set_subject(struct composer *c, const char *subject, struct ipm_head
     buf_init(&characters, EXTENDED_SUBJECT_MAX * 4);
     wide.encoding.which =
         charset_utf8_to_wide(slice_str(subject), EXTENDED_SUBJECT_MAX, &characters) == 2 ? 1 : 2;
-    wide.encoding.characters = composer_keep(c, &characters);
+    wide.encoding.value = composer_keep(c, &characters);
     add_value(c, h, ipm_oid_extended_subject, &wide);
 }
 

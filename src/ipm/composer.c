@@ -4,6 +4,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/strict.h"
 
 enum { FREE_FORM_MAX = 64, TELEPHONE_MAX = 32, LOCAL_ID_MAX = 64 };
 
@@ -103,41 +104,23 @@ struct slice composer_printable(struct composer *c, const char *text, size_t max
     return s;
 }
 
-static size_t count_digits(struct slice s)
+static struct slice time_of(struct composer *c, const struct ber_type *type, const char *text)
 {
-    size_t n = 0;
+    const struct slice s = slice_str(text);
 
-    while (n < s.len && ascii_is_digit(s.p[n]))
-        n++;
-    return n;
-}
-
-static bool is_zone(struct slice s)
-{
-    if (s.len == 1)
-        return s.p[0] == 'Z';
-    return s.len == 5 && (s.p[0] == '+' || s.p[0] == '-') && count_digits(slice_from(s, 1)) == 4;
+    if (text && !ber_is_within(type, &s))
+        composer_fail(c, X4_EINVAL);
+    return s;
 }
 
 struct slice composer_utctime(struct composer *c, const char *text)
 {
-    struct slice s = slice_str(text);
-    size_t digits = count_digits(s);
-
-    if (text && ((digits != 10 && digits != 12) || !is_zone(slice_from(s, digits))))
-        composer_fail(c, X4_EINVAL);
-    return s;
+    return time_of(c, &ber_type_utctime, text);
 }
 
 struct slice composer_generalized_time(struct composer *c, const char *text)
 {
-    struct slice s = slice_str(text);
-    size_t digits = count_digits(s);
-    struct slice rest = slice_from(s, digits);
-
-    if (text && (digits < 10 || digits > 14 || digits % 2 || (rest.len && !is_zone(rest))))
-        composer_fail(c, X4_EINVAL);
-    return s;
+    return time_of(c, &ipm_type_generalized_time, text);
 }
 
 /* ---- names ---------------------------------------------------------------------------------- */
@@ -179,12 +162,26 @@ static struct ipm_identifier repeat_id(struct composer *c, struct slice tlv)
     return id;
 }
 
+/* An identifier must be quoted as its author wrote it, even if his name is out of bounds. */
+static struct or_name *quoted_user(struct composer *c, const struct ipm_id *id)
+{
+    struct or_name *user = composer_or_name(c, id->or_name, id->address);
+    struct buf octets;
+
+    if (!user || c->error || slice_present(user->raw))
+        return user;
+    buf_init(&octets, LIMIT_ENVELOPE);
+    composer_fail(c, ber_encode_unchecked(&ber_type_or_name, user, &octets));
+    user->raw = composer_keep(c, &octets);
+    return user;
+}
+
 struct ipm_identifier composer_id(struct composer *c, const struct ipm_id *id)
 {
     if (slice_present(id->tlv))
         return repeat_id(c, id->tlv);
     return (struct ipm_identifier){
-        .user = composer_or_name(c, id->or_name, id->address),
+        .user = quoted_user(c, id),
         .user_relative_identifier = composer_printable(c, id->local, LOCAL_ID_MAX),
     };
 }

@@ -41,7 +41,7 @@ static int read_known(const struct ipm_extension *e, struct arena *arena,
     if (!slice_present(e->value))
         return X4_EMISSING;
     if (slice_eq(e->type, ipm_oid_extended_subject))
-        return decode(e, arena, &(struct ipm_wide_string){.raw = SLICE_NONE});
+        return decode(e, arena, &(struct or_universal_string){.raw = SLICE_NONE});
     if (slice_eq(e->type, ipm_oid_languages))
         return read_list(e, arena, &out->languages);
     if (slice_eq(e->type, ipm_oid_field_list))

@@ -326,8 +326,8 @@ static bool is_expressible(struct ipm_edit *e, const struct ipm_delivery_fields 
 
     return f->content_type.which == 1 && !or_name_to_1984(&originator, e->arena) &&
            !or_name_to_1984(&recipient, e->arena) &&
-           !(f->original_eits && f->original_eits->extended.count) &&
-           !(f->converted_eits && f->converted_eits->extended.count);
+           !(f->original_eits && f->original_eits->extended.items) &&
+           !(f->converted_eits && f->converted_eits->extended.items);
 }
 
 static int edit_delivery_envelope(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)

@@ -4,9 +4,9 @@
 
 enum {
     UB_LOCAL_IPM_IDENTIFIER = 64,
-    UB_FREE_FORM_NAME = 64 * 2, /* characters; an accented one of T.61 is two octets */
+    UB_FREE_FORM_NAME = 64,
     UB_TELEPHONE_NUMBER = 32,
-    UB_SUBJECT_FIELD = 128 * 2,
+    UB_SUBJECT_FIELD = 128,
     UB_AUTO_FORWARD_COMMENT = 256,
     UB_SUPPLEMENTARY_INFO_LENGTH = 256,
 };

@@ -19,16 +19,21 @@ enum {
 
 /* IPMSUpperBounds */
 enum {
+    UB_ALPHA_CODE = 16,
     UB_CIRCULATION_LIST_MEMBERS = 256,
     UB_DISTRIBUTION_CODES = 16,
+    UB_EXTENDED_SUBJECT = 256,
     UB_INFORMATION_CATEGORIES = 16,
+    UB_INFORMATION_CATEGORY = 64,
+    UB_MANUAL_HANDLING_INSTRUCTION = 128,
     UB_MANUAL_HANDLING_INSTRUCTIONS = 16,
+    UB_ORIGINATORS_REFERENCE = 64,
     UB_PRECEDENCE = 127
 };
 
 /* ---- types of extension values -------------------------------------------------------------- */
 
-static BER_STRING_TYPE(language, "Language", BER_T_PRINTABLE, 2, 5);
+static BER_EITHER_TYPE(language, "Language", BER_T_PRINTABLE, 2, 5);
 BER_LIST_TYPE(ipm_type_languages, "SET OF Language", BER_SET_OF, BER_T_SET, &language, 0, 0);
 
 static const struct ber_name auto_submitted_names[] = {
@@ -36,40 +41,27 @@ static const struct ber_name auto_submitted_names[] = {
 static BER_NUMBER_TYPE(auto_submitted, "AutoSubmitted", BER_ENUMERATED, BER_T_ENUMERATED, 0, 0,
                        auto_submitted_names);
 
-#define F(nm, typ)                                                                                 \
-    BER_FIELD(nm, struct ipm_wide_choice, characters, typ, BER_TAG_NONE, BER_MANDATORY, 0)
-static const struct ber_field wide_choice_fields[] = {
-    F("two-octets", T(bmp_string)),
-    F("four-octets", T(universal_string)),
-    BER_END,
-};
-#undef F
-static BER_STRUCT_TYPE(wide_choice, "character-encoding", BER_CHOICE, BER_TAG_NONE,
-                       struct ipm_wide_choice, wide_choice_fields);
-static const struct ber_field wide_string_fields[] = {
-    BER_FIELD("character-encoding", struct ipm_wide_string, encoding, &wide_choice, BER_TAG_NONE,
-              BER_MANDATORY, 0),
-    BER_FIELD("iso-639-language-code", struct ipm_wide_string, language, T(printable_string),
-              BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_END,
-};
-BER_STRUCT_TYPE(ipm_type_wide_string, "UniversalOrBMPString", BER_SET, BER_T_SET,
-                struct ipm_wide_string, wide_string_fields);
+OR_UNIVERSAL_TYPE(, ipm_type_extended_subject, "ExtendedSubject", UB_EXTENDED_SUBJECT);
+OR_UNIVERSAL_TYPE(static, alpha_code, "AlphaCode", UB_ALPHA_CODE);
+OR_UNIVERSAL_TYPE(static, description, "DescriptionString", UB_INFORMATION_CATEGORY);
+OR_UNIVERSAL_TYPE(static, instruction, "ManualHandlingInstruction", UB_MANUAL_HANDLING_INSTRUCTION);
+OR_UNIVERSAL_TYPE(static, originators_reference, "OriginatorsReference", UB_ORIGINATORS_REFERENCE);
+
 static BER_LIST_TYPE(instructions, "ManualHandlingInstructions", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &ipm_type_wide_string, 1, UB_MANUAL_HANDLING_INSTRUCTIONS);
+                     &instruction, 1, UB_MANUAL_HANDLING_INSTRUCTIONS);
 
 /* The rest are only printed, so their structs need no name outside. */
 struct distribution_code {
     struct slice raw;
     struct slice oid;
-    struct ipm_wide_string *alphanumeric;
+    struct or_universal_string *alphanumeric;
     struct ipm_or_descriptor *descriptor;
 };
 #define F(nm, member, typ, tg)                                                                     \
     BER_FIELD(nm, struct distribution_code, member, typ, tg, BER_OPTIONAL, 0)
 static const struct ber_field distribution_code_fields[] = {
     F("oid-code", oid, T(oid), BER_TAG_NONE),
-    F("alphanumeric-code", alphanumeric, &ipm_type_wide_string, BER_TAG_NONE),
+    F("alphanumeric-code", alphanumeric, &alpha_code, BER_TAG_NONE),
     F("or-descriptor", descriptor, &ipm_type_or_descriptor, BER_CONTEXT(0)),
     BER_END,
 };
@@ -82,13 +74,13 @@ static BER_LIST_TYPE(distribution_codes, "DistributionCodes", BER_SEQUENCE_OF, B
 struct information_category {
     struct slice raw;
     struct slice reference;
-    struct ipm_wide_string *description;
+    struct or_universal_string *description;
 };
 static const struct ber_field information_category_fields[] = {
     BER_FIELD("reference", struct information_category, reference, T(oid), BER_CONTEXT(0),
               BER_OPTIONAL, 0),
-    BER_FIELD("description", struct information_category, description, &ipm_type_wide_string,
-              BER_CONTEXT(1), BER_OPTIONAL, 0),
+    BER_FIELD("description", struct information_category, description, &description, BER_CONTEXT(1),
+              BER_OPTIONAL, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(information_category, "InformationCategory", BER_SEQUENCE, BER_T_SEQUENCE,
@@ -141,10 +133,10 @@ static const struct ipm_extension_info extensions[] = {
     {{OID_2_6, IPMS, ID_HEX, 5}, "authorization-time", &ipm_type_generalized_time},
     {{OID_2_6, IPMS, ID_HEX, 6}, "circulation-list-recipients", &circulation_list},
     {{OID_2_6, IPMS, ID_HEX, 7}, "distribution-codes", &distribution_codes},
-    {{OID_2_6, IPMS, ID_HEX, 8}, "extended-subject", &ipm_type_wide_string},
+    {{OID_2_6, IPMS, ID_HEX, 8}, "extended-subject", &ipm_type_extended_subject},
     {{OID_2_6, IPMS, ID_HEX, 9}, "information-category", &information_categories},
     {{OID_2_6, IPMS, ID_HEX, 10}, "manual-handling-instructions", &instructions},
-    {{OID_2_6, IPMS, ID_HEX, 11}, "originators-reference", &ipm_type_wide_string},
+    {{OID_2_6, IPMS, ID_HEX, 11}, "originators-reference", &originators_reference},
     {{OID_2_6, IPMS, ID_HEX, 12}, "precedence-policy-identifier", T(oid)},
     {{OID_2_6, IPMS, ID_SEC, 0}, "recipient-security-request", NULL},
     {{OID_2_6, IPMS, ID_SEC, 1}, "ipn-security-response", NULL},

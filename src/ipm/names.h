@@ -2,7 +2,7 @@
 /* The object identifiers of X.420: extended body part types and extensions, with their tables. */
 #pragma once
 
-#include "ber/ber.h"
+#include "oraddr/universal.h"
 
 /* An extended body part type: id-et-N with the parameters id-ep-N. */
 enum ipm_extended {
@@ -50,17 +50,5 @@ const struct ipm_extension_info *ipm_extension_find(struct slice oid);
 extern const struct slice ipm_oid_extended_subject, ipm_oid_languages, ipm_oid_unstructured_binary,
     ipm_oid_unstructured_text, ipm_oid_binary_syntax, ipm_oid_basic_encoding,
     ipm_oid_incomplete_copy, ipm_oid_auto_submitted, ipm_oid_field_list;
-/* SET OF Language; UniversalOrBMPString */
-extern const struct ber_type ipm_type_languages, ipm_type_wide_string;
-
-/* UniversalOrBMPString ::= SET { CHOICE { two-octets BMPString, four-octets UniversalString },
- * iso-639-language-code PrintableString OPTIONAL } */
-struct ipm_wide_string {
-    struct slice raw;
-    struct ipm_wide_choice {
-        struct slice raw;
-        int which; /* 1 two octets, 2 four octets */
-        struct slice characters;
-    } encoding;
-    struct slice language;
-};
+/* SET OF Language; ExtendedSubject, a struct or_universal_string */
+extern const struct ber_type ipm_type_languages, ipm_type_extended_subject;

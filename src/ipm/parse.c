@@ -10,17 +10,17 @@ enum { NAME_MAX_OCTETS = 255 /* of a file name, on most systems */ };
 static int read_extended_subject(const struct ipm_extension *e, struct arena *arena,
                                  const char **out)
 {
-    struct ipm_wide_string wide;
+    struct or_universal_string wide;
     struct buf text;
     int error;
 
     if (!slice_eq(e->type, ipm_oid_extended_subject) || !slice_present(e->value))
         return X4_ENOTFOUND;
-    error = ber_decode(&ipm_type_wide_string, e->value, arena, &wide, NULL, NULL);
+    error = ber_decode(&ipm_type_extended_subject, e->value, arena, &wide, NULL, NULL);
     if (error)
         return error;
-    buf_init(&text, wide.encoding.characters.len * 2 + 8);
-    charset_wide_to_utf8(wide.encoding.characters, wide.encoding.which == 1 ? 2 : 4, &text);
+    buf_init(&text, wide.encoding.value.len * 2 + 8);
+    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &text);
     *out = text.error ? NULL : ipm_string(buf_view(&text), arena);
     buf_free(&text);
     return *out ? X4_OK : X4_ENOMEM;

@@ -97,7 +97,7 @@ static BER_BITS_TYPE(g3_facsimile, "G3FacsimileNonBasicParameters", BER_T_BIT_ST
                      g3_facsimile_names);
 
 static BER_LIST_TYPE(extended_eits, "ExtendedEncodedInformationTypes", BER_SET_OF, BER_T_SET,
-                     &ber_type_oid, 1, 1024);
+                     &ber_type_oid, 1, MTS_UB_INFORMATION_TYPES);
 
 static const struct ber_field eits_fields[] = {
     BER_FIELD("built-in-encoded-information-types", struct mts_eits, built_in, &built_in_eits,
@@ -211,8 +211,13 @@ void mts_content_type_print(const struct mts_content_type *type, struct buf *out
 /* ---- small ones ------------------------------------------------------------------------------ */
 
 BER_STRING_TYPE(ber_type_mta_name, "MTAName", BER_T_IA5, 1, MTS_UB_MTA_NAME);
-BER_STRING_TYPE(ber_type_content_identifier, "ContentIdentifier", BER_APPLICATION(10), 1,
-                MTS_UB_CONTENT_ID);
+const struct ber_type ber_type_content_identifier = {.name = "ContentIdentifier",
+                                                     .kind = BER_STRING,
+                                                     .tag = BER_APPLICATION(10),
+                                                     .string_type = BER_T_PRINTABLE,
+                                                     .size = sizeof(struct slice),
+                                                     .min = 1,
+                                                     .max = MTS_UB_CONTENT_ID};
 
 static const struct ber_name priority_names[] = {
     {MTS_NORMAL, "normal"},

@@ -101,8 +101,8 @@ static const struct ber_field message_envelope_fields[] = {
 BER_STRUCT_TYPE(ber_type_message_transfer_envelope, "MessageTransferEnvelope", BER_SET, BER_T_SET,
                 struct mts_envelope, message_envelope_fields);
 
-static BER_NUMBER_TYPE(content_length, "ContentLength", BER_INTEGER, BER_T_INTEGER, 0, 2147483647,
-                       NULL);
+static BER_NUMBER_TYPE(content_length, "ContentLength", BER_INTEGER, BER_T_INTEGER, 0,
+                       MTS_UB_CONTENT_LENGTH, NULL);
 
 static const struct ber_field probe_envelope_fields[] = {
     BER_FIELD("probe-identifier", struct mts_envelope, identifier, &ber_type_mts_identifier,

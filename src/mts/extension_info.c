@@ -45,8 +45,8 @@ static const struct ber_name method_names[] = {
     {9, "telephone-delivery"},
     {0, NULL},
 };
-static BER_NUMBER_TYPE(method, "RequestedDeliveryMethod", BER_INTEGER, BER_T_INTEGER, 0,
-                       MTS_UB_INTEGER_OPTIONS, method_names);
+static BER_NUMBER_TYPE(method, "INTEGER", BER_INTEGER, BER_T_INTEGER, 0, MTS_UB_INTEGER_OPTIONS,
+                       method_names);
 static BER_LIST_TYPE(methods, "RequestedDeliveryMethod", BER_SEQUENCE_OF, BER_T_SEQUENCE, &method,
                      0, 0);
 

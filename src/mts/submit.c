@@ -3,28 +3,10 @@
  * member by member in the order of the Recommendation. */
 #include "mts/submit.h"
 
-#include "base/ascii.h"
 #include "base/limits.h"
+#include "ber/strict.h"
 
 /* ---- checks ---------------------------------------------------------------------------------- */
-
-static bool is_printable(struct slice s)
-{
-    for (size_t i = 0; i < s.len; i++) {
-        if (!ascii_is_printablestring(s.p[i]))
-            return false;
-    }
-    return true;
-}
-
-static bool is_ia5(struct slice s)
-{
-    for (size_t i = 0; i < s.len; i++) {
-        if (s.p[i] > 0x7f)
-            return false;
-    }
-    return true;
-}
 
 /* A year of two digits goes 40 years ahead (R11.5): a time beyond would be read as another. */
 static bool has_utctime(int64_t ms, int64_t now_ms)
@@ -69,10 +51,12 @@ static int check(const struct mts_submission *s)
     if (!has_utctime(s->deferred_ms, s->now_ms) || !has_utctime(s->latest_ms, s->now_ms))
         return X4_EINVAL;
     if (slice_present(s->content_identifier) &&
-        (s->content_identifier.len == 0 || s->content_identifier.len > MTS_UB_CONTENT_ID ||
-         !is_printable(s->content_identifier)))
+        !ber_is_within(&ber_type_content_identifier, &s->content_identifier))
         return X4_EINVAL;
-    if (s->correlator.len > MTS_UB_CONTENT_CORRELATOR || !is_ia5(s->correlator))
+    if (s->correlator.len > MTS_UB_CONTENT_CORRELATOR ||
+        !ber_is_within(&ber_type_ia5_string, &s->correlator))
+        return X4_EINVAL;
+    if (s->kind == MTS_PROBE && s->content_length > MTS_UB_CONTENT_LENGTH)
         return X4_EINVAL;
     if (is_absent(s->originator))
         return X4_EMISSING;
@@ -122,6 +106,7 @@ static void close_into(struct writer *w, enum depth inner, enum depth outer, uin
 static void close_extension(struct writer *w, enum depth outer, int number)
 {
     note(w, w->buf[VALUE].error);
+    ber_strict_written(mts_extension_info(number)->type, buf_view(&w->buf[VALUE]), SLICE_NONE);
     mts_put_extension(&w->buf[outer], number, buf_view(&w->buf[VALUE]));
     buf_reset(&w->buf[VALUE]);
 }
@@ -245,6 +230,7 @@ static void put_apdu(const struct writer *w, struct buf *out)
 int mts_submit(const struct mts_submission *s, struct buf *out)
 {
     struct writer w = {.s = s, .error = check(s)};
+    const size_t start = out->len;
 
     if (w.error)
         return w.error;
@@ -253,6 +239,7 @@ int mts_submit(const struct mts_submission *s, struct buf *out)
     put_members(&w);
     if (!w.error)
         put_apdu(&w, out);
+    ber_strict_written(&ber_type_mts_apdu, slice_from(buf_view(out), start), SLICE_NONE);
     for (int i = 0; i < DEPTHS; i++)
         buf_free(&w.buf[i]);
     return w.error ? w.error : out->error;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From attributes to an address. */
 #include "base/limits.h"
+#include "ber/strict.h"
 #include "oraddr/charset.h"
 #include "oraddr/ext.h"
 #include "oraddr/group.h"
@@ -66,7 +67,8 @@ static void add_extension(struct builder *b, int64_t type, const void *value)
     if (b->error)
         return;
     buf_reset(&b->scratch);
-    fail_build(b, ber_encode(or_extension_ber_type(type), value, &b->scratch, NULL));
+    /* Bounds are judged when the address is whole, and not every address is meant to be sent. */
+    fail_build(b, ber_encode_unchecked(or_extension_ber_type(type), value, &b->scratch));
     if (b->error)
         return;
     *ext = (struct or_extension){.type = type};

@@ -3,20 +3,7 @@
 #pragma once
 
 #include "oraddr/oraddr.h"
-
-enum or_character_encoding { OR_TWO_OCTETS = 1, OR_FOUR_OCTETS = 2 };
-
-/* UniversalOrBMPString */
-struct or_character_encoding_choice {
-    struct slice raw;
-    int which; /* enum or_character_encoding */
-    struct slice value;
-};
-struct or_universal_string {
-    struct slice raw;
-    struct or_character_encoding_choice encoding;
-    struct slice language; /* iso-639-language-code */
-};
+#include "oraddr/universal.h"
 
 struct or_universal_personal_name {
     struct slice raw;

@@ -93,6 +93,8 @@ int or_name_to_1984(struct or_name *name, struct arena *arena)
             return X4_EUNSUPP;
     }
     error = common_name(a, arena, &common);
+    if (!error && common.len == 0) /* it names nobody, and a DDA must have a value */
+        error = X4_ENOTFOUND;
     if (!error && a->ddas.count >= DDA_MAX_1984)
         error = X4_EUNSUPP;
     if (!error)

@@ -5,12 +5,22 @@
 #include "ber/define.h"
 #include "oraddr/ext.h"
 
+/* There are domains with a "_" or "@" in their names, and mail for them must spell them so. */
+#define DOMAIN_NAME(ident, lo)                                                                     \
+    static const struct ber_type ident = {.name = "printable",                                     \
+                                          .kind = BER_STRING,                                      \
+                                          .tag = BER_T_PRINTABLE,                                  \
+                                          .size = sizeof(struct slice),                            \
+                                          .min = (lo),                                             \
+                                          .max = 16,                                               \
+                                          .any_ascii = true}
+
 static BER_STRING_TYPE(x121_dcc_code, "x121-dcc-code", BER_T_NUMERIC, 3, 3);
 static BER_STRING_TYPE(iso_3166_alpha2_code, "iso-3166-alpha2-code", BER_T_PRINTABLE, 2, 2);
 static BER_STRING_TYPE(admd_numeric, "numeric", BER_T_NUMERIC, 0, 16);
-static BER_STRING_TYPE(admd_printable, "printable", BER_T_PRINTABLE, 0, 16);
+DOMAIN_NAME(admd_printable, 0);
 static BER_STRING_TYPE(prmd_numeric, "numeric", BER_T_NUMERIC, 1, 16);
-static BER_STRING_TYPE(prmd_printable, "printable", BER_T_PRINTABLE, 1, 16);
+DOMAIN_NAME(prmd_printable, 1);
 static BER_STRING_TYPE(postal_numeric, "numeric-code", BER_T_NUMERIC, 1, 16);
 static BER_STRING_TYPE(postal_printable, "printable-code", BER_T_PRINTABLE, 1, 16);
 static BER_STRING_TYPE(x121_address, "X121Address", BER_T_NUMERIC, 1, 16);
@@ -108,16 +118,32 @@ static BER_STRUCT_TYPE(dda, "BuiltInDomainDefinedAttribute", BER_SEQUENCE, BER_T
 static BER_LIST_TYPE(ddas, "BuiltInDomainDefinedAttributes", BER_SEQUENCE_OF, BER_T_SEQUENCE, &dda,
                      1, 4);
 
+static BER_NUMBER_TYPE(extension_type, "ExtensionAttributeType", BER_INTEGER, BER_T_INTEGER, 0, 256,
+                       NULL);
+
 static const struct ber_field extension_fields[] = {
-    BER_FIELD("extension-attribute-type", struct or_extension, type, &ber_type_integer,
+    BER_FIELD("extension-attribute-type", struct or_extension, type, &extension_type,
               BER_CONTEXT(0), BER_MANDATORY, 0),
     BER_FIELD("extension-attribute-value", struct or_extension, value, &ber_type_any,
               BER_CONTEXT(1), BER_EXPLICIT, 0),
     BER_END,
 };
 
-static BER_STRUCT_TYPE(extension, "ExtensionAttribute", BER_SEQUENCE, BER_T_SEQUENCE,
-                       struct or_extension, extension_fields);
+static const struct ber_type *type_of_value(const struct ber_tlv *identifier)
+{
+    int64_t type;
+
+    if (identifier->tag != BER_CONTEXT(0) || ber_integer_value(identifier->value, &type))
+        return NULL;
+    return or_extension_ber_type(type);
+}
+
+static const struct ber_type extension = {.name = "ExtensionAttribute",
+                                          .kind = BER_SEQUENCE,
+                                          .tag = BER_T_SEQUENCE,
+                                          .size = sizeof(struct or_extension),
+                                          .fields = extension_fields,
+                                          .open_type = type_of_value};
 
 static BER_LIST_TYPE(extensions, "ExtensionAttributes", BER_SET_OF, BER_T_SET, &extension, 1, 256);
 

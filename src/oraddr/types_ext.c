@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The extension attributes (X.411, ExtensionAttributeTable). Universal strings have no bounds here:
- * their lengths count characters, see or_address_bounds(). */
+/* The extension attributes (X.411, ExtensionAttributeTable). */
 #include "ber/define.h"
 #include "oraddr/ext.h"
 
@@ -50,28 +49,22 @@ static BER_LIST_TYPE(teletex_ddas, "TeletexDomainDefinedAttributes", BER_SEQUENC
 
 /* ---- universal twins ------------------------------------------------------------------------- */
 
-static const struct ber_field character_encoding_fields[] = {
-    BER_FIELD("two-octets", struct or_character_encoding_choice, value, &ber_type_bmp_string,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("four-octets", struct or_character_encoding_choice, value, &ber_type_universal_string,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(character_encoding, "character-encoding", BER_CHOICE, BER_TAG_NONE,
-                       struct or_character_encoding_choice, character_encoding_fields);
+BER_EITHER_TYPE(or_type_language_code, "PrintableString", BER_T_PRINTABLE, 2, 5);
 
-static const struct ber_field universal_string_fields[] = {
-    BER_FIELD("character-encoding", struct or_universal_string, encoding, &character_encoding,
-              BER_TAG_NONE, BER_MANDATORY, 0),
-    BER_FIELD("iso-639-language-code", struct or_universal_string, language,
-              &ber_type_printable_string, BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_END,
-};
-static BER_STRUCT_TYPE(universal_string, "UniversalOrBMPString", BER_SET, BER_T_SET,
-                       struct or_universal_string, universal_string_fields);
+OR_UNIVERSAL_TYPE(static, universal_common_name, "UniversalCommonName", 64);
+OR_UNIVERSAL_TYPE(static, universal_organization_name, "UniversalOrganizationName", 64);
+OR_UNIVERSAL_TYPE(static, universal_surname, "UniversalOrBMPString", 64);
+OR_UNIVERSAL_TYPE(static, universal_given_name, "UniversalOrBMPString", 40);
+OR_UNIVERSAL_TYPE(static, universal_initials, "UniversalOrBMPString", 16);
+OR_UNIVERSAL_TYPE(static, universal_generation_qualifier, "UniversalOrBMPString", 16);
+OR_UNIVERSAL_TYPE(static, universal_unit_name, "UniversalOrganizationalUnitName", 32);
+OR_UNIVERSAL_TYPE(static, universal_dda_type, "UniversalOrBMPString", 8);
+OR_UNIVERSAL_TYPE(static, universal_dda_value, "UniversalOrBMPString", 128);
+OR_UNIVERSAL_TYPE(static, universal_pds_parameter, "UniversalPDSParameter", 30);
+OR_UNIVERSAL_TYPE(static, universal_unformatted, "UniversalUnformattedPostalAddress", 180);
 
 #define UPN(nm, member, tg)                                                                        \
-    BER_FIELD(nm, struct or_universal_personal_name, member, &universal_string, BER_CONTEXT(tg),   \
+    BER_FIELD(nm, struct or_universal_personal_name, member, &universal_##member, BER_CONTEXT(tg), \
               BER_OPTIONAL, 0)
 static const struct ber_field universal_personal_name_fields[] = {
     UPN("surname", surname, 0),
@@ -84,12 +77,12 @@ static BER_STRUCT_TYPE(universal_personal_name, "UniversalPersonalName", BER_SET
                        struct or_universal_personal_name, universal_personal_name_fields);
 
 static BER_LIST_TYPE(universal_unit_names, "UniversalOrganizationalUnitNames", BER_SEQUENCE_OF,
-                     BER_T_SEQUENCE, &universal_string, 1, 4);
+                     BER_T_SEQUENCE, &universal_unit_name, 1, 4);
 
 static const struct ber_field universal_dda_fields[] = {
-    BER_FIELD("type", struct or_universal_dda, type, &universal_string, BER_TAG_NONE, BER_MANDATORY,
-              0),
-    BER_FIELD("value", struct or_universal_dda, value, &universal_string, BER_TAG_NONE,
+    BER_FIELD("type", struct or_universal_dda, type, &universal_dda_type, BER_TAG_NONE,
+              BER_MANDATORY, 0),
+    BER_FIELD("value", struct or_universal_dda, value, &universal_dda_value, BER_TAG_NONE,
               BER_MANDATORY, 0),
     BER_END,
 };
@@ -189,23 +182,23 @@ static const struct ber_type *const extension_types[] = {
     [OR_EXT_PDS_PARAMETER_LAST] = &pds_parameter,
     [OR_EXT_EXTENDED_NETWORK_ADDRESS] = &extended_network_address,
     [OR_EXT_TERMINAL_TYPE] = &terminal_type,
-    [OR_EXT_UNIVERSAL_COMMON_NAME] = &universal_string,
-    [OR_EXT_UNIVERSAL_ORGANIZATION_NAME] = &universal_string,
+    [OR_EXT_UNIVERSAL_COMMON_NAME] = &universal_common_name,
+    [OR_EXT_UNIVERSAL_ORGANIZATION_NAME] = &universal_organization_name,
     [OR_EXT_UNIVERSAL_PERSONAL_NAME] = &universal_personal_name,
     [OR_EXT_UNIVERSAL_ORGANIZATIONAL_UNIT_NAMES] = &universal_unit_names,
     [OR_EXT_UNIVERSAL_DOMAIN_DEFINED_ATTRIBUTES] = &universal_ddas,
-    [OR_EXT_UNIVERSAL_PDS_PARAMETER_FIRST] = &universal_string,
-    [30] = &universal_string,
-    [31] = &universal_string,
-    [32] = &universal_string,
-    [33] = &universal_string,
-    [34] = &universal_string,
-    [OR_EXT_UNIVERSAL_UNFORMATTED_POSTAL_ADDRESS] = &universal_string,
-    [36] = &universal_string,
-    [37] = &universal_string,
-    [38] = &universal_string,
-    [39] = &universal_string,
-    [OR_EXT_UNIVERSAL_PDS_PARAMETER_LAST] = &universal_string,
+    [OR_EXT_UNIVERSAL_PDS_PARAMETER_FIRST] = &universal_pds_parameter,
+    [30] = &universal_pds_parameter,
+    [31] = &universal_pds_parameter,
+    [32] = &universal_pds_parameter,
+    [33] = &universal_pds_parameter,
+    [34] = &universal_pds_parameter,
+    [OR_EXT_UNIVERSAL_UNFORMATTED_POSTAL_ADDRESS] = &universal_unformatted,
+    [36] = &universal_pds_parameter,
+    [37] = &universal_pds_parameter,
+    [38] = &universal_pds_parameter,
+    [39] = &universal_pds_parameter,
+    [OR_EXT_UNIVERSAL_PDS_PARAMETER_LAST] = &universal_pds_parameter,
 };
 
 const struct ber_type *or_extension_ber_type(int64_t type)

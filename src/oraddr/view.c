@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From an address to its attributes. */
+#include "ber/strict.h"
 #include "oraddr/charset.h"
 #include "oraddr/ext.h"
 #include "oraddr/group.h"
@@ -294,7 +295,7 @@ static void put_one_extension(struct view *v, const struct or_extension *ext)
     if (v->error)
         return;
     if (type)
-        error = ber_decode(type, ext->value, v->out.arena, &value, NULL, NULL);
+        error = ber_decode_draft(type, ext->value, v->out.arena, &value);
     if (error == X4_ENOMEM)
         v->error = error;
     else if (error)

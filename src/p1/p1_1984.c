@@ -67,6 +67,7 @@ static int built_in_of(struct slice oid)
     return oid.p[id_eit.len] < BUILT_IN_BITS ? oid.p[id_eit.len] : -1;
 }
 
+/* An empty set of extended types goes too: 1984 has no such member. */
 bool p1_1984_plain_eits(struct mts_eits *eits, struct arena *arena)
 {
     uint32_t set = 0;
@@ -93,7 +94,7 @@ int p1_1984_eits(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out
 
     if (error)
         return error;
-    if (eits.extended.count > 0 && !p1_1984_plain_eits(&eits, &e->arena))
+    if (eits.extended.items && !p1_1984_plain_eits(&eits, &e->arena))
         return X4_ENOMEM;
     return ber_encode(&ber_type_encoded_information_types, &eits, out, NULL);
 }
@@ -135,8 +136,8 @@ int p1_1984_content_type(struct p1_editor *e, const struct ber_tlv *tlv, struct 
     return out->error;
 }
 
-/* Of a probe: the message would be longer by what is put around its content. A length beyond
- * ub-content-length tells nothing and stays as it came. */
+/* Of a probe: the message would be longer by what is put around its content. The sum ends at
+ * ub-content-length; a length that was beyond it tells nothing and stays as it came. */
 int p1_1984_content_length(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
 {
     struct buf around;
@@ -144,13 +145,14 @@ int p1_1984_content_length(struct p1_editor *e, const struct ber_tlv *tlv, struc
     int error;
 
     if (!slice_present(e->external) || ber_integer_value(tlv->value, &len) != X4_OK || len < 0 ||
-        len > INT32_MAX) {
+        len > MTS_UB_CONTENT_LENGTH) {
         buf_slice(out, tlv->raw);
         return out->error;
     }
     buf_init(&around, LIMIT_ENVELOPE);
     p1_1984_put_external(e->external, (uint64_t)len, &around);
-    ber_put_integer(out, tlv->tag, len + (int64_t)around.len);
+    len += (int64_t)around.len;
+    ber_put_integer(out, tlv->tag, len < MTS_UB_CONTENT_LENGTH ? len : MTS_UB_CONTENT_LENGTH);
     error = around.error ? around.error : out->error;
     buf_free(&around);
     return error;

@@ -3,6 +3,8 @@
 
 #include "p1/edit.h"
 
+#include "ber/strict.h"
+
 /* ---- walking --------------------------------------------------------------------------------- */
 
 int p1_edit_members(struct p1_editor *e, struct slice members, const struct p1_edit_rule *rules,
@@ -418,6 +420,7 @@ int p1_out_prefix(struct slice stored, uint64_t content_len, const struct p1_rel
                   struct buf *out)
 {
     struct p1_editor e = {.relay = relay};
+    const size_t start = out->len;
     struct ber_tlv apdu;
     int error = ber_single(stored, &apdu);
 
@@ -425,6 +428,8 @@ int p1_out_prefix(struct slice stored, uint64_t content_len, const struct p1_rel
         return error;
     arena_init(&e.arena, LIMIT_ENVELOPE_ARENA);
     error = put_apdu(&e, &apdu, content_len, out);
+    if (!error)
+        ber_strict_written(&ber_type_mts_apdu, slice_from(buf_view(out), start), stored);
     if (error == X4_ENOMEM)
         error = arena_error(&e.arena);
     arena_free(&e.arena);

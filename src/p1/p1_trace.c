@@ -16,7 +16,7 @@ static bool is_eventful(const struct mts_passage *p)
 static int plain_1984(struct p1_editor *e, struct mts_trace_element *t)
 {
     struct mts_eits *eits = t->info.converted_eits;
-    bool extended = eits && eits->extended.count > 0;
+    bool extended = eits && eits->extended.items;
 
     if (!extended && !slice_present(t->info.other_actions.octets))
         return X4_OK;

@@ -47,7 +47,8 @@ static void walk_opaque(struct walk *w, const char *what, struct slice tlv)
 
 static void check_bounds(struct walk *w, const struct ber_type *type, int64_t n)
 {
-    if (type->max != 0 && (n < type->min || n > opaque_bound(type)))
+    if (type->max != 0 &&
+        (n < type->min || n > type->max || (type->ends_only && n > type->min && n < type->max)))
         note(w, "bounds", type->name);
 }
 
@@ -103,16 +104,15 @@ static void walk_segments(struct walk *w, const struct ber_type *type, struct sl
     }
 }
 
-/* The tables have no bounds for strings of wide characters; those of the module are between 1 and
- * the 3 to 32768 characters of each place. */
-static void check_wide(struct walk *w, const struct ber_type *type, size_t len)
+/* asn1ct and tshark count the octets of a TeletexString, not its characters. */
+static void check_size(struct walk *w, const struct ber_type *type, size_t len)
 {
     size_t width = type->tag == BER_T_UNIVERSAL ? 4 : type->tag == BER_T_BMP ? 2 : 1;
 
-    if (width > 1 && len % width)
+    if (len % width)
         note(w, "half-character", type->name);
-    else if (width > 1 && (len == 0 || len > 3 * width))
-        note(w, "bounds", type->name);
+    else
+        check_bounds(w, type, (int64_t)(len / width));
 }
 
 static void walk_string(struct walk *w, const struct ber_type *type, const struct ber_tlv *tlv)
@@ -123,10 +123,8 @@ static void walk_string(struct walk *w, const struct ber_type *type, const struc
     arena_init(&arena, LIMIT_ENVELOPE);
     if (tlv->constructed)
         walk_segments(w, type, tlv->value);
-    if (ber_string_value(tlv, &arena, &value) == X4_OK) {
-        check_bounds(w, type, (int64_t)value.len);
-        check_wide(w, type, value.len);
-    }
+    if (ber_string_value(tlv, &arena, &value) == X4_OK)
+        check_size(w, type, value.len);
     arena_free(&arena);
 }
 
@@ -300,9 +298,6 @@ static void walk_struct(struct walk *w, const struct ber_type *type, const struc
         }
         next = f + 1;
         seen |= UINT64_C(1) << (f - type->fields);
-        if (strcmp(f->name, "iso-639-language-code") == 0 && member.value.len != 2 &&
-            member.value.len != 5)
-            note(w, "bounds", f->name);
         walk_member(w, f, &member);
     }
     for (const struct ber_field *f = type->fields; f->name; f++) {

@@ -260,14 +260,6 @@ const struct ber_type *opaque_inside(const struct ber_type *type)
     return opaque_is_inside(type) && strcmp(type->name, "IPM") == 0 ? &ipm_type_ipm : NULL;
 }
 
-int64_t opaque_bound(const struct ber_type *type)
-{
-    bool doubled =
-        strcmp(type->name, "FreeFormName") == 0 || strcmp(type->name, "SubjectField") == 0;
-
-    return doubled ? type->max / 2 : type->max;
-}
-
 /* ---- legal values ---------------------------------------------------------------------------- */
 
 struct slice opaque_extension(int number)

@@ -43,9 +43,6 @@ bool opaque_is_inside(const struct ber_type *type);
 /* Its real type, or NULL. */
 const struct ber_type *opaque_inside(const struct ber_type *type);
 
-/* The upper bound of strings in the module: ours counts the octets of accented letters of T.61. */
-int64_t opaque_bound(const struct ber_type *type);
-
 /* ---- legal values ---------------------------------------------------------------------------- */
 
 /* The TLV of a value of a standard extension whose type in the registry is ANY. */

@@ -2,6 +2,7 @@
 #include "differential/values.h"
 
 #include "base/limits.h"
+#include "ber/table.h"
 #include "differential/opaque.h"
 
 enum { STRING_MAX = 9 }; /* octets beyond the minimum, but for one string in 64 */
@@ -149,19 +150,11 @@ static void put_oid(struct gen *g, bool relative, struct buf *out)
     }
 }
 
-/* Characters of two or four octets: the tables have no bounds for them, the narrowest is 1 to 3. */
-static bool is_wide(const struct ber_type *type)
-{
-    return type->tag == BER_T_BMP || type->tag == BER_T_UNIVERSAL;
-}
-
 static size_t string_size(struct gen *g, const struct ber_type *type)
 {
-    if (is_wide(type))
-        return 1 + below(g, 3);
-    if (strcmp(type->name, "Language") == 0) /* SIZE (2 | 5) */
-        return one_in(g, 2) ? 2 : 5;
-    return size_within(g, type->min, opaque_bound(type), STRING_MAX);
+    if (type->ends_only)
+        return (size_t)(one_in(g, 2) ? type->min : type->max);
+    return size_within(g, type->min, type->max, STRING_MAX);
 }
 
 static void put_contents(struct gen *g, const struct ber_type *type, struct buf *out)
@@ -180,7 +173,7 @@ static void put_contents(struct gen *g, const struct ber_type *type, struct buf 
         for (; len > 0; len--)
             buf_u8(out, (unsigned)below(g, 256));
         break;
-    default: put_characters(g, type->tag, len, out); break;
+    default: put_characters(g, ber_string_type(type), len, out); break;
     }
 }
 
@@ -199,6 +192,8 @@ static int64_t pick_number(struct gen *g, const struct ber_type *type)
 
     if (names && (type->kind == BER_ENUMERATED || !one_in(g, 4)))
         return type->names[below(g, names)].value;
+    if (type->max == BER_MAX)
+        return type->min + (int64_t)below(g, 1 << 20);
     if (type->max)
         return type->min + (int64_t)below(g, (size_t)(type->max - type->min) + 1);
     return (int64_t)below(g, 1 << 20) - (1 << 10);

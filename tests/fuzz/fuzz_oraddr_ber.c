@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_oraddr dep_mutate */
 /* An O/R name from a peer: every function on addresses must cope with it. */
+#include "ber/strict.h"
 #include "mutate.h"
 #include "oraddr/attr.h"
 
@@ -21,7 +22,7 @@ static void rebuild(const struct or_address *a, struct arena *arena, struct buf 
     if (or_address_attributes(a, arena, &attributes))
         return;
     if (or_address_build(&attributes, arena, &built) == X4_OK &&
-        ber_encode(&ber_type_or_address, &built, out, NULL) == X4_EMISSING)
+        ber_encode_unchecked(&ber_type_or_address, &built, out) == X4_EMISSING)
         abort();
 }
 

@@ -3,6 +3,7 @@
 /* words: src/oraddr/attr.c src/oraddr/parse.c */
 /* Text to address and back: a printed address must parse to an equal one. Used as an address space,
  * the same input must give a working routing table. */
+#include "ber/strict.h"
 #include "oraddr/oraddr.h"
 #include "route/route.h"
 
@@ -43,7 +44,7 @@ static void encode_and_check(const struct or_address *a, struct arena *arena)
 
     buf_init(&ber, TEXT);
     buf_init(&why, TEXT);
-    if (ber_encode(&ber_type_or_address, a, &ber, NULL) ||
+    if (ber_encode_unchecked(&ber_type_or_address, a, &ber) ||
         ber_decode(&ber_type_or_address, buf_view(&ber), arena, &decoded, NULL, NULL) ||
         !or_address_equal(a, &decoded))
         abort();

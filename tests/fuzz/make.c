@@ -65,7 +65,8 @@ static int64_t some_number(struct maker *m, const struct ber_type *type)
     if (names && !chance_in(m->chance, 4))
         return type->names[chance_below(m->chance, names)].value;
     if (type->max && chance_in(m->chance, 2)) {
-        const int64_t bounds[] = {type->min, type->max, type->min - 1, type->max + 1};
+        const int64_t bounds[] = {type->min, type->max, type->min - 1,
+                                  type->max + (type->max < BER_MAX)};
 
         return bounds[chance_below(m->chance, m->legal ? 2 : COUNT(bounds))];
     }
@@ -90,6 +91,8 @@ static size_t some_length(struct maker *m, int64_t min, int64_t max)
 {
     int64_t len;
 
+    if (max > STRING_MAX)
+        max = STRING_MAX;
     switch (chance_below(m->chance, 8)) {
     case 0: len = min; break;
     case 1: len = max; break;
@@ -128,8 +131,9 @@ static const char *alphabet(uint32_t tag)
 
 static struct slice string(struct maker *m, const struct ber_type *type)
 {
-    size_t len = some_length(m, type->min, type->max ? type->max : 20);
-    const char *from = alphabet(type->tag);
+    const size_t width = type->tag == BER_T_UNIVERSAL ? 4 : type->tag == BER_T_BMP ? 2 : 1;
+    size_t len = some_length(m, type->min, type->max ? type->max : 20) * width;
+    const char *from = alphabet(ber_string_type(type));
     uint8_t *p = arena_alloc(m->arena, len);
 
     for (size_t i = 0; p && i < len; i++) {

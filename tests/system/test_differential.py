@@ -12,7 +12,7 @@ import shutil
 
 import pytest
 
-from differential import carriers, compare, mutate, tshark
+from differential import carriers, compare, mutate, tables, tshark
 from differential.asn1ct import MODULES
 from harness.mta import BUILD
 
@@ -118,6 +118,7 @@ TABLES_DIFFER = {
     # so that absence can be told from an empty value
     ('EncodedInformationTypes.g3-facsimile', 'presence', 'optional', 'default'),
     ('EncodedInformationTypes.teletex', 'presence', 'optional', 'default'),
+    ('IPMSExtension.value', 'presence', 'optional', 'default'),
     # an open type that is often encoded wrongly; it stays in raw
     ('ReportTransferContent.additional-information', 'member', False, True),
     # our tables have a second "extended" for it, see CORRECTIONS in asn1ct.py
@@ -130,26 +131,53 @@ TABLES_DIFFER = {
     ('CompressionParameter.compression-algorithm-param', 'presence', 'optional', 'mandatory'),
     # not needed here
     ('ForwardedContentParameters.submission-proof', 'member', False, True),
+    *((f'CP-type.normal-mode-parameters.{name}', 'member', False, True)
+      for name in ('default-context-name', 'extensions', 'initiators-nominated-context', 'protocol-options')),
+    *((f'CPA-PPDU.normal-mode-parameters.{name}', 'member', False, True)
+      for name in ('responders-nominated-context', 'protocol-options')),
     # X.410-1984 mode is read by the tables of RTSE
     ('CP-type.x410-mode-parameters', 'member', False, True),
     ('CPA-PPDU.x410-mode-parameters', 'member', False, True),
 } | {
-    # the module counts characters, our tables octets: an accented letter of T.61 has two
-    (where, 'bounds', (0, 2 * bound), (0, bound))
-    for where, bound in [('FreeFormName', 64), ('ORDescriptor.free-form-name', 64),
-                         ('SubjectField', 128), ('Heading.subject', 128)]
-} | {
+    # an extensible constraint: the module goes on with the rest up to MAX, which asn1ct does not keep
+    ('AARQ-apdu.user-information', 'bounds', (), (1, 1)),
+    ('Fully-encoded-data', 'bounds', (1, 'MAX'), (1, 1)),
+    ('Presentation-context-identifier', 'bounds', (1, 'MAX'), (1, 127)),
+    ('Presentation-selector', 'bounds', (1, 'MAX'), (1, 4)),
+    *((f'Presentation-context-{name}-list', 'bounds', (), (0, 7))
+      for name in ('definition', 'definition-result', 'identifier')),
+    # within per-domain-bilateral-information, whose type CORRECTIONS writes without bounds
+    *((f'AdministrationDomainName.{name}', 'bounds', (0, 16), ()) for name in ('numeric', 'printable')),
+    # formal-name must be present: the gateway sees to it in Reply-To, and we write neither of the others
+    *((where, 'constraint', (), 'WITH COMPONENTS')
+      for where in ('Heading.reply-recipients[]', 'ChangeOfAddressAdvice.new-address',
+                    'CirculationMember.circulation-recipient')),
+    # the alternatives of Password stand in Credentials
+    ('Credentials.simple', 'base', 'IA5String', ()),
+    ('Credentials.simple', 'bounds', (0, 62), ()),
+    ('Credentials.simple', 'members', False, True),
+    # one table for argument and result
+    *((f'MTABindArgument.authenticated.{side}{name}', 'member', not side, bool(side))
+      for side in ('', 'initiator-') for name in ('name', 'credentials')),
+    # modules/ has no certificates and signatures
+    ('AsymmetricToken', 'members', True, False),
+    ('Certificates', 'members', True, False),
     # ISO's name, and the ITU's
-    (where, 'names', (*DISCARDED, ('ipm-deleted', 3)), (*DISCARDED, ('not-used', 3)))
-    for where in ('DiscardReasonField', 'NonReceiptFields.discard-reason')
+    ('DiscardReasonField', 'names', (*DISCARDED, ('ipm-deleted', 3)), (*DISCARDED, ('not-used', 3))),
 } | {
     # recognised by their tags, decoded later or never
     (name, 'members', False, True)
     for name in ('StrongCredentials', 'ProtectedPassword', 'G3FacsimileBodyPart', 'TeletexBodyPart',
-                 'VideotexBodyPart', 'EncryptedBodyPart', 'IPM')
+                 'VideotexBodyPart', 'EncryptedBodyPart', 'IPM', 'G4Class1BodyPart', 'MixedModeBodyPart',
+                 'RelatedStoredFile', 'SecurityCategories', 'SecurityContext', 'CirculationMember.checked',
+                 'ORName.directory-name', 'ReportingMTAName.mta-directory-name',
+                 'ContentsTypeParameter.constraint-set-and-abstract-syntax',
+                 'FileAttributes.access-control', 'FileAttributes.attribute-extensions',
+                 'RTORQapdu.connectionDataRQ', 'RTOACapdu.connectionDataAC',
+                 *(f'{side}-{title}' for title in ('AP-title', 'AE-qualifier')
+                   for side in ('AARQ-apdu.called', 'AARQ-apdu.calling', 'AARE-apdu.responding')))
 } | {
     # the alternatives of a CHOICE within a CHOICE are in the outer one; X.410-1984 mode as above
-    ('ContentsTypeParameter', 'members', True, False),
     ('CPR-PPDU', 'members', True, True),
     ('ARU-PPDU', 'members', True, True),
 } | {
@@ -173,31 +201,41 @@ TABLES_DIFFER = {
                  f'{side}-authentication-value', f'{who}-acse-requirements')
 }
 
+# Tables without a counterpart: parts of certificates, body parts of 1984, the second alternatives called
+# "simple" and "extended", and a list without a name, whose element is compared.
+TABLES_ALONE = {'CrossCertificates', 'ForwardCertificationPath', 'ISO6937TextBodyPart', 'SFDBodyPart',
+                'TLXBodyPart', 'VoiceBodyPart', 'OCTET STRING', 'RELATIVE-OID', 'SET OF Language'}
+
 
 def test_the_tables_are_those_of_the_module(oracle):
-    """Members, their order, tags and presence; bounds; named values."""
+    """Members, their order, tags and presence; bounds, alphabets and times; named values."""
     ours = [json.loads(line) for line in compare.run(TABLES)]
     modules = [oracle.scratch / f'{name}.asn1db' for name in MODULES]
     theirs = [json.loads(line) for line in
               compare.run('escript', ROOT / 'tests/differential/tables.erl', *modules)]
-    known = {row['type'] for row in theirs}
-    assert sum(row['type'] in known for row in ours) > 100
-    assert set(compare.table_differences(ours, theirs)) == TABLES_DIFFER
+    comparison = tables.Comparison(ours, theirs)
+    assert comparison.differences == TABLES_DIFFER
+    assert comparison.unreached() == TABLES_ALONE
 
 
 def test_a_difference_of_tables_is_told():
     """Each property once: what is in one row is wrong in the other."""
-    mine = {'type': 'T', 'bounds': [0, 1], 'names': {'a': 1}, 'members': [
-        {'name': 'x', 'tag': 'CONTEXT 0', 'presence': 'optional'},
-        {'name': 'y', 'tag': None, 'presence': 'default', 'bounds': [1, 2]}]}
-    other = {'type': 'T', 'bounds': [0, 2], 'names': {'a': 2}, 'members': [
-        {'name': 'y', 'tag': 'CONTEXT 1', 'presence': 'mandatory', 'bounds': [1, 3]},
-        {'name': 'x', 'tag': 'CONTEXT 2', 'presence': 'optional'},
-        {'name': 'z', 'tag': None, 'presence': 'optional'}]}
-    found = [(where, what) for where, what, _, _ in compare.table_differences([mine], [other])]
-    assert found == [('T', 'bounds'), ('T', 'names'), ('T.z', 'member'), ('T', 'order'),
-                     ('T.y', 'presence'), ('T.y', 'bounds'), ('T.x', 'tag')]
-    assert not list(compare.table_differences([mine], [mine]))
+    ours = [{'id': 0, 'type': 'T', 'bounds': [0, 1], 'names': {'a': 1}, 'members': [
+                {'name': 'x', 'tag': 'CONTEXT 0', 'presence': 'optional', 'is': 1},
+                {'name': 'y', 'tag': None, 'presence': 'default', 'is': 2}]},
+            {'id': 1, 'type': 'text', 'members': [], 'base': 'IA5String'},
+            {'id': 2, 'type': 'list', 'members': [], 'bounds': [1, 2], 'element': {'is': 1}},
+            {'id': 3, 'type': 'stray', 'members': []}]
+    theirs = [{'id': 'T', 'type': 'T', 'bounds': [0, 2], 'names': {'a': 2}, 'members': [
+                  {'name': 'y', 'tag': 'CONTEXT 1', 'presence': 'mandatory', 'element': {'is': 'Short'}},
+                  {'name': 'x', 'tag': 'CONTEXT 2', 'presence': 'optional', 'base': 'PrintableString'},
+                  {'name': 'z', 'tag': None, 'presence': 'optional'}]},
+              {'id': 'Short', 'type': 'Short', 'base': 'IA5String', 'bounds': [1, 8]}]
+    comparison = tables.Comparison(ours, theirs)
+    assert {(where, what) for where, what, _, _ in comparison.differences} == {
+        ('T', 'bounds'), ('T', 'names'), ('T.z', 'member'), ('T', 'order'), ('T.x', 'tag'), ('T.x', 'base'),
+        ('T.y', 'presence'), ('T.y', 'bounds'), ('T.y[]', 'bounds')}
+    assert comparison.unreached() == {'stray'}
 
 
 def test_a_difference_without_a_rule_is_told():

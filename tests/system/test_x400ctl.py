@@ -338,6 +338,10 @@ def post_json(node, path, body):
     ('priority', 2, 'priority: must be a string'),
     ('return-content', 'yes', 'return-content: must be true or false'),
     ('recipients', [{'address': 'S=x', 'reports': 'none'}], 'reports: there is no such member'),
+    ('content-identifier', '', 'is not 1 to 16 letters'),
+    ('content-identifier', 'x' * 17, 'is not 1 to 16 letters'),
+    ('content-identifier', 'a_b', 'is not 1 to 16 letters'),
+    ('encoded-information-types', [f'1.2.{n}' for n in range(1025)], 'at most 1024 object identifiers'),
 ])
 def test_a_submission_is_understood_as_a_whole_or_refused(world, member, value, wanted):
     """What was meant to wait must not go at once because of a slip."""

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Short addresses, for O/R addresses that no local part can hold: "x4." and 80 bits of a digest.
  * The memory has the BER of each under the local part. */
+#include "ber/strict.h"
 #include "mixer/address/internal.h"
 
 #include <assert.h>
@@ -58,7 +59,7 @@ static int remember(const struct mixer_memory *memory, struct slice local, struc
         return error;
     x400.raw = SLICE_NONE;
     buf_init(&octets, LIMIT_ENVELOPE_ARENA);
-    error = ber_encode(&ber_type_or_address, &x400, &octets, NULL);
+    error = ber_encode_unchecked(&ber_type_or_address, &x400, &octets);
     if (!error)
         error = memory->put(memory->ctx, MIXER_ALIASES, local, buf_view(&octets));
     buf_free(&octets);

@@ -71,17 +71,18 @@ static const struct ber_name abort_diagnostic_names[] = {
 
 static const struct ber_name version_bits[] = {{0, "version1"}, {0, NULL}};
 
-static BER_NUMBER_TYPE(type_result, "Associate-result", BER_INTEGER, BER_T_INTEGER, 0, 0,
+static BER_NUMBER_TYPE(type_result, "Associate-result", BER_INTEGER, BER_T_INTEGER, 0, 2,
                        result_names);
-static BER_NUMBER_TYPE(type_user_diagnostic, "acse-service-user", BER_INTEGER, BER_T_INTEGER, 0, 0,
+static BER_NUMBER_TYPE(type_user_diagnostic, "acse-service-user", BER_INTEGER, BER_T_INTEGER, 0, 14,
                        user_diagnostic_names);
 static BER_NUMBER_TYPE(type_provider_diagnostic, "acse-service-provider", BER_INTEGER,
-                       BER_T_INTEGER, 0, 0, provider_diagnostic_names);
-static BER_NUMBER_TYPE(type_request_reason, "Release-request-reason", BER_INTEGER, BER_T_INTEGER, 0,
-                       0, request_reason_names);
-static BER_NUMBER_TYPE(type_response_reason, "Release-response-reason", BER_INTEGER, BER_T_INTEGER,
-                       0, 0, response_reason_names);
-static BER_NUMBER_TYPE(type_abort_source, "ABRT-source", BER_INTEGER, BER_T_INTEGER, 0, 0,
+                       BER_T_INTEGER, 0, 2, provider_diagnostic_names);
+/* INTEGERs that may only have their named values, like an ENUMERATED. */
+static BER_NUMBER_TYPE(type_request_reason, "Release-request-reason", BER_ENUMERATED, BER_T_INTEGER,
+                       0, 0, request_reason_names);
+static BER_NUMBER_TYPE(type_response_reason, "Release-response-reason", BER_ENUMERATED,
+                       BER_T_INTEGER, 0, 0, response_reason_names);
+static BER_NUMBER_TYPE(type_abort_source, "ABRT-source", BER_INTEGER, BER_T_INTEGER, 0, 1,
                        abort_source_names);
 static BER_NUMBER_TYPE(type_abort_diagnostic, "ABRT-diagnostic", BER_ENUMERATED, BER_T_ENUMERATED,
                        0, 0, abort_diagnostic_names);

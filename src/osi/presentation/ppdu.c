@@ -102,6 +102,14 @@ static const struct ber_name requirement_bits[] = {
 
 static const struct ber_name version_bits[] = {{0, "version-1"}, {0, NULL}};
 
+static const struct ber_type type_selector = {.name = "Presentation-selector",
+                                              .kind = BER_OCTET_STRING,
+                                              .tag = BER_T_OCTET_STRING,
+                                              .size = sizeof(struct slice),
+                                              .min = 1,
+                                              .max = BER_MAX};
+static BER_NUMBER_TYPE(type_context_number, "Presentation-context-identifier", BER_INTEGER,
+                       BER_T_INTEGER, 1, BER_MAX, NULL);
 static BER_NUMBER_TYPE(type_result, "Result", BER_INTEGER, BER_T_INTEGER, 0, 0, result_names);
 static BER_NUMBER_TYPE(type_result_reason, "provider-reason", BER_INTEGER, BER_T_INTEGER, 0, 0,
                        result_reason_names);
@@ -123,7 +131,7 @@ static BER_LIST_TYPE(type_transfer_syntaxes, "transfer-syntax-name-list", BER_SE
                      BER_T_SEQUENCE, &ber_type_oid, 0, 0);
 
 static const struct ber_field context_item_fields[] = {
-    BER_FIELD("presentation-context-identifier", struct p_context_item, id, &ber_type_integer,
+    BER_FIELD("presentation-context-identifier", struct p_context_item, id, &type_context_number,
               BER_TAG_NONE, BER_MANDATORY, 0),
     BER_FIELD("abstract-syntax-name", struct p_context_item, abstract_syntax, &ber_type_oid,
               BER_TAG_NONE, BER_MANDATORY, 0),
@@ -151,7 +159,7 @@ static BER_LIST_TYPE(type_results, "Presentation-context-definition-result-list"
                      BER_T_SEQUENCE, &type_result_item, 0, 0);
 
 static const struct ber_field context_id_fields[] = {
-    BER_FIELD("presentation-context-identifier", struct p_context_id, id, &ber_type_integer,
+    BER_FIELD("presentation-context-identifier", struct p_context_id, id, &type_context_number,
               BER_TAG_NONE, BER_MANDATORY, 0),
     BER_FIELD("transfer-syntax-name", struct p_context_id, transfer_syntax, &ber_type_oid,
               BER_TAG_NONE, BER_MANDATORY, 0),
@@ -177,7 +185,7 @@ BER_STRUCT_TYPE(type_values, "presentation-data-values", BER_CHOICE, BER_TAG_NON
 static const struct ber_field pdv_list_fields[] = {
     BER_FIELD("transfer-syntax-name", struct p_pdv_list, transfer_syntax, &ber_type_oid,
               BER_TAG_NONE, BER_OPTIONAL, 0),
-    BER_FIELD("presentation-context-identifier", struct p_pdv_list, context, &ber_type_integer,
+    BER_FIELD("presentation-context-identifier", struct p_pdv_list, context, &type_context_number,
               BER_TAG_NONE, BER_MANDATORY, 0),
     BER_FIELD("presentation-data-values", struct p_pdv_list, values, &type_values, BER_TAG_NONE,
               BER_MANDATORY, 0),
@@ -186,7 +194,7 @@ static const struct ber_field pdv_list_fields[] = {
 BER_STRUCT_TYPE(type_pdv_list, "PDV-list", BER_SEQUENCE, BER_T_SEQUENCE, struct p_pdv_list,
                 pdv_list_fields);
 static BER_LIST_TYPE(type_full, "Fully-encoded-data", BER_SEQUENCE_OF, BER_T_SEQUENCE,
-                     &type_pdv_list, 0, 0);
+                     &type_pdv_list, 1, BER_MAX);
 
 static const struct ber_field user_data_fields[] = {
     BER_FIELD("simply-encoded-data", struct p_user_data, simple, &ber_type_octet_string,
@@ -211,10 +219,10 @@ BER_STRUCT_TYPE(type_mode_selector, "Mode-selector", BER_SET, BER_T_SET, struct 
 
 static const struct ber_field cp_normal_fields[] = {
     CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
-    CONNECT_FIELD("calling-presentation-selector", calling_psel, ber_type_octet_string,
-                  BER_CONTEXT(1), BER_OPTIONAL),
-    CONNECT_FIELD("called-presentation-selector", called_psel, ber_type_octet_string,
-                  BER_CONTEXT(2), BER_OPTIONAL),
+    CONNECT_FIELD("calling-presentation-selector", calling_psel, type_selector, BER_CONTEXT(1),
+                  BER_OPTIONAL),
+    CONNECT_FIELD("called-presentation-selector", called_psel, type_selector, BER_CONTEXT(2),
+                  BER_OPTIONAL),
     CONNECT_FIELD("presentation-context-definition-list", contexts, type_contexts, BER_CONTEXT(4),
                   BER_OPTIONAL),
     CONNECT_FIELD("presentation-requirements", requirements, type_requirements, BER_CONTEXT(8),
@@ -238,7 +246,7 @@ BER_STRUCT_TYPE(p_type_cp, "CP-type", BER_SET, BER_T_SET, struct p_connect_ppdu,
 
 static const struct ber_field cpa_normal_fields[] = {
     CONNECT_FIELD("protocol-version", version, type_version, BER_CONTEXT(0), BER_DEFAULT),
-    CONNECT_FIELD("responding-presentation-selector", responding_psel, ber_type_octet_string,
+    CONNECT_FIELD("responding-presentation-selector", responding_psel, type_selector,
                   BER_CONTEXT(3), BER_OPTIONAL),
     CONNECT_FIELD("presentation-context-definition-result-list", results, type_results,
                   BER_CONTEXT(5), BER_OPTIONAL),
@@ -264,8 +272,8 @@ BER_STRUCT_TYPE(p_type_cpa, "CPA-PPDU", BER_SET, BER_T_SET, struct p_connect_ppd
 static const struct ber_field cpr_fields[] = {
     BER_FIELD("protocol-version", struct p_cpr, version, &type_version, BER_CONTEXT(0), BER_DEFAULT,
               0),
-    BER_FIELD("responding-presentation-selector", struct p_cpr, responding_psel,
-              &ber_type_octet_string, BER_CONTEXT(3), BER_OPTIONAL, 0),
+    BER_FIELD("responding-presentation-selector", struct p_cpr, responding_psel, &type_selector,
+              BER_CONTEXT(3), BER_OPTIONAL, 0),
     BER_FIELD("presentation-context-definition-result-list", struct p_cpr, results, &type_results,
               BER_CONTEXT(5), BER_OPTIONAL, 0),
     BER_FIELD("default-context-result", struct p_cpr, default_context_result, &type_result,

@@ -228,14 +228,20 @@ void presentation_propose(struct presentation *p)
         p->contexts[i] = (struct p_context){.id = 2 * i + 1, .syntax = (int)i};
 }
 
+/* A selector has at least one octet (X.226 8.2). An empty one selects what none does. */
+static struct slice selector(struct slice octets)
+{
+    return octets.len ? octets : SLICE_NONE;
+}
+
 int presentation_put_cp(const struct presentation *p, const struct p_connect_info *info,
                         struct buf *out)
 {
     struct slice ber = transfer_syntax();
     struct p_context_item items[LIMIT_CONTEXTS];
     struct user_data_out user;
-    struct p_connect_params params = {.calling_psel = info->calling_psel,
-                                      .called_psel = info->called_psel};
+    struct p_connect_params params = {.calling_psel = selector(info->calling_psel),
+                                      .called_psel = selector(info->called_psel)};
     struct p_connect_ppdu cp = {.mode_selector.mode = P_MODE_NORMAL, .normal = &params};
     int error;
 
@@ -304,7 +310,7 @@ int presentation_put_cpa(const struct presentation *p, const struct p_connect_in
 {
     struct p_result_item items[LIMIT_CONTEXTS];
     struct user_data_out user;
-    struct p_connect_params params = {.responding_psel = info->responding_psel};
+    struct p_connect_params params = {.responding_psel = selector(info->responding_psel)};
     struct p_connect_ppdu cpa = {.mode_selector.mode = P_MODE_NORMAL, .normal = &params};
     int error = make_user_data(p, &info->value, &user);
 
@@ -336,7 +342,7 @@ int presentation_put_cpr(const struct presentation *p, const struct p_connect_in
 {
     struct p_result_item items[LIMIT_CONTEXTS];
     struct user_data_out user;
-    struct p_cpr cpr = {.responding_psel = info->responding_psel,
+    struct p_cpr cpr = {.responding_psel = selector(info->responding_psel),
                         .provider_reason = info->provider_reason};
     int error = make_user_data(p, &info->value, &user);
 

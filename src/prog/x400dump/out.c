@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400dump/out.h"
 
+#include "ber/constraint.h"
 #include "ipm/charset.h"
 
 #include <inttypes.h>
@@ -279,6 +280,24 @@ void out_block(struct out *o, const char *name, const struct buf *text)
         json_block(o, name, buf_view(text));
     else
         text_block(o, name, buf_view(text));
+}
+
+static void put_breach(void *text, const struct ber_node *node, struct ber_measure value)
+{
+    buf_printf(text, "%s  !! ", node->name_count ? node->names[0] : node->type->name);
+    ber_print_breach(node->type, value, text);
+    buf_u8(text, '\n');
+}
+
+void out_breaches(struct out *o, const struct ber_type *type, struct slice octets)
+{
+    struct buf text;
+
+    buf_init(&text, octets.len * 64 + 4096);
+    ber_inspect(type, octets, &(struct ber_inspector){put_breach, &text});
+    if (text.len > 0)
+        out_block(o, "constraints", &text);
+    buf_free(&text);
 }
 
 void out_hex(struct out *o, const char *name, struct slice octets)

@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/slice.h"
+#include "ber/ber.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -52,6 +53,9 @@ void out_octets(struct out *o, const char *name, struct slice value);
 void out_time(struct out *o, const char *name, int64_t time_us);
 /* Lines of text, each ended by a line feed. */
 void out_block(struct out *o, const char *name, const struct buf *text);
+/* A block with a line for each value in these octets that is outside its constraints, if there is
+ * one. For PDUs that are shown as fields; trees have marks of their own. */
+void out_breaches(struct out *o, const struct ber_type *type, struct slice octets);
 /* A hexadecimal block, with --hex only. */
 void out_hex(struct out *o, const char *name, struct slice octets);
 void out_end(struct out *o);

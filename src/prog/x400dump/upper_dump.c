@@ -101,6 +101,7 @@ void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
         put_strong(a->out, bind.strong);
     if (bind.security_context)
         out_field(a->out, "security-context", "present");
+    out_breaches(a->out, &ber_type_mta_bind, tlv);
     out_end(a->out);
 }
 

@@ -89,7 +89,7 @@ def recipients(addresses, report):
 def ipm(originator, addresses, subject, body):
     """A P22 interpersonal message with one IA5 text body part."""
     def descriptor(text):
-        return tlv(0xa0, oraddress(text))
+        return tlv(0x60, oraddress(text))
     heading = tlv(0x31, tlv(0x6b, tlv(0x60, oraddress(originator)), printable(subject)),
                   tlv(0xa0, descriptor(originator)),
                   tlv(0xa2, *(tlv(0x31, tlv(0xa0, descriptor(text))) for text in addresses)),

@@ -3,6 +3,7 @@
  * left behind. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/strict.h"
 #include "faults.h"
 #include "mts/report.h"
 #include "oraddr/attr.h"
@@ -302,5 +303,7 @@ int main(void)
         cmocka_unit_test(test_apdu_split),      cmocka_unit_test(test_bind_again),
     };
 
+    ber_strict =
+        false; /* its allocations are not those of the operations, and may fail unnoticed */
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "outgoing.h"
+#include "ber/strict.h"
 
 enum { ROOM = 1 << 26 };
 
@@ -43,7 +44,7 @@ void outgoing_add_ia5(struct outgoing *o, struct slice octets)
     struct buf tlv;
 
     buf_init(&tlv, ROOM);
-    assert_int_equal(ber_encode(&ipm_type_body_part, &part, &tlv, NULL), X4_OK);
+    assert_int_equal(ber_encode_unchecked(&ipm_type_body_part, &part, &tlv), X4_OK);
     outgoing_add(o, (struct ipm_new_part){.kind = IPM_PART_OTHER, .data = rig_keep(o->rig, &tlv)});
 }
 
@@ -55,7 +56,7 @@ void outgoing_extend(struct outgoing *o, struct ber_list *extensions, int number
 
     buf_init(&tlv, ROOM);
     buf_init(&field, ROOM);
-    assert_int_equal(ber_encode(mts_extension_info(number)->type, value, &tlv, NULL), X4_OK);
+    assert_int_equal(ber_encode_unchecked(mts_extension_info(number)->type, value, &tlv), X4_OK);
     mts_put_extension(&field, number, rig_keep(o->rig, &tlv));
     assert_int_equal(ber_decode(&ber_type_extension_field, rig_keep(o->rig, &field), &o->rig->arena,
                                 &all[extensions->count++], NULL, NULL),

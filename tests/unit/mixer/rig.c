@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "rig.h"
 
+#include "ber/strict.h"
 #include "mime/read/read.h"
 #include "mts/submit.h"
 
@@ -191,7 +192,7 @@ struct mts_apdu *rig_recode(struct rig *rig, struct mts_apdu *apdu)
         element->raw = element->info.raw = SLICE_NONE;
     }
     buf_init(&stored, ROOM);
-    MUST(ber_encode(&ber_type_mts_apdu, apdu, &stored, NULL));
+    MUST(ber_encode_unchecked(&ber_type_mts_apdu, apdu, &stored));
     return decode(rig, rig_keep(rig, &stored));
 }
 

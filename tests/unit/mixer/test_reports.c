@@ -3,6 +3,7 @@
 #include "notices.h"
 
 #include "base/limits.h"
+#include "ber/strict.h"
 #include "mixer/date.h"
 #include "mixer/notice/codes.h"
 #include "mixer/notice/forwarded.h"
@@ -523,7 +524,12 @@ static void a_report_that_is_too_large_is_split_or_given_up(void **state)
     struct mts_recipient *r = apdu->message.envelope.recipients.items;
     const struct slice content = send_g1(rig, apdu);
     const void *filler = memset(rig_array(rig, LIMIT_ENVELOPE, 1), 'o', LIMIT_ENVELOPE);
+    struct ber_type organization = ber_type_printable_string;
 
+    /* No envelope could hold these names, so they are only noted as received. */
+    organization.max = 1;
+    ber_strict_read(&organization, &(struct slice){filler, LIMIT_ENVELOPE / 2});
+    ber_strict_read(&organization, &(struct slice){filler, LIMIT_ENVELOPE});
     for (size_t i = 0; i < 2; i++) {
         r[i].name = *rig_name(rig, FOREIGN);
         r[i].name.address.standard.organization_name = slice_make(filler, LIMIT_ENVELOPE / 2);

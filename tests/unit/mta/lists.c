@@ -2,6 +2,7 @@
 #include "lists.h"
 
 #include "base/limits.h"
+#include "ber/strict.h"
 #include "mts/amend.h"
 
 #include <setjmp.h>
@@ -24,7 +25,7 @@ struct slice bench_encoded(struct bench *b, const struct ber_type *type, const v
     struct buf out;
 
     buf_init(&out, LIMIT_ENVELOPE);
-    assert_int_equal(ber_encode(type, value, &out, NULL), X4_OK);
+    assert_int_equal(ber_encode_unchecked(type, value, &out), X4_OK);
     octets = arena_dup(&b->arena, buf_view(&out));
     buf_free(&out);
     assert_true(slice_present(octets));

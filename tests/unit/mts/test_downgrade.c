@@ -12,6 +12,9 @@
 #define PLAIN_TRACE           "69{ 30{ " GDI " 31{ 80{'261122170000Z'} 820100 } } } "
 #define RECIPIENT(name, more) "31{ " name "800101 810200f0 " more "} "
 
+#define TRACE_WITH(members) "69{ 30{ " GDI " 31{ " members " } } } "
+#define ODD_NAME(more)      "60{ 30{ 61{13{'GBR'}} 62{13{' '}} 83{'O_1'} } " more "} "
+
 #define CN(value)     "31{ 30{ 800101 a1{ 13{'" value "'} } } } "
 #define T61_CN(value) "31{ 30{ 800102 a1{ 14{ " value " } } } } "
 #define COMMON(value) "30{ 30{ 13{'Common'} 13{'" value "'} } } "
@@ -65,6 +68,19 @@ static const struct {
     {"extended EITs go",
      AROUND(NAME(""), "65{ 80{0520} a4{ 06{2a03} } } 460116", PLAIN_TRACE, RECIPIENT(NAME(""), "")),
      AROUND(NAME(""), "65{ 80{0520} } 460116", PLAIN_TRACE, RECIPIENT(NAME(""), ""))},
+    {"an empty set of them goes too",
+     AROUND(NAME(""), "65{ 80{0520} a400 } 460116 4a{'a content'}",
+            TRACE_WITH("80{'261122170000Z'} 820100 65{ 80{0520} a400 }"), RECIPIENT(NAME(""), "")),
+     AROUND(NAME(""), "65{ 80{0520} } 460116 4a{'a content'}",
+            TRACE_WITH("80{'261122170000Z'} 820100 65{ 80{0520} }"), RECIPIENT(NAME(""), ""))},
+    {"an empty common name makes no DDA",
+     AROUND(NAME("31{ 30{ 800101 a1{ 1300 } } } "), "460116", PLAIN_TRACE, RECIPIENT(NAME(""), "")),
+     AROUND(NAME(""), "460116", PLAIN_TRACE, RECIPIENT(NAME(""), ""))},
+    {"values out of bounds stay in what is written anew",
+     AROUND(ODD_NAME(CN("Ann")), "460116", TRACE_WITH("80{'1261122170000Z'} 820107 83020640"),
+            RECIPIENT(NAME(""), "")),
+     AROUND(ODD_NAME(COMMON("Ann")), "460116", TRACE_WITH("80{'1261122170000Z'} 820107"),
+            RECIPIENT(NAME(""), ""))},
     {"only extended EITs become unknown",
      AROUND(NAME(""), "65{ 80{00} a4{ 06{2a03} } } 460116", PLAIN_TRACE, RECIPIENT(NAME(""), "")),
      AROUND(NAME(""), "65{ 80{0780} } 460116", PLAIN_TRACE, RECIPIENT(NAME(""), ""))},
@@ -167,7 +183,8 @@ static void a_probe_for_it_asks_for_the_longer_content(void **state)
                                                    RECIPIENT(NAME(""), "")) "}"));
 }
 
-/* ub-content-length is 2147483647; the last one and what is around the content have no sum. */
+/* ub-content-length is 2147483647, where a sum ends; the last one and what is around the content
+ * have no sum. */
 static void a_length_that_none_can_have_stays(void **state)
 {
 #define PROBE(type, length)                                                                        \
@@ -176,6 +193,7 @@ static void a_length_that_none_can_have_stays(void **state)
         const char *in, *out;
     } probes[] = {
         {PROBE("06{2b1aa236000401}", " 8001ff"), PROBE("460101", " 8001ff")},
+        {PROBE("06{2b1aa236000401}", " 80047ffffffe"), PROBE("460101", " 80047fffffff")},
         {PROBE("06{2b1aa236000401}", " 80050080000000"), PROBE("460101", " 80050080000000")},
         {PROBE("06{2b1aa236000401}", " 80087fffffffffffffff"),
          PROBE("460101", " 80087fffffffffffffff")},

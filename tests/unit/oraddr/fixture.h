@@ -2,6 +2,7 @@
 /* What the tests of oraddr/ share. */
 #pragma once
 
+#include "ber/strict.h"
 #include "oraddr/attr.h"
 #include "oraddr/oraddr.h"
 
@@ -98,10 +99,8 @@ static inline struct or_address decode(struct fixture *f, struct slice in)
 
 static inline struct slice encode(struct fixture *f, const struct or_address *a)
 {
-    struct ber_error err;
-
     buf_reset(&f->out);
-    assert_int_equal(ber_encode(&ber_type_or_address, a, &f->out, &err), X4_OK);
+    assert_int_equal(ber_encode_unchecked(&ber_type_or_address, a, &f->out), X4_OK);
     return arena_dup(&f->arena, buf_view(&f->out));
 }
 

@@ -98,6 +98,19 @@ static void writes_a_cp(void **state)
                   "6109 3007 020101 a0026000");
 }
 
+static void writes_no_empty_selector(void **state)
+{
+    struct fixture *f = *state;
+    struct p_connect_info info = {.calling_psel = SLICE_LIT(""),
+                                  .called_psel = SLICE_LIT(""),
+                                  .value = {.syntax = ACSE, .tlv = SLICE_LIT("\x60\x00")}};
+
+    presentation_propose(&f->p);
+    assert_int_equal(presentation_put_cp(&f->p, &info, &f->out), X4_OK);
+    assert_out(f, "3147 a003800101 a240 a433" CONTEXT_ACSE CONTEXT_RTSE CONTEXT_MTSE
+                  "6109 3007 020101 a0026000");
+}
+
 static void reads_the_cp_of_smhs(void **state)
 {
     struct fixture *f = *state;
@@ -438,6 +451,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(writes_a_cp, setup, teardown),
+        cmocka_unit_test_setup_teardown(writes_no_empty_selector, setup, teardown),
         cmocka_unit_test_setup_teardown(reads_the_cp_of_smhs, setup, teardown),
         cmocka_unit_test_setup_teardown(keeps_the_order_of_contexts, setup, teardown),
         cmocka_unit_test_setup_teardown(wraps_data_in_a_context_of_any_number, setup, teardown),
