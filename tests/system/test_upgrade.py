@@ -1,79 +1,64 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Who used an earlier release goes on: its store opens whole, its mail arrives, and what its users
-and programs called is still there."""
-import hashlib
+"""Who used an earlier release goes on: its store, its backup and its dump open whole, and their mail
+arrives once. tests/upgrade/README.md describes the recordings."""
+import contextlib
 import json
-import pathlib
-import sqlite3
-import tarfile
-import time
+import types
 
 import pytest
 
+from conformance.test_recovery import Resumer
 from harness import p1client
+from harness.api import Api
 from harness.mta import wait_for
+from harness.p1server import P1Server
+from harness.received import Received
 from harness.site import Place, site
-from upgrade import record
+from upgrade import recording, store
+from upgrade.compare import missing
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-RELEASES = sorted(path.parent for path in (ROOT / 'tests/upgrade').glob('*/answers.json'))
-DUPLICATE = 20030  # event number
+DUPLICATE, RESUMED = 20030, 20350  # event numbers
 QUEUED = ('item', 'mts-id', 'kind', 'priority', 'state', 'connector', 'content-length', 'from')
+FORMS = {'store.tar.xz': (), 'backup.tar.xz': (), 'database.dump.xz': pytest.mark.needs('postgresql')}
 
-pytestmark = [pytest.mark.parametrize('release', RELEASES, ids=lambda path: path.name),
-              pytest.mark.unrecorded('the exchanges of other tests')]
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
 
-def moved_to_today(store, made_ms):
-    """As if the store had been left a moment ago: else all in it would have expired."""
-    later = int(time.time() * 1000) - made_ms
-    with sqlite3.connect(store / 'store.db') as db:
-        for table, in db.execute("SELECT name FROM sqlite_master WHERE type = 'table'").fetchall():
-            for column in db.execute(f'PRAGMA table_info({table})').fetchall():
-                if column[1].endswith('_ms'):
-                    db.execute(f'UPDATE {table} SET {column[1]} = {column[1]} + ? '
-                               f'WHERE {column[1]} BETWEEN 1 AND ?', (later, 1 << 60))
-    db.close()
+def over(*left_out):
+    """A test for each recorded file, except those of releases that could not store its subject."""
+    return pytest.mark.parametrize('upgraded', [
+        pytest.param(release / name, id=f'{release.name}-{name.split(".")[0]}', marks=marks)
+        for name, marks in FORMS.items() for release in recording.releases(name)
+        if release.name not in left_out], indirect=True)
 
 
 @pytest.fixture
-def upgraded(world, release, tmp_path):
+def upgraded(world, request):
     """(today's MTA over the release's store, what the release said of it)"""
-    answers = json.loads((release / 'answers.json').read_text())
-    with tarfile.open(release / 'store.tar.xz') as tar:
-        tar.extractall(tmp_path)
-    moved_to_today(tmp_path / 'store', answers['made-ms'])
-    here = Place('london', answers['address'], port=1)
-    mta = world.mta(here, site(here), store=tmp_path / 'store').start()
-    return mta, answers
+    with store.opened(world, request.param) as opened:
+        yield opened
 
 
-def missing(old, new, where=''):
-    """What of old is not in new: names, values, elements of lists."""
-    if isinstance(old, dict) and isinstance(new, dict):
-        return [line for name, value in old.items()
-                for line in (missing(value, new[name], f'{where}/{name}') if name in new
-                             else [f'{where}/{name} is gone'])]
-    if isinstance(old, list) and any(isinstance(value, list) for value in old):
-        return [line for pair in zip(old, new) for line in missing(*pair, where)]
-    if isinstance(old, list) and isinstance(new, list):
-        return [f'{where}: {value} is gone' for value in old if value not in new]
-    return [] if old == new else [f'{where}: {new} instead of {old}']
+def ids(entries):
+    return sorted(entry['mts-id'] for entry in entries)
 
 
+@over()
 def test_the_store_is_whole(upgraded):
     mta, was = upgraded
     queue = {item['item']: item for item in mta.queue()}
     for item in was['queue']:
+        if item['mts-id'] == was.get('in-doubt', {}).get('mts-id'):
+            item['state'] = 'ready'  # as all that was being sent is after a start
         assert not missing({name: item[name] for name in QUEUED}, queue[item['item']])
         assert queue[item['item']]['source'] == item['from']
     assert len(queue) == len(was['queue'])
     for box, entries in was['mailboxes'].items():
-        assert [entry['entry'] for entry in mta.ctl('mailbox', 'list', box)] == \
-            [entry['entry'] for entry in entries]
+        now = mta.ctl('mailbox', 'list', box)
+        assert [(entry['entry'], entry['mts-id'], entry['read']) for entry in now] == \
+            [(entry['entry'], entry['mts-id'], entry['read']) for entry in entries]
         for entry in entries:
-            code, content, _ = mta.run('mailbox', 'export', box, entry['entry'], binary=True)
-            assert code == 0 and hashlib.sha256(content).hexdigest() == entry['sha256']
+            assert store.content_digest(mta, box, entry['entry']) == entry['sha256']
     for mts_id, steps in was['track'].items():
         assert [step['action'] for step in mta.ctl('track', mts_id)] == \
             [step['action'] for step in steps]
@@ -81,6 +66,7 @@ def test_the_store_is_whole(upgraded):
         == [event['number'] for event in was['events']]
 
 
+@over()
 def test_the_configuration_holds_and_is_taken_again(upgraded, tmp_path):
     mta, was = upgraded
     assert not missing(was['export'], mta.ctl('export', '--secrets'))
@@ -89,6 +75,7 @@ def test_the_configuration_holds_and_is_taken_again(upgraded, tmp_path):
     assert mta.ctl('apply', '--replace', written)['changes'] == []
 
 
+@over()
 def test_its_mail_arrives_once(upgraded, world):
     mta, was = upgraded
     there = Place('paris', address=was['neighbour'], country='FR')
@@ -100,14 +87,21 @@ def test_its_mail_arrives_once(upgraded, world):
     mta.ctl('queue', 'release', '--now', *held)
     mta.ctl('connector', 'open', 'to paris')
     sent = was['sent']
-    arrived = paris.wait_messages('carl', 3)
-    assert sorted(m['mts-id'] for m in arrived) == sorted(sent[n] for n in ('ready', 'large', 'held'))
-    assert [m['mts-id'] for m in paris.wait_messages('dora', 1)] == [sent['ready']]
+    wait_for(lambda: not mta.ctl('queue', 'list', '--connector', 'to paris')['items'], 'all has left')
+    assert ids(paris.messages('carl')) == sorted(sent[name] for name in ('ready', 'large', 'held'))
+    assert ids(paris.messages('dora')) == sorted(sent[name] for name in ('ready', 'listed') if name in sent)
     assert len(paris.reports('carl')) == 1
-    wait_for(lambda: sent['deferred'] in [m['mts-id'] for m in mta.messages('bob')],
-             'the deferred message is delivered')
+    large = paris.run('mailbox', 'export', 'carl', store.entry_of(paris, 'carl', sent['large']), '--part', 1)
+    assert large[1].replace('\r\n', '\n') == store.LARGE.replace('\r\n', '\n')
+    wait_for(lambda: sent['deferred'] in ids(mta.messages('bob')), 'the deferred message is delivered')
+    assert ids(mta.messages('bob')).count(sent['deferred']) == 1
+    if 'probe' in sent:
+        wait_for(lambda: sent['probe'] in [report['subject-mts-id'] for report in mta.reports('ann')],
+                 'the probe is answered')
+    paris.stop()
 
 
+@over()
 def test_what_it_had_received_is_known(upgraded):
     """A neighbour that did not hear our acknowledgement sends the same octets again."""
     mta, was = upgraded
@@ -120,24 +114,57 @@ def test_what_it_had_received_is_known(upgraded):
     assert len(mta.messages('bob')) == before
 
 
-def narrowed(old, new, where=''):
-    """Where an interface takes less than it did."""
-    if where.endswith('/required'):
-        return [f'{where}: {name} must now be given' for name in new if name not in old]
-    if where.endswith(('/minimum', '/minLength')):
-        return [] if new <= old else [f'{where}: {new} instead of {old}']
-    if where.endswith(('/maximum', '/maxLength')):
-        return [] if new >= old else [f'{where}: {new} instead of {old}']
-    if isinstance(old, dict) and isinstance(new, dict):
-        return [line for name, value in old.items()
-                for line in (narrowed(value, new[name], f'{where}/{name}') if name in new
-                             else [f'{where}/{name} is gone'])]
-    if isinstance(old, list) and old and isinstance(old[0], dict):
-        return narrowed(old[0], new[0], f'{where}[0]')
-    return missing(old, new, where)
+@over('0.1.0')
+def test_a_half_received_transfer_is_resumed(upgraded):
+    mta, was = upgraded
+    half = was['half']
+    octets = bytes.fromhex(half['head']) + half['line'].encode() * half['lines']
+    paris = store.caller(mta, Place('paris', was['neighbour'], store.NOWHERE))
+    broken = types.SimpleNamespace(name=half['connection'].encode())
+    broken.identifier = lambda: Resumer.identifier(broken)
+    before = len(mta.messages('bob'))
+    with Resumer(paris, broken) as client:
+        client.send(octets, after=half['confirmed'])
+    assert mta.wait_event(RESUMED)
+    assert len(mta.messages('bob')) == before + 1
+    assert mta.run('mailbox', 'export', 'bob', 'last', binary=True)[1] == Received(octets).content
 
 
-def test_what_users_and_programs_called_is_there(upgraded, release):
-    mta, _ = upgraded
-    old = json.loads((release / 'interface.json').read_text())
-    assert not narrowed(old, record.interface(mta, ROOT))
+@over('0.1.0')
+def test_a_message_in_doubt_stays_on_its_way_and_is_repeated_in_the_same_octets(upgraded):
+    """Only so does the neighbour know it for a duplicate."""
+    mta, was = upgraded
+    [item] = [item for item in mta.queue() if item['mts-id'] == was['in-doubt']['mts-id']]
+    order = {'action': 'reroute', 'ids': [item['id']], 'to': mta.place.connector(store.places()[1])}
+    [why] = Api(mta).post('/v1/queue/orders', order, dry_run=1)['skipped']
+    assert 'twice' in why
+    rome, taken = Place('rome', was['doubter']), []
+    with contextlib.closing(P1Server(rome, taken.append)):
+        mta.ctl('set', 'to rome', f'remote-port={rome.port}')
+        mta.ctl('connector', 'open', 'to rome')
+        wait_for(lambda: item['mts-id'] not in ids(mta.queue()), 'Rome has confirmed it')
+    assert [octets.hex() for octets in taken] == [was['in-doubt']['octets']]
+
+
+@over('0.1.0')
+def test_what_operators_left_is_there_and_a_revision_is_taken_back(upgraded):
+    mta, was = upgraded
+    assert not missing(was['administration'], store.administration(mta, was['marked']))
+    [named] = [r for r in was['administration']['revisions'] if r['comment'] == 'a name for Bob']
+    assert 'Bob' in str(mta.ctl('show', 'bob'))
+    mta.ctl('revision', 'revert', named['revision'])
+    assert 'Bob' not in str(mta.ctl('show', 'bob'))
+
+
+@over('0.1.0')
+def test_nothing_that_was_done_once_is_done_again(upgraded):
+    """A submission with its key, and a receipt. A receipt that is still owed is sent."""
+    mta, was = upgraded
+    before = {user: len(mta.entries(user)) for user in ('ann', 'dan')}
+    assert store.submit_with_key(mta) == was['keyed']
+    confirmed, unconfirmed = (store.entry_of(mta, 'dan', was['sent'][name])
+                              for name in ('confirmed', 'unconfirmed'))
+    assert mta.run('mailbox', 'confirm', 'dan', confirmed)[0] == 1
+    assert {user: len(mta.entries(user)) for user in before} == before
+    mta.ctl('mailbox', 'confirm', 'dan', unconfirmed)
+    wait_for(lambda: len(mta.entries('ann')) == before['ann'] + 1, 'the receipt arrives')

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The state of x400gw: that of an earlier release opens whole."""
+import contextlib
+import email
+
+import pytest
+
+from harness import apdu
+from harness.ber import printable, tlv
+from harness.crossing import SENDER
+from upgrade import clock, gateway, recording
+
+CONFIGURED = 20502  # event number
+
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+
+
+@pytest.fixture(params=recording.releases('gateway.json'), ids=lambda path: path.name)
+def upgraded(world, request):
+    with gateway.opened(world, request.param) as opened:
+        yield opened
+
+
+def test_a_reply_to_an_old_short_address_arrives(upgraded):
+    x, was = upgraded
+    assert 'Featherstonehaugh' not in was['outbound']['short-address']
+    gateway.post(x, SENDER, was['outbound']['short-address'], gateway.letter('an answer'))
+    assert len(x.mta.wait_messages('max', 1)) == 1
+
+
+def test_a_notice_about_old_mail_becomes_its_report(upgraded):
+    x, was = upgraded
+    sent = was['outbound']
+    gateway.post(x, '', sent['short-address'], gateway.notice(sent))
+    [report] = x.mta.wait_reports('max', 1)
+    assert report['subject-mts-id'] == sent['mts-id']
+    assert [result['diagnostic-text'] for result in report['results']] == ['unrecognised-OR-name']
+
+
+def test_a_second_notice_about_old_mail_makes_no_second_report(upgraded):
+    x, was = upgraded
+    sent = was['reported']
+    gateway.post(x, '', sent['short-address'], gateway.notice(sent, 'It has failed again.'))
+    assert [entry['kind'] for entry in x.mta.entries('max')] == ['message']
+
+
+def test_a_receipt_for_old_mail_has_its_subject(upgraded):
+    x, was = upgraded
+    ann, eve = x.here.user('ann'), gateway.on_the_wire(x, 'eve')
+    receipt = tlv(0xa1, tlv(0x6b, printable(was['inbound']['ipm-id'])),
+                  tlv(0xa1, tlv(0x60, apdu.oraddress(ann))),
+                  tlv(0xa0, tlv(0xa1, apdu.utc(clock.now(), 0x80))))
+    gateway.transfer(x, apdu.message(ann, [eve], 'a receipt', receipt, when=clock.now()))
+    [notification] = x.server.mails
+    assert b'in a thread' in notification.data
+
+
+def test_a_report_about_old_mail_becomes_its_notice(upgraded):
+    x, was = upgraded
+    gateway.transfer(x, bytes.fromhex(was['returned']['report']))
+    [notice] = x.server.mails
+    assert (notice.sender, notice.recipients) == ('', [SENDER])
+    for remembered in 'Original-Envelope-Id: ' + was['returned']['envid'], was['returned']['message-id']:
+        assert remembered.lower() in notice.data.decode().lower()
+
+
+def test_a_reply_to_old_mail_stays_in_its_thread(upgraded):
+    x, was = upgraded
+    mail = was['inbound']
+    x.send(['eve'], 'an answer', '--in-reply-to', mail['ipm-id'])
+    reply = email.message_from_bytes(x.wait_mails(1)[0].data)
+    assert reply['In-Reply-To'].split() == [mail['message-id']]
+    assert reply['References'].split() == mail['references']
+
+
+def test_who_had_a_message_does_not_get_it_again(upgraded):
+    x, was = upgraded
+    gateway.transfer(x, bytes.fromhex(was['half']))
+    assert [mail.recipients for mail in x.server.mails] == [[gateway.ZOE]]
+
+
+def test_unacknowledged_mail_is_repeated_under_its_old_settings(upgraded):
+    """With others x400d would not know it for a duplicate."""
+    x, was = upgraded
+    first = was['unacknowledged']
+    before = len(x.gateway.events(CONFIGURED))
+    x.mta.ctl('set', 'Internet', 'dda-type=SMTP')
+    x.gateway.wait_event(CONFIGURED, before + 1)
+    assert x.codes(first['mail'].encode(), ['bob']) == ['250 2.0.0']
+    assert [(m['mts-id'], m['originator']) for m in x.mta.messages('bob')] == \
+        [(first['mts-id'], first['originator'])]
+
+
+def test_the_last_good_settings_serve_while_x400d_is_away(upgraded, request):
+    x, _ = upgraded
+    x.gateway.stop()
+    x.mta.stop()
+    recording.unpack(request.node.callspec.params['upgraded'] / 'gateway.tar.xz', x.gateway.directory.parent)
+    x.gateway.start()
+    gateway.transfer(x, gateway.message(x, 'meanwhile', ['eve']))
+    assert [mail.recipients for mail in x.server.mails] == [[SENDER]]

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the users and programs of an earlier release called is still there."""
+import copy
+
+import pytest
+
+from upgrade import commands, console, interface, openapi, recording, settings, store
+from upgrade.compare import fields, narrowed
+
+FIRST = recording.HERE / '0.1.0'  # its recording has no description, and a part of the rest
+
+pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
+each_release = pytest.mark.parametrize('release', recording.releases('openapi.json'), ids=lambda p: p.name)
+
+
+def check(release, today):
+    """Compares the parts of the interface that today has."""
+    promised = recording.read(release / 'interface.json')
+    assert not narrowed({part: promised[part] for part in today}, today)
+
+
+def fields_named(names):
+    """The first recording has each answer with null in the place of its values."""
+    return {field.split()[0] for field in fields(names)}
+
+
+def test_what_the_first_release_had(world):
+    promised = recording.read(FIRST / 'interface.json')
+    with store.opened(world, FIRST / 'store.tar.xz') as (mta, _):
+        for command, names in promised['answers'].items():
+            assert not fields_named(names) - fields_named(mta.ctl(*command.split())), command
+        today = interface.of_the_mta(mta, recording.ROOT / 'src')
+    check(FIRST, {part: today[part] for part in ('routes', 'classes', 'events')})
+
+
+def test_commands_and_options():
+    today = commands.usage()
+    for release in recording.releases('interface.json'):
+        check(release, today)
+
+
+@each_release
+def test_routes_fields_attributes_filters_events_and_metrics(world, release):
+    with store.opened(world, release / 'store.tar.xz') as (mta, _):
+        check(release, interface.of_the_mta(mta, recording.ROOT / 'src'))
+        assert not openapi.breaks(recording.read(release / 'openapi.json'), interface.description(mta))
+
+
+@each_release
+@pytest.mark.needs('postgresql')
+def test_metrics_and_commands_of_nodes_that_share_a_database(world, release):
+    with store.opened(world, release / 'database.dump.xz') as (mta, _):
+        check(release, {'database': interface.of_a_database(world, mta)})
+
+
+@each_release
+def test_exit_statuses(world, release):
+    with store.opened(world, release / 'store.tar.xz') as (mta, was):
+        check(release, {'statuses': commands.statuses(mta, was)})
+
+
+@each_release
+def test_the_fields_of_json_output(world, release):
+    with store.opened(world, release / 'store.tar.xz') as (mta, was):
+        check(release, {'json': commands.json_answers(mta, was)})
+
+
+@each_release
+def test_the_routes_of_the_console(world, release):
+    check(release, {'console': console.routes(world)})
+
+
+@each_release
+def test_its_files_of_settings_are_taken_and_the_manuals_keep_their_word(release, tmp_path):
+    assert not settings.refused(recording.read(release / 'interface.json')['settings'], tmp_path)
+    check(release, interface.of_the_manuals(recording.ROOT / 'man'))
+
+
+# ---- the comparisons themselves --------------------------------------------------------------------
+
+def types(document):
+    return document['components']['schemas']
+
+
+@pytest.mark.parametrize('change, said', [
+    (lambda d: d['paths'].pop('/v1/lists'), 'GET /v1/lists parameters is gone'),
+    (lambda d: d['paths']['/v1/queue/orders']['post']['parameters'].pop(), 'parameters.dry-run is gone'),
+    (lambda d: d['paths']['/v1/lists']['get']['x-rights'].append('operate'), 'needs more rights'),
+    (lambda d: types(d)['Order']['properties'].pop('delay-s'), '.delay-s is gone'),
+    (lambda d: types(d)['Order']['required'].append('comment'), 'comment must now be given'),
+    (lambda d: types(d)['Order']['properties']['count'].update(maximum=9), 'maximum 9 instead of inf'),
+    (lambda d: types(d)['Priority']['enum'].remove('urgent'), 'urgent is gone'),
+    (lambda d: types(d)['TraceElement']['properties'].popitem(), 'is gone'),
+    (lambda d: types(d)['Pause']['required'].remove('user'), 'user may now be absent'),
+    (lambda d: types(d)['Pause']['properties']['user'].update(nullable=True), '.user: may now be null'),
+])
+def test_a_break_of_the_api_is_found(change, said):
+    old = recording.read(recording.HERE / '0.2.0/openapi.json')
+    new = copy.deepcopy(old)
+    change(new)
+    assert any(said in line for line in openapi.breaks(old, new))
+
+
+def test_an_addition_or_a_type_under_another_name_is_no_break():
+    old = recording.read(recording.HERE / '0.2.0/openapi.json')
+    new = copy.deepcopy(old)
+    types(new)['Order']['properties']['more'] = {'type': 'string'}
+    types(new)['Halt'], types(new)['Pause'] = types(new)['Pause'], {'$ref': '#/components/schemas/Halt'}
+    assert not openapi.breaks(old, new)
+
+
+def test_a_narrower_attribute_is_found_and_a_wider_one_is_not():
+    old = {'minimum': 1, 'maximum': 9, 'default': 5, 'required': ['a'], 'enum': ['x']}
+    assert not narrowed(old, {'minimum': 0, 'maximum': 10, 'default': 5, 'required': [], 'enum': ['x', 'y']})
+    assert len(narrowed(old, {'minimum': 2, 'maximum': 8, 'default': 6, 'required': ['b'], 'enum': []})) == 5

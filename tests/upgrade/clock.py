@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs programs on the day of a recording.
+
+Nearly all that is recorded expires, and many of its times lie inside octets that only the programs can
+read. So the files stay as they were written, and the clock goes back to them."""
+import contextlib
+import functools
+import math
+import os
+import pathlib
+import subprocess
+import tempfile
+import time
+from unittest import mock
+
+
+@functools.cache
+def library():
+    """The directory of clock.so, which goes when this process ends."""
+    directory = tempfile.TemporaryDirectory(prefix='x400d-clock-')
+    os.chmod(directory.name, 0o755)  # PostgreSQL runs as another user
+    subprocess.run(['cc', '-D_GNU_SOURCE', '-shared', '-fPIC', '-o', f'{directory.name}/clock.so',
+                    pathlib.Path(__file__).with_suffix('.c')], check=True, umask=0o022)
+    return directory
+
+
+@contextlib.contextmanager
+def set_to(instant_ms):
+    """For the processes that are started meanwhile it is now just after that instant."""
+    changes = {'LD_PRELOAD': f'{library().name}/clock.so',
+               'CLOCK_SHIFT_S': str(math.ceil(instant_ms / 1000 - time.time())),
+               'ASAN_OPTIONS': os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'}
+    with mock.patch.dict(os.environ, changes):
+        yield
+
+
+def now():
+    """Seconds since 1970, as those processes see them."""
+    return time.time() + int(os.environ.get('CLOCK_SHIFT_S', 0))
+
+
+def now_ms():
+    return int(now() * 1000)
