@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The state of x400-admin: that of an earlier release opens whole."""
+"""The state of x400-admin: that of an earlier release opens whole, and that of a later one is left alone."""
 import pytest
 
-from harness.console import fingerprint
+from harness.console import Client, Console, fingerprint
+from harness.mta import wait_for
 from upgrade import recording
 from upgrade.compare import missing
-from upgrade.console import browser, code, signed_in, unpacked
+from upgrade.console import browser, code, new_mta, signed_in, unpacked
 
-SIGNED_IN = 20070  # event number
+SIGNED_IN, BAD_FILE = 20070, 20076  # event numbers
 
 pytestmark = pytest.mark.unrecorded('only the API is used')
 
@@ -49,3 +50,52 @@ def test_the_events_that_waited_reach_x400d_and_the_sessions_hold(recorded):
     for cookie in was['cookies'].values():
         assert browser(console, cookie).get('/api/v1/status')['mta-name'] == 'london'
     assert len(console.mta.events(SIGNED_IN)) == 1
+
+
+# ---- the version -----------------------------------------------------------------------------------
+
+def files(console):
+    return {path.name: path.read_bytes() for path in console.state.iterdir()}
+
+
+def test_a_state_without_a_version_gets_version_1_and_keeps_its_form(world):
+    """So the release that knew no version still reads it."""
+    with unpacked(world, recording.HERE / '0.2.0') as (console, _):
+        before = recording.read(console.state / 'state.json')
+        console.start().stop()
+        assert 'version' not in before
+        assert recording.read(console.state / 'state.json') == {**before, 'version': 1}
+
+
+@pytest.mark.parametrize('version, said', [
+    ('2', 'it has version 2, and this program knows 1; run the later x400-admin'),
+    *((senseless, 'its version is not a whole number from 1 on; move the file away')
+      for senseless in ('0', '-1', '1.5', '"1"', 'null', '[1]', '1' + '0' * 30))])
+def test_a_state_of_another_version_is_refused_and_left_alone(world, version, said):
+    console = Console(new_mta(world, 'london'))
+    console.state.mkdir()
+    (console.state / 'state.json').write_text(f'{{"sessions": "in a new form", "version": {version}}}')
+    before = files(console)
+    done = console.run()
+    [line] = done.stderr.splitlines()
+    assert done.returncode == 1 and line.startswith(f'x400-admin: {console.state}/state.json: {said}')
+    assert files(console) == before
+
+
+def test_what_a_later_console_writes_into_a_shared_directory_stays(consoles):
+    console = consoles()
+    console.person('vera')
+    state, later = console.state / 'state.json', '{"version": 2}'
+
+    def replaced():  # a saving that was under way may still replace the first attempt
+        state.write_text(later)
+        return Client(console).sign_in('vera').status == 200 and state.read_text() == later
+
+    wait_for(replaced, 'the later state stays')
+    assert 'it has version 2' in console.mta.wait_event(BAD_FILE)[0]['text']
+    assert Client(console).sign_in('vera').status == 200 and state.read_text() == later
+    state.unlink()
+    assert Client(console).sign_in('vera').status == 200
+    assert recording.read(state)['version'] == 1
+    console.stop()
+    assert console.log.read_text().count(str(BAD_FILE) + ' ') == 1

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The state of x400gw: that of an earlier release opens whole."""
+"""The state of x400gw: that of an earlier release opens whole, and that of a later one is left alone."""
 import contextlib
 import email
+import sqlite3
 
 import pytest
 
@@ -99,3 +100,49 @@ def test_the_last_good_settings_serve_while_x400d_is_away(upgraded, request):
     x.gateway.start()
     gateway.transfer(x, gateway.message(x, 'meanwhile', ['eve']))
     assert [mail.recipients for mail in x.server.mails] == [[SENDER]]
+
+
+# ---- the version -----------------------------------------------------------------------------------
+
+def sql(state, statement):
+    with contextlib.closing(sqlite3.connect(state / 'state.db')) as db:
+        return db.execute(statement).fetchall()
+
+
+def files(state):
+    return {path.name: path.read_bytes() for path in state.iterdir() if path.is_file()}
+
+
+def test_a_state_without_a_version_gets_version_1_and_keeps_its_form(world, tmp_path):
+    """So the release that knew no version still reads it."""
+    release, lasting = recording.HERE / '0.2.0', "SELECT * FROM kept WHERE kind IN ('ids', 'sent', 'aliases')"
+    recording.unpack(release / 'gateway.tar.xz', tmp_path / 'before')
+    with gateway.opened(world, release) as (x, _):
+        x.gateway.stop()
+    before, after = tmp_path / 'before/gateway', tmp_path / 'gateway'
+    assert [sql(state, 'PRAGMA user_version') for state in (before, after)] == [[(0,)], [(1,)]]
+    for statement in 'SELECT sql FROM sqlite_master', lasting:
+        assert sql(before, statement) == sql(after, statement) != []
+
+
+@pytest.mark.parametrize('left', ['in order', 'with a log', 'without WAL'])
+@pytest.mark.parametrize('version, said', [(2, 'and this program knows 1; run the later x400gw'),
+                                           (-1, 'which no x400gw writes; restore a copy')])
+def test_a_state_of_another_version_is_refused_and_left_alone(crossing, version, said, left):
+    """A gateway that was killed may have its version in the log alone."""
+    x = crossing()
+    x.gateway.stop()
+    state = x.gateway.state
+    assert sql(state, 'PRAGMA user_version') == [(1,)]
+    if left == 'without WAL':
+        sql(state, 'PRAGMA journal_mode = DELETE')
+    with contextlib.closing(sqlite3.connect(state / 'state.db')) as db:
+        db.executescript(f'PRAGMA locking_mode = EXCLUSIVE; DROP TABLE kept; PRAGMA user_version = {version}')
+        killed = files(state)
+    for name, octets in killed.items() if left == 'with a log' else ():
+        (state / name).write_bytes(octets)
+    before = files(state)
+    status, printed = x.gateway.run()
+    [line] = printed.splitlines()
+    assert status == 1 and line.startswith(f'x400gw: {state}/state.db has version {version}, {said}')
+    assert files(state) == before and ('state.db-wal' in before) == (left == 'with a log')

@@ -141,7 +141,9 @@ static int serve(struct console *c)
     if (!sandbox_start(&sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
     block_signals(&signals);
-    error = console_open(c, false);
+    error = state_check(c); /* after the sandbox has parted, which must not have seen the secrets */
+    if (!error)
+        error = console_open(c, false);
     if (error)
         return error;
     confine(c);

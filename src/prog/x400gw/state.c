@@ -14,6 +14,10 @@
 #define DAYS(n) ((int64_t)(n)*DAY_MS)
 #define FOREVER (INT64_MAX / 2)
 
+/* Of the table and of all its rows, also those of mixer/rows.h. It is SQLite's user_version; a file
+ * without one, where that is 0, has version 1. */
+enum { STATE_VERSION = 1 };
+
 static const struct table {
     const char *name;
     int64_t keep_ms;
@@ -30,7 +34,7 @@ static const struct table {
 };
 
 static const char schema[] =
-    "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+    "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
     "PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY; BEGIN EXCLUSIVE;"
     "CREATE TABLE IF NOT EXISTS kept (kind TEXT NOT NULL, key BLOB NOT NULL,"
     " expires_ms INTEGER NOT NULL, value NOT NULL, UNIQUE (kind, key));"
@@ -62,12 +66,50 @@ struct state {
     int64_t silent_until; /* about failures */
 };
 
+/* Writes nothing. From this reading on the file is locked, so its version cannot change. */
+static int read_version(sqlite3 *db, int *version)
+{
+    sqlite3_stmt *q = NULL;
+    int result = sqlite3_exec(db, "PRAGMA locking_mode = EXCLUSIVE", NULL, NULL, NULL);
+
+    if (!result)
+        result = sqlite3_prepare_v2(db, "PRAGMA user_version", -1, &q, NULL);
+    if (!result && sqlite3_step(q) == SQLITE_ROW)
+        *version = sqlite3_column_int(q, 0);
+    return result ? result : sqlite3_finalize(q);
+}
+
+static int refuse_version(sqlite3 *db, const char *path, int version, struct why *why)
+{
+    struct stat wal;
+
+    /* Closing would move what a killed gateway has left in the log into the file. */
+    if (stat(sqlite3_filename_wal(sqlite3_db_filename(db, "main")), &wal) == 0 && wal.st_size > 0)
+        sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
+    if (version < 0)
+        return why_set(why, X4_EUNSUPP,
+                       "%s has version %d, which no x400gw writes; restore a copy of it, or see "
+                       "FILES in x400gw(8)",
+                       path, version);
+    return why_set(why, X4_EUNSUPP,
+                   "%s has version %d, and this program knows %d; run the later x400gw that wrote "
+                   "it, or restore a copy from before the upgrade",
+                   path, version, STATE_VERSION);
+}
+
+/* A failure, as on a full disk, does no harm: without the number the file has version 1 too. */
+static void write_version(sqlite3 *db)
+{
+    _Static_assert(STATE_VERSION == 1, "a later version is written in the transaction of its step");
+    sqlite3_exec(db, "PRAGMA user_version = 1", NULL, NULL, NULL);
+}
+
 int state_open(struct gateway *g, struct why *why)
 {
     const char *directory = conf_str(&g->node.keys, "state");
     struct state *s = g->state = malloc(sizeof(*s));
     char path[PATH_MAX];
-    int result;
+    int result, version = 0;
 
     if (!s)
         return why_no_memory(why);
@@ -77,7 +119,13 @@ int state_open(struct gateway *g, struct why *why)
     snprintf(path, sizeof(path), "%s/state.db", directory);
     result = sqlite3_open(path, &s->db);
     if (!result)
+        result = read_version(s->db, &version);
+    if (version < 0 || version > STATE_VERSION)
+        return refuse_version(s->db, path, version, why);
+    if (!result)
         result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
+    if (!result && !version)
+        write_version(s->db);
     for (size_t i = 0; !result && i < STATEMENTS; i++)
         result = sqlite3_prepare_v2(s->db, texts[i], -1, &s->statements[i], NULL);
     if (result == SQLITE_BUSY)

@@ -16,7 +16,8 @@ enum state_table {
     STATE_TABLES,
 };
 
-/* Sets g->state. X4_EBUSY: another gateway has it. */
+/* Sets g->state. X4_EBUSY: another gateway has it. X4_EUNSUPP: it is of a version that we cannot
+ * read, and stays as it is. */
 int state_open(struct gateway *g, struct why *why);
 void state_close(struct state **state);
 
