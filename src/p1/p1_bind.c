@@ -43,13 +43,13 @@ static BER_STRUCT_TYPE(protected_password, "ProtectedPassword", BER_SET, BER_T_S
 static BER_STRUCT_TYPE(security_context, "SecurityContext", BER_SET, BER_T_SET, struct opaque,
                        no_fields);
 
-static BER_STRING_TYPE(password_ia5, "IA5String", BER_T_IA5, 0, 62);
+static BER_STRING_TYPE(password_ia5, "IA5String", BER_T_IA5, 0, P1_UB_PASSWORD);
 static const struct ber_type password_octets = {
     .name = "OCTET STRING",
     .kind = BER_OCTET_STRING,
     .tag = BER_T_OCTET_STRING,
     .size = sizeof(struct slice),
-    .max = 62,
+    .max = P1_UB_PASSWORD,
 };
 
 /* Password is an untagged CHOICE inside Credentials: its alternatives stand here. */

@@ -18,6 +18,8 @@ enum p1_bind_error {
 /* The Recommendation's name, or "unknown bind error". */
 const char *p1_bind_error_text(int error);
 
+enum { P1_UB_PASSWORD = 62 }; /* ub-password-length; up to LIMIT_PASSWORD are read */
+
 enum p1_credentials {
     P1_CREDENTIALS_NONE,      /* NULL argument: no name, no credentials */
     P1_CREDENTIALS_IA5,       /* simple: password as IA5String */

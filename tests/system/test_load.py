@@ -228,6 +228,14 @@ def test_wrong_usage(arguments):
     assert done.returncode == 2 and '--help' in done.stderr and not done.stdout
 
 
+@pytest.mark.parametrize('option, value', [('--name', ''), ('--name', 'x' * 33), ('--name', 'Zürich'),
+                                           ('--password', 'x' * 63), ('--password', 'Zürich')])
+def test_a_bind_outside_the_bounds_is_not_made(option, value):
+    done = subprocess.run([X400LOAD, '--listen', '127.0.0.1:0', option, value], capture_output=True,
+                          text=True, timeout=HANGS, check=False)
+    assert done.returncode == 2 and f'{option} must have' in done.stderr
+
+
 def test_an_address_that_is_none():
     """The message names the address, as there are two of them."""
     done = subprocess.run([X400LOAD, '--to', '127.0.0.1:102', '--recipient', 'bob'],

@@ -2,6 +2,9 @@
 /* The command line. */
 #include "prog/x400load/load.h"
 
+#include "ber/constraint.h"
+#include "p1/p1_bind.h"
+
 #include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
@@ -271,6 +274,7 @@ static const char *name_of(int option)
 
 static int check(const struct load_settings *s, bool words_left)
 {
+    const struct slice name = slice_str(s->name), password = slice_str(s->password);
     const char *wrong = NULL;
 
     if (words_left || (!s->sends && !s->listens))
@@ -279,6 +283,10 @@ static int check(const struct load_settings *s, bool words_left)
         wrong = "--recipient is missing";
     else if (s->messages * s->recipients > LEDGER_MAX)
         wrong = "too many messages times recipients";
+    else if (!ber_is_within(&ber_type_mta_name, &name))
+        wrong = "--name must have 1 to 32 characters of ASCII";
+    else if (password.len > P1_UB_PASSWORD || !ber_is_within(&ber_type_ia5_string, &password))
+        wrong = "--password must have at most 62 characters of ASCII";
     if (!wrong)
         return -1;
     fprintf(stderr, "x400load: %s; try --help\n", wrong);
