@@ -19,6 +19,7 @@ enum { CONNECTION = 0 };
 enum order { SERVE, PREPARE };
 
 static struct sandbox_params rules;
+static bool keeps_stderr;
 static int maker = -1; /* gets one end of each connection */
 
 /* ---- in the other processes ------------------------------------------------------------------ */
@@ -28,7 +29,8 @@ static void keep_only(int fd, int file)
     if (dup2(fd, CONNECTION) < 0 || (file >= 0 && dup2(file, SANDBOX_FILE) < 0))
         _exit(1);
     close(STDOUT_FILENO);
-    close(STDERR_FILENO);
+    if (!keeps_stderr)
+        close(STDERR_FILENO);
     closefrom(SANDBOX_FILE + (file >= 0));
 }
 
@@ -58,6 +60,9 @@ static bool filter_calls(void)
     for (size_t i = 0; good && i < sizeof(allowed) / sizeof(allowed[0]); i++)
         good = seccomp_rule_add(filter, SCMP_ACT_ALLOW, seccomp_syscall_resolve_name(allowed[i]),
                                 0) == 0;
+    if (good && keeps_stderr)
+        good = seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(write), 1,
+                                SCMP_A0(SCMP_CMP_EQ, STDERR_FILENO)) == 0;
     good = good && seccomp_load(filter) == 0;
     seccomp_release(filter);
     return good;
@@ -139,6 +144,11 @@ static _Noreturn void run_maker(int from)
 }
 
 /* ---- in the program -------------------------------------------------------------------------- */
+
+void sandbox_keep_stderr(void)
+{
+    keeps_stderr = true;
+}
 
 bool sandbox_start(const struct sandbox_params *params)
 {

@@ -15,6 +15,9 @@ struct sandbox_params {
     size_t memory;
 };
 
+/* For tests, before sandbox_start(): the processes may write to stderr, so that the text of a
+ * failed assertion is not lost. */
+void sandbox_keep_stderr(void);
 /* Starts the process that makes the others. Call it before there are threads or secrets. False with
  * errno. */
 bool sandbox_start(const struct sandbox_params *params);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400-admin: serves the Administrator's page, and asks x400d on behalf of those who sign in. */
 #include "base/error.h"
+#include "ber/strict.h"
 #include "confine/confine.h"
 #include "confine/sandbox.h"
 #include "prog/x400-admin/audit.h"
@@ -138,6 +139,8 @@ static int serve(struct console *c)
     sigset_t signals;
     int error;
 
+    if (ber_strict)
+        sandbox_keep_stderr();
     if (!sandbox_start(&sandboxes))
         return console_fail(X4_ENOMEM, "cannot start a process");
     block_signals(&signals);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400gw: the gateway between X.400 and Internet mail. */
+#include "ber/strict.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "prog/x400gw/api.h"
@@ -143,6 +144,8 @@ static int prepare_process(struct why *why)
     umask(0027);
     mallopt(M_ARENA_MAX, 2); /* the threads are many, and mostly wait */
     serve_block_signals();
+    if (ber_strict)
+        sandbox_keep_stderr();
     return sandbox_start(&converter_sandbox) ? X4_OK : why_errno(why, "cannot start a process");
 }
 
