@@ -112,6 +112,7 @@ static void dump_normal(struct assoc *a, enum assoc_connect_kind kind, struct sl
     static const char *const names[] = {"CP", "CPA", "CPR"};
     static const char *const long_names[] = {"CONNECT PRESENTATION", "CONNECT PRESENTATION ACCEPT",
                                              "CONNECT PRESENTATION REJECT"};
+    static const struct ber_type *const types[] = {&p_type_cp, &p_type_cpa, &p_type_cpr};
     struct p_connect_params p;
     struct ber_optint reason;
     int error = read_normal(a, kind, data, &p, &reason);
@@ -129,6 +130,7 @@ static void dump_normal(struct assoc *a, enum assoc_connect_kind kind, struct sl
     put_results(a->out, &p.results);
     if (reason.present)
         out_field(a->out, "provider-reason", "%lld", (long long)reason.value);
+    out_breaches(a->out, types[kind], data);
     out_end(a->out);
     assoc_values(a, &p.user_data);
 }

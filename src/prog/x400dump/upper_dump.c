@@ -329,6 +329,7 @@ static void dump_associate(struct assoc *a, struct slice apdu, bool request)
     out_octets(a->out, "called AE-qualifier", acse.called_ae_qualifier);
     out_octets(a->out, "calling AP-title", acse.calling_ap_title);
     out_octets(a->out, "calling AE-qualifier", acse.calling_ae_qualifier);
+    out_breaches(a->out, request ? &acse_type_aarq : &acse_type_aare, apdu);
     out_end(a->out);
     if (is_without_rtse(acse.context_name))
         access_bind(a, &acse.user_information);
@@ -351,6 +352,7 @@ static void dump_release(struct assoc *a, struct slice apdu, bool request)
     if (release.reason.present)
         out_field(a->out, "reason", release.reason.value == 0 ? "normal (%lld)" : "%lld",
                   (long long)release.reason.value);
+    out_breaches(a->out, request ? &acse_type_rlrq : &acse_type_rlre, apdu);
     out_end(a->out);
     user_information(a, &release.user_information);
 }
@@ -368,6 +370,7 @@ static void dump_abrt(struct assoc *a, struct slice apdu)
     out_field(a->out, "source", "%s", abrt.source == 0 ? "service-user" : "service-provider");
     if (abrt.diagnostic.present)
         out_field(a->out, "diagnostic", "%lld", (long long)abrt.diagnostic.value);
+    out_breaches(a->out, &acse_type_abrt, apdu);
     out_end(a->out);
     user_information(a, &abrt.user_information);
 }
@@ -469,6 +472,7 @@ void assoc_abort_data(struct assoc *a, struct slice data)
         provider_abort(a, data);
     } else if (ber_decode(&p_type_aru, data, &a->arena, &aru, NULL, NULL) == X4_OK) {
         out_begin(a->out, &a->where, "presentation", "ARU", "ABNORMAL RELEASE USER");
+        out_breaches(a->out, &p_type_aru, data);
         out_end(a->out);
         assoc_values(a, &aru.user_data);
     } else {
