@@ -161,7 +161,8 @@ def test_nothing_that_was_done_once_is_done_again(upgraded):
     """A submission with its key, and a receipt. A receipt that is still owed is sent."""
     mta, was = upgraded
     before = {user: len(mta.entries(user)) for user in ('ann', 'dan')}
-    assert store.submit_with_key(mta) == was['keyed']
+    content = mta.run('mailbox', 'export', 'dan', store.entry_of(mta, 'dan', was['keyed']), binary=True)[1]
+    assert store.submit_with_key(mta, content) == was['keyed']
     confirmed, unconfirmed = (store.entry_of(mta, 'dan', was['sent'][name])
                               for name in ('confirmed', 'unconfirmed'))
     assert mta.run('mailbox', 'confirm', 'dan', confirmed)[0] == 1

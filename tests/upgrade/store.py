@@ -91,11 +91,11 @@ def entry_of(mta, user, mts_id):
     return next(entry['entry'] for entry in mta.messages(user) if entry['mts-id'] == mts_id)
 
 
-def submit_with_key(mta):
-    """The same request each time; gives the MTS identifier."""
+def submit_with_key(mta, content=None):
+    """Gives the MTS identifier. A repetition needs the content of the first request."""
     ann, dan = mta.place.user('ann'), mta.place.user('dan')
     envelope = {'originator': ann, 'recipients': [{'address': dan}], 'content-type': 'p22'}
-    body = json.dumps(envelope).encode() + b'\n' + apdu.ipm(ann, [dan], 'with a key', b'x')
+    body = json.dumps(envelope).encode() + b'\n' + (content or apdu.ipm(ann, [dan], 'with a key', b'x'))
     headers = {'Idempotency-Key': 'order-17', 'Content-Type': 'application/vnd.x400d.submission'}
     return Api(mta, OPERATOR).post('/v1/messages', body, headers=headers)['mts-id']
 
