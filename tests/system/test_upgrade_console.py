@@ -44,12 +44,13 @@ def test_accounts_sign_in_and_a_used_code_stays_used(recorded):
 
 def test_the_events_that_waited_reach_x400d_and_the_sessions_hold(recorded):
     console, was = recorded
+    waiting = [e for e in recording.read(console.state / 'state.json')['events'] if e['number'] == SIGNED_IN]
     console.mta.start()
     console.start()
-    assert 'otto' in console.mta.wait_event(SIGNED_IN)[0]['text']
+    assert 'otto' in console.mta.wait_event(SIGNED_IN, len(waiting))[-1]['text']
     for cookie in was['cookies'].values():
         assert browser(console, cookie).get('/api/v1/status')['mta-name'] == 'london'
-    assert len(console.mta.events(SIGNED_IN)) == 1
+    assert len(console.mta.events(SIGNED_IN)) == len(waiting)
 
 
 # ---- the version -----------------------------------------------------------------------------------
