@@ -182,10 +182,10 @@ def dissect(path, kind, pdus):
 
 def numbers(tables):
     """{member: {name of a value: the value}} of what print_tables has."""
-    found = {}
-    for row in tables:
+    found, by_id = {}, {row['id']: row for row in tables}
+    for row in by_id.values():
         for member in row['members']:
-            found.setdefault(member['name'], {}).update(member.get('names', {}))
+            found.setdefault(member['name'], {}).update(by_id[member['is']].get('names', {}))
     return found
 
 
