@@ -3,9 +3,10 @@
 /* slow: 8 */
 /* A content, converted for peers of several kinds. The result has the length that it states, and
  * the same octets in whatever pieces it is read; the peer takes it as it is; and if no body part
- * had to change, no octet has. */
+ * had to change, no octet has. A content within its constraints stays so. */
 #include "ipm/convert.h"
 #include "ipm/types.h"
+#include "marks.h"
 #include "mutate.h"
 
 #include "base/error.h"
@@ -62,6 +63,8 @@ static void convert(struct slice content, const struct ipm_target *target, struc
         return;
     content = read_twice(&made.content, whole);
     if (!ipm_types_encode(&made.types, false, arena).len && !arena->full)
+        abort();
+    if (made.converted && has_marks(content) && !has_marks(original))
         abort();
     if (target->to_1984)
         return;

@@ -2,8 +2,10 @@
 /* needs: dep_mixer_rig */
 /* slow: 16 */
 /* Internet messages: read and converted. Whatever one holds, each recipient gets a final verdict
- * and never "try again", and what is made can be opened. The first octet has the settings. */
+ * and never "try again", and what is made can be opened and keeps to its constraints. The first
+ * octet has the settings. */
 #include "ipm/open.h"
+#include "marks.h"
 #include "mime/read/read.h"
 #include "rig.h"
 
@@ -34,6 +36,7 @@ static void convert(struct rig *rig, struct slice message)
 
         require(ipm_open(rig_source(rig, rig->apdus[i].content), &rig->arena, &ipm) == X4_OK);
         require(ipm.ipn || ipm.part_count > 0);
+        require(!has_marks(rig->apdus[i].content));
         for (size_t k = 0; k < rig->apdus[i].cover_count; k++)
             copies[rig->apdus[i].covers[k]]++;
     }
