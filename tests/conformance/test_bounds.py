@@ -47,7 +47,8 @@ def test_a_subject_is_cut_to_its_bounds(bed, tmp_path, subject):
 @pytest.mark.unrecorded('a name is too long on purpose')
 def test_an_identifier_is_quoted_with_a_name_out_of_bounds(bed, tmp_path):
     one, _, _ = bed.start()
-    bed.iut.send(bed.user('ann'), [one.user('tess')], 'Re', 'yes', '--in-reply-to', f'1 of CN={"x" * 65}; C=GB')
+    quoted = f'1 of CN={"x" * 65}; C=GB'
+    bed.iut.send(bed.user('ann'), [one.user('tess')], 'Re', 'yes', '--in-reply-to', quoted)
     [got], _, _ = bed.outcome()
     assert marks(got.octets, tmp_path) == {'extension-attribute-value': '65 characters, outside SIZE (1..64)'}
 
