@@ -174,6 +174,7 @@ struct candidate {
     const struct route_candidate *row;
     const struct mta_next_hop *hop;
     enum mta_activation activation;
+    bool passed; /* the report has been there */
 };
 
 static bool works_at_present(const struct candidate *c)
@@ -183,9 +184,12 @@ static bool works_at_present(const struct candidate *c)
 
 /* Compares candidates with equally specific address spaces, as Exchange does: first by activation,
  * then whether the last open failed, then by cost, then 1988 before 1984 (R9.4), then by length of
- * the queue. */
+ * the queue. But a report rather waits than goes round, where it would be dropped and nobody told
+ * (R4.8d). */
 static bool better(const struct candidate *a, const struct candidate *b)
 {
+    if (a->passed != b->passed)
+        return b->passed;
     if (a->activation != b->activation)
         return a->activation < b->activation;
     if (a->queue->open_retry != b->queue->open_retry)
@@ -241,8 +245,33 @@ static struct mta_queue *queue_for(struct mta *mta, const struct mta_next_hop *h
     return q && (hop->closed || activation_of(q, hop) != MTA_NEVER) ? q : query->stand_in;
 }
 
+/* Do the traces of a report show this next hop? One in our domain is known by its name, another one
+ * by the domain that the operator has given. If the internal trace cannot be read, it shows nobody.
+ */
+static bool has_passed(const struct mta *mta, const struct mts_report *report,
+                       const struct mta_next_hop *hop, struct arena *arena)
+{
+    const bool elsewhere = hop->trace == MTA_TRACE_EXTERNAL;
+    struct mts_identity next = {.gdi = elsewhere ? hop->domain : mta->settings->identity.gdi};
+    struct mts_loop_limits limits = mts_loop_defaults;
+    struct ber_list internal = {.count = 0};
+    enum mts_loop loop;
+    int error = X4_OK;
+
+    if (elsewhere ? !hop->has_domain : !hop->mta_name)
+        return false;
+    if (!elsewhere) {
+        next.mta_name = slice_str(hop->mta_name);
+        internal = mts_internal_trace(&report->envelope.extensions, arena, &error);
+    }
+    limits.reroutes = 0; /* other MTAs need not allow for them */
+    loop = mts_loop_check(&next, &report->envelope.trace, error ? NULL : &internal, elsewhere,
+                          &limits);
+    return loop == MTS_LOOP_EXTERNAL || loop == MTS_LOOP_INTERNAL;
+}
+
 static struct candidate best_of(struct mta *mta, const struct route_candidates *all,
-                                const struct mta_route_query *query)
+                                const struct mta_route_query *query, struct arena *arena)
 {
     struct candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
@@ -264,6 +293,7 @@ static struct candidate best_of(struct mta *mta, const struct route_candidates *
             continue;
         }
         c.activation = activation_of(c.queue, hop);
+        c.passed = query->report && all->count > 1 && has_passed(mta, query->report, hop, arena);
         if (query->must_work && !works_at_present(&c))
             c.queue->wanted = true;
         if (!best.queue || better(&c, &best))
@@ -298,7 +328,7 @@ static struct candidate best_route(struct mta *mta, const struct mta_route_query
         best.why = MTA_ROUTE_NOMEM;
     else if (!error)
         best = unassigned ? (struct candidate){.why = MTA_ROUTE_NOT_SHARED}
-                          : best_of(mta, &all, query);
+                          : best_of(mta, &all, query, &arena);
     arena_free(&arena);
     return best;
 }
@@ -318,6 +348,21 @@ struct mta_route mta_find_route(struct mta *mta, const struct mta_route_query *q
     return route_of(&best);
 }
 
+/* A report that has no other way than to where it has been, such as a second site of a domain, may
+ * use any connector that leads there. */
+static bool waits_to_go_back(const struct mta *mta, const struct mta_route_query *query)
+{
+    struct mta_next_hop hop;
+    struct arena arena;
+    bool back;
+
+    arena_init(&arena, LOOKUP_ARENA);
+    back = mta_describe_next_hop(mta, query->exclude, &hop) &&
+           has_passed(mta, query->report, &hop, &arena);
+    arena_free(&arena);
+    return back;
+}
+
 struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_query *query)
 {
     struct mta_route_query working = *query;
@@ -327,7 +372,7 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
     working.must_work = true;
     best = best_route(mta, &working);
     route = route_of(&best);
-    if (!works_at_present(&best))
+    if (!works_at_present(&best) || (best.passed && !waits_to_go_back(mta, query)))
         route.queue = NULL;
     return route;
 }
@@ -351,6 +396,7 @@ struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t r
 
     if (!env) {
         query.to = &w->apdu.report.envelope.destination.address;
+        query.report = &w->apdu.report;
         return query;
     }
     query.to = &BER_ITEM(env->recipients, struct mts_recipient, recipient)->name.address;
@@ -498,7 +544,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     if (error)
         return error;
     e.best = e.unassigned ? (struct candidate){.why = MTA_ROUTE_NOT_SHARED}
-                          : best_of(mta, &matching, &e.query);
+                          : best_of(mta, &matching, &e.query, arena);
     if (mailbox)
         out->mailbox = mta->local.dn(mta->local.ctx, mailbox);
     else if (!e.best.queue)

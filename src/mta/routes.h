@@ -13,6 +13,7 @@ struct mta_route_query {
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
     const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
     const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
+    const struct mts_report *report;     /* to see where it has been; NULL: it is none */
     uint32_t recipient;                  /* index in the envelope */
     bool must_work;                      /* only routes that work at present are wanted */
     struct mta_queue *stand_in;          /* see mta_suppose_route(); else NULL */

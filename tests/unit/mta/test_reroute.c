@@ -231,6 +231,42 @@ static void a_report_is_rerouted_as_well(void **state)
     assert_trace(b, report, REROUTED_EXTERNAL, REROUTED_INTERNAL);
 }
 
+#define IN_ACNE "{\"remote-gdi\": {\"country\": \"GB\", \"admd\": \" \", \"prmd\": \"ACNE\"}}"
+
+/* A report for Berlin comes, whose trace shows the domain ACNE. */
+static void receive_report_from_acne(struct bench *b)
+{
+    const struct letter letter = {
+        .originator = EVA, .recipients = {NOBODY}, .report = MTS_NON_DELIVERY_REPORT};
+    struct slice report;
+
+    assert_int_equal(bench_receive(b, "/cn=gone", bench_foreign(b, &letter, CONTENT)), X4_OK);
+    report = bench_changed(b, bench_send(b, TO_BERLIN), SLICE_LIT("ACME"), SLICE_LIT("ACNE"));
+    assert_int_equal(bench_receive(b, "/cn=gone", report), X4_OK);
+}
+
+/* R4.8d */
+static void a_report_waits_rather_than_go_where_it_has_been(void **state)
+{
+    struct bench *b = *state;
+
+    receive_report_from_acne(b);
+    bench_change(b, TO_PARIS, IN_ACNE);
+    fail_open(b, TO_BERLIN);
+    assert_queued(b, 0, 1);
+}
+
+static void a_report_that_must_go_back_may_use_any_connector(void **state)
+{
+    struct bench *b = *state;
+
+    receive_report_from_acne(b);
+    bench_change(b, TO_PARIS, IN_ACNE);
+    bench_change(b, TO_BERLIN, IN_ACNE);
+    fail_open(b, TO_BERLIN);
+    assert_queued(b, 1, 0);
+}
+
 static void a_relayed_message_is_not_rerouted_to_where_it_came_from(void **state)
 {
     struct bench *b = *state;
@@ -694,6 +730,8 @@ int main(void)
         T(a_rerouted_copy_names_what_was_tried),
         cmocka_unit_test(without_another_domain_only_the_internal_trace_tells),
         T(a_report_is_rerouted_as_well),
+        T(a_report_waits_rather_than_go_where_it_has_been),
+        T(a_report_that_must_go_back_may_use_any_connector),
         T(a_relayed_message_is_not_rerouted_to_where_it_came_from),
         T(only_those_with_another_way_are_rerouted),
         T(a_rerouted_copy_is_the_same_after_a_restart),
