@@ -169,6 +169,9 @@ static void begin(struct running *r)
 static void add(struct sim_result *sum, const struct sim_result *one)
 {
     sum->letters += one->letters;
+    sum->recipients += one->recipients;
+    for (int i = 0; i < SIM_EXCUSES; i++)
+        sum->excused[i] += one->excused[i];
     sum->transfers += one->transfers;
     sum->resumed += one->resumed;
     sum->crashes += one->crashes;
@@ -253,6 +256,7 @@ bool sim_batch(const struct sim_batch *b)
             break;
     }
     ok = !r->failed;
+    sim_excuses_print(r->sum.excused, r->sum.recipients, stdout);
     if (r->sum.moves)
         printf("clusters: %" PRIu64 " takeovers, %" PRIu64 " moves of queues\n", r->sum.takeovers,
                r->sum.moves);

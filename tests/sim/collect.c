@@ -63,7 +63,8 @@ const struct sim_entry *sim_collects(const struct sim_plan *plan, int node, int 
 
 void sim_collect_start(struct sim_world *w)
 {
-    w->collect = (struct sim_collect){find(w->plan), INT64_MAX, -1};
+    w->collect = (struct sim_collect){
+        .entry = find(w->plan), .first_fault = INT64_MAX, .waits_since = -1, .full_at = -1};
     for (size_t i = w->plan->count; i-- > 0;) {
         const struct sim_entry *e = &w->plan->entry[i];
 
@@ -108,10 +109,35 @@ static bool mail_waits(const struct sim_node *node, const struct sim_node *peer)
     return waits;
 }
 
-/* A call may find such a server busy any number of times; "drains" still holds there. */
-static bool is_crowded(const struct sim_plan *plan)
+/* Could a process of the node make or take no further call? */
+static bool is_full(const struct sim_node *node)
 {
-    return sim_get(sim_site_world(plan), "most") || sim_get(sim_site_world(plan), "connections");
+    const struct sim_world *w = node->world;
+
+    for (const struct sim_node *n = node; n <= &w->node[w->processes]; n++) {
+        if (n->number == node->number && n->running &&
+            (x400_is_full(n->x400) ||
+             n->x400->association_count >= conf_int(mta_server(n->mta), "max-connections")))
+            return true;
+    }
+    return false;
+}
+
+/* A call that finds a server full is made again after the whole interval. */
+static void judge_wait(struct sim_world *w, int64_t most)
+{
+    struct sim_collect *k = &w->collect;
+    const int64_t now = sim_now(w);
+
+    if (now - k->waits_since <= most)
+        return;
+    if (k->full_at >= k->waits_since && now - k->full_at <= most)
+        k->excused = k->excused || sim_excuse(w, SIM_X_SERVER_FULL, 0);
+    else
+        sim_violated(w, "collected", 0,
+                     "mail has waited at %s for %lld s, and %s does not fetch it",
+                     node_of(w, "peer")->name, (long long)(now - k->waits_since) / SECOND,
+                     node_of(w, "node")->name);
 }
 
 void sim_collect_watch(struct sim_world *w)
@@ -122,17 +148,17 @@ void sim_collect_watch(struct sim_world *w)
 
     if (!k->entry)
         return;
-    if (k->waits_since >= 0 && !is_crowded(w->plan) &&
-        now - k->waits_since >
-            sim_get(k->entry, "every") * SECOND + CALL_MS + (sound ? 0 : SETTLE_MS))
-        sim_violated(w, "collected", 0,
-                     "mail has waited at %s for %lld s, and %s does not fetch it",
-                     node_of(w, "peer")->name, (long long)(now - k->waits_since) / SECOND,
-                     node_of(w, "node")->name);
-    if ((!sound && !w->healed) || !mail_waits(node_of(w, "node"), node_of(w, "peer")))
+    if (k->waits_since >= 0) {
+        if (is_full(node_of(w, "node")) || is_full(node_of(w, "peer")))
+            k->full_at = now;
+        judge_wait(w, sim_get(k->entry, "every") * SECOND + CALL_MS + (sound ? 0 : SETTLE_MS));
+    }
+    if ((!sound && !w->healed) || !mail_waits(node_of(w, "node"), node_of(w, "peer"))) {
         k->waits_since = -1;
-    else if (k->waits_since < 0)
+        k->excused = false;
+    } else if (k->waits_since < 0) {
         k->waits_since = now;
+    }
 }
 
 static bool is_on_hook(const struct sim_node *n)

@@ -8,6 +8,8 @@ struct sim_collect {
     const struct sim_entry *entry; /* NULL: the plan has none */
     int64_t first_fault;           /* of the plan */
     int64_t waits_since;           /* mail at the peer, and nothing moves; -1: none does */
+    int64_t full_at;               /* when one of the two servers was last at a limit; -1: never */
+    bool excused;                  /* this wait */
 };
 
 /* Adds the entry to some plans. */

@@ -2,6 +2,7 @@
 #include "convert.h"
 
 #include "base/error.h"
+#include "cause.h"
 #include "ipm/ipm.h"
 #include "operate.h"
 
@@ -87,15 +88,6 @@ static bool begins_with_ia5(const struct sim_plan *plan, int64_t node)
     return false;
 }
 
-static bool is_ever(const struct sim_plan *plan, int64_t node, bool ia5)
-{
-    for (size_t i = 0; i < plan->count; i++) {
-        if (is_of(&plan->entry[i], "takes", node) && sim_get(&plan->entry[i], "ia5") == ia5)
-            return true;
-    }
-    return begins_with_ia5(plan, node) == ia5;
-}
-
 void sim_convert_site(const struct sim_plan *plan, int node, struct buf *out)
 {
     if (begins_with_ia5(plan, node))
@@ -176,17 +168,39 @@ static bool is_converted(const struct sim_letter *l, struct slice content)
     return is;
 }
 
+/* Did its node have these terms when it was submitted, or at some time before a transfer of it? An
+ * item takes on new terms without an event, and keeps them once it is in doubt. */
+static bool had_terms(struct sim_world *w, const struct sim_letter *l, bool ia5_only)
+{
+    const uint64_t id = sim_letter_id(l);
+    bool submitted = false, had = false;
+
+    SIM_NOTES(n, w)
+    {
+        if (n->node != sim_get(l->entry, "node") ||
+            !(n->id == id || (submitted && n->seen == SIM_CONFIGURED)))
+            continue;
+        had |= n->ia5_only == ia5_only;
+        if (had && !submitted)
+            return true;
+        if (had && n->seen == SIM_BEGUN)
+            return sim_excuse(w, SIM_X_TERMS_CHANGED, l->serial);
+        submitted = true;
+    }
+    return false;
+}
+
 void sim_text_check(struct sim_world *w, const struct sim_letter *l, struct slice content, int node)
 {
     const int64_t origin = sim_get(l->entry, "node");
     const bool composed = sim_get(l->entry, "text") == COMPOSED;
 
     if (matches(l, content, false)) {
-        if (composed && node && node != origin && !is_ever(w->plan, origin, false))
+        if (composed && node && node != origin && !had_terms(w, l, false))
             sim_violated(w, "as-taken", l->serial, "teletex went to a peer that takes none");
     } else if (!is_converted(l, content)) {
         sim_violated(w, "as-taken", l->serial, "it is neither the original nor its text in IA5");
-    } else if (!composed || !is_ever(w->plan, origin, true)) {
+    } else if (!composed || !had_terms(w, l, true)) {
         sim_violated(w, "as-taken", l->serial, "it was converted where it was not composed");
     }
 }

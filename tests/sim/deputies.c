@@ -51,7 +51,7 @@ int sim_absent_member(const struct sim_plan *plan, int recipient)
     return recipient;
 }
 
-bool sim_plan_has_1984(const struct sim_plan *plan)
+static bool has_1984(const struct sim_plan *plan)
 {
     for (size_t i = 0; i < plan->count; i++) {
         const struct sim_entry *e = &plan->entry[i];
@@ -285,7 +285,7 @@ void sim_deputies_generate(struct sim_plan *plan, int64_t span, bool always)
         return;
     if (sim_rng_percent(&m.rng, 60))
         sim_leave_1984(plan);
-    if (sim_plan_has_1984(plan))
+    if (has_1984(plan))
         m.only_node = any_node(&m);
     make_deputies(&m, span);
     make_member(&m);

@@ -21,7 +21,6 @@ struct sim_lead sim_deputies_lead(const struct sim_plan *plan, const struct sim_
 const struct sim_entry *sim_deputy_of(const struct sim_plan *plan, int recipient);
 /* The member of lists whose deputy this is, and under whose name he is accounted for; or itself. */
 int sim_absent_member(const struct sim_plan *plan, int recipient);
-bool sim_plan_has_1984(const struct sim_plan *plan);
 
 /* For the directory of a node: attributes of its server, and mailboxes. */
 void sim_deputies_put_server(const struct sim_plan *plan, int node, struct buf *out);

@@ -111,21 +111,45 @@ void sim_check_idle(struct sim_world *w)
     }
 }
 
+static bool is_in_quarantine(struct sim_node *n, int64_t id)
+{
+    const struct mta_item *item = mta_table_find(&n->mta->items, id);
+
+    return item && item->queue == n->mta->quarantine;
+}
+
+/* A crash may have made it several items, of which one was durable. */
+static bool is_kept(struct sim_world *w, struct sim_node *n, const struct sim_letter *l)
+{
+    bool taken_out = false;
+
+    SIM_NOTES(put, w)
+    {
+        if (put->seen != SIM_QUARANTINED || put->serial != l->serial)
+            continue;
+        if (is_in_quarantine(n, put->item))
+            return true;
+        SIM_NOTES(out, w)
+        {
+            taken_out |=
+                out->seen == SIM_UNQUARANTINED && out->node == n->number && out->item == put->item;
+        }
+    }
+    return taken_out && sim_excuse(w, SIM_X_UNQUARANTINED, l->serial);
+}
+
 /* What was confirmed to a robot and could not be read is all there. */
 static void check_quarantine(struct sim_world *w, struct sim_node *n)
 {
-    size_t least = 0;
-
     for (size_t i = 0; i < w->ledger.count; i++) {
         const struct sim_letter *l = w->ledger.letter[i];
         const struct sim_robot *r = sim_robot_at(w, sim_get(l->entry, "node"));
 
-        least += r && sim_get(r->entry, "a") == n->number && sim_broken(l->entry) != SIM_WHOLE &&
-                 l->state == SIM_ACCEPTED;
+        if (r && sim_get(r->entry, "a") == n->number && sim_broken(l->entry) != SIM_WHOLE &&
+            l->state == SIM_ACCEPTED && !is_kept(w, n, l))
+            sim_violated(w, "quarantined", l->serial, "%s does not keep what nobody can read",
+                         n->name);
     }
-    if (n->mta->quarantine->count + w->ledger.unquarantined[n->number] < least)
-        sim_violated(w, "quarantined", 0, "%s keeps %zu of %zu APDUs that nobody can read", n->name,
-                     n->mta->quarantine->count, least);
 }
 
 /* Nothing comes back from the disk. */
@@ -158,7 +182,6 @@ static void restart(struct sim_world *w, struct sim_node *n)
 void sim_inspect(struct sim_world *w)
 {
     sim_cluster_restart(w);
-    sim_ledger_clear(&w->ledger);
     for (unsigned i = 1; i <= w->nodes; i++) {
         struct sim_node *n = &w->node[i];
 

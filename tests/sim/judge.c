@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What must hold of letters, whatever happened: one table. */
+/* What must hold of letters, whatever happened: one table. Each invariant is tried strictly first,
+ * and then with the excuses that the letter has earned (excuse.h). */
 #include "base/error.h"
+#include "cause.h"
 #include "deputies.h"
 #include "mts/report.h"
 #include "operate.h"
 
 #include <string.h>
 
-enum { KIB = 1024 };
-
 /* One recipient of a letter that was accepted, and what is known of him. */
 struct case_ {
     struct sim_world *world;
     const struct sim_letter *letter;
+    uint64_t id;    /* of the letter */
+    bool shares_id; /* with another letter, so events may be of that one */
+    int64_t number; /* from 1 */
     const struct sim_fate *fate;
     const struct sim_steered *steered;
     struct sim_lead lead;
@@ -23,192 +26,176 @@ struct case_ {
     bool newcomer;  /* there is since some time */
     bool robot;     /* he is a robot's: nobody answers for him with reports */
     enum sim_broken broken;
+    unsigned served, given_up, taken_up; /* as often as events say so */
 };
 
-static bool is_true_of_all(const struct sim_world *w, const char *setting)
+static bool excuse(const struct case_ *c, enum sim_excuse which)
 {
-    return sim_get(sim_site_world(w->plan), setting) != 0;
+    return sim_excuse(c->world, which, c->letter->serial);
 }
 
-static bool has_entry(const struct sim_world *w, const char *kind)
+static bool is_about(const struct case_ *c, const struct sim_note *n, enum sim_seen seen)
 {
-    for (size_t i = 0; i < w->plan->count; i++) {
-        if (strcmp(w->plan->entry[i].kind->name, kind) == 0)
-            return true;
+    return n->seen == seen && n->id == c->id && n->recipient == c->number;
+}
+
+static unsigned count(const struct case_ *c, enum sim_seen seen)
+{
+    unsigned times = 0;
+
+    SIM_NOTES(n, c->world)
+    {
+        times += is_about(c, n, seen);
     }
-    return false;
+    return times;
 }
 
-/* An MTA that relays knows an APDU again by its octets. They are other ones when a copy in doubt
- * goes another way, or over an association of another mode; who delivers it knows that too, a robot
- * does not. */
-static bool has_other_octets(const struct sim_world *w)
+/* Does the last report of a failure tell of this note? */
+static bool is_told(const struct case_ *c, const struct sim_note *n)
 {
-    for (size_t i = 0; i < w->plan->count; i++) {
-        const struct sim_entry *e = &w->plan->entry[i];
-
-        if (strcmp(e->kind->name, "change") == 0 && sim_operate_changes(e, "conformance"))
-            return true;
-        if (strcmp(e->kind->name, "link") == 0 && sim_get(e, "twa") &&
-            sim_get(e, "mode") % 3 != sim_get(e, "back") % 3)
-            return true;
-    }
-    return is_true_of_all(w, "alternates");
+    return is_about(c, n, SIM_GIVEN_UP) && c->fate->reported_failed &&
+           n->reason == c->fate->reason && n->diagnostic == c->fate->diagnostic;
 }
 
-/* What a robot denies twice that it has it is offered in another form (extensions: auto). */
-static bool is_denied(const struct case_ *c)
+static bool is_returned(const struct case_ *c, int64_t reason, int64_t diagnostic)
 {
-    return is_true_of_all(c->world, "extensions") && c->letter->denials > 1;
+    return c->steered->returned && reason == SIM_RETURN_REASON &&
+           diagnostic == SIM_RETURN_DIAGNOSTIC;
 }
 
-/* An operator has returned it, and the report says his reason. */
-static bool is_returned(const struct case_ *c)
+/* Since when his node has had his mailbox; 0: that is not known. */
+static int64_t known_since(const struct case_ *c)
 {
-    return c->steered->returned && c->fate->reason == SIM_RETURN_REASON &&
-           c->fate->diagnostic == SIM_RETURN_DIAGNOSTIC;
+    return c->newcomer ? c->world->node[c->to / 100].knows_since[c->to % 100 - SIM_UNKNOWN_USER]
+                       : 0;
 }
 
-/* A second copy of other octets looks like a ring to an MTA that hid the first one's passage. */
-static bool looks_like_a_ring(const struct case_ *c)
-{
-    return c->fate->diagnostic == MTS_LOOP_DETECTED && is_true_of_all(c->world, "shared") &&
-           has_other_octets(c->world);
-}
-
-/* It is longer than what somebody takes for a while. */
-static bool may_be_too_long(const struct case_ *c)
-{
-    const struct sim_plan *plan = c->world->plan;
-
-    for (size_t i = 0; i < plan->count; i++) {
-        const struct sim_entry *e = &plan->entry[i];
-
-        if (strcmp(e->kind->name, "change") == 0 && sim_operate_changes(e, "message-size-limit") &&
-            sim_get(e, "value") && sim_get(c->letter->entry, "size") > sim_get(e, "value") * KIB)
-            return true;
-    }
-    return false;
-}
-
-/* Anything that can make a letter fail though its recipient exists. */
-static bool may_fail(const struct case_ *c)
-{
-    const struct sim_entry *e = c->letter->entry;
-
-    return sim_get(e, "latest") || is_true_of_all(c->world, "patience") ||
-           is_true_of_all(c->world, "timeout") ||
-           (may_be_too_long(c) && c->fate->diagnostic == MTS_CONTENT_TOO_LONG) ||
-           (is_true_of_all(c->world, "alternates") && c->fate->diagnostic == MTS_LOOP_DETECTED) ||
-           looks_like_a_ring(c);
-}
-
-bool sim_may_fail(struct sim_world *world, const struct sim_letter *letter, int64_t diagnostic)
-{
-    const struct sim_fate fate = {.diagnostic = diagnostic};
-
-    return may_fail(&(struct case_){.world = world, .letter = letter, .fate = &fate});
-}
+/* ---- something happens to everybody ---------------------------------------------------------- */
 
 static bool has_ended(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
 
-    if (f->delivered || f->reported_failed || f->reported_delivered || f->failed)
+    if (f->delivered || f->reported_delivered || f->reported_failed || c->given_up ||
+        (c->probe && c->served) || c->broken > SIM_NO_MEMBER)
         return true;
-    return (c->probe && c->report < 2 && (c->exists || c->newcomer)) || c->steered->deleted ||
-           (c->probe && c->steered->report_lost) || (c->probe && c->world->ledger.reports_lost) ||
-           c->broken > SIM_NO_MEMBER;
+    return c->steered->deleted && excuse(c, SIM_X_DELETED);
 }
 
-/* It was given up in doubt, and its originator has sent it once more. Dropping that copy could lose
- * the message. */
-static unsigned copies_asked_for(const struct case_ *c)
+/* An MTA says what it does before that is durable; when it dies then, the object goes on. A message
+ * shows that by being delivered, a probe by being answered. */
+static bool is_reported(const struct case_ *c)
 {
-    return c->fate->resumed && c->fate->failed && is_true_of_all(c->world, "patience")
-               ? 1 + c->letter->agains
-               : 1;
+    const struct sim_fate *f = c->fate;
+    const bool served = f->delivered || (c->probe && c->served);
+    const bool due = served ? c->report == 2 && !c->robot : c->given_up && c->report >= 1;
+
+    if (!due || f->reported_delivered || f->reported_failed)
+        return true;
+    if (c->steered->report_lost)
+        return excuse(c, SIM_X_REPORT_DELETED);
+    SIM_NOTES(n, c->world)
+    {
+        if (is_about(c, n, served ? SIM_SERVED : SIM_GIVEN_UP) &&
+            sim_excuse_report(c->world, c->letter, n))
+            return true;
+    }
+    return c->steered->deleted && !f->delivered && excuse(c, SIM_X_DELETED);
+}
+
+/* ---- and only once --------------------------------------------------------------------------- */
+
+static bool is_taken(const struct case_ *c, const struct sim_note *n)
+{
+    return n->seen == SIM_ROBOT_TOOK && n->serial == c->letter->serial && n->recipient == c->number;
+}
+
+/* The last time before this one that a robot took the same message or report for him, or NULL. */
+static const struct sim_note *taken_before(const struct case_ *c, const struct sim_note *again)
+{
+    const struct sim_note *before = NULL;
+
+    SIM_NOTES(n, c->world)
+    {
+        if (n < again && is_taken(c, n) && n->report == again->report)
+            before = n;
+    }
+    return before;
+}
+
+/* An MTA that relays knows an APDU again by its octets, and so does a robot. What it has taken
+ * twice therefore differed, and that must have a reason. */
+static bool excuse_repetition(const struct case_ *c, const struct sim_note *first,
+                              const struct sim_note *again)
+{
+    const uint64_t id = again->report ? again->report : c->id;
+
+    if (sim_arrivals(c->world, id, again->node) > 1 && sim_has_second_copy(c->world, id))
+        return excuse(c, SIM_X_OTHER_OCTETS);
+    if (c->letter->denials > 1 && first->extensions != again->extensions)
+        return excuse(c, SIM_X_DENIED_TWICE);
+    /* It was given up in doubt, and its originator has sent it once more. Dropping that copy could
+     * lose the message. */
+    return !again->report && c->given_up && c->taken_up && excuse(c, SIM_X_SENT_AGAIN);
 }
 
 static bool is_delivered_once(const struct case_ *c)
 {
-    if (c->robot)
-        return c->fate->delivered <= copies_asked_for(c) || has_other_octets(c->world) ||
-               is_denied(c);
-    return c->fate->delivered <= (c->probe ? 0u : 1u);
+    if (!c->robot)
+        return c->fate->delivered <= (c->probe ? 0u : 1u);
+    SIM_NOTES(n, c->world)
+    {
+        const struct sim_note *first = is_taken(c, n) && !n->report ? taken_before(c, n) : NULL;
+
+        if (first && !excuse_repetition(c, first, n))
+            return false;
+    }
+    return true;
 }
 
-/* Where few tries are allowed, a copy in doubt soon takes another route, which may lead round. */
-static bool has_gone_round(const struct case_ *c)
-{
-    return c->fate->diagnostic == MTS_LOOP_DETECTED && is_true_of_all(c->world, "patience") &&
-           is_true_of_all(c->world, "alternates");
-}
-
-/* A latest delivery time has no 1984 form. Only a delivery report tells that such a copy has
- * arrived, and only the originator's MTA gets that. */
-static bool could_not_be_asked(const struct case_ *c)
-{
-    const struct sim_entry *e = c->letter->entry;
-
-    return c->letter->unasked && sim_get(e, "latest") &&
-           (c->fate->diagnostic == MTS_UNABLE_TO_DOWNGRADE ||
-            c->fate->diagnostic == MTS_MAXIMUM_TIME_EXPIRED) &&
-           (!c->fate->reported_delivered || sim_robot_at(c->world, sim_get(e, "node")));
-}
-
-/* A copy that was transferred but not confirmed may be given up later, when all attempts to send it
- * again are used up: nobody can know. Its time alone is no reason, as long as the clock goes right
- * and no schedule keeps next hops from being asked again within the hour that it has for that. */
-static bool is_in_doubt(const struct case_ *c)
-{
-    if (c->fate->resumed) /* the cause was gone when a copy came */
-        return true;
-    if (is_returned(c) && (c->steered->in_doubt || has_other_octets(c->world)))
-        return true;
-    if (c->robot && c->letter->denials > 1 && c->fate->reason == MTS_TRANSFER_FAILURE)
-        return may_fail(c); /* it kept a copy in silence, and refused the next */
-    if (looks_like_a_ring(c) || has_gone_round(c) || could_not_be_asked(c))
-        return true;
-    if (c->fate->diagnostic == MTS_MAXIMUM_TIME_EXPIRED && !has_entry(c->world, "clock") &&
-        !is_true_of_all(c->world, "zone"))
-        return false;
-    return may_fail(c) && c->fate->reason == MTS_TRANSFER_FAILURE;
-}
-
-/* One MTA has given up a copy in doubt, and the next, which had it, has returned it for a reason of
- * its own. Only the originator's MTA could drop the second report, and that is a robot. */
+/* Only the originator's MTA could drop the second report, and that is a robot. The first MTA has
+ * given up a copy in doubt, or sent it another way too. */
 static bool has_failed_in_two_places(const struct case_ *c)
 {
-    return is_true_of_all(c->world, "patience") && c->fate->transfer_failures > 0 &&
-           c->fate->transfer_failures < c->fate->reported_failed;
+    if (!sim_robot_at(c->world, sim_get(c->letter->entry, "node")))
+        return false;
+    SIM_NOTES(one, c->world)
+    {
+        if (!is_about(c, one, SIM_GIVEN_UP))
+            continue;
+        SIM_NOTES(other, c->world)
+        {
+            if (is_about(c, other, SIM_GIVEN_UP) && other->node != one->node &&
+                sim_had_other_copy(c->world, one))
+                return true;
+        }
+    }
+    return false;
 }
 
 static bool is_reported_once(const struct case_ *c)
 {
-    /* nor does a robot know a result that it has been told */
-    if (sim_robot_at(c->world, sim_get(c->letter->entry, "node")) &&
-        (has_other_octets(c->world) || is_denied(c)))
-        return true;
-    return c->fate->reported_delivered <= 1 &&
-           c->fate->reported_failed <= 1 + c->fate->resumed + has_failed_in_two_places(c) &&
-           (!c->fate->reported_delivered || !c->fate->reported_failed || is_in_doubt(c));
+    unsigned deliveries = c->fate->reported_delivered, failures = c->fate->reported_failed;
+
+    SIM_NOTES(n, c->world)
+    {
+        const struct sim_note *first = is_taken(c, n) && n->report ? taken_before(c, n) : NULL;
+
+        if (first && !excuse_repetition(c, first, n))
+            return false;
+        if (first && n->reason == SIM_NO_FAILURE)
+            deliveries--;
+        else if (first)
+            failures--;
+    }
+    if (deliveries > 1 || failures <= 1)
+        return deliveries <= 1;
+    if (failures <= 1 + c->taken_up)
+        return excuse(c, SIM_X_SENT_AGAIN);
+    return failures <= c->given_up && has_failed_in_two_places(c) && excuse(c, SIM_X_FAILED_TWICE);
 }
 
-/* What an MTA says of giving up it says before that is durable; when it dies then, the object goes
- * on. A message shows that by being delivered, a probe does not. */
-static bool is_reported(const struct case_ *c)
-{
-    const struct sim_fate *f = c->fate;
-    const bool may_exist = c->exists || c->newcomer;
-    bool due = (f->delivered && c->report == 2) || (c->probe && may_exist && c->report == 2);
-
-    due = (due && !c->robot) ||
-          (f->failed && !f->delivered && c->report >= 1 && !(c->probe && may_exist));
-
-    return !due || f->reported_delivered || f->reported_failed || c->steered->report_lost ||
-           c->world->ledger.reports_lost || (c->steered->deleted && (c->probe || !f->delivered));
-}
+/* ---- reports are true ------------------------------------------------------------------------ */
 
 static bool is_wanted(const struct case_ *c)
 {
@@ -216,47 +203,150 @@ static bool is_wanted(const struct case_ *c)
            (c->report >= 1 || !c->fate->reported_failed);
 }
 
+/* He has it, and is reported as failed: nobody could know better. */
+static bool excuse_both(const struct case_ *c)
+{
+    if (c->taken_up) /* the cause was gone when a copy came */
+        return excuse(c, SIM_X_SENT_AGAIN);
+    if (is_returned(c, c->fate->reason, c->fate->diagnostic))
+        return c->steered->in_doubt
+                   ? excuse(c, SIM_X_ORDERED_IN_DOUBT)
+                   : sim_has_second_copy(c->world, c->id) && excuse(c, SIM_X_SECOND_COPY);
+    SIM_NOTES(n, c->world)
+    {
+        if (is_told(c, n) && sim_excuse_doubt(c->world, c->letter, n))
+            return true;
+    }
+    /* The refusal of a whole copy ends the doubt. */
+    return c->robot && c->letter->denials > 1 && c->fate->reason == MTS_TRANSFER_FAILURE &&
+           excuse(c, SIM_X_KEPT_AND_REFUSED);
+}
+
 static bool is_consistent(const struct case_ *c)
 {
-    return !(c->fate->delivered && c->fate->reported_failed && !is_in_doubt(c)) &&
-           !(c->fate->reported_delivered && !c->fate->delivered && !c->probe);
+    const struct sim_fate *f = c->fate;
+    bool told = false;
+
+    SIM_NOTES(n, c->world)
+    {
+        told |= is_told(c, n);
+    }
+    if (f->reported_delivered && !(c->probe ? c->served : f->delivered))
+        return false;
+    return !f->reported_failed ||
+           (told && (!(f->delivered || f->reported_delivered) || excuse_both(c)));
+}
+
+/* ---- failures have a cause ------------------------------------------------------------------- */
+
+/* The code with which he must fail, wherever the letter goes and whatever happens. */
+static bool is_bound_to_fail(const struct case_ *c, const struct sim_note *g)
+{
+    if (c->broken != SIM_WHOLE)
+        return g->reason == MTS_UNABLE_TO_TRANSFER && g->diagnostic == MTS_PROTOCOL_VIOLATION;
+    if (c->lead.restricted)
+        return g->reason == MTS_RESTRICTED_DELIVERY;
+    if (c->lead.diagnostic >= 0)
+        return g->diagnostic == c->lead.diagnostic;
+    /* Shrinking leaves letters in kept plans whose links it has taken away. */
+    if (!c->report && c->exists && sim_site_hops(c->world->plan, g->node, c->to / 100) > SIM_NODES)
+        return g->diagnostic == MTS_UNRECOGNISED_OR_NAME;
+    if (c->robot) /* the way to the robot's own users leads back to it */
+        return !c->exists && g->diagnostic == MTS_NO_BILATERAL_AGREEMENT;
+    return !c->exists && !c->newcomer && sim_is_nobodys_code(c->world, c->to, g);
+}
+
+static bool has_cause(const struct case_ *c, const struct sim_note *g)
+{
+    if (is_bound_to_fail(c, g))
+        return true;
+    if (is_returned(c, g->reason, g->diagnostic))
+        return excuse(c, SIM_X_RETURNED);
+    if (c->newcomer && g->diagnostic == MTS_UNRECOGNISED_OR_NAME)
+        return (!known_since(c) || g->at <= known_since(c)) && excuse(c, SIM_X_NO_MAILBOX_YET);
+    /* Without a history, a circle of deputies looks like any loop. */
+    if (c->lead.diagnostic == MTS_REDIRECTION_LOOP_DETECTED && g->diagnostic == MTS_LOOP_DETECTED &&
+        sim_went_by_1984(c->world, c->id, false))
+        return excuse(c, SIM_X_HISTORY_LOST);
+    return sim_excuse_failure(c->world, c->letter, g);
+}
+
+/* Each time that he was given up, whether or not a report was asked for. */
+static bool all_have_cause(const struct case_ *c)
+{
+    bool shared_one = false;
+
+    SIM_NOTES(g, c->world)
+    {
+        if (c->shares_id)
+            shared_one = shared_one || (is_told(c, g) && has_cause(c, g));
+        else if (is_about(c, g, SIM_GIVEN_UP) && !has_cause(c, g))
+            return false;
+    }
+    return !c->shares_id || shared_one || !c->fate->reported_failed;
 }
 
 static bool is_deserved(const struct case_ *c)
 {
-    if (c->newcomer)
-        return true;
-    if (!c->exists)
+    if (!c->exists && !c->newcomer)
         return !c->fate->delivered && !c->fate->reported_delivered;
-    return !c->fate->reported_failed || may_fail(c) || is_returned(c);
+    return all_have_cause(c);
 }
 
-/* What operators have been told to be done is done, if the item was all that there was of it. */
+static bool has_its_code(const struct case_ *c)
+{
+    return c->exists || c->newcomer || all_have_cause(c);
+}
+
+/* ---- operators and robots -------------------------------------------------------------------- */
+
+/* What operators have been told to be done is done, if the item was all that there was of it. What
+ * is in quarantine has been reported on already. */
 static bool is_obeyed(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
     const struct sim_steered *s = c->steered;
+    const bool stopped = !f->delivered && !f->reported_delivered;
 
-    /* what is in quarantine has been reported on already */
-    if (s->in_doubt || f->resumed || has_other_octets(c->world) || c->broken != SIM_WHOLE)
+    if (s->deletion_told ? stopped && (!f->reported_failed || c->broken != SIM_WHOLE)
+                         : !s->return_told || (stopped && c->given_up))
         return true;
-    if (s->deletion_told)
-        return !f->delivered && !f->reported_delivered && !f->reported_failed;
-    return !s->return_told || (!f->delivered && !f->reported_delivered && f->failed);
+    if (s->in_doubt)
+        return excuse(c, SIM_X_ORDERED_IN_DOUBT);
+    if (c->taken_up)
+        return excuse(c, SIM_X_SENT_AGAIN);
+    return sim_has_second_copy(c->world, c->id) && excuse(c, SIM_X_SECOND_COPY);
+}
+
+/* A copy that would only be returned again is dropped as a duplicate (mta/resend.c). */
+static bool would_fail_again(const struct case_ *c, const struct sim_note *duplicate)
+{
+    struct sim_note g = *duplicate;
+
+    g.reason = MTS_UNABLE_TO_TRANSFER;
+    g.diagnostic = MTS_CONTENT_TOO_LONG;
+    if (sim_excuse_failure(c->world, c->letter, &g))
+        return true;
+    g.diagnostic = MTS_MAXIMUM_TIME_EXPIRED;
+    return sim_get(c->letter->entry, "latest") && sim_excuse_failure(c->world, c->letter, &g);
 }
 
 /* A robot has sent it once more to the MTA that had returned it, and that knew the user by then. */
 static bool is_received_again(const struct case_ *c)
 {
-    const struct sim_entry *e = c->letter->entry;
-    const struct sim_robot *robot = sim_robot_at(c->world, sim_get(e, "node"));
-    const int64_t since =
-        c->newcomer ? c->world->node[c->to / 100].knows_since[c->to % 100 - SIM_UNKNOWN_USER] : 0;
+    const struct sim_robot *robot = sim_robot_at(c->world, sim_get(c->letter->entry, "node"));
+    const int64_t again_ms = c->letter->again_ms;
 
-    if (!since || !robot || sim_get(robot->entry, "a") != c->to / 100 || c->probe ||
-        c->letter->again_ms <= since || may_fail(c) || may_be_too_long(c) || sim_get(e, "defer"))
+    if (!known_since(c) || !robot || sim_get(robot->entry, "a") != c->to / 100 || c->probe ||
+        again_ms <= known_since(c) || c->fate->delivered == 1)
         return true;
-    return c->fate->delivered == 1;
+    SIM_NOTES(n, c->world)
+    {
+        if (n->seen == SIM_DUPLICATE && n->id == c->id && n->at >= again_ms &&
+            would_fail_again(c, n))
+            return true;
+    }
+    return false;
 }
 
 /* What could not be read is not dealt with, but to say so (R2.3). */
@@ -264,27 +354,8 @@ static bool is_refuted(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
 
-    if (c->broken == SIM_WHOLE)
-        return true;
-    if (f->delivered || f->reported_delivered)
-        return false;
-    if (!f->reported_failed || is_returned(c)) /* from quarantine */
-        return true;
-    return c->broken == SIM_NO_MEMBER && f->reason == MTS_UNABLE_TO_TRANSFER &&
-           f->diagnostic == MTS_PROTOCOL_VIOLATION;
-}
-
-/* Without a history, a circle of deputies looks like any loop. */
-static bool has_its_code(const struct case_ *c)
-{
-    if (c->lead.diagnostic == MTS_REDIRECTION_LOOP_DETECTED &&
-        c->fate->diagnostic == MTS_LOOP_DETECTED && sim_plan_has_1984(c->world->plan))
-        return true;
-    if (!c->fate->reported_failed || may_fail(c) || is_returned(c))
-        return true;
-    if (c->lead.restricted)
-        return c->fate->reason == MTS_RESTRICTED_DELIVERY;
-    return c->lead.diagnostic < 0 || c->fate->diagnostic == c->lead.diagnostic;
+    return c->broken <= SIM_NO_MEMBER || !f->reported_failed ||
+           (is_returned(c, f->reason, f->diagnostic) && excuse(c, SIM_X_RETURNED));
 }
 
 static const struct {
@@ -300,11 +371,11 @@ static const struct {
     {"report-wanted", is_wanted, "no report comes that was not asked for (X.411 8.2.1.1.1.22)"},
     {"consistent", is_consistent, "what is reported is what happened"},
     {"deserved", is_deserved, "who exists is not reported on as failed without a cause"},
-    {"right-code", has_its_code, "a redirection that fails is reported with its code"},
+    {"right-code", has_its_code, "who must fail does so with his code, or for another cause"},
     {"obeyed", is_obeyed, "what an operator has deleted or returned is gone"},
     {"received-again", is_received_again,
      "what is sent again arrives when its cause of failure is gone"},
-    {"refuted", is_refuted, "what breaks the protocol goes nowhere, and is reported on as such"},
+    {"refuted", is_refuted, "what breaks the protocol is reported on only if it can be read"},
 };
 
 static void judge_one(const struct case_ *c)
@@ -316,25 +387,18 @@ static void judge_one(const struct case_ *c)
                          "%s; but %s",
                          c->to, c->fate->delivered, c->fate->reported_delivered,
                          c->fate->reported_failed, (long long)c->fate->reason,
-                         (long long)c->fate->diagnostic, c->fate->failed ? ", given up" : "",
+                         (long long)c->fate->diagnostic, c->given_up ? ", given up" : "",
                          invariants[i].promise);
     }
 }
 
-/* Notes whom MTAs have given up; events come before it is known which letter it is. */
-static void note_given_up(struct sim_ledger *ledger, struct sim_letter *l)
+static bool shares_id(const struct sim_ledger *ledger, const struct sim_letter *l)
 {
-    for (size_t i = 0; i < ledger->given_up_count; i++) {
-        const struct sim_given_up *g = &ledger->given_up[i];
-
-        if (!*l->mts_id || strcmp(g->mts_id, l->mts_id) != 0)
-            continue;
-        l->unasked |= g->said == SIM_CANNOT_ASK;
-        if (g->recipient < 1 || g->recipient > l->entry->to_count)
-            continue;
-        l->fate[g->recipient - 1].failed |= g->said == SIM_GIVES_UP;
-        l->fate[g->recipient - 1].resumed += g->said == SIM_TAKES_UP;
+    for (size_t i = 0; i < ledger->count; i++) {
+        if (ledger->letter[i] != l && strcmp(ledger->letter[i]->mts_id, l->mts_id) == 0)
+            return true;
     }
+    return false;
 }
 
 static bool has_traces(const struct sim_letter *l)
@@ -365,7 +429,13 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
     c.probe = sim_get(l->entry, "probe") != 0;
     c.report = sim_get(l->entry, "report");
     c.broken = sim_robot_at(w, sim_get(l->entry, "node")) ? sim_broken(l->entry) : SIM_WHOLE;
+    c.id = sim_letter_id(l);
+    c.shares_id = shares_id(&w->ledger, l);
     for (unsigned i = 0; i < l->entry->to_count; i++) {
+        c.number = i + 1;
+        c.served = count(&c, SIM_SERVED);
+        c.given_up = count(&c, SIM_GIVEN_UP);
+        c.taken_up = count(&c, SIM_TAKEN_UP);
         c.fate = &l->fate[i];
         c.steered = &l->steered[i];
         c.lead = sim_deputies_lead(w->plan, l->entry, l->entry->to[i]);
@@ -378,11 +448,12 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
                    (c.robot ? c.to / 100 != sim_get(l->entry, "node")
                             : c.to / 100 <= (int)w->nodes && c.to % 100 < SIM_USERS);
         judge_one(&c);
+        w->result->recipients++;
     }
 }
 
-/* Copies for one recipient visit an MTA once, and twice more when they were rerouted (mts/loop.c);
- * a crash may have them sent again. What goes round until its trace is full is far beyond that. */
+/* Copies for one recipient visit an MTA once, and twice more when they were rerouted (mts/loop.c).
+ * What goes round until its trace is full is far beyond that. */
 static void judge_passages(struct sim_world *w, const struct sim_passed *p)
 {
     enum { VISITS = 3 };
@@ -401,7 +472,7 @@ static void judge_passages(struct sim_world *w, const struct sim_passed *p)
     }
     if (!letter) /* a report's subject is not known, nor a letter in doubt */
         recipients = SIM_TO;
-    most = recipients * w->nodes * VISITS + (unsigned)w->result->crashes;
+    most = recipients * w->nodes * VISITS;
     if (p->times > most)
         sim_violated(w, "no-loop", letter ? letter->serial : 0,
                      "%s is handed on %u times, for %u recipients among %u MTAs", p->mts_id,
@@ -412,8 +483,6 @@ void sim_ledger_judge(struct sim_world *w)
 {
     for (size_t i = 0; i < w->ledger.passed_count; i++)
         judge_passages(w, &w->ledger.passed[i]);
-    for (size_t i = 0; i < w->ledger.count; i++) {
-        note_given_up(&w->ledger, w->ledger.letter[i]);
+    for (size_t i = 0; i < w->ledger.count; i++)
         judge_letter(w, w->ledger.letter[i]);
-    }
 }

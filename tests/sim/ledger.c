@@ -38,25 +38,10 @@ void sim_ledger_free(struct sim_ledger *ledger)
     for (size_t i = 0; i < ledger->count; i++)
         free(ledger->letter[i]);
     free(ledger->letter);
-    free(ledger->given_up);
     free(ledger->passed);
     free(ledger->member_fact);
     ledger->letter = NULL;
     ledger->count = 0;
-}
-
-void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t recipient,
-                         enum sim_said said)
-{
-    const size_t n = ledger->given_up_count++;
-    struct sim_given_up *g = realloc(ledger->given_up, (n + 1) * sizeof(*g));
-
-    if (!g)
-        abort();
-    ledger->given_up = g;
-    g[n].recipient = recipient;
-    g[n].said = said;
-    snprintf(g[n].mts_id, sizeof(g[n].mts_id), "%.*s", SLICE_ARG(mts_id));
 }
 
 void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id)
@@ -77,31 +62,23 @@ void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id)
     snprintf(p->mts_id, sizeof(p->mts_id), "%.*s", SLICE_ARG(mts_id));
 }
 
-/* A letter is reported on. */
-void sim_ledger_dropped(struct sim_ledger *ledger, struct slice mts_id)
-{
-    for (size_t i = 0; i < ledger->count; i++) {
-        if (slice_eq(slice_str(ledger->letter[i]->mts_id), mts_id))
-            return;
-    }
-    ledger->reports_lost++;
-}
-
-void sim_ledger_clear(struct sim_ledger *ledger)
-{
-    for (size_t i = 0; i < ledger->count; i++) {
-        for (unsigned k = 0; k < SIM_TO; k++) {
-            ledger->letter[i]->fate[k] = (struct sim_fate){.delivered = 0};
-        }
-    }
-}
-
+/* An octet is 11 times its offset, plus a number for each row of 256. Rows are copied from a table,
+ * because contents have megabytes. */
 void sim_ledger_fill(unsigned serial, uint64_t offset, uint8_t *to, size_t len)
 {
-    for (size_t i = 0; i < len; i++) {
-        uint64_t at = offset + i;
+    enum { ROW = 256 };
+    uint8_t steps[2 * ROW];
 
-        to[i] = (uint8_t)(serial * 37 + at * 11 + (at >> 8) * 13 + (at >> 16));
+    for (size_t i = 0; i < sizeof(steps); i++)
+        steps[i] = (uint8_t)(i * 11);
+    for (size_t done = 0; done < len;) {
+        const uint64_t at = offset + done;
+        const size_t left = ROW - at % ROW, n = left < len - done ? left : len - done;
+        const uint8_t base = (uint8_t)(serial * 37 + (at >> 8) * 13 + (at >> 16));
+
+        /* 11 * 163 is 1 modulo 256, so going on by base * 163 steps adds base. */
+        memcpy(to + done, steps + (uint8_t)(at + base * 163u), n);
+        done += n;
     }
 }
 
@@ -152,8 +129,6 @@ static json_t *envelope_of(const struct sim_world *w, const struct sim_letter *l
     static const char *const priorities[] = {"normal", "non-urgent", "urgent"};
     static const char *const reports[] = {"none", "non-delivery", "delivery"};
     const struct sim_entry *e = l->entry;
-    const int64_t wall = sim_node_io(&w->node[sim_get(e, "node")])
-                             ->ops->wall(sim_node_io(&w->node[sim_get(e, "node")]));
     char address[SIM_ADDRESS];
     char id[17];
     json_t *recipients = json_array();
@@ -176,9 +151,11 @@ static json_t *envelope_of(const struct sim_world *w, const struct sim_letter *l
     if (sim_get(e, "disclose"))
         json_object_set_new(out, "disclose-recipients", json_true());
     if (sim_get(e, "defer"))
-        json_object_set_new(out, "deferred-until-ms", json_integer(wall + sim_get(e, "defer")));
+        json_object_set_new(out, "deferred-until-ms",
+                            json_integer(l->written_ms + sim_get(e, "defer")));
     if (sim_get(e, "latest"))
-        json_object_set_new(out, "latest-delivery-ms", json_integer(wall + sim_get(e, "latest")));
+        json_object_set_new(out, "latest-delivery-ms",
+                            json_integer(l->written_ms + sim_get(e, "latest")));
     if (is_probe(l))
         json_object_set_new(out, "content-length", json_integer((json_int_t)size_of(l)));
     return out;
@@ -214,10 +191,12 @@ void sim_ledger_submit(struct sim_world *w, struct sim_node *node, const struct 
 {
     struct sim_letter *l = sim_ledger_letter(&w->ledger, entry);
     struct submission *s = malloc(sizeof(*s));
-    json_t *envelope = envelope_of(w, l);
+    json_t *envelope;
 
     if (!s)
         abort();
+    l->written_ms = sim_node_io(node)->ops->wall(sim_node_io(node));
+    envelope = envelope_of(w, l);
     *s = (struct submission){.world = w, .node = node, .letter = l};
     s->reply = sim_reply_new(&(struct admin_reply){.done = answered, .resume = feed, .ctx = s});
     list_push_back(&w->ledger.open, &s->link);
@@ -392,7 +371,9 @@ static void take_report(struct collecting *c, struct sim_letter *l, const json_t
         } else {
             f->reported_failed++;
             f->reason = json_integer_value(json_object_get(r, "reason"));
-            f->diagnostic = json_integer_value(json_object_get(r, "diagnostic"));
+            f->diagnostic = json_is_integer(json_object_get(r, "diagnostic"))
+                                ? json_integer_value(json_object_get(r, "diagnostic"))
+                                : MTS_NO_DIAGNOSTIC;
         }
     }
 }
@@ -480,15 +461,12 @@ void sim_ledger_taken(struct sim_world *w, const struct sim_taken *t)
     struct sim_letter *l = w->ledger.letter[t->serial - 1];
     struct sim_fate *f = &l->fate[t->number - 1];
 
-    if (!*l->mts_id)
-        snprintf(l->mts_id, sizeof(l->mts_id), "%s", t->mts_id);
     if (!t->is_report) {
         f->delivered++;
     } else if (t->delivered) {
         f->reported_delivered++;
     } else {
         f->reported_failed++;
-        f->transfer_failures += t->reason == MTS_TRANSFER_FAILURE;
         f->reason = t->reason;
         f->diagnostic = t->diagnostic;
     }

@@ -19,10 +19,7 @@ enum sim_letter_state {
 struct sim_fate {
     unsigned delivered;
     unsigned reported_delivered, reported_failed;
-    unsigned transfer_failures; /* of the failures that a robot was told */
     int64_t reason, diagnostic; /* of the last report of a failure */
-    bool failed;                /* an MTA has given it up */
-    unsigned resumed;           /* how often one has taken up a copy that came later */
 };
 
 /* What operators did to an item that was for one recipient, or reported on him. */
@@ -38,22 +35,12 @@ struct sim_letter {
     const struct sim_entry *entry;
     enum sim_letter_state state;
     char mts_id[128];
-    int64_t written_ms; /* by a robot: its clock */
+    int64_t written_ms; /* by the clock of its node or robot */
     int64_t again_ms;   /* when the last copy that it sent once more was on its way */
     unsigned agains;    /* how many of them were accepted */
     unsigned denials;   /* how often a robot was sent some of it, and did not confirm it */
-    bool unasked;       /* a copy in doubt could not be offered again */
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
-};
-
-/* An MTA has said that it gives a recipient up, takes a copy up again for him, or cannot ask
- * whether the letter has arrived. */
-enum sim_said { SIM_GIVES_UP, SIM_TAKES_UP, SIM_CANNOT_ASK };
-struct sim_given_up {
-    char mts_id[128];
-    int64_t recipient;
-    enum sim_said said;
 };
 
 /* How often MTAs have said that they handed something on. */
@@ -65,11 +52,7 @@ struct sim_passed {
 struct sim_ledger {
     struct sim_letter **letter;
     size_t count;
-    struct list open;                      /* submissions that are not answered */
-    unsigned reports_lost;                 /* that events say to have been dropped */
-    unsigned unquarantined[SIM_NODES + 1]; /* that operators took out of quarantine */
-    struct sim_given_up *given_up;
-    size_t given_up_count;
+    struct list open; /* submissions that are not answered */
     struct sim_passed *passed;
     size_t passed_count;
     struct sim_member_fact *member_fact;
@@ -95,21 +78,12 @@ void sim_ledger_taken(struct sim_world *world, const struct sim_taken *taken);
 /* Submits the letter or probe of an entry. */
 void sim_ledger_submit(struct sim_world *world, struct sim_node *node,
                        const struct sim_entry *entry);
-/* An event says so of a recipient (1, 2, ...) or of the letter (0). */
-void sim_ledger_given_up(struct sim_ledger *ledger, struct slice mts_id, int64_t recipient,
-                         enum sim_said said);
 /* An event says that something is handed on. */
 void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id);
-/* An event says that something is dropped: counts if it is a report. */
-void sim_ledger_dropped(struct sim_ledger *ledger, struct slice mts_id);
 /* Before a node is taken apart. */
 void sim_ledger_dying(struct sim_world *world, struct sim_node *node);
-/* Forgets what was collected, but not what events told. */
-void sim_ledger_clear(struct sim_ledger *ledger);
 /* Notes all that lies in the mailboxes of a node. */
 void sim_ledger_collect(struct sim_world *world, struct sim_node *node);
-/* Has the plan a cause for this failure of a recipient who exists? */
-bool sim_may_fail(struct sim_world *world, const struct sim_letter *letter, int64_t diagnostic);
 /* Holds all of it against what was promised. */
 void sim_ledger_judge(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

@@ -11,6 +11,7 @@ enum {
     SIM_WRONG_USER = 60, /* a member who never exists */
     SIM_LIST_USER = 80,  /* and above: the names of lists */
     SIM_LISTS = 8,
+    SIM_REACH = SIM_TO * (SIM_LISTS + 1), /* recipients and members of a letter */
 };
 
 struct sim_letter;
@@ -28,7 +29,7 @@ void sim_lists_put(const struct sim_plan *plan, int node, struct buf *out);
 const struct sim_entry *sim_list_of(const struct sim_plan *plan, int recipient);
 /* All that a letter reaches: its recipients, then members. */
 struct sim_reach {
-    int to[SIM_TO * (SIM_LISTS + 1)];
+    int to[SIM_REACH];
     unsigned count;
     unsigned lists; /* among them */
     unsigned ways;  /* recipients and members, with repetitions */
@@ -40,9 +41,6 @@ bool sim_is_among(int recipient, const int *all, unsigned count);
 
 /* ---- in the ledger (lists_judge.c) ----------------------------------------------------------- */
 
-/* An event says that a recipient is given up. */
-void sim_lists_given_up(struct sim_world *world, struct slice mts_id, struct slice address,
-                        struct slice diagnostic);
 /* An entry of the mailbox of a user (node * 100 + user). */
 void sim_lists_take(struct sim_world *world, const struct sim_letter *letter, int mailbox,
                     const json_t *entry);

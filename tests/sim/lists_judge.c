@@ -2,6 +2,7 @@
 /* What must hold of letters to lists. */
 #include "lists.h"
 
+#include "cause.h"
 #include "deputies.h"
 #include "mts/report.h"
 #include "operate.h"
@@ -20,19 +21,10 @@ struct sim_member_fact {
     int member;
     int mailbox;
     int64_t number;
-    int64_t diagnostic; /* GIVEN_UP */
+    const struct sim_note *note; /* GIVEN_UP */
 };
 
 /* ---- facts ----------------------------------------------------------------------------------- */
-
-/* 0: no user of a node. */
-static int member_of(const char *address)
-{
-    const char *node = strstr(address, "O=N") ? strstr(address, "O=N") : strstr(address, "D=P");
-    const char *user = strstr(address, "S=U");
-
-    return node && user ? (int)(strtol(node + 3, NULL, 10) * 100 + strtol(user + 3, NULL, 10)) : 0;
-}
 
 static void note(struct sim_world *w, struct slice mts_id, struct sim_member_fact fact)
 {
@@ -44,19 +36,6 @@ static void note(struct sim_world *w, struct slice mts_id, struct sim_member_fac
     fact.member = sim_absent_member(w->plan, fact.member);
     snprintf(fact.mts_id, sizeof(fact.mts_id), "%.*s", SLICE_ARG(mts_id));
     l->member_fact[l->member_fact_count++] = fact;
-}
-
-void sim_lists_given_up(struct sim_world *w, struct slice mts_id, struct slice address,
-                        struct slice diagnostic)
-{
-    int64_t code = MTS_DIAGNOSTIC_LAST;
-    char text[SIM_ADDRESS];
-
-    while (code >= 0 && !slice_eq(diagnostic, slice_str(mts_diagnostic_text(code))))
-        code--;
-    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(address));
-    note(w, mts_id,
-         (struct sim_member_fact){.kind = GIVEN_UP, .member = member_of(text), .diagnostic = code});
 }
 
 void sim_lists_take(struct sim_world *w, const struct sim_letter *l, int mailbox,
@@ -71,7 +50,7 @@ void sim_lists_take(struct sim_world *w, const struct sim_letter *l, int mailbox
     json_array_foreach(results, i, r)
     {
         fact.kind = json_is_true(json_object_get(r, "delivered")) ? TOLD_DELIVERED : TOLD_FAILED;
-        fact.member = member_of(json_string_value(json_object_get(r, "address")));
+        fact.member = sim_address_in(slice_str(json_string_value(json_object_get(r, "address"))));
         fact.number = json_integer_value(json_object_get(r, "number"));
         note(w, slice_str(l->mts_id), fact);
     }
@@ -88,8 +67,7 @@ struct case_ {
     int originator;
     int64_t report;
     bool probe;
-    bool has_1984;              /* on some link: histories may be lost */
-    struct sim_steered steered; /* of any of its items */
+    bool went_by_1984; /* it or a report on it: histories may be lost */
 };
 
 static unsigned count(const struct case_ *c, enum kind kind, int member, int mailbox,
@@ -106,6 +84,28 @@ static unsigned count(const struct case_ *c, enum kind kind, int member, int mai
 static bool is_given_up(const void *c, int member)
 {
     return count(c, GIVEN_UP, member, ANY, ANY) > 0;
+}
+
+/* Has an operator done that to an item for the member? */
+static bool is_steered(const struct case_ *c, enum sim_seen what, int member)
+{
+    SIM_NOTES(n, c->world)
+    {
+        if (n->seen == what && n->serial == c->letter->serial &&
+            sim_absent_member(c->world->plan, n->address) == member)
+            return true;
+    }
+    return false;
+}
+
+static bool is_stopped(const void *c, int member)
+{
+    return is_given_up(c, member) || is_steered(c, SIM_DELETED, member);
+}
+
+static bool excuse(const struct case_ *c, enum sim_excuse which)
+{
+    return sim_excuse(c->world, which, c->letter->serial);
 }
 
 static bool exists(const struct case_ *c, int member)
@@ -162,11 +162,22 @@ static bool is_wanted(const struct case_ *c, const struct sim_member_fact *f, co
         (named || l->any_passes_deliveries))
         return true;
     if (f->kind == TOLD_FAILED && f->mailbox == c->originator && c->report >= 1 &&
-        (named || l->any_passes_failures || (c->has_1984 && l->any_passes_deliveries)))
+        (named || l->any_passes_failures))
         return true;
-    if (f->kind == TOLD_FAILED && l->tell_mailbox)
+    return f->kind == TOLD_FAILED && l->tell_mailbox;
+}
+
+/* Without its history a report goes straight to the originator, or to a list that cannot tell the
+ * way back and gives it to its owner. */
+static bool has_lost_its_way(const struct case_ *c, const struct sim_member_fact *f,
+                             const struct lists *l)
+{
+    if (!c->went_by_1984)
+        return false;
+    if (f->kind == TOLD_FAILED && f->mailbox == c->originator && c->report >= 1 &&
+        l->any_passes_deliveries)
         return true;
-    for (unsigned i = 0; c->has_1984 && i < c->all.count; i++) { /* it has lost its way back */
+    for (unsigned i = 0; i < c->all.count; i++) {
         const struct sim_entry *list = sim_list_of(c->world->plan, c->all.to[i]);
 
         if (list && sim_get(list, "owner") == f->mailbox)
@@ -181,18 +192,27 @@ static bool is_told_once(const struct case_ *c, const struct sim_member_fact *f)
 {
     const unsigned times = count(c, f->kind, f->member, f->mailbox, f->number);
 
-    if (f->kind == TOLD_DELIVERED && !c->has_1984)
-        return times == 1 && count(c, f->kind, f->member, ANY, ANY) <= 1u + is_named(c, f->member);
-    return times == 1 || (f->mailbox / 100 != c->originator / 100 &&
-                          times <= count(c, GIVEN_UP, f->member, ANY, ANY));
+    if (times > 1)
+        return f->mailbox / 100 != c->originator / 100 &&
+               times <= count(c, GIVEN_UP, f->member, ANY, ANY) && excuse(c, SIM_X_FAILED_TWICE);
+    return f->kind != TOLD_DELIVERED ||
+           count(c, f->kind, f->member, ANY, ANY) <= 1u + is_named(c, f->member) ||
+           (c->went_by_1984 && excuse(c, SIM_X_HISTORY_LOST));
 }
 
-/* Without the marks of expansions, a copy that comes back to a domain looks like a loop. */
 static bool is_deserved(const struct case_ *c, const struct sim_member_fact *f)
 {
-    return !exists(c, f->member) || sim_may_fail(c->world, c->letter, f->diagnostic) ||
-           (c->has_1984 && f->diagnostic == MTS_LOOP_DETECTED) ||
-           (c->steered.returned && f->diagnostic == SIM_RETURN_DIAGNOSTIC);
+    const struct sim_note *g = f->note;
+
+    if (!exists(c, f->member) && sim_is_nobodys_code(c->world, f->member, g))
+        return true;
+    if (g->diagnostic == SIM_RETURN_DIAGNOSTIC && is_steered(c, SIM_RETURNED, f->member))
+        return excuse(c, SIM_X_RETURNED);
+    /* Without the marks of expansions, a copy that comes back to a domain looks like a loop. */
+    if (g->diagnostic == MTS_LOOP_DETECTED && sim_arrivals(c->world, g->id, g->node) > 1 &&
+        sim_went_by_1984(c->world, g->id, false))
+        return excuse(c, SIM_X_HISTORY_LOST);
+    return sim_excuse_failure(c->world, c->letter, g);
 }
 
 /* The invariant that a fact breaks, or NULL. */
@@ -210,7 +230,7 @@ static const char *judge_fact(const struct case_ *c, const struct sim_member_fac
     if (f->kind == TOLD_FAILED ? !is_given_up(c, f->member)
                                : !copies && !c->probe && !sim_list_of(c->world->plan, f->member))
         return "consistent";
-    if (!is_wanted(c, f, &l))
+    if (!is_wanted(c, f, &l) && !(has_lost_its_way(c, f, &l) && excuse(c, SIM_X_HISTORY_LOST)))
         return "list-policy";
     return is_told_once(c, f) ? NULL : "member-reported-once";
 }
@@ -223,8 +243,6 @@ static bool is_reported(const struct case_ *c, int member)
     const struct lists l = lists_of(c, member, ANY);
     const bool named = is_named(c, member);
 
-    if (c->steered.report_lost || c->world->ledger.reports_lost || (c->has_1984 && !named))
-        return true;
     if (!exists(c, member))
         return (named || l.informed) && (c->report == 0 || !(named || l.pass_failures) ||
                                          count(c, TOLD_FAILED, member, c->originator, ANY));
@@ -234,12 +252,48 @@ static bool is_reported(const struct case_ *c, int member)
     return count(c, TOLD_DELIVERED, member, c->originator, ANY) > 0;
 }
 
+/* Is it the end of the member? A list has no event of its own, but the report on it has one. */
+static bool is_outcome(const struct case_ *c, const struct sim_note *n, int member)
+{
+    if (n->id != sim_letter_id(c->letter))
+        return false;
+    if (sim_list_of(c->world->plan, member) && n->seen == SIM_REPORTED)
+        return n->node == member / 100;
+    return (n->seen == SIM_SERVED || n->seen == SIM_GIVEN_UP) &&
+           sim_absent_member(c->world->plan, n->address) == member;
+}
+
+static bool excuse_silence(const struct case_ *c, int member)
+{
+    if (is_steered(c, SIM_REPORT_DELETED, member))
+        return excuse(c, SIM_X_REPORT_DELETED);
+    if (c->went_by_1984 && !is_named(c, member))
+        return excuse(c, SIM_X_HISTORY_LOST);
+    SIM_NOTES(n, c->world)
+    {
+        if (is_outcome(c, n, member) && sim_excuse_report(c->world, c->letter, n))
+            return true;
+    }
+    return false;
+}
+
+/* Was the item for the member deleted, or that for each list that has him? */
+static bool excuse_deletion(const struct case_ *c, int member)
+{
+    const struct sim_reach left = sim_lists_reach(c->world->plan, c->letter->entry, is_stopped, c);
+
+    return (is_steered(c, SIM_DELETED, member) || !sim_is_among(member, left.to, left.count)) &&
+           excuse(c, SIM_X_DELETED);
+}
+
 static const char *judge_member(const struct case_ *c, int member)
 {
     if (!c->probe && !sim_list_of(c->world->plan, member) && !is_given_up(c, member) &&
         !count(c, DELIVERED, member, ANY, ANY))
-        return "member-served";
-    return is_reported(c, member) ? NULL : "member-reported";
+        return excuse_deletion(c, member) ? NULL : "member-served";
+    if (is_reported(c, member) || excuse_silence(c, member) || excuse_deletion(c, member))
+        return NULL;
+    return "member-reported";
 }
 
 static void tell(const struct case_ *c, const char *broken, int member)
@@ -252,35 +306,47 @@ static void tell(const struct case_ *c, const char *broken, int member)
                      count(c, TOLD_FAILED, member, ANY, ANY), count(c, GIVEN_UP, member, ANY, ANY));
 }
 
+/* What the mailboxes hold of the letter, and whom MTAs have given up. */
+static void gather(struct case_ *c)
+{
+    const struct sim_world *w = c->world;
+    const uint64_t id = sim_letter_id(c->letter);
+
+    c->fact = calloc(w->ledger.member_fact_count + w->journal.count + 1, sizeof(*c->fact));
+    if (!c->fact)
+        abort();
+    SIM_NOTES(n, w)
+    {
+        if (n->seen == SIM_GIVEN_UP && n->id == id)
+            c->fact[c->facts++] = (struct sim_member_fact){
+                .kind = GIVEN_UP, .member = sim_absent_member(w->plan, n->address), .note = n};
+    }
+    for (size_t i = 0; i < w->ledger.member_fact_count; i++) {
+        if (strcmp(w->ledger.member_fact[i].mts_id, c->letter->mts_id) == 0)
+            c->fact[c->facts++] = w->ledger.member_fact[i];
+    }
+}
+
 void sim_lists_judge(struct sim_world *w, const struct sim_letter *l)
 {
     const struct sim_entry *e = l->entry;
     struct case_ c = {.world = w,
                       .letter = l,
-                      .fact = calloc(w->ledger.member_fact_count + 1, sizeof(*c.fact)),
                       .originator = (int)(sim_get(e, "node") * 100 + sim_get(e, "from")),
                       .report = sim_get(e, "report"),
                       .probe = sim_get(e, "probe") != 0,
-                      .has_1984 = sim_plan_has_1984(w->plan)};
+                      .went_by_1984 = sim_went_by_1984(w, sim_letter_id(l), true)};
 
-    if (!c.fact)
-        abort();
-    for (size_t i = 0; i < w->ledger.member_fact_count; i++) {
-        if (strcmp(w->ledger.member_fact[i].mts_id, l->mts_id) == 0)
-            c.fact[c.facts++] = w->ledger.member_fact[i];
-    }
-    for (unsigned i = 0; i < e->to_count; i++) {
-        c.steered.deleted |= l->steered[i].deleted;
-        c.steered.returned |= l->steered[i].returned;
-        c.steered.report_lost |= l->steered[i].report_lost;
-    }
+    gather(&c);
     c.all = sim_lists_reach(w->plan, e, NULL, NULL);
     c.due = sim_lists_reach(w->plan, e, is_given_up, &c);
     for (size_t i = 0; i < c.facts; i++)
         tell(&c, l->state == SIM_REFUSED ? "refused-is-gone" : judge_fact(&c, &c.fact[i]),
              c.fact[i].member);
     /* Its identifier is known if it was accepted, or anything of it has arrived. */
-    for (unsigned i = 0; *l->mts_id && !c.steered.deleted && i < c.due.count; i++)
+    for (unsigned i = 0; *l->mts_id && i < c.due.count; i++) {
         tell(&c, judge_member(&c, c.due.to[i]), c.due.to[i]);
+        w->result->recipients++;
+    }
     free(c.fact);
 }

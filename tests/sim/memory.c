@@ -115,6 +115,7 @@ void sim_memory_begin(void)
     /* Nodes start and end all the time: giving their memory back to the system is slow. */
     mallopt(M_MMAP_THRESHOLD, KEPT);
     mallopt(M_TOP_PAD, KEPT);
+    sqlite3_config(SQLITE_CONFIG_SINGLETHREAD); /* or each of its allocations takes a lock */
     json_set_alloc_funcs(malloc, free);
     if (CRYPTO_set_mem_functions(crypto_malloc, crypto_realloc, crypto_free) != 1)
         abort();

@@ -98,6 +98,8 @@ void sim_visit_say(struct sim_visit *v, size_t len)
         return;
     if (stack_send_segment(v->peer.stack, part, sim_peer_now(&v->peer)) == X4_OK)
         v->said += part.len;
+    if (v->out && v->said == v->out->apdu.len)
+        v->robot->last_said = v->out->letter;
 }
 
 /* The MTA has confirmed it. */

@@ -62,7 +62,6 @@ struct sim_taken {
     int64_t number; /* of the recipient, from 1 */
     bool is_report, delivered;
     int64_t reason, diagnostic;
-    char mts_id[128];
 };
 
 /* The manner of the next associations. */
@@ -84,8 +83,9 @@ struct sim_robot {
     size_t digest_count;
     struct sim_taken *taken;
     size_t taken_count;
-    int64_t call_at; /* not before that, for what is in the outbox */
-    uint64_t drawn;  /* for octets without meaning */
+    const struct sim_letter *last_said; /* whose last octet went last */
+    int64_t call_at;                    /* not before that, for what is in the outbox */
+    uint64_t drawn;                     /* for octets without meaning */
 };
 
 /* All are where the plan wants them; those it does not have are zero. */

@@ -168,10 +168,12 @@ struct reading {
     struct mts_apdu apdu;
     struct buf content;
     struct sim_letter *letter;
-    char mts_id[128];
+    uint64_t report;   /* sim_id() of a report itself */
+    size_t extensions; /* of the envelope, and for a report of its content */
 };
 
-static void note(struct reading *r, int64_t number, struct sim_taken taken)
+static void note(struct reading *r, int64_t number, const struct ber_list *extensions,
+                 struct sim_taken taken)
 {
     struct sim_robot *robot = r->robot;
     struct sim_taken *all = realloc(robot->taken, (robot->taken_count + 1) * sizeof(*robot->taken));
@@ -185,22 +187,39 @@ static void note(struct reading *r, int64_t number, struct sim_taken taken)
     }
     taken.serial = r->letter->serial;
     taken.number = number;
-    snprintf(taken.mts_id, sizeof(taken.mts_id), "%s", r->mts_id);
+    sim_journal_add(robot->world, NULL,
+                    (struct sim_note){.seen = SIM_ROBOT_TOOK,
+                                      .serial = taken.serial,
+                                      .recipient = number,
+                                      .node = (int)sim_get(robot->entry, "a"),
+                                      .report = r->report,
+                                      .reason = taken.delivered ? SIM_NO_FAILURE : taken.reason,
+                                      .extensions = r->extensions + extensions->count});
     robot->taken = all;
     robot->taken[robot->taken_count++] = taken;
 }
 
+static const char *print_id(struct reading *r, const struct mts_identifier *id)
+{
+    struct buf printed;
+    const char *text;
+
+    buf_init(&printed, sizeof(r->letter->mts_id));
+    mts_identifier_print(id, &printed);
+    text = arena_str(&r->arena, buf_view(&printed));
+    buf_free(&printed);
+    return text ? text : "-";
+}
+
+/* Its submission may never have been answered, so that its identifier is new to the ledger. */
 static void find_letter(struct reading *r, const struct mts_identifier *id, struct slice content_id)
 {
     char text[MTS_UB_CONTENT_ID + 1];
-    struct buf printed;
 
     snprintf(text, sizeof(text), "%.*s", SLICE_ARG(content_id));
     r->letter = sim_ledger_find(r->robot->world, text, r->robot->name);
-    buf_init(&printed, sizeof(r->mts_id));
-    mts_identifier_print(id, &printed);
-    snprintf(r->mts_id, sizeof(r->mts_id), "%s", buf_cstr(&printed) ? buf_cstr(&printed) : "-");
-    buf_free(&printed);
+    if (r->letter && !*r->letter->mts_id)
+        snprintf(r->letter->mts_id, sizeof(r->letter->mts_id), "%s", print_id(r, id));
 }
 
 static void read_report(struct reading *r)
@@ -210,6 +229,8 @@ static void read_report(struct reading *r)
     find_letter(r, &c->subject, c->content_identifier);
     if (!r->letter)
         return;
+    r->report = sim_id(slice_str(print_id(r, &r->apdu.report.envelope.identifier)));
+    r->extensions = r->apdu.report.envelope.extensions.count + c->extensions.count;
     if (sim_robot_at(r->robot->world, sim_get(r->letter->entry, "node")) != r->robot)
         sim_violated(r->robot->world, "right-mailbox", r->letter->serial, "%s got a report on it",
                      r->robot->name);
@@ -223,11 +244,13 @@ static void read_report(struct reading *r)
             continue;
         sim_robot_say(r->robot, "hears that recipient %lld of letter %u %s", (long long)one->number,
                       r->letter->serial, delivered ? "has it" : "does not get it");
-        note(r, one->number,
+        note(r, one->number, &one->extensions,
              (struct sim_taken){.is_report = true,
                                 .delivered = delivered,
                                 .reason = delivered ? 0 : type->non_delivery.reason,
-                                .diagnostic = delivered ? 0 : type->non_delivery.diagnostic.value});
+                                .diagnostic = !delivered && type->non_delivery.diagnostic.present
+                                                  ? type->non_delivery.diagnostic.value
+                                                  : MTS_NO_DIAGNOSTIC});
     }
 }
 
@@ -236,6 +259,7 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
     find_letter(r, &env->identifier, env->content_identifier);
     if (!r->letter)
         return;
+    r->extensions = env->extensions.count;
     if (mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
         sim_ledger_compare(r->robot->world, r->letter, buf_view(&r->content), r->robot->name);
     for (size_t i = 0; i < env->recipients.count; i++) {
@@ -251,7 +275,7 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
                          "%s is to answer for recipient %lld", r->robot->name,
                          (long long)one->number);
         else
-            note(r, one->number, (struct sim_taken){.delivered = true});
+            note(r, one->number, &one->extensions, (struct sim_taken){.delivered = true});
     }
 }
 

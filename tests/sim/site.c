@@ -137,6 +137,16 @@ static void distances(const struct sim_plan *plan, int from, int out[SIM_NODES +
     }
 }
 
+int sim_site_hops(const struct sim_plan *plan, int from, int to)
+{
+    const struct sim_entry *robot = sim_site_robot(plan, to - SIM_ROBOT_NODE);
+    const int64_t node = robot ? sim_get(robot, "a") : to;
+    int hops[SIM_NODES + 1] = {0};
+
+    distances(plan, from, hops);
+    return node >= 1 && node <= sim_site_nodes(plan) ? hops[node] : FAR;
+}
+
 static void put_space(const struct sim_plan *plan, int target, int64_t cost, struct buf *out)
 {
     const bool shared = sim_get(sim_site_world(plan), "shared") != 0;
@@ -181,6 +191,20 @@ static void put_spaces(const struct sim_plan *plan, int node, int neighbour, str
 
 /* ---- the text -------------------------------------------------------------------------------- */
 
+int64_t sim_site_timeout(const struct sim_plan *plan)
+{
+    const int64_t minutes = sim_get(sim_site_world(plan), "timeout");
+
+    return minutes ? minutes : 40 * 24 * 60;
+}
+
+int64_t sim_site_retries(const struct sim_plan *plan, bool of_calls)
+{
+    const int64_t patience = sim_get(sim_site_world(plan), "patience");
+
+    return patience ? patience : of_calls ? 100000 : 1000;
+}
+
 static void put_gdi(const struct sim_plan *plan, int node, struct buf *out)
 {
     if (sim_get(sim_site_world(plan), "shared"))
@@ -195,7 +219,6 @@ static void put_protocol(const struct sim_plan *plan, const struct sim_entry *e,
                          struct buf *out)
 {
     static const char *const modes[] = {"1988-normal", "1988-x410", "1984"};
-    const int64_t patience = sim_get(sim_site_world(plan), "patience");
 
     buf_printf(out,
                "    conformance: %s, two-way-alternate: %s,\n"
@@ -210,7 +233,7 @@ static void put_protocol(const struct sim_plan *plan, const struct sim_entry *e,
                "    open-interval: 20, transfer-interval: 10, recovery-timeout: 10,\n"
                "    association-lifetime: 30, disconnect-timeout: 20,\n"
                "    extensions: %s,\n",
-               patience ? patience : 100000, patience ? patience : 1000,
+               sim_site_retries(plan, true), sim_site_retries(plan, false),
                sim_get(sim_site_world(plan), "extensions") ? "auto" : "all");
 }
 
@@ -284,7 +307,7 @@ static void put_robot(const struct sim_plan *plan, int node, int robot, struct b
 char *sim_site_text(const struct sim_plan *plan, int node)
 {
     const struct sim_entry *world = sim_site_world(plan);
-    const int64_t minutes = sim_get(world, "timeout") ? sim_get(world, "timeout") : 40 * 24 * 60;
+    const int64_t minutes = sim_site_timeout(plan);
     struct buf out;
 
     buf_init(&out, SITE_TEXT);

@@ -32,6 +32,11 @@ void sim_site_host(int node, unsigned member, char text[IO_ADDR_TEXT]);
 /* The only member whose address a peer knows; -1: it knows all. */
 int sim_site_pinned(const struct sim_plan *plan, int node, int peer);
 unsigned sim_site_nodes(const struct sim_plan *plan);
+/* Links from a node to another, or to the node of a robot; many if there is no way. */
+int sim_site_hops(const struct sim_plan *plan, int from, int to);
+/* What all sites allow: minutes in a queue, and failed calls or transfers. */
+int64_t sim_site_timeout(const struct sim_plan *plan);
+int64_t sim_site_retries(const struct sim_plan *plan, bool of_calls);
 /* The O/R address of a recipient as in struct sim_entry. */
 void sim_site_address(const struct sim_plan *plan, int recipient, char text[SIM_ADDRESS]);
 /* The directory of a node, YAML; the caller's to free(). */

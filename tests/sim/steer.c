@@ -12,6 +12,8 @@
 struct subject {
     struct sim_letter *letter; /* NULL: of no letter */
     uint32_t recipients;       /* bit n: recipient n of the letter, from 0 */
+    int address[SIM_REACH];    /* members of lists share a number, and are known by these */
+    unsigned addresses;
     bool is_report, is_quarantined;
     bool in_doubt; /* the next hop may have it already */
 };
@@ -63,17 +65,35 @@ static struct sim_letter *letter_of(struct sim_world *w, struct slice content_id
     return sim_ledger_find(w, text, "a queue");
 }
 
-static void add(struct subject *s, int64_t number)
+static void add(struct subject *s, int64_t number, const struct or_name *name)
 {
+    struct buf text;
+
     if (number >= 1 && number <= SIM_TO)
         s->recipients |= UINT32_C(1) << (number - 1);
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    or_address_print(&name->address, OR_TEXT_B, &text);
+    if (s->addresses < SIM_REACH)
+        s->address[s->addresses++] = sim_address_in(buf_view(&text));
+    buf_free(&text);
+}
+
+static void add_recipient(struct subject *s, const struct mts_envelope *env, size_t i)
+{
+    const struct mts_recipient *r = BER_ITEM(env->recipients, struct mts_recipient, i);
+
+    add(s, r->number, &r->name);
 }
 
 static void read_report(struct sim_world *w, const struct mts_report_content *c, struct subject *s)
 {
     s->letter = letter_of(w, c->content_identifier);
-    for (size_t i = 0; i < c->recipients.count; i++)
-        add(s, BER_ITEM(c->recipients, struct mts_reported_recipient, i)->number);
+    for (size_t i = 0; i < c->recipients.count; i++) {
+        const struct mts_reported_recipient *r =
+            BER_ITEM(c->recipients, struct mts_reported_recipient, i);
+
+        add(s, r->number, &r->actual);
+    }
 }
 
 static void read_envelope(struct sim_world *w, const struct mts_envelope *env,
@@ -81,7 +101,7 @@ static void read_envelope(struct sim_world *w, const struct mts_envelope *env,
 {
     s->letter = letter_of(w, env->content_identifier);
     for (size_t i = 0; i < dealt->count; i++)
-        add(s, BER_ITEM(env->recipients, struct mts_recipient, dealt->index[i])->number);
+        add_recipient(s, env, dealt->index[i]);
 }
 
 /* What cannot be understood may still say whose it is; then it can be returned. */
@@ -96,7 +116,7 @@ static void read_quarantined(struct sim_world *w, const struct store_object *obj
         return;
     s->letter = letter_of(w, env->content_identifier);
     for (size_t i = 0; i < env->recipients.count; i++)
-        add(s, BER_ITEM(env->recipients, struct mts_recipient, i)->number);
+        add_recipient(s, env, i);
 }
 
 /* A disk that fails may keep it from being read; then there will be no order either. */
@@ -146,6 +166,23 @@ static void note(const struct subject *s, enum admin_queue_action action, bool d
     }
 }
 
+static void put_in_journal(const struct order *o, int64_t item)
+{
+    const struct subject *s = &o->subject;
+    struct sim_note note = {.seen = s->is_report                      ? SIM_REPORT_DELETED
+                                    : o->action == ADMIN_QUEUE_DELETE ? SIM_DELETED
+                                                                      : SIM_RETURNED};
+
+    for (unsigned i = 0; s->letter && i < s->addresses; i++) {
+        note.serial = s->letter->serial;
+        note.address = s->address[i];
+        sim_journal_add(o->world, o->node, note);
+    }
+    if (s->is_quarantined)
+        sim_journal_add(o->world, o->node,
+                        (struct sim_note){.seen = SIM_UNQUARANTINED, .item = item});
+}
+
 static void carried_out(void *ctx, int error, json_t *body, const char *text)
 {
     struct order *o = ctx;
@@ -192,10 +229,10 @@ void sim_operate_steer(struct sim_world *w, const struct sim_entry *e)
     control_queue_do(n->control, &order,
                      sim_reply_new(&(struct admin_reply){.done = carried_out, .ctx = o}));
     o->placed = true;
-    if (!o->refused || o->attempted)
+    if (!o->refused || o->attempted) {
         note(&o->subject, o->action, o->answered && !o->refused);
-    if (!o->refused && o->subject.is_quarantined && puts_an_end(o->action))
-        w->ledger.unquarantined[n->number]++;
+        put_in_journal(o, order.item);
+    }
     if (o->answered)
         free(o);
 }

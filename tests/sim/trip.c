@@ -2,6 +2,7 @@
 #include "trip.h"
 
 #include "batch.h"
+#include "cause.h"
 
 #include <stdio.h>
 
@@ -81,17 +82,16 @@ bool sim_trip_step(struct sim_world *w)
 
 /* ---- the invariant --------------------------------------------------------------------------- */
 
-/* A node may drop a reception that it cannot write. */
-static bool disks_may_fail(const struct sim_plan *plan)
+/* When the oldest transfer to the node began that it has not confirmed. */
+static int64_t unfinished_since(const struct sim_node *n)
 {
-    for (size_t i = 0; i < plan->count; i++) {
-        const char *fault = plan->entry[i].kind->fault;
-
-        if (!plan->entry[i].off && fault &&
-            (strcmp(fault, "full") == 0 || strcmp(fault, "eio") == 0))
-            return true;
+    SIM_NOTES(begun, n->world)
+    {
+        if (begun->seen == SIM_BEGUN && begun->peer == n->number &&
+            !sim_is_confirmed(n->world, begun))
+            return begun->at;
     }
-    return false;
+    return sim_now(n->world);
 }
 
 /* Of an association that has had a checkpoint confirmed, which the receiver must therefore know. */
@@ -145,7 +145,8 @@ static bool refuses_unfinished(const struct sim_node *n, enum x400_request reque
     return unfinished;
 }
 
-/* Nodes resume only at checkpoints that were confirmed, and with the same octets. */
+/* Nodes resume only at checkpoints that were confirmed, and with the same octets. A node may drop a
+ * reception that it cannot write. */
 void sim_trip_event(const struct sim_node *n, const struct event_record *r)
 {
     struct sim_world *w = n->world;
@@ -160,7 +161,7 @@ void sim_trip_event(const struct sim_node *n, const struct event_record *r)
     if ((of_node && number == EVENT_RECEPTION_MISFIT) ||
         (refused && strstr(r->text, "do not fit")) ||
         (n->member ? (unknown || unrecovered) && refuses_unfinished(n, request, r->text)
-                   : unknown && !disks_may_fail(w->plan)))
+                   : unknown && !sim_excuse_disk(n, unfinished_since(n))))
         sim_violated(w, "no-octet-lost", 0, "%s", r->text);
 }
 

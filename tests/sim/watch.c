@@ -96,6 +96,7 @@ static void check_sending(struct sim_world *world, const struct sim_node *n,
             check_home(world, n, w, a);
         if (!a->out || was_sending(w, a->number, mta_out_item(a->out)->id))
             continue;
+        sim_journal_transfer(n, a);
         check_turn(world, n, w, mta_out_item(a->out));
         check_size(world, n, a);
     }
@@ -212,7 +213,7 @@ static bool is_on(const struct x400_connector *c)
 static void check_times(struct sim_world *world, const struct sim_node *n,
                         const struct sim_watch *w, const struct x400_connector *c)
 {
-    if (is_on(c))
+    if (list_empty(&c->associations) || is_on(c))
         return;
     LIST_EACH(it, &c->associations)
     {
@@ -231,9 +232,9 @@ static void check_times(struct sim_world *world, const struct sim_node *n,
 /* Nothing keeps it from opening an association. */
 static bool could_begin(const struct x400_connector *c)
 {
-    return is_on(c) && c->profile.enabled && !c->removed && !c->limited && !c->x->draining &&
-           !c->retry_at && c->queue->ready_count && list_empty(&c->associations) &&
-           mta_node_state(c->x->mta) == MTA_NODE_READY;
+    return c->queue->ready_count && c->profile.enabled && !c->removed && !c->limited &&
+           !c->x->draining && !c->retry_at && list_empty(&c->associations) &&
+           mta_node_state(c->x->mta) == MTA_NODE_READY && is_on(c);
 }
 
 static void check_waiting(struct sim_world *world, const struct sim_node *n,

@@ -2,6 +2,7 @@
 #include "world.h"
 
 #include "base/error.h"
+#include "cause.h"
 #include "memory.h"
 #include "mta/internal.h"
 #include "operate.h"
@@ -81,73 +82,20 @@ void sim_violated(struct sim_world *w, const char *invariant, unsigned serial, c
 
 /* ---- what the MTAs say ----------------------------------------------------------------------- */
 
-static struct slice field(const struct event_record *r, const char *name)
+static void watch_event(struct sim_node *n, const struct event_record *r)
 {
-    for (size_t i = 0; i < r->count; i++) {
-        if (strcmp(r->fields[i].name, name) == 0)
-            return r->fields[i].text;
-    }
-    return SLICE_NONE;
-}
+    struct sim_world *w = n->world;
 
-static int64_t number_field(const struct event_record *r, const char *name)
-{
-    for (size_t i = 0; i < r->count; i++) {
-        if (strcmp(r->fields[i].name, name) == 0)
-            return r->fields[i].number;
-    }
-    return 0;
-}
-
-/* Does the plan let the robot behind a connector send what is no APDU? */
-static bool sends_broken(const struct sim_world *w, struct slice connector)
-{
-    for (size_t i = 0; i < w->plan->count; i++) {
-        const struct sim_entry *e = &w->plan->entry[i];
-        char dn[SIM_DN];
-
-        if (strcmp(e->kind->name, "send") != 0 || sim_broken(e) == SIM_WHOLE)
-            continue;
-        snprintf(dn, sizeof(dn), SIM_CONNECTIONS "R%d", (int)sim_get(e, "node") - SIM_ROBOT_NODE);
-        if (slice_eq(connector, slice_str(dn)))
-            return true;
-    }
-    return false;
-}
-
-static void watch_event(struct sim_world *w, const struct event_record *r)
-{
+    sim_journal_event(n, r);
     switch (r->entry->number) {
-    case EVENT_DELIVERY_FAILED:
-        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"),
-                            SIM_GIVES_UP);
-        sim_lists_given_up(w, field(r, "mts-id"), field(r, "to"), field(r, "diagnostic"));
-        break;
-    case EVENT_SENT_AGAIN:
-        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), number_field(r, "recipient"),
-                            SIM_TAKES_UP);
-        break;
-    case EVENT_WAITS_IN_DOUBT:
-        sim_ledger_given_up(&w->ledger, field(r, "mts-id"), 0, SIM_CANNOT_ASK);
-        break;
     case EVENT_MESSAGE_SENT:
         w->result->transfers++;
-        sim_ledger_passed(&w->ledger, field(r, "mts-id"));
+        sim_ledger_passed(&w->ledger, sim_event_text(r, "mts-id"));
         break;
-    case EVENT_LOOP_DETECTED:
-    case EVENT_TRACE_TOO_LONG:
-    case EVENT_REPORT_UNROUTABLE: sim_ledger_dropped(&w->ledger, field(r, "mts-id")); break;
-    case EVENT_REPORT_DROPPED:
-        if (!slice_find(field(r, "detail"), SLICE_LIT("asked for none")) &&
-            !slice_find(field(r, "detail"), SLICE_LIT("by the operator")))
-            sim_ledger_dropped(&w->ledger, field(r, "mts-id"));
-        break;
-    case EVENT_QUARANTINED:
-        if (sends_broken(w, field(r, "connector")))
-            break;
-        __attribute__((fallthrough));
+    case EVENT_ASSOCIATION_OPENED: sim_pki_watch(n, sim_event_number(r, "association")); break;
     case EVENT_INTERNAL_ERROR:
-        if (!slice_find(field(r, "detail"), slice_str(x4_strerror(X4_EIO))))
+        if (!slice_find(sim_event_text(r, "detail"), slice_str(x4_strerror(X4_EIO))) ||
+            !sim_excuse_disk(n, sim_now(w)))
             sim_violated(w, "no-internal-error", 0, "%s", r->text);
         break;
     default: break;
@@ -170,9 +118,7 @@ static void on_event(void *ctx, const struct event_record *r)
     }
     text[len] = '\0';
     sim_say(w, n, "%d %s", r->entry->number, text);
-    watch_event(w, r);
-    if (r->entry->number == EVENT_ASSOCIATION_OPENED)
-        sim_pki_watch(n, number_field(r, "association"));
+    watch_event(n, r);
     sim_trip_event(n, r);
 }
 
@@ -333,6 +279,7 @@ static bool step(struct sim_world *w)
     for (unsigned i = 1; i <= w->processes && !did; i++)
         did = step_idle_store(w, i);
     for (unsigned i = 1; i <= w->processes; i++) {
+        sim_watch_disk(&w->node[i]);
         if (w->node[i].running)
             sim_watch_node(w, &w->node[i], &w->place[i].watch);
     }
@@ -458,6 +405,7 @@ static void end(struct sim_world *w)
         free(w->node[i].site);
     }
     sim_ledger_free(&w->ledger);
+    sim_journal_free(&w->journal);
 }
 
 /* Nothing is to be done any more: what has been used for it is put away in some minutes, and in a
@@ -489,11 +437,11 @@ static void idle_with_cluster(struct sim_world *w)
 
     run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
     sim_check_idle(w);
-    blocks = sim_memory_now().blocks;
+    blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
     sim_world_wait(w, WHILE_MS);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
-    blocks = sim_memory_now().blocks - blocks;
-    if (blocks > UNDER_WAY && !w->collect.entry)
+    blocks = sim_memory_now().blocks - sim_collect_disk_memory(w) - blocks;
+    if (blocks > UNDER_WAY)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more in an idle cluster", blocks);
 }
 
@@ -529,6 +477,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     w->commit_ms = sim_get(sim_site_world(plan), "commit");
     w->net = sim_net_new(sim_zone_begin(plan));
     sim_ledger_init(&w->ledger);
+    sim_journal_init(&w->journal);
     sim_cluster_make(w);
     make_nodes(w);
     sim_robots_start(w);

@@ -5,6 +5,8 @@
 
 #include "cluster.h"
 #include "collect.h"
+#include "excuse.h"
+#include "journal.h"
 #include "ledger.h"
 #include "node.h"
 #include "office.h"
@@ -25,6 +27,7 @@ struct sim_result {
     uint64_t steps, letters, recipients, transfers, crashes, octets;
     uint64_t resumed;          /* receptions */
     uint64_t takeovers, moves; /* of members, of queues */
+    uint64_t excused[SIM_EXCUSES];
     struct sim_trip_counts trip;
     int64_t end_ms; /* virtual time */
     struct buf trace;
@@ -39,7 +42,9 @@ struct sim_place {
     int64_t turn_at;
     bool power; /* how it dies when its disk has been cut */
     int64_t down_ms;
-    int64_t restore_at; /* -1: it is as its site says, or is not to be yet */
+    int64_t restore_at;     /* -1: it is as its site says, or is not to be yet */
+    uint64_t disk_faults;   /* calls that have failed, up to the last step */
+    int64_t disk_failed_at; /* the last of them */
     struct sim_watch watch;
 };
 
@@ -55,6 +60,7 @@ struct sim_world {
     struct sim_place place[SIM_PROCESSES + 1];
     struct sim_robot robot[SIM_ROBOTS + 1]; /* from 1 */
     struct sim_ledger ledger;
+    struct sim_journal journal;
     struct sim_cluster cluster;
     struct sim_collect collect;
     struct sim_offices offices;

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The excuses: all reasons for which an invariant need not hold to the letter. Each is earned by
+ * something that was observed of the very letter, report or node, never by a setting of the world.
+ * The strict invariant is tried first, so an excuse is counted only when it was needed:
+ *
+ *     return holds_strictly || (was_observed && sim_excuse(world, SIM_X_..., serial));
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+enum sim_excuse {
+    /* for a failure */
+    SIM_X_EXPIRED,
+    SIM_X_RETRIES_USED_UP,
+    SIM_X_UNREACHABLE,
+    SIM_X_TOO_LONG,
+    SIM_X_NO_1984_FORM,
+    SIM_X_DETOUR,
+    SIM_X_COPY_LIKE_A_LOOP,
+    SIM_X_NO_MAILBOX_YET,
+    SIM_X_RETURNED,
+    SIM_X_HISTORY_LOST,
+    /* for what is missing */
+    SIM_X_DELETED,
+    SIM_X_REPORT_DELETED,
+    SIM_X_REPORT_EXPIRED,
+    SIM_X_REPORT_REFUSED,
+    SIM_X_REPORT_DETOUR,
+    /* for two outcomes */
+    SIM_X_GIVEN_UP_IN_DOUBT,
+    SIM_X_EXPIRED_IN_DOUBT,
+    SIM_X_KEPT_AND_REFUSED,
+    SIM_X_CANNOT_ASK,
+    SIM_X_ORDERED_IN_DOUBT,
+    SIM_X_SECOND_COPY,
+    SIM_X_SENT_AGAIN,
+    SIM_X_FAILED_TWICE,
+    SIM_X_OTHER_OCTETS,
+    SIM_X_DENIED_TWICE,
+    /* for the rest */
+    SIM_X_TERMS_CHANGED,
+    SIM_X_UNQUARANTINED,
+    SIM_X_SERVER_FULL,
+    SIM_X_DISK_FAILED,
+    SIM_EXCUSES
+};
+
+struct sim_world;
+
+/* Counts it and says so in the trace; always true. serial: of the letter concerned, or 0. */
+bool sim_excuse(struct sim_world *world, enum sim_excuse excuse, unsigned serial);
+/* The whole table, with how often each was used. */
+void sim_excuses_print(const uint64_t used[SIM_EXCUSES], uint64_t recipients, FILE *out);

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "journal.h"
+
+#include "mta/internal.h"
+#include "mts/report.h"
+#include "world.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { KIB = 1024, FIRST_ROOM = 256 };
+
+uint64_t sim_id(struct slice mts_id)
+{
+    uint64_t digest = 0xcbf29ce484222325u; /* FNV-1a */
+
+    for (size_t i = 0; i < mts_id.len; i++)
+        digest = (digest ^ mts_id.p[i]) * 0x100000001b3u;
+    return mts_id.len ? digest : 0;
+}
+
+/* 0: the text does not have the word. */
+static int number_after(const char *text, const char *word)
+{
+    const char *at = strstr(text, word);
+
+    return at ? (int)strtol(at + strlen(word), NULL, 10) : 0;
+}
+
+int sim_address_in(struct slice text)
+{
+    char copy[SIM_ADDRESS];
+    int node;
+
+    snprintf(copy, sizeof(copy), "%.*s", SLICE_ARG(text));
+    if (!strstr(copy, "S=U"))
+        return 0;
+    if (strstr(copy, "PRMD=R"))
+        node = SIM_ROBOT_NODE + number_after(copy, "PRMD=R");
+    else
+        node = number_after(copy, strstr(copy, "O=N") ? "O=N" : "PRMD=P");
+    return node * 100 + number_after(copy, "S=U");
+}
+
+/* The node or robot behind a connector; 0: it is none. */
+static int peer_of(struct slice connector)
+{
+    char dn[SIM_DN];
+
+    snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(connector));
+    if (strstr(dn, SIM_CONNECTIONS "R"))
+        return SIM_ROBOT_NODE + number_after(dn, SIM_CONNECTIONS "R");
+    return number_after(dn, SIM_CONNECTIONS "N");
+}
+
+static const struct event_field *field_of(const struct event_record *r, const char *name)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        if (strcmp(r->fields[i].name, name) == 0)
+            return &r->fields[i];
+    }
+    return NULL;
+}
+
+struct slice sim_event_text(const struct event_record *r, const char *field)
+{
+    const struct event_field *f = field_of(r, field);
+
+    return f ? f->text : SLICE_NONE;
+}
+
+int64_t sim_event_number(const struct event_record *r, const char *field)
+{
+    const struct event_field *f = field_of(r, field);
+
+    return f ? f->number : 0;
+}
+
+/* It has its block from the start, because a block more in an idle world counts as a leak. */
+void sim_journal_init(struct sim_journal *j)
+{
+    *j = (struct sim_journal){.note = malloc(FIRST_ROOM * sizeof(*j->note)), .room = FIRST_ROOM};
+    if (!j->note)
+        abort();
+}
+
+void sim_journal_free(struct sim_journal *j)
+{
+    free(j->note);
+    *j = (struct sim_journal){.note = NULL};
+}
+
+static void lower_limit(struct sim_note *note, const struct conf_object *o)
+{
+    const int64_t limit = conf_int(o, "message-size-limit") * KIB;
+
+    if (limit && limit < note->size_limit)
+        note->size_limit = limit;
+}
+
+static void describe_node(const struct sim_node *n, struct sim_note *note)
+{
+    const struct conf_object *o = NULL;
+
+    note->node = n->number;
+    note->wall_ms = sim_node_io(n)->ops->wall(sim_node_io(n));
+    note->size_limit = INT64_MAX;
+    if (!n->mta || !n->x400) /* it is starting */
+        return;
+    lower_limit(note, mta_server(n->mta));
+    while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
+        lower_limit(note, o);
+        note->speaks_1984 |= conf_enum(o, "conformance") == CONF_1984;
+        note->ia5_only |= conf_count(o, "body-parts") == 1;
+    }
+    LIST_EACH(it, &n->x400->associations)
+    {
+        note->speaks_1984 |= LIST_ITEM(it, struct x400_assoc, link)->mode == STACK_X410_1984;
+    }
+}
+
+void sim_journal_add(struct sim_world *w, const struct sim_node *n, struct sim_note note)
+{
+    struct sim_journal *j = &w->journal;
+
+    if (j->count == j->room) {
+        j->room *= 2;
+        j->note = reallocarray(j->note, j->room, sizeof(note));
+        if (!j->note)
+            abort();
+    }
+    note.at = sim_now(w);
+    if (n)
+        describe_node(n, &note);
+    j->note[j->count++] = note;
+}
+
+void sim_journal_transfer(const struct sim_node *n, const struct x400_assoc *a)
+{
+    sim_journal_add(n->world, n,
+                    (struct sim_note){.seen = SIM_BEGUN,
+                                      .id = sim_id(slice_str(mta_out_mts_id(a->out))),
+                                      .peer = peer_of(slice_str(a->connector->dn)),
+                                      .in_1984 = a->mode == STACK_X410_1984});
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+static const struct {
+    int event;
+    enum sim_seen seen;
+} told[] = {
+    {EVENT_SUBMITTED, SIM_ARRIVED},
+    {EVENT_MESSAGE_RECEIVED, SIM_ARRIVED},
+    {EVENT_DEFERRED_EXPIRED, SIM_DUE},
+    {EVENT_MESSAGE_SENT, SIM_SENT},
+    {EVENT_TRANSFER_FAILED, SIM_TRANSFER_FAILED},
+    {EVENT_OPEN_FAILED, SIM_CALL_FAILED},
+    {EVENT_ASSOCIATION_OPENED, SIM_OPENED},
+    {EVENT_CONFIG_APPLIED, SIM_CONFIGURED},
+    {EVENT_REROUTED, SIM_REROUTED},
+    {EVENT_WAITS_IN_DOUBT, SIM_CANNOT_ASK},
+    {EVENT_DUPLICATE_DROPPED, SIM_DUPLICATE},
+    {EVENT_MAILBOX_DELIVERED, SIM_SERVED},
+    {EVENT_PROBE_ANSWERED, SIM_SERVED},
+    {EVENT_DELIVERY_FAILED, SIM_GIVEN_UP},
+    {EVENT_SENT_AGAIN, SIM_TAKEN_UP},
+    {EVENT_NON_DELIVERY, SIM_REPORTED},
+    {EVENT_DELIVERY_REPORT_MADE, SIM_REPORTED},
+    {EVENT_LOOP_DETECTED, SIM_DROPPED},
+    {EVENT_REPORT_UNROUTABLE, SIM_DROPPED},
+    {EVENT_REPORT_DROPPED, SIM_DROPPED},
+};
+
+/* The code that has this name, or -1. */
+static int64_t code_of(struct slice name, const char *(*name_of)(int64_t code))
+{
+    int64_t code = name.len ? MTS_DIAGNOSTIC_LAST : -1;
+
+    while (code >= 0 && !(name_of(code) && slice_eq(name, slice_str(name_of(code)))))
+        code--;
+    return code;
+}
+
+/* The events of dropped reports have no code, only a sentence. What the sentence claims is checked
+ * against the journal, like the code of a failure. */
+static int64_t why_dropped(const struct event_record *r)
+{
+    const struct slice detail = sim_event_text(r, "detail");
+
+    if (r->entry->number != EVENT_REPORT_DROPPED)
+        return MTS_LOOP_DETECTED;
+    return slice_find(detail, SLICE_LIT("maximum time expired")) ? MTS_MAXIMUM_TIME_EXPIRED
+                                                                 : MTS_UNABLE_TO_COMPLETE_TRANSFER;
+}
+
+static struct sim_note note_of(enum sim_seen seen, const struct event_record *r)
+{
+    return (struct sim_note){
+        .seen = seen,
+        .id = sim_id(sim_event_text(r, "mts-id")),
+        .report = sim_id(sim_event_text(r, "report-mts-id")),
+        .peer = peer_of(sim_event_text(r, "connector")),
+        .recipient = sim_event_number(r, "recipient"),
+        .address = sim_address_in(sim_event_text(r, "to")),
+        .reason = code_of(sim_event_text(r, "reason"), mts_reason_text),
+        .diagnostic = seen == SIM_DROPPED
+                          ? why_dropped(r)
+                          : code_of(sim_event_text(r, "diagnostic"), mts_diagnostic_text),
+    };
+}
+
+/* Nobody can read whose it is, but the robot knows what it has just sent. */
+static void note_quarantined(const struct sim_node *n, const struct event_record *r)
+{
+    const struct sim_robot *robot = sim_robot_at(n->world, peer_of(sim_event_text(r, "connector")));
+    const struct sim_letter *l = robot ? robot->last_said : NULL;
+
+    if (!l || sim_broken(l->entry) == SIM_WHOLE)
+        sim_violated(n->world, "no-internal-error", 0, "%s", r->text);
+    else
+        sim_journal_add(n->world, n,
+                        (struct sim_note){.seen = SIM_QUARANTINED,
+                                          .serial = l->serial,
+                                          .item = sim_event_number(r, "item")});
+}
+
+void sim_journal_event(const struct sim_node *n, const struct event_record *r)
+{
+    if (r->entry->number == EVENT_QUARANTINED)
+        note_quarantined(n, r);
+    for (size_t i = 0; i < sizeof(told) / sizeof(told[0]); i++) {
+        if (told[i].event == r->entry->number)
+            sim_journal_add(n->world, n, note_of(told[i].seen, r));
+    }
+}

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The journal: what was seen to happen to messages, probes and reports, in order. Most notes are
+ * events of the MTAs. An event comes before its transaction is durable, so a crash can undo what a
+ * note says. */
+#pragma once
+
+#include "node.h"
+
+enum sim_seen {
+    SIM_ARRIVED,         /* submitted, or received from the peer, and no duplicate */
+    SIM_DUE,             /* after a deferral, and routed only now */
+    SIM_BEGUN,           /* a transfer to the peer */
+    SIM_SENT,            /* and confirmed by the peer */
+    SIM_TRANSFER_FAILED, /* to the peer */
+    SIM_CALL_FAILED,     /* to the peer; of no object */
+    SIM_OPENED,          /* an association with the peer; of no object */
+    SIM_CONFIGURED,      /* a change is in force; of no object */
+    SIM_REROUTED,        /* away from the peer */
+    SIM_CANNOT_ASK,      /* the peer, whether it has a copy in doubt */
+    SIM_DUPLICATE,       /* dropped as one */
+    SIM_SERVED,          /* the recipient: delivered to, or a probe answered */
+    SIM_GIVEN_UP,        /* the recipient, with reason and diagnostic */
+    SIM_TAKEN_UP,        /* the recipient, who had been given up, for a copy that came later */
+    SIM_REPORTED,        /* the report was made; of failures if reason is not SIM_NO_FAILURE */
+    SIM_DROPPED,         /* a report, for what would be this diagnostic; or a loop */
+    SIM_QUARANTINED,     /* the letter, as the item */
+    SIM_UNQUARANTINED,   /* the item, by an operator */
+    SIM_DELETED,         /* by an operator: an item of the letter for this address */
+    SIM_RETURNED,        /* likewise */
+    SIM_REPORT_DELETED,  /* by an operator: a report of the letter on this address */
+    SIM_ROBOT_TOOK,      /* the recipient, or with a report the result for him */
+};
+enum { SIM_NO_FAILURE = -1 };
+
+/* MTS-identifiers are kept as sim_id(), addresses as in plans (node * 100 + user); 0: none. */
+struct sim_note {
+    enum sim_seen seen;
+    int64_t at, wall_ms; /* virtual time, and by the clock of the node */
+    int node, peer;
+    uint64_t id, report;
+    unsigned serial;   /* of the letter, where no MTA tells it */
+    int64_t recipient; /* his number, from 1 */
+    int address;
+    int64_t reason, diagnostic;
+    int64_t item;
+    size_t extensions; /* SIM_ROBOT_TOOK: how many came with it */
+    bool in_1984;      /* SIM_BEGUN: the association */
+    /* The node at that moment: */
+    bool speaks_1984;   /* a connector or an association */
+    bool ia5_only;      /* its connectors to nodes take no other texts */
+    int64_t size_limit; /* the lowest, in octets; INT64_MAX: none */
+};
+
+struct sim_journal {
+    struct sim_note *note;
+    size_t count, room;
+};
+
+#define SIM_NOTES(n, world)                                                                        \
+    for (const struct sim_note *n = (world)->journal.note;                                         \
+         n < (world)->journal.note + (world)->journal.count; n++)
+
+uint64_t sim_id(struct slice mts_id);
+/* Of the first address in a text; 0: it has none of a simulated user. */
+int sim_address_in(struct slice text);
+struct slice sim_event_text(const struct event_record *record, const char *field);
+int64_t sim_event_number(const struct event_record *record, const char *field);
+
+void sim_journal_init(struct sim_journal *journal);
+void sim_journal_free(struct sim_journal *journal);
+/* Adds the time, and the state of the node unless that is NULL. */
+void sim_journal_add(struct sim_world *world, const struct sim_node *node, struct sim_note note);
+/* Notes an event, if it tells something. */
+void sim_journal_event(const struct sim_node *node, const struct event_record *record);
+/* An association begins to send its item. */
+void sim_journal_transfer(const struct sim_node *node, const struct x400_assoc *association);
