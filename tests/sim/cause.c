@@ -33,15 +33,19 @@ unsigned sim_arrivals(const struct sim_world *w, uint64_t id, int node)
     return count;
 }
 
+/* Several items of one object may go to a peer, so a confirmation says nothing of a later transfer.
+ */
 bool sim_is_confirmed(const struct sim_world *w, const struct sim_note *begun)
 {
+    bool confirmed = false;
+
     SIM_NOTES(n, w)
     {
-        if (n > begun && n->seen == SIM_SENT && n->id == begun->id && n->node == begun->node &&
-            n->peer == begun->peer)
-            return true;
+        if (n->id == begun->id && n->node == begun->node && n->peer == begun->peer &&
+            (n->seen == SIM_BEGUN || n->seen == SIM_SENT))
+            confirmed = n->seen == SIM_SENT;
     }
-    return false;
+    return confirmed;
 }
 
 /* When the object of a note first came to its node. */

@@ -19,7 +19,7 @@ bool sim_is_nobodys_code(const struct sim_world *world, int address,
 /* How often it has come to a node, or been made there. */
 unsigned sim_arrivals(const struct sim_world *world, uint64_t id, int node);
 
-/* Has the peer of a transfer confirmed the object since it began? */
+/* Has the peer of a transfer confirmed the last transfer of that object? */
 bool sim_is_confirmed(const struct sim_world *world, const struct sim_note *begun);
 /* After each step: notes when the disk of the node fails. */
 void sim_watch_disk(const struct sim_node *node);

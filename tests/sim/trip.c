@@ -82,7 +82,7 @@ bool sim_trip_step(struct sim_world *w)
 
 /* ---- the invariant --------------------------------------------------------------------------- */
 
-/* When the oldest transfer to the node began that it has not confirmed. */
+/* When the oldest object was first sent to the node that it has not yet confirmed. */
 static int64_t unfinished_since(const struct sim_node *n)
 {
     SIM_NOTES(begun, n->world)
