@@ -46,14 +46,15 @@ static void put_address(struct mta_work *w, const struct or_address *address, st
 
 /* Only fields that are the same in every copy. The length that a probe states changes with the form
  * of its content type (R9.2). */
-static void put_envelope(const struct mta_work *w, const struct mts_envelope *env, struct buf *out)
+static void put_envelope(const struct mta_work *w, const struct mts_envelope *env,
+                         struct slice checksum, struct buf *out)
 {
     const bool is_plain = env->content_type.which == MTS_CONTENT_BUILT_IN &&
                           env->content_type.built_in != MTS_CONTENT_EXTERNAL;
 
     put_number(out, mts_submission_time(&env->trace, w->arrival_ms));
     put_text(out, env->content_identifier);
-    put_text(out, w->next_history.checksum);
+    put_text(out, checksum);
     put_number(out, env->content_length.present && is_plain ? env->content_length.value : 0);
 }
 
@@ -71,24 +72,30 @@ static void put_results(const struct mts_report_content *c, struct buf *out)
     }
 }
 
-const uint8_t *mta_work_identity(struct mta_work *w)
+bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t out[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     struct buf text;
+    bool made;
 
-    if (w->has_identity)
-        return w->identity;
     buf_init(&text, LIMIT_ENVELOPE);
     buf_u8(&text, (unsigned)w->apdu.which);
     if (env) {
         mts_identifier_print(&env->identifier, &text);
-        put_envelope(w, env, &text);
+        put_envelope(w, env, checksum, &text);
     } else {
         mts_identifier_print(&w->apdu.report.envelope.identifier, &text);
         put_results(&w->apdu.report.content, &text);
     }
-    w->has_identity = mta_work_hash(w, &text, w->identity);
+    made = mta_work_hash(w, &text, out);
     buf_free(&text);
+    return made;
+}
+
+const uint8_t *mta_work_identity(struct mta_work *w)
+{
+    if (!w->has_identity)
+        w->has_identity = mta_work_identity_with(w, w->next_history.checksum, w->identity);
     return w->identity;
 }
 
@@ -236,7 +243,7 @@ static void put_recipient(struct mta_work *w, const struct mta_claim *claim, str
     if (claim->fact == MTA_FACT_REPORTED)
         put_subject(w, claim, out);
     else
-        buf_append(out, mta_work_identity(w), MTA_DIGEST);
+        buf_append(out, claim->identity ? claim->identity : mta_work_identity(w), MTA_DIGEST);
     put_number(out, claim->resend_count);
     put_number(out, claim->number);
     put_address(w, claim->address, out);

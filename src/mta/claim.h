@@ -30,7 +30,8 @@ enum mta_fact {
 /* The recipient number alone is ambiguous, because all members of a list have the list's number. */
 struct mta_claim {
     enum mta_fact fact;
-    int64_t resend_count; /* of the object, see resend.c */
+    const uint8_t *identity; /* of a converted copy, see loops.c; NULL: that of the work */
+    int64_t resend_count;    /* of the object, see resend.c */
     int64_t number;
     const struct or_address *address;
     const struct ber_list *extensions;       /* with the redirection history */
@@ -67,6 +68,8 @@ bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
 /* A digest that identifies the object in every copy. */
 const uint8_t *mta_work_identity(struct mta_work *work);
+/* The one that a message would have if its content had this checksum. */
+bool mta_work_identity_with(struct mta_work *work, struct slice checksum, uint8_t out[MTA_DIGEST]);
 /* A digest of the lists that expanded the object, or that the report has passed. */
 const uint8_t *mta_work_lists(struct mta_work *work);
 /* The list in an extension; empty if it is absent or cannot be decoded. */

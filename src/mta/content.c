@@ -8,7 +8,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { STEPS_AT_ONCE = 64 }; /* a MiB of text */
+enum {
+    STEPS_AT_ONCE = 64, /* a MiB of text */
+    SUMMED_IN_A_STEP = 16 * 1024,
+};
 
 struct mta_content {
     struct arena arena;
@@ -17,6 +20,7 @@ struct mta_content {
     struct ipm_target target;
     struct slice types;
     const char *summary;
+    bool may_come_back;        /* so the copy needs a checksum, see loops.c */
     bool sealed;               /* the copy's envelope has a signature of the stored octets */
     struct mta_content *other; /* of the same item, for the other content type */
     bool busy;                 /* the store's reading thread has the members below, and the arena */
@@ -24,6 +28,9 @@ struct mta_content {
 
     struct ipm_conversion *conversion;
     struct ipm_converted made;
+    struct mta_digest *digest; /* of the copy, once it is made */
+    uint64_t summed;
+    uint8_t checksum[MTA_CHECKSUM];
     struct store *store; /* of the thread that is reading */
     bool unreadable;
     int result; /* of the last step */
@@ -42,6 +49,33 @@ static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t 
     return error ? X4_EIO : X4_OK;
 }
 
+static bool differs(const struct mta_content *c)
+{
+    return c->result == X4_OK && (c->made.converted || (c->conversion && c->target.to_1984));
+}
+
+static int sum_further(struct mta_content *c)
+{
+    uint8_t block[SUMMED_IN_A_STEP];
+    size_t got;
+    const int error = ipm_pieces_read(&c->made.content, c->summed, block, sizeof(block), &got);
+
+    if (error)
+        return error == X4_ENOMEM ? error : X4_EIO;
+    mta_digest_put_content(c->digest, slice_make(block, got));
+    c->summed += got;
+    return got == sizeof(block) ? X4_EAGAIN : mta_digest_content(c->digest, c->checksum);
+}
+
+static void take_step(struct mta_content *c)
+{
+    c->result = c->digest ? sum_further(c) : ipm_conversion_step(c->conversion);
+    if (c->may_come_back && !c->digest && differs(c)) {
+        c->digest = mta_digest_new();
+        c->result = c->digest ? X4_EAGAIN : X4_ENOMEM;
+    }
+}
+
 /* A read that fails must never pass for a property of the content. */
 static void take_steps(struct store *store, void *ctx)
 {
@@ -49,7 +83,7 @@ static void take_steps(struct store *store, void *ctx)
 
     c->store = store;
     for (int i = 0; i < STEPS_AT_ONCE && c->result == X4_EAGAIN; i++)
-        c->result = ipm_conversion_step(c->conversion);
+        take_step(c);
     if (c->unreadable)
         c->result = X4_EIO;
 }
@@ -115,7 +149,8 @@ static void examine(struct mta_content *c, const struct mta_work *w)
         ask_for_portion(c);
 }
 
-static struct mta_content *content_new(const struct mta_work *w, const struct ipm_target *target)
+static struct mta_content *content_new(const struct mta_work *w, const struct ipm_target *target,
+                                       bool may_come_back)
 {
     struct mta_content *c = calloc(1, sizeof(*c));
 
@@ -126,6 +161,7 @@ static struct mta_content *content_new(const struct mta_work *w, const struct ip
     c->queue = w->replaced->queue;
     c->object_id = w->object_id;
     c->target = *target;
+    c->may_come_back = may_come_back;
     examine(c, w);
     return c;
 }
@@ -142,6 +178,7 @@ void mta_content_free(struct mta_content **content)
         c->queue->coming--;
         c->queue = NULL;
     } else {
+        mta_digest_free(&c->digest);
         arena_free(&c->arena);
         free(c);
     }
@@ -288,11 +325,6 @@ static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target 
            (out->to_1984 || ipm_refuses_any(out));
 }
 
-static bool differs(const struct mta_content *c)
-{
-    return c->result == X4_OK && (c->made.converted || (c->conversion && c->target.to_1984));
-}
-
 int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta_failed *why,
                      struct mta_content **out)
 {
@@ -304,10 +336,11 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
     if (!find_target(w, peer->to_p2, &target))
         return X4_OK;
     /* Associations of two modes may take turns at the item: neither undoes the other's work. */
-    while (*kept && (*kept)->target.basic_only != target.basic_only)
+    while (*kept && ((*kept)->target.basic_only != target.basic_only ||
+                     (*kept)->may_come_back != peer->same_domain))
         kept = &(*kept)->other;
     if (!*kept)
-        *kept = content_new(w, &target);
+        *kept = content_new(w, &target, peer->same_domain);
     if (!*kept || (*kept)->busy)
         return *kept ? X4_EAGAIN : X4_ENOMEM;
     *out = *kept;
@@ -334,6 +367,11 @@ int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, siz
     if (c->sealed)
         return store_read_content(c->mta->store, c->object_id, offset, to, len, got);
     return ipm_pieces_read(&c->made.content, offset, to, len, got);
+}
+
+struct slice mta_content_checksum(const struct mta_content *c)
+{
+    return c && c->digest && !c->sealed ? slice_make(c->checksum, MTA_CHECKSUM) : SLICE_NONE;
 }
 
 struct slice mta_content_types(const struct mta_content *c)

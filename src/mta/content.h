@@ -17,6 +17,9 @@ bool mta_content_is_busy(const struct mta_content *content);
 uint64_t mta_content_len(const struct mta_content *content);
 int mta_content_read(const struct mta_content *content, uint64_t offset, void *to, size_t len,
                      size_t *got);
+/* That of mta_digest_content(), by which the copy would be known if it came back. Absent: the peer
+ * is in another domain, the copy has the stored octets, or content is NULL. */
+struct slice mta_content_checksum(const struct mta_content *content);
 /* For the trace: the converted encoded information types as a TLV; absent: none was converted. */
 struct slice mta_content_types(const struct mta_content *content);
 bool mta_content_needs_p22(const struct mta_content *content);

@@ -5,6 +5,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "mta/content.h"
 #include "mta/receipt.h"
 
 #include <stdlib.h>
@@ -278,6 +279,7 @@ void mta_items_committed(struct mta *mta, struct list *items)
             mta_items_heard(mta, item->id);
         item->queue->tenure.needs_row = true;
         list_remove(it);
+        mta_content_free(&item->content);
         free(item);
     }
 }

@@ -3,6 +3,8 @@
  * no internal trace, the message has the same octets each time round. The next hop would drop it as
  * a duplicate, and nobody would get a report. So this MTA remembers what it has sent to such a
  * neighbour, and recognizes it when it comes back. */
+#include "mta/loops.h"
+
 #include "mta/claim.h"
 #include "mta/lists.h"
 
@@ -11,53 +13,76 @@
 /* The message may come back in its 1984 form or in the full one, so both are claimed. */
 enum { FORM_BARE, FORM_FULL, FORMS };
 
-static struct mta_claim passage_of(struct mta_work *w, uint32_t recipient,
-                                   const struct mta_queue *queue, int form)
-{
-    struct mta_claim claim = mta_claim_for(w, recipient, MTA_FACT_FORWARDED);
+/* The way of one recipient to a next hop. */
+struct passage {
+    uint32_t recipient;
+    const struct mta_queue *queue;
+    const uint8_t *identity; /* of the object, or of its converted copy */
+};
 
-    claim.passage = queue->dn;
+static struct mta_claim passage_of(struct mta_work *w, const struct passage *p, int form)
+{
+    struct mta_claim claim = mta_claim_for(w, p->recipient, MTA_FACT_FORWARDED);
+
+    claim.identity = p->identity;
+    claim.passage = p->queue->dn;
     claim.bare = form == FORM_BARE;
     return claim;
 }
 
-static struct mta_claim passage_as_member(struct mta_work *w, uint32_t recipient,
-                                          const struct mta_queue *queue)
+static struct mta_claim passage_as_member(struct mta_work *w, const struct passage *p)
 {
-    struct mta_claim claim = passage_of(w, recipient, queue, FORM_BARE);
+    struct mta_claim claim = passage_of(w, p, FORM_BARE);
 
     claim.fact = MTA_FACT_LISTED;
     return claim;
 }
 
-/* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
- * name. It may drop the copy of a second list. But a member who went there as the recipient of this
- * number has led to the list himself. */
-static bool was_sent_there(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
+static bool is_stored(struct mta_work *w, const struct passage *p, int form)
 {
-    const struct mta_claim member = passage_as_member(w, recipient, route->queue);
-    const bool bare = route->to_1984 && w->kind != STORE_REPORT &&
-                      !(mta_work_is_expanded(w) && mta_claim_is_stored(w, &member));
-    const struct mta_claim claim =
-        passage_of(w, recipient, route->queue, bare ? FORM_BARE : FORM_FULL);
+    const struct mta_claim claim = passage_of(w, p, form);
 
     return mta_claim_is_stored(w, &claim);
 }
 
+static void claim_passage(struct mta_work *w, const struct passage *p)
+{
+    const struct mta_claim member = passage_as_member(w, p);
+
+    if (mta_work_is_expanded(w))
+        mta_claim_add(w, &member);
+    for (int form = 0; form < FORMS; form++) {
+        const struct mta_claim claim = passage_of(w, p, form);
+
+        mta_claim_add(w, &claim); /* may exist: an APDU can name a recipient twice */
+    }
+}
+
+/* A 1984 MTA cannot tell what was redirected, here or elsewhere, from what it got before under that
+ * name. It may drop the copy of a second list. But a member who went there as the recipient of this
+ * number has led to the list himself. */
+static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_1984)
+{
+    const struct mta_claim member = passage_as_member(w, p);
+    const bool bare = to_1984 && w->kind != STORE_REPORT &&
+                      !(mta_work_is_expanded(w) && mta_claim_is_stored(w, &member));
+
+    return is_stored(w, p, bare ? FORM_BARE : FORM_FULL);
+}
+
 /* Includes the recipient's octets, because a next hop that gets the trace recognizes duplicates by
  * octets alone. */
-static void make_recent_key(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue,
-                            uint8_t key[MTA_DIGEST])
+static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t key[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     struct buf text;
 
     buf_init(&text, LIMIT_ENVELOPE);
-    buf_append(&text, queue->dn, strlen(queue->dn) + 1);
+    buf_append(&text, p->queue->dn, strlen(p->queue->dn) + 1);
     buf_append(&text, &w->next_history.resend_count, sizeof(w->next_history.resend_count));
-    buf_append(&text, mta_work_identity(w), MTA_DIGEST);
+    buf_append(&text, p->identity, MTA_DIGEST);
     if (env)
-        buf_slice(&text, BER_ITEM(env->recipients, struct mts_recipient, recipient)->raw);
+        buf_slice(&text, BER_ITEM(env->recipients, struct mts_recipient, p->recipient)->raw);
     else /* lists send one report to and fro, each time to another name */
         or_address_print(&w->apdu.report.envelope.destination.address, OR_TEXT_B, &text);
     if (mta_work_is_expanded(w))
@@ -66,29 +91,26 @@ static void make_recent_key(struct mta_work *w, uint32_t recipient, const struct
     buf_free(&text);
 }
 
-/* The ring may lead to another node, so memory is not enough. */
-static bool any_node_has_just_sent(struct mta_work *w, uint8_t passage[MTA_DIGEST])
+static int64_t this_second(const struct mta_work *w)
 {
-    const int64_t second = mta_wall(w->mta) / MTA_SECOND_MS;
-
-    for (size_t i = 0; i < sizeof(second); i++)
-        passage[i] ^= (uint8_t)(second >> 8 * i);
-    return !mta_work_claim_briefly(w, passage, (second + 2) * MTA_SECOND_MS);
+    return mta_wall(w->mta) / MTA_SECOND_MS;
 }
 
-static bool was_just_sent_there(struct mta_work *w, uint32_t recipient,
-                                const struct mta_queue *queue)
+/* Notes the passage for a second. True: it was noted already, and in a single node by another
+ * sender. Among several nodes the ring may lead to another one, so memory is not enough. */
+static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int64_t second,
+                                const uint8_t sender[MTA_DIGEST])
 {
-    uint8_t passage[MTA_DIGEST] = {0};
+    uint8_t key[MTA_DIGEST] = {0};
     int error;
 
-    if (w->replaced) /* its copies have a different trace */
-        return false;
-    make_recent_key(w, recipient, queue, passage);
-    if (w->mta->cluster)
-        return any_node_has_just_sent(w, passage);
-    error = mta_loop_cache_add(&w->mta->loop_cache, mta_wall(w->mta) / MTA_SECOND_MS, passage,
-                               w->digest);
+    make_recent_key(w, p, key);
+    if (w->mta->cluster) {
+        for (size_t i = 0; i < sizeof(second); i++)
+            key[i] ^= (uint8_t)(second >> 8 * i);
+        return !mta_work_claim_briefly(w, key, (second + 2) * MTA_SECOND_MS);
+    }
+    error = mta_loop_cache_add(&w->mta->loop_cache, second, key, sender);
     if (error == X4_ENOMEM)
         w->error = error;
     return error == X4_EEXIST;
@@ -101,23 +123,73 @@ static bool was_just_sent_there(struct mta_work *w, uint32_t recipient,
  * An item that is routed again may have been sent itself, so it is not checked. */
 bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
+    struct passage p = {.recipient = recipient, .queue = route->queue};
+
     if (route->trace == MTA_TRACE_EXTERNAL || w->recipients.history.passage != MTA_PASSAGE_OPEN)
         return false;
-    return route->trace == MTA_TRACE_HIDDEN ? was_sent_there(w, recipient, route)
-                                            : was_just_sent_there(w, recipient, route->queue);
+    p.identity = mta_work_identity(w);
+    if (route->trace == MTA_TRACE_HIDDEN)
+        return was_sent_there(w, &p, route->to_1984);
+    /* The copies of an item that is replaced have a different trace. */
+    return !w->replaced && was_just_sent_there(w, &p, this_second(w), w->digest);
 }
 
 void mta_work_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
 {
-    const struct mta_claim member = passage_as_member(w, recipient, queue);
+    claim_passage(w, &(struct passage){recipient, queue, mta_work_identity(w)});
+}
 
-    if (mta_work_is_expanded(w))
-        mta_claim_add(w, &member);
-    for (int form = 0; form < FORMS; form++) {
-        const struct mta_claim claim = passage_of(w, recipient, queue, form);
+/* ---- converted copies ------------------------------------------------------------------------ */
 
-        mta_claim_add(w, &claim); /* may exist: an APDU can name a recipient twice */
-    }
+/* What comes back has the content that was sent, so a converted copy is claimed under its own
+ * checksum too. A further claim, under both checksums, says which content it was made from: an item
+ * that is sent again finds that one, and so does not take the first for a loop. */
+struct converted_passage {
+    struct passage sent, made;
+};
+
+static enum mta_copy_passage pass_hidden(struct mta_work *w, const struct converted_passage *p,
+                                         bool to_1984)
+{
+    if (is_stored(w, &p->made, FORM_FULL))
+        return MTA_COPY_MAY_GO;
+    if (!is_stored(w, &p->made, FORM_BARE) && was_sent_there(w, &p->sent, to_1984))
+        return MTA_COPY_LOOPS;
+    claim_passage(w, &p->sent);
+    claim_passage(w, &p->made);
+    return MTA_COPY_CLAIMED;
+}
+
+/* The trace has the time of arrival, so only what comes back in that second gets the same octets.
+ */
+static enum mta_copy_passage pass_shown(struct mta_work *w, const struct converted_passage *p)
+{
+    const int64_t second = this_second(w);
+
+    if (w->arrival_ms / MTA_SECOND_MS != second ||
+        (w->mta->cluster && was_just_sent_there(w, &p->made, second, p->made.identity)))
+        return MTA_COPY_MAY_GO;
+    if (was_just_sent_there(w, &p->sent, second, p->made.identity))
+        return MTA_COPY_LOOPS;
+    return w->mta->cluster ? MTA_COPY_CLAIMED : MTA_COPY_MAY_GO;
+}
+
+enum mta_copy_passage mta_work_pass_converted(struct mta_work *w, uint32_t recipient,
+                                              const struct mta_route *route, struct slice checksum)
+{
+    const struct slice both[] = {checksum, w->next_history.checksum};
+    uint8_t pair[MTA_DIGEST] = {0}, sent[MTA_DIGEST] = {0}, made[MTA_DIGEST] = {0};
+    const struct converted_passage p = {.sent = {recipient, route->queue, sent},
+                                        .made = {recipient, route->queue, made}};
+
+    if (!slice_present(checksum) || slice_eq(checksum, w->next_history.checksum))
+        return MTA_COPY_MAY_GO;
+    if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), pair))
+        w->error = X4_ENOMEM;
+    mta_work_identity_with(w, checksum, sent);
+    mta_work_identity_with(w, slice_make(pair, sizeof(pair)), made);
+    return route->trace == MTA_TRACE_HIDDEN ? pass_hidden(w, &p, route->to_1984)
+                                            : pass_shown(w, &p);
 }
 
 /* ---- a list whose members may all lead back to it -------------------------------------------- */

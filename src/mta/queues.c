@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds queues by the DN of their connector. A hash table, because every message needs several. */
-#include "mta/content.h"
 #include "mta/internal.h"
+#include "mta/work.h"
 
 #include "base/ascii.h"
 #include "base/error.h"
@@ -53,26 +53,15 @@ int mta_queues_init(struct mta *mta)
     return set_buckets(mta, BUCKETS_MIN);
 }
 
-static void free_list(struct list *items)
-{
-    while (!list_empty(items)) {
-        struct mta_item *item = LIST_ITEM(items->next, struct mta_item, in_place);
-
-        list_remove(&item->in_place);
-        mta_content_free(&item->content);
-        free(item);
-    }
-}
-
 static void queue_free(struct mta_queue *q)
 {
     for (int rank = 0; rank < MTA_RANKS; rank++) {
-        free_list(&q->ready[rank]);
+        mta_free_items(&q->ready[rank]);
         buf_free(&q->marks[rank]);
     }
-    free_list(&q->waiting);
-    free_list(&q->held);
-    free_list(&q->taken);
+    mta_free_items(&q->waiting);
+    mta_free_items(&q->held);
+    mta_free_items(&q->taken);
     list_remove(&q->link);
     free(q->dn);
     free(q);

@@ -2,6 +2,7 @@
 #include "mta/unfit.h"
 
 #include "base/error.h"
+#include "mta/loops.h"
 #include "mta/peer.h"
 #include "mta/terms.h"
 
@@ -168,24 +169,64 @@ static bool hides_visits(const struct mta_peer *peer)
     return peer->same_domain && (peer->to_1984 || peer->internal_trace == P1_INTERNAL_NONE);
 }
 
-/* The item was routed while the connector sent the trace, but this association does not: the peer
- * has opened it in another mode, or the configuration has changed. So the transfer needs a claim
- * now, durable before the first octet is sent, and a loop may be found. */
-static void claim_passages(struct mta_work *w, const struct mta_peer *peer)
+/* A transfer needs a claim now, durable before the first octet is sent, if its content is
+ * converted, or if the item was routed while the connector sent the trace and this association does
+ * not: the peer has opened it in another mode, or the configuration has changed. A loop may be
+ * found then. False: nothing has to be stored. */
+static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, struct slice checksum)
 {
-    const struct mta_route here = {
-        .queue = w->replaced->queue, .trace = MTA_TRACE_HIDDEN, .to_1984 = peer->to_1984};
+    const struct mta_route here = {.queue = w->replaced->queue,
+                                   .trace =
+                                       hides_visits(peer) ? MTA_TRACE_HIDDEN : MTA_TRACE_INTERNAL,
+                                   .to_1984 = peer->to_1984};
     const bool is_report = w->kind == STORE_REPORT;
+    const size_t count = is_report ? 1 : w->recipients.count;
+    bool needed = hides_visits(peer) && w->recipients.history.passage != MTA_PASSAGE_CLAIMED;
+    bool *loops;
 
-    for (size_t i = 0; i < (is_report ? 1 : w->recipients.count); i++) {
+    if (!needed && !slice_present(checksum))
+        return false;
+    loops = arena_array(w->arena, count + 1, sizeof(*loops));
+    if (!loops) {
+        w->error = X4_ENOMEM;
+        return true;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
+        const enum mta_copy_passage passage =
+            mta_work_is_looping(w, recipient, &here)
+                ? MTA_COPY_LOOPS
+                : mta_work_pass_converted(w, recipient, &here, checksum);
+
+        loops[i] = passage == MTA_COPY_LOOPS;
+        needed |= passage != MTA_COPY_MAY_GO;
+    }
+    if (!needed)
+        return w->error != X4_OK;
+    for (size_t i = 0; i < count; i++) {
         const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
 
-        if (mta_work_is_looping(w, recipient, &here))
+        if (loops[i])
             mta_work_fail_loop(w, recipient);
         else
             mta_work_route(w, &here, recipient);
     }
     mta_work_queue(w);
+    return true;
+}
+
+/* The item that takes the place of this one need not examine the content again. */
+static void hand_on(struct mta_work *w, struct mta_content **converted)
+{
+    LIST_EACH(it, &w->items)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
+
+        if (item->object_id == w->object_id && item->queue == w->replaced->queue) {
+            item->content = *converted;
+            *converted = NULL;
+        }
+    }
 }
 
 int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_content **converted,
@@ -199,10 +240,9 @@ int mta_check_peer(struct mta_work *w, const struct mta_peer *peer, struct mta_c
         return X4_OK;
     }
     error = find_unfit(w, peer, converted, decided);
-    if (error || *decided || !hides_visits(peer) ||
-        w->recipients.history.passage == MTA_PASSAGE_CLAIMED)
+    if (error || *decided)
         return error;
-    claim_passages(w, peer);
-    *decided = true;
+    *decided = claim_passages(w, peer, mta_content_checksum(*converted));
+    hand_on(w, converted);
     return X4_OK;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects what becomes of one object's recipients in one transaction. */
+#include "mta/content.h"
 #include "mta/derive.h"
 #include "mta/peer.h"
 #include "mta/redirect.h"
@@ -40,10 +41,11 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
 void mta_free_items(struct list *items)
 {
     while (!list_empty(items)) {
-        struct list *first = items->next;
+        struct mta_item *item = LIST_ITEM(items->next, struct mta_item, in_place);
 
-        list_remove(first);
-        free(LIST_ITEM(first, struct mta_item, in_place));
+        list_remove(&item->in_place);
+        mta_content_free(&item->content);
+        free(item);
     }
 }
 

@@ -3,7 +3,10 @@
  * tests/conformance/test_conversion.py. */
 #include "fixture.h"
 
+#include "base/error.h"
 #include "ipm/ipm.h"
+#include "memory_store/shared.h"
+#include "mta/home.h"
 #include "mta/internal.h"
 
 #include "../mts/ber_text.h"
@@ -31,7 +34,7 @@ static struct slice lines(struct bench *b, size_t count)
     return arena_adopt(&b->arena, &text);
 }
 
-static void submit(struct bench *b, const struct letter *letter, size_t count)
+static struct slice compose(struct bench *b, size_t count)
 {
     const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = lines(b, count)};
     const struct ipm_message m = {.this_ipm = {.local = "1"}, .parts = &part, .part_count = 1};
@@ -39,8 +42,12 @@ static void submit(struct bench *b, const struct letter *letter, size_t count)
 
     buf_init(&content, LIMIT_ENVELOPE);
     assert_int_equal(ipm_compose(&m, &content), X4_OK);
-    bench_submit(b, letter, buf_view(&content));
-    buf_free(&content);
+    return arena_adopt(&b->arena, &content);
+}
+
+static void submit(struct bench *b, const struct letter *letter, size_t count)
+{
+    bench_submit(b, letter, compose(b, count));
 }
 
 /* New terms are stored first. */
@@ -216,6 +223,168 @@ static void an_item_may_go_while_it_is_examined(void **state)
     assert_int_equal(mta_find_queue(b->mta, TO_PARIS)->coming, 0);
 }
 
+/* ---- a converted copy in a ring that its trace does not show --------------------------------- */
+
+#define RING       "/cn=the last one of the ring"
+#define ALL_TO_IA5 "{\"body-parts\": [\"ia5-text\"], \"convert-relayed\": true}"
+#define ALL_TO_P2  "{\"downgrade-content\": \"always\"}"
+
+static const struct letter to_eva = {
+    .recipients = {EVA}, .report = MTS_NON_DELIVERY_REPORT, .composed = true};
+static const struct letter relayed = {.originator = BOB, .recipients = {EVA}, .local = "noon"};
+static const struct mta_peer of_1984 = {.same_domain = true, .to_1984 = true};
+static const struct mta_peer stripped = {.same_domain = true, .internal_trace = P1_INTERNAL_NONE};
+static const struct mta_peer shown_p2 = {
+    .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .to_p2 = true};
+static const struct mta_peer stripped_p2 = {
+    .same_domain = true, .internal_trace = P1_INTERNAL_NONE, .to_p2 = true};
+
+/* Terms, conversion and claims may each come first. NULL: the queue is empty instead. */
+static struct mta_out *open_for_berlin(struct bench *b, const struct mta_peer *peer)
+{
+    struct mta_out *out = NULL;
+
+    for (int i = 0; i < 4 && !out; i++)
+        out = bench_open(b, TO_BERLIN, peer);
+    assert_true(out || bench_queued(b, TO_BERLIN) == 0);
+    return out;
+}
+
+static struct slice send_to_berlin(struct bench *b, const struct mta_peer *peer)
+{
+    struct mta_out *out = open_for_berlin(b, peer);
+    struct slice octets;
+
+    assert_non_null(out);
+    octets = bench_octets(b, out);
+    mta_out_sent(&out);
+    bench_settle(b);
+    return octets;
+}
+
+static void assert_loop_is_found(struct bench *b, const struct mta_peer *peer, struct slice apdu)
+{
+    const struct mts_gdi own = mts_gdi_make("GB", " ", "ACME");
+
+    b->neighbour = &own;
+    assert_int_equal(bench_receive(b, RING, apdu), X4_OK);
+    assert_null(open_for_berlin(b, peer));
+    assert_int_equal(mta_counters(b->mta)->loops, 1);
+}
+
+static void goes_round(struct bench *b, const char *terms, const struct mta_peer *peer,
+                       size_t count)
+{
+    struct slice sent;
+
+    bench_change(b, TO_BERLIN, terms);
+    submit(b, &to_eva, count);
+    sent = send_to_berlin(b, peer);
+    assert_false(slice_eq(bench_decode(b, sent)->message.content, compose(b, count)));
+    bench_advance(b, 1000);
+    bench_restart(b);
+    assert_loop_is_found(b, peer, sent);
+    bench_assert_failed(bench_only_result(bench_entry(b, BOX_ANN, 0)), MTS_UNABLE_TO_TRANSFER,
+                        MTS_LOOP_DETECTED);
+}
+
+static void a_converted_text_in_a_ring_is_reported(void **state)
+{
+    bench_change(*state, TO_BERLIN, "{\"conformance\": \"1984\"}");
+    goes_round(*state, IA5_ONLY, &of_1984, 1);
+}
+
+static void a_downgraded_content_in_a_ring_is_reported(void **state)
+{
+    goes_round(*state, ALL_TO_P2, &stripped_p2, 1);
+}
+
+static void a_long_text_in_a_ring_is_reported(void **state)
+{
+    bench_change(*state, TO_BERLIN, "{\"message-size-limit\": null}");
+    goes_round(*state, IA5_ONLY, &stripped, LONG);
+}
+
+/* Another MTA of the ring converts it too, so that it comes back in a third form. */
+static void a_ring_is_found_if_it_is_converted_again(void **state)
+{
+    struct bench *b = *state;
+    const struct slice first = bench_foreign(b, &relayed, compose(b, 1));
+
+    bench_change(b, TO_BERLIN, ALL_TO_IA5);
+    assert_int_equal(bench_receive(b, TO_PARIS, first), X4_OK);
+    send_to_berlin(b, &stripped);
+    assert_loop_is_found(b, &stripped,
+                         bench_changed(b, first, SLICE_LIT("Zo\xeb"), SLICE_LIT("Zo\xe9")));
+}
+
+/* Berlin gets the trace, an MTA after it drops it, and all happens within a second. */
+static void goes_round_at_once(struct bench *first, struct bench *second)
+{
+    struct slice content;
+
+    bench_change(first, TO_BERLIN, ALL_TO_P2);
+    assert_int_equal(
+        bench_receive(first, TO_PARIS, bench_foreign(first, &relayed, compose(first, 1))), X4_OK);
+    content = bench_decode(first, send_to_berlin(first, &shown_p2))->message.content;
+    assert_false(slice_eq(content, compose(first, 1)));
+    assert_loop_is_found(second, &shown_p2, bench_foreign(first, &relayed, content));
+}
+
+static void a_converted_text_is_back_within_a_second(void **state)
+{
+    goes_round_at_once(*state, *state);
+}
+
+static void a_converted_text_is_back_at_another_node(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *a = bench_join(db), *b = bench_join(db);
+
+    (void)state;
+    submit(a, &to_eva, 1); /* so that the queue needs a home */
+    for (int i = 0; i < 100 && !mta_queue_is_loaded(mta_find_queue(a->mta, TO_BERLIN)); i++) {
+        bench_advance(b, 200);
+        bench_advance(a, 200);
+        (void)mta_give_queue(b->mta, TO_BERLIN, store_epoch(a->store));
+    }
+    send_to_berlin(a, &shown_p2);
+    goes_round_at_once(a, b);
+    bench_free(&a);
+    bench_free(&b);
+    memory_database_free(&db);
+}
+
+static void a_converted_text_that_is_sent_again_is_no_loop(void **state)
+{
+    struct bench *b = *state;
+    struct mta_out *out;
+    struct slice first;
+
+    bench_change(b, TO_BERLIN, IA5_ONLY);
+    submit(b, &to_eva, 1);
+    out = open_for_berlin(b, &stripped);
+    first = bench_octets(b, out);
+    mta_out_failed(&out, &broke_off);
+    bench_restart(b);
+    bench_advance(b, 1000);
+    assert_slice(send_to_berlin(b, &stripped), first);
+}
+
+static void two_converted_texts_with_one_identifier_are_no_loop(void **state)
+{
+    struct bench *b = *state;
+    const struct slice first = bench_foreign(b, &relayed, compose(b, 1));
+
+    bench_change(b, TO_BERLIN, ALL_TO_IA5);
+    assert_int_equal(bench_receive(b, TO_PARIS, first), X4_OK);
+    assert_slice(part_of(b, send_to_berlin(b, &stripped))->text, SLICE_LIT("Zoe\r\n"));
+    assert_int_equal(
+        bench_receive(b, TO_PARIS, bench_changed(b, first, SLICE_LIT("Zo"), SLICE_LIT("Jo"))),
+        X4_OK);
+    assert_slice(part_of(b, send_to_berlin(b, &stripped))->text, SLICE_LIT("Joe\r\n"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -230,6 +399,14 @@ int main(void)
         TEST(a_long_text_is_examined_in_portions),
         TEST(a_resumed_copy_is_neither_changed_nor_examined_again),
         TEST(an_item_may_go_while_it_is_examined),
+        TEST(a_converted_text_in_a_ring_is_reported),
+        TEST(a_downgraded_content_in_a_ring_is_reported),
+        TEST(a_long_text_in_a_ring_is_reported),
+        TEST(a_ring_is_found_if_it_is_converted_again),
+        TEST(a_converted_text_is_back_within_a_second),
+        cmocka_unit_test(a_converted_text_is_back_at_another_node),
+        TEST(a_converted_text_that_is_sent_again_is_no_loop),
+        TEST(two_converted_texts_with_one_identifier_are_no_loop),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
