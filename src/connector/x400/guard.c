@@ -36,6 +36,7 @@ struct guard {
     struct list unbound; /* tickets of unknown callers */
     unsigned strangers;  /* length of unbound */
     unsigned source_count;
+    struct guard_source *admitted; /* between guard_call() and guard_take() */
     int64_t acted_at[GUARD_LIMITS];
     int64_t tell_from; /* each event adds TELL_EACH_MS, up to TELL_BURST events ahead of now */
     struct guard_counters counters;
@@ -89,6 +90,8 @@ static void source_free(struct guard *g, struct guard_source *s)
 {
     list_remove(&s->in_bucket);
     list_remove(&s->in_age);
+    if (g->admitted == s)
+        g->admitted = NULL;
     g->source_count--;
     free(s);
 }
@@ -178,6 +181,7 @@ void guard_take(struct guard *g, const struct guard_call *call, const struct gua
     struct guard_source *s = verdict->source;
 
     *ticket = (struct guard_ticket){.source = s, .known = call->expected > 0, .unbound = true};
+    g->admitted = NULL;
     list_init(&ticket->link);
     list_remove(&s->in_age);
     s->connections++;
@@ -231,7 +235,7 @@ void guard_call(struct guard *g, const struct guard_call *call, struct guard_ver
         out->value = source_limit(g, call);
         return;
     }
-    out->source = s;
+    out->source = g->admitted = s;
     make_room(g, call, out);
 }
 
@@ -270,6 +274,17 @@ int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now)
     return s->block_ms;
 }
 
+static bool has_record(const struct guard_source *s)
+{
+    for (int limit = 0; limit < GUARD_LIMITS; limit++) {
+        if (s->acted_at[limit])
+            return true;
+    }
+    return s->failures > 0;
+}
+
+/* A source of which there is nothing to remember must not push out one that is blocked. It stays if
+ * its last connection only makes room for its next. */
 void guard_end(struct guard *g, struct guard_ticket *ticket)
 {
     struct guard_source *s = ticket->source;
@@ -278,8 +293,11 @@ void guard_end(struct guard *g, struct guard_ticket *ticket)
         return;
     no_longer_unbound(g, ticket);
     ticket->source = NULL;
-    if (--s->connections == 0)
-        list_push_back(&g->unused, &s->in_age);
+    if (--s->connections > 0)
+        return;
+    list_push_back(&g->unused, &s->in_age);
+    if (!has_record(s) && s != g->admitted)
+        source_free(g, s);
 }
 
 void guard_forgive(struct guard *g)

@@ -374,6 +374,41 @@ static void memory_of_sources_is_limited(void **state)
     gate_free(g);
 }
 
+static void a_source_without_a_record_is_forgotten(void **state)
+{
+    struct gate *g = gate_new();
+    char from[IO_ADDR_TEXT];
+
+    (void)state;
+    for (int i = 0; i < 3; i++)
+        bind_badly(g, "198.51.100.1");
+    for (unsigned i = 0; i < LIMIT_SOURCES + 10; i++) {
+        snprintf(from, sizeof(from), "10.%u.%u.%u", i >> 16, i >> 8 & 255, i & 255);
+        hang_up(g, call(g, from));
+        g->count--;
+    }
+    assert_int_equal(count(g).sources, 1);
+    assert_int_equal(count(g).blocked, 1);
+    gate_free(g);
+}
+
+static void a_source_may_make_room_for_itself(void **state)
+{
+    struct gate *g = gate_new();
+    char from[IO_ADDR_TEXT];
+
+    (void)state;
+    for (unsigned i = 0; i < usual.unbound; i++) {
+        snprintf(from, sizeof(from), "192.0.2.%u", i);
+        call(g, from);
+    }
+    guard_source_print(call(g, "192.0.2.0"), from);
+    assert_ptr_equal(g->last.evict, &g->ticket[0]);
+    assert_string_equal(from, "192.0.2.0");
+    assert_int_equal(count(g).sources, usual.unbound);
+    gate_free(g);
+}
+
 static void strangers_do_not_fill_the_log(void **state)
 {
     struct gate *g = gate_new();
@@ -408,6 +443,8 @@ int main(void)
         cmocka_unit_test(an_ipv6_network_is_one_source),
         cmocka_unit_test(an_ipv4_address_is_one_in_both_spellings),
         cmocka_unit_test(memory_of_sources_is_limited),
+        cmocka_unit_test(a_source_without_a_record_is_forgotten),
+        cmocka_unit_test(a_source_may_make_room_for_itself),
         cmocka_unit_test(strangers_do_not_fill_the_log),
     };
 
