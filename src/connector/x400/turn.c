@@ -55,8 +55,20 @@ bool x400_peer_comes_first(const struct x400_assoc *a)
     return a->peer_priority < own_priority(a) || x400_now(a->x) - a->peer_asked_at >= SHARE_MS;
 }
 
+/* An item may have become ready since the connector was last dispatched. A peer that collects would
+ * take the turn for the end of its mail, and hang up. */
+static void send_what_is_ready(struct x400_assoc *a)
+{
+    if (a->initiator || !a->two_way || a->abort_why || !x400_assoc_can_send(a))
+        return;
+    x400_send_next(a);
+    if (a->out)
+        link_wake(&a->line);
+}
+
 void x400_pass_turn(struct x400_assoc *a)
 {
+    send_what_is_ready(a);
     if (a->state != X400_OPEN || !a->two_way || a->claim || !stack_has_turn(a->stack) ||
         !stack_is_idle(a->stack) || (a->initiator && !a->peer_wants_turn))
         return;

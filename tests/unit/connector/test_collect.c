@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* LONDON fetches the mail of PARIS, which never calls. The clock begins at 11:06:40. */
 #include "base/error.h"
+#include "connector/x400/internal.h"
 #include "pair.h"
 #include "robot.h"
 
@@ -178,12 +179,36 @@ static void test_peer_that_never_asks(void **state)
     robot_shut(&r, &p);
 }
 
+/* The association has its look between the end of a read and the dispatch that follows it. */
+static void test_turn_is_kept_for_what_has_just_been_read(void **state)
+{
+    struct pair *p = pair_of(TWO_WAY "collect: never", WAITS);
+    struct x400_connector *c = x400_find(p->b.x400, p->b.connector);
+
+    (void)state;
+    site_send(&p->b, &letter);
+    pair_settle(p);
+    c->queue->reading = true;
+    c->queue->coming++;
+    assert_int_equal(x400_collect_now(p->a.x400, p->a.connector), X4_OK);
+    pair_advance(p, SECOND);
+    assert_int_equal(site_associations(&p->b), 1);
+    assert_int_equal(site_messages(&p->a), 0);
+    c->queue->reading = false;
+    c->queue->coming--;
+    link_wake(&LIST_ITEM(c->associations.next, struct x400_assoc, in_connector)->line);
+    pair_advance(p, MINUTE);
+    assert_int_equal(site_messages(&p->a), 1);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_interval_in_each_mode),
         cmocka_unit_test(test_times_within_the_schedule),
         cmocka_unit_test(test_order),
+        cmocka_unit_test(test_turn_is_kept_for_what_has_just_been_read),
         cmocka_unit_test(test_failure_is_told_once_and_retried),
         cmocka_unit_test(test_pause_collects_and_costs_its_mail_no_attempts),
         cmocka_unit_test(test_peer_in_monologue),
