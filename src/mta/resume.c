@@ -435,12 +435,15 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
                   const struct mta_in_keeping *how)
 {
     struct mta_kept *k = mta_kept_find(in->mta, in->source, old, NULL);
+    const struct mta_kept *namesake = k ? mta_kept_find(in->mta, in->source, old, k) : NULL;
     struct mta_resumable *r;
     struct arena arena;
     int error;
 
-    if (!k || k->state.ambiguous || mta_kept_find(in->mta, in->source, old, k) ||
-        (k->owner && k->owner->error == X4_EINVAL))
+    /* Another node may have taken over the one that is ending here, which then fails and goes. */
+    if (in->mta->cluster && namesake && (k->ending || namesake->ending))
+        return X4_EBUSY;
+    if (!k || k->state.ambiguous || namesake || (k->owner && k->owner->error == X4_EINVAL))
         return X4_ENOTFOUND;
     if (k->ending)
         return X4_EBUSY;

@@ -3,6 +3,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "memory_store/shared.h"
 #include "mta/internal.h"
 
 #include <setjmp.h>
@@ -464,6 +465,38 @@ static void they_go_before_mail_is_refused(void **state)
     assert_int_equal(resume(&t, "0", 5), X4_ENOTFOUND);
 }
 
+/* The first node has all octets, but its store is slow, and the peer has gone on at the second. */
+static void one_that_ends_is_no_namesake_of_its_continuation(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *first = bench_join(db), *second = bench_join(db);
+    struct transfer t = long_transfer(first);
+
+    (void)state;
+    start(&t, "a");
+    send_until(&t, WINDOW / 2);
+    bench_settle(first);
+    memory_set_faults(db, store_epoch(first->store), MEMORY_SLOW_BULK);
+    mta_in_put(t.in, slice_from(t.apdu, t.sent * t.step));
+    bench_end(first, &t.in);
+    t.b = second;
+    assert_int_equal(mta_in_read_kept(second->mta), X4_OK);
+    assert_int_equal(resume(&t, "a", WINDOW / 2), X4_OK);
+    break_after(&t, WINDOW);
+    t.b = first;
+    assert_int_equal(mta_in_read_kept(first->mta), X4_OK);
+    assert_int_equal(resume(&t, "a", WINDOW), X4_EBUSY);
+    memory_set_faults(db, store_epoch(first->store), 0);
+    bench_settle(first);
+    assert_int_equal(mta_in_read_kept(first->mta), X4_OK);
+    assert_int_equal(resume(&t, "a", WINDOW), X4_OK);
+    mta_in_drop(&t.in);
+    bench_settle(first);
+    bench_free(&first);
+    bench_free(&second);
+    memory_database_free(&db);
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -487,6 +520,7 @@ int main(void)
         CASE(number_and_time_are_limited),
         CASE(space_is_limited),
         CASE(they_go_before_mail_is_refused),
+        cmocka_unit_test(one_that_ends_is_no_namesake_of_its_continuation),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
