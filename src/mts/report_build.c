@@ -122,17 +122,21 @@ static struct slice origination_time(struct builder *b)
     return BER_ITEM(b->subject->trace, struct mts_trace_element, 0)->info.arrival_time;
 }
 
-/* ext 30: the originator, then the subject's DL history as it is (R1.6). */
+/* ext 30: the originator, then the subject's DL history as it is (R1.6). Of a history that is
+ * longer than its bound, the last lists are kept: the report sets out along them. */
 static void add_dl_history(struct builder *b, const struct ber_list *history, struct ber_list *to)
 {
-    struct mts_dl_expansion *items = make(b, history->count + 1, sizeof(*items));
-    struct ber_list list = {.items = items, .count = history->count + 1};
+    const size_t kept =
+        history->count < MTS_UB_DL_EXPANSIONS ? history->count : MTS_UB_DL_EXPANSIONS;
+    struct mts_dl_expansion *items = make(b, kept + 1, sizeof(*items));
+    struct ber_list list = {.items = items, .count = kept + 1};
 
     if (!items)
         return;
     items[0].name = b->subject->originator;
     items[0].time = origination_time(b);
-    memcpy(items + 1, history->items, history->count * sizeof(*items));
+    memcpy(items + 1, BER_ITEM(*history, struct mts_dl_expansion, history->count - kept),
+           kept * sizeof(*items));
     note(b, ber_encode(&ber_type_originator_and_dl_expansion_history, &list, &b->scratch, NULL));
     add_made_extension(b, to, MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When reports are due (R4.2), what is in them (R1.6, R4.5), who sees them. */
+#include "ber/strict.h"
 #include "mts/report.h"
 
 #include "mts/submit.h"
@@ -339,7 +340,7 @@ static void add_extension(struct fixture *f, struct ber_list *list, int number, 
     if (list->count)
         memcpy(items, list->items, list->count * sizeof(*items));
     buf_reset(&f->out);
-    assert_int_equal(ber_encode(mts_extension_info(number)->type, value, &f->out, NULL), X4_OK);
+    assert_int_equal(ber_encode_unchecked(mts_extension_info(number)->type, value, &f->out), X4_OK);
     octets = arena_dup(&f->arena, buf_view(&f->out));
     buf_reset(&f->out);
     mts_put_extension(&f->out, number, octets);
@@ -395,6 +396,33 @@ static void report_on_a_list_member_goes_to_the_list(void **state)
     assert_text(BER_ITEM(whole, struct mts_dl_expansion, 0)->time, "261122170000Z");
     assert_true(or_address_equal(&BER_ITEM(whole, struct mts_dl_expansion, 1)->name.address,
                                  &item.name.address));
+}
+
+static void report_keeps_its_bound_when_the_subject_does_not(void **state)
+{
+    enum { LISTS = MTS_UB_DL_EXPANSIONS + 3 };
+    struct fixture *f = *state;
+    struct scene *s = scene(f, MTS_MESSAGE);
+    struct mts_dl_expansion *items = arena_array(&f->arena, LISTS, sizeof(*items));
+    struct ber_list history = {.items = items, .count = LISTS}, whole;
+    const struct mts_report *r;
+
+    items[0] = (struct mts_dl_expansion){.name = *name(&f->arena, "C=GB; A=TESTADMD; P=B; CN=L"),
+                                         .time = SLICE_LIT("261122170003Z")};
+    for (size_t i = 1; i < LISTS; i++)
+        items[i] = items[0];
+    items[LISTS - 1].time = SLICE_LIT("261122170004Z");
+    add_extension(f, &s->subject->message.envelope.extensions, MTS_EXT_DL_EXPANSION_HISTORY,
+                  &history);
+    r = build(f, s, MTS_REPORT_PLAIN);
+    assert_int_equal(mts_extension_get(&r->envelope.extensions,
+                                       MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY, &f->arena,
+                                       &whole),
+                     X4_OK);
+    assert_int_equal(whole.count, MTS_UB_DL_EXPANSIONS + 1);
+    assert_text(BER_ITEM(whole, struct mts_dl_expansion, 0)->time, "261122170000Z");
+    assert_text(BER_ITEM(whole, struct mts_dl_expansion, MTS_UB_DL_EXPANSIONS)->time,
+                "261122170004Z");
 }
 
 static void report_is_labelled_as_its_subject(void **state)
@@ -532,6 +560,7 @@ int main(void)
         TEST(five_bits_become_eight),
         TEST(redirected_recipients_show_both_names),
         TEST(report_on_a_list_member_goes_to_the_list),
+        TEST(report_keeps_its_bound_when_the_subject_does_not),
         TEST(report_is_labelled_as_its_subject),
         TEST(empty_members_are_left_out),
         TEST(probes_are_reported_on_and_reports_are_not),
