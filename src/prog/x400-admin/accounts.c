@@ -14,7 +14,7 @@
 
 struct accounts {
     pthread_mutex_t lock;
-    json_t *list;    /* replaced, never changed */
+    json_t *list;
     uint64_t ticket; /* of the list */
     _Atomic uint64_t drawn;
 };
@@ -52,8 +52,8 @@ bool accounts_set(struct accounts *a, json_t *list, uint64_t ticket)
         a->list = json_incref(list);
         a->ticket = ticket;
     }
-    pthread_mutex_unlock(&a->lock);
     json_decref(list);
+    pthread_mutex_unlock(&a->lock);
     return changed;
 }
 
@@ -62,19 +62,19 @@ json_t *accounts_all(struct accounts *a)
     json_t *list;
 
     pthread_mutex_lock(&a->lock);
-    list = json_incref(a->list);
+    list = json_deep_copy(a->list);
     pthread_mutex_unlock(&a->lock);
     return list;
 }
 
 bool accounts_have(struct accounts *a, const char *attribute)
 {
-    json_t *list = accounts_all(a);
     bool found = false;
 
-    for (size_t i = 0; !found && i < json_array_size(list); i++)
-        found = !member_is(json_array_get(list, i), attribute, "");
-    json_decref(list);
+    pthread_mutex_lock(&a->lock);
+    for (size_t i = 0; !found && i < json_array_size(a->list); i++)
+        found = !member_is(json_array_get(a->list, i), attribute, "");
+    pthread_mutex_unlock(&a->lock);
     return found;
 }
 
@@ -92,19 +92,20 @@ static bool may_sign_in(const json_t *account, int64_t wall_ms)
 static json_t *find(struct accounts *a, bool (*fits)(const json_t *, const void *),
                     const void *wanted, int64_t wall_ms)
 {
-    json_t *list = accounts_all(a), *found = NULL;
+    json_t *found = NULL;
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *account = json_array_get(list, i);
+    pthread_mutex_lock(&a->lock);
+    for (size_t i = 0; i < json_array_size(a->list); i++) {
+        json_t *account = json_array_get(a->list, i);
 
         if (fits(account, wanted) && may_sign_in(account, wall_ms)) {
             found = account;
             count++;
         }
     }
-    found = count == 1 ? json_incref(found) : NULL;
-    json_decref(list);
+    found = count == 1 ? json_deep_copy(found) : NULL;
+    pthread_mutex_unlock(&a->lock);
     return found;
 }
 

@@ -17,12 +17,12 @@ void accounts_free(struct accounts **accounts);
 uint64_t accounts_ticket(struct accounts *accounts);
 /* Takes the reference of list. True: it has changed something. */
 bool accounts_set(struct accounts *accounts, json_t *list, uint64_t ticket);
-/* A new reference; NULL: not known yet. */
+/* A copy; NULL: not known yet. */
 json_t *accounts_all(struct accounts *accounts);
 /* Whether any has this attribute, which is a text. */
 bool accounts_have(struct accounts *accounts, const char *attribute);
 
-/* The one account that fits and may sign in now, as a new reference, or NULL. A name may be a DN.
+/* The one account that fits and may sign in now, as a copy, or NULL. A name may be a DN.
  */
 json_t *accounts_by_name(struct accounts *accounts, const char *name, int64_t wall_ms);
 json_t *accounts_by_certificate(struct accounts *accounts,

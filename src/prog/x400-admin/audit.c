@@ -84,8 +84,8 @@ void audit_event(struct audit *a, enum event_number number, const struct event_f
     if (json_array_size(a->waiting) >= (warns ? WAITING_WARNINGS_MAX : WAITING_MAX) ||
         json_array_append(a->waiting, event))
         a->lost++;
-    pthread_mutex_unlock(&a->lock);
     json_decref(event);
+    pthread_mutex_unlock(&a->lock);
 }
 
 bool audit_deliver(struct console *c)
@@ -122,7 +122,7 @@ json_t *audit_export(struct audit *a)
     json_t *events;
 
     pthread_mutex_lock(&a->lock);
-    events = json_copy(a->waiting);
+    events = json_deep_copy(a->waiting);
     pthread_mutex_unlock(&a->lock);
     return events;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of x400-admin. Each has its own lock. */
+/* The parts of x400-admin. Each has its own lock, and hands out copies of its JSON values: jansson
+ * does not order the last reads of one thread before the freeing by another. */
 #pragma once
 
 #include "conf/console.h"

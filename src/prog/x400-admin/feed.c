@@ -120,6 +120,16 @@ json_t *feed_state(struct feed *f)
     return state;
 }
 
+json_t *feed_copy(struct feed *f, const char *member)
+{
+    json_t *copy;
+
+    pthread_mutex_lock(&f->lock);
+    copy = json_deep_copy(json_object_get(f->state, member));
+    pthread_mutex_unlock(&f->lock);
+    return copy;
+}
+
 void feed_add_event(struct feed *f, struct slice json)
 {
     pthread_mutex_lock(&f->lock);

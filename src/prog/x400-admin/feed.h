@@ -13,8 +13,10 @@ struct feed *feed_new(uint64_t first_id);
 void feed_free(struct feed **feed);
 /* Takes the reference of state, which nobody may change afterwards. */
 void feed_set_state(struct feed *feed, json_t *state);
-/* A new reference. */
+/* A new reference, for the thread that sets the state. */
 json_t *feed_state(struct feed *feed);
+/* A copy of one of its members, for any thread. */
+json_t *feed_copy(struct feed *feed, const char *member);
 /* json is one line. */
 void feed_add_event(struct feed *feed, struct slice json);
 /* Appends what follows *id, and advances that; a snapshot if it is no longer kept, or *id is 0.

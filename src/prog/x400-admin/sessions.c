@@ -79,8 +79,8 @@ bool sessions_begin(struct sessions *s, const char *key, const struct sign_in *i
     begun = json_object_size(s->open) < SESSIONS_MAX && json_object_set(s->open, key, session) == 0;
     if (begun)
         json_object_set_new(s->last, dn, json_pack("{s:I, s:s}", "time-ms", now, "from", in->from));
-    pthread_mutex_unlock(&s->lock);
     json_decref(session);
+    pthread_mutex_unlock(&s->lock);
     return begun;
 }
 

@@ -37,12 +37,15 @@ static json_t *person_json(struct console *c, const struct person *p)
     return person;
 }
 
-static bool mail_flows(const json_t *state)
+static bool mail_flows(struct feed *feed)
 {
-    const json_t *worst = json_array_get(json_object_get(state, "attention"), 0);
+    json_t *link = feed_copy(feed, "link"), *attention = feed_copy(feed, "attention");
+    const bool flows =
+        member_true(link, "up") && !member_is(json_array_get(attention, 0), "level", "stopped");
 
-    return member_true(json_object_get(state, "link"), "up") &&
-           !member_is(worst, "level", "stopped");
+    json_decref(link);
+    json_decref(attention);
+    return flows;
 }
 
 static json_t *peer_urls(const struct conf_console *conf)
@@ -58,21 +61,22 @@ json_t *signin_json(const struct request *r)
 {
     struct console *c = r->console;
     const bool in = r->person.rights != 0;
-    json_t *state = in || conf_bool(&c->conf.top, "public-status") ? feed_state(c->feed) : NULL;
+    const bool may_know = in || conf_bool(&c->conf.top, "public-status");
+    json_t *status = may_know ? feed_copy(c->feed, "status") : NULL;
     json_t *certified = identity_by_certificate(r), *peers = json_array(), *answer;
 
     for (size_t i = 0; in && i < c->conf.peer_count; i++)
         json_array_append_new(peers, json_string(conf_str(&c->conf.peers[i], "name")));
     answer = json_pack("{s:o?, s:O?, s:o?, s:o, s:b, s:o?}", "account",
                        in ? person_json(c, &r->person) : NULL, "mta-name",
-                       json_object_get(json_object_get(state, "status"), "mta-name"), "flows",
-                       state ? json_boolean(mail_flows(state)) : NULL, "peers", peers,
+                       json_object_get(status, "mta-name"), "flows",
+                       may_know ? json_boolean(mail_flows(c->feed)) : NULL, "peers", peers,
                        "certificate", certified != NULL, "first-account", roster_first_account(c));
     json_object_set_new(answer, "totp", json_boolean(accounts_have(c->accounts, "totp-secret")));
     if (in)
         json_object_set_new(answer, "peer-urls", peer_urls(&c->conf));
     json_decref(certified);
-    json_decref(state);
+    json_decref(status);
     return answer;
 }
 
