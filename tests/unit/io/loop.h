@@ -106,11 +106,11 @@ static inline void bench_incoming(void *ctx, struct io_conn *conn, const struct 
     b->incoming++;
     b->seen_remote = *remote;
     b->seen_local = *local;
+    io_uv_stop(b->io);
     if (b->refuse || b->server.conn)
         return;
     b->server.conn = conn;
     b->io->ops->accept(conn, &end_cb, &b->server);
-    io_uv_stop(b->io);
 }
 
 static inline void bench_failed(void *ctx, const char *text)
@@ -130,15 +130,16 @@ static inline void bench_timeout(void *ctx)
     io_uv_stop(b->io);
 }
 
-/* Runs the loop until the condition holds; fails the test when it never does. */
+/* Runs the loop until the condition holds. The callback that makes it true must stop the loop, or
+ * the test would sit out the whole time: that fails, too. */
 #define RUN_UNTIL(b, condition)                                                                    \
     do {                                                                                           \
         (b)->io->ops->timer_set((b)->guard, WAIT_MS);                                              \
         (b)->timed_out = false;                                                                    \
         while (!(condition)) {                                                                     \
-            if ((b)->timed_out)                                                                    \
-                fail_msg("never came true: %s", #condition);                                       \
             io_uv_run((b)->io);                                                                    \
+            if ((b)->timed_out)                                                                    \
+                fail_msg("waited in vain for: %s", #condition);                                    \
         }                                                                                          \
         (b)->io->ops->timer_set((b)->guard, -1);                                                   \
     } while (0)

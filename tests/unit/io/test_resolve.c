@@ -11,49 +11,54 @@ int __real_getaddrinfo(const char *name, const char *service, const struct addri
 int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints,
                        struct addrinfo **out);
 
+/* Each test has a gate of its own, because a lookup that nobody waits for any more may reach its
+ * gate when the next test has begun. */
 static struct gate {
     pthread_mutex_t lock;
     pthread_cond_t moved;
     bool open;
     unsigned before; /* lookups that wait there */
-} gate = {PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, false, 0};
+} dead_gate = {PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, false, 0},
+  late_gate = {PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, false, 0};
 
 int __wrap_getaddrinfo(const char *name, const char *service, const struct addrinfo *hints,
                        struct addrinfo **out)
 {
+    struct gate *gate = strcmp(name, "dead.late") == 0 ? &late_gate : &dead_gate;
+
     if (strcmp(name, "localhost") == 0)
         return __real_getaddrinfo("127.0.0.1", service, hints, out);
     if (strncmp(name, "dead", 4) != 0)
         return __real_getaddrinfo(name, service, hints, out);
-    pthread_mutex_lock(&gate.lock);
-    gate.before++;
-    pthread_cond_broadcast(&gate.moved);
-    while (!gate.open)
-        pthread_cond_wait(&gate.moved, &gate.lock);
-    gate.before--;
-    pthread_cond_broadcast(&gate.moved);
-    pthread_mutex_unlock(&gate.lock);
+    pthread_mutex_lock(&gate->lock);
+    gate->before++;
+    pthread_cond_broadcast(&gate->moved);
+    while (!gate->open)
+        pthread_cond_wait(&gate->moved, &gate->lock);
+    gate->before--;
+    pthread_cond_broadcast(&gate->moved);
+    pthread_mutex_unlock(&gate->lock);
     return EAI_AGAIN;
 }
 
-static unsigned before_gate(void)
+static unsigned before_gate(struct gate *gate)
 {
     unsigned n;
 
-    pthread_mutex_lock(&gate.lock);
-    n = gate.before;
-    pthread_mutex_unlock(&gate.lock);
+    pthread_mutex_lock(&gate->lock);
+    n = gate->before;
+    pthread_mutex_unlock(&gate->lock);
     return n;
 }
 
-static void move_gate(bool open)
+static void open_gate(struct gate *gate)
 {
-    pthread_mutex_lock(&gate.lock);
-    gate.open = open;
-    pthread_cond_broadcast(&gate.moved);
-    while (open && gate.before)
-        pthread_cond_wait(&gate.moved, &gate.lock);
-    pthread_mutex_unlock(&gate.lock);
+    pthread_mutex_lock(&gate->lock);
+    gate->open = true;
+    pthread_cond_broadcast(&gate->moved);
+    while (gate->before)
+        pthread_cond_wait(&gate->moved, &gate->lock);
+    pthread_mutex_unlock(&gate->lock);
 }
 
 struct answer {
@@ -139,13 +144,12 @@ static void what_has_an_answer_waits_for_nobody(void **state)
     assert_int_equal(good.error, X4_OK);
     for (int i = 0; i < DEAD; i += 2)
         b->io->ops->resolve_end(&dead[i].lookup);
-    move_gate(true);
+    open_gate(&dead_gate);
     for (int i = 1; i < DEAD; i += 2) {
         RUN_UNTIL(b, dead[i].done);
         assert_int_equal(dead[i].error, X4_ENET);
         assert_int_equal(dead[i - 1].done, 0); /* nobody waited for it any more */
     }
-    move_gate(false);
     bench_free(b);
 }
 
@@ -156,17 +160,17 @@ static void the_end_waits_for_no_answer(void **state)
     struct answer dead = {.io = b->io}, ended = dead, good = dead;
 
     (void)state;
-    assert_int_equal(look_up(&dead, "dead.example", false), X4_OK);
-    assert_int_equal(look_up(&ended, "dead.example", false), X4_OK);
+    assert_int_equal(look_up(&dead, "dead.late", false), X4_OK);
+    assert_int_equal(look_up(&ended, "dead.late", false), X4_OK);
     assert_int_equal(look_up(&good, "localhost", false), X4_OK);
-    while (before_gate() < 2)
+    while (before_gate(&late_gate) < 2)
         run_for(b, 1);
     b->io->ops->resolve_end(&ended.lookup);
     assert_null(ended.lookup);
     good.done = 0;
     bench_free(b);
-    assert_int_equal(before_gate(), 2); /* still there */
-    move_gate(true);
+    assert_int_equal(before_gate(&late_gate), 2); /* still there */
+    open_gate(&late_gate);
     assert_int_equal(dead.done + ended.done, 0);
 }
 
