@@ -15,6 +15,14 @@
 #include <seccomp.h>
 #endif
 
+/* A sanitizer maps terabytes, and must open files to report what it has found in here. Such builds
+ * are for tests only. */
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#define HAS_SANITIZER true
+#else
+#define HAS_SANITIZER false
+#endif
+
 enum { CONNECTION = 0 };
 enum order { SERVE, PREPARE };
 
@@ -37,15 +45,6 @@ static void keep_only(int fd, int file)
 static bool set_limit(unsigned resource, rlim_t value)
 {
     return setrlimit(resource, &(struct rlimit){value, value}) == 0;
-}
-
-static bool limit_memory(void)
-{
-#ifdef __SANITIZE_ADDRESS__ /* its shadow memory would count */
-    return true;
-#else
-    return set_limit(RLIMIT_DATA, rules.memory);
-#endif
 }
 
 static bool filter_calls(void)
@@ -71,14 +70,20 @@ static bool filter_calls(void)
 #endif
 }
 
+static bool confine(void)
+{
+    if (!set_limit(RLIMIT_CPU, rules.cpu_s) || !set_limit(RLIMIT_CORE, 0))
+        return false;
+    return HAS_SANITIZER || (set_limit(RLIMIT_NOFILE, 0) && set_limit(RLIMIT_NPROC, 0) &&
+                             set_limit(RLIMIT_DATA, rules.memory) && filter_calls());
+}
+
 /* Its first octet says that it is confined and ready. */
 static _Noreturn void run_confined(int fd, int file)
 {
     keep_only(fd, file);
     alarm(rules.life_s);
-    if (set_limit(RLIMIT_CPU, rules.cpu_s) && set_limit(RLIMIT_NOFILE, 0) &&
-        set_limit(RLIMIT_NPROC, 0) && set_limit(RLIMIT_CORE, 0) && limit_memory() &&
-        filter_calls() && sandbox_write(CONNECTION, SLICE_LIT("+")))
+    if (confine() && sandbox_write(CONNECTION, SLICE_LIT("+")))
         rules.serve(CONNECTION);
     _exit(0);
 }
