@@ -10,30 +10,23 @@ PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400gw x400load,$(ca
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
-# Files for "make lint"; none: all. With LINTED=yes "make test" also reads what has changed.
+# Files for "make lint"; none: all. With LINTED=yes "make test-all" also reads what has changed.
 FILES ?=
 LINTED ?=
 
-# Optimised or instrumented, code makes gcc warn of what cannot happen; the plain build holds the
-# warnings.
-MESON_RELEASE = --buildtype=release -Dwerror=false
-MESON_COVERAGE = --buildtype=debug -Db_coverage=true -Dwerror=false
-MESON_ASAN = -Db_sanitize=address,undefined -Db_lundef=false -Dwerror=false
-# The tests also count which lines they run. -O1 and line numbers alone compile in half the time.
-MESON_TESTED = $(MESON_ASAN) -Db_coverage=true -Doptimization=1 -Dc_args=-g1
-
-.PHONY: help build page dist demo demo-cluster demo-mail demo-web test test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
+.PHONY: help build page dist demo demo-cluster demo-mail demo-web test test-all test-cluster asan lint fuzz coverage bench sim sim-long install uninstall deb fresh deps clean
 
 help:
 	@echo "make demo     build, then two MTAs exchange a message and its delivery report"
 	@echo "make demo-web three MTAs with traffic and their web consoles, until Ctrl-C"
 	@echo "make demo-mail  Internet mail to X.400 and back, through a private Postfix; as root"
 	@echo "make demo-cluster  three nodes over a private PostgreSQL; one is killed under load"
-	@echo "make test     build and run every test"
+	@echo "make test     build, and run the tests that any user can run; a few minutes"
+	@echo "make test-all that and all other tests; as root, and it installs much"
 	@echo "make test-cluster  the full forms of tests/cluster, with figures; as root on a quiet machine"
 	@echo "make build    build into build/"
 	@echo "make page     the web page of x400-admin, with packages from npm"
-	@echo "make asan     unit, scenario, interop and fuzz-replay tests under ASan and UBSan"
+	@echo "make asan     the part of test-all that runs under ASan and UBSan"
 	@echo "make lint     what reads the source: FILES, or all of it"
 	@echo "make fuzz     every fuzz target, or FUZZ_TARGETS, for FUZZ_SECONDS=$(FUZZ_SECONDS)"
 	@echo "make coverage which lines of src/ the unit, scenario, interop and fuzz-replay tests run"
@@ -79,48 +72,45 @@ demo-web: page build
 	examples/demo/web build
 
 test:
-	tools/deps build test $(if $(LINTED),lint)
-	-tools/deps page npm browser
-	-tools/deps mail
-	tools/setup build
-	tools/setup build-asan $(MESON_TESTED)
-	$(if $(LINTED),CC=clang tools/setup build-clang)
-	ninja -C build
-	ninja -C build-asan
-	tools/run-tests $(if $(LINTED),--lint build-clang) build build-asan
+	@tools/deps build
+	@tools/run-tests quick $(if $(RECORDED),--record)
+
+# The sum of the rest includes what has failed before.
+test-all:
+	@tools/deps build test-all page npm browser mail lint
+	@$(MAKE) --no-print-directory test RECORDED=yes || true
+	@tools/run-tests rest $(if $(LINTED),--lint)
 
 test-cluster:
-	tools/deps build test
-	tools/setup build-release $(MESON_RELEASE)
+	tools/deps build test-all
+	tools/setup build-release
 	ninja -C build-release $(CLUSTER_PROGRAMS) $(call program,x400gw) tests/cluster/next-postgresql.so
 	X400D_BUILD=build-release X400D_FULL=1 pytest-3 -v -rs -p no:cacheprovider tests/cluster
 
 asan:
-	tools/deps build test
-	tools/setup build-asan $(MESON_TESTED)
-	ninja -C build-asan
-	tools/run-tests - build-asan
+	@tools/deps build test-all
+	@tools/run-tests rest --only ASan
 
 lint:
 	tools/deps build lint npm
-	CC=clang tools/setup build-clang
+	tools/setup build-clang
 	tools/lint build-clang $(FILES)
 
 fuzz:
 	tools/deps build fuzz
-	CC=clang tools/setup build-fuzz $(MESON_ASAN) -Dfuzz=true
+	tools/setup build-fuzz
 	ninja -C build-fuzz
 	tools/fuzz build-fuzz $(FUZZ_SECONDS) $(FUZZ_TARGETS)
 
 coverage:
-	tools/deps build test
-	tools/setup build-coverage $(MESON_COVERAGE)
+	tools/deps build
+	tools/setup build-coverage
 	ninja -C build-coverage
 	tools/coverage --run build-coverage
 
 bench:
 	tools/deps build bench || tools/deps build
-	tools/setup build-release $(MESON_RELEASE)
+	tools/setup build-release
 	ninja -C build-release
 	tests/bench/run relay build-release --json build-release/bench.json --svg build-release/bench.svg
 
@@ -134,7 +124,7 @@ sim-long: build
 install:
 	tools/deps build
 	-tools/deps page
-	tools/setup build-release $(MESON_RELEASE) --prefix=$(PREFIX) --sysconfdir=/etc
+	tools/setup build-release --prefix=$(PREFIX) --sysconfdir=/etc
 	ninja -C build-release $(PROGRAMS) web/page
 	meson install -C build-release --no-rebuild
 
@@ -155,7 +145,7 @@ fresh: deb
 	tools/prove-fresh
 
 deps:
-	tools/deps build test lint fuzz page npm browser
+	tools/deps build test-all lint fuzz page npm browser mail
 
 clean:
-	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-release
+	rm -rf build build-asan build-clang build-coverage build-deb build-fresh build-fuzz build-release build-tsan

@@ -13,6 +13,20 @@ add_project_arguments(cc.get_supported_arguments(
     '-Wno-missing-field-initializers', '-fstack-protector-strong', '-fno-strict-aliasing'),
   '-D_GNU_SOURCE', language: 'c')
 
+# A sanitizer's report needs line numbers only.
+if get_option('b_sanitize') != 'none'
+  add_project_arguments('-g1', language: 'c')
+endif
+# The ThreadSanitizer of gcc 12 does not know this call, and would take what it guards for unguarded.
+if get_option('b_sanitize') == 'thread'
+  add_project_arguments('-Dpthread_mutex_clocklock(mutex,clock,until)=pthread_mutex_lock(mutex)', language: 'c')
+endif
+# Counting atomically, as gcc does with threads, takes longer than the tests themselves; only whether a line
+# has run is of interest. Nor are the lines of the tests.
+if get_option('b_coverage')
+  add_project_arguments(cc.get_supported_arguments('-fprofile-update=single', '-fprofile-exclude-files=tests/'),
+    language: 'c')
+endif
 if get_option('fuzz')
   add_project_arguments('-fsanitize=fuzzer-no-link', language: 'c')
 endif

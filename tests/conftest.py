@@ -2,6 +2,7 @@
 """Fixtures. Each test has a directory of its own; what it started is ended by process id. When a
 test fails, the end of every log is shown and the directory stays."""
 import contextlib
+import os
 import pathlib
 import subprocess
 import sys
@@ -10,28 +11,67 @@ import warnings
 import pytest
 
 sys.path[:0] = [str(pathlib.Path(__file__).parent / 'system'), str(pathlib.Path(__file__).parent)]
+os.environ['X400_STRICT_BER'] = '1'  # all programs refuse to encode a value outside its constraints
 
 from differential.asn1ct import oracle  # noqa: E402,F401
-from harness import capture  # noqa: E402
+from harness import capture, needs, sanitizers  # noqa: E402
 from harness.console import Console, trust  # noqa: E402
 from harness.crossing import crossing  # noqa: E402,F401
 from harness.mta import Mta, X400CTL, X400D, X400LOAD  # noqa: E402
 from harness.p1client import P1Client  # noqa: E402
-from harness.site import NETWORK, NOBODY, Place, site  # noqa: E402
+from harness.site import NETWORK, Place, site  # noqa: E402
+
+
+# The parts that tools/run-tests runs. Without --part all tests run.
+PARTS = {
+    'quick': 'the tests that need nothing; the others are skipped with what they need',
+    'rest': 'the others',
+    'threads': 'the scenarios for ThreadSanitizer'}
+
+
+def pytest_addoption(parser):
+    parser.addoption('--part', choices=PARTS, help='; '.join(map(': '.join, PARTS.items())))
+    parser.addoption('--record', choices=('yes', 'no'), help='whether tshark reads the traffic of the tests; '
+                     'without this option it does if it can')
 
 
 def pytest_configure(config):
+    if config.option.record == 'yes' and not needs.is_met('captures'):
+        raise pytest.UsageError(f'--record=yes needs {needs.NEEDS["captures"].what}')
+    config.addinivalue_line('markers', 'needs(name...): rows of harness/needs.py')
+    config.addinivalue_line('markers', 'plain(why): its daemons are never those with sanitizers')
+    config.addinivalue_line('markers', 'threads: also runs with daemons that have ThreadSanitizer')
     config.addinivalue_line('markers', 'unrecorded(why): what this test does on the wire is not '
                             'shown to tshark')
     config.addinivalue_line('markers', 'element(name...): shows these of conformance/elements.tsv')
 
 
-def pytest_collection_modifyitems(items):
-    for item in items:
-        item.add_marker(pytest.mark.usefixtures('programs'))
+def is_in(part, item):
+    if part == 'rest':
+        return bool(needs.of(item))
+    return part != 'threads' or item.get_closest_marker('threads')
 
 
-@pytest.fixture(scope='session')
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config, items):
+    items[:] = [item for item in items if is_in(config.option.part, item)]
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup(item):
+    for name in needs.of(item):
+        if item.config.option.part == 'quick' or not needs.is_met(name):
+            pytest.skip(f'needs {needs.NEEDS[name].what}')
+
+
+@pytest.fixture(autouse=True)
+def sanitized(request, monkeypatch):
+    wanted = sanitizers.BUILD and not request.node.get_closest_marker('plain')
+    with sanitizers.watching(monkeypatch) if wanted else contextlib.nullcontext():
+        yield
+
+
+@pytest.fixture(scope='session', autouse=True)
 def programs():
     for program in (X400D, X400CTL):
         assert program.exists(), f'{program} is not built; set X400D_BUILD to the build directory'
@@ -47,7 +87,8 @@ def pytest_runtest_makereport(item, call):
 @pytest.fixture
 def world(tmp_path, request):
     """Makes MTAs and ends them; tshark must have nothing to say against what was said with them."""
-    made = World(tmp_path, capture.available() and not request.node.get_closest_marker('unrecorded'))
+    recorded = request.config.option.record != 'no' and needs.is_met('captures')
+    made = World(tmp_path, recorded and not request.node.get_closest_marker('unrecorded'))
     yield made
     made.end(check=not getattr(request.node, 'failed', True))
     if getattr(request.node, 'failed', True):
@@ -76,7 +117,7 @@ class World:
 
     def mta(self, place, site_file, name=None, **options):
         if self.record and not self.records:
-            self.capture('loopback', NETWORK, NOBODY)
+            self.capture('loopback', NETWORK)
         made = Mta(place, self.directory / (name or place.name), site_file, **options)
         self.mtas.append(made)
         return made
@@ -94,9 +135,9 @@ class World:
         return [self.mta(here, site(here, [other], users, server, **connector_changes)).start()
                 for here, other in ((london, paris), (paris, london))]
 
-    def capture(self, name, net, beacon, **options):
+    def capture(self, name, net, **options):
         """Records from now on; end() stops it at the latest, and reads it."""
-        record = capture.Capture(self.directory / f'{name}.pcap', net, beacon, **options)
+        record = capture.Capture(self.directory / f'{name}.pcap', net, **options)
         self.records.append(record)
         return record
 
@@ -110,19 +151,20 @@ class World:
                 mta.kill()
             for record in self.records:
                 record.stop()
+        refusals = [line for log in self.directory.rglob('*.log') if log.is_file()
+                    for line in log.read_text(errors='replace').splitlines() if 'X400_STRICT_BER:' in line]
+        assert not refusals, 'a program has made a value outside its constraints'
         for record in self.records[:] if check else ():
             self.check(record)
 
     def check(self, record):
         """tshark has nothing to say against it. It follows transfers in normal mode only: what the
         X.410 modes carried is carried once more in normal mode, and dissected there."""
-        self.check_faults(record)
-        if record.whole and record.lost:
-            self.check_faults(self.carry_again(record.apdus(record.lost)))
-
-    def check_faults(self, record):
-        faults = record.faults() if record.whole else []
-        if not record.whole or (faults and record.has_gaps()):
+        apdus = list(record.apdus(record.lost)) if record.whole else []
+        both = [record, self.carry_again(apdus)] if apdus else [record]
+        is_whole = all(one.whole for one in both)
+        faults = record.faults(*both[1:]) if is_whole else []
+        if not is_whole or (faults and any(one.has_gaps() for one in both)):
             warnings.warn(f'{record.path}: packets are missing, what tshark says does not count')
         else:
             assert faults == []
@@ -130,7 +172,7 @@ class World:
     def carry_again(self, apdus):
         """A capture of these APDUs in normal mode."""
         place = Place('taker')
-        record = self.capture(f'again{len(self.records)}', NETWORK, NOBODY)
+        record = self.capture(f'again{len(self.records)}', NETWORK)
         with subprocess.Popen([X400LOAD, '--listen', f'{place.address}:{place.port}', '-n', 'taker',
                                '-m', '0'], stdout=subprocess.PIPE) as taker:
             assert taker.stdout.readline().startswith(b'listening on ')

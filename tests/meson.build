@@ -1,4 +1,13 @@
 # Each folder owns its meson.build. A test is test('name', executable(...), suite: 'unit').
+# All programs refuse to encode a value outside its constraints. A test's timeout is what a quick and quiet
+# machine needs at most.
+add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
+  'X400_STRICT_BER': '1',
+  'ASAN_OPTIONS': 'detect_stack_use_after_return=1:quarantine_size_mb=64',
+  'UBSAN_OPTIONS': 'halt_on_error=1:abort_on_error=1:print_stacktrace=1',
+  'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1:suppressions='
+                  + meson.current_source_dir() / 'tsan-suppressions'})
+
 subdir('memory_store')
 subdir('sim')
 subdir('unit')
@@ -10,3 +19,6 @@ subdir('cluster')
 subdir('stress')
 subdir('bench')
 subdir('differential')
+
+# All that has threads, with the tests of the suite "threads": what is built with ThreadSanitizer.
+alias_target('threaded', x400d, x400ctl, x400gw, x400_admin, module_postgresql, threaded_tests)

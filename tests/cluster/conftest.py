@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from harness import netns, postgresql
+from harness import postgresql
 from harness.form import Form
 from harness.lab import Active, Passive
 
@@ -22,6 +22,12 @@ def form(request):
         assert not [figure.tell(values) for figure, values in figures if not figure.holds(values)]
 
 
+def pytest_collection_modifyitems(items):
+    for item in items:
+        if {'template', 'either'} & set(item.fixturenames):
+            item.add_marker(pytest.mark.needs('postgresql'))
+
+
 def pytest_terminal_summary(terminalreporter):
     for line in FIGURES:
         terminalreporter.line(line)
@@ -29,13 +35,11 @@ def pytest_terminal_summary(terminalreporter):
 
 @pytest.fixture(scope='session')
 def namespaces():
-    netns.need()
+    """Who uses this fixture has the need of its name (harness/needs.py)."""
 
 
 @pytest.fixture(scope='session')
 def template(namespaces):
-    if not postgresql.BIN:
-        pytest.skip('needs the PostgreSQL server: tools/deps test')
     in_memory = not Form.full and shutil.disk_usage('/dev/shm').free > 1 << 30
     with postgresql.template('/dev/shm' if in_memory else None) as data:
         yield data

@@ -9,7 +9,6 @@ import re
 import pytest
 
 from harness import postgresql, systemd
-from harness.form import Form
 from harness.mta import BUILD, wait_for
 
 GUIDE = (pathlib.Path(__file__).parents[2] / 'docs/cluster.md').read_text()
@@ -87,7 +86,7 @@ def follow(machine, examples):
     assert 'taken for dead' in said and postgresql.PASSWORD not in said
 
 
-@pytest.mark.skipif(not (FRESH or Form.full), reason='has only a full form: make test-cluster')
+@pytest.mark.needs('full form', 'systemd', 'postgresql', 'namespaces')
 def test_guide_can_be_followed(tmp_path):
     tree, examples = tmp_path / 'tree', EXAMPLES
     tree.mkdir()

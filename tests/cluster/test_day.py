@@ -6,7 +6,6 @@ import time
 
 import pytest
 
-from harness.form import Form
 from harness.lab import FROZEN, GONE, PORT
 from harness.mta import HANGS, wait_for
 
@@ -36,7 +35,7 @@ def test_nodes_vacuum(lab):
     wait_for(lambda: int(lab.database.sql(vacuums)), 'the nodes vacuum', every=0.2)
 
 
-@pytest.mark.skipif(not Form.full, reason='takes minutes: make test-cluster')
+@pytest.mark.needs('full form')
 def test_a_day(lab, form):
     """X400D_DAY is its length in seconds. If nothing were vacuumed, the bound would fall after 190."""
     def size():

@@ -5,7 +5,6 @@ import time
 
 import pytest
 
-from harness.form import Form
 from harness.lab import GONE, Active
 
 
@@ -14,7 +13,7 @@ class Eight(Active):
     addresses = [f'192.0.2.1{n}' for n in range(1, 9)]
 
 
-@pytest.mark.skipif(not Form.full, reason='has only a full form: make test-cluster')
+@pytest.mark.needs('full form')
 def test_eight_nodes_die_until_one_is_left(template, build, form):
     lab = build(Eight).with_store(template)
     lab.add_standby()

@@ -3,7 +3,6 @@
 import os
 import pathlib
 import re
-import shutil
 import signal
 import subprocess
 import time
@@ -29,7 +28,7 @@ def start_keepalived(lab, node):
     lab.callback(process.terminate)
 
 
-@pytest.mark.skipif(not shutil.which('keepalived'), reason='needs keepalived: tools/deps test')
+@pytest.mark.needs('keepalived')
 def test_keepalived_moves_the_only_address_that_a_peer_knows(cold, form):
     def holders():
         return [n for n in lab.nodes

@@ -44,6 +44,7 @@ def entries(lab, user, **params):
     return insist(lab.up[-1], 'GET', f'/v1/mailboxes{lab.place.mailbox(user)}', **params)
 
 
+@pytest.mark.threads
 def test_a_poller_sees_each_submission_once(lab, form):
     """Each goes to two nodes at once, and one of the three is killed meanwhile."""
     def poll():

@@ -71,7 +71,7 @@ def test_ip_versions_and_expedited_data(bed, version):
         try:
             bed.here, *bed.lands = (Place(p.name, '::1', country='XX') for p in (bed.here, *bed.lands))
         except OSError:
-            pytest.skip('needs IPv6 on the loopback interface')
+            pytest.skip('needs IPv6')
     one, two, _ = bed.start()
     with one.client(options=item(PI_OPTIONS, bytes([EXPEDITED]))) as client:
         assert not client.transport.confirmed.get(PI_OPTIONS, b'\0')[0] & EXPEDITED  # declined

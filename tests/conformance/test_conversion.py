@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Body parts and character sets for each peer (R3.6). Tester 2 is the peer that takes less."""
 import re
-import shutil
 
 import pytest
 from differential import tshark
@@ -160,7 +159,7 @@ def test_each_character_set(bed):
         assert body_of(relay(bed, ipm(general(text)), NO_LOSS)) == [general(text, charset)]
 
 
-@pytest.mark.skipif(not shutil.which('tshark'), reason='needs tshark')
+@pytest.mark.needs('tshark')
 def test_independent_decoders(bed, oracle, tmp_path):
     inside = {oid('2.6.1.11.11'): 'TextPart', oid('2.6.1.11.12'): 'FilePart', oid('2.6.1.4.12'): 'FileData'}
     copies, seen = list(copies_of_cases(bed)), set()

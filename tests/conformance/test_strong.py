@@ -5,14 +5,13 @@ import subprocess
 
 import pytest
 from differential.asn1ct import text
-from harness import capture
 from harness.ber import decode, ia5, oid, printable, tlv
 from harness.mta import BUILD, CtlError, wait_for
 from harness.p1client import AB, NORMAL, X410, P1Error, endless
 from harness.p1server import Responder
 from harness.pki import AUTHORITY, CURVE, Certificate
 from harness.received import Received
-from harness.site import NETWORK, NOBODY
+from harness.site import NETWORK
 from harness.strong import ALGORITHMS, ASYMMETRIC, credentials, token, verify
 from test_recovery import Resumer, arrived, long_message
 
@@ -229,9 +228,9 @@ def test_what_cannot_work_is_told(link):
 
 
 @pytest.mark.element('Secure access management')
+@pytest.mark.needs('captures')
 def test_other_decoders_read_our_credentials(link, oracle, world):
-    capture.need()
-    record = world.capture('strong', NETWORK, NOBODY)
+    record = world.capture('strong', NETWORK)
     link.start(more={'remote-gdi': {'country': 'XX', 'admd': ' ', 'prmd': 'AMHSLAND-1'}})
     assert link.ping(link.signed())['ok']
     randoms = set()

@@ -7,7 +7,6 @@ import json
 import os
 import pathlib
 import selectors
-import shutil
 import subprocess
 
 import pytest
@@ -123,10 +122,6 @@ class Oracle:
 @pytest.fixture(scope='session')
 def oracle(tmp_path_factory):
     """One for the whole run, because compiling takes seconds."""
-    if not shutil.which('escript') or not shutil.which('erlc'):
-        pytest.skip('the oracle needs erlang-asn1')
-    if not ITU.exists():
-        pytest.skip(f'the oracle needs the ITU modules in {ITU}')
     made = Oracle(tmp_path_factory.mktemp('asn1ct'))
     yield made
     made.end()

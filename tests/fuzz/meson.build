@@ -20,6 +20,9 @@ dep_operator = declare_dependency(
     include_directories: include_directories('../sim'), dependencies: [dep_lib_control]),
   dependencies: [dep_hostile, dep_lib_control])
 
+lib_replay = static_library('replay', 'replay.c', 'octets.c', dependencies: dep_lib_base,
+  c_args: ['-Wno-missing-prototypes'])
+
 foreach line : run_command(find_program('list-targets'), check: true).stdout().strip().split('\n')
   words = line.split()
   deps = []
@@ -34,8 +37,8 @@ foreach line : run_command(find_program('list-targets'), check: true).stdout().s
     executable('fuzz_' + name, 'fuzz_' + name + '.c', dependencies: deps,
       link_args: ['-fsanitize=fuzzer'])
   else
-    test('fuzz-' + name, executable('replay_' + name, ['fuzz_' + name + '.c', 'replay.c', 'octets.c'],
-        dependencies: deps, c_args: ['-Wno-missing-prototypes']),
+    test('fuzz-' + name, executable('replay_' + name, 'fuzz_' + name + '.c',
+        link_whole: lib_replay, dependencies: deps, c_args: ['-Wno-missing-prototypes']),
       args: [words[1], meson.current_source_dir() / 'corpus' / name,
         meson.current_source_dir() / 'found' / name],
       suite: 'fuzz', timeout: 300)

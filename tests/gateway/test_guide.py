@@ -13,7 +13,6 @@ from harness.mta import BUILD, wait_for
 GUIDE = (postfix.ROOT / 'docs/gateway.md').read_text()
 EXAMPLES = '/usr/share/doc/x400d/examples'
 FRESH = os.environ.get('X400D_FRESH')
-MISSING = not FRESH and postfix.missing()
 CONFIGURE = """
 cp /usr/share/postfix/main.cf.debian /etc/postfix/main.cf
 cp /usr/share/postfix/master.cf.dist /etc/postfix/master.cf
@@ -30,7 +29,7 @@ systemctl start systemd-journald x400d postfix
 """
 
 
-@pytest.mark.skipif(bool(MISSING), reason=str(MISSING))
+@pytest.mark.needs('postfix', 'systemd', 'namespaces')
 def test_guide_can_be_followed(tmp_path):
     def shell(script):
         done = machine.run('sh', '-ec', 'editor() { ls "$@"; }\n' + script.replace(EXAMPLES, examples))

@@ -9,13 +9,12 @@ import struct
 
 import pytest
 
-from harness import postfix
 from harness.gateway import CONFIGURED, gateway_dn
 from harness.mta import HANGS
 from harness.p1client import AE
 from harness.postfix import ANN, CAROL, DAVE, ROOT, Office
 
-pytestmark = pytest.mark.skipif(bool(postfix.missing()), reason=str(postfix.missing()))
+pytestmark = pytest.mark.needs('postfix')
 
 
 def post_as_thunderbird(office, name, change=bytes):

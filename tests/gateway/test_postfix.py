@@ -17,7 +17,7 @@ from harness.mta import BUILD, HANGS, wait_for
 from harness.postfix import ANN, BOB, CAROL, DAVE, MAPPED, OUTSIDE, ROOT, Office
 from harness.steps import SmtpTap, Tap, hang_up
 
-pytestmark = pytest.mark.skipif(bool(postfix.missing()), reason=str(postfix.missing()))
+pytestmark = pytest.mark.needs('postfix')
 POLICY = email.policy.SMTP.clone(max_line_length=998)
 FILES = {'Übersicht.pdf': b'%PDF-1.4\r\n', 'empty.bin': b'', 'all.bin': bytes(range(256)) * 400,
          'dots and lines.dat': b'\r\n.\r\n\n.\n', 'order.edi': b"UNB+UNOA:1'"}

@@ -220,7 +220,8 @@ int main(int argc, char **argv)
         fputs(usage, stderr);
         return EXIT_USAGE;
     }
-    sim_setup();
+    if (!a.help && !a.list && !a.plan)
+        sim_setup();
     if (a.help)
         fputs(usage, stdout);
     else if (a.list)

@@ -17,5 +17,7 @@ sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'
 x400sim = executable('x400sim', sim_sources, sim_network, link_args: sim_wrapped,
   dependencies: [dep_lib_control, dep_memory_store, dep_sqlite, dep_crypto])
-test('simulator', x400sim, args: ['--runs', '150', '--jobs', '2'], suite: 'unit', timeout: 600)
+# Of the first 2,000 seeds; tests/system/test_simulator.py runs the others.
+seeds = get_option('b_sanitize') == 'none' ? ['--from', '1', '--runs', '200'] : ['--from', '201', '--runs', '150']
+test('simulator', x400sim, args: seeds, priority: 1, suite: 'unit', timeout: 600)
 test('simulator-cluster', x400sim, args: ['--cluster', '--runs', '15'], suite: 'unit', timeout: 600)

@@ -1,3 +1,3 @@
-# Under the sanitizers, in make test. The programs are found in the build directory.
+# Under the sanitizers, in make test-all. The programs are found in the build directory.
 test('requests-at-once', find_program('requests-at-once'), args: [meson.project_build_root(), '15'],
-  depends: [x400d, x400ctl], suite: 'stress', timeout: 240)
+  depends: [x400d, x400ctl], suite: ['stress', 'threads'], timeout: 240)

@@ -12,7 +12,6 @@ import xml.etree.ElementTree
 
 import pytest
 
-from harness import netns
 from harness.mta import BUILD, HANGS
 
 BENCH = pathlib.Path(__file__).resolve().parent.parent / 'bench'
@@ -52,10 +51,8 @@ def test_relay_without_a_peer(small, monkeypatch, tmp_path):
     assert len(drawing.findall('{http://www.w3.org/2000/svg}polyline')) == 2 * 4
 
 
+@pytest.mark.needs('postfix')
 def test_relay_beside_postfix(small):
-    without = postfix.missing()
-    if without:
-        pytest.skip(f'no Postfix: {without}')
     with tempfile.TemporaryDirectory() as scratch:
         os.chmod(scratch, 0o711)  # Postfix's processes run as another user
         result = relay.Bench(BUILD, scratch, False, heard([])).run(1)
@@ -102,9 +99,9 @@ def test_the_command_writes_json_and_chart(tmp_path):
     assert [p.name for p in tmp_path.iterdir()] == ['out.json']  # it has cleaned up
 
 
+@pytest.mark.needs('namespaces')
 def test_links_between_namespaces(monkeypatch, tmp_path):
     """In a process of its own: it enters a namespace for good."""
-    netns.need()
     monkeypatch.setattr(postfix, 'missing', lambda: 'not wanted')
     monkeypatch.setattr(links, 'QUICK', (links.Case(
         links.Quality(40, 20000), links.Load(5, KIB), links.Load(1, 100 * KIB)),))

@@ -9,16 +9,16 @@ import shlex
 import socket
 import socketserver
 import struct
-import subprocess
 import threading
 
 import pytest
 
-from harness.mta import WAIT, X400D
+from harness.mta import WAIT
 from harness.site import Place, fresh_address, site
 
-HAS_SYSTEMD = b'libsystemd.so' in pathlib.Path(X400D).read_bytes()
 NAME = 'mta.paris.test'
+
+pytestmark = pytest.mark.needs('namespaces')
 
 
 def with_mounts(*commands):
@@ -29,14 +29,6 @@ def with_mounts(*commands):
 
 def bind_mount(source, target):
     return f'mount --bind {shlex.quote(str(source))} {shlex.quote(target)}'
-
-
-@pytest.fixture(autouse=True)
-def may_mount():
-    done = subprocess.run([*with_mounts('mount -t tmpfs none /run'), 'true'], capture_output=True,
-                          check=False)
-    if done.returncode != 0:
-        pytest.skip('mounts of its own need root')
 
 
 def confined(mta):
@@ -144,7 +136,7 @@ def hear(s, octets):
     return said
 
 
-@pytest.mark.skipif(not HAS_SYSTEMD, reason='built without libsystemd')
+@pytest.mark.needs('libsystemd')
 def test_the_journal_is_told(world, tmp_path):
     journal = tmp_path / 'journal'
     journal.mkdir()
@@ -176,7 +168,7 @@ def test_syslog_is_told_and_holds_up_nobody(world, tmp_path):
 # ---- the service manager ------------------------------------------------------------------------
 
 
-@pytest.mark.skipif(not HAS_SYSTEMD, reason='built without libsystemd')
+@pytest.mark.needs('libsystemd')
 def test_the_service_manager_is_told(world, tmp_path, monkeypatch):
     """It takes the unit for started when it hears READY, and not before."""
     with listen(tmp_path / 'notify') as s:

@@ -6,13 +6,12 @@ import json
 import os
 import pathlib
 import signal
-import subprocess
 import time
 import urllib.parse
 
 import pytest
 
-from harness.console import X400ADMIN, Console, trust
+from harness.console import Console, trust
 from harness.mta import wait_for
 from harness.site import Place, site
 
@@ -205,6 +204,7 @@ def filters(pid):
     return int(pathlib.Path(f'/proc/{pid}/status').read_text().split('Seccomp_filters:')[1].split()[0])
 
 
+@pytest.mark.plain('with a sanitizer the decoder is not confined')
 def test_the_decoder_is_confined_and_its_death_costs_one_request(desk):
     desk.send_file('--attach', bytes(31 * MIB))
     [maker] = children(desk.console.process.pid)
@@ -217,8 +217,7 @@ def test_the_decoder_is_confined_and_its_death_costs_one_request(desk):
         wait_for(lambda: filters(child) > filters(maker), 'its system calls are filtered')
         limits = ' '.join(pathlib.Path(f'/proc/{child}/limits').read_text().split())
         assert 'Max cpu time 3 3' in limits and 'Max open files 0 0' in limits
-        sanitized = 'libasan' in subprocess.check_output(['ldd', X400ADMIN], text=True)
-        assert sanitized or f'Max data size {160 * MIB}' in limits
+        assert f'Max data size {160 * MIB}' in limits
         os.kill(child, signal.SIGKILL)
     assert asked.result().status == 413
     assert len(desk.decode('part', path=1)) == 31 * MIB

@@ -18,6 +18,7 @@ import time
 
 import pytest
 
+from harness import sanitizers
 from harness.api import Api
 from harness.console import Client, fingerprint, frames, trust
 from harness.mta import HANGS, Mta, wait_for
@@ -71,9 +72,8 @@ def test_the_console_cannot_log_events_of_the_mta(consoles):
         assert api.ask('POST', '/v1/observations', observed).status == status
 
 
+@pytest.mark.needs('root')
 def test_the_admin_user_may_do_nothing_in_its_own_name(world):
-    if os.geteuid() != 0:
-        pytest.skip('becoming another user needs root')
     place, nobody = Place('london'), pwd.getpwnam('nobody')
     mta = trust(world.mta(place, site(place)), 'nobody')
     mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'socket-group': 'nogroup'}))
@@ -102,7 +102,7 @@ def test_long_bodies_pass_both_ways_without_being_held(consoles):
     with otto.open('GET', content) as got:
         assert got.headers['Content-Disposition'] == 'attachment'
         assert [got.read(len(block)) == block for _ in range(49)] == [True] * 48 + [False]
-    assert Mta.memory_kib(console) - before < 16 * 1024
+    assert Mta.memory_kib(console) - before < 16 * 1024 or sanitizers.active
     part = otto.ask('GET', content, headers={'Range': 'bytes=5-9'})
     assert (part.status, part.body, part.headers['Content-Range'][:10]) == (206, block[5:10], 'bytes 5-9/')
     with otto.open('GET', content) as got, pytest.raises(http.client.IncompleteRead):
@@ -125,6 +125,7 @@ def test_half_an_upload_is_not_submitted(consoles):
     assert len(console.mta.wait_messages('bob', 1)) == 1
 
 
+@pytest.mark.threads
 def test_many_requests_at_once_are_all_answered(consoles):
     vera = consoles().person('vera')
     with concurrent.futures.ThreadPoolExecutor(40) as pool:
@@ -135,6 +136,7 @@ def until(news, kind, fits):
     return next(data for _, event, data in itertools.islice(news, 120) if event == kind and fits(data))
 
 
+@pytest.mark.threads
 def test_the_stream_tells_changes_and_events_and_resumes(consoles):
     console = consoles()
     vera = console.person('vera')
@@ -209,6 +211,7 @@ class SlowClock(http.server.BaseHTTPRequestHandler):
         self.end_headers()
 
 
+@pytest.mark.threads
 def test_a_wrong_clock_and_a_missing_standby_need_attention(consoles):
     def soon(rule):
         return [m for m in otto.get('/api/v1/attention') if m['rule'] == rule and m['level'] == 'soon']
@@ -234,6 +237,7 @@ def test_a_wrong_clock_and_a_missing_standby_need_attention(consoles):
     assert otto.ask('POST', '/api/v1/attention', {'id': missing['id'], 'take': True}).body['owner'] == 'otto'
 
 
+@pytest.mark.plain('the search for leaks needs calls that the filter forbids')
 def test_system_calls_are_filtered(consoles):
     def filters(pid):
         return int(pathlib.Path(f'/proc/{pid}/status').read_text().split('Seccomp_filters:')[1].split()[0])

@@ -2,7 +2,6 @@
 """Who gets into x400-admin, and for how long."""
 import concurrent.futures
 import json
-import shutil
 import socket
 import subprocess
 
@@ -55,6 +54,7 @@ def test_every_refusal_reads_the_same(consoles):
     assert not any(client.get('/session').values())
 
 
+@pytest.mark.threads
 def test_guessing_is_throttled_also_in_parallel_and_locks_nobody_else_out(consoles):
     console = consoles()
     console.account('ann')
@@ -172,8 +172,6 @@ def test_only_a_wall_screen_outlasts_the_shift_and_only_at_its_address(consoles)
 
 
 def make_certificate(path, subject, issuer=None):
-    if not shutil.which('openssl'):
-        pytest.skip('openssl is not installed')
     files = path.with_suffix('.pem'), path.with_suffix('.key')
     subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256',
                     '-nodes',

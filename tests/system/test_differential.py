@@ -8,7 +8,6 @@ import os
 import pathlib
 import random
 import re
-import shutil
 
 import pytest
 
@@ -87,12 +86,11 @@ def test_asn1ct_reads_the_corpus_alike(oracle, corpus):
 
 @pytest.fixture(name='named', scope='module')
 def named_fixture():
-    if not shutil.which('tshark'):
-        pytest.skip('the second opinion needs tshark')
     return tshark.numbers(json.loads(line) for line in compare.run(TABLES))
 
 
 @pytest.mark.parametrize('kind', tshark.FIELDS)
+@pytest.mark.needs('tshark')
 def test_tshark_reads_the_same(tmp_path, named, kind):
     verdict, compared = compare.Verdict(), 0
     for seed in range(1, ROUNDS + 1):
@@ -286,6 +284,7 @@ def test_every_rule_of_asn1ct_is_needed(oracle):
     assert not without_example(compare.RULES, shown)
 
 
+@pytest.mark.needs('tshark')
 def test_every_rule_of_tshark_is_needed(tmp_path, named):
     shown = set()
     for kind, rows in examples('tshark').items():

@@ -11,6 +11,8 @@ from harness.site import Place, site
 TEMPORARY = 6
 DELETED, FAILED = 20042, 20054
 
+pytestmark = pytest.mark.needs('namespaces')
+
 
 @pytest.fixture
 def disk(tmp_path):

@@ -3,15 +3,14 @@
 import pytest
 
 from differential.asn1ct import text
-from harness import capture
 from harness.p1client import MODES, NORMAL, X1984
 
+pytestmark = pytest.mark.needs('captures')
 
 
 @pytest.fixture(params=MODES)
 def traffic(world, request):
     """(mode, capture, MTS identifier): a message, its report, a probe and its report."""
-    capture.need()
     london, paris = world.pair(conformance=request.param)
     ann, bob = london.place.user('ann'), paris.place.user('bob')
     sent = london.send(ann, [bob], 'seen', 'x' * 100000, '--report', 'delivery')

@@ -200,8 +200,10 @@ def next_converter_killed(gateway):
         wait_for(turn, 'a converter starts')
     finally:
         os.kill(maker, signal.SIGCONT)
+        os.kill(front, signal.SIGCONT)
 
 
+@pytest.mark.plain('it waits until the converter is confined')
 def test_mail_that_kills_its_converter_twice_is_refused_and_stops_no_other(crossing):
     """Q157705, Q241482: one message blocked the whole queue."""
     x = crossing()
@@ -215,6 +217,7 @@ def test_mail_that_kills_its_converter_twice_is_refused_and_stops_no_other(cross
     assert copy.read_bytes() == letter('poison') and len(x.mta.messages('ann')) == 2
 
 
+@pytest.mark.plain('it waits until the converter is confined')
 def test_a_message_that_kills_its_converter_twice_is_returned_and_stops_no_other(crossing):
     x = crossing()
     x.mta.ctl('set', 'to gate', 'transfer-interval=3600')

@@ -15,10 +15,10 @@ import threading
 
 import pytest
 
-from harness import apdu
+from harness import apdu, sanitizers
 from harness.ber import tlv
 from harness.crossing import letter
-from harness.gateway import CONFIGURED, X400GW, gateway_dn
+from harness.gateway import CONFIGURED, gateway_dn
 from harness.mta import HANGS, memory_kib, wait_for
 from harness.p1client import P1Error
 from harness.site import Place, site
@@ -29,6 +29,7 @@ NOT_CONFIGURED, BIND_REFUSED, BUSY, DEFERRED = 20503, 20505, 20506, 20522
 unrecorded = pytest.mark.unrecorded('the first test shows what the gateway says')
 
 
+@pytest.mark.threads
 def test_mail_passes_both_ways_and_an_unknown_recipient_stops_no_other(crossing):
     """Q147093. The character set needs a module of the C library, which no converter could load."""
     x = crossing()
@@ -55,6 +56,7 @@ def test_the_mta_may_call_in_other_modes(crossing, changes):
 
 
 @unrecorded
+@pytest.mark.threads
 def test_more_connections_than_threads_and_associations_are_served_in_turn(crossing):
     x = crossing()
     with concurrent.futures.ThreadPoolExecutor(20) as pool:
@@ -222,12 +224,13 @@ def test_a_file_of_100_megabytes_passes_both_ways_in_50_of_memory(crossing, tmp_
     assert is_equal and len(peaks.result()) == 2
     sizes = [*peaks.result().values(), x.gateway.memory_kib(), x.mta.memory_kib()]
     print('KiB of both converters, x400gw, x400d:', sizes)
-    assert max(sizes) < 50e6 / 1024 or b'libasan' in subprocess.check_output(['ldd', X400GW])
+    assert max(sizes) < 50e6 / 1024 or sanitizers.active
 
 
 # ---- settings -----------------------------------------------------------------------------------
 
 @unrecorded
+@pytest.mark.threads
 def test_settings_follow_the_directory_and_outlast_the_mta(crossing):
     x = crossing()
     x.mta.ctl('set', gateway_dn(x.here), 'allow-from=example.org', 'x400-headers=all')
@@ -278,7 +281,7 @@ def test_mistakes_in_the_node_file_are_named(crossing):
 
 
 @unrecorded
-@pytest.mark.skipif(os.geteuid() != 0, reason='becoming another user needs root')
+@pytest.mark.needs('root')
 def test_the_gateway_user_may_only_view_though_it_is_in_the_group(world):
     place = Place('london')
     mta = world.mta(place, site(place))

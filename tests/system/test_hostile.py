@@ -8,6 +8,7 @@ import threading
 
 import pytest
 
+from harness import sanitizers
 from harness.apdu import ipm, message
 from harness.mta import HANGS, wait_for
 from harness.p1client import P1Client, P1Error
@@ -162,7 +163,7 @@ def test_flood_while_a_peer_works(london):
             attacker.join()
     assert calls(london)['refused']['unbound'] > 100
     assert len(london.wait_event(UNBOUND_LIMIT)) == 1
-    assert london.memory_kib() < 128 * MIB
+    assert london.memory_kib() < 128 * MIB or sanitizers.active
 
 
 def test_reconnect_storm(london, attack):
@@ -176,7 +177,7 @@ def test_reconnect_storm(london, attack):
                 s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
     assert serves_good(london)
     wait_for(lambda: calls(london)['unbound'] == 0, 'all are gone')
-    assert london.memory_kib() - before < 8 * MIB
+    assert london.memory_kib() - before < 8 * MIB or sanitizers.active
     assert len([event for event in london.events() if event['severity'] != 'debug']) < 60
 
 
@@ -321,7 +322,7 @@ def test_nonsense(london, attack, name):
     wait_for(lambda: all(map(is_closed, held)) or calls(london)['unbound'] == 0,
              'all were sent away')
     assert serves_good(london)
-    assert london.memory_kib() - before < 16 * MIB
+    assert london.memory_kib() - before < 16 * MIB or sanitizers.active
 
 
 def test_slow_octets(world, attack):
@@ -371,7 +372,7 @@ def test_mad_apdus(london, name):
                 client.transfer(MAD[name])
                 client.release()
     assert serves_good(london)
-    assert london.memory_kib() - before < 64 * MIB
+    assert london.memory_kib() - before < 64 * MIB or sanitizers.active
 
 
 @pytest.mark.parametrize('resume', [False, True])
@@ -394,7 +395,7 @@ def test_transfers_that_break_off(london, resume):
     memory, disk = london.memory_kib(), on_disk()
     break_off(100)
     assert serves_good(london)
-    assert london.memory_kib() - memory < 8 * MIB
+    assert london.memory_kib() - memory < 8 * MIB or sanitizers.active
     kept = 2 * 100 * 3 * 32 * 1024 if resume else 0  # the segments, and the same in the store's log
     assert on_disk() - disk < 8 * MIB * 1024 + kept
     assert {item['kind'] for item in london.queue()} <= {'report'}  # on what was delivered
@@ -434,7 +435,7 @@ def test_binding_again_and_again(london):
             client.bind('good', 'secret')
             client.release()
     assert serves_good(london)
-    assert london.memory_kib() - before < 8 * MIB
+    assert london.memory_kib() - before < 8 * MIB or sanitizers.active
 
 
 # ---- counters ---------------------------------------------------------------------------------------

@@ -90,8 +90,6 @@ class Tree:
 @pytest.fixture(scope='module', name='tree')
 def tree_fixture(tmp_path_factory):
     """The build under test as it is, installed as root's umask would have it at its strictest."""
-    if not shutil.which('meson'):
-        pytest.skip('meson is not installed')
     root = tmp_path_factory.mktemp('root')
     before = os.umask(0o077)
     try:
@@ -146,12 +144,9 @@ def test_unit_names_what_is_installed(tree):
         assert f'man{page[1]}/{page[0]}.{page[1]}' in MANUALS
 
 
+@pytest.mark.needs('systemd', 'root')
 def test_user_and_directories_are_made(tree, tmp_path):
     """systemd's tools find the files where they are."""
-    if os.geteuid() != 0:
-        pytest.skip('making users needs root')
-    if not shutil.which('systemd-sysusers') or not shutil.which('systemd-tmpfiles'):
-        pytest.skip('systemd is not installed')
     if tree.prefix not in (pathlib.Path('/usr'), pathlib.Path('/usr/local')):
         pytest.skip(f'systemd does not look below {tree.prefix}')
     root = shutil.copytree(tree.root, tmp_path / 'root')
@@ -162,9 +157,8 @@ def test_user_and_directories_are_made(tree, tmp_path):
 
 
 @pytest.mark.parametrize('page', MANUALS)
+@pytest.mark.needs('man')
 def test_manual_pages(tree, page):
-    if not shutil.which('man'):
-        pytest.skip('man is not installed')
     path = tree.path(f'share/man/{page}')
     shown = run('man', '-l', path, env={**os.environ, 'MANWIDTH': '80', 'MANPAGER': 'cat'})
     assert shown.returncode == 0 and path.stem in shown.stdout, shown.stderr
@@ -286,8 +280,6 @@ def test_debian_packages_are_of_this_version_and_build_with_these_libraries():
 
 def test_make_names_the_places():
     """meson would take another directory for the node file with each new prefix."""
-    if not shutil.which('make'):
-        pytest.skip('make is not installed')
     shown = run('make', '-n', 'install', 'PREFIX=/opt/x', cwd=ROOT)
     assert re.search(r'tools/setup .* --prefix=/opt/x --sysconfdir=/etc$', shown.stdout, re.M)
     built = re.search(r'^ninja -C build-release (.*)$', shown.stdout, re.M)[1].split()

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """tools/lint finds faults of each kind, and says so where it cannot look."""
 import pathlib
-import shutil
 import subprocess
 import tempfile
 
@@ -10,6 +9,8 @@ import pytest
 from harness.mta import BUILD, HANGS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+
+pytestmark = pytest.mark.needs('linters')
 
 
 def lint(*files):
@@ -26,8 +27,6 @@ def lint(*files):
     ('bad.py', 'def double(n: int) -> int:\n    return str(n)\n', 'mypy', 'Incompatible return value'),
 ])
 def test_fault_is_found(tmp_path, name, text, linter, wrong):
-    if not shutil.which(linter):
-        pytest.skip(f'{linter} is not installed')
     (tmp_path / name).write_text(text)
     status, said = lint(tmp_path / name)
     assert status == 1
@@ -37,8 +36,6 @@ def test_fault_is_found(tmp_path, name, text, linter, wrong):
 
 
 def test_fault_of_the_page_is_found():
-    if not (ROOT / 'web/node_modules/eslint').exists():
-        pytest.skip('the npm packages are not installed')
     with tempfile.TemporaryDirectory(dir=ROOT / 'web/test') as directory:
         file = pathlib.Path(directory, 'bad.ts')
         file.write_text('document.body.innerHTML  = location.hash\n')

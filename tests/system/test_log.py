@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The log when nobody takes it."""
 import json
-import os
-import subprocess
 
 import pytest
 
-from harness.mta import X400D, wait_for
+from harness.mta import wait_for
 from harness.site import Place, site
 
 MESSAGES = 30  # each makes more events than an unread socket holds (net.unix.max_dgram_qlen)
@@ -26,13 +24,7 @@ while [ ! -S /run/systemd/journal/socket ]; do sleep 0.02; done
 exec "$@"''', 'sh']
 
 
-def has_journal():
-    linked = subprocess.run(['ldd', X400D], capture_output=True, text=True, check=False).stdout
-    return 'libsystemd' in linked
-
-
-@pytest.mark.skipif(os.geteuid() != 0, reason='a mount namespace needs root')
-@pytest.mark.skipif(not has_journal(), reason='built without libsystemd')
+@pytest.mark.needs('namespaces', 'libsystemd')
 def test_a_journal_that_is_not_read_holds_up_nobody(world):
     place = Place('here')
     mta = world.mta(place, site(place))

@@ -34,7 +34,6 @@ while True:
 @pytest.fixture
 def name_server(tmp_path):
     """A host whose name server is silent until the file is there: (network, file)."""
-    netns.need()
     answers = tmp_path / 'answers'
     with netns.Network(host=HOST) as network:
         settings = pathlib.Path('/etc/netns', network.namespace('host'))
@@ -51,6 +50,7 @@ def name_server(tmp_path):
             shutil.rmtree(settings)
 
 
+@pytest.mark.needs('namespaces')
 def test_silent_name_server(world, name_server):
     network, answers = name_server
     place, paris = Place('london', address=HOST, port=102), Place('paris', address=HOST, port=1)

@@ -70,9 +70,11 @@ class Scene:
             assert wait_for(arrived, f'mail for {user}', pacemaker.PATIENCE, every=0.3) == sorted(sent)
 
 
+pytestmark = pytest.mark.needs('pacemaker', 'namespaces')
+
+
 @pytest.fixture(scope='module', name='scene')
 def scene_fixture(tmp_path_factory):
-    pacemaker.need()
     directory = tmp_path_factory.mktemp('cluster')
     disk = pacemaker.Disk(directory / 'disk')
     try:

@@ -7,6 +7,7 @@ import pwd
 import resource
 import signal
 import subprocess
+import tempfile
 
 import pytest
 
@@ -39,8 +40,6 @@ def less_protected(mta):
 @pytest.fixture
 def owned(world, tmp_path_factory):
     """An MTA on port 102 whose files belong to nobody, in a directory that he may enter."""
-    if os.geteuid() != 0:
-        pytest.skip('changing the user needs root')
     user = pwd.getpwnam(NOBODY)
     directory = tmp_path_factory.mktemp('owned')
     place = Place('london', port=102)
@@ -48,14 +47,15 @@ def owned(world, tmp_path_factory):
     mta = Mta(place, directory / 'london', site(place), prefix=['setpriv', '--groups', '0,1'])
     world.mtas.append(mta)
     # The root of pytest's directories is for its user only.
-    for parent in [directory, *directory.parents][:3]:
-        if parent != pathlib.Path('/tmp') and os.stat(parent).st_uid == 0:
+    for parent in [directory, *directory.parents]:
+        if pathlib.Path(tempfile.gettempdir()) in parent.parents:
             os.chmod(parent, 0o755)
     for path in (mta.directory, mta.seed, mta.config):
         os.chown(path, user.pw_uid, user.pw_gid)
     return node(mta, user=NOBODY, log=[{'to': str(mta.events_file), 'level': 'debug'}])
 
 
+@pytest.mark.needs('root')
 def test_user_and_rights(owned):
     """Port 102 is opened by a process that never was root when it opened it; it keeps the one right
     that a later change of the configuration needs, and uses it."""
@@ -76,6 +76,7 @@ def test_user_and_rights(owned):
     assert any(event['fields']['local'].endswith(':103') for event in owned.wait_event(20010, 2))
 
 
+@pytest.mark.needs('root')
 def test_files_are_private(owned):
     """Others cannot read the store nor the log, whatever the umask was."""
     before = os.umask(0)
@@ -93,6 +94,7 @@ def test_files_are_private(owned):
     assert os.stat(owned.socket).st_mode & 0o777 == 0o660
 
 
+@pytest.mark.needs('root')
 def test_log_is_opened_again(owned):
     """Its old file is put aside, as logrotate does it, by a daemon without rights."""
     owned.start()
@@ -108,6 +110,7 @@ def test_log_is_opened_again(owned):
     assert aside.read_text() == before
 
 
+@pytest.mark.needs('root')
 def test_nobody_looks_into_it(owned):
     """Its own user has no access to its memory: what /proc shows of it is root's."""
     def owner():
@@ -142,7 +145,7 @@ def test_no_core_unless_wanted(world):
     mta = world.single()
     mta.stop()
     if not crash(node(mta, **{'core-dumps': True})):
-        pytest.skip('this machine writes no cores')
+        pytest.skip('needs a machine that writes cores')
     assert not crash(node(mta, **{'core-dumps': False}))
 
 

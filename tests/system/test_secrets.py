@@ -10,7 +10,6 @@ import subprocess
 
 import pytest
 
-from harness.capture import need
 from harness.mta import WAIT, X400CTL, X400DUMP, X400LOAD
 from harness.p1client import MODES, P1Client, P1Error
 from harness.site import Place, fresh_address, site
@@ -150,9 +149,9 @@ def test_changed_passwords_leave_the_store(london):
     assert THEIRS.encode() not in octets
 
 
+@pytest.mark.needs('captures')
 def test_dump_hides_passwords(world, london):
     """Of a capture, unless asked for."""
-    need()
     [capture] = world.records
     for mode in MODES:
         assert bind(london, THEIRS, mode) == 'accepted'

@@ -17,15 +17,18 @@ def run(*args, timeout=500):
                           stdin=subprocess.DEVNULL, check=False)
 
 
+@pytest.mark.needs('minutes')
 def test_two_thousand_networks():
-    done = run('--runs', 2000, '--jobs', 2, timeout=1500)
+    """The first 350 run in the tests of meson."""
+    done = run('--from', 351, '--runs', 1650, '--jobs', 2, timeout=3600)
     print(done.stdout.splitlines()[-1])
     assert done.returncode == 0, done.stdout + done.stderr
     assert int(re.search(r'(\d+) resumed', done.stdout)[1]) > 300
 
 
+@pytest.mark.needs('minutes')
 def test_clusters():
-    done = run('--cluster', '--runs', 150, '--jobs', 2)
+    done = run('--cluster', '--runs', 150, '--jobs', 2, timeout=3600)
     assert done.returncode == 0, done.stdout + done.stderr
     takeovers, moves = map(int, re.search(r'(\d+) takeovers, (\d+) moves', done.stdout).groups())
     assert takeovers > 150 and moves > 1500

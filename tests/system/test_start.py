@@ -15,8 +15,8 @@ from harness.site import Place, site
 FAILED, CONFIG = 1, 78
 
 
-def start(config, *options):
-    done = subprocess.run([X400D, '-c', config, *options], capture_output=True, text=True,
+def start(config, *options, prefix=()):
+    done = subprocess.run([*prefix, X400D, '-c', config, *options], capture_output=True, text=True,
                           timeout=HANGS, stdin=subprocess.DEVNULL, check=False)
     return done.returncode, done.stderr
 
@@ -84,11 +84,11 @@ def test_store_that_is_a_file(world, tmp_path):
     assert f'{path}/lock: Not a directory' in said
 
 
-@pytest.mark.skipif(os.geteuid() == 0, reason='root may write anywhere')
 def test_store_that_is_not_ours(world, tmp_path):
     path = pathlib.Path(tmp_path / 'closed')
     path.mkdir(mode=0o500)
-    status, said = start(changed(world, store=str(path)))
+    unprivileged = ['setpriv', '--bounding-set=-dac_override'] if os.geteuid() == 0 else []
+    status, said = start(changed(world, store=str(path)), prefix=unprivileged)
     assert status == CONFIG
     assert f'{path}/lock: Permission denied' in said
 

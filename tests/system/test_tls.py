@@ -285,7 +285,7 @@ def test_start_without_a_usable_certificate(unstarted):
     wait_for(lambda: link.peer.received, 'the call is repeated at once')
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason='needs root')
+@pytest.mark.needs('root')
 def test_root_tests_the_files_as_the_user(unstarted):
     config = unstarted.mta.config
     config.write_text(json.dumps({**json.loads(config.read_text()), 'user': 'nobody'}))

@@ -3,7 +3,6 @@
 import os
 import pathlib
 import re
-import shutil
 import stat
 import subprocess
 
@@ -20,10 +19,10 @@ AT_START = {'capget', 'capset', 'chown', 'prctl', 'prlimit64', 'seccomp', 'socke
 MAY_STAY = {'capset', 'execve', 'execveat', 'fork', 'kill', 'pidfd_send_signal', 'rt_sigqueueinfo',
             'rt_tgsigqueueinfo', 'seccomp', 'tkill', 'vfork'}
 
+pytestmark = pytest.mark.needs('systemd', 'namespaces')
+
 
 def run(*command):
-    if not shutil.which(command[0]):
-        pytest.skip(f'{command[0]} is not installed')
     return subprocess.run(command, capture_output=True, text=True, timeout=HANGS, check=False)
 
 
@@ -85,8 +84,6 @@ def test_unit_lets_the_daemon_do_its_work(unit):
 
 def test_users_and_directories(tmp_path):
     """On an empty machine the user is made, and directories that only he can enter."""
-    if os.geteuid() != 0:
-        pytest.skip('making users needs root')
     (tmp_path / 'etc').mkdir()
     done = run('systemd-sysusers', f'--root={tmp_path}', ROOT / 'dist/x400d.sysusers')
     assert done.returncode == 0, done.stderr
@@ -108,8 +105,6 @@ NODE_FILE = '/etc/x400d/node.yaml'
 @pytest.fixture(scope='module', name='machine')
 def machine_fixture(tmp_path_factory):
     """What "make install" installs, on a machine of its own, configured by the README's commands."""
-    if not shutil.which('meson'):
-        pytest.skip('meson is not installed')
     directory = tmp_path_factory.mktemp('machine')
     run('meson', 'install', '-C', BUILD, '--no-rebuild', '--destdir', directory / 'tree')
     with systemd.Machine(directory / 'tree', directory / 'log') as made:
@@ -201,8 +196,6 @@ def test_journal_drops_nothing(service):
 
 def test_logs_are_rotated(service):
     """x400d goes on in a new file; what it said elsewhere is copied away."""
-    if not shutil.which('logrotate'):
-        pytest.skip('logrotate is not installed')
     service.run('sh', '-c', 'echo old >/var/log/x400d-mta.log')
     done = service.run('logrotate', '-f', '/etc/logrotate.d/x400d')
     assert (done.returncode, done.stderr) == (0, '')

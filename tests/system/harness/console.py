@@ -10,6 +10,7 @@ import re
 import ssl
 import subprocess
 
+from harness import sanitizers
 from harness.api import Answer
 from harness.mta import BUILD, HANGS, wait_for
 
@@ -40,14 +41,15 @@ class Console:
         self.state = mta.directory / name
         self.config, self.log = self.state.with_suffix('.yaml'), self.state.with_suffix('.log')
         self.settings = {'listen': ['127.0.0.1:0'], 'control': str(mta.socket), 'state': str(self.state),
-                         **hyphens(config)}
+                         **sanitizers.settings(), **hyphens(config)}
         self.config.write_text(json.dumps(self.settings, default=str))
         self.certificate = config.get('certificate', self.state / 'certificate.pem')
         self.process = self.url = self.port = None
 
     def start(self):
         with open(self.log, 'wb') as log:
-            self.process = subprocess.Popen([X400ADMIN, '-c', self.config], stdout=log, stderr=log)
+            self.process = subprocess.Popen([sanitizers.daemon(X400ADMIN), '-c', self.config],
+                                            stdout=log, stderr=log)
         found = wait_for(self.listens, 'x400-admin listens')
         self.url, self.port = found[1], int(found[2])
         return self

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Disks that fill up or break."""
-import os
 import pathlib
-import shutil
 import subprocess
 
 import pytest
@@ -21,8 +19,6 @@ class Disk:
     """A small file system in a mount namespace, which lasts until close()."""
 
     def __init__(self, directory, kind, size):
-        if os.geteuid() != 0 or not shutil.which('unshare') or not shutil.which('nsenter'):
-            pytest.skip('a file system of its own needs root, unshare and nsenter')
         directory.mkdir(parents=True)
         self.holder = subprocess.Popen(
             ['unshare', '-m', 'sh', '-c', f'{MOUNTS[kind]} && echo mounted && exec sleep infinity',
@@ -30,7 +26,8 @@ class Disk:
         if self.holder.stdout.readline() != b'mounted\n':
             self.close()
             pytest.skip(f'{kind} cannot be mounted here')
-        self.prefix = ['nsenter', '-t', str(self.holder.pid), '-m', '--']
+        # Entering a mount namespace would also leave a chroot, without --root.
+        self.prefix = ['nsenter', '-t', str(self.holder.pid), '--mount', '--root', '--wd', '--']
         self.directory = directory
         self.path = pathlib.Path(f'/proc/{self.holder.pid}/root{directory}')
 

@@ -3,6 +3,7 @@
 import json
 import subprocess
 
+from . import sanitizers
 from .mta import BUILD, Daemon, wait_for
 from .site import connector
 
@@ -38,6 +39,7 @@ class Gateway(Daemon):
             'p1-listen': f'{place.address}:{place.port}', 'mta': f'{mta.place.address}:{mta.place.port}',
             'mta-name': place.name, 'password': place.password,
             'remote-mta-name': mta.place.name, 'remote-password': mta.place.password,
+            **sanitizers.settings(),
             'log': [{'to': 'stderr', 'level': 'info'}, {'to': str(self.events_file), 'level': 'debug'}]}
         self.configure(node)
 

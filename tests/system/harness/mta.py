@@ -8,6 +8,8 @@ import signal
 import subprocess
 import time
 
+from . import sanitizers
+
 BUILD = pathlib.Path(os.environ.get('X400D_BUILD', 'build')).resolve()
 X400D = BUILD / 'src/prog/x400d/x400d'
 X400CTL = BUILD / 'src/prog/x400ctl/x400ctl'
@@ -27,7 +29,8 @@ def spared():
 
 def wait_for(condition, what, seconds=WAIT, every=0.02):
     """Polls until condition() is true, and gives what it returned. While others take the processors
-    away, the time passes as much slower as everything else."""
+    away, the time passes as much slower as everything else. A long wait polls more seldom, since
+    each look may start a process."""
     began = last = time.monotonic()
     while True:
         result = condition()
@@ -35,7 +38,7 @@ def wait_for(condition, what, seconds=WAIT, every=0.02):
             return result
         if seconds < 0:
             raise AssertionError(f'{what}: not within {time.monotonic() - began:.0f} s')
-        time.sleep(every)
+        time.sleep(max(every, min(0.25, (last - began) / 8)))
         now = time.monotonic()
         seconds -= (now - last) * spared()
         last = now
@@ -70,7 +73,7 @@ class Daemon:
 
     def spawn(self, program=X400D):
         with open(self.log, 'ab') as log:
-            self.process = subprocess.Popen([*self.prefix, program, '-c', self.config],
+            self.process = subprocess.Popen([*self.prefix, sanitizers.daemon(program), '-c', self.config],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def check_running(self):
@@ -144,7 +147,7 @@ class Mta(Daemon):
         self.write_site(site)
         self.config.write_text(json.dumps({
             'node-name': self.directory.name, 'store': str(self.store),
-            'socket': str(self.socket), 'seed': str(self.seed),
+            'socket': str(self.socket), 'seed': str(self.seed), **sanitizers.settings('off'),
             'log': [{'to': 'stderr', 'level': 'info'},
                     *([{'to': str(self.events_file), 'level': 'debug'}] if debug else [])]},
             indent=1) + '\n')

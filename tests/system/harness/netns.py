@@ -4,29 +4,13 @@ import contextlib
 import ctypes
 import itertools
 import os
-import shutil
 import socket
 import subprocess
-
-import pytest
 
 _count = itertools.count()
 _libc = ctypes.CDLL(None, use_errno=True)
 NOBODYS_HARDWARE = '02:00:00:00:00:01'
 ETH_P_ARP, ARP_REQUEST = 0x0806, bytes.fromhex('0001 0800 06 04 0001')
-
-
-def need():
-    """Skips the test, by name, where namespaces cannot be made."""
-    if os.geteuid() != 0 or not shutil.which('ip'):
-        pytest.skip('network namespaces need root and iproute2')
-    probe = f'x4-{os.getpid()}-probe'
-    made = subprocess.run(['ip', 'netns', 'add', probe], capture_output=True, check=False)
-    used = subprocess.run(['ip', '-n', probe, 'link', 'set', 'lo', 'up'], capture_output=True,
-                          check=False)
-    subprocess.run(['ip', 'netns', 'del', probe], capture_output=True, check=False)
-    if made.returncode != 0 or used.returncode != 0:
-        pytest.skip('this machine allows no network namespaces')
 
 
 def ip(*arguments):

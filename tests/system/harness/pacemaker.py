@@ -13,14 +13,11 @@ import xml.etree.ElementTree
 
 import pytest
 
-from . import netns
 from .mta import HANGS, wait_for
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[2]
 MANUAL = ROOT / 'cluster/ocf/ocf_x400d_x400d.7'
-NEEDED = {'corosync': 'corosync', 'pacemakerd': 'pacemaker', 'crm_mon': 'pacemaker-cli-utils',
-          'crm': 'crmsh', 'modprobe': 'kmod', 'mkfs.ext4': 'e2fsprogs', 'losetup': 'mount'}
 PATIENCE = 60  # seconds of a quiet machine for a cluster to settle; 2 to 15 are usual
 
 COROSYNC = """totem {{
@@ -45,19 +42,6 @@ system {{
     move_to_root_cgroup: no
 }}
 """
-
-
-def need():
-    """Skips the test, by name, where a cluster cannot run."""
-    netns.need()
-    missing = sorted({package for program, package in NEEDED.items() if not shutil.which(program)})
-    if missing:
-        pytest.skip(f'not installed: {", ".join(missing)}')
-    trial = 'mount -t tmpfs tmpfs /run && mkdir /run/a && ' \
-            'mount -t overlay overlay -o lowerdir=/run/a:/usr/sbin /usr/sbin'
-    if subprocess.run(['unshare', '-m', '-u', '-i', '-p', '-f', 'sh', '-c', trial],
-                      capture_output=True, check=False).returncode != 0:
-        pytest.skip('this machine allows no mounts in namespaces')
 
 
 class Disk:

@@ -23,13 +23,6 @@ ANN, BOB = f'ann@{MAPPED}', f'bob@{MAPPED}'
 CAROL, DAVE = 'carol@example.org', 'dave@example.org'
 
 
-def missing():
-    """Why there can be no Postfix here, or None."""
-    if not MASTER.exists():
-        return 'Postfix is not installed (tools/deps mail)'
-    return None if os.geteuid() == 0 else "Postfix's master process needs root"
-
-
 def run(*command):
     return subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
                           timeout=HANGS, check=True).stdout

@@ -1,16 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
 """Configurations for the tests: who is where, and the site file that says so."""
+import contextlib
 import dataclasses
 import itertools
 import os
 import socket
 
-# Loopback has 16 million addresses: each test run gets a network of its own, and in it each MTA an
+
+def _claim_network():
+    """A network is ours as long as we hold the abstract socket that is named after it."""
+    claim = socket.socket(socket.AF_UNIX)
+    for n in range(240):
+        network = f'127.{10 + (os.getpid() + n) % 240}'
+        with contextlib.suppress(OSError):
+            claim.bind(f'\0x400d tests in {network}')
+            return network, claim
+    raise AssertionError('all networks on loopback are taken by other tests')
+
+
+# Loopback has 16 million addresses: each test process gets a network of its own, and in it each MTA an
 # address, so that tests can run side by side and every MTA is known by its address, as in a real
 # network.
-_NETWORK = f'127.{10 + os.getpid() % 240}'
+_NETWORK, _claim = _claim_network()
 NETWORK = f'{_NETWORK}.0.0/16'
-NOBODY = f'{_NETWORK}.255.254'
 _hosts = itertools.count()
 
 

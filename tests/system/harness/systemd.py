@@ -3,7 +3,6 @@
 machine's is touched."""
 import os
 import pathlib
-import shutil
 import signal
 import subprocess
 
@@ -12,7 +11,6 @@ import pytest
 from .mta import HANGS, wait_for
 
 HERE = pathlib.Path(__file__).parent
-SYSTEMD = pathlib.Path('lib/systemd/systemd')
 
 
 def cgroups():
@@ -25,8 +23,6 @@ class Machine:
     """Runs while it is a context manager. tree is laid over the files below root."""
 
     def __init__(self, tree, log, root='/'):
-        if os.geteuid() != 0 or not (root / SYSTEMD).exists() or not shutil.which('unshare'):
-            pytest.skip('a systemd of its own needs root, systemd and util-linux')
         if not cgroups():
             pytest.skip('this machine has no control groups of version 2')
         self.tree, self.log, self.root = tree, log, root
@@ -78,8 +74,8 @@ class Machine:
 
     def run(self, *command, text_input=''):
         """A command on that machine."""
-        return subprocess.run(['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '-C', '--',
-                               'timeout', str(HANGS), *map(str, command)], input=text_input,
+        enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '-C', '--root', '--wd', '--']
+        return subprocess.run([*enter, 'timeout', str(HANGS), *map(str, command)], input=text_input,
                               capture_output=True, text=True, check=False)
 
     def write(self, path, text):

@@ -668,8 +668,10 @@ static void others_may_only_look(void **state)
     int status = 0;
     pid_t child;
 
-    if (getuid() != 0)
+    if (getuid() != 0) {
+        print_message("needs root\n");
         skip();
+    }
     snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(s->socket, '/') - s->socket), s->socket);
     assert_int_equal(chmod(folder, 0755) + chmod(s->socket, 0666), 0);
     child = fork();

@@ -148,8 +148,10 @@ static void viewers_leave_room_for_root(void **state)
     pid_t child;
     char c;
 
-    if (geteuid() != 0)
+    if (geteuid() != 0) {
+        print_message("needs root\n");
         skip();
+    }
     snprintf(folder, sizeof(folder), "%.*s", (int)(strrchr(s->socket, '/') - s->socket), s->socket);
     assert_int_equal(chmod(folder, 0755) | chmod(s->socket, 0666), 0);
     assert_int_equal(pipe(ready) | pipe(leave), 0);

@@ -696,8 +696,10 @@ static void others_are_told_that_they_may_not(void **state)
     struct scene *s = *state;
     char socket[64];
 
-    if (getuid() != 0)
+    if (getuid() != 0) {
+        print_message("needs root\n");
         skip();
+    }
     snprintf(socket, sizeof(socket), "%s", fake_server_socket(s->server));
     if (fork() == 0) {
         if (setgid(65534) != 0 || setuid(65534) != 0)

@@ -91,8 +91,10 @@ static void ipv6_and_ipv4_share_a_port(void **state)
         rc = listen_on_both(b);
         bench_free(b);
     }
-    if (rc == X4_EUNSUPP)
+    if (rc == X4_EUNSUPP) {
+        print_message("needs IPv6\n");
         skip();
+    }
     assert_int_equal(rc, X4_OK);
 }
 

@@ -7,12 +7,16 @@ dep_store_test = declare_dependency(link_with: store_fixture,
 # The path is for the test that opens the store of an earlier release.
 released_store = meson.project_source_root() / 'tests/upgrade/0.1.0/store.tar.xz'
 store_tests = {}
+threaded_tests = []
 foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
                 'store_prefetch', 'store_shared']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
     dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
-  test(name.replace('_', '-'), store_tests[name], suite: 'unit', timeout: 120)
+  has_threads = name in ['store_threads', 'store_writer', 'store_prefetch']
+  test(name.replace('_', '-'), store_tests[name], suite: has_threads ? ['unit', 'threads'] : 'unit',
+    timeout: 120)
+  threaded_tests += has_threads ? [store_tests[name]] : []
 endforeach
 
 # All in one, because making the server takes a second.
@@ -22,7 +26,7 @@ on_server += executable('test_store_bulk', 'test_store_bulk.c', dependencies: [d
 foreach name : ['content', 'queue', 'tables', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach
-test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'unit',
+test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'postgresql',
   timeout: 400)
 
 sim_disk = files('../../sim/disk.c', '../../sim/disk_medium.c', '../../sim/disk_process.c',

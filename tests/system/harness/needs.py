@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a test needs beyond the packages of the build and the rights of any user.
+
+A test says so with @pytest.mark.needs('postfix', ...), or by using a fixture that has the name of a need.
+"make test" runs the tests that need nothing, and "make test-all" also the others. Where a need is not met,
+the test is skipped with its description."""
+import collections
+import functools
+import os
+import pathlib
+import shutil
+import subprocess
+
+from differential.asn1ct import ITU
+
+from . import postfix, postgresql
+from .form import Form
+from .mta import X400D
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+
+Need = collections.namedtuple('Need', 'what is_met')
+
+
+def is_root():
+    return os.geteuid() == 0
+
+
+def installed(*programs):
+    return all(map(shutil.which, programs))
+
+
+def works(script):
+    return subprocess.run(['sh', '-ec', script], capture_output=True, check=False).returncode == 0
+
+
+def may_make_hosts():
+    probe = f'x4-{os.getpid()}-probe'
+    return works(f'ip netns add {probe}; trap "ip netns del {probe}" EXIT; ip -n {probe} link set lo up')
+
+
+def may_mount():
+    return works('unshare -m -u -i -p -f sh -ec "mount -t tmpfs tmpfs /run; mkdir /run/a; '
+                 'mount -t overlay overlay -o lowerdir=/run/a:/usr/sbin /usr/sbin"')
+
+
+NEEDS = {
+    'root': Need('root', is_root),
+    'namespaces': Need('root, and namespaces', lambda: is_root() and may_make_hosts() and may_mount()),
+    'postgresql': Need('root, and the PostgreSQL server', lambda: is_root() and postgresql.BIN),
+    'postfix': Need('root, and Postfix', lambda: is_root() and postfix.MASTER.exists()),
+    'pacemaker': Need('Pacemaker', lambda: installed('corosync', 'pacemakerd', 'crm_mon', 'crm', 'modprobe',
+                                                     'mkfs.ext4', 'losetup')),
+    'keepalived': Need('keepalived', lambda: installed('keepalived')),
+    'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
+    'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
+    'man': Need('man', lambda: installed('man')),
+    'tshark': Need('tshark', lambda: installed('tshark')),
+    'captures': Need('root, and tshark', lambda: is_root() and installed('tshark')),
+    'erlang': Need("Erlang's ASN.1 compiler", lambda: installed('escript', 'erlc')),
+    'oracle': Need("the ITU's ASN.1 modules", ITU.exists),
+    'linters': Need('the linters', lambda: installed('git', 'clang-format', 'shellcheck', 'flake8', 'mypy')
+                    and (ROOT / 'web/node_modules/eslint').exists()),
+    'minutes': Need('more time', lambda: True),
+    'full form': Need('a quiet machine for a long time: make test-cluster', lambda: Form.full),
+}
+
+
+def of(item):
+    """The names of what a test needs."""
+    names = [name for mark in item.iter_markers('needs') for name in mark.args]
+    names += [name for name in item.fixturenames if name in NEEDS]
+    return [*names, 'erlang'] if 'oracle' in names else names
+
+
+@functools.cache
+def is_met(name):
+    return bool(NEEDS[name].is_met())

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs lanes of stages side by side, and shows how far they are."""
+import collections
+import concurrent.futures
+import dataclasses
+import shutil
+import sys
+import threading
+import time
+from collections.abc import Sequence
+
+from .results import Result, Verdict
+from .stages import Build, Stage
+
+SECONDS_BETWEEN_LINES = 30  # of progress, where it cannot be rewritten in place
+FAILURES_SHOWN = 5  # of one stage
+LINES_SHOWN = 120  # of one failure
+
+
+def clock(seconds: float) -> str:
+    return f'{int(seconds) // 60:2}:{int(seconds) % 60:02}'
+
+
+def shortened(text: str) -> str:
+    lines = [line[:500] for line in text.strip().splitlines()]
+    if len(lines) > LINES_SHOWN:
+        lines[LINES_SHOWN // 2:-LINES_SHOWN // 2] = ['[...]']
+    return '\n'.join(f'    {line}' for line in lines)
+
+
+class Run:
+    def __init__(self, lanes: Sequence[Sequence[Stage]]) -> None:
+        self.lanes = lanes
+        self.began = time.monotonic()
+        self.running: list[Stage] = []
+        self.good: dict[Stage, concurrent.futures.Future[bool]] = {
+            stage: concurrent.futures.Future() for lane in lanes for stage in lane}
+        self.results: list[Result] = []
+        self.interrupted = False
+        self.screen = threading.Lock()
+        self.in_place = sys.stdout.isatty()
+
+    def say(self, text: str, end: str = '\n') -> None:
+        with self.screen:
+            print('\r\033[K' * self.in_place + text, end=end, flush=True)
+
+    def show_progress(self) -> None:
+        shares = [(stage.name, stage.percent()) for stage in self.running[:]]
+        line = f'{clock(time.monotonic() - self.began)}  ... ' + '; '.join(
+            name if percent is None else f'{name} {percent} %' for name, percent in shares)
+        if self.in_place:
+            self.say(line[:shutil.get_terminal_size().columns - 1], end='')
+        else:
+            self.say(line)
+
+    def show_end(self, stage: Stage, results: list[Result], seconds: float) -> None:
+        counts = collections.Counter(result.verdict for result in results)
+        words = [f'{counts[verdict]} {verdict.name.lower()}'
+                 for verdict in (Verdict.PASSED, Verdict.FAILED) if counts[verdict]]
+        outcome = ', '.join(words) or ('done' if isinstance(stage, Build) else 'nothing ran')
+        lines = [f'{clock(time.monotonic() - self.began)}  {stage.name}: {outcome} '
+                 f'in {clock(seconds).strip()} (CPU {clock(stage.processor_seconds).strip()})']
+        failed = [result for result in results if result.verdict == Verdict.FAILED]
+        for result in failed[:FAILURES_SHOWN]:
+            lines += ['', f'FAILED {result.test}', shortened(result.detail)]
+        self.say('\n'.join(lines + ([f'All that it printed is in {stage.log}.', ''] if failed else [])))
+
+    def run_stage(self, stage: Stage) -> bool:
+        if not all(self.good[needed].result() for needed in stage.needed) or self.interrupted:
+            return False  # the build has failed, and said so
+        began = time.monotonic()
+        stage.log.unlink(missing_ok=True)
+        self.running.append(stage)
+        results = [dataclasses.replace(result, stage=stage.name) for result in stage.run()]
+        self.running.remove(stage)
+        self.results += results
+        if not self.interrupted:
+            self.show_end(stage, results, time.monotonic() - began)
+        return all(result.verdict != Verdict.FAILED for result in results)
+
+    def run_lane(self, lane: Sequence[Stage]) -> None:
+        try:
+            for stage in lane:
+                self.good[stage].set_result(self.run_stage(stage))
+        finally:  # no other lane may wait for ever
+            for stage in lane:
+                if not self.good[stage].done():
+                    self.good[stage].set_result(False)
+
+    def run(self) -> list[Result]:
+        with concurrent.futures.ThreadPoolExecutor(len(self.lanes)) as pool:
+            lanes = [pool.submit(self.run_lane, lane) for lane in self.lanes]
+            try:
+                while concurrent.futures.wait(lanes, 1 if self.in_place else SECONDS_BETWEEN_LINES).not_done:
+                    self.show_progress()
+            except KeyboardInterrupt:  # the terminal has told the commands, too
+                self.interrupted = True
+                raise
+        for lane in lanes:
+            lane.result()
+        return self.results
