@@ -319,6 +319,14 @@ static int edit_content_type(struct ipm_edit *e, const struct ber_tlv *tlv, stru
     return error ? error : out->error;
 }
 
+/* The set of extended types is empty here, and 1984 has no such member. */
+static int edit_information_types(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    static const struct rule rules[] = {{BER_CONTEXT(4), drop}, END_OF_RULES};
+
+    return edit_within(e, tlv, rules, out);
+}
+
 /* Names that have to be there, and a content type by number: without them no envelope is shown. */
 static bool is_expressible(struct ipm_edit *e, const struct ipm_delivery_fields *f)
 {
@@ -326,8 +334,8 @@ static bool is_expressible(struct ipm_edit *e, const struct ipm_delivery_fields 
 
     return f->content_type.which == 1 && !or_name_to_1984(&originator, e->arena) &&
            !or_name_to_1984(&recipient, e->arena) &&
-           !(f->original_eits && f->original_eits->extended.items) &&
-           !(f->converted_eits && f->converted_eits->extended.items);
+           !(f->original_eits && f->original_eits->extended.count) &&
+           !(f->converted_eits && f->converted_eits->extended.count);
 }
 
 static int edit_delivery_envelope(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
@@ -338,6 +346,8 @@ static int edit_delivery_envelope(struct ipm_edit *e, const struct ber_tlv *tlv,
         {BER_CONTEXT(3), edit_names},    /* other recipients */
         {BER_CONTEXT(4), edit_name},     /* this recipient, originally intended */
         {BER_CONTEXT(5), edit_name},
+        {BER_CONTEXT(1), edit_information_types}, /* original, converted */
+        {BER_CONTEXT(6), edit_information_types},
         {BER_CONTEXT(8), drop}, /* content identifier, extensions */
         {BER_CONTEXT(9), drop},
         END_OF_RULES,

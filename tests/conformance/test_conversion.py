@@ -304,6 +304,19 @@ def test_downgrading_breaks_no_signature(bed):
     assert (got.content, got.envelope.child(0x46).number()) == (plain, apdu.P2)
 
 
+def test_forwarded_envelope_loses_only_its_empty_set_of_extended_types(bed):
+    def with_envelope(content_type, *extended_types):
+        ann = apdu.orname(bed.user('ann'))
+        types = bits('001', 0x80) + b''.join(extended_types)
+        envelope = tlv(0xa1, content_type, ann, tlv(0xa1, types), b'\xa4' + ann[1:], tlv(0xa6, types),
+                       tlv(0x87, b'260101120000Z'))
+        return ipm(tlv(0xa9, tlv(0x31, envelope), b'\x30' + ipm(ia5(b'e'))[1:]))
+
+    bed.start({bed.connector(2): {'downgrade-content': 'always'}})
+    got = relay(bed, with_envelope(integer(apdu.P2, 0x80), tlv(0xa4)))
+    assert got.content == with_envelope(integer(apdu.P2, 0x46))
+
+
 def test_1984_p1_has_no_signature_to_break(bed):
     bed.start(mode='1984')
     one, two, _ = bed.testers
