@@ -10,6 +10,7 @@ PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400gw x400load,$(ca
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
+SIMULATOR = X400_STRICT_BER=1 build/tests/sim/x400sim
 # Files for "make lint"; none: all. With LINTED=yes "make test-all" also reads what has changed.
 FILES ?=
 LINTED ?=
@@ -115,11 +116,11 @@ bench:
 	tests/bench/run relay build-release --json build-release/bench.json --svg build-release/bench.svg
 
 sim: build
-	build/tests/sim/x400sim --runs 2000 --jobs 2 --from $(SIM_FROM)
-	build/tests/sim/x400sim --cluster --runs 2000 --jobs 2 --from $(SIM_FROM)
+	$(SIMULATOR) --runs 2000 --jobs 2 --from $(SIM_FROM)
+	$(SIMULATOR) --cluster --runs 2000 --jobs 2 --from $(SIM_FROM)
 
 sim-long: build
-	build/tests/sim/x400sim --runs 0 --jobs 2 --from $(SIM_FROM)
+	$(SIMULATOR) --runs 0 --jobs 2 --from $(SIM_FROM)
 
 install:
 	tools/deps build

@@ -6,7 +6,6 @@ import os
 import pathlib
 import subprocess
 import sys
-import warnings
 
 import pytest
 
@@ -160,14 +159,8 @@ class World:
     def check(self, record):
         """tshark has nothing to say against it. It follows transfers in normal mode only: what the
         X.410 modes carried is carried once more in normal mode, and dissected there."""
-        apdus = list(record.apdus(record.lost)) if record.whole else []
-        both = [record, self.carry_again(apdus)] if apdus else [record]
-        is_whole = all(one.whole for one in both)
-        faults = record.faults(*both[1:]) if is_whole else []
-        if not is_whole or (faults and any(one.has_gaps() for one in both)):
-            warnings.warn(f'{record.path}: packets are missing, what tshark says does not count')
-        else:
-            assert faults == []
+        apdus = list(record.apdus(record.lost))
+        assert record.faults(self.carry_again(apdus) if apdus else None) == [], record.path
 
     def carry_again(self, apdus):
         """A capture of these APDUs in normal mode."""

@@ -60,7 +60,7 @@ def test_whole_and_beyond_the_mailbox(bed, tmp_path):
     for text, wanted in {'direction:sent': [sent], 'mailbox=bob': [for_bob], 'kind:report': [report],
                          'invoice': [sent], 'to:nobody': [sent], 'from:tess -to:bob': [for_ann],
                          'size>100K ipm=ipm-1': [for_bob, for_ann], f'id:"{sent["mts-id"]}"': [report, sent],
-                         f'user={sent["user"]}': [sent], 'since:-1h': entries, 'until:-1h': [],
+                         f'user="{sent["user"]}"': [sent], 'since:-1h': entries, 'until:-1h': [],
                          'priority:urgent': []}.items():
         assert found(bed, text) == wanted, text
     assert 'Invoice' in bed.iut.run('archive', 'list')[1]

@@ -275,4 +275,4 @@ def test_sender_goes_on(bed, mode):
     for record in bed.world.records:
         shown = subprocess.run([X400DUMP, record.stop().path], capture_output=True, text=True,
                                check=False).stdout
-        assert not record.whole or (shown.count('APDUs: 1 messages'), shown.count('problem')) == (2, 0), shown
+        assert (shown.count('APDUs: 1 messages'), shown.count('problem')) == (2, 0), shown

@@ -6,7 +6,7 @@ import threading
 
 import pytest
 
-from harness.mta import CtlError, X400CTL
+from harness.mta import OUR_USER, CtlError, X400CTL
 from harness.site import Place, site
 
 BACKUP_READ = 20100
@@ -49,7 +49,7 @@ def test_backup_while_it_works(world, tmp_path):
         over.set()
         worker.join()
     assert archives[0].stat().st_mode & 0o777 == 0o600
-    assert mta.wait_event(BACKUP_READ, 5)[0]['fields']['user'] == 'root'
+    assert mta.wait_event(BACKUP_READ, 5)[0]['fields']['user'] == OUR_USER
     mta.kill()
     for n, archive in enumerate(archives[::4]):
         again = restore(world, london, own, archive, f'again{n}')

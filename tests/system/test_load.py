@@ -199,6 +199,7 @@ def resident_mib(mta):
     return int(status.split('VmRSS:')[1].split()[0]) / 1024
 
 
+@pytest.mark.unrecorded('240 MiB of what other tests show')
 def test_idle_associations_give_back_what_large_messages_needed(world):
     source, relay, sink = Place('source'), Place('relay', country='FR'), Place('sink')
     changes = {'max-associations': 60, 'threshold': 1, 'remote-mta-name': source.name}

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from harness.mta import WAIT, X400CTL, X400DUMP, X400LOAD
+from harness.mta import OUR_USER, WAIT, X400CTL, X400DUMP, X400LOAD
 from harness.p1client import MODES, P1Client, P1Error
 from harness.site import Place, fresh_address, site
 
@@ -119,7 +119,7 @@ def test_export_of_passwords_is_explicit_and_told(london):
     _, text, _ = london.run('export', '--secrets')
     for password in (OWN, THEIRS, LOCAL):
         assert password in text
-    assert london.wait_event(20065)[0]['fields']['user'] == 'root' or os.geteuid() != 0
+    assert london.wait_event(20065)[0]['fields']['user'] == OUR_USER
 
 
 def test_exported_asterisks_change_nothing(london):

@@ -290,6 +290,7 @@ def test_edited_site_file_is_not_ignored_in_silence(world):
     assert status == 0 and 'colour: no such attribute' in said
 
 
+@pytest.mark.needs('root')  # nobody else may look into the process
 def test_closed_standard_descriptors(world):
     """Nothing that is opened later takes their place, and what is said there."""
     london = world.mta(place := Place('london'), site(place))

@@ -13,7 +13,7 @@ import pytest
 
 from harness import apdu
 from harness.ber import bits, integer, tlv
-from harness.mta import HANGS, X400CTL, CtlError, wait_for
+from harness.mta import HANGS, OUR_USER, X400CTL, CtlError, wait_for
 from harness.p1client import P1Client
 from harness.site import Place, site
 
@@ -126,7 +126,7 @@ def test_who_sent_what_and_what_became_of_it(pair):
     assert outcomes[sent] == {'S=bob': 'sent', 'S=nobody': 'not-delivered'}
     assert outcomes[kept[0]] == {'S=bob': 'deleted'}
     assert outcomes[kept[1]] == {'S=bob': 'returned'}
-    assert len(found) == 4 and {m['user'] for m in found} == {'root'}
+    assert len(found) == 4 and {m['user'] for m in found} == {OUR_USER}
     code, out, _ = london.run('track', '--to', 'S=Nobody')
     assert code == 0 and 'unable-to-transfer/unrecognised-OR-name' in out
     assert london.run('track', '--until', 'yesterday')[0] == REFUSED

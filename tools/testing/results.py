@@ -62,11 +62,12 @@ class Results:
                  for test, verdict, *more in json.loads(path.read_text()))
 
     def fail_what_has_not_run(self, allowed: list[AllowedSkip]) -> None:
-        """When all should have run, only the skips that the list names remain skips."""
-        for result in self.having(Verdict.LEFT):
-            self.add([Result(result.test, Verdict.FAILED, stage='left to a later stage, and none ran it')])
-        for result in self.having(Verdict.SKIPPED):
-            if not any(row.covers(result) for row in allowed):
+        """When all should have run, only the skips that the list names remain skips. What the quick part
+        has left, and no later stage has run, counts as skipped."""
+        for result in self.having(Verdict.LEFT) + self.having(Verdict.SKIPPED):
+            if any(row.covers(result) for row in allowed):
+                self.add([dataclasses.replace(result, verdict=Verdict.SKIPPED)])
+            else:
                 self.add([Result(result.test, Verdict.FAILED, stage=f'skipped: {result.detail}')])
 
     def counted_by_reason(self, verdict: Verdict) -> list[str]:

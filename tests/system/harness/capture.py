@@ -9,9 +9,9 @@ from . import ber, pcap
 from .mta import HANGS
 
 Expert = collections.namedtuple('Expert', 'message severity group')
-WARNING = 0x00600000  # a severity; errors are above it
+WARNING, ERROR = 0x00600000, 0x00800000  # severities
 SEQUENCE = 0x02000000  # a group
-UNIDENTIFIED = 'P1 Unknown Content (unknown built-in content-type)'  # said of type 0, which is legal
+UNIDENTIFIED = 'P1 Unknown Content (unknown built-in content-type)'  # as for type 0, which is legal
 CONNECT = b'\x0d'
 X410_MODE = bytes.fromhex('a0 03 80 01 00')  # the Mode-selector of X.226
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
@@ -63,10 +63,6 @@ class Recording:
                  if int(frame) <= last_followed or str(DATA) not in spdus.split('|')]
         return [(frame, messages) for frame, messages in found if messages]
 
-    def has_gaps(self):
-        """Were packets lost that the other side has received?"""
-        return bool(self.fields('tcp.analysis.lost_segment or tcp.analysis.ack_lost_segment', 'tcp.seq'))
-
     def apdus(self, only=None):
         """The APDUs that were transferred whole, in all connections or in some."""
         for connection in self.connections if only is None else only:
@@ -84,10 +80,11 @@ def dissect(path, connections, display_filter, names, between_values=','):
 
 
 def complaints(*columns):
-    """Of what tshark says of one frame. Resets, full windows and retransmissions are TCP's business."""
+    """Of what tshark says of one frame. Its warnings of the group "sequence" are TCP's: resets, full
+    windows, retransmissions."""
     experts = [Expert(*values) for values in zip(*(column.split('|') for column in columns), strict=True)]
     return [expert.message for expert in experts
-            if int(expert.severity) >= WARNING and int(expert.group) != SEQUENCE
+            if int(expert.severity) >= (ERROR if int(expert.group) == SEQUENCE else WARNING)
             and 'TCP' not in expert.message and expert.message != UNIDENTIFIED]
 
 
@@ -103,13 +100,12 @@ class Capture(Recording):
 
     def __init__(self, path, net, interface='lo'):
         super().__init__(path)
-        self.whole = False
         self.tap = pcap.Tap(net, interface)
 
     def stop(self):
-        """Writes all that was sent so far to the file; once. whole tells then whether the kernel kept all."""
-        if self.tap:
-            self.whole, self.tap = self.tap.close(self.path), None
+        """Writes all that was sent so far to the file; once."""
+        tap, self.tap = self.tap, None
+        assert not tap or tap.close(self.path), 'the test has more traffic than can be recorded'
         return self
 
 

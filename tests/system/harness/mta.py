@@ -16,6 +16,8 @@ X400CTL = BUILD / 'src/prog/x400ctl/x400ctl'
 X400LOAD = BUILD / 'src/prog/x400load/x400load'
 X400DUMP = BUILD / 'src/prog/x400dump/x400dump'
 
+OUR_USER = f'uid {os.geteuid()}' if os.geteuid() else 'root'  # as x400d names who calls its API
+
 WAIT = 30  # seconds of a quiet machine that anything may take before a test fails
 HANGS = 600  # seconds after which a command or a peer that does not end or answer is given up
 
