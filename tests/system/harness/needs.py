@@ -50,7 +50,7 @@ NEEDS = {
     'postgresql': Need('root, and the PostgreSQL server', lambda: is_root() and postgresql.BIN),
     'postfix': Need('root, and Postfix', lambda: is_root() and postfix.MASTER.exists()),
     'pacemaker': Need('Pacemaker', lambda: installed('corosync', 'pacemakerd', 'crm_mon', 'crm', 'modprobe',
-                                                     'mkfs.ext4', 'losetup')),
+                                                     'mkfs.ext4', 'losetup', 'fuser')),
     'keepalived': Need('keepalived', lambda: installed('keepalived')),
     'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),

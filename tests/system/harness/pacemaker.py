@@ -102,8 +102,8 @@ class Node:
 
     def run(self, *command, check=True):
         """A command in the node, its output."""
-        done = subprocess.run(['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '--',
-                               'timeout', '20', *map(str, command)], capture_output=True, text=True,
+        enter = ['nsenter', '-t', str(self.first), '-m', '-u', '-i', '-n', '-p', '--root', '--wd', '--']
+        done = subprocess.run([*enter, 'timeout', '20', *map(str, command)], capture_output=True, text=True,
                               check=False)
         assert done.returncode == 0 or not check, f'{command}: {done.stdout}{done.stderr}'
         return done.stdout
