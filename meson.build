@@ -13,9 +13,9 @@ add_project_arguments(cc.get_supported_arguments(
     '-Wno-missing-field-initializers', '-fstack-protector-strong', '-fno-strict-aliasing'),
   '-D_GNU_SOURCE', language: 'c')
 
-# A sanitizer's report needs line numbers only.
+# A sanitizer's report needs line numbers only, and its first finding ends the program.
 if get_option('b_sanitize') != 'none'
-  add_project_arguments('-g1', language: 'c')
+  add_project_arguments('-g1', '-fno-sanitize-recover=all', language: 'c')
 endif
 # The ThreadSanitizer of gcc 12 does not know this call, and would take what it guards for unguarded.
 if get_option('b_sanitize') == 'thread'

@@ -8,6 +8,10 @@ add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
   'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1:suppressions='
                   + meson.current_source_dir() / 'tsan-suppressions'})
 
+# Some 200 test programs run for moments each, so their time goes into compiling and linking them.
+quick_linker = cc.get_supported_link_arguments('-fuse-ld=gold')
+dep_cmocka = declare_dependency(dependencies: dep_cmocka, compile_args: '-O0', link_args: quick_linker)
+
 subdir('memory_store')
 subdir('sim')
 subdir('unit')

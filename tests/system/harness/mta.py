@@ -167,7 +167,7 @@ class Mta(Daemon):
     def answers(self):
         self.check_running()
         try:
-            return self.ctl('status')
+            return self.socket.exists() and self.ctl('status')
         except CtlError:
             return None
 
