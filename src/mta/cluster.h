@@ -26,6 +26,7 @@ struct mta_audit {
 
 /* Times are monotonic. */
 struct mta_cluster {
+    int flags_seen; /* of our own row at the last look: the state that the other nodes know */
     struct store_listener listener;
     struct io_timer *tick;
     int64_t epoch;

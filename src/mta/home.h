@@ -21,7 +21,8 @@ const char *mta_node_state_name(enum mta_node_state state);
 
 /* Begins or ends draining. Listeners stay open, and transfers may finish within stop-timeout. */
 void mta_node_drain(struct mta *mta, bool drain);
-/* Has it given away all queues that another node can take? */
+/* Has it given away all queues that another node can take, and do the others know that it drains?
+ * Until then they may give it more, and would take its end for a failure. */
 bool mta_node_has_given_all(const struct mta *mta);
 
 /* Is this node the home of the queue? Otherwise the queue has no items in memory. */

@@ -143,6 +143,8 @@ bool mta_node_has_given_all(const struct mta *mta)
     const struct mta_cluster *c = mta->cluster;
     bool has_heir = false;
 
+    if (c && c->flags_seen != (int)mta->state + 1)
+        return false;
     for (size_t i = 0; c && i < c->member_count; i++)
         has_heir |= c->members[i].takes_queues && c->members[i].epoch != c->epoch;
     for (const struct mta_queue *q = NULL; has_heir && (q = mta_next_queue(mta, q)) != NULL;) {

@@ -138,8 +138,10 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
         m.still_since = now + RECONNECT_MS;
     m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&
                      now - m.still_since < STORE_LEASE_MS;
-    if (m.epoch == mta->cluster->epoch)
+    if (m.epoch == mta->cluster->epoch) {
         m.takes_queues = node->state.flags && mta->state == MTA_NODE_READY;
+        mta->cluster->flags_seen = node->state.flags;
+    }
     return m;
 }
 

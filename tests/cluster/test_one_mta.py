@@ -164,3 +164,14 @@ def test_nodes_that_start_at_once_agree_on_one_seed(cold):
         lab.move(address, node)
         wait_for(lambda: lab.knock(node) == 'accepted', f'{node.name} knows the caller', every=0.2)
     assert len(lab.events(SEEDED)) == 1
+
+
+def test_a_node_that_stops_right_after_its_start_has_not_failed(cold):
+    """It has no queue to give away, so nothing else keeps it until the others know that it drains."""
+    stays, leaves = cold.nodes[:2]
+    stays.start()
+    for _ in range(3):
+        leaves.start().stop()
+        states = wait_for(lambda: {node['state'] for node in stays.ask('node', 'list')} & {'stopped', 'gone'},
+                          'the node has left')
+        assert states == {'stopped'}
