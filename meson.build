@@ -10,7 +10,8 @@ add_project_arguments(cc.get_supported_arguments(
     '-Wconversion', '-Wshadow', '-Wformat=2', '-Wstrict-prototypes', '-Wmissing-prototypes',
     '-Wold-style-definition', '-Wpointer-arith', '-Wcast-qual', '-Wcast-align', '-Wvla', '-Wundef',
     '-Wwrite-strings', '-Wimplicit-fallthrough', '-Wnull-dereference', '-Wlogical-op',
-    '-Wno-missing-field-initializers', '-fstack-protector-strong', '-fno-strict-aliasing'),
+    '-Wno-missing-field-initializers', '-fstack-protector-strong', '-fno-strict-aliasing',
+    '-fno-semantic-interposition'),
   '-D_GNU_SOURCE', language: 'c')
 
 # A sanitizer's report needs line numbers only, and its first finding ends the program.

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -119,6 +120,7 @@ static void forget_one(struct mta *mta, const struct store_look *look)
 
 static struct mta_member watch(const struct mta *mta, const struct store_node *node, bool unbroken)
 {
+    assert(mta->cluster);
     const struct mta_member *before = mta_member(mta, node->epoch);
     const int64_t now = mta->cluster->answered_at;
     struct mta_member m = {.epoch = node->epoch,
