@@ -48,9 +48,9 @@ struct io_conn {
     void *ctx;
     bool open; /* its owner has it */
     bool paused;
-    bool crowded; /* its owner waits for on_writable */
-    bool dead;    /* so is its owner: what he does is not to be seen */
-    uint8_t *inbox;
+    bool crowded;           /* its owner waits for on_writable */
+    bool dead;              /* so is its owner: what he does is not to be seen */
+    uint8_t *inbox, *block; /* what has yet to arrive, within a block of room octets */
     size_t len, room;
     struct list flights;    /* octets that are still far away */
     int64_t ready_at;       /* not before that the next octets arrive */

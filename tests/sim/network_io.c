@@ -93,8 +93,8 @@ bool net_is_severed(const struct sim_net *net, const struct host *a, const struc
 
 void net_drop_inbox(struct io_conn *c)
 {
-    free(c->inbox);
-    c->inbox = NULL;
+    free(c->block);
+    c->inbox = c->block = NULL;
     c->len = c->room = 0;
     net_drop_flights(c);
 }
@@ -186,16 +186,25 @@ size_t net_waiting(const struct io_conn *to)
     return to->len > SIM_SOCKET ? to->len - SIM_SOCKET : 0;
 }
 
+static void make_room(struct io_conn *c, size_t more)
+{
+    if (c->len)
+        memmove(c->block, c->inbox, c->len);
+    if (!c->block || (c->len + more) * 2 > c->room) {
+        c->room = (c->len + more) * 2 + 1;
+        c->block = realloc(c->block, c->room);
+        if (!c->block)
+            abort();
+    }
+    c->inbox = c->block;
+}
+
 void net_append(struct io_conn *to, struct slice octets)
 {
     if (!to->len)
         to->ready_at = net_arrival(to->connection, false);
-    if (to->len + octets.len > to->room) {
-        to->room = (to->len + octets.len) * 2;
-        to->inbox = realloc(to->inbox, to->room);
-        if (!to->inbox)
-            abort();
-    }
+    if (!to->block || (size_t)(to->inbox - to->block) + to->len + octets.len > to->room)
+        make_room(to, octets.len);
     memcpy(to->inbox + to->len, octets.p, octets.len);
     to->len += octets.len;
 }

@@ -76,7 +76,7 @@ static void arrive(struct sim_net *net, struct io_conn *c)
         net_break_connection(c->connection);
     }
     memcpy(octets, c->inbox, n);
-    memmove(c->inbox, c->inbox + n, c->len - n);
+    c->inbox += n;
     c->len -= n;
     c->ready_at = net_arrival(c->connection, true);
     net->octets += n;
