@@ -3,6 +3,8 @@
 import pytest
 
 from differential.asn1ct import text
+from harness import apdu
+from harness.ber import tlv
 from harness.p1client import MODES, NORMAL, X1984
 
 pytestmark = pytest.mark.needs('captures')
@@ -40,6 +42,23 @@ def test_nothing_is_malformed(traffic):
     assert bool(record.lost) == (mode != NORMAL), 'where tshark loses the thread'
 
 
+@pytest.mark.parametrize('member, complaint', [
+    (tlv(0x65, tlv(0x80, b'\x05\x20'), tlv(0xa4)), 'too few items'),
+    (tlv(0x5d, b'x'), 'Unknown field')], ids=['out of bounds', 'malformed'])
+def test_a_fault_is_found_between_good_recordings(world, member, complaint):
+    """The dissectors outlive a recording, and must not carry a verdict over to the next."""
+    ann = '/S=ann/PRMD=london/ADMD=gold/C=GB/'
+
+    def carried(*more):
+        content = apdu.ipm(ann, [ann], 'subject', b'text')
+        return world.carry_again([apdu.message(ann, [ann], '1', content, more=more)])
+
+    found = [carried(*more).faults() for more in ([], [member], [])]
+    world.records.clear()
+    assert found[0] == found[2] == []
+    assert complaint in str(found[1])
+
+
 def test_binds_name_both_sides(traffic):
     _, record, _ = traffic
     for field in ('p1.authenticated.initiator-name', 'p1.authenticated.responder-name'):
@@ -62,7 +81,7 @@ def surname(name):
 def test_the_modules_of_the_recommendation_decode_every_apdu(traffic, oracle):
     """An envelope for a 1984 system is one for the modules of 1999 as well: it has no extensions."""
     mode, record, sent = traffic
-    values = [oracle.decode('MTS-APDU', apdu) for apdu in record.apdus()]
+    values = [oracle.decode('MTS-APDU', octets) for octets in record.apdus()]
     assert sorted(kind for value in values for kind in value) == ['message', 'probe', 'report',
                                                                   'report']
     [message] = [value['message'] for value in values if 'message' in value]

@@ -5,13 +5,16 @@ import functools
 import pathlib
 import subprocess
 
-from . import ber, pcap
+from . import ber, pcap, sharkd
 from .mta import HANGS
 
 Expert = collections.namedtuple('Expert', 'message severity group')
 WARNING, ERROR = 0x00600000, 0x00800000  # severities
 SEQUENCE = 0x02000000  # a group
 UNIDENTIFIED = 'P1 Unknown Content (unknown built-in content-type)'  # as for type 0, which is legal
+# All frames of which complaints() may keep something: not those with which TCP only ends a connection.
+SUSPECT = (f'_ws.malformed or _ws.expert.severity >= {ERROR} or '
+           f'(_ws.expert.severity >= {WARNING} and (tcp.len > 0 or _ws.expert.group !== {SEQUENCE}))')
 CONNECT = b'\x0d'
 X410_MODE = bytes.fromhex('a0 03 80 01 00')  # the Mode-selector of X.226
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
@@ -56,6 +59,8 @@ class Recording:
             return []
         path = self.path.with_suffix('.shown')
         pcap.write(path, self.contents[0], shown)
+        if not sharkd.shared().frames(path, SUSPECT):
+            return []
         last_followed = sum(len(one.packets) for one in followed)
         rows = dissect(path, shown, f'_ws.malformed or _ws.expert.severity >= {WARNING}',
                        ['frame.number', 'ses.type', *(f'_ws.expert.{name}' for name in Expert._fields)], '|')

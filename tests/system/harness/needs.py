@@ -56,7 +56,7 @@ NEEDS = {
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
     'man': Need('man', lambda: installed('man')),
     'tshark': Need('tshark', lambda: installed('tshark')),
-    'captures': Need('root, and tshark', lambda: is_root() and installed('tshark')),
+    'captures': Need('root, and tshark', lambda: is_root() and installed('tshark') and installed('sharkd')),
     'erlang': Need("Erlang's ASN.1 compiler", lambda: installed('escript', 'erlc')),
     'oracle': Need("the ITU's ASN.1 modules", ITU.exists),
     'linters': Need('the linters', lambda: installed('git', 'clang-format', 'shellcheck', 'flake8', 'mypy')
