@@ -9,8 +9,12 @@ add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
                   + meson.current_source_dir() / 'tsan-suppressions'})
 
 # Some 200 test programs run for moments each, so their time goes into compiling and linking them.
-quick_linker = cc.get_supported_link_arguments('-fuse-ld=gold')
-dep_cmocka = declare_dependency(dependencies: dep_cmocka, compile_args: '-O0', link_args: quick_linker)
+test_linking = cc.first_supported_link_argument('-fuse-ld=mold', '-fuse-ld=gold')
+# As a shared library, ASan spends a sixth of a test on looking for the variables of its own thread.
+if get_option('b_sanitize') == 'address,undefined' and cc.get_id() == 'gcc'
+  test_linking += ['-static-libasan', '-static-libubsan']
+endif
+dep_cmocka = declare_dependency(dependencies: dep_cmocka, compile_args: '-O0', link_args: test_linking)
 
 subdir('memory_store')
 subdir('sim')

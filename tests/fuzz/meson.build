@@ -38,7 +38,7 @@ foreach line : run_command(find_program('list-targets'), check: true).stdout().s
       link_args: ['-fsanitize=fuzzer'])
   else
     test('fuzz-' + name, executable('replay_' + name, 'fuzz_' + name + '.c',
-        link_whole: lib_replay, link_args: quick_linker,
+        link_whole: lib_replay, link_args: test_linking,
         dependencies: deps, c_args: ['-Wno-missing-prototypes']),
       args: [words[1], meson.current_source_dir() / 'corpus' / name,
         meson.current_source_dir() / 'found' / name],
