@@ -7,6 +7,7 @@ enum {
     SECOND = 1000,
     MINUTE = 60 * SECOND,
     DOUBT_MS = 60 * MINUTE, /* that an item in doubt lives longer */
+    DURABLE_MS = MINUTE,    /* until the end of an item that was sent is on the disk */
 };
 
 uint64_t sim_letter_id(const struct sim_letter *l)
@@ -59,9 +60,35 @@ static const struct sim_note *arrival_of(const struct sim_world *w, const struct
     return of;
 }
 
-/* The last transfer of its object that the node of a note had begun by then, or NULL. peer: to this
- * one; 0: to any. */
-static const struct sim_note *begun_before(const struct sim_world *w, const struct sim_note *of,
+/* Is the peer a next hop for the address of a note? That of a report has none. */
+static bool is_on_the_way(const struct sim_world *w, const struct sim_note *of, int peer)
+{
+    return !of->address || sim_site_leads(w->plan, of->node, peer, of->address / 100);
+}
+
+/* Was the transfer unconfirmed by the time of a later note, or may the node have forgotten that? */
+static bool is_in_doubt(const struct sim_note *begun, const struct sim_note *by)
+{
+    const struct sim_note *sent = NULL;
+
+    for (const struct sim_note *n = begun + 1; n < by; n++) {
+        if (n->node != begun->node)
+            continue;
+        if (sent && n->seen == SIM_INTERRUPTED && n->at - sent->at <= DURABLE_MS)
+            return true;
+        if (sent || n->id != begun->id || n->association != begun->association)
+            continue;
+        if (n->seen == SIM_SENT)
+            sent = n;
+        else if (n->seen == SIM_BEGUN || n->seen == SIM_TRANSFER_FAILED)
+            return true;
+    }
+    return !sent;
+}
+
+/* The last transfer of its object that the node of a note was in doubt about, or NULL. peer: to
+ * this one; 0: to any on the way to the note's address. */
+static const struct sim_note *doubt_before(const struct sim_world *w, const struct sim_note *of,
                                            int peer)
 {
     const struct sim_note *last = NULL;
@@ -69,7 +96,7 @@ static const struct sim_note *begun_before(const struct sim_world *w, const stru
     SIM_NOTES(n, w)
     {
         if (n < of && n->seen == SIM_BEGUN && n->id == of->id && n->node == of->node &&
-            (!peer || n->peer == peer))
+            (peer ? n->peer == peer : is_on_the_way(w, of, n->peer)) && is_in_doubt(n, of))
             last = n;
     }
     return last;
@@ -103,7 +130,7 @@ bool sim_has_second_copy(const struct sim_world *w, uint64_t id)
 
         if (n->id != id || (n->seen != SIM_REROUTED && n->seen != SIM_BEGUN))
             continue;
-        first = begun_before(w, n, n->peer);
+        first = doubt_before(w, n, n->peer);
         if (first && (n->seen == SIM_REROUTED || first->in_1984 != n->in_1984))
             return true;
     }
@@ -112,8 +139,23 @@ bool sim_has_second_copy(const struct sim_world *w, uint64_t id)
 
 bool sim_had_other_copy(const struct sim_world *w, const struct sim_note *g)
 {
-    return (begun_before(w, g, 0) && g->reason == MTS_TRANSFER_FAILURE) ||
+    return (doubt_before(w, g, 0) && g->reason == MTS_TRANSFER_FAILURE) ||
            sim_has_second_copy(w, g->id);
+}
+
+bool sim_was_offered_twice(const struct sim_world *w, const struct sim_letter *l, int node)
+{
+    const int from = (int)sim_get(l->entry, "node");
+    const struct sim_entry *robot = sim_site_robot(w->plan, from - SIM_ROBOT_NODE);
+    unsigned offers = from == node;
+
+    if (robot && sim_get(robot, "a") == node) /* its transfers are not in the journal */
+        return true;
+    SIM_NOTES(n, w)
+    {
+        offers += n->seen == SIM_BEGUN && n->id == sim_letter_id(l) && n->peer == node;
+    }
+    return offers > 1;
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */
@@ -164,7 +206,7 @@ static bool has_used_up(const struct sim_world *w, const struct sim_note *g, boo
         const bool counts =
             (n->seen == SIM_TRANSFER_FAILED && n->id == g->id) || n->seen == SIM_CALL_FAILED;
 
-        if (n->node != g->node || !counts)
+        if (n->node != g->node || !counts || !is_on_the_way(w, g, n->peer))
             continue;
         if (n->seen == SIM_CALL_FAILED && !by_calls)
             continue;
@@ -260,7 +302,7 @@ static bool could_not_ask(const struct sim_world *w, const struct sim_note *g)
 
 bool sim_excuse_doubt(struct sim_world *w, const struct sim_letter *l, const struct sim_note *g)
 {
-    const struct sim_note *sent = begun_before(w, g, 0);
+    const struct sim_note *sent = doubt_before(w, g, 0);
     const bool expired = g->diagnostic == MTS_MAXIMUM_TIME_EXPIRED;
 
     if (sent && g->reason == MTS_TRANSFER_FAILURE && !expired)
@@ -295,6 +337,7 @@ bool sim_excuse_report(struct sim_world *w, const struct sim_letter *l,
     {
         if (made->seen != SIM_REPORTED || made->id != outcome->id || made->node != outcome->node ||
             made->at != outcome->at ||
+            (made->recipients == 1 && outcome->address && made->address != outcome->address) ||
             (made->reason != SIM_NO_FAILURE) != (outcome->seen == SIM_GIVEN_UP))
             continue;
         SIM_NOTES(dropped, w)
@@ -314,8 +357,10 @@ void sim_watch_disk(const struct sim_node *n)
     const struct sim_disk_counts *counts = sim_disk_counts(n->disk);
     struct sim_place *p = &n->world->place[n->index];
 
-    if (counts->failed + counts->full > p->disk_faults)
+    if (counts->failed + counts->full > p->disk_faults) {
         p->disk_failed_at = sim_now(n->world);
+        sim_journal_interruption(n);
+    }
     p->disk_faults = counts->failed + counts->full;
 }
 

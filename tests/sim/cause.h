@@ -13,6 +13,9 @@ bool sim_went_by_1984(const struct sim_world *world, uint64_t id, bool and_repor
 bool sim_has_second_copy(const struct sim_world *world, uint64_t id);
 /* Could the letter be elsewhere too, when this note gave it up? */
 bool sim_had_other_copy(const struct sim_world *world, const struct sim_note *given_up);
+/* Can it have come to the node more than once, by what its senders did? */
+bool sim_was_offered_twice(const struct sim_world *world, const struct sim_letter *letter,
+                           int node);
 /* Is it how an address fails that nobody has? */
 bool sim_is_nobodys_code(const struct sim_world *world, int address,
                          const struct sim_note *given_up);

@@ -170,6 +170,7 @@ static void fenced(void *ctx)
     struct sim_member *m = ctx;
 
     m->fenced = m->node->dying = true;
+    sim_journal_interruption(m->node);
 }
 
 int sim_member_open(struct sim_node *n, struct store_params *params, char *text, size_t size)

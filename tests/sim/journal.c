@@ -99,6 +99,16 @@ static void lower_limit(struct sim_note *note, const struct conf_object *o)
         note->size_limit = limit;
 }
 
+static bool concerns(const struct sim_node *n, const struct sim_note *note, const char *connector)
+{
+    const int peer = peer_of(slice_str(connector));
+
+    if (note->seen == SIM_DROPPED) /* the event does not say where the report was bound */
+        return true;
+    return peer == note->peer ||
+           (note->address && sim_site_leads(n->world->plan, n->number, peer, note->address / 100));
+}
+
 static void describe_node(const struct sim_node *n, struct sim_note *note)
 {
     const struct conf_object *o = NULL;
@@ -110,13 +120,18 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
         return;
     lower_limit(note, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
+        note->ia5_only |= conf_count(o, "body-parts") == 1;
+        if (!concerns(n, note, o->dn))
+            continue;
         lower_limit(note, o);
         note->speaks_1984 |= conf_enum(o, "conformance") == CONF_1984;
-        note->ia5_only |= conf_count(o, "body-parts") == 1;
     }
     LIST_EACH(it, &n->x400->associations)
     {
-        note->speaks_1984 |= LIST_ITEM(it, struct x400_assoc, link)->mode == STACK_X410_1984;
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        note->speaks_1984 |=
+            a->mode == STACK_X410_1984 && a->connector && concerns(n, note, a->connector->dn);
     }
 }
 
@@ -142,7 +157,13 @@ void sim_journal_transfer(const struct sim_node *n, const struct x400_assoc *a)
                     (struct sim_note){.seen = SIM_BEGUN,
                                       .id = sim_id(slice_str(mta_out_mts_id(a->out))),
                                       .peer = peer_of(slice_str(a->connector->dn)),
+                                      .association = (int64_t)a->number,
                                       .in_1984 = a->mode == STACK_X410_1984});
+}
+
+void sim_journal_interruption(const struct sim_node *n)
+{
+    sim_journal_add(n->world, NULL, (struct sim_note){.seen = SIM_INTERRUPTED, .node = n->number});
 }
 
 /* ---- events ---------------------------------------------------------------------------------- */
@@ -203,6 +224,8 @@ static struct sim_note note_of(enum sim_seen seen, const struct event_record *r)
         .report = sim_id(sim_event_text(r, "report-mts-id")),
         .peer = peer_of(sim_event_text(r, "connector")),
         .recipient = sim_event_number(r, "recipient"),
+        .recipients = sim_event_number(r, "recipients"),
+        .association = sim_event_number(r, "association"),
         .address = sim_address_in(sim_event_text(r, "to")),
         .reason = code_of(sim_event_text(r, "reason"), mts_reason_text),
         .diagnostic = seen == SIM_DROPPED

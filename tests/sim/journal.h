@@ -15,6 +15,7 @@ enum sim_seen {
     SIM_CALL_FAILED,     /* to the peer; of no object */
     SIM_OPENED,          /* an association with the peer; of no object */
     SIM_CONFIGURED,      /* a change is in force; of no object */
+    SIM_INTERRUPTED,     /* the node died, or its store failed; of no object */
     SIM_REROUTED,        /* away from the peer */
     SIM_CANNOT_ASK,      /* the peer, whether it has a copy in doubt */
     SIM_DUPLICATE,       /* dropped as one */
@@ -42,12 +43,13 @@ struct sim_note {
     int64_t recipient; /* his number, from 1 */
     int address;
     int64_t reason, diagnostic;
-    int64_t item;
-    size_t extensions; /* SIM_ROBOT_TOOK: how many came with it */
-    bool in_1984;      /* SIM_BEGUN: the association */
-    /* The node at that moment: */
+    int64_t item, association;
+    int64_t recipients; /* SIM_REPORTED: how many; address is that of the first */
+    size_t extensions;  /* SIM_ROBOT_TOOK: how many came with it */
+    bool in_1984;       /* SIM_BEGUN: the association */
+    bool ia5_only;      /* at that moment the node's connectors to nodes take no other texts */
+    /* The server, and the connectors to the peer or towards the address, at that moment: */
     bool speaks_1984;   /* a connector or an association */
-    bool ia5_only;      /* its connectors to nodes take no other texts */
     int64_t size_limit; /* the lowest, in octets; INT64_MAX: none */
 };
 
@@ -72,5 +74,7 @@ void sim_journal_free(struct sim_journal *journal);
 void sim_journal_add(struct sim_world *world, const struct sim_node *node, struct sim_note note);
 /* Notes an event, if it tells something. */
 void sim_journal_event(const struct sim_node *node, const struct event_record *record);
+/* What the node has not yet made durable may be lost. */
+void sim_journal_interruption(const struct sim_node *node);
 /* An association begins to send its item. */
 void sim_journal_transfer(const struct sim_node *node, const struct x400_assoc *association);

@@ -39,13 +39,15 @@ static bool is_about(const struct case_ *c, const struct sim_note *n, enum sim_s
     return n->seen == seen && n->id == c->id && n->recipient == c->number;
 }
 
+/* An MTA's word that it has taken him up again counts only if a second copy was offered to it. */
 static unsigned count(const struct case_ *c, enum sim_seen seen)
 {
     unsigned times = 0;
 
     SIM_NOTES(n, c->world)
     {
-        times += is_about(c, n, seen);
+        times += is_about(c, n, seen) &&
+                 (seen != SIM_TAKEN_UP || sim_was_offered_twice(c->world, c->letter, n->node));
     }
     return times;
 }

@@ -147,6 +147,19 @@ int sim_site_hops(const struct sim_plan *plan, int from, int to)
     return node >= 1 && node <= sim_site_nodes(plan) ? hops[node] : FAR;
 }
 
+bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int target)
+{
+    const struct sim_entry *world = sim_site_world(plan);
+    int further;
+
+    if (neighbour > SIM_ROBOT_NODE || neighbour < 1)
+        return target == neighbour;
+    if (target == SIM_NOWHERE)
+        return sim_get(world, "loops") != 0;
+    further = sim_site_hops(plan, neighbour, target) - sim_site_hops(plan, node, target);
+    return further < 0 || (further == 0 && sim_get(world, "alternates"));
+}
+
 static void put_space(const struct sim_plan *plan, int target, int64_t cost, struct buf *out)
 {
     const bool shared = sim_get(sim_site_world(plan), "shared") != 0;

@@ -34,6 +34,8 @@ int sim_site_pinned(const struct sim_plan *plan, int node, int peer);
 unsigned sim_site_nodes(const struct sim_plan *plan);
 /* Links from a node to another, or to the node of a robot; many if there is no way. */
 int sim_site_hops(const struct sim_plan *plan, int from, int to);
+/* Has the node a route over this neighbour to the target? Both may be robots. */
+bool sim_site_leads(const struct sim_plan *plan, int node, int neighbour, int target);
 /* What all sites allow: minutes in a queue, and failed calls or transfers. */
 int64_t sim_site_timeout(const struct sim_plan *plan);
 int64_t sim_site_retries(const struct sim_plan *plan, bool of_calls);

@@ -161,6 +161,7 @@ void sim_world_crash(struct sim_world *w, int node, bool power, int64_t down_ms)
         sim_say(w, n, power ? "power fails" : "killed");
         w->result->crashes += !w->healed;
         n->dying = true;
+        sim_journal_interruption(n);
         sim_ledger_dying(w, n);
         sim_node_crash(n, power);
     }
