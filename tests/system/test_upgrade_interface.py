@@ -113,3 +113,5 @@ def test_a_narrower_attribute_is_found_and_a_wider_one_is_not():
     old = {'minimum': 1, 'maximum': 9, 'default': 5, 'required': ['a'], 'enum': ['x']}
     assert not narrowed(old, {'minimum': 0, 'maximum': 10, 'default': 5, 'required': [], 'enum': ['x', 'y']})
     assert len(narrowed(old, {'minimum': 2, 'maximum': 8, 'default': 6, 'required': ['b'], 'enum': []})) == 5
+    assert narrowed({'type': 'string'}, {'type': 'string', 'maxLength': 8, 'description': 'x'}) == \
+        ['/maxLength is new']

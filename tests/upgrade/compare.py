@@ -3,6 +3,7 @@
 
 LOWER_BOUNDS = ('minimum', 'minLength', 'minItems')
 UPPER_BOUNDS = ('maximum', 'maxLength', 'maxItems', 'x-max-octets')
+RESTRICTIONS = (*LOWER_BOUNDS, *UPPER_BOUNDS, 'enum', 'pattern', 'required')
 KINDS = {type(None): 'null', bool: 'boolean', int: 'number', float: 'number', str: 'string', list: 'array',
          dict: 'object'}
 
@@ -31,9 +32,10 @@ def narrowed(old, new, where=''):
         holds = new <= old if name in LOWER_BOUNDS else new >= old
         return [] if holds else [f'{where}: {new} instead of {old}']
     if isinstance(old, dict) and isinstance(new, dict):
-        return [line for name, value in old.items()
-                for line in (narrowed(value, new[name], f'{where}/{name}') if name in new
-                             else [f'{where}/{name} is gone'])]
+        added = [f'{where}/{name} is new' for name in RESTRICTIONS if name in new and name not in old]
+        return added + [line for name, value in old.items()
+                        for line in (narrowed(value, new[name], f'{where}/{name}') if name in new
+                                     else [f'{where}/{name} is gone'])]
     return missing(old, new, where)
 
 

@@ -49,8 +49,11 @@ def record(checkout, wanted):
 def check_neutral(out, words):
     from upgrade import recording
     for path in out.iterdir():
+        octets = recording.octets(path)
+        in_hex = re.findall(rb'\\x((?:[0-9a-f]{2})+)', octets)  # as PostgreSQL dumps values
+        octets += b' '.join(bytes.fromhex(value.decode()) for value in in_hex)
         for word in words:
-            if re.search(rf'(?<![\w+]){re.escape(word)}\b'.encode(), recording.octets(path)):
+            if re.search(rf'(?<![\w+]){re.escape(word)}\b'.encode(), octets):
                 sys.exit(f'{path} contains {word}')
 
 
