@@ -45,12 +45,13 @@ def test_nothing_is_malformed(traffic):
 @pytest.mark.parametrize('member, complaint', [
     (tlv(0x65, tlv(0x80, b'\x05\x20'), tlv(0xa4)), 'too few items'),
     (tlv(0x5d, b'x'), 'Unknown field')], ids=['out of bounds', 'malformed'])
-def test_a_fault_is_found_between_good_recordings(world, member, complaint):
+@pytest.mark.parametrize('size', [4, 100000], ids=['one segment', 'several'])
+def test_a_fault_is_found_between_good_recordings(world, member, complaint, size):
     """The dissectors outlive a recording, and must not carry a verdict over to the next."""
     ann = '/S=ann/PRMD=london/ADMD=gold/C=GB/'
 
     def carried(*more):
-        content = apdu.ipm(ann, [ann], 'subject', b'text')
+        content = apdu.ipm(ann, [ann], 'subject', b'x' * size)
         return world.carry_again([apdu.message(ann, [ann], '1', content, more=more)])
 
     found = [carried(*more).faults() for more in ([], [member], [])]

@@ -6,6 +6,9 @@ import functools
 import itertools
 import json
 import subprocess
+import threading
+
+from .mta import HANGS
 
 
 class Sharkd:
@@ -18,8 +21,16 @@ class Sharkd:
 
     def ask(self, method, **params):
         request = {'jsonrpc': '2.0', 'id': next(self.requests), 'method': method, 'params': params}
-        print(json.dumps(request), file=self.process.stdin, flush=True)
-        answer = json.loads(next(line for line in self.process.stdout if line.strip()))
+        watchdog = threading.Timer(HANGS, self.process.kill)
+        watchdog.start()
+        try:
+            print(json.dumps(request), file=self.process.stdin, flush=True)
+            answer = json.loads(next(line for line in self.process.stdout if line.strip()))
+        except BaseException:
+            shared.cache_clear()  # the next test gets another
+            raise
+        finally:
+            watchdog.cancel()
         assert 'result' in answer, f'sharkd: {answer}'
         return answer['result']
 
