@@ -3,7 +3,8 @@
 # machine needs at most.
 add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
   'X400_STRICT_BER': '1',
-  'ASAN_OPTIONS': 'detect_stack_use_after_return=1:quarantine_size_mb=64',
+  'ASAN_OPTIONS': 'detect_stack_use_after_return=1:quarantine_size_mb=64:malloc_context_size=10:'
+                  + 'allocator_release_to_os_interval_ms=-1',
   'UBSAN_OPTIONS': 'halt_on_error=1:abort_on_error=1:print_stacktrace=1',
   'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1:suppressions='
                   + meson.current_source_dir() / 'tsan-suppressions'})

@@ -59,13 +59,13 @@ class Recording:
             return []
         path = self.path.with_suffix('.shown')
         pcap.write(path, self.contents[0], shown)
-        if not sharkd.shared().frames(path, SUSPECT):
-            return []
         last_followed = sum(len(one.packets) for one in followed)
-        rows = dissect(path, shown, f'_ws.malformed or _ws.expert.severity >= {WARNING}',
-                       ['frame.number', 'ses.type', *(f'_ws.expert.{name}' for name in Expert._fields)], '|')
-        found = [(frame, complaints(*experts)) for frame, spdus, *experts in rows
-                 if int(frame) <= last_followed or str(DATA) not in spdus.split('|')]
+        suspect = f'({SUSPECT}) and (frame.number <= {last_followed} or not ses.type == {DATA})'
+        if not sharkd.shared().frames(path, suspect):
+            return []
+        rows = dissect(path, shown, suspect,
+                       ['frame.number', *(f'_ws.expert.{name}' for name in Expert._fields)], '|')
+        found = [(frame, complaints(*experts)) for frame, *experts in rows]
         return [(frame, messages) for frame, messages in found if messages]
 
     def apdus(self, only=None):

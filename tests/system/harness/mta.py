@@ -31,16 +31,17 @@ def spared():
 
 def wait_for(condition, what, seconds=WAIT, every=0.02):
     """Polls until condition() is true, and gives what it returned. While others take the processors
-    away, the time passes as much slower as everything else. A long wait polls more seldom, since
-    each look may start a process."""
+    away, the time passes as much slower as everything else. A look may start a process, so a long
+    wait polls more seldom, and so does one whose looks take long."""
     began = last = time.monotonic()
     while True:
+        asked = time.monotonic()
         result = condition()
         if result:
             return result
         if seconds < 0:
             raise AssertionError(f'{what}: not within {time.monotonic() - began:.0f} s')
-        time.sleep(max(every, min(0.25, (last - began) / 8)))
+        time.sleep(max(every, min(0.25, max((last - began) / 8, (time.monotonic() - asked) * 6))))
         now = time.monotonic()
         seconds -= (now - last) * spared()
         last = now
