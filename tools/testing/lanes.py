@@ -63,7 +63,10 @@ class Run:
         failed = [result for result in results if result.verdict == Verdict.FAILED]
         for result in failed[:FAILURES_SHOWN]:
             lines += ['', f'FAILED {result.test}', shortened(result.detail)]
-        self.say('\n'.join(lines + ([f'All that it printed is in {stage.log}.', ''] if failed else [])))
+        if failed:
+            files = f', and its files are in {stage.scratch}' if stage.scratch.exists() else ''
+            lines += [f'All that it printed is in {stage.log}{files}.', '']
+        self.say('\n'.join(lines))
 
     def run_stage(self, stage: Stage) -> bool:
         if not all(self.good[needed].result() for needed in stage.needed) or self.interrupted:
@@ -74,9 +77,12 @@ class Run:
         results = [dataclasses.replace(result, stage=stage.name) for result in stage.run()]
         self.running.remove(stage)
         self.results += results
+        is_good = all(result.verdict != Verdict.FAILED for result in results)
+        if is_good or self.interrupted or not any(stage.scratch.iterdir()):
+            shutil.rmtree(stage.scratch, ignore_errors=True)
         if not self.interrupted:
             self.show_end(stage, results, time.monotonic() - began)
-        return all(result.verdict != Verdict.FAILED for result in results)
+        return is_good
 
     def run_lane(self, lane: Sequence[Stage]) -> None:
         try:
@@ -95,6 +101,7 @@ class Run:
                     self.show_progress()
             except KeyboardInterrupt:  # the terminal has told the commands, too
                 self.interrupted = True
+                self.say('Interrupted; waiting for the tests to end their processes.')
                 raise
         for lane in lanes:
             lane.result()

@@ -24,6 +24,7 @@ class Stage:
         self.log = LOGS / (re.sub(r'\W+', '-', name.lower()).strip('-') + '.log')
         self.needed: list[Stage] = []
         self.processor_seconds = 0.0
+        self.scratch: pathlib.Path  # made by run()
 
     def needing(self, *builds: 'Stage') -> 'Stage':
         self.needed += builds
@@ -33,8 +34,9 @@ class Stage:
         return self.command
 
     def run(self) -> list[Result]:
-        """Its temporary files stay if it fails."""
+        """Its temporary files stay in self.scratch."""
         scratch = tempfile.mkdtemp(prefix='x400-')
+        self.scratch = pathlib.Path(scratch)
         os.chmod(scratch, 0o1777)  # some tests start programs as other users
         env = {**os.environ, 'TMPDIR': scratch, **self.env}
         with open(self.log, 'wb') as log:
@@ -47,8 +49,6 @@ class Stage:
             results.append(Result(self.name, Verdict.FAILED, self.complaint()))
         elif not results and not isinstance(self, Build):
             results.append(Result(self.name, Verdict.FAILED, 'it has run no test'))
-        if status == 0:
-            shutil.rmtree(scratch, ignore_errors=True)
         return results
 
     def said(self) -> str:
