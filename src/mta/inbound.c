@@ -188,7 +188,7 @@ bool mta_in_congested(const struct mta_in *in)
 {
     const struct store *store = in->mta->store;
 
-    return store_pending(store) > MTA_CONGESTED ||
+    return mta_resumable_is_overrun(in) || store_pending(store) > MTA_CONGESTED ||
            (in->chunks &&
             store_bulk_pending(store) > (in->outstanding ? MTA_CONGESTED : 2 * MTA_CONGESTED));
 }

@@ -332,6 +332,13 @@ static void save_if_due(struct mta_in *in)
     save(in, checkpoint_saved);
 }
 
+bool mta_resumable_is_overrun(const struct mta_in *in)
+{
+    const struct mta_resumable *r = in->resumable;
+
+    return r && r->saving && r->unsaved > r->window;
+}
+
 void mta_in_trailer(struct mta_in *in, unsigned octets)
 {
     if (in->resumable && !in->resumable->resumed)

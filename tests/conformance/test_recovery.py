@@ -79,6 +79,20 @@ def arrived(bed):
     return [got.content for got in bed.outcome()[1]]
 
 
+@pytest.mark.unrecorded
+@pytest.mark.parametrize('mode', MODES)
+def test_a_sender_that_ignores_the_window_is_served(bed, mode):
+    one, two, _ = bed.start(mode=mode, debug=False, **{'downgrade-content': 'never'})
+    apdu = one.message([two.user('bob')], content=ipm(tlv(0x8e, random.randbytes(400_000))))
+    with one.client(checkpoint=1) as client:
+        client.bind(one.place.name, one.place.password)
+        assert client.window == 3
+        client.window = 1000
+        client.transfer(apdu)
+        client.release()
+    assert arrived(bed) == [Received(apdu).content]
+
+
 @element('Resumption')
 @pytest.mark.parametrize('mode',
                          [NORMAL, *(pytest.param(m, marks=pytest.mark.unrecorded) for m in MODES[1:])])

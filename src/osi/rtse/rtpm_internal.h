@@ -94,7 +94,6 @@ bool rt_is_part(const struct rtpm *r, const struct rt_input *in);
 bool rt_in_part(const struct rtpm *r, const struct rt_input *in);
 bool rt_is_last(const struct rtpm *r, const struct rt_input *in);
 bool rt_window_open(const struct rtpm *r, const struct rt_input *in);
-bool rt_window_kept(const struct rtpm *r, const struct rt_input *in);
 bool rt_new_confirm(const struct rtpm *r, const struct rt_input *in);
 bool rt_old_confirm(const struct rtpm *r, const struct rt_input *in);
 bool rt_is_twa(const struct rtpm *r, const struct rt_input *in);

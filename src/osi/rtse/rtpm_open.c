@@ -7,7 +7,6 @@
 
 enum {
     OPEN_MAX = LIMIT_CN_USER_DATA,
-    WINDOW_DEFAULT = 3, /* windowSize when absent */
 };
 
 static unsigned min_of(unsigned a, unsigned b)
@@ -61,8 +60,8 @@ bool rt_turn_at_start(const struct rtpm *r, const struct rt_input *in)
     return r->turn_at_start;
 }
 
-/* The answer's values must be within the proposal, and its tokens where we put them. An answer
- * without windowSize to a smaller proposal than the default counts as "as proposed". */
+/* The answer's checkpoint size must be within the proposal, and its tokens where we put them. A
+ * larger window does no harm, since we send by the smaller one; it counts as "as proposed". */
 bool rt_answer_is_wrong(const struct rtpm *r, const struct rt_input *in)
 {
     const struct rl_connect *c = &in->prim->u.connect;
@@ -72,8 +71,6 @@ bool rt_answer_is_wrong(const struct rtpm *r, const struct rt_input *in)
     if (c->turn_here != r->turn_at_start || ac->checkpoint_size < 0 || ac->window_size < 0)
         return true;
     if (r->checkpoint_kib > 0 && ac->checkpoint_size > r->checkpoint_kib)
-        return true;
-    if (ac->window_size > r->window && ac->window_size != WINDOW_DEFAULT)
         return true;
     return rtse_take_connection_data(ac->connection_data, r->arena, &data) != X4_OK ||
            data.recover != r->recovering;

@@ -55,7 +55,7 @@ static const struct rt_row rows[] = {
     {S(READY), RT_L_RESUME, rt_user_resumes, rt_tell_start, RT_RECEIVING},
     {S(READY), RT_L_RESUME, NULL, rt_refuse_resume, RT_REPORTED},
     {S(RECEIVING), RT_L_DATA, NULL, rt_tell_data, RT_SAME},
-    {S(RECEIVING), RT_L_SYNC_IND, rt_window_kept, rt_tell_checkpoint, RT_SAME},
+    {S(RECEIVING), RT_L_SYNC_IND, NULL, rt_tell_checkpoint, RT_SAME},
     {BEING_RECEIVED, RT_U_CONFIRM, rt_new_confirm, rt_send_confirm, RT_SAME},
     {S(RECEIVING), RT_L_END_IND, NULL, rt_tell_end, RT_SECURING},
     {S(SECURING), RT_U_SECURED, NULL, rt_send_secured, RT_READY},

@@ -212,13 +212,7 @@ void rt_tell_data(struct rtpm *r, const struct rt_input *in)
     r->sink->up(r->sink->ctx, &event);
 }
 
-/* ISODE lets one sync more out than the window says. */
-bool rt_window_kept(const struct rtpm *r, const struct rt_input *in)
-{
-    (void)in;
-    return r->synced - r->confirmed <= r->window;
-}
-
+/* Also beyond the window, which some senders ignore. A user that cannot keep up stops reading. */
 void rt_tell_checkpoint(struct rtpm *r, const struct rt_input *in)
 {
     struct stack_event event = {.type = STACK_EV_RECEIVE_CHECKPOINT};

@@ -196,6 +196,22 @@ static void connection_has_one_note_if_it_had_checkpoints(void **state)
     }
 }
 
+static void a_peer_that_overruns_the_window_waits_for_the_disk(void **state)
+{
+    struct transfer t = long_transfer(*state);
+
+    t.step = SEGMENT;
+    start(&t, "a");
+    send_until(&t, WINDOW + 1);
+    assert_false(mta_in_congested(t.in));
+    send_until(&t, 2 * WINDOW);
+    assert_true(mta_in_congested(t.in));
+    bench_settle(t.b);
+    assert_false(mta_in_congested(t.in));
+    assert_int_equal(t.confirmed, 2 * WINDOW);
+    mta_in_drop(&t.in);
+}
+
 static void half_a_window_is_confirmed_when_it_is_durable(void **state)
 {
     struct transfer t = long_transfer(*state);
@@ -505,6 +521,7 @@ int main(void)
         CASE(short_message_writes_nothing_before_its_end),
         CASE(connection_has_one_note_if_it_had_checkpoints),
         CASE(half_a_window_is_confirmed_when_it_is_durable),
+        CASE(a_peer_that_overruns_the_window_waits_for_the_disk),
         CASE(restart_after_every_checkpoint),
         CASE(restart_after_every_octet),
         CASE(old_association_is_still_there),

@@ -79,7 +79,7 @@ static void judges_the_rtoac(void **state)
         {0, 1, true, "OPEN-CNF; ", 1},
         {1, 0, true, "OPEN-CNF; ", 1}, /* window 0 is not defined: 1 */
         {1, 3, true, "OPEN-CNF; ", 2}, /* the default, perhaps absent */
-        {1, 4, true, "U-ABORT 4; REFUSED; ", 0},
+        {1, 4, true, "OPEN-CNF; ", 2},
         {2, 2, true, "U-ABORT 4; REFUSED; ", 0},
         {-1, 2, true, "U-ABORT 4; REFUSED; ", 0},
         {1, 2, false, "U-ABORT 4; REFUSED; ", 0},
@@ -303,7 +303,7 @@ static void receives(void **state)
     machine_input(&m, S_DATA, PRIM_INDICATION, 700); /* any size */
     machine_input(&m, S_SYNC_MINOR, PRIM_INDICATION, 1);
     machine_input(&m, S_SYNC_MINOR, PRIM_INDICATION, 2);
-    machine_input(&m, S_SYNC_MINOR, PRIM_INDICATION, 3); /* window 2: one more is tolerated */
+    machine_input(&m, S_SYNC_MINOR, PRIM_INDICATION, 3);
     machine_told(&m, "START; DATA; CHECKPOINT; CHECKPOINT; CHECKPOINT; ");
     assert_int_equal(rtpm_secured(&m.r), X4_ESTATE);
     assert_int_equal(rtpm_confirm(&m.r, 4), X4_EINVAL);
@@ -319,7 +319,7 @@ static void receives(void **state)
     machine_free(&m);
 }
 
-static void a_peer_must_keep_the_window(void **state)
+static void a_peer_may_overrun_the_window(void **state)
 {
     struct machine m;
 
@@ -328,8 +328,9 @@ static void a_peer_must_keep_the_window(void **state)
     machine_input(&m, S_ACTIVITY_START, PRIM_INDICATION, 0);
     for (int k = 1; k <= 4; k++)
         machine_input(&m, S_SYNC_MINOR, PRIM_INDICATION, k);
-    machine_told(&m, "START; CHECKPOINT; CHECKPOINT; CHECKPOINT; U-ABORT 4; ABORTED; ");
-    assert_non_null(strstr(m.last.u.abort.text, "S-SYNC-MINOR"));
+    machine_told(&m, "START; CHECKPOINT; CHECKPOINT; CHECKPOINT; CHECKPOINT; ");
+    assert_int_equal(rtpm_confirm(&m.r, 4), X4_OK);
+    machine_told(&m, "SYNC-MINOR rsp 4; ");
     machine_free(&m);
 }
 
@@ -533,7 +534,7 @@ int main(void)
         cmocka_unit_test(parts_have_an_order),
         cmocka_unit_test(an_abort_can_say_completed),
         cmocka_unit_test(receives),
-        cmocka_unit_test(a_peer_must_keep_the_window),
+        cmocka_unit_test(a_peer_may_overrun_the_window),
         cmocka_unit_test(is_interrupted),
         cmocka_unit_test(a_discard_comes_too_late),
         cmocka_unit_test(a_resumed_activity_is_reported),
