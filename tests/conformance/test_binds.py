@@ -5,7 +5,7 @@ import json
 import pytest
 from harness.ber import integer
 from harness.mta import wait_for
-from harness.p1client import MODES, NORMAL, P1Error, item
+from harness.p1client import CN, MODES, NORMAL, RF, P1Error, item
 from harness.site import Place, fresh_address
 
 element = pytest.mark.element
@@ -34,6 +34,16 @@ def test_wrong_callers_are_refused(bed, mode):
         told(bed, source, name)
     three.send([bed.user('ann')])
     assert len(bed.iut.messages('ann')) == 1
+
+
+def test_a_user_agent_is_refused_with_a_reason(bed):
+    one, _, _ = bed.start()
+    duplex_only = item(20, b'\0\2')
+    with one.client() as client:
+        client.transport.send(item(CN, item(5, item(19, b'\0'), item(22, b'\1')), duplex_only))
+        assert client.transport.receive()[0] == RF
+    told(bed, '1293', one.place.address, 'refused by this MTA', 'P3 or P7')
+    assert bed.iut.events(1294) == []
 
 
 @element('A-T13')

@@ -85,6 +85,11 @@ static void take_p_abort(const struct s_prim *prim, struct rl_prim *out)
 {
     enum s_abort_cause cause = prim->u.p_abort.cause;
 
+    if (cause == S_ABORT_REFUSED) {
+        out->service = S_CONNECT;
+        lower_refused(out, STACK_LAYER_LOCAL, -1, prim->u.p_abort.text);
+        return;
+    }
     out->u.abort = (struct rl_abort){
         .layer = cause == S_ABORT_TRANSPORT_LOST ? STACK_LAYER_TRANSPORT : STACK_LAYER_SESSION,
         .by_peer = cause == S_ABORT_TRANSPORT_LOST || cause == S_ABORT_PEER_PROVIDER,

@@ -110,7 +110,9 @@ enum s_abort_cause {
     S_ABORT_TRANSPORT_LOST,
     S_ABORT_PEER_PROVIDER, /* AB without the user bit */
     S_ABORT_TIMEOUT,
-    S_ABORT_LOCAL, /* resources */
+    S_ABORT_LOCAL,   /* resources */
+    S_ABORT_REFUSED, /* in place of S-CONNECT: X.215 does not tell the user of a CN that the
+                      * provider refuses, but the operator needs the reason */
 };
 
 struct s_prim {

@@ -162,29 +162,40 @@ int spm_take_rf(struct session *s, const struct spm_input *in)
 
 /* ---- connection, responder ------------------------------------------------------------------ */
 
-/* May the CN be shown to the user? Else the reason of our refusal. */
-static enum s_refusal cn_refusal(const struct session *s, const struct spdu *cn)
+struct verdict {
+    enum s_refusal reason;
+    const char *why; /* for the operator */
+};
+
+/* May the CN be shown to the user? */
+static struct verdict judge_cn(const struct session *s, const struct spdu *cn)
 {
     uint32_t units = spdu_number(cn, SP_REQUIREMENTS, DEFAULT_REQUIREMENTS);
     uint32_t setting = spdu_number(cn, SP_TOKEN_SETTING, SETTING_INITIATOR) & SETTING_MASK;
     struct slice local = slice_make(s->local_ssel, s->local_ssel_len);
 
     if (!(spdu_number(cn, SP_VERSION, VERSION_1) & (VERSION_1 | VERSION_2)))
-        return S_REFUSED_VERSION;
+        return (struct verdict){S_REFUSED_VERSION,
+                                "the caller offers neither session version 1 nor 2"};
     if (s->has_local_ssel && !slice_eq(local, spdu_octets(cn, SP_CALLED_SSEL)))
-        return S_REFUSED_SSEL_UNKNOWN;
+        return (struct verdict){S_REFUSED_SSEL_UNKNOWN,
+                                "the caller names another session selector"};
     if (spdu_has(cn, SP_DATA_OVERFLOW))
-        return S_REFUSED_IMPLEMENTATION;
+        return (struct verdict){S_REFUSED_IMPLEMENTATION,
+                                "the caller's connect data do not fit into one SPDU"};
     if ((units & SESSION_RTS_UNITS) != SESSION_RTS_UNITS)
-        return S_REFUSED_IMPLEMENTATION;
+        return (struct verdict){
+            S_REFUSED_IMPLEMENTATION,
+            "the caller lacks the session units of P1; it may be a P3 or P7 user agent"};
     if (setting != SETTING_INITIATOR && setting != SETTING_RESPONDER && setting != SETTING_CHOICE)
-        return S_REFUSED_IMPLEMENTATION;
-    return S_ACCEPTED;
+        return (struct verdict){S_REFUSED_IMPLEMENTATION,
+                                "the caller puts the session tokens on different sides"};
+    return (struct verdict){.reason = S_ACCEPTED};
 }
 
 bool spm_cn_acceptable(const struct session *s, const struct spm_input *in)
 {
-    return cn_refusal(s, in->spdu) == S_ACCEPTED;
+    return judge_cn(s, in->spdu).reason == S_ACCEPTED;
 }
 
 /* A CN without version number is of version 1, but more data than that allows shows version 2. */
@@ -222,17 +233,21 @@ int spm_take_cn(struct session *s, const struct spm_input *in)
 
 int spm_refuse_cn(struct session *s, const struct spm_input *in)
 {
-    enum s_refusal reason = cn_refusal(s, in->spdu);
+    const struct verdict verdict = judge_cn(s, in->spdu);
     struct spdu rf = {.type = SPDU_RF};
+    int err;
 
     spdu_set_octets(&rf, SP_CALLED_REF, spdu_octets(in->spdu, SP_CALLING_REF));
     spdu_set_octets(&rf, SP_COMMON_REF, spdu_octets(in->spdu, SP_COMMON_REF));
     spdu_set_octets(&rf, SP_ADDITIONAL_REF, spdu_octets(in->spdu, SP_ADDITIONAL_REF));
     spdu_set_number(&rf, SP_TRANSPORT_DISCONNECT, SPDU_TD_RELEASE);
-    if (reason == S_REFUSED_VERSION)
+    if (verdict.reason == S_REFUSED_VERSION)
         spdu_set_number(&rf, SP_VERSION, VERSION_1 | VERSION_2);
-    spdu_set_number(&rf, SP_REFUSAL, reason);
-    return spm_send(s, &rf, &no_data);
+    spdu_set_number(&rf, SP_REFUSAL, verdict.reason);
+    err = spm_send(s, &rf, &no_data);
+    if (!err)
+        spm_p_abort(s, S_ABORT_REFUSED, verdict.why);
+    return err;
 }
 
 static void set_id(struct spdu *spdu, const struct s_connection_id *id)

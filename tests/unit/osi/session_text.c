@@ -149,6 +149,7 @@ static void p_abort_text(const struct s_prim *prim, struct buf *out)
         [S_ABORT_PEER_PROVIDER] = "peer-provider",
         [S_ABORT_TIMEOUT] = "timeout",
         [S_ABORT_LOCAL] = "local",
+        [S_ABORT_REFUSED] = "refused",
     };
 
     buf_printf(out, " %s: %s", causes[prim->u.p_abort.cause], prim->u.p_abort.text);

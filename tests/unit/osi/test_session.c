@@ -62,6 +62,11 @@ static void test_answers_isode(void **state)
     end_free(&e);
 }
 
+#define REFUSED(reason, why)                                                                       \
+    "down: RF td=01 reason=" reason "\nup: S-P-ABORT ind refused: " why "\n"
+#define SELECTOR REFUSED("81", "the caller names another session selector")
+#define TOKENS   REFUSED("86", "the caller puts the session tokens on different sides")
+
 static void test_refusals(void **state)
 {
     static const struct {
@@ -75,13 +80,17 @@ static void test_refusals(void **state)
          "0"
          "6c65a10916077365637265744184010c",
          "down: RF called=1402766d common=170e313236313132323137303730365a td=01 version=03 "
-         "reason=84\n"},
-        {"0d10 0506 160103 1a0100 14020002 34024d54", "down: RF td=01 reason=81\n"},
-        {"0d11 0506 160103 1a0100 14020002 34034d5441", "down: RF td=01 reason=86\n"},
-        {"0d11 0506 160103 1a0102 14020249 34034d5441", "down: RF td=01 reason=86\n"},
-        {"0d11 0506 160103 1a0114 14020249 34034d5441", "down: RF td=01 reason=86\n"},
-        {"0d0d 0503 160103 3c0101 34034d5441", "down: RF td=01 reason=86\n"},
-        {"0d00", "down: RF td=01 reason=81\n"},
+         "reason=84\n"
+         "up: S-P-ABORT ind refused: the caller offers neither session version 1 nor 2\n"},
+        {"0d10 0506 160103 1a0100 14020002 34024d54", SELECTOR},
+        {"0d11 0506 160103 1a0100 14020002 34034d5441",
+         REFUSED("86",
+                 "the caller lacks the session units of P1; it may be a P3 or P7 user agent")},
+        {"0d11 0506 160103 1a0102 14020249 34034d5441", TOKENS},
+        {"0d11 0506 160103 1a0114 14020249 34034d5441", TOKENS},
+        {"0d0d 0503 160103 3c0101 34034d5441",
+         REFUSED("86", "the caller's connect data do not fit into one SPDU")},
+        {"0d00", SELECTOR},
         /* accepted: without PI 20, 22 and 26; with more units and tokens than needed */
         {"0d05 34034d5441", "up: S-CONNECT ind to=4d5441 units=0349 turn=there\n"},
         {"0d11 0506 160107 1a0155 1402ffff 34034d5441",
