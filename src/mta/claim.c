@@ -46,13 +46,11 @@ static void put_address(struct mta_work *w, const struct or_address *address, st
 
 /* Only fields that are the same in every copy. The length that a probe states changes with the form
  * of its content type (R9.2). */
-static void put_envelope(const struct mta_work *w, const struct mts_envelope *env,
-                         struct slice checksum, struct buf *out)
+static void put_envelope(const struct mts_envelope *env, struct slice checksum, struct buf *out)
 {
     const bool is_plain = env->content_type.which == MTS_CONTENT_BUILT_IN &&
                           env->content_type.built_in != MTS_CONTENT_EXTERNAL;
 
-    put_number(out, mts_submission_time(&env->trace, w->arrival_ms));
     put_text(out, env->content_identifier);
     put_text(out, checksum);
     put_number(out, env->content_length.present && is_plain ? env->content_length.value : 0);
@@ -72,7 +70,8 @@ static void put_results(const struct mts_report_content *c, struct buf *out)
     }
 }
 
-bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t out[MTA_DIGEST])
+static bool make_identity(struct mta_work *w, struct slice checksum, bool timed,
+                          uint8_t out[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     struct buf text;
@@ -82,7 +81,9 @@ bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t o
     buf_u8(&text, (unsigned)w->apdu.which);
     if (env) {
         mts_identifier_print(&env->identifier, &text);
-        put_envelope(w, env, checksum, &text);
+        if (timed)
+            put_number(&text, mts_submission_time(&env->trace, w->arrival_ms));
+        put_envelope(env, checksum, &text);
     } else {
         mts_identifier_print(&w->apdu.report.envelope.identifier, &text);
         put_results(&w->apdu.report.content, &text);
@@ -90,6 +91,18 @@ bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t o
     made = mta_work_hash(w, &text, out);
     buf_free(&text);
     return made;
+}
+
+bool mta_work_identity_with(struct mta_work *w, struct slice checksum, uint8_t out[MTA_DIGEST])
+{
+    return make_identity(w, checksum, true, out);
+}
+
+static const uint8_t *timeless_identity(struct mta_work *w)
+{
+    if (!w->has_timeless)
+        w->has_timeless = make_identity(w, w->next_history.checksum, false, w->timeless);
+    return w->timeless;
 }
 
 const uint8_t *mta_work_identity(struct mta_work *w)
@@ -238,10 +251,21 @@ static void put_passage(struct mta_work *w, const struct mta_claim *claim, struc
         buf_append(out, mta_work_lists(w), MTA_DIGEST);
 }
 
+/* Some peers stamp the trace anew at each attempt, so the end of a recipient is claimed without the
+ * submission time. The claims that find loops keep it, or they would take a repetition for one. */
+static bool is_timeless(const struct mta_work *w, const struct mta_claim *claim)
+{
+    return w->kind != STORE_REPORT && !claim->identity &&
+           (claim->fact == MTA_FACT_DELIVERED || claim->fact == MTA_FACT_RETURNED ||
+            claim->fact == MTA_FACT_LOOPED);
+}
+
 static void put_recipient(struct mta_work *w, const struct mta_claim *claim, struct buf *out)
 {
     if (claim->fact == MTA_FACT_REPORTED)
         put_subject(w, claim, out);
+    else if (is_timeless(w, claim))
+        buf_append(out, timeless_identity(w), MTA_DIGEST);
     else
         buf_append(out, claim->identity ? claim->identity : mta_work_identity(w), MTA_DIGEST);
     put_number(out, claim->resend_count);
@@ -284,6 +308,48 @@ static void make_key(struct mta_work *w, const struct mta_claim *claim, uint8_t 
         put_recipient(w, claim, &text);
     mta_work_hash(w, &text, key);
     buf_free(&text);
+}
+
+/* ---- the keys of earlier releases, which are read but never written -------------------------- */
+
+/* 0.2.0 had the submission time in every key. */
+static bool has_timed_key(struct mta_work *w, struct mta_claim claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    if (!is_timeless(w, &claim))
+        return false;
+    claim.identity = mta_work_identity(w);
+    make_key(w, &claim, key);
+    return mta_work_finds(w, key);
+}
+
+/* 0.1.0 knew an object by its identifier alone, and had one claim for every end of a recipient. It
+ * had no shared store. */
+static bool has_first_key(struct mta_work *w, const struct mta_claim *claim)
+{
+    const bool is_result = claim->fact == MTA_FACT_REPORTED && claim->result && !claim->reader;
+    uint8_t key[MTA_DIGEST] = {0};
+    struct buf text;
+
+    if (w->mta->cluster ||
+        !(is_result || (claim->fact == MTA_FACT_DELIVERED && w->kind != STORE_REPORT)))
+        return false;
+    buf_init(&text, LIMIT_ENVELOPE);
+    mts_identifier_print(is_result ? &claim->result->subject : &mta_work_envelope(w)->identifier,
+                         &text);
+    buf_u8(&text, (unsigned)claim->told);
+    put_number(&text, claim->number);
+    put_address(w, claim->address, &text);
+    put_passage(w, claim, &text);
+    mta_work_hash(w, &text, key);
+    buf_free(&text);
+    return mta_work_finds(w, key);
+}
+
+static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
+{
+    return has_timed_key(w, *claim) || has_first_key(w, claim);
 }
 
 /* ---- those of one transaction: a peer may name a recipient twice in one APDU ----------------- */
@@ -352,7 +418,7 @@ bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
 
     make_key(w, claim, key);
-    return is_known(w, key);
+    return is_known(w, key) || has_former_key(w, claim);
 }
 
 bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
@@ -360,7 +426,7 @@ bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
 
     make_key(w, claim, key);
-    return mta_work_finds(w, key);
+    return mta_work_finds(w, key) || has_former_key(w, claim);
 }
 
 bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
@@ -374,7 +440,7 @@ bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], i
     return true;
 }
 
-bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
+static bool add_key(struct mta_work *w, const struct mta_claim *claim)
 {
     uint8_t key[MTA_DIGEST] = {0};
 
@@ -387,9 +453,15 @@ bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
     return true;
 }
 
+bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
+{
+    return !has_former_key(w, claim) && add_key(w, claim);
+}
+
+/* The work has looked for the former keys already. */
 void mta_claim_insist(struct mta_work *w, const struct mta_claim *claim)
 {
-    if (!mta_claim_add(w, claim) && mta_claim_note(w, claim) && !w->error)
+    if (!add_key(w, claim) && mta_claim_note(w, claim) && !w->error)
         w->error = w->mta->cluster ? X4_EEXIST : X4_EIO;
 }
 

@@ -66,7 +66,7 @@ bool mta_work_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST]
 bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);
-/* A digest that identifies the object in every copy. */
+/* A digest that identifies the object in every copy of one submission time. */
 const uint8_t *mta_work_identity(struct mta_work *work);
 /* The one that a message would have if its content had this checksum. */
 bool mta_work_identity_with(struct mta_work *work, struct slice checksum, uint8_t out[MTA_DIGEST]);

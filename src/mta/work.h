@@ -140,6 +140,8 @@ struct mta_work {
     bool has_expansions;
     uint8_t identity[MTA_DIGEST]; /* see mta_work_identity() */
     bool has_identity;
+    uint8_t timeless[MTA_DIGEST]; /* the same without the submission time */
+    bool has_timeless;
 };
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);

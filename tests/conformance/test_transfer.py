@@ -230,3 +230,17 @@ def test_services_of_others_pass(bed):
     [], [probe], [] = bed.outcome()
     assert all(field in message.octets for field in of_message + of_recipient) and of_probe in probe.octets
     assert message.recipients[0].fields.child(0x82).number() == 0
+
+
+def test_a_repetition_with_a_new_trace_time_is_a_repetition(bed):
+    one, two, _ = bed.start({bed.here.mailbox('bob'): {'deputy': bed.lands[1].user('far')}})
+    to, now = [bed.user(name) for name in ('ann', 'bob', 'nobody')], time.time()
+
+    def attempt(content, ago):
+        one.transfer(apdu.message(one.user('tess'), to, 'order-1', content, report=True, when=now - ago))
+        reports, copies, [] = bed.outcome()
+        return sum(len(report.results) for report in reports), len(copies), len(bed.iut.messages('ann'))
+
+    assert attempt(b'pay 100', 120) == (2, 1, 1)
+    assert attempt(b'pay 100', 60) == (0, 0, 1)
+    assert attempt(b'pay 200', 60) == (2, 1, 2)

@@ -10,6 +10,7 @@ import pytest
 from conformance.test_recovery import Resumer
 from harness import p1client
 from harness.api import Api
+from harness.ber import decode, tlv
 from harness.mta import wait_for
 from harness.p1server import P1Server
 from harness.received import Received
@@ -112,6 +113,22 @@ def test_what_it_had_received_is_known(upgraded):
         client.release()
     mta.wait_event(DUPLICATE)
     assert len(mta.messages('bob')) == before
+
+
+@over()
+def test_what_it_had_delivered_is_known_in_other_octets(upgraded):
+    """Then the digest of the APDU is of no use, and the claim of the recipient has to be found."""
+    mta, was = upgraded
+    before = len(mta.messages('bob'))
+    [message] = decode(bytes.fromhex(was['received']))
+    envelope, content = message.members
+    reordered = tlv(envelope.tag, *(member.encoded() for member in reversed(envelope.members)))
+    with p1client.P1Client(mta.place.address, mta.listening_port(), source=was['neighbour']) as client:
+        client.bind('paris', 'secret')
+        client.transfer(tlv(message.tag, reordered, content.encoded()))
+        client.release()
+    assert len(mta.messages('bob')) == before
+    mta.wait_event(DUPLICATE)
 
 
 @over('0.1.0')
