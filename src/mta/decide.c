@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
  * recipient that this MTA is responsible for. */
+#include "mta/claim.h"
 #include "mta/lists.h"
 #include "mta/redirect.h"
 #include "mta/resend.h"
@@ -8,6 +9,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mts/revisit.h"
 
 struct mta_refusal {
     int64_t reason, diagnostic;
@@ -93,22 +95,50 @@ static struct mts_loop_limits loop_limits(const struct mta_work *w, const struct
     return limits;
 }
 
+/* R2.6h. Notes the recipients whose histories explain the visit. True: those of all do. */
+static bool excuse_revisit(struct mta_work *w, const struct mts_loop_query *query)
+{
+    const struct mts_revisit revisit = mts_revisit_of(query, w->arrival_ms);
+    const struct ber_list expansions = mta_work_expansions(w);
+    bool *excused = arena_array(w->arena, recipient_count(w), sizeof(*excused));
+    bool any = false, all = true;
+
+    if (!excused)
+        w->error = X4_ENOMEM;
+    for (uint32_t i = 0; excused && i < recipient_count(w); i++) {
+        struct ber_list redirections;
+        struct arena scratch;
+
+        if (!mta_work_is_responsible(w, i))
+            continue;
+        redirections = mta_work_redirections(w, &recipient(w, i)->extensions, &scratch);
+        excused[i] = mts_revisit_is_explained(&revisit, &redirections, &expansions);
+        arena_free(&scratch);
+        any |= excused[i];
+        all &= excused[i];
+    }
+    w->excused = any ? excused : NULL;
+    return any && all;
+}
+
 /* Checks all names of this MTA: connectors can have their own. */
-static enum mts_loop check_loop(const struct mta_work *w, const struct ber_list *trace,
+static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace,
                                 const struct ber_list *internal)
 {
     const struct mta_settings *s = w->mta->settings;
     const struct mts_loop_limits limits = loop_limits(w, trace);
     const bool elsewhere = was_elsewhere(w, trace);
-    enum mts_loop loop = mts_loop_check(&s->identity, trace, internal, elsewhere, &limits);
+    struct mts_identity own = s->identity;
+    enum mts_loop loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
 
     for (size_t i = 0; i < s->next_hop_count && loop == MTS_LOOP_NONE && internal->count > 0; i++) {
-        struct mts_identity own = s->identity;
-
         own.mta_name = slice_str(s->next_hops[i].own_name);
         if (slice_present(own.mta_name))
             loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
     }
+    if (w->kind != STORE_REPORT && (loop == MTS_LOOP_EXTERNAL || loop == MTS_LOOP_INTERNAL) &&
+        excuse_revisit(w, &(struct mts_loop_query){&own, trace, internal, elsewhere, &limits}))
+        return MTS_LOOP_NONE;
     return loop;
 }
 
@@ -145,7 +175,7 @@ static bool is_looping(struct mta_work *w, struct mta_refusal *r)
                               loop == MTS_LOOP_TRACE_FULL ? MTS_SIZE_CONSTRAINT_VIOLATION
                                                           : MTS_LOOP_DETECTED,
                               mts_loop_text(loop)};
-    return loop != MTS_LOOP_NONE;
+    return loop != MTS_LOOP_NONE && !w->excused;
 }
 
 static bool is_too_long(const struct mta_work *w, struct mta_refusal *r)
@@ -425,6 +455,9 @@ static void decide_some(struct mta_work *w)
         if (w->refusal)
             mta_work_fail(w, w->decided, w->refusal->reason, w->refusal->diagnostic,
                           w->refusal->text);
+        else if (w->excused && !w->excused[w->decided])
+            mta_work_fail(w, w->decided, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED,
+                          "the trace shows that it has been here before");
         else
             mta_decide_recipient(w, w->decided);
     }

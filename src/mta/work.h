@@ -102,6 +102,7 @@ struct mta_work {
     size_t reported;                   /* outcomes that have had their report */
     uint32_t decided;                  /* recipients so far, see mta_decide() */
     const struct mta_refusal *refusal; /* of all recipients, see mta_decide() */
+    const bool *excused;               /* by recipient: from a loop in the trace; or NULL */
     struct mta_redirected *redirected; /* the task that takes more of them, or NULL */
     struct mta_group *groups;
     size_t group_count;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loop detection (R2.6). Only the part of a trace from the last redirection or expansion on is
  * looked at, because an object may legally pass an MD again after those (RFC 1615 4.3). */
-#include "mts/trace.h"
+#include "mts/extension.h"
+#include "mts/revisit.h"
 
 const struct mts_loop_limits mts_loop_defaults = {.reroutes = 2, .hops = 100, .passes = 10};
 
@@ -11,12 +12,12 @@ struct visits {
     size_t rerouted; /* elements after the first own one that excuse a visit */
 };
 
-/* sites: visits that were at another place. */
-static bool is_loop(struct visits v, const struct mts_loop_limits *limits, unsigned sites)
+/* The visits that have no excuse. sites: visits that were at another place. */
+static size_t surplus(struct visits v, const struct mts_loop_limits *limits, unsigned sites)
 {
     size_t allowed = v.rerouted < limits->reroutes ? v.rerouted : limits->reroutes;
 
-    return v.own > allowed + sites;
+    return v.own > allowed + sites ? v.own - allowed - sites : 0;
 }
 
 /* An own run counts once: R2.5b lets an MD write one element per attempt. A rerouted element
@@ -79,6 +80,15 @@ static size_t passes(const struct mts_identity *own, const struct ber_list *trac
     return n;
 }
 
+/* One test each: what comes back from another MD may carry our internal elements of its first
+ * visit, although the external trace shows that it returns rightly (R2.6d). */
+static size_t unexcused(const struct mts_loop_query *q)
+{
+    if (q->from_other_md)
+        return surplus(external_visits(&q->own->gdi, q->trace), q->limits, q->limits->sites);
+    return surplus(internal_visits(q->own, q->internal), q->limits, 0);
+}
+
 enum mts_loop mts_loop_check(const struct mts_identity *own, const struct ber_list *trace,
                              const struct ber_list *internal, bool from_other_md,
                              const struct mts_loop_limits *limits)
@@ -95,12 +105,9 @@ enum mts_loop mts_loop_check(const struct mts_identity *own, const struct ber_li
         return MTS_LOOP_HOPS;
     if (passes(own, internal) > limits->passes)
         return MTS_LOOP_PASSES;
-    /* One test each: what comes back from another MD may carry our internal elements of its first
-     * visit, although the external trace shows that it returns rightly (R2.6d). */
-    if (from_other_md)
-        return is_loop(external_visits(&own->gdi, trace), limits, limits->sites) ? MTS_LOOP_EXTERNAL
-                                                                                 : MTS_LOOP_NONE;
-    return is_loop(internal_visits(own, internal), limits, 0) ? MTS_LOOP_INTERNAL : MTS_LOOP_NONE;
+    if (!unexcused(&(struct mts_loop_query){own, trace, internal, from_other_md, limits}))
+        return MTS_LOOP_NONE;
+    return from_other_md ? MTS_LOOP_EXTERNAL : MTS_LOOP_INTERNAL;
 }
 
 const char *mts_loop_text(enum mts_loop loop)
@@ -114,4 +121,80 @@ const char *mts_loop_text(enum mts_loop loop)
     case MTS_LOOP_TRACE_FULL: return "its trace has no room for another element";
     }
     return "unknown loop result";
+}
+
+/* ---- visits that only the histories explain -------------------------------------------------- */
+
+/* What the elements of both traces have in common. */
+struct passage {
+    bool is_own;
+    struct slice time;
+    const struct ber_bits *actions;
+};
+
+static struct passage passage_at(const struct mts_loop_query *q, size_t i)
+{
+    const struct mts_internal_element *internal;
+    const struct mts_trace_element *e;
+
+    if (q->from_other_md) {
+        e = BER_ITEM(*q->trace, struct mts_trace_element, i);
+        return (struct passage){mts_gdi_equal(&e->gdi, &q->own->gdi), e->info.arrival_time,
+                                &e->info.other_actions};
+    }
+    internal = BER_ITEM(*q->internal, struct mts_internal_element, i);
+    return (struct passage){is_own(q->own, internal), internal->info.arrival_time,
+                            &internal->info.other_actions};
+}
+
+/* The MTA that has redirected stamps its trace element and the history by one clock, which may be
+ * behind ours. A time that cannot be read is MTS_NO_TIME, which is before all others. */
+struct mts_revisit mts_revisit_of(const struct mts_loop_query *q, int64_t now_ms)
+{
+    struct mts_revisit r = {.visits = unexcused(q), .since_ms = INT64_MAX, .now_ms = now_ms};
+    bool before_us = false;
+
+    for (size_t i = (q->from_other_md ? q->trace : q->internal)->count; i > 0; i--) {
+        const struct passage p = passage_at(q, i - 1);
+        int64_t ms;
+
+        r.expansions += ber_bit(p.actions, 1);
+        if (!r.expansions) /* a list begins the redirection history of its members anew */
+            r.redirections += ber_bit(p.actions, 0);
+        (void)mts_utctime_parse(p.time, now_ms, &ms);
+        if (!before_us && ms < r.since_ms)
+            r.since_ms = ms;
+        before_us |= p.is_own;
+    }
+    return r;
+}
+
+static bool is_recent(const struct mts_revisit *r, struct slice time)
+{
+    int64_t ms;
+
+    return mts_utctime_parse(time, r->now_ms, &ms) != 0 || ms >= r->since_ms;
+}
+
+/* Earlier visits were judged when they happened, so only the last step must be recent. But each
+ * step excuses one visit only: a real loop ends even if it is too quick for the clock. */
+bool mts_revisit_is_explained(const struct mts_revisit *r, const struct ber_list *redirections,
+                              const struct ber_list *expansions)
+{
+    size_t unmarked = 0;
+    bool recent = false;
+
+    if (redirections->count > r->redirections) {
+        const struct mts_redirection *steps = redirections->items;
+
+        unmarked += redirections->count - r->redirections;
+        recent |= is_recent(r, steps[redirections->count - 1].intended.time);
+    }
+    if (expansions->count > r->expansions) {
+        const struct mts_dl_expansion *steps = expansions->items;
+
+        unmarked += expansions->count - r->expansions;
+        recent |= is_recent(r, steps[expansions->count - 1].time);
+    }
+    return recent && unmarked >= r->visits;
 }

@@ -3,12 +3,14 @@
 import time
 
 import pytest
+from harness import apdu
 from harness.apdu import FOR_DELIVERY, To, extension, extensions, orname, utc
-from harness.ber import bits, integer, tlv
+from harness.ber import bits, decode, integer, tlv
 from harness.received import DELIVERED, address
 
 element = pytest.mark.element
 DEPUTY, ALTERNATE, DEFAULT = range(3)
+LOOP = (1, 3)
 UNKNOWN, UNAVAILABLE, PROHIBITED, CIRCLE, RESTRICTED = (1, 0), (1, 4), (1, 26), (1, 27), (5, None)
 DISCLOSE, ALLOWED = bits('1', 0x48), bits('001', 0x48)
 NO_REDIRECTION = extensions(extension(1, integer(1, 0x0a), FOR_DELIVERY))
@@ -28,8 +30,8 @@ def or_else(to, alternate):
     return To(to, more=[extensions(extension(2, orname(alternate)))])
 
 
-def after(to, *before):
-    steps = [tlv(0x30, tlv(0x30, orname(name), utc()), integer(DEPUTY, 0x0a)) for name in before]
+def after(to, *before, when=None):
+    steps = [tlv(0x30, tlv(0x30, orname(name), utc(when)), integer(DEPUTY, 0x0a)) for name in before]
     return To(to, more=[extensions(extension(25, tlv(0x30, *steps)))])
 
 
@@ -173,6 +175,32 @@ def test_into_nothing_or_in_a_circle(bed):
     assert fate(bed, after(cy, *[nobody] * 512)) == (cy, CIRCLE)
     assert fate(bed, or_else(nobody, nobody)) == (nobody, CIRCLE)
     assert len(bed.iut.events(20321)) == 4
+
+
+def test_a_visit_that_a_history_explains_is_no_loop(bed):
+    one, two, _ = start(bed)
+    ann, bob, far, now = bed.user('ann'), bed.user('bob'), two.user('far'), time.time()
+
+    def come_back(to, *more, visits=1, lag=0):
+        """From tester 2, which sets no marks in the trace, and whose clock lags. Gives the outcomes."""
+        way = [(one.user('x'), now)] + [(ann, now), (far, now - lag)] * visits
+        trace = tlv(0x69, *(decode(apdu.trace(*step))[0].value for step in way))
+        envelope, content = decode(one.message(to, *more, report=True))[0].members
+        fields = [trace if field.tag == 0x69 else field.encoded() for field in envelope.members]
+        two.transfer(tlv(apdu.MESSAGE, tlv(0x31, *fields), content.encoded()))
+        return dict(item for report in sum(bed.outcome(), []) for item in report.outcomes.items())
+
+    assert come_back([after(bob, far)]) == {bob: DELIVERED}
+    assert come_back([after(bob, far, when=now - 300)], lag=300) == {bob: DELIVERED}
+    assert come_back([after(bob, far, two.user('further'))], visits=2) == {bob: DELIVERED}
+    expanded = extensions(extension(26, tlv(0x30, tlv(0x30, orname(two.user('list')), utc()))))
+    assert come_back([bob], expanded) == {bob: DELIVERED}
+    assert bed.iut.events(201) == []
+
+    assert come_back([after(bob, far), ann]) == {bob: DELIVERED, ann: LOOP}
+    assert come_back([after(bob, far, when=now - 300)]) == {bob: LOOP}
+    assert come_back([after(bob, far)], visits=2) == {bob: LOOP}
+    assert len(bed.iut.events(201)) == 3
 
 
 def test_a_second_copy_is_not_redirected_or_delivered(bed):
