@@ -278,7 +278,7 @@ static void put_party(struct mta_work *w, const struct mta_claim *claim, struct 
 {
     const struct mts_envelope *env = mta_work_envelope(w);
 
-    if (claim->fact == MTA_FACT_BY_LIST) {
+    if (claim->fact == MTA_FACT_BY_LIST || claim->fact == MTA_FACT_LED_BACK) {
         mts_identifier_print(&env->identifier, out);
         put_number(out, mts_submission_time(&env->trace, w->arrival_ms));
         put_text(out, env->content_identifier);

@@ -25,6 +25,10 @@ enum mta_fact {
     MTA_FACT_BY_LIST,  /* the same, and a list was on the way; holds for any form of the content */
     MTA_FACT_LED_HERE, /* the redirections that began with this name have ended at this MTA */
     MTA_FACT_STOOD_IN, /* delivered after a redirection, whatever its history */
+    /* Of a list that stands in for its members, see team.c: */
+    MTA_FACT_LED_BACK, /* the member's copy has come back to it, in any form of the content */
+    MTA_FACT_EXEMPTED, /* the originator wants no copy for the party */
+    MTA_FACT_TAKEN,    /* one of its members ends here */
 };
 
 /* The recipient number alone is ambiguous, because all members of a list have the list's number. */

@@ -4,6 +4,7 @@
 #include "mta/claim.h"
 #include "mta/derive.h"
 #include "mta/lists.h"
+#include "mta/team.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -134,8 +135,8 @@ static bool is_due(struct mta_work *w, const struct mta_party *member)
            mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_ABSENT, .party = member->key});
 }
 
-/* A recipient whose deputy is a list does not count as served. If it is a member too, the circle is
- * reported; left out, it could end the message in silence. */
+/* A recipient whose deputy is a list does not count as served. If it is a member too, its copy
+ * comes back to the list; left out, it could end the message in silence. */
 static void note_absent(struct mta_work *w, uint32_t i)
 {
     struct arena scratch;
@@ -342,16 +343,21 @@ static bool reaches_nobody(struct mta_work *w, const struct conf_object *list)
     return result > 0;
 }
 
-/* The members have the message, so nothing has failed; unless it is one of them that has been
- * redirected here. */
-static void end_loop(struct mta_work *w, uint32_t i, const struct conf_object *list)
+/* The list has had the message. That is no failure, unless its members are redirected back to it
+ * and nobody is left. */
+static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_object *list,
+                             bool is_loop)
 {
-    log_loop(w, list, mta_work_recipient(w, i));
-    if (is_redirected(w, i))
+    if (is_redirected(w, i) && !mta_team_stands_in(w, i, list)) {
         mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_REDIRECTION_LOOP_DETECTED,
-                      "redirected to a list that the message has come from");
-    else
+                      "redirected to a list whose members all lead back to it");
+    } else if (is_loop) {
+        if (!is_redirected(w, i))
+            log_loop(w, list, mta_work_recipient(w, i));
         mta_work_spare_copy(w, i, list->dn);
+    } else {
+        succeed(w, i, mta_work_spare_copy(w, i, list->dn));
+    }
 }
 
 /* R5.5: for the list itself. */
@@ -375,10 +381,8 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     read_passed(w, &x, &scratch);
     is_loop = has_passed(&x, list->dn);
     arena_free(&scratch);
-    if (is_loop) {
-        end_loop(w, i, list);
-    } else if (mta_work_has_copy(w, i, list->dn)) {
-        succeed(w, i, mta_work_spare_copy(w, i, list->dn));
+    if (is_loop || mta_work_has_copy(w, i, list->dn)) {
+        end_second_visit(w, i, list, is_loop);
     } else if (is_redirected(w, i) && reaches_nobody(w, list)) {
         refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, "redirected to a list without members");
     } else if (accepts(w, i, list, history.count)) {

@@ -248,5 +248,45 @@ def test_deputies_and_lists(bed):
                       ann={'deputy': 'team'}, cy={'deputy': 'bob', 'accept-from': 'team'})
     for name in ('ann', 'team'):
         one.send([bed.user(name)])
-        assert only_result(bed).outcome == CIRCLE
+        assert bed.outcome() == [[], [], []]
     assert [len(bed.iut.messages(name)) for name in ('ann', 'cy', 'bob')] == [0, 0, 2]
+    assert bed.iut.events(20302) == []
+
+
+def team_of(bed, *members, name='team'):
+    return {f'{bed.here.base}/cn=Distribution Lists/cn={name}': {
+        'addresses': bed.user(name), 'members': list(members), 'report-failures-to': 'originator'}}
+
+
+def failures(reports):
+    return {result.outcome for report in reports for result in report.results}
+
+
+def test_a_team_that_stands_in_fails_only_if_nobody_is_left(bed):
+    one, _, _ = start(bed, team_of(bed, 'ann', 'bob', 'inner') | team_of(bed, 'cy', name='inner'),
+                      ann={'deputy': 'team'}, bob={'deputy': 'ann'},
+                      cy={'quota': 1, 'deputy': 'team', 'deputy-when': 'full'})
+    ann, bob, cy, team = map(bed.user, ('ann', 'bob', 'cy', 'team'))
+    one.send([ann], extensions(extension(42, tlv(0x31, orname(cy)))))  # exempted
+    assert failures(bed.outcome()[0]) == {CIRCLE}
+    one.send([ann, bob])
+    assert bed.outcome() == [[], [], []] and len(bed.iut.messages('cy')) == 1
+    for to in ([ann], [team], [team, bob]):  # now cy is full
+        one.send(to)
+        assert failures(bed.outcome()[0]) == {CIRCLE}
+
+
+def test_the_last_member_elsewhere_who_leads_back_is_reported(bed):
+    members = [bed.lands[1].user(name) for name in ('x', 'y')]
+    one, two, _ = start(bed, team_of(bed, 'ann', *members), ann={'deputy': 'team'})
+    one.send([bed.user('ann')])
+    [], [got], [] = bed.outcome()
+    told = []
+    for member in members:
+        back = after(bed.user('team'), member)._replace(indicators=got.recipients[0].indicators)
+        fields = [apdu.recipients([back], False) if field.tag == 0xa2 else field.encoded()
+                  for field in got.envelope.members if field.tag != 0x69]
+        way = got.envelope.child(0x69).value + decode(apdu.trace(member))[0].value
+        two.transfer(tlv(apdu.MESSAGE, tlv(0x31, *fields, tlv(0x69, way)), tlv(0x04, got.content)))
+        told.append(failures(bed.outcome()[0]))
+    assert told == [set(), {CIRCLE}]

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Two nodes decide upon copies of one message, and one commits between two reads of the other. */
 #include "fixture.h"
+#include "lists.h"
 
 #include "base/error.h"
 #include "memory_store/shared.h"
@@ -62,9 +63,62 @@ static void both_are_accepted_and_one_is_delivered(void **state)
     assert_true(read > 4);
 }
 
+/* The copy of a member, whose deputy is the list. */
+static struct slice led_back(struct bench *b, struct slice apdu, const char *member)
+{
+    struct mts_apdu *copy = bench_decode(b, bench_expanded_by(b, apdu, ALL, '1'));
+    struct mts_envelope *env = &copy->message.envelope;
+    struct mts_recipient *r = env->recipients.items;
+
+    r->extensions = bench_redirected_from(b, member, 1);
+    copy->raw = copy->message.raw = env->raw = r->raw = SLICE_NONE;
+    env->recipients = (struct ber_list){.items = r, .count = 1};
+    return bench_encoded(b, &ber_type_mts_apdu, copy);
+}
+
+static bool race_back(int read)
+{
+    static const char team[] =
+        "{\"addresses\": [\"" ALL "\"], \"members\": [\"" BOB "\", \"" EVA "\"]}";
+    struct memory_database *db = memory_database_new();
+    struct bench *a = bench_join(db), *b = bench_join(db);
+    const struct slice apdu =
+        bench_foreign(a, &(struct letter){.originator = BOB, .recipients = {ALL}}, SLICE_LIT("x"));
+    struct mta_in *in;
+
+    bench_change(a, LIST_ALL, team);
+    bench_change(b, LIST_ALL, team);
+    in = bench_begin(a, TO_PARIS, led_back(a, apdu, BOB));
+    bench_end(a, &in);
+    rival = a;
+    reads_left = read;
+    assert_int_equal(bench_receive(b, TO_BERLIN, led_back(b, apdu, EVA)), X4_OK);
+    rival = NULL;
+    bench_settle(a);
+    assert_int_equal(a->result, X4_OK);
+    assert_int_equal(mta_counters(a->mta)->non_delivered + mta_counters(b->mta)->non_delivered, 1);
+    bench_free(&a);
+    bench_free(&b);
+    memory_database_free(&db);
+    return reads_left <= 0;
+}
+
+static void a_team_that_leads_back_to_two_nodes_is_reported(void **state)
+{
+    int read = 1;
+
+    (void)state;
+    while (race_back(read))
+        read++;
+    assert_true(read > 4);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(both_are_accepted_and_one_is_delivered)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(both_are_accepted_and_one_is_delivered),
+        cmocka_unit_test(a_team_that_leads_back_to_two_nodes_is_reported),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

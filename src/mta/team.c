@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Looks for one member who does not lead back to the list. Such a member gets the message, or its
+ * failure is reported, so the message cannot end in silence. The directory shows where our own
+ * mailboxes lead. Members elsewhere count until their copies come back; then the last one fails. */
+#include "mta/team.h"
+
+#include "mta/claim.h"
+#include "mta/follow.h"
+#include "mta/lists.h"
+
+#include "base/error.h"
+
+enum taker { NOBODY, ELSEWHERE, HERE };
+
+struct search {
+    struct mta_work *w;
+    const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the team, and those that it leads to */
+    size_t count;
+};
+
+static struct mta_claim led_back(const struct conf_object *team, const char *member)
+{
+    return (struct mta_claim){.fact = MTA_FACT_LED_BACK, .party = member, .passage = team->dn};
+}
+
+static void note_exempted(struct mta_work *w)
+{
+    struct mta_claim claim = {.fact = MTA_FACT_EXEMPTED, .party = "all are noted"};
+    struct ber_list names;
+
+    if (!mta_claim_note(w, &claim))
+        return;
+    names = mta_work_history(w, &mta_work_envelope(w)->extensions, MTS_EXT_DL_EXEMPTED_RECIPIENTS);
+    for (size_t i = 0; i < names.count; i++) {
+        claim.party = mta_work_party(w, BER_ITEM(names, struct or_name, i)).key;
+        mta_claim_note(w, &claim);
+    }
+}
+
+static const char *key_of(struct mta_work *w, const struct or_name *name, struct arena *arena)
+{
+    struct mta_party party;
+
+    if (mta_party_of(mta_directory(w->mta), name, arena, &party))
+        w->error = X4_ENOMEM;
+    return party.key;
+}
+
+/* Two nodes may each take the other's member for one who has the message. So returns are numbered,
+ * and the node that loses its number decides again. */
+static void number_return(struct mta_work *w, const struct conf_object *team)
+{
+    struct mta_claim claim = led_back(team, team->dn);
+
+    claim.number = 1;
+    if (!mta_claim_note(w, &claim))
+        return;
+    do
+        claim.number++;
+    while (!mta_claim_add(w, &claim) && claim.number <= MTA_MEMBERS_AT_ONCE);
+}
+
+/* The member is the name with which the redirections began. If it is in a list of another MTA,
+ * nothing shows that this list has anybody else. */
+static void note_return(struct mta_work *w, uint32_t i, const struct conf_object *team)
+{
+    const struct mts_recipient *r =
+        BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, i);
+    const struct ber_list lists = mta_work_expansions(w);
+    struct arena scratch;
+    const struct ber_list history = mta_work_redirections(w, &r->extensions, &scratch);
+    const struct mts_redirection *first = history.items;
+    struct mta_claim claim;
+
+    if (w->mta->cluster)
+        number_return(w, team);
+    if (history.count > 0) {
+        claim = led_back(team, key_of(w, &first->intended.name, &scratch));
+        mta_claim_add(w, &claim);
+    }
+    for (size_t n = 0; n < lists.count && n < MTA_LIST_DEPTH; n++) {
+        claim =
+            led_back(team, key_of(w, &BER_ITEM(lists, struct mts_dl_expansion, n)->name, &scratch));
+        if (strcmp(claim.party, team->dn) != 0)
+            mta_claim_add(w, &claim);
+    }
+    arena_free(&scratch);
+}
+
+static enum taker visit_later(struct search *s, const struct conf_object *list)
+{
+    size_t at = 0;
+
+    while (at < s->count && s->lists[at] != list)
+        at++;
+    if (list && at == s->count && s->count < MTA_MEMBERS_AT_ONCE)
+        s->lists[s->count++] = list;
+    return NOBODY;
+}
+
+static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
+                                 struct arena *arena)
+{
+    struct mta_work *w = s->w;
+    const struct mta_route_question question = {.to = &member->name.address};
+    struct mta_route_followed f;
+    int error;
+
+    /* The message may have filled it. */
+    if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
+        return HERE;
+    error = mta_route_follow(w->mta, question, arena, &f);
+    if (error) {
+        w->error = error;
+        return NOBODY;
+    }
+    if (f.route.list)
+        return visit_later(s, directory_find(mta_directory(w->mta), f.route.list));
+    return f.route.mailbox || f.route.no_route ? HERE : ELSEWHERE;
+}
+
+static enum taker judge_member(struct search *s, const struct conf_object *list, size_t n,
+                               struct arena *arena)
+{
+    struct mta_work *w = s->w;
+    struct mta_party member;
+    struct mta_claim back;
+
+    if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), arena,
+                       &member)) {
+        w->error = X4_ENOMEM;
+        return NOBODY;
+    }
+    if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_EXEMPTED, .party = member.key}))
+        return NOBODY;
+    if (mta_party_is_list(&member))
+        return visit_later(s, member.object);
+    back = led_back(s->lists[0], member.key);
+    if (mta_claim_exists(w, &back))
+        return NOBODY;
+    return member.object ? follow_mailbox(s, &member, arena) : ELSEWHERE;
+}
+
+/* Reads one portion of members at most. If all of these lead back, that is reported. */
+static enum taker find_taker(struct mta_work *w, const struct conf_object *team)
+{
+    struct search s = {.w = w, .lists = {team}, .count = 1};
+    enum taker taker = NOBODY;
+    size_t read = 0;
+
+    for (size_t i = 0; i < s.count && taker == NOBODY; i++) {
+        const size_t members = conf_count(s.lists[i], "members");
+
+        for (size_t n = 0; n < members && taker == NOBODY && read++ < MTA_MEMBERS_AT_ONCE; n++) {
+            struct arena arena;
+
+            arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+            taker = judge_member(&s, s.lists[i], n, &arena);
+            arena_free(&arena);
+        }
+    }
+    return taker;
+}
+
+/* Thousands of members may be away, so an answer that cannot change is kept for the transaction. */
+bool mta_team_stands_in(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    const struct mta_claim taken = {.fact = MTA_FACT_TAKEN, .party = list->dn};
+    const struct mta_claim deserted = led_back(list, list->dn);
+    enum taker taker;
+
+    if (mta_claim_exists(w, &taken))
+        return true;
+    if (mta_claim_exists(w, &deserted))
+        return false;
+    note_exempted(w);
+    note_return(w, recipient, list);
+    taker = find_taker(w, list);
+    if (taker != ELSEWHERE)
+        mta_claim_note(w, taker == HERE ? &taken : &deserted);
+    return taker != NOBODY;
+}

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A list as the deputy of its own members. The copy of a member who is away comes back to the list,
+ * which is no failure as long as another member takes the message. */
+#pragma once
+
+#include "mta/work.h"
+
+/* For a recipient that has been redirected to a list which has the message already. False: all
+ * members lead back to the list, so nobody has it. */
+bool mta_team_stands_in(struct mta_work *work, uint32_t recipient, const struct conf_object *list);
