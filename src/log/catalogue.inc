@@ -330,6 +330,12 @@ EVENT(LIST_EMPTY, 20304, WARNING, X400,
       "Give the list members, or delete it so that senders get a non-delivery report.")
 EVENT(ALREADY_SERVED, 20305, INFO, X400,
       "{mts-id}: {to} is reached in more than one way, as through lists, and gets no second copy", "")
+EVENT(CIRCLE_ENDED, 20306, WARNING, X400,
+      "{mts-id}: from {originator}: not passed on by {to}: the same content keeps coming back from {connector} as a new message",
+      "A list or a forwarding at the neighbour leads back to this list or mailbox. Remove one from the other.")
+EVENT(REPORT_WITHHELD, 20307, WARNING, X400,
+      "{mts-id}: from {originator}: the failure of {to} is not reported again: the list behind {connector} has been told several times today, and may be sending the reports to its members",
+      "Ask the owner of that list to remove or correct the member.")
 EVENT(REDIRECTED, 20320, INFO, X400,
       "{mts-id}: redirected from {intended} to {to}: {detail}", "")
 EVENT(REDIRECTION_LOOP, 20321, WARNING, X400,

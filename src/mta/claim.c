@@ -440,6 +440,14 @@ bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], i
     return true;
 }
 
+void mta_work_mark(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
+{
+    if (w->root->claimed && *slot(w->root, key))
+        return;
+    remember(w, key);
+    store_put_digest(w->txn, slice_make(key, MTA_DIGEST), until_ms);
+}
+
 static bool add_key(struct mta_work *w, const struct mta_claim *claim)
 {
     uint8_t key[MTA_DIGEST] = {0};

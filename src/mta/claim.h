@@ -66,6 +66,8 @@ void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
 
 /* Claims a digest until then. False: another transaction has; a hasty work does not ask. */
 bool mta_work_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
+/* Stores a digest until then, whether another transaction has or not. */
+void mta_work_mark(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
 /* Is the digest in the store? A read that fails is the work's error. */
 bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 /* SHA-256; a failure is the work's error. */

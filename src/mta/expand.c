@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Expands a distribution list (R3.4): its members become the recipients of further messages, which
  * are decided upon like any other. So lists within lists need nothing special. */
+#include "mta/circles.h"
 #include "mta/claim.h"
 #include "mta/derive.h"
 #include "mta/lists.h"
@@ -388,6 +389,8 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     } else if (accepts(w, i, list, history.count)) {
         if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);
+        else if (mta_circle_ends(w, i))
+            mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_LOOP_DETECTED, MTA_KEEPS_COMING_BACK);
         else
             take(w, &x, history);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/redirect.h"
 
+#include "mta/circles.h"
 #include "mta/claim.h"
 #include "mta/derive.h"
 #include "mta/track.h"
@@ -261,22 +262,44 @@ static bool has_led_here(struct mta_work *w, uint32_t i)
     return has;
 }
 
-/* 1984 P1 has no history, so a recipient that has gone round a circle looks like a second copy of
- * one that was redirected. It must not be dropped as such. False: no redirection has
- * sent it away from here. */
-static bool end_hidden_loop(struct mta_work *w, uint32_t i)
+/* In a copy with this submission time. */
+static bool was_redirected(struct mta_work *w, uint32_t i)
 {
     const struct mta_claim redirected = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
+
+    return mta_claim_is_stored(w, &redirected);
+}
+
+/* False: that has been reported before. */
+static bool give_up_circle(struct mta_work *w, uint32_t i)
+{
     const struct mta_claim looped = mta_claim_for(w, i, MTA_FACT_LOOPED);
 
-    if (!*w->source || !mta_claim_is_stored(w, &redirected) || has_led_here(w, i) ||
-        !mta_claim_add(w, &looped))
+    if (!mta_claim_add(w, &looped))
         return false;
     mta_work_give_up(w, &(struct mts_outcome){.recipient = i,
                                               .reason = MTS_UNABLE_TO_TRANSFER,
                                               .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
                                               .supplementary = MTA_IN_A_CIRCLE});
     return true;
+}
+
+/* 1984 P1 has no history, so a recipient that has gone round a circle looks like a second copy of
+ * one that was redirected. It must not be dropped as such. False: no redirection has
+ * sent it away from here. */
+static bool end_hidden_loop(struct mta_work *w, uint32_t i)
+{
+    return *w->source && was_redirected(w, i) && !has_led_here(w, i) && give_up_circle(w, i);
+}
+
+/* A neighbour that keeps the identifier and begins the trace anew makes each round look like a
+ * repetition. But the trace of a repetition begins in the domain of its identifier. */
+static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
+{
+    const struct mts_envelope *env = mta_work_envelope(w);
+
+    return !mts_trace_begins_with(&env->trace, &env->identifier.gdi) && mta_circle_is_closed(w) &&
+           !was_redirected(w, i);
 }
 
 /* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
@@ -302,7 +325,12 @@ static enum result redirect(struct mta_work *w, struct redirection r)
         result = LOOPS;
         tell(w, &r, result);
     } else if (!error && mta_work_may_deliver(w, r.recipient)) {
-        error = rename_recipient(w, &r);
+        if (mta_circle_ends(w, r.recipient))
+            result = LOOPS;
+        else
+            error = rename_recipient(w, &r);
+    } else if (!error && is_back_with_new_trace(w, r.recipient)) {
+        give_up_circle(w, r.recipient);
     } else if (!error && may_be_back(w, &r)) {
         end_hidden_loop(w, r.recipient);
     }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Collects what becomes of one object's recipients in one transaction. */
+#include "mta/circles.h"
 #include "mta/content.h"
 #include "mta/derive.h"
 #include "mta/peer.h"
@@ -194,7 +195,8 @@ void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
 {
     const uint32_t recipient = (uint32_t)failure->recipient;
 
-    mta_work_outcome(w, failure);
+    if (!mta_circle_withholds_report(w, recipient))
+        mta_work_outcome(w, failure);
     mta_work_end_redirections(w, recipient);
     w->root->counters->non_delivered++;
     mta_track_failed(w, failure);
@@ -406,6 +408,7 @@ void mta_work_queue(struct mta_work *w)
         };
 
         mta_work_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
+        mta_circle_note_exit(w, g->queue);
     }
 }
 

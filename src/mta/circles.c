@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The counts are marks in the table of digests, one for each round, so they outlast a restart and
+ * hold for all nodes. Two transactions may set the same mark; a circle then lasts a round longer.
+ */
+#include "mta/circles.h"
+
+#include "mta/claim.h"
+#include "mta/lists.h"
+#include "mta/track.h"
+
+#include "base/error.h"
+
+enum {
+    MEMORY_MS = 24 * 3600 * 1000,
+    ROUNDS = 4,          /* of a content that shows signs of having come back */
+    REPETITIONS = 100,   /* of one that does not: its sender may be repeating himself */
+    REPORTS = 8,         /* on one member, to a list that submits anew */
+    REPORTS_ON_OURS = 2, /* the same, if the message was made of something that we had sent */
+};
+
+struct mark {
+    uint8_t key[MTA_DIGEST];
+};
+
+/* The words are a stored format. */
+static struct mark mark_of(struct mta_work *w, const char *word, struct slice subject,
+                           const char *first, const char *second)
+{
+    const struct slice parts[] = {slice_str(word), subject, slice_str(first), slice_str(second)};
+    struct mark mark = {.key = {0}};
+
+    if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), mark.key))
+        w->error = X4_ENOMEM;
+    return mark;
+}
+
+static struct mark content_mark(struct mta_work *w, const char *word, const char *first,
+                                const char *second)
+{
+    return mark_of(w, word, w->next_history.checksum, first, second);
+}
+
+static bool is_set(struct mta_work *w, struct mark mark)
+{
+    return mta_work_finds(w, mark.key);
+}
+
+static void set(struct mta_work *w, struct mark mark)
+{
+    mta_work_mark(w, mark.key, mta_wall(w->mta) + MEMORY_MS);
+}
+
+/* Sets the first free mark of a counter. False: there is none below the limit. */
+static bool count(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    for (unsigned n = 0; n < limit; n++) {
+        counter.key[0] = (uint8_t)n;
+        if (!is_set(w, counter)) {
+            set(w, counter);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_content(const struct mta_work *w)
+{
+    return w->kind == STORE_MESSAGE && slice_present(w->next_history.checksum);
+}
+
+/* ---- lists and deputies ---------------------------------------------------------------------- */
+
+void mta_circle_note_exit(struct mta_work *w, const struct mta_queue *queue)
+{
+    if (w == w->root || !has_content(w))
+        return;
+    set(w, content_mark(w, "left by", queue->dn, NULL));
+    if (is_set(w, content_mark(w, "left", NULL, NULL)))
+        return;
+    set(w, content_mark(w, "left", NULL, NULL));
+    set(w, content_mark(w, "first from", mta_work_originator(w), NULL));
+}
+
+bool mta_circle_is_closed(struct mta_work *w)
+{
+    return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
+}
+
+/* Rounds are counted for each originator, because several may have sent the same octets. */
+static bool count_round(struct mta_work *w, const char *party)
+{
+    const char *originator = mta_work_originator(w);
+    const bool is_back =
+        mta_circle_is_closed(w) || !is_set(w, content_mark(w, "first from", originator, NULL));
+
+    return (!is_back || count(w, content_mark(w, "round", party, originator), ROUNDS)) &&
+           count(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
+}
+
+/* A content that has never left cannot be in a circle. Copies of one message are one round. */
+bool mta_circle_ends(struct mta_work *w, uint32_t recipient)
+{
+    const struct mts_recipient *r =
+        BER_ITEM(mta_work_envelope(w)->recipients, struct mts_recipient, recipient);
+    struct mark counted;
+    const char *party;
+
+    if (!*w->source || !has_content(w) || !is_set(w, content_mark(w, "left", NULL, NULL)))
+        return false;
+    party = mta_work_party(w, &r->name).key;
+    counted = mark_of(w, "counted", slice_make(mta_work_identity(w), MTA_DIGEST), party, NULL);
+    if (is_set(w, counted))
+        return false;
+    if (count_round(w, party)) {
+        set(w, counted);
+        return false;
+    }
+    w->root->counters->loops++;
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CIRCLE_ENDED, EV_STR("mts-id", w->mts_id),
+              EV_STR("connector", w->source), EV_STR("originator", mta_work_originator(w)),
+              EV_STR("to", mta_work_recipient(w, recipient)));
+    return true;
+}
+
+/* ---- reports --------------------------------------------------------------------------------- */
+
+/* A list that expands within the MTS marks the trace, and passes reports back (R4.7c). One that
+ * submits anew is a user of the MTS, and may take our report for a message to its members. */
+static const struct or_name *submitting_list(struct mta_work *root)
+{
+    const struct ber_list *trace = &mta_work_envelope(root)->trace;
+    const struct ber_list lists = mta_work_expansions(root);
+
+    for (size_t i = 0; lists.count > 0 && i < trace->count; i++) {
+        if (ber_bit(&BER_ITEM(*trace, struct mts_trace_element, i)->info.other_actions, 1))
+            return NULL;
+    }
+    return lists.count ? &BER_ITEM(lists, struct mts_dl_expansion, lists.count - 1)->name : NULL;
+}
+
+/* The message that PP makes of a report has a new identifier, and the trace of the report. */
+static bool is_made_of_ours(const struct mta_work *root)
+{
+    const struct mts_envelope *env = mta_work_envelope(root);
+    const struct mts_gdi *own = &root->mta->settings->identity.gdi;
+
+    return mts_trace_begins_with(&env->trace, own) && !mts_gdi_equal(&env->identifier.gdi, own);
+}
+
+/* Each round has a new content, so what is counted is that the same is said to the same people.
+ * Failures in a queue are left alone: after an outage there are many, and they are no circle. */
+bool mta_circle_withholds_report(struct mta_work *w, uint32_t recipient)
+{
+    struct mta_work *root = w->root;
+    const struct or_name *list = root->kind == STORE_MESSAGE && *root->source && !root->replaced
+                                     ? submitting_list(root)
+                                     : NULL;
+    struct mark counter;
+
+    if (!list)
+        return false;
+    counter = mark_of(w, "reported", slice_str(mta_work_party(w, list).key), mta_work_originator(w),
+                      mta_work_recipient(w, recipient));
+    if (count(w, counter, is_made_of_ours(root) ? REPORTS_ON_OURS : REPORTS))
+        return false;
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_WITHHELD, EV_STR("mts-id", w->mts_id),
+              EV_STR("connector", root->source), EV_STR("originator", mta_work_originator(w)),
+              EV_STR("to", mta_work_recipient(w, recipient)));
+    mta_work_dead_letter(w, recipient, "its list has been told of this failure several times");
+    return true;
+}

@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Circles through a neighbour that submits what it gets as a new message, as the lists of PP do."""
+import time
+
+import pytest
+from harness import apdu
+from harness.apdu import To
+from harness.ber import decode, tlv
+from harness.tester import WANTS_FAILURE, ipm
+
+from conformance.test_lists import dl, passed
+
+CIRCLE_ENDED, REPORT_WITHHELD = 20306, 20307
+LOOP, REDIRECTION_LOOP = (1, 3), (1, 27)
+MANY = 12  # rounds, after which a circle counts as endless
+
+
+def with_trace(octets, trace):
+    envelope, content = decode(octets)[0].members
+    fields = [trace if field.tag == 0x69 else field.encoded() for field in envelope.members]
+    return tlv(apdu.MESSAGE, tlv(0x31, *fields), content.encoded())
+
+
+def go_round(bed, send_back):
+    """Gives each message that leaves to send_back(). Returns their number, and the outcomes reported."""
+    for rounds in range(MANY):
+        got = sum(bed.outcome(), [])
+        if got[0].kind == apdu.REPORT:
+            return rounds, [outcome for report in got for outcome in report.outcomes.values()]
+        send_back(*got)
+    pytest.fail('the circle does not end')
+
+
+@pytest.mark.parametrize('back_from', [1, 2], ids=['the-neighbour', 'a-third-mta'])
+def test_lists_that_contain_each_other(bed, back_from):
+    ours = bed.user('ours')
+    testers = bed.start(dl(bed, 'ours', 'bob', bed.lands[1].user('theirs')))
+    testers[0].send([ours])
+
+    def send_back(got):
+        if len(bed.iut.messages('bob')) == 3:
+            bed.iut.restart()
+        testers[back_from].send([ours], content=got.content, sender='theirs-request')
+
+    assert go_round(bed, send_back) == (5, [LOOP])
+    assert len(bed.iut.messages('bob')) == 5 and len(bed.iut.events(CIRCLE_ENDED)) == 1
+    testers[back_from].send([ours], content=ipm(tlv(0x8e, b'news')), sender='theirs-request')
+    assert len(bed.iut.messages('bob')) == 6
+
+
+def test_deputies_of_each_other(bed):
+    ann = bed.user('ann')
+    _, two, _ = bed.start({bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far')}})
+    two.send([ann])
+    assert go_round(bed, lambda got: two.send([ann], content=got.content)) == (5, [REDIRECTION_LOOP])
+    assert len(bed.iut.events(CIRCLE_ENDED)) == 1
+
+
+def test_deputies_whose_neighbour_renews_the_trace_only(bed):
+    one, two, _ = bed.start({bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far')}})
+    sent = one.send([bed.user('ann')], when=time.time() - 60)
+    assert go_round(bed, lambda _: two.transfer(with_trace(sent.octets, apdu.trace(two.user('far'))))) == \
+        (1, [REDIRECTION_LOOP])
+
+
+def test_what_is_merely_repeated_passes(bed):
+    far = bed.lands[1].user('far')
+    one, two, _ = bed.start(dl(bed, 'wide', far) | dl(bed, 'near', 'bob') |
+                            {bed.here.mailbox('ann'): {'deputy': far}}, debug=False)
+    one.transfer(*(one.message([bed.user('wide')]) for _ in range(MANY)))
+    two.transfer(*(two.message([bed.user('near')], content=b'alive') for _ in range(MANY)))
+    now = time.time()  # and copies of one message, which lists behind the deputy's connector have made
+    two.transfer(*(apdu.message(two.user('tess'), [bed.user('ann')], 'one', b'copy', when=now,
+                                more=[passed(two.user(f'list{n}'))]) for n in range(MANY)))
+    assert [len(got) for got in bed.outcome()] == [0, 2 * MANY, 0]
+    assert len(bed.iut.messages('bob')) == MANY
+
+
+@pytest.mark.parametrize('keeps_trace, expected', [(True, 2), (False, 8)])
+def test_a_list_that_sends_our_reports_to_its_members(bed, keeps_trace, expected):
+    _, two, _ = bed.start({bed.here.server: {'dead-letter-mailbox': bed.here.mailbox('ann')}})
+
+    def distribute(content, to='gone', trace=None):
+        octets = two.message([To(bed.user(to), indicators=WANTS_FAILURE)], passed(two.user('theirs')),
+                             content=content, sender='theirs-request')
+        two.transfer(with_trace(octets, trace) if trace else octets)
+        return bed.outcome()[1]
+
+    reports, rounds = distribute(b'hello'), 0
+    while reports and rounds < MANY:
+        [report], rounds = reports, rounds + 1
+        way = tlv(0x69, report.envelope.child(0x69).value, decode(apdu.trace(two.user('x')))[0].value)
+        reports = distribute(b'not delivered: ' + report.identifier, trace=keeps_trace and way)
+    assert rounds == expected
+    assert len(bed.iut.events(REPORT_WITHHELD)) == len(bed.iut.messages('ann')) == 1
+    assert len(distribute(b'hello', to='another')) == 1
+    for _ in range(MANY):  # a sender is told every time
+        two.send([bed.user('gone')])
+    assert len(bed.outcome()[1]) == MANY
