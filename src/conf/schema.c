@@ -110,8 +110,9 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
       .page = "Delivery Restrictions", .label = "Accept messages from",                            \
       .example = "C=GB; P=ACME"),                                                                  \
         A("reject-from", SENDERS, 0, 10000, "[]", "", LIVE, 0,                                     \
-          "These may not send, even if accept-from has them", .label = "Reject messages from",     \
-          .example = "C=GB; P=ACME; O=Sales")
+          "These may not send, even if accept-from has them; a connector also refuses what "       \
+          "they pass on to a deputy",                                                              \
+          .label = "Reject messages from", .example = "C=GB; P=ACME; O=Sales")
 
 #define NOTE                                                                                       \
     A("note", TEXT, 0, 1024, NULL, "", LIVE, 0, "Free text for the people who run the MTA",        \

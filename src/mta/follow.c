@@ -3,6 +3,9 @@
 
 #include "mta/lists.h"
 
+#include "base/error.h"
+#include "mts/amend.h"
+
 static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
 {
     for (size_t i = 0; i < f->count; i++)
@@ -18,6 +21,34 @@ static int end_at_list(struct mta *mta, const struct mta_route_question *q,
 
     *route = (struct mta_route_explained){.list = list->dn, .chosen = -1, .no_route = r.why};
     return r.error;
+}
+
+/* Restrictions judge the mailboxes that have redirected, so the envelope of the question gets a
+ * recipient with their history. */
+static int record_redirection(struct mta *mta, struct mta_route_question *q, struct arena *arena)
+{
+    struct mts_envelope *env = arena_alloc(arena, sizeof(*env));
+    struct mts_recipient *r = arena_alloc(arena, sizeof(*r));
+    struct ber_list history = {.count = 0};
+    char now[MTS_UTCTIME_LEN + 1];
+    struct mts_redirection *step;
+
+    if (!env || !r)
+        return X4_ENOMEM;
+    *env = *q->sent_as;
+    if (env->recipients.count &&
+        mts_extension_get(&BER_ITEM(env->recipients, struct mts_recipient, 0)->extensions,
+                          MTS_EXT_REDIRECTION_HISTORY, arena, &history))
+        return X4_ENOMEM;
+    step = mts_list_append(&history, sizeof(*step), arena);
+    if (!step)
+        return X4_ENOMEM;
+    mts_utctime_print(mta_wall(mta), now);
+    *step = (struct mts_redirection){.intended = {.name.address = *q->to, .time = slice_str(now)},
+                                     .reason = MTS_REDIRECT_RECIPIENT_ASSIGNED};
+    env->recipients = (struct ber_list){.items = r, .count = 1};
+    q->sent_as = env;
+    return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
 }
 
 static int follow(struct mta *mta, struct mta_route_question q, struct arena *arena,
@@ -48,6 +79,8 @@ static int follow(struct mta *mta, struct mta_route_question q, struct arena *ar
     out->redirection[out->count].mailbox = route->mailbox;
     out->redirection[out->count].why = v.text;
     error = or_address_parse(slice_str(v.deputy), arena, &out->redirection[out->count].to, NULL);
+    if (!error && q.sent_as)
+        error = record_redirection(mta, &q, arena);
     q.to = &out->redirection[out->count++].to;
     q.from = NULL; /* it may go back now */
     return error ? error : follow(mta, q, arena, out);

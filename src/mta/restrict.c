@@ -68,6 +68,45 @@ enum mta_permission mta_permission(struct mta *mta, const struct conf_object *ob
     return permission;
 }
 
+static enum mta_permission judge_redirections(struct mta_settings *s,
+                                              const struct conf_object *object,
+                                              const struct mts_recipient *r)
+{
+    struct ber_list history = {.count = 0};
+    struct conf_sender memory = {.key = NULL};
+    struct arena arena;
+    int found;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    found = mts_extension_get(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &history);
+    if (found) { /* there is none, or it cannot be read */
+        history.count = 0;
+        found = found == X4_ENOMEM && !arena.full ? found : 0;
+    }
+    for (size_t i = 0; i < history.count && !found; i++) {
+        const struct mts_redirection *step = BER_ITEM(history, struct mts_redirection, i);
+
+        if (step->reason == MTS_REDIRECT_RECIPIENT_ASSIGNED)
+            found = conf_has_sender(s->directory, object, "reject-from",
+                                    &step->intended.name.address, &memory);
+    }
+    conf_sender_free(&memory);
+    arena_free(&arena);
+    return found < 0 ? MTA_PERMISSION_NOMEM : found ? MTA_REJECTED : MTA_PERMITTED;
+}
+
+enum mta_permission mta_permission_to_leave(struct mta *mta, const struct conf_object *connector,
+                                            const struct mts_envelope *envelope, size_t recipient)
+{
+    const enum mta_permission permission = mta_permission(mta, connector, envelope);
+
+    if (permission != MTA_PERMITTED || recipient >= envelope->recipients.count ||
+        !conf_count(connector, "reject-from"))
+        return permission;
+    return judge_redirections(mta->settings, connector,
+                              BER_ITEM(envelope->recipients, struct mts_recipient, recipient));
+}
+
 const char *mta_permission_text(enum mta_permission permission)
 {
     static const char *const texts[] = {

@@ -16,5 +16,9 @@ bool mta_has_restrictions(const struct conf_object *object);
  * be in the object's reject-from, and one must be in accept-from unless that is empty. */
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
                                    const struct mts_envelope *envelope);
+/* For a connector. Whoever has handed the recipient's mail to a deputy sends it too, and must not
+ * be in reject-from either. recipient: an index; the envelope of a question may have none. */
+enum mta_permission mta_permission_to_leave(struct mta *mta, const struct conf_object *connector,
+                                            const struct mts_envelope *envelope, size_t recipient);
 /* For operators: "the sender is in reject-from". */
 const char *mta_permission_text(enum mta_permission permission);

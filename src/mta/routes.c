@@ -214,8 +214,9 @@ static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *ho
                                   const struct mta_route_query *query)
 {
     const enum mta_permission permission =
-        hop->restricted && query->sent_as ? mta_permission(mta, hop->restricted, query->sent_as)
-                                          : MTA_PERMITTED;
+        hop->restricted && query->sent_as
+            ? mta_permission_to_leave(mta, hop->restricted, query->sent_as, query->recipient)
+            : MTA_PERMITTED;
 
     if (conf_dn_equal(hop->dn, query->exclude))
         return MTA_ROUTE_UNKNOWN;

@@ -242,6 +242,18 @@ def test_restrictions_of_connectors(bed):
     [], [_], [] = bed.outcome()
 
 
+def test_a_deputy_opens_no_connector_that_is_barred(bed):
+    far = bed.lands[1].user('far')
+    one, _, _ = start(bed, {bed.connector(2): {'reject-from': 'ann'}},
+                      ann={'deputy': 'bob'}, bob={'deputy': far})
+    assert fate(bed, bed.user('ann')) == (far, RESTRICTED)
+    one.send([bed.user('bob')])
+    [], [_], [] = bed.outcome()
+    for name, barred in (('ann', True), ('bob', False)):
+        shown = bed.iut.run('route', bed.user(name), '--from', one.user('tess'))[1]
+        assert ('reject-from' in shown) == barred, shown
+
+
 def test_deputies_and_lists(bed):
     team = {'addresses': bed.user('team'), 'members': ['ann', 'cy'], 'report-failures-to': 'originator'}
     one, _, _ = start(bed, {bed.here.base + '/cn=Distribution Lists/cn=team': team},
