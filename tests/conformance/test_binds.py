@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Opening associations."""
 import json
+import socket
 
 import pytest
 from harness.ber import integer
@@ -43,6 +44,18 @@ def test_a_user_agent_is_refused_with_a_reason(bed):
         client.transport.send(item(CN, item(5, item(19, b'\0'), item(22, b'\1')), duplex_only))
         assert client.transport.receive()[0] == RF
     told(bed, '1293', one.place.address, 'refused by this MTA', 'P3 or P7')
+    assert bed.iut.events(1294) == []
+
+
+@pytest.mark.unrecorded
+def test_another_transport_class_is_refused_with_a_reason(bed):
+    one, _, _ = bed.start()
+    class_4_only, disconnect_request = bytes.fromhex('0300000b 06 e0 0000 0007 40'), 0x80
+    with socket.create_connection((bed.here.address, bed.here.port),
+                                  source_address=(one.place.address, 0)) as line:
+        line.sendall(class_4_only)
+        assert line.makefile('rb').read(6)[5] == disconnect_request
+    told(bed, '1293', one.place.address, 'refused by this MTA', 'class 0')
     assert bed.iut.events(1294) == []
 
 

@@ -319,6 +319,17 @@ static void refuse_tsel(struct stack *st)
     rtpm_input(&st->rtpm, &refused);
 }
 
+/* The transport has answered the CR with a DR by itself. */
+static void tell_cr_refused(struct stack *st, const char *why)
+{
+    struct rl_prim refused = {.service = S_CONNECT, .op = PRIM_INDICATION};
+
+    refused.u.connect.refused_below = true;
+    refused.u.connect.refusal =
+        (struct stack_refusal){.layer = STACK_LAYER_LOCAL, .code = -1, .text = why};
+    rtpm_input(&st->rtpm, &refused);
+}
+
 /* Whom at this address does the caller want: one whose T-selector he names, else one who answers to
  * any. False: he has named another, or none. */
 static bool choose_own(struct stack *st)
@@ -346,6 +357,7 @@ static bool choose_own(struct stack *st)
 static void deliver_transport(struct stack *st, const struct t_prim *prim)
 {
     if (prim->service == T_CONNECT_INDICATION) {
+        st->is_called = true;
         st->calling.tsel = stack_keep(st, prim->calling_tsel);
         st->called.tsel = stack_keep(st, prim->called_tsel);
         if (!choose_own(st)) {
@@ -356,6 +368,8 @@ static void deliver_transport(struct stack *st, const struct t_prim *prim)
     if (prim->service == T_DISCONNECT_INDICATION) {
         st->disconnect_reason = (int)prim->reason;
         st->disconnect_text = prim->text;
+        if (prim->reason == T_REASON_NEGOTIATION_FAILED && !st->params.initiator && !st->is_called)
+            tell_cr_refused(st, prim->text);
     }
     session_input(st->session, prim);
     repeat_please(st);

@@ -60,6 +60,7 @@ struct stack {
     const char *disconnect_text; /* static */
     int failure;                 /* enum x4_error: we cannot go on */
     bool has_lower;
+    bool is_called;    /* the transport has accepted a CR */
     bool started;      /* the open timer was started */
     bool close;        /* TCP may be closed */
     bool please_waits; /* for the peer's answer to our give */
