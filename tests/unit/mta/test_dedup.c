@@ -423,6 +423,34 @@ static void results_from_before_an_upgrade(void **state)
     assert_int_equal(bench_only_result(bench_entry(b, BOX_ANN, 0))->number, 3);
 }
 
+/* The key is made as 0.1.0 made it. */
+static void a_result_that_the_first_release_has_told(void **state)
+{
+    static const struct mts_outcome both[] = {{.recipient = 0, .delivered = true},
+                                              {.recipient = 1, .delivered = true}};
+    static const uint8_t number[8] = {1};
+    struct bench *b = *state;
+    const struct mts_apdu *subject = submit_to_two(b);
+    const struct or_name name = bench_name(b, LIST_ONE);
+    struct store_txn *txn = store_begin(b->store);
+    uint8_t key[SHA256_DIGEST_LENGTH];
+    struct buf text;
+
+    buf_init(&text, LIMIT_ENVELOPE);
+    mts_identifier_print(&subject->message.envelope.identifier, &text);
+    buf_u8(&text, MTS_REPORT_DELIVERY);
+    buf_append(&text, number, sizeof(number));
+    assert_int_equal(or_address_key(&name.address, &text), X4_OK);
+    buf_u8(&text, '\n');
+    buf_append(&text, SHA256(text.p, 0, key), sizeof(key)); /* no lists */
+    store_claim_digest(txn, slice_make(SHA256(text.p, text.len, key), sizeof(key)), INT64_MAX);
+    store_commit(&txn, NULL, NULL);
+    buf_free(&text);
+    bench_settle(b);
+    assert_int_equal(bench_receive(b, TO_PARIS, report_with(b, subject, both, 2)), X4_OK);
+    assert_int_equal(bench_only_result(bench_entry(b, BOX_ANN, 0))->number, 2);
+}
+
 /* A work whose memory is full fails, and the peer would send the message for ever. */
 static void claims_keep_no_history(void **state)
 {
@@ -504,6 +532,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(only_news_is_reported, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(more_at_once_than_may_wait, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(results_from_before_an_upgrade, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(a_result_that_the_first_release_has_told, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(claims_keep_no_history, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_report_passes_again_for_another_list, bench_setup,

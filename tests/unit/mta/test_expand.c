@@ -262,9 +262,27 @@ static void a_flaw_in_the_history_hides_no_list(void **state)
                      MTS_RESTRICTED_DELIVERY);
 }
 
+/* It leaves for Berlin and comes from Paris, always from one originator. */
+static void a_circle_without_any_sign_ends_too(void **state)
+{
+    enum { REPETITIONS = 100 };
+    struct bench *b = *state;
+
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"" EVA "\"]}");
+    for (int i = 0; i <= REPETITIONS + 1; i++)
+        assert_int_equal(bench_receive(b, TO_PARIS, to_all(b, 0)), X4_OK);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 1 + REPETITIONS);
+    assert_int_equal(mta_counters(b->mta)->loops, 1);
+    bench_advance(b, INT64_C(26) * HOUR_MS);
+    assert_int_equal(bench_receive(b, TO_PARIS, to_all(b, 0)), X4_OK);
+    assert_int_equal(mta_counters(b->mta)->loops, 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(a_circle_without_any_sign_ends_too, bench_setup,
+                                        bench_teardown),
         cmocka_unit_test_setup_teardown(ten_thousand_members, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_deferred_message_and_a_crash, bench_setup,
                                         bench_teardown),
