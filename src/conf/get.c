@@ -39,6 +39,14 @@ const json_t *conf_value(const struct conf_object *object, const char *name)
     return value_of(object, known(object, name));
 }
 
+bool conf_is_set(const struct conf_object *object, const char *name)
+{
+    const struct conf_object *from;
+
+    conf_default(object, known(object, name), &from);
+    return from || json_object_get(object->json, name);
+}
+
 int64_t conf_int(const struct conf_object *object, const char *name)
 {
     const struct conf_attribute *attribute = known(object, name);

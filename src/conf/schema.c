@@ -76,9 +76,11 @@ static const char *const downgrade_values[] = {"auto", "always", "never", NULL};
         A("max-transfer-retries", INT, 0, 1000, "2", "", LIVE, f,                                  \
           "Failed attempts to transfer a message over an open association before it is returned"), \
         A("open-interval", INT, 1, SECONDS_MAX, "600", "s", LIVE, f,                               \
-          "Time between attempts to open an association"),                                         \
+          "Time between attempts to open an association; unless it is set, further attempts "      \
+          "within the first interval begin after 2 s, and do not count"),                          \
         A("transfer-interval", INT, 1, SECONDS_MAX, "120", "s", LIVE, f,                           \
-          "Time between attempts to transfer a message"),                                          \
+          "Time between attempts to transfer a message; unless it or max-transfer-retries is "     \
+          "set, two retries after 5 and 25 s come first, and do not count"),                       \
         A("association-lifetime", INT, 0, SECONDS_MAX, "300", "s", LIVE, f,                        \
           "How long an idle association is kept open", .group = "Associations"),                   \
         A("disconnect-timeout", INT, 1, SECONDS_MAX, "120", "s", NEXT, f,                          \

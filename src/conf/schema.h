@@ -169,6 +169,8 @@ struct conf_gdi {
 bool conf_gdi(const struct conf_object *object, const char *name, struct conf_gdi *out);
 /* The value as it is in force (own, inherited or default), NULL when there is none. */
 const json_t *conf_value(const struct conf_object *object, const char *name);
+/* Has the object or its site a value, so that the built-in one does not apply? */
+bool conf_is_set(const struct conf_object *object, const char *name);
 /* The value in force if the object has none of its own, or NULL. *from: the object that sets it;
  * NULL: it is built in. */
 const json_t *conf_default(const struct conf_object *object, const struct conf_attribute *attribute,

@@ -17,7 +17,7 @@ struct waiting {
     char text[CONTROL_TEXT];
     const char *why;   /* details, or "" */
     int64_t until;     /* wall clock, 0: not known */
-    int64_t next_open; /* if the connector could not be opened, else 0 */
+    int64_t next_open; /* the next that counts, if the connector could not be opened; else 0 */
 };
 
 /* Why the connector has not sent the item yet. */
@@ -39,7 +39,8 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
     else if (strcmp(state, "paused") == 0 && !passes)
         what = "is paused";
     else if (strcmp(state, "retrying") == 0)
-        what = "cannot be opened";
+        what = json_object_get(connector, "failure") ? "cannot be opened"
+                                                     : "waits after a broken transfer";
     else if (strcmp(state, "scheduled") == 0)
         what = "is closed at this time";
     else if (strcmp(state, "idle") == 0 && strcmp(schedule, "remote-initiated") == 0)
@@ -54,10 +55,15 @@ static void wait_for_connector(const struct mta_item *item, const json_t *connec
 static void find_out(const struct mta_item *item, const json_t *connector, struct waiting *w)
 {
     const char *state = json_string_value(json_object_get(connector, "state"));
+    struct x400_figures figures;
 
     *w = (struct waiting){.why = ""};
-    if (state && strcmp(state, "retrying") == 0)
+    if (state && strcmp(state, "retrying") == 0 && x400_figures(item->queue, &figures) &&
+        figures.failure) {
         w->next_open = json_integer_value(json_object_get(connector, "next-open-ms"));
+        if (w->next_open && w->next_open < figures.opens_count_from_ms)
+            w->next_open = figures.opens_count_from_ms;
+    }
     switch ((enum mta_place)item->place) {
     case MTA_PLACE_TAKEN: snprintf(w->text, sizeof(w->text), "is being sent"); break;
     case MTA_PLACE_HELD: snprintf(w->text, sizeof(w->text), "release"); break;

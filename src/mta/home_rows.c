@@ -139,7 +139,7 @@ static void read_traits(struct mta_queue *q, const struct store_queue *row)
         mta_queue_learn_traits(q, traits);
 }
 
-/* All items are in doubt, as after a restart, unless this is the first home or the last one has
+/* Cleared items are in doubt, as after a restart, unless this is the first home or the last one has
  * said otherwise. */
 static void read_bequest(struct mta_queue *q, const struct store_queue *row)
 {

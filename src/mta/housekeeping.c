@@ -4,6 +4,7 @@
 #include "mta/work.h"
 
 #include "base/error.h"
+#include "mta/offers.h"
 #include "mta/receipt.h"
 #include "mta/sweep.h"
 
@@ -199,6 +200,7 @@ void mta_housekeeping(void *ctx)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 
+        mta_offers_review(mta, q);
         if (mta_queue_wake(q, now))
             mta_kick(q);
         if (mta_queue_next(q) < next)

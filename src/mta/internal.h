@@ -130,7 +130,7 @@ uint64_t mta_hash(struct slice text); /* whatever its case */
 /* Adds a new item to its queue and to the MTA's tables. */
 void mta_item_add(struct mta *mta, struct mta_item *item, struct mta_queue *queue,
                   enum mta_place place);
-/* The same for a row of the store, in doubt. NULL: out of memory. */
+/* The same for a row of the store, in doubt unless it is unoffered. NULL: out of memory. */
 struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
                                const struct store_queued *row);
 /* Notes the size limit that holds when its items are loaded. */

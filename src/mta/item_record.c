@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/define.h"
+#include "mta/offers.h"
 
 enum { INDEX_OCTETS = 4 };
 /* Separates indices and history; no index is that large. */
@@ -130,6 +131,7 @@ void mta_recipients_restore(struct slice octets, struct mta_item *item)
         return;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
+        item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
         item->form = (uint8_t)r.history.form;
         item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;
         if (item->ranked)
@@ -168,7 +170,7 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = mta_item_read(mta, item, &arena, &row, &recipients);
     if (!error) {
-        recipients.history.form = item->form;
+        recipients.history.form = mta_offer_form(item);
         row.recipients = mta_recipients_write(&arena, &recipients);
         *txn = slice_present(row.recipients) ? store_begin(mta->store) : NULL;
         error = *txn ? X4_OK : X4_ENOMEM;

@@ -77,13 +77,34 @@ int mta_kept_decode(struct slice encoded, struct mta_kept_state *out)
     return X4_OK;
 }
 
-const struct mta_mark *mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint)
+/* A sender that was restarted goes back to the checkpoint that it has stored, which may be older
+ * than our marks. Senders cut evenly, so its place can be worked out. If that is wrong, the octets
+ * that it repeats differ from ours. */
+static bool reckon_back(const struct mta_kept_state *s, uint32_t checkpoint, struct mta_mark *out)
+{
+    const struct mta_mark *oldest = &s->marks[0];
+    uint64_t step, steps;
+
+    if (s->mark_count < 2 || checkpoint == 0 || checkpoint >= oldest->checkpoint ||
+        oldest[1].checkpoint != oldest->checkpoint + 1 || oldest[1].offset <= oldest->offset)
+        return false;
+    step = oldest[1].offset - oldest->offset;
+    steps = oldest->checkpoint - checkpoint;
+    if (steps > oldest->offset / step)
+        return false;
+    *out = (struct mta_mark){checkpoint, oldest->offset - steps * step};
+    return true;
+}
+
+bool mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint, struct mta_mark *out)
 {
     for (unsigned i = state->mark_count; i > 0; i--) {
-        if (state->marks[i - 1].checkpoint == checkpoint)
-            return &state->marks[i - 1];
+        if (state->marks[i - 1].checkpoint == checkpoint) {
+            *out = state->marks[i - 1];
+            return true;
+        }
     }
-    return NULL;
+    return reckon_back(state, checkpoint, out);
 }
 
 /* ---- the list -------------------------------------------------------------------------------- */

@@ -59,8 +59,8 @@ struct mta_kept {
 };
 
 int mta_kept_decode(struct slice encoded, struct mta_kept_state *out); /* X4_EIO */
-/* NULL: there is no such checkpoint. */
-const struct mta_mark *mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint);
+/* False: there is no such checkpoint. */
+bool mta_kept_mark(const struct mta_kept_state *state, uint32_t checkpoint, struct mta_mark *out);
 
 int mta_kept_load(struct mta *mta);
 void mta_kept_free_all(struct mta *mta);

@@ -149,10 +149,10 @@ struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
     item->attempts = row->item.attempts;
     item->kind = (uint8_t)row->object.kind;
     item->rank = (uint8_t)mta_rank_of(row->object.kind, row->object.priority);
-    /* it may have been in transfer when the last run ended */
-    item->in_doubt = queue != mta->deferred && queue != mta->quarantine;
     item->too_long_at_start = queue->limit_at_start && item->content_len > queue->limit_at_start;
     mta_recipients_restore(row->item.recipients, item);
+    /* it may have been in transfer when the last run ended */
+    item->in_doubt = !item->unoffered && queue != mta->deferred && queue != mta->quarantine;
     mta_item_add(mta, item, queue,
                  row->item.state == STORE_HELD       ? MTA_PLACE_HELD
                  : row->item.state == STORE_DEFERRED ? MTA_PLACE_WAITING

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes the copies that connectors send, and handles failed transfers. */
+#include "mta/offers.h"
 #include "mta/peer.h"
 #include "mta/resend.h"
 #include "mta/terms.h"
@@ -370,6 +371,8 @@ void mta_out_sent(struct mta_out **out)
     struct store_txn *txn = store_begin(mta->store);
 
     mta_peer_took(mta, o->item, o->extensions);
+    mta_offers_count_sent(mta, o->item->queue);
+    mta_breakers_note_sent(mta, o->item->queue);
     mta->counters.sent++;
     mta->counters.octets_out += mta_out_len(o);
     if (mta_content_summary(o->converted))
@@ -411,17 +414,30 @@ static void give_up(struct mta *mta, struct mta_item *item, const char *text)
         mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
 }
 
+/* 0: the item has had its early retries, or gets none. */
+static int64_t early_delay_ms(struct mta_item *item, const struct mta_failed *f)
+{
+    static const int64_t delays_ms[] = {5000, 25000};
+
+    if (!f->early || f->uncounted || item->early_retries == sizeof(delays_ms) / sizeof(*delays_ms))
+        return 0;
+    return delays_ms[item->early_retries++];
+}
+
 static void retry(struct mta *mta, struct mta_item *item, const struct mta_failed *f)
 {
+    const int64_t early_ms = early_delay_ms(item, f);
     int *count = f->refused || f->dropped ? &item->refusals : &item->attempts;
-    const int tries = f->uncounted ? 0 : ++*count;
+    const int tries = f->uncounted || early_ms ? 0 : ++*count;
     bool patient = item->kind == STORE_REPORT && !f->refused && !f->dropped; /* R4.8c */
 
     if (f->max_attempts >= 0 && tries > f->max_attempts && !patient) {
         give_up(mta, item, f->text);
         return;
     }
-    item->next_ms = mta_wall(mta) + f->delay_ms;
+    if (f->broke)
+        mta_breakers_note_break(mta, item);
+    item->next_ms = mta_wall(mta) + (early_ms ? early_ms : f->delay_ms);
     mta_queue_move(item, MTA_PLACE_WAITING);
     save_item(mta, item, f->text);
     mta_housekeeping_by(mta, item->next_ms);

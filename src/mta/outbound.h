@@ -8,6 +8,7 @@
  */
 #pragma once
 
+#include "mta/breakers.h"
 #include "mta/digest.h"
 #include "mta/mta.h"
 #include "p1/p1_out.h"
@@ -28,11 +29,11 @@ struct mta_peer {
     uint32_t association; /* for the log */
 };
 
-/* The next item to send of at least that urgency. NULL: there is none, or it has to be read from
- * the disk or converted first; then the queue is kicked afterwards. */
+/* Takes the item of mta_out_next(). NULL: there is none, or it has to be read from the disk,
+ * converted or cleared (see offers.c) first; then the queue is kicked afterwards. */
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
-/* Does the next item wait for its conversion? */
-bool mta_out_is_converting(const struct mta_queue *queue);
+/* Does the next item wait to be converted or cleared? */
+bool mta_out_is_preparing(const struct mta_queue *queue);
 
 struct mta_out;
 
@@ -73,6 +74,8 @@ struct mta_failed {
     bool refused;   /* RETRY: the peer refused this item; not a broken connection */
     bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
     bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
+    bool broke;     /* RETRY: the association was lost within the transfer */
+    bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */
     bool expired;   /* it has expired */
     bool ordered;   /* by an operator */
 };

@@ -2,6 +2,7 @@
 /* Before old items are sent or processed in a batch, they are read from the disk by another thread
  * so that the event loop does not wait for it. */
 #include "mta/content.h"
+#include "mta/offers.h"
 
 static void prefetched(void *ctx)
 {
@@ -57,18 +58,26 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst)
 {
-    struct mta_item *item = queue->reading ? NULL : mta_queue_first(queue, worst);
+    struct mta_item *item = queue->reading ? NULL : mta_out_next(mta, queue, worst);
 
     if (!item || mta->stalled || mta_content_is_busy(item->content))
         return NULL;
     queue->reading = prefetch(mta, item, MTA_FOR_SENDING, false);
     queue->coming += queue->reading;
-    return queue->reading ? NULL : mta_queue_take(queue, worst);
+    if (queue->reading)
+        return NULL;
+    if (!mta_offer_is_cleared(mta, item)) {
+        item->fetched[MTA_FOR_SENDING] = mta->period; /* it need not be read again */
+        return NULL;
+    }
+    mta_breakers_step_aside(mta, item);
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return item;
 }
 
-bool mta_out_is_converting(const struct mta_queue *queue)
+bool mta_out_is_preparing(const struct mta_queue *queue)
 {
     const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
 
-    return item && mta_content_is_busy(item->content);
+    return queue->offers.clearing || (item && mta_content_is_busy(item->content));
 }

@@ -53,7 +53,11 @@ struct mta_item {
     uint8_t taken_from; /* enum mta_place: before it was taken */
     bool ranked;        /* by an operator */
     bool rewritten;     /* its row has changed since it was made or loaded */
-    bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
+    bool in_doubt;  /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
+    bool unoffered; /* its row says that the next hop cannot have it, see offers.c */
+    bool uncleared; /* the commit that clears it for sending has not ended */
+    uint8_t breaks; /* associations lost within its transfers */
+    uint8_t early_retries;  /* that came before the interval, and did not count */
     bool interrupted;       /* a transfer that could be resumed has broken before */
     bool too_long_at_start; /* for the size limit of its connector */
     bool told;              /* not yet committed, and for another home */
@@ -68,6 +72,14 @@ struct mta_item {
 
 /* A peer that had the copy would have recognized it by then. */
 enum { MTA_DENIALS_THAT_TELL = 2 };
+
+/* One break is mostly the line's fault. After so many the item is suspected of causing them. */
+enum { MTA_BREAKS_THAT_TELL = 2 };
+
+static inline bool mta_item_breaks_lines(const struct mta_item *item)
+{
+    return item->breaks >= MTA_BREAKS_THAT_TELL;
+}
 
 enum mta_rank mta_rank_of(enum store_kind kind, int priority);
 
@@ -115,6 +127,24 @@ struct mta_rerouting {
     char why[256];
 };
 
+/* See breakers.c. */
+struct mta_breakers {
+    int64_t wait_until; /* monotonic: so long other items go first */
+    int64_t broke_at;   /* monotonic: the last break */
+    unsigned count;     /* of breaks in that time, */
+    uint64_t shortest;  /* and the shortest content that had one */
+};
+
+/* See offers.c. */
+struct mta_offers {
+    int64_t second;    /* monotonic */
+    unsigned sent[2];  /* items in that second, and in the one before */
+    unsigned takes;    /* of items for sending */
+    unsigned clearing; /* commits under way */
+    bool has_cleared;  /* ready items may be cleared that nobody was offered */
+    bool cannot_clear; /* a commit has failed since the last housekeeping */
+};
+
 /* What only a look at every item can tell. control/census.c counts it. */
 struct mta_census {
     struct {
@@ -142,6 +172,8 @@ struct mta_queue {
     struct list taken;
     size_t count; /* all items */
     size_t ready_count;
+    struct mta_breakers breakers;
+    struct mta_offers offers;
     unsigned coming; /* commits and reads after which more items can be sent */
     bool reading;    /* the next items are being read from the disk, see mta_out_take() */
     size_t waiting_count;

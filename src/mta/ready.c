@@ -71,7 +71,8 @@ void mta_ready_add(struct mta_item *item)
     if (before != head && precedes(item, item_at(before))) {
         const struct mta_item *mark = mark_at(marks, find_mark(marks, item));
 
-        if (item->refusals) /* goes last: the peer may refuse it again while the others wait */
+        /* It goes last, because it may fail again while the others wait. */
+        if (item->refusals || item->early_retries || mta_item_breaks_lines(item))
             item->turn_ms = item_at(before)->turn_ms + 1;
         else if (mark)
             before = mark->in_place.prev;

@@ -33,9 +33,10 @@ struct mta_in {
     uint32_t chunks;      /* given to the store */
     unsigned outstanding; /* transactions and reads that have not ended */
     uint64_t content_len;
-    int error;   /* first failure of a chunk */
-    bool ending; /* mta_in_end() waits for the chunks */
-    bool taken;  /* the object is to be decided upon */
+    uint64_t room_until; /* content_len at which the free space is looked at again */
+    int error;           /* first failure of a chunk */
+    bool ending;         /* mta_in_end() waits for the chunks */
+    bool taken;          /* the object is to be decided upon */
     bool dropped;
     struct mta_pending *pending;
     struct mta_resumable *resumable; /* or NULL */

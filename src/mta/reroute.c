@@ -2,6 +2,7 @@
 /* Finds other routes: for items whose connector fails or cannot take them, and for those whose
  * connector was removed. */
 #include "mta/cluster.h"
+#include "mta/offers.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -191,6 +192,7 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_a
     snprintf(q->rerouting.why, sizeof(q->rerouting.why), "%s", text ? text : "");
     look_for_ways(mta);
     mta_run_batch(mta);
+    mta_offers_withdraw(mta, q);
 }
 
 void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)

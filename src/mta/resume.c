@@ -393,7 +393,8 @@ static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct ar
     struct mta_resumable *r = in->resumable;
     struct store_partial partial;
     struct mta_kept_state stored;
-    const struct mta_mark *mark;
+    struct mta_mark mark;
+    unsigned before = 0;
     int error = store_get_partial(in->mta->store, id, arena, &partial);
 
     if (in->mta->cluster && (error == X4_ENOTFOUND || error == X4_EAGAIN))
@@ -402,18 +403,19 @@ static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct ar
         error = mta_kept_decode(partial.state, &stored);
     if (error)
         return error;
-    mark = mta_kept_mark(&stored, checkpoint);
-    if (!mark)
+    if (!mta_kept_mark(&stored, checkpoint, &mark))
         return X4_EINVAL;
     r->state.trailer = stored.trailer;
-    r->state.mark_count = (unsigned)(mark - stored.marks) + 1;
-    memcpy(r->state.marks, stored.marks, r->state.mark_count * sizeof(*mark));
+    for (; before + 1 < stored.mark_count && stored.marks[before].offset < mark.offset; before++)
+        r->state.marks[before] = stored.marks[before];
+    r->state.marks[before] = mark;
+    r->state.mark_count = before + 1;
     buf_slice(&r->frame, partial.frame);
     r->frame_saved = r->frame.len;
     buf_slice(&in->chunk, partial.tail);
     in->chunks = partial.chunks;
     in->content_len = (uint64_t)partial.chunks * LIMIT_CHUNK + partial.tail.len;
-    return wind(in, id, mark->offset);
+    return wind(in, id, mark.offset);
 }
 
 static void resumption_saved(void *in, int result)
@@ -455,7 +457,7 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     if (k->ending)
         return X4_EBUSY;
     if (k->state.kind == MTA_KEPT_COMPLETE)
-        return mta_kept_mark(&k->state, checkpoint) ? X4_EEXIST : X4_EINVAL;
+        return mta_kept_mark(&k->state, checkpoint, &(struct mta_mark){0}) ? X4_EEXIST : X4_EINVAL;
     mta_in_keep(in, how);
     r = in->resumable;
     if (!r || r->unfit)

@@ -16,8 +16,8 @@ struct unfit {
     struct mta_failed failed;
 };
 
-/* After a start every item is in doubt. But one that was above the limit then, and for which no
- * transfer has failed, was hardly being sent. */
+/* After a start every item of an older release is in doubt. But one that was above the limit then,
+ * and for which no transfer has failed, was hardly being sent. */
 static bool was_sent(const struct mta_item *item)
 {
     return item->in_doubt && (!item->too_long_at_start || item->attempts > 0 || item->refusals > 0);

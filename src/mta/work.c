@@ -3,6 +3,7 @@
 #include "mta/circles.h"
 #include "mta/content.h"
 #include "mta/derive.h"
+#include "mta/offers.h"
 #include "mta/peer.h"
 #include "mta/redirect.h"
 #include "mta/resend.h"
@@ -348,6 +349,8 @@ struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, stru
         item->attempts =
             w->replaced->attempts + (int)(queue->open_failures - w->replaced->open_base);
         item->refusals = w->replaced->refusals;
+        item->breaks = w->replaced->breaks;
+        item->early_retries = w->replaced->early_retries;
         item->in_doubt = w->replaced->in_doubt;
         item->form = w->replaced->form;
         item->denials = w->replaced->denials;
@@ -393,7 +396,8 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
     }
     if (g->claimed)
         history.passage = MTA_PASSAGE_CLAIMED;
-    history.form = stays_in(w, g->queue) ? w->replaced->form : 0;
+    history.form = stays_in(w, g->queue) ? mta_offer_form(w->replaced)
+                                         : mta_offer_first_form(w->mta, g->queue);
     return history;
 }
 
@@ -406,9 +410,12 @@ void mta_work_queue(struct mta_work *w)
             .count = w->kind == STORE_REPORT ? 0 : g->count,
             .history = history_of(w, g),
         };
+        struct mta_item *item =
+            mta_work_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
 
-        mta_work_item(w, g->queue, mta_recipients_write(w->arena, &recipients));
         mta_circle_note_exit(w, g->queue);
+        if (item)
+            item->unoffered = recipients.history.form == MTA_FORM_UNOFFERED;
     }
 }
 

@@ -335,6 +335,15 @@ void p1_in_put(struct p1_in *in, struct slice octets)
     in->position += octets.len;
 }
 
+uint64_t p1_in_announced(const struct p1_in *in)
+{
+    for (unsigned i = 0; i < in->depth && !in->error; i++) {
+        if (!in->level[i].indefinite)
+            return in->level[i].left;
+    }
+    return 0;
+}
+
 bool p1_in_is_over(const struct p1_in *in)
 {
     return in->error || is_done(in);

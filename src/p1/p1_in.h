@@ -74,6 +74,8 @@ void p1_in_put(struct p1_in *in, struct slice octets);
 /* How many of the next octets, from 1 to most, are known to be all content or all something else.
  */
 size_t p1_in_run(const struct p1_in *in, size_t most, bool *is_content);
+/* Octets that are still to come at least, by the definite lengths that are open. */
+uint64_t p1_in_announced(const struct p1_in *in);
 /* Has the APDU ended, or an error been found? */
 bool p1_in_is_over(const struct p1_in *in);
 /* There is no more. Errors: X4_ESYNTAX, X4_ETRUNC, X4_ELIMIT, X4_EMISSING, X4_EDUP, X4_ENOMEM;

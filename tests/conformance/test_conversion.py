@@ -7,6 +7,7 @@ from differential import tshark
 from harness import apdu
 from harness.apdu import extension, extensions
 from harness.ber import bits, decode, integer, oid, tlv
+from harness.doubt import crash_in_transfers
 from harness.mta import wait_for
 from harness.p1client import endless
 from harness.received import flags
@@ -325,11 +326,11 @@ def test_1984_p1_has_no_signature_to_break(bed):
     assert (got.content, got.envelope.child(0xa3)) == (ipm(ia5(b'e')), None)
 
 
-def test_new_terms_for_what_was_queued_before_the_start(bed):
+def test_new_terms_for_what_was_being_sent_before_the_start(bed):
     _, two, _ = bed.start({bed.connector(2): {'schedule': 'remote-initiated', 'two-way-alternate': True}})
     for text in 'Zoë', 'Chloë':
         bed.iut.send(bed.user('ann'), [two.user('bob')], 'Hi', text)
-    bed.iut.restart()
+    crash_in_transfers(bed.iut, bed.connector(2), two.place, 2, 'remote-initiated')
     item, other = sorted((row['item'] for row in bed.iut.queue()), key=int)
     assert bed.iut.run('queue', 'reroute', item, '--in-doubt')[0] != 0
     let_take(bed, [IA5])

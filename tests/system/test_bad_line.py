@@ -8,6 +8,7 @@ import threading
 
 import pytest
 
+from harness.mta import wait_for
 from harness.site import QUICK, Place, site
 
 pytestmark = pytest.mark.unrecorded('long, and cut in the middle of PDUs')
@@ -107,3 +108,22 @@ def test_receiver_is_killed_and_then_the_other_node_takes_over(world):
     offsets = [event['fields']['offset'] for event in first.events(RESUMED) + second.events(RESUMED)]
     assert offsets == sorted(offsets)
     assert second.events(RESUMED)[0]['fields']['offset'] > 6 * MIB
+
+
+def test_sender_is_killed_and_goes_on_from_its_checkpoint(world):
+    london, paris = Place('london'), Place('paris', country='FR')
+    receiver = world.mta(paris, site(paris, [london], **dict.fromkeys(QUICK))).start()
+    started = threading.Event()
+
+    def at_break(count):
+        if count in (2, 4):
+            started.wait()
+            sender.kill()
+            sender.start()
+
+    with contextlib.closing(BadLine(london, paris, at_break)) as line:
+        sender, body = send(world, line, 24 * MIB)
+        started.set()
+        wait_for(lambda: line.breaks > 4, 'the sender has been killed twice', seconds=120)
+        assert_arrives_once(sender, receiver, body)
+    assert len(receiver.events(RESUMED)) >= line.breaks

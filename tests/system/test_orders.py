@@ -5,6 +5,7 @@ import subprocess
 import pytest
 
 from harness.api import Api
+from harness.doubt import crash_in_transfers
 from harness.mta import HANGS, X400LOAD, wait_for
 from harness.site import Place, site
 
@@ -120,8 +121,9 @@ def test_a_delayed_deletion_can_be_undone_and_does_not_outlive_the_mta(scene):
 
 def test_rerouting_leaves_what_is_held_or_in_doubt(scene):
     scene.fill(2)
-    scene.mta.restart()
+    crash_in_transfers(scene.mta, scene.here.connector(scene.paris), scene.paris, 2, 'never')
     scene.fill(4)
+    scene.mta.restart()  # which brings no more into doubt
     scene.order('hold', ids=[scene.items()[-1]['id']])
     command = ['queue', 'reroute', '--connector', 'to-paris', '--to', 'to-berne']
     code, out, _ = scene.mta.run(*command, '--dry-run')

@@ -15,7 +15,8 @@ import termios
 import pytest
 
 from harness import site
-from harness.mta import HANGS, X400CTL
+from harness.mta import HANGS, X400CTL, wait_for
+from harness.p1server import P1Server, Responder
 
 PRIORITIES = ('urgent', 'non-urgent', 'normal')
 USAGE = 2
@@ -92,6 +93,21 @@ def test_the_list_says_who_and_why(full):
     assert first['until-ms'] > first['arrival-ms']
     assert last['recipient'] == rome.user('eva')
     assert last['waits-for'] == 'to rome is opened by operators only'
+
+
+def test_a_broken_transfer_is_not_blamed_on_the_call(world):
+    class HangsUp(Responder):
+        def transfer(self, tsdu):
+            raise ConnectionResetError
+
+    here, paris = site.Place('here'), site.Place('paris')
+    mta = world.mta(here, site.site(here, [(paris, {'open-interval': 3600})])).start()
+    with contextlib.closing(P1Server(paris, None, HangsUp)):
+        mta.send(here.user('ann'), [paris.user('bob')])
+        [item] = wait_for(lambda: [item for item in mta.queue()
+                                   if item['waits-for'] == 'to paris waits after a broken transfer'],
+                          'the list names the break')
+    assert item['reason'] and item['until-ms'] > item['arrival-ms']
 
 
 def test_a_day_of_outage_returns_nothing_by_default(full):

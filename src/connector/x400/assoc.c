@@ -58,7 +58,7 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_slot_release(a);
     if (a->claim) {
         *a->claim = NULL;
-        x400_connector_broke(c); /* or a peer that hangs up at once is called without pause */
+        x400_connector_hung_up(c); /* or a peer that hangs up at once is called without pause */
     }
     store_stream_free(&a->stream);
     link_free(&a->line);
@@ -381,10 +381,7 @@ static void handle(void *ctx, const struct stack_event *ev)
     case STACK_EV_SENT: x400_send_done(a); break;
     case STACK_EV_NOT_SENT: x400_send_failed(a, &ev->u.failure); break;
     case STACK_EV_RECEIVE_START: x400_receive_start(a, ev->u.resumed); break;
-    case STACK_EV_RECEIVE_DATA:
-        if (a->in)
-            mta_in_put(a->in, ev->u.data);
-        break;
+    case STACK_EV_RECEIVE_DATA: x400_receive_data(a, ev->u.data); break;
     case STACK_EV_RECEIVE_CHECKPOINT: x400_receive_checkpoint(a, ev->u.checkpoint); break;
     case STACK_EV_RECEIVE_END: x400_receive_end(a); break;
     case STACK_EV_RECEIVE_DROPPED:
@@ -443,6 +440,7 @@ static int64_t next_look(const struct x400_assoc *a)
 static int64_t look(void *ctx)
 {
     struct x400_assoc *a = ctx;
+    int64_t for_sending, for_others;
 
     if (a->slot)
         x400_slot_poll(a);
@@ -459,7 +457,9 @@ static int64_t look(void *ctx)
     throttle(a);
     if (!a->abort_why && x400_receive_is_too_much(a))
         x400_receive_shed(a);
-    return next_look(a);
+    for_sending = x400_send_look(a);
+    for_others = next_look(a);
+    return for_sending < for_others ? for_sending : for_others;
 }
 
 static void ended(void *ctx)

@@ -40,6 +40,13 @@ void x400_break_free(struct x400_break *b)
     free(b);
 }
 
+void x400_break_end(struct x400_connector *c, struct x400_break *b)
+{
+    if (b && b->item)
+        x400_bookmark_delete(c, b->item);
+    x400_break_free(b);
+}
+
 void x400_breaks_free(struct x400_connector *c)
 {
     LIST_EACH_SAFE(it, &c->recovery.breaks)
@@ -80,10 +87,18 @@ void x400_break_move(struct x400_break *b, const struct x400_assoc *a)
     memcpy(b->stamp, a->resuming.stamp, sizeof(b->stamp));
 }
 
-struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
+struct x400_break x400_break_now(const struct x400_assoc *a, int64_t item)
 {
-    struct x400_connector *c = a->connector;
-    struct x400_break *b = x400_break_of(c, item);
+    struct x400_break b = {.item = item, .mode = a->mode, .window = suitable_window(a)};
+
+    x400_break_move(&b, a);
+    return b;
+}
+
+/* In place of an earlier one of the item. NULL: no memory. */
+static struct x400_break *add(struct x400_connector *c, const struct x400_break *from)
+{
+    struct x400_break *b = x400_break_of(c, from->item);
 
     if (b) {
         list_remove(&b->link);
@@ -93,10 +108,26 @@ struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
     }
     if (!b)
         return NULL;
-    *b = (struct x400_break){.item = item, .mode = a->mode, .window = suitable_window(a)};
-    x400_break_move(b, a);
+    *b = *from;
     list_push_back(&c->recovery.breaks, &b->link);
     return b;
+}
+
+struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item)
+{
+    const struct x400_break b = x400_break_now(a, item);
+
+    return add(a->connector, &b);
+}
+
+void x400_break_restore(struct x400_connector *c, const struct x400_break *stored)
+{
+    struct x400_break *b = add(c, stored);
+
+    if (!b)
+        return;
+    b->restored = true;
+    b->recover = b->initiator;
 }
 
 void x400_break_release(struct x400_connector *c, const struct x400_break *b)

@@ -12,11 +12,9 @@
 enum {
     SECOND_MS = 1000,
     NO_WAKE_UP = -1,
-    PERMANENT_FACTOR = 2,
     HOURS_LOOK_MS = 60 * SECOND_MS,
     FAR_MS = 20,      /* from this round trip on, the line is slower than the disks, */
     FAR_MESSAGES = 4, /* and every so many messages get another association */
-    BREAKS_MAX = 20,  /* doublings of the delay after a lost association */
 };
 
 void x400_connector_kick(struct x400_connector *c)
@@ -145,8 +143,23 @@ static size_t messages_for_each(const struct x400_connector *c)
     return c->round_trip_ms >= FAR_MS && threshold > FAR_MESSAGES ? FAR_MESSAGES : threshold;
 }
 
-/* Number of associations wanted for the queue: one, and another for each threshold of messages.
- * Those reserved for urgent messages come on top, as they do not help the others. */
+/* If every association is taken up by a long transfer, their number; else 0. */
+static unsigned all_taken_up(const struct x400_connector *c)
+{
+    unsigned n = 0;
+
+    LIST_EACH(it, &c->associations)
+    {
+        const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
+
+        n += !a->urgent && a->out && a->out_long_at == INT64_MAX;
+    }
+    return n && n >= usable(c, false) ? n : 0;
+}
+
+/* Number of associations wanted for the queue: one, and another for each threshold of messages, or
+ * to pass long transfers. Those reserved for urgent messages come on top, as they do not help the
+ * others. */
 static unsigned wanted(const struct x400_connector *c)
 {
     const struct x400_profile *p = &c->profile;
@@ -155,6 +168,8 @@ static unsigned wanted(const struct x400_connector *c)
 
     if (ready == 0)
         return 0;
+    if (n <= all_taken_up(c))
+        n = all_taken_up(c) + 1;
     return n > p->max_associations ? p->max_associations : (unsigned)n;
 }
 
@@ -263,12 +278,20 @@ static void collect(struct x400_connector *c)
     x400_connector_call(c);
 }
 
+/* An association is free for the next item, which only waits for a commit. */
+static bool waits_for_store(const struct x400_connector *c)
+{
+    const struct mta_item *next = mta_queue_first(c->queue, MTA_RANK_NON_URGENT);
+
+    return next && next->uncleared;
+}
+
 static void open_more(struct x400_connector *c)
 {
     const unsigned have = usable(c, false);
     bool urgent, needed;
 
-    if (!may_attempt(c) || first_is_opening(c))
+    if (!may_attempt(c) || first_is_opening(c) || (have && waits_for_store(c)))
         return;
     urgent = have >= c->profile.max_associations && urgent_waits(c);
     needed = urgent || (c->open_attempts ? x400_sendable(c) > 0 : have < wanted(c));
@@ -290,17 +313,6 @@ static void call_to_recover(struct x400_connector *c)
         c->recovery.calls_due--;
         call(c, false);
     }
-}
-
-int64_t x400_next_attempt(const struct x400_connector *c)
-{
-    return c->retry_at > c->backoff_until ? c->retry_at : c->backoff_until;
-}
-
-void x400_connector_may_call(struct x400_connector *c)
-{
-    c->retry_at = 0;
-    c->backoff_until = 0;
 }
 
 static void use_open(struct x400_connector *c)
@@ -343,7 +355,7 @@ static int64_t next_wake_up(struct x400_connector *c)
     if (wait > 0)
         return wait;
     if (!x400_sendable(c))
-        return NO_WAKE_UP;
+        return c->avoided_until > x400_now(c->x) ? c->avoided_until - x400_now(c->x) : NO_WAKE_UP;
     if (x400_off_hours(c)) { /* at short intervals, because the system clock may be set */
         wait = x400_hours_change(c) - x400_now(c->x);
         return wait < HOURS_LOOK_MS ? wait : HOURS_LOOK_MS;
@@ -413,10 +425,10 @@ void x400_dispatch(void *ctx)
 /* ---- results --------------------------------------------------------------------------------- */
 
 /* Counts a failed attempt for the queued messages, unless another association is open and serves
- * them. Attempts before the retry time do not count towards max-open-retries; they are made when
- * the peer has called us, or an association was lost soon after it opened. Nor do calls that are
- * only made to collect. */
-static void note_failure(struct x400_connector *c, int64_t delay, const char *text)
+ * them. Attempts before the retry time do not count towards max-open-retries; they are made at
+ * first, when the peer has called us, or an association was lost soon after it opened. Nor do calls
+ * that are only made to collect. */
+static void note_failure(struct x400_connector *c, int64_t interval, const char *text)
 {
     const int max = c->profile.max_open_retries;
     const int64_t now = x400_now(c->x);
@@ -428,7 +440,8 @@ static void note_failure(struct x400_connector *c, int64_t delay, const char *te
         mta_queue_open_failed_early(c->x->mta, c->queue, max, text);
         return;
     }
-    c->attempt_until = now + delay;
+    c->attempt_until = now + interval;
+    c->avoided_until = c->attempt_until; /* early retries must not draw mail to a dead route */
     mta_queue_open_failed(c->x->mta, c->queue, max, text);
 }
 
@@ -453,7 +466,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
     unsigned count = address_count(p);
     const unsigned attempt = c->open_attempts + 1;
     const int limit = p->max_open_retries == MTA_OPENS_UNLIMITED ? 0 : p->max_open_retries;
-    int64_t delay = p->open_interval_ms * (failure.permanent ? PERMANENT_FACTOR : 1);
+    int64_t delay;
 
     snprintf(c->last_error, sizeof(c->last_error), "%s: %s", peer, text ? text : "-");
     c->host_at++;
@@ -462,6 +475,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
         return;
     }
     c->host_tried = 0;
+    delay = x400_retry_delay(c, failure.permanent);
     c->retry_at = x400_now(c->x) + delay;
     LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_OPEN_FAILED, EV_STR("connector", c->dn),
               EV_STR("peer", peer), EV_STR("local", local), EV_INT("attempt", attempt),
@@ -470,7 +484,7 @@ void x400_connector_failed(struct x400_connector *c, const struct x400_assoc *a,
               EV_INT("seconds", delay / SECOND_MS), EV_INT("attempt", attempt + 1),
               EV_INT("limit", limit));
     keep_failure(c, &failure);
-    note_failure(c, delay, text);
+    note_failure(c, x400_open_interval(c, failure.permanent), text);
     x400_collect_not_opened(c, &failure);
     x400_names_doubt(c);
     set_wake_up(c);
@@ -518,6 +532,8 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
         LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_CONNECTOR_RECOVERED, EV_STR("connector", c->dn),
                   EV_INT("attempts", c->open_attempts));
     c->open_attempts = 0;
+    c->early_opens = 0;
+    c->avoided_until = 0;
     c->host_tried = 0;
     c->retry_at = 0;
     c->hinted = c->hinted && c->breaks;
@@ -528,21 +544,9 @@ void x400_connector_opened(struct x400_connector *c, struct x400_assoc *a)
     x400_connector_kick(c);
 }
 
-/* An association was lost during a transfer. If one message is the cause, the others get through
- * after a short delay. If the peer has a lasting problem, the delay doubles each time, up to the
- * one after a failed open. Associations lost during the delay do not count again. */
-void x400_connector_broke(struct x400_connector *c)
-{
-    const int64_t longest = c->profile.open_interval_ms;
-    int64_t delay = (int64_t)SECOND_MS << (c->breaks < BREAKS_MAX ? c->breaks : BREAKS_MAX);
-
-    if (x400_now(c->x) < c->backoff_until)
-        return;
-    c->breaks++;
-    c->backoff_until = x400_now(c->x) + (delay < longest ? delay : longest);
-}
-
 void x400_connector_lost(struct x400_connector *c)
 {
+    if (!c->open_attempts && !has_open(c)) /* the peer has only refused a further association */
+        c->retry_at = 0;
     x400_connector_kick(c); /* opens another one if messages remain */
 }

@@ -23,7 +23,9 @@ enum {
     X400_AHEAD = STACK_OUTPUT_HIGH, /* maximum that is read from the store at once */
     X400_CONGESTION_POLL_MS = 20,   /* polling interval while a receiver waits for the disk */
     X400_TEXT = 256,
-    X400_SHARERS = 32, /* maximum number of stacks that share an address and port */
+    X400_EARLY_OPENS = 8,
+    X400_LONG_TRANSFER_MS = 3 * 1000, /* after so long, what waits gets another association */
+    X400_SHARERS = 32,                /* maximum number of stacks that share an address and port */
     X400_RATE_WINDOW_MS = 5 * 60 * 1000, /* period over which a peer's rate is measured */
     X400_STOP_TIMEOUT_MS = 2 * 1000,     /* for the response to a release during a stop */
     X400_TURN_TIMEOUT_MS = 30 * 1000,    /* for a peer that keeps the turn without sending */
@@ -73,6 +75,9 @@ struct x400_connector {
         attempt_until; /* monotonic; a failure before this time does not count for the messages */
     unsigned breaks;   /* associations lost during a transfer since the last successful one */
     int64_t backoff_until; /* monotonic; until then, no association is opened after such a loss */
+    int64_t brief_until;   /* the same, for messages that have caused no such loss */
+    unsigned early_opens;  /* retries before open-interval since the last success */
+    int64_t avoided_until; /* monotonic; until then, routing prefers others after a failed open */
     int64_t round_trip_ms; /* round trip to the peer, measured when connecting */
     unsigned host_at;      /* next address to call: index over all hosts' addresses */
     unsigned host_tried;   /* addresses tried in this attempt */
@@ -135,7 +140,8 @@ struct x400_assoc {
     uint64_t out_offset;
     int64_t out_deadline; /* monotonic */
     int64_t out_limit_ms;
-    size_t put_off; /* octets that the stack has asked for, and that wait for the store */
+    int64_t out_long_at; /* monotonic: when it begins to hold others up; INT64_MAX: it has */
+    size_t put_off;      /* octets that the stack has asked for, and that wait for the store */
     /* receiving */
     struct mta_in *in;
     struct mta_pending *pending; /* waits for the disk before the ACTIVITY END ACK */
@@ -335,6 +341,23 @@ size_t x400_sendable(const struct x400_connector *c);
 /* The connector is removed: a later one of its name shall not be paused. */
 void x400_forget_pause(struct x400_connector *c);
 
+/* ---- delays of calls (backoff.c) ------------------------------------------------------------- */
+
+/* Time between the failed opens that count. permanent: of struct x400_failure. */
+int64_t x400_open_interval(const struct x400_connector *c, bool permanent);
+/* An attempt to open has failed: the time until the next one. */
+int64_t x400_retry_delay(struct x400_connector *c, bool permanent);
+/* An association was lost during a transfer: delays the next attempt. */
+void x400_connector_broke(struct x400_connector *c);
+/* A message was sent, so the next delay is the shortest again. */
+void x400_connector_got_through(struct x400_connector *c);
+/* Like x400_connector_broke(), but before any transfer, so that no message can be the cause. */
+void x400_connector_hung_up(struct x400_connector *c);
+/* When the next association may be opened, monotonic; may be in the past. */
+int64_t x400_next_attempt(const struct x400_connector *c);
+/* Allows the next attempt at once. */
+void x400_connector_may_call(struct x400_connector *c);
+
 /* ---- connectors (dispatch.c) ----------------------------------------------------------------- */
 
 /* Do its attributes allow a call now? */
@@ -356,12 +379,6 @@ void x400_peer_has_called(struct x400_connector *c);
 void x400_kick_limited(struct x400 *x);
 /* The event of x400_is_full(); direction: "incoming" or "outgoing". */
 void x400_tell_full(const struct x400_connector *c, const char *direction);
-/* An association was lost during a transfer: delays the next attempt. */
-void x400_connector_broke(struct x400_connector *c);
-/* When the next association may be opened, monotonic; may be in the past. */
-int64_t x400_next_attempt(const struct x400_connector *c);
-/* Allows the next attempt at once. */
-void x400_connector_may_call(struct x400_connector *c);
 /* An association of the connector has ended. */
 void x400_connector_lost(struct x400_connector *c);
 /* Known address n of all remote hosts that can be connected to; NULL: there are fewer. */

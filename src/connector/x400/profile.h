@@ -58,7 +58,8 @@ struct x400_profile {
     enum conf_schedule schedule;
     struct conf_week week; /* with CONF_TIMES */
     bool enabled, two_way;
-    bool strong; /* binds are signed, and have no passwords */
+    bool opens_early, retries_early; /* before the built-in intervals are over */
+    bool strong;                     /* binds are signed, and have no passwords */
     unsigned checkpoint_kib, window;
     bool resumes;
     int max_open_retries; /* MTA_OPENS_UNLIMITED: all that a message's age allows */

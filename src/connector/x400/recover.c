@@ -63,6 +63,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     struct x400_connector *c = a->connector;
     uint8_t stamp[MTA_DIGEST];
 
+    x400_bookmarks_read(c);
     if (list_empty(&c->recovery.breaks) ||
         !make_stamp(a, &c->profile, c->profile.mode, opening->two_way, stamp))
         return;
@@ -71,7 +72,8 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
         struct x400_break *b = LIST_ITEM(it, struct x400_break, link);
 
         if (b->item && !x400_break_item(c, b)) {
-            x400_break_free(b);
+            if (mta_queue_is_loaded(c->queue))
+                x400_break_end(c, b);
             continue;
         }
         if (!b->recover)
@@ -100,17 +102,18 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
 
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_RECOVER_REFUSED, EV_STR("connector", c->dn),
               EV_STR("peer", a->peer_text), EV_STR("detail", refusal->text));
-    if (!line_broke)
+    if (!line_broke && !(b && b->restored))
         x400_peer_refused(c, X400_RECOVER);
     if (!a->resuming.item)
         c->recovery.calls_due++;
     if (!b)
         return;
     x400_break_release(c, b);
-    /* Of an association that confirmed nothing the peer may have no record, and yet the octets. */
-    if (!refusal->transient && !line_broke && !b->fruitless) {
+    /* Of an association that confirmed nothing the peer may have no record, and yet the octets.
+     * After a failover it may only dislike the address that we call from. */
+    if (!refusal->transient && !line_broke && !b->fruitless && !b->restored) {
         x400_peer_refused(c, X400_RESUME);
-        x400_break_free(b);
+        x400_break_end(c, b);
     }
 }
 
@@ -160,6 +163,7 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
     if (!make_stamp(a, &c->profile, e->mode, e->two_way, stamp))
         return false;
     was_alive = end_old(c, lost, stamp);
+    x400_bookmarks_read(c);
     b = break_on(c, lost, stamp);
     a->resuming.item = b ? b->item : 0;
     if (b)

@@ -20,6 +20,7 @@ struct x400_break {
     bool initiator;
     bool recover;       /* a call of ours is to recover the association */
     bool ended;         /* all octets have left, so the peer may have completed it */
+    bool restored;      /* from a bookmark: the peer may no longer know us, or the transfer */
     unsigned fruitless; /* resumptions since the mark */
     unsigned window;    /* that suits the line */
     int64_t held_until; /* the item's next_ms, if it only waits for the recovery */
@@ -30,9 +31,10 @@ enum x400_request { X400_RECOVER, X400_RESUME, X400_REQUESTS };
 
 /* Of a connector. */
 struct x400_recovery {
-    struct list breaks; /* oldest first */
-    unsigned calls_due; /* whatever is in the queue */
-    unsigned guesses;   /* recovers of unknown connections since the peer's last bind */
+    struct list breaks;     /* oldest first */
+    unsigned calls_due;     /* whatever is in the queue */
+    unsigned guesses;       /* recovers of unknown connections since the peer's last bind */
+    int64_t bookmarks_read; /* 1 + the moves of the queue then; 0: never */
     struct x400_experience {
         bool granted;       /* the last time */
         unsigned refusals;  /* in a row */
@@ -51,6 +53,8 @@ struct x400_resuming {
     bool keeps;    /* the reception can be resumed */
     bool advanced; /* we have confirmed a checkpoint of it that is kept */
     bool resumed;
+    uint64_t bookmark;   /* the offset that the store has been given; 0: none */
+    int64_t bookmark_at; /* monotonic: no further one before */
 };
 
 /* What is particular to one call. */
@@ -66,6 +70,10 @@ struct x400_opening {
 
 /* Notes a break of this association, in place of an earlier one of the item. NULL: no memory. */
 struct x400_break *x400_break_new(struct x400_assoc *a, int64_t item);
+/* The same for one that was read from the store. */
+void x400_break_restore(struct x400_connector *c, const struct x400_break *stored);
+/* What a break of the association would be now, without mark and copy. */
+struct x400_break x400_break_now(const struct x400_assoc *a, int64_t item);
 /* From now on this is the association to be recovered for it. */
 void x400_break_move(struct x400_break *b, const struct x400_assoc *a);
 /* NULL: the item has none. */
@@ -75,10 +83,23 @@ struct mta_item *x400_break_item(const struct x400_connector *c, const struct x4
 /* Its item no longer waits for the recovery. */
 void x400_break_release(struct x400_connector *c, const struct x400_break *b);
 void x400_break_free(struct x400_break *b); /* or NULL */
+/* The same when the transfer will not be resumed, so that its bookmark goes too. */
+void x400_break_end(struct x400_connector *c, struct x400_break *b);
 void x400_breaks_free(struct x400_connector *c);
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
 void x400_peer_granted(struct x400_connector *c, enum x400_request request);
 void x400_peer_refused(struct x400_connector *c, enum x400_request request);
+
+/* ---- what the store remembers (bookmarks.c) -------------------------------------------------- */
+
+/* A transfer of a->out has begun, at a->out_offset. */
+void x400_bookmark_begin(struct x400_assoc *a);
+/* Stores its last confirmed checkpoint if that is due. Returns when it is; INT64_MAX: not known. */
+int64_t x400_bookmark_look(struct x400_assoc *a);
+void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b);
+void x400_bookmark_delete(struct x400_connector *c, int64_t item);
+/* Makes breaks of what an earlier run or home has stored, unless that has been done. */
+void x400_bookmarks_read(struct x400_connector *c);
 
 /* ---- associations (recover.c) ---------------------------------------------------------------- */
 

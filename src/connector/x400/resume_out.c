@@ -19,22 +19,37 @@ static struct x400_break *own_break(const struct x400_assoc *a)
     return x400_break_of(a->connector, mta_out_item(a->out)->id);
 }
 
+/* The transfer is over, and will not be resumed. */
+static void forget(struct x400_assoc *a)
+{
+    struct x400_break *b = own_break(a);
+
+    if (b)
+        x400_break_end(a->connector, b);
+    else if (a->resuming.bookmark)
+        x400_bookmark_delete(a->connector, mta_out_item(a->out)->id);
+    a->resuming.bookmark = 0;
+}
+
 static void start_again(struct x400_assoc *a, const char *why)
 {
     LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_ANEW,
               EV_STR("mts-id", mta_out_mts_id(a->out)), EV_STR("connector", a->connector->dn),
               EV_STR("detail", why));
-    x400_break_free(own_break(a));
+    forget(a);
 }
 
 /* ---- beginning ------------------------------------------------------------------------------- */
 
-/* What is more urgent goes first, even at the risk that the peer then forgets its part. */
+/* What is more urgent goes first, even at the risk that the peer then forgets its part. So
+ * does all else, if this item keeps breaking associations. */
 static bool is_next(const struct x400_assoc *a, const struct mta_item *item)
 {
-    const struct mta_item *first = mta_queue_first(item->queue, x400_worst_rank(a));
+    const struct mta_item *first = mta_out_next(a->x->mta, item->queue, x400_worst_rank(a));
 
-    return first && first->rank == item->rank;
+    return first && first->rank == item->rank &&
+           mta_queue_first(item->queue, x400_worst_rank(a))->rank == item->rank &&
+           (!mta_item_breaks_lines(item) || mta_item_breaks_lines(first));
 }
 
 struct mta_item *x400_resume_take(struct x400_assoc *a)
@@ -43,7 +58,8 @@ struct mta_item *x400_resume_take(struct x400_assoc *a)
     struct mta_item *item = b ? x400_break_item(a->connector, b) : NULL;
 
     a->resuming.item = 0;
-    if (!item || item->place != MTA_PLACE_READY || !is_next(a, item))
+    if (!item || item->place != MTA_PLACE_READY || item->unoffered || item->uncleared ||
+        !is_next(a, item))
         return NULL;
     mta_queue_move(item, MTA_PLACE_TAKEN);
     return item;
@@ -65,11 +81,14 @@ static const char *obstacle(const struct x400_assoc *a, const struct x400_break 
 
 int x400_resume_or_start(struct x400_assoc *a)
 {
-    struct x400_break *b = own_break(a);
-    const char *why = b ? obstacle(a, b) : NULL;
     const uint64_t len = mta_out_len(a->out);
+    struct x400_break *b;
+    const char *why;
     int error;
 
+    x400_bookmarks_read(a->connector);
+    b = own_break(a);
+    why = b ? obstacle(a, b) : NULL;
     a->resuming.resumed = b && !why;
     stack_allow_interrupt(a->stack, x400_may_ask(a->connector, X400_RESUME));
     if (a->resuming.resumed) {
@@ -86,6 +105,7 @@ int x400_resume_or_start(struct x400_assoc *a)
         error = stack_transfer(a->stack, len, x400_now(a->x));
     }
     a->resuming.sends = !error;
+    x400_bookmark_begin(a);
     return error;
 }
 
@@ -93,10 +113,9 @@ int x400_resume_or_start(struct x400_assoc *a)
 
 void x400_resume_sent(struct x400_assoc *a)
 {
-    if (!a->resuming.resumed)
-        return;
-    x400_peer_granted(a->connector, X400_RESUME);
-    x400_break_free(own_break(a));
+    if (a->resuming.resumed)
+        x400_peer_granted(a->connector, X400_RESUME);
+    forget(a);
 }
 
 bool x400_resume_end_has_left(const struct x400_assoc *a)
@@ -119,11 +138,12 @@ static struct x400_break *note_progress(struct x400_assoc *a)
     b = x400_break_new(a, mta_out_item(a->out)->id);
     if (!b || a->resuming.ambiguous || !x400_may_ask(a->connector, X400_RESUME) ||
         mta_out_fingerprint(a->out, b->copy)) {
-        x400_break_free(b);
+        x400_break_end(a->connector, b);
         return NULL;
     }
     b->mark = mark;
     b->ended = a->out_offset == mta_out_len(a->out);
+    x400_bookmark_put(a->connector, b);
     return b;
 }
 
@@ -148,8 +168,12 @@ static bool hold(struct x400_assoc *a, struct x400_break *b, const char *text)
 /* The peer refuses the resumption, which says nothing about the message. */
 static void fall_back(struct x400_assoc *a, const char *text)
 {
+    const struct x400_break *b = own_break(a);
+    const bool maybe_outdated = b && b->restored;
+
     start_again(a, text);
-    x400_peer_refused(a->connector, X400_RESUME);
+    if (!maybe_outdated)
+        x400_peer_refused(a->connector, X400_RESUME);
     mta_out_item(a->out)->interrupted = true;
     mta_out_failed(&a->out,
                    &(struct mta_failed){.what = MTA_FAIL_RETRY, .uncounted = true, .text = text});
@@ -167,7 +191,7 @@ bool x400_resume_failed(struct x400_assoc *a, const struct stack_failure *f)
         return true;
     }
     if (!a->resuming.resumed || f->reason < 0) {
-        x400_break_free(b);
+        forget(a);
         return false;
     }
     /* "Received before" is believed only of a peer that was sent the end before. */

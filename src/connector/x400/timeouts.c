@@ -12,7 +12,7 @@ static int64_t after(int64_t since, int64_t ms)
 
 /* ---- it is idle ------------------------------------------------------------------------------ */
 
-/* Or a short lifetime would mean call after call while a long content is being converted. */
+/* Or a short lifetime would mean call after call while the next item is being prepared. */
 enum { CONVERSION_WAIT_MS = 30 * 1000 };
 
 static int64_t idle_until(const struct x400_assoc *a)
@@ -21,7 +21,7 @@ static int64_t idle_until(const struct x400_assoc *a)
         x400_is_collecting(a))
         return INT64_MAX;
     if (a->connector->profile.lifetime_ms < CONVERSION_WAIT_MS &&
-        mta_out_is_converting(a->connector->queue))
+        mta_out_is_preparing(a->connector->queue))
         return a->idle_since + CONVERSION_WAIT_MS;
     return a->idle_since + a->connector->profile.lifetime_ms;
 }

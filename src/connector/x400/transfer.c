@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "store/bulk.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 enum {
@@ -71,6 +72,7 @@ static void begin_transfer(struct x400_assoc *a)
     a->out_limit_ms = time_limit_ms(a);
     a->out_deadline = x400_now(a->x) + a->out_limit_ms;
     error = x400_resume_or_start(a);
+    a->out_long_at = x400_now(a->x) + (a->resuming.resumed ? 0 : X400_LONG_TRANSFER_MS);
     if (error)
         x400_send_lost(a, X400_LOST, x4_strerror(error));
 }
@@ -176,6 +178,20 @@ void x400_send_poll(struct x400_assoc *a)
         link_wake(&a->line);
 }
 
+int64_t x400_send_look(struct x400_assoc *a)
+{
+    int64_t bookmark_at;
+
+    if (!a->out)
+        return INT64_MAX;
+    if (x400_now(a->x) >= a->out_long_at) {
+        a->out_long_at = INT64_MAX;
+        x400_connector_kick(a->connector);
+    }
+    bookmark_at = x400_bookmark_look(a);
+    return bookmark_at < a->out_long_at ? bookmark_at : a->out_long_at;
+}
+
 void x400_send_done(struct x400_assoc *a)
 {
     store_stream_free(&a->stream);
@@ -187,7 +203,7 @@ void x400_send_done(struct x400_assoc *a)
         link_no_separate_ack(&a->line);
     a->sent++;
     a->connector->sent++;
-    a->connector->breaks = 0;
+    x400_connector_got_through(a->connector);
     a->connector->hinted = false;
     x400_send_next(a);
 }
@@ -200,6 +216,7 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
         .delay_ms = p->transfer_interval_ms,
         .max_attempts = p->max_transfer_retries,
         .refused = true,
+        .early = p->retries_early,
         .text = f->text,
     };
 
@@ -241,10 +258,14 @@ void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
     item = mta_out_item(a->out);
     failed.max_attempts =
         failed.dropped ? c->profile.max_transfer_retries : c->profile.max_open_retries;
-    failed.delay_ms = loss == X400_PUT_OFF || (failed.dropped && item->refusals)
-                          ? c->profile.transfer_interval_ms
-                          : again_after(c, item);
-    if (loss != X400_PUT_OFF) /* else the others go on; a peer that wants none refuses the bind */
+    if (loss == X400_PUT_OFF || (failed.dropped && item->refusals)) {
+        failed.delay_ms = c->profile.transfer_interval_ms;
+        failed.early = c->profile.retries_early;
+    } else {
+        failed.delay_ms = again_after(c, item);
+    }
+    failed.broke = loss != X400_PUT_OFF;
+    if (failed.broke) /* else the others go on; a peer that wants none refuses the bind */
         x400_connector_broke(c);
     mta_out_failed(&a->out, &failed);
 }
@@ -355,6 +376,25 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
     }
     a->abort_why = mta_has_room(a->x->mta) ? "out of memory" : "the disk is nearly full";
     stack_abort(a->stack, RT_ABORT_TEMPORARY_PROBLEM, x400_now(a->x));
+}
+
+void x400_receive_data(struct x400_assoc *a, struct slice octets)
+{
+    char text[X400_TEXT];
+    uint64_t lacking;
+
+    if (!a->in)
+        return;
+    mta_in_put(a->in, octets);
+    lacking = mta_in_lacking(a->in);
+    if (!lacking)
+        return;
+    snprintf(text, sizeof(text), "the disk lacks %" PRIu64 " MiB for it, above minimum-free-disk",
+             (lacking - 1) / KIB / KIB + 1);
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TRANSFER_REFUSED, EV_STR("mts-id", NULL),
+              EV_STR("connector", a->connector->dn), EV_STR("detail", text));
+    mta_in_drop(&a->in);
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "the disk has no room for what the peer sends");
 }
 
 static bool congested(const struct x400_assoc *a)

@@ -20,12 +20,15 @@ void x400_send_next(struct x400_assoc *a);
 void x400_send_segment(struct x400_assoc *a, size_t want);
 /* Sends a segment that was put off, if the store allows it now. */
 void x400_send_poll(struct x400_assoc *a);
+/* Does what is due when a transfer takes its time. Returns when to call it again, monotonic. */
+int64_t x400_send_look(struct x400_assoc *a);
 void x400_send_done(struct x400_assoc *a);
 void x400_send_failed(struct x400_assoc *a, const struct stack_failure *failure);
 /* The association ended during a transfer. */
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text);
 /* resumed: NULL for a new APDU. */
 void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed);
+void x400_receive_data(struct x400_assoc *a, struct slice octets);
 void x400_receive_checkpoint(struct x400_assoc *a, uint32_t checkpoint);
 void x400_receive_end(struct x400_assoc *a);
 void x400_receive_dropped(struct x400_assoc *a);

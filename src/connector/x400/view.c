@@ -24,7 +24,7 @@ static const char *connector_state(struct x400_connector *c)
     }
     if (!list_empty(&c->associations))
         return "opening";
-    if (c->retry_at || c->backoff_until > x400_now(c->x))
+    if (c->retry_at || x400_next_attempt(c) > x400_now(c->x))
         return "retrying";
     return x400_off_hours(c) ? "scheduled" : "idle";
 }
@@ -100,6 +100,8 @@ bool x400_figures(const struct mta_queue *queue, struct x400_figures *out)
         .sendable = x400_sendable(c) > 0,
         .failure = c->failure,
         .failing_since_ms = c->failing_since,
+        .opens_count_from_ms =
+            c->profile.opens_early ? x400_wall(c->x) + c->attempt_until - x400_now(c->x) : 0,
         .not_collected =
             c->collect.when == CONF_NEVER ? NULL : json_string_value(c->collect.failure),
         .not_collected_since_ms = c->collect.failing_since,

@@ -48,7 +48,8 @@ struct x400_figures {
     bool sendable;         /* something is ready, and no pause keeps it back */
     const json_t *failure; /* an OpenRefusal; NULL: it is not known to fail */
     int64_t failing_since_ms;
-    const char *not_collected; /* why planned collections fail; NULL: they do not */
+    int64_t opens_count_from_ms; /* earlier failures do not count towards max-open-retries */
+    const char *not_collected;   /* why planned collections fail; NULL: they do not */
     int64_t not_collected_since_ms;
 };
 /* False: no connector serves the queue. */

@@ -79,21 +79,12 @@ static void configure(struct site *s)
     x400_configure(s->x400);
 }
 
-static void start(struct site *s, const struct engine_ops *engine)
+static void start_mta(struct site *s)
 {
-    const struct store_params store = {
-        .engine = engine, .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
-    struct mta_params params = {.io = s->io, .store_name = s->name};
-    char text[256];
-    int error = store_open(&store, &s->store, text, sizeof(text));
+    const struct mta_params params = {
+        .io = s->io, .store = s->store, .log = s->log, .store_name = s->name};
+    int error = mta_new(&params, &s->mta);
 
-    assert(!error);
-    s->log = log_new();
-    error = log_add_callback(s->log, SEVERITY_INFO, note_event, s);
-    assert(!error);
-    params.store = s->store;
-    params.log = s->log;
-    error = mta_new(&params, &s->mta);
     assert(!error);
     s->mailboxes = mailboxes_new(s->mta);
     s->x400 = x400_new(s->mta);
@@ -104,6 +95,29 @@ static void start(struct site *s, const struct engine_ops *engine)
     configure(s);
     error = mta_load(s->mta);
     assert(!error);
+}
+
+static void start(struct site *s, const struct engine_ops *engine)
+{
+    const struct store_params store = {
+        .engine = engine, .owner = s->name, .now_ms = s->io->ops->wall(s->io)};
+    char text[256];
+    int error = store_open(&store, &s->store, text, sizeof(text));
+
+    assert(!error);
+    s->log = log_new();
+    error = log_add_callback(s->log, SEVERITY_INFO, note_event, s);
+    assert(!error);
+    start_mta(s);
+}
+
+void site_restart(struct site *s)
+{
+    x400_free(&s->x400);
+    store_flush(s->store);
+    mailboxes_free(&s->mailboxes);
+    mta_free(&s->mta);
+    start_mta(s);
 }
 
 void site_close(struct site *s)

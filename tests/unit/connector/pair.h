@@ -50,6 +50,8 @@ void site_open(struct site *s, bool is_london, struct sim_net *net,
 /* LONDON as one node of several over a shared store. */
 void site_join(struct site *s, struct io *io, const struct engine_ops *engine,
                const struct pair_options *options);
+/* The process ends with its connections, and a new one finds what the store has been given. */
+void site_restart(struct site *s);
 void site_close(struct site *s);
 void pair_free(struct pair **pair);
 /* Until nothing is left to do at this time; and for so long. */

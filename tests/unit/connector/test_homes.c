@@ -55,7 +55,7 @@ static void a_dead_home_is_replaced_after_its_lease(void **state)
     trio_free(&t);
 }
 
-static void a_long_queue_moves_whole_and_in_doubt_only_after_a_death(void **state)
+static void a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt(void **state)
 {
     struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
 
@@ -72,10 +72,10 @@ static void a_long_queue_moves_whole_and_in_doubt_only_after_a_death(void **stat
     trio_kill(t, 1);
     trio_advance(t, 2200);
     assert_int_equal(site_queued(&t->node[0]) + site_queued(&t->node[2]), 1100);
-    assert_true(first_is_in_doubt(t));
+    assert_false(first_is_in_doubt(t));
     trio_give(t, 2 - trio_home(t));
     trio_advance(t, 200);
-    assert_true(first_is_in_doubt(t));
+    assert_false(first_is_in_doubt(t));
     trio_free(&t);
 }
 
@@ -183,7 +183,7 @@ static void a_queue_follows_its_address(void **state)
 
 static void an_address_that_stays_away_is_a_failure(void **state)
 {
-    struct trio *t = trio_of("local-address: " VIRTUAL, CALLS(VIRTUAL));
+    struct trio *t = trio_of("open-interval: 600, local-address: " VIRTUAL, CALLS(VIRTUAL));
 
     (void)state;
     trio_kill(t, 0);
@@ -410,7 +410,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_accept_and_the_home_sends),
         cmocka_unit_test(a_dead_home_is_replaced_after_its_lease),
-        cmocka_unit_test(a_long_queue_moves_whole_and_in_doubt_only_after_a_death),
+        cmocka_unit_test(a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt),
         cmocka_unit_test(a_node_dies_between_commit_and_news),
         cmocka_unit_test(the_home_does_not_hear),
         cmocka_unit_test(the_audit_finds_what_no_news_has_told),

@@ -148,7 +148,7 @@ static void test_peer_in_trouble_is_given_time(void **state)
             pair_advance(p, 1);
         }
         pair_advance(p, HOUR);
-        assert_true(r.opened > 5 && r.opened < 20);
+        assert_in_range(r.opened, 6, 19);
         assert_int_equal(site_queued(&p->a), 200);
         assert_int_equal(site_reports(&p->a), 0);
         r.aborts = 0;

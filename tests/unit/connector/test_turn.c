@@ -65,7 +65,8 @@ static void test_turn_that_is_given_back(void **state)
 /* A long queue does not keep what is more urgent at the peer waiting; nor what is not, for ever. */
 static void check_sharing(int priority, bool slow, unsigned turns)
 {
-    struct pair *p = pair_of("two-way-alternate: true, remote-hosts: [10.0.0.9]", "");
+    struct pair *p =
+        pair_of("two-way-alternate: true, max-associations: 1, remote-hosts: [10.0.0.9]", "");
     struct robot r;
 
     robot_init(&r, p->net, "10.0.0.9", "PARIS");

@@ -6,6 +6,7 @@
 #include "connector/x400/next_hop.h"
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
+#include "mta/offers.h"
 #include "p1/p1_in.h"
 
 #include <assert.h>
@@ -514,9 +515,12 @@ struct mta_out *bench_open(struct bench *b, const char *connector, const struct 
 {
     struct mta_peer whole = *peer;
     struct mta_queue *q = mta_find_queue(b->mta, connector);
-    struct mta_item *item = q ? mta_queue_take(q, MTA_RANK_NON_URGENT) : NULL;
+    struct mta_item *item = q ? mta_queue_first(q, MTA_RANK_NON_URGENT) : NULL;
     struct mta_out *out = NULL;
 
+    if (item && !mta_offer_is_cleared(b->mta, item))
+        store_flush(b->store);
+    item = q ? mta_queue_take(q, MTA_RANK_NON_URGENT) : NULL;
     if (!whole.own)
         whole.own = mta_identity(b->mta);
     if (item)

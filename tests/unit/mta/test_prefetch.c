@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/offers.h"
 #include "mta/outbound.h"
 
 #include <setjmp.h>
@@ -35,6 +36,15 @@ static void put_much(struct bench *b)
     }
 }
 
+/* So that only the reading keeps them from being taken. */
+static void clear_all(struct bench *b, const struct mta_queue *queue)
+{
+    for (struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT); item;
+         item = mta_queue_after(item))
+        mta_offer_is_cleared(b->mta, item);
+    bench_settle(b);
+}
+
 static void old_items_are_read_before_they_are_taken(void **state)
 {
     static const struct mta_queue_ops ops = {.kick = kick};
@@ -49,6 +59,7 @@ static void old_items_are_read_before_they_are_taken(void **state)
         bench_advance(b, 1);
     }
     queue = mta_find_queue(b->mta, TO_PARIS);
+    clear_all(b, queue);
     item = mta_out_take(b->mta, queue, MTA_RANK_NON_URGENT);
     assert_non_null(item); /* it is new */
     mta_queue_move(item, MTA_PLACE_READY);
@@ -84,6 +95,7 @@ static void deleted_items_do_no_harm(void **state)
     bench_submit(b, &(struct letter){.recipients = {BOB}}, SLICE_LIT("content"));
     put_much(b);
     queue = mta_find_queue(b->mta, TO_PARIS);
+    clear_all(b, queue);
     item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
     assert_null(mta_out_take(b->mta, queue, MTA_RANK_NON_URGENT));
     assert_int_equal(mta_delete(b->mta, item->id, (struct mta_done){.fn = NULL}), X4_OK);

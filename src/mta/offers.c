@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* After a crash, an item that may have been in transfer is in doubt, and stays with its next hop.
+ * All others must be free to take another route. So an item's row either says "unoffered", or the
+ * item is *cleared*, and only an item that is durably cleared is sent.
+ *
+ * A commit before each transfer would cost too much. Instead, what will be sent within about a
+ * second is cleared in advance: a new item by the transaction that makes it, and a backlog in
+ * portions that run ahead of the transfers. If the queue then stands still, that is taken back. */
+#include "mta/offers.h"
+
+#include "base/error.h"
+#include "mta/cluster.h"
+#include "mta/work.h"
+
+#include <stdlib.h>
+
+enum {
+    AHEAD = 128, /* items behind the next one that are cleared at most */
+    TAKES_PER_PORTION = 32,
+    SHORT_ELSEWHERE = 1000, /* items at another node, whose pace is not known here */
+    WITHDRAW_ROWS = 128,    /* at once, */
+    WITHDRAW_LOOKS = 16384, /* among so many ready items */
+};
+
+static int64_t this_second(const struct mta *mta)
+{
+    return mta->io->ops->now(mta->io) / MTA_SECOND_MS;
+}
+
+/* Items that the queue sends in a second at present. */
+static unsigned pace(const struct mta *mta, const struct mta_queue *q)
+{
+    const struct mta_offers *o = &q->offers;
+    const int64_t age = this_second(mta) - o->second;
+
+    if (age > 1)
+        return 0;
+    return age == 0 && o->sent[1] > o->sent[0] ? o->sent[1] : o->sent[0];
+}
+
+void mta_offers_count_sent(const struct mta *mta, struct mta_queue *q)
+{
+    struct mta_offers *o = &q->offers;
+    const int64_t second = this_second(mta);
+
+    if (second != o->second) {
+        o->sent[1] = second == o->second + 1 ? o->sent[0] : 0;
+        o->sent[0] = 0;
+        o->second = second;
+    }
+    o->sent[0]++;
+}
+
+int64_t mta_offer_form(const struct mta_item *item)
+{
+    return item->unoffered ? MTA_FORM_UNOFFERED : item->form;
+}
+
+static bool sends_at_once(const struct mta *mta, const struct mta_queue *q)
+{
+    if (q->open_retry || mta_queue_activation(q) != MTA_ACTIVE)
+        return false;
+    if (!mta_is_home(q))
+        return mta_queue_length(q) < SHORT_ELSEWHERE;
+    if (q->ops && q->ops->lines && q->ops->lines(q->ctx) == MTA_NO_LINE)
+        return false;
+    return q->ready_count + !list_empty(&q->taken) <= pace(mta, q);
+}
+
+int64_t mta_offer_first_form(const struct mta *mta, const struct mta_queue *q)
+{
+    return sends_at_once(mta, q) ? 0 : MTA_FORM_UNOFFERED;
+}
+
+/* The row of an item whose wait is over stays as it is, and so keeps the reason of the wait. */
+static int rewrite(struct mta *mta, struct mta_item *item, struct store_txn **txn)
+{
+    return mta_item_rewrite(mta, item, item->next_ms ? STORE_DEFERRED : STORE_READY, NULL, txn);
+}
+
+/* ---- clearing -------------------------------------------------------------------------------- */
+
+struct clearing {
+    struct mta *mta;
+    struct mta_queue *queue;
+    int64_t item;
+};
+
+/* A store that is full is emptied only by sending, so then the item goes all the same. */
+static void cleared(void *ctx, int result)
+{
+    struct clearing *c = ctx;
+    struct mta_item *item = mta_find_item(c->mta, c->item);
+
+    c->queue->offers.clearing--;
+    c->queue->coming--;
+    if (item && item->uncleared) {
+        item->uncleared = false;
+        item->unoffered = result != X4_OK && result != X4_EFULL;
+        if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) { /* see store_set_item() */
+            mta_item_drop(c->mta, &item);
+        } else if (item->unoffered && !c->queue->offers.cannot_clear) {
+            c->queue->offers.cannot_clear = true;
+            if (result != X4_EFENCED)
+                mta_tell_not_stored(c->mta, result);
+        }
+    }
+    mta_kick(c->queue);
+    free(c);
+}
+
+/* Each item has a transaction of its own, so that it fails alone. They share a flush. */
+static int clear(struct mta *mta, struct mta_item *item)
+{
+    struct clearing *c = malloc(sizeof(*c));
+    struct store_txn *txn;
+    int error;
+
+    item->unoffered = false;
+    error = c ? rewrite(mta, item, &txn) : X4_ENOMEM;
+    if (error) {
+        item->unoffered = true;
+        free(c);
+        return error;
+    }
+    *c = (struct clearing){.mta = mta, .queue = item->queue, .item = item->id};
+    item->uncleared = true;
+    item->queue->offers.has_cleared = true;
+    item->queue->offers.clearing++;
+    item->queue->coming++;
+    store_commit(&txn, cleared, c);
+    return X4_OK;
+}
+
+static void clear_behind(struct mta *mta, struct mta_item *item)
+{
+    const unsigned most = pace(mta, item->queue);
+
+    for (unsigned n = 0; n < most && n < AHEAD && (item = mta_queue_after(item)) != NULL; n++) {
+        if (item->unoffered && clear(mta, item))
+            return;
+    }
+}
+
+bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item)
+{
+    struct mta_queue *q = item->queue;
+
+    if (item->uncleared || q->offers.cannot_clear)
+        return !item->uncleared && !item->unoffered;
+    if (!item->unoffered) {
+        if (++q->offers.takes % TAKES_PER_PORTION == 0)
+            clear_behind(mta, item);
+        return true;
+    }
+    if (clear(mta, item) == X4_OK) {
+        clear_behind(mta, item);
+        return false;
+    }
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    mta_item_retry_later(mta, item);
+    if (!mta->stalled)
+        mta_kick(q);
+    return false;
+}
+
+/* ---- taking it back -------------------------------------------------------------------------- */
+
+/* A transfer that is to be resumed binds the terms of its copy, as a doubt does. */
+static bool may_withdraw(const struct mta_item *item)
+{
+    return !item->unoffered && !item->uncleared && !item->in_doubt && !item->interrupted &&
+           !item->form;
+}
+
+/* Nobody waits for these commits: a later one that clears the item again comes after them. */
+void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
+{
+    struct mta_item *item = mta_queue_first(q, MTA_RANK_NON_URGENT);
+    unsigned rows = 0;
+
+    if (!q->offers.has_cleared || *q->dn != '/' || !mta_may_send(mta, q))
+        return;
+    for (unsigned n = 0; item && n < WITHDRAW_LOOKS; n++, item = mta_queue_after(item)) {
+        struct store_txn *txn;
+
+        if (!may_withdraw(item))
+            continue;
+        if (rows++ == WITHDRAW_ROWS)
+            return;
+        item->unoffered = true;
+        if (rewrite(mta, item, &txn)) {
+            item->unoffered = false;
+            return;
+        }
+        store_commit(&txn, NULL, NULL);
+    }
+    q->offers.has_cleared = q->offers.clearing > 0;
+}
+
+void mta_offers_review(struct mta *mta, struct mta_queue *q)
+{
+    if (q->offers.cannot_clear) {
+        q->offers.cannot_clear = false;
+        mta_kick(q);
+    } else if (pace(mta, q) == 0 && !q->coming) {
+        mta_offers_withdraw(mta, q);
+    }
+}

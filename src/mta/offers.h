@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lets the store know of which items the next hop cannot have a copy. */
+#pragma once
+
+#include "mta/mta.h"
+
+/* In the place of a form in an item's history. An older release reads it as "unknown". */
+enum { MTA_FORM_UNOFFERED = 1 << 16 };
+
+/* The form that the item's row is to have. */
+int64_t mta_offer_form(const struct mta_item *item);
+/* The same for an item that is about to enter the queue. */
+int64_t mta_offer_first_form(const struct mta *mta, const struct mta_queue *queue);
+/* May a transfer of this ready item begin? If not, its queue is kicked later. */
+bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item);
+/* The next hop has confirmed an item of the queue. */
+void mta_offers_count_sent(const struct mta *mta, struct mta_queue *queue);
+/* Nothing of the queue will be sent soon: takes back some of what was cleared in advance. */
+void mta_offers_withdraw(struct mta *mta, struct mta_queue *queue);
+/* The queue's part of housekeeping. */
+void mta_offers_review(struct mta *mta, struct mta_queue *queue);

@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* One message delays only itself, and the first retries come soon. All with default settings. */
+#include "osi/stack/stack_internal.h"
+#include "pair.h"
+#include "peer.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+enum { SECOND = 1000, MINUTE = 60 * SECOND, KIB = 1024, MIB = KIB * KIB, CALLS = 256 };
+
+static const struct parcel short_one = {.octets = 100};
+
+/* ---- a peer that cannot get over a long message ---------------------------------------------- */
+
+enum fault { HANGS_UP, ABORTS, JEOPARDIZED, STALLS, HANGS_UP_AT_END, REFUSES_AT_END, FAULTS };
+
+struct choker {
+    enum fault fault;
+    size_t takes; /* octets */
+    struct pair *pair;
+    struct io *io;
+    struct io_listener *listener;
+    struct visit {
+        struct choker *choker;
+        struct sim_peer peer;
+        size_t octets;
+        bool choked;
+    } visit[CALLS];
+    unsigned calls, chokes, whole;
+};
+
+static void choke(struct visit *v)
+{
+    const int64_t now = sim_peer_now(&v->peer);
+
+    v->choked = true;
+    v->choker->chokes++;
+    switch (v->choker->fault) {
+    case ABORTS: stack_abort(v->peer.stack, RT_ABORT_TEMPORARY_PROBLEM, now); break;
+    case JEOPARDIZED: stack_receive_failed(v->peer.stack, true, now); break;
+    case REFUSES_AT_END: stack_receive_failed(v->peer.stack, false, now); break;
+    case STALLS: break;
+    default: sim_peer_hang_up(&v->peer, true); break;
+    }
+}
+
+static void on_event(void *ctx, const struct stack_event *ev)
+{
+    struct visit *v = ctx;
+    struct choker *c = v->choker;
+    const int64_t now = sim_peer_now(&v->peer);
+
+    if (ev->type == STACK_EV_OPEN_IND) {
+        stack_accept(v->peer.stack, SLICE_NONE, now);
+    } else if (ev->type == STACK_EV_RECEIVE_START) {
+        v->octets = ev->u.resumed ? c->takes : 0;
+        v->choked = false;
+    } else if (v->choked) {
+        return;
+    } else if (ev->type == STACK_EV_RECEIVE_DATA) {
+        v->octets += ev->u.data.len;
+        if (v->octets > c->takes && c->fault < HANGS_UP_AT_END)
+            choke(v);
+    } else if (ev->type == STACK_EV_RECEIVE_CHECKPOINT) {
+        stack_checkpoint_secured(v->peer.stack, ev->u.checkpoint, now);
+    } else if (ev->type == STACK_EV_RECEIVE_END && v->octets > c->takes) {
+        choke(v);
+    } else if (ev->type == STACK_EV_RECEIVE_END) {
+        c->whole++;
+        stack_receive_secured(v->peer.stack, now);
+    }
+}
+
+static void incoming(void *ctx, struct io_conn *conn, const struct io_addr *remote,
+                     const struct io_addr *local)
+{
+    const struct stack_params params = {.max_tpdu = LIMIT_TPDU_DEFAULT,
+                                        .checkpoint_kib = 1,
+                                        .window = 4,
+                                        .open_timeout_ms = MINUTE,
+                                        .resumes = true};
+    struct choker *c = ctx;
+    struct visit *v = &c->visit[c->calls++];
+
+    (void)remote;
+    (void)local;
+    assert_true(c->calls < CALLS);
+    *v = (struct visit){.choker = c, .peer = {.io = c->io, .on_event = on_event, .ctx = v}};
+    sim_peer_answer(&v->peer, conn, &params);
+}
+
+static struct site *choker_start(struct choker *c, enum fault fault, const char *connector)
+{
+    struct io_listen_params at = {.on_incoming = incoming, .ctx = c};
+    char why[128];
+
+    *c = (struct choker){.fault = fault, .takes = 8 * KIB, .pair = pair_of(connector, "")};
+    site_change(&c->pair->a, "{\"remote-hosts\": [\"10.0.0.9\"], \"remote-mta-password\": null}");
+    c->io = sim_host(c->pair->net, "10.0.0.9");
+    assert_int_equal(io_addr_parse("10.0.0.9", 102, &at.local), 0);
+    assert_int_equal(c->io->ops->listen(c->io, &at, &c->listener, why, sizeof(why)), 0);
+    return &c->pair->a;
+}
+
+static void choker_end(struct choker *c)
+{
+    for (unsigned i = 0; i < c->calls; i++)
+        sim_peer_free(&c->visit[i].peer);
+    c->io->ops->listener_free(&c->listener);
+    pair_free(&c->pair);
+}
+
+static void assert_passed(enum fault fault, enum mts_priority priority, int64_t later_ms)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, fault, "");
+
+    site_send(a, &(struct parcel){.octets = 20 * KIB, .priority = priority});
+    pair_advance(c.pair, later_ms);
+    for (int i = 0; i < 5; i++)
+        site_send(a, &short_one);
+    pair_advance(c.pair, 10 * SECOND);
+    assert_true(c.chokes > 0);
+    assert_int_equal(c.whole, 5);
+    choker_end(&c);
+}
+
+static void short_ones_pass_whatever_breaks(void **state)
+{
+    (void)state;
+    for (enum fault fault = 0; fault < FAULTS; fault++) {
+        assert_passed(fault, MTS_URGENT, 0);
+        assert_passed(fault, MTS_NORMAL, 7 * MINUTE);
+        assert_passed(fault, MTS_URGENT, 7 * MINUTE);
+    }
+}
+
+static void they_pass_many_long_ones_which_go_when_they_can(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, HANGS_UP, "");
+
+    (void)state;
+    for (int i = 0; i < 10; i++)
+        site_send(a, &(struct parcel){.octets = 20 * KIB});
+    pair_advance(c.pair, 7 * MINUTE);
+    for (int i = 0; i < 5; i++)
+        site_send(a, &short_one);
+    pair_advance(c.pair, 5 * SECOND);
+    assert_int_equal(c.whole, 5);
+    c.takes = MIB;
+    pair_advance(c.pair, 11 * MINUTE);
+    assert_int_equal(c.whole, 15);
+    choker_end(&c);
+}
+
+static void they_pass_many_that_came_just_before(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, HANGS_UP, "");
+
+    (void)state;
+    for (int i = 0; i < 35; i++)
+        site_send(a, i < 30 ? &(struct parcel){.octets = 20 * KIB} : &short_one);
+    pair_advance(c.pair, 40 * SECOND);
+    assert_int_equal(c.whole, 5);
+    choker_end(&c);
+}
+
+static void a_peer_that_breaks_everything_is_soon_left_in_peace(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, ABORTS, "");
+    unsigned calls;
+
+    (void)state;
+    c.takes = 0;
+    for (int i = 0; i < 20; i++)
+        site_send(a, &short_one);
+    pair_advance(c.pair, 30 * MINUTE);
+    calls = c.calls;
+    pair_advance(c.pair, 30 * MINUTE);
+    assert_in_range(c.calls - calls, 2, 4);
+    assert_int_equal(site_queued(a), 20);
+    choker_end(&c);
+}
+
+/* ---- first retries --------------------------------------------------------------------------- */
+
+static void a_refused_message_is_retried_soon_and_returned_no_sooner(void **state)
+{
+    static struct choker c;
+    struct site *a = choker_start(&c, REFUSES_AT_END, "extensions: all");
+
+    (void)state;
+    site_send(a, &(struct parcel){.octets = 20 * KIB});
+    pair_advance(c.pair, 6 * SECOND);
+    assert_int_equal(c.chokes, 2);
+    pair_advance(c.pair, 4 * MINUTE);
+    assert_int_equal(site_reports(a), 0);
+    pair_advance(c.pair, MINUTE);
+    assert_int_equal(site_reports(a), 1);
+    assert_int_equal(c.chokes, 5);
+    choker_end(&c);
+
+    a = choker_start(&c, REFUSES_AT_END, "extensions: all, transfer-interval: 120");
+    site_send(a, &(struct parcel){.octets = 20 * KIB});
+    pair_advance(c.pair, 119 * SECOND);
+    assert_int_equal(c.chokes, 1);
+    choker_end(&c);
+}
+
+static struct pair *with_paris_down(const char *connector)
+{
+    struct pair *p = pair_of(connector, "");
+
+    sim_host_refuse(p->b.io, true);
+    site_send(&p->a, &short_one);
+    return p;
+}
+
+static void a_short_outage_costs_seconds_unless_an_interval_is_set(void **state)
+{
+    (void)state;
+    for (int is_set = 0; is_set <= 1; is_set++) {
+        struct pair *p = with_paris_down(is_set ? "open-interval: 600" : "");
+
+        pair_advance(p, 4 * SECOND);
+        sim_host_refuse(p->b.io, false);
+        pair_advance(p, 4 * SECOND);
+        assert_int_equal(site_messages(&p->b), !is_set);
+        pair_free(&p);
+    }
+}
+
+static void early_calls_grow_and_do_not_count(void **state)
+{
+    struct pair *p = with_paris_down("max-open-retries: 2");
+
+    (void)state;
+    pair_advance(p, MINUTE - 1);
+    assert_int_equal(site_events(&p->a, EVENT_OPEN_FAILED), 5);
+    pair_advance(p, 19 * MINUTE);
+    assert_int_equal(site_events(&p->a, EVENT_OPEN_FAILED), 9);
+    assert_int_equal(site_reports(&p->a), 0);
+    pair_advance(p, SECOND);
+    assert_int_equal(site_reports(&p->a), 1);
+    pair_free(&p);
+}
+
+/* ---- a receiver without room ----------------------------------------------------------------- */
+
+static int64_t free_space = INT64_MAX;
+
+int64_t __wrap_store_free_space(struct store *store);
+int64_t __wrap_store_free_space(struct store *store)
+{
+    (void)store;
+    return free_space;
+}
+
+static void what_does_not_fit_is_refused_at_the_start(void **state)
+{
+    struct pair *p = pair_of("window-size: 4", "");
+
+    (void)state;
+    free_space = 12 * MIB; /* of which 10 must stay free */
+    site_send(&p->a, &(struct parcel){.octets = 3 * MIB});
+    pair_advance(p, SECOND / 2);
+    assert_true(site_event_says(&p->b, EVENT_TRANSFER_REFUSED, "lacks 1 MiB"));
+    assert_in_range(sim_octets(p->net), 1, MIB / 4);
+    site_send(&p->a, &(struct parcel){.octets = MIB});
+    pair_advance(p, 10 * SECOND);
+    assert_int_equal(site_messages(&p->b), 1);
+    pair_advance(p, 20 * MINUTE);
+    assert_int_equal(site_queued(&p->a), 1);
+    free_space = 14 * MIB;
+    pair_advance(p, 11 * MINUTE);
+    assert_int_equal(site_messages(&p->b), 2);
+    free_space = INT64_MAX;
+    pair_free(&p);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(short_ones_pass_whatever_breaks),
+        cmocka_unit_test(they_pass_many_long_ones_which_go_when_they_can),
+        cmocka_unit_test(they_pass_many_that_came_just_before),
+        cmocka_unit_test(a_peer_that_breaks_everything_is_soon_left_in_peace),
+        cmocka_unit_test(a_refused_message_is_retried_soon_and_returned_no_sooner),
+        cmocka_unit_test(a_short_outage_costs_seconds_unless_an_interval_is_set),
+        cmocka_unit_test(early_calls_grow_and_do_not_count),
+        cmocka_unit_test(what_does_not_fit_is_refused_at_the_start),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
