@@ -4,12 +4,14 @@ import concurrent.futures
 import json
 import socket
 import subprocess
+import time
 
 import pytest
 
 from harness.api import Api
 from harness.console import ACCOUNTS, HASH, PASSWORD, Client, fingerprint
 from harness.mta import HANGS, wait_for
+from harness.pki import Certificate, dsa_parameters
 
 SIGNED_IN, REFUSED, SIGNED_OUT, CHANGED, CERTIFICATE_READ, CERTIFICATE_ENDS, BAD_FILE = range(20070, 20077)
 OBJECTS = f'/api/v1/objects{ACCOUNTS}'
@@ -210,6 +212,28 @@ def test_a_new_certificate_is_used_and_a_broken_one_is_not(consoles, tmp_path):
     [matter] = [m for m in console.person('vera').get('/api/v1/attention') if m['rule'] == 'certificate']
     assert f'{certificate} ends within 2 days' in matter['text']
     earlier.close()
+
+
+def test_a_new_certificate_is_tried_and_waits_for_its_time(consoles, tmp_path):
+    def install(*extensions, **options):
+        new = Certificate(tmp_path, 'new', 'subjectAltName=IP:127.0.0.1', *extensions, **options)
+        key.write_bytes(new.key.read_bytes())
+        certificate.write_bytes(new.path.read_bytes())
+
+    certificate, key = make_certificate(tmp_path / 'server', '/CN=first')
+    console = consoles(certificate=certificate, key=key)
+    client = Client(console)
+    for count, (why, extensions, options) in enumerate([
+            ('has ended', [], {'days': (-2, -1)}),
+            ('not for TLS servers', ['extendedKeyUsage=emailProtection'], {}),
+            ('', [], {'key': ['dsa:' + str(dsa_parameters(tmp_path))]})], 1):
+        install(*extensions, **options)
+        assert why in console.mta.wait_event(BAD_FILE, count)[-1]['text']
+        assert client.get('/session') and not console.mta.events(CERTIFICATE_READ)
+    begins = int(time.time()) + 5
+    install(days=(5 / 86400, 2))
+    assert fingerprint(certificate) in console.mta.wait_event(CERTIFICATE_READ)[0]['text']
+    assert time.time() >= begins
 
 
 def test_only_the_proxy_is_believed(consoles, tmp_path):

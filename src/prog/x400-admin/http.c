@@ -4,6 +4,7 @@
 #include "prog/x400-admin/admit.h"
 #include "prog/x400-admin/call.h"
 #include "prog/x400-admin/clients.h"
+#include "prog/x400-admin/handshake.h"
 #include "prog/x400-admin/identity.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/tls.h"
@@ -208,7 +209,7 @@ static struct MHD_Daemon *start(struct console *console, int fd, const gnutls_da
 {
     const unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD |
                            MHD_USE_ITC | (key ? MHD_USE_TLS : 0);
-    char priorities[] = "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-RSA:-MAC-ALL:+AEAD";
+    char priorities[] = HANDSHAKE_PRIORITIES;
     struct MHD_OptionItem options[] = {
         {MHD_OPTION_LISTEN_SOCKET, fd},
         {MHD_OPTION_CONNECTION_LIMIT, CLIENTS_MAX},

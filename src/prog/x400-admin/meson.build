@@ -8,7 +8,7 @@ console_mail = ['compose.c', 'decode.c', 'task.c', 'task_serve.c']
 # Apart from main(), so that it can be tested.
 lib_console = static_library('console',
   ['accounts.c', 'admit.c', 'audit.c', 'call.c', 'certificate.c', 'clients.c', 'clock.c', 'console.c',
-   'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'http.c', 'identity.c', 'listen.c',
+   'feed.c', 'first_account.c', 'follow.c', 'gate.c', 'handlers.c', 'handshake.c', 'http.c', 'identity.c', 'listen.c',
    'live.c', 'page.c', 'peers.c', 'relay.c', 'request.c', 'roster.c', 'routes.c', 'secret.c', 'sessions.c',
    'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c', 'tls.c', 'totp.c', 'watch.c'],
   console_mail,

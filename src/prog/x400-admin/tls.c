@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/certificate.h"
+#include "prog/x400-admin/handshake.h"
 #include "prog/x400-admin/secret.h"
 
 #include <gnutls/x509.h>
@@ -13,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { DAY_S = 24 * 3600, WARN_DAYS = 21 };
+enum { DAY_S = 24 * 3600, WARN_DAYS = 21, OID_TEXT = 128 };
 
 struct credentials {
     atomic_uint refs;
@@ -29,6 +30,7 @@ struct tls {
     const char *client_ca;
     uint64_t seen, read; /* versions of the files */
     time_t warned;
+    time_t begins; /* of a certificate that waits for its time; 0: none does */
 };
 
 void tls_release(struct credentials *c)
@@ -65,17 +67,67 @@ static int read_files(const struct tls *tls, struct credentials *c, const char *
     return result ? result : GNUTLS_E_NO_CERTIFICATE_FOUND;
 }
 
+/* ---- trying new ones ------------------------------------------------------------------------- */
+
+static bool is_valid(const struct credentials *c, time_t now)
+{
+    return gnutls_x509_crt_get_activation_time(c->own) <= now &&
+           now <= gnutls_x509_crt_get_expiration_time(c->own);
+}
+
+static bool is_for_servers(const struct credentials *c)
+{
+    char oid[OID_TEXT];
+    size_t size = sizeof(oid);
+    unsigned i = 0;
+
+    for (; gnutls_x509_crt_get_key_purpose_oid(c->own, i, oid, &size, NULL) >= 0; i++) {
+        if (strcmp(oid, GNUTLS_KP_TLS_WWW_SERVER) == 0 || strcmp(oid, GNUTLS_KP_ANY) == 0)
+            return true;
+        size = sizeof(oid);
+    }
+    return i == 0;
+}
+
+/* Returns why they must not replace credentials that work, or NULL. */
+static const char *try_credentials(struct tls *tls, const struct credentials *c)
+{
+    const time_t now = time(NULL);
+    int result;
+
+    if (now < gnutls_x509_crt_get_activation_time(c->own)) {
+        tls->begins = gnutls_x509_crt_get_activation_time(c->own);
+        return "the certificate is not valid yet, and is taken when it is";
+    }
+    if (!is_valid(c, now))
+        return "the certificate has ended";
+    if (!is_for_servers(c))
+        return "the certificate is not for TLS servers";
+    result = handshake_try(c->gnutls);
+    return result ? gnutls_strerror(result) : NULL;
+}
+
+/* ---- taking them into use -------------------------------------------------------------------- */
+
 /* Returns why the former credentials stay, or NULL. */
 static const char *load(struct tls *tls, const char **file)
 {
     struct credentials *c = calloc(1, sizeof(*c));
     const int result = read_files(tls, c, file);
+    const char *why = result < 0 ? gnutls_strerror(result) : NULL;
 
+    tls->begins = 0;
     if (c)
         c->refs = 1;
-    if (result < 0) {
+    /* With the same certificate only client-ca can have changed. */
+    if (!why && tls->present && is_valid(tls->present, time(NULL)) &&
+        strcmp(c->fingerprint, tls->present->fingerprint) != 0) {
+        *file = tls->certificate;
+        why = try_credentials(tls, c);
+    }
+    if (why) {
         tls_release(c);
-        return gnutls_strerror(result);
+        return why;
     }
     pthread_mutex_lock(&tls->lock);
     tls_release(tls->present);
@@ -151,9 +203,10 @@ void tls_check(struct console *c)
 {
     struct tls *tls = c->tls;
     const uint64_t version = version_of_files(tls);
+    const bool has_begun = tls->begins && time(NULL) >= tls->begins;
 
     /* Certificate and key are replaced one after the other: wait until both rest. */
-    if (version == tls->seen && version != tls->read) {
+    if (version == tls->seen && (version != tls->read || has_begun)) {
         const char *file, *why = load(tls, &file);
 
         tls->read = version;

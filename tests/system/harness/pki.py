@@ -38,6 +38,13 @@ def mta_name(name, country, prmd):
     return f'subjectAltName=DER:{tlv(0x30, other).hex()}'
 
 
+def dsa_parameters(directory):
+    """For a key that can be read, but that TLS 1.3 has no use for."""
+    path = pathlib.Path(directory) / 'dsa'
+    subprocess.run(['openssl', 'dsaparam', '-out', path, '2048'], capture_output=True, check=True)
+    return path
+
+
 class Certificate:
     """path: it and its intermediate issuers. Without an issuer it signs itself. days: from today."""
 
@@ -65,11 +72,22 @@ class Certificate:
     def issue(self, name, *extensions, **options):
         return Certificate(self.home, name, *extensions, issuer=self, **options)
 
-    def revocation_list(self, *revoked, days=(-1, 7)):
+    def revocation_list(self, *revoked, days=(-1, 7), reason=None, extension=None):
         """In PEM; what was revoked before stays in it."""
         for certificate in revoked:
-            self.ca('-revoke', certificate.path)
-        return self.ca('-gencrl', '-crl_lastupdate', day(days[0]), '-crl_nextupdate', day(days[1]))
+            self.ca('-revoke', certificate.path, *(['-crl_reason', reason] if reason else []))
+        (self.home / 'config').write_text(f'{CONFIG}[list]\n{extension or ""}\n')
+        return self.ca('-gencrl', '-crl_lastupdate', day(days[0]), '-crl_nextupdate', day(days[1]),
+                       *(['-crlexts', 'list'] if extension else []))
+
+    def delta_list(self, *revoked, **options):
+        """With nothing but these, which it forgets again."""
+        index = self.home / 'index'
+        before = index.read_text()
+        index.write_text('')
+        made = self.revocation_list(*revoked, extension='2.5.29.27=critical,ASN1:INTEGER:1', **options)
+        index.write_text(before)
+        return made
 
     def attributes(self):
         """Of a stack that shows it, and trusts its issuer."""
