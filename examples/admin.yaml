@@ -2,8 +2,8 @@
 # Without this file it listens on 127.0.0.1:8443, with a certificate of its own making.
 listen: ["0.0.0.0:8443", "[::]:8443"]
 names: [mta.example]          # by which browsers reach it
-#certificate: /etc/x400d/admin.pem
-#key: /etc/x400d/admin.key
+#certificate: /etc/x400d/admin/console.pem
+#key: /etc/x400d/admin/console.key
 session: {idle: 30, longest: 720}
 #peers:
-#  - {name: PARIS, url: "https://paris.example:8443", certificate: /etc/x400d/paris.pem}
+#  - {name: PARIS, url: "https://paris.example:8443", certificate: /etc/x400d/admin/paris.pem}

@@ -163,6 +163,33 @@ def test_console_needs_one_command_and_tells_the_next(service):
     assert service.property('x400-admin', 'Result') == 'success'
 
 
+@pytest.mark.parametrize('program, own', [('x400-admin', 'admin'), ('x400gw', 'gateway')])
+def test_other_programs_see_only_their_own_files(machine, program, own):
+    """Also after the files were replaced, as editors and renewals do it."""
+    def read(name):
+        return machine.run('nsenter', '-t', machine.property(program, 'MainPID'), '-m',
+                           'cat', f'/etc/x400d/{name}').stdout
+
+    secret = ['tls/mta.key', 'mta.key', 'other-site.yaml']
+    done = machine.run('sh', '-ec', f"""
+        cd /etc/x400d
+        drop_in=/run/systemd/system/{program}.service.d
+        mkdir -p tls {own} $drop_in
+        for file in {' '.join(secret)} {own}/file; do echo old >$file; done
+        echo '# old' >{own}.yaml
+        printf '[Service]\\nType=exec\\nExecStart=\\nExecStart=/bin/sleep infinity\\n' >$drop_in/idle.conf
+        systemctl daemon-reload
+        systemctl restart {program}
+        sed -i s/old/new/ {' '.join(secret)} {own}/file""")
+    try:
+        assert done.returncode == 0, done.stderr
+        assert (read(f'{own}.yaml'), read(f'{own}/file')) == ('# old\n', 'new\n')
+        assert [read(name) for name in [*secret, 'site.yaml', 'node.yaml']] == 5 * ['']
+    finally:
+        machine.run('sh', '-c', f'systemctl stop {program}; rm -r /run/systemd/system/{program}.service.d '
+                    f'/etc/x400d/{own}.yaml; systemctl daemon-reload')
+
+
 def test_configuration_error_is_told_once(service):
     """Trying again mends none."""
     service.write(NODE_FILE, service.run('cat', NODE_FILE).stdout + 'colour: red\n')
