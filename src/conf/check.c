@@ -106,6 +106,9 @@ static bool has_callable_host(const struct conf_object *connector)
 
 static void check_stack(const struct check *c, const struct slot *slot)
 {
+    if (conf_value(&slot->object, "client-private-key") &&
+        !conf_value(&slot->object, "client-certificate"))
+        WRONG(c, slot, "client-certificate", "missing, but there is a client-private-key");
     if (conf_value(&slot->object, "certificate"))
         return;
     if (conf_enum(&slot->object, "tls") != CONF_TLS_OFF)

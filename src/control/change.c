@@ -371,13 +371,18 @@ static void look_at_files(struct change *ch)
 
     json_array_foreach(ch->prepared->files, i, file)
     {
-        const char *object, *attribute, *path, *problem;
+        const char *object, *attribute, *path, *effect, *problem = NULL, *remark = NULL;
 
-        if (json_unpack(file, "{s:s, s:s, s:s, s:s}", "object", &object, "attribute", &attribute,
-                        "file", &path, "problem", &problem) == 0)
+        if (json_unpack(file, "{s:s, s:s, s:s, s:s, s?s, s?s}", "object", &object, "attribute",
+                        &attribute, "file", &path, "effect", &effect, "problem", &problem, "remark",
+                        &remark) != 0)
+            continue;
+        if (problem)
+            json_array_append_new(ch->warnings, json_sprintf("%s: %s %s: %s; %s", object, attribute,
+                                                             path, problem, effect));
+        else if (remark)
             json_array_append_new(ch->warnings,
-                                  json_sprintf("%s: %s %s: %s; associations that need it will fail",
-                                               object, attribute, path, problem));
+                                  json_sprintf("%s: %s %s: %s", object, attribute, path, remark));
     }
 }
 

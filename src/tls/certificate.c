@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads certificates, keys and revocation lists, and describes them. */
+/* Holds certificates, keys and revocation lists, and describes them. */
 #include "tls/internal.h"
 
 #include "base/error.h"
+#include "mts/time.h"
 
 #include <stdlib.h>
 
@@ -14,14 +15,15 @@ const char *tls_reason(void)
     return reason ? reason : "no reason is known";
 }
 
-static struct tls_bundle *bundle_new(enum tls_content content, STACK_OF(X509) * certificates)
+struct tls_bundle *tls_bundle_new(enum tls_content content)
 {
     struct tls_bundle *b = calloc(1, sizeof(*b));
 
     if (!b)
         return NULL;
+    b->references = 1;
     b->content = content;
-    b->certificates = certificates ? X509_chain_up_ref(certificates) : sk_X509_new_null();
+    b->certificates = sk_X509_new_null();
     b->lists = sk_X509_CRL_new_null();
     if (!b->certificates || !b->lists)
         tls_bundle_free(&b);
@@ -30,7 +32,18 @@ static struct tls_bundle *bundle_new(enum tls_content content, STACK_OF(X509) * 
 
 struct tls_bundle *tls_bundle_of(STACK_OF(X509) * certificates)
 {
-    return bundle_new(TLS_CERTIFICATES, certificates);
+    struct tls_bundle *b = tls_bundle_new(TLS_CERTIFICATES);
+
+    if (b && !X509_add_certs(b->certificates, certificates, X509_ADD_FLAG_UP_REF))
+        tls_bundle_free(&b);
+    return b;
+}
+
+struct tls_bundle *tls_bundle_ref(struct tls_bundle *bundle)
+{
+    if (bundle)
+        bundle->references++;
+    return bundle;
 }
 
 void tls_bundle_free(struct tls_bundle **bundle)
@@ -38,7 +51,7 @@ void tls_bundle_free(struct tls_bundle **bundle)
     struct tls_bundle *b = *bundle;
 
     *bundle = NULL;
-    if (!b)
+    if (!b || --b->references > 0)
         return;
     sk_X509_pop_free(b->certificates, X509_free);
     sk_X509_CRL_pop_free(b->lists, X509_CRL_free);
@@ -47,100 +60,35 @@ void tls_bundle_free(struct tls_bundle **bundle)
     free(b);
 }
 
-/* ---- reading --------------------------------------------------------------------------------- */
-
-static bool add_der(struct tls_bundle *b, struct slice der)
-{
-    const bool is_list = b->content == TLS_REVOCATIONS;
-    const uint8_t *end = der.p;
-    X509_CRL *list = is_list ? d2i_X509_CRL(NULL, &end, (long)der.len) : NULL;
-    X509 *certificate = is_list ? NULL : d2i_X509(NULL, &end, (long)der.len);
-
-    if ((list || certificate) && end == der.p + der.len &&
-        (list ? sk_X509_CRL_push(b->lists, list) : sk_X509_push(b->certificates, certificate)) > 0)
-        return true;
-    X509_CRL_free(list);
-    X509_free(certificate);
-    ERR_clear_error();
-    return false;
-}
-
 int tls_bundle_add(struct tls_bundle **bundle, struct slice der)
 {
+    const uint8_t *end = der.p;
+    X509 *certificate;
+
     if (!*bundle)
         *bundle = tls_bundle_of(NULL);
     if (!*bundle)
         return X4_ENOMEM;
-    return add_der(*bundle, der) ? X4_OK : X4_ESYNTAX;
-}
-
-/* The following return what is wrong, or NULL. */
-
-static const char *add_block(struct tls_bundle *b, const char *label, const char *header,
-                             struct slice der)
-{
-    if (strcmp(label, b->content == TLS_REVOCATIONS ? PEM_STRING_X509_CRL : PEM_STRING_X509) == 0)
-        return add_der(b, der) ? NULL : "a PEM block cannot be decoded";
-    if (b->content != TLS_IDENTITY || !strstr(label, "PRIVATE KEY"))
-        return NULL;
-    if (strstr(label, "ENCRYPTED") || strstr(header, "ENCRYPTED"))
-        return "the private key has a passphrase; remove it with openssl pkey";
-    EVP_PKEY_free(b->key);
-    b->key = d2i_AutoPrivateKey(NULL, &der.p, (long)der.len);
-    return b->key ? NULL : "the private key cannot be decoded";
-}
-
-static const char *add_pem(struct tls_bundle *b, struct slice text)
-{
-    BIO *in = BIO_new_mem_buf(text.p, (int)text.len);
-    const char *wrong = in ? NULL : x4_strerror(X4_ENOMEM);
-    char *label, *header;
-    uint8_t *der;
-    long len;
-
-    while (!wrong && PEM_read_bio(in, &label, &header, &der, &len)) {
-        wrong = add_block(b, label, header, slice_make(der, (size_t)len));
-        OPENSSL_free(label);
-        OPENSSL_free(header);
-        OPENSSL_clear_free(der, (size_t)len);
-    }
-    if (!wrong && ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
-        wrong = "a PEM block is damaged or cut short";
-    BIO_free(in);
-    return wrong;
-}
-
-static const char *complete(struct tls_bundle *b)
-{
-    if (b->content == TLS_REVOCATIONS)
-        return sk_X509_CRL_num(b->lists) ? NULL : "there is no revocation list in it";
-    if (!sk_X509_num(b->certificates))
-        return "there is no certificate in it";
-    if (b->content != TLS_IDENTITY)
-        return NULL;
-    if (!b->key)
-        return "there is no private key in PEM form";
-    if (X509_check_private_key(tls_bundle_certificate(b, 0), b->key) != 1)
-        return "the private key is not that of the first certificate";
+    certificate = d2i_X509(NULL, &end, (long)der.len);
+    if (certificate && end == der.p + der.len &&
+        sk_X509_push((*bundle)->certificates, certificate) > 0)
+        return X4_OK;
+    X509_free(certificate);
     ERR_clear_error();
-    b->context = tls_context_new(b);
-    return b->context ? NULL : tls_reason();
+    return X4_ESYNTAX;
 }
 
-struct tls_bundle *tls_bundle_parse(enum tls_content content, struct slice text, char why[TLS_TEXT])
+void tls_bundle_join(struct tls_bundle **bundle, const struct tls_bundle *more)
 {
-    struct tls_bundle *b = bundle_new(content, NULL);
-    const char *wrong = b ? NULL : x4_strerror(X4_ENOMEM);
+    if (!*bundle)
+        *bundle = tls_bundle_of(NULL);
+    if (*bundle && more)
+        X509_add_certs((*bundle)->certificates, more->certificates, X509_ADD_FLAG_UP_REF);
+}
 
-    if (b && text.len && !add_der(b, text))
-        wrong = add_pem(b, text);
-    if (b && !wrong)
-        wrong = complete(b);
-    ERR_clear_error();
-    snprintf(why, TLS_TEXT, "%s", wrong ? wrong : "");
-    if (wrong)
-        tls_bundle_free(&b);
-    return b;
+bool tls_bundle_add_list(struct tls_bundle *bundle, X509_CRL *list)
+{
+    return sk_X509_CRL_push(bundle->lists, list) > 0 && X509_CRL_up_ref(list);
 }
 
 /* ---- describing ------------------------------------------------------------------------------ */
@@ -163,23 +111,52 @@ int64_t tls_time_ms(const ASN1_TIME *time)
     return time && ASN1_TIME_to_tm(time, &tm) ? (int64_t)timegm(&tm) * TLS_SECOND_MS : INT64_MAX;
 }
 
-/* A chain needs all its certificates, and each issuer its list. Anchors and pins are alternatives:
- * the old one stays in the file while its successor is introduced. */
+void tls_time_print(const ASN1_TIME *time, char text[TLS_TIME_TEXT])
+{
+    if (tls_time_ms(time) == INT64_MAX)
+        snprintf(text, TLS_TIME_TEXT, "an unreadable date");
+    else
+        mts_time_print_iso(tls_time_ms(time), text);
+}
+
+/* A chain needs all its certificates. Anchors and pins are alternatives: the old one stays in the
+ * file while its successor is introduced. */
 int64_t tls_bundle_ends(const struct tls_bundle *b)
 {
-    const bool lists = b->content == TLS_REVOCATIONS;
-    const int count = lists ? sk_X509_CRL_num(b->lists) : sk_X509_num(b->certificates);
     int64_t first = INT64_MAX, last = INT64_MIN;
 
-    for (int i = 0; i < count; i++) {
-        const int64_t end =
-            tls_time_ms(lists ? X509_CRL_get0_nextUpdate(sk_X509_CRL_value(b->lists, i))
-                              : X509_get0_notAfter(tls_bundle_certificate(b, i)));
+    if (b->content == TLS_REVOCATIONS)
+        return tls_lists_end(b);
+    for (int i = 0; i < sk_X509_num(b->certificates); i++) {
+        const int64_t end = tls_time_ms(X509_get0_notAfter(tls_bundle_certificate(b, i)));
 
         first = end < first ? end : first;
         last = end > last ? end : last;
     }
     return b->content == TLS_CERTIFICATES ? last : first;
+}
+
+static void see_date(const ASN1_TIME *date, int64_t now_ms, int64_t *next_ms)
+{
+    const int64_t ms = tls_time_ms(date);
+
+    if (ms > now_ms && ms < *next_ms)
+        *next_ms = ms;
+}
+
+int64_t tls_bundle_next_date(const struct tls_bundle *b, int64_t now_ms)
+{
+    int64_t next = INT64_MAX;
+
+    for (int i = 0; b && i < sk_X509_num(b->certificates); i++) {
+        see_date(X509_get0_notBefore(tls_bundle_certificate(b, i)), now_ms, &next);
+        see_date(X509_get0_notAfter(tls_bundle_certificate(b, i)), now_ms, &next);
+    }
+    for (int i = 0; b && i < sk_X509_CRL_num(b->lists); i++) {
+        see_date(X509_CRL_get0_lastUpdate(sk_X509_CRL_value(b->lists, i)), now_ms, &next);
+        see_date(X509_CRL_get0_nextUpdate(sk_X509_CRL_value(b->lists, i)), now_ms, &next);
+    }
+    return next;
 }
 
 void tls_name_print(const X509_NAME *name, char text[TLS_TEXT])

@@ -19,18 +19,30 @@ enum tls_content {
 
 struct tls_bundle;
 
-/* text: PEM; blocks of other kinds are skipped. One certificate or list may be DER instead. NULL:
- * why has the reason. */
-struct tls_bundle *tls_bundle_parse(enum tls_content content, struct slice text,
+/* Each of text and key is PEM, DER, PKCS #7 or PKCS #12; what it has of other kinds is skipped. */
+struct tls_files {
+    struct slice text;
+    struct slice key;       /* of an identity; absent: it is in text */
+    const char *passphrase; /* NULL: none */
+};
+
+/* NULL: why has the reason. */
+struct tls_bundle *tls_bundle_parse(enum tls_content content, const struct tls_files *files,
                                     char why[TLS_TEXT]);
 /* Appends a certificate; a bundle that is NULL is made. X4_ESYNTAX, X4_ENOMEM. */
 int tls_bundle_add(struct tls_bundle **bundle, struct slice der);
+/* Likewise all certificates of more, which may be NULL, as far as there is memory. */
+void tls_bundle_join(struct tls_bundle **bundle, const struct tls_bundle *more);
+/* Another reference, for the same thread. */
+struct tls_bundle *tls_bundle_ref(struct tls_bundle *bundle);
 void tls_bundle_free(struct tls_bundle **bundle);
 /* Both borrow. NULL: there is none. */
 X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n);
 EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity);
 /* When it must have been replaced; INT64_MAX: never. */
 int64_t tls_bundle_ends(const struct tls_bundle *bundle);
+/* The next time at which anything in it begins or ends; INT64_MAX: none, or bundle is NULL. */
+int64_t tls_bundle_next_date(const struct tls_bundle *bundle, int64_t now_ms);
 
 /* Of the first certificate, in printable ASCII. */
 struct tls_summary {
@@ -72,7 +84,8 @@ bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *for
 enum tls_role { TLS_CLIENT, TLS_SERVER, TLS_SIGNER };
 
 struct tls_expected {
-    /* If there are any, it must be one of them; name, issuer and lists do not matter then. */
+    /* If there are any, it must be one of them; it then needs no name, issuer or list, but must
+     * not be revoked. */
     const struct tls_bundle *pinned;
     const struct tls_bundle *anchors;     /* roots or intermediates; NULL: nobody is trusted */
     const struct tls_bundle *revocations; /* NULL: revocation is not checked */

@@ -4,9 +4,6 @@
 #include "tls/internal.h"
 
 #include "base/error.h"
-#include "mts/time.h"
-
-enum { ISSUERS_MAX = 8, TIME_TEXT = 24 };
 
 const char *tls_check_name(enum tls_check check)
 {
@@ -46,38 +43,51 @@ bool tls_fail(struct tls_verdict *verdict, enum tls_check check, const char *for
 
 static bool fail_dates(const X509 *certificate, bool early, struct tls_verdict *verdict)
 {
-    const int64_t limit =
-        tls_time_ms(early ? X509_get0_notBefore(certificate) : X509_get0_notAfter(certificate));
-    char subject[TLS_TEXT], when[TIME_TEXT] = "an unreadable date";
+    char subject[TLS_TEXT], when[TLS_TIME_TEXT];
 
     tls_name_print(X509_get_subject_name(certificate), subject);
-    if (limit != INT64_MAX)
-        mts_time_print_iso(limit, when);
+    tls_time_print(early ? X509_get0_notBefore(certificate) : X509_get0_notAfter(certificate),
+                   when);
     return tls_fail(verdict, TLS_CHECK_VALIDITY, "the certificate %.150s %s %s", subject,
                     early ? "is not valid before" : "ended on", when);
 }
 
-bool tls_check_dates(const struct tls_bundle *bundle, int64_t now_ms, struct tls_verdict *verdict)
+bool tls_check_dates_of(const X509 *certificate, int64_t now_ms, struct tls_verdict *verdict)
 {
-    const X509 *certificate = tls_bundle_certificate(bundle, 0);
     const int64_t end = tls_time_ms(X509_get0_notAfter(certificate));
     const bool early = now_ms < tls_time_ms(X509_get0_notBefore(certificate));
 
     return (!early && end != INT64_MAX && now_ms < end) || fail_dates(certificate, early, verdict);
 }
 
+bool tls_check_dates(const struct tls_bundle *bundle, int64_t now_ms, struct tls_verdict *verdict)
+{
+    return tls_check_dates_of(tls_bundle_certificate(bundle, 0), now_ms, verdict);
+}
+
+static bool is_strong_enough(const X509 *certificate, enum tls_role role)
+{
+    /* By level; see SSL_CTX_set_security_level(3). */
+    static const int bits[] = {0, 80, 112, 128, 192, 256};
+    const int highest = sizeof(bits) / sizeof(*bits) - 1, level = tls_policy_level(role);
+
+    return EVP_PKEY_get_security_bits(X509_get0_pubkey(certificate)) >=
+           bits[level < highest ? level : highest];
+}
+
 static bool check_pin(const struct tls_bundle *shown, const struct tls_expected *e,
                       struct tls_verdict *verdict)
 {
-    const X509 *certificate = tls_bundle_certificate(shown, 0), *pin;
+    X509 *certificate = tls_bundle_certificate(shown, 0), *pin;
     struct tls_summary s;
 
     for (int i = 0; (pin = tls_bundle_certificate(e->pinned, i)) != NULL; i++) {
         if (X509_cmp(pin, certificate) != 0)
             continue;
-        if (EVP_PKEY_get_security_bits(X509_get0_pubkey(pin)) < TLS_KEY_STRENGTH)
+        if (!is_strong_enough(pin, e->role))
             return tls_fail(verdict, TLS_CHECK_USAGE, "the key of the certificate is too weak");
-        return tls_check_dates(shown, e->now_ms, verdict);
+        return tls_check_dates(shown, e->now_ms, verdict) &&
+               tls_check_not_revoked(certificate, NULL, e, verdict);
     }
     tls_bundle_summary(shown, &s);
     return tls_fail(verdict, TLS_CHECK_PIN, "the certificate %.100s is not pinned (SHA-256 %s)",
@@ -97,11 +107,10 @@ static const struct fault {
     {X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN, TLS_CHECK_CHAIN, "it is no trust anchor"},
     {X509_V_ERR_CERT_NOT_YET_VALID, TLS_CHECK_VALIDITY, NULL},
     {X509_V_ERR_CERT_HAS_EXPIRED, TLS_CHECK_VALIDITY, NULL},
-    {X509_V_ERR_INVALID_PURPOSE, TLS_CHECK_USAGE, "it is not for both TLS servers and clients"},
+    {X509_V_ERR_INVALID_PURPOSE, TLS_CHECK_USAGE, "it is not for TLS servers"},
     {X509_V_ERR_EE_KEY_TOO_SMALL, TLS_CHECK_USAGE, "its key is too weak"},
     {X509_V_ERR_CA_KEY_TOO_SMALL, TLS_CHECK_USAGE, "its key is too weak"},
     {X509_V_ERR_CA_MD_TOO_WEAK, TLS_CHECK_USAGE, "its signature is too weak"},
-    {X509_V_ERR_CERT_REVOKED, TLS_CHECK_REVOKED, "it is revoked"},
     {X509_V_ERR_UNABLE_TO_GET_CRL, TLS_CHECK_LIST, "there is no revocation list of its issuer"},
     {X509_V_ERR_CRL_HAS_EXPIRED, TLS_CHECK_LIST, "its issuer's revocation list is out of date"},
     {X509_V_ERR_CRL_NOT_YET_VALID, TLS_CHECK_LIST, NULL},
@@ -121,11 +130,14 @@ static const struct fault *fault_of(const X509_STORE_CTX *path)
     return f;
 }
 
-/* OpenSSL asks for a list about the anchor, too. But that is trusted as it is (RFC 5280 6.1). */
-static int excuse_anchor(int ok, X509_STORE_CTX *path)
+/* OpenSSL tells whether each issuer has a current list. It asks for one about the anchor, too, but
+ * that needs none (RFC 5280 6.1). Who is revoked is decided by tls_check_not_revoked(), because
+ * OpenSSL heeds only one list of each issuer, and none above the anchor. */
+static int excuse(int ok, X509_STORE_CTX *path)
 {
-    return ok || (fault_of(path)->check == TLS_CHECK_LIST &&
-                  X509_STORE_CTX_get_error_depth(path) >= X509_STORE_CTX_get_num_untrusted(path));
+    return ok || X509_STORE_CTX_get_error(path) == X509_V_ERR_CERT_REVOKED ||
+           (fault_of(path)->check == TLS_CHECK_LIST &&
+            X509_STORE_CTX_get_error_depth(path) >= X509_STORE_CTX_get_num_untrusted(path));
 }
 
 static bool explain(const X509_STORE_CTX *path, struct tls_verdict *verdict)
@@ -145,45 +157,79 @@ static bool explain(const X509_STORE_CTX *path, struct tls_verdict *verdict)
                             : X509_verify_cert_error_string(X509_STORE_CTX_get_error(path)));
 }
 
-static void set_rules(X509_STORE_CTX *path, const struct tls_expected *e)
+static void set_rules(X509_STORE_CTX *path, const struct tls_expected *e,
+                      STACK_OF(X509_CRL) * complete)
 {
     X509_VERIFY_PARAM *rules = X509_STORE_CTX_get0_param(path);
 
     X509_STORE_CTX_set0_trusted_stack(path, e->anchors->certificates);
     X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_PARTIAL_CHAIN);
     X509_VERIFY_PARAM_set_time(rules, (time_t)(e->now_ms / TLS_SECOND_MS));
-    X509_VERIFY_PARAM_set_depth(rules, ISSUERS_MAX);
-    X509_VERIFY_PARAM_set_auth_level(rules, TLS_SECURITY_LEVEL);
+    X509_VERIFY_PARAM_set_depth(rules, TLS_ISSUERS_MAX);
+    X509_VERIFY_PARAM_set_auth_level(rules, tls_policy_level(e->role));
     if (e->role != TLS_SIGNER)
         X509_VERIFY_PARAM_set_purpose(rules, e->role == TLS_CLIENT ? X509_PURPOSE_SSL_CLIENT
                                                                    : X509_PURPOSE_SSL_SERVER);
     if (e->revocations) {
-        X509_STORE_CTX_set0_crls(path, e->revocations->lists);
-        X509_STORE_CTX_set_verify_cb(path, excuse_anchor);
+        X509_STORE_CTX_set0_crls(path, complete);
+        X509_STORE_CTX_set_verify_cb(path, excuse);
         X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
     }
 }
 
-static bool check_path(const struct tls_bundle *shown, const struct tls_expected *e,
-                       struct tls_verdict *verdict)
+/* A delta list must not pass for all that its issuer has revoked. The stack borrows them. */
+static STACK_OF(X509_CRL) * complete_lists(const struct tls_bundle *revocations)
+{
+    STACK_OF(X509_CRL) *complete = sk_X509_CRL_new_null();
+
+    for (int i = 0; complete && revocations && i < sk_X509_CRL_num(revocations->lists); i++) {
+        X509_CRL *list = sk_X509_CRL_value(revocations->lists, i);
+
+        if (!tls_list_is_delta(list))
+            sk_X509_CRL_push(complete, list);
+    }
+    return complete;
+}
+
+static bool check_in_role(const struct tls_bundle *shown, const struct tls_expected *e,
+                          struct tls_verdict *verdict)
 {
     X509 *certificate = tls_bundle_certificate(shown, 0);
-    X509_STORE_CTX *path;
+    STACK_OF(X509_CRL) *complete = complete_lists(e->revocations);
+    X509_STORE_CTX *path = X509_STORE_CTX_new();
     bool passed;
 
-    if (!e->anchors)
-        return tls_fail(verdict, TLS_CHECK_CHAIN, "there are no trust anchors");
-    if (!(X509_get_key_usage(certificate) & KU_DIGITAL_SIGNATURE))
-        return tls_fail(verdict, TLS_CHECK_USAGE, "the certificate is not for signatures");
-    path = X509_STORE_CTX_new();
-    if (path && X509_STORE_CTX_init(path, NULL, certificate, shown->certificates)) {
-        set_rules(path, e);
-        passed = X509_verify_cert(path) == 1 || explain(path, verdict);
+    if (complete && path && X509_STORE_CTX_init(path, NULL, certificate, shown->certificates)) {
+        set_rules(path, e, complete);
+        passed =
+            X509_verify_cert(path) == 1
+                ? tls_check_not_revoked(certificate, X509_STORE_CTX_get0_chain(path), e, verdict)
+                : explain(path, verdict);
     } else {
         passed = tls_fail(verdict, TLS_CHECK_CHAIN, "%s", x4_strerror(X4_ENOMEM));
     }
     X509_STORE_CTX_free(path);
+    sk_X509_CRL_free(complete);
     return passed;
+}
+
+/* An MTA that calls is a server all the same, and public authorities certify it only as that. */
+bool tls_check_path(const struct tls_bundle *shown, const struct tls_expected *e,
+                    struct tls_verdict *verdict)
+{
+    struct tls_expected as_server = *e;
+
+    if (!e->anchors)
+        return tls_fail(verdict, TLS_CHECK_CHAIN, "there are no trust anchors");
+    if (!(X509_get_key_usage(tls_bundle_certificate(shown, 0)) & KU_DIGITAL_SIGNATURE))
+        return tls_fail(verdict, TLS_CHECK_USAGE, "the certificate is not for signatures");
+    if (check_in_role(shown, e, verdict))
+        return true;
+    if (e->role != TLS_CLIENT || verdict->failed != TLS_CHECK_USAGE)
+        return false;
+    as_server.role = TLS_SERVER;
+    *verdict = (struct tls_verdict){.failed = TLS_PASSED};
+    return check_in_role(shown, &as_server, verdict);
 }
 
 /* The name comes first: it is cheap, and rules out most connectors for a caller. */
@@ -198,7 +244,7 @@ bool tls_check_peer(const struct tls_bundle *shown, const struct tls_expected *e
         return tls_fail(verdict, TLS_CHECK_PRESENT, "the peer has shown no certificate");
     passed = e->pinned
                  ? check_pin(shown, e, verdict)
-                 : tls_check_name_in(certificate, e, verdict) && check_path(shown, e, verdict);
+                 : tls_check_name_in(certificate, e, verdict) && tls_check_path(shown, e, verdict);
     ERR_clear_error();
     return passed;
 }

@@ -9,12 +9,15 @@
 #include <openssl/x509v3.h>
 
 enum {
-    TLS_SECURITY_LEVEL = 2, /* of OpenSSL: no SHA-1, and keys of TLS_KEY_STRENGTH */
-    TLS_KEY_STRENGTH = 112, /* bits; RSA 2048 */
+    TLS_SECURITY_LEVEL = 2, /* of OpenSSL: no SHA-1, and keys as strong as RSA 2048 */
     TLS_SECOND_MS = 1000,
+    TLS_TIME_TEXT = 24,
+    TLS_ISSUERS_MAX = 8,  /* above a certificate */
+    TLS_LISTS_MAX = 2048, /* in a file */
 };
 
 struct tls_bundle {
+    unsigned references;
     enum tls_content content;
     STACK_OF(X509) * certificates;
     STACK_OF(X509_CRL) * lists;
@@ -22,14 +25,38 @@ struct tls_bundle {
     SSL_CTX *context; /* of an identity */
 };
 
-/* Another reference to the certificates. NULL: out of memory. */
+/* certificate.c. NULL, false: out of memory. */
+struct tls_bundle *tls_bundle_new(enum tls_content content);
+/* Both take further references. */
 struct tls_bundle *tls_bundle_of(STACK_OF(X509) * certificates);
-/* NULL: see tls_reason(). */
-SSL_CTX *tls_context_new(const struct tls_bundle *identity);
+bool tls_bundle_add_list(struct tls_bundle *bundle, X509_CRL *list);
 /* Why OpenSSL has failed. Empties its queue of errors. */
 const char *tls_reason(void);
 /* INT64_MAX: absent or unreadable. */
 int64_t tls_time_ms(const ASN1_TIME *time);
+void tls_time_print(const ASN1_TIME *time, char text[TLS_TIME_TEXT]);
 void tls_name_print(const X509_NAME *name, char text[TLS_TEXT]);
+
+/* policy.c: the stricter of our demands and the machine's. */
+bool tls_policy_apply(SSL_CTX *context);
+int tls_policy_level(enum tls_role role);
+
+/* session.c. NULL: see tls_reason(). */
+SSL_CTX *tls_context_new(const struct tls_bundle *identity);
+
+/* check.c, name.c: parts of tls_check_peer(). */
+bool tls_check_dates_of(const X509 *certificate, int64_t now_ms, struct tls_verdict *verdict);
+bool tls_check_path(const struct tls_bundle *shown, const struct tls_expected *expected,
+                    struct tls_verdict *verdict);
 bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expected,
                        struct tls_verdict *verdict);
+
+/* lists.c */
+bool tls_list_is_delta(const X509_CRL *list);
+/* Are they from one issuer, and about the same of its certificates? */
+bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b);
+int64_t tls_lists_end(const struct tls_bundle *lists);
+/* Does no list revoke the certificate, or an issuer above it? Missing lists do not matter here.
+ * issuers: those that are not in doubt besides the anchors, or NULL. */
+bool tls_check_not_revoked(X509 *certificate, STACK_OF(X509) * issuers,
+                           const struct tls_expected *expected, struct tls_verdict *verdict);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Is a certificate for an MTA of a name? Only the most specific kind of name that it has counts:
- * the alternative name mta-name of X.402, else DNS names, else common names. Case is ignored; there
- * are no wildcards. */
+ * the alternative name mta-name of X.402, else DNS names, else common names. IP addresses count
+ * beside DNS names if one is expected. Case is ignored; there are no wildcards. */
 #include "tls/internal.h"
 
 #include "ber/define.h"
 
-enum { NAME_ARENA = 64 * 1024 };
+enum { NAME_ARENA = 64 * 1024, IPV4_OCTETS = 4 };
 
 #define ID_SAN_MTA_NAME SLICE_LIT("\x56\x05\x06\x00") /* 2.6.5.6.0 */
 
@@ -28,7 +28,8 @@ static BER_STRUCT_TYPE(mta_name_type, "mta-name", BER_SEQUENCE, BER_T_SEQUENCE, 
 
 struct search {
     const struct tls_expected *expected;
-    struct buf seen; /* for the operator */
+    ASN1_OCTET_STRING *address; /* the expected name as an IP address; NULL: it is none */
+    struct buf seen;            /* for the operator */
     unsigned count;
     bool found;
 };
@@ -73,6 +74,18 @@ static void see_other_name(struct search *s, const OTHERNAME *other)
     arena_free(&arena);
 }
 
+static void see_address(struct search *s, struct slice address)
+{
+    buf_text(&s->seen, s->count++ ? ", " : "");
+    for (size_t i = 0; i < address.len; i++) {
+        if (address.len == IPV4_OCTETS)
+            buf_printf(&s->seen, "%s%u", i ? "." : "", address.p[i]);
+        else
+            buf_printf(&s->seen, "%s%02x", i && i % 2 == 0 ? ":" : "", address.p[i]);
+    }
+    s->found = s->found || slice_eq(address, octets_of(s->address));
+}
+
 static void see_alternatives(struct search *s, const GENERAL_NAMES *names, int type)
 {
     for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
@@ -80,6 +93,8 @@ static void see_alternatives(struct search *s, const GENERAL_NAMES *names, int t
 
         if (name->type == type && type == GEN_OTHERNAME)
             see_other_name(s, name->d.otherName);
+        else if (name->type == GEN_IPADD && type == GEN_DNS && s->address)
+            see_address(s, octets_of(name->d.iPAddress));
         else if (name->type == type)
             see(s, octets_of(name->d.dNSName), NULL);
     }
@@ -101,7 +116,7 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
                        struct tls_verdict *verdict)
 {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
-    struct search s = {.expected = expected};
+    struct search s = {.expected = expected, .address = a2i_IPADDRESS(expected->name)};
 
     buf_init(&s.seen, TLS_TEXT / 2);
     see_alternatives(&s, names, GEN_OTHERNAME);
@@ -115,6 +130,7 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
         tls_fail(verdict, TLS_CHECK_NAME, "the certificate is for %.*s, not for %s",
                  SLICE_ARG(buf_view(&s.seen)), expected->name);
     buf_free(&s.seen);
+    ASN1_OCTET_STRING_free(s.address);
     GENERAL_NAMES_free(names);
     return s.found;
 }

@@ -93,8 +93,6 @@ SSL_CTX *tls_context_new(const struct tls_bundle *identity)
 
     if (!c)
         return NULL;
-    if (SSL_CTX_get_security_level(c) < TLS_SECURITY_LEVEL)
-        SSL_CTX_set_security_level(c, TLS_SECURITY_LEVEL);
     SSL_CTX_set_options(c, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET | SSL_OP_NO_COMPRESSION |
                                SSL_OP_CLEANSE_PLAINTEXT);
     SSL_CTX_set_mode(c, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
@@ -102,10 +100,7 @@ SSL_CTX *tls_context_new(const struct tls_bundle *identity)
     SSL_CTX_set_max_cert_list(c, CHAIN_MAX);
     SSL_CTX_set_verify(c, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
     SSL_CTX_set_cert_verify_callback(c, on_certificates, NULL);
-    /* Without the finite fields, whose largest would cost us a hundred times what a curve does. */
-    ok = SSL_CTX_set1_groups_list(c, (char[]){"X25519:P-256:P-384:P-521"}) &&
-         SSL_CTX_set_cipher_list(c, "ECDHE+AESGCM:ECDHE+CHACHA20") &&
-         SSL_CTX_set_num_tickets(c, 0) &&
+    ok = tls_policy_apply(c) && SSL_CTX_set_num_tickets(c, 0) &&
          SSL_CTX_use_certificate(c, tls_bundle_certificate(identity, 0)) &&
          SSL_CTX_use_PrivateKey(c, identity->key);
     for (int i = 1; ok && tls_bundle_certificate(identity, i); i++)
@@ -176,7 +171,7 @@ static bool begin(struct tls_session *s, const struct tls_params *params)
     s->ssl = SSL_new(params->identity->context);
     s->wire = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "wire");
     if (!s->ssl || !s->wire ||
-        !SSL_set_min_proto_version(s->ssl, params->only_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION))
+        (params->only_1_3 && !SSL_set_min_proto_version(s->ssl, TLS1_3_VERSION)))
         return false;
     BIO_meth_set_read_ex(s->wire, wire_read);
     BIO_meth_set_write_ex(s->wire, wire_write);

@@ -21,7 +21,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct mts_gdi domain = mts_gdi_make("FR", " ", "BISTRO");
     char why[TLS_TEXT];
-    struct tls_bundle *shown = tls_bundle_parse(TLS_CERTIFICATES, slice_make(data, size), why);
+    const struct tls_files files = {.text = slice_make(data, size)};
+    struct tls_bundle *shown = tls_bundle_parse(TLS_CERTIFICATES, &files, why);
     struct tls_expected expected = {.name = "PARIS", .domain = &domain};
     struct tls_summary summary;
     struct tls_verdict verdict;

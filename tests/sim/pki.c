@@ -7,7 +7,7 @@
 #include <openssl/x509v3.h>
 #include <stdlib.h>
 
-enum { KEY_LEN = 32, PURPOSE = 509, PERCENT_OF_PLANS = 4 };
+enum { KEY_LEN = 32, PURPOSE = 509, PERCENT_OF_PLANS = 4, HELD_BACK_MS = 15000 };
 
 #define AUTHORITY "authority"
 #define SINCE     "200101000000Z"
@@ -221,6 +221,23 @@ static void add_strong_binds(struct sim_plan *plan, struct sim_rng *rng)
     }
 }
 
+/* A node holds a forged or revoked certificate back. Its peers see one only after a start. */
+static void add_renewal(struct sim_plan *plan, struct sim_rng *rng, int64_t span)
+{
+    const int64_t at = sim_rng_between(rng, 0, span);
+    const int64_t node = sim_rng_between(rng, 1, sim_site_nodes(plan));
+    const int64_t how = sim_rng_between(rng, 0, SIM_CERTIFICATES - 1);
+    struct sim_entry *e = sim_plan_add(plan, at, "certificate");
+
+    *sim_arg(e, "node") = node;
+    *sim_arg(e, "how") = how;
+    if (how < SIM_FORGED)
+        return;
+    e = sim_plan_add(plan, at + HELD_BACK_MS, "stop");
+    *sim_arg(e, "node") = node;
+    *sim_arg(e, "down") = 1;
+}
+
 void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults)
 {
     struct sim_rng rng = sim_rng_make(plan->seed, PURPOSE);
@@ -235,11 +252,7 @@ void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults)
         if (is_kind(&plan->entry[i], "collect"))
             faults = false; /* blocks after refused calls outlast what "collected" allows */
     }
-    for (int64_t n = faults ? sim_rng_between(&rng, 0, 5) : 0; n; n--) {
-        struct sim_entry *e = sim_plan_add(plan, sim_rng_between(&rng, 0, span), "certificate");
-
-        *sim_arg(e, "node") = sim_rng_between(&rng, 1, sim_site_nodes(plan));
-        *sim_arg(e, "how") = sim_rng_between(&rng, 0, SIM_CERTIFICATES - 1);
-    }
+    for (int64_t n = faults ? sim_rng_between(&rng, 0, 5) : 0; n; n--)
+        add_renewal(plan, &rng, span);
     add_strong_binds(plan, &rng);
 }

@@ -4,97 +4,20 @@ import contextlib
 import json
 import os
 import shutil
-import signal
 import socket
 import ssl
-import subprocess
 
 import pytest
 from harness.api import Api
-from harness.mta import HANGS, X400D, wait_for
+from harness.mta import HANGS, wait_for
 from harness.p1client import MODES, P1Error
-from harness.pki import AUTHORITY, Certificate, context, mta_name
-from harness.site import Place, site
-from harness.tester import Tester
+from harness.pki import AUTHORITY, Certificate, mta_name
+from harness.secured import (CALL_FAILED, CALLER_REFUSED, DOUBTFUL, IN_USE, READ, UNUSABLE, WITHDRAWN, Link,
+                             assign, check_start)
+from harness.site import Place
 
 pytestmark = pytest.mark.unrecorded('it is encrypted')
-CALL_FAILED, CALLER_REFUSED, WITHDRAWN, READ, UNUSABLE, IN_USE = range(20360, 20366)
 OLD = ssl.TLSVersion.TLSv1_2
-
-
-def assign(mta, dn, **attributes):
-    mta.ctl('set', dn, *(f'{name.replace("_", "-")}={value}' for name, value in attributes.items()))
-
-
-class Link:
-    """x400d as london, and a tester as paris."""
-
-    def __init__(self, world):
-        here, there = Place('london'), Place('paris', country='FR')
-        self.ca = Certificate(world.directory, 'root', AUTHORITY)
-        self.own, self.theirs = self.ca.issue('london'), self.ca.issue('PARIS')
-        self.stack, self.connector = here.stack, here.connector(there)
-        domain = {'country': 'FR', 'admd': ' ', 'prmd': 'PARIS'}
-        self.mta = world.mta(here, site(
-            here, [(there, {'tls': 'required', 'remote-gdi': domain})],
-            server={'bind-failures': 0}, stack={'tls': 'optional', **self.own.attributes()}))
-        self.peer = Tester(there, here)
-        self.answer, self.peer.server.respond = self.peer.server.respond, self.respond
-        self.handshakes = 0
-        self.show(self.theirs)
-
-    def show(self, certificate, anchor=None, **options):
-        self.as_client = context(certificate, anchor or self.ca, **options)
-        self.as_server = context(certificate, anchor or self.ca, server=True, **options)
-
-    def respond(self, connection):
-        with self.as_server.wrap_socket(connection, server_side=True) as secured:
-            self.handshakes += 1
-            self.answer(secured)
-
-    @contextlib.contextmanager
-    def call(self, password='secret', **options):
-        with self.peer.client(**{'tls': self.as_client, **options}) as client:
-            client.bind('paris', password)
-            yield client
-
-    def ping(self):
-        return json.loads(self.mta.run('--json', 'ping', self.connector)[1])
-
-    @contextlib.contextmanager
-    def event(self, number):
-        """What is within must cause it; its fields are filled in afterwards."""
-        before, fields = len(self.mta.events(number)), {}
-        yield fields
-        fields.update(self.mta.wait_event(number, before + 1)[before]['fields'])
-
-    def refused_call(self, **options):
-        with self.event(CALLER_REFUSED) as event, pytest.raises((P1Error, OSError)), self.call(**options):
-            pass
-        return event['check']
-
-    def passes(self):
-        assert self.ping()['ok']
-        with self.call() as client:
-            client.release()
-
-    def fails(self, check, field):
-        """In both directions. No handshake is completed, so our password cannot have been sent."""
-        before = self.handshakes
-        refused = self.ping()['refused']
-        assert (refused['layer'], (refused['fields'] + refused['peer-fields'])[0]) == ('TLS', field), refused
-        with self.event(CALL_FAILED) as event:
-            self.mta.ctl('connector', 'open', self.connector)
-        assert (event['check'], self.refused_call(), self.handshakes) == (check, check, before)
-
-    def reload(self, number):
-        with self.event(number) as event:
-            self.mta.process.send_signal(signal.SIGHUP)
-        return event
-
-    def attention(self):
-        return [(matter['level'], matter['headline']) for matter in Api(self.mta).get('/v1/attention')
-                if matter['rule'] == 'mta-certificate']
 
 
 @pytest.fixture
@@ -187,10 +110,9 @@ def test_revocation(link):
     link.show(leaf)
     assign(link.mta, link.stack, revocation_lists=lists)
     link.fails('revocation-list', 'stack')
-    for text in (middle.revocation_list(), link.ca.revocation_list() + middle.revocation_list(days=(-2, -1))):
-        lists.write_bytes(text)
-        link.reload(READ)
-        link.fails('revocation-list', 'stack')
+    lists.write_bytes(link.ca.revocation_list() + middle.revocation_list(days=(-2, -1)))
+    assert 'out of date' in link.reload(DOUBTFUL)['detail']
+    link.fails('revocation-list', 'stack')
     assert link.attention() == [('stopped', 'A revocation list has ended')]
     lists.write_bytes(link.ca.revocation_list() + middle.revocation_list())
     link.reload(READ)
@@ -201,8 +123,11 @@ def test_revocation(link):
             client.release()
     link.fails('revoked', 'certificate')
 
-    lists.write_bytes(middle.revocation_list())  # an anchor needs no list about itself
-    assign(link.mta, link.connector, trust_anchors=middle.path)
+    lists = link.ca.home / 'only-of-middle'
+    lists.write_bytes(middle.revocation_list())
+    assign(link.mta, link.stack, revocation_lists=lists)
+    link.fails('revocation-list', 'stack')
+    assign(link.mta, link.connector, trust_anchors=middle.path)  # an anchor needs no list about itself
     link.passes()
     lists.write_bytes(middle.revocation_list(leaf))
     lists.write_bytes(middle.openssl('crl', '-in', lists, '-outform', 'DER'))
@@ -262,11 +187,6 @@ def test_renewal_keeps_what_works(link):
     assert link.attention() == [('soon', 'A certificate ends soon')]
 
 
-def check_start(mta):
-    done = subprocess.run([X400D, '-t', '-c', mta.config], capture_output=True, text=True, check=False)
-    return done.returncode, done.stderr
-
-
 def test_start_without_a_usable_certificate(unstarted):
     link, mta = unstarted, unstarted.mta
     assert check_start(mta) == (0, '')
@@ -283,14 +203,6 @@ def test_start_without_a_usable_certificate(unstarted):
     os.rename(kept, link.own.key)
     link.reload(READ)
     wait_for(lambda: link.peer.received, 'the call is repeated at once')
-
-
-@pytest.mark.needs('root')
-def test_root_tests_the_files_as_the_user(unstarted):
-    config = unstarted.mta.config
-    config.write_text(json.dumps({**json.loads(config.read_text()), 'user': 'nobody'}))
-    status, text = check_start(unstarted.mta)
-    assert status == 3 and 'Permission denied' in text
 
 
 def test_settings_that_contradict_each_other_are_refused(link):

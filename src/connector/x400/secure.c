@@ -14,7 +14,7 @@ int x400_secure_call(struct x400 *x, struct link *line, const struct x400_profil
 {
     if (p->tls == CONF_TLS_OFF)
         return X4_OK;
-    return link_secure(line, x400_identity(x, p->stack), TLS_CLIENT, is_only_1_3(p->stack));
+    return link_secure(line, x400_client_identity(x, p->stack), TLS_CLIENT, is_only_1_3(p->stack));
 }
 
 bool x400_tls_check_called(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)

@@ -2,163 +2,179 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "connector/x400/trust_source.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { FILE_MAX = 8 * 1024 * 1024 };
-enum { LOOK_MS = 10 * 1000, TIME_TEXT = 24, PROBLEM_TEXT = 2 * TLS_TEXT };
-
-enum kind_id { OWN, ANCHORS, PINS, LISTS, KINDS };
-
-static const struct kind {
-    const char *attribute;
-    enum tls_content content;
-    enum tls_check needed_for;
-} kinds[KINDS] = {
-    [OWN] = {"certificate", TLS_IDENTITY, TLS_CHECK_OWN},
-    [ANCHORS] = {"trust-anchors", TLS_CERTIFICATES, TLS_CHECK_CHAIN},
-    [PINS] = {"remote-certificates", TLS_CERTIFICATES, TLS_CHECK_PIN},
-    [LISTS] = {"revocation-lists", TLS_REVOCATIONS, TLS_CHECK_LIST},
-};
-
-struct source {
-    enum kind_id kind;
-    const char *path; /* NULL: the object names none */
-    const char *key;  /* "": there is no file of its own for the key */
-};
+enum { LOOK_MS = 10 * 1000, TIME_TEXT = 24 };
 
 struct file {
     struct list link; /* in x400.files */
-    struct source source;
+    struct trust_source source;
     const struct conf_object *user; /* the first that names it; NULL: only a draft does */
-    uint64_t stamp;                 /* of what is in bundle */
-    struct tls_bundle *bundle;      /* NULL: it has never been usable */
-    char problem[PROBLEM_TEXT];     /* of what is there now, or "" */
+    char *user_dn;                  /* outlasts user when the configuration changes */
+    struct tls_bundle *offered;     /* what is in the file; NULL: see unread */
+    uint64_t stamp;                 /* of offered */
+    char unread[TRUST_TEXT];
+    struct tls_bundle *bundle; /* what is in use; NULL: it has never been usable */
+    bool inherited;            /* bundle is from the file that the stack named before */
+    struct tls_outcome outcome;
+    int64_t tried_ms, due_ms; /* between these the outcome holds */
+    bool fresh;               /* offered has not been tried yet */
     bool untold;
     char names[];
 };
 
-static struct source source_of(const struct conf_object *o, enum kind_id kind)
+static bool is_identity(const struct file *f)
 {
-    const char *name = kinds[kind].attribute;
-    const char *path = o && conf_attribute_find(o->class_, name) ? conf_str(o, name) : NULL;
-    const char *key = path && kind == OWN ? conf_str(o, "private-key") : NULL;
-
-    return (struct source){.kind = kind, .path = path, .key = key ? key : ""};
+    return trust_kinds[f->source.kind].content == TLS_IDENTITY;
 }
 
-static bool is_same(struct source a, struct source b)
+/* Why what is in the file is not in use, or "". */
+static const char *problem_of(const struct file *f)
 {
-    return a.kind == b.kind && a.path && b.path && strcmp(a.path, b.path) == 0 &&
-           strcmp(a.key, b.key) == 0;
+    if (!f->offered)
+        return f->unread;
+    return f->outcome.finding == TLS_HELD_BACK ? f->outcome.text : "";
 }
 
 /* ---- one file -------------------------------------------------------------------------------- */
 
-static bool append(struct io *io, const char *path, struct buf *text, char problem[PROBLEM_TEXT])
+/* One that could not be read is read each time: the reason need not be in the file. */
+static void read_if_changed(struct io *io, struct file *f)
 {
-    const char *why = io->ops->file_read(io, path, text);
+    const uint64_t stamp = trust_source_stamp(io, &f->source);
+    char unread[TRUST_TEXT] = "";
 
-    if (why)
-        snprintf(problem, PROBLEM_TEXT, "%s: %s", text->len ? "its private-key" : "not read", why);
-    return !why;
-}
-
-static struct tls_bundle *load(struct io *io, const struct source *s, char problem[PROBLEM_TEXT])
-{
-    struct tls_bundle *bundle = NULL;
-    struct tls_verdict dates;
-    struct buf text;
-    bool read;
-
-    buf_init(&text, FILE_MAX);
-    read = append(io, s->path, &text, problem);
-    if (read && *s->key) {
-        buf_u8(&text, '\n');
-        read = append(io, s->key, &text, problem);
-    }
-    if (read)
-        bundle = tls_bundle_parse(kinds[s->kind].content, buf_view(&text), problem);
-    buf_wipe(&text);
-    if (bundle && s->kind == OWN && !tls_check_dates(bundle, io->ops->wall(io), &dates)) {
-        snprintf(problem, PROBLEM_TEXT, "%s", dates.text);
-        tls_bundle_free(&bundle);
-    }
-    return bundle;
-}
-
-/* True: it has new contents. One with a problem is read each time: its day may have come. */
-static bool refresh(struct io *io, struct file *f)
-{
-    const struct source *s = &f->source;
-    const uint64_t stamp =
-        io->ops->file_stamp(io, s->path) + (*s->key ? io->ops->file_stamp(io, s->key) : 0);
-    char problem[PROBLEM_TEXT] = "";
-    struct tls_bundle *bundle;
-
-    if (f->bundle && !*f->problem && stamp == f->stamp)
-        return false;
-    bundle = load(io, s, problem);
-    f->untold = f->untold || bundle || strcmp(problem, f->problem) != 0;
-    memcpy(f->problem, problem, sizeof(problem));
-    if (!bundle)
-        return false;
-    tls_bundle_free(&f->bundle);
-    f->bundle = bundle;
+    if (f->offered && stamp == f->stamp)
+        return;
+    tls_bundle_free(&f->offered);
+    f->offered = trust_source_read(io, &f->source, unread);
     f->stamp = stamp;
-    return true;
+    f->fresh = f->offered != NULL;
+    f->untold = f->untold || f->fresh || strcmp(unread, f->unread) != 0;
+    memcpy(f->unread, unread, sizeof(unread));
+}
+
+/* All trust anchors in use, and if wanted our own chains. */
+static struct tls_bundle *authorities(const struct x400 *x, bool with_own)
+{
+    struct tls_bundle *all = NULL;
+
+    LIST_EACH(it, &x->files)
+    {
+        const struct file *f = LIST_ITEM(it, struct file, link);
+
+        if (f->user && (f->source.kind == TRUST_ANCHORS || (with_own && is_identity(f))))
+            tls_bundle_join(&all, is_identity(f) ? f->offered : f->bundle);
+    }
+    return all;
+}
+
+static struct file *find(const struct x400 *x, struct trust_source s)
+{
+    LIST_EACH(it, &x->files)
+    {
+        struct file *f = LIST_ITEM(it, struct file, link);
+
+        if (trust_source_is_same(f->source, s))
+            return f;
+    }
+    return NULL;
+}
+
+static bool is_due(const struct file *f, int64_t now)
+{
+    return f->offered && (f->fresh || now >= f->due_ms || now < f->tried_ms);
+}
+
+/* Puts into use what the trial prefers. True: that may change who passes. */
+static bool try_file(struct x400 *x, struct file *f, const struct conf_object *user)
+{
+    const struct file *lists = find(x, trust_source_of(user, TRUST_LISTS));
+    struct tls_bundle *known = authorities(x, !is_identity(f)), *next;
+    struct tls_trial trial = {.now_ms = x400_wall(x),
+                              .anchors = known,
+                              .issuers = known,
+                              .revocations = lists ? lists->bundle : NULL,
+                              .is_named_anew = f->inherited};
+    struct tls_outcome outcome;
+    bool changed;
+
+    if (is_identity(f))
+        trust_set_duties(mta_directory(x->mta), user, f->source.kind, &trial);
+    next = tls_renew(f->offered, f->bundle, &trial, &outcome);
+    changed = next != f->bundle;
+    f->untold = f->untold || outcome.finding != f->outcome.finding ||
+                strcmp(outcome.text, f->outcome.text) != 0;
+    tls_bundle_free(&known);
+    tls_bundle_free(&f->bundle);
+    f->bundle = next;
+    f->inherited = f->inherited && !changed;
+    f->outcome = outcome;
+    f->fresh = false;
+    f->tried_ms = trial.now_ms;
+    f->due_ms = tls_bundle_next_date(f->offered, trial.now_ms);
+    if (tls_bundle_next_date(next, trial.now_ms) < f->due_ms)
+        f->due_ms = tls_bundle_next_date(next, trial.now_ms);
+    return changed;
 }
 
 static void tell_file(struct x400 *x, struct file *f)
 {
-    const char *attribute = kinds[f->source.kind].attribute;
+    const char *attribute = trust_kinds[f->source.kind].attribute;
     char ends[TIME_TEXT] = "further notice";
 
     f->untold = false;
-    if (*f->problem) {
+    if (*problem_of(f)) {
         LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_UNUSABLE, EV_STR("object", f->user->dn),
                   EV_STR("attribute", attribute), EV_STR("file", f->source.path),
-                  EV_STR("detail", f->problem),
+                  EV_STR("detail", problem_of(f)),
                   EV_STR("effect", f->bundle ? "what was read before stays in use"
                                              : "associations that need it fail"));
         return;
     }
     if (tls_bundle_ends(f->bundle) != INT64_MAX)
         mts_time_print_iso(tls_bundle_ends(f->bundle), ends);
-    LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_READ, EV_STR("object", f->user->dn),
-              EV_STR("attribute", attribute), EV_STR("file", f->source.path), EV_STR("ends", ends));
+    if (f->outcome.finding != TLS_UNFIT)
+        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_READ, EV_STR("object", f->user->dn),
+                  EV_STR("attribute", attribute), EV_STR("file", f->source.path),
+                  EV_STR("ends", ends));
+    if (f->outcome.finding != TLS_SOUND)
+        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_DOUBTFUL, EV_STR("object", f->user->dn),
+                  EV_STR("attribute", attribute), EV_STR("file", f->source.path),
+                  EV_STR("detail", f->outcome.text));
 }
 
 static void file_free(struct file *f)
 {
     list_remove(&f->link);
+    tls_bundle_free(&f->offered);
     tls_bundle_free(&f->bundle);
+    free(f->user_dn);
     free(f);
 }
 
 /* NULL: none is named, or out of memory. */
-static struct file *file_of(struct x400 *x, struct source s)
+static struct file *file_of(struct x400 *x, struct trust_source s)
 {
-    size_t path_size, key_size;
-    struct file *f;
+    struct file *f = find(x, s);
+    size_t path_size, key_size, passphrase_size;
 
-    if (!s.path)
-        return NULL;
-    LIST_EACH(it, &x->files)
-    {
-        f = LIST_ITEM(it, struct file, link);
-        if (is_same(f->source, s))
-            return f;
-    }
+    if (f || !s.path)
+        return f;
     path_size = strlen(s.path) + 1;
     key_size = strlen(s.key) + 1;
-    f = calloc(1, sizeof(*f) + path_size + key_size);
+    passphrase_size = strlen(s.passphrase) + 1;
+    f = calloc(1, sizeof(*f) + path_size + key_size + passphrase_size);
     if (!f)
         return NULL;
-    f->source = (struct source){.kind = s.kind,
-                                .path = memcpy(f->names, s.path, path_size),
-                                .key = memcpy(f->names + path_size, s.key, key_size)};
+    f->source = (struct trust_source){
+        .kind = s.kind,
+        .path = memcpy(f->names, s.path, path_size),
+        .key = memcpy(f->names + path_size, s.key, key_size),
+        .passphrase = memcpy(f->names + path_size + key_size, s.passphrase, passphrase_size)};
     if (list_empty(&x->files))
         x->io->ops->timer_set(x->files_timer, LOOK_MS);
     list_push_back(&x->files, &f->link);
@@ -167,23 +183,61 @@ static struct file *file_of(struct x400 *x, struct source s)
 
 /* ---- all of them ----------------------------------------------------------------------------- */
 
-void x400_renew_certificates(struct x400 *x)
+/* How an identity fares depends on the other files and on the configuration. True: see
+ * try_file(). */
+static bool try_kind(struct x400 *x, enum trust_kind kind, bool others_changed)
 {
+    bool changed = false;
+
+    LIST_EACH(it, &x->files)
+    {
+        struct file *f = LIST_ITEM(it, struct file, link);
+
+        if (f->source.kind != kind)
+            continue;
+        if (is_due(f, x400_wall(x)) || (others_changed && is_identity(f) && f->offered))
+            changed = try_file(x, f, f->user) || changed;
+        if (f->untold)
+            tell_file(x, f);
+    }
+    return changed;
+}
+
+/* What waits for its time is taken then, and not up to LOOK_MS later. -1: there is no file. */
+static int64_t until_next_look(const struct x400 *x)
+{
+    const int64_t now = x400_wall(x);
+    int64_t next = now + LOOK_MS;
+
+    LIST_EACH(it, &x->files)
+    {
+        const struct file *f = LIST_ITEM(it, struct file, link);
+
+        if (f->offered && f->due_ms < next)
+            next = f->due_ms > now ? f->due_ms : now;
+    }
+    return list_empty(&x->files) ? -1 : next - now;
+}
+
+static void renew(struct x400 *x, bool configured)
+{
+    /* Each is tried with those before it. */
+    static const enum trust_kind order[TRUST_KINDS] = {TRUST_ANCHORS, TRUST_PINS, TRUST_LISTS,
+                                                       TRUST_OWN, TRUST_CLIENT};
     bool renewed = false;
 
     LIST_EACH_SAFE(it, &x->files)
     {
         struct file *f = LIST_ITEM(it, struct file, link);
 
-        if (!f->user) {
+        if (f->user)
+            read_if_changed(x->io, f);
+        else
             file_free(f);
-            continue;
-        }
-        renewed = refresh(x->io, f) || renewed;
-        if (f->untold)
-            tell_file(x, f);
     }
-    x->io->ops->timer_set(x->files_timer, list_empty(&x->files) ? -1 : LOOK_MS);
+    for (size_t i = 0; i < TRUST_KINDS; i++)
+        renewed = try_kind(x, order[i], renewed || configured) || renewed;
+    x->io->ops->timer_set(x->files_timer, until_next_look(x));
     if (!renewed)
         return;
     guard_forgive(x->guard);
@@ -192,13 +246,42 @@ void x400_renew_certificates(struct x400 *x)
     x400_tls_call_again(x);
 }
 
+void x400_renew_certificates(struct x400 *x)
+{
+    renew(x, false);
+}
+
+/* A certificate under a new name is a renewal like any other. Not so what says whom we trust: that
+ * must not outlive its place in the configuration. */
+static void inherit(struct x400 *x, struct file *f, const char *stack_dn)
+{
+    LIST_EACH(it, &x->files)
+    {
+        const struct file *old = LIST_ITEM(it, struct file, link);
+
+        if (old != f && old->source.kind == f->source.kind && old->bundle && old->user_dn &&
+            strcmp(old->user_dn, stack_dn) == 0) {
+            tls_bundle_free(&f->bundle);
+            f->bundle = tls_bundle_ref(old->bundle);
+            f->inherited = true;
+        }
+    }
+}
+
 static void claim(struct x400 *x, const struct conf_object *o)
 {
-    for (enum kind_id kind = OWN; kind < KINDS; kind++) {
-        struct file *f = file_of(x, source_of(o, kind));
+    for (enum trust_kind kind = 0; kind < TRUST_KINDS; kind++) {
+        struct file *f = file_of(x, trust_source_of(o, kind));
 
-        if (f && !f->user)
-            f->user = o;
+        if (!f || f->user)
+            continue;
+        if (!f->user_dn) /* a draft may have tried it, but not beside what is in use */
+            f->fresh = f->offered != NULL;
+        if (!f->user_dn && is_identity(f))
+            inherit(x, f, o->dn);
+        f->user = o;
+        free(f->user_dn);
+        f->user_dn = strdup(o->dn);
     }
 }
 
@@ -219,7 +302,7 @@ void x400_trust_configure(struct x400 *x)
         if (!c->removed)
             claim(x, c->profile.object);
     }
-    x400_renew_certificates(x);
+    renew(x, true);
     x400_tls_review(x);
     x400_strong_review(x);
 }
@@ -248,30 +331,40 @@ void x400_trust_free(struct x400 *x)
 /* ---- using them ------------------------------------------------------------------------------ */
 
 /* NULL: none is named; or it cannot be used, which the verdict says then. */
-static const struct tls_bundle *need(struct x400 *x, const struct conf_object *o, enum kind_id kind,
-                                     struct tls_verdict *verdict)
+static const struct tls_bundle *need(struct x400 *x, const struct conf_object *o,
+                                     enum trust_kind kind, struct tls_verdict *verdict)
 {
-    const struct source s = source_of(o, kind);
+    const struct trust_source s = trust_source_of(o, kind);
     struct file *f = file_of(x, s);
 
-    if (f && !f->user)
-        refresh(x->io, f);
+    if (f && !f->user) {
+        read_if_changed(x->io, f);
+        if (is_due(f, x400_wall(x)))
+            try_file(x, f, o);
+    }
     if (f && f->bundle)
         return f->bundle;
     if (s.path && verdict)
-        tls_fail(verdict, kinds[kind].needed_for, "%s %s cannot be used: %s", kinds[kind].attribute,
-                 s.path, f ? f->problem : x4_strerror(X4_ENOMEM));
+        tls_fail(verdict, trust_kinds[kind].needed_for, "%s %s cannot be used: %s",
+                 trust_kinds[kind].attribute, s.path, f ? problem_of(f) : x4_strerror(X4_ENOMEM));
     return NULL;
 }
 
 const struct tls_bundle *x400_identity(struct x400 *x, const struct conf_object *stack)
 {
-    return need(x, stack, OWN, NULL);
+    return need(x, stack, TRUST_OWN, NULL);
+}
+
+const struct tls_bundle *x400_client_identity(struct x400 *x, const struct conf_object *stack)
+{
+    const struct tls_bundle *own = need(x, stack, TRUST_CLIENT, NULL);
+
+    return own ? own : x400_identity(x, stack);
 }
 
 const struct tls_bundle *x400_pinned(struct x400 *x, const struct x400_profile *p)
 {
-    return need(x, p->object, PINS, NULL);
+    return need(x, p->object, TRUST_PINS, NULL);
 }
 
 bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
@@ -285,27 +378,17 @@ bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
                                     .now_ms = x400_wall(x)};
 
     *verdict = (struct tls_verdict){.failed = TLS_PASSED};
-    if (source_of(p->object, PINS).path) {
-        expected.pinned = need(x, p->object, PINS, verdict);
+    if (trust_source_of(p->object, TRUST_PINS).path) {
+        expected.pinned = need(x, p->object, TRUST_PINS, verdict);
+        expected.anchors = need(x, p->stack, TRUST_ANCHORS, NULL);
+        expected.revocations = need(x, p->stack, TRUST_LISTS, NULL);
     } else {
-        expected.anchors =
-            need(x, source_of(p->object, ANCHORS).path ? p->object : p->stack, ANCHORS, verdict);
-        expected.revocations = need(x, p->stack, LISTS, verdict);
+        const bool has_anchors = trust_source_of(p->object, TRUST_ANCHORS).path != NULL;
+
+        expected.anchors = need(x, has_anchors ? p->object : p->stack, TRUST_ANCHORS, verdict);
+        expected.revocations = need(x, p->stack, TRUST_LISTS, verdict);
     }
     return !verdict->failed && tls_check_peer(shown, &expected, verdict);
-}
-
-/* ---- for the API and for x400d -t ------------------------------------------------------------ */
-
-static json_t *file_json(const struct conf_object *user, const struct source *s,
-                         const struct tls_bundle *bundle, const char *problem)
-{
-    const int64_t ends = bundle ? tls_bundle_ends(bundle) : INT64_MAX;
-
-    return json_pack("{s:s, s:s, s:s, s:b, s:o*, s:s*}", "object", user->dn, "attribute",
-                     kinds[s->kind].attribute, "file", s->path, "in-use", bundle != NULL, "ends-ms",
-                     ends == INT64_MAX ? NULL : json_integer(ends), "problem",
-                     *problem ? problem : NULL);
 }
 
 json_t *x400_certificate_files(const struct x400 *x)
@@ -317,61 +400,8 @@ json_t *x400_certificate_files(const struct x400 *x)
         const struct file *f = LIST_ITEM(it, struct file, link);
 
         if (f->user)
-            json_array_append_new(list, file_json(f->user, &f->source, f->bundle, f->problem));
+            json_array_append_new(list,
+                                  trust_source_json(f->user, &f->source, f->bundle, problem_of(f)));
     }
     return list;
-}
-
-struct trial {
-    struct io *io;
-    const struct directory *directory;
-    const struct conf_object *server;
-    json_t *files;
-};
-
-static bool is_of_server(const struct trial *t, const struct conf_object *o)
-{
-    if (o->class_->id == CONF_CONNECTOR)
-        o = directory_follow(t->directory, o, "stack");
-    return o->class_->id == CONF_STACK &&
-           directory_above(t->directory, o, CONF_SERVER) == t->server;
-}
-
-static void try_files(void *ctx, enum directory_change change, const struct conf_object *before,
-                      const struct conf_object *o)
-{
-    const struct trial *t = ctx;
-    struct io *io = t->io;
-
-    if (change == DIRECTORY_REMOVED || !is_of_server(t, o))
-        return;
-    for (enum kind_id kind = OWN; kind < KINDS; kind++) {
-        const struct source s = source_of(o, kind);
-        char problem[PROBLEM_TEXT] = "";
-        struct tls_bundle *bundle;
-
-        if (!s.path || is_same(s, source_of(before, kind)))
-            continue;
-        bundle = load(io, &s, problem);
-        if (bundle && tls_bundle_ends(bundle) <= io->ops->wall(io))
-            snprintf(problem, sizeof(problem), "it is out of date");
-        json_array_append_new(t->files, file_json(o, &s, bundle, problem));
-        tls_bundle_free(&bundle);
-    }
-}
-
-json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
-                                   const struct directory *d, const struct conf_object *server)
-{
-    struct trial t = {.io = io, .directory = d, .server = server, .files = json_array()};
-
-    if (before) {
-        directory_diff(before, d, try_files, &t);
-        return t.files;
-    }
-    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_STACK, o)) != NULL;)
-        try_files(&t, DIRECTORY_ADDED, NULL, o);
-    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;)
-        try_files(&t, DIRECTORY_ADDED, NULL, o);
-    return t.files;
 }

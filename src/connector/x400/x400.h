@@ -33,7 +33,8 @@ json_t *x400_listeners(const struct x400 *x);
 void x400_add_problems(const struct x400 *x, json_t *problems);
 /* Each a CertificateFile of the API: those in force, */
 json_t *x400_certificate_files(const struct x400 *x);
-/* and, on any thread, those that a directory names newly; before NULL: all of them. */
+/* and, on any thread, those that a directory names newly; before NULL: all of them. These also have
+ * the "effect" that a problem would have, and may have a "remark". */
 json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
                                    const struct directory *directory,
                                    const struct conf_object *server);

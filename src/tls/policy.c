@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which versions, ciphers, groups and key sizes are allowed. A new context of OpenSSL has those of
+ * the machine (openssl.cnf), and we only take away from them. */
+#include "tls/internal.h"
+
+#include "base/cursor.h"
+
+enum { GROUPS_MAX = 8, CIPHERS_TEXT = 4096 };
+
+/* By their numbers in TLS (RFC 8446 4.2.7). Without the finite fields, whose largest would cost us
+ * a hundred times what a curve does. */
+static const struct {
+    unsigned number;
+    int nid;
+} curves[] = {
+    {0x1d, NID_X25519}, {0x17, NID_X9_62_prime256v1}, {0x18, NID_secp384r1}, {0x19, NID_secp521r1}};
+
+static struct {
+    int level;
+    int groups[GROUPS_MAX]; /* those that we allow too, in its order */
+    int group_count;
+} machine;
+
+static int on_hello(SSL *server, int *alert, void *unused)
+{
+    struct slice extension = SLICE_NONE;
+    struct cursor c;
+
+    (void)unused;
+    SSL_client_hello_get0_ext(server, TLSEXT_TYPE_supported_groups, &extension.p, &extension.len);
+    c = cursor_make(extension);
+    cursor_be16(&c); /* the length of the list */
+    while (cursor_left(&c) > 1) {
+        const unsigned number = cursor_be16(&c);
+
+        for (size_t i = 0; i < sizeof(curves) / sizeof(*curves); i++) {
+            if (curves[i].number == number && machine.group_count < GROUPS_MAX)
+                machine.groups[machine.group_count++] = curves[i].nid;
+        }
+    }
+    *alert = SSL_AD_USER_CANCELLED;
+    return SSL_CLIENT_HELLO_ERROR;
+}
+
+/* OpenSSL 3.0 has no call that tells the groups of a context, but its ClientHello does. */
+static void ask_machine(void)
+{
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+    SSL *client = context ? SSL_new(context) : NULL, *server = context ? SSL_new(context) : NULL;
+    BIO *near, *far;
+
+    if (client && server && BIO_new_bio_pair(&near, 0, &far, 0)) {
+        machine.level = SSL_CTX_get_security_level(context);
+        SSL_CTX_set_client_hello_cb(context, on_hello, NULL);
+        SSL_set_bio(client, near, near);
+        SSL_set_bio(server, far, far);
+        SSL_connect(client);
+        SSL_accept(server);
+    }
+    SSL_free(client);
+    SSL_free(server);
+    SSL_CTX_free(context);
+    ERR_clear_error();
+}
+
+static void know_machine(void)
+{
+    static CRYPTO_ONCE once = CRYPTO_ONCE_STATIC_INIT;
+
+    CRYPTO_THREAD_run_once(&once, ask_machine);
+}
+
+/* The signatures of strong binds are not TLS, so the machine's level is not about them. */
+int tls_policy_level(enum tls_role role)
+{
+    know_machine();
+    return role != TLS_SIGNER && machine.level > TLS_SECURITY_LEVEL ? machine.level
+                                                                    : TLS_SECURITY_LEVEL;
+}
+
+/* Of TLS 1.2, with forward secrecy and AEAD. */
+static bool is_good_cipher(const SSL_CIPHER *suite)
+{
+    const int cipher = SSL_CIPHER_get_cipher_nid(suite);
+
+    return SSL_CIPHER_get_kx_nid(suite) == NID_kx_ecdhe &&
+           (cipher == NID_aes_128_gcm || cipher == NID_aes_256_gcm ||
+            cipher == NID_chacha20_poly1305);
+}
+
+/* TLS 1.3 has a list of its own, all of which are good. */
+static bool narrow_ciphers(SSL_CTX *context)
+{
+    const STACK_OF(SSL_CIPHER) *allowed = SSL_CTX_get_ciphers(context);
+    struct buf names;
+    bool ok;
+
+    buf_init(&names, CIPHERS_TEXT);
+    for (int i = 0; i < sk_SSL_CIPHER_num(allowed); i++) {
+        if (is_good_cipher(sk_SSL_CIPHER_value(allowed, i)))
+            buf_printf(&names, "%s:", SSL_CIPHER_get_name(sk_SSL_CIPHER_value(allowed, i)));
+    }
+    ok = names.len ? buf_cstr(&names) && SSL_CTX_set_cipher_list(context, buf_cstr(&names))
+                   : SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+    buf_free(&names);
+    return ok;
+}
+
+bool tls_policy_apply(SSL_CTX *context)
+{
+    SSL_CTX_set_security_level(context, tls_policy_level(TLS_SERVER));
+    return (SSL_CTX_get_min_proto_version(context) >= TLS1_2_VERSION ||
+            SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION)) &&
+           narrow_ciphers(context) &&
+           SSL_CTX_set1_groups(context, machine.groups, machine.group_count);
+}

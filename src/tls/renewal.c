@@ -1,0 +1,328 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tls/renewal.h"
+
+#include "base/error.h"
+#include "tls/internal.h"
+#include "tls/session.h"
+
+enum { FLIGHTS = 4, PLAIN_MAX = 1024 * 1024 };
+
+/* The gravest finding is the one that is told. */
+static void note(struct tls_outcome *outcome, enum tls_finding finding, const char *text)
+{
+    if (finding <= outcome->finding)
+        return;
+    outcome->finding = finding;
+    snprintf(outcome->text, sizeof(outcome->text), "%s", text);
+}
+
+/* ---- our certificate and key ----------------------------------------------------------------- */
+
+/* How far an identity gets, from worst to best. Peers need not have our anchors, so FOREIGN is no
+ * fault by itself. But after one that was TRUSTED it is most likely the wrong file. */
+enum grade { OUT_OF_DATE, NO_HANDSHAKE, REFUSED, FOREIGN, TRUSTED };
+
+static void pass_on(struct tls_session *from, struct tls_session *to)
+{
+    struct buf plain;
+
+    buf_init(&plain, PLAIN_MAX);
+    tls_input(to, tls_output(from), &plain);
+    tls_sent(from);
+    buf_free(&plain);
+}
+
+/* The identity is at both ends, so one handshake tries it in both roles. */
+static bool shakes_hands(const struct tls_bundle *identity, bool only_1_3,
+                         struct tls_verdict *verdict)
+{
+    struct tls_session *client = tls_new(
+        &(struct tls_params){.identity = identity, .role = TLS_CLIENT, .only_1_3 = only_1_3});
+    struct tls_session *server = tls_new(
+        &(struct tls_params){.identity = identity, .role = TLS_SERVER, .only_1_3 = only_1_3});
+    const char *why = x4_strerror(X4_ENOMEM);
+
+    for (int i = 0; client && server && i < FLIGHTS; i++) {
+        pass_on(client, server);
+        pass_on(server, client);
+    }
+    if (client && server && tls_state(client) == TLS_OPEN && tls_state(server) == TLS_OPEN)
+        why = NULL;
+    else if (client && server)
+        why = tls_failure(tls_state(server) == TLS_FAILED ? server : client)->text;
+    if (why)
+        tls_fail(verdict, TLS_CHECK_HANDSHAKE, "a handshake with ourselves fails: %s", why);
+    tls_free(&client);
+    tls_free(&server);
+    return !why;
+}
+
+/* Whoever passes as a server passes as a client too. */
+static bool passes(const struct tls_bundle *identity, const struct tls_bundle *anchors,
+                   const struct tls_trial *t, struct tls_verdict *verdict)
+{
+    struct tls_expected e = {.anchors = anchors, .role = TLS_SIGNER, .now_ms = t->now_ms};
+
+    if (t->answers || t->calls)
+        e.role = t->answers ? TLS_SERVER : TLS_CLIENT;
+    return tls_check_path(identity, &e, verdict);
+}
+
+/* As a peer would judge it that trusts the top of its chain. */
+static bool passes_by_itself(const struct tls_bundle *identity, const struct tls_trial *t,
+                             struct tls_verdict *verdict)
+{
+    struct tls_bundle *top = tls_bundle_of(NULL);
+    X509 *last = tls_bundle_certificate(identity, 0), *next;
+    bool passed;
+
+    for (int i = 1; (next = tls_bundle_certificate(identity, i)) != NULL &&
+                    X509_check_issued(next, last) == X509_V_OK;
+         i++)
+        last = next;
+    if (top)
+        X509_add_cert(top->certificates, last, X509_ADD_FLAG_UP_REF);
+    passed = passes(identity, top, t, verdict);
+    tls_bundle_free(&top);
+    return passed;
+}
+
+static enum grade grade_of(const struct tls_bundle *identity, const struct tls_trial *t,
+                           struct tls_verdict *verdict)
+{
+    const struct tls_expected lists = {.anchors = t->anchors, .revocations = t->revocations};
+
+    if (!tls_check_dates(identity, t->now_ms, verdict))
+        return OUT_OF_DATE;
+    if ((t->calls || t->answers) && !shakes_hands(identity, t->only_1_3, verdict))
+        return NO_HANDSHAKE;
+    if (!tls_check_not_revoked(tls_bundle_certificate(identity, 0), identity->certificates, &lists,
+                               verdict))
+        return REFUSED;
+    if (passes(identity, t->anchors, t, verdict))
+        return TRUSTED;
+    return verdict->failed == TLS_CHECK_CHAIN && passes_by_itself(identity, t, verdict) ? FOREIGN
+                                                                                        : REFUSED;
+}
+
+/* Our own anchors cannot show this fault if they have the intermediate, or not the root. */
+static bool has_lost_issuer(const struct tls_bundle *offered, const struct tls_bundle *in_use)
+{
+    X509 *issuer = tls_bundle_certificate(in_use, 1);
+
+    return issuer && !tls_bundle_certificate(offered, 1) && X509_self_signed(issuer, 0) != 1 &&
+           X509_check_issued(issuer, tls_bundle_certificate(offered, 0)) == X509_V_OK;
+}
+
+static void try_identity(const struct tls_bundle *offered, const struct tls_bundle *in_use,
+                         const struct tls_trial *t, struct tls_outcome *outcome)
+{
+    struct tls_verdict verdict = {.failed = TLS_PASSED}, ignored;
+    const enum grade grade = grade_of(offered, t, &verdict);
+    const enum grade before =
+        in_use && in_use != offered ? grade_of(in_use, t, &ignored) : OUT_OF_DATE;
+
+    if (before >= FOREIGN && !t->is_named_anew && has_lost_issuer(offered, in_use))
+        note(outcome, TLS_HELD_BACK,
+             "it lacks the certificate of its issuer, which the file had before");
+    if ((grade < before && !(grade == FOREIGN && t->is_named_anew)) ||
+        (grade == OUT_OF_DATE && in_use != offered))
+        note(outcome, TLS_HELD_BACK, verdict.text);
+    if (grade < FOREIGN)
+        note(outcome, TLS_UNFIT, verdict.text);
+    if (t->calls &&
+        !(X509_get_extended_key_usage(tls_bundle_certificate(offered, 0)) & XKU_SSL_CLIENT))
+        note(outcome, TLS_REMARKABLE,
+             "it lacks the usage clientAuth; if a peer refuses our calls for that, give the stack "
+             "a client-certificate");
+}
+
+/* ---- anchors and pins ------------------------------------------------------------------------ */
+
+static bool has_valid_one(const struct tls_bundle *b, int64_t now_ms, struct tls_verdict *verdict)
+{
+    for (int i = 0; tls_bundle_certificate(b, i); i++) {
+        if (tls_check_dates_of(tls_bundle_certificate(b, i), now_ms, verdict))
+            return true;
+    }
+    return false;
+}
+
+/* Only their dates are tried: to trust fewer peers than before is the operator's right. */
+static void try_certificates(const struct tls_bundle *offered, const struct tls_bundle *in_use,
+                             int64_t now_ms, struct tls_outcome *outcome)
+{
+    struct tls_verdict verdict = {.failed = TLS_PASSED}, ignored;
+
+    if (!has_valid_one(offered, now_ms, &verdict))
+        note(outcome, has_valid_one(in_use, now_ms, &ignored) ? TLS_HELD_BACK : TLS_UNFIT,
+             verdict.text);
+}
+
+/* ---- revocation lists ------------------------------------------------------------------------ */
+
+enum flaw { NO_FLAW, EARLY, ENDED, NOT_UNDERSTOOD, BAD_SIGNATURE };
+
+/* False also if its issuer is not known: that may be an intermediate which only peers show. */
+static bool has_bad_signature(X509_CRL *list, const struct tls_bundle *issuers)
+{
+    AUTHORITY_KEYID *key = X509_CRL_get_ext_d2i(list, NID_authority_key_identifier, NULL, NULL);
+    bool known = false, good = false;
+    X509 *issuer;
+
+    for (int i = 0; !good && (issuer = tls_bundle_certificate(issuers, i)) != NULL; i++) {
+        if (X509_NAME_cmp(X509_get_subject_name(issuer), X509_CRL_get_issuer(list)) != 0 ||
+            X509_check_akid(issuer, key) != X509_V_OK)
+            continue;
+        known = true;
+        good = X509_CRL_verify(list, X509_get0_pubkey(issuer)) == 1;
+    }
+    AUTHORITY_KEYID_free(key);
+    return known && !good;
+}
+
+static bool is_understood(const X509_CRL *list)
+{
+    for (int i = -1; (i = X509_CRL_get_ext_by_critical(list, 1, i)) >= 0;) {
+        const int nid = OBJ_obj2nid(X509_EXTENSION_get_object(X509_CRL_get_ext(list, i)));
+
+        if (nid != NID_issuing_distribution_point && nid != NID_authority_key_identifier &&
+            nid != NID_delta_crl)
+            return false;
+    }
+    return true;
+}
+
+static enum flaw flaw_of(X509_CRL *list, const struct tls_trial *t)
+{
+    if (has_bad_signature(list, t->issuers))
+        return BAD_SIGNATURE;
+    if (!is_understood(list))
+        return NOT_UNDERSTOOD;
+    if (t->now_ms < tls_time_ms(X509_CRL_get0_lastUpdate(list)))
+        return EARLY;
+    return t->now_ms < tls_time_ms(X509_CRL_get0_nextUpdate(list)) ? NO_FLAW : ENDED;
+}
+
+static void note_list(struct tls_outcome *outcome, enum tls_finding finding, const X509_CRL *list,
+                      enum flaw flaw)
+{
+    static const char *const texts[] = {
+        [NO_FLAW] = "is a delta without its complete list",
+        [EARLY] = "is not valid before ",
+        [ENDED] = "is out of date since ",
+        [NOT_UNDERSTOOD] = "has a critical extension that is not known",
+        [BAD_SIGNATURE] = "is not signed by that issuer",
+    };
+    char issuer[TLS_TEXT], when[TLS_TIME_TEXT] = "", text[TLS_TEXT];
+
+    tls_name_print(X509_CRL_get_issuer(list), issuer);
+    if (flaw == EARLY || flaw == ENDED)
+        tls_time_print(
+            flaw == EARLY ? X509_CRL_get0_lastUpdate(list) : X509_CRL_get0_nextUpdate(list), when);
+    snprintf(text, sizeof(text), "the list of %.120s %s%s", issuer, texts[flaw], when);
+    note(outcome, finding, text);
+}
+
+struct offer {
+    STACK_OF(X509_CRL) * lists;
+    enum flaw flaws[TLS_LISTS_MAX];
+};
+
+/* Does it have a complete list of that kind with which peers can be checked now? */
+static bool covers(const struct offer *offer, const X509_CRL *kind)
+{
+    for (int i = 0; i < sk_X509_CRL_num(offer->lists); i++) {
+        const X509_CRL *list = sk_X509_CRL_value(offer->lists, i);
+
+        if (!offer->flaws[i] && tls_lists_are_alike(list, kind) && !tls_list_is_delta(list))
+            return true;
+    }
+    return false;
+}
+
+static bool has_alike(STACK_OF(X509_CRL) * lists, int count, const X509_CRL *kind)
+{
+    for (int i = 0; i < count; i++) {
+        if (tls_lists_are_alike(sk_X509_CRL_value(lists, i), kind))
+            return true;
+    }
+    return false;
+}
+
+/* Adds the lists in use that still hold and have no successor. False: out of memory. */
+static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
+                       const struct offer *offer, const struct tls_trial *t,
+                       struct tls_outcome *outcome)
+{
+    for (int i = 0; in_use && i < sk_X509_CRL_num(in_use->lists); i++) {
+        X509_CRL *list = sk_X509_CRL_value(in_use->lists, i);
+        char issuer[TLS_TEXT], text[TLS_TEXT];
+
+        if (covers(offer, list) || flaw_of(list, t) ||
+            (tls_list_is_delta(list) && sk_X509_CRL_find(offer->lists, list) >= 0))
+            continue;
+        if (!tls_bundle_add_list(next, list))
+            return false;
+        if (has_alike(offer->lists, sk_X509_CRL_num(offer->lists), list))
+            continue;
+        tls_name_print(X509_CRL_get_issuer(list), issuer);
+        snprintf(text, sizeof(text),
+                 "it lacks the list of %.120s; the one read before stays until it ends", issuer);
+        note(outcome, TLS_REMARKABLE, text);
+    }
+    return true;
+}
+
+/* Each issuer is renewed by itself, so that one authority's bad day does not keep back what the
+ * others revoke. A list that is early is there already: it revokes at once, and OpenSSL turns to it
+ * when its time has come. */
+static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
+                                      const struct tls_bundle *in_use, const struct tls_trial *t,
+                                      struct tls_outcome *outcome)
+{
+    struct tls_bundle *next = tls_bundle_new(TLS_REVOCATIONS);
+    struct offer offer = {.lists = offered->lists};
+    bool ok;
+    int carried;
+
+    for (int i = 0; i < sk_X509_CRL_num(offer.lists); i++)
+        offer.flaws[i] = flaw_of(sk_X509_CRL_value(offer.lists, i), t);
+    ok = next && carry_over(next, in_use, &offer, t, outcome);
+    carried = ok ? sk_X509_CRL_num(next->lists) : 0;
+    for (int i = 0; ok && i < sk_X509_CRL_num(offer.lists); i++) {
+        X509_CRL *list = sk_X509_CRL_value(offer.lists, i);
+        const enum flaw flaw = offer.flaws[i];
+        const bool stands_in = has_alike(next->lists, carried, list),
+                   covered = covers(&offer, list);
+
+        if (!covered)
+            note_list(outcome, stands_in ? TLS_HELD_BACK : TLS_UNFIT, list, flaw);
+        else if (flaw == BAD_SIGNATURE)
+            note_list(outcome, TLS_REMARKABLE, list, flaw);
+        /* OpenSSL would prefer it to a good one that is older. */
+        if (flaw != BAD_SIGNATURE || !(stands_in || covered))
+            ok = tls_bundle_add_list(next, list);
+    }
+    if (!ok) {
+        tls_bundle_free(&next);
+        note(outcome, TLS_HELD_BACK, x4_strerror(X4_ENOMEM));
+    }
+    return next;
+}
+
+struct tls_bundle *tls_renew(struct tls_bundle *offered, struct tls_bundle *in_use,
+                             const struct tls_trial *trial, struct tls_outcome *outcome)
+{
+    struct tls_bundle *made = NULL;
+
+    *outcome = (struct tls_outcome){.finding = TLS_SOUND};
+    if (offered->content == TLS_IDENTITY)
+        try_identity(offered, in_use, trial, outcome);
+    else if (offered->content == TLS_CERTIFICATES)
+        try_certificates(offered, in_use, trial->now_ms, outcome);
+    else
+        made = renew_lists(offered, in_use, trial, outcome);
+    ERR_clear_error();
+    return made ? made : tls_bundle_ref(outcome->finding == TLS_HELD_BACK ? in_use : offered);
+}

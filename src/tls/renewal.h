@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Whether what has been read from a file takes the place of what is in use. It does so unless a
+ * trial shows that it would do worse. */
+#pragma once
+
+#include "tls/certificate.h"
+
+/* The bundles may be NULL. */
+struct tls_trial {
+    int64_t now_ms;
+    /* For an identity: how a peer with our own settings would judge it, and what it has to do. One
+     * that neither calls nor answers with TLS only signs. */
+    const struct tls_bundle *anchors, *revocations;
+    bool calls, answers, only_1_3;
+    bool is_named_anew; /* the operator has chosen this file, so it may be from anybody */
+    /* For revocation lists: certificates among which their issuers may be. */
+    const struct tls_bundle *issuers;
+};
+
+enum tls_finding {
+    TLS_SOUND,
+    TLS_REMARKABLE, /* it is taken and works, but the operator should know something */
+    TLS_UNFIT,      /* it is taken only because there is nothing better */
+    TLS_HELD_BACK,  /* what was in use stays: all of it, or some of its lists */
+};
+
+struct tls_outcome {
+    enum tls_finding finding;
+    char text[TLS_TEXT]; /* "" if it is sound */
+};
+
+/* Returns a new reference to what is to be used from now on; NULL: nothing. in_use may be NULL, or
+ * the same as offered. With the same trial the outcome holds until tls_bundle_next_date(). */
+struct tls_bundle *tls_renew(struct tls_bundle *offered, struct tls_bundle *in_use,
+                             const struct tls_trial *trial, struct tls_outcome *outcome);

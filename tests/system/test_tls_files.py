@@ -1,0 +1,338 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The files of TLS: the forms that are read, whom they revoke, and the trial before they are used."""
+import base64
+import codecs
+import os
+import signal
+import ssl
+import subprocess
+import time
+
+import pytest
+from harness.mta import HANGS
+from harness.pki import AUTHORITY, Certificate, dsa_parameters
+from harness.secured import DOUBTFUL, READ, UNUSABLE, WITHDRAWN, Link, assign, check_start
+
+pytestmark = pytest.mark.unrecorded('it is encrypted')
+SERVER_ONLY = 'extendedKeyUsage=serverAuth'
+SECOND = 1 / 86400
+
+
+@pytest.fixture
+def unstarted(world):
+    made = Link(world)
+    yield made
+    made.peer.server.close()
+
+
+@pytest.fixture
+def link(unstarted):
+    unstarted.mta.start()
+    return unstarted
+
+
+def shown(link):
+    with link.call() as client:
+        return client.transport.socket.getpeercert()['subject'][0][0][1]
+
+
+def put(path, octets):
+    """All at once, so that x400d never reads half of it."""
+    path.with_suffix('.new').write_bytes(octets)
+    os.rename(path.with_suffix('.new'), path)
+    return path
+
+
+def whole(certificate):
+    return certificate.path.read_bytes() + certificate.key.read_bytes()
+
+
+def one_file(link, certificate):
+    path = put(link.ca.home / 'own', whole(certificate))
+    assign(link.mta, link.stack, certificate=path, private_key='')
+    return path
+
+
+def use_lists(link, octets):
+    path = put(link.ca.home / 'lists', octets)
+    assign(link.mta, link.stack, revocation_lists=path)
+    return path
+
+
+def der(pem):
+    return base64.b64decode(b''.join(line for line in pem.splitlines() if not line.startswith(b'-')))
+
+
+def armoured(label, octets):
+    return b'-----BEGIN %s-----\n%s-----END %s-----\n' % (label, base64.encodebytes(octets), label)
+
+
+def pkcs7(*certificates):
+    files = [word for one in certificates for word in ('-certfile', one.path)]
+    return certificates[0].openssl('crl2pkcs7', '-nocrl', '-outform', 'DER', *files)
+
+
+def pkcs12(one, password='', *options):
+    return one.openssl('pkcs12', '-export', '-in', one.path, '-inkey', one.key, '-passout',
+                       f'pass:{password}', *options)
+
+
+def key_of(one, *options):
+    return one.openssl('pkey', '-in', one.key, *options)
+
+
+# ---- forms ----------------------------------------------------------------------------------------------
+
+def test_forms_of_our_certificate_and_key(link):
+    """The peer has only the root, so the intermediate must be found and sent, too."""
+    middle, sealed = link.ca.issue('middle', AUTHORITY), ('-aes128', '-passout', 'pass:open sesame')
+    phrase = put(link.ca.home / 'phrase', b'open sesame\r\n')
+    forms = {
+        'der': lambda c: (c.openssl('x509', '-in', c.path, '-outform', 'DER') + der(middle.path.read_bytes()),
+                          key_of(c, '-outform', 'DER')),
+        'p7b': lambda c: (pkcs7(link.ca, middle, c), key_of(c)),
+        'p7b-text': lambda c: (armoured(b'PKCS7', pkcs7(middle, c)), key_of(c, *sealed)),
+        'p7b-mislabelled': lambda c: (armoured(b'CERTIFICATE', pkcs7(c)), key_of(c, '-traditional', *sealed)),
+        'p12': lambda c: (pkcs12(c), None),
+        'p12-sealed': lambda c: (pkcs12(c, 'open sesame'), None),
+        'marks': lambda c: (codecs.BOM_UTF8 + c.path.read_bytes(), codecs.BOM_UTF8 + key_of(c)),
+        'utf-16': lambda c: (whole(c).decode().replace('\n', '\r\n').encode('utf-16'), None)}
+    for name, form in forms.items():
+        made = middle.issue(name)
+        certificate, key = form(made)
+        assign(link.mta, link.stack, certificate=put(made.home / 'file', certificate), passphrase_file=phrase,
+               private_key=put(made.home / 'its-key', key) if key else '')
+        assert shown(link) == name
+    assert not link.mta.events(UNUSABLE) + link.mta.events(DOUBTFUL)
+
+
+def test_what_keeps_a_file_from_being_read_is_named(link):
+    own, phrase = link.own, put(link.ca.home / 'phrase', b'wrong\n')
+    for octets, passphrase, why in [
+            (pkcs12(own, 'secret'), '', 'there is no passphrase-file'),
+            (pkcs12(own, 'secret'), phrase, 'the passphrase is wrong'),
+            (pkcs12(own, '', '-legacy'), '', 'such as RC2'),
+            (pkcs12(own)[:-1], '', 'cut short'),
+            (pkcs7(own), '', 'no private key')]:
+        [warning] = link.mta.ctl('set', '--dry-run', link.stack, f'certificate={put(own.home / "f", octets)}',
+                                 'private-key=', f'passphrase-file={passphrase}')['warnings']
+        assert why in warning
+
+
+def test_forms_of_anchors_and_lists(link):
+    other = Certificate(link.ca.home, 'other', AUTHORITY)
+    assign(link.mta, link.stack, trust_anchors=put(other.home / 'anchors', pkcs7(other, link.ca)))
+    lists = use_lists(link, der(other.revocation_list()) + der(link.ca.revocation_list()))
+    link.passes()
+    revoking = put(other.home / 'list', link.ca.revocation_list(link.theirs))
+    put(lists, link.ca.openssl('crl2pkcs7', '-in', revoking))
+    link.reload(READ)
+    link.fails('revoked', 'certificate')
+
+
+def test_a_list_of_more_than_eight_megabytes(link):
+    (link.ca.home / 'index').write_text(''.join(
+        f'R\t491231000000Z\t200101000000Z,keyCompromise\t7F{n:038X}\tunknown\t/CN=x\n'
+        for n in range(120_000)))
+    assert use_lists(link, link.ca.revocation_list(link.theirs)).stat().st_size > 8 << 20
+    link.fails('revoked', 'certificate')
+
+
+def test_ip_addresses_as_names(link):
+    link.show(link.ca.issue('paris', 'subjectAltName=IP:192.0.2.7,IP:2001:db8::7'))
+    link.passes()  # by its common name
+    for address in '192.0.2.7', '2001:DB8:0::7':
+        assign(link.mta, link.connector, remote_certificate_name=address)
+        link.passes()
+    assign(link.mta, link.connector, remote_certificate_name='192.0.2.8')
+    link.fails('name', 'remote-certificate-name')
+
+
+# ---- usages ---------------------------------------------------------------------------------------------
+
+def test_a_caller_may_show_the_certificate_of_a_server(link):
+    link.show(link.ca.issue('public', AUTHORITY, SERVER_ONLY).issue('paris', SERVER_ONLY))
+    link.passes()
+    link.show(link.ca.issue('paris', 'extendedKeyUsage=clientAuth'))
+    with link.call() as client:
+        client.release()
+    assert not link.ping()['ok']
+
+
+def test_our_certificate_without_client_usage(link):
+    put(one_file(link, link.own), whole(link.ca.issue('public', SERVER_ONLY)))
+    assert 'clientAuth' in link.reload(DOUBTFUL)['detail']
+    assert shown(link) == 'public' and not link.ping()['ok']  # this peer insists on it
+    second = link.ca.issue('london', 'extendedKeyUsage=clientAuth')
+    assign(link.mta, link.stack, client_certificate=second.path, client_private_key=second.key)
+    assert shown(link) == 'public' and link.ping()['ok']
+    assert check_start(link.mta) == (0, '') and len(link.mta.events(DOUBTFUL)) == 1
+
+
+# ---- whom the lists revoke ------------------------------------------------------------------------------
+
+def test_delta_lists(link):
+    ca, theirs = link.ca, link.theirs
+    lists = use_lists(link, ca.delta_list())
+    link.fails('revocation-list', 'stack')
+    complete = ca.revocation_list(days=(-3, 7))
+    held = ca.delta_list(theirs, reason='certificateHold', days=(-2, 7))
+    released = ca.delta_list(theirs, reason='removeFromCRL')
+    for deltas, revoked in [(ca.delta_list(), False), (ca.delta_list() + ca.delta_list(theirs), True),
+                            (held, True), (released + held, False),
+                            (ca.delta_list(theirs, days=(-2, 7)) + released, True)]:
+        put(lists, complete + deltas)
+        link.reload(READ)
+        link.fails('revoked', 'certificate') if revoked else link.passes()
+
+
+@pytest.mark.parametrize('with_root', [True, False])
+def test_a_revoked_intermediate_among_the_anchors(link, with_root):
+    middle = link.ca.issue('middle', AUTHORITY)
+    link.show(middle.issue('paris'))
+    anchors = middle.path.read_bytes() + (link.ca.path.read_bytes() if with_root else b'')
+    assign(link.mta, link.connector, trust_anchors=put(middle.home / 'anchors', anchors))
+    lists = use_lists(link, middle.revocation_list())
+    link.passes()
+    put(lists, middle.revocation_list() + link.ca.revocation_list(middle))
+    link.reload(READ)
+    link.fails('revoked', 'certificate')
+
+
+def test_a_pin_needs_no_list_but_can_be_revoked(link):
+    assign(link.mta, link.connector, remote_certificates=link.theirs.path)
+    lists = use_lists(link, b'damaged')
+    link.passes()
+    put(lists, link.ca.revocation_list(link.theirs))
+    link.reload(READ)
+    link.fails('revoked', 'certificate')
+
+
+# ---- the trial ------------------------------------------------------------------------------------------
+
+def test_a_certificate_that_would_do_worse_is_held_back(link):
+    middle = link.ca.issue('middle', AUTHORITY)
+    revoked, bare = middle.issue('new'), middle.issue('new')
+    use_lists(link, link.ca.revocation_list() + middle.revocation_list(revoked))
+    path = one_file(link, middle.issue('old'))
+    foreign = Certificate(link.ca.home, 'other', AUTHORITY).issue('new')
+    for octets, why in [
+            (whole(middle.issue('new', 'extendedKeyUsage=emailProtection')), 'not for TLS servers'),
+            (whole(middle.issue('new', 'extendedKeyUsage=clientAuth')), 'not for TLS servers'),
+            (whole(middle.issue('new', 'keyUsage=nonRepudiation')), 'not for signatures'),
+            (whole(middle.issue('new', key=['ec', '-pkeyopt', 'ec_paramgen_curve:secp256k1'])), 'handshake'),
+            (whole(middle.issue('new', key=[f'dsa:{dsa_parameters(middle.home)}'])), 'handshake'),
+            (whole(link.ca.issue('ended', AUTHORITY, days=(-2, -1)).issue('new')), 'CN=ended ended on'),
+            (bare.openssl('x509', '-in', bare.path) + key_of(bare), 'lacks the certificate of its issuer'),
+            (whole(revoked), 'it is revoked'),
+            (whole(foreign), 'no trust anchor')]:
+        put(path, octets)
+        event = link.reload(UNUSABLE)
+        assert why in event['detail'] and 'stays in use' in event['effect']
+        assert shown(link) == 'old'
+    assign(link.mta, link.stack, certificate=link.ca.home / 'mistyped')
+    assert shown(link) == 'old'
+    assign(link.mta, link.stack, certificate=foreign.path, private_key=foreign.key)
+    link.show(link.theirs, anchor=foreign.issuer)
+    assert shown(link) == 'new'
+
+
+def test_the_test_tries_them_too(unstarted):
+    link, unfit = unstarted, unstarted.ca.issue('london', 'extendedKeyUsage=emailProtection')
+    put(link.own.path, unfit.path.read_bytes())
+    put(link.own.key, unfit.key.read_bytes())
+    status, said = check_start(link.mta)
+    assert status == 3 and 'not for TLS servers' in said
+    assert 'not for TLS servers' in link.mta.start().wait_event(DOUBTFUL)[0]['text']
+
+
+def test_a_certificate_is_taken_when_it_begins(link):
+    path = one_file(link, link.own)
+    begins = int(time.time()) + 3
+    with link.event(READ):
+        put(path, whole(link.ca.issue('early', days=(3 * SECOND, 9))))
+        link.mta.process.send_signal(signal.SIGHUP)
+    assert time.time() >= begins and shown(link) == 'early'
+
+
+def test_a_list_that_would_do_worse_leaves_the_old_one(link):
+    ca = link.ca
+    lists = use_lists(link, ca.revocation_list(days=(-3, 7)))
+    signed = der(ca.revocation_list())
+    with link.call() as lasting:
+        for octets, number, why in [
+                (ca.revocation_list(days=(1, 7)), UNUSABLE, 'is not valid before'),
+                (ca.revocation_list(days=(-2, -1)), UNUSABLE, 'is out of date'),
+                (signed[:-1] + bytes([signed[-1] ^ 1]), UNUSABLE, 'is not signed by that issuer'),
+                (ca.revocation_list(extension='2.999.1=critical,ASN1:NULL'), UNUSABLE, 'critical extension'),
+                (ca.delta_list(), UNUSABLE, 'without its complete list'),
+                (Certificate(ca.home, 'other', AUTHORITY).revocation_list(), DOUBTFUL, 'lacks the list of')]:
+            put(lists, octets)
+            assert why in link.reload(number)['detail']
+            link.passes()
+        lasting.release()
+    assert not link.mta.events(WITHDRAWN)
+
+
+def test_a_list_is_taken_when_it_begins_and_no_issuer_holds_up_another(link):
+    other = Certificate(link.ca.home, 'other', AUTHORITY)
+    lists = use_lists(link, other.revocation_list() + link.ca.revocation_list())
+    begins = int(time.time()) + 3
+    with link.event(READ):
+        put(lists, other.revocation_list() + link.ca.revocation_list(days=(3 * SECOND, 9)))
+        link.mta.process.send_signal(signal.SIGHUP)
+    assert time.time() >= begins
+    link.passes()
+    put(lists, other.revocation_list(days=(-2, -1)) + link.ca.revocation_list(link.theirs))
+    assert 'CN=other is out of date' in link.reload(UNUSABLE)['detail']
+    link.fails('revoked', 'certificate')
+
+
+def test_pins_that_are_not_valid_yet_leave_the_old_ones(link):
+    pins = put(link.ca.home / 'pins', link.theirs.path.read_bytes())
+    assign(link.mta, link.connector, remote_certificates=pins)
+    put(pins, link.ca.issue('paris', days=(1, 9)).path.read_bytes())
+    assert 'not valid before' in link.reload(UNUSABLE)['detail']
+    link.passes()
+
+
+# ---- the rules of the machine ---------------------------------------------------------------------------
+
+def start_with(link, rules):
+    text = f'openssl_conf = a\n[a]\nssl_conf = b\n[b]\nsystem_default = c\n[c]\n{rules}\n'
+    link.mta.prefix = ['env', f'OPENSSL_CONF={put(link.ca.home / "machine", text.encode())}']
+    link.mta.start()
+
+
+def agrees(link, *options):
+    place = link.mta.place
+    done = subprocess.run(['openssl', 's_client', '-connect', f'{place.address}:{place.port}', '-cert',
+                           link.theirs.path, '-key', link.theirs.key, *options],
+                          stdin=subprocess.DEVNULL, capture_output=True, timeout=HANGS, check=False)
+    return b'Cipher is (NONE)' not in done.stdout and b'Cipher is' in done.stdout
+
+
+def test_the_lowest_version_of_the_machine(unstarted):
+    start_with(unstarted, 'MinProtocol = TLSv1.3')
+    unstarted.passes()
+    unstarted.show(unstarted.theirs, newest=ssl.TLSVersion.TLSv1_2)
+    unstarted.fails('version', 'stack')
+
+
+def test_the_ciphers_and_groups_of_the_machine_are_only_narrowed(unstarted):
+    start_with(unstarted, 'MinProtocol = TLSv1\nCipherString = AES256\nGroups = P-256:P-384:ffdhe2048')
+    assert [agrees(unstarted, '-groups', group) for group in ('P-384', 'X25519', 'ffdhe2048')] == [
+        True, False, False]
+    assert [agrees(unstarted, '-tls1_2', '-cipher', f'ECDHE-ECDSA-{cipher}')
+            for cipher in ('AES256-GCM-SHA384', 'AES128-GCM-SHA256', 'AES256-SHA384')] == [True, False, False]
+
+
+def test_the_security_level_of_the_machine(unstarted):
+    link = unstarted
+    start_with(link, 'CipherString = DEFAULT:@SECLEVEL=3')
+    link.passes()
+    weak = link.ca.issue('paris', key=['rsa:2048'])
+    link.show(weak)
+    link.fails('usage', 'certificate')
+    assign(link.mta, link.connector, remote_certificates=weak.path)
+    link.fails('usage', 'certificate')
