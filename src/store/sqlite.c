@@ -133,16 +133,18 @@ static int run_schema(struct conn *c, const char *statement)
     return conn_exec(c, text);
 }
 
+/* X4_ESTATE: only a reader cannot use it, because the writer has not brought it up to date. */
 static int refuse_version(int64_t version, const char *path, char *text)
 {
-    const char *why = version > SQL_SCHEMA_VERSION ? "a newer program wrote it"
-                      : version && version < SQL_OLDEST_VERSION
-                          ? "no release wrote it"
-                          : "start the server once to bring it up to date";
+    const bool is_known =
+        version <= SQL_SCHEMA_VERSION && (!version || version >= SQL_OLDEST_VERSION);
+    const char *why = is_known ? "start the server once to bring it up to date"
+                      : version > SQL_SCHEMA_VERSION ? "a newer program wrote it"
+                                                     : "no release wrote it";
 
     snprintf(text, ENGINE_TEXT, "%s has schema version %lld, this program knows %d to %d: %s", path,
              (long long)version, SQL_OLDEST_VERSION, SQL_SCHEMA_VERSION, why);
-    return X4_EUNSUPP;
+    return is_known ? X4_ESTATE : X4_EUNSUPP;
 }
 
 static int run_schemas(struct conn *c, const char *const *statements)

@@ -6,6 +6,7 @@
 #include "cluster/cluster.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
+#include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
 #include "store/shared.h"
 
@@ -374,6 +375,11 @@ static void tell_less(const struct daemon *d, const char *measure, const char *d
               EV_STR("detail", detail));
 }
 
+static void tell_open_key(const struct daemon *d, const char *text)
+{
+    tell_less(d, "private-key", text);
+}
+
 /* Once there is a log that tells where it is not possible. */
 static void confine(struct daemon *d)
 {
@@ -428,6 +434,7 @@ int daemon_run(struct daemon *d)
                   EV_STR("mta-name", conf_str(mta_server(d->mta), "mta-name")),
                   EV_STR("version", X400D_VERSION), EV_STR("node", d->name),
                   EV_STR("store", d->storage.name));
+        places_find_open_keys(d, mta_directory(d->mta), tell_open_key);
 #ifdef HAVE_SYSTEMD
         sd_notify(0, "READY=1");
 #endif

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "confine/privileges.h"
 #include "control/reload.h"
+#include "prog/x400d/places.h"
 #include "store/shared.h"
 
 #include <fcntl.h>
@@ -130,6 +131,14 @@ static void tell_edited(const struct daemon *d, const struct directory *present)
 
 /* ---- a start --------------------------------------------------------------------------------- */
 
+static bool has_first_seed(struct daemon *d)
+{
+    if (!seed_of(d))
+        snprintf(d->why, sizeof(d->why), "%s: the store has no configuration, and there is no seed",
+                 d->config);
+    return seed_of(d) != NULL;
+}
+
 int site_load(struct daemon *d, struct directory **out)
 {
     int error = read_stored(d, d->store, out);
@@ -138,11 +147,8 @@ int site_load(struct daemon *d, struct directory **out)
         tell_edited(d, *out);
     if (error != X4_ENOTFOUND)
         return error;
-    if (!seed_of(d)) {
-        snprintf(d->why, sizeof(d->why), "%s: the store has no configuration, and there is no seed",
-                 d->config);
+    if (!has_first_seed(d))
         return X4_ECONFIG;
-    }
     d->seeded = true;
     return read_first_seed(d, out);
 }
@@ -217,10 +223,21 @@ static void warn_if_readable(const char *path, const struct directory *directory
         printf("%s: contains passwords, but everybody can read it\n", path);
 }
 
-static void become_user(struct daemon *d)
+/* Root becomes the user of the node file, as at a start. Anybody else cannot try that user's
+ * rights. */
+static int test_as_user(struct daemon *d)
 {
-    if (geteuid() == 0 && privileges_drop(conf_str(&d->node, "user"), d->why, sizeof(d->why)))
+    const char *user = conf_str(&d->node, "user");
+
+    if (geteuid() == 0 && privileges_drop(user, d->why, sizeof(d->why))) {
         fprintf(stderr, "%s: %s\n", d->config, d->why);
+        return X4_EDENIED;
+    }
+    if (!user || geteuid() == privileges_user(user))
+        return places_test(d);
+    printf("%s: store, socket and log are not checked; run the test as root or as %s\n", d->config,
+           user);
+    return X4_OK;
 }
 
 /* The directory of a store that may be in use. X4_ENOTFOUND: no store, or nothing in it. */
@@ -239,6 +256,12 @@ static int look_into_store(struct daemon *d, struct directory **out)
     return error;
 }
 
+/* A start upgrades an old store, recovers one and makes room in it. A look may not do that. */
+static bool is_for_the_start(int error)
+{
+    return error == X4_ESTATE || error == X4_EREADONLY || error == X4_EFULL || error == X4_EBUSY;
+}
+
 static int test_server(struct daemon *d, const struct directory *directory)
 {
     if (mta_pick_server(directory, conf_str(&d->node, "server"), d->why, sizeof(d->why))) {
@@ -249,7 +272,12 @@ static int test_server(struct daemon *d, const struct directory *directory)
     return X4_ECONFIG;
 }
 
-/* The last of the tests, because root becomes the user who has to read these files. */
+static void print_line(const struct daemon *d, const char *text)
+{
+    (void)d;
+    puts(text);
+}
+
 static int test_certificates(struct daemon *d, const struct directory *directory)
 {
     const struct conf_object *server =
@@ -257,18 +285,18 @@ static int test_certificates(struct daemon *d, const struct directory *directory
     struct io *io;
     json_t *files, *file;
 
-    become_user(d);
+    places_find_open_keys(d, directory, print_line);
     io = io_uv_new();
     if (!io)
         return X4_ENOMEM;
     files = x400_try_certificate_files(io, NULL, directory, server);
     for (size_t i = 0; (file = json_array_get(files, i)) != NULL; i++) {
-        const char *path = "", *attribute = "", *object = "", *problem = NULL;
+        const char *path = "", *attribute = "", *object = "", *problem = NULL, *remark = "in order";
 
-        json_unpack(file, "{s:s, s:s, s:s, s?s}", "file", &path, "attribute", &attribute, "object",
-                    &object, "problem", &problem);
+        json_unpack(file, "{s:s, s:s, s:s, s?s, s?s}", "file", &path, "attribute", &attribute,
+                    "object", &object, "problem", &problem, "remark", &remark);
         fprintf(problem ? stderr : stdout, "%s: %s of %s: %s\n", path, attribute,
-                conf_dn_leaf(object), problem ? problem : "in order");
+                conf_dn_leaf(object), problem ? problem : remark);
         d->impaired = d->impaired || problem;
     }
     json_decref(files);
@@ -312,27 +340,38 @@ static void test_old_seed(const struct daemon *d, const struct directory *presen
     directory_unref(&after);
 }
 
-int daemon_test(struct daemon *d)
+/* error: why there is no configuration from the store. */
+static int test_without_store(struct daemon *d, int error)
 {
-    bool has_seed = seed_of(d) && access(seed_of(d), F_OK) == 0;
-    struct directory *present;
-    int error;
+    const bool is_file = d->storage.engine == &engine_sqlite;
 
-    if (d->storage.engine != &engine_sqlite) /* who has to read the password, or be the peer */
-        become_user(d);
-    error = look_into_store(d, &present);
-    if (error == X4_ENOTFOUND && seed_of(d))
+    if (error == X4_ENOTFOUND && has_first_seed(d))
         return test_first_seed(d);
-    if (error && error != X4_ENOTFOUND && d->storage.engine != &engine_sqlite) {
+    if (error == X4_ENOTFOUND) {
+        fprintf(stderr, "%s\n", d->why);
+        return X4_ECONFIG;
+    }
+    if (!is_file || !(error == X4_EDENIED || is_for_the_start(error))) {
         fprintf(stderr, "%s: %s\n", d->storage.name, d->why);
         return error;
     }
-    if (error && has_seed) /* it cannot be looked into by this user, or now */
-        return test_first_seed(d);
-    if (error) {
-        printf("%s: in order\n", d->config);
-        return X4_OK;
-    }
+    printf("%s: its configuration is not checked: %s\n", d->storage.name, d->why);
+    if (error == X4_EDENIED && seed_of(d) && access(seed_of(d), F_OK) == 0)
+        return test_first_seed(d); /* it may be empty */
+    return X4_OK;
+}
+
+int daemon_test(struct daemon *d)
+{
+    const bool has_seed = seed_of(d) && access(seed_of(d), F_OK) == 0;
+    struct directory *present;
+    int error = test_as_user(d);
+
+    if (error)
+        return error;
+    error = look_into_store(d, &present);
+    if (error)
+        return test_without_store(d, error);
     error = test_server(d, present);
     if (!error)
         printf("%s: in order, %zu objects\n", d->storage.name, directory_size(present));

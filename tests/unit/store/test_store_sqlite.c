@@ -379,7 +379,7 @@ static void released_store_becomes_like_a_new_one(void **state)
 
     put_released_store(f);
     f->params.read_only = true;
-    assert_int_equal(open_again(f, &f->store), X4_EUNSUPP);
+    assert_int_equal(open_again(f, &f->store), X4_ESTATE);
     assert_non_null(strstr(f->text, "schema version 2"));
     assert_non_null(strstr(f->text, "start the server"));
     f->params.read_only = false;
@@ -450,7 +450,7 @@ static void database_without_tables_is_brought_up_to_date(void **state)
     assert_int_equal(mkdir(f->directory, 0700), 0);
     tamper(f, "CREATE TABLE other (x); DROP TABLE other");
     f->params.read_only = true;
-    assert_int_equal(open_again(f, &f->store), X4_EUNSUPP);
+    assert_int_equal(open_again(f, &f->store), X4_ESTATE);
     assert_non_null(strstr(f->text, "start the server"));
     f->params.read_only = false;
     assert_int_equal(open_again(f, &f->store), X4_OK);

@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What x400d -t calls in order, starts; and what starts, passes it."""
+import json
+import os
+import pathlib
+import pwd
+import shutil
+import sqlite3
+import subprocess
+import tempfile
+
+import pytest
+from harness.mta import HANGS, X400D, wait_for
+from harness.pki import Certificate
+from harness.site import Place, site
+
+FAILED, IMPAIRED, CONFIG = 1, 3, 78
+
+
+def run(mta, *options):
+    done = subprocess.run([X400D, '-c', mta.config, *options], capture_output=True, text=True,
+                          timeout=HANGS, stdin=subprocess.DEVNULL, check=False)
+    return done.returncode, done.stdout + done.stderr
+
+
+def change(mta, **attributes):
+    node = {**json.loads(mta.config.read_text()), **attributes}
+    mta.config.write_text(json.dumps({k: v for k, v in node.items() if v is not None}, default=str))
+
+
+def both_fail(mta, status, words):
+    tested, said = run(mta, '-t')
+    assert (tested, run(mta)[0]) == (status, status) and words in said, said
+    assert 'in order' not in said
+
+
+@pytest.fixture
+def mta(world):
+    place = Place('london')
+    return world.mta(place, site(place))
+
+
+def test_empty_store_without_a_seed(mta):
+    change(mta, seed=None)
+    both_fail(mta, CONFIG, 'the store has no configuration, and there is no seed')
+    both_fail(mta, CONFIG, 'there is no seed')  # the start has left an empty store
+
+
+@pytest.mark.parametrize('attribute, path, words', [
+    ('store', 'no/store', 'No such file'), ('store', 'site.yaml', 'Not a directory'),
+    ('socket', 'no/socket', 'No such file'), ('socket', 'site.yaml', 'is not a socket'),
+    ('log', 'no/log', 'No such file'), ('log', 'site.yaml/log', 'Not a directory')])
+def test_places_that_cannot_be_written(mta, attribute, path, words):
+    path = mta.directory / path
+    change(mta, **{attribute: [{'to': path, 'level': 'info'}] if attribute == 'log' else path})
+    both_fail(mta, CONFIG, words)
+
+
+def test_it_makes_nothing_and_allows_for_what_the_start_makes(mta):
+    mta.socket = mta.store / 'control'
+    change(mta, socket=mta.socket)
+    before = sorted(mta.directory.iterdir())
+    assert run(mta, '-t')[0] == 0 and sorted(mta.directory.iterdir()) == before
+    mta.start().kill()
+    assert run(mta, '-t')[0] == 0
+    mta.start()
+
+
+def test_stores_of_other_versions_and_a_damaged_one(mta):
+    def shift_version(by):
+        database = sqlite3.connect(mta.store / 'store.db', isolation_level=None)
+        database.execute("UPDATE meta SET value = value + ? WHERE name = 'schema'", [by])
+        database.close()
+
+    mta.start().stop()
+    shift_version(1)
+    both_fail(mta, FAILED, 'a newer program wrote it')
+    shift_version(-1)
+    with open(mta.store / 'store.db', 'r+b') as file:
+        file.write(b'\xff' * 100)
+    both_fail(mta, FAILED, 'not a database')
+    (mta.store / 'store.db').write_bytes(b'')  # the start has to make its tables
+    status, said = run(mta, '-t')
+    assert status == 0 and 'is not checked' in said and 'in order' not in said
+    mta.start()
+
+
+def test_what_the_unit_needs_is_named(mta):
+    change(mta, store='/srv/x400d-elsewhere')
+    if os.geteuid() == 0:
+        assert 'the unit needs ReadWritePaths=/srv/x400d-elsewhere' in run(mta, '-t')[1]
+    change(mta, store='/tmp/x400d-elsewhere')
+    assert '/tmp/x400d-elsewhere: the systemd unit hides it' in run(mta, '-t')[1]
+
+
+@pytest.mark.needs('root')
+def test_root_tries_everything_as_the_user(mta):
+    nobody = pwd.getpwnam('nobody')
+    with tempfile.TemporaryDirectory(dir='/tmp') as name:
+        home = pathlib.Path(name)
+        own = Certificate(mta.directory, 'london')
+        mta.write_site(site(mta.place, stack={'certificate': shutil.copy(own.path, name),
+                                              'private-key': shutil.copy(own.key, name)}))
+        seed, key = pathlib.Path(shutil.copy(mta.seed, name)), home / own.key.name
+        change(mta, user='nobody', seed=seed, store=home / 'store', socket=home / 'control', log=None)
+        home.chmod(0o755)
+        both_fail(mta, CONFIG, 'store: Permission denied')
+        os.chown(home, nobody.pw_uid, -1)
+        seed.chmod(0o600)
+        both_fail(mta, CONFIG, 'Permission denied')
+        seed.chmod(0o644)
+        status, said = run(mta, '-t')
+        assert status == IMPAIRED and 'its private-key: Permission denied' in said
+        os.chown(key, nobody.pw_uid, -1)
+        assert run(mta, '-t')[0] == 0
+        change(mta, **{'socket-group': 'root'})
+        both_fail(mta, CONFIG, 'is not in socket-group')
+        change(mta, **{'socket-group': None})
+        os.chown(home / 'store/contents', 0, 0)  # as after a restore by root
+        both_fail(mta, CONFIG, 'contents: it belongs to another user')
+
+
+def test_a_key_that_others_can_read_is_named(mta):
+    own = Certificate(mta.directory, 'london')
+    mta.write_site(site(mta.place, stack={'certificate': str(own.path), 'private-key': str(own.key)}))
+    change(mta, **{'socket-group': own.key.group()})
+    for mode, who in (0o600, None), (0o604, 'everybody'), (0o640, 'the group of the control socket'):
+        own.key.chmod(mode)
+        status, said = run(mta, '-t')
+        assert status == 0 and (f'key, but {who} can read it' in said if who else 'private key' not in said)
+    mta.start()
+    wait_for(lambda: any(str(own.key) in event['text'] for event in mta.events(20064)), 'it is logged')
