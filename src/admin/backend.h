@@ -41,8 +41,8 @@ struct admin_stream {
     bool ranges; /* every request gets the same octets, so it may ask for a Range of them */
 };
 void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *stream);
-/* Where the reading of such a stream will begin. */
-uint64_t admin_reply_range_start(const struct admin_reply *reply, uint64_t length);
+/* The first octet that a stream with ranges will read, and in *end the one after its last. */
+uint64_t admin_reply_range(const struct admin_reply *reply, uint64_t length, uint64_t *end);
 /* Finish with text that is made while the client reads it, so that nobody waits for a long answer
  * but who asked for it. more() appends a little (a blank while it is still looking) and returns
  * whether there is more; an error of out ends the connection before the answer's end. It runs when

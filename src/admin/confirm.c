@@ -44,6 +44,8 @@ bool admin_confirm_request(struct request *request)
         (is_route(request, "POST", "/v1/queue/orders") && !request_flag(request, "dry-run") &&
          deletes_many(request)))
         return ask_again(request, "give your password again to delete so many items");
+    if (is_route(request, "POST", "/v1/archive/prune") && !request_flag(request, "dry-run"))
+        return ask_again(request, "give your password again to cut the archive back");
     return true;
 }
 

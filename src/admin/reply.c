@@ -34,6 +34,7 @@ static const struct {
     {X4_ENET, MHD_HTTP_BAD_GATEWAY, "network"},
     {X4_ELIMIT, MHD_HTTP_CONTENT_TOO_LARGE, "too-large"},
     {X4_EDENIED, MHD_HTTP_FORBIDDEN, "denied"},
+    {X4_EDAMAGED, MHD_HTTP_INTERNAL_SERVER_ERROR, "damaged"},
     {X4_EUNSUPP, MHD_HTTP_NOT_IMPLEMENTED, "unsupported"},
 };
 

@@ -49,10 +49,11 @@ static struct range range_of(const struct admin_reply *reply, uint64_t length)
     return (struct range){true, first, last < length ? last + 1 : length};
 }
 
-uint64_t admin_reply_range_start(const struct admin_reply *reply, uint64_t length)
+uint64_t admin_reply_range(const struct admin_reply *reply, uint64_t length, uint64_t *end)
 {
     const struct range range = range_of(reply, length);
 
+    *end = range.start < range.end ? range.end : 0;
     return range.start < range.end ? range.start : 0;
 }
 

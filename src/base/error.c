@@ -31,6 +31,7 @@ static const char *const texts[] = {
     [-X4_ELOST] = "no answer from the database",
     [-X4_EFENCED] = "this node was taken for dead",
     [-X4_ESTALE] = "changed meanwhile",
+    [-X4_EDAMAGED] = "damaged in the store",
 };
 
 const char *x4_strerror(int error)

@@ -31,6 +31,7 @@ enum x4_error {
     X4_ELOST = -23,     /* the line to a shared store is lost */
     X4_EFENCED = -24,   /* the other nodes have taken this one for dead */
     X4_ESTALE = -25,    /* another node has changed it since it was read */
+    X4_EDAMAGED = -26,  /* stored data is missing, or is not what was written */
 };
 
 /* The error's text, never NULL, for logs and users. */

@@ -9,6 +9,7 @@
 #include "control/filter.h"
 #include "ipm/types.h"
 #include "mta/archive.h"
+#include "mta/damage.h"
 #include "mta/mail.h"
 
 #include <stdlib.h>
@@ -54,6 +55,7 @@ struct search {
     struct store *store; /* NULL: it has not been examined */
     struct mta_mail mail;
     size_t work;
+    int64_t damaged; /* an object, which ends the portion; 0: none */
     struct buf text;
 };
 
@@ -121,6 +123,10 @@ static int describe(struct row *row)
     if (!error)
         error = json_object_update_new(row->json,
                                        env ? message_json(m, env) : report_json(&m->apdu.report));
+    if (!error && m->damaged) {
+        row->s->damaged = m->object.id;
+        error = json_object_set_new(row->json, "damaged", json_true());
+    }
     return error ? X4_ENOMEM : X4_OK;
 }
 
@@ -170,6 +176,8 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
 
     if (!load(row, field))
         return false;
+    if ((field == SUBJECT || field == IPM) && row->s->mail.damaged)
+        return true; /* it may be the one that is sought */
     switch (field) {
     case SINCE:
     case UNTIL: return filter_number(term, row->delivery->delivered_ms);
@@ -190,7 +198,7 @@ static bool examine_row(void *ctx, const struct store_delivery *delivery)
     struct search *s = ctx;
     struct row row = {.s = s, .delivery = delivery};
 
-    s->more = s->left == 0 || s->work + s->text.len >= WORK_OF_A_PORTION;
+    s->more = s->left == 0 || s->damaged || s->work + s->text.len >= WORK_OF_A_PORTION;
     if (s->more)
         return false;
     if (filter_matches(s->filter, test_field, &row) && load(&row, KIND)) {
@@ -240,6 +248,9 @@ static bool print_page(void *ctx, struct buf *out)
     if (!s->store)
         examine_portion(control_store(s->c), s);
     s->store = NULL;
+    if (s->damaged)
+        mta_damage_found(control_mta(s->c), s->damaged, "the archive lists it as damaged");
+    s->damaged = 0;
     buf_text(out, s->portions++ ? " " : "{\"items\":[");
     buf_slice(out, buf_view(&s->text));
     if (s->text.error)

@@ -12,6 +12,7 @@
 #include "control/revision.h"
 #include "control/roster.h"
 #include "control/series.h"
+#include "control/usage.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -155,7 +156,8 @@ struct control *control_new(const struct control_params *params)
         return NULL;
     }
     c->census = census_new(params->mta);
-    if (!c->census || (store_is_shared(control_store(c)) && !join(c)))
+    c->usage = usage_new(params->mta);
+    if (!c->census || !c->usage || (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
 }
@@ -196,6 +198,7 @@ void control_free(struct control **handle)
     roster_free(&c->roster);
     reload_free(&c->reload);
     census_free(&c->census);
+    usage_free(&c->usage);
     queue_texts_forget(c);
     free(c);
 }

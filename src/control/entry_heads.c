@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "mta/damage.h"
 
 #include <stdlib.h>
 
@@ -26,11 +27,15 @@ static void print_head(struct heads *h, int64_t id, struct buf *out)
     uint8_t head[HEAD_OCTETS];
     struct arena arena;
     size_t got;
+    int error = X4_ENOTFOUND;
 
     arena_init(&arena, CONTROL_ARENA);
     if (store_get_delivery(store, id, &arena, &d) == X4_OK &&
-        slice_eq_nocase(d.mailbox, slice_str(h->dn)) &&
-        store_read_content(store, d.object_id, 0, head, sizeof(head), &got) == X4_OK) {
+        slice_eq_nocase(d.mailbox, slice_str(h->dn)))
+        error = store_read_content(store, d.object_id, 0, head, sizeof(head), &got);
+    if (error == X4_EDAMAGED)
+        mta_damage_found(control_mta(h->c), d.object_id, "it is not shown");
+    if (!error) {
         buf_printf(out, "%s\"%lld\":\"", h->any ? "," : "", (long long)id);
         buf_hex(out, slice_make(head, got));
         buf_u8(out, '"');

@@ -17,6 +17,7 @@ enum { CONTROL_NAMES_AT_ONCE = 512 }; /* recipients read in one portion */
 struct control {
     struct control_params p;
     struct census *census;
+    struct usage *usage;
     struct attention *attention; /* these two from control_watch() on */
     struct series *series;
     struct roster *roster; /* these three only with a shared store */

@@ -4,19 +4,35 @@
 
 #include "base/error.h"
 #include "mta/archive.h"
+#include "mta/damage.h"
 #include "p1/p1_whole.h"
+#include "store/shared.h"
 
 #include <stdlib.h>
 
+enum { CHECKED_AT_ONCE = 1024 * 1024 };
+
 struct reading {
-    struct store *store;
+    struct control *c;
     struct admin_reply *reply;
     struct admin_stream stream;
     int64_t object_id;
     struct buf head; /* what comes before the content */
+
+    /* The part of the content that is still to be checked, on the thread that reads ahead. */
+    uint64_t from, end;
+    bool checked; /* the last portion */
+    int error;
 };
 
 enum part { ENVELOPE, CONTENT, WHOLE };
+
+static int told(const struct reading *r, int error)
+{
+    if (error == X4_EDAMAGED)
+        mta_damage_found(control_mta(r->c), r->object_id, "it is not shown");
+    return error;
+}
 
 static int read_octets(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
 {
@@ -27,7 +43,8 @@ static int read_octets(void *ctx, uint64_t offset, void *to, size_t len, size_t 
     if (offset >= r->stream.length)
         return X4_OK;
     if (offset >= r->head.len)
-        return store_read_content(r->store, r->object_id, offset - r->head.len, to, len, got);
+        return told(r, store_read_content(control_store(r->c), r->object_id, offset - r->head.len,
+                                          to, len, got));
     part = slice_sub(buf_view(&r->head), (size_t)offset, len);
     memcpy(to, part.p, part.len);
     *got = part.len;
@@ -51,7 +68,7 @@ static struct reading *reading_new(const struct control_request *q, const struct
 
     if (!r)
         return NULL;
-    *r = (struct reading){.store = control_store(q->c), .reply = q->reply, .object_id = o->id};
+    *r = (struct reading){.c = q->c, .reply = q->reply, .object_id = o->id};
     buf_init(&r->head, CONTROL_ARENA);
     if (part == ENVELOPE)
         buf_slice(&r->head, o->envelope);
@@ -68,27 +85,59 @@ static struct reading *reading_new(const struct control_request *q, const struct
     return r;
 }
 
-static void begin_stream(void *ctx)
+/* Other errors may pass; if not, they break off the answer. */
+static void answer(struct reading *r)
 {
-    const struct reading *r = ctx;
     const struct admin_stream stream = r->stream; /* the call may free r */
 
-    admin_reply_stream(r->reply, &stream);
+    if (told(r, r->error) != X4_EDAMAGED) {
+        admin_reply_stream(r->reply, &stream);
+        return;
+    }
+    admin_reply_error(r->reply, r->error, "its content is damaged or missing in the store");
+    reading_free(r);
 }
 
-/* Only the beginning of the content has been read ahead so far. */
-static bool waits_for_range(struct reading *r)
+static void check_portion(struct store *store, void *ctx)
 {
-    const struct store_prefetch batch = {.pairs = {{0, r->object_id}},
-                                         .count = 1,
-                                         .content = true,
-                                         .offset =
-                                             admin_reply_range_start(r->reply, r->stream.length),
-                                         .done = begin_stream,
-                                         .ctx = r};
+    struct reading *r = ctx;
+    const uint64_t end = r->end - r->from < CHECKED_AT_ONCE ? r->end : r->from + CHECKED_AT_ONCE;
 
-    return batch.offset > 0 && !store_is_recent(r->store, r->object_id) &&
-           store_prefetch(r->store, &batch);
+    r->error = store_check_content(store, r->object_id, r->from, end);
+    r->from = end;
+    r->checked = true;
+}
+
+/* An answer that has begun can only be broken off, without a reason. So what it will have is read
+ * once before, which also brings it from the disk. Of a database that is one portion only. */
+static void check_further(void *ctx)
+{
+    struct reading *r = ctx;
+    struct store_prefetch batch = {
+        .scan = check_portion, .scan_ctx = r, .done = check_further, .ctx = r};
+    const bool more = r->checked && !r->error && r->from < r->end;
+
+    r->checked = false;
+    if (!more || !control_prefetch(r->c, &batch, NULL, 0))
+        answer(r);
+}
+
+/* The beginning of the content has been read ahead already. */
+static void check_and_answer(struct reading *r)
+{
+    struct store *store = control_store(r->c);
+    uint64_t end;
+    const uint64_t start = admin_reply_range(r->reply, r->stream.length, &end);
+    const bool in_memory = start == 0 || store_is_recent(store, r->object_id);
+
+    r->from = start > r->head.len ? start - r->head.len : 0;
+    r->end = end > r->head.len ? end - r->head.len : 0;
+    if (store_is_shared(store) && r->end - r->from > CHECKED_AT_ONCE)
+        r->end = r->from + CHECKED_AT_ONCE;
+    if (in_memory && r->end - r->from <= CHECKED_AT_ONCE)
+        check_portion(store, r);
+    r->checked = true;
+    check_further(r);
 }
 
 static void send_object(const struct control_request *q, int64_t object_id, enum part part)
@@ -108,8 +157,7 @@ static void send_object(const struct control_request *q, int64_t object_id, enum
                   EV_STR("mts-id", arena_str(&arena, object.mts_id)),
                   EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[part]),
                   EV_STR("where", control_place_of(q)));
-        if (!q->content || !waits_for_range(r))
-            begin_stream(r);
+        check_and_answer(r);
     } else {
         admin_reply_error(q->reply, error ? X4_EIO : X4_ENOMEM,
                           "the object of %s %lld cannot be read", q->dn ? "entry" : "item",

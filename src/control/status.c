@@ -5,6 +5,8 @@
 
 #include "control/census.h"
 #include "control/roster.h"
+#include "control/usage.h"
+#include "mta/damage.h"
 #include "mta/home.h"
 #include "store/bulk.h"
 #include "store/database.h"
@@ -24,10 +26,15 @@ static void count_places(const struct mta *mta, json_int_t *queued, json_int_t *
     }
 }
 
+static void add_problem(const struct control *c, json_t *list, const char *kind, json_t *text)
+{
+    json_array_append_new(
+        list, json_pack("{s:s, s:s, s:o}", "kind", kind, "object", c->p.store_path, "text", text));
+}
+
 static void add_store_problem(const struct control *c, json_t *list, json_t *text)
 {
-    json_array_append_new(list, json_pack("{s:s, s:s, s:o}", "kind", "store", "object",
-                                          c->p.store_path, "text", text));
+    add_problem(c, list, "store", text);
 }
 
 static void add_conditions(const struct control *c, json_t *list, enum database_condition from,
@@ -73,7 +80,9 @@ static void add_store_problems(const struct control *c, json_t *list)
     const int64_t wanted = conf_int(mta_server(c->p.mta), "minimum-free-disk");
     int error;
     const char *trouble = store_trouble(store, &error);
+    char largest[CONTROL_TEXT];
 
+    usage_name_largest(c->usage, largest, sizeof(largest));
     add_conditions(c, list, 0, DATABASE_FIRST_WARNING);
     if (trouble && !store_tells_of(store, error))
         add_store_problem(c, list,
@@ -81,8 +90,17 @@ static void add_store_problems(const struct control *c, json_t *list)
     if (left < wanted)
         add_store_problem(
             c, list,
-            json_sprintf("only %lld MiB free, %lld MiB required: refusing new messages",
-                         (long long)left, (long long)wanted));
+            json_sprintf("only %lld MiB free, %lld MiB required: refusing new messages%s",
+                         (long long)left, (long long)wanted, largest));
+    if (mta_is_inquiry(c->p.mta))
+        add_store_problem(
+            c, list,
+            json_string("is open for an inquiry: nothing is received, sent, delivered or expired"));
+    if (mta_damage_remains(c->p.mta))
+        add_problem(
+            c, list, "content",
+            json_string(
+                "has contents that are damaged or missing: see event 20101, and x400d --check"));
 }
 
 json_t *control_problems(const struct control *c)
@@ -127,6 +145,7 @@ static void add_machine(const struct control *c, json_t *body)
                         (json_int_t)now, "zone", zone_json(now), "disk", "free-mib",
                         (json_int_t)(store_free_space(control_store(c)) / MIB), "limit-mib",
                         (json_int_t)conf_int(server, "minimum-free-disk")));
+    usage_describe(c->usage, json_object_get(body, "disk"));
 }
 
 static void add_certificates(const struct control *c, json_t *body)
@@ -175,12 +194,13 @@ void control_status(void *ctx, struct admin_reply *reply)
 {
     struct control *c = ctx;
     struct mta *mta = c->p.mta;
-    json_t *body =
-        json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
-                  conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node", c->p.node,
-                  "store", c->p.store_path, "calls", x400_calls(c->p.x400), "listeners",
-                  x400_listeners(c->p.x400), "problems", control_problems(c));
+    json_t *body;
 
+    usage_refresh(c->usage);
+    body = json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o}", "mta-name",
+                     conf_str(mta_server(mta), "mta-name"), "version", c->p.version, "node",
+                     c->p.node, "store", c->p.store_path, "calls", x400_calls(c->p.x400),
+                     "listeners", x400_listeners(c->p.x400), "problems", control_problems(c));
     add_warnings(c, body);
     add_certificates(c, body);
     json_object_update_new(body,

@@ -124,9 +124,15 @@ static void go_on(void *ctx)
 static struct submission *begin_submission(struct control *c, enum mts_kind kind,
                                            const json_t *json, struct admin_reply *reply)
 {
-    struct submission *s = calloc(1, sizeof(*s));
-    int error = once_check(c, reply);
+    struct submission *s;
+    int error;
 
+    if (mta_is_inquiry(c->p.mta)) {
+        admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
+        return NULL;
+    }
+    s = calloc(1, sizeof(*s));
+    error = once_check(c, reply);
     if (!s) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return NULL;

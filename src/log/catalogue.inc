@@ -264,6 +264,15 @@ EVENT(ASSOCIATION_STEP, 20099, DEBUG, FIELD,
       "association {association} with {peer}: {step}; then {detail}", "")
 EVENT(BACKUP_READ, 20100, INFO, ADMIN,
       "{user} is reading a backup of {octets} octets, including all passwords and message contents", "")
+EVENT(CONTENT_DAMAGED, 20101, ERROR, INTERNAL,
+      "{mts-id}: its content is damaged or missing in the store: {detail}",
+      "Check the disk, and the store with x400d --check. x400ctl queue return tells the originator of a held message.")
+EVENT(CONTENTS_CUT, 20102, ERROR, INTERNAL,
+      "the file of contents in {store} is too short: {count} contents are incomplete, and will not be sent or shown",
+      "Stop x400d and restore a whole backup, or go on without them; x400d --check lists them.")
+EVENT(INQUIRY, 20103, WARNING, ADMIN,
+      "started for an inquiry: nothing is received, sent, delivered or expired",
+      "Start x400d without --inquiry if this store is the one in use.")
 EVENT(SENT_AGAIN, 20110, INFO, X400,
       "{mts-id}: received again from {connector} and accepted for recipient {recipient}, whose first "
       "copy had been returned or deleted", "")
@@ -396,6 +405,8 @@ EVENT(STRONG_IN_USE, 20387, INFO, SECURITY,
       "the bind of association {association} with {connector} is signed by {subject}, SHA-256 {fingerprint}", "")
 EVENT(ARCHIVE_SEARCHED, 20400, INFO, SECURITY,
       "{user} is searching the archive for {filter}", "")
+EVENT(ARCHIVE_PRUNED, 20401, INFO, SECURITY,
+      "{user} has removed {count} entries from before {before} from the archive", "")
 EVENT(RECEIPT_SENT, 20410, INFO, X400,
       "{mts-id}: {mailbox} has sent its {kind} notification, {notification}", "")
 EVENT(RECEIPT_FAILED, 20411, WARNING, X400,

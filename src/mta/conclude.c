@@ -6,6 +6,8 @@
 
 #include "base/error.h"
 
+enum { CHECKED_AT_ONCE = 1024 * 1024 };
+
 struct conclusion {
     struct list link; /* of mta.concluding */
     struct io_timer *timer;
@@ -32,6 +34,33 @@ static struct mta_work *take_work(struct conclusion *c)
     return c->work;
 }
 
+static void check_portion(struct mta_work *w)
+{
+    const uint64_t from = w->content_len - w->unchecked;
+    const uint64_t len = w->unchecked < CHECKED_AT_ONCE ? w->unchecked : CHECKED_AT_ONCE;
+
+    w->error = store_check_content(w->mta->store, w->object_id, from, from + len);
+    w->unchecked -= len;
+}
+
+/* A shared store has no checksums to compare. */
+bool mta_work_check_content(struct mta_work *w)
+{
+    if (!w->error && w->kind != STORE_PROBE && !w->mta->cluster) {
+        w->unchecked = w->content_len;
+        check_portion(w);
+    }
+    return !w->error && !w->unchecked;
+}
+
+static bool take_step(struct mta_work *w, bool (*step)(struct mta_work *work))
+{
+    if (!w->unchecked)
+        return step(w);
+    check_portion(w);
+    return w->error != X4_OK;
+}
+
 static void go_on(void *ctx)
 {
     struct conclusion *c = ctx;
@@ -39,7 +68,7 @@ static void go_on(void *ctx)
     struct mta_work *w;
     int error;
 
-    if (!c->step(c->work)) {
+    if (!take_step(c->work, c->step)) {
         plan_next(c->work->mta);
         return;
     }
@@ -75,7 +104,7 @@ int mta_work_conclude_by(struct mta_work **work, bool (*step)(struct mta_work *w
     struct io_timer *timer = c ? mta->io->ops->timer_new(mta->io, go_on, c) : NULL;
 
     if (!timer) {
-        while (!step(w))
+        while (!take_step(w, step))
             ;
         return mta_work_replace(work, done);
     }

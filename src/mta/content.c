@@ -32,8 +32,8 @@ struct mta_content {
     uint64_t summed;
     uint8_t checksum[MTA_CHECKSUM];
     struct store *store; /* of the thread that is reading */
-    bool unreadable;
-    int result; /* of the last step */
+    int unreadable;      /* 0, X4_EDAMAGED, or X4_EIO for all else */
+    int result;          /* of the last step */
 };
 
 /* ---- examining ------------------------------------------------------------------------------- */
@@ -43,7 +43,8 @@ static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t 
     struct mta_content *c = ctx;
     const int error = store_read_content(c->store, c->object_id, offset, to, len, got);
 
-    c->unreadable |= error != X4_OK;
+    if (error)
+        c->unreadable = error == X4_EDAMAGED ? error : X4_EIO;
     if (error && c->store == c->mta->store)
         (void)mta_read_result(c->mta, error);
     return error ? X4_EIO : X4_OK;
@@ -85,7 +86,7 @@ static void take_steps(struct store *store, void *ctx)
     for (int i = 0; i < STEPS_AT_ONCE && c->result == X4_EAGAIN; i++)
         take_step(c);
     if (c->unreadable)
-        c->result = X4_EIO;
+        c->result = c->unreadable;
 }
 
 static void portion_done(void *ctx);
@@ -298,7 +299,7 @@ static int judge(struct mta_content *c, const struct mts_envelope *env, struct m
 {
     const struct refusal *refusal;
 
-    if (c->result == X4_ENOMEM || c->result == X4_EIO)
+    if (c->result == X4_ENOMEM || c->result == X4_EIO || c->result == X4_EDAMAGED)
         return c->result;
     refusal = find_refusal(c, env);
     if (!refusal)
@@ -364,9 +365,12 @@ uint64_t mta_content_len(const struct mta_content *c)
 int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, size_t len,
                      size_t *got)
 {
+    int error;
+
     if (c->sealed)
         return store_read_content(c->mta->store, c->object_id, offset, to, len, got);
-    return ipm_pieces_read(&c->made.content, offset, to, len, got);
+    error = ipm_pieces_read(&c->made.content, offset, to, len, got);
+    return error && c->unreadable == X4_EDAMAGED ? X4_EDAMAGED : error;
 }
 
 struct slice mta_content_checksum(const struct mta_content *c)

@@ -7,7 +7,7 @@
 
 /* By the terms of the work's item. X4_OK, with *out NULL: it goes as it is. X4_EUNSUPP: prohibited
  * or impossible, and it fails with *why. X4_EAGAIN: a long one is being examined, and the queue
- * will be kicked. Other errors are temporary. */
+ * will be kicked. Other errors but X4_EDAMAGED are temporary. */
 int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta_failed *why,
                      struct mta_content **out);
 void mta_content_free(struct mta_content **content);

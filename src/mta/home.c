@@ -65,14 +65,14 @@ static bool clock_has_jumped(const struct mta *mta)
 
 bool mta_is_halted(const struct mta *mta)
 {
-    return mta->stalled || mta->state > MTA_NODE_DRAINING ||
+    return mta->inquiry || mta->stalled || mta->state > MTA_NODE_DRAINING ||
            (mta->cluster && clock_has_jumped(mta));
 }
 
 bool mta_may_send(const struct mta *mta, const struct mta_queue *q)
 {
-    return mta->state == MTA_NODE_READY && !mta->stalled && mta_tenure_holds(&q->tenure) &&
-           !q->tenure.leaving;
+    return mta->state == MTA_NODE_READY && !mta->inquiry && !mta->stalled &&
+           mta_tenure_holds(&q->tenure) && !q->tenure.leaving;
 }
 
 int mta_read_result(struct mta *mta, int result)
@@ -184,7 +184,7 @@ void mta_node_drain(struct mta *mta, bool drain)
 
 bool mta_does_upkeep(const struct mta *mta)
 {
-    return !mta->cluster || mta_is_home(mta->cluster->upkeep);
+    return !mta->inquiry && (!mta->cluster || mta_is_home(mta->cluster->upkeep));
 }
 
 bool mta_directory_is_current(struct mta *mta)

@@ -118,13 +118,19 @@ void mta_run_batch(void *ctx)
         mta->io->ops->timer_set(mta->batch, 0);
 }
 
+/* What a retention removes is gone for good. The store may be an old backup, or the clock wrong,
+ * and the operator can change a retention only in a running MTA: so the first round is left out. */
 static void clean_up(struct mta *mta, int64_t now)
 {
-    struct store_txn *txn = store_begin(mta->store);
+    const int64_t grace_ms = mta->started_ms + CLEAN_UP_MS - mta->io->ops->now(mta->io);
+    struct store_txn *txn;
 
-    mta->next_expire_ms = now + CLEAN_UP_MS;
-    mta_sweep_start(mta->archive_expiry);
+    mta->next_expire_ms = now + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
     mta_receipts_catch_up(mta->receipts);
+    if (grace_ms > 0)
+        return;
+    mta_sweep_start(mta->archive_expiry);
+    txn = store_begin(mta->store);
     if (!txn)
         return;
     store_expire(txn, now - mta->settings->track_ms, now - mta->settings->events_ms, now);

@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "conf/parties.h"
+#include "mta/damage.h"
 #include "mta/home.h"
 #include "mta/inbound.h"
 #include "mta/kept.h"
@@ -102,6 +103,9 @@ struct mta {
     int64_t housekeeping_at; /* wall clock time of the next run, 0: not set */
     bool no_room;            /* the disk is nearly full */
     int64_t next_expire_ms;  /* next clean-up of tracking, events, digests */
+    int64_t started_ms;      /* monotonic */
+    bool inquiry;            /* see struct mta_params */
+    struct mta_damage damage;
     struct mta_counters counters;
     struct mta_loop_cache loop_cache; /* recent transfers inside the domain */
     struct mta_lines lines;

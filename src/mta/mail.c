@@ -33,8 +33,9 @@ static int read_heading(struct mta_mail *m, struct store *store)
         struct slice beginning;
 
         error = read_beginning(m, store, len, &beginning);
+        m->damaged = error == X4_EDAMAGED;
         if (error)
-            return error;
+            return m->damaged ? X4_OK : error;
         m->head_len = beginning.len;
         error = ipm_parse_beginning(beginning, &m->arena, &m->ipm);
     }

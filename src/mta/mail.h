@@ -15,6 +15,7 @@ struct mta_mail {
     struct mts_apdu apdu;
     struct ipm_content ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
     size_t head_len;        /* octets of content read for that */
+    bool damaged;           /* that read has failed with X4_EDAMAGED */
 };
 
 /* Does nothing if it has this object already, as for the next member of a list. Else adds the

@@ -1,5 +1,5 @@
 lib_mta = static_library('mta',
-  ['content.c', 'takes.c', 'terms.c', 'unfit.c',
+  ['content.c', 'damage.c', 'takes.c', 'terms.c', 'unfit.c',
    'dead_letter.c', 'claim.c', 'decide.c', 'digest.c', 'item_delete.c', 'inbound.c',
    'mta.c', 'dedup.c', 'derive.c', 'line.c',
    'conclude.c', 'expand.c', 'list_report.c', 'lists.c', 'team.c', 'circles.c',

@@ -31,6 +31,8 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->io = params->io;
     mta->store = params->store;
     mta->log = params->log;
+    mta->inquiry = params->inquiry;
+    mta->started_ms = mta->io->ops->now(mta->io);
     mta->route_changes = 1;
     mta->period = 1;
     list_init(&mta->deciding);
@@ -191,6 +193,7 @@ int mta_load(struct mta *mta)
 {
     const int error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
 
+    mta_damage_load(mta);
     mta_run_batch(mta); /* a crash may have interrupted this */
     mta_housekeeping_by(mta, mta_wall(mta));
     return error;
@@ -279,6 +282,11 @@ struct directory *mta_directory(const struct mta *mta)
 bool mta_has_room(const struct mta *mta)
 {
     return !mta->no_room;
+}
+
+bool mta_is_inquiry(const struct mta *mta)
+{
+    return mta->inquiry;
 }
 
 const struct conf_object *mta_server(const struct mta *mta)

@@ -63,6 +63,8 @@ struct mta_params {
     struct log *log;
     const char *store_name; /* its directory, for events */
     const char *server_dn;  /* our server object; NULL: the only one of the directory */
+    /* The store is only looked at: nothing is received, sent, delivered or expired. */
+    bool inquiry;
 };
 
 struct mta_counters {
@@ -104,6 +106,7 @@ struct directory *mta_directory(const struct mta *mta);
 /* Has the disk room for new objects? If not they are refused for now; queued ones are still sent.
  */
 bool mta_has_room(const struct mta *mta);
+bool mta_is_inquiry(const struct mta *mta);
 /* Our server object in it. */
 const struct conf_object *mta_server(const struct mta *mta);
 const struct mts_identity *mta_identity(const struct mta *mta);

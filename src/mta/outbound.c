@@ -30,7 +30,8 @@ struct mta_out {
     unsigned refusals; /* of the peer, when this copy was made */
     uint32_t terms;
     uint8_t form;
-    bool adapts; /* its extensions to the peer */
+    bool adapts;  /* its extensions to the peer */
+    bool damaged; /* a read has found that */
     int priority;
 };
 
@@ -275,7 +276,10 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
         if (!error)
             return commit_instead(&w) == X4_OK ? MTA_OUT_DIVERTED : MTA_OUT_FAILED;
         mta_work_free(&w);
-        mta_item_retry_later(mta, item);
+        if (error == X4_EDAMAGED)
+            mta_damage_hold(mta, item);
+        else
+            mta_item_retry_later(mta, item);
         return MTA_OUT_FAILED;
     }
     *out = out_new(w, &peer, &converted);
@@ -316,6 +320,7 @@ int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_
     }
     if (head < len && offset - o->prefix.len < o->content_len)
         error = read_content(o, offset - o->prefix.len, (uint8_t *)to + head, len - head, &more);
+    o->damaged |= error == X4_EDAMAGED;
     *got = head + more;
     if (offset + more > o->read_to)
         o->read_to = offset + more;
@@ -451,6 +456,11 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
     const bool whole = o->read_to >= mta_out_len(o);
     struct mta_failed again = *f;
 
+    if (o->damaged) { /* we broke it off, which says nothing about the peer */
+        out_free(out);
+        mta_damage_hold(mta, item);
+        return;
+    }
     /* If the peer got all of it, it may have it, unless it refused. A broken transfer changes
      * nothing. */
     if (f->what == MTA_FAIL_RETRY && whole)

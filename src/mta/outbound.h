@@ -48,6 +48,7 @@ enum mta_out_outcome {
 enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
                                   const struct mta_peer *peer, struct mta_out **out);
 uint64_t mta_out_len(const struct mta_out *out);
+/* After X4_EDAMAGED, mta_out_failed() holds the item. */
 int mta_out_read(struct mta_out *out, uint64_t offset, void *to, size_t len, size_t *got);
 struct mta_item *mta_out_item(const struct mta_out *out);
 /* By the envelope, whatever place an operator has given the item. */

@@ -219,7 +219,10 @@ int mta_work_replace(struct mta_work **work, struct mta_done done)
     if (!p) {
         const int error = w->error ? mta_read_result(w->mta, w->error) : X4_ENOMEM;
 
-        mta_item_retry_later(w->mta, item);
+        if (error == X4_EDAMAGED)
+            mta_damage_hold(w->mta, item);
+        else
+            mta_item_retry_later(w->mta, item);
         mta_work_free(work);
         return error;
     }

@@ -40,7 +40,10 @@ static bool prefetch(struct mta *mta, struct mta_item *item, enum mta_purpose pu
     if (purpose == MTA_FOR_SENDING)
         batch = (struct store_prefetch){.content = true, .done = prefetched, .ctx = item->queue};
     else
-        batch = (struct store_prefetch){.done = prefetched_for_batch, .ctx = mta};
+        batch = (struct store_prefetch){.content = !expired && item->queue == mta->deferred &&
+                                                   !mta->cluster,
+                                        .done = prefetched_for_batch,
+                                        .ctx = mta};
     while (item && batch.count < STORE_PREFETCH_MAX) {
         item->fetched[purpose] = mta->period;
         batch.pairs[batch.count].item_id = item->id;

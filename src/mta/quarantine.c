@@ -58,6 +58,8 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
         mta_work_free(&w);
         return error == X4_ENOMEM ? error : X4_ESYNTAX;
     }
+    if (!mta_work_check_content(w) && w->error)
+        return mta_work_replace(&w, done);
     w->from_other_md = false; /* the trace decides, see decide.c */
     w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(mta)};
     mta_work_put_object(w, SLICE_NONE);

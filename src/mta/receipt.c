@@ -165,6 +165,10 @@ static int read_request(struct order *o, size_t *octets)
     const void *mailbox;
     int error = mta_mail_read(o->mail, o->mta->store, o->entry.object_id, octets);
 
+    if (!error && o->mail->damaged) {
+        mta_damage_found(o->mta, o->entry.object_id, "it is not shown, and gets no receipt");
+        return X4_EDAMAGED;
+    }
     if (error || !o->mail->ipm.heading || (uint64_t)o->entry.recipient >= env->recipients.count)
         return error;
     r = BER_ITEM(env->recipients, struct mts_recipient, (size_t)o->entry.recipient);
@@ -217,6 +221,10 @@ static int write_content(struct order *o, struct buf *out)
                        : X4_ENOMEM;
         if (!error && ber_single(slice_make(octets, got), &ipm) == X4_OK)
             notice.returned = ipm.raw;
+        if (error == X4_EDAMAGED) {
+            mta_damage_found(o->mta, o->entry.object_id, "the notification does not return it");
+            error = X4_OK;
+        }
     }
     if (!error)
         error = ipm_notify(&notice, out);

@@ -181,13 +181,24 @@ static int begin_report(struct mta_work *subject, struct mts_report_params *p,
     return error ? error : mta_work_decode(report, NULL);
 }
 
+/* With a damaged content the report would be held too, and the originator go untold. */
+static bool can_return_content(const struct mta_work *w)
+{
+    if (!w->object_exists || w->mta->cluster ||
+        store_check_content(w->mta->store, w->object_id, 0, w->content_len) != X4_EDAMAGED)
+        return true;
+    mta_damage_found(w->mta, w->object_id, "the report does not return it");
+    return false;
+}
+
 /* Routes the report, and adds its items to those of its subject. */
 static void place(struct mta_work *subject, const struct mts_report_params *p,
                   enum mts_report_class which, struct mta_work *report)
 {
     struct mta *mta = subject->mta;
     const bool with_content =
-        mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max);
+        mts_report_returns_content(p, which, subject->content_len, mta->settings->return_max) &&
+        can_return_content(subject);
 
     mta_derive_put(subject, report, with_content);
     subject->root->counters->reports_made++;

@@ -209,6 +209,25 @@ void mta_queue_end_open_retry(struct mta_queue *q)
 
 /* ---- the connector is gone, or a deferred object's time has come ----------------------------- */
 
+static void decide_again(struct mta_work *w)
+{
+    w->is_redecided = true;
+    if (w->kind == STORE_REPORT) {
+        mta_decide_report(w);
+        return;
+    }
+    for (size_t i = 0; i < w->recipients.count; i++)
+        mta_decide_recipient(w, w->recipients.index[i]);
+    mta_work_queue(w);
+}
+
+static bool decide_and_report(struct mta_work *w)
+{
+    if (!w->is_redecided)
+        decide_again(w);
+    return mta_work_report_some(w);
+}
+
 /* The item must be taken. */
 static int redecide(struct mta *mta, struct mta_item *item, const struct ber_optint *released,
                     struct mta_done done)
@@ -225,13 +244,10 @@ static int redecide(struct mta *mta, struct mta_item *item, const struct ber_opt
         w->next_history.released_ms = *released;
     else if (item->queue == mta->deferred)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_DEFERRED_EXPIRED, EV_STR("mts-id", w->mts_id));
-    if (w->kind == STORE_REPORT) {
-        mta_decide_report(w);
-    } else {
-        for (size_t i = 0; i < w->recipients.count; i++)
-            mta_decide_recipient(w, w->recipients.index[i]);
-        mta_work_queue(w);
-    }
+    if (!mta_work_check_content(w))
+        return w->error ? mta_work_replace(&w, done)
+                        : mta_work_conclude_by(&w, decide_and_report, done);
+    decide_again(w);
     return mta_work_conclude(&w, done);
 }
 

@@ -94,6 +94,8 @@ struct mta_work {
     struct mta_recipients recipients;
     bool has_arrived;     /* at the next hop, which has never confirmed it */
     bool is_ordered_back; /* an operator returns it */
+    uint64_t unchecked;   /* octets at the end of the content, see mta_work_check_content() */
+    bool is_redecided;
 
     /* the results */
     struct mts_outcome *outcomes;
@@ -229,6 +231,10 @@ void mta_add_counted(struct mta_counters *sum, const struct mta_counters *c);
 /* The same after step has returned true. */
 int mta_work_conclude_by(struct mta_work **work, bool (*step)(struct mta_work *work),
                          struct mta_done done);
+/* A delivery does not read the content, and yet reports success. So an item is checked before it is
+ * decided upon again. False: work->error is set, or the content is long, and mta_work_conclude_by()
+ * checks the rest before its first step. mta_work_replace() holds what is damaged. */
+bool mta_work_check_content(struct mta_work *work);
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);

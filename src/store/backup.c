@@ -4,26 +4,12 @@
 
 #include "base/error.h"
 #include "store/engine.h"
+#include "store/tar.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
-
-enum { TAR_BLOCK = 512, TAR_END = 2 * TAR_BLOCK, SIZE_DIGITS = 11 };
-
-struct tar_header { /* POSIX.1-1988, "ustar" */
-    char name[100];
-    char mode[8], owner[8], group[8];
-    char size[12];
-    char time[12];
-    char sum[8];
-    char type;
-    char link[100];
-    char magic[6], version[2];
-    char rest[247];
-};
-_Static_assert(sizeof(struct tar_header) == TAR_BLOCK, "a header is a block");
 
 struct store_backup *store_backup_new(void)
 {
@@ -84,9 +70,6 @@ static void put_size(char to[12], int64_t size)
 static void make_header(const struct store_backup *b, const struct backup_file *f,
                         struct tar_header *h)
 {
-    const uint8_t *octets = (const uint8_t *)h;
-    unsigned sum = 0;
-
     *h = (struct tar_header){
         .mode = "0000600", .type = '0', .magic = "ustar", .version = {'0', '0'}};
     snprintf(h->name, sizeof(h->name), "%s", f->name);
@@ -95,9 +78,7 @@ static void make_header(const struct store_backup *b, const struct backup_file *
     put_size(h->size, f->size);
     put_size(h->time, b->time_s);
     memset(h->sum, ' ', sizeof(h->sum));
-    for (size_t i = 0; i < sizeof(*h); i++)
-        sum += octets[i];
-    snprintf(h->sum, sizeof(h->sum), "%06o", sum);
+    snprintf(h->sum, sizeof(h->sum), "%06o", tar_sum(h) & 0777777);
 }
 
 static size_t read_header(const struct store_backup *b, const struct backup_file *f,

@@ -54,6 +54,8 @@ int contents_open(struct contents *c, const struct store_files *files, const cha
         c->path = NULL;
         return out_of_memory(c);
     }
+    if (make && !(c->summer = summer_new()))
+        return out_of_memory(c);
     rc = files->open(files->ctx, c->path, make);
     if (rc == -ENOENT && !make)
         return X4_OK;
@@ -84,6 +86,7 @@ void contents_close(struct contents *c)
         free_reception(LIST_ITEM(c->receptions.next, struct reception, link));
     if (c->files && c->file >= 0)
         c->files->close(c->files->ctx, c->file);
+    summer_free(&c->summer);
     free(c->path);
     free(c->used);
     free(c->undos);
@@ -210,10 +213,14 @@ int contents_claim(struct contents *c, struct slice blocks)
     return rc ? rc : twice ? X4_EDUP : X4_OK;
 }
 
-bool contents_is_whole(const struct contents *c, struct slice blocks, uint64_t len)
+int64_t contents_size(const struct contents *c)
+{
+    return c->file < 0 ? 0 : c->files->size(c->files->ctx, c->file);
+}
+
+bool contents_is_whole(struct slice blocks, uint64_t len, int64_t size)
 {
     const uint64_t count = blocks.len / CONTENTS_NUMBER;
-    const int64_t size = c->file < 0 ? 0 : c->files->size(c->files->ctx, c->file);
 
     if (blocks.len % CONTENTS_NUMBER || count != (len + LIMIT_CHUNK - 1) / LIMIT_CHUNK)
         return false;
@@ -318,7 +325,7 @@ int contents_put(struct contents *c, int64_t object_id, uint32_t seq, struct sli
 {
     struct reception *r = seq < CONTENTS_BLOCKS_MAX ? reception_of(c, object_id) : NULL;
     const bool follows = r && seq > 0 && seq <= r->count && r->places[seq - 1].len > 0;
-    struct place place = {.len = (uint32_t)data.len};
+    struct place place = {.len = (uint32_t)data.len, .sum = sum_of(c->summer, data)};
     int rc;
 
     if (!r)
@@ -401,6 +408,22 @@ int contents_restore(struct contents *c, int64_t object_id, struct slice blocks)
         rc = mark_used(c, at->block);
     }
     return rc;
+}
+
+void contents_restore_sums(struct contents *c, int64_t object_id, struct slice sums)
+{
+    struct reception *r = find(c, object_id);
+
+    for (uint32_t seq = 0; r && seq < r->count; seq++)
+        r->places[seq].sum = sum_at(sums, seq);
+}
+
+void contents_sums(const struct contents *c, int64_t object_id, struct buf *sums)
+{
+    const struct reception *r = find(c, object_id);
+
+    for (uint32_t seq = 0; r && seq < r->count && r->places[seq].len > 0; seq++)
+        sum_append(sums, r->places[seq].sum);
 }
 
 int contents_adopt(struct contents *c, int64_t object_id, struct buf *blocks, uint64_t *len)
@@ -526,8 +549,7 @@ int contents_trim(struct contents *c, uint32_t least)
 int contents_read(const struct contents *c, struct place place, size_t offset, void *to, size_t len)
 {
     const int64_t at = (int64_t)place.block * LIMIT_CHUNK + (int64_t)offset;
+    const int64_t got = c->file < 0 ? 0 : c->files->read(c->files->ctx, c->file, to, len, at);
 
-    if (c->file < 0 || c->files->read(c->files->ctx, c->file, to, len, at) != (int64_t)len)
-        return X4_EIO;
-    return X4_OK;
+    return got < 0 ? X4_EIO : got < (int64_t)len ? X4_EDAMAGED : X4_OK;
 }

@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "base/list.h"
 #include "store/files.h"
+#include "store/sum.h"
 
 enum {
     CONTENTS_BLOCKS_MAX = 16 * 1024 * 1024, /* of one content: 1 TiB */
@@ -21,12 +22,14 @@ enum {
     CONTENTS_TEXT = 256,
     CONTENTS_NUMBER = 4, /* octets of a block's number in the database */
     CONTENTS_BLOCKS_OCTETS = CONTENTS_BLOCKS_MAX * CONTENTS_NUMBER,
+    CONTENTS_SUMS_OCTETS = CONTENTS_BLOCKS_MAX * SUM_OCTETS,
 };
 
 /* A chunk's place; len 0: there is none. */
 struct place {
     uint32_t block;
     uint32_t len;
+    uint64_t sum; /* store/sum.h */
 };
 
 /* The chunks of an object as they come in. */
@@ -53,6 +56,7 @@ struct contents {
     const struct store_files *files;
     int file; /* < 0: none */
     char *path;
+    struct summer *summer;    /* the writer's */
     char text[CONTENTS_TEXT]; /* of the last error */
     uint64_t *used;           /* a bit for each block */
     uint32_t words;
@@ -95,6 +99,10 @@ int contents_keep(struct contents *c, int64_t object_id, uint32_t count, struct 
 void contents_keep_none(struct contents *c, int64_t object_id);
 /* At opening: the reception that contents_keep() returned these blocks for. */
 int contents_restore(struct contents *c, int64_t object_id, struct slice blocks);
+/* Gives its chunks the sums that contents_sums() returned. */
+void contents_restore_sums(struct contents *c, int64_t object_id, struct slice sums);
+/* Appends the sums of the chunks that a reception has. */
+void contents_sums(const struct contents *c, int64_t object_id, struct buf *sums);
 /* Ends a reception: *blocks (initialized) gets the list of its blocks, to be stored in the
  * database, and *len the content's length. X4_EMISSING: a chunk is missing or not full. */
 int contents_adopt(struct contents *c, int64_t object_id, struct buf *blocks, uint64_t *len);
@@ -119,8 +127,10 @@ int64_t contents_free_space(const struct contents *c);
 
 /* The place of chunk i of a content of len octets; len 0: there is none. */
 struct place contents_place(struct slice blocks, uint64_t len, uint64_t i);
-/* Are these the blocks of a content of len octets, and in the file? */
-bool contents_is_whole(const struct contents *c, struct slice blocks, uint64_t len);
-/* Reads len octets from offset on of the place. X4_EIO also when the file ends before. */
+/* Octets of the file, or -errno. */
+int64_t contents_size(const struct contents *c);
+/* Are these the blocks of a content of len octets, and in a file of that size? */
+bool contents_is_whole(struct slice blocks, uint64_t len, int64_t size);
+/* Reads len octets from offset on of the place. X4_EDAMAGED: the file ends before. */
 int contents_read(const struct contents *c, struct place place, size_t offset, void *to,
                   size_t len);

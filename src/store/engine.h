@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/list.h"
 #include "store/database.h"
+#include "store/inspect.h"
 #include "store/shared.h"
 
 enum {
@@ -200,6 +201,7 @@ struct engine {
     const struct engine_ops *ops;
     bool awaited;  /* transactions wait during upkeep: postpone what can be postponed */
     int64_t epoch; /* ids of this opening start at epoch << 32; larger than any epoch before */
+    struct store_cut cut;
 };
 
 /* What a shared engine has besides, see shared.h.
@@ -300,4 +302,7 @@ struct engine_ops {
                       bool (*each)(void *ctx, const struct store_note *note), void *ctx);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
+    /* As in inspect.h; both may be NULL. */
+    int (*scan_objects)(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
+    int64_t (*used_space)(struct engine *engine);
 };

@@ -143,7 +143,7 @@ const char *const sql_text[SQL_COUNT] = {
                          " WHERE p.object_id = $1 AND o.id = $2",
     [SQL_TAKE_PLACES] = "DELETE FROM places WHERE object_id = $1 RETURNING blocks",
     [SQL_ANY_OWNER] = "SELECT 1 FROM places WHERE " FIRST_BLOCK " = $1 LIMIT 1",
-    [SQL_SCAN_PLACES] = "SELECT blocks FROM places",
+    [SQL_SCAN_PLACES] = "SELECT object_id, length, blocks FROM places",
     [SQL_SCAN_PLACES_BY_CONTENT] =
         "SELECT object_id, length, blocks, " FIRST_BLOCK " AS content FROM places UNION ALL"
         " SELECT object_id, LENGTH(blocks) / 4 * $1, blocks, " FIRST_BLOCK " FROM partials"
@@ -155,6 +155,21 @@ const char *const sql_text[SQL_COUNT] = {
                         " AND NOT EXISTS (SELECT 1 FROM items WHERE object_id = $1)"
                         " AND NOT EXISTS (SELECT 1 FROM deliveries WHERE object_id = $1)"
                         " RETURNING content IS NULL",
+    [SQL_SCAN_OBJECTS] =
+        "SELECT id, CASE kind WHEN 2 THEN 0 ELSE content_len END, LENGTH(envelope), mts_id,"
+        " EXISTS (SELECT 1 FROM items WHERE object_id = o.id),"
+        " (SELECT MIN(+mailbox) FROM deliveries WHERE object_id = o.id),"
+        " (SELECT MAX(+mailbox) FROM deliveries WHERE object_id = o.id)"
+        " FROM objects AS o WHERE id > $1 ORDER BY id",
+
+    [SQL_PUT_SUMS] = "INSERT INTO notes (topic, name, until_ms, json)"
+                     " VALUES ($1, CAST($2 AS TEXT), 9223372036854775807, $3)"
+                     " ON CONFLICT (topic, name) DO UPDATE SET json = excluded.json",
+    [SQL_GET_SUMS] = "SELECT json FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)",
+    [SQL_SHARE_SUMS] = "INSERT OR REPLACE INTO notes (topic, name, until_ms, json)"
+                       " SELECT topic, CAST($1 AS TEXT), until_ms, json FROM notes"
+                       " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = CAST($2 AS TEXT)",
+    [SQL_DELETE_SUMS] = "DELETE FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)",
 
     [SQL_PUT_PARTIAL] =
         "INSERT INTO partials (object_id, state, blocks, tail) VALUES ($1, $2, $3, $4)"
@@ -216,8 +231,10 @@ const char *const sql_text[SQL_COUNT] = {
 
     [SQL_GET_OBJECT] = "SELECT envelope" REPEATED_COLUMNS " FROM objects WHERE id = $1",
     [SQL_GET_CONTENT] =
-        "SELECT o.content_len, o.content, p.length, SUBSTR(p.blocks, $1, $2) FROM objects AS o"
-        " LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3",
+        "SELECT o.content_len, o.content, p.length, SUBSTR(p.blocks, $1, $2),"
+        " (SELECT SUBSTR(json, 2 * $1 - 1, 2 * $2) FROM notes"
+        " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = CAST($3 AS TEXT))"
+        " FROM objects AS o LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3",
     [SQL_GET_ITEM] = "SELECT " ITEM_COLUMNS " FROM items WHERE id = $1",
     [SQL_SCAN_ITEMS] =
         "SELECT " ITEM_COLUMNS REPEATED_COLUMNS " FROM items ORDER BY rank, arrival_ms, id",
@@ -291,4 +308,9 @@ const struct sql_check sql_checks[SQL_CHECKS] = {
      " WHERE object_id NOT IN (SELECT object_id FROM partials) LIMIT 1"},
     {"content that nothing owns",
      "SELECT object_id FROM places WHERE object_id NOT IN (SELECT id FROM objects) LIMIT 1"},
+    {"checksums that nothing owns",
+     "SELECT name FROM notes WHERE topic = '" SQL_OBJECT_SUMS "'"
+     " AND CAST(name AS INTEGER) NOT IN (SELECT id FROM objects)"
+     " UNION ALL SELECT name FROM notes WHERE topic = '" SQL_PARTIAL_SUMS "'"
+     " AND CAST(name AS INTEGER) NOT IN (SELECT object_id FROM partials) LIMIT 1"},
 };

@@ -15,6 +15,10 @@ enum { SQL_SCHEMA_VERSION = 5, SQL_OLDEST_VERSION = 2, SQL_PARTIALS_VERSION = 5 
 extern const char *const sql_schema[];
 extern const char *const *const sql_steps[SQL_SCHEMA_VERSION];
 
+/* Topics of the notes that the engine keeps for itself, see sqlite_sums.c. */
+#define SQL_OBJECT_SUMS  "sums"
+#define SQL_PARTIAL_SUMS "partial-sums"
+
 /* Events of that severity and above have an index of their own. */
 enum { SQL_GRAVE = 2 };
 
@@ -39,6 +43,12 @@ enum sql_id {
     SQL_SCAN_PLACES_BY_CONTENT,
     SQL_OBJECT_SIZE,
     SQL_REAP_OBJECT,
+    SQL_SCAN_OBJECTS,
+    /* checksums */
+    SQL_PUT_SUMS,
+    SQL_GET_SUMS,
+    SQL_SHARE_SUMS,
+    SQL_DELETE_SUMS,
     /* partials */
     SQL_PUT_PARTIAL,
     SQL_DELETE_PARTIAL,
@@ -101,5 +111,5 @@ struct sql_check {
     const char *what;
     const char *statement;
 };
-enum { SQL_CHECKS = 9 };
+enum { SQL_CHECKS = 10 };
 extern const struct sql_check sql_checks[SQL_CHECKS];

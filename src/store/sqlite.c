@@ -284,6 +284,8 @@ static int open_for_writing(struct engine_sqlite *e, int64_t now_ms, char *text)
     if (!rc)
         rc = first_commits(e, now_ms);
     if (!rc)
+        rc = sums_open(e);
+    if (!rc)
         rc = room_open(e);
     if (rc)
         snprintf(text, ENGINE_TEXT, "%s", e->writer.text);
@@ -330,6 +332,8 @@ static void engine_close(struct engine **engine)
     contents_close(&e->contents);
     log_vfs_free(&e->log);
     lock_release(&e->lock);
+    summer_free(&e->summer);
+    free(e->chunk);
     free(e->path);
     free(e->vfs);
     free(e);
@@ -389,7 +393,9 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     if (!params->directory || asprintf(&e->path, "%s/" DATABASE, params->directory) < 0)
         e->path = NULL;
     e->vfs = params->vfs ? strdup(params->vfs) : NULL;
-    if (!e->path || (params->vfs && !e->vfs)) {
+    e->summer = summer_new();
+    e->chunk = malloc(LIMIT_CHUNK);
+    if (!e->path || (params->vfs && !e->vfs) || !e->summer || !e->chunk) {
         snprintf(text, ENGINE_TEXT, "%s", params->directory ? "out of memory" : "no directory");
         rc = params->directory ? X4_ENOMEM : X4_EINVAL;
     } else if (!params->read_only) {
@@ -574,5 +580,7 @@ const struct engine_ops engine_sqlite = {
     .scan_notes = sqlite_scan_notes,
     .scan_entries = sqlite_scan_entries,
     .check = sqlite_check,
+    .scan_objects = sqlite_scan_objects,
     .free_space = sqlite_free_space,
+    .used_space = sqlite_used_space,
 };

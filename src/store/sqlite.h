@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Internals of the sqlite engine: sqlite.c opens, commits, recovers and does the upkeep;
  * sqlite_log.c handles the write-ahead log, sqlite_room.c disk space; sqlite_write.c executes
- * operations, sqlite_content.c those on contents; sqlite_read.c reads. */
+ * operations, sqlite_content.c those on contents; sqlite_read.c reads; sqlite_sums.c keeps and
+ * compares checksums. */
 #pragma once
 
 #include "store/backup.h"
@@ -20,6 +21,11 @@ struct engine_sqlite {
     struct lock lock; /* not held: read-only */
     struct contents contents;
 
+    /* the caller's thread only */
+    struct summer *summer;
+    uint8_t *chunk;       /* the last of which only a part was wanted, */
+    struct place checked; /* and its place; len 0: none */
+
     /* the writer's thread only */
     struct conn writer;
     int64_t last_event; /* last numbers used */
@@ -36,6 +42,7 @@ struct engine_sqlite {
     int file; /* the database, beside SQLite; closed after it, as locks go with it */
     int64_t page_size;
     int64_t allocated;           /* of the database's file */
+    int64_t pages;               /* of the database, at the last commit */
     int64_t unused;              /* in the database's pages */
     int64_t log_limit;           /* as set in SQLite */
     struct store_backup *backup; /* the backup that the transaction begins */
@@ -46,7 +53,8 @@ struct engine_sqlite {
     bool taking;                     /* the transaction brings a message into the store */
     bool keeps_room;                 /* keep the allocated space when the store closes */
     bool full;                       /* the last commit found no space: try a shorter log */
-    atomic_int_fast64_t free_inside; /* for the caller's thread */
+    atomic_int_fast64_t free_inside; /* for the caller's thread, */
+    atomic_int_fast64_t used;        /* like this */
 };
 
 static inline struct engine_sqlite *sqlite_of(struct engine *engine)
@@ -94,7 +102,7 @@ void room_after_checkpoint(struct engine_sqlite *e);
  * allocated blocks: otherwise others might take them, and the next start would fail. */
 void room_close(struct engine_sqlite *e);
 void room_closed(struct engine_sqlite *e);
-/* Updates the value for sqlite_free_space(). */
+/* Updates the values for sqlite_free_space() and sqlite_used_space(). */
 void room_count(struct engine_sqlite *e);
 
 /* ---- sqlite_write.c: */
@@ -115,6 +123,19 @@ int content_settle(struct engine_sqlite *e, int64_t object_id);
 int content_settle_delete(struct engine_sqlite *e, int64_t object_id);
 /* At opening: notes which blocks are in use. */
 int content_claim_all(struct engine_sqlite *e);
+
+/* ---- sqlite_sums.c; topic: SQL_OBJECT_SUMS or SQL_PARTIAL_SUMS */
+/* Stores the sums of the chunks of a reception, then that of the octets in its row, if any. */
+int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row);
+int sums_share(struct engine_sqlite *e, const struct op_share *share);
+int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id);
+/* At opening, before the file of contents can grow: notes what it lacks, and gives the chunks of
+ * partials their sums. */
+int sums_open(struct engine_sqlite *e);
+/* The reader's. That of chunk seq of a partial. */
+int sums_of_partial(struct engine_sqlite *e, int64_t object_id, uint32_t seq, uint64_t *sum);
+/* As contents_read(), but X4_EDAMAGED also if the chunk does not fit its sum. */
+int sums_read(struct engine_sqlite *e, struct place place, size_t offset, void *to, size_t len);
 
 /* ---- sqlite_partial.c */
 int partial_put(struct engine_sqlite *e, const struct op *op);
@@ -155,4 +176,6 @@ int sqlite_scan_notes(struct engine *engine, const struct store_note_range *rang
 int sqlite_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
 int sqlite_check(struct engine *engine, char *text, size_t size);
+int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
 int64_t sqlite_free_space(struct engine *engine);
+int64_t sqlite_used_space(struct engine *engine);

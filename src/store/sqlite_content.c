@@ -87,7 +87,9 @@ static int adopt(struct engine_sqlite *e, int64_t object_id, uint64_t *len)
     if (contents_reception(&e->contents, object_id)->kept)
         return refuse_second(e, object_id);
     buf_init(&blocks, CONTENTS_BLOCKS_OCTETS);
-    rc = content_told(e, contents_adopt(&e->contents, object_id, &blocks, len));
+    rc = sums_put(e, SQL_OBJECT_SUMS, object_id, SLICE_NONE);
+    if (!rc)
+        rc = content_told(e, contents_adopt(&e->contents, object_id, &blocks, len));
     if (!rc)
         rc = put_places(e, object_id, *len, buf_view(&blocks));
     buf_free(&blocks);
@@ -145,13 +147,17 @@ int content_settle_delete(struct engine_sqlite *e, int64_t object_id)
 {
     struct conn *c = &e->writer;
     struct query q = query_begin(c, SQL_REAP_OBJECT);
-    bool placed = false;
+    bool reaped = false, placed = false;
     int rc;
 
     query_int(&q, object_id);
-    while (query_row(&q))
+    while (query_row(&q)) {
+        reaped = true;
         placed = query_get_int(&q, 0) != 0;
+    }
     rc = query_end(&q);
+    if (!rc && reaped)
+        rc = sums_delete(e, SQL_OBJECT_SUMS, object_id);
     return rc || !placed ? rc : free_places(e, object_id);
 }
 
@@ -188,7 +194,8 @@ int content_share(struct engine_sqlite *e, const struct op *op)
     q = query_begin(&e->writer, from.is_inside ? SQL_SHARE_INSIDE : SQL_SHARE_PLACES);
     query_int(&q, share->from);
     query_int(&q, share->to);
-    return query_run(&q);
+    rc = query_run(&q);
+    return rc ? rc : sums_share(e, share);
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -200,7 +207,7 @@ int content_claim_all(struct engine_sqlite *e)
     int rc;
 
     while (!failed && query_row(&q)) {
-        failed = contents_claim(&e->contents, query_get(&q, 0));
+        failed = contents_claim(&e->contents, query_get(&q, 2));
         if (failed == X4_EDUP) /* shared, or damage, which sqlite_check() names */
             failed = X4_OK;
     }

@@ -47,6 +47,9 @@ int partial_put(struct engine_sqlite *e, const struct op *op)
         rc = query_run(&q);
     }
     buf_free(&blocks);
+    if (!rc)
+        rc = p->chunks || p->tail.len ? sums_put(e, SQL_PARTIAL_SUMS, p->object_id, p->tail)
+                                      : sums_delete(e, SQL_PARTIAL_SUMS, p->object_id);
     return rc ? rc : replace_frame(&e->writer, p->object_id, p->frame_at, p->frame);
 }
 
@@ -56,6 +59,8 @@ int partial_delete(struct engine_sqlite *e, const struct op *op)
     int rc = conn_run_id(&e->writer, SQL_DELETE_PARTIAL, id);
 
     contents_keep_none(&e->contents, id);
+    if (!rc)
+        rc = sums_delete(e, SQL_PARTIAL_SUMS, id);
     return rc ? rc : replace_frame(&e->writer, id, 0, SLICE_NONE);
 }
 
@@ -91,6 +96,15 @@ static struct store_partial partial_of(const struct query *q)
     };
 }
 
+static int check_tail(struct engine_sqlite *e, const struct query *q)
+{
+    const struct store_partial p = partial_of(q);
+    uint64_t sum;
+    const int rc = sums_of_partial(e, p.object_id, p.chunks, &sum);
+
+    return rc || sum_fits(e->summer, query_get(q, COLUMN_TAIL), sum) ? rc : X4_EDAMAGED;
+}
+
 /* X4_EIO also if the pieces do not follow each other. */
 static int join_frame(struct conn *c, int64_t object_id, struct buf *frame)
 {
@@ -120,6 +134,8 @@ int sqlite_get_partial(struct engine *engine, int64_t object_id, struct arena *a
     buf_init(&frame, arena->max);
     query_int(&q, object_id);
     failed = query_row(&q) ? join_frame(q.conn, object_id, &frame) : X4_ENOTFOUND;
+    if (!failed)
+        failed = check_tail(sqlite_of(engine), &q);
     if (!failed) {
         *out = partial_of(&q);
         out->tail = query_get(&q, COLUMN_TAIL);
@@ -144,16 +160,19 @@ int sqlite_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, 
     if (!query_row(&q) || seq > partial_of(&q).chunks) {
         failed = X4_ENOTFOUND;
     } else if (seq < partial_of(&q).chunks) {
-        const struct place place = contents_place(query_get(&q, COLUMN_BLOCKS), UINT64_MAX, seq);
+        struct place place = contents_place(query_get(&q, COLUMN_BLOCKS), UINT64_MAX, seq);
 
-        failed = contents_read(&e->contents, place, 0, to, LIMIT_CHUNK);
+        failed = sums_of_partial(e, object_id, seq, &place.sum);
+        if (!failed)
+            failed = sums_read(e, place, 0, to, LIMIT_CHUNK);
         *got = failed ? 0 : LIMIT_CHUNK;
     } else {
         const struct slice tail = slice_sub(query_get(&q, COLUMN_TAIL), 0, LIMIT_CHUNK);
 
         if (tail.len)
             memcpy(to, tail.p, tail.len);
-        *got = tail.len;
+        failed = check_tail(e, &q);
+        *got = failed ? 0 : tail.len;
     }
     rc = query_end(&q);
     return rc ? rc : failed;

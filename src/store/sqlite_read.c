@@ -69,73 +69,43 @@ int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
     return look_up(engine, &how, id, arena, out);
 }
 
-static void copy_piece(struct content_span *span, struct slice content)
+/* The columns of SQL_GET_CONTENT. Blocks and sums are those from the first chunk of the span on. */
+enum { COLUMN_STATED, COLUMN_INSIDE, COLUMN_PLACED, COLUMN_BLOCKS, COLUMN_SUMS };
+
+static int read_inside(struct engine_sqlite *e, const struct query *q, struct content_span *span)
 {
+    const struct slice content = query_get(q, COLUMN_INSIDE);
     const struct slice part = slice_sub(content, (size_t)span->offset, span->len);
 
+    if (content.len != (uint64_t)query_get_int(q, COLUMN_STATED) ||
+        !sum_fits(e->summer, content, sum_at(query_get(q, COLUMN_SUMS), 0)))
+        return X4_EDAMAGED;
     if (part.len)
         memcpy(span->to, part.p, part.len);
     span->got = part.len;
+    return X4_OK;
 }
 
-/* A list of blocks and the length of the content in them. */
-struct laid {
-    struct slice blocks;
-    uint64_t len;
-};
-
-/* Number of contiguous octets from chunk i on, up to wanted or slightly more. */
-static size_t run_length(const struct laid *laid, uint64_t i, size_t wanted)
+static int read_blocks(struct engine_sqlite *e, const struct query *q, struct content_span *span)
 {
-    struct place place = contents_place(laid->blocks, laid->len, i);
-    size_t n = place.len;
+    const uint64_t len = (uint64_t)query_get_int(q, COLUMN_STATED);
+    const uint64_t skipped = span->offset - span->offset % LIMIT_CHUNK;
+    int rc = len == (uint64_t)query_get_int(q, COLUMN_PLACED) ? X4_OK : X4_EDAMAGED;
 
-    while (n < wanted) {
-        const struct place next = contents_place(laid->blocks, laid->len, ++i);
-
-        if (next.len == 0 || next.block != place.block + 1)
-            break;
-        place = next;
-        n += place.len;
-    }
-    return n;
-}
-
-/* Reads from the blocks; the row has those from chunk first on. */
-static int read_places(const struct contents *c, const struct laid *laid, uint64_t first,
-                       struct content_span *span)
-{
-    int rc = X4_OK;
-
-    while (!rc && span->got < span->len) {
-        const uint64_t at = span->offset + span->got - first * LIMIT_CHUNK;
-        const size_t from = at % LIMIT_CHUNK;
+    for (uint64_t i = 0; !rc && span->got < span->len && span->offset + span->got < len; i++) {
+        const size_t from = (span->offset + span->got) % LIMIT_CHUNK;
+        struct place place = contents_place(query_get(q, COLUMN_BLOCKS), len - skipped, i);
         size_t n = span->len - span->got;
-        size_t there;
 
-        if (at >= laid->len)
-            break;
-        there = run_length(laid, at / LIMIT_CHUNK, from + n);
-        if (there <= from)
-            return X4_EIO;
-        if (n > there - from)
-            n = there - from;
-        rc = contents_read(c, contents_place(laid->blocks, laid->len, at / LIMIT_CHUNK), from,
-                           span->to + span->got, n);
-        span->got += rc ? 0 : n;
+        if (place.len <= from)
+            return X4_EDAMAGED;
+        if (n > place.len - from)
+            n = place.len - from;
+        place.sum = sum_at(query_get(q, COLUMN_SUMS), i);
+        rc = sums_read(e, place, from, span->to + span->got, n);
+        span->got += n;
     }
     return rc;
-}
-
-/* len: of the whole content. */
-static int read_blocks(const struct contents *c, struct slice blocks, uint64_t len,
-                       struct content_span *span)
-{
-    const uint64_t first = span->offset / LIMIT_CHUNK;
-    const struct laid laid = {.blocks = blocks,
-                              .len = len > first * LIMIT_CHUNK ? len - first * LIMIT_CHUNK : 0};
-
-    return read_places(c, &laid, first, span);
 }
 
 /* A server in another process may reuse blocks that were just read, so checks that the object still
@@ -166,22 +136,39 @@ int sqlite_read_content(struct engine *engine, int64_t object_id, struct content
     query_int(&q, (int64_t)((span->len / LIMIT_CHUNK + 2) * 4));
     query_int(&q, object_id);
     if (query_row(&q)) {
-        in_file = slice_present(query_get(&q, 3));
+        in_file = slice_present(query_get(&q, COLUMN_BLOCKS));
         failed = X4_OK;
         if (in_file)
-            failed =
-                read_blocks(&e->contents, query_get(&q, 3), (uint64_t)query_get_int(&q, 2), span);
-        else if (slice_present(query_get(&q, 1)))
-            copy_piece(span, query_get(&q, 1));
-        else if (span->len > 0 && span->offset < (uint64_t)query_get_int(&q, 0))
-            failed = X4_EIO;
+            failed = read_blocks(e, &q, span);
+        else if (slice_present(query_get(&q, COLUMN_INSIDE)))
+            failed = read_inside(e, &q, span);
+        else if (span->len > 0 && span->offset < (uint64_t)query_get_int(&q, COLUMN_STATED))
+            failed = X4_EDAMAGED;
     }
     rc = query_end(&q);
-    if (!rc)
-        rc = failed;
     if (!rc && in_file && e->lock.file < 0)
         rc = check_still_there(&e->reader, object_id);
-    return rc;
+    return rc ? rc : failed;
+}
+
+int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_SCAN_OBJECTS);
+    bool go_on = true;
+
+    query_int(&q, after);
+    while (go_on && query_row(&q)) {
+        const struct store_kept kept = {.object_id = query_get_int(&q, 0),
+                                        .content_len = (uint64_t)query_get_int(&q, 1),
+                                        .envelope_len = (uint64_t)query_get_int(&q, 2),
+                                        .mts_id = query_get(&q, 3),
+                                        .queued = query_get_int(&q, 4) != 0,
+                                        .first_mailbox = query_get(&q, 5),
+                                        .last_mailbox = query_get(&q, 6)};
+
+        go_on = each(ctx, &kept);
+    }
+    return query_end(&q);
 }
 
 /* ---- items ----------------------------------------------------------------------------------- */
@@ -424,7 +411,7 @@ static int inspect(struct inspection *i, struct slice blocks, uint64_t len, cons
 {
     int rc;
 
-    if (!contents_is_whole(i->file, blocks, len)) {
+    if (!contents_is_whole(blocks, len, contents_size(i->file))) {
         *what = "content that is not in its file";
         return X4_OK;
     }

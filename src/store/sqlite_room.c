@@ -93,6 +93,7 @@ int room_reserve(struct engine_sqlite *e)
         snprintf(e->writer.text, sizeof(e->writer.text), "%s: %s", e->path, strerror(ENOSPC));
         return X4_EFULL;
     }
+    e->pages = pages;
     e->unused = unused * e->page_size;
     return X4_OK;
 }
@@ -201,6 +202,12 @@ void room_closed(struct engine_sqlite *e)
 void room_count(struct engine_sqlite *e)
 {
     e->free_inside = e->unused + contents_free_space(&e->contents);
+    e->used = e->pages * e->page_size - e->unused + (int64_t)e->contents.in_use * LIMIT_CHUNK;
+}
+
+int64_t sqlite_used_space(struct engine *engine)
+{
+    return sqlite_of(engine)->used;
 }
 
 int64_t sqlite_free_space(struct engine *engine)

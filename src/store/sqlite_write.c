@@ -44,7 +44,10 @@ static int put_object(struct engine_sqlite *e, const struct op *op)
     else
         query_null(&q);
     rc = query_run(&q);
-    return rc || conn_changes(c) > 0 ? rc : change_object(c, object);
+    if (!rc && conn_changes(c) == 0)
+        return change_object(c, object);
+    return rc || !object->content.len ? rc
+                                      : sums_put(e, SQL_OBJECT_SUMS, object->id, object->content);
 }
 
 /* ---- items and deliveries -------------------------------------------------------------------- */

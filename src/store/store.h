@@ -248,7 +248,7 @@ void store_abandon(struct store_txn **txn);
 int store_get_object(struct store *store, int64_t id, struct arena *arena,
                      struct store_object *out);
 /* Reads up to len octets of the content; *got is less only at its end. X4_ENOTFOUND: no such object
- * (chunks alone cannot be read). */
+ * (chunks alone cannot be read). X4_EDAMAGED: a chunk is missing, or is not what was put. */
 int store_read_content(struct store *store, int64_t object_id, uint64_t offset, void *to,
                        size_t len, size_t *got);
 int store_get_partial(struct store *store, int64_t object_id, struct arena *arena,

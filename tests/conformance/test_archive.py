@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The archive has what local users sent and received, whole, for as long as it is told."""
 import contextlib
+import datetime
 import json
 import os
 import sqlite3
@@ -98,7 +99,14 @@ def test_pages_and_retention(bed):
     sql(bed, f'UPDATE deliveries SET delivered_ms = delivered_ms - {DAY_MS} *'
              f' CASE WHEN id = {ids[-2]} THEN -9 WHEN id < {ids[2]} THEN 31 ELSE 29 END')
     bed.iut.start()
-    wait_for(lambda: [entry['id'] for entry in found(bed)] == [*ids[:3], ids[-2]], 'old entries expire')
+    assert len(found(bed)) == 1101  # the retention waits for an hour: tests/unit/mta/test_retention.c
+    day = str(datetime.date.today() - datetime.timedelta(days=30))
+    assert bed.iut.run('archive', 'prune')[0] == 2
+    assert 'has passed' in bed.iut.run('archive', 'prune', '--before', '+1h')[2]
+    assert bed.iut.run('archive', 'prune', '--before', day, '--dry-run')[1].startswith('1097 entries would')
+    assert bed.iut.ctl('archive', 'prune', '--before', day) == {'removed': 1097}
+    assert [entry['id'] for entry in found(bed)] == [*ids[:3], ids[-2]]
+    wait_for(lambda: 'has removed 1097 entries' in bed.iut.log.read_text(), 'the event')
     assert len(bed.iut.entries('u5')) == 11 and sql(bed, 'SELECT COUNT(*) FROM objects') == [(11,)]
 
 

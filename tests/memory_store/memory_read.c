@@ -128,7 +128,7 @@ static int read_content(const struct engine_memory *e, int64_t object_id, struct
             slice_sub(piece, (size_t)(whole ? at : at % LIMIT_CHUNK), span->len - span->got);
 
         if (part.len == 0)
-            return X4_EIO;
+            return X4_EDAMAGED;
         memcpy(span->to + span->got, part.p, part.len);
         span->got += part.len;
         at += part.len;

@@ -57,10 +57,10 @@ void admin_reply_stream(struct admin_reply *r, const struct admin_stream *stream
     free(r);
 }
 
-uint64_t admin_reply_range_start(const struct admin_reply *r, uint64_t length)
+uint64_t admin_reply_range(const struct admin_reply *r, uint64_t length, uint64_t *end)
 {
     (void)r;
-    (void)length;
+    *end = length;
     return 0;
 }
 

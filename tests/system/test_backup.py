@@ -13,7 +13,7 @@ BACKUP_READ = 20100
 
 
 def restore(world, place, site_file, archive, name):
-    """As the manual says: unpacked into an empty directory, then started."""
+    """By tar, which is as good for a whole backup as x400d --restore."""
     mta = world.mta(place, site_file, name)
     mta.store.mkdir()
     with tarfile.open(archive) as tar:
@@ -52,6 +52,7 @@ def test_backup_while_it_works(world, tmp_path):
     assert mta.wait_event(BACKUP_READ, 5)[0]['fields']['user'] == OUR_USER
     mta.kill()
     for n, archive in enumerate(archives[::4]):
+        assert world.mta(london, own, f'checked{n}').tool('--restore', archive)[0] == 0
         again = restore(world, london, own, archive, f'again{n}')
         queued = {item['mts-id'] for item in again.queue()}
         assert before <= queued | after and queued <= before | after

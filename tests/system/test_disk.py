@@ -4,6 +4,7 @@ import os
 
 import pytest
 
+from harness.api import Api
 from harness.disk import MIB, Disk
 from harness.mta import HANGS, CtlError, wait_for
 from harness.site import Place, site
@@ -157,3 +158,29 @@ def test_full_disk_is_no_signal(world, disk):
     assert 'database or disk is full' in mta.log.read_text()
     filling.unlink()
     mta.start()
+
+
+def test_archive_that_fills_the_disk(world, disk, tmp_path):
+    """The status names it, and cutting it back lets mail in again."""
+    london = Place('london')
+    own = disk('london')
+    mta = world.mta(london, site(london, server={'archive': True, 'minimum-free-disk': 2}),
+                    prefix=own.prefix).start()
+    (tmp_path / 'text').write_text('x' * 60_000)  # in the database, where deleting takes room too
+    send = ('send', '--from', london.user('ann'), '--to', london.user('bob'),
+            '--text-file', tmp_path / 'text')
+    count = next(n for n in range(999) if mta.run(*send)[0] != 0)
+
+    def used():
+        return Api(mta).get('/v1/status')['disk'].get('used', {})
+    wait_for(lambda: used().get('mailboxes-mib', 0) >= count * 60_000 // MIB > 5, 'all is counted')
+    assert used()['archive-mib'] == used()['mailboxes-mib'] and used()['queue-mib'] == 0
+    mta.ctl('set', london.server, 'minimum-free-disk=8')
+    assert 'the archive holds' in mta.run('status', '--check')[1]
+    assert mta.run('mailbox', 'delete', 'bob', *(entry['entry'] for entry in mta.entries('bob')))[0] == 0
+    assert mta.run(*send)[0] == TEMPORARY
+
+    newest = Api(mta).get('/v1/archive', limit=1)['items'][0]['time-ms']
+    assert Api(mta).post('/v1/archive/prune', before=newest + 1) == {'removed': 2 * count, 'next': None}
+    wait_for(lambda: used()['archive-mib'] == used()['mailboxes-mib'] == 0, 'it is counted again')
+    wait_for(lambda: mta.run(*send)[0] == 0, 'mail is taken again')

@@ -29,6 +29,10 @@ CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search,
      {"filter", "string", "see /v1/archive/fields"},
      {"limit", "integer", "maximum number to return; default 100", 1, 1000},
      {"cursor", "integer", "next of the previous page", 1})
+CALL(POST, "/v1/archive/prune", EVERYTHING, NONE, JSON, archive_prune,
+     "Remove old entries of the archive for good, some thousands at a time",
+     {"before", "integer", "milliseconds since 1970; required, and not in the future", 1},
+     {"cursor", "integer", "next of the previous answer", 1}, DRY_RUN)
 CALL(GET, "/v1/archive/fields", VIEW, NONE, JSON, archive_fields,
      "The fields of a filter of the archive", NO_PARAMS)
 CALL(GET, "/v1/archive/{id}", CONTENTS, NONE, OCTETS, archive_apdu,

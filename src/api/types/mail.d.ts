@@ -169,6 +169,14 @@ declare namespace Api {
     subject?: string;
     /** The IPM identifier of a message, or the one that a notification is about. */
     ipm?: string;
+    /** Its heading is damaged in the store, so it matches any subject and IPM identifier. */
+    damaged?: true;
+  }
+
+  interface ArchivePruned {
+    removed: Integer;
+    /** The cursor with which to go on; null at the end. */
+    next: string | null;
   }
 
   interface ArchivePage {
@@ -240,6 +248,7 @@ declare namespace Api {
     'GET /v1/mailboxes{dn}/{id}': { answer: Entry };
     'DELETE /v1/mailboxes{dn}/{id}': { answer: EntryId };
     'GET /v1/archive': { answer: ArchivePage };
+    'POST /v1/archive/prune': { answer: ArchivePruned };
     'GET /v1/archive/fields': { answer: FilterField[] };
     'POST /v1/mailboxes{dn}/{id}/receipt': { answer: Receipt };
     'POST /v1/mailboxes{dn}/{id}/read': { answer: EntryId };

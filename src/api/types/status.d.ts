@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 declare namespace Api {
   interface Problem {
-    kind: 'store' | 'listener' | 'node';
+    kind: 'store' | 'listener' | 'node' | 'content';
     /** The path of the store, the DN of a stack, or the name of this node. */
     object: string;
     text: string;
@@ -116,7 +116,21 @@ declare namespace Api {
       refused: Record<string, Integer>;
     };
     /** Below the limit, new messages are refused. A database without a limit has 2^43 - 1 free. */
-    disk: { 'free-mib': Integer; 'limit-mib': Integer };
+    disk: {
+      'free-mib': Integer;
+      'limit-mib': Integer;
+      /** What fills the store. A message counts for each that keeps it. Absent until it is counted. */
+      used?: {
+        'queue-mib': Integer;
+        'mailboxes-mib': Integer;
+        'archive-mib': Integer;
+        /** Tracking, events, indexes and all else; not known of a database. */
+        'records-mib'?: Integer;
+        'counted-ms': Instant;
+      };
+      /** A large store is being counted in the background: ask again. */
+      counting?: true;
+    };
     /** Octets that wait to be written. */
     'store-pending': Integer;
     /** Entries of the dead-letter mailbox, counted up to 100. */

@@ -364,7 +364,7 @@ void x400_listen(struct x400 *x)
 {
     bool missing = false;
 
-    if (x->draining)
+    if (x->draining || mta_is_inquiry(x->mta))
         return;
     LIST_EACH(it, &x->stacks) /* first, because another stack may need the address */
     {
@@ -431,7 +431,8 @@ void x400_add_problems(const struct x400 *x, json_t *problems)
     {
         const struct x400_stack *s = LIST_ITEM(it, struct x400_stack, link);
         struct io_addr wanted[X400_ADDRESSES + 2];
-        const unsigned count = x->draining ? 0 : wanted_addresses(&s->profile, wanted);
+        const unsigned count =
+            x->draining || mta_is_inquiry(x->mta) ? 0 : wanted_addresses(&s->profile, wanted);
 
         for (unsigned i = 0; i < count; i++)
             add_problem(problems, s, &wanted[i]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* archive list, export. */
+/* archive list, export, prune. */
 #include "prog/x400ctl/search.h"
 
 #include <errno.h>
@@ -63,7 +63,9 @@ static void add_subject(struct table *table, const json_t *entry, const char *na
     const char *about = report ? report : text_member(entry, "ipm");
     char text[PATH_MAX_LEN];
 
-    if (kind && about && strcmp(kind, "message") != 0) {
+    if (json_is_true(json_object_get(entry, "damaged"))) {
+        table_add(table, "(damaged in the store)");
+    } else if (kind && about && strcmp(kind, "message") != 0) {
         snprintf(text, sizeof(text), "(%s on %s)", kind, about);
         table_add(table, text);
     } else {
@@ -207,4 +209,46 @@ int cmd_archive_export(struct ctl *ctl)
     if (!value_is_id(args->word[0]))
         return complain(EXIT_USAGE, "'%s' is not a number of archive list", args->word[0]);
     return with_output(ctl, export_one);
+}
+
+/* ---- prune ----------------------------------------------------------------------------------- */
+
+static int prune_all(struct ctl *ctl, long long *removed)
+{
+    struct answer page = {.status = 0};
+    struct buf request;
+    int status;
+
+    buf_init(&request, PATH_MAX_LEN);
+    do {
+        buf_reset(&request);
+        buf_text(&request, "POST /v1/archive/prune");
+        path_query_int(&request, "before", args_time(&ctl->args, "before"));
+        path_query(&request, "cursor", text_member(page.json, "next"));
+        if (args_option(&ctl->args, "dry-run"))
+            path_query(&request, "dry-run", "1");
+        answer_free(&page);
+        status = buf_cstr(&request) ? api(ctl, buf_cstr(&request), NULL, &page)
+                                    : complain(EXIT_TEMPORARY, "out of memory");
+        *removed += int_member(page.json, "removed");
+    } while (status == EXIT_DONE && text_member(page.json, "next"));
+    answer_free(&page);
+    buf_free(&request);
+    return status;
+}
+
+int cmd_archive_prune(struct ctl *ctl)
+{
+    long long removed = 0;
+    int status;
+
+    if (!args_option(&ctl->args, "before"))
+        return complain(EXIT_USAGE, "give --before TIME");
+    status = prune_all(ctl, &removed);
+    if (status == EXIT_DONE && ctl->json)
+        printf("{\"removed\": %lld}\n", removed);
+    else if (status == EXIT_DONE)
+        printf("%lld %s %s\n", removed, removed == 1 ? "entry" : "entries",
+               args_option(&ctl->args, "dry-run") ? "would be removed" : "removed");
+    return status;
 }

@@ -38,13 +38,17 @@ int64_t free_mib(const json_t *status)
 static void show_status(const json_t *json)
 {
     json_t *rest = json_copy((json_t *)(uintptr_t)json);
+    json_t *used = json_object_get(json_object_get(json, "disk"), "used");
 
     show_problems(json);
     show_each(json_object_get(json, "warnings"), "WARNING");
     json_object_del(rest, "problems");
     json_object_del(rest, "warnings");
-    if (free_mib(json) == -1)
+    if (free_mib(json) == -1) {
         json_object_set_new(rest, "disk", json_string("no database-limit is set"));
+        if (used)
+            json_object_set(rest, "used", used);
+    }
     print_object(rest, 0);
     json_decref(rest);
 }

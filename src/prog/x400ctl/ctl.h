@@ -253,3 +253,4 @@ command_fn cmd_node_list, cmd_node_ready, cmd_node_drain, cmd_node_resume, cmd_n
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;
+command_fn cmd_archive_prune;

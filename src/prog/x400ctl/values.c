@@ -116,11 +116,12 @@ static bool parse_relative(const char *text, int64_t *ms)
     return false;
 }
 
-/* "T" or, as times are shown, a blank between date and time; seconds or none. */
+/* "T" or, as times are shown, a blank between date and time; seconds or none. A day
+ * alone is its beginning. */
 static const char *parse_date(const char *text, struct tm *tm)
 {
     static const char *const forms[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
-                                        "%Y-%m-%d %H:%M"};
+                                        "%Y-%m-%d %H:%M", "%Y-%m-%d"};
     const char *end = NULL;
 
     for (size_t i = 0; !end && i < sizeof(forms) / sizeof(forms[0]); i++) {

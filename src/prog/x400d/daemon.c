@@ -124,6 +124,7 @@ static int make_parts(struct daemon *d)
         .log = d->log,
         .store_name = d->storage.name,
         .server_dn = conf_str(&d->node, "server"),
+        .inquiry = d->inquiry,
     };
     struct control_params control = {
         .version = X400D_VERSION,
@@ -435,6 +436,8 @@ int daemon_run(struct daemon *d)
                   EV_STR("version", X400D_VERSION), EV_STR("node", d->name),
                   EV_STR("store", d->storage.name));
         places_find_open_keys(d, mta_directory(d->mta), tell_open_key);
+        if (d->inquiry)
+            LOG_EVENT(d->log, wall(d), EVENT_INQUIRY, EV_STR("store", d->storage.name));
 #ifdef HAVE_SYSTEMD
         sd_notify(0, "READY=1");
 #endif

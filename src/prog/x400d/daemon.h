@@ -30,6 +30,7 @@ struct daemon {
     struct cluster *cluster; /* NULL: the store is not shared */
     struct io_timer *admin_timer;
     struct io_timer *memory_timer;
+    bool inquiry;  /* see struct mta_params */
     bool seeded;   /* the configuration comes from the site file, and is not in the store yet */
     bool impaired; /* daemon_test(): it would start, but a certificate file cannot be used */
     bool started;

@@ -396,6 +396,42 @@ int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
 
 /* ---- checking -------------------------------------------------------------------------------- */
 
+static struct store_kept kept_of(struct pg_row *row)
+{
+    struct store_kept kept = {.content_len = (uint64_t)pg_int(row)};
+
+    kept.envelope_len = (uint64_t)pg_int(row);
+    kept.mts_id = pg_octets(row);
+    kept.queued = pg_int(row) != 0;
+    kept.first_mailbox = pg_octets(row);
+    kept.last_mailbox = pg_octets(row);
+    kept.object_id = pg_int(row);
+    return kept;
+}
+
+/* "|| ''" keeps the planner from searching the index of mailboxes for the object. */
+#define MAILBOX_OF(order)                                                                          \
+    " (SELECT mailbox FROM deliveries WHERE object_id = o.id ORDER BY mailbox || ''::BYTEA " order \
+    " LIMIT 1),"
+
+int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"ii", "SELECT CASE kind WHEN 2 THEN 0 ELSE content_len END, length(envelope)::BIGINT,"
+               " mts_id, (SELECT COUNT(*) FROM items WHERE object_id = o.id)," MAILBOX_OF("ASC")
+                   MAILBOX_OF("DESC") " id FROM objects o WHERE id > $2 ORDER BY id LIMIT $1"},
+        .keys = 1,
+        .page_max = PAGE};
+    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({after}));
+
+    for (bool go_on = true; go_on && pg_next(&c);) {
+        const struct store_kept kept = kept_of(&c.row);
+
+        go_on = each(ctx, &kept);
+    }
+    return pg_end(&c);
+}
+
 int pg_check(struct engine *engine, char *text, size_t size)
 {
     static const struct pg_scan check = {

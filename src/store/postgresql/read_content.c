@@ -91,7 +91,7 @@ static int read_windows(struct engine *engine, int64_t object_id, struct content
             return rc;
         len = give(span, w->octets, at - w->offset);
         if (len == 0)
-            return X4_EIO;
+            return X4_EDAMAGED;
         w->used_ms = pg_now_ms();
         done = span->got == span->len || at + len == w->content_len;
         if (!shows(w, object_id, at + len))

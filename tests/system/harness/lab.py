@@ -38,8 +38,8 @@ class Host(Mta):
         self.name, self.program = name, X400D
         self.configure(log=[{'to': to, 'level': 'info'} for to in ('stderr', str(self.events_file))])
 
-    def spawn(self, program=None):
-        super().spawn(program or self.program)
+    def spawn(self, program=None, options=()):
+        super().spawn(program or self.program, options)
 
     def configure(self, **settings):
         changes = {name.replace('_', '-'): value for name, value in settings.items()}

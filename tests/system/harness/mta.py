@@ -74,10 +74,10 @@ class Daemon:
         self.prefix = list(prefix)
         self.process = None
 
-    def spawn(self, program=X400D):
+    def spawn(self, program=X400D, options=()):
         with open(self.log, 'ab') as log:
-            self.process = subprocess.Popen([*self.prefix, sanitizers.daemon(program), '-c', self.config],
-                                            stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            command = [*self.prefix, sanitizers.daemon(program), '-c', self.config, *options]
+            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def check_running(self):
         if self.process.poll() is not None:
@@ -160,10 +160,16 @@ class Mta(Daemon):
 
     # ---- life -----------------------------------------------------------------------------------
 
-    def start(self):
-        self.spawn()
+    def start(self, *options):
+        self.spawn(options=options)
         wait_for(self.answers, f'{self.place.name} answers')
         return self
+
+    def tool(self, *options, **more):
+        """x400d with options that make it end: (exit status, all that it has printed)."""
+        done = subprocess.run([*self.prefix, X400D, '-c', self.config, *options], stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, timeout=HANGS, check=False, **more)
+        return done.returncode, done.stdout.decode(errors='replace')
 
     def answers(self):
         self.check_running()

@@ -171,13 +171,13 @@ static void hex_digits_have_values(void **state)
 static void every_error_has_its_own_text(void **state)
 {
     (void)state;
-    for (int error = X4_OK; error >= X4_ESTALE; error--) {
+    for (int error = X4_OK; error >= X4_EDAMAGED; error--) {
         assert_string_not_equal(x4_strerror(error), "unknown error");
         for (int other = X4_OK; other > error; other--)
             assert_string_not_equal(x4_strerror(error), x4_strerror(other));
     }
     assert_string_equal(x4_strerror(1), "unknown error");
-    assert_string_equal(x4_strerror(X4_ESTALE - 1), "unknown error");
+    assert_string_equal(x4_strerror(X4_EDAMAGED - 1), "unknown error");
     assert_string_equal(x4_strerror(-100000), "unknown error");
 }
 

@@ -7,7 +7,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
 foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'peers', 'portions', 'prefetch', 'quarantine', 'races', 'receipt',
-                'recipients', 'reroute', 'resend', 'resume', 'track']
+                'recipients', 'reroute', 'resend', 'resume', 'retention', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: dep_mta_test),

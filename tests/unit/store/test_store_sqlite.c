@@ -3,6 +3,7 @@
  * the schema's version. */
 #include "fixture.h"
 
+#include "store/inspect.h"
 #include "store/sql.h"
 
 #include <sqlite3.h>
@@ -506,6 +507,7 @@ static void damage_is_found(void **state)
         {PUT_PLACE "(6, 2, x'00000000'); INSERT INTO objects (id, kind, priority, arrival_ms,"
                    " content_len, mts_id, source, envelope) VALUES (6, 3, 0, 0, 2, '', '', x'')",
          "content that shares its place with another: 6"},
+        {"UPDATE notes SET name = '77' WHERE name = '1'", "checksums that nothing owns: 77"},
     };
     struct fixture *f = *state;
     struct store_object object = make_object(f, 5, NULL);
@@ -548,8 +550,133 @@ static void missing_block_is_an_error_and_not_an_end(void **state)
     assert_int_equal(truncate(fixture_path(f, "contents"), LIMIT_CHUNK + 50), 0);
     assert_int_equal(open_again(f, &f->store), X4_OK);
     assert_int_equal(store_read_content(f->store, 1, 0, octets, 100, &got), X4_OK);
-    assert_int_equal(store_read_content(f->store, 1, LIMIT_CHUNK, octets, 100, &got), X4_EIO);
+    assert_int_equal(store_read_content(f->store, 1, LIMIT_CHUNK, octets, 100, &got), X4_EDAMAGED);
     assert_int_equal(got, 0);
+}
+
+static void flip(struct fixture *f, long at)
+{
+    FILE *file = fopen(fixture_path(f, "contents"), "r+");
+    int octet;
+
+    assert_non_null(file);
+    fseek(file, at, SEEK_SET);
+    octet = fgetc(file);
+    fseek(file, at, SEEK_SET);
+    fputc(octet ^ 1, file);
+    fclose(file);
+}
+
+static int read_octet(struct fixture *f, int64_t object_id, uint64_t at)
+{
+    uint8_t octet;
+    size_t got;
+
+    return store_read_content(f->store, object_id, at, &octet, 1, &got);
+}
+
+static void share(struct fixture *f, int64_t from, int64_t to, uint64_t len)
+{
+    struct store_object object = make_object(f, to, NULL);
+    const struct store_item item = make_item(to + 1, to);
+
+    object.content_len = len;
+    COMMIT_OK(f, {
+        store_put_object(txn, &object);
+        store_share_content(txn, from, to);
+        store_put_item(txn, &item);
+    });
+}
+
+static void changed_bit_is_found_in_each_chunk_and_each_sharer(void **state)
+{
+    enum { LEN = 2 * LIMIT_CHUNK + 7 };
+    struct fixture *f = *state;
+
+    put_large(f, 1, 2, LEN);
+    share(f, 1, 3, LEN);
+    for (long chunk = 0; chunk < 3; chunk++) {
+        flip(f, chunk * LIMIT_CHUNK + 6);
+        assert_int_equal(read_octet(f, 1, (uint64_t)(chunk + 1) % 3 * LIMIT_CHUNK), X4_OK);
+        assert_int_equal(read_octet(f, 3, (uint64_t)chunk * LIMIT_CHUNK), X4_EDAMAGED);
+        assert_int_equal(store_check_content(f->store, 1, 0, LEN), X4_EDAMAGED);
+        flip(f, chunk * LIMIT_CHUNK + 6);
+        assert_int_equal(store_check_content(f->store, 3, 0, LEN), X4_OK);
+        assert_int_equal(read_octet(f, 1, (uint64_t)(chunk + 2) % 3 * LIMIT_CHUNK), X4_OK);
+    }
+    assert_int_equal(put_message(f, 5, 6, "pay 100"), X4_OK);
+    share(f, 5, 7, 7);
+    tamper(f, "UPDATE objects SET content = CAST('pay 900' AS BLOB) WHERE id = 7");
+    assert_int_equal(read_octet(f, 5, 0), X4_OK);
+    assert_int_equal(read_octet(f, 7, 0), X4_EDAMAGED);
+}
+
+/* The sum is a stored format: this is the GMAC that "openssl mac" gives, with its first bit set. */
+static void sums_of_today_stay_readable(void **state)
+{
+    struct fixture *f = *state;
+
+    assert_int_equal(put_message(f, 1, 2, "pay 100"), X4_OK);
+    tamper(f, "UPDATE notes SET json = x'9a4887cf12bdb852' WHERE topic = 'sums'");
+    assert_int_equal(read_octet(f, 1, 0), X4_OK);
+}
+
+/* Older versions kept no sums. What their file lacks must not pass for zeros once it has grown. */
+static void hole_in_a_content_without_sums_is_remembered(void **state)
+{
+    static uint8_t whole[3 * LIMIT_CHUNK];
+    struct fixture *f = *state;
+    FILE *file;
+
+    put_large(f, 1, 2, sizeof(whole));
+    store_close(&f->store);
+    tamper(f, "DELETE FROM notes");
+    assert_int_equal(truncate(fixture_path(f, "contents"), LIMIT_CHUNK + 50), 0);
+    assert_int_equal(open_again(f, &f->store), X4_OK);
+    assert_int_equal(store_cut(f->store)->count, 1);
+    put_large(f, 3, 4, 2 * LIMIT_CHUNK);
+    store_close(&f->store);
+    assert_int_equal(open_again(f, &f->store), X4_OK);
+    assert_int_equal(read_octet(f, 1, 0), X4_OK);
+    assert_int_equal(read_octet(f, 1, LIMIT_CHUNK), X4_EDAMAGED);
+    assert_int_equal(read_octet(f, 1, 2 * LIMIT_CHUNK), X4_EDAMAGED);
+
+    fill_pattern(whole, sizeof(whole), 0); /* the operator finds the rest of the file */
+    file = fopen(fixture_path(f, "contents"), "r+");
+    assert_non_null(file);
+    assert_int_equal(fwrite(whole, sizeof(whole), 1, file), 1);
+    fclose(file);
+    assert_int_equal(store_check_content(f->store, 1, 0, sizeof(whole)), X4_OK);
+}
+
+static void damage_of_a_partial_is_not_adopted_as_good(void **state)
+{
+    static uint8_t octets[LIMIT_CHUNK];
+    struct fixture *f = *state;
+    struct store_object object = make_object(f, 1, NULL);
+    const struct store_item item = make_item(2, 1);
+    const struct store_partial partial = {.object_id = 1, .chunks = 1, .tail = SLICE_LIT("tail")};
+    struct store_partial back;
+    size_t got;
+
+    COMMIT_OK(f, {
+        store_put_chunk(txn, 1, 0, slice_make(octets, LIMIT_CHUNK));
+        store_put_partial(txn, &partial);
+    });
+    store_close(&f->store);
+    flip(f, 9);
+    tamper(f, "UPDATE partials SET tail = CAST('fail' AS BLOB)");
+    assert_int_equal(open_again(f, &f->store), X4_OK);
+    assert_int_equal(store_read_partial(f->store, 1, 0, octets, &got), X4_EDAMAGED);
+    assert_int_equal(store_read_partial(f->store, 1, 1, octets, &got), X4_EDAMAGED);
+    assert_int_equal(store_get_partial(f->store, 1, &f->arena, &back), X4_EDAMAGED);
+    object.content_len = LIMIT_CHUNK;
+    COMMIT_OK(f, {
+        store_delete_partial(txn, 1);
+        store_put_object(txn, &object);
+        store_put_item(txn, &item);
+    });
+    assert_int_equal(read_octet(f, 1, 0), X4_EDAMAGED);
 }
 
 /* The tables' pages are scrambled, the header is left. */
@@ -648,6 +775,10 @@ int main(void)
         CASE(parameters_are_numbered_in_the_order_of_their_use),
         CASE(damage_is_found),
         CASE(missing_block_is_an_error_and_not_an_end),
+        CASE(changed_bit_is_found_in_each_chunk_and_each_sharer),
+        CASE(sums_of_today_stay_readable),
+        CASE(hole_in_a_content_without_sums_is_remembered),
+        CASE(damage_of_a_partial_is_not_adopted_as_good),
         CASE(scrambled_pages_are_found),
         CASE(changed_entry_is_overwritten),
     };

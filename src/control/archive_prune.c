@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Cuts the archive back by date, oldest first, in portions that are read ahead. */
+#include "control/internal.h"
+
+#include "base/error.h"
+#include "control/usage.h"
+#include "mta/archive.h"
+
+#include <stdlib.h>
+#include <time.h>
+
+enum { PORTION = 256, ROWS_OF_A_REQUEST = 32 * PORTION, SECOND_MS = 1000 };
+
+struct pruning {
+    struct control *c;
+    struct admin_reply *reply;
+    int64_t before_ms;
+    bool dry_run;
+    int64_t after;   /* the last row that is settled */
+    int64_t removed; /* up to that */
+    unsigned rows;   /* that were looked at */
+    unsigned portion;
+    bool more;
+
+    /* of the portion */
+    struct store_txn *txn;
+    int64_t last;
+    unsigned seen, removals;
+};
+
+static void tell(const struct pruning *p)
+{
+    const time_t seconds = (time_t)(p->before_ms / SECOND_MS);
+    char before[32] = "";
+    struct tm tm;
+
+    if (gmtime_r(&seconds, &tm))
+        strftime(before, sizeof(before), "%Y-%m-%dT%H:%M:%SZ", &tm);
+    LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_ARCHIVE_PRUNED,
+              EV_STR("user", admin_reply_user(p->reply)), EV_INT("count", p->removed),
+              EV_STR("before", before));
+}
+
+static void finish(struct pruning *p, int error)
+{
+    if (p->removed && !p->dry_run) {
+        tell(p);
+        usage_outdate(p->c->usage);
+    }
+    if (error)
+        admin_reply_error(p->reply, error, "%s", x4_strerror(error));
+    else
+        admin_reply_json(p->reply, json_pack("{s:I, s:o}", "removed", (json_int_t)p->removed,
+                                             "next", p->more ? control_id(p->after) : json_null()));
+    free(p);
+}
+
+/* A row from the future is of a clock that was ahead: older ones may follow. */
+static bool take_row(void *ctx, const struct store_delivery *row)
+{
+    struct pruning *p = ctx;
+
+    if (row->delivered_ms < p->before_ms) {
+        if (!p->dry_run)
+            store_delete_delivery(p->txn, row->id, row->object_id);
+        p->removals++;
+    } else if (row->delivered_ms <= mta_wall(control_mta(p->c))) {
+        return false;
+    }
+    p->last = row->id;
+    p->more = ++p->seen == p->portion;
+    return !p->more;
+}
+
+static void read_ahead(struct pruning *p);
+
+/* Deleted pages are overwritten, by way of the log: on a full disk only a few may fit at a time. */
+static void committed(void *ctx, int result)
+{
+    struct pruning *p = ctx;
+
+    if (result == X4_EFULL && p->portion > 1) {
+        p->portion /= 2;
+        read_ahead(p);
+        return;
+    }
+    if (!result) {
+        p->after = p->last;
+        p->removed += p->removals;
+        p->rows += p->seen;
+    }
+    if (!result && p->more && p->rows < ROWS_OF_A_REQUEST)
+        read_ahead(p);
+    else
+        finish(p, result);
+}
+
+static void take_portion(void *ctx)
+{
+    struct pruning *p = ctx;
+    struct store *store = control_store(p->c);
+    int error = X4_ENOMEM;
+
+    p->seen = p->removals = 0;
+    p->more = false;
+    p->txn = store_begin(store);
+    if (p->txn)
+        error = store_scan_deliveries_after(store, SLICE_LIT(MTA_ARCHIVE), p->after, take_row, p);
+    if (!error && p->removals && !p->dry_run) {
+        store_commit(&p->txn, committed, p);
+        return;
+    }
+    store_abandon(&p->txn);
+    committed(p, error);
+}
+
+/* That fails when the MTA stops, which so waits for one portion at most. */
+static void read_ahead(struct pruning *p)
+{
+    const struct store_prefetch batch = {.mailbox = SLICE_LIT(MTA_ARCHIVE),
+                                         .after = p->after,
+                                         .deliveries = p->portion,
+                                         .done = take_portion,
+                                         .ctx = p};
+
+    if (!store_prefetch(control_store(p->c), &batch))
+        finish(p, X4_EBUSY);
+}
+
+void control_archive_prune(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const int64_t before_ms = admin_query_int(query, "before", 0);
+    struct pruning *p;
+
+    if (!before_ms || before_ms > mta_wall(control_mta(ctx))) {
+        admin_reply_error(reply, X4_EINVAL, "before: must be a time that has passed");
+        return;
+    }
+    p = malloc(sizeof(*p));
+    if (!p) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *p = (struct pruning){.c = ctx,
+                          .reply = reply,
+                          .before_ms = before_ms,
+                          .dry_run = admin_query_flag(query, "dry-run"),
+                          .after = admin_query_int(query, "cursor", 0),
+                          .portion = PORTION};
+    read_ahead(p);
+}

@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "control/usage.h"
+
+#include "base/error.h"
+#include "mta/archive.h"
+#include "mta/home.h"
+#include "store/inspect.h"
+#include "store/shared.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    PORTION = 256, /* objects */
+    REST_FEW_MS = 1000,
+    REST_MANY_MS = 10 * 1000,
+    REST_FACTOR = 100,
+    MIB = 1024 * 1024,
+};
+
+enum holder { QUEUE, MAILBOXES, ARCHIVE, RECORDS, HOLDERS };
+static const struct {
+    const char *member, *holds;
+} holders[HOLDERS] = {
+    [QUEUE] = {"queue-mib", "the queue holds"},
+    [MAILBOXES] = {"mailboxes-mib", "mailboxes hold"},
+    [ARCHIVE] = {"archive-mib", "the archive holds"},
+    [RECORDS] = {"records-mib", "tracking, events and indexes hold"},
+};
+
+struct count {
+    int64_t octets[HOLDERS];
+    int64_t all_objects; /* octets */
+    int64_t after;       /* the last object so far */
+    unsigned portions, in_portion;
+    bool portion_ran;
+    int error;
+};
+
+struct usage {
+    struct mta *mta; /* NULL: it was freed while it was counting */
+    struct count last;
+    int64_t counted_ms;            /* of that; 0: there is none */
+    int64_t began_ms, rests_until; /* monotonic */
+    bool outdated;
+    bool counting; /* then the other thread has the following */
+    struct count running;
+};
+
+static int64_t now_of(const struct usage *u)
+{
+    return mta_io(u->mta)->ops->now(mta_io(u->mta));
+}
+
+/* Names of shelves begin with a bracket, and so come before those of mailboxes. */
+static bool count_object(void *ctx, const struct store_kept *kept)
+{
+    struct count *n = ctx;
+    const int64_t octets = (int64_t)(kept->content_len + kept->envelope_len);
+
+    n->all_objects += octets;
+    if (kept->queued)
+        n->octets[QUEUE] += octets;
+    if (kept->last_mailbox.len && kept->last_mailbox.p[0] == '/')
+        n->octets[MAILBOXES] += octets;
+    if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
+        n->octets[ARCHIVE] += octets;
+    n->after = kept->object_id;
+    return ++n->in_portion < PORTION;
+}
+
+static void count_portion(struct store *store, void *ctx)
+{
+    struct count *n = ctx;
+
+    n->in_portion = 0;
+    n->portions++;
+    n->portion_ran = true;
+    n->error = store_scan_objects(store, n->after, count_object, n);
+}
+
+static void end_count(struct usage *u)
+{
+    struct store *store = mta_store(u->mta);
+    const int64_t records = store_used_space(store) - u->running.all_objects;
+    const int64_t rest_ms = u->running.portions == 1 && !store_is_shared(store)
+                                ? REST_FEW_MS
+                                : REST_MANY_MS + REST_FACTOR * (now_of(u) - u->began_ms);
+
+    u->counting = false;
+    u->rests_until = now_of(u) + rest_ms;
+    if (u->running.error)
+        return;
+    u->last = u->running;
+    u->last.octets[RECORDS] = records > 0 ? records : 0;
+    u->counted_ms = mta_wall(u->mta);
+}
+
+static void portion_done(void *ctx);
+
+static void go_on(struct usage *u)
+{
+    struct count *n = &u->running;
+    const struct store_prefetch batch = {
+        .scan = count_portion, .scan_ctx = n, .done = portion_done, .ctx = u};
+
+    if (n->error || (n->portions && n->in_portion < PORTION)) {
+        end_count(u);
+        return;
+    }
+    n->portion_ran = false;
+    u->counting = store_prefetch(mta_store(u->mta), &batch);
+}
+
+static void portion_done(void *ctx)
+{
+    struct usage *u = ctx;
+
+    if (!u->mta) {
+        free(u);
+        return;
+    }
+    if (!u->running.portion_ran) /* that thread has no store; nobody waits for these figures */
+        u->running.error = X4_EAGAIN;
+    go_on(u);
+}
+
+void usage_refresh(struct usage *u)
+{
+    struct store *store = mta_store(u->mta);
+
+    if (u->counting || (now_of(u) < u->rests_until && !u->outdated))
+        return;
+    u->outdated = false;
+    u->began_ms = now_of(u);
+    u->running = (struct count){.after = 0};
+    if (u->last.portions <= 1 && !store_is_shared(store))
+        count_portion(store, &u->running);
+    if (u->running.portions || mta_node_state(u->mta) <= MTA_NODE_DRAINING)
+        go_on(u);
+}
+
+void usage_outdate(struct usage *u)
+{
+    u->outdated = true;
+}
+
+static json_int_t mib_of(int64_t octets)
+{
+    return (octets + MIB / 2) / MIB;
+}
+
+void usage_describe(const struct usage *u, json_t *disk)
+{
+    json_t *used;
+
+    if (u->counting)
+        json_object_set_new(disk, "counting", json_true());
+    if (!u->counted_ms)
+        return;
+    used = json_object();
+    for (int i = 0; i < HOLDERS; i++) {
+        if (i != RECORDS || !store_is_shared(mta_store(u->mta)))
+            json_object_set_new(used, holders[i].member, json_integer(mib_of(u->last.octets[i])));
+    }
+    json_object_set_new(used, "counted-ms", json_integer(u->counted_ms));
+    json_object_set_new(disk, "used", used);
+}
+
+void usage_name_largest(const struct usage *u, char *text, size_t size)
+{
+    const int64_t *octets = u->last.octets;
+    int largest = 0;
+
+    for (int i = 1; i < HOLDERS; i++) {
+        if (octets[i] >= octets[largest])
+            largest = i;
+    }
+    *text = '\0';
+    if (mib_of(octets[largest]) > 0)
+        snprintf(text, size, "; %s %lld MiB", holders[largest].holds, mib_of(octets[largest]));
+}
+
+struct usage *usage_new(struct mta *mta)
+{
+    struct usage *u = calloc(1, sizeof(*u));
+
+    if (u)
+        u->mta = mta;
+    return u;
+}
+
+void usage_free(struct usage **usage)
+{
+    if (*usage && (*usage)->counting)
+        (*usage)->mta = NULL;
+    else
+        free(*usage);
+    *usage = NULL;
+}

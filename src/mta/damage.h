@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Contents that the store has lost, or finds changed. They are neither sent, delivered nor shown.
+ */
+#pragma once
+
+#include "mta/mta.h"
+#include "store/inspect.h"
+
+/* The latest objects that were found damaged; 0: a free place. */
+struct mta_damage {
+    int64_t object_ids[STORE_CUT_NAMED];
+    unsigned next;
+};
+
+/* Tells of what the store has missed at its opening. */
+void mta_damage_load(struct mta *mta);
+/* Raises the event, unless the object is known as damaged. what: the consequence, for people. */
+void mta_damage_found(struct mta *mta, int64_t object_id, const char *what);
+/* Holds an item that is taken. It goes on when an operator releases it, if its content is whole
+ * again by then, and expires like any other. */
+void mta_damage_hold(struct mta *mta, struct mta_item *item);
+/* Has the store still any of the objects that were found damaged? */
+bool mta_damage_remains(struct mta *mta);

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/inspect.h"
+
+#include "base/limits.h"
+#include "store/front.h"
+
+#include <stdlib.h>
+
+int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
+{
+    const struct engine_ops *ops = store->engine->ops;
+
+    return ops->scan_objects ? ops->scan_objects(store->engine, after, each, ctx) : X4_EUNSUPP;
+}
+
+int64_t store_used_space(struct store *store)
+{
+    const struct engine_ops *ops = store->engine->ops;
+
+    return ops->used_space ? ops->used_space(store->engine) : 0;
+}
+
+int store_check_content(struct store *store, int64_t object_id, uint64_t from, uint64_t end)
+{
+    uint8_t *chunk;
+    size_t got;
+    int rc = X4_OK;
+
+    if (from >= end)
+        return X4_OK;
+    chunk = malloc(LIMIT_CHUNK);
+    if (!chunk)
+        return X4_ENOMEM;
+    for (uint64_t at = from - from % LIMIT_CHUNK; !rc && at < end; at += LIMIT_CHUNK)
+        rc = store_read_content(store, object_id, at, chunk, LIMIT_CHUNK, &got);
+    free(chunk);
+    return rc;
+}
+
+const struct store_cut *store_cut(const struct store *store)
+{
+    return &store->engine->cut;
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Looking at a store as a whole: what it keeps, and what of that is damaged. */
+#pragma once
+
+#include "store/store.h"
+
+/* An object, and what keeps it in the store. */
+struct store_kept {
+    int64_t object_id;
+    uint64_t content_len; /* of a probe: 0 */
+    uint64_t envelope_len;
+    struct slice mts_id;
+    bool queued;
+    struct slice first_mailbox, last_mailbox; /* in the order of their octets; empty: none has it */
+};
+typedef bool store_kept_fn(void *ctx, const struct store_kept *kept);
+/* By id. X4_EUNSUPP: the engine cannot. */
+int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx);
+/* Octets that are in use in the store's files; 0: unknown. */
+int64_t store_used_space(struct store *store);
+
+/* Reads the chunks that have these octets of a content, for the result of store_read_content(). */
+int store_check_content(struct store *store, int64_t object_id, uint64_t from, uint64_t end);
+
+/* The objects whose contents lay beyond the end of their file when the store was opened. */
+enum { STORE_CUT_NAMED = 32 };
+struct store_cut {
+    size_t count;
+    int64_t object_ids[STORE_CUT_NAMED]; /* of the first so many */
+};
+const struct store_cut *store_cut(const struct store *store);

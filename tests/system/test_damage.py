@@ -1,0 +1,220 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A store that is damaged, restored, or only looked at."""
+import contextlib
+import lzma
+import os
+import pathlib
+import socket
+import sqlite3
+import tarfile
+
+import pytest
+
+from harness.api import Api
+from harness.mta import wait_for
+from harness.site import Place, site
+
+CONTENT_DAMAGED, CONTENTS_CUT, INQUIRY = 20101, 20102, 20103
+REFUSED, USAGE, DAMAGED, PROBLEMS, CONFIG = 1, 2, 4, 7, 78
+DAY_MS = 24 * 3600 * 1000
+REASON = 'its content is damaged in the store'
+
+
+def sql(mta, statement):
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db, db:
+        return db.execute(statement).fetchall()
+
+
+def send(mta, to, size, *more, mark=b''):
+    """A text that ends with the mark."""
+    path = mta.directory / 'text'
+    path.write_bytes(os.urandom(size // 2).hex().encode() + mark)
+    return mta.ctl('send', '--from', mta.place.user('ann'), '--to', to, '--text-file', path, *more)['mts-id']
+
+
+def exchange(directory, old, new):
+    """Changes octets wherever the files of a stopped store have them."""
+    files = [path for path in directory.iterdir() if old in path.read_bytes()]
+    assert files
+    for path in files:
+        path.write_bytes(path.read_bytes().replace(old, new))
+
+
+def held(mta):
+    return {item['mts-id']: item for item in mta.queue() if item['reason'] == REASON}
+
+
+@pytest.mark.unrecorded('tshark joins the segments of a discarded activity to the next one')
+@pytest.mark.parametrize('size, changes', [
+    (100, {}), (3_000_000, {}), (300_000, {'conformance': '1984'}), (100, {'conformance': '1984'})])
+def test_changed_content_is_held_and_the_rest_goes(world, size, changes):
+    london, paris = world.pair(**changes)
+    london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
+    bob = paris.place.user('bob')
+    bad = send(london, bob, size, mark=b'pay 100')
+    send(london, bob, size)
+    good = (london.directory / 'text').read_text()
+    london.stop()
+    assert london.tool('--check')[0] == 0
+    exchange(london.store, b'pay 100', b'pay 900')
+    code, text = london.tool('--check')
+    assert code == DAMAGED and f'{bad}, in the queue' in text and 'with a damaged content: 1' in text
+
+    london.start().ctl('connector', 'resume', london.place.connector(paris.place))
+    wait_for(lambda: len(london.queue()) == 1 and held(london), 'one is sent, one held')
+    [entry] = paris.wait_messages('bob', 1)
+    assert paris.run('mailbox', 'export', 'bob', entry['entry'], '--part', 1)[1].strip() == good
+    assert london.wait_event(CONTENT_DAMAGED)[0]['fields']['mts-id'] == bad
+    assert london.run('status', '--check')[0] == PROBLEMS
+    item = held(london.restart())[bad]
+
+    london.stop()
+    exchange(london.store, b'pay 900', b'pay 100')
+    london.start().ctl('queue', 'release', item['item'])
+    assert len(paris.wait_messages('bob', 2)) == 2
+
+
+@pytest.mark.parametrize('size', [100, 2_500_000])
+def test_changed_content_is_neither_shown_nor_delivered(world, size):
+    mta = world.single(server={'archive': True, 'returned-content-limit': 4096})
+    bob = mta.place.user('bob')
+    send(mta, bob, size, mark=b'pay 100')
+    later = send(mta, bob, size, '--deferred', '+1h', '--return-content', mark=b'pay 100')
+    good = send(mta, bob, size, '--deferred', '+1h')
+    mta.stop()
+    exchange(mta.store, b'pay 100', b'pay 900')
+    mta.start()
+    [entry] = mta.messages('bob')
+    archived = mta.ctl('archive', 'list')
+    assert [e.get('damaged', False) for e in archived] == [False] + 3 * [size == 100]
+    items = {item['mts-id']: item['item'] for item in mta.queue()}
+    for command in (('mailbox', 'read', 'bob', entry['entry']), ('mailbox', 'export', 'bob', entry['entry']),
+                    ('archive', 'export', archived[-1]['id'])):
+        code, out, err = mta.run(*command)
+        assert (code, out) == (REFUSED, '') and 'damaged or missing in the store' in err, command
+    assert mta.wait_event(CONTENT_DAMAGED)
+    assert Api(mta).get('/v1/status')['problems'][0]['kind'] == 'content'
+
+    assert 'damaged' in mta.run('queue', 'release', '--now', items[later])[2]
+    mta.ctl('queue', 'release', '--now', items[good])
+    assert len(mta.wait_messages('bob', 2)) == 2
+    wait_for(lambda: list(held(mta)) == [later], 'it is held')
+    mta.ctl('queue', 'return', held(mta)[later]['item'])
+    [report] = mta.wait_reports('ann', 1)
+    assert mta.run('mailbox', 'read', 'ann', report['entry'])[0] == 0
+
+
+@pytest.fixture
+def saved(world, tmp_path):
+    """A backup with four long messages for a neighbour that runs, and a node without a store."""
+    london, paris = world.pair(server={'archive': True})
+    london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
+    for _ in range(4):
+        send(london, paris.place.user('bob'), 400_000, mark=b'pay 100')
+    london.ctl('backup', tmp_path / 'b.tar')
+    london.stop()
+    again = world.mta(london.place, site(london.place), 'again')
+    return tmp_path / 'b.tar', again, paris
+
+
+@pytest.mark.parametrize('has_sums', [True, False])
+def test_half_a_backup_sends_no_zeros(saved, has_sums):
+    backup, again, paris = saved
+    with tarfile.open(backup) as tar:
+        tar.extractall(again.store)
+    os.truncate(again.store / 'contents', (again.store / 'contents').stat().st_size - 600_000)
+    if not has_sums:  # as older versions wrote it
+        sql(again, "DELETE FROM notes WHERE topic = 'sums'")
+    again.start()
+    assert again.wait_event(CONTENTS_CUT)[0]['fields']['count'] == 2
+    assert again.run('status', '--check')[0] == PROBLEMS
+    send(again, again.place.user('bob'), 400_000)  # now the hole reads as zeros
+    again.restart().ctl('connector', 'resume', again.place.connector(paris.place))
+    wait_for(lambda: len(again.queue()) == len(held(again)) == 2, 'two are sent, two held')
+    assert len(paris.messages('bob')) == 2
+    code, text = again.tool('--check')
+    assert code == DAMAGED and text.count('in the queue') == 2
+    for item in held(again).values():
+        again.ctl('queue', 'return', item['item'])
+    assert len(again.wait_reports('ann', 2)) == 2
+
+
+def test_restore_takes_only_what_is_whole(saved, tmp_path):
+    backup, again, paris = saved
+    whole, bad = backup.read_bytes(), tmp_path / 'bad.tar'
+    with tarfile.open(backup) as tar:
+        log, contents = tar.getmember('store.db-wal'), tar.getmember('contents')
+    in_log = log.offset_data + log.size - 100
+    flipped = whole[:in_log] + bytes([whole[in_log] ^ 1]) + whole[in_log + 1:]
+    for octets, why in ((b'', 'incomplete'), (b'no tar' * 999, 'not as x400ctl backup writes'),
+                        (whole[:2000], 'ends within store.db'), (whole[:in_log], 'ends within store.db-wal'),
+                        (whole[:contents.offset], 'incomplete'), (whole[:-1], 'its last blocks'),
+                        (whole[:-600_000], 'ends within contents'),
+                        (flipped, 'changes are lost'),
+                        (whole.replace(b'pay 100', b'pay 900', 1), 'with a damaged content: 1')):
+        bad.write_bytes(octets)
+        code, text = again.tool('--restore', bad)
+        assert code == DAMAGED and why in text and 'nothing was restored' in text, text
+        assert [path.name for path in again.store.iterdir()] == ['lock']
+    assert again.tool('--restore', tmp_path / 'none')[0] == again.tool('--check')[0] == REFUSED
+    assert again.tool('--force')[0] == again.tool('--check', '--restore', backup)[0] == USAGE
+
+    assert again.tool('--restore', '-', input=whole)[0] == 0
+    assert 'has a store already' in again.tool('--restore', backup, '--force')[1]
+    again.start()
+    assert 'is in use by again' in again.tool('--restore', backup)[1]
+    assert again.tool('--check')[0] == 0
+    again.ctl('connector', 'resume', again.place.connector(paris.place))
+    assert len(paris.wait_messages('bob', 4)) == 4
+
+
+@pytest.mark.parametrize('backup', sorted(pathlib.Path(__file__).parents[1].glob('upgrade/*/backup.tar.xz')))
+def test_backup_of_a_release_is_restored(world, backup):
+    london = Place('london')
+    mta = world.mta(london, site(london))
+    code, text = mta.tool('--restore', '-', input=lzma.decompress(backup.read_bytes()))
+    assert code == 0 and 'in order' in text and 'probes: 0,' not in text, text
+
+
+def test_force_takes_what_is_left(saved):
+    backup, again, paris = saved
+    assert again.tool('--restore', '-', '--force', input=backup.read_bytes()[:2000])[0] == DAMAGED
+    code, text = again.tool('--restore', '-', '--force', input=backup.read_bytes()[:-600_000])
+    assert code == 0 and 'with a damaged content: 2' in text
+    again.start().ctl('connector', 'resume', again.place.connector(paris.place))
+    wait_for(lambda: len(again.queue()) == len(held(again)) == 2, 'two are sent, two held')
+
+
+def test_inquiry_changes_nothing(world, tmp_path):
+    london, paris = Place('london'), Place('paris', country='FR')
+    own = site(london, [paris], server={'archive': True})
+    mta = world.mta(london, own).start()
+    for to, more in ((london.user('bob'), ()), (paris.user('bob'), ()), (paris.user('ann'), ()),
+                     (london.user('bob'), ('--deferred', '+1h'))):
+        send(mta, to, 100, *more)
+    mta.stop()
+    sql(mta, f'UPDATE deliveries SET delivered_ms = delivered_ms - 40 * {DAY_MS}')
+    sql(mta, 'UPDATE items SET next_ms = 1, expires_ms ='
+             ' CASE id WHEN (SELECT MIN(id) FROM items) THEN 1 ELSE expires_ms END')
+    mta.start('--inquiry').ctl('backup', tmp_path / 'b.tar')
+    mta.stop()
+
+    again = world.mta(london, own, 'again')
+    assert again.tool('--inquiry')[0] == CONFIG
+    with socket.create_server((paris.address, paris.port)) as peer:
+        again.start('--restore', tmp_path / 'b.tar', '--inquiry').wait_event(INQUIRY)
+        assert again.run('connector', 'open', london.connector(paris))[0] == REFUSED
+        again.ctl('set', london.server, 'archive-retention=1')
+        assert 'inquiry' in again.run('status', '--check')[1] and not again.ctl('status')['listeners']
+        assert 'inquiry' in again.run('send', '--from', london.user('ann'), '--to', london.user('bob'),
+                                      '--text', 'new')[2]
+        assert again.run('mailbox', 'read', 'bob', 'last')[0] == 0
+        assert [len(got) for got in (again.ctl('archive', 'list'), again.queue(), again.entries('bob'),
+                                     again.entries('ann'))] == [5, 3, 1, 0]
+        again.stop()
+        peer.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            peer.accept()
+    again.start()  # now all of that happens, but for the retention
+    assert again.wait_reports('ann', 1) and again.wait_messages('bob', 2)
+    assert len(again.ctl('archive', 'list', '--filter', 'until:-30d')) == 5

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Retentions wait for an hour after each start. */
+#include "fixture.h"
+
+#include "mta/archive.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+enum { MINUTE_MS = 60 * 1000, ROWS = 600 }; /* several portions of a sweep */
+#define DAY_MS (INT64_C(24) * 60 * MINUTE_MS)
+
+static bool take_first(void *out, const struct store_delivery *row)
+{
+    *(struct store_delivery *)out = *row;
+    return false;
+}
+
+static bool count_track(void *count, const struct store_track *track)
+{
+    (void)track;
+    ++*(size_t *)count;
+    return true;
+}
+
+static size_t records_of(struct bench *b, const char *mts_id)
+{
+    size_t count = 0;
+
+    assert_int_equal(store_scan_track(b->store, slice_str(mts_id), count_track, &count), 0);
+    return count;
+}
+
+/* Of ROWS more rows the second is from a clock that was ahead, and the last three are 29 days old
+ * when the others are 31. */
+static void fill_archive(struct bench *b)
+{
+    struct store_txn *txn = store_begin(b->store);
+    struct store_delivery row;
+
+    assert_int_equal(store_scan_deliveries(b->store, SLICE_LIT(MTA_ARCHIVE), take_first, &row), 0);
+    row.mailbox = SLICE_LIT(MTA_ARCHIVE);
+    row.envelope = SLICE_LIT("{}");
+    for (int i = 0; i < ROWS; i++) {
+        row.id = store_new_id(b->store);
+        row.delivered_ms = mta_wall(b->mta) + DAY_MS * (i == 1 ? 40 : i >= ROWS - 3 ? 2 : 0);
+        store_put_delivery(txn, &row);
+    }
+    store_commit(&txn, NULL, NULL);
+    store_flush(b->store);
+}
+
+static void nothing_is_removed_in_the_first_hour(void **state)
+{
+    const struct letter letter = {.originator = JIM, .recipients = {ANN}};
+    struct bench *b = bench_new(", archive: true");
+    const char *old = bench_submit(b, &letter, SLICE_LIT("old"));
+    size_t rows;
+
+    (void)state;
+    fill_archive(b);
+    rows = bench_entries(b, MTA_ARCHIVE);
+    bench_change(b, mta_server(b->mta)->dn, "{\"archive\": false}");
+    bench_skip(b, 31 * DAY_MS);
+    bench_crash(b);
+    bench_submit(b, &letter, SLICE_LIT("new")); /* the newest record always stays */
+    for (int start = 0; start < 2; start++) {
+        bench_restart(b);
+        bench_advance(b, 59 * MINUTE_MS);
+        assert_int_equal(bench_entries(b, MTA_ARCHIVE), rows);
+        assert_true(records_of(b, old) > 0);
+    }
+    bench_advance(b, 2 * MINUTE_MS);
+    assert_int_equal(bench_entries(b, MTA_ARCHIVE), 4);
+    assert_int_equal(records_of(b, old), 0);
+    assert_int_equal(bench_entries(b, BOX_ANN), 2);
+    bench_free(&b);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(nothing_is_removed_in_the_first_hour)};
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
