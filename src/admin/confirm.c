@@ -41,6 +41,7 @@ bool admin_confirm_request(struct request *request)
     if (request_flag(request, "secrets") || is_route(request, "GET", "/v1/backup"))
         return ask_again(request, "give your password again to export passwords");
     if (is_route(request, "DELETE", "/v1/queue") ||
+        is_route(request, "DELETE", "/v1/remains/{id}") ||
         (is_route(request, "POST", "/v1/queue/orders") && !request_flag(request, "dry-run") &&
          deletes_many(request)))
         return ask_again(request, "give your password again to delete so many items");

@@ -62,7 +62,8 @@ bool cluster_needs_store(const char *method, const char *route)
 {
     static const char *const reading[] = {
         "/v1/archive", "/v1/events/groups", "/v1/events/search", "/v1/events/{id}", "/v1/mailboxes",
-        "/v1/queue",   "/v1/revisions",     "/v1/series",        "/v1/track",       NULL};
+        "/v1/queue",   "/v1/remains",       "/v1/revisions",     "/v1/series",      "/v1/track",
+        NULL};
     static const char *const not_writing[] = {"/v1/audit", "/v1/node/",   "/v1/observations",
                                               "/v1/ping",  "/v1/resolve", NULL};
 

@@ -7,9 +7,11 @@
 #include "base/limits.h"
 #include "control/change_routes.h"
 #include "control/reload.h"
+#include "control/remains.h"
 #include "control/revision.h"
 #include "control/roster.h"
 #include "mta/home.h"
+#include "store/deliver.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -22,6 +24,7 @@ enum { LOOKS_AT_ONCE = 256, PRINTED_AT_ONCE = 64, NODES_WAIT_MS = 5000, NODES_PO
 
 /* What a thread prepares for a change. */
 struct prepared {
+    const struct admin_change *order; /* while it is prepared */
     struct mta_settings *settings;
     struct store_txn *txn; /* NULL: a dry run */
     int error;             /* of the transaction */
@@ -49,6 +52,10 @@ static void put_change(void *ctx, enum directory_change change, const struct con
     p->count[change]++;
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
+    if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX)
+        remains_removed(p->txn, p->order, before->dn);
+    if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
+        remains_added(p->txn, p->order, after->dn);
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
     else if (!p->error)
@@ -66,6 +73,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         if (p->txn) {
             store_expect(p->txn, c->version);
             store_tell(p->txn, STORE_NEWS_DIRECTORY, c->version + 1, 0);
+            p->order = change;
             directory_diff(change->before, change->after, put_change, p);
         }
         error = p->txn ? p->error : X4_ENOMEM;
@@ -326,6 +334,8 @@ static void change_done(void *ctx, int result)
         return;
     }
     ch->c->revision_part = ch->prepared->revision_part;
+    if (ch->prepared->count[DIRECTORY_ADDED])
+        store_recount_mailboxes(control_store(ch->c));
     tell_stranded(ch);
     put_in_force(ch);
     tell_applied(ch);
@@ -359,7 +369,7 @@ static void look_at_mailbox(struct change *ch, const char *dn)
     if (tally.entries)
         json_array_append_new(
             ch->warnings,
-            json_sprintf("%s: %lld %s cannot be read until a mailbox of this name exists again", dn,
+            json_sprintf("%s: %lld %s will be left behind: see x400ctl remains list", dn,
                          (long long)tally.entries, tally.entries == 1 ? "entry" : "entries"));
 }
 

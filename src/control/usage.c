@@ -2,6 +2,7 @@
 #include "control/usage.h"
 
 #include "base/error.h"
+#include "control/remains.h"
 #include "mta/archive.h"
 #include "mta/home.h"
 #include "store/inspect.h"
@@ -52,7 +53,12 @@ static int64_t now_of(const struct usage *u)
     return mta_io(u->mta)->ops->now(mta_io(u->mta));
 }
 
-/* Names of shelves begin with a bracket, and so come before those of mailboxes. */
+static bool begins_with(struct slice name, const char *text)
+{
+    return slice_eq(slice_sub(name, 0, strlen(text)), slice_str(text));
+}
+
+/* In the order of names the archive is the first; remains, then mailboxes, are the last. */
 static bool count_object(void *ctx, const struct store_kept *kept)
 {
     struct count *n = ctx;
@@ -61,7 +67,7 @@ static bool count_object(void *ctx, const struct store_kept *kept)
     n->all_objects += octets;
     if (kept->queued)
         n->octets[QUEUE] += octets;
-    if (kept->last_mailbox.len && kept->last_mailbox.p[0] == '/')
+    if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_SHELF))
         n->octets[MAILBOXES] += octets;
     if (slice_eq(kept->first_mailbox, SLICE_LIT(MTA_ARCHIVE)))
         n->octets[ARCHIVE] += octets;

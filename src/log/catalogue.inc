@@ -407,6 +407,10 @@ EVENT(ARCHIVE_SEARCHED, 20400, INFO, SECURITY,
       "{user} is searching the archive for {filter}", "")
 EVENT(ARCHIVE_PRUNED, 20401, INFO, SECURITY,
       "{user} has removed {count} entries from before {before} from the archive", "")
+EVENT(REMAINS_GIVEN, 20402, INFO, SECURITY,
+      "{user} has given the entries of {from} to {mailbox}", "")
+EVENT(REMAINS_DELETED, 20403, INFO, SECURITY,
+      "{user} has deleted {count} entries of {from}", "")
 EVENT(RECEIPT_SENT, 20410, INFO, X400,
       "{mts-id}: {mailbox} has sent its {kind} notification, {notification}", "")
 EVENT(RECEIPT_FAILED, 20411, WARNING, X400,

@@ -67,8 +67,6 @@ void mta_cluster_free(struct mta *mta);
 int64_t mta_now(const struct mta *mta);
 void mta_look_soon(struct mta *mta);
 void mta_tell_observer(struct mta *mta);
-/* Has no other node changed the directory since ours was read? */
-bool mta_directory_is_current(struct mta *mta);
 
 /* ---- home_nodes.c: the others ---------------------------------------------------------------- */
 

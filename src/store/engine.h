@@ -30,6 +30,7 @@ enum op_kind {
     OP_PUT_DELIVERY,
     OP_DELETE_DELIVERY,
     OP_SET_READ,
+    OP_MOVE_DELIVERIES,
     OP_PUT_DIGEST,
     OP_PUT_TRACK,
     OP_PUT_EVENT,
@@ -83,6 +84,10 @@ struct op_addition {
     int64_t quota;
 };
 
+struct op_move {
+    struct slice from, to;
+};
+
 struct op_read {
     int64_t id;
     bool read;
@@ -120,6 +125,7 @@ struct op {
         struct store_delivery delivery;
         struct op_addition addition;
         struct op_read flag;
+        struct op_move move;
         struct op_digest digest;
         struct store_track track;
         struct store_event event;
@@ -302,7 +308,8 @@ struct engine_ops {
                       bool (*each)(void *ctx, const struct store_note *note), void *ctx);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
-    /* As in inspect.h; both may be NULL. */
+    /* As in inspect.h; each may be NULL. */
+    int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_objects)(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
     int64_t (*used_space)(struct engine *engine);
 };

@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "store/deliver.h"
 
 #include <search.h>
 #include <stdlib.h>
@@ -93,6 +94,18 @@ int store_mailbox_is_full(struct store *store, struct slice mailbox, int64_t quo
         error = count(store, fill, quota);
     *full = fill->stored + fill->pending >= quota;
     return error;
+}
+
+static void forget_count(const void *node, VISIT visit, int depth)
+{
+    (void)visit;
+    (void)depth;
+    (*(struct fill *const *)node)->quota = 0;
+}
+
+void store_recount_mailboxes(struct store *store)
+{
+    twalk(*store_fills(store), forget_count);
 }
 
 static void note(struct store_txn *txn, struct slice mailbox, bool is_put)

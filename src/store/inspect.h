@@ -16,6 +16,9 @@ struct store_kept {
 typedef bool store_kept_fn(void *ctx, const struct store_kept *kept);
 /* By id. X4_EUNSUPP: the engine cannot. */
 int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx);
+/* Appends the name of the first mailbox after that one that has deliveries. X4_ENOTFOUND,
+ * X4_EUNSUPP. */
+int store_next_mailbox(struct store *store, struct slice after, struct buf *out);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 

@@ -33,6 +33,11 @@ const struct record_shape record_addition = {
     .slices = {AT(op_addition, row.mailbox), AT(op_addition, row.envelope)},
     .count = 2,
 };
+const struct record_shape record_move = {
+    .size = sizeof(struct op_move),
+    .slices = {AT(op_move, from), AT(op_move, to)},
+    .count = 2,
+};
 const struct record_shape record_digest = {
     .size = sizeof(struct op_digest),
     .slices = {AT(op_digest, digest)},

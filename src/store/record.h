@@ -18,6 +18,7 @@ extern const struct record_shape record_partial;
 extern const struct record_shape record_item;
 extern const struct record_shape record_delivery;
 extern const struct record_shape record_addition;
+extern const struct record_shape record_move;   /* struct op_move */
 extern const struct record_shape record_digest; /* struct op_digest */
 extern const struct record_shape record_chunk;  /* struct op_chunk */
 extern const struct record_shape record_track;

@@ -200,6 +200,9 @@ const char *const sql_text[SQL_COUNT] = {
         " seen = excluded.seen, envelope = excluded.envelope",
     [SQL_DELETE_DELIVERY] = "DELETE FROM deliveries WHERE id = $1",
     [SQL_SET_READ] = "UPDATE deliveries SET seen = $1 WHERE id = $2",
+    [SQL_MOVE_DELIVERIES] = "UPDATE deliveries SET mailbox = $1 WHERE mailbox = $2",
+    [SQL_NEXT_MAILBOX] =
+        "SELECT mailbox FROM deliveries WHERE mailbox > $1 ORDER BY mailbox LIMIT 1",
 
     [SQL_PUT_DIGEST] = "INSERT INTO digests (digest, until_ms) VALUES ($1, $2)"
                        " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms",

@@ -63,6 +63,8 @@ enum sql_id {
     SQL_PUT_DELIVERY,
     SQL_DELETE_DELIVERY,
     SQL_SET_READ,
+    SQL_MOVE_DELIVERIES,
+    SQL_NEXT_MAILBOX,
     /* the rest */
     SQL_PUT_DIGEST,
     SQL_CLAIM_DIGEST,

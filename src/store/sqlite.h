@@ -176,6 +176,7 @@ int sqlite_scan_notes(struct engine *engine, const struct store_note_range *rang
 int sqlite_scan_entries(struct engine *engine,
                         bool (*each)(void *ctx, const struct store_entry *entry), void *ctx);
 int sqlite_check(struct engine *engine, char *text, size_t size);
+int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
 int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
 int64_t sqlite_free_space(struct engine *engine);
 int64_t sqlite_used_space(struct engine *engine);

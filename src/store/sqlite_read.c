@@ -268,6 +268,20 @@ int sqlite_tally_deliveries(struct engine *engine, struct slice mailbox, struct 
     return query_end(&q);
 }
 
+int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+{
+    struct query q = query_begin(&sqlite_of(engine)->reader, SQL_NEXT_MAILBOX);
+    bool found;
+    int rc;
+
+    query_text(&q, after);
+    found = query_row(&q);
+    if (found)
+        buf_slice(out, query_get(&q, 0));
+    rc = query_end(&q);
+    return rc || found ? rc : X4_ENOTFOUND;
+}
+
 /* ---- digests, tracking, events, directory ---------------------------------------------------- */
 
 int sqlite_has_digest(struct engine *engine, struct slice digest, bool *out)

@@ -112,6 +112,15 @@ static int set_read(struct engine_sqlite *e, const struct op *op)
     return query_run(&q);
 }
 
+static int move_deliveries(struct engine_sqlite *e, const struct op *op)
+{
+    struct query q = query_begin(&e->writer, SQL_MOVE_DELIVERIES);
+
+    query_text(&q, op->u.move.to);
+    query_text(&q, op->u.move.from);
+    return query_run(&q);
+}
+
 /* ---- digests, tracking, events, directory ---------------------------------------------------- */
 
 static int put_digest(struct engine_sqlite *e, const struct op *op)
@@ -255,6 +264,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_PUT_DELIVERY] = put_delivery,
     [OP_DELETE_DELIVERY] = delete_delivery,
     [OP_SET_READ] = set_read,
+    [OP_MOVE_DELIVERIES] = move_deliveries,
     [OP_PUT_DIGEST] = put_digest,
     [OP_PUT_TRACK] = put_track,
     [OP_PUT_EVENT] = put_event,

@@ -233,6 +233,12 @@ void store_delete_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
     fill_note_delete(txn, id);
 }
 
+void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to)
+{
+    if (check_key(txn, from) && check_key(txn, to))
+        add_record(txn, OP_MOVE_DELIVERIES, &record_move, &(struct op_move){from, to});
+}
+
 void store_set_read(struct store_txn *txn, int64_t delivery_id, bool read)
 {
     struct op *op = new_op(txn, OP_SET_READ);

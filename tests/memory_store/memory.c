@@ -199,6 +199,32 @@ static int set_read(struct engine_memory *e, const struct op *op)
     return memory_set(e, &key, &record_delivery, &changed);
 }
 
+/* Each move takes the first one out of the range that is searched. */
+static int move_deliveries(struct engine_memory *e, const struct op *op)
+{
+    struct memory_key prefix;
+    int rc = X4_OK;
+
+    memory_key_table(&prefix, 'M');
+    memory_key_text(&prefix, op->u.move.from);
+    while (!rc && !slice_eq(op->u.move.from, op->u.move.to)) {
+        struct kv_entry at = {.value = NULL};
+        struct store_delivery *copy;
+        struct op put = {.kind = OP_PUT_DELIVERY};
+
+        if (!memory_next(e, &prefix, &at))
+            break;
+        copy = record_clone(&record_delivery, memory_get(e, 'V', *(const int64_t *)at.value));
+        if (!copy)
+            return X4_ENOMEM;
+        put.u.delivery = *copy;
+        put.u.delivery.mailbox = op->u.move.to;
+        rc = put_delivery(e, &put);
+        free(copy);
+    }
+    return rc;
+}
+
 /* ---- digests, tracking, events, directory ---------------------------------------------------- */
 
 static int put_digest(struct engine_memory *e, const struct op *op)
@@ -367,6 +393,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_PUT_DELIVERY] = put_delivery,
     [OP_DELETE_DELIVERY] = delete_delivery,
     [OP_SET_READ] = set_read,
+    [OP_MOVE_DELIVERIES] = move_deliveries,
     [OP_PUT_DIGEST] = put_digest,
     [OP_PUT_TRACK] = put_track,
     [OP_PUT_EVENT] = put_event,

@@ -245,7 +245,7 @@ def test_what_would_be_left_behind_is_deleted_with_force_only(pair):
     london, paris = pair
     code, _, err = paris.run('delete', 'bob')
     assert code == REFUSED
-    assert '1 entry cannot be read until' in err and 'nothing was changed; use --force' in err
+    assert '1 entry will be left behind' in err and 'nothing was changed; use --force' in err
     assert paris.messages('bob')
     paris.ctl('delete', 'bob', '--force')
     with pytest.raises(CtlError, match='there is no mailbox bob'):

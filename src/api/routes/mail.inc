@@ -24,6 +24,18 @@ ROUTE(POST, "/v1/mailboxes{dn}/{id}/unread", MAILBOX, NONE, JSON, admin_mark_unr
 CALL(POST, "/v1/mailboxes{dn}/{id}/receipt", MAILBOX, NONE, JSON, entry_receipt,
      "Send the receipt notification that the message requests; 409 if it does not, or has it",
      NO_PARAMS)
+CALL(GET, "/v1/remains", VIEW, NONE, JSON, remains,
+     "Removed mailboxes that have left entries", NO_PARAMS)
+CALL(GET, "/v1/remains/{id}", CONTENTS, NONE, JSON, remains_entries,
+     "All that the removed mailbox with this entry has left",
+     {"after", "integer", "only entries with a higher number"},
+     {"limit", "integer", "maximum number to return; default all", 1, 1000000})
+CALL(GET, "/v1/remains/{id}/content", CONTENTS, NONE, OCTETS, remains_content,
+     "The content of that one entry, octet for octet; takes Range", NO_PARAMS)
+CALL(POST, "/v1/remains/{id}/give", EVERYTHING, NONE, JSON, remains_give,
+     "Move all that it has left to a mailbox", {"to", "string", "the DN of that mailbox; required"})
+CALL(DELETE, "/v1/remains/{id}", EVERYTHING, NONE, JSON, remains_delete,
+     "Delete what it has left, some thousands at a time: repeat it with next as the id", NO_PARAMS)
 CALL(GET, "/v1/archive", CONTENTS, NONE, JSON, archive_search,
      "A page of the archive, newest first",
      {"filter", "string", "see /v1/archive/fields"},

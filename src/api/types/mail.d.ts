@@ -173,7 +173,18 @@ declare namespace Api {
     damaged?: true;
   }
 
-  interface ArchivePruned {
+  /** What a removed mailbox has left. */
+  interface Remains {
+    /** Its newest entry, which stands for all. */
+    id: Id;
+    mailbox: Dn;
+    /** That removed it; a revert brings the entries back. Absent: not known. */
+    revision?: Integer;
+    entries: Integer;
+    unread: Integer;
+  }
+
+  interface Pruned {
     removed: Integer;
     /** The cursor with which to go on; null at the end. */
     next: string | null;
@@ -247,8 +258,12 @@ declare namespace Api {
     'GET /v1/mailboxes{dn}': { answer: EntrySummary[] };
     'GET /v1/mailboxes{dn}/{id}': { answer: Entry };
     'DELETE /v1/mailboxes{dn}/{id}': { answer: EntryId };
+    'GET /v1/remains': { answer: Remains[] };
+    'GET /v1/remains/{id}': { answer: EntrySummary[] };
+    'POST /v1/remains/{id}/give': { answer: { mailbox: Dn } };
+    'DELETE /v1/remains/{id}': { answer: Pruned };
     'GET /v1/archive': { answer: ArchivePage };
-    'POST /v1/archive/prune': { answer: ArchivePruned };
+    'POST /v1/archive/prune': { answer: Pruned };
     'GET /v1/archive/fields': { answer: FilterField[] };
     'POST /v1/mailboxes{dn}/{id}/receipt': { answer: Receipt };
     'POST /v1/mailboxes{dn}/{id}/read': { answer: EntryId };

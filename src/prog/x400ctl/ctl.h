@@ -254,3 +254,6 @@ command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;
 command_fn cmd_archive_prune;
+command_fn cmd_remains_list, cmd_remains_export, cmd_remains_give, cmd_remains_delete;
+/* A list of EntrySummary, as a table. */
+void show_mailbox_entries(const json_t *json);

@@ -29,7 +29,7 @@ static void show_mailboxes(const json_t *json)
     table_end(&table, "no mailboxes");
 }
 
-static void show_entries(const json_t *json)
+void show_mailbox_entries(const json_t *json)
 {
     struct table table;
     size_t i;
@@ -185,7 +185,7 @@ static int list_matching(struct ctl *ctl)
     if (status == EXIT_DONE && !ctl->json && json_array_size(rows) == 0)
         printf("nothing matches\n");
     else if (status == EXIT_DONE)
-        finish(ctl, rows, entries ? show_entries : show_mailboxes);
+        finish(ctl, rows, entries ? show_mailbox_entries : show_mailboxes);
     buf_free(&path);
     json_decref(rows);
     return status;
@@ -203,7 +203,7 @@ int cmd_mailbox_list(struct ctl *ctl)
         return get_and_show(ctl, "/v1/mailboxes", show_mailboxes);
     status = on_entry(ctl, "GET", NULL, "", &answer);
     if (status == EXIT_DONE)
-        finish(ctl, answer.json, show_entries);
+        finish(ctl, answer.json, show_mailbox_entries);
     answer_free(&answer);
     return status;
 }

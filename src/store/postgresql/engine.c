@@ -256,6 +256,7 @@ static const struct engine_ops ops = {
     .scan_entries = pg_scan_entries,
     .scan_notes = pg_scan_notes,
     .check = pg_check,
+    .next_mailbox = pg_next_mailbox,
     .scan_objects = pg_scan_objects,
     .free_space = pg_free_space,
 };

@@ -396,6 +396,17 @@ int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx)
 
 /* ---- checking -------------------------------------------------------------------------------- */
 
+int pg_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+{
+    static const struct pg_scan get = {
+        {"b", "SELECT mailbox FROM deliveries WHERE mailbox > $1 ORDER BY mailbox LIMIT 1"}};
+    struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({.b = after}));
+
+    if (pg_find(&c))
+        buf_slice(out, pg_octets(&c.row));
+    return pg_end(&c);
+}
+
 static struct store_kept kept_of(struct pg_row *row)
 {
     struct store_kept kept = {.content_len = (uint64_t)pg_int(row)};

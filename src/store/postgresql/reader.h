@@ -75,5 +75,6 @@ int pg_scan_notes(struct engine *engine, const struct store_note_range *range,
                   bool (*each)(void *ctx, const struct store_note *note), void *ctx);
 int pg_scan_orders(struct engine *engine, store_order_fn *each, void *ctx);
 int pg_directory_version(struct engine *engine, int64_t *out);
+int pg_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
 int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
 int pg_check(struct engine *engine, char *text, size_t size);

@@ -149,6 +149,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "FROM n WHERE quota > 0 GROUP BY mailbox"}},
     [STEP_SET_READ] = {"d", {"ii", "UPDATE deliveries SET seen = $2 WHERE id = $1"}},
     [STEP_DELETE_DELIVERIES] = {"do", {"I", "DELETE FROM deliveries WHERE id = ANY ($1)"}},
+    [STEP_MOVE_DELIVERIES] = {"", {"bb", "UPDATE deliveries SET mailbox = $2 WHERE mailbox = $1"}},
 
     /* ---- tracking, events, directory, digests ---- */
     [STEP_PUT_TRACK] = {"", {"IBBB",

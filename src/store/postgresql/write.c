@@ -215,6 +215,9 @@ int pg_apply(struct engine *engine, const struct op *op)
     case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
     case OP_DELETE_DELIVERY: end_reference(w, STEP_DELETE_DELIVERIES, &op->u.gone); break;
     case OP_SET_READ: ADD(w, STEP_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
+    case OP_MOVE_DELIVERIES:
+        ADD(w, STEP_MOVE_DELIVERIES, {.b = op->u.move.from}, {.b = op->u.move.to});
+        break;
     case OP_PUT_DIGEST:
         ADD(w, op->u.digest.claim ? STEP_CLAIM_DIGESTS : STEP_PUT_DIGESTS,
             {.b = op->u.digest.digest}, {op->u.digest.until_ms});

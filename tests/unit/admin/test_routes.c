@@ -79,6 +79,7 @@ static void rights_follow_methods(void **state)
         bool looks = strcmp(routes[i].method, "GET") == 0;
         bool private = strncmp(routes[i].path, "/v1/mailboxes{dn}", 17) == 0 ||
                        strncmp(routes[i].path, "/v1/queue/{id}/", 15) == 0 ||
+                       strncmp(routes[i].path, "/v1/remains/", 12) == 0 ||
                        strcmp(routes[i].path, "/v1/accounts") == 0 ||
                        strcmp(routes[i].path, "/v1/archive") == 0 ||
                        strcmp(routes[i].path, "/v1/archive/{id}") == 0 ||

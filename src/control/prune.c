@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Cuts the archive back by date, oldest first, in portions that are read ahead. */
-#include "control/internal.h"
+#include "control/prune.h"
 
 #include "base/error.h"
 #include "control/usage.h"
@@ -16,11 +15,13 @@ struct pruning {
     struct admin_reply *reply;
     int64_t before_ms;
     bool dry_run;
+    char *shelf;
     int64_t after;   /* the last row that is settled */
     int64_t removed; /* up to that */
     unsigned rows;   /* that were looked at */
     unsigned portion;
     bool more;
+    int64_t next; /* then the first row that was not looked at */
 
     /* of the portion */
     struct store_txn *txn;
@@ -34,6 +35,12 @@ static void tell(const struct pruning *p)
     char before[32] = "";
     struct tm tm;
 
+    if (strcmp(p->shelf, MTA_ARCHIVE) != 0) {
+        LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_REMAINS_DELETED,
+                  EV_STR("user", admin_reply_user(p->reply)), EV_INT("count", p->removed),
+                  EV_STR("from", p->shelf));
+        return;
+    }
     if (gmtime_r(&seconds, &tm))
         strftime(before, sizeof(before), "%Y-%m-%dT%H:%M:%SZ", &tm);
     LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_ARCHIVE_PRUNED,
@@ -51,7 +58,8 @@ static void finish(struct pruning *p, int error)
         admin_reply_error(p->reply, error, "%s", x4_strerror(error));
     else
         admin_reply_json(p->reply, json_pack("{s:I, s:o}", "removed", (json_int_t)p->removed,
-                                             "next", p->more ? control_id(p->after) : json_null()));
+                                             "next", p->more ? control_id(p->next) : json_null()));
+    free(p->shelf);
     free(p);
 }
 
@@ -60,6 +68,10 @@ static bool take_row(void *ctx, const struct store_delivery *row)
 {
     struct pruning *p = ctx;
 
+    p->more = p->seen == p->portion;
+    p->next = row->id;
+    if (p->more)
+        return false;
     if (row->delivered_ms < p->before_ms) {
         if (!p->dry_run)
             store_delete_delivery(p->txn, row->id, row->object_id);
@@ -68,8 +80,8 @@ static bool take_row(void *ctx, const struct store_delivery *row)
         return false;
     }
     p->last = row->id;
-    p->more = ++p->seen == p->portion;
-    return !p->more;
+    p->seen++;
+    return true;
 }
 
 static void read_ahead(struct pruning *p);
@@ -105,7 +117,7 @@ static void take_portion(void *ctx)
     p->more = false;
     p->txn = store_begin(store);
     if (p->txn)
-        error = store_scan_deliveries_after(store, SLICE_LIT(MTA_ARCHIVE), p->after, take_row, p);
+        error = store_scan_deliveries_after(store, slice_str(p->shelf), p->after, take_row, p);
     if (!error && p->removals && !p->dry_run) {
         store_commit(&p->txn, committed, p);
         return;
@@ -117,7 +129,7 @@ static void take_portion(void *ctx)
 /* That fails when the MTA stops, which so waits for one portion at most. */
 static void read_ahead(struct pruning *p)
 {
-    const struct store_prefetch batch = {.mailbox = SLICE_LIT(MTA_ARCHIVE),
+    const struct store_prefetch batch = {.mailbox = slice_str(p->shelf),
                                          .after = p->after,
                                          .deliveries = p->portion,
                                          .done = take_portion,
@@ -127,25 +139,36 @@ static void read_ahead(struct pruning *p)
         finish(p, X4_EBUSY);
 }
 
-void control_archive_prune(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+void control_prune(struct control *c, const struct control_pruning *order,
+                   struct admin_reply *reply)
 {
-    const int64_t before_ms = admin_query_int(query, "before", 0);
-    struct pruning *p;
+    struct pruning *p = malloc(sizeof(*p));
+    char *shelf = p ? strdup(order->shelf) : NULL;
 
-    if (!before_ms || before_ms > mta_wall(control_mta(ctx))) {
-        admin_reply_error(reply, X4_EINVAL, "before: must be a time that has passed");
-        return;
-    }
-    p = malloc(sizeof(*p));
-    if (!p) {
+    if (!shelf) {
+        free(p);
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return;
     }
-    *p = (struct pruning){.c = ctx,
+    *p = (struct pruning){.c = c,
                           .reply = reply,
-                          .before_ms = before_ms,
-                          .dry_run = admin_query_flag(query, "dry-run"),
-                          .after = admin_query_int(query, "cursor", 0),
+                          .shelf = shelf,
+                          .before_ms = order->before_ms,
+                          .dry_run = order->dry_run,
+                          .after = order->after,
                           .portion = PORTION};
     read_ahead(p);
+}
+
+void control_archive_prune(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    const struct control_pruning order = {.shelf = MTA_ARCHIVE,
+                                          .before_ms = admin_query_int(query, "before", 0),
+                                          .after = admin_query_int(query, "cursor", 1) - 1,
+                                          .dry_run = admin_query_flag(query, "dry-run")};
+
+    if (!order.before_ms || order.before_ms > mta_wall(control_mta(ctx)))
+        admin_reply_error(reply, X4_EINVAL, "before: must be a time that has passed");
+    else
+        control_prune(ctx, &order, reply);
 }

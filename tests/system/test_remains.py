@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A name is not an identity: what a removed mailbox has left, and who gets it."""
+import contextlib
+import json
+import re
+import sqlite3
+
+import pytest
+
+from harness import postgresql
+from harness.api import Api
+from harness.mta import wait_for
+from harness.site import Place, site
+
+GIVEN, DELETED = 20402, 20403
+
+
+def subjects(mta, user):
+    return [re.search('Subject: +(.*)', mta.run('mailbox', 'read', user, entry['entry'])[1])[1]
+            for entry in mta.messages(user)]
+
+
+def remove_bob(mta):
+    return mta.ctl('delete', 'bob', '--force')['revision']
+
+
+def make_bob(mta, person, **more):
+    objects = {mta.place.mailbox('bob'): {'addresses': [mta.place.user(person)], **more}}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+
+
+def tour(mta):
+    """Two persons have the name bob in turn."""
+    ann = mta.place.user('ann')
+    mta.ctl('set', 'bob', 'quota=2')
+    for subject in ('one', 'two'):
+        mta.send(ann, [mta.place.user('bob')], subject)
+    first = remove_bob(mta)
+    make_bob(mta, 'zoe', quota=2)
+    assert subjects(mta, 'bob') == []
+    mta.send(ann, [mta.place.user('zoe')], 'for Zoe')
+    assert subjects(mta, 'bob') == ['for Zoe']
+    [left] = Api(mta).get('/v1/remains')
+    assert (left['mailbox'], left['revision'], left['entries']) == (mta.place.mailbox('bob'), first, 2)
+    assert mta.run('mailbox', 'read', 'bob', left['id'])[0] == 1
+    assert mta.run('remains', 'delete', mta.entries('bob')[0]['id'])[0] == 1  # it is in use
+    assert b'one' in mta.run('remains', 'export', mta.ctl('remains', 'list', left['id'])[0]['id'],
+                             binary=True)[1]
+
+    remove_bob(mta)
+    mta.ctl('revision', 'revert', first)
+    assert subjects(mta, 'bob') == ['one', 'two']
+    [left] = mta.ctl('remains', 'list')
+    assert left['id'] in mta.run('remains', 'list')[1]
+    mta.ctl('remains', 'give', left['id'], 'ann')
+    assert subjects(mta, 'ann') == ['for Zoe'] and mta.wait_event(GIVEN)
+
+    remove_bob(mta)
+    assert mta.ctl('remains', 'delete', mta.ctl('remains', 'list')[0]['id']) == {'removed': 2}
+    assert mta.ctl('remains', 'list') == [] and mta.wait_event(DELETED)
+    code, text = mta.tool('--check')
+    assert code == 0 and 'probes: 1,' in text, text
+
+
+def test_two_persons_with_one_name(world):
+    tour(world.single())
+
+
+@pytest.mark.needs('postgresql', 'namespaces')
+def test_two_persons_with_one_name_in_a_database(world, tmp_path):
+    with postgresql.template('/tmp') as data, contextlib.ExitStack() as stack:
+        server = postgresql.Server(data, tmp_path / 'database.log', ['unshare', '-n'], fsync='off')
+        stack.callback(server.remove)
+        server.start()
+        london = Place('london')
+        mta = world.mta(london, site(london), store=f'postgresql:///x400d?host={server.data}&user=postgres')
+        stack.callback(mta.stop)
+        tour(mta.start())
+        assert 'records-mib' not in wait_for(lambda: mta.ctl('status')['disk'].get('used'), 'it is counted')
+
+
+def test_what_an_older_version_left(world):
+    """It kept the entries under the name. There are more of them than one request deletes."""
+    mta = world.single()
+    mta.send(mta.place.user('ann'), [mta.place.user('bob')])
+    remove_bob(mta)
+    mta.stop()
+    with contextlib.closing(sqlite3.connect(mta.store / 'store.db')) as db, db:
+        db.execute('UPDATE deliveries SET mailbox = ?', [mta.place.mailbox('bob')])
+        db.executemany('INSERT INTO deliveries SELECT ?, object_id, mailbox, delivered_ms, seen, envelope'
+                       ' FROM deliveries ORDER BY id DESC LIMIT 1', [(n + 1,) for n in range(9000)])
+    [left] = mta.start().ctl('remains', 'list')
+    assert left['entries'] == 9001 and 'revision' not in left
+    make_bob(mta, 'bob')
+    assert mta.entries('bob') == [] and mta.ctl('remains', 'list') == [left]
+    assert mta.ctl('remains', 'delete', 1) == {'removed': 9001}
