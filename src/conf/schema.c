@@ -388,15 +388,18 @@ static const struct conf_attribute connector_attributes[] = {
     A("message-size-limit", INT, 0, KIB_MAX, "0", "KiB", LIVE, 0,
       "Largest content to send over this connector; 0 = no limit"),
     A("remote-gdi", GDI, 0, 0, NULL, "", LIVE, 0,
-      "Global domain identifier of the other MTA; absent = the server's own domain, until the "
-      "trace information of messages from there shows a different one",
+      "Global domain identifier of the other MTA; absent = as the trace information of messages "
+      "from there shows, and until then another domain if no address space is in the server's own",
       .label = "Remote domain"),
     CHOICE("internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
            "Send internal trace information to the other MTA, or strip it; auto = strip it if "
-           "remote-gdi is another domain"),
+           "the MTA is in another domain, and in X.410 mode without remote-gdi until it has sent "
+           "something"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
-           "and PP), or only critical ones; auto = depends on what the peer has accepted so far"),
+           "and PP), or only critical ones; auto = as the peer sends or accepts them, and without "
+           "the non-critical ones only as the last resort, never without a security label. Set "
+           "explicit for PP in X.410 mode, where it confirms and discards what it cannot read"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),
     A("own-domain-beyond", BOOL, 0, 0, "false", "", LIVE, 0,

@@ -289,8 +289,11 @@ EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
 EVENT(DELIVERY_REPORT_MADE, 20121, INFO, X400,
       "{mts-id}: delivery report {report-mts-id} on {to} generated for {originator} (recipients: {recipients})", "")
 EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
-      "{connector}: the peer rejects messages with extensions; non-critical extensions are omitted from now on",
-      "The peer's MTA probably cannot decode X.411 extensions; try extensions: explicit.")
+      "{connector}: the peer rejects extensions in every encoding; {mts-id} was sent without its non-critical ones",
+      "Ask the peer's operator for the reason. Extensions are tried again within an hour; with extensions: all they are never left out.")
+EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
+      "{connector}: the peer encodes extensions as PP does, and has confirmed {what} with extensions in X.411's form; PP discards those in X.410 mode",
+      "Ask the peer's operator whether they arrived. From now on the peer gets its own form.")
 EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
       "{count} events are missing in {sink}, which was blocked",
       "Look for a stopped journal, a pipe without a reader or a disk that hangs.")

@@ -4,7 +4,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
-#include "mta/peer.h"
+#include "mta/work.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -108,14 +108,14 @@ void mta_tell_about(struct mta *mta, const struct mta_queue *q, enum store_news_
 }
 
 /* What a peer has shown at any node decides about the octets of its copies, at every later home. */
-static int traits_of(const struct mta_queue *q)
+static int64_t traits_of(const struct mta_queue *q)
 {
-    return (int)mta_peer_traits(&q->seen);
+    return mta_seen_pack(&q->seen);
 }
 
 void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
 {
-    mta_peer_learn(&q->seen, traits);
+    mta_seen_merge(&q->seen, traits);
     q->tenure.known_traits = traits_of(q);
 }
 
@@ -262,7 +262,7 @@ static void write_queue(struct writing *w, const struct store_queue *row)
 
     if (!q || !mta_is_home(q))
         return;
-    snprintf(json, sizeof(json), "{\"traits\":%d}", traits_of(q));
+    snprintf(json, sizeof(json), "{\"traits\":%" PRId64 "}", traits_of(q));
     state = state_of(q, json);
     if ((state.activation != seen->activation || state.open_retry != seen->open_retry ||
          (w->with_lengths && state.length != seen->length) || !same_text(state.json, seen->json)) &&
@@ -276,8 +276,9 @@ void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *q, int64_t
     struct store_queue_state state;
     char json[JSON_MAX];
 
-    snprintf(json, sizeof(json), "{\"traits\":%d,\"given\":%" PRId64 ",\"doubt\":%" PRId64 "}",
-             traits_of(q), given, doubt_until_ms);
+    snprintf(json, sizeof(json),
+             "{\"traits\":%" PRId64 ",\"given\":%" PRId64 ",\"doubt\":%" PRId64 "}", traits_of(q),
+             given, doubt_until_ms);
     state = state_of(q, json);
     store_set_queue(txn, slice_str(q->dn), &state);
 }

@@ -332,7 +332,7 @@ static void take_over(struct mta_in *in, struct mta_work *w)
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);
-        mta_peer_seen(in->queue, &w->apdu, &in->mta->settings->identity.gdi);
+        mta_peer_seen(w, in->queue);
     }
     in->taken = true;
 }

@@ -185,7 +185,9 @@ static int load_all(struct mta *mta)
 
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         mta_queue_note_limit(mta, q);
-    error = store_scan_items(mta->store, load_item, mta);
+    error = mta_seen_load(mta);
+    if (!error)
+        error = store_scan_items(mta->store, load_item, mta);
     return error && error != X4_ENOTFOUND ? error : mta_kept_load(mta);
 }
 

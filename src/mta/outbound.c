@@ -13,8 +13,6 @@
 
 #include <stdlib.h>
 
-enum { OFFER_AGAIN_MS = 10 * 1000 };
-
 struct mta_out {
     struct mta *mta;
     struct mta_item *item;
@@ -26,11 +24,9 @@ struct mta_out {
     uint64_t content_len;
     uint64_t read_to; /* octets that the connector has read */
     uint32_t association;
-    enum mta_sent extensions;
-    unsigned refusals; /* of the peer, when this copy was made */
+    struct mta_offer offer;
     uint32_t terms;
     uint8_t form;
-    bool adapts;  /* its extensions to the peer */
     bool damaged; /* a read has found that */
     int priority;
 };
@@ -148,7 +144,8 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
     };
     const struct p1_relay relay = {
         .passage = &passage,
-        .add_external = !made_here && !mts_trace_ends_with(trace, &peer->own->gdi),
+        .add_external =
+            !made_here && (peer->trace_withheld || !mts_trace_ends_with(trace, &peer->own->gdi)),
         .add_internal = !made_here,
         .internal = peer->internal_trace,
         .recipients = w->recipients.index,
@@ -162,9 +159,6 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .to_p22 = o->converted && mta_content_needs_p22(o->converted),
         .extensions = peer->extensions,
     };
-
-    o->extensions = mta_peer_sent(w, peer);
-    o->refusals = w->replaced->queue->seen.refusals;
 
     return p1_out_prefix(w->stored, o->content_len, &relay, &o->prefix);
 }
@@ -195,7 +189,7 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->item = w->replaced;
     o->association = peer->association;
     o->form = mta_peer_form(peer);
-    o->adapts = peer->adapt_extensions;
+    o->offer = mta_peer_offer(peer, w);
     o->terms = mta_terms_of(w);
     o->mts_id = strdup(w->mts_id);
     o->originator = strdup(mta_work_originator(w));
@@ -375,7 +369,7 @@ void mta_out_sent(struct mta_out **out)
     struct mta *mta = o->mta;
     struct store_txn *txn = store_begin(mta->store);
 
-    mta_peer_took(mta, o->item, o->extensions);
+    mta_encoding_taken(mta, o->item, &o->offer, o->mts_id);
     mta_offers_count_sent(mta, o->item->queue);
     mta_breakers_note_sent(mta, o->item->queue);
     mta->counters.sent++;
@@ -469,11 +463,8 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
         mta_ages_put(&mta->ages, item, item->expires_ms);
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
-    if (o->adapts && (f->refused || f->dropped) &&
-        mta_peer_refused(item, o->extensions, f->dropped, o->refusals)) {
-        again.uncounted = true;
-        again.delay_ms = f->delay_ms < OFFER_AGAIN_MS ? f->delay_ms : OFFER_AGAIN_MS;
-    }
+    if (f->refused || f->dropped)
+        mta_encoding_denied(mta, item, &o->offer, &again);
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),
               EV_STR("detail", f->text));

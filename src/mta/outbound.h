@@ -23,6 +23,11 @@ struct mta_peer {
     /* "auto": replaced by what the peer has shown, see peer.h */
     bool adapt_extensions; /* extensions */
     bool adapt_domain;     /* same_domain, and with it internal_trace */
+    bool looks_foreign;    /* none of its address spaces can be in our domain */
+    bool confirms_unread;  /* it may confirm what it cannot decode, as PP does in X.410 mode */
+    /* It gets no internal trace, but may be in our domain. The external trace records this MTA
+     * instead, so that a loop there ends with a report, and not as a duplicate. */
+    bool trace_withheld;
     bool to_1984;
     bool to_p2;           /* it only knows contents of 1984: convert type 22 to 2 */
     uint64_t size_limit;  /* octets of content, 0: none */

@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Learns what a peer can read, and adapts copies to it where the configuration says "auto". */
+/* Adapts copies to what is known of a peer (seen.h), where the configuration says "auto". */
 #pragma once
 
-#include "mta/work.h"
+#include "mta/encoding.h"
 
-/* The peer sent this APDU; queue: of the connector, or NULL. */
-void mta_peer_seen(struct mta_queue *queue, const struct mts_apdu *apdu, const struct mts_gdi *own);
-/* What is known of it, packed. It is stored with each item that enters its queue. */
-int64_t mta_peer_traits(const struct mta_seen *seen);
-/* It has shown these to another node. */
-void mta_peer_learn(struct mta_seen *seen, int64_t traits);
+/* The peer sent the work's object; queue: of the connector, or NULL. */
+void mta_peer_seen(const struct mta_work *w, struct mta_queue *queue);
 /* Gives the work's item what has been learnt since. True: that changes its copy, so it must be
  * stored before an octet is sent. */
 bool mta_peer_adapt(const struct mta_peer *peer, struct mta_work *w);
@@ -23,11 +19,5 @@ bool mta_peer_may_have_1988(const struct mta_item *item);
 /* The transfer of a copy failed. whole: the peer got all of it. */
 void mta_peer_failed(struct mta_item *item, uint8_t form, const struct mta_failed *failed,
                      bool whole);
-/* Which extensions does a copy of the work contain for this peer? */
-enum mta_sent { MTA_SENT_NOTHING, MTA_SENT_ALL, MTA_SENT_CRITICAL };
-enum mta_sent mta_peer_sent(const struct mta_work *w, const struct mta_peer *peer);
-/* The peer has accepted that copy. */
-void mta_peer_took(struct mta *mta, const struct mta_item *item, enum mta_sent sent);
-/* before: its refusals when the copy was made. True: it cannot be told yet whether extensions are
- * the reason, so the same copy should be offered again soon, and this attempt not count. */
-bool mta_peer_refused(struct mta_item *item, enum mta_sent sent, bool hung_up, unsigned before);
+/* Describes the copy for this peer, which is the result of mta_peer_for(). */
+struct mta_offer mta_peer_offer(const struct mta_peer *peer, const struct mta_work *w);

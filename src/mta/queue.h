@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/list.h"
+#include "mta/seen.h"
 #include "mta/takes.h"
 #include "mta/tenure.h"
 
@@ -27,6 +28,8 @@ enum mta_place {
 
 /* Why an item is read ahead, see prefetch.c. */
 enum mta_purpose { MTA_FOR_SENDING, MTA_FOR_BATCH, MTA_PURPOSES };
+
+enum { MTA_ENCODINGS = 4 }; /* of enum p1_extensions */
 
 struct mta_content;
 struct mta_queue;
@@ -63,9 +66,9 @@ struct mta_item {
     bool told;              /* not yet committed, and for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */
     uint8_t denials;        /* how often the peer has refused that copy */
-    uint8_t hang_ups;       /* of the peer, over its copies with all extensions */
-    bool unreadable;        /* perhaps, for the peer: the next copy has critical extensions only */
-    uint8_t waits;          /* how often it could not be offered again, see unfit.c */
+    uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see encoding.c */
+    bool hung_up;                   /* the peer has, over one of them */
+    uint8_t waits;                  /* how often it could not be offered again, see unfit.c */
     uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
 };
@@ -102,21 +105,6 @@ struct mta_queue_ops {
     /* For several nodes; both or neither. addresses: of mta_node_set_addresses() on any node. */
     bool (*can_call_from)(void *ctx, struct slice addresses);
     enum mta_lines_out (*lines)(void *ctx);
-};
-
-/* What a peer has shown since the start about the extensions that it can read. */
-enum mta_reads {
-    MTA_READS_UNKNOWN,
-    MTA_READS_ALL,      /* extensions as X.411 encodes them */
-    MTA_READS_EXPLICIT, /* only with an explicit tag at their type, as PP 6.0 wants */
-    MTA_READS_CRITICAL, /* only critical ones: it refused an object with others */
-};
-struct mta_seen {
-    enum mta_reads reads;
-    unsigned refusals;      /* of copies with all extensions */
-    unsigned evidence;      /* the weight of the last ones in a row, see peer.c */
-    unsigned open_failures; /* of the queue, at the last one */
-    bool elsewhere;         /* in another domain */
 };
 
 /* Progress of rerouting after a failed open, which goes in batches. */

@@ -20,10 +20,10 @@ struct mta_tenure {
     int64_t home, moves;
     int activation; /* negative: not told */
     size_t length;
-    uint64_t look;    /* number of the last look that had the row */
-    bool needs_row;   /* it has items */
-    int64_t held_at;  /* moves when we had it last */
-    int known_traits; /* of the peer, that the other nodes know */
+    uint64_t look;        /* number of the last look that had the row */
+    bool needs_row;       /* it has items */
+    int64_t held_at;      /* moves when we had it last */
+    int64_t known_traits; /* mta_seen_pack() of what the other nodes know */
 
     /* at its home */
     bool reading;     /* its items, page by page */

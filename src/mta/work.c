@@ -4,7 +4,6 @@
 #include "mta/content.h"
 #include "mta/derive.h"
 #include "mta/offers.h"
-#include "mta/peer.h"
 #include "mta/redirect.h"
 #include "mta/resend.h"
 #include "mta/terms.h"
@@ -354,8 +353,8 @@ struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, stru
         item->in_doubt = w->replaced->in_doubt;
         item->form = w->replaced->form;
         item->denials = w->replaced->denials;
-        item->hang_ups = w->replaced->hang_ups;
-        item->unreadable = w->replaced->unreadable;
+        memcpy(item->strikes, w->replaced->strikes, sizeof(item->strikes));
+        item->hung_up = w->replaced->hung_up;
     }
     item->expires_ms = w->kind == STORE_QUARANTINE ? INT64_MAX : expiry(w);
     list_push_back(&w->items, &item->in_place);
@@ -390,7 +389,7 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
     if (!stays_in(w, g->queue)) {
         history = w->next_history;
         history.terms = mta_terms_for(w, g->queue);
-        history.traits = mta_peer_traits(&g->queue->seen);
+        history.traits = mta_seen_traits(&g->queue->seen, mta_wall(w->mta));
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }

@@ -32,7 +32,7 @@ struct mta_history {
     struct slice apdu;        /* in quarantine: digest of the APDU */
     int64_t form;             /* of the copy that the next hop may have, see mta_peer_form() */
     int64_t terms;            /* by which the content is converted, see terms.h */
-    int64_t traits;           /* of the next hop, by which copies are made; see mta_peer_traits() */
+    int64_t traits;           /* of the next hop, by which copies are made; see mta_seen_traits() */
     bool composed;            /* by a user agent of this MTA */
     struct ber_optint rank;   /* enum mta_rank that an operator has given it */
 };

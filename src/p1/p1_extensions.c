@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extensions for peers that cannot read them as X.411 encodes them: a second walk over members that
+/* Extensions for peers that cannot read them as they are: a second walk over members that
  * are ready otherwise. */
 #include "p1/edit.h"
 
@@ -20,6 +20,19 @@ static int put_explicit_type(struct p1_editor *e, const struct ber_tlv *tlv, str
     return out->error;
 }
 
+/* The reverse. What has not the form of an explicit tag stays as it came. */
+static int put_standard_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    struct ber_tlv inner;
+
+    (void)e;
+    if (tlv->constructed && ber_single(tlv->value, &inner) == X4_OK && !inner.constructed)
+        ber_put_tlv(out, tlv->tag, false, inner.value);
+    else
+        buf_slice(out, tlv->raw);
+    return out->error;
+}
+
 static bool is_critical(const struct ber_tlv *field, struct arena *arena)
 {
     struct mts_extension ext;
@@ -31,14 +44,21 @@ static bool is_critical(const struct ber_tlv *field, struct arena *arena)
 
 static int put_field(struct p1_editor *e, const struct ber_tlv *field, struct buf *out)
 {
-    static const struct p1_edit_rule rules[] = {
+    static const struct p1_edit_rule standard[] = {
+        {BER_CONTEXT(0), put_standard_type},
+        {BER_CONTEXT(3), put_standard_type},
+        {.tag = BER_TAG_NONE},
+    };
+    static const struct p1_edit_rule explicit[] = {
         {BER_CONTEXT(0), put_explicit_type},
         {BER_CONTEXT(3), put_explicit_type},
         {.tag = BER_TAG_NONE},
     };
 
     if (e->relay->extensions == P1_EXTENSIONS_EXPLICIT)
-        return p1_edit_within(e, field, rules, out);
+        return p1_edit_within(e, field, explicit, out);
+    if (e->relay->extensions == P1_EXTENSIONS_STANDARD)
+        return p1_edit_within(e, field, standard, out);
     if (is_critical(field, &e->arena))
         buf_slice(out, field->raw);
     return out->error;

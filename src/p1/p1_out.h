@@ -16,6 +16,7 @@ enum p1_extensions {
     P1_EXTENSIONS_ALL,      /* as they came, and ours as X.411 encodes them */
     P1_EXTENSIONS_EXPLICIT, /* all, with an explicit tag at their type: ISODE and PP before 1992 */
     P1_EXTENSIONS_CRITICAL, /* only those that are critical for transfer or delivery */
+    P1_EXTENSIONS_STANDARD, /* all as X.411 encodes them, also those that came otherwise */
 };
 
 struct p1_relay {

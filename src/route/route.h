@@ -42,6 +42,14 @@ struct route_table *route_table_ref(struct route_table *t);
 /* *t becomes NULL; with the last owner the table goes. */
 void route_table_free(struct route_table **t);
 
+/* A management domain; prmd may be empty. */
+struct route_home {
+    struct slice country, admd, prmd;
+};
+/* Does the space name a country, ADMD or PRMD that no address of this domain has? False if it
+ * cannot be read. */
+bool route_space_is_abroad(struct slice space, const struct route_home *home);
+
 struct route_candidate {
     uint32_t target;
     unsigned cost;

@@ -173,6 +173,45 @@ static int make_row(const struct or_attributes *list, struct arena *arena, struc
     return X4_OK;
 }
 
+static bool rules_out(const struct route_test *test, const struct route_row *row,
+                      const struct route_home *home, struct arena *arena)
+{
+    struct or_attribute own = {.attr = test->attr};
+    struct slice type, text;
+
+    switch (test->attr) {
+    case OR_C: own.text = home->country; break;
+    case OR_ADMD: own.text = home->admd; break;
+    case OR_PRMD: own.text = home->prmd; break;
+    default: return false;
+    }
+    if (!own.text.len)
+        own.text = SLICE_LIT("");
+    if (or_item_fold(&own, arena, &type, &text))
+        return false;
+    /* A blank ADMD stands for any under which the PRMD is known. */
+    if (test->attr == OR_ADMD &&
+        (!test->pattern.len || (!text.len && row->rank[OR_PRMD] == ROUTE_RANK_EXACT)))
+        return false;
+    return !route_glob(test->pattern, text);
+}
+
+bool route_space_is_abroad(struct slice space, const struct route_home *home)
+{
+    struct route_row row = {.count = 0};
+    struct or_attributes list;
+    struct arena arena;
+    bool abroad = false;
+
+    arena_init(&arena, TABLE_MAX);
+    if (!parse_space(space, &arena, &list, NULL) && !make_row(&list, &arena, &row, NULL)) {
+        for (unsigned i = 0; i < row.count && !abroad; i++)
+            abroad = rules_out(&row.tests[i], &row, home, &arena);
+    }
+    arena_free(&arena);
+    return abroad;
+}
+
 static int make_room(struct route_table *t)
 {
     size_t room = t->room ? 2 * t->room : 64;

@@ -560,7 +560,17 @@ static void make_faults(struct making *m, const struct sim_choice *choice, int64
 /* Drawn last, so that seeds from before mean what they did. */
 static void make_extensions(struct making *m)
 {
-    *sim_arg(&m->plan->entry[0], "extensions") = percent(m, 50);
+    const bool automatic = percent(m, 50);
+
+    *sim_arg(&m->plan->entry[0], "extensions") = automatic;
+    /* In X.410 mode PP loses what has extensions before it has sent one, so seeds/ has those plans.
+     */
+    for (size_t i = 0; automatic && i < m->plan->count; i++) {
+        struct sim_entry *e = &m->plan->entry[i];
+
+        if (e->kind == sim_kind_find("robot") && sim_get(e, "mode") == 0)
+            *sim_arg(e, "pp") = percent(m, 50);
+    }
 }
 
 void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_plan *plan)

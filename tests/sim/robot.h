@@ -139,8 +139,8 @@ void sim_visit_sent(struct sim_visit *v);
 void sim_visit_go_on(struct sim_visit *v);
 /* Says so much more of its APDU. */
 void sim_visit_say(struct sim_visit *v, size_t len);
-/* Takes over an APDU that has come, if it is new. */
-void sim_robot_take(struct sim_robot *robot, struct slice apdu);
+/* Takes over an APDU that has come, if it is new. False: it cannot read its extensions. */
+bool sim_robot_take(struct sim_robot *robot, struct slice apdu);
 /* Another APDU comes, or none: notes it when the last one has not been confirmed. */
 void sim_visit_leave(struct sim_visit *v);
 /* Appends the APDU of a letter: the same each time, if it is whole. */

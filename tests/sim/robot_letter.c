@@ -141,6 +141,7 @@ void sim_robot_write(struct sim_robot *r, struct sim_letter *l, struct buf *out)
     const struct p1_relay relay = {
         .passage = &passage,
         .internal = P1_INTERNAL_NONE,
+        .extensions = sim_get(r->entry, "pp") ? P1_EXTENSIONS_EXPLICIT : P1_EXTENSIONS_ALL,
         .recipients = w.all,
         .recipient_count = l->entry->to_count,
         .to_1984 = sim_get(r->entry, "mode") % 3 == MODE_1984,
@@ -172,6 +173,16 @@ struct reading {
     size_t extensions; /* of the envelope, and for a report of its content */
 };
 
+/* In octets, so that another encoding shows too. */
+static size_t size_of(const struct ber_list *extensions)
+{
+    size_t size = 0;
+
+    for (size_t i = 0; i < extensions->count; i++)
+        size += BER_ITEM(*extensions, struct mts_extension, i)->raw.len;
+    return size;
+}
+
 static void note(struct reading *r, int64_t number, const struct ber_list *extensions,
                  struct sim_taken taken)
 {
@@ -194,7 +205,7 @@ static void note(struct reading *r, int64_t number, const struct ber_list *exten
                                       .node = (int)sim_get(robot->entry, "a"),
                                       .report = r->report,
                                       .reason = taken.delivered ? SIM_NO_FAILURE : taken.reason,
-                                      .extensions = r->extensions + extensions->count});
+                                      .extensions = r->extensions + size_of(extensions)});
     robot->taken = all;
     robot->taken[robot->taken_count++] = taken;
 }
@@ -230,7 +241,7 @@ static void read_report(struct reading *r)
     if (!r->letter)
         return;
     r->report = sim_id(slice_str(print_id(r, &r->apdu.report.envelope.identifier)));
-    r->extensions = r->apdu.report.envelope.extensions.count + c->extensions.count;
+    r->extensions = size_of(&r->apdu.report.envelope.extensions) + size_of(&c->extensions);
     if (sim_robot_at(r->robot->world, sim_get(r->letter->entry, "node")) != r->robot)
         sim_violated(r->robot->world, "right-mailbox", r->letter->serial, "%s got a report on it",
                      r->robot->name);
@@ -259,7 +270,7 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
     find_letter(r, &env->identifier, env->content_identifier);
     if (!r->letter)
         return;
-    r->extensions = env->extensions.count;
+    r->extensions = size_of(&env->extensions);
     if (mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
         sim_ledger_compare(r->robot->world, r->letter, buf_view(&r->content), r->robot->name);
     for (size_t i = 0; i < env->recipients.count; i++) {
@@ -284,7 +295,7 @@ static void keep_content(void *ctx, struct slice octets)
     buf_slice(ctx, octets);
 }
 
-static void read_apdu(struct reading *r, struct slice octets)
+static bool decode(struct reading *r, struct slice octets)
 {
     struct p1_in in;
     struct p1_in_result result;
@@ -294,15 +305,40 @@ static void read_apdu(struct reading *r, struct slice octets)
     p1_in_put(&in, octets);
     error = p1_in_finish(&in, &result);
     if (!error)
-        error = mts_apdu_decode(result.stored, &r->arena, &r->apdu, NULL);
+        error = mts_apdu_decode(arena_dup(&r->arena, result.stored), &r->arena, &r->apdu, NULL);
     if (error)
         sim_violated(r->robot->world, "well-formed", 0, "%s got an APDU that cannot be read: %s",
                      r->robot->name, x4_strerror(error));
-    else if (mts_apdu_kind(&r->apdu) == MTS_REPORT)
-        read_report(r);
-    else
-        read_message(r, mts_apdu_envelope(&r->apdu));
     p1_in_free(&in);
+    return !error;
+}
+
+static bool all_are_explicit(const struct ber_list *extensions)
+{
+    for (size_t i = 0; i < extensions->count; i++) {
+        struct ber_tlv type;
+
+        if (ber_single(BER_ITEM(*extensions, struct mts_extension, i)->type, &type) ||
+            !type.constructed)
+            return false;
+    }
+    return true;
+}
+
+/* PP reads the type of an extension only with an explicit tag. */
+static bool suits_pp(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+    const struct mts_report_content *c = &apdu->report.content;
+    bool suits = env ? all_are_explicit(&env->extensions)
+                     : all_are_explicit(&apdu->report.envelope.extensions) &&
+                           all_are_explicit(&c->extensions);
+
+    for (size_t i = 0; suits && i < (env ? env->recipients.count : c->recipients.count); i++)
+        suits = all_are_explicit(
+            env ? &BER_ITEM(env->recipients, struct mts_recipient, i)->extensions
+                : &BER_ITEM(c->recipients, struct mts_reported_recipient, i)->extensions);
+    return suits;
 }
 
 static bool is_new(struct sim_robot *r, struct slice apdu)
@@ -323,24 +359,36 @@ static bool is_new(struct sim_robot *r, struct slice apdu)
 }
 
 /* Like every MTA it knows by their octets those that it has taken. */
-void sim_robot_take(struct sim_robot *robot, struct slice apdu)
+bool sim_robot_take(struct sim_robot *robot, struct slice apdu)
 {
     struct reading r = {.robot = robot};
+    bool decoded, readable;
 
-    if (!is_new(robot, apdu)) {
-        sim_robot_say(robot, "has had this APDU before");
-        return;
-    }
     arena_init(&r.arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&r.content, APDU_MAX);
-    read_apdu(&r, apdu);
+    decoded = decode(&r, apdu);
+    readable = !decoded || !sim_get(robot->entry, "pp") || suits_pp(&r.apdu);
+    if (!readable)
+        sim_robot_say(robot, "cannot read the extensions of this APDU");
+    else if (!is_new(robot, apdu))
+        sim_robot_say(robot, "has had this APDU before");
+    else if (decoded && mts_apdu_kind(&r.apdu) == MTS_REPORT)
+        read_report(&r);
+    else if (decoded)
+        read_message(&r, mts_apdu_envelope(&r.apdu));
     buf_free(&r.content);
     arena_free(&r.arena);
+    return readable;
 }
 
+/* What PP cannot read it aborts in normal mode, and confirms in X.410 mode. */
 void sim_visit_take(struct sim_visit *v)
 {
-    sim_robot_take(v->robot, buf_view(&v->apdu));
+    if (!sim_robot_take(v->robot, buf_view(&v->apdu)) &&
+        sim_get(v->robot->entry, "mode") % 3 == 0) {
+        stack_abort(v->peer.stack, RT_ABORT_USER_ERROR, sim_peer_now(&v->peer));
+        return;
+    }
     v->confirmed =
         stack_receive_secured(v->peer.stack, sim_peer_now(&v->peer)) == X4_OK && v->peer.conn;
 }

@@ -148,8 +148,9 @@ static void take_and_give_up(struct sim_visit *v)
 
 static void take_and_say_so(struct sim_visit *v)
 {
-    take_only(v);
-    stack_abort(v->peer.stack, RTAB_COMPLETED, now(v));
+    const bool taken = sim_robot_take(v->robot, buf_view(&v->apdu));
+
+    stack_abort(v->peer.stack, taken ? RTAB_COMPLETED : RT_ABORT_USER_ERROR, now(v));
 }
 
 static void take_and_want_turn(struct sim_visit *v)

@@ -5,7 +5,7 @@ import pytest
 from differential.asn1ct import text
 from harness import apdu
 from harness.ber import tlv
-from harness.p1client import MODES, NORMAL, X1984
+from harness.p1client import MODES, NORMAL
 
 pytestmark = pytest.mark.needs('captures')
 
@@ -81,7 +81,7 @@ def surname(name):
 
 def test_the_modules_of_the_recommendation_decode_every_apdu(traffic, oracle):
     """An envelope for a 1984 system is one for the modules of 1999 as well: it has no extensions."""
-    mode, record, sent = traffic
+    _, record, sent = traffic
     values = [oracle.decode('MTS-APDU', octets) for octets in record.apdus()]
     assert sorted(kind for value in values for kind in value) == ['message', 'probe', 'report',
                                                                   'report']
@@ -90,8 +90,8 @@ def test_the_modules_of_the_recommendation_decode_every_apdu(traffic, oracle):
     check_message(message['envelope'], sent)
     check_content(oracle.decode('P22', bytes.fromhex(message['content'][2:])))
     check_addresses(probe)
-    # 1984 has no extensions; and since the report, paris is known to be in a domain of its own.
-    assert bool(message['envelope']['extensions']) == (mode != X1984), 'internal trace'
+    # By its address space paris is in a domain of its own, and its report confirms that.
+    assert not message['envelope']['extensions'], 'internal trace for another domain'
     assert not probe['extensions'], 'internal trace for another domain'
     identifiers = [message['envelope']['message-identifier'], probe['probe-identifier']]
     for report in [value['report'] for value in values if 'report' in value]:

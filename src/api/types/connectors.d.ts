@@ -41,6 +41,20 @@ declare namespace Api {
     'failing-since-ms'?: Instant;
   }
 
+  /** What is known of the peer. It applies where the connector's attributes say `auto`. */
+  interface Learned {
+    domain: 'unknown' | 'own' | 'other';
+    /** Those that it reads. */
+    extensions: 'unknown' | 'all' | 'explicit' | 'critical';
+    /** The peer has not proved that. */
+    guessed: boolean;
+    /** When the guess ends, and extensions are offered as at first. */
+    'tried-again-ms'?: Instant;
+    /** Objects whose non-critical extensions were left out, since the start of the MTA. */
+    'sent-without-extensions': Integer;
+    'last-without-extensions-ms'?: Instant;
+  }
+
   type ConnectorState =
     'connected' | 'idle' | 'opening' | 'retrying' | 'scheduled' | 'paused' | 'disabled';
 
@@ -72,6 +86,7 @@ declare namespace Api {
     'failing-since-ms'?: Instant;
     pause?: Pause;
     collecting?: Collecting;
+    learned?: Learned;
     /** These count from the start of the MTA. */
     sent: Integer;
     received: Integer;

@@ -225,6 +225,7 @@ static void remove_connector(struct x400_connector *c)
 {
     c->removed = true;
     x400_forget_pause(c);
+    mta_seen_forget(c->x->mta, c->queue);
     x400_names_drop(c);
     if (c->queue->ctx == c)
         mta_serve(c->queue, NULL, NULL);
@@ -337,6 +338,9 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
     }
     f->some = true;
     c = x400_find(f->x, (before ? before : after)->dn);
+    if (c && before && after &&
+        (!same_value(before, after, "remote-mta-name") || !same_value(before, after, "extensions")))
+        mta_seen_forget(f->x->mta, c->queue);
     if (after && is_ours(f->x, after))
         follow_connector(f->x, after, false);
     else if (c)

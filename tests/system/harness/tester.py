@@ -6,7 +6,7 @@ import itertools
 from . import apdu
 from .ber import ia5, integer, printable, tlv
 from .p1client import NORMAL, P1Client
-from .p1server import P1Server
+from .p1server import P1Server, Responder
 from .received import DELIVERED, Received
 
 # per-recipient-indicators
@@ -22,12 +22,12 @@ def ipm(*body, heading=()):
 class Tester:
     __test__ = False
 
-    def __init__(self, place, neighbour, mode=NORMAL):
+    def __init__(self, place, neighbour, mode=NORMAL, responder=Responder):
         self.place, self.neighbour, self.mode = place, neighbour, mode
         self.user = place.user
         self.received = []
         self.local_ids = (f'{place.name}.{n}' for n in itertools.count(1))
-        self.server = P1Server(place, self.received.append)
+        self.server = P1Server(place, self.received.append, responder)
 
     def client(self, **options):
         """A connection to x400d, not yet bound."""

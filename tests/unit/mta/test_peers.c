@@ -11,6 +11,11 @@
 #define INTERNAL_TRACE_TYPE          "\x80\x01\x26"
 #define INTERNAL_TRACE_TYPE_EXPLICIT "\xa0\x03\x02\x01\x26"
 
+#define LABEL_TYPE          "\x80\x01\x14"
+#define LABEL_TYPE_EXPLICIT "\xa0\x03\x02\x01\x14"
+
+enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE };
+
 static const struct letter to_bob = {.recipients = {BOB}};
 static const struct mta_peer neighbour = {
     .same_domain = true, .internal_trace = P1_INTERNAL_ALL, .adapt_extensions = true};
@@ -121,66 +126,170 @@ static struct slice next(struct bench *b, const struct mta_peer *peer, struct mt
     return bench_octets(b, *out);
 }
 
-/* What it refuses it is offered without what it may not be able to read; if it takes that, it gets
- * no more than that. */
-static void unreadable_extensions_are_left_out(void **state)
+/* A relayed message with one more extension, given by its octets. */
+static void relay_with(struct bench *b, struct slice field)
 {
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
-    struct bench *b = *state;
-    struct mta_out *out;
+    const struct mts_gdi berlin = mts_gdi_make("DE", " ", "BIER");
+    struct mts_apdu *apdu = bench_decode(b, bench_foreign(b, &to_bob, SLICE_LIT("x")));
+    struct mts_extension extension;
+    struct buf octets;
 
-    for (int i = 0; i < 2; i++) {
-        assert_false(bench_has_event(b, 20140));
-        relay(b);
-        assert_true(holds(next(b, &neighbour, &out), trace));
-        mta_out_failed(&out, &refused);
+    assert_int_equal(
+        ber_decode(&ber_type_extension_field, field, &b->arena, &extension, NULL, NULL), X4_OK);
+    apdu->raw = apdu->message.raw = apdu->message.envelope.raw = SLICE_NONE;
+    apdu->message.envelope.extensions = (struct ber_list){.items = &extension, .count = 1};
+    buf_init(&octets, 4096);
+    assert_int_equal(ber_encode(&ber_type_mts_apdu, apdu, &octets, NULL), X4_OK);
+    b->neighbour = &berlin;
+    assert_int_equal(bench_receive(b, TO_BERLIN, buf_view(&octets)), X4_OK);
+    buf_free(&octets);
+}
+
+#define LABEL          SLICE_LIT("\x30\x0a" LABEL_TYPE "\xa2\x05\x31\x03\x02\x01\x04")
+#define LABEL_EXPLICIT SLICE_LIT("\x30\x0c" LABEL_TYPE_EXPLICIT "\xa2\x05\x31\x03\x02\x01\x04")
+
+/* S: as X.411 has it, E: with an explicit tag, -: left out. A label goes before the trace. */
+static char encoding_of(struct slice octets)
+{
+    if (holds(octets, SLICE_LIT(LABEL_TYPE)))
+        return 'S';
+    if (holds(octets, SLICE_LIT(LABEL_TYPE_EXPLICIT)) ||
+        holds(octets, SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT)))
+        return 'E';
+    return holds(octets, SLICE_LIT(INTERNAL_TRACE_TYPE)) ? 'S' : '-';
+}
+
+/* The next copies have these encodings, and fail. Those of one encoding have the same octets. */
+static void assert_denied(struct bench *b, const char *encodings, const struct mta_failed *how)
+{
+    struct mta_failed failed = *how;
+    struct slice before = SLICE_NONE;
+
+    failed.max_attempts = 2; /* the default */
+    for (const char *e = encodings; *e; e++) {
+        struct mta_out *out;
+        const struct slice octets = next(b, &neighbour, &out);
+
+        assert_int_equal(encoding_of(octets), *e);
+        if (e > encodings && e[-1] == *e)
+            assert_slice(octets, before);
+        before = octets;
+        mta_out_failed(&out, &failed);
         bench_advance(b, 2000);
-        assert_false(holds(next(b, &neighbour, &out), trace));
-        mta_out_sent(&out);
     }
-    assert_true(bench_has_event(b, 20140));
-    relay(b);
-    assert_false(holds(next(b, &neighbour, &out), trace));
-    mta_out_sent(&out);
 }
 
-/* It crashed over the first one: the next has all extensions, and shows that they can be read. */
-static void one_refusal_tells_nothing_of_the_peer(void **state)
+static void assert_taken(struct bench *b, char encoding)
 {
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
-    struct bench *b = *state;
     struct mta_out *out;
 
-    relay(b);
-    next(b, &neighbour, &out);
-    mta_out_failed(&out, &refused);
-    bench_advance(b, 2000);
-    next(b, &neighbour, &out);
+    assert_int_equal(encoding_of(next(b, &neighbour, &out)), encoding);
     mta_out_sent(&out);
-    for (int i = 0; i < 2; i++) {
-        relay(b);
-        assert_true(holds(next(b, &neighbour, &out), trace));
-        mta_out_sent(&out);
-    }
-    assert_false(bench_has_event(b, 20140));
+    bench_settle(b);
 }
 
-/* A peer that ends the association over each of many: the next one is tried without. */
+static void learn_that_none_are_read(struct bench *b)
+{
+    for (int i = 0; i < 2; i++) {
+        relay(b);
+        assert_denied(b, "SSEE", &refused);
+        assert_int_equal(bench_has_event(b, 20140), i > 0);
+        assert_taken(b, '-');
+        assert_true(bench_has_event(b, 20140));
+    }
+}
+
+static void extensions_are_left_out_last_and_for_an_hour(void **state)
+{
+    struct bench *b = *state;
+
+    learn_that_none_are_read(b);
+    bench_restart(b);
+    relay(b);
+    assert_taken(b, '-');
+    bench_advance(b, HOUR);
+    relay(b);
+    assert_taken(b, 'S');
+}
+
+static void a_passing_fault_tells_nothing_of_the_peer(void **state)
+{
+    static const char *const faults[] = {"S", "SS", "SSE", "SSEE"};
+    struct bench *b = *state;
+
+    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+        mta_seen_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+        relay(b);
+        assert_denied(b, faults[i], &refused);
+        assert_taken(b, "SEE-"[i]);
+        assert_int_equal(bench_has_event(b, 20140), i == 3);
+        relay(b);
+        assert_taken(b, 'S');
+    }
+}
+
+static void a_label_is_never_left_out(void **state)
+{
+    struct bench *b = *state;
+
+    relay_with(b, LABEL);
+    assert_denied(b, "SSEES", &refused);
+    assert_int_equal(bench_queued(b, TO_PARIS), 0); /* it has failed */
+}
+
+/* Also if it was queued, and may have been sent, while others went without extensions. */
+static void a_label_outlasts_what_was_concluded(void **state)
+{
+    struct bench *b = *state;
+
+    learn_that_none_are_read(b);
+    relay_with(b, LABEL);
+    bench_restart(b);
+    assert_taken(b, 'S');
+}
+
+/* It has come from PP, and goes to a peer that knows X.411's form only. */
+static void explicit_types_are_encoded_anew(void **state)
+{
+    struct bench *b = *state;
+
+    relay(b);
+    assert_taken(b, 'S');
+    relay_with(b, LABEL_EXPLICIT);
+    assert_denied(b, "EE", &refused);
+    assert_taken(b, 'S');
+}
+
+/* A peer that ends the association over each of many: the next one is tried in another way. */
 static void a_long_queue_waits_for_no_single_message(void **state)
 {
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     struct bench *b = *state;
     struct mta_out *out;
 
-    for (int i = 0; i < 5; i++)
+    for (int i = 0; i < 9; i++)
         relay(b);
-    for (int i = 0; i < 4; i++) {
-        assert_true(holds(next(b, &neighbour, &out), trace));
+    for (int i = 0; i < 8; i++) {
+        assert_int_equal(encoding_of(next(b, &neighbour, &out)), i < 4 ? 'S' : 'E');
         mta_out_failed(&out, &hung_up);
     }
-    assert_false(holds(next(b, &neighbour, &out), trace));
-    mta_out_sent(&out);
+    assert_taken(b, '-');
     assert_true(bench_has_event(b, 20140));
+}
+
+/* It may be that message which the peer cannot bear. */
+static void one_message_casts_no_suspicion_on_others(void **state)
+{
+    struct mta_failed for_long = hung_up;
+    struct bench *b = *state;
+    struct mta_out *out;
+
+    for_long.delay_ms = HOUR;
+    relay(b);
+    assert_denied(b, "SSSSE", &hung_up);
+    next(b, &neighbour, &out);
+    mta_out_failed(&out, &for_long);
+    relay(b);
+    assert_taken(b, 'S');
 }
 
 static void a_peer_that_goes_down_has_refused_nothing(void **state)
@@ -274,11 +383,10 @@ static void what_may_have_arrived_goes_again_in_the_same_octets(void **state)
     mta_out_sent(&out);
 }
 
-/* A peer that hangs up over extensions gets them four times, then none. That needs no more of
- * max-transfer-retries than the default, and one transfer-interval. */
+/* A peer that hangs up over extensions gets them four times, then in the other encoding. That needs
+ * no more of max-transfer-retries than the default, and no transfer-interval. */
 static void who_always_hangs_up_does_not_have_it(void **state)
 {
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     struct mta_failed slowly = hung_up;
     struct bench *b = *state;
     struct mta_out *out;
@@ -288,16 +396,21 @@ static void who_always_hangs_up_does_not_have_it(void **state)
     slowly.delay_ms = 600 * 1000;
     relay(b);
     first = next(b, &neighbour, &out);
-    assert_true(holds(first, trace));
+    assert_int_equal(encoding_of(first), 'S');
     mta_out_failed(&out, &hung_up);
     for (int i = 0; i < 3; i++) {
         bench_advance(b, 10 * 1000);
         assert_same_again(b, &neighbour, first, &slowly);
     }
-    bench_advance(b, slowly.delay_ms + 1000);
-    assert_false(holds(next(b, &neighbour, &out), trace));
-    mta_out_sent(&out);
-    assert_true(bench_has_event(b, 20140));
+    bench_advance(b, 11 * 1000);
+    assert_taken(b, 'E');
+    assert_false(bench_has_event(b, 20140));
+    bench_restart(b);
+    relay(b);
+    assert_taken(b, 'E');
+    bench_advance(b, 24 * HOUR);
+    relay(b);
+    assert_taken(b, 'S');
 }
 
 /* An abandoned transfer stores nothing, like a crash in the midst of it. */
@@ -316,11 +429,9 @@ static struct slice assert_same_after_crash(struct bench *b, const struct mta_pe
 
 static void a_crash_changes_no_copy(void **state)
 {
-    const struct slice trace = SLICE_LIT(INTERNAL_TRACE_TYPE);
     const struct slice explicit = SLICE_LIT(INTERNAL_TRACE_TYPE_EXPLICIT);
     struct mta_peer peer = neighbour;
     struct bench *b = *state;
-    struct mta_out *out;
 
     peer.adapt_domain = true;
     mta_queue_of(b->mta, TO_PARIS)->seen.reads = MTA_READS_EXPLICIT;
@@ -328,12 +439,11 @@ static void a_crash_changes_no_copy(void **state)
     assert_true(holds(assert_same_after_crash(b, &peer), explicit));
     relay(b); /* learnt while it waits */
     mta_queue_of(b->mta, TO_PARIS)->seen.elsewhere = true;
-    assert_false(holds(assert_same_after_crash(b, &peer), trace));
-    relay(b); /* only suspected */
-    next(b, &peer, &out);
-    mta_out_failed(&out, &refused);
-    bench_advance(b, 2000);
-    assert_false(holds(assert_same_after_crash(b, &peer), trace));
+    assert_int_equal(encoding_of(assert_same_after_crash(b, &peer)), '-');
+    mta_seen_forget(b->mta, mta_queue_of(b->mta, TO_PARIS));
+    relay(b); /* only tried */
+    assert_denied(b, "SS", &refused);
+    assert_true(holds(assert_same_after_crash(b, &peer), explicit));
 }
 
 static void known_traits_cost_no_commit(void **state)
@@ -380,7 +490,6 @@ static void a_copy_of_1984_stays_one(void **state)
  * over at once. */
 static void the_extra_hour_ends_with_the_doubt(void **state)
 {
-    enum { MINUTE = 60 * 1000 };
     const struct mta_peer paris = {.same_domain = false};
     const struct mta_failed later = {.what = MTA_FAIL_RETRY,
                                      .delay_ms = 30 * MINUTE,
@@ -446,6 +555,10 @@ static void peers_are_known_by_what_they_send(void **state)
     bench_settle(b);
     assert_int_equal(paris->seen.reads, MTA_READS_ALL);
     assert_true(paris->seen.elsewhere);
+    bench_restart(b);
+    paris = mta_queue_of(b->mta, TO_PARIS);
+    assert_int_equal(paris->seen.reads, MTA_READS_ALL);
+    assert_true(paris->seen.elsewhere);
 }
 
 int main(void)
@@ -453,9 +566,16 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(contents_become_p2, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(others_stay_as_they_are, bench_setup, bench_teardown),
-        cmocka_unit_test_setup_teardown(unreadable_extensions_are_left_out, bench_setup,
+        cmocka_unit_test_setup_teardown(extensions_are_left_out_last_and_for_an_hour, bench_setup,
                                         bench_teardown),
-        cmocka_unit_test_setup_teardown(one_refusal_tells_nothing_of_the_peer, bench_setup,
+        cmocka_unit_test_setup_teardown(a_passing_fault_tells_nothing_of_the_peer, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(a_label_is_never_left_out, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(a_label_outlasts_what_was_concluded, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(explicit_types_are_encoded_anew, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(one_message_casts_no_suspicion_on_others, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(a_long_queue_waits_for_no_single_message, bench_setup,
                                         bench_teardown),

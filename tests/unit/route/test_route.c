@@ -417,6 +417,38 @@ static void finds_its_way_among_many_rows(void **state)
     print_message("%zu rows: %.0f ns per lookup\n", route_table_rows(f->table), ns / TIMES);
 }
 
+static void tells_spaces_of_other_domains(void **state)
+{
+    static const struct {
+        const char *space, *admd, *prmd;
+        bool abroad;
+    } cases[] = {
+        {"C=FR", " ", "ACME", true},
+        {"C=GB; A= ; P=OTHER", " ", "ACME", true},
+        {"C=GB; A=BT", " ", "ACME", true},
+        {"C=GB; A=BT; P=ACME", "GOLD", "ACME", true},
+        {"P=X*", " ", "ACME", true},
+        {"C=GB; A=BT; P=ACME", "BT", "", true},
+        {"*", " ", "ACME", false},
+        {"c=gb", " ", "ACME", false},
+        {"C=GB; A=*; P=ac%e; O=Leeds", " ", "ACME", false},
+        {"C=GB; A=BT; P=ACME", " ", "ACME", false},
+        {"C=GB; A= ; P=ACME", "BT", "ACME", false},
+        {"C=GB; A=BT; P=*", "BT", "", false},
+        {"SMTP:*", " ", "ACME", false},
+        {"no space", " ", "ACME", false},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct route_home home = {SLICE_LIT("GB"), slice_str(cases[i].admd),
+                                        slice_str(cases[i].prmd)};
+
+        if (route_space_is_abroad(slice_str(cases[i].space), &home) != cases[i].abroad)
+            fail_msg("%s for A=%s, P=%s", cases[i].space, cases[i].admd, cases[i].prmd);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -427,6 +459,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(foreign_types_come_first, setup, teardown),
         cmocka_unit_test_setup_teardown(a_prmd_under_two_admds_is_ambiguous, setup, teardown),
         cmocka_unit_test_setup_teardown(explains_every_row, setup, teardown),
+        cmocka_unit_test(tells_spaces_of_other_domains),
         cmocka_unit_test_setup_teardown(refuses_bad_rows, setup, teardown),
         cmocka_unit_test_setup_teardown(runs_out_of_memory_cleanly, setup, teardown),
         cmocka_unit_test_setup_teardown(finds_its_way_among_many_rows, setup, teardown),

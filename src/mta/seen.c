@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/seen.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "mta/work.h"
+
+#define TOPIC SLICE_LIT("peer")
+
+/* The packed form continues the traits. Its time is in seconds. */
+enum { PACKED_SHOWN = 1 << 5, HINT_SHIFT = 6, UNTIL_SHIFT = 8 };
+
+enum mta_reads mta_seen_reads(const struct mta_seen *seen, int64_t now_ms)
+{
+    return seen->until_ms && now_ms >= seen->until_ms ? MTA_READS_UNKNOWN : seen->reads;
+}
+
+static int64_t domain_of(const struct mta_seen *seen)
+{
+    return (seen->elsewhere ? MTA_TRAIT_ELSEWHERE : 0) | (seen->heard ? MTA_TRAIT_HEARD : 0);
+}
+
+int64_t mta_seen_traits(const struct mta_seen *seen, int64_t now_ms)
+{
+    return (int64_t)mta_seen_reads(seen, now_ms) | domain_of(seen);
+}
+
+int64_t mta_seen_pack(const struct mta_seen *seen)
+{
+    return (int64_t)seen->reads | domain_of(seen) | (seen->shown ? PACKED_SHOWN : 0) |
+           (int64_t)seen->hint << HINT_SHIFT | seen->until_ms / MTA_SECOND_MS << UNTIL_SHIFT;
+}
+
+void mta_seen_merge(struct mta_seen *seen, int64_t packed)
+{
+    if (packed & (MTA_TRAIT_READS | MTA_TRAIT_READS << HINT_SHIFT))
+        seen->hint = (enum mta_reads)(packed >> HINT_SHIFT & MTA_TRAIT_READS);
+    if (packed & MTA_TRAIT_READS) {
+        seen->reads = (enum mta_reads)(packed & MTA_TRAIT_READS);
+        seen->shown = packed & PACKED_SHOWN;
+        seen->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * MTA_SECOND_MS;
+    }
+    if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {
+        seen->heard = true;
+        seen->elsewhere = packed & MTA_TRAIT_ELSEWHERE;
+    }
+}
+
+/* ---- the note -------------------------------------------------------------------------------- */
+
+/* In lower case, because the spelling of a DN may change while it names the same object. */
+static struct slice key_of(const struct mta_queue *queue, char key[CONF_DN_MAX])
+{
+    size_t len = 0;
+
+    for (; queue->dn[len] && len < CONF_DN_MAX; len++)
+        key[len] = (char)ascii_lower((uint8_t)queue->dn[len]);
+    return slice_make(key, len);
+}
+
+/* After a failure the next object to or from the peer brings another attempt. */
+static void saved(void *ctx, int result)
+{
+    struct mta_queue *queue = ctx;
+
+    if (result != X4_OK)
+        queue->seen.stored = -1;
+}
+
+static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64_t packed)
+{
+    json_t *json = json_pack("{s:s, s:I}", "connector", queue->dn, "traits", (json_int_t)packed);
+    char *text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+    char key[CONF_DN_MAX];
+
+    json_decref(json);
+    if (!text) {
+        store_fail(txn, X4_ENOMEM);
+        return;
+    }
+    store_put_note(txn,
+                   &(struct store_note){TOPIC, key_of(queue, key), INT64_MAX, slice_str(text)});
+    conf_json_text_free(text);
+}
+
+void mta_seen_save(struct mta *mta, struct mta_queue *queue)
+{
+    const int64_t packed = mta_seen_pack(&queue->seen);
+    char key[CONF_DN_MAX];
+    struct store_txn *txn;
+
+    if (mta->cluster || packed == queue->seen.stored)
+        return;
+    txn = store_begin(mta->store);
+    if (!txn)
+        return;
+    if (packed)
+        put_note(txn, queue, packed);
+    else
+        store_delete_note(txn, TOPIC, key_of(queue, key));
+    queue->seen.stored = packed;
+    store_set_lazy(txn); /* it shares the flush of the object that has taught us */
+    store_commit(&txn, saved, queue);
+}
+
+static bool load_note(void *mta, const struct store_note *note)
+{
+    json_t *json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    const char *dn = json_string_value(json_object_get(json, "connector"));
+    struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
+
+    if (queue) {
+        queue->seen.stored = json_integer_value(json_object_get(json, "traits"));
+        mta_seen_merge(&queue->seen, queue->seen.stored);
+    }
+    json_decref(json);
+    return true;
+}
+
+int mta_seen_load(struct mta *mta)
+{
+    const int error =
+        store_scan_notes(mta->store, &(struct store_note_range){.topic = TOPIC}, load_note, mta);
+
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+void mta_seen_forget(struct mta *mta, struct mta_queue *queue)
+{
+    queue->seen = (struct mta_seen){.stored = queue->seen.stored};
+    mta_seen_save(mta, queue);
+}
+
+/* ---- for the operator ------------------------------------------------------------------------ */
+
+json_t *mta_seen_json(const struct mta_seen *seen, int64_t now_ms)
+{
+    static const char *const names[] = {[MTA_READS_UNKNOWN] = "unknown",
+                                        [MTA_READS_ALL] = "all",
+                                        [MTA_READS_EXPLICIT] = "explicit",
+                                        [MTA_READS_CRITICAL] = "critical"};
+    const enum mta_reads reads = mta_seen_reads(seen, now_ms);
+    const char *domain = seen->elsewhere ? "other" : "own";
+
+    return json_pack(
+        "{s:s, s:s, s:b, s:o*, s:I, s:o*}", "domain", seen->heard ? domain : "unknown",
+        "extensions", names[reads], "guessed", reads != MTA_READS_UNKNOWN && !seen->shown,
+        "tried-again-ms", seen->until_ms > now_ms ? json_integer(seen->until_ms) : NULL,
+        "sent-without-extensions", (json_int_t)seen->left_out, "last-without-extensions-ms",
+        seen->left_out ? json_integer(seen->left_out_ms) : NULL);
+}

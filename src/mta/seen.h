@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What is known of the peer of a queue. It outlasts the process: as a note in a store of our own,
+ * and in the queue's row in a shared one (home_rows.c). */
+#pragma once
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct mta;
+struct mta_queue;
+
+/* Which extensions can it read? Stores have these numbers. */
+enum mta_reads {
+    MTA_READS_UNKNOWN,
+    MTA_READS_ALL,      /* extensions as X.411 encodes them */
+    MTA_READS_EXPLICIT, /* only with an explicit tag at their type, as PP 6.0 wants */
+    MTA_READS_CRITICAL, /* only critical ones: it refused others in every encoding */
+};
+
+struct mta_seen {
+    enum mta_reads reads; /* see mta_seen_reads() */
+    bool shown;           /* the peer has proved that; otherwise it is our guess */
+    int64_t until_ms;     /* when the guess is tried again; 0: never */
+    enum mta_reads hint;  /* what it took the last time that it had refused something else */
+    bool heard;           /* it has sent something, so its domain is known, */
+    bool elsewhere;       /* and is another one */
+
+    /* The rest is in memory only. */
+    int64_t stored;         /* mta_seen_pack() of the note; negative: its commit has failed */
+    unsigned hang_ups;      /* that were counted */
+    unsigned evidence;      /* how many of them in a row, each over another object */
+    unsigned open_failures; /* of the queue, at the last one */
+    uint64_t left_out;      /* copies that went without extensions */
+    int64_t left_out_ms;    /* the last one */
+};
+
+/* Traits are the part that decides about the octets of a copy. Each item is stored with them. */
+enum {
+    MTA_TRAIT_READS = 3, /* enum mta_reads */
+    MTA_TRAIT_ELSEWHERE = 1 << 2,
+    MTA_TRAIT_HEARD = 1 << 3,
+    MTA_TRAIT_STANDARD = 1 << 4, /* of items only: explicit types are encoded anew */
+};
+int64_t mta_seen_traits(const struct mta_seen *seen, int64_t now_ms);
+/* Unknown again when a guess has had its time. */
+enum mta_reads mta_seen_reads(const struct mta_seen *seen, int64_t now_ms);
+
+/* All that is kept, as one number; 0: nothing is known. */
+int64_t mta_seen_pack(const struct mta_seen *seen);
+/* Adds what such a number knows. */
+void mta_seen_merge(struct mta_seen *seen, int64_t packed);
+
+/* Stores the queue's knowledge, if that has changed. */
+void mta_seen_save(struct mta *mta, struct mta_queue *queue);
+/* At the start, for all queues. */
+int mta_seen_load(struct mta *mta);
+/* The connector is gone, or may lead to another MTA from now on. */
+void mta_seen_forget(struct mta *mta, struct mta_queue *queue);
+/* As the API shows it. */
+json_t *mta_seen_json(const struct mta_seen *seen, int64_t now_ms);

@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What x400d sends, with its defaults, to a peer of which it knows nothing yet, and what it learns."""
+import time
+
+import pytest
+from harness.apdu import extension, extensions
+from harness.ber import ia5, integer, tlv
+from harness.mta import wait_for
+from harness.p1client import MODES, NORMAL, X410, X1984
+from harness.pp import Pp
+from harness.site import Place, site
+from harness.tester import Tester
+
+LABEL, CORRELATOR, HISTORY = 20, 23, 26
+LABELLED = extensions(extension(LABEL, tlv(0x31, integer(4))), extension(CORRELATOR, ia5('mine')))
+LEFT_OUT, PERHAPS_UNREAD = 20140, 20141
+
+pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes them')
+
+
+class Link:
+    """x400d between a neighbour that keeps to X.411 and PP."""
+
+    def __init__(self, world, mode, **changes):
+        self.here = here = Place('london')
+        self.pp, self.source = Pp(Place('pp', country='DE'), here, mode), Tester(Place('source'), here)
+        self.to = self.pp.user('otto')
+        objects = site(here, [(self.pp.place, {'conformance': mode, **changes}), self.source.place])
+        objects['objects'][f'{here.base}/cn=Distribution Lists/cn=team'] = {
+            'addresses': [here.user('team')], 'members': [self.to]}
+        self.mta = world.mta(here, objects).start()
+        self.connector = here.connector(self.pp.place)
+
+    def arrived(self):
+        self.mta.wait_idle()
+        return self.pp.take()
+
+    def pp_speaks(self):
+        self.pp.send([self.here.user('bob')], *([] if self.pp.mode == X1984 else [self.pp.internal_trace()]))
+
+    def learned(self):
+        return self.mta.ctl('connector', 'show', self.connector)['learned']
+
+    def check_plain_mail(self):
+        self.mta.send(self.here.user('ann'), [self.to])
+        self.source.send([self.to])
+        self.source.probe([self.to])
+        assert len(self.arrived()) == 3 and not self.pp.unread
+
+    def check_mail_with_extensions(self):
+        self.mta.send(self.here.user('ann'), [self.here.user('team')])
+        [copy] = self.arrived()
+        self.source.send([self.to], LABELLED)
+        [labelled] = self.arrived()
+        assert HISTORY in copy.extensions and {LABEL, CORRELATOR} <= set(labelled.extensions)
+        assert not self.mta.reports('ann') and not self.mta.events(LEFT_OUT)
+
+
+@pytest.fixture
+def link(world):
+    made = []
+    yield lambda *mode, **changes: made.append(Link(world, *mode, **changes)) or made[-1]
+    for one in made:
+        one.pp.server.close()
+        one.source.server.close()
+
+
+@pytest.mark.parametrize('mode, spaces', [*((mode, 'C=DE') for mode in MODES), (X410, '*')])
+def test_plain_mail_is_read_at_once(link, mode, spaces):
+    link(mode, **{'address-spaces': [spaces]}).check_plain_mail()
+
+
+@pytest.mark.parametrize('mode', MODES)
+def test_what_pp_has_shown_outlasts_a_crash(link, mode):
+    it = link(mode)
+    it.pp_speaks()
+    it.mta.kill()
+    it.mta.start()
+    assert it.learned() == {'domain': 'other', 'extensions': 'unknown' if mode == X1984 else 'explicit',
+                            'guessed': False, 'sent-without-extensions': 0}
+    it.check_plain_mail()
+    if mode != X1984:
+        it.check_mail_with_extensions()
+    assert not it.pp.unread
+
+
+def test_aborts_lead_to_the_other_encoding(link):
+    it = link(NORMAL)
+    it.check_mail_with_extensions()
+    assert len(it.pp.unread) == 4 and len(set(it.pp.unread)) == 1
+    it.mta.restart()
+    learned = it.learned()
+    assert learned['extensions'] == 'explicit' and learned['guessed'] and learned['tried-again-ms']
+    it.check_mail_with_extensions()
+    assert len(it.pp.unread) == 4
+
+
+def test_the_operator_hears_of_what_pp_may_have_discarded(link):
+    it = link(X410)
+    it.source.send([it.to], LABELLED)
+    it.mta.wait_idle()
+    assert it.learned()['guessed']
+    it.pp_speaks()
+    it.mta.wait_event(PERHAPS_UNREAD)
+    it.check_mail_with_extensions()
+
+
+def test_another_peer_is_unknown_again(link):
+    it = link(NORMAL)
+    it.pp_speaks()
+    it.mta.ctl('set', it.connector, 'remote-mta-name=other')
+    it.mta.restart()
+    assert (it.learned()['domain'], it.learned()['extensions']) == ('unknown', 'unknown')
+
+
+def test_a_ring_in_our_domain_that_looks_foreign_ends_with_a_report(world):
+    """No MTA hears from its next hop, so none sends the internal trace. The slow part of the ring lets no
+    copy return within its second."""
+    ring = [Place(name) for name in ('one', 'two', 'three')]
+    mtas = []
+    for n, here in enumerate(ring):
+        ahead, behind = ring[(n + 1) % 3], ring[n - 1]
+        objects = site(here, [(ahead, {'address-spaces': ['C=FR'], 'enabled': n != 1}),
+                              (behind, {'address-spaces': [ring[0].space]})], users=['ann'] if n == 0 else [])
+        objects['objects'][here.base]['gdi']['prmd'] = ring[0].prmd
+        mtas.append(world.mta(here, objects).start())
+    mtas[0].send(ring[0].user('ann'), [Place('far', country='FR').user('nobody')])
+    mtas[0].wait_idle()
+    sent = int(time.time())
+    wait_for(lambda: int(time.time()) > sent, 'the next second')
+    mtas[1].ctl('connector', 'enable', ring[1].connector(ring[2]))
+    [report] = mtas[0].wait_reports('ann', 1)
+    assert 'loop-detected' in str(report)
