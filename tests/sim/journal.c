@@ -158,6 +158,7 @@ void sim_journal_transfer(const struct sim_node *n, const struct x400_assoc *a)
                                       .id = sim_id(slice_str(mta_out_mts_id(a->out))),
                                       .peer = peer_of(slice_str(a->connector->dn)),
                                       .association = (int64_t)a->number,
+                                      .item = mta_out_item(a->out)->id,
                                       .in_1984 = a->mode == STACK_X410_1984});
 }
 

@@ -115,6 +115,49 @@ static bool asks(const struct x400_assoc *a, enum x400_request request, const st
     return true;
 }
 
+/* A sender that was killed no longer knows whether the end had left it. The journal shows whether
+ * the receiver has had the whole of that item. */
+static bool arrived_unknown_to_sender(const struct sim_node *from, const struct sim_node *to,
+                                      const struct x400_break *b)
+{
+    uint64_t id = 0;
+
+    SIM_NOTES(n, to->world)
+    {
+        if (n->seen == SIM_BEGUN && n->node == from->number && n->item == b->item)
+            id = n->id;
+        else if (id && n->id == id && n->node == to->number && n->peer == from->number &&
+                 (n->seen == SIM_ARRIVED || n->seen == SIM_DUPLICATE))
+            return b->restored;
+    }
+    return false;
+}
+
+/* A single node keeps its note of a completed transfer only until the next one ends. Is the refusal
+ * of such a transfer, which a restarted sender has taken up from its bookmark? */
+static bool refuses_outdated_bookmark(const struct sim_node *n, const char *text)
+{
+    char to[SIM_DN], from[SIM_DN];
+
+    snprintf(to, sizeof(to), SIM_CONNECTIONS "%s", n->name);
+    for (const struct sim_node *s = n->world->node + 1; s <= n->world->node + n->world->processes;
+         s++) {
+        snprintf(from, sizeof(from), SIM_CONNECTIONS "N%d", s->number);
+        if (!s->running || !strstr(text, from))
+            continue;
+        LIST_EACH(it, &s->x400->associations)
+        {
+            const struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+            const struct x400_break *b;
+
+            if (a->connector && strcmp(a->connector->dn, to) == 0 && asks(a, X400_RESUME, &b) &&
+                b && arrived_unknown_to_sender(s, n, b))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* A cluster keeps no note of what it has completed. Is the refusal of a transfer whose end has
  * never left its sender? */
 static bool refuses_unfinished(const struct sim_node *n, enum x400_request request,
@@ -137,7 +180,7 @@ static bool refuses_unfinished(const struct sim_node *n, enum x400_request reque
 
             if (!a->connector || strcmp(a->connector->dn, to) != 0 || !asks(a, request, &b))
                 continue;
-            if (!b || b->ended)
+            if (!b || b->ended || arrived_unknown_to_sender(s, n, b))
                 return false;
             unfinished = true;
         }
@@ -161,7 +204,8 @@ void sim_trip_event(const struct sim_node *n, const struct event_record *r)
     if ((of_node && number == EVENT_RECEPTION_MISFIT) ||
         (refused && strstr(r->text, "do not fit")) ||
         (n->member ? (unknown || unrecovered) && refuses_unfinished(n, request, r->text)
-                   : unknown && !sim_excuse_disk(n, unfinished_since(n))))
+                   : unknown && !refuses_outdated_bookmark(n, r->text) &&
+                         !sim_excuse_disk(n, unfinished_since(n))))
         sim_violated(w, "no-octet-lost", 0, "%s", r->text);
 }
 

@@ -61,6 +61,21 @@ def test_one_delivery_whichever_pdu_is_the_last(mode, node, how, tmp_path):
     assert node == 1 or resumed >= 16
 
 
+@pytest.mark.parametrize('receiver', ['', '0 cluster node=2 members=2\n'], ids=['single', 'cluster'])
+def test_a_killed_sender_resumes_whichever_pdu_is_the_last(receiver, tmp_path):
+    """The line is so slow that bookmarks are written, and the disk so slow that they can be outdated."""
+    plan = tmp_path / 'plan'
+    plan.write_text(f'seed 1\n0 world nodes=2 delay=120 commit={20 if receiver else 400}\n{receiver}'
+                    '0 link a=1 b=2 window=1 checkpoint=24\n'
+                    '1 trip node=1 how=1 times=1 down=1000\n'
+                    '5000 send node=1 size=100000 report=1 to=200\n'
+                    '5001 send node=1 size=60000 report=1 to=200\n'
+                    '30000 trip\n')
+    done = run('--replay', '--sweep', plan)
+    assert done.returncode == 0, done.stdout
+    assert int(re.search(r'resumed at (\d+)', done.stdout)[1]) >= 16
+
+
 @pytest.mark.parametrize('member', [271, 471], ids=['behind 1984', 'behind a relay and 1984'])
 def test_a_list_whose_only_member_leads_back_to_it_is_reported(member, tmp_path):
     """The judge knows no list as a deputy, so the trace is read here."""
