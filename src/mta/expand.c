@@ -292,6 +292,7 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
     x->directory = directory_ref(w->mta->settings->directory);
     mta_work_add_task(w, &x->task);
     mta_list_claim_way(w, x->recipient, x->list);
+    mta_team_note_expansion(w, x->recipient, x->list);
     mta_work_track(w, "expanded",
                    json_pack("{s:s, s:s, s:I}", "list", x->list->dn, "address",
                              mta_work_recipient(w, x->recipient), "members",
@@ -400,7 +401,8 @@ bool mta_expand(struct mta_work *w, uint32_t i)
 {
     const struct conf_object *list = mta_work_list(w, &recipient_of(w, i)->name);
 
-    if (list && !mta_list_end_hidden_loop(w, i, list) && mta_work_may_deliver(w, i))
+    if (list && !mta_list_end_hidden_loop(w, i, list) && !mta_team_end_unnamed_return(w, i, list) &&
+        mta_work_may_deliver(w, i))
         decide(w, i, list);
     return list != NULL;
 }

@@ -4,6 +4,8 @@
 #include "mta/circles.h"
 #include "mta/claim.h"
 #include "mta/derive.h"
+#include "mta/lists.h"
+#include "mta/team.h"
 #include "mta/track.h"
 #include "mts/amend.h"
 
@@ -302,6 +304,14 @@ static bool is_back_with_new_trace(struct mta_work *w, uint32_t i)
            !was_redirected(w, i);
 }
 
+/* For a recipient that looks like a duplicate or a loop, and has or leads to this name. */
+static bool end_at_team(struct mta_work *w, uint32_t i, const struct or_name *name)
+{
+    const struct conf_object *list = mta_work_list(w, name);
+
+    return list && mta_team_end_unnamed_return(w, i, list);
+}
+
 /* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
 static bool may_be_back(struct mta_work *w, struct redirection *r)
 {
@@ -331,7 +341,7 @@ static enum result redirect(struct mta_work *w, struct redirection r)
             error = rename_recipient(w, &r);
     } else if (!error && is_back_with_new_trace(w, r.recipient)) {
         give_up_circle(w, r.recipient);
-    } else if (!error && may_be_back(w, &r)) {
+    } else if (!error && !end_at_team(w, r.recipient, &r.to) && may_be_back(w, &r)) {
         end_hidden_loop(w, r.recipient);
     }
     if (error == X4_ENOMEM && !r.arena.full)
@@ -414,7 +424,8 @@ bool mta_work_rescue(struct mta_work *w, struct mts_outcome *failure)
     enum result result = NOT_POSSIBLE;
 
     if (failure->diagnostic == MTS_LOOP_DETECTED)
-        return end_hidden_loop(w, i);
+        return end_hidden_loop(w, i) ||
+               (!recipient(w, i)->unread && end_at_team(w, i, &recipient(w, i)->name));
     if (!may_go_elsewhere(w, failure))
         return false;
     if (mts_extension_find(&recipient(w, i)->extensions,

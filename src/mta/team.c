@@ -7,6 +7,7 @@
 #include "mta/claim.h"
 #include "mta/follow.h"
 #include "mta/lists.h"
+#include "mta/routes.h"
 
 #include "base/error.h"
 
@@ -21,6 +22,17 @@ struct search {
 static struct mta_claim led_back(const struct conf_object *team, const char *member)
 {
     return (struct mta_claim){.fact = MTA_FACT_LED_BACK, .party = member, .passage = team->dn};
+}
+
+/* What is known of the team as a whole. The words are a stored format. */
+#define EXPANDED  "expanded"             /* for the recipient of one number */
+#define RELIED_ON "relied on"            /* only members elsewhere may have the message */
+#define UNNAMED   "unnamed has returned" /* a copy without histories, perhaps a member's */
+
+static struct mta_claim of_team(const struct conf_object *team, const char *word, int64_t number)
+{
+    return (struct mta_claim){
+        .fact = MTA_FACT_LED_BACK, .party = team->dn, .passage = word, .number = number};
 }
 
 static void note_exempted(struct mta_work *w)
@@ -98,6 +110,14 @@ static enum taker visit_later(struct search *s, const struct conf_object *list)
     return NOBODY;
 }
 
+/* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
+static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
+{
+    const struct mta_route_query query = {.to = to, .from = "", .exclude = ""};
+
+    return mta_find_route(w->mta, &query).to_1984 ? NOBODY : ELSEWHERE;
+}
+
 static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
                                  struct arena *arena)
 {
@@ -116,7 +136,9 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     }
     if (f.route.list)
         return visit_later(s, directory_find(mta_directory(w->mta), f.route.list));
-    return f.route.mailbox || f.route.no_route ? HERE : ELSEWHERE;
+    if (f.route.mailbox || f.route.no_route)
+        return HERE;
+    return judge_elsewhere(w, f.count ? &f.redirection[f.count - 1].to : question.to);
 }
 
 static enum taker judge_member(struct search *s, const struct conf_object *list, size_t n,
@@ -138,7 +160,8 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
     back = led_back(s->lists[0], member.key);
     if (mta_claim_exists(w, &back))
         return NOBODY;
-    return member.object ? follow_mailbox(s, &member, arena) : ELSEWHERE;
+    return member.object ? follow_mailbox(s, &member, arena)
+                         : judge_elsewhere(w, &member.name.address);
 }
 
 /* Reads one portion of members at most. If all of these lead back, that is reported. */
@@ -167,6 +190,8 @@ bool mta_team_stands_in(struct mta_work *w, uint32_t recipient, const struct con
 {
     const struct mta_claim taken = {.fact = MTA_FACT_TAKEN, .party = list->dn};
     const struct mta_claim deserted = led_back(list, list->dn);
+    const struct mta_claim unnamed = of_team(list, UNNAMED, 0);
+    const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
     enum taker taker;
 
     if (mta_claim_exists(w, &taken))
@@ -176,7 +201,49 @@ bool mta_team_stands_in(struct mta_work *w, uint32_t recipient, const struct con
     note_exempted(w);
     note_return(w, recipient, list);
     taker = find_taker(w, list);
-    if (taker != ELSEWHERE)
+    if (taker == ELSEWHERE && mta_claim_exists(w, &unnamed))
+        taker = NOBODY;
+    if (taker == ELSEWHERE)
+        mta_claim_add(w, &relied_on);
+    else
         mta_claim_note(w, taker == HERE ? &taken : &deserted);
     return taker != NOBODY;
+}
+
+/* ---- copies that come back without their histories ------------------------------------------- */
+
+void mta_team_note_expansion(struct mta_work *w, uint32_t recipient, const struct conf_object *list)
+{
+    const struct mta_claim expanded =
+        of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
+
+    mta_claim_add(w, &expanded);
+}
+
+/* Members have the number of their list. Nothing shows whose copy this is, so from now on no member
+ * elsewhere counts. */
+bool mta_team_end_unnamed_return(struct mta_work *w, uint32_t recipient,
+                                 const struct conf_object *list)
+{
+    const struct mta_claim expanded =
+        of_team(list, EXPANDED, mta_work_recipient_number(w, recipient));
+    const struct mta_claim unnamed = of_team(list, UNNAMED, 0);
+    const struct mta_claim relied_on = of_team(list, RELIED_ON, 0);
+
+    if (w->kind != STORE_MESSAGE || !*w->root->source || mta_work_is_expanded(w) ||
+        !mta_claim_is_stored(w, &expanded) || !mta_claim_add(w, &unnamed))
+        return false;
+    if (w->mta->cluster)
+        number_return(w, list);
+    if (!mta_claim_is_stored(w, &relied_on))
+        return false;
+    mta_work_give_up(
+        w,
+        &(struct mts_outcome){
+            .recipient = recipient,
+            .reason = MTS_UNABLE_TO_TRANSFER,
+            .diagnostic = MTS_REDIRECTION_LOOP_DETECTED,
+            .supplementary = "the list's members lead back to it, perhaps nobody has the message",
+        });
+    return true;
 }

@@ -302,3 +302,47 @@ def test_the_last_member_elsewhere_who_leads_back_is_reported(bed):
         two.transfer(tlv(apdu.MESSAGE, tlv(0x31, *fields, tlv(0x69, way)), tlv(0x04, got.content)))
         told.append(failures(bed.outcome()[0]))
     assert told == [set(), {CIRCLE}]
+
+
+def test_a_member_behind_1984_is_not_counted_on(bed):
+    team = team_of(bed, 'ann', bed.lands[1].user('x'))
+    one, _, _ = start(bed, team | {bed.connector(2): {'conformance': '1984'}}, ann={'deputy': 'team'})
+    bed.testers[1].mode = '1984'
+    one.send([bed.user('team')])
+    reports, [_], [] = bed.outcome()
+    assert failures(reports) == {CIRCLE}
+
+
+def send_back(tester, got, to, keeps_histories=False, shows_loop=True):
+    """The copy of a member comes back for this recipient."""
+    back = to._replace(indicators=got.recipients[0].indicators)
+    dropped = (0xa2, 0x69) if keeps_histories else (0xa2, 0x69, 0xa3)
+    fields = [field.encoded() for field in got.envelope.members if field.tag not in dropped]
+    way = [got.envelope.child(0x69).members[0].encoded()]
+    if shows_loop:
+        way.append(decode(apdu.trace(to[0]))[0].value)
+    way.append(decode(apdu.trace(tester.user('x')))[0].value)
+    envelope = tlv(0x31, *fields, apdu.recipients([back], False), tlv(0x69, *way))
+    tester.transfer(tlv(apdu.MESSAGE, envelope, tlv(0x04, got.content)))
+
+
+@pytest.mark.parametrize('first, back, shows_loop', [
+    ('team', 'team', True), ('team', 'team', False), ('ann', 'team', False), ('team', 'ann', False),
+    ('ann', 'ann', False)])
+def test_a_member_who_leads_back_without_histories_is_reported(bed, first, back, shows_loop):
+    one, two, _ = start(bed, team_of(bed, 'ann', bed.lands[1].user('x')), ann={'deputy': 'team'})
+    one.send([bed.user(first)])
+    [], [got], [] = bed.outcome()
+    send_back(two, got, To(bed.user(back)), shows_loop=shows_loop)
+    assert failures(bed.outcome()[0]) == {CIRCLE}
+
+
+def test_no_member_elsewhere_counts_after_one_has_led_back_unnamed(bed):
+    x, y = (bed.lands[1].user(name) for name in 'xy')
+    one, two, _ = start(bed, team_of(bed, x, y))
+    one.send([bed.user('team')])
+    [], [got], [] = bed.outcome()
+    send_back(two, got, To(bed.user('team')))
+    assert bed.outcome() == [[], [], []]
+    send_back(two, got, after(bed.user('team'), y), keeps_histories=True, shows_loop=False)
+    assert failures(bed.outcome()[0]) == {CIRCLE}
