@@ -12,9 +12,10 @@
 
 enum {
     MEMORY_MS = 24 * 3600 * 1000,
-    ROUNDS = 4,          /* of a content that shows signs of having come back */
-    REPETITIONS = 100,   /* of one that does not: its sender may be repeating himself */
-    REPORTS = 8,         /* on one member, to a list that submits anew */
+    PERIOD_MS = 10 * 60 * 1000, /* rounds count in their own period and in the next */
+    ROUNDS = 4,                 /* of a content that has another originator than at first */
+    REPETITIONS = 100,          /* of any: its sender may be repeating himself */
+    REPORTS = 8,                /* on one member, to a list that submits anew */
     REPORTS_ON_OURS = 2, /* the same, if the message was made of something that we had sent */
 };
 
@@ -50,17 +51,52 @@ static void set(struct mta_work *w, struct mark mark)
     mta_work_mark(w, mark.key, mta_wall(w->mta) + MEMORY_MS);
 }
 
+static struct mark nth(struct mark counter, unsigned n)
+{
+    counter.key[0] = (uint8_t)n;
+    return counter;
+}
+
+/* The marks are set in order, so the first free one is found by halving. Most counters are 0. */
+static unsigned value_of(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    unsigned low = 0, high = limit;
+
+    while (low < high) {
+        const unsigned n = low ? (low + high) / 2 : 0;
+
+        if (is_set(w, nth(counter, n)))
+            low = n + 1;
+        else
+            high = n;
+    }
+    return low;
+}
+
 /* Sets the first free mark of a counter. False: there is none below the limit. */
 static bool count(struct mta_work *w, struct mark counter, unsigned limit)
 {
-    for (unsigned n = 0; n < limit; n++) {
-        counter.key[0] = (uint8_t)n;
-        if (!is_set(w, counter)) {
-            set(w, counter);
-            return true;
-        }
-    }
-    return false;
+    const unsigned value = value_of(w, counter, limit);
+
+    if (value < limit)
+        set(w, nth(counter, value));
+    return value < limit;
+}
+
+static struct mark in_period(struct mark counter, int64_t period)
+{
+    for (size_t i = 0; i < sizeof(period); i++)
+        counter.key[1 + i] ^= (uint8_t)(period >> 8 * i);
+    return counter;
+}
+
+/* The same for a counter that forgets: a circle turns as fast as it can, a bulletin does not. */
+static bool count_recent(struct mta_work *w, struct mark counter, unsigned limit)
+{
+    const int64_t period = mta_wall(w->mta) / PERIOD_MS;
+
+    return count(w, in_period(counter, period),
+                 limit - value_of(w, in_period(counter, period - 1), limit));
 }
 
 static bool has_content(const struct mta_work *w)
@@ -86,15 +122,15 @@ bool mta_circle_is_closed(struct mta_work *w)
     return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
 }
 
-/* Rounds are counted for each originator, because several may have sent the same octets. */
+/* Rounds are counted for each originator, because several may have sent the same octets. The
+ * connector is no sign of a circle, since a sender may be behind the same one as a member. */
 static bool count_round(struct mta_work *w, const char *party)
 {
     const char *originator = mta_work_originator(w);
-    const bool is_back =
-        mta_circle_is_closed(w) || !is_set(w, content_mark(w, "first from", originator, NULL));
+    const bool is_back = !is_set(w, content_mark(w, "first from", originator, NULL));
 
-    return (!is_back || count(w, content_mark(w, "round", party, originator), ROUNDS)) &&
-           count(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
+    return (!is_back || count_recent(w, content_mark(w, "round", party, originator), ROUNDS)) &&
+           count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }
 
 /* A content that has never left cannot be in a circle. Copies of one message are one round. */

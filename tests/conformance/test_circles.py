@@ -52,7 +52,8 @@ def test_deputies_of_each_other(bed):
     ann = bed.user('ann')
     _, two, _ = bed.start({bed.here.mailbox('ann'): {'deputy': bed.lands[1].user('far')}})
     two.send([ann])
-    assert go_round(bed, lambda got: two.send([ann], content=got.content)) == (5, [REDIRECTION_LOOP])
+    assert go_round(bed, lambda got: two.send([ann], content=got.content, sender='far')) == \
+        (5, [REDIRECTION_LOOP])
     assert len(bed.iut.events(CIRCLE_ENDED)) == 1
 
 
@@ -97,3 +98,12 @@ def test_a_list_that_sends_our_reports_to_its_members(bed, keeps_trace, expected
     for _ in range(MANY):  # a sender is told every time
         two.send([bed.user('gone')])
     assert len(bed.outcome()[1]) == MANY
+
+
+@pytest.mark.parametrize('to', ['wide', 'ann'])
+def test_a_sender_behind_the_same_connector_may_repeat_himself(bed, to):
+    far = bed.lands[1].user('far')
+    _, two, _ = bed.start(dl(bed, 'wide', far) | {bed.here.mailbox('ann'): {'deputy': far}}, debug=False)
+    for _ in range(MANY):
+        two.send([bed.user(to)], content=b'alive')
+    assert [got.kind for got in bed.outcome()[1]] == [apdu.MESSAGE] * MANY

@@ -278,9 +278,28 @@ static void a_circle_without_any_sign_ends_too(void **state)
     assert_int_equal(mta_counters(b->mta)->loops, 1);
 }
 
+/* Two stations send the same octets every five minutes, and a member is behind their connector. */
+static void a_bulletin_is_no_circle(void **state)
+{
+    enum { BULLETINS = 120 };
+    struct bench *b = *state;
+
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"" EVA "\"]}");
+    for (int i = 0; i < 2 * BULLETINS; i++) {
+        const struct letter letter = {.originator = i % 2 ? BOB : EVA, .recipients = {ALL}};
+
+        assert_int_equal(bench_receive(b, TO_BERLIN, bench_foreign(b, &letter, SLICE_LIT("calm"))),
+                         X4_OK);
+        bench_advance(b, HOUR_MS / 24);
+    }
+    assert_int_equal(mta_counters(b->mta)->non_delivered, 0);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 2 * BULLETINS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(a_bulletin_is_no_circle, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_circle_without_any_sign_ends_too, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(ten_thousand_members, bench_setup, bench_teardown),
