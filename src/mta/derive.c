@@ -134,6 +134,7 @@ bool mta_work_step_tasks(struct mta_work *w)
 struct further {
     struct mta_task task;
     struct slice stored;
+    const struct mta_handed_on *handed_on;
     struct mta_work *work; /* from its first portion on: thousands may be waiting */
 };
 
@@ -148,6 +149,7 @@ static int begin_further(struct mta_work *parent, struct further *f)
     arena_init(w->arena, MTA_ARENA);
     memcpy(w->digest, parent->digest, sizeof(w->digest));
     w->stored = f->stored;
+    w->handed_on = f->handed_on;
     error = mta_work_decode(w, NULL);
     if (error)
         return error;
@@ -180,21 +182,23 @@ static void release_further(struct mta_task *task)
     mta_work_free(&f->work);
 }
 
-static int add_further(struct mta_work *parent, struct slice stored)
+static int add_further(struct mta_work *parent, struct slice stored,
+                       const struct mta_handed_on *handed_on)
 {
     struct further *f = arena_alloc(parent->arena, sizeof(*f));
 
     if (!f)
         return parent->error = X4_ENOMEM;
     *f = (struct further){.task = {.step = decide_further, .release = release_further},
-                          .stored = stored};
+                          .stored = stored,
+                          .handed_on = handed_on};
     parent->root->derived_octets += stored.len;
     mta_work_add_task(parent, &f->task);
     return X4_OK;
 }
 
 int mta_derive_message(struct mta_work *parent, const struct mts_envelope *envelope,
-                       unsigned actions)
+                       unsigned actions, const struct mta_handed_on *handed_on)
 {
     const struct mts_apdu apdu = {
         .which = parent->apdu.which, .message.envelope = *envelope, .probe = *envelope};
@@ -203,5 +207,5 @@ int mta_derive_message(struct mta_work *parent, const struct mts_envelope *envel
 
     if (parent->root->derived_octets < DERIVED_OCTETS_MAX)
         error = mta_derive_encode(parent, apdu, actions, &stored);
-    return error ? error : add_further(parent, stored);
+    return error ? error : add_further(parent, stored, handed_on);
 }

@@ -5,6 +5,7 @@
 #include "mta/claim.h"
 #include "mta/derive.h"
 #include "mta/lists.h"
+#include "mta/restrict.h"
 #include "mta/team.h"
 #include "mta/track.h"
 
@@ -16,6 +17,7 @@ struct expansion {
     struct directory *directory; /* as it was at the start, whatever changes between portions */
     const struct conf_object *list;
     uint32_t recipient;
+    const struct mta_handed_on *handed_on;
     const char *passed[MTA_LIST_DEPTH]; /* keys of the lists in the history, and of this one */
     size_t passed_count;
     struct mts_envelope envelope; /* of the copies, without recipients */
@@ -223,7 +225,7 @@ static int copy_for_some(struct mta_work *w, struct expansion *x, struct arena *
     if (error || envelope.recipients.count == 0)
         return error;
     x->served += envelope.recipients.count;
-    error = mta_derive_message(w, &envelope, MTS_DL_OPERATION);
+    error = mta_derive_message(w, &envelope, MTS_DL_OPERATION, x->handed_on);
     if (!error)
         mta_track_members(w, x->list->dn, &envelope.recipients, arena);
     return error;
@@ -274,6 +276,23 @@ static void release(struct mta_task *task)
     directory_unref(&LIST_ITEM(&task->link, struct expansion, task.link)->directory);
 }
 
+/* If the message is for the list itself too, this expansion may serve the members for both. Then no
+ * mailbox whose deputy it is must bar their way. */
+static const struct mta_handed_on *who_has_handed_on(struct mta_work *w, const struct expansion *x)
+{
+    const struct mta_claim named = {.fact = MTA_FACT_SERVED, .party = x->list->dn};
+    struct mta_handed_on *last;
+
+    if (!is_redirected(w, x->recipient) || mta_claim_exists(w, &named))
+        return w->handed_on;
+    last = arena_alloc(w->arena, sizeof(*last));
+    if (last)
+        *last = (struct mta_handed_on){recipient_of(w, x->recipient), w->handed_on};
+    else
+        w->error = X4_ENOMEM;
+    return last;
+}
+
 static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_list history)
 {
     struct expansion *x = arena_alloc(w->arena, sizeof(*x));
@@ -287,6 +306,7 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
         fail(w, draft, error);
         return false;
     }
+    x->handed_on = who_has_handed_on(w, x);
     read_passed(w, x, w->arena);
     x->passed[x->passed_count++] = x->list->dn;
     x->directory = directory_ref(w->mta->settings->directory);

@@ -60,7 +60,7 @@ static int derive(struct mta_work *w, const struct mta_redirected *batch, struct
     for (const struct renamed *r = batch->first; r; r = r->next)
         all[disclose ? r->recipient : n++] = (struct mts_recipient){.raw = r->octets};
     env.recipients = (struct ber_list){.items = all, .count = disclose ? env.recipients.count : n};
-    return mta_derive_message(w, &env, MTS_REDIRECTED);
+    return mta_derive_message(w, &env, MTS_REDIRECTED, w->handed_on);
 }
 
 static bool send_on(struct mta_work *w, struct mta_task *task)

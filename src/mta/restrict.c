@@ -107,6 +107,16 @@ enum mta_permission mta_permission_to_leave(struct mta *mta, const struct conf_o
                               BER_ITEM(envelope->recipients, struct mts_recipient, recipient));
 }
 
+enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_object *connector,
+                                             const struct mta_handed_on *handed_on)
+{
+    enum mta_permission permission = MTA_PERMITTED;
+
+    for (; handed_on && permission == MTA_PERMITTED; handed_on = handed_on->before)
+        permission = judge_redirections(mta->settings, connector, handed_on->recipient);
+    return permission;
+}
+
 const char *mta_permission_text(enum mta_permission permission)
 {
     static const char *const texts[] = {

@@ -16,9 +16,19 @@ bool mta_has_restrictions(const struct conf_object *object);
  * be in the object's reject-from, and one must be in accept-from unless that is empty. */
 enum mta_permission mta_permission(struct mta *mta, const struct conf_object *object,
                                    const struct mts_envelope *envelope);
+/* The recipients that redirections have led to the lists of a member's copy. The copy's own history
+ * begins anew, so this is known only within the transaction that expands the lists. */
+struct mta_handed_on {
+    const struct mts_recipient *recipient;
+    const struct mta_handed_on *before;
+};
+
 /* For a connector. Whoever has handed the recipient's mail to a deputy sends it too, and must not
  * be in reject-from either. recipient: an index; the envelope of a question may have none. */
 enum mta_permission mta_permission_to_leave(struct mta *mta, const struct conf_object *connector,
                                             const struct mts_envelope *envelope, size_t recipient);
 /* For operators: "the sender is in reject-from". */
 const char *mta_permission_text(enum mta_permission permission);
+/* The same for those who have handed it to a list; handed_on may be NULL. */
+enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_object *connector,
+                                             const struct mta_handed_on *handed_on);

@@ -213,11 +213,13 @@ static enum mta_activation activation_of(const struct mta_queue *q, const struct
 static enum mta_no_route obstacle(struct mta *mta, const struct mta_next_hop *hop,
                                   const struct mta_route_query *query)
 {
-    const enum mta_permission permission =
+    enum mta_permission permission =
         hop->restricted && query->sent_as
             ? mta_permission_to_leave(mta, hop->restricted, query->sent_as, query->recipient)
             : MTA_PERMITTED;
 
+    if (hop->restricted && permission == MTA_PERMITTED)
+        permission = mta_permission_handed_on(mta, hop->restricted, query->handed_on);
     if (conf_dn_equal(hop->dn, query->exclude))
         return MTA_ROUTE_UNKNOWN;
     if (conf_dn_equal(hop->dn, query->from))
@@ -404,6 +406,7 @@ struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t r
     query.content_len = mta_work_length(w);
     query.recipient = recipient;
     query.sent_as = env;
+    query.handed_on = w->handed_on;
     return query;
 }
 

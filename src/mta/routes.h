@@ -4,6 +4,7 @@
 
 #include "mta/internal.h"
 
+struct mta_handed_on;
 struct mta_work;
 
 struct mta_route_query {
@@ -11,12 +12,13 @@ struct mta_route_query {
     const char *from;     /* DN of the connector it came from, which is never chosen; "" none */
     const char *exclude;  /* DN of another connector that cannot take it, "" none */
     uint64_t content_len; /* 0 for reports, which have no size limit (R4.8b) */
-    const struct mts_envelope *envelope; /* to see whether it has a 1984 form; NULL: a report */
-    const struct mts_envelope *sent_as;  /* for delivery restrictions; NULL: none apply */
-    const struct mts_report *report;     /* to see where it has been; NULL: it is none */
-    uint32_t recipient;                  /* index in the envelope */
-    bool must_work;                      /* only routes that work at present are wanted */
-    struct mta_queue *stand_in;          /* see mta_suppose_route(); else NULL */
+    const struct mts_envelope *envelope;   /* to see whether it has a 1984 form; NULL: a report */
+    const struct mts_envelope *sent_as;    /* for delivery restrictions; NULL: none apply */
+    const struct mta_handed_on *handed_on; /* likewise, or NULL */
+    const struct mts_report *report;       /* to see where it has been; NULL: it is none */
+    uint32_t recipient;                    /* index in the envelope */
+    bool must_work;                        /* only routes that work at present are wanted */
+    struct mta_queue *stand_in;            /* see mta_suppose_route(); else NULL */
 };
 
 /* Why there is no route. Of several reasons the last one in this list is given. */

@@ -68,6 +68,7 @@ struct mta_group {
     bool claimed; /* their transfer has a claim */
 };
 
+struct mta_handed_on;
 struct mta_refusal;
 struct mta_redirected;
 
@@ -123,6 +124,8 @@ struct mta_work {
     size_t derived_octets;    /* of the root: all envelopes of further messages */
     uint32_t listed;          /* recipients that its lists know of, see expand.c */
     struct ber_list exempted; /* dl-exempted-recipients that they do not know of yet */
+
+    const struct mta_handed_on *handed_on; /* of a further message, see restrict.h; or NULL */
 
     bool is_hasty; /* a claim that fails leads to another decision, see loops.c */
 

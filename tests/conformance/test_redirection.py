@@ -254,6 +254,21 @@ def test_a_deputy_opens_no_connector_that_is_barred(bed):
         assert ('reject-from' in shown) == barred, shown
 
 
+def test_nor_does_a_list_as_its_deputy(bed):
+    far = bed.lands[1].user('far')
+    lists = team_of(bed, 'bob', far, 'inner') | team_of(bed, 'cy', name='inner')
+    one, _, _ = start(bed, lists | {bed.connector(2): {'reject-from': 'ann'}},
+                      ann={'deputy': 'team'}, cy={'deputy': bed.lands[1].user('further')})
+    one.send([bed.user('ann')])
+    reports, [], [] = bed.outcome()
+    assert [result.outcome for report in reports for result in report.results] == [RESTRICTED] * 2
+    assert len(bed.iut.messages('bob')) == 1
+    for to in (['team'], ['ann', 'team']):
+        one.send([bed.user(name) for name in to])
+        assert {name for got in bed.outcome()[1] for name in got.responsible} == \
+            {far, bed.lands[1].user('further')}
+
+
 def test_deputies_and_lists(bed):
     team = {'addresses': bed.user('team'), 'members': ['ann', 'cy'], 'report-failures-to': 'originator'}
     one, _, _ = start(bed, {bed.here.base + '/cn=Distribution Lists/cn=team': team},
