@@ -2,6 +2,7 @@
 /* Handlers that read and change the configuration. One change runs at a time; others wait for it,
  * and begin anew from what it leaves. What a change comes to is found out aside. */
 #include "admin/admin_internal.h"
+#include "api/body.h"
 #include "base/error.h"
 #include "conf/history.h"
 #include "text/utf8.h"
@@ -83,8 +84,7 @@ static int read_document(struct proposal *p, struct conf_document *document)
     *document = (struct conf_document){.root = NULL};
     if (!p->is_json)
         return conf_document_parse(body, document, &p->errors);
-    document->root =
-        json_loadb((const char *)body.p, body.len, JSON_REJECT_DUPLICATES, &p->not_json);
+    document->root = api_body_parse(body, &p->not_json);
     return document->root ? X4_OK : X4_ESYNTAX;
 }
 

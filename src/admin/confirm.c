@@ -2,6 +2,7 @@
 /* What a browser that was left alone must not be able to do: its person gives the password again.
  * x400-admin checks the password, but only x400d sees what a site file or a revert comes to. */
 #include "admin/admin_internal.h"
+#include "api/body.h"
 
 enum { DELETE_FREELY = 100 };
 
@@ -19,8 +20,7 @@ static bool is_route(const struct request *request, const char *method, const ch
 /* An order is carried out only if the action and count that it states are true. */
 static bool deletes_many(const struct request *request)
 {
-    json_t *order =
-        json_loadb((const char *)buf_view(&request->body).p, request->body.len, 0, NULL);
+    json_t *order = api_body_parse(buf_view(&request->body), NULL);
     const json_int_t count = json_integer_value(json_object_get(order, "count"));
     const bool deletes = has_text(order, "action", "delete");
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A request from its first line to its answer. */
 #include "admin/admin_internal.h"
+#include "api/body.h"
 #include "base/error.h"
 
 #include <inttypes.h>
@@ -82,10 +83,8 @@ void request_refuse_json(struct request *request, const json_error_t *error)
 json_t *request_json(struct request *request)
 {
     json_error_t error = {.line = 0};
-    json_t *json = request->described
-                       ? json_incref(json_object_get(request->described, "body"))
-                       : json_loadb((const char *)buf_view(&request->body).p, request->body.len,
-                                    JSON_REJECT_DUPLICATES, &error);
+    json_t *json = request->described ? json_incref(json_object_get(request->described, "body"))
+                                      : api_body_parse(buf_view(&request->body), &error);
 
     if (!json)
         request_refuse_json(request, &error);

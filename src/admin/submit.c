@@ -3,6 +3,7 @@
  * octet, streamed to the backend as it comes. For small messages and for people at a shell: one
  * JSON object (Content-Type: application/json), the envelope with a member "content" in base64. */
 #include "admin/admin_internal.h"
+#include "api/body.h"
 #include "base/error.h"
 
 #include <stdlib.h>
@@ -32,8 +33,7 @@ static void begin_submission(struct request *request, const json_t *envelope)
 static void begin_with_line(struct request *request)
 {
     json_error_t error;
-    json_t *envelope = json_loadb((const char *)request->upload.line.p, request->upload.line.len,
-                                  JSON_REJECT_DUPLICATES, &error);
+    json_t *envelope = api_body_parse(buf_view(&request->upload.line), &error);
 
     if (envelope)
         begin_submission(request, envelope);

@@ -220,3 +220,14 @@ def test_a_name_is_found_as_lists_show_it(scene):
     for given in ('/G=Clara/I=M', '/G=Urs', ''):
         scene.mta.send(scene.here.user('ann'), [given + scene.paris.user('Keller')])
     assert [scene.count(f'to:"{name}"') for name in ('clara keller', 'G=Urs; S=Keller', 'kell')] == [1, 1, 3]
+
+
+@pytest.mark.plain('it measures memory')
+@pytest.mark.parametrize('path', ['/v1/probes', '/v1/messages', '/v1/apply'])
+@pytest.mark.parametrize('value', [b'{},', b'[],', b'0,'])
+def test_a_request_takes_memory_of_the_order_of_its_size(world, path, value):
+    mta = world.single()
+    body, before = b'[' + value * 1000000 + b'0]\n', mta.memory_kib()
+    answer = Api(mta).ask('POST', path, body, {'Content-Type': 'application/json'})
+    assert answer.status == 400 and 'too many values' in str(answer.body)
+    assert (mta.memory_kib() - before) * 1024 < 10 * len(body)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/request.h"
 
+#include "api/body.h"
 #include "prog/x400-admin/audit.h"
 #include "text/utf8.h"
 
@@ -37,8 +38,7 @@ int64_t request_length(const struct request *r)
 
 json_t *request_json(struct request *r)
 {
-    json_t *json =
-        json_loadb((const char *)buf_view(&r->body).p, r->body.len, JSON_REJECT_DUPLICATES, NULL);
+    json_t *json = api_body_parse(buf_view(&r->body), NULL);
 
     if (json_is_object(json))
         return json;
