@@ -187,6 +187,14 @@ static bool is_too_long(const struct mta_work *w, struct mta_refusal *r)
     return limit && mta_work_length(w) > limit;
 }
 
+/* The decoder lets a peer exceed bounds, but no MTA behind us need take what we would relay. */
+static bool has_too_many(const struct mta_work *w, struct mta_refusal *r)
+{
+    *r = (struct mta_refusal){MTS_UNABLE_TO_TRANSFER, MTS_TOO_MANY_RECIPIENTS,
+                              "it has more recipients than X.411 allows"};
+    return recipient_count(w) > LIMIT_RECIPIENTS;
+}
+
 /* ---- recipients ------------------------------------------------------------------------------ */
 
 static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *v, const char *dn)
@@ -254,7 +262,7 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
     };
     struct mta_verdict v = {.delivered = false};
 
-    if (demands_too_much(w, &mta_work_envelope(w)->extensions, MTS_ROLE_DELIVERY) ||
+    if (demands_too_much(w, &mta_work_abridged(w)->extensions, MTS_ROLE_DELIVERY) ||
         demands_too_much(w, &recipient(w, i)->extensions, MTS_ROLE_DELIVERY)) {
         mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_UNSUPPORTED_CRITICAL_FUNCTION,
                       "an extension critical for delivery is not supported");
@@ -280,7 +288,7 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
     const struct mta_local *local = &w->mta->local;
     const char *dn = local->dn(local->ctx, mailbox);
     struct mta_verdict v;
-    const int error = local->screen(local->ctx, mailbox, mta_work_envelope(w), &v);
+    const int error = local->screen(local->ctx, mailbox, mta_work_abridged(w), &v);
 
     if (error)
         w->error = error;
@@ -430,7 +438,8 @@ static bool is_settled(struct mta_work *w)
 {
     struct mta_refusal r;
 
-    if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_too_long(w, &r)) {
+    if (is_expired(w, &r) || is_critical(w, &r) || is_looping(w, &r) || is_too_long(w, &r) ||
+        has_too_many(w, &r)) {
         struct mta_refusal *kept = arena_alloc(w->arena, sizeof(*kept));
 
         if (kept)

@@ -189,7 +189,7 @@ static struct mta_claim claim_of_start(struct mta_work *w, struct redirection *r
     struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
     int error;
     const struct ber_list trace =
-        mts_internal_trace(&mta_work_envelope(w)->extensions, &r->arena, &error);
+        mts_internal_trace(&mta_work_abridged(w)->extensions, &r->arena, &error);
 
     if (!error && trace.count > 0) {
         const struct mts_internal_element *first = BER_ITEM(trace, struct mts_internal_element, 0);
@@ -365,7 +365,7 @@ static void to_deputy(struct mta_work *w, uint32_t i, const struct mta_verdict *
 
 void mta_work_turn_away(struct mta_work *w, uint32_t i, const struct mta_verdict *v)
 {
-    const struct ber_list *extensions = &mta_work_envelope(w)->extensions;
+    const struct ber_list *extensions = &mta_work_abridged(w)->extensions;
 
     if (v->detail)
         LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_SENDER_REFUSED, EV_STR("mts-id", w->mts_id),
@@ -408,9 +408,9 @@ static bool to_default(struct mta_work *w, const struct mts_outcome *failure)
 }
 
 /* Not if the message itself is at fault, or the next MTA may have it. */
-static bool may_go_elsewhere(const struct mta_work *w, const struct mts_outcome *failure)
+static bool may_go_elsewhere(struct mta_work *w, const struct mts_outcome *failure)
 {
-    const int64_t latest = mts_latest_delivery_time(mta_work_envelope(w), w->arrival_ms);
+    const int64_t latest = mts_latest_delivery_time(mta_work_abridged(w), w->arrival_ms);
 
     return !w->refusal && !w->is_ordered_back && w->kind != STORE_QUARANTINE &&
            failure->diagnostic != MTS_PROTOCOL_VIOLATION &&

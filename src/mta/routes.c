@@ -412,9 +412,12 @@ struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t r
 
 struct mta_route mta_work_find_route(struct mta_work *w, uint32_t recipient, const char *exclude)
 {
-    const struct mta_route_query query = mta_work_route_query(w, recipient, exclude);
-    const struct mta_route choice = mta_find_route(w->mta, &query);
+    struct mta_route_query query = mta_work_route_query(w, recipient, exclude);
+    struct mta_route choice;
 
+    if (query.envelope)
+        query.envelope = query.sent_as = mta_work_abridged(w);
+    choice = mta_find_route(w->mta, &query);
     if (!choice.queue && choice.why == MTA_ROUTE_NOMEM)
         w->error = X4_ENOMEM;
     return choice;

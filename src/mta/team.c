@@ -42,7 +42,7 @@ static void note_exempted(struct mta_work *w)
 
     if (!mta_claim_note(w, &claim))
         return;
-    names = mta_work_history(w, &mta_work_envelope(w)->extensions, MTS_EXT_DL_EXEMPTED_RECIPIENTS);
+    names = mta_work_history(w, &mta_work_abridged(w)->extensions, MTS_EXT_DL_EXEMPTED_RECIPIENTS);
     for (size_t i = 0; i < names.count; i++) {
         claim.party = mta_work_party(w, BER_ITEM(names, struct or_name, i)).key;
         mta_claim_note(w, &claim);

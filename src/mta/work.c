@@ -87,6 +87,7 @@ int mta_work_decode(struct mta_work *w, struct ber_error *err)
 
     /* leaves room for the decisions: what can be decoded can be processed */
     w->arena->max = w->arena->used + LIMIT_ENVELOPE_ARENA;
+    w->abridged = NULL;
     error = mts_apdu_decode(w->stored, w->arena, &w->apdu, err);
     w->arena->max = max;
     if (error == X4_ENOMEM)
@@ -284,6 +285,25 @@ const struct mts_envelope *mta_work_envelope(const struct mta_work *w)
 
     assert(env);
     return env;
+}
+
+const struct mts_envelope *mta_work_abridged(struct mta_work *w)
+{
+    enum { FEW = 8 };
+    const struct mts_envelope *env = mta_work_envelope(w);
+    struct ber_list extensions;
+
+    if (env->extensions.count <= FEW)
+        return env;
+    if (w->abridged)
+        extensions = w->abridged->extensions;
+    else if (mts_extensions_abridge(&env->extensions, w->arena, &extensions))
+        w->abridged = arena_alloc(w->arena, sizeof(*w->abridged));
+    if (!w->abridged) /* without memory it is only slower */
+        return env;
+    *w->abridged = *env;
+    w->abridged->extensions = extensions;
+    return w->abridged;
 }
 
 int64_t mta_work_recipient_number(const struct mta_work *w, uint32_t recipient)

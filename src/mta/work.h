@@ -144,7 +144,8 @@ struct mta_work {
     bool has_lists;
     struct ber_list expansions; /* see mta_work_expansions() */
     bool has_expansions;
-    uint8_t identity[MTA_DIGEST]; /* see mta_work_identity() */
+    struct mts_envelope *abridged; /* see mta_work_abridged() */
+    uint8_t identity[MTA_DIGEST];  /* see mta_work_identity() */
     bool has_identity;
     uint8_t timeless[MTA_DIGEST]; /* the same without the submission time */
     bool has_timeless;
@@ -167,6 +168,9 @@ int mta_work_set_mts_id(struct mta_work *work);
 
 /* The envelope of a message or probe. */
 const struct mts_envelope *mta_work_envelope(const struct mta_work *work);
+/* The same for what is asked again for each recipient, where a search among thousands of extensions
+ * would multiply the cost. It lacks those that no decision reads, so it is never copied or sent. */
+const struct mts_envelope *mta_work_abridged(struct mta_work *work);
 /* Length of a message's content, or the length that a probe states (R5.2). */
 uint64_t mta_work_length(const struct mta_work *work);
 /* X.411 priority; reports travel as urgent. */

@@ -191,6 +191,33 @@ const struct mts_extension *mts_critical_for_1984(const struct ber_list *extensi
     return NULL;
 }
 
+bool mts_extensions_abridge(const struct ber_list *extensions, struct arena *arena,
+                            struct ber_list *out)
+{
+    enum { NUMBERS = MTS_EXT_CERTIFICATE_SELECTORS_OVERRIDE + 1, CRITICAL = 4 };
+    const struct mts_extension *const critical[CRITICAL] = {
+        mts_critical_unsupported(extensions, MTS_ROLE_SUBMISSION),
+        mts_critical_unsupported(extensions, MTS_ROLE_RELAY),
+        mts_critical_unsupported(extensions, MTS_ROLE_DELIVERY), mts_critical_for_1984(extensions)};
+    struct mts_extension *kept = arena_array(arena, NUMBERS + CRITICAL, sizeof(*kept));
+    bool seen[NUMBERS] = {false};
+
+    *out = (struct ber_list){.items = kept};
+    for (size_t i = 0; kept && i < extensions->count; i++) {
+        const struct mts_extension *ext = BER_ITEM(*extensions, struct mts_extension, i);
+        const int64_t number = mts_extension_id(ext).standard;
+        bool keep = number >= 0 && number < NUMBERS && !seen[number];
+
+        if (keep)
+            seen[number] = true;
+        for (size_t k = 0; k < CRITICAL; k++)
+            keep |= ext == critical[k];
+        if (keep)
+            kept[out->count++] = *ext;
+    }
+    return kept != NULL;
+}
+
 /* ---- writing --------------------------------------------------------------------------------- */
 
 void mts_put_extension(struct buf *out, int number, struct slice value)

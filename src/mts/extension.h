@@ -140,6 +140,10 @@ const struct mts_extension *mts_critical_unsupported(const struct ber_list *exte
 /* The first that no 1984 system can be sent (R9.1): critical for transfer or delivery, except the
  * ENUMERATED ones 1, 3, 4 with value 0, which mean the same as absence. NULL: none. */
 const struct mts_extension *mts_critical_for_1984(const struct ber_list *extensions);
+/* A short list that answers the two questions above, and a search for any extension of X.411, as
+ * the whole list does. False: no memory. */
+bool mts_extensions_abridge(const struct ber_list *extensions, struct arena *arena,
+                            struct ber_list *out);
 
 /* ---- values ---------------------------------------------------------------------------------- */
 

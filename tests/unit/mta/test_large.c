@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/strict.h"
 #include "mta/work.h"
 
 #include <setjmp.h>
@@ -107,6 +108,109 @@ static struct or_name huge_name(struct bench *b, size_t len)
     name.raw = name.address.raw = SLICE_NONE;
     name.address.ddas = (struct ber_list){.items = dda, .count = 1};
     return name;
+}
+
+static void too_many_recipients_are_returned(void **state)
+{
+    struct bench *b = *state;
+    struct mts_apdu *apdu = message(b, LIMIT_RECIPIENTS + 1), *report;
+    struct buf octets;
+
+    for (size_t i = 0; i <= LIMIT_RECIPIENTS; i++) {
+        struct mts_recipient *r =
+            BER_ITEM(apdu->message.envelope.recipients, struct mts_recipient, i);
+
+        r->name = i ? r[-1].name : bench_name(b, EVA);
+    }
+    buf_init(&octets, LIMIT_ENVELOPE);
+    assert_int_equal(ber_encode_unchecked(&ber_type_mts_apdu, apdu, &octets), X4_OK);
+    assert_int_equal(bench_receive(b, TO_PARIS, buf_view(&octets)), X4_OK);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+    report = bench_decode(b, bench_send(b, TO_PARIS));
+    bench_assert_failed(
+        BER_ITEM(report->report.content.recipients, struct mts_reported_recipient, 0),
+        MTS_UNABLE_TO_TRANSFER, MTS_TOO_MANY_RECIPIENTS);
+    buf_free(&octets);
+}
+
+/* Each look at an extension reads its type with ber_single(). */
+static size_t looks;
+
+int __real_ber_single(struct slice in, struct ber_tlv *out);
+int __wrap_ber_single(struct slice in, struct ber_tlv *out);
+
+int __wrap_ber_single(struct slice in, struct ber_tlv *out)
+{
+    looks++;
+    return __real_ber_single(in, out);
+}
+
+/* A message for this name, count times, with as many private extensions and then the last one. */
+static struct mts_apdu *extended(struct bench *b, const char *name, size_t count,
+                                 struct mts_extension last)
+{
+    struct mts_apdu *apdu = message(b, count);
+    struct mts_envelope *env = &apdu->message.envelope;
+    struct mts_extension *all = arena_array(&b->arena, count + 1, sizeof(*all));
+
+    assert_non_null(all);
+    for (size_t i = 0; i < count; i++) {
+        BER_ITEM(env->recipients, struct mts_recipient, i)->name = bench_name(b, name);
+        all[i] = (struct mts_extension){.type = SLICE_LIT("\x83\x02\x2b\x06")};
+    }
+    all[count] = last;
+    env->extensions = (struct ber_list){.items = all, .count = count + 1};
+    return apdu;
+}
+
+static size_t looks_for(struct bench *b, const char *name, size_t count)
+{
+    const struct mts_extension private = {.type = SLICE_LIT("\x83\x02\x2b\x07")};
+    const struct mts_apdu *apdu = extended(b, name, count, private);
+    const size_t before = looks;
+
+    assert_int_equal(receive(b, apdu), X4_OK);
+    return looks - before;
+}
+
+static void recipients_and_extensions_cost_their_sum(void **state)
+{
+    static const char *const names[] = {NOBODY, ANN, EVA, ALL};
+
+    bench_change(*state, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"]}");
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        const size_t few = looks_for(*state, names[i], 50);
+
+        assert_in_range(looks_for(*state, names[i], 500), few, 15 * few);
+    }
+}
+
+static void an_extension_is_heeded_behind_many_others(void **state)
+{
+    struct bench *b = *state;
+    const struct {
+        const char *to;
+        struct mts_extension last;
+        int64_t diagnostic;
+    } cases[] = {
+        {ALL,
+         {.type = SLICE_LIT("\x80\x01\x03"), .value = SLICE_LIT("\x0a\x01\x01")},
+         MTS_DL_EXPANSION_NOT_ALLOWED},
+        {ANN,
+         {.raw = SLICE_LIT("\x30\x08\x83\x02\x2b\x07\x81\x02\x05\x20")}, /* for delivery */
+         MTS_UNSUPPORTED_CRITICAL_FUNCTION},
+    };
+
+    bench_change(*state, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\"]}");
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct mts_apdu *report;
+
+        assert_int_equal(receive(b, extended(b, cases[i].to, 20, cases[i].last)), X4_OK);
+        report = bench_decode(b, bench_send(b, TO_PARIS));
+        bench_assert_failed(
+            BER_ITEM(report->report.content.recipients, struct mts_reported_recipient, 0),
+            MTS_UNABLE_TO_TRANSFER, cases[i].diagnostic);
+    }
 }
 
 static void a_huge_address_has_no_way(void **state)
@@ -280,6 +384,9 @@ int main(void)
 #define T(fn) cmocka_unit_test_setup_teardown(fn, bench_setup, bench_teardown)
     const struct CMUnitTest tests[] = {
         T(every_next_hop_has_its_copy),
+        T(too_many_recipients_are_returned),
+        T(recipients_and_extensions_cost_their_sum),
+        T(an_extension_is_heeded_behind_many_others),
         T(a_huge_address_has_no_way),
         T(a_huge_identifier_is_kept),
         T(what_grows_too_much_when_decoded_is_kept),
