@@ -289,7 +289,7 @@ EVENT(MALFORMED_RECIPIENT, 20120, WARNING, X400,
 EVENT(DELIVERY_REPORT_MADE, 20121, INFO, X400,
       "{mts-id}: delivery report {report-mts-id} on {to} generated for {originator} (recipients: {recipients})", "")
 EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
-      "{connector}: the peer rejects extensions in every encoding; {mts-id} was sent without its non-critical ones",
+      "{mts-id}: sent to {connector} without its non-critical extensions: the peer rejects extensions in every encoding",
       "Ask the peer's operator for the reason. Extensions are tried again within an hour; with extensions: all they are never left out.")
 EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
       "{connector}: the peer encodes extensions as PP does, and has confirmed {what} with extensions in X.411's form; PP discards those in X.410 mode",

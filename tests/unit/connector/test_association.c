@@ -97,11 +97,13 @@ static void test_nobody_waits_for_what_was_sent(void **state)
     struct pair *p = pair_of("", "");
 
     (void)state;
+    site_send(&p->a, &quiet); /* what the first teaches of the peer is stored lazily too */
+    pair_advance(p, SECOND);
     put_off = 0;
     for (unsigned i = 0; i < 3; i++)
         site_send(&p->a, &quiet);
     pair_advance(p, SECOND);
-    assert_int_equal(site_messages(&p->b), 3);
+    assert_int_equal(site_messages(&p->b), 4);
     assert_int_equal(put_off, 3);
     pair_free(&p);
 }
