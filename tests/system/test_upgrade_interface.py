@@ -16,7 +16,10 @@ each_release = pytest.mark.parametrize('release', recording.releases('openapi.js
 def check(release, today):
     """Compares the parts of the interface that today has."""
     promised = recording.read(release / 'interface.json')
-    assert not narrowed({part: promised[part] for part in today}, today)
+    found = narrowed({part: promised[part] for part in today}, today)
+    # The first release enforced the bounds of lists and selectors, but its schema did not show them.
+    unshown = ('/minItems is new', '/maxItems is new', '/x-max-octets is new') if release == FIRST else ()
+    assert not [line for line in found if not line.endswith(unshown)]
 
 
 def fields_named(names):
