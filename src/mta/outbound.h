@@ -39,6 +39,8 @@ struct mta_peer {
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
 /* Does the next item wait to be converted or cleared? */
 bool mta_out_is_preparing(const struct mta_queue *queue);
+/* Has the store failed to clear it? Then nothing goes until the queue is kicked again. */
+bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst);
 
 struct mta_out;
 

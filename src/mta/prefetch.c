@@ -78,6 +78,14 @@ struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta
     return item;
 }
 
+bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst)
+{
+    const struct mta_item *item =
+        queue->offers.cannot_clear ? mta_out_next(mta, queue, worst) : NULL;
+
+    return item && item->unoffered;
+}
+
 bool mta_out_is_preparing(const struct mta_queue *queue)
 {
     const struct mta_item *item = mta_queue_first(queue, MTA_RANK_NON_URGENT);
