@@ -369,6 +369,6 @@ bool sim_excuse_disk(const struct sim_node *n, int64_t since)
     const struct sim_place *p = &n->world->place[n->index];
 
     sim_watch_disk(n);
-    return p->disk_faults && p->disk_failed_at >= since &&
+    return p->disk_failed_at && p->disk_failed_at >= since &&
            sim_excuse(n->world, SIM_X_DISK_FAILED, 0);
 }

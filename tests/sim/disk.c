@@ -139,6 +139,11 @@ void sim_disk_set_capacity(struct sim_disk *disk, uint64_t octets)
     disk->capacity = octets;
 }
 
+uint64_t sim_disk_capacity(const struct sim_disk *disk)
+{
+    return disk->capacity;
+}
+
 uint64_t sim_disk_used(const struct sim_disk *disk)
 {
     return disk->blocks * MEDIUM_BLOCK;

@@ -56,6 +56,7 @@ void sim_disk_cut_after(struct sim_disk *disk, uint64_t n);
 /* Room for so many octets in all, in blocks of 4 KiB; 0: no limit (at first). What needs a block
  * more fails with ENOSPC. A full disk: sim_disk_set_capacity(disk, sim_disk_used(disk) + n). */
 void sim_disk_set_capacity(struct sim_disk *disk, uint64_t octets);
+uint64_t sim_disk_capacity(const struct sim_disk *disk);
 uint64_t sim_disk_used(const struct sim_disk *disk);
 
 /* Kinds of calls that can fail. */

@@ -200,6 +200,9 @@ void sim_trip_event(const struct sim_node *n, const struct event_record *r)
     const bool unrecovered = number == EVENT_REMOTE_OPEN_REFUSED && strstr(r->text, "is not kept");
     const enum x400_request request = unrecovered ? X400_RECOVER : X400_RESUME;
 
+    if (number == EVENT_TRANSFER_REFUSED && strstr(r->text, "the disk lacks") && !n->member &&
+        sim_disk_capacity(n->disk)) /* it has foreseen that a write would fail */
+        w->place[n->index].disk_failed_at = sim_now(w);
     w->result->resumed += number == EVENT_RECEPTION_RESUMED;
     if ((of_node && number == EVENT_RECEPTION_MISFIT) ||
         (refused && strstr(r->text, "do not fit")) ||

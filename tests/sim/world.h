@@ -44,7 +44,7 @@ struct sim_place {
     int64_t down_ms;
     int64_t restore_at;     /* -1: it is as its site says, or is not to be yet */
     uint64_t disk_faults;   /* calls that have failed, up to the last step */
-    int64_t disk_failed_at; /* the last of them */
+    int64_t disk_failed_at; /* the last of them, or of the transfers that it had no room for */
     struct sim_watch watch;
 };
 
