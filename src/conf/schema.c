@@ -398,7 +398,7 @@ static const struct conf_attribute connector_attributes[] = {
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
            "and PP), or only critical ones; auto = as the peer sends or accepts them, and without "
-           "the non-critical ones only as the last resort, never without a security label. Set "
+           "the non-critical ones only as the last resort, never without a security label; set "
            "explicit for PP in X.410 mode, where it confirms and discards what it cannot read"),
     A("strip-bilateral", BOOL, 0, 0, "false", "", NEXT, 0, "Omit per-domain bilateral information",
       .label = "Strip bilateral information"),

@@ -24,7 +24,12 @@ declare namespace Api {
   interface CertificateFile {
     /** The first stack or connector that names it. */
     object: Dn;
-    attribute: 'certificate' | 'client-certificate' | 'trust-anchors' | 'remote-certificates' | 'revocation-lists';
+    attribute:
+      | 'certificate'
+      | 'client-certificate'
+      | 'trust-anchors'
+      | 'remote-certificates'
+      | 'revocation-lists';
     file: string;
     /** With a problem: what was read before is in use. */
     'in-use': boolean;
