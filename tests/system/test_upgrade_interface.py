@@ -11,14 +11,16 @@ FIRST = recording.HERE / '0.1.0'  # its recording has no description, and a part
 
 pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 each_release = pytest.mark.parametrize('release', recording.releases('openapi.json'), ids=lambda p: p.name)
+# The first release enforced the bounds of lists and selectors and the parts of a domain, but its schema did
+# not show them.
+UNSHOWN_BY_THE_FIRST = ('/minItems is new', '/maxItems is new', '/x-max-octets is new', 'gdi/required is new')
 
 
 def check(release, today):
     """Compares the parts of the interface that today has."""
     promised = recording.read(release / 'interface.json')
     found = narrowed({part: promised[part] for part in today}, today)
-    # The first release enforced the bounds of lists and selectors, but its schema did not show them.
-    unshown = ('/minItems is new', '/maxItems is new', '/x-max-octets is new') if release == FIRST else ()
+    unshown = UNSHOWN_BY_THE_FIRST if release == FIRST else ()
     assert not [line for line in found if not line.endswith(unshown)]
 
 
