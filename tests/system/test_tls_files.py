@@ -194,7 +194,9 @@ def test_a_revoked_intermediate_among_the_anchors(link, with_root):
     assign(link.mta, link.connector, trust_anchors=put(middle.home / 'anchors', anchors))
     lists = use_lists(link, middle.revocation_list())
     link.passes()
-    put(lists, middle.revocation_list() + link.ca.revocation_list(middle))
+    # Where the list names its issuer's key, as real ones do, OpenSSL does not apply it to an anchor.
+    revoking = link.ca.revocation_list(middle, extension='authorityKeyIdentifier=keyid:always')
+    put(lists, middle.revocation_list() + revoking)
     link.reload(READ)
     link.fails('revoked', 'certificate')
 
