@@ -37,6 +37,27 @@ task(6, async (world) => {
   }
 });
 
+test('one slow answer does not stop the list', async (world) => {
+  const { london, paris, admin } = await world.pair(STILL);
+  const otto = await world.signIn(admin, 'otto');
+  const isList = (url: URL) => url.pathname === '/api/v1/queue' && url.searchParams.has('sort');
+  await otto.page.route(
+    isList,
+    async (route) => {
+      await otto.page.evaluate(() => {
+        const now = performance.now.bind(performance);
+        performance.now = () => now() + 3_600_000;
+      });
+      await route.continue();
+    },
+    { times: 1 },
+  );
+  await otto.press('g q');
+  await otto.sees('No messages wait');
+  await london.send(paris.user('Bob'));
+  await otto.sees(otto.row('Bob'));
+});
+
 task(7, async (world) => {
   const { london, paris, admin } = await world.pair(STILL);
   await london.fill({ to: paris.user('Bob'), count: 9900 });

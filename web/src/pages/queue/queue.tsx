@@ -45,17 +45,20 @@ type Question = { filter: string; state?: Api.ItemState; sort: string };
 const keyOf = <T extends object>(table: T, name: string) =>
   Object.hasOwn(table, name) ? (name as keyof T) : undefined;
 
-/** The MTA looks at every item for each answer, so the dearer an answer, the rarer the question. */
+/**
+ * The MTA looks at every item for each answer, so the dearer an answer, the rarer the question. A short
+ * queue cannot make an answer dear: if that one was slow, the line or a busy machine was the cause.
+ */
+function secondsBetweenLoads(queued: number, tookSeconds: number): number {
+  return Math.round(Math.max(3, queued / 5000, Math.min(60 * tookSeconds, queued / 100)));
+}
+
 function useQueue(question: Question) {
   const view = JSON.stringify(question);
   const [wanted, setWanted] = useState({ view, limit: PAGE_ROWS });
   const [tookSeconds, setTookSeconds] = useState(0);
   const limit = wanted.view === view ? wanted.limit : PAGE_ROWS;
-  const seconds = Math.max(
-    3,
-    Math.round((live.status.value?.queued ?? 0) / 5000),
-    60 * tookSeconds,
-  );
+  const seconds = secondsBetweenLoads(live.status.value?.queued ?? 0, tookSeconds);
   async function load(signal: AbortSignal) {
     const began = performance.now();
     const page = await call('GET /v1/queue', { query: { ...question, limit }, signal });
