@@ -1,16 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The API of a running x400d. Every answer is checked against the OpenAPI document that it serves."""
-import collections
-import contextlib
-import http.client
 import json
 import re
-import socket
 import urllib.parse
 
+from harness import unix_http
 from harness.mta import HANGS
-
-Answer = collections.namedtuple('Answer', 'status headers body')
 
 
 def strict(schema):
@@ -58,16 +53,8 @@ class Api:
                                         for name, value in params.items() if value is not None})
         if body is not None and not isinstance(body, bytes):
             body, headers = json.dumps(body), {'Content-Type': 'application/json', **headers}
-        connection = http.client.HTTPConnection('x400d')
-        with socket.socket(socket.AF_UNIX) as connection.sock:
-            connection.sock.settimeout(HANGS)
-            connection.sock.connect(self.socket)
-            with contextlib.suppress(BrokenPipeError):  # a refusal does not wait for the body
-                connection.request(method, f'{urllib.parse.quote(path)}?{query}', body, headers)
-            with connection.getresponse() as got:
-                kind = got.headers['Content-Type']
-                data = b'' if kind == 'text/event-stream' else got.read()
-        return Answer(got.status, got.headers, json.loads(data) if kind == 'application/json' else data)
+        target = f'{urllib.parse.quote(path)}?{query}'
+        return unix_http.exchange(self.socket, method, target, body, headers, HANGS)
 
     def operations(self):
         """(method, path, its description) of every route."""

@@ -15,6 +15,8 @@ UNIDENTIFIED = 'P1 Unknown Content (unknown built-in content-type)'  # as for ty
 # All frames of which complaints() may keep something: not those with which TCP only ends a connection.
 SUSPECT = (f'_ws.malformed or _ws.expert.severity >= {ERROR} or '
            f'(_ws.expert.severity >= {WARNING} and (tcp.len > 0 or _ws.expert.group !== {SEQUENCE}))')
+# Nor those of which tshark says only what complaints() passes over.
+TELLING = rf'any _ws.expert.message matches r"(?-i)^(?!\Q{UNIDENTIFIED}\E$|.*TCP)"'
 CONNECT = b'\x0d'
 X410_MODE = bytes.fromhex('a0 03 80 01 00')  # the Mode-selector of X.226
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
@@ -60,7 +62,7 @@ class Recording:
         path = self.path.with_suffix('.shown')
         pcap.write(path, self.contents[0], shown)
         last_followed = sum(len(one.packets) for one in followed)
-        suspect = f'({SUSPECT}) and (frame.number <= {last_followed} or not ses.type == {DATA})'
+        suspect = f'({SUSPECT}) and {TELLING} and (frame.number <= {last_followed} or not ses.type == {DATA})'
         if not sharkd.shared().frames(path, suspect):
             return []
         rows = dissect(path, shown, suspect,

@@ -11,8 +11,8 @@ import ssl
 import subprocess
 
 from harness import sanitizers
-from harness.api import Answer
 from harness.mta import BUILD, HANGS, wait_for
+from harness.unix_http import Answer
 
 X400ADMIN = os.environ.get('X400_ADMIN', BUILD / 'src/prog/x400-admin/x400-admin')
 PASSWORD = 'correct horse'

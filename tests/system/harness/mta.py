@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A running x400d with its own store, socket and log, and x400ctl to talk to it."""
+import contextlib
+import http.client
 import json
 import os
 import pathlib
@@ -7,8 +9,9 @@ import re
 import signal
 import subprocess
 import time
+import urllib.parse
 
-from . import sanitizers
+from . import sanitizers, unix_http
 
 BUILD = pathlib.Path(os.environ.get('X400D_BUILD', 'build')).resolve()
 X400D = BUILD / 'src/prog/x400d/x400d'
@@ -174,12 +177,12 @@ class Mta(Daemon):
     def answers(self):
         self.check_running()
         try:
-            return self.socket.exists() and self.ctl('status')
+            return self.socket.exists() and self.look('/v1/status', 'status')
         except CtlError:
             return None
 
     def listening_port(self):
-        [listener] = self.ctl('status')['listeners']
+        [listener] = self.look('/v1/status', 'status')['listeners']
         return int(listener['local'].rsplit(':', 1)[1])
 
     # ---- x400ctl --------------------------------------------------------------------------------
@@ -199,6 +202,16 @@ class Mta(Daemon):
             raise CtlError(code, out + err)
         return json.loads(out) if out.strip() else None
 
+    def look(self, path, *arguments):
+        """What x400ctl gives for these arguments, which is the answer to GET path. Tests look some
+        thousand times, and x400ctl takes ten times as long to start as the answer to come; so it is only
+        started to tell of a failure."""
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            answer = unix_http.exchange(self.socket, 'GET', urllib.parse.quote(path), None, {}, HANGS)
+            if answer.status == 200:
+                return answer.body
+        return self.ctl(*arguments)
+
     def send(self, sender, recipients, subject='test', text='hello\r\n', *more):
         """Submits an IPM for one of this MTA's users; gives its MTS identifier."""
         to = [part for address in recipients for part in ('--to', address)]
@@ -207,7 +220,8 @@ class Mta(Daemon):
 
     def entries(self, user):
         """What lies in a user's mailbox."""
-        return self.ctl('mailbox', 'list', self.place.mailbox(user))
+        mailbox = self.place.mailbox(user)
+        return self.look(f'/v1/mailboxes{mailbox}', 'mailbox', 'list', mailbox)
 
     def messages(self, user):
         return [e for e in self.entries(user) if e['kind'] == 'message']
@@ -225,7 +239,7 @@ class Mta(Daemon):
                         f'{count} reports for {user} at {self.place.name}', seconds)
 
     def queue(self):
-        return self.ctl('queue', 'list')['items']
+        return self.look('/v1/queue', 'queue', 'list')['items']
 
     def wait_idle(self, seconds=WAIT):
         """Waits until nothing is queued."""
