@@ -14,7 +14,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { STUCK_S = 120, STORY_LINES = 200 };
+enum { STUCK_S = 120, STORY_LINES = 200, SHARE = 12 };
+
+_Static_assert(SHARE * sizeof(struct sim_result) <= 32768, "the results must fit into a pipe");
 
 /* Libraries keep what they make when they are first used. */
 static void warm_up(void)
@@ -114,10 +116,11 @@ void sim_tell(const char *name, const struct sim_result *r, FILE *story)
 
 /* ---- processes ------------------------------------------------------------------------------- */
 
+/* A process and the seeds that are left for it. It ends early with the first that fails. */
 struct job {
     pid_t pid; /* 0: none */
     int pipe;
-    uint64_t seed;
+    uint64_t seed, end;
 };
 
 struct running {
@@ -128,29 +131,27 @@ struct running {
     struct sim_result sum;
 };
 
-static void run_child(const struct sim_batch *b, uint64_t seed, int to)
+static void run_child(const struct sim_batch *b, const struct job *j, int to)
 {
-    struct sim_result result;
+    struct sim_result result = {.failed = false};
     struct sim_plan plan;
 
-    alarm(STUCK_S);
-    sim_generate(seed, &b->choice, &plan);
-    sim_run(&plan, NULL, &result);
-    sim_plan_free(&plan);
-    buf_free(&result.trace);
-    if (write(to, &result, sizeof(result)) != (ssize_t)sizeof(result))
-        _exit(EXIT_FAILURE);
+    for (uint64_t seed = j->seed; seed < j->end && !result.failed; seed++) {
+        alarm(STUCK_S);
+        sim_generate(seed, &b->choice, &plan);
+        sim_run(&plan, NULL, &result);
+        sim_plan_free(&plan);
+        buf_free(&result.trace);
+        if (write(to, &result, sizeof(result)) != (ssize_t)sizeof(result))
+            _exit(EXIT_FAILURE);
+    }
     exit(EXIT_SUCCESS);
 }
 
-static void begin(struct running *r)
+static void start(struct running *r, struct job *j)
 {
-    struct job *j = r->job;
     int ends[2];
 
-    while (j->pid)
-        j++;
-    j->seed = r->next++;
     fflush(stdout);
     if (pipe(ends))
         abort();
@@ -159,11 +160,26 @@ static void begin(struct running *r)
         abort();
     if (j->pid == 0) {
         close(ends[0]);
-        run_child(r->batch, j->seed, ends[1]);
+        run_child(r->batch, j, ends[1]);
     }
     close(ends[1]);
     j->pipe = ends[0];
     r->busy++;
+}
+
+/* A new process costs a tenth of a seed, and under ASan a quarter, so each gets several. The last
+ * ones get fewer, so that all end together. */
+static void begin(struct running *r)
+{
+    const struct sim_batch *b = r->batch;
+    const uint64_t share = b->runs ? 1 + (b->from + b->runs - r->next - 1) / b->jobs / 2 : SHARE;
+    struct job *j = r->job;
+
+    while (j->pid)
+        j++;
+    j->seed = r->next;
+    j->end = r->next += share < SHARE ? share : SHARE;
+    start(r, j);
 }
 
 static void add(struct sim_result *sum, const struct sim_result *one)
@@ -197,27 +213,41 @@ static void tell_again(const struct running *r, uint64_t seed)
     sim_plan_free(&plan);
 }
 
+static void tell_end(uint64_t first, uint64_t last, int status)
+{
+    if (first == last)
+        printf("seed %" PRIu64, first);
+    else
+        printf("seeds %" PRIu64 " to %" PRIu64, first, last);
+    printf(": the program ended with %s %d\n", WIFSIGNALED(status) ? "signal" : "status",
+           WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+}
+
 static void finish(struct running *r, struct job *j, int status)
 {
-    struct sim_result result = {.failed = true};
-    const bool told = read(j->pipe, &result, sizeof(result)) == (ssize_t)sizeof(result);
+    const uint64_t first = j->seed;
+    struct sim_result result = {.failed = false};
 
+    while (read(j->pipe, &result, sizeof(result)) == (ssize_t)sizeof(result) && !result.failed) {
+        add(&r->sum, &result);
+        j->seed++;
+    }
     close(j->pipe);
     j->pid = 0;
     r->busy--;
-    r->done++;
-    if (told && !result.failed && WIFEXITED(status) && !WEXITSTATUS(status)) {
-        add(&r->sum, &result);
-        return;
+    r->failed += j->seed < j->end || status != 0;
+    if (result.failed) {
+        tell_again(r, j->seed++);
+    } else if (j->seed < j->end) {
+        tell_end(j->seed, j->seed, status);
+        j->seed++;
+    } else if (status != 0) { /* as when a sanitizer finds a leak at the end */
+        tell_end(first, j->end - 1, status);
     }
-    r->failed++;
-    if (told && result.failed)
-        tell_again(r, j->seed);
-    else
-        printf("seed %" PRIu64 ": the program ended with %s %d\n", j->seed,
-               WIFSIGNALED(status) ? "signal" : "status",
-               WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     fflush(stdout);
+    r->done += j->seed - first;
+    if (j->seed < j->end && r->batch->keep_going)
+        start(r, j);
 }
 
 static void wait_one(struct running *r)

@@ -1,14 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* In place of the kernel's random numbers, which would make two runs of a seed differ. */
+#include "chance.h"
+
 #include "rng.h"
 
 #include <sys/types.h>
 
 ssize_t __wrap_getrandom(void *to, size_t len, unsigned flags);
 
+static uint64_t calls;
+
+void sim_chance_begin(void)
+{
+    calls = 0;
+}
+
 ssize_t __wrap_getrandom(void *to, size_t len, unsigned flags)
 {
-    static uint64_t calls;
     struct sim_rng rng = sim_rng_make(++calls, flags);
 
     for (size_t i = 0; i < len; i++)

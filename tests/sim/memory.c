@@ -117,7 +117,9 @@ void sim_memory_begin(void)
     mallopt(M_TOP_PAD, KEPT);
     sqlite3_config(SQLITE_CONFIG_SINGLETHREAD); /* or each of its allocations takes a lock */
     json_set_alloc_funcs(malloc, free);
-    if (CRYPTO_set_mem_functions(crypto_malloc, crypto_realloc, crypto_free) != 1)
+    /* A seed does the same on every machine, whatever its openssl.cnf allows or prefers. */
+    if (CRYPTO_set_mem_functions(crypto_malloc, crypto_realloc, crypto_free) != 1 ||
+        OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL) != 1)
         abort();
 }
 

@@ -123,16 +123,22 @@ static void put_hosts(const struct sim_plan *plan, int node, int peer, struct bu
 /* Hops from one node to all others. */
 static void distances(const struct sim_plan *plan, int from, int out[SIM_NODES + 1])
 {
+    const struct sim_kind *link = sim_kind_find("link");
     const int nodes = (int)sim_site_nodes(plan);
+    bool nearer = true;
 
     for (int i = 1; i <= nodes; i++)
         out[i] = i == from ? 0 : FAR;
-    for (int round = 0; round < nodes; round++) {
-        for (int i = 1; i <= nodes; i++) {
-            for (int k = 1; k <= nodes; k++) {
-                if (out[i] + 1 < out[k] && sim_site_link(plan, i, k))
-                    out[k] = out[i] + 1;
-            }
+    while (nearer) {
+        nearer = false;
+        for (const struct sim_entry *e = plan->entry; e < plan->entry + plan->count; e++) {
+            const int64_t a = e->kind == link && !e->off ? sim_get(e, "a") : 0;
+            const int64_t b = a ? sim_get(e, "b") : 0;
+
+            if (a < 1 || a > nodes || b < 1 || b > nodes || abs(out[a] - out[b]) <= 1)
+                continue;
+            out[out[a] > out[b] ? a : b] = (out[a] < out[b] ? out[a] : out[b]) + 1;
+            nearer = true;
         }
     }
 }

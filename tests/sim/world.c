@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "cause.h"
+#include "chance.h"
 #include "memory.h"
 #include "mta/internal.h"
 #include "operate.h"
@@ -474,6 +475,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     w->result = result;
     w->out = out;
     w->rng = sim_rng_make(plan->seed, 1);
+    sim_chance_begin();
     w->processes = w->nodes = sim_site_nodes(plan);
     w->commit_ms = sim_get(sim_site_world(plan), "commit");
     w->net = sim_net_new(sim_zone_begin(plan));
