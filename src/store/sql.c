@@ -116,6 +116,8 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
 #define REPEATED_COLUMNS     REPEATED(NAMED)
 
 const char *const sql_text[SQL_COUNT] = {
+    [SQL_BEGIN] = "BEGIN IMMEDIATE",
+    [SQL_COMMIT] = "COMMIT",
     [SQL_GET_META] = "SELECT value FROM meta WHERE name = $1",
     [SQL_SET_META] = "INSERT INTO meta (name, value) VALUES ($1, $2)"
                      " ON CONFLICT (name) DO UPDATE SET value = excluded.value",

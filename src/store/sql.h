@@ -23,6 +23,8 @@ extern const char *const *const sql_steps[SQL_SCHEMA_VERSION];
 enum { SQL_GRAVE = 2 };
 
 enum sql_id {
+    SQL_BEGIN,
+    SQL_COMMIT,
     /* meta */
     SQL_GET_META,
     SQL_SET_META,

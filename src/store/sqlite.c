@@ -457,7 +457,7 @@ static int engine_begin(struct engine *engine)
         rc = log_checkpoint(e);
     e->full = false;
     if (!rc)
-        rc = conn_exec(&e->writer, "BEGIN IMMEDIATE");
+        rc = conn_run(&e->writer, SQL_BEGIN);
     if (!rc && !e->numbers_known) {
         rc = query_one(&e->writer, SQL_LAST_EVENT, &e->last_event);
         if (!rc)
@@ -481,7 +481,7 @@ static int engine_commit(struct engine *engine)
     else
         rc = room_reserve(e);
     if (!rc)
-        rc = conn_exec(&e->writer, "COMMIT");
+        rc = conn_run(&e->writer, SQL_COMMIT);
     e->full = rc == X4_EFULL;
     if (!rc) {
         if (e->backup)

@@ -110,6 +110,13 @@ int conn_changes(const struct conn *c)
     return sqlite3_changes(c->db);
 }
 
+int conn_run(struct conn *c, enum sql_id id)
+{
+    struct query q = query_begin(c, id);
+
+    return query_run(&q);
+}
+
 int conn_run_id(struct conn *c, enum sql_id id, int64_t value)
 {
     struct query q = query_begin(c, id);

@@ -34,6 +34,8 @@ int conn_exec(struct conn *c, const char *sql);
 void conn_rollback(struct conn *c);
 /* Rows the last statement has inserted, changed or deleted. */
 int conn_changes(const struct conn *c);
+/* Runs a statement without parameters. */
+int conn_run(struct conn *c, enum sql_id id);
 /* Runs a statement whose only parameter is an id. */
 int conn_run_id(struct conn *c, enum sql_id id, int64_t value);
 /* Sets the error text to "what id" and returns error. */
