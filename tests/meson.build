@@ -15,7 +15,10 @@ test_linking = cc.first_supported_link_argument('-fuse-ld=mold', '-fuse-ld=gold'
 if get_option('b_sanitize') == 'address,undefined' and cc.get_id() == 'gcc'
   test_linking += ['-static-libasan', '-static-libubsan']
 endif
-dep_cmocka = declare_dependency(dependencies: dep_cmocka, compile_args: '-O0', link_args: test_linking)
+# UBSan checks code where it is compiled, and would only test the tests. ASan must know their buffers too.
+test_compiling = get_option('b_sanitize') == 'address,undefined' ? ['-fno-sanitize=undefined'] : []
+dep_cmocka = declare_dependency(dependencies: dep_cmocka, compile_args: ['-O0', test_compiling],
+  link_args: test_linking)
 
 subdir('memory_store')
 subdir('sim')

@@ -39,7 +39,7 @@ foreach line : run_command(find_program('list-targets'), check: true).stdout().s
   else
     test('fuzz-' + name, executable('replay_' + name, 'fuzz_' + name + '.c',
         link_whole: lib_replay, link_args: test_linking,
-        dependencies: deps, c_args: ['-Wno-missing-prototypes']),
+        dependencies: deps, c_args: ['-Wno-missing-prototypes', test_compiling]),
       args: [words[1], meson.current_source_dir() / 'corpus' / name,
         meson.current_source_dir() / 'found' / name],
       suite: 'fuzz', timeout: 300)

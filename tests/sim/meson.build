@@ -15,8 +15,8 @@ foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup',
 endforeach
 sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'
-x400sim = executable('x400sim', sim_sources, sim_network, link_args: sim_wrapped + test_linking,
-  dependencies: [dep_lib_control, dep_memory_store, dep_sqlite, dep_crypto])
+x400sim = executable('x400sim', sim_sources, sim_network, c_args: test_compiling,
+  link_args: sim_wrapped + test_linking, dependencies: [dep_lib_control, dep_memory_store, dep_sqlite, dep_crypto])
 # Of the first 2,000 seeds; tests/system/test_simulator.py runs the others.
 seeds = get_option('b_sanitize') == 'none' ? ['--from', '1', '--runs', '200'] : ['--from', '201', '--runs', '150']
 test('simulator', x400sim, args: seeds, priority: 1, suite: 'unit', timeout: 600)
