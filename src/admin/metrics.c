@@ -56,6 +56,9 @@ void admin_get_metrics(struct request *request)
         admin_metric(&metrics, ADMIN_COUNTER, "x400d_log_lost_total",
                      "Event lines that could not be written");
         admin_metric_value(&metrics, NULL, NULL, (double)log_lost(params->log));
+        admin_metric(&metrics, ADMIN_GAUGE, "x400d_log_delay_seconds",
+                     "Age of the oldest event line that is not written yet");
+        admin_metric_value(&metrics, NULL, NULL, log_delay(params->log));
     }
     if (metrics.out.error)
         admin_reply_error(&request->reply, X4_ENOMEM, "out of memory");

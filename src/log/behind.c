@@ -19,6 +19,8 @@ struct log_behind {
     pthread_cond_t more;  /* for the thread: there are lines, or it is to end */
     pthread_cond_t less;  /* for who waits for the end: a block has been written */
     struct buf waiting;
+    double waiting_since; /* when its first line came, see now() */
+    double writing_since; /* the same of the block that is being written */
     uint64_t lost;
     uint64_t blocks; /* written so far */
     bool is_writing;
@@ -27,6 +29,14 @@ struct log_behind {
     bool ended;
     void (*left)(void *ctx); /* nobody waits for the end any more: to be told of it */
 };
+
+static double now(void)
+{
+    struct timespec t;
+
+    clock_gettime(CLOCK_MONOTONIC, &t);
+    return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
+}
 
 /* Lines come in groups, and a thread that is woken for each costs more than the line. */
 static void gather(void)
@@ -42,6 +52,7 @@ static void write_block(struct log_behind *b)
 
     buf_init(&b->waiting, LOG_BEHIND_MAX);
     b->is_writing = true;
+    b->writing_since = b->waiting_since;
     pthread_mutex_unlock(&b->lock);
     lost = b->write(b->ctx, buf_view(&block));
     buf_free(&block);
@@ -189,6 +200,8 @@ bool log_behind_put(struct log_behind *b, struct slice line)
     bool taken;
 
     pthread_mutex_lock(&b->lock);
+    if (b->waiting.len == 0)
+        b->waiting_since = now();
     taken = line.len <= LOG_BEHIND_MAX - b->waiting.len && buf_reserve(&b->waiting, line.len);
     if (taken)
         buf_slice(&b->waiting, line);
@@ -209,6 +222,17 @@ bool log_behind_has_caught_up(struct log_behind *b)
     result = b->waiting.len < LOG_BEHIND_MAX / 2;
     pthread_mutex_unlock(&b->lock);
     return result;
+}
+
+double log_behind_delay(struct log_behind *b)
+{
+    double delay = 0;
+
+    pthread_mutex_lock(&b->lock);
+    if (b->is_writing || b->waiting.len > 0)
+        delay = now() - (b->is_writing ? b->writing_since : b->waiting_since);
+    pthread_mutex_unlock(&b->lock);
+    return delay;
 }
 
 uint64_t log_behind_lost(struct log_behind *b)

@@ -28,5 +28,7 @@ bool log_behind_free(struct log_behind **behind, void (*done)(void *ctx));
 bool log_behind_put(struct log_behind *behind, struct slice line);
 /* Has most of the buffer been written since it was full? */
 bool log_behind_has_caught_up(struct log_behind *behind);
+/* Seconds that the oldest line has waited which is not written yet. */
+double log_behind_delay(struct log_behind *behind);
 /* Lines that could not be written so far. */
 uint64_t log_behind_lost(struct log_behind *behind);

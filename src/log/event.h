@@ -124,6 +124,8 @@ int log_reopen(struct log *log);
 int log_write_behind(struct log *log);
 /* Lines that could not be written since the start. */
 uint64_t log_lost(const struct log *log);
+/* Seconds that the slowest sink is behind; 0: all is written. */
+double log_delay(const struct log *log);
 
 /* Is there a sink for events of that severity? Where it costs something to put one together. */
 bool log_wants(const struct log *log, enum event_severity severity);

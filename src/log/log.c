@@ -90,6 +90,18 @@ uint64_t log_lost(const struct log *log)
     return lost;
 }
 
+double log_delay(const struct log *log)
+{
+    double longest = 0;
+
+    for (unsigned i = 0; i < log->count; i++) {
+        const double delay = log->sinks[i].behind ? log_behind_delay(log->sinks[i].behind) : 0;
+
+        longest = delay > longest ? delay : longest;
+    }
+    return longest;
+}
+
 static struct sink *add(struct log *log, enum event_severity least, event_sink_fn *fn, void *ctx)
 {
     struct sink *sink;

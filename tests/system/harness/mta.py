@@ -22,6 +22,8 @@ X400DUMP = BUILD / 'src/prog/x400dump/x400dump'
 OUR_USER = f'uid {os.geteuid()}' if os.geteuid() else 'root'  # as x400d names who calls its API
 
 WAIT = 30  # seconds of a quiet machine that anything may take before a test fails
+BLOCKED = 2  # seconds of a quiet machine after which a log that is behind counts as blocked
+LOG_DELAY = re.compile(rb'^x400d_log_delay_seconds (.*)', re.M)
 HANGS = 600  # seconds after which a command or a peer that does not end or answer is given up
 
 
@@ -48,6 +50,10 @@ def wait_for(condition, what, seconds=WAIT, every=0.02):
         now = time.monotonic()
         seconds -= (now - last) * spared()
         last = now
+
+
+def is_stopped(pid):
+    return pathlib.Path(f'/proc/{pid}/stat').read_text().rsplit(') ', 1)[1][0] in 'Tt'
 
 
 def memory_kib(pid):
@@ -138,7 +144,7 @@ class Daemon:
         return out
 
     def wait_event(self, number, count=1, seconds=WAIT):
-        return wait_for(lambda: (got := self.events(number)) and len(got) >= count and got,
+        return wait_for(lambda: (got := Daemon.events(self, number)) and len(got) >= count and got,
                         f'{count} events {number} at {self.place.name}', seconds)
 
 
@@ -209,8 +215,27 @@ class Mta(Daemon):
         with contextlib.suppress(OSError, http.client.HTTPException):
             answer = unix_http.exchange(self.socket, 'GET', urllib.parse.quote(path), None, {}, HANGS)
             if answer.status == 200:
+                self.wait_logged()
                 return answer.body
         return self.ctl(*arguments)
+
+    def wait_logged(self):
+        """Until the logs have all events so far; a thread writes them a moment later. It does not wait for
+        an MTA that does not answer, nor for a log that is blocked."""
+        began, patience = time.monotonic(), BLOCKED / spared()
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            while True:
+                waited = time.monotonic() - began
+                metrics = unix_http.exchange(self.socket, 'GET', '/metrics', None, {}, patience)
+                delay = metrics.status == 200 and LOG_DELAY.search(metrics.body)
+                if not delay or not waited < float(delay[1]) < patience:
+                    return
+                time.sleep(0.003)
+
+    def events(self, *numbers):
+        if self.running and not is_stopped(self.process.pid) and isinstance(self.store, pathlib.Path):
+            self.wait_logged()  # not with a database, which tests take away
+        return super().events(*numbers)
 
     def send(self, sender, recipients, subject='test', text='hello\r\n', *more):
         """Submits an IPM for one of this MTA's users; gives its MTS identifier."""

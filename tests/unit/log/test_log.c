@@ -403,6 +403,7 @@ static void a_sink_that_takes_nothing_holds_up_nobody(void **state)
         LOG_EVENT(log, NOON, EVENT_STOPPED, EV_STR("mta-name", name));
     lost = log_lost(log);
     assert_in_range(lost, 1, events - 1);
+    assert_true(log_delay(log) > 0);
 
     reading.fd = fds[0];
     assert_int_equal(pthread_create(&reader, NULL, read_lines, &reading), 0);
@@ -411,6 +412,8 @@ static void a_sink_that_takes_nothing_holds_up_nobody(void **state)
         usleep(1000);
     }
     lost = log_lost(log);
+    while (log_delay(log) > 0)
+        usleep(1000);
     log_free(&log);
     close(fds[1]);
     pthread_join(reader, NULL);
