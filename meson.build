@@ -18,6 +18,8 @@ add_project_arguments(cc.get_supported_arguments(
 if get_option('b_sanitize') != 'none'
   add_project_arguments('-g1', '-fno-sanitize-recover=all', language: 'c')
 endif
+# For the layers in which all tests spend their time: under ASan each call costs a frame on its heap.
+inlining = get_option('b_sanitize') == 'address,undefined' ? ['-O2'] : []
 # The ThreadSanitizer of gcc 12 does not know this call, and would take what it guards for unguarded.
 if get_option('b_sanitize') == 'thread'
   add_project_arguments('-Dpthread_mutex_clocklock(mutex,clock,until)=pthread_mutex_lock(mutex)', language: 'c')

@@ -3,7 +3,7 @@
 # machine needs at most.
 add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
   'X400_STRICT_BER': '1',
-  'ASAN_OPTIONS': 'detect_stack_use_after_return=1:quarantine_size_mb=64:malloc_context_size=10:'
+  'ASAN_OPTIONS': 'detect_stack_use_after_return=1:quarantine_size_mb=64:malloc_context_size=6:'
                   + 'allocator_release_to_os_interval_ms=-1',
   'UBSAN_OPTIONS': 'halt_on_error=1:abort_on_error=1:print_stacktrace=1',
   'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1:suppressions='
@@ -11,6 +11,9 @@ add_test_setup('strict', is_default: true, timeout_multiplier: 6, env: {
 
 # Some 200 test programs run for moments each, so their time goes into compiling and linking them.
 test_linking = cc.first_supported_link_argument('-fuse-ld=mold', '-fuse-ld=gold')
+if '-fuse-ld=mold' in test_linking
+  test_linking += '-Wl,--no-threads' # ninja keeps all cores busy
+endif
 # As a shared library, ASan spends a sixth of a test on looking for the variables of its own thread.
 if get_option('b_sanitize') == 'address,undefined' and cc.get_id() == 'gcc'
   test_linking += ['-static-libasan', '-static-libubsan']

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Many seeds: a few at a time in a process of their own, so that one that crashes is an outcome like others. */
+/* Many seeds, in processes of their own, so that one that crashes is an outcome like others. */
 #pragma once
 
 #include "generate.h"

@@ -17,6 +17,8 @@ SUSPECT = (f'_ws.malformed or _ws.expert.severity >= {ERROR} or '
            f'(_ws.expert.severity >= {WARNING} and (tcp.len > 0 or _ws.expert.group !== {SEQUENCE}))')
 # Nor those of which tshark says only what complaints() passes over.
 TELLING = rf'any _ws.expert.message matches r"(?-i)^(?!\Q{UNIDENTIFIED}\E$|.*TCP)"'
+# sharkd reads a file twice, and the second time it looks for a transfer in the CONNECT of an X.410 mode.
+NOT_BY_REREADING = 'not ses.type == 13 or any _ws.expert.message != "Internal error, zero-byte P1 PDU"'
 CONNECT = b'\x0d'
 X410_MODE = bytes.fromhex('a0 03 80 01 00')  # the Mode-selector of X.226
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
@@ -63,7 +65,7 @@ class Recording:
         pcap.write(path, self.contents[0], shown)
         last_followed = sum(len(one.packets) for one in followed)
         suspect = f'({SUSPECT}) and {TELLING} and (frame.number <= {last_followed} or not ses.type == {DATA})'
-        if not sharkd.shared().frames(path, suspect):
+        if not sharkd.shared().frames(path, f'{suspect} and ({NOT_BY_REREADING})'):
             return []
         rows = dissect(path, shown, suspect,
                        ['frame.number', *(f'_ws.expert.{name}' for name in Expert._fields)], '|')

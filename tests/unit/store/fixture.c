@@ -6,6 +6,7 @@
 #include "server.h"
 
 #include <dirent.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -139,10 +140,28 @@ int put_message(struct fixture *f, int64_t object_id, int64_t item_id, const cha
     return commit_wait(f, &txn);
 }
 
+enum { PERIOD = 1 << 21 };
+static uint8_t pattern[PERIOD];
+
+static void make_pattern(void)
+{
+    for (size_t i = 0; i < PERIOD; i++)
+        pattern[i] = (uint8_t)(i * 2654435761u >> 13);
+}
+
 void fill_pattern(uint8_t *to, size_t len, uint64_t offset)
 {
-    for (size_t i = 0; i < len; i++)
-        to[i] = (uint8_t)((offset + i) * 2654435761u >> 13);
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+    pthread_once(&once, make_pattern);
+    while (len > 0) {
+        const size_t at = offset % PERIOD, n = len < PERIOD - at ? len : PERIOD - at;
+
+        memcpy(to, pattern + at, n);
+        to += n;
+        offset += n;
+        len -= n;
+    }
 }
 
 void put_large(struct fixture *f, int64_t object_id, int64_t item_id, uint64_t len)
