@@ -54,6 +54,8 @@ struct route_table {
     uint32_t *next;      /* for each entry the next one of the same key */
     uint32_t *entry_row; /* for each entry its row; each row has one or two entries */
     size_t entry_count;
+    uint8_t
+        clues[OR_ATTR_COUNT]; /* that are keys; bit 0: exact values, bit n: pieces of n octets */
     struct route_domain *domains; /* hashed by country and PRMD */
     size_t domain_count;          /* a power of two */
 };

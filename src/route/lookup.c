@@ -116,13 +116,17 @@ static int compare_blank(const void *x, const void *y)
     return route_compare_rows(*a, *b, true);
 }
 
-static bool has_target(const struct route_candidates *list, uint32_t target)
+/* Adds a target to a set of so many places, of which some stay 0. False: it is there already. */
+static bool is_new(uint64_t *set, size_t places, uint32_t target)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        if (list->items[i].target == target)
-            return true;
-    }
-    return false;
+    size_t i = (size_t)(target * UINT32_C(2654435761)) % places;
+
+    while (set[i] && set[i] != target + UINT64_C(1))
+        i = (i + 1) % places;
+    if (set[i])
+        return false;
+    set[i] = target + UINT64_C(1);
+    return true;
 }
 
 int route_lookup(const struct route_table *t, const struct or_address *a, struct arena *arena,
@@ -130,6 +134,7 @@ int route_lookup(const struct route_table *t, const struct or_address *a, struct
 {
     struct route_query q;
     struct matches m = {.q = &q};
+    uint64_t *targets;
     unsigned group = 0;
     int error = route_query_init(&q, t, a, arena);
 
@@ -140,14 +145,15 @@ int route_lookup(const struct route_table *t, const struct or_address *a, struct
         return error;
     qsort(m.rows, m.count, sizeof(*m.rows), q.admd.len ? compare_plain : compare_blank);
     out->items = arena_array(arena, m.count, sizeof(*out->items));
-    if (!out->items)
+    targets = arena_array(arena, 2 * m.count, sizeof(*targets));
+    if (!out->items || !targets)
         return X4_ENOMEM;
     for (size_t i = 0; i < m.count; i++) {
         const struct route_row *row = m.rows[i];
 
         if (i && route_compare_rank(m.rows[i - 1], row, q.admd.len == 0))
             group++;
-        if (has_target(out, row->target))
+        if (!is_new(targets, 2 * m.count, row->target))
             continue;
         out->items[out->count++] = (struct route_candidate){.target = row->target,
                                                             .cost = row->cost,

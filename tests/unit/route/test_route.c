@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The routing table: rows, an address, and the targets in the order in which they are tried. */
-#include "route/route.h"
+#include "route/internal.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -417,6 +417,59 @@ static void finds_its_way_among_many_rows(void **state)
     print_message("%zu rows: %.0f ns per lookup\n", route_table_rows(f->table), ns / TIMES);
 }
 
+static size_t comparisons;
+
+bool __real_route_row_matches(const struct route_row *row, const struct route_query *q,
+                              const struct route_test **failed);
+bool __wrap_route_row_matches(const struct route_row *row, const struct route_query *q,
+                              const struct route_test **failed);
+
+bool __wrap_route_row_matches(const struct route_row *row, const struct route_query *q,
+                              const struct route_test **failed)
+{
+    comparisons++;
+    return __real_route_row_matches(row, q, failed);
+}
+
+/* Row n of each kind takes the address n of that kind. route_explain() compares every row, and so
+ * tells what the index has to find. */
+static void rows_that_begin_alike_are_not_all_compared(void **state)
+{
+    enum { EACH = 400, FEW = 40 };
+    static const char *const kinds[][4] = {
+        {"C=FR; A=GOLD; P=FAR; O=*x", "y*", "C=FR; A= ; P=FAR; S=a; O=XX"},
+        {"C=FR; A= ; P=NEAR; O=Works; OU1=unit", "y", "C=FR; A= ; P=NEAR; S=a; O=Works; OU1=Unit"},
+        {"C=FR; S=%ame", "%", "C=FR; A=GOLD; S=Name"},
+        {"SMTP:*@host", "y.example*", "C=GB; A= ; S=a; DDA:SMTP=ann@HOST", ".example"},
+        {"C=*; P=%", "y", "C=DE; A= ; S=a; P=q"},
+    };
+    struct fixture *f = *state;
+    char text[128];
+
+    for (unsigned n = 0; n < EACH * COUNT(kinds); n++) {
+        snprintf(text, sizeof(text), "%s%u%s", kinds[n / EACH][0], n, kinds[n / EACH][1]);
+        add(f, text, 1, n);
+    }
+    assert_int_equal(route_table_seal(f->table), X4_OK);
+    for (unsigned n = 0; n < EACH * COUNT(kinds); n += 37) {
+        const char *const *kind = kinds[n / EACH];
+        struct route_candidates found;
+        struct route_explanation all;
+        struct or_address a;
+
+        snprintf(text, sizeof(text), "%s%uy%s", kind[2], n, kind[3] ? kind[3] : "");
+        a = parse(f, text);
+        comparisons = 0;
+        assert_int_equal(route_lookup(f->table, &a, &f->arena, &found), X4_OK);
+        assert_in_range(comparisons, 1, FEW);
+        assert_int_equal(found.count, 1);
+        assert_int_equal(found.items[0].target, n);
+        assert_int_equal(route_explain(f->table, &a, &f->arena, &all), X4_OK);
+        assert_int_equal(all.candidates, 1);
+        arena_reset(&f->arena);
+    }
+}
+
 static void tells_spaces_of_other_domains(void **state)
 {
     static const struct {
@@ -463,6 +516,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(refuses_bad_rows, setup, teardown),
         cmocka_unit_test_setup_teardown(runs_out_of_memory_cleanly, setup, teardown),
         cmocka_unit_test_setup_teardown(finds_its_way_among_many_rows, setup, teardown),
+        cmocka_unit_test_setup_teardown(rows_that_begin_alike_are_not_all_compared, setup,
+                                        teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
