@@ -394,6 +394,8 @@ static bool is_meant(const struct x400_connector *c, const struct judgement *j,
 static void recover(struct x400_assoc *a, const struct stack_open *open,
                     const struct x400_evidence *e)
 {
+    const struct x400_connector *barred;
+    struct tls_verdict verdict;
     struct x400_connector *c;
     const int error = x400_recover_identify(a, e, open->recover, &c);
 
@@ -407,7 +409,10 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
         admit(a, c, &(struct x400_caller){.open = *open, .kind = P1_CREDENTIALS_NONE});
         return;
     }
-    if (x400_call_may_tell(a))
+    barred = x400_recover_barred(a, e, &verdict);
+    if (barred)
+        x400_tls_tell_refusal(a, barred->dn, &verdict);
+    else if (x400_call_may_tell(a))
         LOG_EVENT(
             a->x->log, x400_wall(a->x), EVENT_REMOTE_OPEN_REFUSED, EV_INT("association", a->number),
             EV_STR("connector", "-"), EV_STR("peer", a->peer_text), EV_STR("local", a->local_text),

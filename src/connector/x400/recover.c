@@ -173,15 +173,39 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
 }
 
 /* Other MTAs make identifiers of their name and the time, so guessing must end soon. */
+static bool fits_but_for_tls(const struct x400_assoc *a, const struct x400_connector *c,
+                             const struct x400_evidence *e)
+{
+    const unsigned of_bind = X400_NAME | X400_PASSWORD;
+
+    return may_recover(c) && c->recovery.guesses < GUESSES_MAX &&
+           !(x400_mismatches(&c->profile, &a->called->profile, e) & ~of_bind);
+}
+
 static bool is_candidate(const struct x400_assoc *a, const struct x400_connector *c,
                          const struct x400_evidence *e)
 {
-    const unsigned of_bind = X400_NAME | X400_PASSWORD;
     struct tls_verdict verdict;
 
-    return may_recover(c) && c->recovery.guesses < GUESSES_MAX &&
-           !(x400_mismatches(&c->profile, &a->called->profile, e) & ~of_bind) &&
-           x400_tls_admits(a, &c->profile, &verdict);
+    return fits_but_for_tls(a, c, e) && x400_tls_admits(a, &c->profile, &verdict);
+}
+
+const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
+                                                 const struct x400_evidence *e,
+                                                 struct tls_verdict *verdict)
+{
+    const struct x400_connector *barred = NULL;
+
+    LIST_EACH(it, &a->x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (is_candidate(a, c, e))
+            return NULL;
+        if (!barred && fits_but_for_tls(a, c, e) && !x400_tls_admits(a, &c->profile, verdict))
+            barred = c;
+    }
+    return barred;
 }
 
 int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,

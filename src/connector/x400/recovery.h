@@ -112,6 +112,10 @@ void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refus
  * still looks alive. X4_ENOTFOUND; X4_EAGAIN: it may be *out, but the store cannot be read. */
 int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
                           const struct rt_connection *lost, struct x400_connector **out);
+/* The connector whose caller this might be, if only TLS keeps it from being looked for; or NULL. */
+const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
+                                                 const struct x400_evidence *e,
+                                                 struct tls_verdict *verdict);
 /* Any association has been opened. */
 void x400_recover_opened(struct x400_assoc *a, bool recovered);
 
