@@ -442,6 +442,14 @@ static void retry(struct mta *mta, struct mta_item *item, const struct mta_faile
     mta_housekeeping_by(mta, item->next_ms);
 }
 
+/* The peer got all of it, so it may have it, unless it refused. But a passing fault can make it
+ * refuse without looking for the copy that it has taken before; so that takes a second refusal. */
+static void review_doubt(struct mta_item *item, bool refused)
+{
+    item->refused_in_doubt = refused && item->in_doubt && !item->refused_in_doubt;
+    item->in_doubt = !refused || item->refused_in_doubt;
+}
+
 void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
 {
     struct mta_out *o = *out;
@@ -455,10 +463,8 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
         mta_damage_hold(mta, item);
         return;
     }
-    /* If the peer got all of it, it may have it, unless it refused. A broken transfer changes
-     * nothing. */
-    if (f->what == MTA_FAIL_RETRY && whole)
-        item->in_doubt = !f->refused;
+    if (f->what == MTA_FAIL_RETRY && whole) /* a broken transfer changes nothing */
+        review_doubt(item, f->refused);
     if (!item->in_doubt) /* it may have been put off for the doubt */
         mta_ages_put(&mta->ages, item, item->expires_ms);
     if (f->what == MTA_FAIL_RETRY)

@@ -56,10 +56,11 @@ struct mta_item {
     uint8_t taken_from; /* enum mta_place: before it was taken */
     bool ranked;        /* by an operator */
     bool rewritten;     /* its row has changed since it was made or loaded */
-    bool in_doubt;  /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
-    bool unoffered; /* its row says that the next hop cannot have it, see offers.c */
-    bool uncleared; /* the commit that clears it for sending has not ended */
-    uint8_t breaks; /* associations lost within its transfers */
+    bool in_doubt; /* the next hop may have it already, and would recognize a duplicate (R2.14e) */
+    bool refused_in_doubt;  /* once, since the last copy that it may have */
+    bool unoffered;         /* its row says that the next hop cannot have it, see offers.c */
+    bool uncleared;         /* the commit that clears it for sending has not ended */
+    uint8_t breaks;         /* associations lost within its transfers */
     uint8_t early_retries;  /* that came before the interval, and did not count */
     bool interrupted;       /* a transfer that could be resumed has broken before */
     bool too_long_at_start; /* for the size limit of its connector */

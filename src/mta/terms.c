@@ -53,7 +53,7 @@ bool mta_terms_are_old(const struct mta_work *w)
 
 bool mta_terms_are_binding(const struct mta_item *item)
 {
-    return item->form || item->in_doubt ||
+    return item->form || (item->in_doubt && !item->refused_in_doubt) ||
            (item->interrupted && item->denials < MTA_DENIALS_THAT_TELL);
 }
 

@@ -371,6 +371,7 @@ struct mta_item *mta_work_item(struct mta_work *w, struct mta_queue *queue, stru
         item->breaks = w->replaced->breaks;
         item->early_retries = w->replaced->early_retries;
         item->in_doubt = w->replaced->in_doubt;
+        item->refused_in_doubt = w->replaced->refused_in_doubt;
         item->form = w->replaced->form;
         item->denials = w->replaced->denials;
         memcpy(item->strikes, w->replaced->strikes, sizeof(item->strikes));

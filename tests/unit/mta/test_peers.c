@@ -486,14 +486,14 @@ static void a_copy_of_1984_stays_one(void **state)
     assert_int_equal(content_type(b, &old), MTS_CONTENT_P2); /* the other way round it cannot */
 }
 
-/* What may have arrived has an hour more, in which the peer can say so. When it says no, that is
- * over at once. */
+/* What may have arrived has an hour more, in which the peer can say so. When it has said no twice,
+ * that is over at once. */
 static void the_extra_hour_ends_with_the_doubt(void **state)
 {
     const struct mta_peer paris = {.same_domain = false};
     const struct mta_failed later = {.what = MTA_FAIL_RETRY,
-                                     .delay_ms = 30 * MINUTE,
-                                     .max_attempts = 2,
+                                     .delay_ms = 20 * MINUTE,
+                                     .max_attempts = 3,
                                      .refused = true,
                                      .text = "exception"};
     struct bench *b = *state;
@@ -504,6 +504,10 @@ static void the_extra_hour_ends_with_the_doubt(void **state)
     next(b, &paris, &out);
     mta_out_failed(&out, &broke_off);
     bench_advance(b, 2 * MINUTE);
+    assert_int_equal(mta_counters(b->mta)->expired, 0);
+    next(b, &paris, &out);
+    mta_out_failed(&out, &later);
+    bench_advance(b, 21 * MINUTE);
     assert_int_equal(mta_counters(b->mta)->expired, 0);
     next(b, &paris, &out);
     mta_out_failed(&out, &later);

@@ -361,6 +361,9 @@ static void what_may_have_arrived_goes_nowhere_else(void **state)
     fail_transfer(b, false, &not_taken); /* nor does that: it was broken off, by us perhaps */
     fail_open(b, TO_BERLIN);
     assert_queued(b, 0, 1);
+    fail_transfer(b, true, &not_taken); /* perhaps without looking for it */
+    fail_open(b, TO_BERLIN);
+    assert_queued(b, 0, 1);
     fail_transfer(b, true, &not_taken); /* now it is known */
     fail_open(b, TO_BERLIN);
     assert_queued(b, 1, 0);
@@ -408,6 +411,7 @@ static void what_cannot_have_arrived_is_given_up_in_time(void **state)
 
     bench_submit(b, &letter, CONTENT);
     fail_transfer(b, true, &line_lost);
+    fail_transfer(b, true, &not_taken); /* perhaps without looking for it */
     fail_transfer(b, true, &not_taken); /* now it is known */
     bench_advance(b, MINUTE_MS);
     assert_queued(b, 0, 0);
