@@ -10,6 +10,7 @@
 #include "control/remains.h"
 #include "control/revision.h"
 #include "control/roster.h"
+#include "mta/former_holder.h"
 #include "mta/home.h"
 #include "store/deliver.h"
 #include "store/shared.h"
@@ -50,6 +51,8 @@ static void put_change(void *ctx, enum directory_change change, const struct con
     struct prepared *p = ctx;
 
     p->count[change]++;
+    if (before)
+        mta_former_holder_note(p->txn, p->order->before, before, after, p->order->time_ms);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_ACCOUNT)
         control_forget_account(p->txn, before->dn);
     if (change == DIRECTORY_REMOVED && before->class_->id == CONF_MAILBOX)

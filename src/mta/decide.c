@@ -2,7 +2,7 @@
 /* Processes an accepted object: the tests of R2.1 in their order, then a decision for each
  * recipient that this MTA is responsible for. */
 #include "mta/claim.h"
-#include "mta/lists.h"
+#include "mta/former_holder.h"
 #include "mta/redirect.h"
 #include "mta/resend.h"
 #include "mta/track.h"
@@ -359,6 +359,22 @@ static void refuse_malformed(struct mta_work *w, uint32_t i)
     mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
 }
 
+/* Whoever asks for no report would never learn that the address is gone. Receipts are such mail,
+ * and answer a message that has left under that address. */
+static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_recipient *r)
+{
+    const struct mta_local *local = &w->mta->local;
+    struct mta_former_holder holder = {.object = NULL};
+    int error = X4_OK;
+
+    if (w->kind == STORE_MESSAGE && recipient_count(w) == 1 && !mta_work_expansions(w).count &&
+        !mts_report_rule(&r->indicators)->user_failure)
+        error = mta_former_holder_at(w->mta, &r->name.address, MTS_NO_TIME, w->arena, &holder);
+    if (error)
+        w->error = error;
+    return holder.object ? local->find_dn(local->ctx, holder.object->dn) : NULL;
+}
+
 void mta_decide_recipient(struct mta_work *w, uint32_t i)
 {
     const struct mts_recipient *r = recipient(w, i);
@@ -389,9 +405,13 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     if (mta_expand(w, i))
         return;
     choice = mta_work_find_route(w, i, "");
+    if (!w->error && !choice.queue)
+        mailbox = mailbox_for_receipt(w, r);
     if (w->error)
         return;
-    if (!choice.queue)
+    if (mailbox)
+        to_mailbox(w, i, mailbox);
+    else if (!choice.queue)
         no_way(w, i, choice.why);
     else if (mta_work_is_looping(w, i, &choice))
         mta_work_fail_loop(w, i);

@@ -159,6 +159,8 @@ void mta_tell_not_stored(struct mta *mta, int error);
 int mta_read_result(struct mta *mta, int result);
 /* Must it leave its items alone for now? */
 bool mta_is_halted(const struct mta *mta);
+/* Does this identifier look like ours, whatever domain the site has had then? */
+bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id);
 /* Was this identifier made by this MTA? */
 bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id);
 

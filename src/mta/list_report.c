@@ -12,14 +12,18 @@
 
 /* The name before the list in the report's history; NULL: none. A history that has the list twice
  * cannot send the report round, because the first place counts. */
-static const struct or_name *way_back(struct mta_work *w, const struct conf_object *list)
+static const struct or_name *way_back(struct mta_work *w, const struct mta_reporting_list *list)
 {
     const struct ber_list history = mta_work_history(w, &w->apdu.report.envelope.extensions,
                                                      MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY);
     const struct mts_dl_expansion *passed = history.items;
+    /* The list may have lost this address. */
+    const char *destination = mta_work_party(w, &w->apdu.report.envelope.destination).key;
 
     for (size_t i = 0; i < history.count; i++) {
-        if (mta_work_list(w, &passed[i].name) == list)
+        const char *key = mta_work_party(w, &passed[i].name).key;
+
+        if (strcmp(key, list->dn) == 0 || (*key && strcmp(key, destination) == 0))
             return i ? &passed[i - 1].name : NULL;
     }
     return NULL;
@@ -46,8 +50,8 @@ static struct mts_apdu select_results(struct mta_work *w, bool deliveries, bool 
     return copy;
 }
 
-static void pass_on(struct mta_work *w, const struct conf_object *list, const struct mts_apdu *copy,
-                    bool with_content)
+static void pass_on(struct mta_work *w, const struct mta_reporting_list *list,
+                    const struct mts_apdu *copy, bool with_content)
 {
     struct mta_work next;
     int error = X4_ELIMIT;
@@ -80,13 +84,14 @@ static void pass_on(struct mta_work *w, const struct conf_object *list, const st
 
 /* The owner's MTA delivers by the originator's request (R4.2c), so the list puts in its own. The
  * content is not the owner's to read. */
-static void tell_owner(struct mta_work *w, const struct conf_object *list, struct mts_apdu copy)
+static void tell_owner(struct mta_work *w, const struct mta_reporting_list *list,
+                       struct mts_apdu copy)
 {
     static const uint8_t request = 0x80 >> MTS_RESPONSIBILITY | 0x80 >> MTS_ORIGINATING_MTA_REPORT |
                                    0x80 >> MTS_ORIGINATOR_REPORT;
     struct mts_report_envelope *env = &copy.report.envelope;
     struct mts_reported_recipient *results = copy.report.content.recipients.items;
-    struct mta_party owner;
+    struct or_name owner;
 
     for (size_t i = 0; i < copy.report.content.recipients.count; i++) {
         if (results[i].unread)
@@ -94,17 +99,17 @@ static void tell_owner(struct mta_work *w, const struct conf_object *list, struc
         results[i].raw = SLICE_NONE;
         results[i].indicators = (struct ber_bits){.octets = slice_make(&request, 1)};
     }
-    if (mta_party_read(mta_directory(w->mta), list, conf_str(list, "owner"), w->arena, &owner) ||
+    if (or_name_parse(slice_str(list->owner), w->arena, &owner, NULL) ||
         mts_extension_set(&env->extensions, MTS_EXT_REPORTING_DL_NAME, &env->destination,
                           w->arena)) {
         w->error = X4_ENOMEM;
         return;
     }
-    env->destination = owner.name;
+    env->destination = owner;
     pass_on(w, list, &copy, false);
 }
 
-static void log_failures(struct mta_work *w, const struct conf_object *list,
+static void log_failures(struct mta_work *w, const struct mta_reporting_list *list,
                          const struct mts_report_content *failed, struct mta_list_policy policy)
 {
     static const char *const told[2][2] = {{"nobody", "the owner"},
@@ -128,10 +133,10 @@ static void log_failures(struct mta_work *w, const struct conf_object *list,
     buf_free(&member);
 }
 
-static void apply_policy(struct mta_work *w, const struct conf_object *list,
+static void apply_policy(struct mta_work *w, const struct mta_reporting_list *list,
                          const struct or_name *before)
 {
-    const struct mta_list_policy policy = mta_list_policy(list);
+    const struct mta_list_policy policy = list->policy;
     const struct mts_apdu failed = select_results(w, false, true);
     const bool any_failed = failed.report.content.recipients.count > 0;
     struct mts_apdu back = select_results(w, policy.deliveries, policy.failures);
@@ -148,13 +153,13 @@ static void apply_policy(struct mta_work *w, const struct conf_object *list,
 
 /* There is no way back if the list was the originator, or a system of 1984 has dropped the
  * history. Then the owner stands in. */
-bool mta_list_report(struct mta_work *w, const struct conf_object *list)
+bool mta_list_report(struct mta_work *w, const struct mta_reporting_list *list)
 {
     const bool for_owner =
         mts_extension_find(&w->apdu.report.envelope.extensions, MTS_EXT_REPORTING_DL_NAME) != NULL;
     const struct or_name *before = for_owner ? NULL : way_back(w, list);
 
-    if (!before && (for_owner || !conf_str(list, "owner"))) {
+    if (!before && (for_owner || !list->owner)) {
         mta_report_drop(w,
                         for_owner ? "the owner of its list is a list itself, which reads no reports"
                                   : "it is for a list without an owner, and shows no way back",

@@ -119,6 +119,18 @@ struct mta_list_policy mta_list_policy(const struct conf_object *list)
     };
 }
 
+struct mta_reporting_list mta_reporting_list_of(const struct directory *directory,
+                                                const struct conf_object *list)
+{
+    const char *owner = conf_str(list, "owner");
+
+    return (struct mta_reporting_list){
+        .dn = list->dn,
+        .owner = owner ? conf_party_address(directory, list, owner) : NULL,
+        .policy = mta_list_policy(list),
+    };
+}
+
 struct mta_list_refusal mta_list_refusal(struct mta *mta, const struct conf_object *list,
                                          const struct mts_envelope *env, uint64_t length,
                                          size_t depth)

@@ -43,6 +43,15 @@ struct mta_list_policy {
 };
 struct mta_list_policy mta_list_policy(const struct conf_object *list);
 
+/* What it takes to pass on the reports on a list's members, which may come after its removal. */
+struct mta_reporting_list {
+    const char *dn;
+    const char *owner; /* O/R address; NULL: it has none */
+    struct mta_list_policy policy;
+};
+struct mta_reporting_list mta_reporting_list_of(const struct directory *directory,
+                                                const struct conf_object *list);
+
 /* Why a list does not take a message that has passed depth lists. envelope NULL: of any sender. */
 struct mta_list_refusal {
     int64_t diagnostic;
@@ -65,4 +74,4 @@ void mta_list_claim_way(struct mta_work *work, uint32_t recipient, const struct 
 bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
                               const struct conf_object *list);
 /* Passes a report on whose destination is this list. False: it is a dead letter. */
-bool mta_list_report(struct mta_work *work, const struct conf_object *list);
+bool mta_list_report(struct mta_work *work, const struct mta_reporting_list *list);

@@ -217,13 +217,17 @@ int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifi
     return X4_OK;
 }
 
+bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id)
+{
+    const char *token = mta->settings->token;
+    const size_t len = strlen(token);
+
+    return id->local.len > len && memcmp(id->local.p, token, len) == 0 && id->local.p[len] == '.';
+}
+
 bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id)
 {
-    const struct mta_settings *s = mta->settings;
-    const size_t len = strlen(s->token);
-
-    return mts_gdi_equal(&id->gdi, &s->identity.gdi) && id->local.len > len &&
-           memcmp(id->local.p, s->token, len) == 0 && id->local.p[len] == '.';
+    return mts_gdi_equal(&id->gdi, &mta->settings->identity.gdi) && mta_has_own_token(mta, id);
 }
 
 /* ---- items ------------------------------------------------------------------------ */

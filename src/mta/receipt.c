@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "ipm/notify.h"
+#include "mta/former_holder.h"
 #include "mta/mail.h"
 #include "mta/sweep.h"
 #include "mta/track.h"
@@ -156,13 +157,28 @@ static int find_specifier(struct order *o, const struct mts_recipient *r)
     return error;
 }
 
+/* Is the entry in the mailbox that has the address, or had it then? A dead letter is not. */
+static int has_reached(struct order *o, const struct or_address *address, bool *reached)
+{
+    const struct mta_local *local = &o->mta->local;
+    struct mta_former_holder former = {.object = NULL};
+    const void *mailbox;
+    int error = local->find(local->ctx, address, &mailbox);
+
+    *reached = !error && mailbox && conf_dn_equal(local->dn(local->ctx, mailbox), o->entry.mailbox);
+    if (!error && !*reached)
+        error = mta_former_holder_at(o->mta, address, o->mail->object.arrival_ms, &o->mail->arena,
+                                     &former);
+    *reached |= former.object && conf_dn_equal(former.object->dn, o->entry.mailbox);
+    return error;
+}
+
 /* Fills in the notice; it has no specifier if the message asks nothing of this mailbox. */
 static int read_request(struct order *o, size_t *octets)
 {
     const struct mts_envelope *env = &o->mail->apdu.message.envelope;
-    const struct mta_local *local = &o->mta->local;
     const struct mts_recipient *r;
-    const void *mailbox;
+    bool reached;
     int error = mta_mail_read(o->mail, o->mta->store, o->entry.object_id, octets);
 
     if (!error && o->mail->damaged) {
@@ -172,9 +188,8 @@ static int read_request(struct order *o, size_t *octets)
     if (error || !o->mail->ipm.heading || (uint64_t)o->entry.recipient >= env->recipients.count)
         return error;
     r = BER_ITEM(env->recipients, struct mts_recipient, (size_t)o->entry.recipient);
-    error = local->find(local->ctx, &r->name.address, &mailbox);
-    /* A dead letter has not reached its recipient. */
-    if (error || !mailbox || !conf_dn_equal(local->dn(local->ctx, mailbox), o->entry.mailbox))
+    error = has_reached(o, &r->name.address, &reached);
+    if (error || !reached)
         return error;
     o->notice.message = &o->mail->ipm;
     o->notice.recipient = &r->name;

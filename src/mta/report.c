@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes reports from the outcomes of a work, and routes them like received ones (R4.7, R4.8). */
 #include "mta/derive.h"
-#include "mta/lists.h"
+#include "mta/former_holder.h"
 #include "mta/track.h"
 
 #include "base/error.h"
@@ -70,21 +70,38 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
     return true;
 }
 
+/* Only a message that was submitted or expanded here can have left under an address of ours. */
+static bool may_be_ours(const struct mta_work *w)
+{
+    const struct mts_report *report = &w->apdu.report;
+
+    return mta_has_own_token(w->mta, &report->content.subject) ||
+           mts_extension_find(&report->envelope.extensions,
+                              MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY) != NULL;
+}
+
 bool mta_decide_report(struct mta_work *w)
 {
-    const struct or_address *to = &w->apdu.report.envelope.destination.address;
-    const void *mailbox = mta_work_mailbox(w, to);
-    const struct conf_object *list =
-        mailbox ? NULL : mta_work_list(w, &w->apdu.report.envelope.destination);
-    struct mta_route choice;
+    const struct mta_local *local = &w->mta->local;
+    const struct or_name *to = &w->apdu.report.envelope.destination;
+    const void *mailbox = mta_work_mailbox(w, &to->address);
+    const struct conf_object *list = mailbox ? NULL : mta_work_list(w, to);
+    const struct mta_route choice =
+        mailbox || list ? (struct mta_route){.queue = NULL} : mta_work_find_route(w, 0, "");
+    struct mta_former_holder holder = {.object = NULL};
 
-    if (list)
-        return mta_list_report(w, list);
-    if (mailbox)
-        return to_originator(w, mailbox);
-    choice = mta_work_find_route(w, 0, "");
+    if (!w->error && (!choice.queue || may_be_ours(w)))
+        holder = mta_work_former_holder(w, mailbox || list);
     if (w->error)
         return false;
+    if (holder.object && !holder.list.dn)
+        mailbox = local->find_dn(local->ctx, holder.object->dn);
+    else if (list && !holder.list.dn)
+        holder.list = mta_reporting_list_of(mta_directory(w->mta), list);
+    if (holder.list.dn)
+        return mta_list_report(w, &holder.list);
+    if (mailbox)
+        return to_originator(w, mailbox);
     if (!choice.queue)
         mta_report_drop(w,
                         choice.why == MTA_ROUTE_BACK

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A note is named by a digest of the address and the time of the change, so the first one after a
+ * time tells who had the address then. A removed object leaves such a note under its DN too, by
+ * which it is told from a later one of the same name. */
+#include "mta/former_holder.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "mta/work.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define TOPIC SLICE_LIT("former-holder")
+/* Longer than a message and its report can be under way with the usual lifetimes. */
+#define KEPT_MS (INT64_C(60) * 24 * 3600 * 1000)
+
+enum { NAME_OCTETS = 16, KEY_SIZE = 2 * NAME_OCTETS + 21 };
+
+/* ---- the notes ------------------------------------------------------------------------------- */
+
+struct name {
+    uint8_t digest[MTA_DIGEST];
+};
+
+static int name_of_address(const struct or_address *address, struct name *out)
+{
+    struct buf key;
+    int error;
+
+    buf_init(&key, 2 * LIMIT_ORADDR_TEXT);
+    error = or_address_key(address, &key);
+    if (!error)
+        error =
+            mta_digest_of((struct slice[]){SLICE_LIT("address"), buf_view(&key)}, 2, out->digest);
+    buf_free(&key);
+    return error;
+}
+
+static int name_of_dn(const char *dn, struct name *out)
+{
+    uint8_t lower[CONF_DN_MAX];
+    size_t len = 0;
+
+    for (; dn[len] && len < sizeof(lower); len++)
+        lower[len] = ascii_lower((uint8_t)dn[len]);
+    return mta_digest_of((struct slice[]){SLICE_LIT("dn"), slice_make(lower, len)}, 2, out->digest);
+}
+
+static struct slice key_of(const struct name *name, int64_t time_ms, char key[KEY_SIZE])
+{
+    for (size_t i = 0; i < NAME_OCTETS; i++)
+        snprintf(key + 2 * i, 3, "%02x", name->digest[i]);
+    snprintf(key + 2 * NAME_OCTETS, KEY_SIZE - 2 * NAME_OCTETS, "%019" PRId64, time_ms);
+    return slice_str(key);
+}
+
+static void put(struct store_txn *txn, const struct name *name, int64_t now_ms, const char *json)
+{
+    char key[KEY_SIZE];
+
+    store_put_note(txn, &(struct store_note){TOPIC, key_of(name, now_ms, key), now_ms + KEPT_MS,
+                                             slice_str(json)});
+}
+
+static bool parse(void *out, const struct store_note *note)
+{
+    *(json_t **)out = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    return false;
+}
+
+/* The first note from that time on, or for MTS_NO_TIME the last of all. *out: NULL if there is
+ * none. */
+static int get(struct mta *mta, const struct name *name, int64_t time_ms, json_t **out)
+{
+    const bool is_last = time_ms == MTS_NO_TIME;
+    char first[KEY_SIZE], last[KEY_SIZE];
+    const struct store_note_range range = {TOPIC, key_of(name, is_last ? 0 : time_ms, first),
+                                           key_of(name, INT64_MAX, last), is_last};
+    json_t *note = json_null();
+    const int error = store_scan_notes(mta->store, &range, parse, &note);
+
+    *out = json_is_null(note) ? NULL : note;
+    if (!note)
+        return X4_ENOMEM;
+    return error == X4_ENOTFOUND ? X4_OK : mta_read_result(mta, error);
+}
+
+/* ---- a change of the directory --------------------------------------------------------------- */
+
+static json_t *describe(const struct directory *directory, const struct conf_object *o,
+                        int64_t now_ms)
+{
+    struct mta_reporting_list list;
+
+    if (o->class_->id != CONF_LIST)
+        return json_pack("{s:s, s:I}", "dn", o->dn, "until-ms", (json_int_t)now_ms);
+    list = mta_reporting_list_of(directory, o);
+    return json_pack("{s:s, s:I, s:{s:s*, s:b, s:b, s:b}}", "dn", o->dn, "until-ms",
+                     (json_int_t)now_ms, "list", "owner", list.owner, "deliveries",
+                     list.policy.deliveries, "failures", list.policy.failures, "owner-failures",
+                     list.policy.owner_failures);
+}
+
+static int name_of_item(const struct conf_object *o, size_t n, struct name *out)
+{
+    struct or_name name;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = or_name_parse(slice_str(conf_item(o, "addresses", n)), &arena, &name, NULL);
+    if (!error)
+        error = name_of_address(&name.address, out);
+    arena_free(&arena);
+    return error;
+}
+
+static bool has_item(const struct conf_object *o, const char *address)
+{
+    for (size_t n = 0; o && n < conf_count(o, "addresses"); n++) {
+        if (strcmp(conf_item(o, "addresses", n), address) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* An address that is only spelled anew gets a note too, which leads to the same object. */
+static int note_addresses(struct store_txn *txn, const struct conf_object *before,
+                          const struct conf_object *after, int64_t now_ms, const char *json)
+{
+    struct name name;
+    int error = X4_OK;
+
+    for (size_t n = 0; !error && n < conf_count(before, "addresses"); n++) {
+        if (has_item(after, conf_item(before, "addresses", n)))
+            continue;
+        error = name_of_item(before, n, &name);
+        if (!error)
+            put(txn, &name, now_ms, json);
+    }
+    return error;
+}
+
+void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
+                            const struct conf_object *before, const struct conf_object *after,
+                            int64_t now_ms)
+{
+    const bool is_list = before->class_->id == CONF_LIST;
+    struct name name;
+    json_t *holder;
+    char *json;
+    int error;
+
+    if ((!is_list && before->class_->id != CONF_MAILBOX) ||
+        (after && json_equal(conf_value(before, "addresses"), conf_value(after, "addresses"))))
+        return;
+    holder = describe(directory_before, before, now_ms);
+    json = holder ? json_dumps(holder, JSON_COMPACT) : NULL;
+    json_decref(holder);
+    error = json ? X4_OK : X4_ENOMEM;
+    if (!error && (after || is_list)) /* nothing can be given to a removed mailbox */
+        error = note_addresses(txn, before, after, now_ms, json);
+    if (!error && !after && !(error = name_of_dn(before->dn, &name)))
+        put(txn, &name, now_ms, "{}");
+    if (error)
+        store_fail(txn, error);
+    conf_json_text_free(json);
+}
+
+/* ---- finding it ------------------------------------------------------------------------------ */
+
+/* The object of today, unless it has been removed since then and this is its namesake. */
+static int find_object(struct mta *mta, const char *dn, int64_t since_ms,
+                       const struct conf_object **out)
+{
+    json_t *removal = NULL;
+    struct name name;
+    int error = name_of_dn(dn, &name);
+
+    if (!error)
+        error = get(mta, &name, since_ms, &removal);
+    *out = error || removal ? NULL : directory_find(mta_directory(mta), dn);
+    json_decref(removal);
+    return error;
+}
+
+static int read_list(const json_t *list, const char *dn, struct arena *arena,
+                     struct mta_reporting_list *out)
+{
+    const char *owner = json_string_value(json_object_get(list, "owner"));
+
+    *out = (struct mta_reporting_list){
+        .dn = arena_str(arena, slice_str(dn)),
+        .owner = owner ? arena_str(arena, slice_str(owner)) : NULL,
+        .policy = {.deliveries = json_is_true(json_object_get(list, "deliveries")),
+                   .failures = json_is_true(json_object_get(list, "failures")),
+                   .owner_failures = json_is_true(json_object_get(list, "owner-failures"))},
+    };
+    return out->dn && (out->owner || !owner) ? X4_OK : X4_ENOMEM;
+}
+
+int mta_former_holder_at(struct mta *mta, const struct or_address *address, int64_t time_ms,
+                         struct arena *arena, struct mta_former_holder *out)
+{
+    json_t *note = NULL, *list = NULL;
+    json_int_t until_ms;
+    struct name name;
+    const char *dn;
+    int error = name_of_address(address, &name);
+
+    *out = (struct mta_former_holder){.object = NULL};
+    if (error) /* nobody has had an address that is too long for a key */
+        return error == X4_ENOMEM ? error : X4_OK;
+    error = get(mta, &name, time_ms, &note);
+    if (!note)
+        return error;
+    /* It is our own, so only memory can be lacking. */
+    error = json_unpack(note, "{s:s, s:I, s?o}", "dn", &dn, "until-ms", &until_ms, "list", &list)
+                ? X4_ENOMEM
+                : find_object(mta, dn, until_ms, &out->object);
+    if (!error && list && out->object)
+        out->list = mta_reporting_list_of(mta_directory(mta), out->object);
+    else if (!error && list)
+        error = read_list(list, dn, arena, &out->list);
+    json_decref(note);
+    return error;
+}
+
+struct arrival {
+    struct slice mts_id;
+    int64_t time_ms;
+};
+
+static bool note_arrival(void *ctx, const struct store_track *record)
+{
+    struct arrival *a = ctx;
+
+    if (slice_eq(record->mts_id, a->mts_id))
+        a->time_ms = record->time_ms;
+    return a->time_ms == MTS_NO_TIME;
+}
+
+/* MTS_NO_TIME: tracking has forgotten the report's subject, or that is arriving right now. */
+static int find_arrival(struct mta_work *w, int64_t *time_ms)
+{
+    struct arrival arrival = {.time_ms = MTS_NO_TIME};
+    struct buf id;
+    int error;
+
+    buf_init(&id, LIMIT_ORADDR_TEXT);
+    mts_identifier_print(&w->apdu.report.content.subject, &id);
+    arrival.mts_id = buf_view(&id);
+    error = id.error ? id.error
+                     : store_scan_track(w->mta->store, arrival.mts_id, note_arrival, &arrival);
+    buf_free(&id);
+    *time_ms = arrival.time_ms;
+    return error == X4_ENOTFOUND || error == X4_ELIMIT ? X4_OK : mta_read_result(w->mta, error);
+}
+
+/* Nearly always the first look finds no note, and is the only one. */
+struct mta_former_holder mta_work_former_holder(struct mta_work *w, bool is_held)
+{
+    const struct or_address *address = &w->apdu.report.envelope.destination.address;
+    struct mta_former_holder holder;
+    int64_t time_ms = MTS_NO_TIME;
+    int error = mta_former_holder_at(w->mta, address, MTS_NO_TIME, w->arena, &holder);
+
+    if (!error && (holder.object || holder.list.dn))
+        error = find_arrival(w, &time_ms);
+    if (!error && time_ms != MTS_NO_TIME) {
+        const struct mta_former_holder last = holder;
+
+        error = mta_former_holder_at(w->mta, address, time_ms, w->arena, &holder);
+        /* A program may go on submitting under an address that its mailbox has given up. */
+        if (!holder.object && !holder.list.dn && !is_held)
+            holder = last;
+    }
+    if (error)
+        w->error = error;
+    return error || (is_held && time_ms == MTS_NO_TIME) ? (struct mta_former_holder){.object = NULL}
+                                                        : holder;
+}

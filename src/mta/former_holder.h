@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reports and receipts come back to the address under which a message has left, perhaps days later.
+ * By then the mailbox or list may have another address, or be gone. So a change of the directory
+ * notes who has had each address that it takes away. */
+#pragma once
+
+#include "mta/lists.h"
+
+/* In the transaction of the change, on any thread. after: NULL if the object is removed. */
+void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
+                            const struct conf_object *before, const struct conf_object *after,
+                            int64_t now_ms);
+
+struct mta_former_holder {
+    const struct conf_object *object; /* the mailbox or list, if it is still there */
+    struct mta_reporting_list list;   /* also of one that is removed; dn NULL: it was no list */
+};
+
+/* Who had the address at that time, and has lost it since. MTS_NO_TIME: who has lost it last. All
+ * zeros: nobody. Texts are in the arena. X4_OK, or an error of reading the store. */
+int mta_former_holder_at(struct mta *mta, const struct or_address *address, int64_t time_ms,
+                         struct arena *arena, struct mta_former_holder *out);
+/* The same for the destination of a report, at the time when its subject was here. is_held: a
+ * mailbox or list has the address today. An error is the work's. */
+struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_held);

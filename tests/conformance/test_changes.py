@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Objects are removed, renamed and given other addresses while mail, reports and receipts are under way."""
+import json
+
+import pytest
+from harness.apdu import To
+from harness.mta import wait_for
+from harness.tester import WANTS_NOTHING
+
+from conformance.test_lists import UNKNOWN, dl
+from conformance.test_receipts import Notification, asking
+
+REPORT_UNROUTABLE = 141
+
+
+def change(bed, objects):
+    bed.iut.ctl('apply', '--force', '-', text_input=json.dumps({'objects': objects}).encode())
+
+
+def mailbox(bed, name, *addresses):
+    """Without addresses it is removed."""
+    return {bed.here.mailbox(name): {'addresses': list(map(bed.user, addresses))} if addresses else None}
+
+
+def ann_writes(bed):
+    """Gives the message as tester 1 has got it."""
+    bed.iut.send(bed.user('ann'), [bed.lands[0].user('far')])
+    [sent], _, _ = bed.outcome()
+    return sent
+
+
+def reports(bed, *names):
+    return [len(bed.iut.reports(name)) for name in names]
+
+
+@pytest.mark.parametrize('spaces', [None, ['*']], ids=['no-route', 'default-route'])
+def test_a_report_finds_its_sender_under_a_new_address(bed, spaces):
+    one, _, _ = bed.start(spaces and {bed.connector(2): {'address-spaces': spaces},
+                                      bed.here.server: {'share-address-space': True}})
+    sent = ann_writes(bed)
+    change(bed, mailbox(bed, 'ann', 'married'))
+    change(bed, mailbox(bed, 'ann', 'divorced'))
+    bed.iut.restart()
+    one.report(sent, UNKNOWN)
+    assert reports(bed, 'ann') == [1] and bed.outcome() == [[], [], []]
+
+
+def test_a_report_is_not_shown_to_who_has_the_address_now(bed):
+    one, _, _ = bed.start()
+    before = ann_writes(bed)
+    change(bed, mailbox(bed, 'ann', 'married') | mailbox(bed, 'bob', 'bob', 'ann'))
+    after = ann_writes(bed)
+    one.report(before, UNKNOWN)
+    assert reports(bed, 'ann', 'bob') == [1, 0]
+    one.report(after, UNKNOWN)
+    assert reports(bed, 'ann', 'bob') == [1, 1]
+
+
+def test_what_is_returned_from_our_own_queue_finds_its_sender(bed):
+    bed.start({bed.connector(1): {'schedule': 'never'}})
+    bed.iut.send(bed.user('ann'), [bed.lands[0].user('far')])
+    change(bed, mailbox(bed, 'ann', 'married'))
+    bed.iut.ctl('queue', 'return', bed.iut.queue()[0]['id'])
+    assert bed.iut.wait_reports('ann', 1)
+
+
+def test_a_namesake_gets_no_report_of_a_removed_mailbox(bed):
+    one, _, _ = bed.start()
+    sent = ann_writes(bed)
+    for addresses in (['married'], [], ['other']):
+        change(bed, mailbox(bed, 'ann', *addresses))
+    one.report(sent, UNKNOWN)
+    assert bed.iut.wait_event(REPORT_UNROUTABLE) and reports(bed, 'ann') == [0]
+
+
+def test_a_renamed_mailbox_gets_its_reports(bed):
+    one, _, _ = bed.start()
+    sent = ann_writes(bed)
+    change(bed, mailbox(bed, 'ann') | mailbox(bed, 'anna', 'ann'))
+    one.report(sent, UNKNOWN)
+    assert reports(bed, 'anna') == [1]
+
+
+@pytest.mark.parametrize('told, to_sender, to_owner', [('both', 1, 1), ('owner', 0, 1)])
+@pytest.mark.parametrize('what', ['removed', 'renamed', 'new address', 'address given away'])
+def test_a_failing_member_is_reported_after_its_list_has_changed(bed, what, told, to_sender, to_owner):
+    far = bed.lands[1].user('far')
+    [(dn, team)] = dl(bed, 'team', far, owner='ann', report_failures_to=told).items()
+    moved = {dn: {**team, 'addresses': [bed.user('crew')]}}
+    one, two, _ = bed.start({dn: team})
+    sent = one.send([bed.user('team')])
+    _, [copy], _ = bed.outcome()
+    change(bed, {'removed': {dn: None}, 'renamed': {dn: None, f'{dn}2': team}, 'new address': moved,
+                 'address given away': moved | mailbox(bed, 'bob', 'team')}[what])
+    two.report(copy, UNKNOWN)
+    got, _, _ = bed.outcome()
+    assert [(r.destination, r.outcomes) for r in got] == [(sent.originator, {far: UNKNOWN})] * to_sender
+    assert reports(bed, 'ann', 'bob') == [to_owner, 0]
+
+
+def test_a_receipt_is_sent_for_mail_to_a_former_address(bed):
+    one, _, _ = bed.start()
+    one.send([bed.user('ann')], content=asking(bed.user('ann')))
+    change(bed, mailbox(bed, 'ann', 'married'))
+    bed.iut.ctl('mailbox', 'confirm', 'ann', 'last')
+    [receipt], _, _ = bed.outcome()
+    assert Notification(receipt).sender == bed.user('ann')
+
+
+def test_a_former_address_takes_receipts_but_no_other_mail(bed):
+    one, _, _ = bed.start()
+    change(bed, mailbox(bed, 'ann', 'married'))
+    one.send([To(bed.user('ann'), indicators=WANTS_NOTHING)])
+    one.send([bed.user('ann')])
+    [report], _, _ = bed.outcome()
+    assert report.outcomes == {bed.user('ann'): UNKNOWN} and len(bed.iut.messages('ann')) == 1
+
+
+@pytest.mark.parametrize('renamed', [False, True], ids=['removed', 'renamed'])
+def test_what_waits_for_a_connector_that_goes(bed, renamed):
+    one, two, _ = bed.start({bed.connector(1): {'schedule': 'never'}})
+    far = one.user('far')
+    two.send([far])
+    connector = json.loads(bed.iut.seed.read_text())['objects'][bed.connector(1)]
+    successor = {f'{bed.connector(1)}a': {**connector, 'schedule': 'always'}} if renamed else {}
+    change(bed, {bed.connector(1): None, **successor})
+    wait_for(lambda: one.received or two.received, 'it is sent or returned')
+    sent, told, _ = bed.outcome()
+    assert len(sent) == renamed
+    assert [report.outcomes for report in told] == ([] if renamed else [{far: UNKNOWN}])
+
+
+def test_a_report_finds_its_sender_after_the_site_has_moved_to_another_domain(bed):
+    one, _, _ = bed.start()
+    sent = ann_writes(bed)
+    objects = json.loads(bed.iut.seed.read_text())['objects']
+    objects[bed.here.base]['gdi']['prmd'] = 'NEWLAND'
+    for name in 'ann', 'bob':
+        objects[bed.here.mailbox(name)]['addresses'] = [f'/S={name}/PRMD=NEWLAND/ADMD= /C=XX/']
+    change(bed, objects)
+    one.report(sent, UNKNOWN)
+    assert reports(bed, 'ann') == [1]
