@@ -20,6 +20,8 @@ if get_option('b_sanitize') != 'none'
 endif
 # For the layers in which all tests spend their time: under ASan each call costs a frame on its heap.
 inlining = get_option('b_sanitize') == 'address,undefined' ? ['-O2'] : []
+# For the programs and the API, whose code takes longer to optimise with the checks than its tests run.
+seldom_run = get_option('b_sanitize') == 'address,undefined' ? ['-O0'] : []
 # The ThreadSanitizer of gcc 12 does not know this call, and would take what it guards for unguarded.
 if get_option('b_sanitize') == 'thread'
   add_project_arguments('-Dpthread_mutex_clocklock(mutex,clock,until)=pthread_mutex_lock(mutex)', language: 'c')

@@ -23,6 +23,7 @@ lib_admin = static_library('admin',
     'tree.c',
     api_schemas,
   ],
+  c_args: seldom_run,
   include_directories: src_inc,
   dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson, dep_threads])
 dep_lib_admin = declare_dependency(link_with: lib_admin, include_directories: src_inc,

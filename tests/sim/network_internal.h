@@ -93,6 +93,7 @@ struct name {
 struct sim_net {
     int64_t now, wall;
     struct list hosts, timers, listeners, connections, lookups, names, severed;
+    int64_t no_timer_before; /* spares most searches among them */
     struct sim_weather weather;
     int64_t resolve_delay;
     int64_t distance;        /* one way */

@@ -45,6 +45,8 @@ static struct io_timer *op_timer_new(struct io *io, void (*fire)(void *ctx), voi
 static void op_timer_set(struct io_timer *t, int64_t delay)
 {
     t->at = delay < 0 ? -1 : t->net->now + delay;
+    if (t->at >= 0 && t->at < t->net->no_timer_before)
+        t->net->no_timer_before = t->at;
 }
 
 static void op_timer_free(struct io_timer **t)

@@ -155,10 +155,15 @@ static bool step_timers(struct sim_net *net)
 {
     struct io_timer *first = NULL;
 
+    if (net->now < net->no_timer_before)
+        return false;
+    net->no_timer_before = INT64_MAX;
     LIST_EACH(it, &net->timers)
     {
         struct io_timer *t = LIST_ITEM(it, struct io_timer, link);
 
+        if (t->at >= 0 && t->at < net->no_timer_before)
+            net->no_timer_before = t->at;
         if (t->at >= 0 && t->at <= net->now && !t->host->paused && (!first || t->at < first->at))
             first = t;
     }

@@ -12,7 +12,7 @@ lib_console = static_library('console',
    'live.c', 'page.c', 'peers.c', 'relay.c', 'request.c', 'roster.c', 'routes.c', 'secret.c', 'sessions.c',
    'signin.c', 'signin_manage.c', 'state.c', 'syntax.c', 'throttle.c', 'tls.c', 'totp.c', 'watch.c'],
   console_mail,
-  c_args: console_args, dependencies: console_deps)
+  c_args: [console_args, seldom_run], dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)
 x400_admin = executable('x400-admin', 'main.c', c_args: console_args,
   dependencies: dep_lib_console,

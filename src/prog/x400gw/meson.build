@@ -9,7 +9,7 @@ lib_gateway = static_library('gateway',
   ['api.c', 'assoc.c', 'attempt.c', 'convert.c', 'converter.c', 'digest.c', 'frame.c', 'gateway.c',
    'in_force.c', 'inbound.c', 'mailer.c', 'outbound.c', 'p1_pool.c', 'progress.c', 'quarantine.c',
    'serve.c', 'serve_lmtp.c', 'serve_p1.c', 'settings.c', 'spool.c', 'state.c', 'wire.c'],
-  c_args: gateway_args, dependencies: gateway_deps)
+  c_args: [gateway_args, seldom_run], dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)
 x400gw = executable('x400gw', 'main.c', c_args: gateway_args, dependencies: dep_lib_gateway,
   install: true, install_dir: get_option('sbindir'))

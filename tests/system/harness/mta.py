@@ -156,6 +156,7 @@ class Mta(Daemon):
         self.store = store or self.directory / 'store'
         self.socket = self.directory / 'control'
         self.seed = self.directory / 'site.yaml'
+        self.has_answered = False  # since its events were last read
         self.write_site(site)
         self.config.write_text(json.dumps({
             'node-name': self.directory.name, 'store': str(self.store),
@@ -215,7 +216,7 @@ class Mta(Daemon):
         with contextlib.suppress(OSError, http.client.HTTPException):
             answer = unix_http.exchange(self.socket, 'GET', urllib.parse.quote(path), None, {}, HANGS)
             if answer.status == 200:
-                self.wait_logged()
+                self.has_answered = True
                 return answer.body
         return self.ctl(*arguments)
 
@@ -233,8 +234,10 @@ class Mta(Daemon):
                 time.sleep(0.003)
 
     def events(self, *numbers):
-        if self.running and not is_stopped(self.process.pid) and isinstance(self.store, pathlib.Path):
-            self.wait_logged()  # not with a database, which tests take away
+        may_hang = not isinstance(self.store, pathlib.Path) and not self.has_answered  # with its database
+        if self.running and not may_hang and not is_stopped(self.process.pid):
+            self.wait_logged()
+        self.has_answered = False
         return super().events(*numbers)
 
     def send(self, sender, recipients, subject='test', text='hello\r\n', *more):

@@ -21,9 +21,11 @@ const SCHEMES = ['dark', 'light'] as const;
 type Name = string | RegExp;
 
 /** Runs in the page. */
-async function violations(): Promise<string[]> {
+async function violations(onlyOfColour: boolean): Promise<string[]> {
   const result = await axe.run({
-    rules: { 'target-size': { enabled: true } },
+    ...(onlyOfColour
+      ? { runOnly: ['color-contrast', 'link-in-text-block'] }
+      : { rules: { 'target-size': { enabled: true } } }),
     resultTypes: ['violations'],
     preload: false,
     selectors: false,
@@ -136,7 +138,9 @@ export class Operator {
     const found: string[] = [];
     for (const colorScheme of SCHEMES) {
       await page.emulateMedia({ colorScheme });
-      found.push(...(await page.evaluate(violations)).map((text) => `${colorScheme}: ${text}`));
+      // A scheme changes nothing but colours, so the other rules are asked once.
+      const texts = await page.evaluate(violations, colorScheme !== SCHEMES[0]);
+      found.push(...texts.map((text) => `${colorScheme}: ${text}`));
     }
     for (const size of [ZOOMED, SMALL]) {
       await this.resize(size);
