@@ -77,9 +77,9 @@ def test_a_state_of_another_version_is_refused_and_left_alone(world, version, sa
     console.state.mkdir()
     (console.state / 'state.json').write_text(f'{{"sessions": "in a new form", "version": {version}}}')
     before = files(console)
-    done = console.run()
-    [line] = done.stderr.splitlines()
-    assert done.returncode == 1 and line.startswith(f'x400-admin: {console.state}/state.json: {said}')
+    for done in console.run(), console.run('-t'):
+        [line] = done.stderr.splitlines()
+        assert done.returncode == 1 and line.startswith(f'x400-admin: {console.state}/state.json: {said}')
     assert files(console) == before
 
 

@@ -142,7 +142,8 @@ def test_a_state_of_another_version_is_refused_and_left_alone(crossing, version,
     for name, octets in killed.items() if left == 'with a log' else ():
         (state / name).write_bytes(octets)
     before = files(state)
-    status, printed = x.gateway.run()
-    [line] = printed.splitlines()
-    assert status == 1 and line.startswith(f'x400gw: {state}/state.db has version {version}, {said}')
+    for options in [], ['-t']:
+        status, printed = x.gateway.run(*options)
+        [line] = printed.splitlines()
+        assert status == 1 and line.startswith(f'x400gw: {state}/state.db has version {version}, {said}')
     assert files(state) == before and ('state.db-wal' in before) == (left == 'with a log')

@@ -184,7 +184,9 @@ static int run(struct console *c, const struct arguments *args)
         return first_account_remove_totp(c, args->remove_totp);
     if (!args->test)
         return serve(c);
-    error = console_open(c, true);
+    error = state_check(c);
+    if (!error)
+        error = console_open(c, true);
     if (!error)
         puts("the configuration is valid");
     return error;

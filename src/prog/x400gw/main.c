@@ -85,8 +85,11 @@ static int test(const struct gateway *g, struct why *why)
 {
     struct settings *s = NULL;
     json_t *extract;
-    int error = settings_fetch(g, &extract, why);
+    int error = state_check(g, why);
 
+    if (error)
+        return error;
+    error = settings_fetch(g, &extract, why);
     if (error == X4_ENET) { /* the gateway would start, and wait for x400d */
         printf("the node file is valid; the gateway object is not checked: %s\n", why->text);
         return X4_OK;

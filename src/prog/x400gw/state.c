@@ -79,13 +79,17 @@ static int read_version(sqlite3 *db, int *version)
     return result ? result : sqlite3_finalize(q);
 }
 
-static int refuse_version(sqlite3 *db, const char *path, int version, struct why *why)
+/* Closing would move what a killed gateway has left in the log into the file. */
+static void keep_log(sqlite3 *db)
 {
     struct stat wal;
 
-    /* Closing would move what a killed gateway has left in the log into the file. */
     if (stat(sqlite3_filename_wal(sqlite3_db_filename(db, "main")), &wal) == 0 && wal.st_size > 0)
         sqlite3_db_config(db, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
+}
+
+static int refuse_version(const char *path, int version, struct why *why)
+{
     if (version < 0)
         return why_set(why, X4_EUNSUPP,
                        "%s has version %d, which no x400gw writes; restore a copy of it, or see "
@@ -120,8 +124,10 @@ int state_open(struct gateway *g, struct why *why)
     result = sqlite3_open(path, &s->db);
     if (!result)
         result = read_version(s->db, &version);
-    if (version < 0 || version > STATE_VERSION)
-        return refuse_version(s->db, path, version, why);
+    if (version < 0 || version > STATE_VERSION) {
+        keep_log(s->db);
+        return refuse_version(path, version, why);
+    }
     if (!result)
         result = sqlite3_exec(s->db, schema, NULL, NULL, NULL);
     if (!result && !version)
@@ -134,6 +140,28 @@ int state_open(struct gateway *g, struct why *why)
         return why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(s->db));
     s->wal = open(sqlite3_filename_wal(sqlite3_db_filename(s->db, "main")), O_RDONLY | O_CLOEXEC);
     return s->wal < 0 ? why_errno(why, path) : X4_OK;
+}
+
+/* It opens the file as a start does, because a killed gateway may have left the version in the log.
+ * But that log is not moved into the file, and one that is made here is removed. */
+int state_check(const struct gateway *g, struct why *why)
+{
+    char path[PATH_MAX];
+    sqlite3 *db = NULL;
+    int result, version = 0, error = X4_OK;
+
+    snprintf(path, sizeof(path), "%s/state.db", conf_str(&g->node.keys, "state"));
+    result = sqlite3_open_v2(path, &db, SQLITE_OPEN_READWRITE, NULL);
+    if (!result)
+        result = read_version(db, &version);
+    if (version < 0 || version > STATE_VERSION)
+        error = refuse_version(path, version, why);
+    else if (result == SQLITE_NOTADB || result == SQLITE_CORRUPT)
+        error = why_set(why, X4_EIO, "%s: %s", path, sqlite3_errmsg(db));
+    if (!result)
+        keep_log(db);
+    sqlite3_close(db);
+    return error;
 }
 
 void state_close(struct state **state)

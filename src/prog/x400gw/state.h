@@ -19,6 +19,9 @@ enum state_table {
 /* Sets g->state. X4_EBUSY: another gateway has it. X4_EUNSUPP: it is of a version that we cannot
  * read, and stays as it is. */
 int state_open(struct gateway *g, struct why *why);
+/* Would its version or damage keep the gateway from starting? X4_OK also if it is missing, in use,
+ * or not for this user to read. */
+int state_check(const struct gateway *g, struct why *why);
 void state_close(struct state **state);
 
 /* X4_ENOTFOUND */
