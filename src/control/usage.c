@@ -5,6 +5,7 @@
 #include "control/remains.h"
 #include "mta/archive.h"
 #include "mta/home.h"
+#include "mta/perhaps_unread.h"
 #include "store/inspect.h"
 #include "store/shared.h"
 
@@ -65,7 +66,7 @@ static bool count_object(void *ctx, const struct store_kept *kept)
     const int64_t octets = (int64_t)(kept->content_len + kept->envelope_len);
 
     n->all_objects += octets;
-    if (kept->queued)
+    if (kept->queued || slice_eq(kept->first_mailbox, SLICE_LIT(MTA_PERHAPS_UNREAD)))
         n->octets[QUEUE] += octets;
     if (begins_with(kept->last_mailbox, "/") || begins_with(kept->last_mailbox, REMAINS_SHELF))
         n->octets[MAILBOXES] += octets;

@@ -292,8 +292,10 @@ EVENT(EXTENSIONS_LEFT_OUT, 20140, WARNING, X400,
       "{mts-id}: sent to {connector} without its non-critical extensions: the peer rejects extensions in every encoding",
       "Ask the peer's operator for the reason. Extensions are tried again within an hour; with extensions: all they are never left out.")
 EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
-      "{connector}: the peer encodes extensions as PP does, and has confirmed {what} with extensions in X.411's form; PP discards those in X.410 mode",
-      "Ask the peer's operator whether they arrived. From now on the peer gets its own form.")
+      "{connector}: the peer encodes extensions as PP does, and has confirmed objects with extensions in X.411's form; PP discards those in X.410 mode",
+      "Those that are still kept are sent again (20142). Ask the peer's operator whether older ones arrived.")
+EVENT(UNREAD_SENT_AGAIN, 20142, INFO, X400,
+      "{mts-id}: queued again for {connector}, whose peer has confirmed it and cannot have read it", "")
 EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
       "{count} events are missing in {sink}, which was blocked",
       "Look for a stopped journal, a pipe without a reader or a disk that hangs.")

@@ -5,6 +5,7 @@
 #include "mta/encoding.h"
 
 #include "base/error.h"
+#include "mta/sweep.h"
 
 /* An encoding is given up for an object at ENOUGH strikes. A crash or a broken line looks like a
  * hang-up, so that counts less as long as the copy is in its original encoding. */
@@ -241,20 +242,22 @@ static void conclude(struct mta_seen *seen, enum mta_reads reads, bool shown, in
     seen->hint = until_ms ? reads : MTA_READS_UNKNOWN;
 }
 
-static void tell_unread(struct mta *mta, const struct mta_queue *queue, const char *what)
+static bool has_standard_types(const struct mta_offer *offer)
 {
-    LOG_EVENT(mta->log, mta_wall(mta), EVENT_PERHAPS_UNREAD, EV_STR("connector", queue->dn),
-              EV_STR("what", what));
+    return offer->encoding == P1_EXTENSIONS_STANDARD
+               ? offer->carries != 0
+               : offer->encoding == P1_EXTENSIONS_ALL && offer->carries & MTA_CARRIES_STANDARD;
 }
 
-static void took_standard(struct mta *mta, struct mta_queue *queue, const struct mta_offer *offer,
-                          const char *mts_id)
+bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_offer *offer)
 {
-    struct mta_seen *seen = &queue->seen;
+    return offer->adapts && offer->confirms_unread && has_standard_types(offer) &&
+           !(queue->seen.shown && queue->seen.reads == MTA_READS_ALL);
+}
 
-    if (offer->confirms_unread && seen->shown && seen->reads == MTA_READS_EXPLICIT)
-        tell_unread(mta, queue, mts_id);
-    else if (seen->reads != MTA_READS_ALL)
+static void took_standard(struct mta_seen *seen, const struct mta_offer *offer)
+{
+    if (seen->reads != MTA_READS_ALL && !(offer->confirms_unread && seen->shown))
         conclude(seen, MTA_READS_ALL, !offer->confirms_unread, 0);
 }
 
@@ -303,8 +306,8 @@ void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const stru
             return;
         tell_left_out(mta, queue, offer, mts_id);
         took_instead(mta, item, MTA_READS_CRITICAL);
-    } else if (offer->encoding == P1_EXTENSIONS_STANDARD || offer->carries & MTA_CARRIES_STANDARD) {
-        took_standard(mta, queue, offer, mts_id);
+    } else if (has_standard_types(offer)) {
+        took_standard(&queue->seen, offer);
     }
     queue->seen.evidence = 0;
     mta_seen_save(mta, queue);
@@ -316,18 +319,25 @@ void mta_encoding_seen(const struct mta_work *w, struct mta_queue *queue)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const struct ber_list *trace = env ? &env->trace : &w->apdu.report.envelope.trace;
+    const struct ber_list *extensions =
+        env ? &env->extensions : &w->apdu.report.envelope.extensions;
     const unsigned carries = describe_object(&w->apdu, NULL, true);
     struct mta_seen *seen = &queue->seen;
-    const bool reads_all = seen->reads == MTA_READS_ALL;
+    const bool was_shown = seen->shown, was_trusted = seen->reads == MTA_READS_ALL;
+    /* What has come from another domain may have the encoding of that one. But an internal trace
+     * is written anew by whoever passes it on. */
+    const bool may_be_foreign =
+        trace->count > 1 &&
+        (was_shown || !mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION));
 
-    if (carries & MTA_CARRIES_STANDARD) {
+    if (carries & MTA_CARRIES_STANDARD)
         conclude(seen, MTA_READS_ALL, true, 0);
+    else if (carries && !(was_trusted && may_be_foreign))
+        conclude(seen, MTA_READS_EXPLICIT, true, 0);
+    if (was_shown || !seen->shown)
         return;
-    }
-    /* What has come from another domain may have the encoding of that one. */
-    if (!carries || (reads_all && seen->shown && trace->count > 1))
-        return;
-    if (reads_all && !seen->shown)
-        tell_unread(w->mta, queue, "earlier objects");
-    conclude(seen, MTA_READS_EXPLICIT, true, 0);
+    mta_sweep_expect(w->mta->unread_review);
+    if (was_trusted && seen->reads == MTA_READS_EXPLICIT)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PERHAPS_UNREAD,
+                  EV_STR("connector", queue->dn));
 }

@@ -26,6 +26,8 @@ struct mta_offer {
     bool adapts;          /* false: the encoding is configured */
     bool confirms_unread; /* see struct mta_peer */
 };
+/* Might the peer be PP, and confirm it without reading it? See perhaps_unread.h. */
+bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_offer *offer);
 /* The peer has accepted it. */
 void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const struct mta_offer *offer,
                         const char *mts_id);

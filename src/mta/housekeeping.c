@@ -127,6 +127,7 @@ static void clean_up(struct mta *mta, int64_t now)
 
     mta->next_expire_ms = now + (grace_ms > 0 ? grace_ms : CLEAN_UP_MS);
     mta_receipts_catch_up(mta->receipts);
+    mta_sweep_start(mta->unread_review);
     if (grace_ms > 0)
         return;
     mta_sweep_start(mta->archive_expiry);
@@ -146,6 +147,8 @@ void mta_check_room(struct mta *mta)
     if (no_room == mta->no_room)
         return;
     mta->no_room = no_room;
+    if (no_room)
+        mta_sweep_start(mta->unread_review);
     LOG_EVENT(mta->log, mta_wall(mta), no_room ? EVENT_DISK_FULL : EVENT_STORE_RECOVERED,
               EV_STR("store", mta->store_name), EV_INT("free", free_octets / MIB),
               EV_INT("limit", mta->settings->min_free / MIB));

@@ -76,7 +76,7 @@ struct mta {
     struct mta_settings *settings; /* NULL: not configured yet */
     struct mta_local local;
     const struct mta_next_hop_ops *next_hops;
-    struct mta_sweep *archive_expiry;
+    struct mta_sweep *archive_expiry, *unread_review;
     struct mta_receipts *receipts;
     struct list queues;
     struct list *queue_by_dn; /* hashed, queue_buckets lists */

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "mta/archive.h"
+#include "mta/perhaps_unread.h"
 #include "mta/receipt.h"
 
 #include <stdio.h>
@@ -47,6 +48,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->housekeeping = mta->io->ops->timer_new(mta->io, mta_housekeeping, mta);
     mta->batch = mta->io->ops->timer_new(mta->io, mta_run_batch, mta);
     mta->archive_expiry = mta_sweep_new(mta, &mta_archive_expiry);
+    mta->unread_review = mta_sweep_new(mta, &mta_unread_review);
     mta->receipts = mta_receipts_new(mta);
     mta_ages_init(&mta->ages, mta_wall(mta));
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping && mta->batch &&
@@ -55,7 +57,8 @@ int mta_new(const struct mta_params *params, struct mta **out)
         mta->deferred = mta_queue_of(mta, DEFERRED_QUEUE);
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
-    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->receipts) {
+    if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->unread_review ||
+        !mta->receipts) {
         mta_free(&mta);
         return X4_ENOMEM;
     }
@@ -83,6 +86,7 @@ void mta_free(struct mta **handle)
     mta_free_deletes(mta);
     mta_cluster_free(mta);
     mta_sweep_free(&mta->archive_expiry);
+    mta_sweep_free(&mta->unread_review);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(&mta->loop_cache);
     mta_queues_free(mta);

@@ -2,6 +2,7 @@
 /* Makes the copies that connectors send, and handles failed transfers. */
 #include "mta/offers.h"
 #include "mta/peer.h"
+#include "mta/perhaps_unread.h"
 #include "mta/resend.h"
 #include "mta/terms.h"
 #include "mta/track.h"
@@ -25,39 +26,48 @@ struct mta_out {
     uint64_t read_to; /* octets that the connector has read */
     uint32_t association;
     struct mta_offer offer;
+    struct buf unread_label; /* empty: the peer will read the copy, or say that it cannot */
     uint32_t terms;
     uint8_t form;
     bool damaged; /* a read has found that */
     int priority;
 };
 
+int mta_work_read_object(struct mta_work *w)
+{
+    struct mta *mta = w->mta;
+    struct store_object object;
+    const int error =
+        mta_read_result(mta, store_get_object(mta->store, w->object_id, w->arena, &object));
+
+    w->object_exists = true;
+    if (error)
+        return error;
+    mta->batch_octets += object.envelope.len;
+    w->stored = object.envelope;
+    w->arrival_ms = object.arrival_ms;
+    w->content_len = object.content_len;
+    w->kind = object.kind;
+    w->source = arena_str(w->arena, object.source);
+    return w->source ? X4_OK : X4_ENOMEM;
+}
+
 /* Loads the object and the recipients of an item. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
 {
     struct mta_work *w = mta_work_new(mta, item->object_id);
-    struct store_object object;
     struct store_item row;
     int error;
 
     if (!w)
         return X4_ENOMEM;
-    w->object_exists = true;
     w->replaced = item;
     store_will_read(mta->store, item->id, item->object_id);
-    error = mta_read_result(mta, store_get_object(mta->store, item->object_id, w->arena, &object));
+    error = mta_work_read_object(w);
     if (!error)
         error = mta_item_read(mta, item, w->arena, &row, &w->recipients);
-    if (!error) {
-        mta->batch_octets += object.envelope.len;
-        w->stored = object.envelope;
-        w->arrival_ms = object.arrival_ms;
-        w->content_len = object.content_len;
-        w->kind = object.kind;
-        w->source = arena_str(w->arena, object.source);
-        error = w->source ? X4_OK : X4_ENOMEM;
-        w->next_history = w->recipients.history;
-    }
-    if (!error && object.kind != STORE_QUARANTINE)
+    w->next_history = w->recipients.history;
+    if (!error && w->kind != STORE_QUARANTINE)
         error = mta_work_decode(w, NULL);
     if (error && !mta->stalled)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
@@ -168,6 +178,7 @@ static void out_free(struct mta_out **out)
     if (!*out)
         return;
     buf_free(&(*out)->prefix);
+    buf_free(&(*out)->unread_label);
     mta_content_free(&(*out)->converted);
     free((*out)->mts_id);
     free((*out)->originator);
@@ -200,7 +211,10 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
     o->content_len = o->converted ? mta_content_len(o->converted) : w->content_len;
     o->priority = mta_work_priority(w);
     buf_init(&o->prefix, LIMIT_ENVELOPE);
-    if (!o->mts_id || !o->originator || !o->to || !o->recipients)
+    buf_init(&o->unread_label, LIMIT_ENVELOPE);
+    if (mta_encoding_may_go_unread(o->item->queue, &o->offer))
+        mta_unread_label(w, &o->unread_label);
+    if (!o->mts_id || !o->originator || !o->to || !o->recipients || o->unread_label.error)
         out_free(&o);
     return o;
 }
@@ -386,6 +400,8 @@ void mta_out_sent(struct mta_out **out)
               EV_INT("content-length", o->content_len));
     if (txn) { /* nobody waits for it, see item_delete.c */
         track_sent(o, txn);
+        if (o->unread_label.len)
+            mta_unread_shelve(mta, txn, o->item, buf_view(&o->unread_label));
         mta_delete_sent(mta, o->item, &txn);
     }
     mta_item_drop(mta, &o->item);

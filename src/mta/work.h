@@ -155,6 +155,8 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
 /* Frees new items that are in no queue. */
 void mta_free_items(struct list *items);
+/* Reads the object of a new work from the store, without decoding it. */
+int mta_work_read_object(struct mta_work *work);
 /* Loads the object of an item, to process the item again. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 

@@ -563,8 +563,7 @@ static void make_extensions(struct making *m)
     const bool automatic = percent(m, 50);
 
     *sim_arg(&m->plan->entry[0], "extensions") = automatic;
-    /* In X.410 mode PP loses what has extensions before it has sent one, so seeds/ has those plans.
-     */
+    /* In X.410 mode PP gets what has extensions only after it has sent one: see seeds/. */
     for (size_t i = 0; automatic && i < m->plan->count; i++) {
         struct sim_entry *e = &m->plan->entry[i];
 

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400d sends, with its defaults, to a peer of which it knows nothing yet, and what it learns."""
+import contextlib
+import sqlite3
 import time
 
 import pytest
@@ -13,7 +15,7 @@ from harness.tester import Tester
 
 LABEL, CORRELATOR, HISTORY = 20, 23, 26
 LABELLED = extensions(extension(LABEL, tlv(0x31, integer(4))), extension(CORRELATOR, ia5('mine')))
-LEFT_OUT, PERHAPS_UNREAD = 20140, 20141
+LEFT_OUT, PERHAPS_UNREAD, SENT_AGAIN = 20140, 20141, 20142
 
 pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes them')
 
@@ -21,11 +23,13 @@ pytestmark = pytest.mark.unrecorded('tshark cannot read extensions as PP encodes
 class Link:
     """x400d between a neighbour that keeps to X.411 and PP."""
 
-    def __init__(self, world, mode, **changes):
+    def __init__(self, world, mode, source_mode=NORMAL, **changes):
         self.here = here = Place('london')
-        self.pp, self.source = Pp(Place('pp', country='DE'), here, mode), Tester(Place('source'), here)
+        self.pp = Pp(Place('pp', country='DE'), here, mode)
+        self.source = Tester(Place('source'), here, source_mode)
         self.to = self.pp.user('otto')
-        objects = site(here, [(self.pp.place, {'conformance': mode, **changes}), self.source.place])
+        objects = site(here, [(self.pp.place, {'conformance': mode, **changes}),
+                              (self.source.place, {'conformance': source_mode})])
         objects['objects'][f'{here.base}/cn=Distribution Lists/cn=team'] = {
             'addresses': [here.user('team')], 'members': [self.to]}
         self.mta = world.mta(here, objects).start()
@@ -95,14 +99,38 @@ def test_aborts_lead_to_the_other_encoding(link):
     assert len(it.pp.unread) == 4
 
 
-def test_the_operator_hears_of_what_pp_may_have_discarded(link):
+def test_what_pp_has_confirmed_and_discarded_is_sent_again(link):
     it = link(X410)
-    it.source.send([it.to], LABELLED)
-    it.mta.wait_idle()
-    assert it.learned()['guessed']
+    sent = it.source.send([it.to, it.here.user('bob'), it.pp.user('olga')], LABELLED)
+    it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    assert it.arrived() == [] and len(it.pp.unread) == 2 and it.learned()['guessed']
+    it.mta.restart()
     it.pp_speaks()
-    it.mta.wait_event(PERHAPS_UNREAD)
+    wait_for(lambda: len(it.pp.received) == 2, 'both are sent again')
+    copy, labelled = sorted(it.arrived(), key=lambda got: LABEL in got.extensions)
+    assert HISTORY in copy.extensions and labelled.content == sent.content
+    assert [r.number for r in labelled.recipients if r.responsible] == [1, 3]
+    it.mta.restart()
     it.check_mail_with_extensions()
+    assert [len(it.mta.events(number)) for number in (PERHAPS_UNREAD, SENT_AGAIN)] == [1, 2]
+    assert len(it.mta.messages('bob')) == 2
+
+
+def test_a_peer_that_keeps_to_x411_gets_nothing_twice(link):
+    it = link(NORMAL, X410)
+    other = it.source.user('otto')
+
+    def kept():
+        with contextlib.closing(sqlite3.connect(it.mta.store / 'store.db')) as db:
+            return db.execute("SELECT count(*) FROM deliveries WHERE mailbox LIKE '(%'").fetchone()[0]
+
+    it.mta.ctl('set', f'{it.here.base}/cn=Distribution Lists/cn=team', f'members=["{other}"]')
+    it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    wait_for(kept, 'the copy is kept')
+    it.source.send([it.here.user('bob')], LABELLED)
+    wait_for(lambda: not kept(), 'it is deleted')
+    it.mta.wait_idle()
+    assert len(it.source.take()) == 1
 
 
 def test_another_peer_is_unknown_again(link):

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/perhaps_unread.h"
+
+#include "base/error.h"
+#include "store/deliver.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* A row's envelope has these, the texts each with their NUL. */
+struct label {
+    const char *connector, *peer;
+    struct slice recipients; /* as an item has them */
+};
+
+static const char *name_of_peer(const struct mta_next_hop *hop)
+{
+    return hop->mta_name ? hop->mta_name : "";
+}
+
+void mta_unread_label(struct mta_work *w, struct buf *out)
+{
+    const char *dn = w->replaced->queue->dn;
+    const struct slice recipients = mta_recipients_write(w->arena, &w->recipients);
+    struct mta_next_hop hop = {.dn = dn};
+
+    mta_describe_next_hop(w->mta, dn, &hop);
+    buf_printf(out, "%s%c%s%c", dn, '\0', name_of_peer(&hop), '\0');
+    buf_slice(out, recipients);
+    if (!slice_present(recipients))
+        out->error = X4_ENOMEM;
+}
+
+static const char *take_text(struct slice *rest)
+{
+    const uint8_t *text = rest->p, *end = rest->len ? memchr(text, '\0', rest->len) : NULL;
+
+    if (!end)
+        return NULL;
+    *rest = slice_from(*rest, (size_t)(end - text) + 1);
+    return (const char *)text;
+}
+
+static bool read_label(struct slice octets, struct label *out)
+{
+    out->connector = take_text(&octets);
+    out->peer = take_text(&octets);
+    out->recipients = octets;
+    return out->peer != NULL;
+}
+
+void mta_unread_shelve(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+                       struct slice label)
+{
+    if (mta->no_room)
+        return;
+    store_shelve(txn, &(struct store_delivery){.object_id = item->object_id,
+                                               .mailbox = SLICE_LIT(MTA_PERHAPS_UNREAD),
+                                               .delivered_ms = mta_wall(mta),
+                                               .read = true,
+                                               .envelope = label});
+    if (item->queue->seen.shown) /* it was under way when the peer showed itself */
+        mta_sweep_expect(mta->unread_review);
+}
+
+/* Against a node that has had the upkeep a moment ago, and does the same. */
+static void claim_row(struct mta_work *w, int64_t row)
+{
+    char key[32];
+
+    snprintf(key, sizeof(key), "unread %" PRId64, row);
+    store_claim_digest(w->txn, slice_str(key), mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+}
+
+static int queue_again(struct mta_work *w, const struct store_delivery *row,
+                       struct slice recipients, struct mta_queue *queue)
+{
+    const struct mta_route route = {.queue = queue};
+    int error = mta_work_read_object(w);
+
+    if (!error)
+        error = mta_work_decode(w, NULL);
+    if (!error)
+        error = mta_recipients_read(recipients, w->arena, &w->recipients);
+    if (error)
+        return error;
+    w->next_history = w->recipients.history;
+    for (size_t i = 0; i < w->recipients.count; i++)
+        mta_work_route(w, &route, w->recipients.index[i]);
+    if (w->kind == STORE_REPORT)
+        mta_work_route(w, &route, 0);
+    mta_work_queue(w);
+    store_delete_delivery(w->txn, row->id, row->object_id);
+    if (w->mta->cluster)
+        claim_row(w, row->id);
+    return w->error;
+}
+
+static enum mta_swept send_again(struct mta *mta, const struct store_delivery *row,
+                                 struct slice recipients, struct mta_queue *queue)
+{
+    struct mta_pending *pending = calloc(1, sizeof(*pending));
+    struct mta_work *w = pending ? mta_work_new(mta, row->object_id) : NULL;
+
+    if (!w || queue_again(w, row, recipients, queue)) {
+        mta_work_free(&w);
+        free(pending);
+        return MTA_SWEPT_FAILED;
+    }
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_UNREAD_SENT_AGAIN, EV_STR("mts-id", w->mts_id),
+              EV_STR("connector", queue->dn));
+    pending->done = mta_sweep_done;
+    pending->ctx = mta->unread_review;
+    mta_work_commit_as(&w, pending);
+    return MTA_SWEPT_BUSY;
+}
+
+/* A copy that most likely has arrived must not keep new mail out, so a full disk ends the wait. */
+static enum mta_swept review(struct mta *mta, const struct store_delivery *row, size_t *octets)
+{
+    const int64_t age_ms = mta_wall(mta) - row->delivered_ms;
+    struct mta_next_hop hop;
+    struct mta_queue *queue;
+    struct label label;
+
+    *octets += row->envelope.len;
+    if (!read_label(row->envelope, &label) || !mta_describe_next_hop(mta, label.connector, &hop) ||
+        strcmp(name_of_peer(&hop), label.peer) != 0)
+        return MTA_SWEPT_REMOVE;
+    queue = mta_find_queue(mta, label.connector);
+    if (queue && queue->seen.shown)
+        return queue->seen.reads == MTA_READS_EXPLICIT
+                   ? send_again(mta, row, label.recipients, queue)
+                   : MTA_SWEPT_REMOVE;
+    return mta->no_room || age_ms > mta->settings->ages.by_priority_ms[MTS_NORMAL]
+               ? MTA_SWEPT_REMOVE
+               : MTA_SWEPT_KEEP;
+}
+
+const struct mta_sweep_ops mta_unread_review = {
+    .shelf = MTA_PERHAPS_UNREAD, .portion = MTA_BATCH, .each = review};

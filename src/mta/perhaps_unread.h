@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* In X.410 mode PP confirms an object whose extensions it cannot decode, and discards it. Until a
+ * peer has sent an extension itself, nothing tells it from one that keeps to X.411. So what it has
+ * confirmed stays on a shelf, and is sent again if it turns out to be PP. */
+#pragma once
+
+#include "mta/sweep.h"
+#include "mta/work.h"
+
+#define MTA_PERHAPS_UNREAD "(perhaps unread)"
+
+/* Appends what the shelf has to know of the copy that is made of the work's item. */
+void mta_unread_label(struct mta_work *work, struct buf *out);
+/* In the transaction that deletes the item. */
+void mta_unread_shelve(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+                       struct slice label);
+
+extern const struct mta_sweep_ops mta_unread_review;
