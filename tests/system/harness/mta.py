@@ -267,7 +267,12 @@ class Mta(Daemon):
                         f'{count} reports for {user} at {self.place.name}', seconds)
 
     def queue(self):
-        return self.look('/v1/queue', 'queue', 'list')['items']
+        """A page lacks the items that have gone while it was made, and their successors: a report may be
+        in the place of a message. So one that is empty only for that is asked for again."""
+        def page():
+            got = self.look('/v1/queue', 'queue', 'list')
+            return got if got['items'] or not got['total'] else None
+        return wait_for(page, f'the queue of {self.place.name} can be read')['items']
 
     def wait_idle(self, seconds=WAIT):
         """Waits until nothing is queued."""

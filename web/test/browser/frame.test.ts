@@ -147,9 +147,14 @@ test('the harness notices what it is there for', async (world) => {
   await vera.sees('No such page');
   await vera.page.evaluate((src) => {
     const image = Object.assign(new Image(2000, 10), { src });
-    document.querySelector('main')?.append(image);
+    const pale = Object.assign(document.createElement('p'), { textContent: 'Pale by day' });
+    pale.style.color = '#eeeeee';
+    document.querySelector('main')?.append(image, pale);
   }, other.url);
-  await assert.rejects(vera.check('faulty'), /dark: image-alt.*light: image-alt.*MAIN: \d+ px/s);
+  await assert.rejects(
+    vera.check('faulty'),
+    /dark: image-alt.*light: color-contrast.*MAIN: \d+ px/s,
+  );
   await vera.page.goto(`${other.url}/licenses.txt`);
   await vera.page.close();
   const faults = world.faults.splice(0).join();
