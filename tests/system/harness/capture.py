@@ -17,8 +17,9 @@ SUSPECT = (f'_ws.malformed or _ws.expert.severity >= {ERROR} or '
            f'(_ws.expert.severity >= {WARNING} and (tcp.len > 0 or _ws.expert.group !== {SEQUENCE}))')
 # Nor those of which tshark says only what complaints() passes over.
 TELLING = rf'any _ws.expert.message matches r"(?-i)^(?!\Q{UNIDENTIFIED}\E$|.*TCP)"'
-# sharkd reads a file twice, and the second time it looks for a transfer in the CONNECT of an X.410 mode.
-NOT_BY_REREADING = 'not ses.type == 13 or any _ws.expert.message != "Internal error, zero-byte P1 PDU"'
+# sharkd reads a file twice, and the second time it looks for a transfer in the CONNECT and ACCEPT of an
+# X.410 mode.
+NOT_BY_REREADING = 'not ses.type in {13, 14} or any _ws.expert.message != "Internal error, zero-byte P1 PDU"'
 CONNECT = b'\x0d'
 X410_MODE = bytes.fromhex('a0 03 80 01 00')  # the Mode-selector of X.226
 USER_DATA = b'\x61'  # Fully-encoded-data: presentation in normal mode
