@@ -405,7 +405,8 @@ void mta_decide_recipient(struct mta_work *w, uint32_t i)
     if (mta_expand(w, i))
         return;
     choice = mta_work_find_route(w, i, "");
-    if (!w->error && !choice.queue)
+    if (!w->error && !choice.queue &&
+        (choice.why == MTA_ROUTE_UNKNOWN || choice.why == MTA_ROUTE_NOT_SHARED))
         mailbox = mailbox_for_receipt(w, r);
     if (w->error)
         return;

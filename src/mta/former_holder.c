@@ -146,20 +146,19 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms)
 {
-    const bool is_list = before->class_->id == CONF_LIST;
     struct name name;
     json_t *holder;
     char *json;
     int error;
 
-    if ((!is_list && before->class_->id != CONF_MAILBOX) ||
+    if ((before->class_->id != CONF_LIST && before->class_->id != CONF_MAILBOX) ||
         (after && json_equal(conf_value(before, "addresses"), conf_value(after, "addresses"))))
         return;
     holder = describe(directory_before, before, now_ms);
     json = holder ? json_dumps(holder, JSON_COMPACT) : NULL;
     json_decref(holder);
     error = json ? X4_OK : X4_ENOMEM;
-    if (!error && (after || is_list)) /* nothing can be given to a removed mailbox */
+    if (!error)
         error = note_addresses(txn, before, after, now_ms, json);
     if (!error && !after && !(error = name_of_dn(before->dn, &name)))
         put(txn, &name, now_ms, "{}");
@@ -215,6 +214,7 @@ int mta_former_holder_at(struct mta *mta, const struct or_address *address, int6
     error = get(mta, &name, time_ms, &note);
     if (!note)
         return error;
+    out->is_noted = true;
     /* It is our own, so only memory can be lacking. */
     error = json_unpack(note, "{s:s, s:I, s?o}", "dn", &dn, "until-ms", &until_ms, "list", &list)
                 ? X4_ENOMEM
@@ -259,25 +259,18 @@ static int find_arrival(struct mta_work *w, int64_t *time_ms)
 }
 
 /* Nearly always the first look finds no note, and is the only one. */
-struct mta_former_holder mta_work_former_holder(struct mta_work *w, bool is_held)
+struct mta_former_holder mta_work_former_holder(struct mta_work *w, bool is_in_use)
 {
     const struct or_address *address = &w->apdu.report.envelope.destination.address;
-    struct mta_former_holder holder;
+    struct mta_former_holder last, then = {.is_noted = false};
     int64_t time_ms = MTS_NO_TIME;
-    int error = mta_former_holder_at(w->mta, address, MTS_NO_TIME, w->arena, &holder);
+    int error = mta_former_holder_at(w->mta, address, MTS_NO_TIME, w->arena, &last);
 
-    if (!error && (holder.object || holder.list.dn))
+    if (!error && last.is_noted)
         error = find_arrival(w, &time_ms);
-    if (!error && time_ms != MTS_NO_TIME) {
-        const struct mta_former_holder last = holder;
-
-        error = mta_former_holder_at(w->mta, address, time_ms, w->arena, &holder);
-        /* A program may go on submitting under an address that its mailbox has given up. */
-        if (!holder.object && !holder.list.dn && !is_held)
-            holder = last;
-    }
+    if (!error && time_ms != MTS_NO_TIME)
+        error = mta_former_holder_at(w->mta, address, time_ms, w->arena, &then);
     if (error)
         w->error = error;
-    return error || (is_held && time_ms == MTS_NO_TIME) ? (struct mta_former_holder){.object = NULL}
-                                                        : holder;
+    return then.is_noted || is_in_use ? then : last;
 }

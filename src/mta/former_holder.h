@@ -12,6 +12,7 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
                             int64_t now_ms);
 
 struct mta_former_holder {
+    bool is_noted;                    /* there was one */
     const struct conf_object *object; /* the mailbox or list, if it is still there */
     struct mta_reporting_list list;   /* also of one that is removed; dn NULL: it was no list */
 };
@@ -20,6 +21,7 @@ struct mta_former_holder {
  * zeros: nobody. Texts are in the arena. X4_OK, or an error of reading the store. */
 int mta_former_holder_at(struct mta *mta, const struct or_address *address, int64_t time_ms,
                          struct arena *arena, struct mta_former_holder *out);
-/* The same for the destination of a report, at the time when its subject was here. is_held: a
- * mailbox or list has the address today. An error is the work's. */
-struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_held);
+/* The same for the destination of a report, at the time when its subject was here. If that tells
+ * nobody, it is the last holder, unless the address is in use: here, or behind a route. An error is
+ * the work's. */
+struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_in_use);

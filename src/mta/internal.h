@@ -205,7 +205,8 @@ void mta_check_queues(struct mta *mta);
 /* ---- item_delete.c --------------------------------------------------------------------------- */
 
 /* Deletes an item that was sent, in this transaction, which it commits. If the disk fails, the
- * deletion is tried again. */
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_txn **txn);
+ * deletion is tried again. unread_label: see perhaps_unread.h. */
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice unread_label,
+                     struct store_txn **txn);
 void mta_retry_deletes(struct mta *mta);
 void mta_free_deletes(struct mta *mta);

@@ -6,6 +6,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "mta/perhaps_unread.h"
 #include "store/database.h"
 
 #include <stdlib.h>
@@ -15,6 +16,8 @@ struct gone {
     struct mta *mta;
     int64_t item_id, object_id;
     struct mta_item *ghost;
+    size_t label_len;
+    uint8_t unread_label[];
 };
 
 static void gone_free(struct gone *g)
@@ -32,6 +35,8 @@ static void committed(void *ctx, int result)
         gone_free(g);
         return;
     }
+    if (result == X4_ENOTFOUND) /* a commit that seemed to fail has done it */
+        g->label_len = 0;
     if (list_empty(&mta->unfinished_deletes)) {
         mta_tell_not_stored(mta, result);
         /* Soon, if that logs nothing: until then the queue cannot move to another node. */
@@ -42,16 +47,21 @@ static void committed(void *ctx, int result)
     list_push_back(&mta->unfinished_deletes, &g->link);
 }
 
-void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct store_txn **txn)
+void mta_delete_sent(struct mta *mta, const struct mta_item *item, struct slice unread_label,
+                     struct store_txn **txn)
 {
-    struct gone *g = calloc(1, sizeof(*g));
+    struct gone *g = calloc(1, sizeof(*g) + unread_label.len);
 
+    mta_unread_shelve(mta, *txn, item->object_id, unread_label);
     store_delete_item(*txn, item->id, item->object_id);
     if (!g) { /* out of memory: this deletion is not tried again */
         store_commit(txn, NULL, NULL);
         return;
     }
     *g = (struct gone){.mta = mta, .item_id = item->id, .object_id = item->object_id};
+    g->label_len = unread_label.len;
+    if (g->label_len)
+        memcpy(g->unread_label, unread_label.p, g->label_len);
     list_init(&g->link);
     g->ghost = mta_ghost_new(mta, item);
     store_set_lazy(*txn);
@@ -74,6 +84,7 @@ void mta_retry_deletes(struct mta *mta)
             list_push_back(&again, &g->link);
             continue;
         }
+        mta_unread_shelve(mta, txn, g->object_id, slice_make(g->unread_label, g->label_len));
         store_delete_item(txn, g->item_id, g->object_id);
         store_set_lazy(txn);
         store_commit(&txn, committed, g);

@@ -25,6 +25,7 @@ struct mta_next_hop {
     bool closed; /* nothing is sent there for now: disabled, or schedule never */
     enum mta_trace_visibility trace;
     struct mta_takes takes;
+    int extensions;         /* CONF_EXTENSIONS_... */
     const char *own_name;   /* ours in copies that go there; NULL: the server's */
     const char *mta_name;   /* of the next hop, for the traces of other copies; NULL: not known */
     bool has_domain;        /* the operator has named its domain, */

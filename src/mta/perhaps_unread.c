@@ -50,18 +50,15 @@ static bool read_label(struct slice octets, struct label *out)
     return out->peer != NULL;
 }
 
-void mta_unread_shelve(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+void mta_unread_shelve(struct mta *mta, struct store_txn *txn, int64_t object_id,
                        struct slice label)
 {
-    if (mta->no_room)
-        return;
-    store_shelve(txn, &(struct store_delivery){.object_id = item->object_id,
-                                               .mailbox = SLICE_LIT(MTA_PERHAPS_UNREAD),
-                                               .delivered_ms = mta_wall(mta),
-                                               .read = true,
-                                               .envelope = label});
-    if (item->queue->seen.shown) /* it was under way when the peer showed itself */
-        mta_sweep_expect(mta->unread_review);
+    if (label.len && !mta->no_room)
+        store_shelve(txn, &(struct store_delivery){.object_id = object_id,
+                                                   .mailbox = SLICE_LIT(MTA_PERHAPS_UNREAD),
+                                                   .delivered_ms = mta_wall(mta),
+                                                   .read = true,
+                                                   .envelope = label});
 }
 
 /* Against a node that has had the upkeep a moment ago, and does the same. */
@@ -97,16 +94,29 @@ static int queue_again(struct mta_work *w, const struct store_delivery *row,
     return w->error;
 }
 
-static enum mta_swept send_again(struct mta *mta, const struct store_delivery *row,
-                                 struct slice recipients, struct mta_queue *queue)
+/* The row stays if the cause may pass. */
+static enum mta_swept judge_failure(struct mta *mta, int error)
 {
-    struct mta_pending *pending = calloc(1, sizeof(*pending));
-    struct mta_work *w = pending ? mta_work_new(mta, row->object_id) : NULL;
+    if (error == X4_ENOMEM || error == X4_EBUSY || error == X4_EIO)
+        return MTA_SWEPT_FAILED;
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
+              EV_STR("where", "reading what a peer has confirmed and discarded"),
+              EV_STR("detail", x4_strerror(error)));
+    return MTA_SWEPT_REMOVE;
+}
 
-    if (!w || queue_again(w, row, recipients, queue)) {
+static enum mta_swept send_again(struct mta *mta, const struct store_delivery *row,
+                                 const struct label *label)
+{
+    struct mta_queue *queue = mta_queue_of(mta, label->connector);
+    struct mta_pending *pending = queue ? calloc(1, sizeof(*pending)) : NULL;
+    struct mta_work *w = pending ? mta_work_new(mta, row->object_id) : NULL;
+    const int error = w ? queue_again(w, row, label->recipients, queue) : X4_ENOMEM;
+
+    if (error) {
         mta_work_free(&w);
         free(pending);
-        return MTA_SWEPT_FAILED;
+        return judge_failure(mta, error);
     }
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_UNREAD_SENT_AGAIN, EV_STR("mts-id", w->mts_id),
               EV_STR("connector", queue->dn));
@@ -116,26 +126,33 @@ static enum mta_swept send_again(struct mta *mta, const struct store_delivery *r
     return MTA_SWEPT_BUSY;
 }
 
+/* What the operator says of the peer, or what it has shown itself. */
+static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop *hop)
+{
+    const struct mta_queue *queue = mta_find_queue(mta, hop->dn);
+
+    if (hop->extensions != CONF_EXTENSIONS_AUTO)
+        return hop->extensions == CONF_EXTENSIONS_EXPLICIT ? MTA_READS_EXPLICIT : MTA_READS_ALL;
+    return queue && queue->seen.shown ? queue->seen.reads : MTA_READS_UNKNOWN;
+}
+
 /* A copy that most likely has arrived must not keep new mail out, so a full disk ends the wait. */
 static enum mta_swept review(struct mta *mta, const struct store_delivery *row, size_t *octets)
 {
-    const int64_t age_ms = mta_wall(mta) - row->delivered_ms;
+    const bool is_old =
+        mta_wall(mta) - row->delivered_ms > mta->settings->ages.by_priority_ms[MTS_NORMAL];
     struct mta_next_hop hop;
-    struct mta_queue *queue;
     struct label label;
 
     *octets += row->envelope.len;
     if (!read_label(row->envelope, &label) || !mta_describe_next_hop(mta, label.connector, &hop) ||
         strcmp(name_of_peer(&hop), label.peer) != 0)
         return MTA_SWEPT_REMOVE;
-    queue = mta_find_queue(mta, label.connector);
-    if (queue && queue->seen.shown)
-        return queue->seen.reads == MTA_READS_EXPLICIT
-                   ? send_again(mta, row, label.recipients, queue)
-                   : MTA_SWEPT_REMOVE;
-    return mta->no_room || age_ms > mta->settings->ages.by_priority_ms[MTS_NORMAL]
-               ? MTA_SWEPT_REMOVE
-               : MTA_SWEPT_KEEP;
+    switch (known_of(mta, &hop)) {
+    case MTA_READS_EXPLICIT: return send_again(mta, row, &label);
+    case MTA_READS_UNKNOWN: return is_old || mta->no_room ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
+    default: return MTA_SWEPT_REMOVE;
+    }
 }
 
 const struct mta_sweep_ops mta_unread_review = {

@@ -11,8 +11,8 @@
 
 /* Appends what the shelf has to know of the copy that is made of the work's item. */
 void mta_unread_label(struct mta_work *work, struct buf *out);
-/* In the transaction that deletes the item. */
-void mta_unread_shelve(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
+/* In the transaction that deletes the item. With an empty label it does nothing. */
+void mta_unread_shelve(struct mta *mta, struct store_txn *txn, int64_t object_id,
                        struct slice label);
 
 extern const struct mta_sweep_ops mta_unread_review;

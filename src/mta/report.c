@@ -91,7 +91,7 @@ bool mta_decide_report(struct mta_work *w)
     struct mta_former_holder holder = {.object = NULL};
 
     if (!w->error && (!choice.queue || may_be_ours(w)))
-        holder = mta_work_former_holder(w, mailbox || list);
+        holder = mta_work_former_holder(w, mailbox || list || choice.queue);
     if (w->error)
         return false;
     if (holder.object && !holder.list.dn)

@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "mta/sweep.h"
 #include "mta/work.h"
 
 #define TOPIC SLICE_LIT("peer")
@@ -129,6 +130,7 @@ void mta_seen_forget(struct mta *mta, struct mta_queue *queue)
 {
     queue->seen = (struct mta_seen){.stored = queue->seen.stored};
     mta_seen_save(mta, queue);
+    mta_sweep_expect(mta->unread_review);
 }
 
 /* ---- for the operator ------------------------------------------------------------------------ */

@@ -73,6 +73,34 @@ def test_a_namesake_gets_no_report_of_a_removed_mailbox(bed):
     assert bed.iut.wait_event(REPORT_UNROUTABLE) and reports(bed, 'ann') == [0]
 
 
+@pytest.mark.parametrize('removed, kept', [('ann', 'bob'), ('bob', 'ann')])
+def test_of_two_former_holders_each_has_its_own_reports(bed, removed, kept):
+    one, _, _ = bed.start()
+    sent = {'ann': ann_writes(bed)}
+    change(bed, mailbox(bed, 'ann', 'married') | mailbox(bed, 'bob', 'ann'))
+    sent['bob'] = ann_writes(bed)
+    change(bed, mailbox(bed, 'bob', 'bob'))
+    change(bed, mailbox(bed, removed))
+    one.report(sent[removed], UNKNOWN)
+    assert reports(bed, kept) == [0]
+    one.report(sent[kept], UNKNOWN)
+    assert reports(bed, kept) == [1]
+
+
+def test_an_address_that_has_moved_to_another_mta_is_left_to_that_one(bed):
+    moved = bed.lands[2].user('tess')
+    one, two, three = bed.start({bed.here.mailbox('ann'): {'addresses': [moved]},
+                                 bed.connector(3): {'message-size-limit': 1}} |
+                                dl(bed, 'team', bed.lands[1].user('far')))
+    change(bed, mailbox(bed, 'ann', 'ann'))
+    three.send([bed.user('team')])
+    _, [copy], _ = bed.outcome()
+    two.report(copy, UNKNOWN)
+    one.send([To(moved, indicators=WANTS_NOTHING)], content=b'x' * 2000)
+    assert [report.destination for report in bed.outcome()[2]] == [moved]
+    assert bed.iut.entries('ann') == []
+
+
 def test_a_renamed_mailbox_gets_its_reports(bed):
     one, _, _ = bed.start()
     sent = ann_writes(bed)

@@ -116,6 +116,14 @@ def test_what_pp_has_confirmed_and_discarded_is_sent_again(link):
     assert len(it.mta.messages('bob')) == 2
 
 
+def test_it_is_sent_again_when_the_operator_names_the_encoding(link):
+    it = link(X410)
+    it.source.send([it.to], LABELLED)
+    assert it.arrived() == []
+    it.mta.ctl('set', it.connector, 'extensions=explicit')
+    wait_for(lambda: it.pp.received, 'it is sent again')
+
+
 def test_a_peer_that_keeps_to_x411_gets_nothing_twice(link):
     it = link(NORMAL, X410)
     other = it.source.user('otto')
