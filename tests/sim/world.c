@@ -6,6 +6,7 @@
 #include "chance.h"
 #include "memory.h"
 #include "mta/internal.h"
+#include "mta/perhaps_unread.h"
 #include "operate.h"
 
 #include "zone.h"
@@ -410,24 +411,59 @@ static void end(struct sim_world *w)
     sim_journal_free(&w->journal);
 }
 
+static bool note_found(void *found, const struct store_delivery *row)
+{
+    (void)row;
+    *(bool *)found = true;
+    return false;
+}
+
+/* The nodes, as a mask, that keep copies which a peer may not have read. */
+static unsigned nodes_with_unread(struct sim_world *w)
+{
+    unsigned nodes = 0;
+
+    for (unsigned i = 1; i <= w->nodes; i++) {
+        bool found = false;
+
+        if (w->node[i].running && !w->collect.entry)
+            store_scan_deliveries(w->node[i].store, SLICE_LIT(MTA_PERHAPS_UNREAD), note_found,
+                                  &found);
+        nodes |= (unsigned)found << i;
+    }
+    return nodes;
+}
+
+/* All blocks but those of the disks that have a reason to be written. Such copies are deleted when
+ * their time is over. */
+static int64_t blocks_in_use(struct sim_world *w, unsigned with_unread)
+{
+    int64_t blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
+
+    for (unsigned i = 1; i <= w->nodes; i++)
+        blocks -= with_unread >> i & 1 ? sim_disk_memory(w->node[i].disk) : 0;
+    return blocks;
+}
+
 /* Nothing is to be done any more: what has been used for it is put away in some minutes, and in a
  * while with nothing but the ticking of timers nothing gathers. */
 static void idle(struct sim_world *w)
 {
-    struct sim_memory before, after;
+    int64_t before, after;
+    unsigned with_unread;
 
     run_until(w, sim_now(w) + PUT_AWAY_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     sim_check_idle(w);
-    before = sim_memory_now();
-    before.blocks -= sim_collect_disk_memory(w);
+    with_unread = nodes_with_unread(w);
+    before = blocks_in_use(w, with_unread);
     run_until(w, sim_now(w) + IDLE_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
-    after = sim_memory_now();
-    after.blocks -= sim_collect_disk_memory(w);
-    if (after.blocks > before.blocks)
+    after = blocks_in_use(w, with_unread);
+    /* The first content that a store frees begins its list of free places. */
+    if (after > before + __builtin_popcount(with_unread))
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
-                     after.blocks - before.blocks);
+                     after - before);
 }
 
 /* A cluster is never still, so time is dear there. A block for each look would show, but not those
