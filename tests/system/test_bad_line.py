@@ -36,7 +36,7 @@ class BadLine:
         with contextlib.suppress(OSError):
             while True:
                 near, _ = self.listener.accept()
-                with near, contextlib.suppress(ConnectionError):
+                with near, contextlib.suppress(OSError):  # after a reset, shutdown() says ENOTCONN
                     with socket.create_connection((self.called.address, self.called.port),
                                                   source_address=(self.caller.address, 0)) as far:
                         self.carry(near, far)
