@@ -39,7 +39,7 @@ static const struct {
     [SIM_X_EXPIRED_IN_DOUBT] =
         {"expired-in-doubt", "it was sent, not confirmed, and its extra hour had no association"},
     [SIM_X_KEPT_AND_REFUSED] = {"kept-and-refused",
-                                "a robot kept it without a word, and refused the next copy"},
+                                "a robot kept it without a word, and refused the next two copies"},
     [SIM_X_CANNOT_ASK] = {"cannot-ask", "it could not be offered again in 1984 P1 (event 20112)"},
     [SIM_X_ORDERED_IN_DOUBT] = {"ordered-in-doubt",
                                 "the item that an operator ended had been sent before"},
