@@ -167,7 +167,7 @@ def test_console_needs_one_command_and_tells_the_next(service):
 def test_other_programs_see_only_their_own_files(machine, program, own):
     """Also after the files were replaced, as editors and renewals do it."""
     def read(name):
-        return machine.run('nsenter', '-t', machine.property(program, 'MainPID'), '-m',
+        return machine.run('nsenter', '-t', machine.property(program, 'MainPID'), '-m', '--root',
                            'cat', f'/etc/x400d/{name}').stdout
 
     secret = ['tls/mta.key', 'mta.key', 'other-site.yaml']
