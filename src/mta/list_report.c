@@ -8,7 +8,6 @@
 #include "base/error.h"
 #include "mts/amend.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 
 /* The name before the list in the report's history; NULL: none. A history that has the list twice
@@ -83,20 +82,6 @@ static void pass_on(struct mta_work *w, const struct mta_reporting_list *list,
     arena_free(next.arena);
 }
 
-/* The sender's copy may take the same way as the owner's, where the second would pass for a loop if
- * both had one identifier. It follows from the report's, so an owner of two lists is told once. */
-static int name_owners_copy(struct mta_work *w, struct mts_identifier *out)
-{
-    const struct mta_settings *s = w->mta->settings;
-    const char *local =
-        arena_printf(w->arena, "%s.o%016" PRIx64, s->token, mta_hash(slice_str(w->mts_id)));
-
-    if (!local)
-        return X4_ENOMEM;
-    *out = (struct mts_identifier){.gdi = s->identity.gdi, .local = slice_str(local)};
-    return X4_OK;
-}
-
 /* The owner's MTA delivers by the originator's request (R4.2c), so the list puts in its own. The
  * content is not the owner's to read. */
 static void tell_owner(struct mta_work *w, const struct mta_reporting_list *list,
@@ -115,7 +100,6 @@ static void tell_owner(struct mta_work *w, const struct mta_reporting_list *list
         results[i].indicators = (struct ber_bits){.octets = slice_make(&request, 1)};
     }
     if (or_name_parse(slice_str(list->owner), w->arena, &owner, NULL) ||
-        name_owners_copy(w, &env->identifier) ||
         mts_extension_set(&env->extensions, MTS_EXT_REPORTING_DL_NAME, &env->destination,
                           w->arena)) {
         w->error = X4_ENOMEM;
