@@ -129,7 +129,7 @@ static json_t *this_node(const struct control *c)
     return node;
 }
 
-/* NULL: as it says itself. Before an orderly stop a node drains. */
+/* NULL: as it says itself. A node that was told to stop leaves its row as draining. */
 static const char *seen_state(const struct control *c, const struct roster_node *n)
 {
     if (n->dead)

@@ -231,13 +231,29 @@ static bool same_text(struct slice a, struct slice b)
     return a.len == b.len && (a.len == 0 || slice_eq(a, b));
 }
 
+static struct store_node_state node_row(const struct mta_cluster *c, enum mta_node_state state)
+{
+    return (struct store_node_state){.directory = c->directory,
+                                     .flags = (int)state + 1,
+                                     .addresses = buf_view(&c->addresses),
+                                     .json = buf_view(&c->json)};
+}
+
+void mta_node_leave(struct mta *mta)
+{
+    struct store_txn *txn = mta->cluster ? store_begin(mta->store) : NULL;
+
+    if (!txn)
+        return;
+    const struct store_node_state state = node_row(mta->cluster, MTA_NODE_DRAINING);
+
+    store_set_node(txn, &state);
+    store_commit(&txn, NULL, NULL);
+}
+
 static void write_node(struct writing *w, const struct store_node_state *seen)
 {
-    const struct mta_cluster *c = w->mta->cluster;
-    const struct store_node_state state = {.directory = c->directory,
-                                           .flags = (int)w->mta->state + 1,
-                                           .addresses = buf_view(&c->addresses),
-                                           .json = buf_view(&c->json)};
+    const struct store_node_state state = node_row(w->mta->cluster, w->mta->state);
 
     w->urgent = state.directory != seen->directory || state.flags != seen->flags ||
                 !same_text(state.addresses, seen->addresses);

@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import os
+import signal
 import threading
 import time
 
@@ -166,12 +167,21 @@ def test_nodes_that_start_at_once_agree_on_one_seed(cold):
     assert len(lab.events(SEEDED)) == 1
 
 
+def how_it_has_left(other):
+    return wait_for(lambda: {node['state'] for node in other.ask('node', 'list')} & {'stopped', 'gone'},
+                    'the node has left')
+
+
 def test_a_node_that_stops_right_after_its_start_has_not_failed(cold):
-    """It has no queue to give away, so nothing else keeps it until the others know that it drains."""
+    """It has no queue to give away and perhaps no lease yet, so nothing keeps it."""
     stays, leaves = cold.nodes[:2]
     stays.start()
     for _ in range(3):
         leaves.start().stop()
-        states = wait_for(lambda: {node['state'] for node in stays.ask('node', 'list')} & {'stopped', 'gone'},
-                          'the node has left')
-        assert states == {'stopped'}
+        assert how_it_has_left(stays) == {'stopped'}
+
+    leaves.start()
+    for number in (signal.SIGSTOP, signal.SIGTERM, signal.SIGINT, signal.SIGCONT):
+        leaves.process.send_signal(number)  # so it gets the second signal before it can begin to drain
+    assert leaves.wait_end() == 0
+    assert how_it_has_left(stays) == {'stopped'}

@@ -6,6 +6,7 @@
 #include "cluster/cluster.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
+#include "mta/home.h"
 #include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
 #include "store/shared.h"
@@ -287,6 +288,8 @@ static void take_apart(struct daemon *d)
         store_stop_prefetch(d->store); /* requests that wait for it need all parts */
     if (d->mta)
         mta_decide_all(d->mta);
+    if (d->mta && d->stopping)
+        mta_node_leave(d->mta);
     if (d->control)
         control_save_series(d->control);
     if (d->store)
