@@ -20,6 +20,24 @@ struct passage {
     const uint8_t *identity; /* of the object, or of its converted copy */
 };
 
+/* A list passes a report on to the sender and to its owner, under one identifier. They may be the
+ * same person, and then only the reporting-DL-name tells the second copy from a loop. */
+static const uint8_t *passing_identity(struct mta_work *w, uint8_t space[MTA_DIGEST])
+{
+    const struct mts_extension *list =
+        w->kind == STORE_REPORT
+            ? mts_extension_find(&w->apdu.report.envelope.extensions, MTS_EXT_REPORTING_DL_NAME)
+            : NULL;
+
+    if (!list)
+        return mta_work_identity(w);
+    const struct slice both[] = {slice_make(mta_work_identity(w), MTA_DIGEST), list->value};
+
+    if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), space))
+        w->error = X4_ENOMEM;
+    return space;
+}
+
 static struct mta_claim passage_of(struct mta_work *w, const struct passage *p, int form)
 {
     struct mta_claim claim = mta_claim_for(w, p->recipient, MTA_FACT_FORWARDED);
@@ -124,10 +142,11 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
 bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
     struct passage p = {.recipient = recipient, .queue = route->queue};
+    uint8_t space[MTA_DIGEST] = {0};
 
     if (route->trace == MTA_TRACE_EXTERNAL || w->recipients.history.passage != MTA_PASSAGE_OPEN)
         return false;
-    p.identity = mta_work_identity(w);
+    p.identity = passing_identity(w, space);
     if (route->trace == MTA_TRACE_HIDDEN)
         return was_sent_there(w, &p, route->to_1984);
     /* The copies of an item that is replaced have a different trace. */
@@ -136,7 +155,9 @@ bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mt
 
 void mta_work_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
 {
-    claim_passage(w, &(struct passage){recipient, queue, mta_work_identity(w)});
+    uint8_t space[MTA_DIGEST] = {0};
+
+    claim_passage(w, &(struct passage){recipient, queue, passing_identity(w, space)});
 }
 
 /* ---- converted copies ------------------------------------------------------------------------ */
