@@ -255,7 +255,7 @@ static int enter_in_list(struct mta_in *in)
     return mta_kept_set(in->mta, r->kept, &r->state);
 }
 
-static int put_partial(struct mta_in *in, struct store_txn *txn)
+static int put_partial(struct mta_in *in, struct slice former_state, struct store_txn *txn)
 {
     struct mta_resumable *r = in->resumable;
 
@@ -269,6 +269,7 @@ static int put_partial(struct mta_in *in, struct store_txn *txn)
                                .frame_at = (uint32_t)r->frame_saved,
                                .state = buf_view(&r->kept->encoded),
                                .former_id = in->mta->cluster ? r->saved_as : 0,
+                               .former_state = former_state,
                            });
     r->saved_as = in->object_id;
     r->frame_saved = r->frame.len;
@@ -276,8 +277,8 @@ static int put_partial(struct mta_in *in, struct store_txn *txn)
 }
 
 /* Saves all that has come. If there is nothing to write, the empty transaction calls back in turn.
- */
-static void save(struct mta_in *in, mta_done_fn *done)
+ * former_state: as it was read, if the partial is taken from another node with this commit. */
+static void save(struct mta_in *in, struct slice former_state, mta_done_fn *done)
 {
     struct store_txn *txn = store_begin_bulk(in->mta->store);
 
@@ -286,7 +287,7 @@ static void save(struct mta_in *in, mta_done_fn *done)
         return;
     }
     if (!in->error && !in->resumable->unfit)
-        fail(in, put_partial(in, txn));
+        fail(in, put_partial(in, former_state, txn));
     in->outstanding++;
     store_commit(&txn, done, in);
 }
@@ -329,7 +330,7 @@ static void save_if_due(struct mta_in *in)
     r->saving = true;
     r->being_saved = r->checkpoint;
     r->unsaved = 0;
-    save(in, checkpoint_saved);
+    save(in, SLICE_NONE, checkpoint_saved);
 }
 
 bool mta_resumable_is_overrun(const struct mta_in *in)
@@ -388,7 +389,8 @@ static int wind(struct mta_in *in, int64_t id, uint64_t offset)
 }
 
 /* The store may lag behind the list in memory, but it has every checkpoint that was confirmed. */
-static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct arena *arena)
+static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct arena *arena,
+                   struct slice *stored_state)
 {
     struct mta_resumable *r = in->resumable;
     struct store_partial partial;
@@ -405,6 +407,7 @@ static int restore(struct mta_in *in, int64_t id, uint32_t checkpoint, struct ar
         return error;
     if (!mta_kept_mark(&stored, checkpoint, &mark))
         return X4_EINVAL;
+    *stored_state = partial.state;
     r->state.trailer = stored.trailer;
     for (; before + 1 < stored.mark_count && stored.marks[before].offset < mark.offset; before++)
         r->state.marks[before] = stored.marks[before];
@@ -424,20 +427,27 @@ static void resumption_saved(void *in, int result)
     mta_in_step_done(in, result);
 }
 
-static void take_up(struct mta_in *in, struct mta_kept *k)
+/* Its commit undoes what a former reception at this node still had on its way. */
+static void take_up(struct mta_in *in, struct mta_kept *k, const struct mta_in_key *old,
+                    struct slice stored_state)
 {
     struct mta_resumable *r = in->resumable;
+    const bool foreign = mta_kept_is_foreign(in->mta, k);
 
     if (k->owner)
         mta_resumable_leave(k->owner);
     r->saved_as = k->id;
-    if (mta_kept_is_foreign(in->mta, k)) {
+    if (foreign) {
         k->former_id = k->id;
         k->id = r->replay->next_id = in->object_id;
     }
     k->owner = in;
     in->object_id = k->id;
     r->kept = k;
+    r->state.keys[MTA_KEY_FIRST] = copy_key(r, &k->state.keys[MTA_KEY_FIRST]);
+    r->state.keys[MTA_KEY_NAMED] = copy_key(r, old);
+    r->resumed = r->eager = true;
+    save(in, foreign ? stored_state : SLICE_NONE, resumption_saved);
 }
 
 int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t checkpoint,
@@ -446,6 +456,7 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     struct mta_kept *k = mta_kept_find(in->mta, in->source, old, NULL);
     const struct mta_kept *namesake = k ? mta_kept_find(in->mta, in->source, old, k) : NULL;
     struct mta_resumable *r;
+    struct slice stored_state;
     struct arena arena;
     int error;
 
@@ -463,15 +474,12 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     if (!r || r->unfit)
         return X4_ENOMEM;
     arena_init(&arena, (size_t)2 * MTA_KEPT_FRAME);
-    error = restore(in, k->id, checkpoint, &arena);
+    error = restore(in, k->id, checkpoint, &arena, &stored_state);
+    if (!error)
+        take_up(in, k, old, stored_state);
     arena_free(&arena);
     if (error)
         return error;
-    take_up(in, k);
-    r->state.keys[MTA_KEY_FIRST] = copy_key(r, &k->state.keys[MTA_KEY_FIRST]);
-    r->state.keys[MTA_KEY_NAMED] = copy_key(r, old);
-    r->resumed = r->eager = true;
-    save(in, resumption_saved); /* undoes what the former reception still had on its way */
     LOG_EVENT(in->mta->log, mta_wall(in->mta), EVENT_RECEPTION_RESUMED,
               EV_STR("connector", in->source), EV_INT("association", in->association),
               EV_INT("offset", mta_in_offset(in)));
@@ -544,7 +552,7 @@ static void digest_anew(struct mta_in *in)
     in->digest = mta_digest_new();
     if (!r->replay || !in->digest)
         fail(in, X4_ENOMEM);
-    save(in, digest_on);
+    save(in, SLICE_NONE, digest_on);
 }
 
 void mta_resumable_end(struct mta_in *in)

@@ -15,8 +15,9 @@ const struct record_shape record_object = {
 };
 const struct record_shape record_partial = {
     .size = sizeof(struct store_partial),
-    .slices = {AT(store_partial, tail), AT(store_partial, frame), AT(store_partial, state)},
-    .count = 3,
+    .slices = {AT(store_partial, tail), AT(store_partial, frame), AT(store_partial, state),
+               AT(store_partial, former_state)},
+    .count = 4,
 };
 const struct record_shape record_item = {
     .size = sizeof(struct store_item),

@@ -103,6 +103,9 @@ struct store_partial {
     /* put, on a shared store: unless 0, it must exist under this id (X4_ESTALE), and moves with its
      * chunks to object_id, which is the same or new. So a node takes it away from another. */
     int64_t former_id;
+    /* Unless this is empty, it must also have this state still (X4_ESTALE). So a commit that comes
+     * late does not undo the checkpoints that the other node has confirmed meanwhile. */
+    struct slice former_state;
 };
 
 enum store_item_state { STORE_READY = 0, STORE_HELD = 1, STORE_DEFERRED = 2 };

@@ -21,6 +21,7 @@ int memory_put_partial(struct engine_memory *e, const struct op *op)
     p.frame = buf_view(&frame);
     p.frame_at = 0;
     p.former_id = 0;
+    p.former_state = SLICE_NONE;
     rc = frame.error ? frame.error : memory_set(e, &key, &record_partial, &p);
     buf_free(&frame);
     return rc ? rc : memory_drop_from(e, p.object_id, p.chunks);

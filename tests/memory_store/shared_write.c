@@ -94,10 +94,12 @@ static int move_partial(struct engine_memory *e, int64_t from, int64_t to)
 static int put_partial(struct engine_memory *e, int64_t self, const struct op *op)
 {
     const struct store_partial *p = &op->u.partial;
+    const struct store_partial *former = p->former_id ? memory_get(e, 'K', p->former_id) : NULL;
     int rc = X4_OK;
 
     (void)self;
-    if (p->former_id && !memory_get(e, 'K', p->former_id))
+    if (p->former_id &&
+        (!former || (p->former_state.len && !slice_eq(former->state, p->former_state))))
         return memory_refuse(e, X4_ESTALE, "not as it was seen: reception", p->former_id);
     if (p->former_id && p->former_id != p->object_id)
         rc = move_partial(e, p->former_id, p->object_id);

@@ -57,8 +57,9 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "ON CONFLICT (content, seq) DO UPDATE SET data = $3"}},
     /* Apart, so that each sees what was committed while the one before waited for its lock. */
     [STEP_MOVE_CHUNKS] = {"oo", {"iii", "UPDATE loose SET object_id = $2, node = $3 WHERE object_id = $1"}},
-    [STEP_MOVE_PARTIAL] = {"oo", {"ii",
-        AS_SEEN("UPDATE partials SET object_id = $2 WHERE object_id = $1", "reception", "$1")}},
+    [STEP_MOVE_PARTIAL] = {"oo", {"iib",
+        AS_SEEN("UPDATE partials SET object_id = $2 WHERE object_id = $1 AND (length($3) = 0 OR state = $3)",
+                "reception", "$1")}},
     [STEP_MOVE_FRAME] = {"oo", {"ii", "UPDATE frames SET object_id = $2 WHERE object_id = $1"}},
     [STEP_PUT_PARTIAL] = {"o", {"iibbii",
         "WITH c AS (DELETE FROM chunks WHERE content = " RECEIVED " AND seq >= $2),"

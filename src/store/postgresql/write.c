@@ -37,11 +37,13 @@ static void put_object(struct pg_writer *w, const struct store_object *o)
         {.b = o->envelope}, {.b = o->content});
 }
 
-static void move_partial(struct pg_group *group, int64_t epoch, int64_t from, int64_t to)
+static void move_partial(struct pg_group *group, int64_t epoch, const struct store_partial *p)
 {
+    const int64_t from = p->former_id, to = p->object_id;
+
     if (from != to)
         ADD_TO(group, STEP_MOVE_CHUNKS, {from}, {to}, {epoch});
-    ADD_TO(group, STEP_MOVE_PARTIAL, {from}, {to});
+    ADD_TO(group, STEP_MOVE_PARTIAL, {from}, {to}, {.b = p->former_state});
     if (from != to)
         ADD_TO(group, STEP_MOVE_FRAME, {from}, {to});
 }
@@ -58,7 +60,7 @@ bool pg_add_reception(struct pg_group *group, int64_t epoch, const struct op *op
     case OP_DROP_CHUNKS: ADD_TO(group, STEP_DROP_CHUNKS, {c->object_id}); break;
     case OP_PUT_PARTIAL:
         if (p->former_id)
-            move_partial(group, epoch, p->former_id, p->object_id);
+            move_partial(group, epoch, p);
         ADD_TO(group, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state},
                {.b = p->tail}, {p->frame_at}, {LIMIT_CHUNK});
         if (p->frame.len)

@@ -151,6 +151,22 @@ static void a_partial_outlives_its_node(void **state)
     assert_sound(a);
 }
 
+static void a_partial_that_has_advanced_is_not_taken_as_it_was(void **state)
+{
+    const int64_t old = store_new_id(b->store), id = store_new_id(a->store);
+    struct store_partial theirs = {.object_id = old, .state = SLICE_LIT("checkpoint 1")};
+    struct store_partial ours = {.object_id = id, .former_id = old, .former_state = theirs.state};
+
+    (void)state;
+    COMMIT_OK(b, store_put_partial(txn, &theirs));
+    theirs.state = SLICE_LIT("checkpoint 2");
+    COMMIT_OK(b, store_put_partial(txn, &theirs));
+    COMMIT_FAILS(a, X4_ESTALE, store_put_partial(txn, &ours));
+    ours.former_state = theirs.state;
+    COMMIT_OK(a, store_put_partial(txn, &ours));
+    assert_int_equal(store_get_partial(a->store, old, &a->arena, &theirs), X4_ENOTFOUND);
+}
+
 static void a_partial_is_taken_from_a_node_that_goes_on_writing(void **state)
 {
     static uint8_t chunk[LIMIT_CHUNK] = "first", back[LIMIT_CHUNK];
@@ -473,6 +489,7 @@ int run_shared_cases(const struct shared_engine *with)
         SHARED(bulk_is_fenced_but_no_sign_of_life),
         SHARED(no_node_runs_into_the_ids_of_the_next),
         SHARED(a_partial_outlives_its_node),
+        SHARED(a_partial_that_has_advanced_is_not_taken_as_it_was),
         SHARED(a_partial_is_taken_from_a_node_that_goes_on_writing),
         SHARED(the_lease_counts_from_the_handing_over),
         SHARED(others_hear_of_what_was_committed),
