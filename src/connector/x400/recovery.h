@@ -126,6 +126,8 @@ struct mta_item *x400_resume_take(struct x400_assoc *a);
 /* Begins the transfer of a->out, after a checkpoint if it can. An enum x4_error. */
 int x400_resume_or_start(struct x400_assoc *a);
 void x400_resume_sent(struct x400_assoc *a);
+/* We have told the peer to drop what it has of a->out. */
+void x400_resume_discarded(struct x400_assoc *a);
 /* May a peer be believed that says it has completed a->out? */
 bool x400_resume_end_has_left(const struct x400_assoc *a);
 /* True: a->out has been dealt with. False: the failure counts like any other. */

@@ -118,6 +118,13 @@ void x400_resume_sent(struct x400_assoc *a)
     forget(a);
 }
 
+/* The peer may drop its part although the line breaks before it has confirmed that. */
+void x400_resume_discarded(struct x400_assoc *a)
+{
+    forget(a);
+    a->resuming.sends = false;
+}
+
 bool x400_resume_end_has_left(const struct x400_assoc *a)
 {
     const struct x400_break *b = own_break(a);

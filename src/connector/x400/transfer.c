@@ -141,11 +141,14 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
     struct slice octets;
 
     a->put_off = 0;
+    if (error == X4_EAGAIN) {
+        a->put_off = want;
+        return;
+    }
     if (error) {
-        if (error == X4_EAGAIN)
-            a->put_off = want;
-        else
-            stack_discard(a->stack, x400_now(a->x));
+        if (a->out)
+            x400_resume_discarded(a);
+        stack_discard(a->stack, x400_now(a->x));
         return;
     }
     octets = slice_sub(slice_make(ahead->octets, ahead->len),
