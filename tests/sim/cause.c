@@ -216,6 +216,16 @@ static bool has_used_up(const struct sim_world *w, const struct sim_note *g, boo
     return false;
 }
 
+/* A transfer that breaks counts like a failed call, so it may be the one that is too many. */
+static bool has_just_broken(const struct sim_world *w, const struct sim_note *g)
+{
+    for (const struct sim_note *n = g; n-- > w->journal.note && n->at == g->at;) {
+        if (n->seen == SIM_TRANSFER_FAILED && n->id == g->id && n->node == g->node)
+            return true;
+    }
+    return false;
+}
+
 /* An alternate route leads to a neighbour that is no nearer to the recipient. */
 static bool has_made_detour(const struct sim_world *w, const struct sim_note *g)
 {
@@ -250,7 +260,9 @@ static enum sim_excuse cause_of(const struct sim_world *w, const struct sim_lett
     switch (g->diagnostic) {
     case MTS_MAXIMUM_TIME_EXPIRED: return has_expired(w, l, g) ? SIM_X_EXPIRED : SIM_EXCUSES;
     case MTS_UNABLE_TO_COMPLETE_TRANSFER:
-        return has_used_up(w, g, false) ? SIM_X_RETRIES_USED_UP : SIM_EXCUSES;
+        if (has_used_up(w, g, false))
+            return SIM_X_RETRIES_USED_UP;
+        return has_just_broken(w, g) && has_used_up(w, g, true) ? SIM_X_UNREACHABLE : SIM_EXCUSES;
     case MTS_CONGESTION: return has_used_up(w, g, true) ? SIM_X_UNREACHABLE : SIM_EXCUSES;
     case MTS_CONTENT_TOO_LONG:
         return sim_get(l->entry, "size") > g->size_limit ? SIM_X_TOO_LONG : SIM_EXCUSES;

@@ -228,6 +228,7 @@ static struct sim_note note_of(enum sim_seen seen, const struct event_record *r)
         .recipients = sim_event_number(r, "recipients"),
         .association = sim_event_number(r, "association"),
         .address = sim_address_in(sim_event_text(r, "to")),
+        .discarded = seen == SIM_TRANSFER_FAILED && strstr(r->text, "this side discarded"),
         .reason = code_of(sim_event_text(r, "reason"), mts_reason_text),
         .diagnostic = seen == SIM_DROPPED
                           ? why_dropped(r)

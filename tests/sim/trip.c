@@ -4,6 +4,8 @@
 #include "batch.h"
 #include "cause.h"
 
+#include "base/error.h"
+
 #include <stdio.h>
 
 enum {
@@ -115,10 +117,10 @@ static bool asks(const struct x400_assoc *a, enum x400_request request, const st
     return true;
 }
 
-/* A sender that was killed no longer knows whether the end had left it. The journal shows whether
- * the receiver has had the whole of that item. */
-static bool arrived_unknown_to_sender(const struct sim_node *from, const struct sim_node *to,
-                                      const struct x400_break *b)
+/* A sender that was killed no longer knows whether the transfer of its bookmark has ended. The
+ * journal shows whether the receiver has had the whole of that item, or was told to discard it. */
+static bool ended_unknown_to_sender(const struct sim_node *from, const struct sim_node *to,
+                                    const struct x400_break *b)
 {
     uint64_t id = 0;
 
@@ -128,6 +130,8 @@ static bool arrived_unknown_to_sender(const struct sim_node *from, const struct 
             id = n->id;
         else if (id && n->id == id && n->node == to->number && n->peer == from->number &&
                  (n->seen == SIM_ARRIVED || n->seen == SIM_DUPLICATE))
+            return b->restored;
+        else if (id && n->id == id && n->node == from->number && n->discarded)
             return b->restored;
     }
     return false;
@@ -151,9 +155,28 @@ static bool refuses_outdated_bookmark(const struct sim_node *n, const char *text
             const struct x400_break *b;
 
             if (a->connector && strcmp(a->connector->dn, to) == 0 && asks(a, X400_RESUME, &b) &&
-                b && arrived_unknown_to_sender(s, n, b))
+                b && ended_unknown_to_sender(s, n, b))
                 return true;
         }
+    }
+    return false;
+}
+
+/* A bookmark may name an association that a later one has replaced. That one cannot be recovered,
+ * but no octet is lost if the receiver still keeps the transfer. */
+static bool goes_on_after_a_bind(const struct sim_node *from, const struct sim_node *to,
+                                 const struct x400_break *b)
+{
+    char dn[SIM_DN];
+
+    snprintf(dn, sizeof(dn), SIM_CONNECTIONS "%s", from->name);
+    LIST_EACH(it, &to->x400->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (strcmp(c->dn, dn) == 0)
+            return b->restored &&
+                   x400_reception_is_kept(c, b->mode, &b->mark.point.connection, NULL);
     }
     return false;
 }
@@ -180,7 +203,8 @@ static bool refuses_unfinished(const struct sim_node *n, enum x400_request reque
 
             if (!a->connector || strcmp(a->connector->dn, to) != 0 || !asks(a, request, &b))
                 continue;
-            if (!b || b->ended || arrived_unknown_to_sender(s, n, b))
+            if (!b || b->ended || ended_unknown_to_sender(s, n, b) ||
+                (request == X400_RECOVER && goes_on_after_a_bind(s, n, b)))
                 return false;
             unfinished = true;
         }
@@ -200,7 +224,8 @@ void sim_trip_event(const struct sim_node *n, const struct event_record *r)
     const bool unrecovered = number == EVENT_REMOTE_OPEN_REFUSED && strstr(r->text, "is not kept");
     const enum x400_request request = unrecovered ? X400_RECOVER : X400_RESUME;
 
-    if (number == EVENT_TRANSFER_REFUSED && strstr(r->text, "the disk lacks") && !n->member &&
+    if (number == EVENT_TRANSFER_REFUSED && !n->member &&
+        (strstr(r->text, "the disk lacks") || strstr(r->text, x4_strerror(X4_EFULL))) &&
         sim_disk_capacity(n->disk)) /* it has foreseen that a write would fail */
         w->place[n->index].disk_failed_at = sim_now(w);
     w->result->resumed += number == EVENT_RECEPTION_RESUMED;
