@@ -124,6 +124,9 @@ struct io_ops {
     uint64_t (*file_stamp)(struct io *io, const char *path);
     /* Appends a small file, and waits for the disk. Returns why that failed, or NULL. */
     const char *(*file_read)(struct io *io, const char *path, struct buf *out);
+    /* Calls run on another thread, and then done, which may be NULL, on the loop's: at the latest
+     * when the loop is freed. False, or NULL: the caller has to do the work itself. */
+    bool (*work)(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx);
     /* From any thread: has on_wake() called soon, on the loop's thread. */
     void (*wake)(struct io *io);
 };

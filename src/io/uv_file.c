@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Small files that are replaced while the daemon runs. */
+#include "io/file.h"
 #include "io/uv_internal.h"
 
 #include <errno.h>
@@ -10,12 +11,11 @@
 enum { SECOND_NS = 1000 * 1000 * 1000, MIXER = 1000003 };
 
 /* The time of the inode changes with the contents, and with owner and mode, too. */
-uint64_t uv_op_file_stamp(struct io *io, const char *path)
+uint64_t io_file_stamp(const char *path)
 {
     struct stat st;
     uint64_t changed;
 
-    (void)io;
     if (stat(path, &st))
         return (uint64_t)errno;
     changed = (uint64_t)st.st_ctim.tv_sec * SECOND_NS + (uint64_t)st.st_ctim.tv_nsec;
@@ -41,13 +41,24 @@ static const char *read_whole(int fd, struct buf *out)
     return len == st.st_size ? NULL : "it is being written";
 }
 
-const char *uv_op_file_read(struct io *io, const char *path, struct buf *out)
+const char *io_file_read(const char *path, struct buf *out)
 {
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK); /* a FIFO would wait */
     const char *why = fd < 0 ? strerror(errno) : read_whole(fd, out);
 
-    (void)io;
     if (fd >= 0)
         close(fd);
     return why;
+}
+
+uint64_t uv_op_file_stamp(struct io *io, const char *path)
+{
+    (void)io;
+    return io_file_stamp(path);
+}
+
+const char *uv_op_file_read(struct io *io, const char *path, struct buf *out)
+{
+    (void)io;
+    return io_file_read(path, out);
 }

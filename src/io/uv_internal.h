@@ -146,6 +146,9 @@ void uv_op_conn_addrs(const struct io_conn *conn, struct io_addr *local, struct 
 uint64_t uv_op_file_stamp(struct io *io, const char *path);
 const char *uv_op_file_read(struct io *io, const char *path, struct buf *out);
 
+/* uv_work.c */
+bool uv_op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx);
+
 /* uv_output.c */
 void uv_op_no_collecting(struct io_conn *conn);
 size_t uv_op_write(struct io_conn *conn, struct slice octets);

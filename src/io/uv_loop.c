@@ -329,6 +329,7 @@ static const struct io_ops ops = {
     .resolve_end = uv_op_resolve_end,
     .file_stamp = uv_op_file_stamp,
     .file_read = uv_op_file_read,
+    .work = uv_op_work,
     .wake = op_wake,
 };
 

@@ -60,6 +60,11 @@ void tls_bundle_free(struct tls_bundle **bundle)
     free(b);
 }
 
+bool tls_bundle_is_shared(const struct tls_bundle *bundle)
+{
+    return bundle->references > 1;
+}
+
 int tls_bundle_add(struct tls_bundle **bundle, struct slice der)
 {
     const uint8_t *end = der.p;
@@ -97,6 +102,13 @@ X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n)
 {
     return bundle && n < sk_X509_num(bundle->certificates) ? sk_X509_value(bundle->certificates, n)
                                                            : NULL;
+}
+
+bool tls_bundle_is_leaf(const struct tls_bundle *bundle)
+{
+    return sk_X509_num(bundle->certificates) == 1 &&
+           (X509_get_extension_flags(tls_bundle_certificate(bundle, 0)) &
+            (EXFLAG_BCONS | EXFLAG_CA)) == EXFLAG_BCONS;
 }
 
 EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity)

@@ -36,6 +36,10 @@ void tls_bundle_join(struct tls_bundle **bundle, const struct tls_bundle *more);
 /* Another reference, for the same thread. */
 struct tls_bundle *tls_bundle_ref(struct tls_bundle *bundle);
 void tls_bundle_free(struct tls_bundle **bundle);
+/* With the only reference a bundle may be handed to another thread. */
+bool tls_bundle_is_shared(const struct tls_bundle *bundle);
+/* Is it a single certificate that cannot vouch for others? */
+bool tls_bundle_is_leaf(const struct tls_bundle *bundle);
 /* Both borrow. NULL: there is none. */
 X509 *tls_bundle_certificate(const struct tls_bundle *bundle, int n);
 EVP_PKEY *tls_bundle_key(const struct tls_bundle *identity);

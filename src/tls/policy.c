@@ -4,6 +4,7 @@
 #include "tls/internal.h"
 
 #include "base/cursor.h"
+#include "tls/export.h"
 
 enum { GROUPS_MAX = 8, CIPHERS_TEXT = 4096 };
 
@@ -113,4 +114,15 @@ bool tls_policy_apply(SSL_CTX *context)
             SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION)) &&
            narrow_ciphers(context) &&
            SSL_CTX_set1_groups(context, machine.groups, machine.group_count);
+}
+
+bool tls_machine_needs_1_3(void)
+{
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+    const bool needs = context && narrow_ciphers(context) &&
+                       SSL_CTX_get_min_proto_version(context) >= TLS1_3_VERSION;
+
+    SSL_CTX_free(context);
+    ERR_clear_error();
+    return needs;
 }

@@ -40,6 +40,8 @@ static void keep_list(struct reader *r, X509_CRL *list)
 {
     if (!list || r->bundle->content != TLS_REVOCATIONS)
         return;
+    /* Otherwise the first check of a peer would have to do it, on the event loop. */
+    sk_X509_REVOKED_sort(X509_CRL_get_REVOKED(list));
     if (sk_X509_CRL_num(r->bundle->lists) >= TLS_LISTS_MAX)
         fail(r, "there are too many revocation lists in it");
     else if (!tls_bundle_add_list(r->bundle, list))

@@ -2,7 +2,7 @@
 """The files of TLS: the forms that are read, whom they revoke, and the trial before they are used."""
 import base64
 import codecs
-import os
+import pathlib
 import signal
 import ssl
 import subprocess
@@ -10,7 +10,7 @@ import time
 
 import pytest
 from harness.mta import HANGS
-from harness.pki import AUTHORITY, Certificate, dsa_parameters
+from harness.pki import AUTHORITY, Certificate, der, dsa_parameters, machine_rules, pkcs7, pkcs12, put
 from harness.secured import DOUBTFUL, READ, UNUSABLE, WITHDRAWN, Link, assign, check_start
 
 pytestmark = pytest.mark.unrecorded('it is encrypted')
@@ -36,13 +36,6 @@ def shown(link):
         return client.transport.socket.getpeercert()['subject'][0][0][1]
 
 
-def put(path, octets):
-    """All at once, so that x400d never reads half of it."""
-    path.with_suffix('.new').write_bytes(octets)
-    os.rename(path.with_suffix('.new'), path)
-    return path
-
-
 def whole(certificate):
     return certificate.path.read_bytes() + certificate.key.read_bytes()
 
@@ -59,22 +52,8 @@ def use_lists(link, octets):
     return path
 
 
-def der(pem):
-    return base64.b64decode(b''.join(line for line in pem.splitlines() if not line.startswith(b'-')))
-
-
 def armoured(label, octets):
     return b'-----BEGIN %s-----\n%s-----END %s-----\n' % (label, base64.encodebytes(octets), label)
-
-
-def pkcs7(*certificates):
-    files = [word for one in certificates for word in ('-certfile', one.path)]
-    return certificates[0].openssl('crl2pkcs7', '-nocrl', '-outform', 'DER', *files)
-
-
-def pkcs12(one, password='', *options):
-    return one.openssl('pkcs12', '-export', '-in', one.path, '-inkey', one.key, '-passout',
-                       f'pass:{password}', *options)
 
 
 def key_of(one, *options):
@@ -130,11 +109,30 @@ def test_forms_of_anchors_and_lists(link):
     link.fails('revoked', 'certificate')
 
 
+def ticks(process):
+    """The processor time of its event loop, and of all its threads."""
+    return [sum(map(int, pathlib.Path(f'/proc/{path}/stat').read_text().rpartition(')')[2].split()[11:13]))
+            for path in (f'{process.pid}/task/{process.pid}', process.pid)]
+
+
+@pytest.mark.threads
 def test_a_list_of_more_than_eight_megabytes(link):
+    empty = link.ca.revocation_list()
     (link.ca.home / 'index').write_text(''.join(
         f'R\t491231000000Z\t200101000000Z,keyCompromise\t7F{n:038X}\tunknown\t/CN=x\n'
         for n in range(120_000)))
-    assert use_lists(link, link.ca.revocation_list(link.theirs)).stat().st_size > 8 << 20
+    large = link.ca.revocation_list(link.theirs)
+    lists = use_lists(link, large)
+    assert len(large) > 8 << 20
+    link.fails('revoked', 'certificate')
+    put(lists, empty)
+    link.reload(READ)
+    link.passes()
+    before = ticks(link.mta.process)
+    put(lists, large)
+    link.reload(READ)
+    loop, in_all = (now - then for now, then in zip(ticks(link.mta.process), before))
+    assert loop < in_all / 2  # a renewal leaves the event loop to the mail
     link.fails('revoked', 'certificate')
 
 
@@ -301,8 +299,7 @@ def test_pins_that_are_not_valid_yet_leave_the_old_ones(link):
 # ---- the rules of the machine ---------------------------------------------------------------------------
 
 def start_with(link, rules):
-    text = f'openssl_conf = a\n[a]\nssl_conf = b\n[b]\nsystem_default = c\n[c]\n{rules}\n'
-    link.mta.prefix = ['env', f'OPENSSL_CONF={put(link.ca.home / "machine", text.encode())}']
+    link.mta.prefix = ['env', f'OPENSSL_CONF={machine_rules(link.ca.home, rules)}']
     link.mta.start()
 
 

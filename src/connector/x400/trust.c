@@ -7,7 +7,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { LOOK_MS = 10 * 1000, TIME_TEXT = 24 };
+enum {
+    LOOK_MS = 10 * 1000,
+    TIME_TEXT = 24,
+    LARGE = 256 * 1024, /* a revocation list of this size takes 10 ms to parse */
+};
+
+/* A large file is parsed on another thread, which has texts, bundle and why until it is done. */
+struct parsing {
+    struct x400 *x;
+    struct file *file; /* NULL: nobody wants the result any more */
+    struct tls_texts texts;
+    struct tls_bundle *bundle;
+    char why[TRUST_TEXT];
+};
 
 struct file {
     struct list link; /* in x400.files */
@@ -15,8 +28,10 @@ struct file {
     const struct conf_object *user; /* the first that names it; NULL: only a draft does */
     char *user_dn;                  /* outlasts user when the configuration changes */
     struct tls_bundle *offered;     /* what is in the file; NULL: see unread */
-    uint64_t stamp;                 /* of offered */
+    uint64_t stamp;                 /* of what was read last */
     char unread[TRUST_TEXT];
+    struct parsing *parsing;   /* of the successor of offered, or NULL */
+    bool large;                /* it is, or once was */
     struct tls_bundle *bundle; /* what is in use; NULL: it has never been usable */
     bool inherited;            /* bundle is from the file that the stack named before */
     struct tls_outcome outcome;
@@ -41,20 +56,80 @@ static const char *problem_of(const struct file *f)
 
 /* ---- one file -------------------------------------------------------------------------------- */
 
-/* One that could not be read is read each time: the reason need not be in the file. */
-static void read_if_changed(struct io *io, struct file *f)
+static bool work_aside(struct x400 *x, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
 {
-    const uint64_t stamp = trust_source_stamp(io, &f->source);
-    char unread[TRUST_TEXT] = "";
+    return x->io->ops->work && x->io->ops->work(x->io, run, done, ctx);
+}
 
-    if (f->offered && stamp == f->stamp)
-        return;
-    tls_bundle_free(&f->offered);
-    f->offered = trust_source_read(io, &f->source, unread);
-    f->stamp = stamp;
-    f->fresh = f->offered != NULL;
+static void free_bundle(void *ctx)
+{
+    struct tls_bundle *bundle = ctx;
+
+    tls_bundle_free(&bundle);
+}
+
+/* Even to free a large list takes tenths of a second. */
+static void discard(struct x400 *x, const struct file *f, struct tls_bundle **bundle)
+{
+    if (f->large && *bundle && !tls_bundle_is_shared(*bundle) &&
+        work_aside(x, free_bundle, NULL, *bundle))
+        *bundle = NULL;
+    tls_bundle_free(bundle);
+}
+
+static void set_offered(struct x400 *x, struct file *f, struct tls_bundle *offered,
+                        const char *unread)
+{
+    discard(x, f, &f->offered);
+    f->offered = offered;
+    f->fresh = offered != NULL;
     f->untold = f->untold || f->fresh || strcmp(unread, f->unread) != 0;
-    memcpy(f->unread, unread, sizeof(unread));
+    snprintf(f->unread, sizeof(f->unread), "%s", unread);
+}
+
+static void parse(void *ctx)
+{
+    struct parsing *p = ctx;
+
+    p->bundle = tls_texts_parse(&p->texts, p->why);
+}
+
+static void on_parsed(void *ctx);
+
+/* True: it has taken the texts over, and on_parsed() follows. */
+static bool parse_aside(struct x400 *x, struct file *f, const struct tls_texts *texts)
+{
+    struct parsing *p = malloc(sizeof(*p));
+
+    if (p)
+        *p = (struct parsing){.x = x, .file = f, .texts = *texts};
+    if (p && work_aside(x, parse, on_parsed, p))
+        f->parsing = p;
+    else
+        free(p);
+    return f->parsing != NULL;
+}
+
+/* One that could not be read is read each time: the reason need not be in the file. The first time
+ * the loop waits, however large it is, because its associations would be refused meanwhile. */
+static void read_if_changed(struct x400 *x, struct file *f)
+{
+    const uint64_t stamp = trust_source_stamp(x->io, &f->source);
+    const bool may_go_on = f->user && (f->offered || *f->unread);
+    char unread[TRUST_TEXT] = "";
+    struct tls_bundle *offered = NULL;
+    struct tls_texts texts;
+
+    if (f->parsing || (f->offered && stamp == f->stamp))
+        return;
+    f->stamp = stamp;
+    if (trust_source_read(x->io, &f->source, &texts, unread)) {
+        f->large = f->large || texts.text.len > LARGE;
+        if (texts.text.len > LARGE && may_go_on && parse_aside(x, f, &texts))
+            return;
+        offered = tls_texts_parse(&texts, unread);
+    }
+    set_offered(x, f, offered, unread);
 }
 
 /* All trust anchors in use, and if wanted our own chains. */
@@ -109,7 +184,7 @@ static bool try_file(struct x400 *x, struct file *f, const struct conf_object *u
     f->untold = f->untold || outcome.finding != f->outcome.finding ||
                 strcmp(outcome.text, f->outcome.text) != 0;
     tls_bundle_free(&known);
-    tls_bundle_free(&f->bundle);
+    discard(x, f, &f->bundle);
     f->bundle = next;
     f->inherited = f->inherited && !changed;
     f->outcome = outcome;
@@ -147,11 +222,13 @@ static void tell_file(struct x400 *x, struct file *f)
                   EV_STR("detail", f->outcome.text));
 }
 
-static void file_free(struct file *f)
+static void file_free(struct x400 *x, struct file *f)
 {
+    if (f->parsing)
+        f->parsing->file = NULL;
     list_remove(&f->link);
-    tls_bundle_free(&f->offered);
-    tls_bundle_free(&f->bundle);
+    discard(x, f, &f->offered);
+    discard(x, f, &f->bundle);
     free(f->user_dn);
     free(f);
 }
@@ -193,7 +270,7 @@ static bool try_kind(struct x400 *x, enum trust_kind kind, bool others_changed)
     {
         struct file *f = LIST_ITEM(it, struct file, link);
 
-        if (f->source.kind != kind)
+        if (f->source.kind != kind || !f->user)
             continue;
         if (is_due(f, x400_wall(x)) || (others_changed && is_identity(f) && f->offered))
             changed = try_file(x, f, f->user) || changed;
@@ -213,28 +290,19 @@ static int64_t until_next_look(const struct x400 *x)
     {
         const struct file *f = LIST_ITEM(it, struct file, link);
 
-        if (f->offered && f->due_ms < next)
+        if (f->user && f->offered && f->due_ms < next)
             next = f->due_ms > now ? f->due_ms : now;
     }
     return list_empty(&x->files) ? -1 : next - now;
 }
 
-static void renew(struct x400 *x, bool configured)
+static void try_all(struct x400 *x, bool configured)
 {
     /* Each is tried with those before it. */
     static const enum trust_kind order[TRUST_KINDS] = {TRUST_ANCHORS, TRUST_PINS, TRUST_LISTS,
                                                        TRUST_OWN, TRUST_CLIENT};
     bool renewed = false;
 
-    LIST_EACH_SAFE(it, &x->files)
-    {
-        struct file *f = LIST_ITEM(it, struct file, link);
-
-        if (f->user)
-            read_if_changed(x->io, f);
-        else
-            file_free(f);
-    }
     for (size_t i = 0; i < TRUST_KINDS; i++)
         renewed = try_kind(x, order[i], renewed || configured) || renewed;
     x->io->ops->timer_set(x->files_timer, until_next_look(x));
@@ -244,6 +312,53 @@ static void renew(struct x400 *x, bool configured)
     x400_tls_review(x);
     x400_strong_review(x);
     x400_tls_call_again(x);
+}
+
+static bool is_parsing(const struct x400 *x)
+{
+    LIST_EACH(it, &x->files)
+    {
+        if (LIST_ITEM(it, struct file, link)->parsing)
+            return true;
+    }
+    return false;
+}
+
+/* Files that were replaced together are tried together, so all wait for a large one. Only a new
+ * configuration cannot wait. */
+static void renew(struct x400 *x, bool configured)
+{
+    LIST_EACH_SAFE(it, &x->files)
+    {
+        struct file *f = LIST_ITEM(it, struct file, link);
+
+        if (f->user)
+            read_if_changed(x, f);
+        else
+            file_free(x, f);
+    }
+    if (configured || !is_parsing(x))
+        try_all(x, configured);
+}
+
+static void on_parsed(void *ctx)
+{
+    struct parsing *p = ctx;
+    struct file *f = p->file;
+    struct x400 *x = p->x;
+
+    if (f) {
+        f->parsing = NULL;
+        set_offered(x, f, p->bundle, p->why);
+        if (!is_parsing(x))
+            try_all(x, false);
+        /* A signal that came meanwhile has passed this file by. */
+        if (trust_source_stamp(x->io, &f->source) != f->stamp)
+            x->io->ops->timer_set(x->files_timer, 0);
+    } else {
+        tls_bundle_free(&p->bundle);
+    }
+    free(p);
 }
 
 void x400_renew_certificates(struct x400 *x)
@@ -322,7 +437,7 @@ void x400_trust_free(struct x400 *x)
 {
     LIST_EACH_SAFE(it, &x->files)
     {
-        file_free(LIST_ITEM(it, struct file, link));
+        file_free(x, LIST_ITEM(it, struct file, link));
     }
     if (x->files_timer)
         x->io->ops->timer_free(&x->files_timer);
@@ -338,7 +453,7 @@ static const struct tls_bundle *need(struct x400 *x, const struct conf_object *o
     struct file *f = file_of(x, s);
 
     if (f && !f->user) {
-        read_if_changed(x->io, f);
+        read_if_changed(x, f);
         if (is_due(f, x400_wall(x)))
             try_file(x, f, o);
     }

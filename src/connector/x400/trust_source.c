@@ -5,12 +5,6 @@
 
 #include <stdio.h>
 
-enum {
-    FILE_MAX = 8 * 1024 * 1024,
-    LISTS_MAX = 64 * 1024 * 1024, /* more than a million entries */
-    PASSPHRASE_MAX = BUF_MIN,
-};
-
 const struct trust_kind_entry trust_kinds[TRUST_KINDS] = {
     [TRUST_ANCHORS] = {"trust-anchors", NULL, TLS_CERTIFICATES, TLS_CHECK_CHAIN},
     [TRUST_PINS] = {"remote-certificates", NULL, TLS_CERTIFICATES, TLS_CHECK_PIN},
@@ -45,45 +39,37 @@ uint64_t trust_source_stamp(struct io *io, const struct trust_source *s)
            (*s->passphrase ? io->ops->file_stamp(io, s->passphrase) : 0);
 }
 
-static bool read_named(struct io *io, const char *path, const char *what, struct buf *text,
+static const char *read_file(void *ctx, const char *path, struct buf *out)
+{
+    struct io *io = ctx;
+
+    return io->ops->file_read(io, path, out);
+}
+
+bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_texts *out,
                        char problem[TRUST_TEXT])
 {
-    const char *why = *path ? io->ops->file_read(io, path, text) : NULL;
+    const struct tls_source source = {.content = trust_kinds[s->kind].content,
+                                      .path = s->path,
+                                      .key = s->key,
+                                      .passphrase = s->passphrase,
+                                      .read = read_file,
+                                      .ctx = io};
+    const char *failed = NULL, *why = tls_texts_read(&source, out, &failed);
+    const char *further = failed == s->key ? "its private-key" : "its passphrase-file";
 
     if (why)
-        snprintf(problem, TRUST_TEXT, "%s: %s", what, why);
+        snprintf(problem, TRUST_TEXT, "%s: %s", failed == s->path ? "not read" : further, why);
     return !why;
 }
 
-/* NULL: there is none. */
-static const char *first_line(struct buf *text)
+/* NULL: problem says why. */
+static struct tls_bundle *load(struct io *io, const struct trust_source *s,
+                               char problem[TRUST_TEXT])
 {
-    if (!text->len || !buf_cstr(text))
-        return NULL;
-    text->len = strcspn(buf_cstr(text), "\r\n");
-    return buf_cstr(text);
-}
+    struct tls_texts texts;
 
-struct tls_bundle *trust_source_read(struct io *io, const struct trust_source *s,
-                                     char problem[TRUST_TEXT])
-{
-    struct tls_bundle *bundle = NULL;
-    struct buf text, key, passphrase;
-
-    buf_init(&text, s->kind == TRUST_LISTS ? LISTS_MAX : FILE_MAX);
-    buf_init(&key, FILE_MAX);
-    buf_init(&passphrase, PASSPHRASE_MAX);
-    if (read_named(io, s->path, "not read", &text, problem) &&
-        read_named(io, s->key, "its private-key", &key, problem) &&
-        read_named(io, s->passphrase, "its passphrase-file", &passphrase, problem)) {
-        const struct tls_files files = {buf_view(&text), buf_view(&key), first_line(&passphrase)};
-
-        bundle = tls_bundle_parse(trust_kinds[s->kind].content, &files, problem);
-    }
-    buf_wipe(&text);
-    buf_wipe(&key);
-    buf_wipe(&passphrase);
-    return bundle;
+    return trust_source_read(io, s, &texts, problem) ? tls_texts_parse(&texts, problem) : NULL;
 }
 
 static bool is_called_from(const struct directory *d, const struct conf_object *stack)
@@ -139,7 +125,7 @@ static struct tls_bundle *read_quietly(struct io *io, const struct conf_object *
     const struct trust_source s = trust_source_of(o, kind);
     char problem[TRUST_TEXT];
 
-    return s.path ? trust_source_read(io, &s, problem) : NULL;
+    return s.path ? load(io, &s, problem) : NULL;
 }
 
 static json_t *try_source(const struct survey *v, const struct conf_object *o,
@@ -147,7 +133,7 @@ static json_t *try_source(const struct survey *v, const struct conf_object *o,
 {
     const bool is_identity = trust_kinds[s->kind].content == TLS_IDENTITY;
     char problem[TRUST_TEXT] = "";
-    struct tls_bundle *offered = trust_source_read(v->io, s, problem), *taken = NULL;
+    struct tls_bundle *offered = load(v->io, s, problem), *taken = NULL;
     struct tls_bundle *anchors =
         is_identity || s->kind == TRUST_LISTS ? read_quietly(v->io, o, TRUST_ANCHORS) : NULL;
     struct tls_bundle *lists = is_identity ? read_quietly(v->io, o, TRUST_LISTS) : NULL;

@@ -6,6 +6,7 @@
 #include "conf/directory.h"
 #include "io/io.h"
 #include "tls/renewal.h"
+#include "tls/source.h"
 
 enum { TRUST_TEXT = 2 * TLS_TEXT };
 
@@ -30,9 +31,9 @@ struct trust_source trust_source_of(const struct conf_object *o, enum trust_kind
 bool trust_source_is_same(struct trust_source a, struct trust_source b);
 /* Changes whenever one of its files does. */
 uint64_t trust_source_stamp(struct io *io, const struct trust_source *s);
-/* NULL: problem says why. */
-struct tls_bundle *trust_source_read(struct io *io, const struct trust_source *s,
-                                     char problem[TRUST_TEXT]);
+/* False: problem says why. Otherwise tls_texts_parse() must follow. */
+bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_texts *out,
+                       char problem[TRUST_TEXT]);
 /* Tells the trial what the stack needs an identity of that kind for. */
 void trust_set_duties(const struct directory *d, const struct conf_object *stack,
                       enum trust_kind kind, struct tls_trial *trial);

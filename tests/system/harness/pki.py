@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Certificates, made by the openssl command when a test needs them."""
+import base64
+import os
 import pathlib
 import ssl
 import subprocess
@@ -93,6 +95,33 @@ class Certificate:
         """Of a stack that shows it, and trusts its issuer."""
         return {'certificate': str(self.path), 'private-key': str(self.key),
                 'trust-anchors': str(self.issuer.path)}
+
+
+def put(path, octets):
+    """All at once, so that x400d never reads half of it."""
+    path.with_suffix('.new').write_bytes(octets)
+    os.rename(path.with_suffix('.new'), path)
+    return path
+
+
+def der(pem):
+    return base64.b64decode(b''.join(line for line in pem.splitlines() if not line.startswith(b'-')))
+
+
+def pkcs7(*certificates):
+    files = [word for one in certificates for word in ('-certfile', one.path)]
+    return certificates[0].openssl('crl2pkcs7', '-nocrl', '-outform', 'DER', *files)
+
+
+def pkcs12(one, password='', *options):
+    return one.openssl('pkcs12', '-export', '-in', one.path, '-inkey', one.key, '-passout',
+                       f'pass:{password}', *options)
+
+
+def machine_rules(directory, rules):
+    """A file for OPENSSL_CONF."""
+    text = f'openssl_conf = a\n[a]\nssl_conf = b\n[b]\nsystem_default = c\n[c]\n{rules}\n'
+    return put(directory / 'machine', text.encode())
 
 
 def context(own, anchor, server=False, newest=ssl.TLSVersion.TLSv1_3):

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* file_stamp() and file_read() of io.h, for programs without an event loop. */
+#pragma once
+
+#include "base/buf.h"
+
+#include <stdint.h>
+
+uint64_t io_file_stamp(const char *path);
+const char *io_file_read(const char *path, struct buf *out);

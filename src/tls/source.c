@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tls/source.h"
+
+enum {
+    FILE_MAX = 8 * 1024 * 1024,
+    LISTS_MAX = 64 * 1024 * 1024, /* more than a million entries */
+    PASSPHRASE_MAX = BUF_MIN,
+};
+
+static void wipe(struct tls_texts *texts)
+{
+    buf_wipe(&texts->text);
+    buf_wipe(&texts->key);
+    buf_wipe(&texts->passphrase);
+}
+
+const char *tls_texts_read(const struct tls_source *s, struct tls_texts *out, const char **failed)
+{
+    const char *const paths[] = {s->path, s->key, s->passphrase};
+    struct buf *const texts[] = {&out->text, &out->key, &out->passphrase};
+
+    out->content = s->content;
+    buf_init(&out->text, s->content == TLS_REVOCATIONS ? LISTS_MAX : FILE_MAX);
+    buf_init(&out->key, FILE_MAX);
+    buf_init(&out->passphrase, PASSPHRASE_MAX);
+    for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++) {
+        const char *why = *paths[i] ? s->read(s->ctx, paths[i], texts[i]) : NULL;
+
+        if (why) {
+            *failed = paths[i];
+            wipe(out);
+            return why;
+        }
+    }
+    return NULL;
+}
+
+/* NULL: there is none. */
+static const char *first_line(struct buf *text)
+{
+    if (!text->len || !buf_cstr(text))
+        return NULL;
+    text->len = strcspn(buf_cstr(text), "\r\n");
+    return buf_cstr(text);
+}
+
+struct tls_bundle *tls_texts_parse(struct tls_texts *texts, char why[TLS_TEXT])
+{
+    const struct tls_files files = {buf_view(&texts->text), buf_view(&texts->key),
+                                    first_line(&texts->passphrase)};
+    struct tls_bundle *bundle = tls_bundle_parse(texts->content, &files, why);
+
+    wipe(texts);
+    return bundle;
+}

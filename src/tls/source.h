@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* From the names of files to a bundle, in two steps: reading is quick, but parsing can take seconds
+ * and may be done on another thread. Sans-I/O: the caller says how a file is read. */
+#pragma once
+
+#include "base/buf.h"
+#include "tls/certificate.h"
+
+struct tls_source {
+    enum tls_content content;
+    const char *path;
+    const char *key, *passphrase; /* further files of an identity, or "" */
+    /* Appends a whole file. Returns why that failed, or NULL. */
+    const char *(*read)(void *ctx, const char *path, struct buf *out);
+    void *ctx;
+};
+
+struct tls_texts {
+    enum tls_content content;
+    struct buf text, key, passphrase;
+};
+
+/* Returns NULL, and tls_texts_parse() must follow; or why the file *failed cannot be read. */
+const char *tls_texts_read(const struct tls_source *source, struct tls_texts *out,
+                           const char **failed);
+/* As tls_bundle_parse(). Wipes the texts. */
+struct tls_bundle *tls_texts_parse(struct tls_texts *texts, char why[TLS_TEXT]);
