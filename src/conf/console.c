@@ -11,6 +11,7 @@ static const struct conf_attribute top_keys[] = {
     KEY("tls", BOOL, 0, 0, "true", ""),
     PATH("certificate", NULL),
     PATH("key", NULL),
+    PATH("passphrase-file", NULL),
     PATH("client-ca", NULL),
     KEY("control", PATH, 1, 107, "\"/run/x400d/control\"", ""),
     PATH("state", "\"/var/lib/x400-admin\""),
@@ -117,6 +118,13 @@ static void check_pair(struct conf_spot spot, const struct conf_object *object, 
         conf_error_add(&spot, "%s and %s must be given together", a, b);
 }
 
+static void check_needs_certificate(struct conf_spot spot, const struct conf_object *top,
+                                    const char *key)
+{
+    if (conf_value(top, key) && !conf_value(top, "certificate"))
+        wrong(conf_at_key(spot, key), "needs certificate");
+}
+
 int conf_console_read(const struct conf_document *document, struct conf_console *out,
                       struct conf_errors *errors)
 {
@@ -131,7 +139,8 @@ int conf_console_read(const struct conf_document *document, struct conf_console 
     read_listeners(conf_at_key(spot, "listen"), json_object_get(root, "listen"), out);
     read_peers(conf_at_key(spot, "peers"), json_object_get(root, "peers"), out);
     if (errors->count == 0) {
-        check_pair(spot, &out->top, "certificate", "key");
+        check_needs_certificate(spot, &out->top, "key");
+        check_needs_certificate(spot, &out->top, "passphrase-file");
         check_pair(conf_at_key(spot, "proxy"), &out->proxy, "from", "secret-file");
     }
     return errors->count ? X4_ECONFIG : X4_OK;

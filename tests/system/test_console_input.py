@@ -28,7 +28,7 @@ pytestmark = pytest.mark.unrecorded('only the API is used')
     ('session: {idle: 0}', 'idle: 0 is not allowed'),
     ('session: 5', 'session: must be a mapping'),
     ('proxy: {from: 192.0.2.1}', 'from and secret-file'),
-    ('certificate: /nonexistent/c\nkey: /nonexistent/k', '/nonexistent/k'),
+    ('certificate: /nonexistent/c\nkey: /nonexistent/k', '/nonexistent/c'),
     ('client-ca: /nonexistent/ca', '/nonexistent/ca'),
     ('peers: [{name: A, url: "http://a.example"}, 1]', 'url: must be like https'),
     ('peers: [{name: A}, {name: A}]', 'another peer'),

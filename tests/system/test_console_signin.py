@@ -224,7 +224,7 @@ def test_a_new_certificate_is_tried_and_waits_for_its_time(consoles, tmp_path):
     console = consoles(certificate=certificate, key=key)
     client = Client(console)
     for count, (why, extensions, options) in enumerate([
-            ('has ended', [], {'days': (-2, -1)}),
+            ('ended on', [], {'days': (-2, -1)}),
             ('not for TLS servers', ['extendedKeyUsage=emailProtection'], {}),
             ('', [], {'key': ['dsa:' + str(dsa_parameters(tmp_path))]})], 1):
         install(*extensions, **options)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/call.h"
 
-#include "prog/x400-admin/certificate.h"
 #include "prog/x400-admin/gate.h"
 #include "prog/x400-admin/member.h"
 #include "prog/x400-admin/syntax.h"
@@ -156,21 +155,37 @@ static void aim_at_mta(struct call *call, const struct person *as)
     buf_free(&text);
 }
 
+static bool set_pem(struct call *call, CURLoption option, const struct buf *pem)
+{
+    struct curl_blob blob = {.data = pem->p, .len = pem->len, .flags = CURL_BLOB_COPY};
+
+    return curl_easy_setopt(call->easy, option, &blob) == CURLE_OK;
+}
+
+/* libcurl gets no file names: it would use whatever is in the files, tried or not. */
 static void aim_at_peer(struct call *call, const struct conf_object *peer)
 {
-    const char *trusted = conf_str(peer, "certificate");
+    struct tls_caller caller;
 
-    curl_easy_setopt(call->easy, CURLOPT_URL, conf_str(peer, "url"));
-    curl_easy_setopt(call->easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
-    curl_easy_setopt(call->easy, CURLOPT_SSLCERT, tls_certificate_file(call->console->tls));
-    curl_easy_setopt(call->easy, CURLOPT_SSLKEY, tls_key_file(call->console->tls));
-    if (!trusted)
+    if (!tls_caller_begin(call->console, peer, &caller)) {
+        fail(call, caller.problem);
         return;
-    curl_easy_setopt(call->easy, CURLOPT_CAINFO, trusted);
-    curl_easy_setopt(call->easy, CURLOPT_CAPATH, NULL);
+    }
+    curl_easy_setopt(call->easy, CURLOPT_URL, conf_str(peer, "url"));
+    curl_easy_setopt(call->easy, CURLOPT_SSLVERSION,
+                     (long)(caller.only_1_3 ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2));
+    if (!set_pem(call, CURLOPT_SSLCERT_BLOB, &caller.own->certificates) ||
+        !set_pem(call, CURLOPT_SSLKEY_BLOB, &caller.own->key) ||
+        (caller.trusted.len && !set_pem(call, CURLOPT_CAINFO_BLOB, &caller.trusted)))
+        fail(call, "libcurl does not take the certificates");
+    if (caller.trusted.len) {
+        curl_easy_setopt(call->easy, CURLOPT_CAINFO, NULL);
+        curl_easy_setopt(call->easy, CURLOPT_CAPATH, NULL);
+    }
     /* The peer's very own certificate identifies it under any name. */
-    if (certificate_is_leaf(trusted))
+    if (caller.is_pinned)
         curl_easy_setopt(call->easy, CURLOPT_SSL_VERIFYHOST, 0L);
+    tls_caller_end(&caller);
 }
 
 static void prepare(struct call *call, const struct call_params *params)

@@ -81,21 +81,3 @@ const char *certificate_make(const struct console *c, const char *certificate_fi
     gnutls_x509_privkey_deinit(key);
     return why;
 }
-
-bool certificate_is_leaf(const char *file)
-{
-    gnutls_datum_t text;
-    gnutls_x509_crt_t crt;
-    unsigned count = 1;
-    bool leaf = false;
-
-    if (gnutls_load_file(file, &text))
-        return false;
-    if (gnutls_x509_crt_list_import(&crt, &count, &text, GNUTLS_X509_FMT_PEM,
-                                    GNUTLS_X509_CRT_LIST_IMPORT_FAIL_IF_EXCEED) == 1) {
-        leaf = gnutls_x509_crt_get_ca_status(crt, NULL) == 0;
-        gnutls_x509_crt_deinit(crt);
-    }
-    gnutls_free(text.data);
-    return leaf;
-}

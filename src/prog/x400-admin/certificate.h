@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* X.509 certificates in files. */
+/* The certificate of a console that has been given none. */
 #pragma once
 
 #include "prog/x400-admin/console.h"
@@ -8,5 +8,3 @@
  * why it could not, or NULL. */
 const char *certificate_make(const struct console *console, const char *certificate_file,
                              const char *key_file);
-/* Is it a single certificate that cannot vouch for others? */
-bool certificate_is_leaf(const char *file);

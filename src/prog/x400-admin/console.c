@@ -112,24 +112,12 @@ static int make_parts(struct console *c)
     return console_fail(X4_ENOMEM, "out of memory");
 }
 
-static int test_files(struct console *c)
-{
-    for (size_t i = 0; i <= c->conf.peer_count; i++) {
-        const char *file = i ? conf_str(&c->conf.peers[i - 1], "certificate")
-                             : conf_str(&c->conf.top, "client-ca");
-
-        if (file && access(file, R_OK))
-            return console_fail(X4_ECONFIG, "%s: %s", file, strerror(errno));
-    }
-    return conf_str(&c->conf.top, "certificate") ? tls_open(c) : X4_OK;
-}
-
 int console_open(struct console *c, bool only_test)
 {
     int error = read_proxy_secret(c);
 
     if (error || only_test)
-        return error ? error : test_files(c);
+        return error ? error : tls_test(c);
     if ((mkdir(c->state, 0700) && errno != EEXIST) || access(c->state, W_OK | X_OK))
         return console_fail(X4_ECONFIG, "state %s: %s", c->state, strerror(errno));
     error = audit_open(c);
@@ -150,7 +138,7 @@ void console_close(struct console *c)
     throttle_free(&c->throttle);
     sessions_free(&c->sessions);
     accounts_free(&c->accounts);
-    tls_free(&c->tls);
+    tls_unload(&c->tls);
     audit_free(&c->audit);
     conf_console_free(&c->conf);
 }

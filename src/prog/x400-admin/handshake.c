@@ -2,6 +2,7 @@
 #include "prog/x400-admin/handshake.h"
 
 #include "base/buf.h"
+#include "tls/export.h"
 
 #include <errno.h>
 #include <string.h>
@@ -13,6 +14,13 @@ struct side {
     struct buf received;
     int result; /* of the handshake */
 };
+
+const char *handshake_priorities(void)
+{
+    return tls_machine_needs_1_3()
+               ? "NORMAL:-VERS-ALL:+VERS-TLS1.3:-RSA:-MAC-ALL:+AEAD"
+               : "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-RSA:-MAC-ALL:+AEAD";
+}
 
 static ssize_t push(gnutls_transport_ptr_t to, const void *octets, size_t len)
 {
@@ -51,7 +59,7 @@ static void begin(struct side *s, struct side *other, unsigned role,
     buf_init(&s->received, LINE_MAX_OCTETS);
     s->result = gnutls_init(&s->session, role | GNUTLS_NONBLOCK);
     if (!s->result)
-        s->result = gnutls_priority_set_direct(s->session, HANDSHAKE_PRIORITIES, NULL);
+        s->result = gnutls_priority_set_direct(s->session, handshake_priorities(), NULL);
     if (!s->result)
         s->result = gnutls_credentials_set(s->session, GNUTLS_CRD_CERTIFICATE, credentials);
     if (s->result)

@@ -204,12 +204,11 @@ static enum MHD_Result handle(void *ctx, struct MHD_Connection *connection, cons
 }
 
 /* libmicrohttpd wants credentials at its start, though tls_attach() replaces them. */
-static struct MHD_Daemon *start(struct console *console, int fd, const gnutls_datum_t *certificate,
-                                const gnutls_datum_t *key)
+struct MHD_Daemon *http_start(struct console *console, int fd, bool tls)
 {
     const unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD |
-                           MHD_USE_ITC | (key ? MHD_USE_TLS : 0);
-    char priorities[] = HANDSHAKE_PRIORITIES;
+                           MHD_USE_ITC | (tls ? MHD_USE_TLS : 0);
+    const struct tls_pem *own = tls ? tls_own_pem(console->tls) : NULL;
     struct MHD_OptionItem options[] = {
         {MHD_OPTION_LISTEN_SOCKET, fd},
         {MHD_OPTION_CONNECTION_LIMIT, CLIENTS_MAX},
@@ -219,29 +218,15 @@ static struct MHD_Daemon *start(struct console *console, int fd, const gnutls_da
         {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)connection_changed, console},
         {MHD_OPTION_URI_LOG_CALLBACK, (intptr_t)request_began},
         {MHD_OPTION_NOTIFY_COMPLETED, (intptr_t)request_ended},
-        {key ? MHD_OPTION_HTTPS_PRIORITIES : MHD_OPTION_END, 0, priorities},
-        {MHD_OPTION_HTTPS_MEM_CERT, 0, key ? certificate->data : NULL},
-        {MHD_OPTION_HTTPS_MEM_KEY, 0, key ? key->data : NULL},
+        {own ? MHD_OPTION_HTTPS_PRIORITIES : MHD_OPTION_END, 0,
+         (void *)(uintptr_t)handshake_priorities()},
+        {MHD_OPTION_HTTPS_MEM_CERT, 0, own ? own->certificates.p : NULL},
+        {MHD_OPTION_HTTPS_MEM_KEY, 0, own ? own->key.p : NULL},
         {MHD_OPTION_END},
     };
 
     return MHD_start_daemon(flags, 0, NULL, NULL, handle, NULL, MHD_OPTION_ARRAY, options,
                             MHD_OPTION_END);
-}
-
-struct MHD_Daemon *http_start(struct console *console, int fd, bool tls)
-{
-    gnutls_datum_t certificate = {NULL, 0}, key = {NULL, 0};
-    struct MHD_Daemon *server = NULL;
-
-    if (!tls)
-        return start(console, fd, NULL, NULL);
-    if (!gnutls_load_file(tls_certificate_file(console->tls), &certificate) &&
-        !gnutls_load_file(tls_key_file(console->tls), &key))
-        server = start(console, fd, &certificate, &key);
-    gnutls_free(certificate.data);
-    gnutls_free(key.data);
-    return server;
 }
 
 void http_stop(struct MHD_Daemon *server)

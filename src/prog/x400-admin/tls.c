@@ -6,32 +6,37 @@
 #include "prog/x400-admin/certificate.h"
 #include "prog/x400-admin/handshake.h"
 #include "prog/x400-admin/secret.h"
+#include "prog/x400-admin/tls_file.h"
+#include "tls/export.h"
 
 #include <gnutls/x509.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-enum { DAY_S = 24 * 3600, WARN_DAYS = 21, OID_TEXT = 128 };
+enum { DAY_S = 24 * 3600, WARN_DAYS = 21, PEM_MAX = 16 * 1024 * 1024 };
 
 struct credentials {
     atomic_uint refs;
+    struct tls_pem pem;
     gnutls_certificate_credentials_t gnutls;
     gnutls_x509_crt_t own;
     char fingerprint[DIGEST_TEXT];
 };
 
 struct tls {
-    pthread_mutex_t lock;
+    pthread_mutex_t lock; /* of present */
     struct credentials *present;
-    char certificate[PATH_MAX], key[PATH_MAX];
-    const char *client_ca;
-    uint64_t seen, read; /* versions of the files */
+    struct tls_trial trial;
+    struct tls_file own, client_ca; /* only the main thread uses these */
+    pthread_mutex_t peers_lock;
+    struct tls_file peers[CONF_PEERS];
+    char made_certificate[PATH_MAX], made_key[PATH_MAX]; /* if the configuration names none */
     time_t warned;
-    time_t begins; /* of a certificate that waits for its time; 0: none does */
 };
+
+/* ---- credentials of GnuTLS ------------------------------------------------------------------- */
 
 void tls_release(struct credentials *c)
 {
@@ -40,94 +45,84 @@ void tls_release(struct credentials *c)
     if (c->gnutls)
         gnutls_certificate_free_credentials(c->gnutls);
     gnutls_x509_crt_deinit(c->own);
+    buf_free(&c->pem.certificates);
+    buf_wipe(&c->pem.key);
     free(c);
 }
 
-/* Returns an error of GnuTLS, and the file to blame. */
-static int read_files(const struct tls *tls, struct credentials *c, const char **file)
+static struct credentials *hold_present(struct tls *tls)
 {
-    gnutls_datum_t der;
+    struct credentials *c;
+
+    pthread_mutex_lock(&tls->lock);
+    c = tls->present;
+    c->refs++;
+    pthread_mutex_unlock(&tls->lock);
+    return c;
+}
+
+static gnutls_datum_t datum_of(const struct buf *pem)
+{
+    return (gnutls_datum_t){pem->p, (unsigned)pem->len};
+}
+
+/* This and the next return an error of GnuTLS, which is negative. */
+static int set_identity(struct credentials *c, const struct tls_bundle *identity)
+{
+    gnutls_datum_t chain, key, der;
     int result;
 
-    *file = access(tls->key, R_OK) ? tls->key : tls->certificate;
-    if (!c || gnutls_certificate_allocate_credentials(&c->gnutls) || gnutls_x509_crt_init(&c->own))
+    buf_init(&c->pem.certificates, PEM_MAX);
+    buf_init(&c->pem.key, PEM_MAX);
+    if (gnutls_certificate_allocate_credentials(&c->gnutls) || gnutls_x509_crt_init(&c->own) ||
+        !tls_export_certificates(identity, &c->pem.certificates) ||
+        !tls_export_key(identity, &c->pem.key))
         return GNUTLS_E_MEMORY_ERROR;
-    result = gnutls_certificate_set_x509_key_file(c->gnutls, tls->certificate, tls->key,
-                                                  GNUTLS_X509_FMT_PEM);
+    chain = datum_of(&c->pem.certificates);
+    key = datum_of(&c->pem.key);
+    result = gnutls_certificate_set_x509_key_mem(c->gnutls, &chain, &key, GNUTLS_X509_FMT_PEM);
     if (result < 0)
         return result;
     if (gnutls_certificate_get_crt_raw(c->gnutls, 0, 0, &der) ||
         gnutls_x509_crt_import(c->own, &der, GNUTLS_X509_FMT_DER))
         return GNUTLS_E_CERTIFICATE_ERROR;
     secret_digest(slice_make(der.data, der.size), c->fingerprint);
-    if (!tls->client_ca)
-        return 0;
-    *file = tls->client_ca;
-    result = gnutls_certificate_set_x509_trust_file(c->gnutls, *file, GNUTLS_X509_FMT_PEM);
+    return 0;
+}
+
+static int set_authorities(struct credentials *c, const struct tls_bundle *authorities)
+{
+    int result = GNUTLS_E_MEMORY_ERROR;
+    struct buf pem;
+
+    buf_init(&pem, PEM_MAX);
+    if (tls_export_certificates(authorities, &pem)) {
+        const gnutls_datum_t text = datum_of(&pem);
+
+        result = gnutls_certificate_set_x509_trust_mem(c->gnutls, &text, GNUTLS_X509_FMT_PEM);
+    }
+    buf_free(&pem);
     return result ? result : GNUTLS_E_NO_CERTIFICATE_FOUND;
 }
 
-/* ---- trying new ones ------------------------------------------------------------------------- */
-
-static bool is_valid(const struct credentials *c, time_t now)
-{
-    return gnutls_x509_crt_get_activation_time(c->own) <= now &&
-           now <= gnutls_x509_crt_get_expiration_time(c->own);
-}
-
-static bool is_for_servers(const struct credentials *c)
-{
-    char oid[OID_TEXT];
-    size_t size = sizeof(oid);
-    unsigned i = 0;
-
-    for (; gnutls_x509_crt_get_key_purpose_oid(c->own, i, oid, &size, NULL) >= 0; i++) {
-        if (strcmp(oid, GNUTLS_KP_TLS_WWW_SERVER) == 0 || strcmp(oid, GNUTLS_KP_ANY) == 0)
-            return true;
-        size = sizeof(oid);
-    }
-    return i == 0;
-}
-
-/* Returns why they must not replace credentials that work, or NULL. */
-static const char *try_credentials(struct tls *tls, const struct credentials *c)
-{
-    const time_t now = time(NULL);
-    int result;
-
-    if (now < gnutls_x509_crt_get_activation_time(c->own)) {
-        tls->begins = gnutls_x509_crt_get_activation_time(c->own);
-        return "the certificate is not valid yet, and is taken when it is";
-    }
-    if (!is_valid(c, now))
-        return "the certificate has ended";
-    if (!is_for_servers(c))
-        return "the certificate is not for TLS servers";
-    result = handshake_try(c->gnutls);
-    return result ? gnutls_strerror(result) : NULL;
-}
-
-/* ---- taking them into use -------------------------------------------------------------------- */
-
-/* Returns why the former credentials stay, or NULL. */
-static const char *load(struct tls *tls, const char **file)
+/* New connections get these from now on; authorities may be NULL. Returns why not, or NULL. */
+static const char *install(struct tls *tls, const struct tls_bundle *identity,
+                           const struct tls_bundle *authorities)
 {
     struct credentials *c = calloc(1, sizeof(*c));
-    const int result = read_files(tls, c, file);
-    const char *why = result < 0 ? gnutls_strerror(result) : NULL;
+    int result;
 
-    tls->begins = 0;
-    if (c)
-        c->refs = 1;
-    /* With the same certificate only client-ca can have changed. */
-    if (!why && tls->present && is_valid(tls->present, time(NULL)) &&
-        strcmp(c->fingerprint, tls->present->fingerprint) != 0) {
-        *file = tls->certificate;
-        why = try_credentials(tls, c);
-    }
-    if (why) {
+    if (!c)
+        return x4_strerror(X4_ENOMEM);
+    c->refs = 1;
+    result = set_identity(c, identity);
+    if (result >= 0 && authorities)
+        result = set_authorities(c, authorities);
+    if (result >= 0 && tls->trial.answers)
+        result = handshake_try(c->gnutls);
+    if (result < 0) {
         tls_release(c);
-        return why;
+        return gnutls_strerror(result);
     }
     pthread_mutex_lock(&tls->lock);
     tls_release(tls->present);
@@ -136,53 +131,113 @@ static const char *load(struct tls *tls, const char **file)
     return NULL;
 }
 
-static uint64_t version_of_files(const struct tls *tls)
-{
-    const char *files[] = {tls->certificate, tls->key, tls->client_ca, NULL};
-    uint64_t version = 0;
-    struct stat s;
+/* ---- taking files into use ------------------------------------------------------------------- */
 
-    for (const char **file = files; *file; file++) {
-        if (stat(*file, &s) == 0)
-            version +=
-                s.st_ino + (uint64_t)s.st_ctim.tv_sec * 1000000000 + (uint64_t)s.st_ctim.tv_nsec;
+/* False: what was in use stays, and f has the problem. */
+static bool take(struct tls *tls, struct tls_file *f)
+{
+    struct tls_bundle *offered = tls_file_offer(f, tls->trial);
+    const char *why = NULL;
+
+    if (!offered)
+        return false;
+    if (f == &tls->own)
+        why = install(tls, offered, tls->client_ca.in_use);
+    else if (f == &tls->client_ca && tls->own.in_use)
+        why = install(tls, tls->own.in_use, offered);
+    if (why) {
+        snprintf(f->problem, sizeof(f->problem), "%s", why);
+        tls_bundle_free(&offered);
+        return false;
     }
-    return version;
+    if (*f->problem)
+        fprintf(stderr, "warning: %s: %s\n", f->blamed, f->problem);
+    tls_file_use(f, &offered);
+    return true;
 }
 
-int tls_open(struct console *c)
+static int take_first(struct tls *tls, struct tls_file *f)
 {
+    if (!f->source.path || take(tls, f))
+        return X4_OK;
+    return console_fail(X4_ECONFIG, "%s: %s", f->blamed, f->problem);
+}
+
+static int take_own_first(struct tls *tls)
+{
+    const int error = take_first(tls, &tls->own);
+
+    if (!error && tls->present)
+        printf("certificate %s, SHA-256 fingerprint %s\n", tls->own.source.path,
+               tls->present->fingerprint);
+    return error;
+}
+
+/* Sets c->tls, with the files that the configuration names, and reads client-ca. */
+static int begin(struct console *c)
+{
+    const struct conf_object *top = &c->conf.top;
     struct tls *tls = calloc(1, sizeof(*tls));
-    const char *why = NULL, *file;
 
     if (!tls)
         return console_fail(X4_ENOMEM, "out of memory");
     c->tls = tls;
     pthread_mutex_init(&tls->lock, NULL);
-    tls->client_ca = conf_str(&c->conf.top, "client-ca");
-    file = tls->certificate;
-    if (conf_str(&c->conf.top, "certificate")) {
-        snprintf(tls->certificate, PATH_MAX, "%s", conf_str(&c->conf.top, "certificate"));
-        snprintf(tls->key, PATH_MAX, "%s", conf_str(&c->conf.top, "key"));
-    } else {
-        snprintf(tls->certificate, PATH_MAX, "%s/certificate.pem", c->state);
-        snprintf(tls->key, PATH_MAX, "%s/key.pem", c->state);
-        if (access(tls->certificate, F_OK))
-            why = certificate_make(c, tls->certificate, tls->key);
-    }
-    tls->seen = tls->read = version_of_files(tls);
-    why = why ? why : load(tls, &file);
-    if (why)
-        return console_fail(X4_ECONFIG, "%s: %s", file, why);
-    printf("certificate %s, SHA-256 fingerprint %s\n", tls->certificate, tls->present->fingerprint);
-    return X4_OK;
+    pthread_mutex_init(&tls->peers_lock, NULL);
+    tls->trial = (struct tls_trial){.answers = conf_bool(top, "tls"),
+                                    .calls = c->conf.peer_count > 0,
+                                    .only_1_3 = tls_machine_needs_1_3()};
+    tls_file_init(&tls->own, TLS_IDENTITY, conf_str(top, "certificate"), conf_str(top, "key"),
+                  conf_str(top, "passphrase-file"));
+    tls_file_init(&tls->client_ca, TLS_CERTIFICATES, conf_str(top, "client-ca"), NULL, NULL);
+    for (size_t i = 0; i < c->conf.peer_count; i++)
+        tls_file_init(&tls->peers[i], TLS_CERTIFICATES, conf_str(&c->conf.peers[i], "certificate"),
+                      NULL, NULL);
+    return take_first(tls, &tls->client_ca);
 }
 
-void tls_free(struct tls **tls)
+int tls_test(struct console *c)
 {
-    if (*tls)
-        tls_release((*tls)->present);
-    free(*tls);
+    int error = begin(c);
+
+    for (size_t i = 0; !error && i < c->conf.peer_count; i++)
+        error = take_first(c->tls, &c->tls->peers[i]);
+    return error ? error : take_own_first(c->tls);
+}
+
+/* The files of peers are left to the first call: a peer may not have made its own yet. */
+int tls_open(struct console *c)
+{
+    const int error = begin(c);
+    struct tls *tls = c->tls;
+    const char *why = NULL;
+
+    if (error)
+        return error;
+    if (!tls->own.source.path) {
+        snprintf(tls->made_certificate, PATH_MAX, "%s/certificate.pem", c->state);
+        snprintf(tls->made_key, PATH_MAX, "%s/key.pem", c->state);
+        tls_file_init(&tls->own, TLS_IDENTITY, tls->made_certificate, tls->made_key, NULL);
+        if (access(tls->made_certificate, F_OK))
+            why = certificate_make(c, tls->made_certificate, tls->made_key);
+    }
+    if (why)
+        return console_fail(X4_ECONFIG, "%s: %s", tls->made_certificate, why);
+    return take_own_first(tls);
+}
+
+void tls_unload(struct tls **tls)
+{
+    struct tls *t = *tls;
+
+    if (!t)
+        return;
+    tls_release(t->present);
+    tls_file_free(&t->own);
+    tls_file_free(&t->client_ca);
+    for (size_t i = 0; i < CONF_PEERS; i++)
+        tls_file_free(&t->peers[i]);
+    free(t);
     *tls = NULL;
 }
 
@@ -196,38 +251,84 @@ static void warn_of_end(struct console *c)
         return;
     c->tls->warned = now;
     strftime(day, sizeof(day), "%F", gmtime_r(&end, &tm));
-    AUDIT(c, EVENT_CERTIFICATE_ENDS, EV_STR("file", c->tls->certificate), EV_STR("day", day));
+    AUDIT(c, EVENT_CERTIFICATE_ENDS, EV_STR("file", c->tls->own.source.path), EV_STR("day", day));
+}
+
+static void tell_problem(struct console *c, const struct tls_file *f)
+{
+    AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
+}
+
+static void renew(struct console *c, struct tls_file *f)
+{
+    struct tls *tls = c->tls;
+
+    if (!tls_file_rests(f) || !tls_file_is_due(f))
+        return;
+    if (take(tls, f))
+        AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", tls->own.source.path),
+              EV_STR("fingerprint", tls->present->fingerprint));
+    else
+        tell_problem(c, f);
 }
 
 void tls_check(struct console *c)
 {
-    struct tls *tls = c->tls;
-    const uint64_t version = version_of_files(tls);
-    const bool has_begun = tls->begins && time(NULL) >= tls->begins;
-
-    /* Certificate and key are replaced one after the other: wait until both rest. */
-    if (version == tls->seen && (version != tls->read || has_begun)) {
-        const char *file, *why = load(tls, &file);
-
-        tls->read = version;
-        if (why)
-            AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", file), EV_STR("detail", why));
-        else
-            AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", tls->certificate),
-                  EV_STR("fingerprint", tls->present->fingerprint));
-    }
-    tls->seen = version;
+    renew(c, &c->tls->client_ca);
+    renew(c, &c->tls->own);
     warn_of_end(c);
 }
 
-const char *tls_certificate_file(const struct tls *tls)
+/* ---- calls to peers -------------------------------------------------------------------------- */
+
+static bool find_trusted(struct console *c, struct tls_file *f, struct tls_caller *out)
 {
-    return tls->certificate;
+    if (tls_file_is_due(f) && !take(c->tls, f))
+        tell_problem(c, f);
+    if (!f->in_use || !tls_export_certificates(f->in_use, &out->trusted)) {
+        snprintf(out->problem, sizeof(out->problem), "%s: %s", f->blamed,
+                 f->in_use ? x4_strerror(X4_ENOMEM) : f->problem);
+        buf_free(&out->trusted);
+        return false;
+    }
+    out->is_pinned = tls_bundle_is_leaf(f->in_use);
+    return true;
 }
 
-const char *tls_key_file(const struct tls *tls)
+bool tls_caller_begin(struct console *c, const struct conf_object *peer, struct tls_caller *out)
 {
-    return tls->key;
+    struct tls *tls = c->tls;
+    struct tls_file *f = &tls->peers[peer - c->conf.peers];
+    bool found;
+
+    *out = (struct tls_caller){.only_1_3 = tls->trial.only_1_3};
+    buf_init(&out->trusted, PEM_MAX);
+    pthread_mutex_lock(&tls->peers_lock);
+    found = !f->source.path || find_trusted(c, f, out);
+    pthread_mutex_unlock(&tls->peers_lock);
+    if (found) {
+        out->held = hold_present(tls);
+        out->own = &out->held->pem;
+    }
+    return found;
+}
+
+void tls_caller_end(struct tls_caller *caller)
+{
+    buf_free(&caller->trusted);
+    tls_release(caller->held);
+}
+
+/* ---- connections of browsers ----------------------------------------------------------------- */
+
+const char *tls_certificate_file(const struct tls *tls)
+{
+    return tls->own.source.path;
+}
+
+const struct tls_pem *tls_own_pem(const struct tls *tls)
+{
+    return &tls->present->pem;
 }
 
 int64_t tls_ends_ms(struct tls *tls)
@@ -252,12 +353,8 @@ bool tls_has_name(struct tls *tls, const char *host)
 
 struct credentials *tls_attach(struct console *console, gnutls_session_t session)
 {
-    struct credentials *c;
+    struct credentials *c = hold_present(console->tls);
 
-    pthread_mutex_lock(&console->tls->lock);
-    c = console->tls->present;
-    c->refs++;
-    pthread_mutex_unlock(&console->tls->lock);
     gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, c->gnutls);
     /* Only if it can be of use: browsers put the question to their user. */
     if (accounts_have(console->accounts, "certificates"))
