@@ -35,3 +35,7 @@ int io_uv_signal(struct io *io, int signum, void (*fn)(void *ctx, int signum), v
  * io_uv_unpoll_fd() or io_uv_free(). X4_ENOMEM, X4_EINVAL (not pollable), X4_EEXIST. */
 int io_uv_poll_fd(struct io *io, int fd, void (*fn)(void *ctx), void *ctx);
 void io_uv_unpoll_fd(struct io *io, int fd);
+
+/* Could a listener be opened there? Binds without listening, so it takes no call, and is in
+ * nobody's way. Errors and text are those of listen() in io.h. */
+int io_uv_try_address(const struct io_listen_params *params, char *text, size_t size);

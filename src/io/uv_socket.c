@@ -90,7 +90,7 @@ static int fail_socket(int fd, char *text, size_t size)
     return uv_error_of(status);
 }
 
-int uv_socket_listening(const struct io_listen_params *params, int *fd, char *text, size_t size)
+static int open_bound(const struct io_listen_params *params, int *fd, char *text, size_t size)
 {
     int s = open_socket(params->local.u.any.sa_family);
 
@@ -101,12 +101,35 @@ int uv_socket_listening(const struct io_listen_params *params, int *fd, char *te
         set_option(s, IPPROTO_IP, IP_FREEBIND, 1);
     if (params->shared)
         set_option(s, SOL_SOCKET, SO_REUSEPORT, 1);
-    if (bind(s, &params->local.u.any, addr_len(&params->local)) || listen(s, UV_BACKLOG))
+    if (bind(s, &params->local.u.any, addr_len(&params->local)))
+        return fail_socket(s, text, size);
+    *fd = s;
+    return X4_OK;
+}
+
+int uv_socket_listening(const struct io_listen_params *params, int *fd, char *text, size_t size)
+{
+    int s = -1;
+    const int error = open_bound(params, &s, text, size);
+
+    if (error)
+        return error;
+    if (listen(s, UV_BACKLOG))
         return fail_socket(s, text, size);
     if (params->shared) /* later sockets must not share the address */
         set_option(s, SOL_SOCKET, SO_REUSEPORT, 0);
     *fd = s;
     return X4_OK;
+}
+
+int io_uv_try_address(const struct io_listen_params *params, char *text, size_t size)
+{
+    int s = -1;
+    const int error = open_bound(params, &s, text, size);
+
+    if (!error)
+        close(s);
+    return error;
 }
 
 void uv_socket_share(const uv_tcp_t *tcp, bool shared)

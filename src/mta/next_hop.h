@@ -47,3 +47,6 @@ struct mta_next_hop_ops {
 
 /* Before the first mta_configure(). */
 void mta_set_next_hops(struct mta *mta, const struct mta_next_hop_ops *ops);
+/* Would mta_configure() of a new MTA with these ops and this server_dn succeed? */
+int mta_try_directory(const struct mta_next_hop_ops *ops, const char *server_dn,
+                      struct directory *directory, char *text, size_t size);

@@ -4,6 +4,7 @@
 #include "base/error.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <time.h>
@@ -91,4 +92,22 @@ void lock_release(struct lock *lock)
     /* A name in a free lock would mislead, but the lock is free even if this fails. */
     (void)lock->files->truncate(lock->files->ctx, lock->file, 0);
     let_go(lock);
+}
+
+bool lock_is_held(const char *directory, char *holder)
+{
+    struct flock wanted = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    struct lock lock = {.files = &files_system};
+    char path[PATH_MAX];
+    bool held;
+
+    snprintf(path, sizeof(path), "%s/lock", directory);
+    lock.file = lock.files->open(lock.files->ctx, path, false);
+    if (lock.file < 0)
+        return false;
+    held = fcntl(lock.file, F_OFD_GETLK, &wanted) == 0 && wanted.l_type != F_UNLCK;
+    if (held)
+        read_holder(&lock, holder);
+    let_go(&lock);
+    return held;
 }

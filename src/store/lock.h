@@ -25,3 +25,6 @@ struct lock_owner {
 int lock_take(struct lock *lock, const char *directory, const struct lock_owner *owner, char *text);
 /* Frees the lock, if it is held. */
 void lock_release(struct lock *lock);
+/* Does a process hold the lock of a real directory? Only looks, so a start at the same moment gets
+ * it. holder (LOCK_TEXT octets) says who has it. */
+bool lock_is_held(const char *directory, char *holder);

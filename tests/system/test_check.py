@@ -1,17 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400d -t calls in order, starts; and what starts, passes it."""
+import concurrent.futures
 import json
 import os
 import pathlib
 import pwd
 import shutil
+import socket
 import sqlite3
+import ssl
 import subprocess
 import tempfile
 
 import pytest
 from harness.mta import HANGS, X400D, wait_for
-from harness.pki import Certificate
+from harness.pki import Certificate, context, machine_rules
 from harness.site import Place, site
 
 FAILED, IMPAIRED, CONFIG = 1, 3, 78
@@ -56,6 +59,12 @@ def test_places_that_cannot_be_written(mta, attribute, path, words):
     both_fail(mta, CONFIG, words)
 
 
+def test_routes_that_cannot_be_made(mta):
+    spaces = [{'space': 'C=FR;OU5=x', 'cost': 1}]
+    mta.write_site(site(mta.place, [(Place('paris'), {'address-spaces': spaces})]))
+    both_fail(mta, CONFIG, 'no more than OU1 to OU4')
+
+
 def test_it_makes_nothing_and_allows_for_what_the_start_makes(mta):
     mta.socket = mta.store / 'control'
     change(mta, socket=mta.socket)
@@ -64,6 +73,51 @@ def test_it_makes_nothing_and_allows_for_what_the_start_makes(mta):
     mta.start().kill()
     assert run(mta, '-t')[0] == 0
     mta.start()
+
+
+def test_what_another_process_has_is_told_and_is_no_fault(mta):
+    port = f'{mta.place.address}:{mta.place.port} of TCP: '
+    with socket.create_server((mta.place.address, mta.place.port)):
+        status, said = run(mta, '-t')
+    assert status == 0 and f'{port}address and port already in use; x400d would start, but' in said
+    assert ('only the rights of root are checked' in said) == (os.geteuid() == 0)
+    mta.start()
+    status, said = run(mta, '-t')
+    assert status == 0 and f'{port}not checked: in use' in said
+    assert f'{mta.store}: in use by london, process {mta.process.pid}' in said
+    change(mta, store=mta.directory / 'other')
+    status, said = run(mta, '-t')
+    assert status == 0 and f'{mta.socket}: another process listens there, and not with this store' in said
+    change(mta, store=mta.store)
+    mta.kill()  # the name in the lock and the socket stay
+    status, said = run(mta, '-t')
+    assert status == 0 and 'in use' not in said and 'listens' not in said
+
+
+def test_the_lowest_version_of_the_machine_holds_for_the_database(mta, monkeypatch):
+    def shakes_hands():
+        with server.accept()[0] as connection:
+            connection.recv(8, socket.MSG_WAITALL)  # SSLRequest
+            connection.sendall(b'S')
+            try:
+                tls.wrap_socket(connection, server_side=True).close()
+            except ssl.SSLError:
+                return False
+            return True
+
+    own = Certificate(mta.directory, 'database')
+    tls = context(own, own, server=True, newest=ssl.TLSVersion.TLSv1_2)
+    tls.verify_mode = ssl.CERT_NONE
+    for version in '1.2', '1.3':
+        monkeypatch.setenv('OPENSSL_CONF', str(machine_rules(own.home, f'MinProtocol = TLSv{version}')))
+        with socket.create_server((mta.place.address, 0)) as server, \
+                concurrent.futures.ThreadPoolExecutor() as pool:
+            server.settimeout(HANGS)
+            address, port = server.getsockname()
+            change(mta, store=f'postgresql://mta@{address}:{port}/x?sslmode=require&gssencmode=disable')
+            answered = pool.submit(shakes_hands)
+            assert run(mta, '-t')[0] == FAILED
+            assert answered.result() == (version == '1.2')
 
 
 def test_stores_of_other_versions_and_a_damaged_one(mta):
@@ -116,6 +170,13 @@ def test_root_tries_everything_as_the_user(mta):
         change(mta, **{'socket-group': 'root'})
         both_fail(mta, CONFIG, 'is not in socket-group')
         change(mta, **{'socket-group': None})
+        with socket.socket(socket.AF_UNIX) as left_over:  # as after root has run x400d, and killed it
+            (home / 'control').unlink(missing_ok=True)
+            left_over.bind(str(home / 'control'))
+        (home / 'control').chmod(0o600)
+        tested, said = run(mta, '-t')
+        assert (tested, run(mta)[0]) == (CONFIG, FAILED) and 'remove it if it is left over' in said
+        (home / 'control').unlink()
         os.chown(home / 'store/contents', 0, 0)  # as after a restore by root
         both_fail(mta, CONFIG, 'contents: it belongs to another user')
 

@@ -285,6 +285,18 @@ static unsigned wanted_addresses(const struct x400_stack_profile *p, struct io_a
     return n;
 }
 
+bool x400_listen_address(const struct conf_object *stack, unsigned n, struct io_listen_params *out)
+{
+    struct io_addr wanted[X400_ADDRESSES + 2];
+    struct x400_stack_profile profile;
+
+    x400_stack_profile_load(&profile, stack);
+    if (n >= wanted_addresses(&profile, wanted))
+        return false;
+    *out = (struct io_listen_params){.local = wanted[n], .freebind = profile.freebind};
+    return true;
+}
+
 static bool same_address(const struct io_addr *a, const struct io_addr *b)
 {
     return io_addr_same_host(a, b) && io_addr_port(a) == io_addr_port(b) &&

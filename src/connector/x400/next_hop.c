@@ -2,6 +2,7 @@
 /* Tells the MTA what it needs to know about X.400 connectors for routing. */
 #include "connector/x400/next_hop.h"
 
+#include "connector/x400/x400.h"
 #include "mta/next_hop.h"
 
 enum { KIB = 1024 };
@@ -49,10 +50,14 @@ static const char *address_space(const struct conf_object *o, size_t number, uns
     return conf_item(o, "address-spaces", number);
 }
 
+static const struct mta_next_hop_ops ops = {.describe = describe, .address_space = address_space};
+
 void x400_describe_next_hops(struct mta *mta)
 {
-    static const struct mta_next_hop_ops ops = {.describe = describe,
-                                                .address_space = address_space};
-
     mta_set_next_hops(mta, &ops);
+}
+
+int x400_try_directory(struct directory *directory, const char *server_dn, char *text, size_t size)
+{
+    return mta_try_directory(&ops, server_dn, directory, text, size);
 }

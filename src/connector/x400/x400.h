@@ -21,6 +21,10 @@ void x400_configure(struct x400 *x);
 /* Reads certificates, keys and revocation lists that have changed, without waiting for the timer.
  */
 void x400_renew_certificates(struct x400 *x);
+/* Could an MTA with these connectors start with the directory? Errors as of mta_configure(). */
+int x400_try_directory(struct directory *directory, const char *server_dn, char *text, size_t size);
+/* Sets local and freebind for the nth address on which a stack listens. False: it has fewer. */
+bool x400_listen_address(const struct conf_object *stack, unsigned n, struct io_listen_params *out);
 /* Accepts and opens no more associations, and closes idle ones. Transfers may finish within
  * stop-timeout, then they are aborted. Calls done once, when no association is left. */
 void x400_drain(struct x400 *x, void (*done)(void *ctx), void *ctx);

@@ -33,6 +33,7 @@ struct daemon {
     bool inquiry;  /* see struct mta_params */
     bool seeded;   /* the configuration comes from the site file, and is not in the store yet */
     bool impaired; /* daemon_test(): it would start, but a certificate file cannot be used */
+    bool beside_another; /* daemon_test(): a process has the store or the control socket */
     bool started;
     bool stopping;
     bool hurried;            /* told to stop a second time */

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "confine/privileges.h"
 #include "control/reload.h"
+#include "prog/x400d/occupied.h"
 #include "prog/x400d/places.h"
 #include "store/shared.h"
 
@@ -233,8 +234,12 @@ static int test_as_user(struct daemon *d)
         fprintf(stderr, "%s: %s\n", d->config, d->why);
         return X4_EDENIED;
     }
+    if (!user && geteuid() == 0)
+        printf("%s: names no user, so only the rights of root are checked; if x400d is started as "
+               "another user, run the test as that one\n",
+               d->config);
     if (!user || geteuid() == privileges_user(user))
-        return places_test(d);
+        return places_test(d) ? X4_ECONFIG : occupied_test_files(d);
     printf("%s: store, socket and log are not checked; run the test as root or as %s\n", d->config,
            user);
     return X4_OK;
@@ -262,14 +267,24 @@ static bool is_for_the_start(int error)
     return error == X4_ESTATE || error == X4_EREADONLY || error == X4_EFULL || error == X4_EBUSY;
 }
 
-static int test_server(struct daemon *d, const struct directory *directory)
+static int test_server(struct daemon *d, struct directory *directory)
 {
-    if (mta_pick_server(directory, conf_str(&d->node, "server"), d->why, sizeof(d->why))) {
-        printf("%s: in order\n", d->config);
-        return X4_OK;
+    const char *dn = conf_str(&d->node, "server");
+    const struct conf_object *server = mta_pick_server(directory, dn, d->why, sizeof(d->why));
+    int error;
+
+    if (!server) {
+        fprintf(stderr, "%s: server: %s\n", d->config, d->why);
+        return X4_ECONFIG;
     }
-    fprintf(stderr, "%s: server: %s\n", d->config, d->why);
-    return X4_ECONFIG;
+    error = x400_try_directory(directory, dn, d->why, sizeof(d->why));
+    if (error) {
+        fprintf(stderr, "%s\n", error == X4_ECONFIG ? d->why : x4_strerror(error));
+        return error;
+    }
+    printf("%s: in order\n", d->config);
+    occupied_test_ports(d, directory, server);
+    return X4_OK;
 }
 
 static void print_line(const struct daemon *d, const char *text)
@@ -370,11 +385,16 @@ int daemon_test(struct daemon *d)
     if (error)
         return error;
     error = look_into_store(d, &present);
+    if (d->storage.engine != &engine_sqlite && (!error || error == X4_ENOTFOUND))
+        printf("%s: not checked: the right to write, and whether node-name is free\n",
+               d->storage.name);
     if (error)
         return test_without_store(d, error);
     error = test_server(d, present);
     if (!error)
         printf("%s: in order, %zu objects\n", d->storage.name, directory_size(present));
+    if (!error)
+        printf("%s: the queue is not checked; --check reads it\n", d->storage.name);
     if (has_seed)
         test_old_seed(d, present);
     if (!error)

@@ -2,6 +2,7 @@
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
+#include "tls/export.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,6 +32,9 @@ int storage_choose(struct daemon *d)
      * not. */
     if (conf_str(&d->node, "user"))
         unsetenv("HOME");
+    /* The default of libpq is 1.2, and would replace the machine's minimum. */
+    if (tls_machine_needs_1_3())
+        setenv("PGSSLMINPROTOCOLVERSION", "TLSv1.3", 0);
     s->engine = module->engine;
     s->name = s->address;
     return X4_OK;
