@@ -115,7 +115,6 @@ def ticks(process):
             for path in (f'{process.pid}/task/{process.pid}', process.pid)]
 
 
-@pytest.mark.threads
 def test_a_list_of_more_than_eight_megabytes(link):
     empty = link.ca.revocation_list()
     (link.ca.home / 'index').write_text(''.join(
@@ -127,13 +126,13 @@ def test_a_list_of_more_than_eight_megabytes(link):
     link.fails('revoked', 'certificate')
     put(lists, empty)
     link.reload(READ)
-    link.passes()
-    before = ticks(link.mta.process)
-    put(lists, large)
-    link.reload(READ)
-    loop, in_all = (now - then for now, then in zip(ticks(link.mta.process), before))
+    with link.call(), link.call():
+        before = ticks(link.mta.process)
+        put(lists, large)
+        link.reload(READ)
+        loop, in_all = (now - then for now, then in zip(ticks(link.mta.process), before))
+        assert {event['fields']['check'] for event in link.mta.wait_event(WITHDRAWN, 2)} == {'revoked'}
     assert loop < in_all / 2  # a renewal leaves the event loop to the mail
-    link.fails('revoked', 'certificate')
 
 
 def test_ip_addresses_as_names(link):

@@ -112,6 +112,7 @@ struct x400_assoc {
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
     uint32_t number;
+    bool review_due; /* files have been renewed since its certificates were checked: trust.c */
     bool initiator, urgent;
     bool refused_here;     /* refused by us, and the reason is in the log */
     bool done_with;        /* aborted because it is idle, the only way for a responder to end it */
@@ -195,7 +196,7 @@ struct x400 {
     int64_t doubted_at;            /* monotonic; when all names were doubted last */
     struct io_timer *listen_timer; /* retries listeners that could not be opened */
     struct list files;             /* of certificates: trust.c */
-    struct io_timer *files_timer;
+    struct io_timer *files_timer, *review_timer;
     struct x400_node node;
     bool draining;
     struct io_timer *drain_timer;

@@ -116,23 +116,19 @@ bool x400_tls_ended(struct x400_assoc *a)
     return true;
 }
 
-void x400_tls_review(struct x400 *x)
+void x400_tls_review(struct x400_assoc *a)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-        struct tls_verdict verdict;
+    struct tls_verdict verdict;
 
-        if (!a->connector || a->connector->removed || !a->stack || a->abort_why ||
-            link_is_shaking(&a->line) || x400_tls_admits(a, &a->connector->profile, &verdict))
-            continue;
-        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
-                  EV_STR("connector", a->connector->dn),
-                  EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
-        if (a->state == X400_OPENING)
-            a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes the checks of TLS");
-    }
+    if (!a->connector || a->connector->removed || !a->stack || a->abort_why ||
+        link_is_shaking(&a->line) || x400_tls_admits(a, &a->connector->profile, &verdict))
+        return;
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
+              EV_STR("connector", a->connector->dn),
+              EV_STR("check", tls_check_name(verdict.failed)), EV_STR("detail", verdict.text));
+    if (a->state == X400_OPENING)
+        a->state = X400_CLOSING; /* so that it does not count as a failed attempt */
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes the checks of TLS");
 }
 
 void x400_tls_call_again(struct x400 *x)

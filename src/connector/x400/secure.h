@@ -23,8 +23,8 @@ void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
                            const struct tls_verdict *verdict);
 /* The stack's last event has come. True: TLS has kept it from opening, and that is dealt with. */
 bool x400_tls_ended(struct x400_assoc *a);
-/* After a change of files or attributes: aborts associations that would be refused now. */
-void x400_tls_review(struct x400 *x);
+/* After a change of files or attributes: aborts it if it would be refused now. */
+void x400_tls_review(struct x400_assoc *a);
 /* New files may have removed the reason why connectors fail. */
 void x400_tls_call_again(struct x400 *x);
 

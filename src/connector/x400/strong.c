@@ -299,21 +299,16 @@ void x400_strong_tell_open(const struct x400_assoc *a)
               EV_STR("fingerprint", peer.fingerprint));
 }
 
-void x400_strong_review(struct x400 *x)
+void x400_strong_review(struct x400_assoc *a)
 {
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-        const struct x400_connector *c = a->connector;
-        struct tls_verdict verdict;
+    const struct x400_connector *c = a->connector;
+    struct tls_verdict verdict;
 
-        if (a->state < X400_OPEN || a->abort_why || !c || c->removed || !c->profile.strong ||
-            x400_check_certificate(x, &c->profile, a->signer, TLS_SIGNER, &verdict))
-            continue;
-        LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
-                  EV_STR("connector", c->dn), EV_STR("check", tls_check_name(verdict.failed)),
-                  EV_STR("detail", verdict.text));
-        x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM,
-                         "it no longer passes strong authentication");
-    }
+    if (a->state < X400_OPEN || a->abort_why || !c || c->removed || !c->profile.strong ||
+        x400_check_certificate(a->x, &c->profile, a->signer, TLS_SIGNER, &verdict))
+        return;
+    LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_TLS_WITHDRAWN, EV_INT("association", a->number),
+              EV_STR("connector", c->dn), EV_STR("check", tls_check_name(verdict.failed)),
+              EV_STR("detail", verdict.text));
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "it no longer passes strong authentication");
 }

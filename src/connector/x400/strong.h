@@ -39,5 +39,5 @@ void x400_strong_tell(const struct x400_assoc *a, const struct x400_connector *c
                       const struct x400_proof *proof);
 /* The association is open, and has a signer. */
 void x400_strong_tell_open(const struct x400_assoc *a);
-/* Aborts the associations that a change of attributes or files no longer allows. */
-void x400_strong_review(struct x400 *x);
+/* Aborts it if a change of attributes or files no longer allows it. */
+void x400_strong_review(struct x400_assoc *a);

@@ -258,6 +258,59 @@ static struct file *file_of(struct x400 *x, struct trust_source s)
     return f;
 }
 
+/* ---- checking open associations again -------------------------------------------------------- */
+
+static void review(struct x400_assoc *a)
+{
+    a->review_due = false;
+    x400_tls_review(a);
+    x400_strong_review(a);
+}
+
+static void review_all(struct x400 *x)
+{
+    LIST_EACH(it, &x->associations)
+    {
+        review(LIST_ITEM(it, struct x400_assoc, link));
+    }
+}
+
+static void review_next(void *ctx)
+{
+    struct x400 *x = ctx;
+
+    LIST_EACH(it, &x->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        if (a->review_due) {
+            review(a);
+            x->io->ops->timer_set(x->review_timer, 0);
+            return;
+        }
+    }
+}
+
+/* Each check hashes the issuer's list, so with a large one mail goes on between any two. */
+static void review_gradually(struct x400 *x)
+{
+    LIST_EACH(it, &x->associations)
+    {
+        LIST_ITEM(it, struct x400_assoc, link)->review_due = true;
+    }
+    x->io->ops->timer_set(x->review_timer, 0);
+}
+
+static bool has_large_file(const struct x400 *x)
+{
+    LIST_EACH(it, &x->files)
+    {
+        if (LIST_ITEM(it, struct file, link)->large)
+            return true;
+    }
+    return false;
+}
+
 /* ---- all of them ----------------------------------------------------------------------------- */
 
 /* How an identity fares depends on the other files and on the configuration. True: see
@@ -309,8 +362,10 @@ static void try_all(struct x400 *x, bool configured)
     if (!renewed)
         return;
     guard_forgive(x->guard);
-    x400_tls_review(x);
-    x400_strong_review(x);
+    if (configured || !has_large_file(x))
+        review_all(x);
+    else
+        review_gradually(x);
     x400_tls_call_again(x);
 }
 
@@ -418,8 +473,7 @@ void x400_trust_configure(struct x400 *x)
             claim(x, c->profile.object);
     }
     renew(x, true);
-    x400_tls_review(x);
-    x400_strong_review(x);
+    review_all(x);
 }
 
 static void look_at_files(void *ctx)
@@ -430,7 +484,8 @@ static void look_at_files(void *ctx)
 int x400_trust_init(struct x400 *x)
 {
     x->files_timer = x->io->ops->timer_new(x->io, look_at_files, x);
-    return x->files_timer ? X4_OK : X4_ENOMEM;
+    x->review_timer = x->io->ops->timer_new(x->io, review_next, x);
+    return x->files_timer && x->review_timer ? X4_OK : X4_ENOMEM;
 }
 
 void x400_trust_free(struct x400 *x)
@@ -441,6 +496,8 @@ void x400_trust_free(struct x400 *x)
     }
     if (x->files_timer)
         x->io->ops->timer_free(&x->files_timer);
+    if (x->review_timer)
+        x->io->ops->timer_free(&x->review_timer);
 }
 
 /* ---- using them ------------------------------------------------------------------------------ */
