@@ -491,6 +491,7 @@ static void decide_some(struct mta_work *w)
         else
             mta_decide_recipient(w, w->decided);
     }
+    w->choices = (struct mta_choices){.arena = NULL};
 }
 
 static void decide_report(struct mta_work *w)

@@ -27,11 +27,16 @@ static const char *destination(struct mta_work *w, struct mta_settings *settings
     return dn ? dn : "";
 }
 
-static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_foresight *f)
+/* supposed: the choices under the new settings; the work has those under the present ones. */
+static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct mta_foresight *f,
+                           struct mta_choices *supposed)
 {
     const struct mta_route_query query = mta_work_route_query(w, recipient, "");
-    const char *to = destination(w, f->settings, &query), *here = w->replaced->queue->dn;
+    struct mta_route_query then = query;
+    const char *to, *here = w->replaced->queue->dn;
 
+    then.choices = supposed;
+    to = destination(w, f->settings, &then);
     if (conf_dn_equal(to, here))
         return false;
     /* Routing prefers another connector already: that is not due to the change. */
@@ -45,6 +50,7 @@ static bool goes_elsewhere(struct mta_work *w, uint32_t recipient, const struct 
 
 static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight *foresight)
 {
+    struct mta_choices supposed;
     struct mta_work *w;
     int error;
 
@@ -53,11 +59,12 @@ static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight 
     error = mta_work_load(mta, item, &w);
     if (error)
         return error;
+    supposed = (struct mta_choices){.arena = w->arena};
     foresight->octets += w->stored.len;
     if (w->kind == STORE_REPORT)
-        goes_elsewhere(w, 0, foresight);
+        goes_elsewhere(w, 0, foresight, &supposed);
     for (size_t i = 0; i < w->recipients.count; i++)
-        if (goes_elsewhere(w, w->recipients.index[i], foresight))
+        if (goes_elsewhere(w, w->recipients.index[i], foresight, &supposed))
             break;
     error = w->error;
     mta_work_free(&w);

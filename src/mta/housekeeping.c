@@ -204,6 +204,7 @@ void mta_housekeeping(void *ctx)
     mta_retry_deletes(mta);
     if (mta->loop_cache.second != now / MTA_SECOND_MS)
         mta_loop_cache_free(&mta->loop_cache);
+    mta_envelopes_forget(&mta->envelopes, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
     mta_check_room(mta);
     LIST_EACH(it, &mta->queues)
     {

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "conf/parties.h"
 #include "mta/damage.h"
+#include "mta/envelopes.h"
 #include "mta/home.h"
 #include "mta/inbound.h"
 #include "mta/kept.h"
@@ -108,6 +109,7 @@ struct mta {
     struct mta_damage damage;
     struct mta_counters counters;
     struct mta_loop_cache loop_cache; /* recent transfers inside the domain */
+    struct mta_envelopes envelopes;
     struct mta_lines lines;
     struct mta_cluster *cluster; /* NULL: the store is not shared */
     enum mta_node_state state;

@@ -221,12 +221,13 @@ static const struct mta_queue *only_way(struct mta_work *w, const struct conf_ob
     const size_t count = conf_count(list, "members");
     const struct mta_queue *way = NULL;
     struct arena arena;
+    struct mta_choices choices = {.arena = &arena};
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     for (size_t n = 0; n < count && count <= MTA_MEMBERS_AT_ONCE && (way || n == 0); n++) {
         struct mta_party member;
         const struct mta_route_query query = {
-            .to = &member.name.address, .from = "", .exclude = ""};
+            .to = &member.name.address, .from = "", .exclude = "", .choices = &choices};
         struct mta_route route = {.queue = NULL};
 
         if (mta_party_read(mta_directory(w->mta), list, conf_item(list, "members", n), &arena,

@@ -39,6 +39,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     list_init(&mta->deciding);
     mta_lines_init(&mta->lines);
     list_init(&mta->concluding);
+    list_init(&mta->envelopes.kept);
     list_init(&mta->kept);
     list_init(&mta->parked);
     list_init(&mta->failed);
@@ -89,6 +90,7 @@ void mta_free(struct mta **handle)
     mta_sweep_free(&mta->unread_review);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(&mta->loop_cache);
+    mta_envelopes_forget(&mta->envelopes, INT64_MAX);
     mta_queues_free(mta);
     mta_table_free(&mta->items);
     if (mta->housekeeping)

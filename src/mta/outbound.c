@@ -52,23 +52,40 @@ int mta_work_read_object(struct mta_work *w)
     return w->source ? X4_OK : X4_ENOMEM;
 }
 
+static int read_item(struct mta_work *w)
+{
+    struct mta *mta = w->mta;
+    const bool is_lent = mta_envelopes_lend(&mta->envelopes, w);
+    struct store_item row;
+    int error = X4_OK;
+
+    if (!is_lent) {
+        store_will_read(mta->store, w->replaced->id, w->object_id);
+        error = mta_work_read_object(w);
+    }
+    if (!error)
+        error = mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients);
+    w->next_history = w->recipients.history;
+    if (error || w->kind == STORE_QUARANTINE)
+        return error;
+    if (is_lent)
+        return mta_work_set_mts_id(w);
+    error = mta_work_decode(w, NULL);
+    if (!error)
+        mta_envelopes_offer(&mta->envelopes, w);
+    return error;
+}
+
 /* Loads the object and the recipients of an item. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
 {
     struct mta_work *w = mta_work_new(mta, item->object_id);
-    struct store_item row;
     int error;
 
     if (!w)
         return X4_ENOMEM;
     w->replaced = item;
-    store_will_read(mta->store, item->id, item->object_id);
-    error = mta_work_read_object(w);
-    if (!error)
-        error = mta_item_read(mta, item, w->arena, &row, &w->recipients);
-    w->next_history = w->recipients.history;
-    if (!error && w->kind != STORE_QUARANTINE)
-        error = mta_work_decode(w, NULL);
+    error = read_item(w);
     if (error && !mta->stalled)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
                   EV_STR("where", "reading a queued item"), EV_INT("item", item->id),
@@ -160,7 +177,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
         .internal = peer->internal_trace,
         .recipients = w->recipients.index,
         .recipient_count = w->recipients.count,
-        .drop_others = drops_others(env, peer),
+        .drop_others = drops_others(env ? mta_work_abridged(w) : NULL, peer),
         .envelope = env,
         .strip_bilateral = peer->strip_bilateral,
         .strip_deferred = passage.deferred_ms != MTS_NO_TIME,

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the routing table from the connectors' address spaces, and chooses among matching routes
- * (R2.11). */
+/* Chooses among matching routes (R2.11). */
 #include "mta/restrict.h"
 #include "mta/work.h"
 
@@ -9,169 +8,17 @@
 #include "mta/cluster.h"
 #include "p1/p1_out.h"
 
-#include <stdio.h>
-
-enum { LOOKUP_ARENA = 4 * 1024 * 1024 };
-
-/* Makes the routes of new settings. */
-struct maker {
-    const struct mta_next_hop_ops *next_hops;
-    struct mta_settings *s;
+enum {
+    LOOKUP_ARENA = 4 * 1024 * 1024,
+    CROWD = 4, /* connectors of one address space, from which on a choice is worth remembering */
 };
-
-static struct mta_next_hop describe(const struct mta_next_hop_ops *ops,
-                                    const struct mta_settings *s, const struct conf_object *o)
-{
-    struct mta_next_hop hop = {.dn = o->dn};
-
-    ops->describe(s->directory, o, &s->identity, &hop);
-    hop.restricted = mta_has_restrictions(o) ? o : NULL;
-    return hop;
-}
-
-static int add_spaces(const struct maker *m, const struct conf_object *o, uint32_t target,
-                      char *text, size_t size)
-{
-    const char *space;
-    unsigned cost;
-
-    for (size_t i = 0; (space = m->next_hops->address_space(o, i, &cost)) != NULL; i++) {
-        struct buf why;
-        int error;
-
-        buf_init(&why, LIMIT_EVENT_TEXT);
-        error = route_table_add(m->s->routes, slice_str(space), cost, target, &why);
-        if (error)
-            snprintf(text, size, "%s: address-spaces: \"%s\": %.*s", o->dn, space,
-                     SLICE_ARG(buf_view(&why)));
-        buf_free(&why);
-        if (error)
-            return error == X4_ENOMEM ? error : X4_ECONFIG;
-    }
-    return X4_OK;
-}
-
-static size_t count_connectors(const struct directory *d)
-{
-    size_t n = 0;
-
-    for (const struct conf_object *o = directory_next(d, CONF_CONNECTOR, NULL); o;
-         o = directory_next(d, CONF_CONNECTOR, o))
-        n++;
-    return n;
-}
-
-static int make_all(const struct maker *m, char *text, size_t size)
-{
-    struct mta_settings *s = m->s;
-    const struct directory *d = s->directory;
-    int error = route_table_new(&s->routes);
-
-    s->next_hop_count = 0;
-    s->next_hops = arena_array(&s->arena, count_connectors(d), sizeof(*s->next_hops));
-    if (!s->next_hops)
-        return X4_ENOMEM;
-    for (const struct conf_object *o = directory_next(d, CONF_CONNECTOR, NULL); o && !error;
-         o = directory_next(d, CONF_CONNECTOR, o)) {
-        const struct mta_next_hop hop = describe(m->next_hops, s, o);
-
-        if (hop.server != s->server)
-            continue;
-        s->next_hops[s->next_hop_count] = hop;
-        error = add_spaces(m, o, (uint32_t)s->next_hop_count++, text, size);
-    }
-    return error ? error : route_table_seal(s->routes);
-}
-
-/* Updates the routes in force for a changed directory. */
-struct update {
-    struct maker maker;
-    const struct mta_settings *in_force;
-    bool other_rows; /* the table must be made anew */
-    bool other_hops; /* all next hops must be described anew */
-};
-
-static bool has_same_spaces(const struct mta_next_hop_ops *ops, const struct conf_object *a,
-                            const struct conf_object *b)
-{
-    for (size_t i = 0;; i++) {
-        unsigned cost_a = 0, cost_b = 0;
-        const char *x = ops->address_space(a, i, &cost_a), *y = ops->address_space(b, i, &cost_b);
-
-        if (!x || !y)
-            return x == y;
-        if (cost_a != cost_b || strcmp(x, y) != 0)
-            return false;
-    }
-}
-
-static void update_connector(struct update *u, const struct conf_object *before,
-                             const struct conf_object *after)
-{
-    const struct mta_next_hop_ops *ops = u->maker.next_hops;
-    struct mta_settings *s = u->maker.s;
-    const struct mta_next_hop hop = describe(ops, s, after);
-    const bool was_ours = describe(ops, u->in_force, before).server == u->in_force->server;
-
-    u->other_rows |= was_ours != (hop.server == s->server) || !has_same_spaces(ops, before, after);
-    for (size_t i = 0; i < s->next_hop_count && !u->other_rows; i++) {
-        if (s->next_hops[i].dn == before->dn)
-            s->next_hops[i] = hop;
-    }
-}
-
-static void update(void *ctx, enum directory_change change, const struct conf_object *before,
-                   const struct conf_object *after)
-{
-    struct update *u = ctx;
-    const enum conf_class_id id = (before ? before : after)->class_->id;
-
-    if (!conf_class_concerns_transfer(id))
-        return;
-    if (change != DIRECTORY_CHANGED)
-        u->other_rows = true;
-    else if (id == CONF_CONNECTOR)
-        update_connector(u, before, after);
-    u->other_hops |= id != CONF_CONNECTOR;
-}
-
-int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
-{
-    const struct mta_settings *in_force = mta->settings;
-    struct update u = {.maker = {mta->next_hops, s}, .in_force = in_force};
-
-    if (!in_force || in_force->server->dn != s->server->dn)
-        return make_all(&u.maker, text, size);
-    s->next_hop_count = in_force->next_hop_count;
-    s->next_hops = arena_array(&s->arena, s->next_hop_count + 1, sizeof(*s->next_hops));
-    if (!s->next_hops)
-        return X4_ENOMEM;
-    if (s->next_hop_count)
-        memcpy(s->next_hops, in_force->next_hops, s->next_hop_count * sizeof(*s->next_hops));
-    directory_diff(in_force->directory, s->directory, update, &u);
-    if (u.other_rows)
-        return make_all(&u.maker, text, size);
-    s->routes = route_table_ref(in_force->routes);
-    for (size_t i = 0; i < s->next_hop_count && u.other_hops; i++)
-        s->next_hops[i] =
-            describe(mta->next_hops, s, directory_find(s->directory, s->next_hops[i].dn));
-    return X4_OK;
-}
-
-bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out)
-{
-    const struct conf_object *o = directory_find(mta->settings->directory, dn);
-
-    if (o)
-        *out = describe(mta->next_hops, mta->settings, o);
-    return o != NULL;
-}
 
 /* A matching route with the properties that decide. */
 struct candidate {
     struct mta_queue *queue; /* NULL: there is none, */
     enum mta_no_route why;   /* for this reason */
     const struct route_candidate *row;
+    unsigned group; /* of equally specific address spaces */
     const struct mta_next_hop *hop;
     enum mta_activation activation;
     bool passed; /* the report has been there */
@@ -198,7 +45,9 @@ static bool better(const struct candidate *a, const struct candidate *b)
         return a->row->cost < b->row->cost;
     if (a->hop->to_1984 != b->hop->to_1984)
         return !a->hop->to_1984;
-    return mta_queue_length(a->queue) < mta_queue_length(b->queue);
+    if (mta_queue_length(a->queue) != mta_queue_length(b->queue))
+        return mta_queue_length(a->queue) < mta_queue_length(b->queue);
+    return a->row->row < b->row->row;
 }
 
 /* Before the connector has started, only the configuration is known. */
@@ -273,34 +122,143 @@ static bool has_passed(const struct mta *mta, const struct mts_report *report,
     return loop == MTS_LOOP_EXTERNAL || loop == MTS_LOOP_INTERNAL;
 }
 
-static struct candidate best_of(struct mta *mta, const struct route_candidates *all,
+/* The search for one recipient. */
+struct search {
+    struct mta *mta;
+    const struct mta_route_query *query;
+    struct arena *arena;
+    bool has_alternatives; /* more than one connector matches; only set for a report */
+};
+
+/* Keeps the better route, or else the weightier reason. False: out of memory, which ends the
+ * search. */
+static bool prefer(struct candidate *best, const struct candidate *c)
+{
+    if (c->why == MTA_ROUTE_NOMEM || (c->queue && (!best->queue || better(c, best))))
+        *best = *c;
+    else if (!best->queue && c->why > best->why)
+        best->why = c->why;
+    return c->why != MTA_ROUTE_NOMEM;
+}
+
+static struct candidate best_in_space(const struct search *s, const struct route_match *space)
+{
+    const struct mta_route_query *query = s->query;
+    struct candidate best = {.why = MTA_ROUTE_UNKNOWN};
+
+    for (size_t i = 0; i < space->count; i++) {
+        const struct mta_next_hop *hop = &s->mta->settings->next_hops[space->rows[i].target];
+        struct candidate c = {.row = &space->rows[i], .hop = hop};
+
+        c.why = obstacle(s->mta, hop, query);
+        if (c.why == MTA_ROUTE_FOUND) {
+            c.queue = queue_for(s->mta, hop, query);
+            c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
+        }
+        if (c.queue) {
+            c.activation = activation_of(c.queue, hop);
+            c.passed = s->has_alternatives && has_passed(s->mta, query->report, hop, s->arena);
+            c.queue->wanted |= query->must_work && !works_at_present(&c);
+        }
+        if (!prefer(&best, &c))
+            break;
+    }
+    return best;
+}
+
+/* What has come of one address space. obstacle() asks only two things about a recipient: whether it
+ * has a 1984 form, and who has redirected it. */
+struct mta_choice {
+    struct mta_choice *next;
+    const struct route_candidate *rows;
+    const char *exclude;
+    bool must_work;
+    bool asks_for_1984, asks_for_redirections; /* one of its connectors does */
+    struct candidate best[2];                  /* by whether the recipient lacks a 1984 form */
+    bool is_known[2];
+};
+
+/* NULL: out of memory, and then it is only slower. */
+static struct mta_choice *choice_for(const struct search *s, const struct route_match *space)
+{
+    const struct mta_route_query *query = s->query;
+    struct mta_choice **bucket = &query->choices->buckets[space->rows->row % MTA_CHOICE_BUCKETS];
+    struct mta_choice *c;
+
+    for (c = *bucket; c; c = c->next) {
+        if (c->rows == space->rows && c->exclude == query->exclude &&
+            c->must_work == query->must_work)
+            return c;
+    }
+    c = arena_alloc(query->choices->arena, sizeof(*c));
+    if (!c)
+        return NULL;
+    *c = (struct mta_choice){.next = *bucket,
+                             .rows = space->rows,
+                             .exclude = query->exclude,
+                             .must_work = query->must_work};
+    for (size_t i = 0; i < space->count; i++) {
+        const struct mta_next_hop *hop = &s->mta->settings->next_hops[space->rows[i].target];
+
+        c->asks_for_1984 |= hop->to_1984 && query->envelope;
+        c->asks_for_redirections |= hop->restricted && conf_count(hop->restricted, "reject-from");
+    }
+    return *bucket = c;
+}
+
+static bool was_redirected(const struct mta_route_query *query)
+{
+    return query->sent_as && mts_extension_find(&BER_ITEM(query->sent_as->recipients,
+                                                          struct mts_recipient, query->recipient)
+                                                     ->extensions,
+                                                MTS_EXT_REDIRECTION_HISTORY);
+}
+
+/* The same as best_in_space(), which it calls only for the first recipient of a kind. */
+static struct candidate recall_best(const struct search *s, const struct route_match *space)
+{
+    const struct mta_route_query *query = s->query;
+    struct mta_choice *c = query->choices && space->count >= CROWD ? choice_for(s, space) : NULL;
+    enum p1_downgrade down = P1_DOWN_OK;
+    bool lacks_1984;
+
+    if (c && c->asks_for_1984)
+        down = p1_downgrade_check(query->envelope, query->recipient, NULL);
+    if (!c || down == P1_DOWN_NOMEM || (c->asks_for_redirections && was_redirected(query)))
+        return best_in_space(s, space);
+    lacks_1984 = down != P1_DOWN_OK;
+    if (!c->is_known[lacks_1984])
+        c->best[lacks_1984] = best_in_space(s, space);
+    c->is_known[lacks_1984] = c->best[lacks_1984].why != MTA_ROUTE_NOMEM;
+    return c->best[lacks_1984];
+}
+
+static bool has_several_targets(const struct route_matches *all)
+{
+    for (size_t i = 0; i < all->count; i++) {
+        for (size_t k = 0; k < all->items[i].count; k++) {
+            if (all->items[i].rows[k].target != all->items[0].rows[0].target)
+                return true;
+        }
+    }
+    return false;
+}
+
+static struct candidate best_of(struct mta *mta, const struct route_matches *all,
                                 const struct mta_route_query *query, struct arena *arena)
 {
+    const struct search s = {mta, query, arena, query->report && has_several_targets(all)};
     struct candidate best = {.why = MTA_ROUTE_UNKNOWN};
 
     for (size_t i = 0; i < all->count; i++) {
-        const struct mta_next_hop *hop = &mta->settings->next_hops[all->items[i].target];
-        struct candidate c = {.row = &all->items[i], .hop = hop};
+        struct candidate c;
 
-        if (best.queue && c.row->group != best.row->group)
+        if (best.queue && all->items[i].group != best.group)
             break; /* less specific */
-        c.why = obstacle(mta, hop, query);
-        if (c.why == MTA_ROUTE_FOUND) {
-            c.queue = queue_for(mta, hop, query);
-            c.why = c.queue ? MTA_ROUTE_FOUND : MTA_ROUTE_NOMEM;
-        }
-        if (c.why == MTA_ROUTE_NOMEM)
-            return c;
-        if (!c.queue) {
-            best.why = c.why > best.why ? c.why : best.why;
-            continue;
-        }
-        c.activation = activation_of(c.queue, hop);
-        c.passed = query->report && all->count > 1 && has_passed(mta, query->report, hop, arena);
-        if (query->must_work && !works_at_present(&c))
-            c.queue->wanted = true;
-        if (!best.queue || better(&c, &best))
-            best = c;
+        c = recall_best(&s, &all->items[i]);
+        c.group = all->items[i].group;
+        if (!prefer(&best, &c))
+            break;
     }
     return best;
 }
@@ -319,14 +277,14 @@ static int is_unassigned(struct mta *mta, const struct or_address *to, bool *una
 static struct candidate best_route(struct mta *mta, const struct mta_route_query *query)
 {
     struct candidate best = {.why = MTA_ROUTE_UNKNOWN};
-    struct route_candidates all = {.count = 0};
+    struct route_matches all = {.count = 0};
     struct arena arena;
     bool unassigned;
     int error = is_unassigned(mta, query->to, &unassigned);
 
     arena_init(&arena, LOOKUP_ARENA);
     if (!error && !unassigned)
-        error = route_lookup(mta->settings->routes, query->to, &arena, &all);
+        error = route_match(mta->settings->routes, query->to, &arena, &all);
     if (error == X4_ENOMEM && !arena.full)
         best.why = MTA_ROUTE_NOMEM;
     else if (!error)
@@ -382,7 +340,7 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
 
 const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query)
 {
-    struct mta_queue idle = {.count = 0};
+    static struct mta_queue idle; /* it is only read, and outlasts the choices that name it */
     struct mta_route_query supposed = *query;
     struct candidate best;
 
@@ -391,10 +349,10 @@ const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *que
     return best.queue ? best.hop->dn : NULL;
 }
 
-struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t recipient,
+struct mta_route_query mta_work_route_query(struct mta_work *w, uint32_t recipient,
                                             const char *exclude)
 {
-    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
+    const struct mts_envelope *env = mts_apdu_envelope(&w->apdu) ? mta_work_abridged(w) : NULL;
     struct mta_route_query query = {.from = w->source, .exclude = exclude, .envelope = env};
 
     if (!env) {
@@ -407,17 +365,16 @@ struct mta_route_query mta_work_route_query(const struct mta_work *w, uint32_t r
     query.recipient = recipient;
     query.sent_as = env;
     query.handed_on = w->handed_on;
+    query.choices = &w->choices;
+    w->choices.arena = w->arena;
     return query;
 }
 
 struct mta_route mta_work_find_route(struct mta_work *w, uint32_t recipient, const char *exclude)
 {
-    struct mta_route_query query = mta_work_route_query(w, recipient, exclude);
-    struct mta_route choice;
+    const struct mta_route_query query = mta_work_route_query(w, recipient, exclude);
+    const struct mta_route choice = mta_find_route(w->mta, &query);
 
-    if (query.envelope)
-        query.envelope = query.sent_as = mta_work_abridged(w);
-    choice = mta_find_route(w->mta, &query);
     if (!choice.queue && choice.why == MTA_ROUTE_NOMEM)
         w->error = X4_ENOMEM;
     return choice;
@@ -474,7 +431,7 @@ static const char *explain_obstacle(enum mta_no_route why)
 /* The criterion of best_of() and better() by which it lost. */
 static const char *explain_loss(const struct candidate *c, const struct candidate *best)
 {
-    if (c->row->group != best->row->group)
+    if (c->row->group != best->group)
         return "less specific";
     if (c->activation != best->activation || c->queue->open_retry != best->queue->open_retry)
         return "does not send at present";
@@ -537,7 +494,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
                   .content_len = q->content_len},
     };
     const void *mailbox;
-    struct route_candidates matching;
+    struct route_matches matching;
     struct route_explanation all;
     int error = mta->local.find(mta->local.ctx, q->to, &mailbox);
 
@@ -545,7 +502,7 @@ int mta_route_explain(struct mta *mta, const struct mta_route_question *q, struc
     if (!error && !mailbox)
         error = is_unassigned(mta, q->to, &e.unassigned);
     if (!error)
-        error = route_lookup(mta->settings->routes, q->to, arena, &matching);
+        error = route_match(mta->settings->routes, q->to, arena, &matching);
     if (!error)
         error = route_explain(mta->settings->routes, q->to, arena, &all);
     if (error)

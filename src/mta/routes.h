@@ -4,8 +4,19 @@
 
 #include "mta/internal.h"
 
+struct mta_choice;
 struct mta_handed_on;
 struct mta_work;
+
+enum { MTA_CHOICE_BUCKETS = 16 };
+
+/* The choices made for one object among connectors that share an address space, so that they are
+ * not compared again for each recipient. They rest on the settings and the state of the queues, and
+ * so hold only until the event loop goes on. All zero but the arena: there are none yet. */
+struct mta_choices {
+    struct arena *arena;
+    struct mta_choice *buckets[MTA_CHOICE_BUCKETS];
+};
 
 struct mta_route_query {
     const struct or_address *to;
@@ -19,6 +30,7 @@ struct mta_route_query {
     uint32_t recipient;                    /* index in the envelope */
     bool must_work;                        /* only routes that work at present are wanted */
     struct mta_queue *stand_in;            /* see mta_suppose_route(); else NULL */
+    struct mta_choices *choices;           /* shared with the object's other recipients, or NULL */
 };
 
 /* Why there is no route. Of several reasons the last one in this list is given. */
@@ -50,7 +62,7 @@ struct mta_route mta_find_working_route(struct mta *mta, const struct mta_route_
 const char *mta_suppose_route(struct mta *mta, const struct mta_route_query *query);
 
 /* The query for one recipient of a work, or for its report. */
-struct mta_route_query mta_work_route_query(const struct mta_work *work, uint32_t recipient,
+struct mta_route_query mta_work_route_query(struct mta_work *work, uint32_t recipient,
                                             const char *exclude);
 /* The best route for one recipient of a work, or for its report. Out of memory is the work's error.
  */

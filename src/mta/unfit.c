@@ -46,7 +46,7 @@ static void find_too_long(struct mta_work *w, const struct mta_peer *peer, struc
 /* Recipients without a 1984 form do not stop the others (R2.12f). */
 static void find_without_1984_form(struct mta_work *w, struct unfit *unfit)
 {
-    const struct mts_envelope *env = mta_work_envelope(w);
+    const struct mts_envelope *env = mta_work_abridged(w);
     struct buf why;
 
     buf_init(&why, LIMIT_EVENT_TEXT);

@@ -61,6 +61,7 @@ void mta_work_free(struct mta_work **work)
     mta_work_drop_tasks(w);
     mta_free_items(&w->items);
     free(w->mts_id);
+    mta_envelope_release(&w->shared);
     arena_free(w->arena);
     free(w);
     *work = NULL;

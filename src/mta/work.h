@@ -87,6 +87,7 @@ struct mta_work {
     int64_t arrival_ms;
     struct slice stored; /* the envelope's octets */
     struct mts_apdu apdu;
+    struct mta_envelope *shared; /* owns both, if other works use them too; or NULL */
     uint64_t content_len;
     uint8_t digest[MTA_DIGEST]; /* of the APDU and its source */
 
@@ -144,6 +145,7 @@ struct mta_work {
     bool has_lists;
     struct ber_list expansions; /* see mta_work_expansions() */
     bool has_expansions;
+    struct mta_choices choices;    /* of routes, for one portion of recipients */
     struct mts_envelope *abridged; /* see mta_work_abridged() */
     uint8_t identity[MTA_DIGEST];  /* see mta_work_identity() */
     bool has_identity;

@@ -144,21 +144,50 @@ static int put_recipient(struct p1_editor *e, size_t index, const struct ber_tlv
     return p1_edit_within(e, tlv, relay->to_1984 ? other_rules_1984 : other_rules, out);
 }
 
-/* per-recipient-fields: this copy's group and the others (R2.12b) */
-static int edit_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+static int put_all_recipients(struct p1_editor *e, struct slice in, struct buf *out)
 {
-    struct slice in = tlv->value;
-    struct buf contents;
     int error = X4_OK;
 
-    buf_init(&contents, LIMIT_ENVELOPE);
     for (size_t i = 0; in.len && !error; i++) {
         struct ber_tlv recipient;
 
         error = ber_next(&in, &recipient);
         if (!error)
-            error = put_recipient(e, i, &recipient, &contents);
+            error = put_recipient(e, i, &recipient, out);
     }
+    return error;
+}
+
+/* Does not step through the others, of whom each of many copies would leave out nearly all. */
+static int put_own_recipients(struct p1_editor *e, const struct ber_list *all, struct buf *out)
+{
+    const struct p1_relay *relay = e->relay;
+    int error = X4_OK;
+
+    for (size_t n = 0; n < relay->recipient_count && !error; n++) {
+        const size_t i = relay->recipients[n];
+        struct ber_tlv recipient;
+
+        if (i >= all->count || (n > 0 && i <= relay->recipients[n - 1]))
+            return X4_EINVAL;
+        error = ber_single(BER_ITEM(*all, struct mts_recipient, i)->raw, &recipient);
+        if (!error)
+            error = put_recipient(e, i, &recipient, out);
+    }
+    return error;
+}
+
+/* per-recipient-fields: this copy's group and the others (R2.12b) */
+static int edit_recipients(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+{
+    const struct p1_relay *relay = e->relay;
+    struct buf contents;
+    int error;
+
+    buf_init(&contents, LIMIT_ENVELOPE);
+    error = relay->drop_others && relay->envelope
+                ? put_own_recipients(e, &relay->envelope->recipients, &contents)
+                : put_all_recipients(e, tlv->value, &contents);
     if (!error)
         error = ber_put_edited(tlv, &contents, out);
     buf_free(&contents);

@@ -127,7 +127,6 @@ static int explain_row(struct explainer *e, const struct route_row *row, struct 
 
 /* ---- all of them ----------------------------------------------------------------------------- */
 
-/* The rows are sorted already; only verdict and agreement come before that. */
 static int compare(const void *x, const void *y)
 {
     const struct route_reason *a = x;

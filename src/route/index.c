@@ -4,7 +4,8 @@
  * A row is entered under the exact values that it begins with, of C, ADMD, PRMD and O; a row of a
  * foreign type under its type and, if exact, its value. An address is looked up under each
  * beginning of its own: a handful of keys, however many rows there are. Keys are hashes only, as
- * every row found is compared in full anyway.
+ * every row found is compared in full anyway. Of rows with the same space only the first is
+ * entered.
  *
  * Many rows may begin alike, and differ in a pattern, a unit or a name. Each of these is entered
  * under its rarest clue instead: an exact value, or a few characters that a pattern demands. An
@@ -273,13 +274,13 @@ static int enter_rows(struct route_table *t)
     if (!counters)
         return X4_ENOMEM;
     clues.rows += size;
-    for (size_t i = 0; i < t->count; i++)
+    for (size_t i = 0; i < t->count; i += t->rows[i].sharers)
         usual.rows[usual_key(&t->rows[i]) & usual.mask]++;
-    for (size_t i = 0; i < t->count; i++) {
+    for (size_t i = 0; i < t->count; i += t->rows[i].sharers) {
         if (rows_alike(&usual, &t->rows[i]) > CROWD)
             rarest_clue(&t->rows[i], &clues, true);
     }
-    for (size_t i = 0; i < t->count; i++)
+    for (size_t i = 0; i < t->count; i += t->rows[i].sharers)
         enter_row(t, i, &usual, &clues);
     free(counters);
     return X4_OK;

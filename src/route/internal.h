@@ -29,8 +29,9 @@ struct route_row {
     struct slice space;
     unsigned cost;
     uint32_t target;
-    unsigned number; /* in the order they were added */
-    bool foreign;    /* only DDAs: a foreign type of address */
+    unsigned number;  /* in the order they were added */
+    unsigned sharers; /* in the first row of a space: how many have it; else 0 */
+    bool foreign;     /* only DDAs: a foreign type of address */
     unsigned count;
     const struct route_test *tests; /* in the order of the levels */
     uint16_t rank[ROUTE_LEVELS];
@@ -45,14 +46,15 @@ struct route_slot {
 struct route_table {
     unsigned refs;
     struct arena arena;
-    struct route_row *rows; /* sealed: best first */
+    struct route_row *rows;             /* sealed: those of one space together, cheapest first */
+    struct route_candidate *candidates; /* the same rows as callers see them */
     size_t count;
     size_t room;
     bool sealed;
     struct route_slot *slots; /* a power of two */
     size_t slot_count;
     uint32_t *next;      /* for each entry the next one of the same key */
-    uint32_t *entry_row; /* for each entry its row; each row has one or two entries */
+    uint32_t *entry_row; /* for each entry the first row of a space; each has one or two entries */
     size_t entry_count;
     uint8_t
         clues[OR_ATTR_COUNT]; /* that are keys; bit 0: exact values, bit n: pieces of n octets */
@@ -106,9 +108,6 @@ int route_index_build(struct route_table *t);
 const struct route_domain *route_domain_find(const struct route_table *t, struct slice country,
                                              struct slice prmd);
 
-/* Calls found for every row that may match. */
+/* Calls found for the first row of every space that may match. */
 typedef int route_found(void *context, const struct route_row *row);
 int route_index_search(const struct route_query *q, route_found *found, void *context);
-
-/* lookup.c: the order of two rows for an address; 0 only for the same row. */
-int route_compare_rows(const struct route_row *x, const struct route_row *y, bool blank_admd);

@@ -58,14 +58,13 @@ int route_query_init(struct route_query *q, const struct route_table *t, const s
 
 /* ---- candidates ------------------------------------------------------------------------------ */
 
-int route_compare_rows(const struct route_row *x, const struct route_row *y, bool blank_admd)
+/* 0 only for the same row. */
+static int compare_rows(const struct route_row *x, const struct route_row *y, bool blank_admd)
 {
     int order = route_compare_rank(x, y, blank_admd);
 
     if (order)
         return order;
-    if (x->cost != y->cost)
-        return x->cost < y->cost ? -1 : 1;
     return (x->number > y->number) - (x->number < y->number);
 }
 
@@ -105,7 +104,7 @@ static int compare_plain(const void *x, const void *y)
     const struct route_row *const *a = x;
     const struct route_row *const *b = y;
 
-    return route_compare_rows(*a, *b, false);
+    return compare_rows(*a, *b, false);
 }
 
 static int compare_blank(const void *x, const void *y)
@@ -113,7 +112,48 @@ static int compare_blank(const void *x, const void *y)
     const struct route_row *const *a = x;
     const struct route_row *const *b = y;
 
-    return route_compare_rows(*a, *b, true);
+    return compare_rows(*a, *b, true);
+}
+
+int route_match(const struct route_table *t, const struct or_address *a, struct arena *arena,
+                struct route_matches *out)
+{
+    struct route_query q;
+    struct matches m = {.q = &q};
+    unsigned group = 0;
+    int error = route_query_init(&q, t, a, arena);
+
+    *out = (struct route_matches){.count = 0};
+    if (!error)
+        error = route_index_search(&q, take_match, &m);
+    if (error || m.count == 0)
+        return error;
+    qsort(m.rows, m.count, sizeof(*m.rows), q.admd.len ? compare_plain : compare_blank);
+    out->items = arena_array(arena, m.count, sizeof(*out->items));
+    if (!out->items)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < m.count; i++) {
+        const struct route_row *row = m.rows[i];
+
+        if (i && row == m.rows[i - 1]) /* found under two keys */
+            continue;
+        if (i && route_compare_rank(m.rows[i - 1], row, q.admd.len == 0))
+            group++;
+        out->items[out->count++] = (struct route_match){
+            .rows = &t->candidates[row - t->rows], .count = row->sharers, .group = group};
+    }
+    return X4_OK;
+}
+
+static int compare_candidates(const void *x, const void *y)
+{
+    const struct route_candidate *a = x, *b = y;
+
+    if (a->group != b->group)
+        return a->group < b->group ? -1 : 1;
+    if (a->cost != b->cost)
+        return a->cost < b->cost ? -1 : 1;
+    return (a->row > b->row) - (a->row < b->row);
 }
 
 /* Adds a target to a set of so many places, of which some stay 0. False: it is there already. */
@@ -132,34 +172,31 @@ static bool is_new(uint64_t *set, size_t places, uint32_t target)
 int route_lookup(const struct route_table *t, const struct or_address *a, struct arena *arena,
                  struct route_candidates *out)
 {
-    struct route_query q;
-    struct matches m = {.q = &q};
+    struct route_matches spaces;
+    struct route_candidate *all;
     uint64_t *targets;
-    unsigned group = 0;
-    int error = route_query_init(&q, t, a, arena);
+    size_t count = 0;
+    const int error = route_match(t, a, arena, &spaces);
 
     *out = (struct route_candidates){.count = 0};
-    if (!error)
-        error = route_index_search(&q, take_match, &m);
-    if (error || m.count == 0)
+    if (error || spaces.count == 0)
         return error;
-    qsort(m.rows, m.count, sizeof(*m.rows), q.admd.len ? compare_plain : compare_blank);
-    out->items = arena_array(arena, m.count, sizeof(*out->items));
-    targets = arena_array(arena, 2 * m.count, sizeof(*targets));
-    if (!out->items || !targets)
+    for (size_t i = 0; i < spaces.count; i++)
+        count += spaces.items[i].count;
+    all = out->items = arena_array(arena, count, sizeof(*all));
+    targets = arena_array(arena, 2 * count, sizeof(*targets));
+    if (!all || !targets)
         return X4_ENOMEM;
-    for (size_t i = 0; i < m.count; i++) {
-        const struct route_row *row = m.rows[i];
-
-        if (i && route_compare_rank(m.rows[i - 1], row, q.admd.len == 0))
-            group++;
-        if (!is_new(targets, 2 * m.count, row->target))
-            continue;
-        out->items[out->count++] = (struct route_candidate){.target = row->target,
-                                                            .cost = row->cost,
-                                                            .group = group,
-                                                            .row = row->number,
-                                                            .space = row->space};
+    for (size_t i = 0, n = 0; i < spaces.count; i++) {
+        for (size_t k = 0; k < spaces.items[i].count; k++) {
+            all[n] = spaces.items[i].rows[k];
+            all[n++].group = spaces.items[i].group;
+        }
+    }
+    qsort(all, count, sizeof(*all), compare_candidates);
+    for (size_t i = 0; i < count; i++) {
+        if (is_new(targets, 2 * count, all[i].target))
+            all[out->count++] = all[i];
     }
     return X4_OK;
 }

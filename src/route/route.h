@@ -68,6 +68,24 @@ struct route_candidates {
 int route_lookup(const struct route_table *t, const struct or_address *a, struct arena *arena,
                  struct route_candidates *out);
 
+/* The rows that have one address space, cheapest first. They live as long as the table, so their
+ * address names the space, and a caller can remember what it has made of them. */
+struct route_match {
+    const struct route_candidate *rows; /* their group is not set */
+    size_t count;
+    unsigned group;
+};
+
+struct route_matches {
+    struct route_match *items;
+    size_t count;
+};
+
+/* The address spaces that match, the most specific first. Unlike route_lookup() it costs the same
+ * however many targets share a space, and may name a target several times. Errors: the same. */
+int route_match(const struct route_table *t, const struct or_address *a, struct arena *arena,
+                struct route_matches *out);
+
 enum route_verdict {
     ROUTE_CANDIDATE,
     ROUTE_SHADOWED, /* matches, but another row of the same target is better */

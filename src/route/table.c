@@ -253,9 +253,61 @@ int route_table_add(struct route_table *t, struct slice space, unsigned cost, ui
     return error;
 }
 
-static int compare(const void *x, const void *y)
+static int compare_numbers(size_t x, size_t y)
 {
-    return route_compare_rows(x, y, false);
+    return (x > y) - (x < y);
+}
+
+static int compare_texts(struct slice x, struct slice y)
+{
+    return x.len != y.len || !x.len ? compare_numbers(x.len, y.len) : memcmp(x.p, y.p, x.len);
+}
+
+/* Any order in which spaces that mean the same are equal, however they are written. */
+static int compare_spaces(const struct route_row *x, const struct route_row *y)
+{
+    int order = compare_numbers(x->count, y->count);
+
+    for (unsigned i = 0; i < x->count && !order; i++) {
+        const struct route_test *a = &x->tests[i], *b = &y->tests[i];
+
+        order = compare_numbers(route_level(a->attr, a->index), route_level(b->attr, b->index));
+        order = order ? order : compare_numbers(a->index, b->index);
+        order = order ? order : compare_texts(a->type, b->type);
+        order = order ? order : compare_texts(a->pattern, b->pattern);
+    }
+    return order;
+}
+
+static int compare(const void *a, const void *b)
+{
+    const struct route_row *x = a, *y = b;
+    int order = compare_spaces(x, y);
+
+    order = order ? order : compare_numbers(x->cost, y->cost);
+    return order ? order : compare_numbers(x->number, y->number);
+}
+
+static int gather_spaces(struct route_table *t)
+{
+    struct route_row *first = t->rows;
+
+    t->candidates = arena_array(&t->arena, t->count, sizeof(*t->candidates));
+    if (!t->candidates)
+        return X4_ENOMEM;
+    if (t->count)
+        qsort(t->rows, t->count, sizeof(*t->rows), compare);
+    for (size_t i = 0; i < t->count; i++) {
+        struct route_row *row = &t->rows[i];
+
+        row->sharers = 0;
+        if (compare_spaces(first, row))
+            first = row;
+        first->sharers++;
+        t->candidates[i] = (struct route_candidate){
+            .target = row->target, .cost = row->cost, .row = row->number, .space = row->space};
+    }
+    return X4_OK;
 }
 
 int route_table_seal(struct route_table *t)
@@ -264,9 +316,9 @@ int route_table_seal(struct route_table *t)
 
     if (t->sealed)
         return X4_OK;
-    if (t->count)
-        qsort(t->rows, t->count, sizeof(*t->rows), compare);
-    error = route_index_build(t);
+    error = gather_spaces(t);
+    if (!error)
+        error = route_index_build(t);
     t->sealed = !error;
     return error;
 }

@@ -185,6 +185,23 @@ static void recipients_and_extensions_cost_their_sum(void **state)
     }
 }
 
+static size_t looks_for_1984(struct bench *b, size_t count)
+{
+    size_t before;
+
+    looks_for(b, EVA, count);
+    before = looks;
+    assert_true(slice_present(bench_send_1984(b, TO_BERLIN)));
+    return looks - before;
+}
+
+static void a_copy_in_1984_costs_the_sum_too(void **state)
+{
+    const size_t few = looks_for_1984(*state, 50);
+
+    assert_in_range(looks_for_1984(*state, 500), few, 15 * few);
+}
+
 static void an_extension_is_heeded_behind_many_others(void **state)
 {
     struct bench *b = *state;
@@ -212,6 +229,133 @@ static void an_extension_is_heeded_behind_many_others(void **state)
             MTS_UNABLE_TO_TRANSFER, cases[i].diagnostic);
     }
 }
+
+/* ---- many connectors ------------------------------------------------------------------------- */
+
+#define ITALIAN "/S=Pia/PRMD=PASTA/ADMD= /C=IT/"
+
+static size_t comparisons, decodings;
+
+enum mta_activation __real_mta_queue_activation(const struct mta_queue *q);
+enum mta_activation __wrap_mta_queue_activation(const struct mta_queue *q);
+
+enum mta_activation __wrap_mta_queue_activation(const struct mta_queue *q)
+{
+    comparisons++;
+    return __real_mta_queue_activation(q);
+}
+
+int __real_mts_apdu_decode(struct slice in, struct arena *arena, struct mts_apdu *out,
+                           struct ber_error *err);
+int __wrap_mts_apdu_decode(struct slice in, struct arena *arena, struct mts_apdu *out,
+                           struct ber_error *err);
+
+int __wrap_mts_apdu_decode(struct slice in, struct arena *arena, struct mts_apdu *out,
+                           struct ber_error *err)
+{
+    decodings++;
+    return __real_mts_apdu_decode(in, arena, out, err);
+}
+
+static const char *connector(struct bench *b, size_t n)
+{
+    return arena_printf(&b->arena, "/o=Acme/ou=London/cn=Configuration/cn=Connections/cn=c%zu", n);
+}
+
+/* more: further attributes, each after a comma. */
+static void add_connector(struct bench *b, size_t n, const char *space, int cost, const char *more)
+{
+    bench_change(
+        b, connector(b, n),
+        arena_printf(&b->arena,
+                     "{\"stack\": \"/o=Acme/ou=London/cn=Configuration/cn=Servers/cn=EX1/cn=TCP\","
+                     "\"remote-mta-name\": \"C%zu\", \"remote-hosts\": [\"192.0.2.3\"],"
+                     "\"address-spaces\": [{\"space\": \"%s\", \"cost\": %d}]%s}",
+                     n, space, cost, more));
+}
+
+static struct mts_recipient *recipient_of(const struct mts_apdu *apdu, size_t i)
+{
+    return BER_ITEM(apdu->message.envelope.recipients, struct mts_recipient, i);
+}
+
+static struct mts_apdu *to_italians(struct bench *b, size_t count)
+{
+    struct mts_apdu *apdu = message(b, count);
+
+    for (size_t i = 0; i < count; i++)
+        recipient_of(apdu, i)->name = bench_name(b, ITALIAN);
+    return apdu;
+}
+
+/* The copy is for the recipients first, first + step, ... up to last. */
+static void assert_copy(struct bench *b, struct slice octets, int first, int step, int last)
+{
+    const struct mts_apdu *copy = bench_decode(b, octets);
+
+    assert_int_equal(copy->message.envelope.recipients.count, (last - first) / step + 1);
+    for (int i = 0; first + i * step <= last; i++)
+        assert_int_equal(recipient_of(copy, (size_t)i)->number, first + i * step);
+}
+
+static void connectors_of_one_space_are_compared_once(void **state)
+{
+    enum { CONNECTORS = 20, COUNT = 200, CHEAPEST = 13 };
+    struct bench *b = *state;
+
+    for (size_t n = 0; n < CONNECTORS; n++)
+        add_connector(b, n, n % 2 ? "C=IT" : "c=it", n == CHEAPEST ? 1 : 2, "");
+    comparisons = 0;
+    assert_int_equal(receive(b, to_italians(b, COUNT)), X4_OK);
+    assert_in_range(comparisons, CONNECTORS, 2 * CONNECTORS);
+    assert_copy(b, bench_send(b, connector(b, CHEAPEST)), 1, 1, COUNT);
+}
+
+static void what_differs_between_recipients_still_decides(void **state)
+{
+    struct bench *b = *state;
+    struct mts_apdu *apdu = to_italians(b, 6);
+    struct mts_extension critical = {.raw = SLICE_LIT("\x30\x08\x83\x02\x2b\x07\x81\x02\x05\x20")};
+
+    add_connector(b, 0, "C=IT", 1, ", \"conformance\": \"1984\", \"reject-from\": [\"C=DE\"]");
+    add_connector(b, 1, "C=IT", 2, ", \"reject-from\": [\"C=DE\"]");
+    add_connector(b, 2, "C=IT", 3, "");
+    add_connector(b, 3, "C=IT", 4, "");
+    for (size_t i = 0; i < 6; i += 3) {
+        recipient_of(apdu, i + 1)->extensions = (struct ber_list){.items = &critical, .count = 1};
+        recipient_of(apdu, i + 2)->extensions = bench_redirected_from(b, EVA, 1);
+    }
+    assert_int_equal(receive(b, apdu), X4_OK);
+    for (int n = 0; n < 3; n++)
+        assert_copy(b, bench_send(b, connector(b, (size_t)n)), n + 1, 3, 6);
+}
+
+static void the_copies_of_a_message_share_its_envelope(void **state)
+{
+    enum { CONNECTORS = 5, COUNT = 300 };
+    struct bench *b = *state;
+    struct mts_apdu *apdu = message(b, COUNT);
+
+    for (size_t n = 0; n < CONNECTORS; n++)
+        add_connector(b, n, arena_printf(&b->arena, "C=IT; O=o%zu", n), 1, "");
+    for (size_t i = 0; i < COUNT; i++)
+        recipient_of(apdu, i)->name =
+            bench_name(b, arena_printf(&b->arena, "/S=Pia/O=o%zu/ADMD= /C=IT/", i % CONNECTORS));
+    assert_int_equal(receive(b, apdu), X4_OK);
+    for (size_t n = 0; n < CONNECTORS; n++) {
+        const bool is_late = n == CONNECTORS - 1; /* nothing is kept for long */
+        struct slice copy;
+
+        if (is_late)
+            bench_advance(b, 3 * MTA_HOUSEKEEPING_MS);
+        decodings = 0;
+        copy = bench_send(b, connector(b, n));
+        assert_int_equal(decodings, n == 0 || is_late);
+        assert_copy(b, copy, (int)n + 1, CONNECTORS, COUNT);
+    }
+}
+
+/* ---- huge parts ------------------------------------------------------------------------------ */
 
 static void a_huge_address_has_no_way(void **state)
 {
@@ -386,6 +530,10 @@ int main(void)
         T(every_next_hop_has_its_copy),
         T(too_many_recipients_are_returned),
         T(recipients_and_extensions_cost_their_sum),
+        T(a_copy_in_1984_costs_the_sum_too),
+        T(connectors_of_one_space_are_compared_once),
+        T(what_differs_between_recipients_still_decides),
+        T(the_copies_of_a_message_share_its_envelope),
         T(an_extension_is_heeded_behind_many_others),
         T(a_huge_address_has_no_way),
         T(a_huge_identifier_is_kept),
