@@ -29,6 +29,10 @@ void conf_error_at(struct conf_errors *errors, int line, int column, const char 
 /* The tree of positions: a node is [line, column, children]. All take and give NULL for "none". */
 const json_t *conf_where_key(const json_t *where, const char *key);
 const json_t *conf_where_item(const json_t *where, size_t index);
+json_t *conf_where_new(int line, int column);
+/* From 1; 0: where is NULL. */
+int conf_where_line(const json_t *where);
+int conf_where_column(const json_t *where);
 /* How a null was written: "" for nothing at all, "~" or "null"; NULL: it is not from a text. */
 const char *conf_where_null(const json_t *where);
 

@@ -6,7 +6,6 @@
 #include "base/error.h"
 #include "conf/conf_internal.h"
 #include "text/decode.h"
-#include "text/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -14,14 +13,25 @@
 
 #include <yaml.h>
 
-/* Stands for a "*" without quotation marks, see replace_star(). */
+/* Stands for a "*" that YAML could take for an alias, see replace_stars(). */
 #define STAR "\xee\x80\xaa"
-enum { STARS_MAX = 100 }; /* for each, the text is parsed once more */
+
+/* What a value and its position take, in octets, and what the text that has been read may cost. A
+ * file of mailboxes costs about ten times its length, one of nothing but "{}" two hundred times. */
+enum {
+    COST_MAPPING = 640,
+    COST_SEQUENCE = 448,
+    COST_NULL = 304,
+    COST_KEY = 160,
+    COST_TEXT = 144,
+    COST_ALWAYS = 32 << 20,
+    COST_TIMES = 32,
+};
 
 /* A mapping or sequence that has not ended yet. */
 struct level {
     json_t *value; /* borrowed: its owner is the level below, or the reader */
-    json_t *where; /* its node [line, column, children]; borrowed likewise */
+    json_t *where; /* its node [position, children]; borrowed likewise */
     char *key;     /* mapping: the key that waits for its value */
     int key_line, key_column;
 };
@@ -33,6 +43,8 @@ struct reader {
     struct level level[CONF_DEPTH_MAX];
     unsigned depth;
     unsigned nodes;
+    size_t cost;
+    bool has_stand_ins; /* every STAR in the text is one */
     json_t *root, *where;
     bool stumbled; /* the parser has failed, which is not reported yet */
     int result;
@@ -58,7 +70,7 @@ static int column_of(yaml_mark_t mark)
 static void attach(struct reader *r, json_t *value, json_t *where)
 {
     struct level *top = r->depth > 0 ? &r->level[r->depth - 1] : NULL;
-    json_t *children = top ? json_array_get(top->where, 2) : NULL;
+    json_t *children = top ? json_array_get(top->where, 1) : NULL;
     int failed;
 
     if (!value || !where) {
@@ -86,13 +98,17 @@ static void attach(struct reader *r, json_t *value, json_t *where)
 }
 
 /* The position of a value: that of its key, or else mark. */
-static json_t *position(const struct reader *r, yaml_mark_t mark, json_t *children)
+static json_t *position(const struct reader *r, yaml_mark_t mark)
 {
     const struct level *top = r->depth > 0 ? &r->level[r->depth - 1] : NULL;
-    bool keyed = top && top->key;
 
-    return json_pack("[i, i, o]", keyed ? top->key_line : line_of(mark),
-                     keyed ? top->key_column : column_of(mark), children);
+    return top && top->key ? conf_where_new(top->key_line, top->key_column)
+                           : conf_where_new(line_of(mark), column_of(mark));
+}
+
+static json_t *position_with(const struct reader *r, yaml_mark_t mark, json_t *children)
+{
+    return json_pack("[o, o]", position(r, mark), children);
 }
 
 static bool is_key_next(const struct reader *r)
@@ -102,12 +118,34 @@ static bool is_key_next(const struct reader *r)
     return top && json_is_object(top->value) && !top->key;
 }
 
+static bool is_null(const yaml_event_t *event)
+{
+    static const char *const words[] = {"", "~", "null", "Null", "NULL"};
+
+    if (event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE)
+        return false;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+        if (strcmp((const char *)event->data.scalar.value, words[i]) == 0)
+            return true;
+    return false;
+}
+
+static size_t cost_of(const struct reader *r, const yaml_event_t *event)
+{
+    if (event->type != YAML_SCALAR_EVENT)
+        return event->type == YAML_MAPPING_START_EVENT ? COST_MAPPING : COST_SEQUENCE;
+    return is_key_next(r) ? COST_KEY : is_null(event) ? COST_NULL : COST_TEXT;
+}
+
 /* Counts a value. False: there are too many, or it has an anchor or a tag. */
 static bool is_allowed(struct reader *r, const yaml_event_t *event, const yaml_char_t *anchor,
                        const yaml_char_t *tag)
 {
+    r->cost += cost_of(r, event);
     if (++r->nodes > CONF_NODES_MAX)
         FAIL(r, event->start_mark, X4_ELIMIT, "more than %d values", CONF_NODES_MAX);
+    else if (r->cost > COST_ALWAYS + COST_TIMES * event->end_mark.index)
+        FAIL(r, event->start_mark, X4_ELIMIT, "too many values for so little text");
     else if (anchor)
         FAIL(r, event->start_mark, X4_ESYNTAX, "anchors (&%s) are not allowed", anchor);
     else if (tag)
@@ -129,7 +167,7 @@ static void open_level(struct reader *r, const yaml_event_t *event, json_t *valu
         json_decref(children);
         return;
     }
-    where = position(r, event->start_mark, children);
+    where = position_with(r, event->start_mark, children);
     attach(r, value, where);
     if (r->result == X4_OK)
         r->level[r->depth++] = (struct level){.value = value, .where = where};
@@ -144,7 +182,7 @@ static void take_key(struct reader *r, const yaml_event_t *event)
         FAIL(r, event->start_mark, X4_ESYNTAX, "empty key");
     } else if (json_object_get(top->value, text)) {
         FAIL(r, event->start_mark, X4_ESYNTAX, "duplicate key '%s', first used in line %d", text,
-             (int)json_integer_value(json_array_get(conf_where_key(top->where, text), 0)));
+             conf_where_line(conf_where_key(top->where, text)));
     } else {
         top->key = strdup(text);
         top->key_line = line_of(event->start_mark);
@@ -154,16 +192,19 @@ static void take_key(struct reader *r, const yaml_event_t *event)
     }
 }
 
-static bool is_null(const yaml_event_t *event)
+static void restore_stars(yaml_event_t *event)
 {
-    static const char *const words[] = {"", "~", "null", "Null", "NULL"};
+    yaml_char_t *text = event->data.scalar.value;
+    size_t len = 0;
 
-    if (event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE)
-        return false;
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-        if (strcmp((const char *)event->data.scalar.value, words[i]) == 0)
-            return true;
-    return false;
+    for (size_t i = 0; i < event->data.scalar.length;) {
+        const bool is_star = strncmp((const char *)text + i, STAR, strlen(STAR)) == 0;
+
+        text[len++] = is_star ? '*' : text[i];
+        i += is_star ? strlen(STAR) : 1;
+    }
+    text[len] = '\0';
+    event->data.scalar.length = len;
 }
 
 static void take_scalar(struct reader *r, const yaml_event_t *event)
@@ -182,11 +223,9 @@ static void take_scalar(struct reader *r, const yaml_event_t *event)
         return;
     }
     if (is_null(event)) /* notes how it was written, for conf_where_null() */
-        attach(r, json_null(), position(r, event->start_mark, json_string(text)));
-    else if (strcmp(text, STAR) == 0)
-        attach(r, json_string("*"), position(r, event->start_mark, json_null()));
+        attach(r, json_null(), position_with(r, event->start_mark, json_string(text)));
     else
-        attach(r, json_stringn(text, len), position(r, event->start_mark, json_null()));
+        attach(r, json_stringn(text, len), position(r, event->start_mark));
 }
 
 static void take_event(struct reader *r, const yaml_event_t *event)
@@ -312,6 +351,8 @@ static void read_all(struct reader *r)
             r->stumbled = true;
             return;
         }
+        if (r->has_stand_ins && event.type == YAML_SCALAR_EVENT)
+            restore_stars(&event);
         take_event(r, &event);
         more = event.type != YAML_STREAM_END_EVENT;
         yaml_event_delete(&event);
@@ -323,27 +364,31 @@ static void read_all(struct reader *r)
 }
 
 /* People write the space of all addresses as "*" without quotation marks. YAML takes this for an
- * alias without a name, which is an error. If the parser has failed there, copy gets the text with
- * STAR instead. */
-static bool replace_star(const struct reader *r, struct buf *copy)
+ * alias without a name, which is an error. If the parser has failed at an alias, copy gets the text
+ * with STAR for every "*" that ends a word, so that it is parsed only once more however many there
+ * are. Those within other texts come back in restore_stars(). */
+static bool replace_stars(const struct reader *r, struct buf *copy)
 {
-    const yaml_parser_t *p = &r->parser;
+    const char *context = r->parser.context;
     struct slice rest = r->text;
-    uint32_t code;
+    const uint8_t *star;
 
-    if (!r->stumbled || !p->context || strcmp(p->context, "while scanning an alias") != 0)
+    if (!r->stumbled || !context || strcmp(context, "while scanning an alias") != 0 ||
+        r->has_stand_ins || slice_find(rest, SLICE_LIT(STAR)))
         return false;
-    for (size_t line = 0; line < p->context_mark.line && rest.len; rest = slice_from(rest, 1))
-        line += rest.p[0] == '\n';
-    for (size_t i = 0; i < p->context_mark.column && utf8_take(&rest, &code);)
-        i++;
-    if (!rest.len || rest.p[0] != '*' || (rest.len > 1 && !strchr(" \t\r\n,]}", rest.p[1])))
-        return false;
-    buf_init(copy, r->text.len + sizeof(STAR));
-    buf_slice(copy, slice_sub(r->text, 0, (size_t)(rest.p - r->text.p)));
-    buf_text(copy, STAR);
-    buf_slice(copy, slice_from(rest, 1));
-    return !copy->error;
+    buf_init(copy, rest.len * strlen(STAR));
+    while ((star = slice_find(rest, SLICE_LIT("*"))) != NULL) {
+        const size_t before = (size_t)(star - rest.p);
+
+        buf_slice(copy, slice_sub(rest, 0, before));
+        rest = slice_from(rest, before + 1);
+        buf_text(copy, !rest.len || strchr(" \t\r\n,]}", rest.p[0]) ? STAR : "*");
+    }
+    buf_slice(copy, rest);
+    if (!copy->error)
+        return true;
+    buf_free(copy);
+    return false;
 }
 
 /* Replaces no-break spaces, which come with text from web pages and word processors, by spaces. A
@@ -373,7 +418,7 @@ static struct slice plain_spaces(struct slice text, struct buf *held)
 }
 
 /* Parses the text. True: a corrected text is in held, and must be parsed instead. */
-static bool read_text(struct reader *r, struct buf *held, bool last)
+static bool read_text(struct reader *r, struct buf *held)
 {
     struct buf copy;
     bool again;
@@ -385,7 +430,7 @@ static bool read_text(struct reader *r, struct buf *held, bool last)
     yaml_parser_set_encoding(&r->parser, YAML_UTF8_ENCODING);
     yaml_parser_set_input_string(&r->parser, r->text.p, r->text.len);
     read_all(r);
-    again = !last && replace_star(r, &copy);
+    again = replace_stars(r, &copy);
     if (again) {
         buf_free(held);
         *held = copy;
@@ -402,7 +447,6 @@ int conf_document_parse(struct slice text, struct conf_document *out, struct con
 {
     struct reader r;
     struct buf held;
-    unsigned stars = 0;
 
     *out = (struct conf_document){.root = NULL};
     if (text.len > CONF_FILE_MAX) {
@@ -412,10 +456,10 @@ int conf_document_parse(struct slice text, struct conf_document *out, struct con
     buf_init(&held, 2 * CONF_FILE_MAX);
     text = plain_spaces(text_decode(text, &held), &held);
     r = (struct reader){.text = text, .errors = errors};
-    while (read_text(&r, &held, ++stars > STARS_MAX)) {
+    while (read_text(&r, &held)) {
         json_decref(r.root);
         json_decref(r.where);
-        r = (struct reader){.text = buf_view(&held), .errors = errors};
+        r = (struct reader){.text = buf_view(&held), .errors = errors, .has_stand_ins = true};
     }
     buf_free(&held);
     *out = (struct conf_document){.root = r.root, .where = r.where};

@@ -15,9 +15,9 @@ enum {
     CONF_NODES_MAX = 2000000, /* values, so that no alias can multiply them */
 };
 
-/* root: the tree. where: a tree of the same form with [line, column, children] for each value, in
- * which a null has its text ("", "~", "null") for children; NULL when the tree did not come from a
- * text. */
+/* root: the tree. where: a tree of the same form with the position of each text, and [position,
+ * children] for each other value, in which a null has its text ("", "~", "null") for children; NULL
+ * when the tree did not come from a text. */
 struct conf_document {
     json_t *root;
     json_t *where;

@@ -29,19 +29,40 @@ void conf_errors_free(struct conf_errors *errors)
     errors->count = 0;
 }
 
+/* One number, because a tree has a position for each of up to millions of values. */
+json_t *conf_where_new(int line, int column)
+{
+    return json_integer((json_int_t)line << 32 | column);
+}
+
+static json_int_t position_of(const json_t *where)
+{
+    return json_integer_value(json_is_array(where) ? json_array_get(where, 0) : where);
+}
+
+int conf_where_line(const json_t *where)
+{
+    return (int)(position_of(where) >> 32);
+}
+
+int conf_where_column(const json_t *where)
+{
+    return (int)(position_of(where) & INT32_MAX);
+}
+
 const json_t *conf_where_key(const json_t *where, const char *key)
 {
-    return json_object_get(json_array_get(where, 2), key);
+    return json_object_get(json_array_get(where, 1), key);
 }
 
 const json_t *conf_where_item(const json_t *where, size_t index)
 {
-    return json_array_get(json_array_get(where, 2), index);
+    return json_array_get(json_array_get(where, 1), index);
 }
 
 const char *conf_where_null(const json_t *where)
 {
-    return json_string_value(json_array_get(where, 2));
+    return json_string_value(json_array_get(where, 1));
 }
 
 /* A copy that is valid UTF-8 and safe for terminals. Requests to the API may contain anything, and
@@ -83,8 +104,8 @@ __attribute__((format(printf, 4, 0))) static void add(struct conf_errors *errors
 void conf_error_add(const struct conf_spot *spot, const char *format, ...)
 {
     struct conf_error at = {
-        .line = (int)json_integer_value(json_array_get(spot->where, 0)),
-        .column = (int)json_integer_value(json_array_get(spot->where, 1)),
+        .line = conf_where_line(spot->where),
+        .column = conf_where_column(spot->where),
     };
     va_list args;
 

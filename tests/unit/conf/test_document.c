@@ -45,8 +45,8 @@ static void scalars_are_text(void **state)
 static void check_position(const json_t *where, int line, int column)
 {
     assert_non_null(where);
-    assert_int_equal(json_integer_value(json_array_get(where, 0)), line);
-    assert_int_equal(json_integer_value(json_array_get(where, 1)), column);
+    assert_int_equal(conf_where_line(where), line);
+    assert_int_equal(conf_where_column(where), column);
 }
 
 static void positions_are_kept(void **state)
@@ -180,15 +180,20 @@ static void utf16_is_read(void **state)
 /* A star alone can only be itself; other texts that begin with one need quotes. */
 static void a_star_needs_no_quotes(void **state)
 {
-    char many[1024] = "";
+    char many[1024] = "", read[1024] = "";
 
     (void)state;
     check_tree("\xc3\xbc: [*, a * b, \"*\", {c: *}]\nd: *\n# *\ne: *",
                "{\"\xc3\xbc\":[\"*\",\"a * b\",\"*\",{\"c\":\"*\"}],\"d\":\"*\",\"e\":\"*\"}");
     check_refused("a: *\nb: **\n", X4_ESYNTAX, "f:2: text that begins with * must be quoted");
-    for (int i = 0; i < 102; i++)
+    check_refused("a: *\nb: *c\n", X4_ESYNTAX, "f:2: aliases (*c) are not allowed");
+    check_tree("a*: [*, b*, 'c* *']\n* : |\n  d *\n",
+               "{\"a*\":[\"*\",\"b*\",\"c* *\"],\"*\":\"d *\\n\"}");
+    for (int i = 0; i < 200; i++) {
         snprintf(many + strlen(many), 8, "- *\n");
-    check_refused(many, X4_ESYNTAX, "f:101: text that begins with * must be quoted");
+        snprintf(read + strlen(read), 8, "%s\"*\"%s", i ? "," : "[", i == 199 ? "]" : "");
+    }
+    check_tree(many, read);
 }
 
 /* Characters that a YAML reader refuses or folds. */
@@ -228,15 +233,32 @@ static void depth_and_size_are_bounded(void **state)
                      X4_ELIMIT);
     check_errors(&errors, "f: longer than 67108864 octets");
     large[0] = '[';
-    for (size_t i = 1; i < 2 * CONF_NODES_MAX + 100; i += 2) {
-        large[i] = 'a';
-        large[i + 1] = ',';
-    }
+    for (size_t i = 1; i < 5 * CONF_NODES_MAX + 100; i++)
+        large[i] = i % 5 ? 'a' : ',';
     assert_int_equal(
-        conf_document_parse(slice_make(large, 2 * CONF_NODES_MAX + 101), &document, &errors),
+        conf_document_parse(slice_make(large, 5 * CONF_NODES_MAX + 100), &document, &errors),
         X4_ELIMIT);
     check_errors(&errors, "f:1: more than 2000000 values");
     free(large);
+}
+
+/* Each of these texts would take some hundred times its length. */
+static void a_tree_is_of_the_order_of_its_text(void **state)
+{
+    static const char *const values[] = {"{},", "[],", "~,"};
+    enum { COUNT = 200000 };
+    struct buf text;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
+        buf_init(&text, CONF_FILE_MAX);
+        buf_text(&text, "[");
+        for (size_t n = 0; n < COUNT; n++)
+            buf_text(&text, values[i]);
+        buf_text(&text, "]");
+        check_refused(buf_cstr(&text), X4_ELIMIT, "f:1: too many values for so little text");
+        buf_free(&text);
+    }
 }
 
 static void files_that_cannot_be_read_are_named(void **state)
@@ -388,6 +410,7 @@ int main(void)
         cmocka_unit_test(a_star_needs_no_quotes),
         cmocka_unit_test(odd_characters_survive_printing),
         cmocka_unit_test(depth_and_size_are_bounded),
+        cmocka_unit_test(a_tree_is_of_the_order_of_its_text),
         cmocka_unit_test(files_that_cannot_be_read_are_named),
         cmocka_unit_test(printing_is_stable_and_readable_again),
         cmocka_unit_test(printing_knows_all_types),
