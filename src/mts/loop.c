@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Loop detection (R2.6). Only the part of a trace from the last redirection or expansion on is
  * looked at, because an object may legally pass an MD again after those (RFC 1615 4.3). */
+#include "base/limits.h"
 #include "mts/extension.h"
 #include "mts/revisit.h"
+
+_Static_assert((int)LIMIT_TRACE == (int)MTS_UB_TRANSFERS, "the stated limit is the one enforced");
 
 const struct mts_loop_limits mts_loop_defaults = {.reroutes = 2, .hops = 100, .passes = 10};
 

@@ -325,6 +325,31 @@ static void nesting_of_types_is_limited(void **state)
     assert_string_equal(f->err.type, "Nested");
 }
 
+static void the_members_of_a_list_are_limited(void **state)
+{
+    static const struct ber_type nulls = {.name = "Nulls",
+                                          .kind = BER_SEQUENCE_OF,
+                                          .tag = BER_T_SEQUENCE,
+                                          .size = sizeof(struct ber_list),
+                                          .element = &ber_type_any};
+    struct ber_list list;
+    struct arena arena;
+    struct buf octets;
+
+    (void)state;
+    for (size_t count = LIMIT_BER_MEMBERS; count <= LIMIT_BER_MEMBERS + 1; count++) {
+        arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+        buf_init(&octets, LIMIT_ENVELOPE);
+        ber_put_header(&octets, BER_T_SEQUENCE, true, 2 * count);
+        for (size_t i = 0; i < count; i++)
+            buf_slice(&octets, SLICE_LIT("\x05\x00"));
+        assert_int_equal(ber_decode(&nulls, buf_view(&octets), &arena, &list, NULL, NULL),
+                         count > LIMIT_BER_MEMBERS ? X4_ELIMIT : X4_OK);
+        buf_free(&octets);
+        arena_free(&arena);
+    }
+}
+
 static void untouched_octets_come_back_as_they_were(void **state)
 {
     static const char received[] = "6380 a380 020101 2480 040158 0000 0000 0500 9f2a 02 dead"
@@ -522,6 +547,7 @@ int main(void)
         T(nesting_is_limited),
         T(nesting_of_types_is_limited),
         T(untouched_octets_come_back_as_they_were),
+        T(the_members_of_a_list_are_limited),
         T(a_change_is_encoded_and_the_rest_kept),
         T(kept_octets_have_to_be_a_value),
         T(a_struct_moves_under_another_tag),

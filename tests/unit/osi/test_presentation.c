@@ -111,6 +111,28 @@ static void writes_no_empty_selector(void **state)
                   "6109 3007 020101 a0026000");
 }
 
+static void refuses_a_selector_that_is_too_long(void **state)
+{
+    struct fixture *f = *state;
+    struct p_connect_info info;
+    char text[512];
+    int refusal;
+
+    for (int tag = 0x81; tag <= 0x82; tag++) {
+        for (int len = LIMIT_PSEL; len <= LIMIT_PSEL + 1; len++) {
+            snprintf(
+                text, sizeof(text),
+                "3180 a003800101 a280 %02x%02x %0*d a433" CONTEXT_ACSE CONTEXT_RTSE CONTEXT_MTSE
+                "6109 3007 020101 a0026000 0000 0000",
+                tag, len, 2 * len, 0);
+            assert_int_equal(
+                presentation_take_cp(&f->p, octets(f, text), &f->arena, &info, &refusal),
+                len > LIMIT_PSEL ? X4_EPROTO : X4_OK);
+        }
+        assert_int_equal(refusal, P_REFUSED_ADDRESS_UNKNOWN);
+    }
+}
+
 static void reads_the_cp_of_smhs(void **state)
 {
     struct fixture *f = *state;
@@ -453,6 +475,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(writes_a_cp, setup, teardown),
         cmocka_unit_test_setup_teardown(writes_no_empty_selector, setup, teardown),
         cmocka_unit_test_setup_teardown(reads_the_cp_of_smhs, setup, teardown),
+        cmocka_unit_test_setup_teardown(refuses_a_selector_that_is_too_long, setup, teardown),
         cmocka_unit_test_setup_teardown(keeps_the_order_of_contexts, setup, teardown),
         cmocka_unit_test_setup_teardown(wraps_data_in_a_context_of_any_number, setup, teardown),
         cmocka_unit_test_setup_teardown(refuses_bad_cps, setup, teardown),

@@ -151,6 +151,8 @@ static void test_tolerated(void **state)
     assert_int_equal(failed, 0);
 }
 
+#define OCTETS_32 "6161616161616161616161616161616161616161616161616161616161616161"
+
 static void test_errors(void **state)
 {
     static const struct {
@@ -189,6 +191,8 @@ static void test_errors(void **state)
         {"01002d09 290701020304050607", X4_EBOUNDS, "parameter of a wrong length"},
         {"01003109 2a0731313131313131", X4_EBOUNDS, "parameter of a wrong length"},
         {"0d13 3411 0102030405060708090a0b0c0d0e0f1011", X4_EBOUNDS, "parameter of a wrong length"},
+        {"0d44 0142 0a40" OCTETS_32 OCTETS_32, X4_OK, ""}, /* LIMIT_SESSION_REF */
+        {"0d45 0143 0a41" OCTETS_32 OCTETS_32 "61", X4_EBOUNDS, "parameter of a wrong length"},
         {"010031032a013a", X4_ESYNTAX, "serial number is not made of digits"},
         {"01003100", X4_EMISSING, "mandatory parameter missing"},
         {"010031022a00", X4_EMISSING, "mandatory parameter missing"},

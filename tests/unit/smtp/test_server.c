@@ -196,6 +196,19 @@ static void each_accepted_recipient_has_a_reply_after_the_dot(void **state)
           "250 250 250 452 354 250");
 }
 
+static void no_setting_lifts_the_limit_on_recipients(void **state)
+{
+    (void)state;
+    smtp_server_free(&server);
+    server = smtp_server_new(&(struct smtp_server_settings){"gate", 100, SIZE_MAX});
+    envelope = smtp_server_envelope(server);
+    smtp_server_feed(server,
+                     slice_str(repeated(MAIL, "RCPT TO:<a@b>\r\n", LIMIT_SMTP_RECIPIENTS + 1, "")));
+    serve();
+    assert_int_equal(envelope->recipient_count, LIMIT_SMTP_RECIPIENTS);
+    assert_string_equal(buf_cstr(&story) + story.len - strlen("250 452"), "250 452");
+}
+
 static void doubled_dots_are_single_again(void **state)
 {
     (void)state;
@@ -266,6 +279,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(each_accepted_recipient_has_a_reply_after_the_dot, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(doubled_dots_are_single_again, setup, teardown),
+        cmocka_unit_test_setup_teardown(no_setting_lifts_the_limit_on_recipients, setup, teardown),
         cmocka_unit_test_setup_teardown(no_command_is_smuggled_in_a_message, setup, teardown),
         cmocka_unit_test_setup_teardown(a_long_message_is_read_to_its_end_and_refused, setup,
                                         teardown),
