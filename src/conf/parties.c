@@ -247,9 +247,6 @@ void conf_sender_free(struct conf_sender *s)
 
 static bool add_object(struct conf_sender *s, const struct conf_object *object)
 {
-    for (size_t i = 0; i < s->count; i++)
-        if (s->objects[i] == object)
-            return true;
     if (s->count == s->room) {
         const size_t room = s->room * 2 + 8;
         const struct conf_object **more = realloc(s->objects, room * sizeof(*more));
@@ -263,23 +260,83 @@ static bool add_object(struct conf_sender *s, const struct conf_object *object)
     return true;
 }
 
-/* Adds the lists that have this member; NULL: the sender's address. */
-static bool add_lists(struct conf_sender *s, const struct sorted *all,
-                      const struct conf_object *member)
+/* A part of a sender's objects, sorted by where they lie. */
+struct some_objects {
+    size_t first, count;
+};
+
+static int compare_objects(const void *a, const void *b)
 {
+    const struct conf_object *const *x = a, *const *y = b;
+
+    return ((uintptr_t)*x > (uintptr_t)*y) - ((uintptr_t)*x < (uintptr_t)*y);
+}
+
+static struct some_objects sort_objects(struct conf_sender *s, size_t first, size_t end)
+{
+    if (end > first)
+        qsort(s->objects + first, end - first, sizeof(*s->objects), compare_objects);
+    return (struct some_objects){first, end - first};
+}
+
+static bool is_among(const struct conf_sender *s, struct some_objects some,
+                     const struct conf_object *object)
+{
+    return object && some.count &&
+           bsearch(&object, s->objects + some.first, some.count, sizeof(object), compare_objects);
+}
+
+/* An attribute of an object. */
+struct parties {
+    const struct directory *directory;
+    const struct conf_object *holder;
+    const struct party_index *index;
+};
+
+/* Goes through the shorter side: a sender may be in thousands of lists, and a list have thousands
+ * of members. */
+static bool has_any(const struct parties *p, const struct conf_sender *s, struct some_objects some)
+{
+    bool found = false;
+
+    if (some.count <= p->index->count) {
+        for (size_t i = 0; i < some.count && !found; i++)
+            found = has_object(p->index, p->holder, s->objects[some.first + i]);
+        return found;
+    }
+    for (size_t i = 0; i < p->index->count && !found; i++) {
+        const char *key = p->index->keys[i];
+
+        found = is_among(s, some, conf_party_object(p->directory, p->holder, key)) ||
+                is_among(s, some, directory_find_address(p->directory, key));
+    }
+    return found;
+}
+
+/* Adds the lists that have one of the objects from the place newest on; while there is no object,
+ * those that have the sender's address. The objects that were there before end up sorted. */
+static bool add_lists(struct conf_sender *s, const struct directory *directory, size_t newest)
+{
+    const struct sorted *all = &directory->objects;
+    const struct some_objects older = {0, newest}, newer = sort_objects(s, newest, s->count);
     const struct slot *list;
 
     for (struct sorted_at at = sorted_first(all, CONF_MARK_MEMBERS); (list = sorted_get(all, at));
          sorted_next(all, &at, CONF_MARK_MEMBERS)) {
-        const struct party_index *index = index_of(&list->object, "members");
-        const bool has = member ? has_object(index, &list->object, member) : has_key(index, s->key);
+        const struct conf_object *o = &list->object;
+        const struct parties members = {directory, o, index_of(o, "members")};
 
-        if (has && !add_object(s, &list->object))
+        if (is_among(s, older, o) || is_among(s, newer, o))
+            continue;
+        if ((newer.count ? has_any(&members, s, newer) : has_key(members.index, s->key)) &&
+            !add_object(s, o))
             return false;
     }
+    sort_objects(s, 0, newest + newer.count);
     return true;
 }
 
+/* Looks at all lists once for each depth of nesting. */
 static int find_objects(struct conf_sender *s, const struct directory *directory, const char *key)
 {
     const struct conf_object *own = directory_find_address(directory, key);
@@ -287,9 +344,13 @@ static int find_objects(struct conf_sender *s, const struct directory *directory
 
     conf_sender_free(s);
     s->key = strdup(key);
-    good = s->key && (own ? add_object(s, own) : add_lists(s, &directory->objects, NULL));
-    for (size_t i = 0; good && i < s->count; i++)
-        good = add_lists(s, &directory->objects, s->objects[i]);
+    good = s->key && (own ? add_object(s, own) : add_lists(s, directory, 0));
+    for (size_t newest = 0; good && newest < s->count;) {
+        const size_t end = s->count;
+
+        good = add_lists(s, directory, newest);
+        newest = end;
+    }
     return good ? X4_OK : X4_ENOMEM;
 }
 
@@ -323,7 +384,7 @@ int conf_has_sender(const struct directory *directory, const struct conf_object 
     if (found || !index || index->count == 0)
         return found;
     found = identify(memory, directory, address);
-    for (size_t i = 0; !found && i < memory->count; i++)
-        found = has_object(index, holder, memory->objects[i]);
-    return found;
+    return found ? found
+                 : has_any(&(struct parties){directory, holder, index}, memory,
+                           (struct some_objects){0, memory->count});
 }

@@ -3,7 +3,8 @@ dep_mta_test = declare_dependency(
   link_with: static_library('mta_fixture', ['fixture.c', 'lists.c'], dependencies: mta_test_needs),
   include_directories: include_directories('.'), dependencies: mta_test_needs)
 wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=store_commit',
-           'large': '-Wl,--wrap=ber_single,--wrap=mta_queue_activation,--wrap=mts_apdu_decode',
+           'large': ['-Wl,--wrap=ber_single,--wrap=mta_queue_activation',
+                     '-Wl,--wrap=mts_apdu_decode,--wrap=conf_plain_key'],
            'races': '-Wl,--wrap=store_find_digest'}
 foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',

@@ -355,6 +355,60 @@ static void the_copies_of_a_message_share_its_envelope(void **state)
     }
 }
 
+/* ---- many lists ------------------------------------------------------------------------------ */
+
+static size_t member_searches;
+
+void __real_conf_plain_key(const char *text, char *key, size_t size);
+void __wrap_conf_plain_key(const char *text, char *key, size_t size);
+
+void __wrap_conf_plain_key(const char *text, char *key, size_t size)
+{
+    member_searches++;
+    __real_conf_plain_key(text, key, size);
+}
+
+#define LISTS        "/o=Acme/ou=London/cn=Distribution Lists/cn="
+#define LIST_ADDRESS "/O=London/PRMD=ACME/ADMD= /C=GB/"
+
+static void add_list(struct bench *b, const char *name, const char *member)
+{
+    bench_change(b, arena_printf(&b->arena, LISTS "%s", name),
+                 arena_printf(&b->arena,
+                              "{\"addresses\": [\"/S=%s" LIST_ADDRESS "\"], \"members\": [\"%s\"]}",
+                              name, member));
+}
+
+static void a_sender_in_many_lists_costs_their_number(void **state)
+{
+    enum { COUNT = 40 };
+    static const struct {
+        const char *list, *member;
+        bool has_bob;
+    } outer[] = {{"byname", "l7", true},
+                 {"bydn", LISTS "l8", true},
+                 {"byaddress", "/S=l9" LIST_ADDRESS, true},
+                 {"deeper", "byaddress", true},
+                 {"others", "jim", false}};
+    struct bench *b = *state;
+
+    for (int n = 0; n < COUNT; n++)
+        add_list(b, arena_printf(&b->arena, "l%d", n), BOB);
+    for (size_t i = 0; i < sizeof(outer) / sizeof(outer[0]); i++) {
+        const struct letter letter = {.originator = BOB, .recipients = {ANN}};
+        const size_t before = bench_entries(b, BOX_ANN);
+
+        add_list(b, outer[i].list, outer[i].member);
+        bench_change(b, BOX_ANN,
+                     arena_printf(&b->arena, "{\"accept-from\": [\"%s\"]}", outer[i].list));
+        member_searches = 0;
+        assert_int_equal(
+            bench_receive(b, TO_PARIS, bench_foreign(b, &letter, SLICE_LIT("content"))), X4_OK);
+        assert_int_equal(bench_entries(b, BOX_ANN) - before, outer[i].has_bob);
+        assert_in_range(member_searches, 0, COUNT);
+    }
+}
+
 /* ---- huge parts ------------------------------------------------------------------------------ */
 
 static void a_huge_address_has_no_way(void **state)
@@ -534,6 +588,7 @@ int main(void)
         T(connectors_of_one_space_are_compared_once),
         T(what_differs_between_recipients_still_decides),
         T(the_copies_of_a_message_share_its_envelope),
+        T(a_sender_in_many_lists_costs_their_number),
         T(an_extension_is_heeded_behind_many_others),
         T(a_huge_address_has_no_way),
         T(a_huge_identifier_is_kept),
