@@ -122,15 +122,36 @@ bool mta_circle_is_closed(struct mta_work *w)
     return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
 }
 
+/* Such a content has an identifier of its own, so two people do not write the same by chance. */
+static bool names_itself(struct mta_work *w)
+{
+    const struct mts_content_type *type = &mta_work_envelope(w)->content_type;
+
+    return type->which == MTS_CONTENT_BUILT_IN &&
+           (type->built_in == MTS_CONTENT_P2 || type->built_in == MTS_CONTENT_P22 ||
+            type->built_in == MTS_CONTENT_EDI);
+}
+
+/* A neighbour that calls once an hour makes a circle as slow as a bulletin. But in a circle the
+ * first originator has sent it once, and a bulletin he repeats too. */
+static bool count_return(struct mta_work *w, struct mark counter)
+{
+    if (names_itself(w) && !is_set(w, content_mark(w, "repeated", NULL, NULL)))
+        return count(w, counter, ROUNDS);
+    return count_recent(w, counter, ROUNDS);
+}
+
 /* Rounds are counted for each originator, because several may have sent the same octets. The
  * connector is no sign of a circle, since a sender may be behind the same one as a member. */
 static bool count_round(struct mta_work *w, const char *party)
 {
     const char *originator = mta_work_originator(w);
-    const bool is_back = !is_set(w, content_mark(w, "first from", originator, NULL));
 
-    return (!is_back || count_recent(w, content_mark(w, "round", party, originator), ROUNDS)) &&
-           count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
+    if (is_set(w, content_mark(w, "first from", originator, NULL)))
+        set(w, content_mark(w, "repeated", NULL, NULL));
+    else if (!count_return(w, content_mark(w, "round", party, originator)))
+        return false;
+    return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }
 
 /* A content that has never left cannot be in a circle. Copies of one message are one round. */

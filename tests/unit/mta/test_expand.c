@@ -278,6 +278,24 @@ static void a_circle_without_any_sign_ends_too(void **state)
     assert_int_equal(mta_counters(b->mta)->loops, 1);
 }
 
+/* The neighbour's list gives it another originator, and calls once an hour. */
+static void a_slow_circle_ends(void **state)
+{
+    enum { ROUNDS = 4 };
+    struct bench *b = *state;
+
+    bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"" EVA "\"]}");
+    for (int i = 0; i <= ROUNDS + 1; i++) {
+        const struct letter letter = {.originator = i ? EVA : BOB, .recipients = {ALL}};
+
+        assert_int_equal(mta_counters(b->mta)->loops, 0);
+        assert_int_equal(bench_receive(b, TO_BERLIN, bench_foreign(b, &letter, SLICE_LIT("news"))),
+                         X4_OK);
+        bench_advance(b, HOUR_MS);
+    }
+    assert_int_equal(mta_counters(b->mta)->loops, 1);
+}
+
 /* Two stations send the same octets every five minutes, and a member is behind their connector. */
 static void a_bulletin_is_no_circle(void **state)
 {
@@ -299,6 +317,7 @@ static void a_bulletin_is_no_circle(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(a_slow_circle_ends, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_bulletin_is_no_circle, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(a_circle_without_any_sign_ends_too, bench_setup,
                                         bench_teardown),
