@@ -13,6 +13,22 @@ enum { INDEX_OCTETS = 4 };
 /* Separates indices and history; no index is that large. */
 #define END_OF_INDICES UINT32_C(0xffffffff)
 
+static const struct ber_field setbacks_fields[] = {
+    BER_FIELD("refusals", struct mta_setbacks, refusals, &ber_type_integer, BER_CONTEXT(0),
+              BER_DEFAULT, 0),
+    BER_FIELD("early-retries", struct mta_setbacks, early_retries, &ber_type_integer,
+              BER_CONTEXT(1), BER_DEFAULT, 0),
+    BER_FIELD("breaks", struct mta_setbacks, breaks, &ber_type_integer, BER_CONTEXT(2), BER_DEFAULT,
+              0),
+    BER_FIELD("strikes", struct mta_setbacks, strikes, &ber_type_octet_string, BER_CONTEXT(3),
+              BER_OPTIONAL, 0),
+    BER_FIELD("hung-up", struct mta_setbacks, hung_up, &ber_type_boolean, BER_CONTEXT(4),
+              BER_DEFAULT, 0),
+    BER_END,
+};
+static BER_STRUCT_TYPE(setbacks_type, "Setbacks", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_setbacks,
+                       setbacks_fields);
+
 static const struct ber_field history_fields[] = {
     BER_FIELD("released", struct mta_history, released_ms, &ber_type_integer, BER_CONTEXT(0),
               BER_OPTIONAL, 0),
@@ -40,6 +56,8 @@ static const struct ber_field history_fields[] = {
               0),
     BER_FIELD("first-arrival", struct mta_history, first_arrival_ms, &ber_type_integer,
               BER_CONTEXT(23), BER_DEFAULT, 0),
+    BER_FIELD("setbacks", struct mta_history, setbacks, &setbacks_type, BER_CONTEXT(24),
+              BER_OPTIONAL, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -98,7 +116,7 @@ static bool is_eventful(const struct mta_history *history)
            history->passage != MTA_PASSAGE_OPEN || history->domain || slice_present(history->mta) ||
            slice_present(history->checksum) || history->resend_count > 0 ||
            slice_present(history->apdu) || history->form > 0 || history->rank.present ||
-           history->composed || history->terms > 0 || history->traits > 0;
+           history->composed || history->terms > 0 || history->traits > 0 || history->setbacks;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
@@ -122,6 +140,33 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
     return octets;
 }
 
+struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena)
+{
+    static const uint8_t no_strikes[MTA_ENCODINGS];
+    const struct slice strikes = slice_make(item->strikes, sizeof(item->strikes));
+    const bool any = item->refusals || item->early_retries || item->breaks ||
+                     !slice_eq(strikes, slice_make(no_strikes, sizeof(no_strikes)));
+    struct mta_setbacks *setbacks = any ? arena_alloc(arena, sizeof(*setbacks)) : NULL;
+
+    if (setbacks)
+        *setbacks = (struct mta_setbacks){.refusals = item->refusals,
+                                          .early_retries = item->early_retries,
+                                          .breaks = item->breaks,
+                                          .strikes = strikes,
+                                          .hung_up = item->hung_up};
+    return setbacks;
+}
+
+static void restore_setbacks(const struct mta_setbacks *stored, struct mta_item *item)
+{
+    item->refusals = (uint16_t)stored->refusals;
+    item->early_retries = (uint8_t)stored->early_retries;
+    item->breaks = (uint8_t)stored->breaks;
+    item->hung_up = stored->hung_up;
+    if (stored->strikes.len == sizeof(item->strikes))
+        memcpy(item->strikes, stored->strikes.p, sizeof(item->strikes));
+}
+
 void mta_recipients_restore(struct slice octets, struct mta_item *item)
 {
     struct mta_recipients r;
@@ -136,6 +181,8 @@ void mta_recipients_restore(struct slice octets, struct mta_item *item)
         item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;
         if (item->ranked)
             item->rank = (uint8_t)r.history.rank.value;
+        if (r.history.setbacks)
+            restore_setbacks(r.history.setbacks, item);
     }
     arena_free(&arena);
 }
@@ -148,6 +195,7 @@ int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *ar
     if (error || (error = mta_recipients_read(row->recipients, arena, recipients)))
         return error;
     recipients->history.rank = (struct ber_optint){.present = item->ranked, .value = item->rank};
+    recipients->history.setbacks = mta_item_setbacks(item, arena);
     return X4_OK;
 }
 

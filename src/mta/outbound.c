@@ -451,7 +451,7 @@ static int64_t early_delay_ms(struct mta_item *item, const struct mta_failed *f)
 {
     static const int64_t delays_ms[] = {5000, 25000};
 
-    if (!f->early || f->uncounted || item->early_retries == sizeof(delays_ms) / sizeof(*delays_ms))
+    if (!f->early || f->uncounted || item->early_retries >= sizeof(delays_ms) / sizeof(*delays_ms))
         return 0;
     return delays_ms[item->early_retries++];
 }

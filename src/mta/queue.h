@@ -47,7 +47,7 @@ struct mta_item {
     int64_t next_ms;
     int64_t expires_ms;
     uint64_t content_len;
-    int refusals;       /* by the peer, over an open association, since the start */
+    int refusals;       /* by the peer, over an open association */
     int attempts;       /* transfers and failed opens; stored when the item is put back */
     unsigned open_base; /* the queue's open_failures when the item came */
     uint8_t kind;       /* enum store_kind */

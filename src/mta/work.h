@@ -19,6 +19,14 @@ enum mta_passage {
 
 /* What has happened to the recipients of an item so far. It is stored with the item, because a copy
  * that is sent a second time must have the same octets: the peer recognizes duplicates by them. */
+/* How the next hop has treated the item so far: the members of struct mta_item with these names. */
+struct mta_setbacks {
+    struct slice raw;
+    int64_t refusals, early_retries, breaks;
+    struct slice strikes;
+    bool hung_up;
+};
+
 struct mta_history {
     struct slice raw;
     struct ber_optint released_ms; /* when an operator released the deferred object */
@@ -35,6 +43,7 @@ struct mta_history {
     int64_t traits;           /* of the next hop, by which copies are made; see mta_seen_traits() */
     bool composed;            /* by a user agent of this MTA */
     struct ber_optint rank;   /* enum mta_rank that an operator has given it */
+    struct mta_setbacks *setbacks; /* NULL: none */
 };
 
 struct mta_recipients {
@@ -42,6 +51,9 @@ struct mta_recipients {
     size_t count;
     struct mta_history history;
 };
+
+/* For the item's row. NULL: it has had none, or memory is short. */
+struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena);
 
 /* To and from the store's form. Reading: X4_ENOMEM, or an error of ber_decode(); the result points
  * into octets. Writing: absent when out of memory. */

@@ -188,6 +188,32 @@ static void test_message_that_breaks_the_association(void **state)
     robot_shut(&r, &p);
 }
 
+/* What the peer has done to a message is in its row, so restarts give it no further attempts. */
+static void test_setbacks_outlast_a_restart(void **state)
+{
+    unsigned hung_up[2];
+
+    (void)state;
+    for (int restarts = 0; restarts < 2; restarts++) {
+        struct pair *p = pair_of("remote-hosts: [10.0.0.9], transfer-interval: 60", "");
+        struct robot r;
+
+        robot_init(&r, p->net, "10.0.0.9", "PARIS");
+        r.longest = 2000;
+        site_send(&p->a, &(struct parcel){.octets = 5000});
+        for (int i = 0; i < 10; i++) {
+            pair_advance(p, MINUTE / 2);
+            if (restarts)
+                site_restart(&p->a);
+        }
+        assert_int_equal(site_queued(&p->a), 0);
+        assert_int_equal(site_reports(&p->a), 1);
+        hung_up[restarts] = r.hung_up;
+        robot_shut(&r, &p);
+    }
+    assert_int_equal(hung_up[1], hung_up[0]);
+}
+
 /* Several of them are treated alike, each by its own count: that the peer takes none between them
  * does not make them wait for max-open-retries, as it can be reached. */
 static void test_messages_that_break_the_association(void **state)
@@ -459,6 +485,7 @@ int main(void)
         cmocka_unit_test(test_tpdu_size_is_offered),
         cmocka_unit_test(test_peer_in_trouble_is_given_time),
         cmocka_unit_test(test_message_that_breaks_the_association),
+        cmocka_unit_test(test_setbacks_outlast_a_restart),
         cmocka_unit_test(test_messages_that_break_the_association),
         cmocka_unit_test(test_refused_associations_besides_an_open_one),
         cmocka_unit_test(test_recovery_is_no_failed_bind),
