@@ -43,6 +43,22 @@ static void delivered_once(void **state)
     assert_int_equal(mta_counters(b->mta)->duplicates, 2); /* recipients */
 }
 
+static void relayed_once_whatever_the_time_in_its_trace(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = BOB, .recipients = {EVA}, .local = "one"};
+    const struct slice first = bench_foreign(b, &letter, CONTENT);
+    struct slice second;
+
+    assert_int_equal(bench_receive(b, TO_PARIS, first), X4_OK);
+    bench_advance(b, 5000);
+    second = bench_foreign(b, &letter, CONTENT);
+    assert_false(slice_eq(first, second));
+    assert_int_equal(bench_receive(b, TO_PARIS, second), X4_OK);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 1);
+    assert_int_equal(mta_counters(b->mta)->duplicates, 1);
+}
+
 static void given_up_once(void **state)
 {
     struct bench *b = *state;
@@ -513,6 +529,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(delivered_once, bench_setup, bench_teardown),
+        cmocka_unit_test_setup_teardown(relayed_once_whatever_the_time_in_its_trace, bench_setup,
+                                        bench_teardown),
         cmocka_unit_test_setup_teardown(given_up_once, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(answered_once, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(at_the_same_moment, bench_setup, bench_teardown),

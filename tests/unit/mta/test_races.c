@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "memory_store/shared.h"
+#include "mta/digest.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -113,11 +114,47 @@ static void a_team_that_leads_back_to_two_nodes_is_reported(void **state)
     assert_true(read > 4);
 }
 
+/* Of an APDU that ends with its content: the digest of its octets, which is all that 0.2.0 has. */
+static struct slice digest_as_before(struct bench *b, struct slice apdu, size_t content_len)
+{
+    struct mta_digest *digest = mta_digest_new();
+    uint8_t out[MTA_DIGEST];
+
+    mta_digest_put(digest, apdu);
+    assert_int_equal(
+        mta_digest_end(digest, TO_PARIS, slice_sub(apdu, 0, apdu.len - content_len), out), X4_OK);
+    mta_digest_free(&digest);
+    return arena_dup(&b->arena, slice_make(out, sizeof(out)));
+}
+
+static void nodes_of_two_releases_know_each_others_apdus(void **state)
+{
+    struct memory_database *db = memory_database_new();
+    struct bench *b = bench_join(db);
+    const struct letter letter = {.originator = BOB, .recipients = {EVA}};
+    const struct slice ours = bench_foreign(b, &letter, SLICE_LIT("x"));
+    const struct slice theirs = bench_foreign(b, &letter, SLICE_LIT("x"));
+    struct store_txn *txn = store_begin(b->store);
+
+    (void)state;
+    store_claim_digest(txn, digest_as_before(b, theirs, 1), INT64_MAX);
+    store_commit(&txn, NULL, NULL);
+    bench_settle(b);
+    assert_int_equal(bench_receive(b, TO_PARIS, theirs), X4_OK);
+    assert_int_equal(mta_counters(b->mta)->duplicates, 1);
+    assert_int_equal(bench_receive(b, TO_PARIS, ours), X4_OK);
+    assert_int_equal(mta_counters(b->mta)->received, 1);
+    assert_true(store_has_digest(b->store, digest_as_before(b, ours, 1)));
+    bench_free(&b);
+    memory_database_free(&db);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(both_are_accepted_and_one_is_delivered),
         cmocka_unit_test(a_team_that_leads_back_to_two_nodes_is_reported),
+        cmocka_unit_test(nodes_of_two_releases_know_each_others_apdus),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
