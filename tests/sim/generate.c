@@ -557,13 +557,51 @@ static void make_faults(struct making *m, const struct sim_choice *choice, int64
     }
 }
 
+static bool has_entry(const struct making *m, const char *kind)
+{
+    for (size_t i = 0; i < m->plan->count; i++) {
+        if (m->plan->entry[i].kind == sim_kind_find(kind))
+            return true;
+    }
+    return false;
+}
+
+/* In X.410 mode PP discards what it cannot read, and the MTA learns of that only from an extension
+ * that PP sends. It keeps its copies for their lifetime, and while it has room. */
+static void make_silent_pp(struct making *m, int64_t robot, int64_t span)
+{
+    struct sim_entry *e = make_letter(m, between(m, 0, span));
+
+    *sim_arg(e, "node") = SIM_ROBOT_NODE + robot;
+    *sim_arg(e, "broken") = 0;
+    *sim_arg(e, "latest") = 10 * HOUR;
+}
+
+static void make_habits(struct making *m, int64_t span)
+{
+    const struct sim_entry *world = &m->plan->entry[0];
+    const bool keeps_copies =
+        sim_get(world, "extensions") && !sim_get(world, "timeout") && !has_entry(m, "full");
+
+    for (size_t i = 0; i < m->plan->count; i++) {
+        struct sim_entry *e = &m->plan->entry[i];
+
+        if (e->kind != sim_kind_find("robot"))
+            continue;
+        *sim_arg(e, "restamps") = percent(m, 25);
+        if (keeps_copies && sim_get(e, "mode") == 1 && percent(m, 50)) {
+            *sim_arg(e, "pp") = 1;
+            make_silent_pp(m, sim_get(e, "robot"), span);
+        }
+    }
+}
+
 /* Drawn last, so that seeds from before mean what they did. */
 static void make_extensions(struct making *m)
 {
     const bool automatic = percent(m, 50);
 
     *sim_arg(&m->plan->entry[0], "extensions") = automatic;
-    /* In X.410 mode PP gets what has extensions only after it has sent one: see seeds/. */
     for (size_t i = 0; automatic && i < m->plan->count; i++) {
         struct sim_entry *e = &m->plan->entry[i];
 
@@ -587,6 +625,7 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
         make_faults(&m, choice, span + span / 4);
     make_manners(&m, span + span / 4);
     make_extensions(&m);
+    make_habits(&m, span);
     if (!m.dense) {
         sim_collect_generate(plan);
         sim_pki_generate(plan, span, sim_is_chosen(choice, "certificate"));

@@ -82,6 +82,10 @@ void sim_visit_go_on(struct sim_visit *v)
         return;
     }
     v->said = 0;
+    if (sim_get(v->robot->entry, "restamps") && sim_broken(next->letter->entry) == SIM_WHOLE) {
+        buf_reset(&next->apdu);
+        sim_robot_write(v->robot, next->letter, &next->apdu);
+    }
     if (v->manner->begin ? v->manner->begin(v, next->apdu.len)
                          : stack_transfer(v->peer.stack, next->apdu.len, now))
         return;

@@ -143,7 +143,8 @@ void sim_visit_say(struct sim_visit *v, size_t len);
 bool sim_robot_take(struct sim_robot *robot, struct slice apdu);
 /* Another APDU comes, or none: notes it when the last one has not been confirmed. */
 void sim_visit_leave(struct sim_visit *v);
-/* Appends the APDU of a letter: the same each time, if it is whole. */
+/* Appends the APDU of a letter: the same each time, if it is whole and the robot does not stamp
+ * the trace anew. */
 void sim_robot_write(struct sim_robot *robot, struct sim_letter *letter, struct buf *out);
 /* Octets that mean nothing, or not what they should. */
 uint64_t sim_robot_draw(struct sim_robot *robot);

@@ -66,7 +66,8 @@ static void put_stored(const struct writing *w, struct buf *out)
         .kind = probe ? MTS_PROBE : MTS_MESSAGE,
         .own = &w->own,
         .identifier = {.gdi = w->own.gdi, .local = slice_str(w->local_id)},
-        .now_ms = w->now_ms,
+        .now_ms = sim_get(w->robot->entry, "restamps") ? w->robot->io->ops->wall(w->robot->io)
+                                                       : w->now_ms,
         .originator = &w->originator,
         .recipients = w->recipient,
         .recipient_count = e->to_count,
