@@ -24,10 +24,6 @@ void mta_node_drain(struct mta *mta, bool drain);
 /* Has it given away all queues that another node can take, and do the others know that it drains?
  * Until then they may give it more. */
 bool mta_node_has_given_all(const struct mta *mta);
-/* Leaves in this node's row that it was told to stop, so that the others do not show its end as a
- * failure. Draining alone may not get so far: a node without a lease, or with a second signal, ends
- * at once. To be called after mta_decide_all(), when nothing else writes the row. */
-void mta_node_leave(struct mta *mta);
 
 /* Is this node the home of the queue? Otherwise the queue has no items in memory. */
 bool mta_is_home(const struct mta_queue *queue);

@@ -2,7 +2,6 @@
 /* Receives objects. The content goes to the store in chunks while it arrives; at the end, one
  * transaction writes the object and everything that follows from it. */
 #include "mta/archive.h"
-#include "mta/claim.h"
 #include "mta/peer.h"
 #include "mta/reception.h"
 #include "mta/repetition.h"
@@ -356,32 +355,6 @@ static int drop_duplicate(struct mta_in *in, struct mta_work *w)
     return X4_OK;
 }
 
-static void claim_apdu(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
-{
-    store_claim_digest(w->txn, slice_make(digest, MTA_DIGEST),
-                       w->arrival_ms + w->mta->settings->duplicate_ms);
-}
-
-/* Chooses the work's digest, and looks for it. 0.2.0 knows an APDU only by its octets, and may be
- * running on another node. So in a cluster these are claimed too, which also saves the round trip
- * of looking for them: if that claim fails, the APDU is decided upon again. */
-static bool is_repeated(struct mta_in *in, struct mta_work *w)
-{
-    if (in->decoding.code || !mta_work_timeless_digest(w, w->digest)) {
-        memcpy(w->digest, in->apdu_digest, MTA_DIGEST);
-        return mta_work_is_duplicate(w);
-    }
-    if (mta_work_is_duplicate(w))
-        return true;
-    if (!(w->is_hasty && may_decide_again(in)) && mta_work_finds(w, in->apdu_digest)) {
-        memcpy(w->digest, in->apdu_digest, MTA_DIGEST);
-        return true;
-    }
-    if (in->mta->cluster)
-        claim_apdu(w, in->apdu_digest);
-    return false;
-}
-
 /* Processes a received APDU in its transaction. */
 static int decide_received(struct mta_in *in, struct mta_work *w)
 {
@@ -391,11 +364,12 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
         return error;
     if (error)
         return quarantine(in, w, x4_strerror(error), in->framed.error_at);
-    if (is_repeated(in, w) && !mta_work_accept_resend(w))
+    if (mta_work_is_repeated(w, in->apdu_digest, !in->decoding.code, may_decide_again(in)) &&
+        !mta_work_accept_resend(w))
         return w->error ? w->error : drop_duplicate(in, w);
     if (w->error)
         return w->error;
-    claim_apdu(w, w->digest);
+    mta_work_claim_apdu(w, w->digest);
     w->root->counters->received++;
     if (in->decoding.code)
         return salvage(in, w, &in->decoding);

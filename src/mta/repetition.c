@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/repetition.h"
 
+#include "mta/claim.h"
+
 #include "base/error.h"
 
 /* The trace begins where the identifier was made, so nobody has renewed it. And it does not have
@@ -25,7 +27,9 @@ static void blank(uint8_t *copy, struct slice envelope, struct slice part)
         memset(copy + at, 0, part.len);
 }
 
-bool mta_work_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
+/* Of the object and its connector, without the times in its trace. False: it has none, because the
+ * object may have been here before, and only those times would show it. */
+static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const struct mts_report_envelope *report = &w->apdu.report.envelope;
@@ -54,4 +58,30 @@ bool mta_work_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), out))
         w->error = X4_ENOMEM;
     return !w->error;
+}
+
+void mta_work_claim_apdu(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
+{
+    store_claim_digest(w->txn, slice_make(digest, MTA_DIGEST),
+                       w->arrival_ms + w->mta->settings->duplicate_ms);
+}
+
+/* 0.2.0 knows an APDU only by its octets, and may be running on another node. So in a cluster these
+ * are claimed too, which at the first decision also saves the round trip of looking for them. */
+bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded,
+                          bool may_retry)
+{
+    if (!decoded || !make_timeless_digest(w, w->digest)) {
+        memcpy(w->digest, exact, MTA_DIGEST);
+        return mta_work_is_duplicate(w);
+    }
+    if (mta_work_is_duplicate(w))
+        return true;
+    if (!(w->is_hasty && may_retry) && mta_work_finds(w, exact)) {
+        memcpy(w->digest, exact, MTA_DIGEST);
+        return true;
+    }
+    if (w->mta->cluster)
+        mta_work_claim_apdu(w, exact);
+    return false;
 }

@@ -5,6 +5,9 @@
 
 #include "mta/work.h"
 
-/* A digest of the received object and its connector that leaves out the times in its trace. False:
- * it has none, because the object may have been here before, and only those times would show it. */
-bool mta_work_timeless_digest(struct mta_work *work, uint8_t out[MTA_DIGEST]);
+/* Gives the work its digest, and says whether that APDU was accepted before. exact: the digest of
+ * its octets. may_retry: a claim that fails leads to another decision. */
+bool mta_work_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded,
+                          bool may_retry);
+/* For duplicate-memory, in the work's transaction. */
+void mta_work_claim_apdu(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);

@@ -94,18 +94,15 @@ struct store_object {
 /* What is durable of an APDU that is still being received. */
 struct store_partial {
     int64_t object_id;
-    uint32_t chunks;   /* full chunks of the content, */
-    struct slice tail; /* and up to LIMIT_CHUNK octets after them */
-    /* The APDU's other octets. put: from frame_at on, which is 0 or where an earlier put ended. */
-    struct slice frame;
-    uint32_t frame_at;
+    uint32_t chunks;    /* full chunks of the content, */
+    struct slice tail;  /* and up to LIMIT_CHUNK octets after them */
+    struct slice frame; /* the APDU's other octets. put: from frame_at on, */
+    uint32_t frame_at;  /* which is 0 or where an earlier put ended */
     struct slice state; /* opaque to the store */
     /* put, on a shared store: unless 0, it must exist under this id (X4_ESTALE), and moves with its
      * chunks to object_id, which is the same or new. So a node takes it away from another. */
     int64_t former_id;
-    /* Unless this is empty, it must also have this state still (X4_ESTALE). So a commit that comes
-     * late does not undo the checkpoints that the other node has confirmed meanwhile. */
-    struct slice former_state;
+    struct slice former_state; /* unless empty, it must have this still: a commit may come late */
 };
 
 enum store_item_state { STORE_READY = 0, STORE_HELD = 1, STORE_DEFERRED = 2 };

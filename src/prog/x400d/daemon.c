@@ -6,7 +6,6 @@
 #include "cluster/cluster.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
-#include "mta/home.h"
 #include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
 #include "store/shared.h"
