@@ -115,6 +115,8 @@ json_t *directory_json(const struct directory *directory, bool secrets);
 const char *conf_dn_leaf(const char *dn);
 /* Same DN, without regard to case? */
 bool conf_dn_equal(const char *a, const char *b);
+/* The DN in lower case, with a NUL behind it: the same key however the DN is spelled. */
+struct slice conf_dn_key(struct slice dn, char key[CONF_DN_MAX + 1]);
 /* <0, 0, >0: parents before children, case-insensitive. */
 int conf_dn_compare(const char *a, const char *b);
 /* At any depth? Everything is below "". */

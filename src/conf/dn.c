@@ -28,6 +28,16 @@ bool conf_dn_equal(const char *a, const char *b)
     return conf_dn_compare(a, b) == 0;
 }
 
+struct slice conf_dn_key(struct slice dn, char key[CONF_DN_MAX + 1])
+{
+    size_t len = 0;
+
+    for (; len < dn.len && len < CONF_DN_MAX; len++)
+        key[len] = (char)ascii_lower(dn.p[len]);
+    key[len] = '\0';
+    return slice_make(key, len);
+}
+
 bool conf_dn_is_below(const char *dn, const char *above)
 {
     while (*above && (*dn == *above || rank(*dn) == rank(*above))) {

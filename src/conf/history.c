@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "conf/history.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 
 static const char *text_of(const json_t *change, const char *member)
@@ -153,13 +152,12 @@ int conf_change_add(json_t *sum, json_t *change, size_t most)
 {
     const struct conf_class *class_ = conf_class_find(text_of(change, "class"));
     const char *dn = text_of(change, "object");
-    char key[CONF_DN_MAX + 1] = "";
+    char key[CONF_DN_MAX + 1];
     json_t *net;
 
     if (!class_)
         return X4_ESYNTAX;
-    for (size_t i = 0; dn[i] && i < CONF_DN_MAX; i++)
-        key[i] = (char)ascii_lower((uint8_t)dn[i]);
+    conf_dn_key(slice_str(dn), key);
     net = json_object_get(sum, key);
     if (!net && json_object_size(sum) >= most)
         return X4_ELIMIT;

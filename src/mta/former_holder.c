@@ -4,7 +4,6 @@
  * which it is told from a later one of the same name. */
 #include "mta/former_holder.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 #include "mta/work.h"
 
@@ -39,12 +38,10 @@ static int name_of_address(const struct or_address *address, struct name *out)
 
 static int name_of_dn(const char *dn, struct name *out)
 {
-    uint8_t lower[CONF_DN_MAX];
-    size_t len = 0;
+    char key[CONF_DN_MAX + 1];
 
-    for (; dn[len] && len < sizeof(lower); len++)
-        lower[len] = ascii_lower((uint8_t)dn[len]);
-    return mta_digest_of((struct slice[]){SLICE_LIT("dn"), slice_make(lower, len)}, 2, out->digest);
+    return mta_digest_of((struct slice[]){SLICE_LIT("dn"), conf_dn_key(slice_str(dn), key)}, 2,
+                         out->digest);
 }
 
 static struct slice key_of(const struct name *name, int64_t time_ms, char key[KEY_SIZE])

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mta/seen.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 #include "mta/sweep.h"
 #include "mta/work.h"
@@ -49,16 +48,6 @@ void mta_seen_merge(struct mta_seen *seen, int64_t packed)
 
 /* ---- the note -------------------------------------------------------------------------------- */
 
-/* In lower case, because the spelling of a DN may change while it names the same object. */
-static struct slice key_of(const struct mta_queue *queue, char key[CONF_DN_MAX])
-{
-    size_t len = 0;
-
-    for (; queue->dn[len] && len < CONF_DN_MAX; len++)
-        key[len] = (char)ascii_lower((uint8_t)queue->dn[len]);
-    return slice_make(key, len);
-}
-
 /* After a failure the next object to or from the peer brings another attempt. */
 static void saved(void *ctx, int result)
 {
@@ -72,22 +61,22 @@ static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64
 {
     json_t *json = json_pack("{s:s, s:I}", "connector", queue->dn, "traits", (json_int_t)packed);
     char *text = json ? json_dumps(json, JSON_COMPACT) : NULL;
-    char key[CONF_DN_MAX];
+    char key[CONF_DN_MAX + 1];
 
     json_decref(json);
     if (!text) {
         store_fail(txn, X4_ENOMEM);
         return;
     }
-    store_put_note(txn,
-                   &(struct store_note){TOPIC, key_of(queue, key), INT64_MAX, slice_str(text)});
+    store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(queue->dn), key),
+                                             INT64_MAX, slice_str(text)});
     conf_json_text_free(text);
 }
 
 void mta_seen_save(struct mta *mta, struct mta_queue *queue)
 {
     const int64_t packed = mta_seen_pack(&queue->seen);
-    char key[CONF_DN_MAX];
+    char key[CONF_DN_MAX + 1];
     struct store_txn *txn;
 
     if (mta->cluster || packed == queue->seen.stored)
@@ -98,7 +87,7 @@ void mta_seen_save(struct mta *mta, struct mta_queue *queue)
     if (packed)
         put_note(txn, queue, packed);
     else
-        store_delete_note(txn, TOPIC, key_of(queue, key));
+        store_delete_note(txn, TOPIC, conf_dn_key(slice_str(queue->dn), key));
     queue->seen.stored = packed;
     store_set_lazy(txn); /* it shares the flush of the object that has taught us */
     store_commit(&txn, saved, queue);

@@ -3,7 +3,6 @@
  * in the store, so it outlasts a restart and moves with the cluster. */
 #include "connector/x400/internal.h"
 
-#include "base/ascii.h"
 #include "base/error.h"
 
 #include <stdlib.h>
@@ -46,23 +45,12 @@ static void adopt(struct x400 *x, const char *dn, json_t *pause)
     x400_connector_kick(c);
 }
 
-/* In lower case, because the spelling of a DN may change while it names the same object. */
-static struct slice key_of(struct slice dn, char key[CONF_DN_MAX + 1])
-{
-    size_t len = 0;
-
-    for (; len < dn.len && len < CONF_DN_MAX; len++)
-        key[len] = (char)ascii_lower(dn.p[len]);
-    key[len] = '\0';
-    return slice_str(key);
-}
-
 static bool load(void *ctx, const struct store_note *note)
 {
     json_t *pause = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
     char dn[CONF_DN_MAX + 1];
 
-    key_of(note->key, dn);
+    conf_dn_key(note->key, dn);
     adopt(ctx, dn, pause);
     json_decref(pause);
     return true;
@@ -114,7 +102,7 @@ static void committed(void *ctx, int result)
 static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t *pause)
 {
     char space[CONF_DN_MAX + 1];
-    const struct slice key = key_of(slice_str(dn), space);
+    const struct slice key = conf_dn_key(slice_str(dn), space);
     char *text = pause ? json_dumps(pause, JSON_COMPACT) : NULL;
     struct store_txn *txn = text || !pause ? store_begin(mta_store(x->mta)) : NULL;
 
@@ -143,7 +131,7 @@ int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done do
         return X4_ENOMEM;
     }
     *p = (struct pending){.x = x, .pause = json_incref(pause), .done = done};
-    key_of(slice_str(dn), p->dn);
+    conf_dn_key(slice_str(dn), p->dn);
     store_commit(&txn, committed, p);
     return X4_OK;
 }
