@@ -49,21 +49,30 @@ static const struct mime_entity *original_header(const struct mime_entity *messa
     return part && part->group_count > 0 ? part->groups : &none;
 }
 
+/* part: that of a notice, or NULL. */
+static struct mixer_notice notice_of(const struct mixer_mail *mail, const struct mime_entity *part)
+{
+    return (struct mixer_notice){mail, part ? part->groups : NULL, part ? part->group_count : 0,
+                                 original_header(mail->message)};
+}
+
 /* Leaves the verdict alone if the mail has to go as a message. */
 static int try_as_notice(const struct inbound *in, const struct mime_entity *part,
                          struct smtp_reply *verdict)
 {
     const struct smtp_envelope *e = in->mail->envelope;
-    struct mixer_notice notice = {in->mail, part->groups, part->group_count,
-                                  original_header(in->mail->message)};
+    struct mixer_notice notice = notice_of(in->mail, part);
     struct smtp_reply rcpt;
-    int error;
+    int error = X4_OK;
 
     if (e->recipient_count != 1 || part->group_count == 0 ||
         part->group_count > LIMIT_SMTP_RECIPIENTS + 1)
         return X4_OK;
-    error = mixer_check_recipient(in->m, e->reverse_path, e->recipients[0].address,
-                                  &notice.recipient, &rcpt);
+    if (in->mail->addressee)
+        notice.recipient = *in->mail->addressee;
+    else
+        error = mixer_check_recipient(in->m, e->reverse_path, e->recipients[0].address,
+                                      &notice.recipient, &rcpt);
     if (error || or_address_absent(&notice.recipient.address))
         return error;
     if (mime_is(part, MDN_PARTS)) /* mail programs send it with their user's reverse path */
@@ -92,9 +101,7 @@ static int without_reports(const struct inbound *in, struct smtp_reply *verdicts
 static int check_answer(const struct mixer *m, const struct mixer_mail *mail,
                         const struct mime_entity *part, bool *is_answer)
 {
-    const struct mixer_notice notice = {mail, part ? part->groups : NULL,
-                                        part ? part->group_count : 0,
-                                        original_header(mail->message)};
+    const struct mixer_notice notice = notice_of(mail, part);
     struct slice envid;
     int error;
 
@@ -107,10 +114,11 @@ static int check_answer(const struct mixer *m, const struct mixer_mail *mail,
                                                       : mixer_dsn_is_known(m, &notice, is_answer);
 }
 
-int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
-                  const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
+/* part: that of a notice, or NULL. */
+static int pass_mail(const struct mixer *m, const struct mixer_mail *mail,
+                     const struct mime_entity *part, const struct mixer_apdu_sink *sink,
+                     struct smtp_reply *verdicts)
 {
-    const struct mime_entity *part = report_part(mail->message, DSN_PARTS "|" MDN_PARTS);
     struct inbound in = {m, mail, sink};
     const struct mixer_apdu_sink noting = {note_and_take, &in};
     struct smtp_reply verdict = {.code = 0};
@@ -130,6 +138,21 @@ int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
         return error ? error : without_reports(&in, verdicts);
     verdicts[0] = verdict;
     return X4_OK;
+}
+
+/* A notice, or a bounce in another form, may return a message. So it is for the sender of that
+ * message, and not for whoever has been given the address since. */
+int mixer_to_x400(const struct mixer *m, const struct mixer_mail *mail,
+                  const struct mixer_apdu_sink *sink, struct smtp_reply *verdicts)
+{
+    const struct mime_entity *part = report_part(mail->message, DSN_PARTS "|" MDN_PARTS);
+    const struct mixer_notice notice = notice_of(mail, part);
+    struct mixer_mail addressed = *mail;
+    int error = X4_OK;
+
+    if (mail->envelope->recipient_count == 1 && (part || !*mail->envelope->reverse_path))
+        error = mixer_find_addressee(m, &notice, &addressed.addressee);
+    return error ? error : pass_mail(m, &addressed, part, sink, verdicts);
 }
 
 /* ---- to the Internet ------------------------------------------------------------------------- */

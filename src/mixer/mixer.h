@@ -33,6 +33,9 @@ struct mixer_mail {
     const struct smtp_envelope *envelope; /* with the accepted recipients only */
     const struct mime_entity *message;
     uint8_t digest[MIXER_DIGEST]; /* SHA-256 over the reverse path, the recipients and the data */
+    /* Set by the mixer if the mail answers a message that has left here: where its one recipient's
+     * address led at that time. NULL: addresses are mapped as they are now. */
+    const struct or_name *addressee;
 };
 
 /* All of it is valid during the sink's call only. */
@@ -53,6 +56,10 @@ struct mixer_apdu_sink {
  * would go, in the arena; or_address_absent(): it would be discarded. */
 int mixer_check_recipient(const struct mixer *m, const char *reverse_path, const char *recipient,
                           struct or_name *name, struct smtp_reply *verdict);
+
+/* Has a message lately left with this reverse path? Then RCPT must take it even if it leads nowhere
+ * by now, because only the data tell whether a mail is a notice about that message. */
+int mixer_awaits_notices(const struct mixer *m, const char *recipient, bool *awaits);
 
 /* verdicts: one for each recipient of the envelope. 250 holds once the APDUs that cover it are
  * taken; if none does, the mail ends here on purpose, and the text says why. */

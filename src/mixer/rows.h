@@ -13,11 +13,13 @@ enum mixer_row {
     MIXER_ROW_THREAD = 'p',     /* Message-ID: those of the messages before it, as in References */
     /* sent, to X.400 */
     MIXER_ROW_MAIL = 'i',    /* MTS identifier, originator: SMTP envelope and header */
-    MIXER_ROW_SUBJECT = 's', /* Message-ID, originator: subject */
+    MIXER_ROW_SUBJECT = 's', /* Message-ID, originator: subject, reverse path */
     /* sent, to the Internet */
     MIXER_ROW_ENVELOPE = 'e',  /* digest of a P1 envelope: its stored form */
     MIXER_ROW_ENVID = 'm',     /* Message-ID, reverse path: ENVID */
     MIXER_ROW_RECIPIENT = 'r', /* ENVID, reverse path, recipient: the envelope, and places in it */
+    MIXER_ROW_SENDER = 'o',    /* ENVID, reverse path: the O/R name that the path led to then */
+    MIXER_ROW_PATH = 'a',      /* a reverse path that has such a row: the last ENVID */
     MIXER_ROW_TOLD =
         't', /* an envelope, a place in it: digest of the first DSN that was reported */
 };

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Mail that has to wait at the gateway, and comes again: to whom, how often, and who else waits."""
 import concurrent.futures
+import email
 import threading
 
 import pytest
@@ -111,6 +112,16 @@ def test_inbound_mail_that_never_reached_the_mta_gets_the_new_settings(crossing)
     change(x, 'dda-type=SMTP')
     assert x.codes(letter('waits')) == [OK]
     assert 'DDA:SMTP' in x.mta.run('mailbox', 'read', 'ann', 'last')[1]
+
+
+def test_a_bounce_finds_a_mailbox_that_has_another_address_by_now(crossing):
+    x = crossing()
+    x.send(['eve'])
+    [mail] = x.wait_mails(1)
+    x.mta.ctl('set', 'ann', f'addresses={x.here.user("married")}')
+    bounce = letter('failure', fields=f'In-Reply-To: {email.message_from_bytes(mail.data)["Message-ID"]}\r\n')
+    assert x.codes(bounce, ['ann'], sender='') == [OK] and len(x.mta.messages('ann')) == 1
+    assert x.codes(bounce, ['nobody'], sender='') == ['550 5.1.1']
 
 
 def test_mail_shares_an_association_if_the_mta_takes_no_second_one(crossing):

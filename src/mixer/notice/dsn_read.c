@@ -69,6 +69,22 @@ int mixer_dsn_is_known(const struct mixer *m, const struct mixer_notice *notice,
     return error;
 }
 
+int mixer_find_addressee(const struct mixer *m, const struct mixer_notice *notice,
+                         const struct or_name **out)
+{
+    struct reading r = {m, notice, notice->mail->envelope->recipients[0].address};
+    int error = notice->group_count ? read_envids(&r) : X4_OK;
+
+    *out = NULL;
+    if (!error && r.envids[REMEMBERED].len == 0)
+        error = mixer_find_envid(m, mixer_answered_id(notice), r.sender, &r.envids[REMEMBERED]);
+    for (size_t e = 0; e < ENVIDS && !error && !*out; e++) {
+        if (r.envids[e].len > 0 && r.envids[e].len <= LIMIT_SMTP_LINE)
+            error = mixer_find_sender(m, r.envids[e], r.sender, out);
+    }
+    return error;
+}
+
 static int load_envelope(struct reading *r, const char *envelope)
 {
     struct mixer_findings *f = &r->findings;

@@ -307,7 +307,9 @@ int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *o
     letter_init(&d.l, m, "delivery-status");
     if (to.rule == ADDRESS_BY_NULL_SENDER)
         return letter_drop(&d.l, "the report is about a mail without a sender", outcome);
-    if (to.refusal)
+    if (d.sent.reverse_path) /* an alias or a mapping may have changed since the mail came */
+        to.internet = slice_str(d.sent.reverse_path);
+    else if (to.refusal)
         return letter_drop(&d.l, to.refusal->text, outcome);
     if (!is_awaited(&d, to))
         return letter_drop(&d.l, "the report is about no mail that the gateway remembers", outcome);

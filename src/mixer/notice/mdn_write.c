@@ -183,6 +183,12 @@ int mixer_forwarded_ipn(const struct mixer *m, const struct ipm_ipn *ipn, struct
     return letter_forward(&l, out);
 }
 
+static bool is_refused_address(const struct mixer_outcome *checked)
+{
+    return checked->fate == MIXER_FAILED && (checked->diagnostic == MTS_UNRECOGNISED_OR_NAME ||
+                                             checked->diagnostic == MTS_NO_BILATERAL_AGREEMENT);
+}
+
 /* outcome: that of the envelope's checks. */
 static int notify(const struct mixer *m, struct mdn *mdn, struct letter_addressee to,
                   const struct mixer_mail_sink *sink, struct mixer_outcome *outcome)
@@ -190,15 +196,20 @@ static int notify(const struct mixer *m, struct mdn *mdn, struct letter_addresse
     const struct mts_envelope *e = &to.apdu->message.envelope;
     const struct or_name *name = &BER_ITEM(e->recipients, struct mts_recipient, to.index)->name;
     const struct mixer_outcome checked = *outcome;
+    struct mixer_sent_request request;
     struct letter l;
 
     letter_init(&l, m, "disposition-notification");
-    letter_note(&l, mixer_find_subject(m, mdn->original_id, name, &mdn->subject));
+    letter_note(&l, mixer_find_request(m, mdn->original_id, name, &request));
+    mdn->subject = request.subject;
     if (checked.fate != MIXER_PASSED)
         to.address = NULL;
     /* Who may not write to the Internet may still give a receipt that was asked for. */
     if (mdn->subject && checked.diagnostic == MTS_NO_BILATERAL_AGREEMENT)
         to.address = letter_address(&l, name, ADDRESS_RECIPIENT);
+    /* An alias or a mapping may have changed since the mail came. */
+    if (request.reverse_path && (to.address || is_refused_address(&checked)))
+        to.address = request.reverse_path;
     if (!to.address)
         return letter_drop(&l, checked.text, outcome);
     letter_trace(&l, &e->trace, &e->extensions);

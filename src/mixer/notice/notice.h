@@ -23,6 +23,9 @@ int mixer_mdn_to_x400(const struct mixer *m, const struct mixer_notice *notice,
 struct slice mixer_answered_id(const struct mixer_notice *notice);
 /* Is the DSN about a message that its recipient has sent? */
 int mixer_dsn_is_known(const struct mixer *m, const struct mixer_notice *notice, bool *known);
+/* The addressee of struct mixer_mail. Here too a notice may be without groups. */
+int mixer_find_addressee(const struct mixer *m, const struct mixer_notice *notice,
+                         const struct or_name **out);
 
 /* As mixer_to_internet(). */
 int mixer_report_to_internet(const struct mixer *m, const struct mixer_object *object,

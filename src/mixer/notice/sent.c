@@ -168,9 +168,20 @@ static void put_mail(const struct mixer_mail *mail, const struct mixer_apdu *apd
     put_authors(mail, value);
 }
 
-static int note_subject(const struct mixer *m, const struct mime_entity *message,
+/* As the mapping spells it. *out NULL: path is NULL or no address. */
+static int spell_path(const struct mixer *m, const char *path, const char **out)
+{
+    struct address_result r = {.internet = SLICE_NONE};
+    const int error = path ? mixer_address_to_x400(m, path, ADDRESS_ORIGINATOR, &r) : X4_OK;
+
+    *out = !error && r.internet.len ? (const char *)r.internet.p : NULL;
+    return error;
+}
+
+static int note_request(const struct mixer *m, const struct mixer_mail *mail,
                         const struct or_name *originator)
 {
+    const struct mime_entity *message = mail->message;
     struct slice field = slice_str(mime_find_raw(message, "Message-ID")), name;
     const struct slice id = mime_next_id(&field);
     struct buf value;
@@ -182,6 +193,7 @@ static int note_subject(const struct mixer *m, const struct mime_entity *message
     buf_init(&value, LIMIT_ENVELOPE);
     buf_slice(&value, subject_of(message));
     buf_u8(&value, '\0');
+    put_item(&value, mail->envelope->reverse_path);
     return remember(m, MIXER_ROW_SUBJECT, name, &value);
 }
 
@@ -195,7 +207,7 @@ int mixer_note_mail(const struct mixer *m, const struct mixer_mail *mail,
     int error = mts_apdu_decode(apdu->stored, m->arena, &decoded, NULL);
 
     if (!error)
-        error = note_subject(m, mail->message, &envelope->originator);
+        error = note_request(m, mail, &envelope->originator);
     if (!error)
         error = x400_name(m, envelope->identifier.local, &envelope->originator, &name);
     if (error)
@@ -209,12 +221,14 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
                     const struct or_name *originator, struct mixer_sent_mail *out)
 {
     struct slice name, value;
+    const char *path;
     int error = x400_name(m, id->local, originator, &name);
 
     if (!error)
         error = mixer_recall(m, MIXER_ROW_MAIL, name, &value);
     if (error)
         return error;
+    out->reverse_path = NULL;
     out->header = take_item(&value);
     out->subject = take_item(&value);
     out->message_id = take_item(&value);
@@ -230,7 +244,10 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
         out->recipients[i].notify = (unsigned)take_number(&value);
     }
     out->authors = take_item(&value);
-    return X4_OK;
+    if (!out->authors)
+        return X4_OK;
+    path = arena_str(m->arena, slice_make(out->authors, strcspn(out->authors, "\n")));
+    return path ? spell_path(m, path, &out->reverse_path) : X4_ENOMEM;
 }
 
 static bool has_line(const char *lines, struct slice wanted)
@@ -259,16 +276,17 @@ int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelop
     return error;
 }
 
-int mixer_find_subject(const struct mixer *m, const char *message_id,
-                       const struct or_name *originator, const char **subject)
+int mixer_find_request(const struct mixer *m, const char *message_id,
+                       const struct or_name *originator, struct mixer_sent_request *out)
 {
     struct slice name, value = SLICE_NONE;
     int error = x400_name(m, slice_str(message_id), originator, &name);
 
     if (!error)
         error = mixer_recall(m, MIXER_ROW_SUBJECT, name, &value);
-    *subject = count_items(value) ? (const char *)value.p : NULL;
-    return error;
+    *out = (struct mixer_sent_request){count_items(value) ? (const char *)value.p : NULL};
+    take_item(&value);
+    return error ? error : spell_path(m, take_item(&value), &out->reverse_path);
 }
 
 /* ---- to the Internet ------------------------------------------------------------------------- */
@@ -302,6 +320,25 @@ static int note_recipient(const struct mixer *m, const char *envelope,
     return remember(m, MIXER_ROW_RECIPIENT, names[at], &value);
 }
 
+/* Aliases and mappings may change before the notices come. */
+static int note_sender(const struct mixer *m, const struct smtp_envelope *e)
+{
+    struct address_result back;
+    struct slice name, path;
+    struct buf value;
+    int error = mixer_address_to_x400(m, e->reverse_path, ADDRESS_RECIPIENT, &back);
+
+    if (error || back.refusal || back.rule == ADDRESS_BY_NULL_SENDER)
+        return error;
+    if (internet_name(m, slice_str(e->envid), e->reverse_path, NULL, &name) ||
+        internet_name(m, SLICE_NONE, e->reverse_path, NULL, &path))
+        return X4_ENOMEM;
+    buf_init(&value, LIMIT_ENVELOPE);
+    value.error = ber_encode(&ber_type_or_name, &back.x400, &value, NULL);
+    error = remember(m, MIXER_ROW_SENDER, name, &value);
+    return error ? error : mixer_remember(m, MIXER_ROW_PATH, path, slice_str(e->envid));
+}
+
 int mixer_note_transaction(const struct mixer *m, const char *envelope,
                            const struct mixer_transaction *t)
 {
@@ -312,6 +349,8 @@ int mixer_note_transaction(const struct mixer *m, const char *envelope,
     if (!names || internet_name(m, slice_str(t->message_id), e->reverse_path, NULL, &name))
         return X4_ENOMEM;
     error = mixer_remember(m, MIXER_ROW_ENVID, name, slice_str(e->envid));
+    if (!error)
+        error = note_sender(m, e);
     for (size_t i = 0; i < 2 * e->recipient_count && !error; i++) {
         const struct smtp_recipient *r = &e->recipients[i / 2];
 
@@ -330,6 +369,35 @@ int mixer_find_envid(const struct mixer *m, struct slice message_id, const char 
     const int error = internet_name(m, message_id, reverse_path, NULL, &name);
 
     return error ? error : mixer_recall(m, MIXER_ROW_ENVID, name, envid);
+}
+
+int mixer_find_sender(const struct mixer *m, struct slice envid, const char *reverse_path,
+                      const struct or_name **out)
+{
+    struct or_name *sender = arena_alloc(m->arena, sizeof(*sender));
+    struct slice name, value;
+    int error = sender ? internet_name(m, envid, reverse_path, NULL, &name) : X4_ENOMEM;
+
+    *out = NULL;
+    if (!error)
+        error = mixer_recall(m, MIXER_ROW_SENDER, name, &value);
+    if (error || !slice_present(value))
+        return error;
+    error = ber_decode(&ber_type_or_name, value, m->arena, sender, NULL, NULL);
+    sender->raw = SLICE_NONE;
+    *out = error ? NULL : sender;
+    return error == X4_ENOMEM ? error : X4_OK;
+}
+
+int mixer_awaits_notices(const struct mixer *m, const char *recipient, bool *awaits)
+{
+    struct slice name, value = SLICE_NONE;
+    int error = internet_name(m, SLICE_NONE, recipient, NULL, &name);
+
+    if (!error)
+        error = mixer_recall(m, MIXER_ROW_PATH, name, &value);
+    *awaits = slice_present(value);
+    return error;
 }
 
 int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *reverse_path,

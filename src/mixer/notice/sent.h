@@ -14,6 +14,7 @@ struct mixer_sent_mail {
     const char *header; /* the fields by which people and programs know it */
     const char *message_id, *subject, *date, *envid;
     const char *authors; /* reverse path, From and Sender, with a line feed behind each address */
+    const char *reverse_path; /* where reports go, whatever the originator is mapped to by now */
     struct smtp_recipient *recipients; /* by originally-specified-recipient-number, less one */
     size_t recipient_count;
 };
@@ -27,9 +28,16 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
  * come from a trusted gateway. */
 int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
                        const struct or_name *name, bool *genuine);
-/* message_id: with < >. *subject: NULL if the mail is not known, empty if it had none. */
-int mixer_find_subject(const struct mixer *m, const char *message_id,
-                       const struct or_name *originator, const char **subject);
+
+/* A mail that has asked for a receipt. */
+struct mixer_sent_request {
+    const char *subject;      /* NULL: the mail is not known; empty: it had none */
+    const char *reverse_path; /* NULL: not known */
+};
+
+/* message_id: with < >. */
+int mixer_find_request(const struct mixer *m, const char *message_id,
+                       const struct or_name *originator, struct mixer_sent_request *out);
 
 /* ---- to the Internet ------------------------------------------------------------------------- */
 
@@ -47,6 +55,9 @@ int mixer_note_transaction(const struct mixer *m, const char *envelope,
 /* *envid absent: not known. */
 int mixer_find_envid(const struct mixer *m, struct slice message_id, const char *reverse_path,
                      struct slice *envid);
+/* Where the reverse path led when the message left. *out NULL: not known, or nowhere. */
+int mixer_find_sender(const struct mixer *m, struct slice envid, const char *reverse_path,
+                      const struct or_name **out);
 /* recipient: with its type, "rfc822; ann@example.com". */
 int mixer_find_recipient(const struct mixer *m, struct slice envid, const char *reverse_path,
                          const char *recipient, struct mixer_sent_recipient *out);

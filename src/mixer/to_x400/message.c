@@ -35,11 +35,13 @@ static void map_recipient(struct posting *p, size_t i)
 {
     struct slice *key = &p->addressees[i].key;
     struct buf text = inbound_list();
-    struct address_result to;
+    struct address_result to = {.refusal = NULL};
 
-    if (!inbound_ok(&p->in,
-                    mixer_address_to_x400(p->in.m, p->in.mail->envelope->recipients[i].address,
-                                          ADDRESS_RECIPIENT, &to)))
+    if (p->in.mail->addressee)
+        to.x400 = *p->in.mail->addressee;
+    else if (!inbound_ok(&p->in,
+                         mixer_address_to_x400(p->in.m, p->in.mail->envelope->recipients[i].address,
+                                               ADDRESS_RECIPIENT, &to)))
         return;
     if (to.refusal) {
         p->verdicts[i] = mixer_address_reply(to.refusal);

@@ -48,6 +48,8 @@ struct smtp_reply inbound_check_recipient(const struct gateway *g,
     struct smtp_reply reply;
     struct or_name name;
     struct arena arena;
+    struct mixer m;
+    bool awaits = false;
     struct why why;
     struct settings *s = in_force_get(g, &why);
     int error;
@@ -55,12 +57,16 @@ struct smtp_reply inbound_check_recipient(const struct gateway *g,
     if (!s)
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
     arena_init(&arena, ADDRESS_MEMORY);
-    error = mixer_check_recipient(&(struct mixer){s->mixer, &memory, &arena, wall_ms()},
-                                  envelope->reverse_path, recipient, &name, &reply);
+    m = (struct mixer){s->mixer, &memory, &arena, wall_ms()};
+    error = mixer_check_recipient(&m, envelope->reverse_path, recipient, &name, &reply);
+    if (!error && smtp_reply_positive(&reply) && g->api && !or_address_absent(&name.address))
+        reply = ask_mta(g, s, &name.address);
+    if (!error && smtp_reply_permanent(&reply))
+        error = mixer_awaits_notices(&m, recipient, &awaits);
     if (error)
         reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
-    else if (smtp_reply_positive(&reply) && g->api && !or_address_absent(&name.address))
-        reply = ask_mta(g, s, &name.address);
+    else if (awaits)
+        reply = smtp_reply_make(250, "2.1.5", "ok, for notices about mail from this address");
     arena_free(&arena);
     settings_unref(&s);
     return reply;

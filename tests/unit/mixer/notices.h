@@ -6,14 +6,16 @@
 
 #include "ipm/notify.h"
 
-#define ANN      "G=Ann; S=Smith; O=works; P=Acme; A=NetOne; C=XA"
-#define ANN_MAIL "Ann.Smith@works.acme.example.com"
-#define MAX_MAIL "Max.Mueller@works.acme.example.com"
-#define FOREIGN  "S=Far; O=Away; A=NetFive; C=XC"
-#define JO       "DDA:RFC-822=jo.stone(a)example.org; " RIG_GATEWAY
-#define JO_MAIL  "jo.stone@example.org"
-#define KIM      "DDA:RFC-822=kim(u)hill(a)example.net; " RIG_GATEWAY
-#define ENVID    "X400-MTS-Identifier: [/PRMD=Acme/ADMD=NetOne/C=XA/;mta1-261218-7]"
+#define ANN       "G=Ann; S=Smith; O=works; P=Acme; A=NetOne; C=XA"
+#define ANN_MAIL  "Ann.Smith@works.acme.example.com"
+#define MAX_MAIL  "Max.Mueller@works.acme.example.com"
+#define FOREIGN   "S=Far; O=Away; A=NetFive; C=XC"
+#define JO        "DDA:RFC-822=jo.stone(a)example.org; " RIG_GATEWAY
+#define JO_MAIL   "jo.stone@example.org"
+#define KIM       "DDA:RFC-822=kim(u)hill(a)example.net; " RIG_GATEWAY
+#define JO_ALIAS  "S=Stone; " RIG_GATEWAY
+#define ANN_ALIAS "sales@example.com"
+#define ENVID     "X400-MTS-Identifier: [/PRMD=Acme/ADMD=NetOne/C=XA/;mta1-261218-7]"
 
 #define FIGURES                                                                                    \
     "From: " JO_MAIL "\r\nTo: " ANN_MAIL "\r\nDate: Fri, 18 Dec 2026 09:30:00 +0100\r\n"           \

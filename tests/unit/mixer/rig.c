@@ -294,17 +294,30 @@ static int end_mail(void *ctx, bool complete)
 
 /* ---- the gateway ----------------------------------------------------------------------------- */
 
-void rig_set_line(struct rig *rig, enum address_table table, const char *text)
+static void set_lines(struct rig *rig, const struct address_line *lines, size_t count)
 {
     const struct address_options options = {.domain = RIG_DOMAIN, .gateway = RIG_GATEWAY};
 
     address_map_free(&rig->map);
     MUST(address_map_new(&options, &rig->map, NULL));
     MUST(address_map_add_tables(rig->map, rig_file(rig, "mcgam.txt"), NULL));
-    if (text)
-        MUST(address_map_add(rig->map, &(struct address_line){table, NULL, text, text}, NULL));
+    for (size_t i = 0; i < count; i++)
+        MUST(address_map_add(rig->map, &lines[i], NULL));
     MUST(address_map_seal(rig->map, NULL));
     rig->settings.map = rig->map;
+}
+
+void rig_set_line(struct rig *rig, enum address_table table, const char *text)
+{
+    set_lines(rig, &(struct address_line){table, NULL, text, text}, text != NULL);
+}
+
+void rig_set_alias(struct rig *rig, const char *internet, const char *x400)
+{
+    const struct address_line lines[] = {{ADDRESS_ALIAS_TO_X400, NULL, internet, x400},
+                                         {ADDRESS_ALIAS_TO_INTERNET, NULL, internet, x400}};
+
+    set_lines(rig, lines, 2);
 }
 
 struct rig *rig_new(void)

@@ -52,6 +52,8 @@ struct rig *rig_new(void);
 void rig_free(struct rig **rig);
 /* The map has this one line besides the tables, such as of ADDRESS_ALLOW_FROM; NULL: none. */
 void rig_set_line(struct rig *rig, enum address_table table, const char *text);
+/* The map has this one alias besides the tables. */
+void rig_set_alias(struct rig *rig, const char *internet, const char *x400);
 
 /* They return what mixer_to_x400() or mime_read(), mixer_to_internet() and mixer_report() do. */
 int rig_to_x400(struct rig *rig, const struct smtp_envelope *envelope, struct slice message);

@@ -167,6 +167,47 @@ static void a_non_receipt_returns_the_message(void **state)
     expect_text(rig_read(rig, &mdn->parts[2].parts->body), "what next?\r\n");
 }
 
+/* The alias is removed, and then it stands for somebody else. */
+static void an_ipn_goes_to_who_has_had_the_alias(void **state)
+{
+    const struct ipm_notification nrn = {.kind = IPM_NOTIFY_NON_RECEIPT,
+                                         .subject_ipm.local = "a1.20261218(a)mail.example.org"};
+    struct rig *rig = *state;
+    struct slice ipn;
+    struct buf octets;
+
+    rig_set_alias(rig, JO_MAIL, JO_ALIAS);
+    arrive(rig, JO_MAIL, ANN_MAIL, SLICE_LIT(ASKING));
+    buf_init(&octets, 4096);
+    assert_int_equal(ipm_compose_notification(&nrn, &octets), X4_OK);
+    ipn = rig_keep(rig, &octets);
+    for (int given_away = 0; given_away < 2; given_away++) {
+        rig_set_alias(rig, "kim@example.net", given_away ? JO_ALIAS : FOREIGN);
+        assert_non_null(leave(rig, rig_message(rig, ANN, JO_ALIAS, NULL), ipn).p);
+        assert_string_equal(rig->mails->envelope.recipients->address, JO_MAIL);
+    }
+}
+
+static void an_mdn_finds_who_has_had_the_alias(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice mdn = rig_file(rig, "mdn-01-displayed.eml");
+    struct buf octets;
+
+    buf_init(&octets, 4096);
+    assert_int_equal(ipm_compose(&(struct ipm_message){.this_ipm.local = "D1"}, &octets), X4_OK);
+    rig_set_alias(rig, ANN_ALIAS, ANN);
+    leave(rig, rig_message(rig, ANN, JO, NULL), rig_keep(rig, &octets));
+    for (int given_away = 0; given_away < 2; given_away++) {
+        const struct mts_recipient *r;
+
+        rig_set_alias(rig, given_away ? ANN_ALIAS : "other@example.com", FOREIGN);
+        r = arrive(rig, JO_MAIL, ANN_ALIAS, mdn)->apdu.message.envelope.recipients.items;
+        expect_name(rig, &r->name, ANN);
+        assert_non_null(content_of(rig, rig->apdus).ipn);
+    }
+}
+
 static void advices_are_texts(void **state)
 {
     const struct slice advice =
@@ -207,6 +248,8 @@ int main(void)
         RIG_TEST(a_receipt_names_subject_and_message_id),
         RIG_TEST(receipts_and_reports_are_asked_for_apart),
         RIG_TEST(a_non_receipt_returns_the_message),
+        RIG_TEST(an_ipn_goes_to_who_has_had_the_alias),
+        RIG_TEST(an_mdn_finds_who_has_had_the_alias),
         RIG_TEST(advices_are_texts),
         RIG_TEST(a_receipt_cannot_borrow_an_internet_address),
     };

@@ -185,6 +185,30 @@ static void a_repeated_dsn_gives_the_same_octets(void **state)
     assert_true(slice_eq(arrive(rig, "", ANN_MAIL, dsn)->apdu.raw, first));
 }
 
+/* The alias is removed, and then it stands for somebody else. */
+static void a_dsn_finds_who_has_had_the_alias(void **state)
+{
+    struct rig *rig = *state;
+    const struct slice dsn = rig_file(rig, "dsn-01-unknown-user.eml");
+    const struct slice messages[] = {replaced(rig, dsn, "failed", "eaten"),
+                                     SLICE_LIT("In-Reply-To: <G1*@MHS>\r\n\r\nno such user\r\n")};
+    const struct mts_recipient *r;
+
+    rig_set_alias(rig, ANN_ALIAS, ANN);
+    send_g1(rig, rig_message(rig, ANN, JO, NULL));
+    for (int given_away = 0; given_away < 2; given_away++) {
+        rig_set_alias(rig, given_away ? ANN_ALIAS : "other@example.com", FOREIGN);
+        expect_name(rig, &arrive(rig, "", ANN_ALIAS, dsn)->apdu.report.envelope.destination, ANN);
+        for (size_t i = 0; i < 2; i++) {
+            r = arrive(rig, "", ANN_ALIAS, messages[i])->apdu.message.envelope.recipients.items;
+            expect_name(rig, &r->name, ANN);
+        }
+    }
+    /* What a person writes is for whoever has the alias now. */
+    r = arrive(rig, JO_MAIL, ANN_ALIAS, messages[1])->apdu.message.envelope.recipients.items;
+    expect_name(rig, &r->name, FOREIGN);
+}
+
 static void copies_of_one_message_are_told_apart(void **state)
 {
     struct rig *rig = *state;
@@ -376,6 +400,20 @@ static void only_who_has_asked_gets_a_dsn(void **state)
     }
     assert_null(
         leave(rig, report_on(rig, send_figures(rig, SMTP_NOTIFY_NEVER), unknown), SLICE_NONE).p);
+}
+
+static void a_report_goes_to_who_has_had_the_alias(void **state)
+{
+    struct rig *rig = *state;
+    const struct mts_apdu *report;
+
+    rig_set_alias(rig, JO_MAIL, JO_ALIAS);
+    report = report_on(rig, send_figures(rig, 0), unknown);
+    for (int given_away = 0; given_away < 2; given_away++) {
+        rig_set_alias(rig, "kim@example.net", given_away ? JO_ALIAS : FOREIGN);
+        assert_non_null(leave(rig, report, SLICE_NONE).p);
+        assert_string_equal(rig->mails->envelope.recipients->address, JO_MAIL);
+    }
 }
 
 static void a_dsn_returns_the_content_but_relays_none(void **state)
@@ -617,6 +655,7 @@ int main(void)
         RIG_TEST(a_failure_after_a_delivery_report_is_a_message),
         RIG_TEST(expanded_after_a_failure_gives_nothing),
         RIG_TEST(a_repeated_dsn_gives_the_same_octets),
+        RIG_TEST(a_dsn_finds_who_has_had_the_alias),
         RIG_TEST(copies_of_one_message_are_told_apart),
         RIG_TEST(statuses_become_codes),
         RIG_TEST(a_refusal_is_reported_with_the_same_octets_again),
@@ -624,6 +663,7 @@ int main(void)
         RIG_TEST(report_vectors),
         RIG_TEST(codes_become_statuses),
         RIG_TEST(only_who_has_asked_gets_a_dsn),
+        RIG_TEST(a_report_goes_to_who_has_had_the_alias),
         RIG_TEST(a_dsn_returns_the_content_but_relays_none),
         RIG_TEST(a_report_adds_no_fields_and_tells_others_nothing),
         RIG_TEST(a_member_of_a_list_is_not_taken_for_the_rcpt_of_its_number),
