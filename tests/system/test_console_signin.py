@@ -101,6 +101,18 @@ def test_changes_of_an_account_end_its_sessions(consoles):
     assert 'ada changed account vera (role)' in [event['text'] for event in console.mta.events(CHANGED)]
 
 
+def test_a_new_account_has_nothing_of_an_earlier_one_with_its_name(consoles):
+    console = consoles()
+    ada, vera = console.person('ada', 'administrator'), console.person('vera')
+    ada.sign_in('ada')
+    assert ACCOUNTS + 'vera' in ada.get('/sessions')['last-sign-in']
+    assert ada.ask('DELETE', OBJECTS + 'vera').status == 200
+    wait_for(lambda: vera.name() is None, 'the removal is noticed')
+    console.account('vera')
+    wait_for(lambda: list(ada.get('/sessions')['last-sign-in']) == [ACCOUNTS + 'ada'], 'it is forgotten')
+    assert vera.name() is None
+
+
 def test_own_sessions_and_password_and_those_of_others(consoles):
     console = consoles()
     ada, vera = console.person('ada', 'administrator'), console.person('vera')

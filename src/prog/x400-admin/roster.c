@@ -42,11 +42,14 @@ void roster_refresh(struct console *c, struct call_result *result)
 {
     const struct call_params params = {.method = "GET", .target = "/v1/accounts", .patience_s = 5};
     const uint64_t ticket = accounts_ticket(c->accounts);
+    json_t *accounts = call_json(c, &params, NULL, result);
 
-    if (accounts_set(c->accounts, call_json(c, &params, NULL, result), ticket)) {
+    if (accounts_set(c->accounts, json_incref(accounts), ticket)) {
+        sessions_forget_removed(c->sessions, accounts);
         roster_sweep(c);
         state_save(c);
     }
+    json_decref(accounts);
 }
 
 void roster_note(struct console *c, const char *dn, json_t *notes, struct call_result *result)

@@ -130,6 +130,25 @@ const char *sessions_why_over(const struct sessions *s, const json_t *session,
     return member_int(session, "used-ms") <= now_ms - s->idle_ms ? "idle for too long" : NULL;
 }
 
+void sessions_forget_removed(struct sessions *s, const json_t *accounts)
+{
+    json_t *kept = json_object();
+
+    if (!kept)
+        return;
+    pthread_mutex_lock(&s->lock);
+    for (size_t i = 0; i < json_array_size(accounts); i++) {
+        const char *dn = member_text(json_array_get(accounts, i), "account");
+        json_t *last = json_object_get(s->last, dn);
+
+        if (last)
+            json_object_set(kept, dn, last);
+    }
+    json_decref(s->last);
+    s->last = kept;
+    pthread_mutex_unlock(&s->lock);
+}
+
 bool sessions_spend_code(struct sessions *s, const char *secret, int64_t step)
 {
     char digest[DIGEST_TEXT];

@@ -28,6 +28,10 @@ bool sessions_end(struct sessions *sessions, const char *key);
 const char *sessions_why_over(const struct sessions *sessions, const json_t *session,
                               const json_t *account, int64_t now_ms);
 
+/* Forgets the last sign-in of all but these accounts, so that a later one with the name of a
+ * removed one does not show it as its own. */
+void sessions_forget_removed(struct sessions *sessions, const json_t *accounts);
+
 /* Uses up the one-time codes of a secret up to this step. False: they were already. */
 bool sessions_spend_code(struct sessions *sessions, const char *secret, int64_t step);
 
