@@ -12,6 +12,7 @@
 #include "control/roster.h"
 #include "mta/former_holder.h"
 #include "mta/home.h"
+#include "mta/identifiers.h"
 #include "store/deliver.h"
 #include "store/shared.h"
 
@@ -76,6 +77,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         if (p->txn) {
             store_expect(p->txn, c->version);
             store_tell(p->txn, STORE_NEWS_DIRECTORY, c->version + 1, 0);
+            mta_identifiers_note(p->txn, c->p.mta, p->settings, change->time_ms);
             p->order = change;
             directory_diff(change->before, change->after, put_change, p);
         }

@@ -2,6 +2,7 @@
 #include "mta/claim.h"
 
 #include "base/error.h"
+#include "mta/identifiers.h"
 
 #include <openssl/evp.h>
 

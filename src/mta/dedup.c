@@ -6,6 +6,7 @@
  * recipient that was returned can still be delivered to when a later copy makes that possible, but
  * is not reported as failed again. */
 #include "mta/claim.h"
+#include "mta/identifiers.h"
 #include "mta/lists.h"
 #include "mta/redirect.h"
 #include "mta/resend.h"

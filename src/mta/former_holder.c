@@ -11,8 +11,6 @@
 #include <stdio.h>
 
 #define TOPIC SLICE_LIT("former-holder")
-/* Longer than a message and its report can be under way with the usual lifetimes. */
-#define KEPT_MS (INT64_C(60) * 24 * 3600 * 1000)
 
 enum { NAME_OCTETS = 16, KEY_SIZE = 2 * NAME_OCTETS + 21 };
 
@@ -56,8 +54,8 @@ static void put(struct store_txn *txn, const struct name *name, int64_t now_ms, 
 {
     char key[KEY_SIZE];
 
-    store_put_note(txn, &(struct store_note){TOPIC, key_of(name, now_ms, key), now_ms + KEPT_MS,
-                                             slice_str(json)});
+    store_put_note(txn, &(struct store_note){TOPIC, key_of(name, now_ms, key),
+                                             now_ms + MTA_FORMER_MS, slice_str(json)});
 }
 
 static bool parse(void *out, const struct store_note *note)
@@ -139,15 +137,27 @@ static int note_addresses(struct store_txn *txn, const struct conf_object *befor
     return error;
 }
 
+static int note_removal(struct store_txn *txn, const char *dn, int64_t now_ms)
+{
+    struct name name;
+    const int error = name_of_dn(dn, &name);
+
+    if (!error)
+        put(txn, &name, now_ms, "{}");
+    return error;
+}
+
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms)
 {
-    struct name name;
     json_t *holder;
     char *json;
     int error;
 
+    if (before->class_->id == CONF_CONNECTOR && !after &&
+        (error = note_removal(txn, before->dn, now_ms)) != X4_OK)
+        store_fail(txn, error);
     if ((before->class_->id != CONF_LIST && before->class_->id != CONF_MAILBOX) ||
         (after && json_equal(conf_value(before, "addresses"), conf_value(after, "addresses"))))
         return;
@@ -157,8 +167,8 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
     error = json ? X4_OK : X4_ENOMEM;
     if (!error)
         error = note_addresses(txn, before, after, now_ms, json);
-    if (!error && !after && !(error = name_of_dn(before->dn, &name)))
-        put(txn, &name, now_ms, "{}");
+    if (!error && !after)
+        error = note_removal(txn, before->dn, now_ms);
     if (error)
         store_fail(txn, error);
     conf_json_text_free(json);
@@ -166,9 +176,7 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
 
 /* ---- finding it ------------------------------------------------------------------------------ */
 
-/* The object of today, unless it has been removed since then and this is its namesake. */
-static int find_object(struct mta *mta, const char *dn, int64_t since_ms,
-                       const struct conf_object **out)
+int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, bool *out)
 {
     json_t *removal = NULL;
     struct name name;
@@ -176,8 +184,19 @@ static int find_object(struct mta *mta, const char *dn, int64_t since_ms,
 
     if (!error)
         error = get(mta, &name, since_ms, &removal);
-    *out = error || removal ? NULL : directory_find(mta_directory(mta), dn);
+    *out = removal != NULL;
     json_decref(removal);
+    return error;
+}
+
+/* The object of today, unless it has been removed since then and this is its namesake. */
+static int find_object(struct mta *mta, const char *dn, int64_t since_ms,
+                       const struct conf_object **out)
+{
+    bool was_removed;
+    const int error = mta_was_removed_since(mta, dn, since_ms, &was_removed);
+
+    *out = error || was_removed ? NULL : directory_find(mta_directory(mta), dn);
     return error;
 }
 

@@ -6,10 +6,18 @@
 
 #include "mta/lists.h"
 
+/* How long a former address or name is kept: longer than a message and its report can be under way
+ * with the usual lifetimes. */
+#define MTA_FORMER_MS (INT64_C(60) * 24 * 3600 * 1000)
+
 /* In the transaction of the change, on any thread. after: NULL if the object is removed. */
 void mta_former_holder_note(struct store_txn *txn, const struct directory *directory_before,
                             const struct conf_object *before, const struct conf_object *after,
                             int64_t now_ms);
+
+/* Was a mailbox, list or connector of this name removed at that time or later? If there is one now,
+ * it is a namesake. X4_OK, or an error of reading the store. */
+int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, bool *out);
 
 struct mta_former_holder {
     bool is_noted;                    /* there was one */

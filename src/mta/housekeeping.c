@@ -61,6 +61,19 @@ static size_t expire_some(struct mta *mta, size_t most)
     return most; /* there may be more */
 }
 
+/* Its connector was removed, or has been given to another server. */
+static bool is_orphan(const struct mta *mta, const struct mta_queue *q)
+{
+    struct mta_next_hop hop;
+
+    if (*q->dn != '/')
+        return false;
+    if (!directory_find(mta->settings->directory, q->dn))
+        return true;
+    return !q->ops && mta_describe_next_hop(mta, q->dn, &hop) && hop.server != mta_server(mta);
+}
+
+/* What waits for a retry does not wait any longer, or a new connector of that name would get it. */
 static size_t redecide_orphans(struct mta *mta, size_t most)
 {
     size_t done = 0;
@@ -69,9 +82,11 @@ static size_t redecide_orphans(struct mta *mta, size_t most)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 
-        if (done < most && q->ready_count && *q->dn == '/' &&
-            !directory_find(mta->settings->directory, q->dn) && mta_directory_is_current(mta))
-            done += mta_queue_redecide(mta, q, most - done);
+        if (done >= most || (!q->ready_count && list_empty(&q->waiting)) || !is_orphan(mta, q) ||
+            !mta_directory_is_current(mta))
+            continue;
+        mta_queue_wake(q, INT64_MAX - 1);
+        done += mta_queue_redecide(mta, q, most - done);
     }
     return done;
 }

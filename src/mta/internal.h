@@ -75,6 +75,7 @@ struct mta {
     char *store_name;
     char *server_dn;
     struct mta_settings *settings; /* NULL: not configured yet */
+    json_t *former_names;          /* see identifiers.c; NULL: there are none */
     struct mta_local local;
     const struct mta_next_hop_ops *next_hops;
     struct mta_sweep *archive_expiry, *unread_review;
@@ -161,10 +162,6 @@ void mta_tell_not_stored(struct mta *mta, int error);
 int mta_read_result(struct mta *mta, int result);
 /* Must it leave its items alone for now? */
 bool mta_is_halted(const struct mta *mta);
-/* Does this identifier look like ours, whatever domain the site has had then? */
-bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id);
-/* Was this identifier made by this MTA? */
-bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id);
 
 #define MTA_NO_CALLBACK ((struct mta_done){.fn = NULL})
 
@@ -182,6 +179,8 @@ int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done don
 bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort, const char *why);
 /* After a failed open: tries other routes for at most so many items. Returns how many it tried. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);
+/* Routes one item anew. */
+int mta_item_redecide(struct mta *mta, struct mta_item *item, struct mta_done done);
 /* Routes the ready items of a queue anew, at most so many. Returns how many. */
 size_t mta_queue_redecide(struct mta *mta, struct mta_queue *queue, size_t most);
 

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "mta/archive.h"
+#include "mta/identifiers.h"
 #include "mta/perhaps_unread.h"
 #include "mta/receipt.h"
 
@@ -98,6 +99,7 @@ void mta_free(struct mta **handle)
     if (mta->batch)
         mta->io->ops->timer_free(&mta->batch);
     mta_settings_free(&mta->settings);
+    json_decref(mta->former_names);
     free(mta->server_dn);
     free(mta->store_name);
     free(mta);
@@ -119,9 +121,15 @@ void mta_adopt(struct mta *mta, struct mta_settings **settings)
 
     mta->settings = *settings;
     *settings = before;
+    mta_identifiers_follow(mta, before);
+    if (before && !mts_gdi_equal(&before->identity.gdi, &mta->settings->identity.gdi))
+        mta_seen_forget_domains(mta);
     mta->route_changes++;
     mta_check_room(mta);
     mta_run_batch(mta);
+    /* Once more when the connectors have followed: one of them may have left for another server. */
+    if (before && before->routes != mta->settings->routes)
+        mta->io->ops->timer_set(mta->batch, 0);
 }
 
 int mta_configure(struct mta *mta, struct directory *directory, char *text, size_t size)
@@ -199,41 +207,14 @@ static int load_all(struct mta *mta)
 
 int mta_load(struct mta *mta)
 {
-    const int error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
+    int error = mta_identifiers_load(mta);
 
+    if (!error)
+        error = mta->cluster ? mta_cluster_start(mta) : load_all(mta);
     mta_damage_load(mta);
     mta_run_batch(mta); /* a crash may have interrupted this */
     mta_housekeeping_by(mta, mta_wall(mta));
     return error;
-}
-
-/* ---- identifiers ----------------------------------------------------------------------------- */
-
-/* A local identifier has the first letters of the MTA name and the store's next id, which is never
- * reused, even after a crash (R8.2, R8.6). */
-int mta_new_identifier(struct mta *mta, struct arena *arena, struct mts_identifier *out)
-{
-    const struct mta_settings *s = mta->settings;
-    char *local =
-        arena_printf(arena, "%s.%llx", s->token, (unsigned long long)store_new_id(mta->store));
-
-    if (!local)
-        return X4_ENOMEM;
-    *out = (struct mts_identifier){.gdi = s->identity.gdi, .local = slice_str(local)};
-    return X4_OK;
-}
-
-bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id)
-{
-    const char *token = mta->settings->token;
-    const size_t len = strlen(token);
-
-    return id->local.len > len && memcmp(id->local.p, token, len) == 0 && id->local.p[len] == '.';
-}
-
-bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id)
-{
-    return mts_gdi_equal(&id->gdi, &mta->settings->identity.gdi) && mta_has_own_token(mta, id);
 }
 
 /* ---- items ------------------------------------------------------------------------ */

@@ -3,6 +3,7 @@
 #include "mta/track.h"
 
 #include "base/error.h"
+#include "mta/former_holder.h"
 #include "mta/hold.h"
 #include "mta/quarantine.h"
 #include "mta/resend.h"
@@ -77,13 +78,26 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
     return X4_OK;
 }
 
+/* A held item stays in the queue of a removed connector. A new connector of that name takes over
+ * the queue, but may lead to quite another MTA. */
+static int check_outlived(struct mta *mta, const struct mta_item *item, bool *has_outlived)
+{
+    *has_outlived = false;
+    return item->place == MTA_PLACE_HELD && *item->queue->dn == '/'
+               ? mta_was_removed_since(mta, item->queue->dn, item->arrival_ms, has_outlived)
+               : X4_OK;
+}
+
 int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
 {
     struct mta_item *item;
+    bool has_outlived;
     int error = find_movable(mta, id, &item);
 
-    if (error)
+    if (error || (error = check_outlived(mta, item, &has_outlived)))
         return error;
+    if (has_outlived)
+        return mta_item_redecide(mta, item, done);
     if (item->queue == mta->quarantine)
         return mta_quarantine_release(mta, item, done);
     if (item->queue == mta->deferred && item->next_ms > mta_wall(mta))
@@ -102,13 +116,16 @@ int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)
 int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
 {
     struct mta_item *item = mta_find_item(mta, id);
-    bool waits;
+    bool waits, has_outlived;
     int error;
 
     if (!item || item->place != MTA_PLACE_HELD || item->queue == mta->quarantine)
         return X4_ESTATE;
     if (item->queue == mta->deferred)
         return release_to_wait(mta, item, done);
+    error = check_outlived(mta, item, &has_outlived);
+    if (error || has_outlived)
+        return error ? error : mta_item_redecide(mta, item, done);
     waits = item->next_ms > mta_wall(mta);
     error = save_state(mta, item, waits ? STORE_DEFERRED : STORE_READY, NULL, done);
     if (error)

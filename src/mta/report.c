@@ -2,6 +2,7 @@
 /* Makes reports from the outcomes of a work, and routes them like received ones (R4.7, R4.8). */
 #include "mta/derive.h"
 #include "mta/former_holder.h"
+#include "mta/identifiers.h"
 #include "mta/track.h"
 
 #include "base/error.h"

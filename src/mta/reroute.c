@@ -259,17 +259,23 @@ int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done don
     return redecide(mta, item, &released, done);
 }
 
-size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
+int mta_item_redecide(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
     static const struct ber_optint in_time = {.present = false};
+
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    return redecide(mta, item, &in_time, done);
+}
+
+size_t mta_queue_redecide(struct mta *mta, struct mta_queue *q, size_t most)
+{
     struct mta_item *item;
     size_t n = 0;
 
     while (n < most && !q->tenure.leaving && !mta_batch_is_full(mta) &&
            (item = mta_queue_first(q, MTA_RANK_NON_URGENT)) != NULL &&
            !mta_batch_must_wait(mta, item, false)) {
-        mta_queue_move(item, MTA_PLACE_TAKEN);
-        redecide(mta, item, &in_time, MTA_NO_CALLBACK);
+        mta_item_redecide(mta, item, MTA_NO_CALLBACK);
         n++;
     }
     return n;

@@ -122,6 +122,14 @@ void mta_seen_forget(struct mta *mta, struct mta_queue *queue)
     mta_sweep_expect(mta->unread_review);
 }
 
+void mta_seen_forget_domains(struct mta *mta)
+{
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
+        q->seen.heard = q->seen.elsewhere = false;
+        mta_seen_save(mta, q);
+    }
+}
+
 /* ---- for the operator ------------------------------------------------------------------------ */
 
 json_t *mta_seen_json(const struct mta_seen *seen, int64_t now_ms)

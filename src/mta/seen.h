@@ -57,5 +57,7 @@ void mta_seen_save(struct mta *mta, struct mta_queue *queue);
 int mta_seen_load(struct mta *mta);
 /* The connector is gone, or may lead to another MTA from now on. */
 void mta_seen_forget(struct mta *mta, struct mta_queue *queue);
+/* Our own domain has changed, and with it the answer to whether a peer is in another one. */
+void mta_seen_forget_domains(struct mta *mta);
 /* As the API shows it. */
 json_t *mta_seen_json(const struct mta_seen *seen, int64_t now_ms);

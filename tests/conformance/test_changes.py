@@ -17,6 +17,10 @@ def change(bed, objects):
     bed.iut.ctl('apply', '--force', '-', text_input=json.dumps({'objects': objects}).encode())
 
 
+def seed(bed):
+    return json.loads(bed.iut.seed.read_text())['objects']
+
+
 def mailbox(bed, name, *addresses):
     """Without addresses it is removed."""
     return {bed.here.mailbox(name): {'addresses': list(map(bed.user, addresses))} if addresses else None}
@@ -149,7 +153,7 @@ def test_what_waits_for_a_connector_that_goes(bed, renamed):
     one, two, _ = bed.start({bed.connector(1): {'schedule': 'never'}})
     far = one.user('far')
     two.send([far])
-    connector = json.loads(bed.iut.seed.read_text())['objects'][bed.connector(1)]
+    connector = seed(bed)[bed.connector(1)]
     successor = {f'{bed.connector(1)}a': {**connector, 'schedule': 'always'}} if renamed else {}
     change(bed, {bed.connector(1): None, **successor})
     wait_for(lambda: one.received or two.received, 'it is sent or returned')
@@ -161,10 +165,72 @@ def test_what_waits_for_a_connector_that_goes(bed, renamed):
 def test_a_report_finds_its_sender_after_the_site_has_moved_to_another_domain(bed):
     one, _, _ = bed.start()
     sent = ann_writes(bed)
-    objects = json.loads(bed.iut.seed.read_text())['objects']
+    objects = seed(bed)
     objects[bed.here.base]['gdi']['prmd'] = 'NEWLAND'
     for name in 'ann', 'bob':
         objects[bed.here.mailbox(name)]['addresses'] = [f'/S={name}/PRMD=NEWLAND/ADMD= /C=XX/']
     change(bed, objects)
     one.report(sent, UNKNOWN)
     assert reports(bed, 'ann') == [1]
+
+
+def test_a_report_finds_its_sender_after_the_mta_has_got_another_name(bed):
+    one, _, _ = bed.start({bed.connector(2): {'address-spaces': ['*']},
+                           bed.here.server: {'share-address-space': True}})
+    sent = [ann_writes(bed), ann_writes(bed)]
+    change(bed, mailbox(bed, 'ann', 'married') |
+           {bed.here.server: {**seed(bed)[bed.here.server], 'mta-name': 'other'}})
+    one.report(sent[0], UNKNOWN)
+    assert reports(bed, 'ann') == [1]
+    bed.iut.restart()
+    for message in sent:  # the first is told only once
+        one.report(message, UNKNOWN)
+    assert reports(bed, 'ann') == [2] and bed.outcome() == [[], [], []]
+
+
+def test_whether_a_peer_is_in_our_domain_is_learned_anew_when_that_changes(bed):
+    one, _, _ = bed.start()
+
+    def domain():
+        return bed.iut.ctl('connector', 'show', bed.connector(1))['learned']['domain']
+
+    one.send([bed.user('ann')])
+    assert domain() == 'other'
+    change(bed, {bed.here.base: {'gdi': {'country': 'XX', 'admd': ' ', 'prmd': one.place.prmd}}})
+    assert domain() == 'unknown'
+
+
+def test_what_waits_for_a_connector_that_moves_to_another_server(bed):
+    one, two, _ = bed.start({bed.connector(1): {'schedule': 'never'}})
+    node = json.loads(bed.iut.config.read_text())
+    bed.iut.config.write_text(json.dumps({**node, 'server': bed.here.server}))
+    bed.iut.restart()
+    two.send([one.user('far')])
+    other = f'{bed.here.server}2'
+    change(bed, {other: {'mta-name': 'other'}, f'{other}/cn=TCP': {},
+                 bed.connector(1): {**seed(bed)[bed.connector(1)], 'stack': f'{other}/cn=TCP'}})
+    _, [report], _ = bed.outcome()
+    assert report.outcomes == {one.user('far'): UNKNOWN}
+
+
+def test_a_held_message_does_not_go_to_the_namesake_of_its_connector(bed):
+    one, two, _ = bed.start({bed.connector(1): {'schedule': 'never'}})
+    two.send([one.user('far')])
+    [item], before = bed.iut.queue(), seed(bed)
+    bed.iut.ctl('queue', 'hold', item['id'])
+    change(bed, {bed.connector(1): None, bed.connector(3): None})
+    change(bed, {bed.connector(1): before[bed.connector(3)],
+                 f'{bed.connector(1)}a': {**before[bed.connector(1)], 'schedule': 'always'}})
+    bed.iut.ctl('queue', 'release', item['id'])
+    assert list(map(len, bed.outcome())) == [1, 0, 0]
+
+
+def test_a_renamed_stack_tells_of_the_associations_that_it_ends(bed):
+    one, _, _ = bed.start()
+    renamed = json.loads(json.dumps(seed(bed)).replace('/cn=TCP', '/cn=IP'))
+    with one.client() as client:
+        client.bind(one.place.name, one.place.password)
+        change(bed, {**renamed, bed.here.stack: None})
+    assert [event for event in bed.iut.events() if 'its stack was removed' in event['text']]
+    one.send([bed.user('ann')])
+    assert len(bed.iut.messages('ann')) == 1

@@ -505,6 +505,17 @@ void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why)
     link_wake(&a->line);
 }
 
+void x400_assoc_cut(struct x400_assoc *a, const char *why)
+{
+    if (a->stack && stack_is_open(a->stack))
+        LOG_EVENT(a->x->log, x400_wall(a->x), EVENT_ASSOCIATION_ABORTED,
+                  EV_INT("association", a->number),
+                  EV_STR("connector", a->connector ? a->connector->dn : "-"),
+                  EV_STR("peer", a->peer_text), EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
+                  EV_STR("detail", why));
+    x400_assoc_free(a);
+}
+
 bool x400_assoc_can_send(const struct x400_assoc *a)
 {
     return a->state == X400_OPEN && !a->out && !a->claim && stack_is_open(a->stack) &&

@@ -302,6 +302,8 @@ void x400_assoc_call(struct x400_connector *c, const struct io_addr *remote, boo
 void x400_assoc_finish(struct x400_assoc *a);
 /* Aborts the association with this RTAB reason. why: for the log, a static text. */
 void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why);
+/* Frees it at once, without a word to the peer; with an event, if it was open. */
+void x400_assoc_cut(struct x400_assoc *a, const char *why);
 /* Ends it at once, without telling the peer. Not from its own callbacks. */
 void x400_assoc_free(struct x400_assoc *a);
 /* Pauses or resumes reading from the peer, depending on the available memory. */

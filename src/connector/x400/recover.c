@@ -142,14 +142,8 @@ static bool end_old(struct x400_connector *c, const struct rt_connection *lost,
 
     if (!old || old->resuming.ambiguous || memcmp(old->resuming.stamp, stamp, MTA_DIGEST) != 0)
         return false;
-    if (stack_is_open(old->stack))
-        LOG_EVENT(c->x->log, x400_wall(c->x), EVENT_ASSOCIATION_ABORTED,
-                  EV_INT("association", old->number), EV_STR("connector", c->dn),
-                  EV_STR("peer", old->peer_text),
-                  EV_STR("layer", x400_layer_name(STACK_LAYER_LOCAL)),
-                  EV_STR("detail", "the peer recovers it on a new connection"));
     link_reset(&old->line);
-    x400_assoc_free(old);
+    x400_assoc_cut(old, "the peer recovers it on a new connection");
     return true;
 }
 

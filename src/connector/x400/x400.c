@@ -129,7 +129,7 @@ static void free_stack(struct x400_stack *s)
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
 
         if (a->called == s)
-            x400_assoc_free(a);
+            x400_assoc_cut(a, "its stack was removed");
     }
     x400_listen_no_more(s);
     list_remove(&s->link);

@@ -313,6 +313,30 @@ static void a_rerouted_copy_is_the_same_after_a_restart(void **state)
     assert_true(slice_eq(bench_send(b, TO_PARIS), first));
 }
 
+static void no_retry_is_awaited_at_a_removed_connector(void **state)
+{
+    struct bench *b = *state;
+    struct directory *after;
+    struct conf_errors errors;
+    struct mta_out *out;
+    char text[512];
+
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
+    out = bench_open(b, TO_BERLIN, &plain);
+    mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_RETRY,
+                                              .delay_ms = HOUR_MS,
+                                              .max_attempts = 144,
+                                              .text = "exception"});
+    bench_settle(b);
+    assert_queued(b, 0, 1);
+    conf_errors_init(&errors, "test");
+    assert_int_equal(directory_delete(b->directory, TO_BERLIN, &after, &errors), X4_OK);
+    assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), X4_OK);
+    directory_unref(&after);
+    bench_settle(b);
+    assert_queued(b, 1, 0);
+}
+
 static void refusals_used_up_send_it_another_way(void **state)
 {
     const struct mta_failed refused = {.what = MTA_FAIL_RETRY,
@@ -739,6 +763,7 @@ int main(void)
         T(a_relayed_message_is_not_rerouted_to_where_it_came_from),
         T(only_those_with_another_way_are_rerouted),
         T(a_rerouted_copy_is_the_same_after_a_restart),
+        T(no_retry_is_awaited_at_a_removed_connector),
         T(refusals_used_up_send_it_another_way),
         T(what_may_have_arrived_goes_nowhere_else),
         T(what_may_have_arrived_is_not_given_up_at_once),

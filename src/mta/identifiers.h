@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The MTS identifiers that this MTA makes show its name and its domain. Reports on them still come
+ * after either has changed, so the former ones are kept, in memory and as notes in the store. */
+#pragma once
+
+#include "mta/mta.h"
+
+/* In the transaction of a change of the directory, on any thread. */
+void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,
+                          const struct mta_settings *next, int64_t now_ms);
+/* New settings are in force. before: NULL if they are the first. */
+void mta_identifiers_follow(struct mta *mta, const struct mta_settings *before);
+/* At the start. X4_OK, or an error of reading the store. */
+int mta_identifiers_load(struct mta *mta);
+
+/* Does this identifier look like ours, whatever domain the site has had then? */
+bool mta_has_own_token(const struct mta *mta, const struct mts_identifier *id);
+/* Was this identifier made by this MTA? */
+bool mta_is_own_identifier(const struct mta *mta, const struct mts_identifier *id);
