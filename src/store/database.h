@@ -30,7 +30,8 @@ bool store_has_condition(struct store *store, enum database_condition condition,
 bool store_tells_of(const struct store *store, int error);
 
 struct database_params {
-    int64_t limit; /* octets that it may take; 0: any */
+    int64_t limit;       /* octets that it may take; 0: any */
+    bool must_be_unused; /* opening fails with X4_EBUSY if a node is connected */
     /* May be NULL. Called by store_dispatch() when a condition begins, and with text NULL when it
      * has ended. */
     void (*condition)(void *ctx, enum database_condition condition, const char *text);

@@ -115,6 +115,13 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
 #define CONTRADICTED(column) " OR i." #column " <> o." #column
 #define REPEATED_COLUMNS     REPEATED(NAMED)
 
+/* A list of sums begins with the 8 octets of the envelope's, see sum.h. */
+#define SUMS_NAMED " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = "
+#define PUT_SUMS                                                                                   \
+    "INSERT INTO notes (topic, name, until_ms, json)"                                              \
+    " VALUES ($1, CAST($2 AS TEXT), 9223372036854775807, $3)"                                      \
+    " ON CONFLICT (topic, name) DO UPDATE SET json = "
+
 const char *const sql_text[SQL_COUNT] = {
     [SQL_BEGIN] = "BEGIN IMMEDIATE",
     [SQL_COMMIT] = "COMMIT",
@@ -164,13 +171,14 @@ const char *const sql_text[SQL_COUNT] = {
         " (SELECT MAX(+mailbox) FROM deliveries WHERE object_id = o.id)"
         " FROM objects AS o WHERE id > $1 ORDER BY id",
 
-    [SQL_PUT_SUMS] = "INSERT INTO notes (topic, name, until_ms, json)"
-                     " VALUES ($1, CAST($2 AS TEXT), 9223372036854775807, $3)"
-                     " ON CONFLICT (topic, name) DO UPDATE SET json = excluded.json",
-    [SQL_GET_SUMS] = "SELECT json FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)",
-    [SQL_SHARE_SUMS] = "INSERT OR REPLACE INTO notes (topic, name, until_ms, json)"
-                       " SELECT topic, CAST($1 AS TEXT), until_ms, json FROM notes"
-                       " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = CAST($2 AS TEXT)",
+    [SQL_PUT_SUMS] = PUT_SUMS "CAST(SUBSTR(json, 1, 8) || SUBSTR(excluded.json, 9) AS BLOB)",
+    [SQL_PUT_ENVELOPE_SUM] =
+        PUT_SUMS "CAST(SUBSTR(excluded.json, 1, 8) || SUBSTR(json, 9) AS BLOB)",
+    [SQL_GET_SUMS] =
+        "SELECT SUBSTR(json, 9) FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)",
+    [SQL_SHARE_SUMS] = "UPDATE notes SET json = CAST(SUBSTR(json, 1, 8) || COALESCE("
+                       "(SELECT SUBSTR(json, 9) FROM notes" SUMS_NAMED
+                       "CAST($1 AS TEXT)), '') AS BLOB)" SUMS_NAMED "CAST($2 AS TEXT)",
     [SQL_DELETE_SUMS] = "DELETE FROM notes WHERE topic = $1 AND name = CAST($2 AS TEXT)",
 
     [SQL_PUT_PARTIAL] =
@@ -234,11 +242,12 @@ const char *const sql_text[SQL_COUNT] = {
         "DELETE FROM digests WHERE digest IN"
         " (SELECT digest FROM digests WHERE until_ms < $1 ORDER BY until_ms LIMIT $2)",
 
-    [SQL_GET_OBJECT] = "SELECT envelope" REPEATED_COLUMNS " FROM objects WHERE id = $1",
+    [SQL_GET_OBJECT] =
+        "SELECT (SELECT SUBSTR(json, 1, 8) FROM notes" SUMS_NAMED "CAST($1 AS TEXT)),"
+        " envelope" REPEATED_COLUMNS " FROM objects WHERE id = $1",
     [SQL_GET_CONTENT] =
         "SELECT o.content_len, o.content, p.length, SUBSTR(p.blocks, $1, $2),"
-        " (SELECT SUBSTR(json, 2 * $1 - 1, 2 * $2) FROM notes"
-        " WHERE topic = '" SQL_OBJECT_SUMS "' AND name = CAST($3 AS TEXT))"
+        " (SELECT SUBSTR(json, 2 * $1 + 7, 2 * $2) FROM notes" SUMS_NAMED "CAST($3 AS TEXT))"
         " FROM objects AS o LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3",
     [SQL_GET_ITEM] = "SELECT " ITEM_COLUMNS " FROM items WHERE id = $1",
     [SQL_SCAN_ITEMS] =

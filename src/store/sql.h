@@ -48,6 +48,7 @@ enum sql_id {
     SQL_SCAN_OBJECTS,
     /* checksums */
     SQL_PUT_SUMS,
+    SQL_PUT_ENVELOPE_SUM,
     SQL_GET_SUMS,
     SQL_SHARE_SUMS,
     SQL_DELETE_SUMS,

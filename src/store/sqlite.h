@@ -127,6 +127,8 @@ int content_claim_all(struct engine_sqlite *e);
 /* ---- sqlite_sums.c; topic: SQL_OBJECT_SUMS or SQL_PARTIAL_SUMS */
 /* Stores the sums of the chunks of a reception, then that of the octets in its row, if any. */
 int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, struct slice in_row);
+/* Stores the sum of its envelope, and that of its content if it has one. */
+int sums_put_object(struct engine_sqlite *e, const struct store_object *object);
 int sums_share(struct engine_sqlite *e, const struct op_share *share);
 int sums_delete(struct engine_sqlite *e, const char *topic, int64_t object_id);
 /* At opening, before the file of contents can grow: notes what it lacks, and gives the chunks of

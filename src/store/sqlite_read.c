@@ -51,22 +51,24 @@ static void fill_repeated(const struct query *q, int first, struct store_object 
     object->source = query_get(q, first + 5);
 }
 
-static void fill_object(const struct query *q, void *record)
-{
-    struct store_object *object = record;
-
-    object->envelope = query_get(q, 0);
-    object->content = SLICE_NONE;
-    fill_repeated(q, 1, object);
-}
-
 int sqlite_get_object(struct engine *engine, int64_t id, struct arena *arena,
                       struct store_object *out)
 {
-    static const struct lookup how = {SQL_GET_OBJECT, &record_object, fill_object};
+    struct engine_sqlite *e = sqlite_of(engine);
+    struct query q = query_begin(&e->reader, SQL_GET_OBJECT);
+    int found = X4_ENOTFOUND;
+    int rc;
 
-    out->id = id;
-    return look_up(engine, &how, id, arena, out);
+    query_int(&q, id);
+    if (query_row(&q)) {
+        *out = (struct store_object){.id = id, .envelope = query_get(&q, 1)};
+        fill_repeated(&q, 2, out);
+        found = record_copy(&record_object, arena, out, out);
+        if (!found && !sum_fits_envelope(e->summer, out, sum_at(query_get(&q, 0), 0)))
+            found = X4_EDAMAGED;
+    }
+    rc = query_end(&q);
+    return rc ? rc : found;
 }
 
 /* The columns of SQL_GET_CONTENT. Blocks and sums are those from the first chunk of the span on. */

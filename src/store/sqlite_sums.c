@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Neither SQLite nor most file systems notice when data has changed on the disk, and a hole in a
- * file reads as zeros. So each chunk has a checksum, which every read compares. Those of a content
- * are a note under the id of its object; contents of older versions have none. */
+ * file reads as zeros. So each envelope and each chunk has a checksum, which every read compares.
+ * Those of an object are a note under its id; objects of older versions have none. */
 #include "store/sqlite.h"
 
 static struct query about(struct conn *c, enum sql_id id, const char *topic, int64_t object_id)
@@ -15,13 +15,21 @@ static struct query about(struct conn *c, enum sql_id id, const char *topic, int
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* Frees the buffer. */
-static int store_sums(struct conn *c, const char *topic, int64_t object_id, struct buf *sums)
+static void begin_sums(struct buf *sums, uint64_t of_envelope)
+{
+    buf_init(sums, SUM_OCTETS + CONTENTS_SUMS_OCTETS + SUM_OCTETS);
+    sum_append(sums, of_envelope);
+}
+
+/* Of a note that exists, SQL_PUT_SUMS replaces only the chunks' sums, and SQL_PUT_ENVELOPE_SUM only
+ * the envelope's. Frees the buffer. */
+static int store_sums(struct conn *c, enum sql_id how, const char *topic, int64_t object_id,
+                      struct buf *sums)
 {
     int rc = sums->error ? conn_refuse(c, X4_ENOMEM, "out of memory: object", object_id) : X4_OK;
 
     if (!rc) {
-        struct query q = about(c, SQL_PUT_SUMS, topic, object_id);
+        struct query q = about(c, how, topic, object_id);
 
         query_blob(&q, buf_view(sums));
         rc = query_run(&q);
@@ -34,19 +42,29 @@ int sums_put(struct engine_sqlite *e, const char *topic, int64_t object_id, stru
 {
     struct buf sums;
 
-    buf_init(&sums, CONTENTS_SUMS_OCTETS + SUM_OCTETS);
+    begin_sums(&sums, SUM_UNKNOWN);
     contents_sums(&e->contents, object_id, &sums);
     if (in_row.len)
         sum_append(&sums, sum_of(e->contents.summer, in_row));
-    return store_sums(&e->writer, topic, object_id, &sums);
+    return store_sums(&e->writer, SQL_PUT_SUMS, topic, object_id, &sums);
+}
+
+int sums_put_object(struct engine_sqlite *e, const struct store_object *object)
+{
+    struct buf sums;
+
+    begin_sums(&sums, sum_of_envelope(e->contents.summer, object));
+    if (object->content.len)
+        sum_append(&sums, sum_of(e->contents.summer, object->content));
+    return store_sums(&e->writer, SQL_PUT_ENVELOPE_SUM, SQL_OBJECT_SUMS, object->id, &sums);
 }
 
 int sums_share(struct engine_sqlite *e, const struct op_share *share)
 {
     struct query q = query_begin(&e->writer, SQL_SHARE_SUMS);
 
-    query_int(&q, share->to);
     query_int(&q, share->from);
+    query_int(&q, share->to);
     return query_run(&q);
 }
 
@@ -76,7 +94,7 @@ static int mark_cut(struct conn *c, const struct laid_content *content, int64_t 
     uint64_t i = 0;
     int rc;
 
-    buf_init(&sums, CONTENTS_SUMS_OCTETS + SUM_OCTETS);
+    begin_sums(&sums, SUM_UNKNOWN);
     for (; (place = contents_place(content->blocks, content->len, i)).len > 0; i++) {
         const int64_t there = size - (int64_t)place.block * LIMIT_CHUNK;
         uint64_t sum = sum_at(known, i);
@@ -88,7 +106,7 @@ static int mark_cut(struct conn *c, const struct laid_content *content, int64_t 
     buf_slice(&sums, slice_from(known, i * SUM_OCTETS)); /* that of a partial's tail */
     rc = query_end(&q);
     if (!rc)
-        return store_sums(c, content->topic, content->object_id, &sums);
+        return store_sums(c, SQL_PUT_SUMS, content->topic, content->object_id, &sums);
     buf_free(&sums);
     return rc;
 }

@@ -45,9 +45,8 @@ static int put_object(struct engine_sqlite *e, const struct op *op)
         query_null(&q);
     rc = query_run(&q);
     if (!rc && conn_changes(c) == 0)
-        return change_object(c, object);
-    return rc || !object->content.len ? rc
-                                      : sums_put(e, SQL_OBJECT_SUMS, object->id, object->content);
+        rc = change_object(c, object);
+    return rc ? rc : sums_put_object(e, object);
 }
 
 /* ---- items and deliveries -------------------------------------------------------------------- */

@@ -244,7 +244,7 @@ void store_abandon(struct store_txn **txn);
 /* Slices in results are in the arena, or valid during the callback. A callback that returns false
  * ends the scan; it may read and commit, but must not call store_dispatch() or store_flush().
  * Results: X4_OK, X4_ENOTFOUND, X4_EIO, X4_ENOMEM. */
-
+/* X4_EDAMAGED: the envelope is not what was put; *out is filled all the same, to name it. */
 int store_get_object(struct store *store, int64_t id, struct arena *arena,
                      struct store_object *out);
 /* Reads up to len octets of the content; *got is less only at its end. X4_ENOTFOUND: no such object

@@ -2,11 +2,17 @@
 #include "store/sum.h"
 
 #include "base/buf.h"
+#include "store/store.h"
 
 #include <openssl/evp.h>
 #include <stdlib.h>
 
 static const uint64_t TRUE_SUM = UINT64_C(1) << 63;
+
+/* The lowest bits of an envelope's sum say how long it was, and whether it lay in quarantine. */
+enum { MARK_BITS = 16 };
+static const uint64_t LENGTH_MARK = 0xfffe;
+static const uint64_t QUARANTINE_MARK = 1;
 
 /* Both are part of the stored format. The cipher takes 16 and 12 of these octets. */
 static const uint8_t KEY[] = "x400d's contents";
@@ -66,6 +72,35 @@ bool sum_fits(struct summer *s, struct slice chunk, uint64_t sum)
     if (sum & TRUE_SUM)
         return sum_of(s, chunk) == sum;
     return sum == SUM_UNKNOWN || has_come_back(slice_from(chunk, (size_t)(sum - SUM_CUT)));
+}
+
+static uint64_t marks_of(const struct store_object *object)
+{
+    return ((uint64_t)object->envelope.len << 1 & LENGTH_MARK) |
+           (object->kind == STORE_QUARANTINE ? QUARANTINE_MARK : 0);
+}
+
+uint64_t sum_of_envelope(struct summer *s, const struct store_object *object)
+{
+    const uint64_t sum = sum_of(s, object->envelope) ^ object->content_len << MARK_BITS;
+
+    return TRUE_SUM | (sum & ~(LENGTH_MARK | QUARANTINE_MARK)) | marks_of(object);
+}
+
+/* An envelope changes when it leaves the quarantine, or when a report loses results that are known
+ * already. An older version does that without making a new sum; the marks show it. */
+static bool is_of_former_envelope(const struct store_object *object, uint64_t sum)
+{
+    const uint64_t changed = marks_of(object) ^ sum;
+
+    return (sum & changed & QUARANTINE_MARK) ||
+           (object->kind == STORE_REPORT && (changed & LENGTH_MARK));
+}
+
+bool sum_fits_envelope(struct summer *s, const struct store_object *object, uint64_t sum)
+{
+    return sum == SUM_UNKNOWN || is_of_former_envelope(object, sum) ||
+           sum_of_envelope(s, object) == sum;
 }
 
 void sum_append(struct buf *sums, uint64_t sum)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checksum of a chunk: a GMAC, because processors compute it about as fast as they copy. It
- * finds accidents, not forgery. */
+/* The checksum of a chunk or an envelope: a GMAC, because processors compute it about as fast as
+ * they copy. It finds accidents, not forgery. */
 #pragma once
 
 #include "base/slice.h"
@@ -22,7 +22,13 @@ uint64_t sum_of(struct summer *summer, struct slice chunk);
 /* Can this be the chunk that was written? */
 bool sum_fits(struct summer *summer, struct slice chunk, uint64_t sum);
 
-/* Lists of sums, one for each chunk. After the end of one, all are SUM_UNKNOWN. */
+/* That of an envelope also covers the length of its content. */
+struct store_object;
+uint64_t sum_of_envelope(struct summer *summer, const struct store_object *object);
+bool sum_fits_envelope(struct summer *summer, const struct store_object *object, uint64_t sum);
+
+/* Lists of sums. That of an object begins with the envelope's, and goes on with one for each chunk.
+ * After the end of a list, all are SUM_UNKNOWN. */
 struct buf;
 void sum_append(struct buf *sums, uint64_t sum);
 uint64_t sum_at(struct slice sums, uint64_t i);

@@ -56,6 +56,14 @@ void pg_drop_copy(struct pg_reader *reader, int64_t object_id)
         drop(copy);
 }
 
+/* What is damaged is not kept, here or in a portion, so that its own read says so. */
+static bool is_whole(struct pg_reader *reader, const struct store_object *o, struct slice sums)
+{
+    return sum_fits_envelope(reader->summer, o, sum_at(sums, 0)) &&
+           (!slice_present(o->content) || (o->content.len == o->content_len &&
+                                           sum_fits(reader->summer, o->content, sum_at(sums, 1))));
+}
+
 static void keep_copy(struct pg_reader *reader, struct pg_row *row, int64_t beat)
 {
     struct store_queued queued = pg_queued_of(row);
@@ -64,6 +72,8 @@ static void keep_copy(struct pg_reader *reader, struct pg_row *row, int64_t beat
     queued.object.envelope = pg_octets(row);
     queued.object.content = pg_octets(row);
     drop(copy);
+    if (!is_whole(reader, &queued.object, pg_octets(row)))
+        return;
     copy->item = record_clone(&record_item, &queued.item);
     copy->object = record_clone(&record_object, &queued.object);
     copy->beat = beat;
@@ -81,9 +91,10 @@ static void fetch(struct engine_pg *e, int64_t item_id)
          "SELECT i.*, o.* FROM items f, LATERAL (SELECT " PG_QUEUED " FROM items"
          "  WHERE queue = f.queue AND (rank, arrival_ms, id + 0) >= (f.rank, f.arrival_ms, f.id)"
          "  ORDER BY rank, arrival_ms, id + 0 LIMIT $2) i,"
-         " LATERAL (SELECT envelope, CASE WHEN length(content) <= $3 THEN content END"
-         "  FROM objects WHERE id = i.object_id AND length(envelope) <= $3 OFFSET 0) o"
-         " WHERE f.id = $1"}};
+         " LATERAL (SELECT envelope, CASE WHEN length(content) <= $3 THEN content END," PG_SUMS(
+             "objects.id", "1",
+             "16") "  FROM objects WHERE id = i.object_id AND length(envelope) <= $3 OFFSET 0) o"
+                   " WHERE f.id = $1"}};
     const int64_t beat = e->writer.beat;
     const int64_t count = e->reader.used < ITEMS / 2 ? 2 * e->reader.used + 1 : ITEMS;
     struct pg_cursor c = pg_cursor(&e->base, &scan, PG_VALUES({item_id}, {count}, {SMALL_OCTETS}));
@@ -114,8 +125,10 @@ void pg_set_portion(struct engine *engine, const int64_t *item_ids, size_t count
 {
     enum { ENVELOPE_OCTETS = 4096 };
     static const struct pg_statement get = {
-        "Ii", "SELECT " PG_QUEUED ", envelope FROM items, LATERAL (SELECT envelope FROM objects"
-              "  WHERE id = object_id AND length(envelope) <= $2 OFFSET 0) o WHERE id = ANY ($1)"};
+        "Ii", "SELECT " PG_QUEUED ", envelope," PG_SUMS(
+                  "object_id", "1", "8") " FROM items, LATERAL (SELECT envelope FROM objects"
+                                         "  WHERE id = object_id AND length(envelope) <= $2 OFFSET "
+                                         "0) o WHERE id = ANY ($1)"};
     struct pg_reader *r = &pg_of(engine)->reader;
     struct buf ids;
 
@@ -130,11 +143,13 @@ void pg_set_portion(struct engine *engine, const int64_t *item_ids, size_t count
                       &r->portion.rows);
     buf_free(&ids);
     for (int i = 0; i < PQntuples(r->portion.rows) && i < STORE_PORTION_MAX; i++) {
-        struct store_queued *queued = &r->portion.queued[r->portion.count++];
+        struct store_queued *queued = &r->portion.queued[r->portion.count];
         struct pg_row row = {r->portion.rows, i};
 
         *queued = pg_queued_of(&row);
         queued->object.envelope = pg_octets(&row);
+        if (is_whole(r, &queued->object, pg_octets(&row)))
+            r->portion.count++;
     }
 }
 

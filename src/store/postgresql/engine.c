@@ -85,6 +85,9 @@ static void engine_close(struct engine **engine)
     pg_close_windows(&e->reader, INT64_MAX);
     pg_drop_copies(&e->reader, INT64_MAX);
     pg_group_clear(&e->writer.group);
+    summer_free(&e->writer.group.summer);
+    summer_free(&e->bulk.group.summer);
+    summer_free(&e->reader.summer);
     buf_free(&e->writer.news);
     buf_free(&e->exchange.to_tell);
     buf_free(&e->exchange.heard);
@@ -113,6 +116,9 @@ static void init(struct engine_pg *e, const struct store_params *params)
     e->watcher.line.stop = e->keeper.line.stop = &e->stop;
     e->watcher.bell = e->keeper.bell = -1;
     pg_group_clear(&e->writer.group);
+    e->writer.group.summer = summer_new();
+    e->bulk.group.summer = summer_new();
+    e->reader.summer = summer_new();
     buf_init(&e->writer.news, PG_NEWS_MAX);
     buf_init(&e->exchange.to_tell, PG_NEWS_MAX);
     buf_init(&e->exchange.heard, PG_NEWS_MAX);
@@ -126,12 +132,26 @@ static int told(int rc, const struct pg_line *line, char *text)
     return rc;
 }
 
+/* By the connections, because the nodes in a restored dump seem to live. */
+static int check_unused(struct pg_line *line)
+{
+    static const struct pg_statement count = {
+        "", "SELECT COUNT(*) FROM pg_stat_activity WHERE datname = current_database()"
+            " AND application_name ~ '^x400d (writer|watcher) '"};
+    int64_t lines;
+    const int rc = pg_run_int(line, &count, NULL, &lines);
+
+    return rc || !lines ? rc : pg_fail(line, X4_EBUSY, "a node is using this database");
+}
+
 static int open_for_reading(struct engine_pg *e, char *text)
 {
     struct pg_line *line = &e->reader.line;
-    const int rc = pg_connect(e, PG_READER, line, NULL);
+    int rc = pg_connect(e, PG_READER, line, NULL);
     int64_t version;
 
+    if (!rc && e->params.must_be_unused)
+        rc = check_unused(line);
     return told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
 }
 
@@ -181,7 +201,8 @@ static int engine_open(const struct store_params *params, struct engine **out, c
         return X4_ENOMEM;
     init(e, params);
     *out = &e->base;
-    if (!e->address || !e->name)
+    if (!e->address || !e->name || !e->writer.group.summer || !e->bulk.group.summer ||
+        !e->reader.summer)
         rc = X4_ENOMEM;
     else
         rc = e->read_only ? open_for_reading(e, text) : open_for_writing(e, text);
@@ -202,6 +223,11 @@ static int engine_recover(struct engine *engine)
 static const char *engine_text(const struct engine *engine)
 {
     return ((const struct engine_pg *)engine)->writer.line.text;
+}
+
+static int64_t used_space(struct engine *engine)
+{
+    return pg_of(engine)->size - pg_of(engine)->reusable;
 }
 
 static void set_upkeep(struct engine *engine, bool ours)
@@ -259,6 +285,7 @@ static const struct engine_ops ops = {
     .next_mailbox = pg_next_mailbox,
     .scan_objects = pg_scan_objects,
     .free_space = pg_free_space,
+    .used_space = used_space,
 };
 
 const struct database_module database_postgresql = {X400D_VERSION, &ops, pg_describe};

@@ -9,6 +9,7 @@
 enum { PG_MARKS = 8192 };
 
 struct pg_group {
+    struct summer *summer; /* for who adds rows; its engine owns it */
     struct buf rows;
     uint64_t round; /* never the same again, so that marks need no clearing */
     unsigned marked;

@@ -7,8 +7,10 @@
 
 enum {
     ROUND_MS = 2000,
-    FAILURES_TOLD = 5,    /* in a row; fewer come with any outage or lock */
-    DOOMED_PORTION = 32,  /* chunks */
+    FAILURES_TOLD = 5,   /* in a row; fewer come with any outage or lock */
+    DOOMED_PORTION = 32, /* chunks */
+    SUMS_PORTION = 2000,
+    SUMS_SWEEP_MS = 60 * 60 * 1000,
     MEASURING_SHARE = 50, /* it takes no more than this part of the time */
 };
 
@@ -89,15 +91,47 @@ static int remove_doomed(struct engine_pg *e, int64_t *more)
         " c AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT ctid FROM chunks"
         "  WHERE content = (SELECT content FROM d) LIMIT $1)) AND NOT EXISTS"
         "  (SELECT FROM objects WHERE chunked = (SELECT content FROM d)) RETURNING 1),"
-        " done AS (DELETE FROM doomed"
-        "  WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM c) < $1)"
-        " SELECT COUNT(*) FROM d"};
+        " s AS (DELETE FROM notes WHERE" PG_ARE_CHUNK_SUMS_OF(
+            "(SELECT content FROM d)") "),"
+                                       " done AS (DELETE FROM doomed"
+                                       "  WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM "
+                                       "c) < $1)"
+                                       " SELECT COUNT(*) FROM d"};
     const int64_t until = pg_now_ms() + ROUND_MS;
     int rc;
 
     do
         rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({DOOMED_PORTION}), more);
     while (*more && pg_now_ms() < until);
+    return rc;
+}
+
+/* Goes through the sums of all objects, a portion in each round. */
+struct sums_sweep {
+    int64_t after; /* the last id that it has seen, in the order of their names; 0: none */
+    int64_t next_ms;
+};
+
+/* A node of an older version deletes an object without its sums. A name that is no id must not stop
+ * the upkeep. */
+static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
+{
+    /* clang-format off */
+    static const struct pg_statement remove = {"ii",
+        "WITH n AS (SELECT name, encode(name, 'escape') AS id FROM notes WHERE topic = " PG_SUMS_TOPIC
+        "  AND name > " PG_SUMS_NAME("$1") " ORDER BY name LIMIT $2),"
+        " o AS MATERIALIZED (SELECT name, id::BIGINT AS id FROM n WHERE id ~ '^[1-8][0-9]{0,18}$|^9[0-9]{0,17}$'),"
+        " d AS " PG_DELETE_SUMS(" FROM o WHERE NOT EXISTS (SELECT FROM objects WHERE id = o.id OFFSET 0)")
+        " SELECT id FROM o WHERE (SELECT COUNT(*) FROM n) = $2 ORDER BY name DESC LIMIT 1"};
+    /* clang-format on */
+    int64_t last;
+    int rc;
+
+    if (pg_now_ms() < sweep->next_ms)
+        return X4_OK;
+    rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({sweep->after}, {SUMS_PORTION}), &last);
+    if (!rc)
+        *sweep = (struct sums_sweep){last, last ? 0 : pg_now_ms() + SUMS_SWEEP_MS};
     return rc;
 }
 
@@ -142,10 +176,12 @@ static int open_line(struct engine_pg *e)
     return pg_commit(line, NULL);
 }
 
-static int keep_up(struct engine_pg *e, int64_t *more)
+static int keep_up(struct engine_pg *e, struct sums_sweep *sweep, int64_t *more)
 {
     int rc = remove_doomed(e, more);
 
+    if (!rc)
+        rc = sweep_sums(e, sweep);
     if (!rc)
         rc = vacuum(e);
     return rc ? rc : pg_upgrade(&e->keeper.line, &pg_schema);
@@ -163,6 +199,7 @@ static bool has_told_cause(struct engine_pg *e)
 void *pg_keep(void *engine)
 {
     struct engine_pg *e = engine;
+    struct sums_sweep sweep = {.after = 0};
     int64_t measure_ms = 0;
     int64_t more = false;
     unsigned failures = 0;
@@ -182,7 +219,7 @@ void *pg_keep(void *engine)
         if (!tight)
             e->reusable = 0;
         if (!rc && ours)
-            rc = keep_up(e, &more);
+            rc = keep_up(e, &sweep, &more);
         failures = rc && !has_told_cause(e) ? failures + 1 : 0;
         if (!rc || failures == FAILURES_TOLD)
             pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);

@@ -7,6 +7,7 @@
 #include "store/database.h"
 #include "store/postgresql/group.h"
 #include "store/postgresql/schema.h"
+#include "store/postgresql/sums.h"
 
 #include <pthread.h>
 
@@ -65,6 +66,7 @@ struct pg_copy {
 
 struct pg_reader {
     struct pg_line line;
+    struct summer *summer;
     bool hurried; /* an event loop runs on this thread, and must not wait */
     struct pg_window windows[PG_WINDOWS];
     struct pg_copy copies[PG_COPIES];

@@ -42,8 +42,8 @@ static const struct pg_copy *announced_copy(struct engine *engine)
 
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out)
 {
-    static const struct pg_scan get = {
-        {"i", "SELECT " PG_REPEATED ", envelope FROM objects WHERE id = $1"}};
+    static const struct pg_scan get = {{"i", "SELECT " PG_REPEATED ", envelope," PG_SUMS(
+                                                 "$1", "1", "8") " FROM objects WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
     const struct pg_copy *copy = announced_copy(engine);
     const struct store_queued *fetched = pg_in_portion(engine, 0, id);
@@ -58,6 +58,9 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
         *out = object_of(&c.row, id);
         out->envelope = pg_octets(&c.row);
         c.error = record_copy(&record_object, arena, out, out);
+        if (!c.error &&
+            !sum_fits_envelope(pg_of(engine)->reader.summer, out, sum_at(pg_octets(&c.row), 0)))
+            c.error = X4_EDAMAGED;
     }
     return pg_end(&c);
 }

@@ -5,7 +5,10 @@
 #include "store/postgresql/reader.h"
 #include "store/record.h"
 
-enum { WINDOW_CHUNKS = 4 };
+enum {
+    WINDOW_CHUNKS = 4,
+    CHUNKS_MAX = INT32_MAX / SUM_OCTETS - 2 * WINDOW_CHUNKS, /* beyond any content; for substr() */
+};
 
 static void close_window(struct pg_window *window)
 {
@@ -39,29 +42,51 @@ static struct pg_window *choose_window(struct pg_reader *reader, int64_t object_
     return oldest;
 }
 
-/* Who reads a little of the front often wants no more. A gap between chunks is damage, and yields
- * nothing. */
+/* Those of the chunks that come before the first one that does not fit its sum. */
+static struct slice good_part(struct summer *summer, struct slice chunks, struct slice sums)
+{
+    size_t good = 0;
+
+    while (good < chunks.len &&
+           sum_fits(summer, slice_sub(chunks, good, LIMIT_CHUNK), sum_at(sums, good / LIMIT_CHUNK)))
+        good += LIMIT_CHUNK;
+    return slice_sub(chunks, 0, good);
+}
+
+/* Who reads a little of the front often wants no more. A gap between chunks or a wrong length is
+ * damage that shows without sums too, and yields nothing. */
 static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, uint64_t at,
                  size_t len)
 {
     static const struct pg_statement get = {
-        "iii", "SELECT content_len, COALESCE(o.content, (SELECT string_agg(data, '' ORDER BY seq)"
-               " FROM chunks c WHERE c.content = chunked AND seq >= $2 AND seq < $2 + $3"
-               " HAVING COUNT(*) = MAX(seq) - $2 + 1)) FROM objects o WHERE id = $1"};
-    const int64_t first = (int64_t)(at / LIMIT_CHUNK);
+        "iiii",
+        "SELECT content_len," PG_SUMS(
+            "$1", "9 + 8 * $2::INTEGER",
+            "8 * $3::INTEGER") ","
+                               " CASE WHEN length(o.content) = content_len THEN o.content ELSE"
+                               " (SELECT string_agg(data, '' ORDER BY seq)"
+                               " FROM chunks c WHERE c.content = chunked AND seq >= $2 AND seq < "
+                               "$2 + $3"
+                               " HAVING COUNT(*) = MAX(seq) - $2 + 1"
+                               " AND bool_and(length(data) = LEAST($4, content_len - seq * $4))) "
+                               "END"
+                               " FROM objects o WHERE id = $1"};
+    const int64_t first = at / LIMIT_CHUNK < CHUNKS_MAX ? (int64_t)(at / LIMIT_CHUNK) : CHUNKS_MAX;
     const int count = first || len > LIMIT_CHUNK ? WINDOW_CHUNKS : 1;
     struct pg_row row = {.row = 0};
+    struct slice sums;
     int rc;
 
     close_window(w);
-    rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {count}), &w->rows);
+    rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {count}, {LIMIT_CHUNK}), &w->rows);
     if (rc || PQntuples(w->rows) == 0)
         return rc ? rc : X4_ENOTFOUND;
     row.rows = w->rows;
     w->object_id = object_id;
     w->offset = at - at % LIMIT_CHUNK;
     w->content_len = (uint64_t)pg_int(&row);
-    w->octets = pg_octets(&row);
+    sums = pg_octets(&row);
+    w->octets = good_part(pg_of(engine)->reader.summer, pg_octets(&row), sums);
     return X4_OK;
 }
 
@@ -122,14 +147,22 @@ static struct store_partial partial_of(struct pg_row *row)
     return p;
 }
 
+/* Takes a column with their sum. */
+static bool fits_sum(struct pg_cursor *c, struct slice octets)
+{
+    return sum_fits(pg_of(c->engine)->reader.summer, octets, sum_at(pg_octets(&c->row), 0));
+}
+
 /* X4_EIO also if the pieces of the frame do not follow each other. */
 int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena,
                    struct store_partial *out)
 {
     static const struct pg_scan get = {
-        {"i", "SELECT chunks, state, object_id, tail, f.* FROM partials, (SELECT"
-              " COALESCE(string_agg(octets, '' ORDER BY start), ''), MAX(start + length(octets))"
-              " FROM frames WHERE object_id = $1) f WHERE object_id = $1"}};
+        {"i", "SELECT chunks, state, object_id, tail, f.*," PG_TAIL_SUM(
+                  "p") " FROM partials p, (SELECT"
+                       " COALESCE(string_agg(octets, '' ORDER BY start), ''), MAX(start + "
+                       "length(octets))"
+                       " FROM frames WHERE object_id = $1) f WHERE object_id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({object_id}));
 
     if (pg_find(&c)) {
@@ -139,6 +172,8 @@ int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena
         c.error = pg_int(&c.row) == (int64_t)out->frame.len
                       ? record_copy(&record_partial, arena, out, out)
                       : X4_EIO;
+        if (!c.error && !fits_sum(&c, out->tail))
+            c.error = X4_EDAMAGED;
     }
     return pg_end(&c);
 }
@@ -146,19 +181,24 @@ int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena
 int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to, size_t *got)
 {
     static const struct pg_scan get = {
-        {"ii", "SELECT CASE WHEN $2 = p.chunks THEN tail ELSE (SELECT data FROM chunks"
-               " WHERE content = (SELECT content FROM loose WHERE object_id = $1) AND seq = $2) END"
-               " FROM partials p WHERE object_id = $1 AND $2 <= p.chunks"}};
+        {"ii", "SELECT CASE WHEN $2 = p.chunks THEN tail ELSE data END,"
+               " CASE WHEN $2 = p.chunks THEN" PG_TAIL_SUM(
+                   "p") " ELSE sum END"
+                        " FROM partials p LEFT JOIN (SELECT data," PG_CHUNK_SUM(
+                            "k") " AS sum FROM chunks k"
+                                 " WHERE content = (SELECT content FROM loose WHERE object_id = "
+                                 "$1) AND seq = $2"
+                                 " OFFSET 0) c ON TRUE WHERE object_id = $1 AND $2 <= p.chunks"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({object_id}, {seq}));
 
     if (pg_find(&c)) {
         const struct slice data = pg_octets(&c.row);
 
-        if (slice_present(data) && data.len <= LIMIT_CHUNK) {
+        if (slice_present(data) && data.len <= LIMIT_CHUNK && fits_sum(&c, data)) {
             memcpy(to, data.p, data.len);
             *got = data.len;
         } else {
-            c.error = X4_EIO;
+            c.error = X4_EDAMAGED;
         }
     }
     return pg_end(&c);

@@ -2,6 +2,7 @@
 #include "store/postgresql/steps.h"
 
 #include "store/postgresql/schema.h"
+#include "store/postgresql/sums.h"
 
 /* OFFSET 0 keeps a subquery from becoming a join, which might read a whole table. */
 
@@ -11,6 +12,10 @@
 #define KEPT(id)       "COALESCE((SELECT chunks FROM partials p WHERE p.object_id = " id "), 0)"
 #define COUNTER        "'counter ' || counter"
 #define RECEIVED       "(SELECT content FROM loose WHERE object_id = $1)"
+#define DROP_TAIL_SUM  "(DELETE FROM notes WHERE topic = " PG_TAIL_TOPIC " AND name = " PG_SUMS_NAME("$1") ")"
+/* They follow the envelope's sum. */
+#define SET_CHUNK_SUMS(id, sums)                                                                   \
+    "UPDATE notes SET json = overlay(json PLACING COALESCE(" sums ", '') FROM 9) WHERE" PG_ARE_SUMS_OF(id)
 #define NO_SECOND(condition, id)                                                                   \
     PG_UNLESS(condition, PG_EEXIST, "content is there already: object", id)
 #define COMPLETE_UNLESS(condition, id)                                                             \
@@ -47,11 +52,12 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     /* ---- receptions ---- */
     [STEP_DELETE_PARTIAL] = {"o", {"ii",
         "WITH p AS (DELETE FROM partials WHERE object_id = $1),"
-        " f AS (DELETE FROM frames WHERE object_id = $1)"
+        " f AS (DELETE FROM frames WHERE object_id = $1), s AS " DROP_TAIL_SUM
         " UPDATE loose SET node = $2 WHERE object_id = $1"}},
-    [STEP_PUT_CHUNK] = {"o", {"iibi",
+    [STEP_PUT_CHUNK] = {"o", {"iibii",
         "WITH l AS (INSERT INTO loose (object_id, node) VALUES ($1, $4)"
-        "  ON CONFLICT (object_id) DO UPDATE SET node = $4 RETURNING content)"
+        "  ON CONFLICT (object_id) DO UPDATE SET node = $4 RETURNING content),"
+        " s AS " PG_PUT_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME("content", "$2"), "$5", " FROM l")
         " INSERT INTO chunks SELECT content, $2, $3 FROM l WHERE"
         NO_SECOND("(SELECT chunked FROM objects WHERE id = $1) IS NOT NULL OR $2 < " KEPT("$1"), "$1")
         "ON CONFLICT (content, seq) DO UPDATE SET data = $3"}},
@@ -60,11 +66,13 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     [STEP_MOVE_PARTIAL] = {"oo", {"iib",
         AS_SEEN("UPDATE partials SET object_id = $2 WHERE object_id = $1 AND (length($3) = 0 OR state = $3)",
                 "reception", "$1")}},
-    [STEP_MOVE_FRAME] = {"oo", {"ii", "UPDATE frames SET object_id = $2 WHERE object_id = $1"}},
-    [STEP_PUT_PARTIAL] = {"o", {"iibbii",
+    [STEP_MOVE_FRAME] = {"oo", {"ii",
+        "WITH s AS " DROP_TAIL_SUM " UPDATE frames SET object_id = $2 WHERE object_id = $1"}},
+    [STEP_PUT_PARTIAL] = {"o", {"iibbiii",
         "WITH c AS (DELETE FROM chunks WHERE content = " RECEIVED " AND seq >= $2),"
         " l AS (DELETE FROM loose WHERE object_id = $1 AND $2 = 0),"
-        " f AS (DELETE FROM frames WHERE object_id = $1 AND start >= $5)"
+        " f AS (DELETE FROM frames WHERE object_id = $1 AND start >= $5),"
+        " s AS " PG_PUT_RECEIVED_SUM(PG_TAIL_TOPIC, PG_SUMS_NAME("$1"), "$7", "")
         " INSERT INTO partials SELECT $1, $2, $3, $4 WHERE"
         COMPLETE_UNLESS("$2 > " KEPT("$1") " + (SELECT COUNT(*) FROM chunks WHERE content = " RECEIVED
                         " AND seq >= " KEPT("$1") " AND seq < $2 AND length(data) = $6)", "$1")
@@ -83,6 +91,11 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  WHERE object_id = $1)"
         " INSERT INTO objects (id, " PG_REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
         " ON CONFLICT (id) DO UPDATE SET (" PG_REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
+    [STEP_PUT_SUMS] = {"O", {"III",
+        "INSERT INTO notes SELECT " PG_SUMS_TOPIC ", " PG_SUMS_NAME("id") ", 9223372036854775807,"
+        " int8send(envelope) || COALESCE(int8send(NULLIF(content, 0)), '')"
+        " FROM unnest($1, $2, $3) n (id, envelope, content)"
+        " ON CONFLICT (topic, name) DO UPDATE SET json = overlay(notes.json PLACING excluded.json FROM 1)"}},
     [STEP_NO_CHUNKS] = {"o", {"I",
         "SELECT" COMPLETE_UNLESS("EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", "object_id")
         "FROM loose WHERE object_id = ANY ($1)"}},
@@ -93,7 +106,11 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " l AS (DELETE FROM loose WHERE object_id = $1 AND EXISTS (TABLE o) RETURNING content),"
         " c AS (SELECT SUM(length(data)) AS total, MAX(seq * $2 + length(data)) AS reach"
         "  FROM chunks WHERE content = (TABLE l)),"
-        " u AS (UPDATE objects SET chunked = l.content, chunked_len = total FROM l, c WHERE id = $1)"
+        " u AS (UPDATE objects SET chunked = l.content, chunked_len = total FROM l, c WHERE id = $1),"
+        " s AS (" SET_CHUNK_SUMS("$1",
+            "(SELECT string_agg(COALESCE(" PG_CHUNK_SUM("k") ", int8send(0)), '' ORDER BY seq)"
+            " FROM chunks k WHERE content = (TABLE l))") " AND EXISTS (TABLE l)),"
+        " r AS (DELETE FROM notes WHERE" PG_ARE_CHUNK_SUMS_OF("(TABLE l)") ")"
         " SELECT" NO_SECOND(KEPT("$1") " > 0", "$1") ","
         COMPLETE_UNLESS("total <> reach OR num_nonnulls(inside, total) > 1 OR content_len <> COALESCE("
                         "inside, total, chunked_len, CASE kind WHEN 2 THEN content_len ELSE 0 END)", "$1")
@@ -101,7 +118,8 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     [STEP_SHARE] = {"oo", {"ii",
         "WITH f AS (SELECT content, chunked, chunked_len FROM objects WHERE id = $1),"
         " t AS (SELECT num_nonnulls(content, chunked) FROM objects WHERE id = $2),"
-        " u AS (UPDATE objects SET (content, chunked, chunked_len) = (TABLE f) WHERE id = $2)"
+        " u AS (UPDATE objects SET (content, chunked, chunked_len) = (TABLE f) WHERE id = $2),"
+        " s AS (" SET_CHUNK_SUMS("$2", "(SELECT substr(json, 9) FROM notes WHERE" PG_ARE_SUMS_OF("$1") ")") ")"
         " SELECT" PG_UNLESS("NOT (EXISTS (TABLE f) AND EXISTS (TABLE t))", PG_ENOTFOUND,
                             "content shared with what is not there: object", "$2") ","
         NO_SECOND("(TABLE t) > 0 OR EXISTS (SELECT FROM loose WHERE object_id = $2)", "$2")}},
@@ -110,6 +128,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id OFFSET 0)"
         "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id OFFSET 0)"
         "  RETURNING id, chunked, content IS NULL AS outside),"
+        " s AS " PG_DELETE_SUMS(" FROM g") ","
         " l AS (DELETE FROM loose WHERE object_id = ANY (ARRAY(SELECT id FROM g WHERE outside))"
         "  AND " KEPT("loose.object_id") " = 0 RETURNING content)"
         " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL UNION ALL TABLE l"}},

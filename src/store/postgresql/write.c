@@ -25,6 +25,11 @@ static void lock_object(struct pg_writer *w, int64_t id)
         ADD(w, STEP_LOCK_OBJECTS, {id});
 }
 
+static int64_t sum_value(const struct pg_group *group, struct slice octets)
+{
+    return octets.len ? (int64_t)sum_of(group->summer, octets) : SUM_UNKNOWN;
+}
+
 static void put_object(struct pg_writer *w, const struct store_object *o)
 {
     const bool is_new = slice_present(o->content);
@@ -35,6 +40,8 @@ static void put_object(struct pg_writer *w, const struct store_object *o)
     ADD(w, is_new ? STEP_NEW_OBJECTS : STEP_PUT_OBJECT, {o->id}, {o->kind}, {o->priority},
         {o->arrival_ms}, {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source},
         {.b = o->envelope}, {.b = o->content});
+    ADD(w, STEP_PUT_SUMS, {o->id}, {(int64_t)sum_of_envelope(w->group.summer, o)},
+        {sum_value(&w->group, o->content)});
 }
 
 static void move_partial(struct pg_group *group, int64_t epoch, const struct store_partial *p)
@@ -55,14 +62,15 @@ bool pg_add_reception(struct pg_group *group, int64_t epoch, const struct op *op
 
     switch (op->kind) {
     case OP_PUT_CHUNK:
-        ADD_TO(group, STEP_PUT_CHUNK, {c->object_id}, {c->seq}, {.b = c->data}, {epoch});
+        ADD_TO(group, STEP_PUT_CHUNK, {c->object_id}, {c->seq}, {.b = c->data}, {epoch},
+               {sum_value(group, c->data)});
         break;
     case OP_DROP_CHUNKS: ADD_TO(group, STEP_DROP_CHUNKS, {c->object_id}); break;
     case OP_PUT_PARTIAL:
         if (p->former_id)
             move_partial(group, epoch, p);
         ADD_TO(group, STEP_PUT_PARTIAL, {p->object_id}, {p->chunks}, {.b = p->state},
-               {.b = p->tail}, {p->frame_at}, {LIMIT_CHUNK});
+               {.b = p->tail}, {p->frame_at}, {LIMIT_CHUNK}, {sum_value(group, p->tail)});
         if (p->frame.len)
             ADD_TO(group, STEP_PUT_FRAME, {p->object_id}, {p->frame_at}, {.b = p->frame});
         break;

@@ -405,7 +405,7 @@ static void plans_made_for_empty_tables_suit_full_ones(void **state)
 
     (void)state;
     store_set_upkeep(a->store, false);
-    server_sql("VACUUM (FULL, ANALYZE) objects, items, deliveries, chunks, loose");
+    server_sql("VACUUM (FULL, ANALYZE) objects, items, deliveries, chunks, loose, notes");
     use_message(MANY + 10);
     COMMIT_OK(a, put_messages(txn, 1, MANY));
     assert_in_range(engine_of(a)->writer.line.sent, 1, 200); /* not a statement for each */

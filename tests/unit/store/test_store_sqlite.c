@@ -617,7 +617,7 @@ static void sums_of_today_stay_readable(void **state)
     struct fixture *f = *state;
 
     assert_int_equal(put_message(f, 1, 2, "pay 100"), X4_OK);
-    tamper(f, "UPDATE notes SET json = x'9a4887cf12bdb852' WHERE topic = 'sums'");
+    tamper(f, "UPDATE notes SET json = x'00000000000000009a4887cf12bdb852' WHERE topic = 'sums'");
     assert_int_equal(read_octet(f, 1, 0), X4_OK);
 }
 

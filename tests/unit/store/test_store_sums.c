@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Rows that have changed behind the store's back: in SQLite, or under ./with-postgresql in that. */
+#include "fixture.h"
+#include "server.h"
+#include "store/ahead.h"
+#include "store/front.h"
+
+#include <sqlite3.h>
+#include <unistd.h>
+
+enum { LEN = 6 * LIMIT_CHUNK + 7 };
+
+static int setup(void **state)
+{
+    static struct fixture f;
+
+    f = (struct fixture){.store = NULL};
+    fixture_open(&f, &engine_sqlite, false);
+    *state = &f;
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    fixture_close(*state);
+    return 0;
+}
+
+static void tamper(struct fixture *f, const char *sql)
+{
+    sqlite3 *db;
+
+    if (server_address()) {
+        server_sql(sql);
+        return;
+    }
+    assert_int_equal(sqlite3_open(fixture_path(f, "store.db"), &db), SQLITE_OK);
+    assert_int_equal(sqlite3_exec(db, sql, NULL, NULL, NULL), SQLITE_OK);
+    sqlite3_close(db);
+}
+
+static int get_object(struct fixture *f, int64_t id)
+{
+    struct store_object object;
+
+    return store_get_object(f->store, id, &f->arena, &object);
+}
+
+static int check_content(struct fixture *f, int64_t id)
+{
+    return store_check_content(f->store, id, 0, LEN);
+}
+
+/* Its item has the same id. */
+static void put(struct fixture *f, int64_t id, enum store_kind kind, const char *envelope,
+                const char *content)
+{
+    struct store_object object = make_object(f, id, content);
+    const struct store_item item = make_item(id, id);
+
+    object.kind = kind;
+    object.envelope = slice_str(envelope);
+    object.content_len = strlen("pay 100");
+    COMMIT_OK(f, store_put_object(txn, &object); store_put_item(txn, &item));
+}
+
+static void share(struct fixture *f, int64_t from, int64_t to, uint64_t len)
+{
+    struct store_object object = make_object(f, to, NULL);
+    const struct store_item item = make_item(to, to);
+
+    object.content_len = len;
+    COMMIT_OK(f, store_put_object(txn, &object); store_share_content(txn, from, to);
+              store_put_item(txn, &item));
+}
+
+/* ---- both engines ---------------------------------------------------------------------------- */
+
+static void a_changed_envelope_is_found(void **state)
+{
+    struct fixture *f = *state;
+
+    put(f, 1, STORE_MESSAGE, "to bob", "pay 100");
+    put(f, 2, STORE_REPORT, "to bob", "pay 100");
+    put(f, 3, STORE_QUARANTINE, "to bob", "pay 100");
+    put_large(f, 4, 4, LEN);
+    share(f, 4, 5, LEN);
+    for (int64_t id = 1; id <= 5; id++)
+        assert_int_equal(get_object(f, id), X4_OK);
+    tamper(f, "UPDATE objects SET envelope = 'to rob'");
+    for (int64_t id = 1; id <= 5; id++) {
+        assert_int_equal(get_object(f, id), X4_EDAMAGED);
+        assert_int_equal(check_content(f, id), X4_OK);
+    }
+    tamper(f, "UPDATE objects SET envelope = 'to bob'");
+    assert_int_equal(get_object(f, 1), X4_OK);
+    tamper(f, "UPDATE objects SET content_len = 0");
+    assert_int_equal(get_object(f, 1), X4_EDAMAGED);
+}
+
+static void a_new_envelope_gets_a_new_sum_and_the_content_keeps_its_own(void **state)
+{
+    struct fixture *f = *state;
+
+    put(f, 1, STORE_QUARANTINE, "anything", "pay 100");
+    put(f, 1, STORE_MESSAGE, "to bob", NULL);
+    share(f, 1, 2, 7);
+    assert_int_equal(get_object(f, 1), X4_OK);
+    assert_content(f, 1, "pay 100");
+    assert_content(f, 2, "pay 100");
+    tamper(f, "UPDATE objects SET envelope = 'to rob', content = 'pay 900'");
+    assert_int_equal(get_object(f, 1), X4_EDAMAGED);
+    assert_int_equal(check_content(f, 1), X4_EDAMAGED);
+    assert_int_equal(check_content(f, 2), X4_EDAMAGED);
+}
+
+static void what_an_older_version_does_is_no_damage(void **state)
+{
+    struct fixture *f = *state;
+
+    put(f, 1, STORE_MESSAGE, "to bob", "pay 100");
+    put_large(f, 2, 2, LEN);
+    tamper(f, "DELETE FROM notes");
+    share(f, 2, 3, LEN);
+    put(f, 4, STORE_QUARANTINE, "anything", "pay 100");
+    put(f, 5, STORE_REPORT, "two results", "pay 100");
+    tamper(f, "UPDATE objects SET kind = 0, envelope = 'released' WHERE id = 4");
+    tamper(f, "UPDATE objects SET envelope = 'one result' WHERE id = 5");
+    for (int64_t id = 1; id <= 5; id++) {
+        assert_int_equal(get_object(f, id), X4_OK);
+        assert_int_equal(check_content(f, id), X4_OK);
+    }
+}
+
+/* ---- PostgreSQL ------------------------------------------------------------------------------ */
+
+#define FLIP(column) column " = set_bit(" column ", 9, 1 - get_bit(" column ", 9))"
+
+static void damaged_chunks_are_found(void **state)
+{
+    static const struct {
+        const char *sql;
+        bool needs_sums;
+    } damages[] = {
+        {"UPDATE chunks SET " FLIP("data") " WHERE seq = 0", true},
+        {"UPDATE chunks SET " FLIP("data") " WHERE seq = 3", true},
+        {"UPDATE chunks SET " FLIP("data") " WHERE seq = 6", true},
+        {"UPDATE chunks SET data = (SELECT data FROM whole WHERE seq = 1) WHERE seq = 2", true},
+        {"DELETE FROM chunks", false},
+        {"DELETE FROM chunks WHERE seq = 2", false},
+        {"DELETE FROM chunks WHERE seq = 6", false},
+        {"UPDATE chunks SET data = substr(data, 2) WHERE seq = 1", false},
+        {"UPDATE chunks SET data = data || 'x' WHERE seq = 2", false},
+    };
+    struct fixture *f = *state;
+
+    put_large(f, 1, 1, LEN);
+    share(f, 1, 2, LEN);
+    server_sql("CREATE TEMPORARY TABLE whole AS TABLE chunks");
+    for (int has_sums = 1; has_sums >= 0; has_sums--) {
+        for (size_t i = 0; i < sizeof(damages) / sizeof(damages[0]); i++) {
+            if (damages[i].needs_sums && !has_sums)
+                continue;
+            server_sql(damages[i].sql);
+            if (check_content(f, 1) != X4_EDAMAGED || check_content(f, 2) != X4_EDAMAGED)
+                fail_msg("not found: %s", damages[i].sql);
+            server_sql("DELETE FROM chunks; INSERT INTO chunks TABLE whole");
+            assert_int_equal(check_content(f, 1), X4_OK);
+        }
+        server_sql("DELETE FROM notes");
+    }
+    server_sql("DROP TABLE whole");
+}
+
+static void damage_is_not_read_ahead_as_good(void **state)
+{
+    struct fixture *f = *state;
+
+    for (int64_t id = 1; id <= 3; id++)
+        put(f, id, STORE_MESSAGE, "to bob", "pay 100");
+    server_sql("UPDATE objects SET " FLIP("envelope") " WHERE id = 1;"
+                                                      "UPDATE objects SET " FLIP(
+                                                          "content") " WHERE id = 2");
+    for (int64_t id = 1; id <= 3; id++) {
+        const uint64_t before = pg_of(f->store->engine)->reader.line.sent;
+
+        store_will_read(f->store, id, id);
+        assert_int_equal(get_object(f, id), id == 1 ? X4_EDAMAGED : X4_OK);
+        assert_int_equal(store_check_content(f->store, id, 0, 7), id == 2 ? X4_EDAMAGED : X4_OK);
+        if (id == 3) /* that one came with the one before, sums and all */
+            assert_int_equal(pg_of(f->store->engine)->reader.line.sent, before);
+    }
+    store_begin_portion(f->store, (const int64_t[]){1, 2}, 2);
+    assert_int_equal(get_object(f, 1), X4_EDAMAGED);
+    assert_int_equal(get_object(f, 2), X4_OK);
+    store_end_portion(f->store);
+}
+
+static void a_reception_has_sums_unless_an_older_node_went_on_with_it(void **state)
+{
+    static uint8_t chunk[LIMIT_CHUNK];
+    const struct store_partial partial = {.object_id = 1, .chunks = 2, .tail = SLICE_LIT("tail")};
+    struct fixture *f = *state;
+    struct store_object object = make_object(f, 1, NULL);
+    const struct store_item item = make_item(1, 1);
+    struct store_partial got;
+    size_t len;
+
+    COMMIT_OK(f, {
+        store_put_chunk(txn, 1, 0, slice_make(chunk, sizeof(chunk)));
+        store_put_chunk(txn, 1, 1, slice_make(chunk, sizeof(chunk)));
+        store_put_partial(txn, &partial);
+    });
+    for (uint32_t seq = 0; seq <= 2; seq++)
+        assert_int_equal(store_read_partial(f->store, 1, seq, chunk, &len), X4_OK);
+    /* A disk changes rows without a transaction, so that their xmin stays that of their sums. */
+    server_sql("UPDATE chunks SET " FLIP("data") "; UPDATE partials SET " FLIP(
+        "tail") ";"
+                "UPDATE notes SET json = json");
+    assert_int_equal(store_get_partial(f->store, 1, &f->arena, &got), X4_EDAMAGED);
+    for (uint32_t seq = 0; seq <= 2; seq++)
+        assert_int_equal(store_read_partial(f->store, 1, seq, chunk, &len), X4_EDAMAGED);
+    server_sql("UPDATE chunks SET data = data WHERE seq = 0");
+    object.content_len = 2 * LIMIT_CHUNK;
+    COMMIT_OK(f, store_delete_partial(txn, 1); store_put_object(txn, &object);
+              store_put_item(txn, &item));
+    assert_int_equal(store_check_content(f->store, 1, 0, LIMIT_CHUNK), X4_OK);
+    assert_int_equal(check_content(f, 1), X4_EDAMAGED);
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM notes"), 1);
+}
+
+static void no_sums_are_left_behind(void **state)
+{
+    struct fixture *f = *state;
+
+    store_set_upkeep(f->store, false);
+    put(f, 1, STORE_MESSAGE, "to bob", "pay 100");
+    put_large(f, 2, 2, LEN);
+    COMMIT_OK(f, store_delete_item(txn, 1, 1); store_delete_item(txn, 2, 2));
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM notes"), 0);
+
+    put(f, 3, STORE_MESSAGE, "to bob", "pay 100");
+    COMMIT_OK(f, store_put_chunk(txn, 4, 0, SLICE_LIT("broken off")); store_drop_chunks(txn, 4));
+    /* More than a portion of objects that an older node has deleted. */
+    server_sql("INSERT INTO notes SELECT 'sums', id::TEXT::BYTEA, 1, '' FROM generate_series(10, "
+               "2500) id");
+    store_set_upkeep(f->store, true);
+    for (const int64_t end = pg_now_ms() + 60 * 1000; server_sql("SELECT COUNT(*) FROM notes") > 1;
+         usleep(10 * 1000)) {
+        assert_true(pg_now_ms() < end);
+        pg_ring(&pg_of(f->store->engine)->keeper);
+    }
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM notes WHERE name = '3'"), 1);
+}
+
+#define ON_STORE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void)
+{
+    static const struct CMUnitTest both[] = {
+        ON_STORE(a_changed_envelope_is_found),
+        ON_STORE(a_new_envelope_gets_a_new_sum_and_the_content_keeps_its_own),
+        ON_STORE(what_an_older_version_does_is_no_damage),
+    };
+    static const struct CMUnitTest on_server[] = {
+        ON_STORE(damaged_chunks_are_found),
+        ON_STORE(damage_is_not_read_ahead_as_good),
+        ON_STORE(a_reception_has_sums_unless_an_older_node_went_on_with_it),
+        ON_STORE(no_sums_are_left_behind),
+    };
+
+    return cmocka_run_group_tests(both, NULL, NULL) +
+           (server_address() ? cmocka_run_group_tests(on_server, NULL, NULL) : 0);
+}
