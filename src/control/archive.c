@@ -62,8 +62,9 @@ struct search {
 struct row {
     struct search *s;
     const struct store_delivery *delivery;
-    json_t *json;      /* NULL, the label, */
-    bool described;    /* or all that is shown */
+    json_t *json;   /* NULL, the label, */
+    bool described; /* or all that is shown */
+    bool has_no_envelope;
     size_t first, end; /* its recipients in the envelope */
 };
 
@@ -94,6 +95,38 @@ static json_t *report_json(const struct mts_report *report)
                      control_mts_id(&report->content.subject));
 }
 
+/* Without the envelope there is little to say, but the search goes on. X4_ENOTFOUND: the row has
+ * gone with its object. */
+static int describe_damaged(struct row *row)
+{
+    const struct store_delivery *d = row->delivery;
+    struct store_delivery again;
+    struct store_object object;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    error = store_get_object(row->s->store, d->object_id, &arena, &object);
+    if (error == X4_ENOTFOUND) {
+        object = (struct store_object){.mts_id = SLICE_LIT("-")};
+        error = store_get_delivery(row->s->store, d->id, &arena, &again);
+    }
+    if (!error || error == X4_EDAMAGED) {
+        json_t *known =
+            json_pack("{s:o, s:I, s:o, s:I, s:[], s:i, s:s, s:b}", "id", control_id(d->id),
+                      "time-ms", (json_int_t)d->delivered_ms, "mts-id", control_text(object.mts_id),
+                      "content-length", (json_int_t)object.content_len, "to", "recipients", 0,
+                      "kind", object.kind == STORE_REPORT ? "report" : "message", "damaged", true);
+
+        row->has_no_envelope = true;
+        row->s->damaged = d->object_id;
+        json_object_del(row->json, "recipient");
+        error = json_object_update_new(row->json, known) ? X4_ENOMEM : X4_OK;
+    }
+    arena_free(&arena);
+    return error;
+}
+
 static int describe(struct row *row)
 {
     struct mta_mail *m = &row->s->mail;
@@ -103,7 +136,7 @@ static int describe(struct row *row)
     int error = mta_mail_read(m, row->s->store, row->delivery->object_id, &row->s->work);
 
     if (error)
-        return error;
+        return error == X4_EDAMAGED || error == X4_ENOTFOUND ? describe_damaged(row) : error;
     env = mts_apdu_envelope(&m->apdu);
     row->end = env ? env->recipients.count : 1;
     if (own && (size_t)json_integer_value(own) < row->end) {
@@ -176,7 +209,8 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
 
     if (!load(row, field))
         return false;
-    if ((field == SUBJECT || field == IPM) && row->s->mail.damaged)
+    if (row->has_no_envelope ? field >= KIND
+                             : (field == SUBJECT || field == IPM) && row->s->mail.damaged)
         return true; /* it may be the one that is sought */
     switch (field) {
     case SINCE:

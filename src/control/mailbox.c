@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "control/roster.h"
 #include "mta/archive.h"
+#include "mta/damage.h"
 #include "mta/receipt.h"
 
 #include <stdlib.h>
@@ -63,6 +64,19 @@ static bool is_gone(struct control *c, int64_t id)
     return error == X4_ENOTFOUND;
 }
 
+/* An object is deleted only with its last entry. */
+static void tell_if_missing(struct control *c, const struct store_delivery *d)
+{
+    char what[sizeof("entry -9223372036854775808 has lost its envelope and content")];
+    size_t got;
+
+    if (store_read_content(control_store(c), d->object_id, 0, NULL, 0, &got) != X4_ENOTFOUND ||
+        is_gone(c, d->id))
+        return;
+    snprintf(what, sizeof(what), "entry %lld has lost its envelope and content", (long long)d->id);
+    mta_damage_found(control_mta(c), d->object_id, what);
+}
+
 json_t *control_entry_summary(struct control *c, const char *dn, const struct store_delivery *d)
 {
     static const char *const shown[] = {"kind",           "mts-id",   "originator",
@@ -74,6 +88,8 @@ json_t *control_entry_summary(struct control *c, const char *dn, const struct st
     if (!whole && is_gone(c, d->id))
         return json_null();
     out = whole || control_store_answers(c) ? json_object() : NULL;
+    if (out && !whole)
+        tell_if_missing(c, d);
     show_times(out, d);
     hide_results(c, whole, dn);
     for (size_t i = 0; whole && i < sizeof(shown) / sizeof(shown[0]); i++) {
@@ -237,8 +253,10 @@ static void show_entry(const struct control_request *q)
             arena_free(&arena);
             return;
         }
-        if (!out)
+        if (!out) {
+            tell_if_missing(q->c, &d);
             out = json_object();
+        }
         show_times(out, &d);
         show_receipt(q, &d, out);
         hide_results(q->c, out, q->dn);

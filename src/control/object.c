@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/convert.h"
+#include "mta/damage.h"
 
 static json_t *time_json(struct slice utctime, int64_t now)
 {
@@ -330,16 +331,21 @@ json_t *control_object_json(struct control *c, int64_t object_id)
     struct mts_apdu apdu;
     struct arena arena;
     json_t *out = NULL;
+    int error;
 
     arena_init(&arena, CONTROL_ARENA);
-    if (store_get_object(control_store(c), object_id, &arena, &object) == X4_OK) {
+    error = store_get_object(control_store(c), object_id, &arena, &object);
+    if (!error) {
         c->envelopes += object.envelope.len;
         if (object.kind == STORE_QUARANTINE)
             out = quarantined_json(&object, &arena, now);
-        else if (mts_apdu_decode(object.envelope, &arena, &apdu, NULL) == X4_OK)
+        else if (!(error = mts_apdu_decode(object.envelope, &arena, &apdu, NULL)))
             out = mts_apdu_envelope(&apdu) ? message_json(mts_apdu_envelope(&apdu), &arena, now)
                                            : report_json(&apdu.report, now);
+        error = mta_damage_of_decoding(error);
     }
+    if (error == X4_EDAMAGED)
+        mta_damage_found(control_mta(c), object_id, "its envelope is not shown");
     if (out && object.kind != STORE_QUARANTINE)
         put_lists(out, &apdu, &arena, now);
     if (out) {

@@ -158,6 +158,9 @@ static void send_object(const struct control_request *q, int64_t object_id, enum
                   EV_STR("user", admin_reply_user(q->reply)), EV_STR("part", names[part]),
                   EV_STR("where", control_place_of(q)));
         check_and_answer(r);
+    } else if (error == X4_EDAMAGED) {
+        mta_damage_found(mta, object_id, "its envelope is not shown, nor its content");
+        admin_reply_error(q->reply, error, "its envelope is damaged or missing in the store");
     } else {
         admin_reply_error(q->reply, error ? X4_EIO : X4_ENOMEM,
                           "the object of %s %lld cannot be read", q->dn ? "entry" : "item",

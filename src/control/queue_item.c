@@ -123,6 +123,9 @@ static json_t *priority_of(const struct shown *q)
 
     if (priority)
         return priority;
+    if (!q->envelope && q->item->rank != MTA_RANK_URGENT) /* the row still knows */
+        return json_string(
+            mta_priority_name(q->item->rank == MTA_RANK_NORMAL ? MTS_NORMAL : MTS_NON_URGENT));
     return json_string(
         mta_priority_name(q->item->kind == STORE_QUARANTINE ? MTS_NORMAL : MTS_URGENT));
 }

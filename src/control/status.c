@@ -100,7 +100,7 @@ static void add_store_problems(const struct control *c, json_t *list)
         add_problem(
             c, list, "content",
             json_string(
-                "has contents that are damaged or missing: see event 20101, and x400d --check"));
+                "has messages that are damaged or missing: see event 20101, and x400d --check"));
 }
 
 json_t *control_problems(const struct control *c)

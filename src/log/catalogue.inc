@@ -265,8 +265,8 @@ EVENT(ASSOCIATION_STEP, 20099, DEBUG, FIELD,
 EVENT(BACKUP_READ, 20100, INFO, ADMIN,
       "{user} is reading a backup of {octets} octets, including all passwords and message contents", "")
 EVENT(CONTENT_DAMAGED, 20101, ERROR, INTERNAL,
-      "{mts-id}: its content is damaged or missing in the store: {detail}",
-      "Check the disk, and the store with x400d --check. x400ctl queue return tells the originator of a held message.")
+      "{mts-id} is damaged in the store: {detail}",
+      "Check the disk, and the store with x400d --check. x400ctl queue return tells the originator of a held message, if its envelope is whole.")
 EVENT(CONTENTS_CUT, 20102, ERROR, INTERNAL,
       "the file of contents in {store} is too short: {count} contents are incomplete, and will not be sent or shown",
       "Stop x400d and restore a whole backup, or go on without them; x400d --check lists them.")

@@ -43,10 +43,9 @@ static void check_portion(struct mta_work *w)
     w->unchecked -= len;
 }
 
-/* A shared store has no checksums to compare. */
 bool mta_work_check_content(struct mta_work *w)
 {
-    if (!w->error && w->kind != STORE_PROBE && !w->mta->cluster) {
+    if (!w->error && w->kind != STORE_PROBE) {
         w->unchecked = w->content_len;
         check_portion(w);
     }

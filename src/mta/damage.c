@@ -17,17 +17,21 @@ static bool remember(struct mta_damage *d, int64_t object_id)
     return true;
 }
 
-static void tell(struct mta *mta, int64_t object_id, const char *what)
+/* False: the object is not there. */
+static bool tell(struct mta *mta, int64_t object_id, const char *what)
 {
     struct store_object object;
     struct arena arena;
+    int error;
 
     arena_init(&arena, MTA_ARENA);
-    if (store_get_object(mta->store, object_id, &arena, &object))
+    error = store_get_object(mta->store, object_id, &arena, &object);
+    if (error && error != X4_EDAMAGED)
         object.mts_id = SLICE_LIT("-");
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONTENT_DAMAGED, EV_SLICE("mts-id", object.mts_id),
               EV_STR("detail", what));
     arena_free(&arena);
+    return error != X4_ENOTFOUND;
 }
 
 void mta_damage_found(struct mta *mta, int64_t object_id, const char *what)
@@ -44,24 +48,46 @@ void mta_damage_load(struct mta *mta)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CONTENTS_CUT, EV_STR("store", mta->store_name),
                   EV_INT("count", (int64_t)cut->count));
     for (size_t i = 0; i < cut->count && i < STORE_CUT_NAMED; i++)
-        mta_damage_found(mta, cut->object_ids[i], "the file of contents ends before it");
+        mta_damage_found(mta, cut->object_ids[i], "the file of contents is too short");
 }
 
-/* If the hold cannot be stored, the next start finds the damage again. An item in quarantine keeps
- * its reason for being there. */
-void mta_damage_hold(struct mta *mta, struct mta_item *item)
+/* If the hold cannot be stored, as for an item without its object, the next start finds the damage
+ * again. An item in quarantine keeps its reason for being there. */
+static void hold(struct mta *mta, struct mta_item *item, const char *part)
 {
-    static const char reason[] = "its content is damaged in the store";
     struct store_txn *txn;
-    char what[sizeof("item -9223372036854775808 is held")];
+    char reason[64], what[64];
 
-    snprintf(what, sizeof(what), "item %lld is held", (long long)item->id);
+    snprintf(reason, sizeof(reason), "its %s is damaged in the store", part);
+    snprintf(what, sizeof(what), "item %lld is held for its %s", (long long)item->id, part);
     remember(&mta->damage, item->object_id);
-    tell(mta, item->object_id, what);
-    if (item->queue != mta->quarantine &&
+    if (tell(mta, item->object_id, what) && item->queue != mta->quarantine &&
         mta_item_rewrite(mta, item, STORE_HELD, reason, &txn) == X4_OK)
         store_commit(&txn, NULL, NULL);
     mta_queue_move(item, MTA_PLACE_HELD);
+}
+
+void mta_damage_hold(struct mta *mta, struct mta_item *item)
+{
+    hold(mta, item, "content");
+}
+
+/* Without an envelope nobody can be told, so the item stays when its time is over. Waiting puts its
+ * expiry off, and leaves a held item held. */
+void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error)
+{
+    if (error == X4_EDAMAGED && item->taken_from != MTA_PLACE_HELD) {
+        hold(mta, item, "envelope");
+        return;
+    }
+    if (error == X4_EDAMAGED)
+        mta_damage_found(mta, item->object_id, "without its envelope it stays held");
+    mta_item_retry_later(mta, item);
+}
+
+int mta_damage_of_decoding(int error)
+{
+    return error && error != X4_ENOMEM ? X4_EDAMAGED : error;
 }
 
 bool mta_damage_remains(struct mta *mta)

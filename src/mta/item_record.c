@@ -192,7 +192,9 @@ int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *ar
 {
     int error = mta_read_result(mta, store_get_item(mta->store, item->id, arena, row));
 
-    if (error || (error = mta_recipients_read(row->recipients, arena, recipients)))
+    if (!error)
+        error = mta_damage_of_decoding(mta_recipients_read(row->recipients, arena, recipients));
+    if (error)
         return error;
     recipients->history.rank = (struct ber_optint){.present = item->ranked, .value = item->rank};
     recipients->history.setbacks = mta_item_setbacks(item, arena);

@@ -53,7 +53,8 @@ int mta_mail_read(struct mta_mail *m, struct store *store, int64_t object_id, si
     arena_init(&m->arena, MTA_ARENA);
     error = store_get_object(store, object_id, &m->arena, &m->object);
     if (!error)
-        error = mts_apdu_decode(m->object.envelope, &m->arena, &m->apdu, NULL);
+        error =
+            mta_damage_of_decoding(mts_apdu_decode(m->object.envelope, &m->arena, &m->apdu, NULL));
     if (!error && is_interpersonal(m))
         error = read_heading(m, store);
     *octets += m->object.envelope.len + m->head_len;

@@ -19,6 +19,7 @@ struct mta_mail {
 };
 
 /* Does nothing if it has this object already, as for the next member of a list. Else adds the
- * octets that it decodes to *octets. Errors: those of the store and of mts_apdu_decode(). */
+ * octets that it decodes to *octets. Errors: those of the store; X4_EDAMAGED is
+ * about the envelope. */
 int mta_mail_read(struct mta_mail *mail, struct store *store, int64_t object_id, size_t *octets);
 void mta_mail_clear(struct mta_mail *mail);

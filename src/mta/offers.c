@@ -9,6 +9,7 @@
 #include "mta/offers.h"
 
 #include "base/error.h"
+#include "base/limits.h"
 #include "mta/cluster.h"
 #include "mta/work.h"
 
@@ -86,6 +87,25 @@ struct clearing {
     int64_t item;
 };
 
+/* The store refuses to change an item that is gone (see store_set_item()), and also one whose
+ * object is missing. */
+static void end_unclearable(struct mta *mta, struct mta_item *item)
+{
+    struct store_item row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = store_get_item(mta->store, item->id, &arena, &row);
+    arena_free(&arena);
+    if (error == X4_ENOTFOUND) {
+        mta_item_drop(mta, &item);
+        return;
+    }
+    mta_queue_move(item, MTA_PLACE_TAKEN);
+    mta_damage_set_aside(mta, item, error ? mta_read_result(mta, error) : X4_EDAMAGED);
+}
+
 /* A store that is full is emptied only by sending, so then the item goes all the same. */
 static void cleared(void *ctx, int result)
 {
@@ -97,8 +117,8 @@ static void cleared(void *ctx, int result)
     if (item && item->uncleared) {
         item->uncleared = false;
         item->unoffered = result != X4_OK && result != X4_EFULL;
-        if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) { /* see store_set_item() */
-            mta_item_drop(c->mta, &item);
+        if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) {
+            end_unclearable(c->mta, item);
         } else if (item->unoffered && !c->queue->offers.cannot_clear) {
             c->queue->offers.cannot_clear = true;
             if (result != X4_EFENCED)
@@ -145,6 +165,7 @@ static void clear_behind(struct mta *mta, struct mta_item *item)
 bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item)
 {
     struct mta_queue *q = item->queue;
+    int error;
 
     if (item->uncleared || q->offers.cannot_clear)
         return !item->uncleared && !item->unoffered;
@@ -153,12 +174,13 @@ bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item)
             clear_behind(mta, item);
         return true;
     }
-    if (clear(mta, item) == X4_OK) {
+    error = clear(mta, item);
+    if (!error) {
         clear_behind(mta, item);
         return false;
     }
     mta_queue_move(item, MTA_PLACE_TAKEN);
-    mta_item_retry_later(mta, item);
+    mta_damage_set_aside(mta, item, error);
     if (!mta->stalled)
         mta_kick(q);
     return false;

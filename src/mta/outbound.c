@@ -65,18 +65,21 @@ static int read_item(struct mta_work *w)
     }
     if (!error)
         error = mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients);
+    else if (error == X4_ENOTFOUND && !store_get_item(mta->store, w->replaced->id, w->arena, &row))
+        error = X4_EDAMAGED;
     w->next_history = w->recipients.history;
     if (error || w->kind == STORE_QUARANTINE)
         return error;
     if (is_lent)
         return mta_work_set_mts_id(w);
-    error = mta_work_decode(w, NULL);
+    error = mta_damage_of_decoding(mta_work_decode(w, NULL));
     if (!error)
         mta_envelopes_offer(&mta->envelopes, w);
     return error;
 }
 
-/* Loads the object and the recipients of an item. */
+/* Loads the object and the recipients of an item. X4_EDAMAGED, without an event: the object is
+ * missing, or its envelope is not what was stored. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
 {
     struct mta_work *w = mta_work_new(mta, item->object_id);
@@ -86,7 +89,7 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
         return X4_ENOMEM;
     w->replaced = item;
     error = read_item(w);
-    if (error && !mta->stalled)
+    if (error && error != X4_EDAMAGED && !mta->stalled)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
                   EV_STR("where", "reading a queued item"), EV_INT("item", item->id),
                   EV_STR("detail", x4_strerror(error)));
@@ -118,7 +121,7 @@ int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_fai
     if (item->place != MTA_PLACE_TAKEN)
         mta_queue_move(item, MTA_PLACE_TAKEN);
     if (error) {
-        mta_item_retry_later(mta, item);
+        mta_damage_set_aside(mta, item, error);
         return error;
     }
     if (why->expired)
@@ -281,6 +284,10 @@ enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
     int error = mta_work_load(mta, item, &w);
 
     *out = NULL;
+    if (error == X4_EDAMAGED) {
+        mta_damage_set_aside(mta, item, error);
+        return MTA_OUT_FAILED;
+    }
     if (!error) {
         const bool adapted = mta_peer_adapt(asked, w);
 

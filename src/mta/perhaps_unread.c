@@ -77,7 +77,7 @@ static int queue_again(struct mta_work *w, const struct store_delivery *row,
     int error = mta_work_read_object(w);
 
     if (!error)
-        error = mta_work_decode(w, NULL);
+        error = mta_damage_of_decoding(mta_work_decode(w, NULL));
     if (!error)
         error = mta_recipients_read(recipients, w->arena, &w->recipients);
     if (error)
@@ -94,9 +94,18 @@ static int queue_again(struct mta_work *w, const struct store_delivery *row,
     return w->error;
 }
 
-/* The row stays if the cause may pass. */
-static enum mta_swept judge_failure(struct mta *mta, int error)
+static bool is_old(const struct mta *mta, const struct store_delivery *row)
 {
+    return mta_wall(mta) - row->delivered_ms > mta->settings->ages.by_priority_ms[MTS_NORMAL];
+}
+
+/* The row stays if the cause may pass, or be mended. */
+static enum mta_swept judge_failure(struct mta *mta, const struct store_delivery *row, int error)
+{
+    if (error == X4_EDAMAGED) {
+        mta_damage_found(mta, row->object_id, "a peer has discarded it, and it is not sent again");
+        return is_old(mta, row) ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
+    }
     if (error == X4_ENOMEM || error == X4_EBUSY || error == X4_EIO)
         return MTA_SWEPT_FAILED;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
@@ -116,7 +125,7 @@ static enum mta_swept send_again(struct mta *mta, const struct store_delivery *r
     if (error) {
         mta_work_free(&w);
         free(pending);
-        return judge_failure(mta, error);
+        return judge_failure(mta, row, error);
     }
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_UNREAD_SENT_AGAIN, EV_STR("mts-id", w->mts_id),
               EV_STR("connector", queue->dn));
@@ -139,8 +148,6 @@ static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop 
 /* A copy that most likely has arrived must not keep new mail out, so a full disk ends the wait. */
 static enum mta_swept review(struct mta *mta, const struct store_delivery *row, size_t *octets)
 {
-    const bool is_old =
-        mta_wall(mta) - row->delivered_ms > mta->settings->ages.by_priority_ms[MTS_NORMAL];
     struct mta_next_hop hop;
     struct label label;
 
@@ -150,7 +157,8 @@ static enum mta_swept review(struct mta *mta, const struct store_delivery *row, 
         return MTA_SWEPT_REMOVE;
     switch (known_of(mta, &hop)) {
     case MTA_READS_EXPLICIT: return send_again(mta, row, &label);
-    case MTA_READS_UNKNOWN: return is_old || mta->no_room ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
+    case MTA_READS_UNKNOWN:
+        return is_old(mta, row) || mta->no_room ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
     default: return MTA_SWEPT_REMOVE;
     }
 }

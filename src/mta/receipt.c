@@ -181,7 +181,7 @@ static int read_request(struct order *o, size_t *octets)
     bool reached;
     int error = mta_mail_read(o->mail, o->mta->store, o->entry.object_id, octets);
 
-    if (!error && o->mail->damaged) {
+    if (error == X4_EDAMAGED || (!error && o->mail->damaged)) {
         mta_damage_found(o->mta, o->entry.object_id, "it is not shown, and gets no receipt");
         return X4_EDAMAGED;
     }
@@ -237,7 +237,7 @@ static int write_content(struct order *o, struct buf *out)
         if (!error && ber_single(slice_make(octets, got), &ipm) == X4_OK)
             notice.returned = ipm.raw;
         if (error == X4_EDAMAGED) {
-            mta_damage_found(o->mta, o->entry.object_id, "the notification does not return it");
+            mta_damage_found(o->mta, o->entry.object_id, "the notification lacks its content");
             error = X4_OK;
         }
     }

@@ -205,7 +205,7 @@ static bool can_return_content(const struct mta_work *w)
     if (!w->object_exists || w->mta->cluster ||
         store_check_content(w->mta->store, w->object_id, 0, w->content_len) != X4_EDAMAGED)
         return true;
-    mta_damage_found(w->mta, w->object_id, "the report does not return it");
+    mta_damage_found(w->mta, w->object_id, "the report goes without its content");
     return false;
 }
 

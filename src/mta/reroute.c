@@ -236,7 +236,7 @@ static int redecide(struct mta *mta, struct mta_item *item, const struct ber_opt
     int error = mta_work_load(mta, item, &w);
 
     if (error) {
-        mta_item_retry_later(mta, item);
+        mta_damage_set_aside(mta, item, error);
         return error;
     }
     mta_track_order(w, "released", done.user);

@@ -169,7 +169,7 @@ declare namespace Api {
     subject?: string;
     /** The IPM identifier of a message, or the one that a notification is about. */
     ipm?: string;
-    /** Its heading is damaged in the store, so it matches any subject and IPM identifier. */
+    /** Its heading or envelope is damaged in the store, so it matches whatever is sought in that. */
     damaged?: true;
   }
 

@@ -52,7 +52,7 @@ static void add_correspondent(struct table *table, const json_t *entry, const ch
 
     snprintf(text, sizeof(text), "%s and %lld more", to ? to : "?", others);
     if (slice_eq(slice_str(text_member(entry, "direction")), SLICE_LIT("sent")))
-        table_add(table, others ? text : to);
+        table_add(table, others > 0 ? text : to ? to : "-");
     else
         table_add_member(table, entry, "originator");
 }
