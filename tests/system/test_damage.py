@@ -104,6 +104,47 @@ def test_changed_content_is_neither_shown_nor_delivered(world, size):
     assert mta.run('mailbox', 'read', 'ann', report['entry'])[0] == 0
 
 
+def test_damaged_envelopes_are_held_and_the_rest_goes(world):
+    london, paris = world.pair(server={'archive': True})
+    london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
+    for to in (paris, london):
+        for _ in range(4):
+            send(london, to.place.user('bob'), 100)
+    london.stop()
+    objects = sql(london, 'SELECT id, mts_id, hex(envelope) FROM objects ORDER BY id')
+    assert len(objects) == 8
+    for (changed, _, envelope), (garbled, *_), (missing, *_), _ in (objects[:4], objects[4:]):
+        for_ann = envelope.replace(b'bob'.hex().upper(), b'ann'.hex())
+        assert for_ann != envelope
+        sql(london, f"UPDATE objects SET envelope = x'{for_ann}' WHERE id = {changed}")
+        sql(london, f"UPDATE objects SET envelope = x'ff' WHERE id = {garbled}")
+        sql(london, f'DELETE FROM objects WHERE id = {missing}')
+        sql(london, f"DELETE FROM notes WHERE topic = 'sums' AND name IN ('{garbled}', '{missing}')")
+    code, text = london.tool('--check')
+    assert code == DAMAGED and f'envelope damaged or missing: {objects[0][1]}, in the queue' in text
+    assert 'item without its object' in text and 'with a damaged envelope: 2' in text
+
+    london.start().ctl('connector', 'resume', london.place.connector(paris.place))
+    wait_for(lambda: [item['state'] for item in london.queue()] == 3 * ['held'], 'one is sent, three held')
+    assert [entry['mts-id'] for entry in paris.wait_messages('bob', 1)] == [objects[3][1]]
+    assert not paris.entries('ann')
+    wait_for(lambda: sum('is held' in e['fields']['detail'] for e in london.events(CONTENT_DAMAGED)) == 3,
+             'each is told')
+    entries = london.entries('bob')
+    assert [entry.get('mts-id') for entry in entries] == [None, None, None, objects[7][1]]
+    for told in (objects[4][1], objects[5][1], f'entry {entries[2]["entry"]} has lost'):
+        wait_for(lambda: any(told in text for e in london.events(CONTENT_DAMAGED)
+                             for text in map(str, e['fields'].values())), told)
+    code, out, err = london.run('mailbox', 'export', 'bob', entries[0]['entry'])
+    assert (code, out) == (REFUSED, '') and 'envelope is damaged' in err
+    found = Api(london).get('/v1/archive', filter='direction:received to:bob')['items']
+    assert [e.get('damaged', False) for e in found] == [False, True, True, True]
+    for item in london.queue():
+        assert london.run('queue', 'return', item['item'])[0] == REFUSED
+        london.ctl('queue', 'delete', item['item'])
+    assert not london.queue()
+
+
 @pytest.fixture
 def saved(world, tmp_path):
     """A backup with four long messages for a neighbour that runs, and a node without a store."""

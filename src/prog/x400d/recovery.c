@@ -2,6 +2,7 @@
 #include "prog/x400d/recovery.h"
 
 #include "base/error.h"
+#include "base/limits.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
 #include "store/inspect.h"
@@ -55,24 +56,48 @@ static bool take_object(void *ctx, const struct store_kept *kept)
     return false;
 }
 
-/* A running MTA may delete an object meanwhile. */
-static int check_contents(struct store *store, size_t *objects, size_t *damaged)
+struct findings {
+    size_t objects;
+    size_t contents, envelopes; /* that are damaged */
+};
+
+static int check_envelope(struct store *store, int64_t object_id)
 {
-    for (int64_t after = 0;; ++*objects) {
+    struct store_object object;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = store_get_object(store, object_id, &arena, &object);
+    arena_free(&arena);
+    return error;
+}
+
+/* Returns an error that ends the check. A running MTA may have deleted the object meanwhile. */
+static int tell_finding(int error, const char *part, const struct examined *e, size_t *count)
+{
+    if (error != X4_EDAMAGED && error != X4_EIO)
+        return error == X4_ENOTFOUND ? X4_OK : error;
+    printf("%s %s: %s\n", part, error == X4_EIO ? "unreadable" : "damaged or missing", e->name);
+    ++*count;
+    return X4_OK;
+}
+
+static int check_objects(struct store *store, struct findings *found)
+{
+    for (int64_t after = 0;; found->objects++) {
         struct examined e = {.object_id = 0};
         int error = store_scan_objects(store, after, take_object, &e);
 
         if (error || !e.object_id)
             return error;
         after = e.object_id;
-        error = store_check_content(store, e.object_id, 0, e.content_len);
-        if (error == X4_EDAMAGED || error == X4_EIO) {
-            printf("content %s: %s\n", error == X4_EIO ? "unreadable" : "damaged or missing",
-                   e.name);
-            ++*damaged;
-        } else if (error && error != X4_ENOTFOUND) {
+        error = tell_finding(check_envelope(store, e.object_id), "envelope", &e, &found->envelopes);
+        if (!error)
+            error = tell_finding(store_check_content(store, e.object_id, 0, e.content_len),
+                                 "content", &e, &found->contents);
+        if (error)
             return error;
-        }
     }
 }
 
@@ -80,20 +105,23 @@ static int check_contents(struct store *store, size_t *objects, size_t *damaged)
 static int check(struct store **store, const char *name)
 {
     char text[DAEMON_TEXT];
-    size_t objects = 0, damaged = 0;
+    struct findings found = {.objects = 0};
     int error = store_check(*store, text, sizeof(text));
     const bool unsound = error == X4_EIO;
+    bool damaged;
 
     if (unsound)
         printf("%s: %s\n", name, text);
     if (!error || unsound)
-        error = check_contents(*store, &objects, &damaged);
+        error = check_objects(*store, &found);
     store_close(store);
     if (error)
         return fail(unsound ? X4_EDAMAGED : error, name, x4_strerror(error));
-    printf("%s: %s; messages, reports and probes: %zu, with a damaged content: %zu\n", name,
-           unsound || damaged ? "DAMAGED" : "in order", objects, damaged);
-    return unsound || damaged ? X4_EDAMAGED : X4_OK;
+    damaged = unsound || found.contents || found.envelopes;
+    printf("%s: %s; messages, reports and probes: %zu, with a damaged content: %zu,"
+           " with a damaged envelope: %zu\n",
+           name, damaged ? "DAMAGED" : "in order", found.objects, found.contents, found.envelopes);
+    return damaged ? X4_EDAMAGED : X4_OK;
 }
 
 static int open_and_check(struct daemon *d, const struct store_params *params, const char *name,
@@ -193,16 +221,14 @@ int recovery_restore(struct daemon *d, const char *path, bool force)
 
 /* ---- an inquiry ------------------------------------------------------------------------------ */
 
-/* On a database it would be one of the nodes, and be given queues that it never sends. A new store
- * would answer every question with "nothing". */
+/* A new store would answer every question with "nothing". A database is tested when it is opened,
+ * as the user of the daemon. */
 int recovery_prepare_inquiry(struct daemon *d)
 {
     char path[PATH_MAX];
 
-    if (d->storage.engine != &engine_sqlite)
-        return fail(X4_ECONFIG, d->storage.name, "--inquiry needs a store in a directory");
     snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
-    if (access(path, F_OK) != 0)
+    if (d->storage.engine == &engine_sqlite && access(path, F_OK) != 0)
         return fail(X4_ECONFIG, path, strerror(errno));
     d->inquiry = true;
     return X4_OK;

@@ -119,6 +119,26 @@ static void tell_not_opened(struct daemon *d, int error)
                   EV_STR("store", d->storage.name), EV_STR("detail", d->why));
 }
 
+/* Beside other nodes an inquiry would be given queues that it never sends. Opening for reading also
+ * fails if the database has no tables, which opening for writing would make. */
+static int test_for_inquiry(struct daemon *d)
+{
+    const struct store_params params = {
+        .engine = d->storage.engine,
+        .directory = conf_str(&d->node, "store"),
+        .database = &(struct database_params){.must_be_unused = true},
+        .read_only = true,
+    };
+    struct store *store;
+    const int error = store_open(&params, &store, d->why, sizeof(d->why));
+
+    if (!error)
+        store_close(&store);
+    if (error == X4_EBUSY)
+        snprintf(d->why, sizeof(d->why), "a node uses this database; --inquiry needs a copy of it");
+    return error;
+}
+
 int storage_open(struct daemon *d)
 {
     struct storage *s = &d->storage;
@@ -142,7 +162,9 @@ int storage_open(struct daemon *d)
 
     d->io->on_wake = on_wake;
     d->io->wake_ctx = d;
-    error = store_open(&params, &d->store, d->why, sizeof(d->why));
+    error = d->inquiry && s->engine != &engine_sqlite ? test_for_inquiry(d) : X4_OK;
+    if (!error)
+        error = store_open(&params, &d->store, d->why, sizeof(d->why));
     if (error) {
         tell_not_opened(d, error);
         return error;
