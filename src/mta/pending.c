@@ -234,11 +234,6 @@ int mta_work_replace(struct mta_work **work, struct mta_done done)
     return X4_OK;
 }
 
-bool mta_work_is_duplicate(struct mta_work *w)
-{
-    return w->mta->cluster ? mta_work_finds(w, w->digest) : is_known(w->mta, w->digest);
-}
-
 void mta_in_forget(struct mta_pending *pending)
 {
     pending->done = NULL;

@@ -73,9 +73,9 @@ bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], b
 {
     if (!decoded || !make_timeless_digest(w, w->digest)) {
         memcpy(w->digest, exact, MTA_DIGEST);
-        return mta_work_is_duplicate(w);
+        return mta_work_finds(w, w->digest);
     }
-    if (mta_work_is_duplicate(w))
+    if (mta_work_finds(w, w->digest))
         return true;
     if (!(w->is_hasty && may_retry) && mta_work_finds(w, exact)) {
         memcpy(w->digest, exact, MTA_DIGEST);

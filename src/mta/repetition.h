@@ -5,8 +5,9 @@
 
 #include "mta/work.h"
 
-/* Gives the work its digest, and says whether that APDU was accepted before. exact: the digest of
- * its octets. may_retry: a claim that fails leads to another decision. */
+/* Gives the work its digest, and says whether that APDU was accepted before, durably. One that is
+ * still being committed is found by the claim: acknowledging it here could lose it.
+ * exact: the digest of its octets. may_retry: a claim that fails leads to another decision. */
 bool mta_work_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded,
                           bool may_retry);
 /* For duplicate-memory, in the work's transaction. */

@@ -297,9 +297,6 @@ void mta_work_dead_letter(struct mta_work *work, uint32_t recipient, const char 
 
 /* ---- duplicates (dedup.c) -------------------------------------------------------------------- */
 
-/* Was this APDU accepted before, durably? One that is still being committed is found by the claim
- * in its transaction: acknowledging it here could lose it. */
-bool mta_work_is_duplicate(struct mta_work *work);
 /* May the recipient be delivered to? Not when it was before. If two transactions claim the same at
  * the same moment, which line.h makes rare, the second ends with X4_EBUSY. */
 bool mta_work_may_deliver(struct mta_work *work, uint32_t recipient);

@@ -76,7 +76,7 @@ static void fail(struct call *call, const char *why)
 {
     call->done = call->failed = true;
     if (!*call->error)
-        snprintf(call->error, sizeof(call->error), "%s", why);
+        snprintf(call->error, sizeof(call->error), "%.*s", (int)sizeof(call->error) - 1, why);
 }
 
 static void finish(struct call *call)
