@@ -8,6 +8,8 @@
 #include "mta/receipt.h"
 #include "mta/sweep.h"
 
+enum { ORPHANS_REST_MS = 60 * 1000 };
+
 enum { PERIOD_MS = 300 * 1000, CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
 
 static void expire(struct mta *mta, struct mta_item *item)
@@ -73,7 +75,18 @@ static bool is_orphan(const struct mta *mta, const struct mta_queue *q)
     return !q->ops && mta_describe_next_hop(mta, q->dn, &hop) && hop.server != mta_server(mta);
 }
 
-/* What waits for a retry does not wait any longer, or a new connector of that name would get it. */
+/* What waits for a retry does not wait any longer, or a new connector of that name would get it.
+ * But an item also waits when it could not be read or written, and must not be tried at once. */
+static void wake_orphans(const struct mta *mta, struct mta_queue *q)
+{
+    const int64_t now = mta->io->ops->now(mta->io);
+
+    if (now < q->orphans_rest_until)
+        return;
+    q->orphans_rest_until = now + ORPHANS_REST_MS;
+    mta_queue_wake(q, INT64_MAX - 1);
+}
+
 static size_t redecide_orphans(struct mta *mta, size_t most)
 {
     size_t done = 0;
@@ -85,7 +98,7 @@ static size_t redecide_orphans(struct mta *mta, size_t most)
         if (done >= most || (!q->ready_count && list_empty(&q->waiting)) || !is_orphan(mta, q) ||
             !mta_directory_is_current(mta))
             continue;
-        mta_queue_wake(q, INT64_MAX - 1);
+        wake_orphans(mta, q);
         done += mta_queue_redecide(mta, q, most - done);
     }
     return done;

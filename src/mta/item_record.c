@@ -9,6 +9,8 @@
 #include "ber/define.h"
 #include "mta/offers.h"
 
+#include <limits.h>
+
 enum { INDEX_OCTETS = 4 };
 /* Separates indices and history; no index is that large. */
 #define END_OF_INDICES UINT32_C(0xffffffff)
@@ -58,6 +60,8 @@ static const struct ber_field history_fields[] = {
               BER_CONTEXT(23), BER_DEFAULT, 0),
     BER_FIELD("setbacks", struct mta_history, setbacks, &setbacks_type, BER_CONTEXT(24),
               BER_OPTIONAL, 0),
+    BER_FIELD("entered", struct mta_history, entered_ms, &ber_type_integer, BER_CONTEXT(25),
+              BER_DEFAULT, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -116,7 +120,8 @@ static bool is_eventful(const struct mta_history *history)
            history->passage != MTA_PASSAGE_OPEN || history->domain || slice_present(history->mta) ||
            slice_present(history->checksum) || history->resend_count > 0 ||
            slice_present(history->apdu) || history->form > 0 || history->rank.present ||
-           history->composed || history->terms > 0 || history->traits > 0 || history->setbacks;
+           history->composed || history->terms > 0 || history->traits > 0 || history->setbacks ||
+           history->entered_ms > 0;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
@@ -159,7 +164,7 @@ struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena
 
 static void restore_setbacks(const struct mta_setbacks *stored, struct mta_item *item)
 {
-    item->refusals = (uint16_t)stored->refusals;
+    item->refusals = stored->refusals > 0 && stored->refusals < INT_MAX ? (int)stored->refusals : 0;
     item->early_retries = (uint8_t)stored->early_retries;
     item->breaks = (uint8_t)stored->breaks;
     item->hung_up = stored->hung_up;

@@ -82,10 +82,25 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
  * the queue, but may lead to quite another MTA. */
 static int check_outlived(struct mta *mta, const struct mta_item *item, bool *has_outlived)
 {
+    struct mta_recipients recipients;
+    struct store_item row;
+    struct arena arena;
+    int error;
+
     *has_outlived = false;
-    return item->place == MTA_PLACE_HELD && *item->queue->dn == '/'
-               ? mta_was_removed_since(mta, item->queue->dn, item->arrival_ms, has_outlived)
-               : X4_OK;
+    if (item->place != MTA_PLACE_HELD || *item->queue->dn != '/')
+        return X4_OK;
+    error = mta_was_removed_since(mta, item->queue->dn, item->arrival_ms, has_outlived);
+    if (error || !*has_outlived)
+        return error;
+    /* An older message may have been rerouted to the new connector. */
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mta_item_read(mta, item, &arena, &row, &recipients);
+    if (!error && recipients.history.entered_ms)
+        error = mta_was_removed_since(mta, item->queue->dn, recipients.history.entered_ms,
+                                      has_outlived);
+    arena_free(&arena);
+    return error;
 }
 
 int mta_release(struct mta *mta, int64_t id, bool now, struct mta_done done)

@@ -170,7 +170,8 @@ struct mta_queue {
     uint64_t octets;        /* contents of all items */
     unsigned open_failures; /* since the start, see mta_item.open_base */
     struct mta_rerouting rerouting;
-    bool backlog; /* a long queue was reported, and has not shrunk yet */
+    int64_t orphans_rest_until; /* monotonic; its connector is gone, see housekeeping.c */
+    bool backlog;               /* a long queue was reported, and has not shrunk yet */
     struct mta_seen seen;
     struct mta_takes takes; /* see terms.c */
     uint32_t takes_read;    /* mta.route_changes then */

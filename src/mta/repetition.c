@@ -27,8 +27,9 @@ static void blank(uint8_t *copy, struct slice envelope, struct slice part)
         memset(copy + at, 0, part.len);
 }
 
-/* Of the object and its connector, without the times in its trace. False: it has none, because the
- * object may have been here before, and only those times would show it. */
+/* Of the object and its connector, without the times in its trace and without the internal trace.
+ * False: it has none, because the object may have been here before, and only those times would show
+ * it. */
 static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);

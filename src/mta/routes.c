@@ -158,7 +158,8 @@ static struct candidate best_in_space(const struct search *s, const struct route
         if (c.queue) {
             c.activation = activation_of(c.queue, hop);
             c.passed = s->has_alternatives && has_passed(s->mta, query->report, hop, s->arena);
-            c.queue->wanted |= query->must_work && !works_at_present(&c);
+            if (query->must_work && !works_at_present(&c))
+                c.queue->wanted = true;
         }
         if (!prefer(&best, &c))
             break;

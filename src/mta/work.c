@@ -411,6 +411,7 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
     if (!stays_in(w, g->queue)) {
         history = w->next_history;
         history.setbacks = NULL;
+        history.entered_ms = w->replaced ? mta_wall(w->mta) : 0;
         history.terms = mta_terms_for(w, g->queue);
         history.traits = mta_seen_traits(&g->queue->seen, mta_wall(w->mta));
         history.passage =

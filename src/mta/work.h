@@ -17,8 +17,6 @@ enum mta_passage {
     MTA_PASSAGE_ANEW,    /* no, and a claim that is found may be the object's own */
 };
 
-/* What has happened to the recipients of an item so far. It is stored with the item, because a copy
- * that is sent a second time must have the same octets: the peer recognizes duplicates by them. */
 /* How the next hop has treated the item so far: the members of struct mta_item with these names. */
 struct mta_setbacks {
     struct slice raw;
@@ -27,6 +25,8 @@ struct mta_setbacks {
     bool hung_up;
 };
 
+/* What has happened to the recipients of an item so far. It is stored with the item, because a copy
+ * that is sent a second time must have the same octets: the peer recognizes duplicates by them. */
 struct mta_history {
     struct slice raw;
     struct ber_optint released_ms; /* when an operator released the deferred object */
@@ -43,6 +43,7 @@ struct mta_history {
     int64_t traits;           /* of the next hop, by which copies are made; see mta_seen_traits() */
     bool composed;            /* by a user agent of this MTA */
     struct ber_optint rank;   /* enum mta_rank that an operator has given it */
+    int64_t entered_ms; /* when it came to its queue from another; 0: it has been in no other */
     struct mta_setbacks *setbacks; /* NULL: none */
 };
 

@@ -59,6 +59,21 @@ static void relayed_once_whatever_the_time_in_its_trace(void **state)
     assert_int_equal(mta_counters(b->mta)->duplicates, 1);
 }
 
+static void deleted_and_sent_again_with_a_new_time(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = BOB, .recipients = {EVA}, .local = "one"};
+    const struct mta_item *item;
+
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, CONTENT)), X4_OK);
+    item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
+    assert_int_equal(mta_delete(b->mta, item->id, (struct mta_done){.fn = NULL}), X4_OK);
+    bench_advance(b, 5000);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, CONTENT)), X4_OK);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 1);
+}
+
 static void given_up_once(void **state)
 {
     struct bench *b = *state;
@@ -530,6 +545,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(delivered_once, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(relayed_once_whatever_the_time_in_its_trace, bench_setup,
+                                        bench_teardown),
+        cmocka_unit_test_setup_teardown(deleted_and_sent_again_with_a_new_time, bench_setup,
                                         bench_teardown),
         cmocka_unit_test_setup_teardown(given_up_once, bench_setup, bench_teardown),
         cmocka_unit_test_setup_teardown(answered_once, bench_setup, bench_teardown),

@@ -14,12 +14,18 @@
 
 static struct bench *rival;
 static int reads_left; /* until it commits */
+static int read_error; /* of the next read */
 
 int __real_store_find_digest(struct store *store, struct slice digest);
 int __wrap_store_find_digest(struct store *store, struct slice digest);
 
 int __wrap_store_find_digest(struct store *store, struct slice digest)
 {
+    const int error = read_error;
+
+    read_error = X4_OK;
+    if (error)
+        return error;
     if (rival && --reads_left == 0)
         store_write(rival->store);
     return __real_store_find_digest(store, digest);
@@ -149,12 +155,27 @@ static void nodes_of_two_releases_know_each_others_apdus(void **state)
     memory_database_free(&db);
 }
 
+static void a_digest_that_cannot_be_read_is_not_taken_for_new(void **state)
+{
+    struct bench *b = bench_new("");
+    const struct slice apdu =
+        bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {EVA}}, SLICE_LIT("x"));
+
+    (void)state;
+    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_OK);
+    read_error = X4_EIO;
+    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_EIO);
+    assert_int_equal(mta_counters(b->mta)->received, 1);
+    bench_free(&b);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(both_are_accepted_and_one_is_delivered),
         cmocka_unit_test(a_team_that_leads_back_to_two_nodes_is_reported),
         cmocka_unit_test(nodes_of_two_releases_know_each_others_apdus),
+        cmocka_unit_test(a_digest_that_cannot_be_read_is_not_taken_for_new),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
