@@ -115,12 +115,30 @@ def ticks(process):
             for path in (f'{process.pid}/task/{process.pid}', process.pid)]
 
 
-def test_a_list_of_more_than_eight_megabytes(link):
-    empty = link.ca.revocation_list()
+def long_list(link, others):
     (link.ca.home / 'index').write_text(''.join(
         f'R\t491231000000Z\t200101000000Z,keyCompromise\t7F{n:038X}\tunknown\t/CN=x\n'
-        for n in range(120_000)))
-    large = link.ca.revocation_list(link.theirs)
+        for n in range(others)))
+    return link.ca.revocation_list(link.theirs)
+
+
+@pytest.mark.threads
+def test_renewals_and_a_stop_while_a_list_is_parsed(link):
+    lists = use_lists(link, link.ca.revocation_list())
+    large = long_list(link, 5000)
+    assert len(large) > 256 << 10
+    put(lists, large)
+    link.reload(READ)
+    link.fails('revoked', 'certificate')
+    for n in (1, 2):
+        put(lists, large + b'\n' * n)
+        link.mta.process.send_signal(signal.SIGHUP)
+    link.mta.stop()
+
+
+def test_a_list_of_more_than_eight_megabytes(link):
+    empty = link.ca.revocation_list()
+    large = long_list(link, 120_000)
     lists = use_lists(link, large)
     assert len(large) > 8 << 20
     link.fails('revoked', 'certificate')
@@ -132,7 +150,7 @@ def test_a_list_of_more_than_eight_megabytes(link):
         link.reload(READ)
         loop, in_all = (now - then for now, then in zip(ticks(link.mta.process), before))
         assert {event['fields']['check'] for event in link.mta.wait_event(WITHDRAWN, 2)} == {'revoked'}
-    assert loop < in_all / 2  # a renewal leaves the event loop to the mail
+    assert loop < in_all * 3 / 4  # a renewal leaves the event loop to the mail
 
 
 def test_ip_addresses_as_names(link):

@@ -25,6 +25,9 @@ void x400_tls_tell_refusal(struct x400_assoc *a, const char *connector,
 bool x400_tls_ended(struct x400_assoc *a);
 /* After a change of files or attributes: aborts it if it would be refused now. */
 void x400_tls_review(struct x400_assoc *a);
+/* Before a transfer: makes the review that is still due after a renewal (trust.c). False: the
+ * association is being aborted. */
+bool x400_trust_holds(struct x400_assoc *a);
 /* New files may have removed the reason why connectors fail. */
 void x400_tls_call_again(struct x400 *x);
 

@@ -94,8 +94,8 @@ void x400_send_next(struct x400_assoc *a)
     if (!a->connector || a->connector->removed || !a->connector->profile.enabled ||
         !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)))
         return;
-    while (x400_assoc_can_send(a) && !x400_peer_comes_first(a) && others < OTHERS_AT_ONCE &&
-           (item = take(a)) != NULL) {
+    while (x400_assoc_can_send(a) && x400_trust_holds(a) && !x400_peer_comes_first(a) &&
+           others < OTHERS_AT_ONCE && (item = take(a)) != NULL) {
         if (open_out(a, item) == MTA_OUT_READY)
             begin_transfer(a);
         else
@@ -370,6 +370,8 @@ void x400_receive_start(struct x400_assoc *a, const struct rt_point *resumed)
         .queue = a->connector->queue,
     };
 
+    if (!x400_trust_holds(a))
+        return;
     x400_receive_allow(a);
     a->checkpoint = 0;
     a->in = mta_in_new(a->x->mta, &source);

@@ -267,6 +267,13 @@ static void review(struct x400_assoc *a)
     x400_strong_review(a);
 }
 
+bool x400_trust_holds(struct x400_assoc *a)
+{
+    if (a->review_due)
+        review(a);
+    return !a->abort_why;
+}
+
 static void review_all(struct x400 *x)
 {
     LIST_EACH(it, &x->associations)

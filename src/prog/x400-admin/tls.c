@@ -262,13 +262,14 @@ static void tell_problem(struct console *c, const struct tls_file *f)
 static void renew(struct console *c, struct tls_file *f)
 {
     struct tls *tls = c->tls;
+    const struct tls_file before = *f;
 
     if (!tls_file_rests(f) || !tls_file_is_due(f))
         return;
     if (take(tls, f))
         AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", tls->own.source.path),
               EV_STR("fingerprint", tls->present->fingerprint));
-    else
+    else if (f->read != before.read || strcmp(f->problem, before.problem) != 0)
         tell_problem(c, f);
 }
 

@@ -6,6 +6,8 @@
 
 #include <stdio.h>
 
+enum { READ_AGAIN_MS = 10 * 1000 };
+
 static const char *read_file(void *unused, const char *path, struct buf *out)
 {
     (void)unused;
@@ -53,10 +55,13 @@ static struct tls_bundle *read_bundle(struct tls_file *f)
 
     f->seen = f->read = stamp_of(&f->source);
     f->blamed = f->source.path;
+    f->due_ms = INT64_MAX;
     why = tls_texts_read(&f->source, &texts, &f->blamed);
     if (!why)
         return tls_texts_parse(&texts, f->problem);
     snprintf(f->problem, sizeof(f->problem), "%s", why);
+    f->due_ms =
+        clock_wall_ms() + READ_AGAIN_MS; /* the cause may pass while the file stays as it is */
     return NULL;
 }
 
@@ -65,7 +70,6 @@ struct tls_bundle *tls_file_offer(struct tls_file *f, struct tls_trial trial)
     struct tls_bundle *offered = read_bundle(f), *preferred;
     struct tls_outcome outcome;
 
-    f->due_ms = INT64_MAX;
     if (!offered)
         return NULL;
     trial.now_ms = clock_wall_ms();
