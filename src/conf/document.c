@@ -25,7 +25,7 @@ enum {
     COST_KEY = 160,
     COST_TEXT = 144,
     COST_ALWAYS = 32 << 20,
-    COST_TIMES = 32,
+    COST_TIMES = 48,
 };
 
 /* A mapping or sequence that has not ended yet. */
