@@ -97,7 +97,7 @@ static json_t *report_json(const struct mts_report *report)
 
 /* Without the envelope there is little to say, but the search goes on. X4_ENOTFOUND: the row has
  * gone with its object. */
-static int describe_damaged(struct row *row)
+static int describe_damaged(struct row *row, int read_result)
 {
     const struct store_delivery *d = row->delivery;
     struct store_delivery again;
@@ -110,6 +110,8 @@ static int describe_damaged(struct row *row)
     if (error == X4_ENOTFOUND) {
         object = (struct store_object){.mts_id = SLICE_LIT("-")};
         error = store_get_delivery(row->s->store, d->id, &arena, &again);
+    } else if (read_result == X4_ENOTFOUND) { /* what can be found is not missing for good */
+        error = read_result;
     }
     if (!error || error == X4_EDAMAGED) {
         json_t *known =
@@ -136,7 +138,7 @@ static int describe(struct row *row)
     int error = mta_mail_read(m, row->s->store, row->delivery->object_id, &row->s->work);
 
     if (error)
-        return error == X4_EDAMAGED || error == X4_ENOTFOUND ? describe_damaged(row) : error;
+        return error == X4_EDAMAGED || error == X4_ENOTFOUND ? describe_damaged(row, error) : error;
     env = mts_apdu_envelope(&m->apdu);
     row->end = env ? env->recipients.count : 1;
     if (own && (size_t)json_integer_value(own) < row->end) {
