@@ -50,8 +50,8 @@ static struct mts_apdu select_results(struct mta_work *w, bool deliveries, bool 
     return copy;
 }
 
-static void pass_on(struct mta_work *w, const struct mta_reporting_list *list,
-                    const struct mts_apdu *copy, bool with_content)
+void mta_report_pass_on(struct mta_work *w, const struct mta_reporting_list *list,
+                        const struct mts_apdu *copy, bool with_content)
 {
     struct mta_work next;
     int error = X4_ELIMIT;
@@ -63,20 +63,21 @@ static void pass_on(struct mta_work *w, const struct mta_reporting_list *list,
     memcpy(next.digest, w->digest, sizeof(next.digest));
     next.lists_passed = w->lists_passed + 1;
     if (w->lists_passed < MTA_LIST_DEPTH)
-        error = mta_derive_encode(w, *copy, MTS_DL_OPERATION, &next.stored);
+        error = mta_derive_encode(w, *copy, list ? MTS_DL_OPERATION : 0, &next.stored);
     if (!error)
         error = mta_work_decode(&next, NULL);
     if (!error) {
         mta_derive_put(w, &next, with_content);
-        mta_work_track(
-            w, "report-passed-on",
-            json_pack("{s:s, s:s}", "list", list->dn, "destination", mta_work_recipient(&next, 0)));
+        if (list)
+            mta_work_track(w, "report-passed-on",
+                           json_pack("{s:s, s:s}", "list", list->dn, "destination",
+                                     mta_work_recipient(&next, 0)));
         mta_decide_report(&next);
         mta_derive_end(w, &next);
     } else if (error == X4_ENOMEM) {
         w->error = error;
     } else {
-        mta_report_drop(w, "the list cannot pass it on: it is malformed or exceeds a limit", false);
+        mta_report_drop(w, "it cannot be passed on: it is malformed or exceeds a limit", false);
     }
     free(next.mts_id);
     arena_free(next.arena);
@@ -106,7 +107,7 @@ static void tell_owner(struct mta_work *w, const struct mta_reporting_list *list
         return;
     }
     env->destination = owner;
-    pass_on(w, list, &copy, false);
+    mta_report_pass_on(w, list, &copy, false);
 }
 
 static void log_failures(struct mta_work *w, const struct mta_reporting_list *list,
@@ -144,7 +145,7 @@ static void apply_policy(struct mta_work *w, const struct mta_reporting_list *li
     if (any_failed)
         log_failures(w, list, &failed.report.content, policy);
     back.report.envelope.destination = *before;
-    pass_on(w, list, &back, any_failed && policy.failures);
+    mta_report_pass_on(w, list, &back, any_failed && policy.failures);
     if (any_failed && policy.owner_failures)
         tell_owner(w, list, failed);
     else if (back.report.content.recipients.count == 0)

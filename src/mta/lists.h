@@ -75,3 +75,6 @@ bool mta_list_end_hidden_loop(struct mta_work *work, uint32_t recipient,
                               const struct conf_object *list);
 /* Passes a report on whose destination is this list. False: it is a dead letter. */
 bool mta_list_report(struct mta_work *work, const struct mta_reporting_list *list);
+/* Decides upon a changed copy of the work's report. list: that has made it, or NULL. */
+void mta_report_pass_on(struct mta_work *work, const struct mta_reporting_list *list,
+                        const struct mts_apdu *copy, bool with_content);

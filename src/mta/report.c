@@ -101,6 +101,12 @@ bool mta_decide_report(struct mta_work *w)
         holder.list = mta_reporting_list_of(mta_directory(w->mta), list);
     if (holder.list.dn)
         return mta_list_report(w, &holder.list);
+    /* The sender's mailbox is gone. Who has its address now is told, but does not get its letter.
+     */
+    if (mailbox && holder.is_noted && !holder.object && w->content_len) {
+        mta_report_pass_on(w, NULL, &w->apdu, false);
+        return true;
+    }
     if (mailbox)
         return to_originator(w, mailbox);
     if (!choice.queue)
@@ -202,7 +208,7 @@ static int begin_report(struct mta_work *subject, struct mts_report_params *p,
 /* With a damaged content the report would be held too, and the originator go untold. */
 static bool can_return_content(const struct mta_work *w)
 {
-    if (!w->object_exists || w->mta->cluster ||
+    if (!w->object_exists ||
         store_check_content(w->mta->store, w->object_id, 0, w->content_len) != X4_EDAMAGED)
         return true;
     mta_damage_found(w->mta, w->object_id, "the report goes without its content");

@@ -77,6 +77,15 @@ def test_a_namesake_gets_no_report_of_a_removed_mailbox(bed):
     assert bed.iut.wait_event(REPORT_UNROUTABLE) and reports(bed, 'ann') == [0]
 
 
+def test_a_successor_is_told_without_the_letter_of_a_removed_mailbox(bed):
+    one, _, _ = bed.start()
+    sent = ann_writes(bed)
+    change(bed, mailbox(bed, 'ann'))
+    change(bed, mailbox(bed, 'bob', 'ann'))
+    one.report(sent, UNKNOWN, content=sent.content)
+    assert [entry['content-length'] for entry in bed.iut.entries('bob')] == [0]
+
+
 @pytest.mark.parametrize('removed, kept', [('ann', 'bob'), ('bob', 'ann')])
 def test_of_two_former_holders_each_has_its_own_reports(bed, removed, kept):
     one, _, _ = bed.start()
