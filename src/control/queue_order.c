@@ -25,10 +25,12 @@ static void find_subject(struct ordered *o)
 {
     const struct mta_item *item = mta_find_item(control_mta(o->c), o->order.item);
 
-    if (!item || store_get_object(control_store(o->c), item->object_id, &o->arena, &o->object))
+    if (!item)
+        return;
+    o->connector = arena_str(&o->arena, slice_str(item->queue->dn));
+    if (store_get_object(control_store(o->c), item->object_id, &o->arena, &o->object))
         return;
     o->c->envelopes += o->object.envelope.len;
-    o->connector = arena_str(&o->arena, slice_str(item->queue->dn));
     o->people = mta_item_correspondents(control_mta(o->c), o->order.item, &o->arena);
 }
 

@@ -80,8 +80,9 @@ void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error)
         hold(mta, item, "envelope");
         return;
     }
-    if (error == X4_EDAMAGED)
+    if (error == X4_EDAMAGED && !item->told_damaged)
         mta_damage_found(mta, item->object_id, "without its envelope it stays held");
+    item->told_damaged |= error == X4_EDAMAGED;
     mta_item_retry_later(mta, item);
 }
 

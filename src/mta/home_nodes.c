@@ -175,6 +175,8 @@ int mta_members_look(struct mta *mta, const struct store_look *look, bool unbrok
     c->members = members;
     c->member_count = count;
     c->newest_epoch = newest;
+    if (mta->inquiry && !mta->draining && newest > c->epoch) /* it would never send its share */
+        mta_node_drain(mta, true);
     if (unbroken && mta_does_upkeep(mta))
         forget_one(mta, look);
     return X4_OK;

@@ -63,6 +63,7 @@ struct mta_item {
     uint8_t breaks;         /* associations lost within its transfers */
     uint8_t early_retries;  /* that came before the interval, and did not count */
     bool interrupted;       /* a transfer that could be resumed has broken before */
+    bool told_damaged;      /* an event has said why it cannot expire */
     bool too_long_at_start; /* for the size limit of its connector */
     bool told;              /* not yet committed, and for another home */
     uint8_t form;           /* of the copy that it may have, see mta_peer_form(); 0: unknown */

@@ -58,12 +58,12 @@ def test_damage_is_found_held_and_can_be_looked_at(database, world, tmp_path):
     wait_for(lambda: not database.sql(lines), 'the server has noticed that no node is left')
     inquiry.start('--inquiry')
     assert len(ask(inquiry, 'archive', 'list')) == 3
-    inquiry.stop()
     assert database.sql('SELECT COUNT(*) FROM x400.items') == '3' and not peer.entries('bob')
 
-    node.start()
+    node.start()  # the inquiry gives way
     wait_for(lambda: database.sql('SELECT array_agg(state) FROM x400.items') == '{1,1}',
              'one is sent, two held')
+    inquiry.stop()
     assert [entry['mts-id'] for entry in peer.wait_messages('bob', 1)] == [sent[1]]
     assert {event['fields']['mts-id'] for event in node.wait_event(CONTENT_DAMAGED, 2)} == {sent[0], sent[2]}
     assert database.sql("SELECT COUNT(*) FROM x400.deliveries WHERE mailbox LIKE '%bob'") == '0'

@@ -68,6 +68,7 @@ static const char *refusal_text(int error)
     case X4_EEXIST: return "it was completed and accepted before";
     case X4_ENOTFOUND: return "no such transfer is kept here";
     case X4_EINVAL: return "the checkpoint or the octets do not fit what is kept";
+    case X4_EDAMAGED: return "what is kept of it is damaged";
     case X4_ESTATE: return "it has been resumed on another association";
     case X4_EUNSUPP: return "resume-transfers is off";
     case X4_EPROTO: return "the peer gave two connections the same identifier";

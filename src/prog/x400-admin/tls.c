@@ -259,18 +259,25 @@ static void tell_problem(struct console *c, const struct tls_file *f)
     AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", f->blamed), EV_STR("detail", f->problem));
 }
 
+/* A file that cannot be read is tried again and again, but its problem is told once. */
+static bool take_or_tell(struct console *c, struct tls_file *f)
+{
+    const struct tls_file before = *f;
+
+    if (take(c->tls, f))
+        return true;
+    if (f->read != before.read || strcmp(f->problem, before.problem) != 0)
+        tell_problem(c, f);
+    return false;
+}
+
 static void renew(struct console *c, struct tls_file *f)
 {
     struct tls *tls = c->tls;
-    const struct tls_file before = *f;
 
-    if (!tls_file_rests(f) || !tls_file_is_due(f))
-        return;
-    if (take(tls, f))
+    if (tls_file_rests(f) && tls_file_is_due(f) && take_or_tell(c, f))
         AUDIT(c, EVENT_CERTIFICATE_READ, EV_STR("file", tls->own.source.path),
               EV_STR("fingerprint", tls->present->fingerprint));
-    else if (f->read != before.read || strcmp(f->problem, before.problem) != 0)
-        tell_problem(c, f);
 }
 
 void tls_check(struct console *c)
@@ -284,8 +291,8 @@ void tls_check(struct console *c)
 
 static bool find_trusted(struct console *c, struct tls_file *f, struct tls_caller *out)
 {
-    if (tls_file_is_due(f) && !take(c->tls, f))
-        tell_problem(c, f);
+    if (tls_file_is_due(f))
+        take_or_tell(c, f);
     if (!f->in_use || !tls_export_certificates(f->in_use, &out->trusted)) {
         snprintf(out->problem, sizeof(out->problem), "%s: %s", f->blamed,
                  f->in_use ? x4_strerror(X4_ENOMEM) : f->problem);
