@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A local identifier has the first letters of the MTA name and the store's next id, which is never
- * reused, even after a crash (R8.2, R8.6). */
+/* Makes MTS identifiers, and recognizes our own. A local identifier has the first letters of the
+ * MTA name and the store's next id, which is never reused, even after a crash (R8.2, R8.6). */
 #include "mta/identifiers.h"
 
 #include "base/error.h"
