@@ -8,7 +8,7 @@
 #include "mta/receipt.h"
 #include "mta/sweep.h"
 
-enum { ORPHANS_REST_MS = 60 * 1000 };
+enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
 
 enum { PERIOD_MS = 300 * 1000, CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
 
@@ -26,14 +26,19 @@ static void expire(struct mta *mta, struct mta_item *item)
 }
 
 /* When an item expires. An item in doubt gets more time, because a report of failure could be
- * wrong: if it is sent again, the next hop either recognizes it or judges its age itself. */
+ * wrong: if it is sent again, the next hop either recognizes it or judges its age itself. That time
+ * may have passed while the MTA was down, so the item also gets some minutes after a start. */
 static int64_t end_of(const struct mta *mta, const struct mta_item *item)
 {
+    const int64_t running_ms = mta->io->ops->now(mta->io) - mta->started_ms;
+    const int64_t after_start = mta_wall(mta) - running_ms + DOUBT_AFTER_START_MS;
+
     if (item->queue == mta->quarantine)
         return INT64_MAX;
-    return item->in_doubt && item->expires_ms < INT64_MAX - MTA_DOUBT_MS
-               ? item->expires_ms + MTA_DOUBT_MS
-               : item->expires_ms;
+    if (!item->in_doubt || item->expires_ms >= INT64_MAX - MTA_DOUBT_MS)
+        return item->expires_ms;
+    return item->expires_ms + MTA_DOUBT_MS > after_start ? item->expires_ms + MTA_DOUBT_MS
+                                                         : after_start;
 }
 
 /* Returns at most so many expired items to their originators, and says how many; most if there may
