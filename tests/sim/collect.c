@@ -171,6 +171,11 @@ bool sim_collect_is_quiet(const struct sim_world *w)
     return !w->collect.entry || (is_on_hook(node_of(w, "node")) && is_on_hook(node_of(w, "peer")));
 }
 
+bool sim_collect_concerns(const struct sim_world *w, const struct sim_node *n)
+{
+    return w->collect.entry && (n == node_of(w, "node") || n == node_of(w, "peer"));
+}
+
 int64_t sim_collect_disk_memory(const struct sim_world *w)
 {
     if (!w->collect.entry)

@@ -4,6 +4,8 @@
 
 #include "plan.h"
 
+struct sim_node;
+
 struct sim_collect {
     const struct sim_entry *entry; /* NULL: the plan has none */
     int64_t first_fault;           /* of the plan */
@@ -22,5 +24,7 @@ void sim_collect_start(struct sim_world *world);
 void sim_collect_watch(struct sim_world *world);
 /* Is the world between two calls? */
 bool sim_collect_is_quiet(const struct sim_world *world);
+/* Is the node one of the two ends? */
+bool sim_collect_concerns(const struct sim_world *world, const struct sim_node *node);
 /* The events of the calls are stored, so the disks of both ends grow: their sim_disk_memory(). */
 int64_t sim_collect_disk_memory(const struct sim_world *world);

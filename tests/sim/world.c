@@ -418,30 +418,32 @@ static bool note_found(void *found, const struct store_delivery *row)
     return false;
 }
 
-/* The nodes, as a mask, that keep copies which a peer may not have read. */
-static unsigned nodes_with_unread(struct sim_world *w)
+/* The nodes, as a mask, that will delete something: copies which a peer may not have read, or what
+ * their hourly clean-up finds to be too old. */
+static unsigned nodes_that_delete(struct sim_world *w)
 {
     unsigned nodes = 0;
 
     for (unsigned i = 1; i <= w->nodes; i++) {
-        bool found = false;
+        const struct sim_node *n = &w->node[i];
+        bool found;
 
-        if (w->node[i].running && !w->collect.entry)
-            store_scan_deliveries(w->node[i].store, SLICE_LIT(MTA_PERHAPS_UNREAD), note_found,
-                                  &found);
+        if (!n->running || sim_collect_concerns(w, n))
+            continue;
+        found = n->mta->next_expire_ms <= mta_wall(n->mta) + IDLE_MS + PUT_AWAY_MS;
+        store_scan_deliveries(n->store, SLICE_LIT(MTA_PERHAPS_UNREAD), note_found, &found);
         nodes |= (unsigned)found << i;
     }
     return nodes;
 }
 
-/* All blocks but those of the disks that have a reason to be written. Such copies are deleted when
- * their time is over. */
-static int64_t blocks_in_use(struct sim_world *w, unsigned with_unread)
+/* All blocks but those of the disks that have a reason to be written. */
+static int64_t blocks_in_use(struct sim_world *w, unsigned deleting)
 {
     int64_t blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
 
     for (unsigned i = 1; i <= w->nodes; i++)
-        blocks -= with_unread >> i & 1 ? sim_disk_memory(w->node[i].disk) : 0;
+        blocks -= deleting >> i & 1 ? sim_disk_memory(w->node[i].disk) : 0;
     return blocks;
 }
 
@@ -450,18 +452,18 @@ static int64_t blocks_in_use(struct sim_world *w, unsigned with_unread)
 static void idle(struct sim_world *w)
 {
     int64_t before, after;
-    unsigned with_unread;
+    unsigned deleting;
 
     run_until(w, sim_now(w) + PUT_AWAY_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     sim_check_idle(w);
-    with_unread = nodes_with_unread(w);
-    before = blocks_in_use(w, with_unread);
+    deleting = nodes_that_delete(w);
+    before = blocks_in_use(w, deleting);
     run_until(w, sim_now(w) + IDLE_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
-    after = blocks_in_use(w, with_unread);
+    after = blocks_in_use(w, deleting);
     /* The first content that a store frees begins its list of free places. */
-    if (after > before + __builtin_popcount(with_unread))
+    if (after > before + __builtin_popcount(deleting))
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
                      after - before);
 }
