@@ -296,6 +296,8 @@ EVENT(PERHAPS_UNREAD, 20141, WARNING, X400,
       "Those that are still kept are sent again (20142). Ask the peer's operator whether older ones arrived.")
 EVENT(UNREAD_SENT_AGAIN, 20142, INFO, X400,
       "{mts-id}: queued again for {connector}, whose peer has confirmed it and cannot have read it", "")
+EVENT(ENCODING_PROBE, 20143, INFO, X400,
+      "{mts-id}: probe queued for {connector}, whose peer has never sent anything: its report will show whether it has read the objects with extensions that it has confirmed", "")
 EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
       "{count} events are missing in {sink}, which was blocked",
       "Look for a stopped journal, a pipe without a reader or a disk that hangs.")

@@ -4,6 +4,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "mta/perhaps_unread.h"
 #include "mta/work.h"
 
 #include <inttypes.h>
@@ -115,8 +116,14 @@ static int64_t traits_of(const struct mta_queue *q)
 
 void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
 {
+    const int64_t before = traits_of(q);
+    const bool had_told = q->tenure.known_traits == before;
+
     mta_seen_merge(&q->seen, traits);
-    q->tenure.known_traits = traits_of(q);
+    if (had_told)
+        q->tenure.known_traits = traits_of(q);
+    if (traits_of(q) != before)
+        mta_unread_review_soon(q->tenure.mta);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -137,6 +144,22 @@ static void read_traits(struct mta_queue *q, const struct store_queue *row)
 
     if (traits)
         mta_queue_learn_traits(q, traits);
+}
+
+/* News can be missed. So every node takes from the row what the peer has shown, and a node to which
+ * it has shown something tells that again until the home has written it there. */
+static void follow_traits(struct mta_queue *q, const struct store_queue *row)
+{
+    struct mta_tenure *t = &q->tenure;
+    const uint64_t hash = mta_hash(row->state.json);
+
+    if (hash != t->row_hash) {
+        t->row_hash = hash;
+        t->row_traits = number_in(row, "traits", 0);
+        if (t->holding == MTA_AWAY && !q->seen.shown && t->row_traits)
+            mta_queue_learn_traits(q, t->row_traits);
+    }
+    t->traits_unsaved = t->traits_unsaved && q->seen.shown && !mta_seen_is_shown(t->row_traits);
 }
 
 /* Cleared items are in doubt, as after a restart, unless this is the first home or the last one has
@@ -181,6 +204,7 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
         return;
     t->look = mta->cluster->looks;
     t->needs_row = false;
+    follow_traits(q, row);
     if (t->holding != MTA_AWAY)
         return;
     if (row->moves < t->moves) /* rule 7 */
@@ -305,8 +329,10 @@ static void make_known(struct writing *w, struct mta_queue *q)
         store_add_queue(w->txn, slice_str(q->dn));
         w->urgent = true;
     }
-    if (q->tenure.known_traits != traits_of(q) && begin(w)) {
+    if ((q->tenure.known_traits != traits_of(q) || (q->tenure.traits_unsaved && w->with_lengths)) &&
+        begin(w)) {
         q->tenure.known_traits = traits_of(q);
+        q->tenure.traits_unsaved = q->seen.shown;
         store_tell(w->txn, STORE_NEWS_PEER, traits_of(q), mta_queue_tag(q));
     }
 }

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "mta/offers.h"
+#include "mta/perhaps_unread.h"
 #include "mta/receipt.h"
 #include "mta/sweep.h"
 
@@ -235,6 +236,7 @@ void mta_housekeeping(void *ctx)
     mta->period = period;
     tell_failed(mta);
     mta_retry_deletes(mta);
+    mta_unread_review_if_due(mta);
     if (mta->loop_cache.second != now / MTA_SECOND_MS)
         mta_loop_cache_free(&mta->loop_cache);
     mta_envelopes_forget(&mta->envelopes, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);

@@ -79,6 +79,7 @@ struct mta {
     struct mta_local local;
     const struct mta_next_hop_ops *next_hops;
     struct mta_sweep *archive_expiry, *unread_review;
+    int64_t unread_review_at; /* monotonic: a pass is due then; 0: only the hourly one */
     struct mta_receipts *receipts;
     struct list queues;
     struct list *queue_by_dn; /* hashed, queue_buckets lists */

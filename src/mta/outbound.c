@@ -424,8 +424,8 @@ void mta_out_sent(struct mta_out **out)
               EV_INT("content-length", o->content_len));
     if (txn) { /* nobody waits for it, see item_delete.c */
         track_sent(o, txn);
-        if (o->unread_label.len && o->item->queue->seen.shown) /* while it was under way */
-            mta_sweep_expect(mta->unread_review);
+        if (o->unread_label.len)
+            mta_unread_sent(mta, o->item->queue);
         mta_delete_sent(mta, o->item, buf_view(&o->unread_label), &txn);
     }
     mta_item_drop(mta, &o->item);

@@ -3,6 +3,7 @@
  * crash. */
 #include "mta/peer.h"
 
+#include "mta/encoding_probe.h"
 #include "mta/terms.h"
 
 enum { TRAITS_OF_DOMAIN = MTA_TRAIT_ELSEWHERE | MTA_TRAIT_HEARD };
@@ -68,7 +69,9 @@ static struct mta_peer in_its_domain(const struct mta_peer *peer, const struct m
     const bool is_risky = peer->looks_foreign || (peer->confirms_unread && peer->adapt_extensions);
     struct mta_peer fit = *peer;
 
-    if (peer->adapt_domain && traits & MTA_TRAIT_ELSEWHERE) {
+    if (mta_is_encoding_probe(w)) {
+        fit.internal_trace = P1_INTERNAL_NONE;
+    } else if (peer->adapt_domain && traits & MTA_TRAIT_ELSEWHERE) {
         fit.same_domain = false;
         fit.internal_trace = P1_INTERNAL_FLAGGED;
     } else if (peer->adapt_domain && unheard && is_risky) {

@@ -2,11 +2,19 @@
 #include "mta/perhaps_unread.h"
 
 #include "base/error.h"
+#include "mta/encoding_probe.h"
 #include "store/deliver.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+/* A peer gets a little time to speak of itself before it is probed. The pause between probes then
+ * doubles, since a peer may also ignore them. */
+enum { PROBE_AFTER_MS = 2 * 60 * 1000, PROBE_AGAIN_MS = 30 * 60 * 1000, PROBE_DOUBLINGS = 6 };
+
+/* Until a copy that another node has just sent is on the shelf for sure. */
+enum { SHELVED_WITHIN_MS = 10 * 1000 };
 
 /* A row's envelope has these, the texts each with their NUL. */
 struct label {
@@ -50,6 +58,35 @@ static bool read_label(struct slice octets, struct label *out)
     return out->peer != NULL;
 }
 
+static void review_in(struct mta *mta, int64_t delay_ms)
+{
+    const int64_t at = mta->io->ops->now(mta->io) + delay_ms;
+
+    if (!mta->unread_review_at || at < mta->unread_review_at)
+        mta->unread_review_at = at;
+}
+
+void mta_unread_review_soon(struct mta *mta)
+{
+    review_in(mta, SHELVED_WITHIN_MS);
+}
+
+void mta_unread_review_if_due(struct mta *mta)
+{
+    if (!mta->unread_review_at || mta->io->ops->now(mta->io) < mta->unread_review_at)
+        return;
+    mta->unread_review_at = 0;
+    mta_sweep_expect(mta->unread_review);
+}
+
+void mta_unread_sent(struct mta *mta, const struct mta_queue *queue)
+{
+    if (queue->seen.shown) /* while the copy was under way */
+        mta_sweep_expect(mta->unread_review);
+    else if (!queue->seen.heard && mta->io->ops->now(mta->io) >= queue->seen.next_probe_at)
+        review_in(mta, PROBE_AFTER_MS);
+}
+
 void mta_unread_shelve(struct mta *mta, struct store_txn *txn, int64_t object_id,
                        struct slice label)
 {
@@ -70,18 +107,20 @@ static void claim_row(struct mta_work *w, int64_t row)
     store_claim_digest(w->txn, slice_str(key), mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
-static int queue_again(struct mta_work *w, const struct store_delivery *row,
-                       struct slice recipients, struct mta_queue *queue)
+static int read_copy(struct mta_work *w, struct slice recipients)
 {
-    const struct mta_route route = {.queue = queue};
     int error = mta_work_read_object(w);
 
     if (!error)
         error = mta_damage_of_decoding(mta_work_decode(w, NULL));
-    if (!error)
-        error = mta_recipients_read(recipients, w->arena, &w->recipients);
-    if (error)
-        return error;
+    return error ? error : mta_recipients_read(recipients, w->arena, &w->recipients);
+}
+
+static void queue_again(struct mta_work *w, const struct store_delivery *row,
+                        struct mta_queue *queue)
+{
+    const struct mta_route route = {.queue = queue};
+
     w->next_history = w->recipients.history;
     for (size_t i = 0; i < w->recipients.count; i++)
         mta_work_route(w, &route, w->recipients.index[i]);
@@ -91,7 +130,23 @@ static int queue_again(struct mta_work *w, const struct store_delivery *row,
     store_delete_delivery(w->txn, row->id, row->object_id);
     if (w->mta->cluster)
         claim_row(w, row->id);
-    return w->error;
+    if (!w->error)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_UNREAD_SENT_AGAIN,
+                  EV_STR("mts-id", w->mts_id), EV_STR("connector", queue->dn));
+}
+
+static void queue_probe(struct mta_work *w, const struct store_delivery *row,
+                        struct mta_queue *queue)
+{
+    struct mta_seen *seen = &queue->seen;
+
+    (void)row;
+    mta_encoding_probe_queue(w, queue);
+    if (w->error)
+        return;
+    seen->next_probe_at =
+        w->mta->io->ops->now(w->mta->io) + ((int64_t)PROBE_AGAIN_MS << seen->unanswered_probes);
+    seen->unanswered_probes += seen->unanswered_probes < PROBE_DOUBLINGS;
 }
 
 static bool is_old(const struct mta *mta, const struct store_delivery *row)
@@ -106,6 +161,8 @@ static enum mta_swept judge_failure(struct mta *mta, const struct store_delivery
         mta_damage_found(mta, row->object_id, "a peer has discarded it, and it is not sent again");
         return is_old(mta, row) ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
     }
+    if (error == X4_EMISSING) /* no probe can be made for a name without an address */
+        return MTA_SWEPT_KEEP;
     if (error == X4_ENOMEM || error == X4_EBUSY || error == X4_EIO)
         return MTA_SWEPT_FAILED;
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
@@ -114,21 +171,27 @@ static enum mta_swept judge_failure(struct mta *mta, const struct store_delivery
     return MTA_SWEPT_REMOVE;
 }
 
-static enum mta_swept send_again(struct mta *mta, const struct store_delivery *row,
-                                 const struct label *label)
+typedef void queue_fn(struct mta_work *copy, const struct store_delivery *row,
+                      struct mta_queue *queue);
+
+/* Reads the copy of a row, and commits what the function makes of it. */
+static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *row,
+                                 const struct label *label, queue_fn *fill)
 {
     struct mta_queue *queue = mta_queue_of(mta, label->connector);
     struct mta_pending *pending = queue ? calloc(1, sizeof(*pending)) : NULL;
     struct mta_work *w = pending ? mta_work_new(mta, row->object_id) : NULL;
-    const int error = w ? queue_again(w, row, label->recipients, queue) : X4_ENOMEM;
+    int error = w ? read_copy(w, label->recipients) : X4_ENOMEM;
 
+    if (!error) {
+        fill(w, row, queue);
+        error = w->error;
+    }
     if (error) {
         mta_work_free(&w);
         free(pending);
         return judge_failure(mta, row, error);
     }
-    LOG_EVENT(mta->log, mta_wall(mta), EVENT_UNREAD_SENT_AGAIN, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", queue->dn));
     pending->done = mta_sweep_done;
     pending->ctx = mta->unread_review;
     mta_work_commit_as(&w, pending);
@@ -145,6 +208,21 @@ static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop 
     return queue && queue->seen.shown ? queue->seen.reads : MTA_READS_UNKNOWN;
 }
 
+/* All that PP sends shows its encoding, so a peer that has sent anything is not probed. */
+static enum mta_swept keep_waiting(struct mta *mta, const struct store_delivery *row,
+                                   const struct label *label)
+{
+    const struct mta_queue *queue = mta_find_queue(mta, label->connector);
+    const int64_t age_ms = mta_wall(mta) - row->delivered_ms;
+
+    if (!queue || queue->seen.heard || mta->io->ops->now(mta->io) < queue->seen.next_probe_at)
+        return MTA_SWEPT_KEEP;
+    if (age_ms < 0 || age_ms >= PROBE_AFTER_MS) /* the clock may have been set back */
+        return queue_from(mta, row, label, queue_probe);
+    review_in(mta, PROBE_AFTER_MS - age_ms);
+    return MTA_SWEPT_KEEP;
+}
+
 /* A copy that most likely has arrived must not keep new mail out, so a full disk ends the wait. */
 static enum mta_swept review(struct mta *mta, const struct store_delivery *row, size_t *octets)
 {
@@ -156,9 +234,9 @@ static enum mta_swept review(struct mta *mta, const struct store_delivery *row, 
         strcmp(name_of_peer(&hop), label.peer) != 0)
         return MTA_SWEPT_REMOVE;
     switch (known_of(mta, &hop)) {
-    case MTA_READS_EXPLICIT: return send_again(mta, row, &label);
+    case MTA_READS_EXPLICIT: return queue_from(mta, row, &label, queue_again);
     case MTA_READS_UNKNOWN:
-        return is_old(mta, row) || mta->no_room ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
+        return is_old(mta, row) || mta->no_room ? MTA_SWEPT_REMOVE : keep_waiting(mta, row, &label);
     default: return MTA_SWEPT_REMOVE;
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes reports from the outcomes of a work, and routes them like received ones (R4.7, R4.8). */
 #include "mta/derive.h"
+#include "mta/encoding_probe.h"
 #include "mta/former_holder.h"
 #include "mta/identifiers.h"
 #include "mta/track.h"
@@ -31,6 +32,13 @@ void mta_report_drop(struct mta_work *w, const char *why, bool looped)
     mta_work_dead_letter(w, 0, why);
 }
 
+static void absorb(struct mta_work *w, const char *why)
+{
+    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
+              EV_STR("detail", why));
+    mta_work_track(w, "report-absorbed", NULL);
+}
+
 /* Delivers the report to a mailbox of ours, unless the originator wants none (R4.2b, R4.2c). False:
  * the mailbox does not accept it. */
 static bool to_originator(struct mta_work *w, const void *mailbox)
@@ -47,9 +55,7 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
     struct buf subject;
 
     if (mts_report_user_count(&w->apdu.report) == 0) {
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("detail", "the originator asked for none"));
-        mta_work_track(w, "report-absorbed", NULL);
+        absorb(w, "the originator asked for none");
         return true;
     }
     if (!mta_work_filter_report(w))
@@ -81,7 +87,7 @@ static bool may_be_ours(const struct mta_work *w)
                               MTS_EXT_ORIGINATOR_AND_DL_EXPANSION_HISTORY) != NULL;
 }
 
-bool mta_decide_report(struct mta_work *w)
+static bool deliver_or_route(struct mta_work *w)
 {
     const struct mta_local *local = &w->mta->local;
     const struct or_name *to = &w->apdu.report.envelope.destination;
@@ -121,6 +127,14 @@ bool mta_decide_report(struct mta_work *w)
         mta_work_route(w, &choice, 0);
     mta_work_queue(w);
     return w->group_count > 0 && !w->error;
+}
+
+bool mta_decide_report(struct mta_work *w)
+{
+    if (!mta_is_encoding_probe_report(w))
+        return deliver_or_route(w);
+    absorb(w, "it answers a probe of the MTA itself");
+    return true;
 }
 
 /* Keeps the undelivered subject of an undeliverable report as a dead letter. */

@@ -31,13 +31,20 @@ int64_t mta_seen_pack(const struct mta_seen *seen)
            (int64_t)seen->hint << HINT_SHIFT | seen->until_ms / MTA_SECOND_MS << UNTIL_SHIFT;
 }
 
+bool mta_seen_is_shown(int64_t packed)
+{
+    return packed & PACKED_SHOWN;
+}
+
 void mta_seen_merge(struct mta_seen *seen, int64_t packed)
 {
-    if (packed & (MTA_TRAIT_READS | MTA_TRAIT_READS << HINT_SHIFT))
+    const bool is_outdated = seen->shown && !mta_seen_is_shown(packed);
+
+    if (!is_outdated && packed & (MTA_TRAIT_READS | MTA_TRAIT_READS << HINT_SHIFT))
         seen->hint = (enum mta_reads)(packed >> HINT_SHIFT & MTA_TRAIT_READS);
-    if (packed & MTA_TRAIT_READS) {
+    if (!is_outdated && packed & MTA_TRAIT_READS) {
         seen->reads = (enum mta_reads)(packed & MTA_TRAIT_READS);
-        seen->shown = packed & PACKED_SHOWN;
+        seen->shown = mta_seen_is_shown(packed);
         seen->until_ms = (packed >> UNTIL_SHIFT & UINT32_MAX) * MTA_SECOND_MS;
     }
     if (packed & (MTA_TRAIT_HEARD | MTA_TRAIT_ELSEWHERE)) {

@@ -27,12 +27,14 @@ struct mta_seen {
     bool elsewhere;       /* and is another one */
 
     /* The rest is in memory only. */
-    int64_t stored;         /* mta_seen_pack() of the note; negative: its commit has failed */
-    unsigned hang_ups;      /* that were counted */
-    unsigned evidence;      /* how many of them in a row, each over another object */
-    unsigned open_failures; /* of the queue, at the last one */
-    uint64_t left_out;      /* copies that went without extensions */
-    int64_t left_out_ms;    /* the last one */
+    int64_t stored;             /* mta_seen_pack() of the note; negative: its commit has failed */
+    unsigned hang_ups;          /* that were counted */
+    unsigned evidence;          /* how many of them in a row, each over another object */
+    unsigned open_failures;     /* of the queue, at the last one */
+    uint64_t left_out;          /* copies that went without extensions */
+    int64_t left_out_ms;        /* the last one */
+    unsigned unanswered_probes; /* see encoding_probe.h */
+    int64_t next_probe_at;      /* monotonic */
 };
 
 /* Traits are the part that decides about the octets of a copy. Each item is stored with them. */
@@ -48,8 +50,11 @@ enum mta_reads mta_seen_reads(const struct mta_seen *seen, int64_t now_ms);
 
 /* All that is kept, as one number; 0: nothing is known. */
 int64_t mta_seen_pack(const struct mta_seen *seen);
-/* Adds what such a number knows. */
+/* Adds what such a number knows. A guess in it does not replace what the peer has shown. */
 void mta_seen_merge(struct mta_seen *seen, int64_t packed);
+
+/* Has the peer shown what it reads, according to such a number? */
+bool mta_seen_is_shown(int64_t packed);
 
 /* Stores the queue's knowledge, if that has changed. */
 void mta_seen_save(struct mta *mta, struct mta_queue *queue);

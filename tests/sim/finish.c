@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The end of a world: faults are over, everything drains, and what is left is looked at. */
 #include "mta/internal.h"
+#include "mta/perhaps_unread.h"
 #include "operate.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static void heal_host(struct sim_world *w, unsigned node, struct io *host)
@@ -37,6 +39,38 @@ void sim_heal(struct sim_world *w)
     sim_say(w, NULL, "all faults are over");
 }
 
+struct discarded {
+    char connector[16]; /* the end of its DN */
+    bool found;
+};
+
+/* The label of a row begins with the DN of the connector and its NUL. */
+static bool find_discarded(void *ctx, const struct store_delivery *row)
+{
+    struct discarded *d = ctx;
+
+    d->found = slice_find(row->envelope, slice_make(d->connector, strlen(d->connector) + 1));
+    return !d->found;
+}
+
+/* If a probe or its report gets lost, the next one follows only after an hour. */
+static bool keeps_what_pp_has_discarded(const struct sim_world *w)
+{
+    for (unsigned i = 1; i <= SIM_ROBOTS; i++) {
+        const struct sim_robot *r = &w->robot[i];
+        struct discarded d = {.found = false};
+
+        if (!r->entry || sim_get(r->entry, "pp") != SIM_PP)
+            continue;
+        snprintf(d.connector, sizeof(d.connector), "=%s", r->name);
+        store_scan_deliveries(w->node[sim_get(r->entry, "a")].store, SLICE_LIT(MTA_PERHAPS_UNREAD),
+                              find_discarded, &d);
+        if (d.found)
+            return true;
+    }
+    return false;
+}
+
 bool sim_is_quiet(const struct sim_world *w)
 {
     if (!list_empty(&w->ledger.open) || !sim_robots_are_quiet(w) || !sim_collect_is_quiet(w))
@@ -45,14 +79,14 @@ bool sim_is_quiet(const struct sim_world *w)
         const struct sim_node *n = &w->node[i];
 
         if (!n->running || store_pending(n->store) || !list_empty(&n->mta->unfinished_deletes) ||
-            w->place[i].restore_at >= 0)
+            n->mta->unread_review_at || w->place[i].restore_at >= 0)
             return false;
         for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
             if (q->count && q != n->mta->quarantine)
                 return false;
         }
     }
-    return sim_cluster_is_quiet(w);
+    return sim_cluster_is_quiet(w) && !keeps_what_pp_has_discarded(w);
 }
 
 void sim_tell_waiting(struct sim_world *w)

@@ -568,7 +568,7 @@ static bool has_entry(const struct making *m, const char *kind)
 
 /* In X.410 mode PP discards what it cannot read, and the MTA learns of that only from an extension
  * that PP sends. It keeps its copies for their lifetime, and while it has room. */
-static void make_silent_pp(struct making *m, int64_t robot, int64_t span)
+static void make_pp_speak(struct making *m, int64_t robot, int64_t span)
 {
     struct sim_entry *e = make_letter(m, between(m, 0, span));
 
@@ -590,8 +590,11 @@ static void make_habits(struct making *m, int64_t span)
             continue;
         *sim_arg(e, "restamps") = percent(m, 25);
         if (keeps_copies && sim_get(e, "mode") == 1 && percent(m, 50)) {
-            *sim_arg(e, "pp") = 1;
-            make_silent_pp(m, sim_get(e, "robot"), span);
+            const bool has_trace = percent(m, 50);
+
+            *sim_arg(e, "pp") = has_trace ? SIM_PP : SIM_PP_WITHOUT_TRACE;
+            if (!has_trace)
+                make_pp_speak(m, sim_get(e, "robot"), span);
         }
     }
 }

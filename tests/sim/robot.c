@@ -82,7 +82,8 @@ void sim_visit_go_on(struct sim_visit *v)
         return;
     }
     v->said = 0;
-    if (sim_get(v->robot->entry, "restamps") && sim_broken(next->letter->entry) == SIM_WHOLE) {
+    if (next->letter && sim_get(v->robot->entry, "restamps") &&
+        sim_broken(next->letter->entry) == SIM_WHOLE) {
         buf_reset(&next->apdu);
         sim_robot_write(v->robot, next->letter, &next->apdu);
     }
@@ -106,6 +107,17 @@ void sim_visit_say(struct sim_visit *v, size_t len)
         v->robot->last_said = v->out->letter;
 }
 
+static void note_accepted(const struct sim_robot *r, const struct sim_post *p)
+{
+    if (p->letter->state != SIM_ACCEPTED)
+        sim_robot_say(r, "letter %u accepted as %s", p->letter->serial, p->letter->mts_id);
+    p->letter->state = SIM_ACCEPTED;
+    if (p->again_ms) {
+        p->letter->again_ms = p->again_ms;
+        p->letter->agains++;
+    }
+}
+
 /* The MTA has confirmed it. */
 void sim_visit_sent(struct sim_visit *v)
 {
@@ -114,28 +126,30 @@ void sim_visit_sent(struct sim_visit *v)
     v->out = NULL;
     if (!p)
         return;
-    if (p->letter->state != SIM_ACCEPTED)
-        sim_robot_say(v->robot, "letter %u accepted as %s", p->letter->serial, p->letter->mts_id);
-    p->letter->state = SIM_ACCEPTED;
-    if (p->again_ms) {
-        p->letter->again_ms = p->again_ms;
-        p->letter->agains++;
-    }
+    if (p->letter)
+        note_accepted(v->robot, p);
     list_remove(&p->link);
     buf_free(&p->apdu);
     free(p);
 }
 
-static struct sim_post *post(struct sim_robot *r, struct sim_letter *l)
+struct sim_post *sim_robot_post(struct sim_robot *r)
 {
     struct sim_post *p = calloc(1, sizeof(*p));
 
     if (!p)
         abort();
-    p->letter = l;
     buf_init(&p->apdu, APDU_MAX);
-    sim_robot_write(r, l, &p->apdu);
     list_push_back(&r->outbox, &p->link);
+    return p;
+}
+
+static struct sim_post *post(struct sim_robot *r, struct sim_letter *l)
+{
+    struct sim_post *p = sim_robot_post(r);
+
+    p->letter = l;
+    sim_robot_write(r, l, &p->apdu);
     return p;
 }
 

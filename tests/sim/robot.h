@@ -50,7 +50,7 @@ struct sim_visit {
 /* An APDU that a robot is to send. */
 struct sim_post {
     struct list link;
-    struct sim_letter *letter;
+    struct sim_letter *letter; /* NULL: the report on a probe that the MTA has made itself */
     struct buf apdu;
     bool on_its_way;
     int64_t again_ms; /* since when it is to go once more; 0: it goes for the first time */
@@ -111,6 +111,8 @@ void sim_robot_again(struct sim_world *world, const struct sim_entry *entry);
 /* The letter of an entry goes into its outbox. */
 void sim_robot_submit(struct sim_world *world, struct sim_robot *robot,
                       const struct sim_entry *entry);
+/* An empty APDU goes into its outbox, for the caller to fill. */
+struct sim_post *sim_robot_post(struct sim_robot *robot);
 void sim_robot_answers(struct sim_world *world, const struct sim_entry *entry);
 void sim_robot_calls(struct sim_world *world, const struct sim_entry *entry);
 
@@ -123,6 +125,9 @@ static inline enum sim_broken sim_broken(const struct sim_entry *e)
 {
     return (enum sim_broken)((uint64_t)sim_get(e, "broken") % SIM_BROKEN_KINDS);
 }
+
+/* By argument "pp" of a robot. The real PP has an internal trace in all that it sends. */
+enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 
 /* The first of each is how it should be. */
 enum { SIM_ANSWERS = 17, SIM_CALLS = 14 };

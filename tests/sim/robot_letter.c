@@ -2,6 +2,7 @@
 /* The APDUs of a robot: letters that it writes, and what it reads of those that come. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/encoding_probe.h"
 #include "p1/p1_in.h"
 #include "p1/p1_out.h"
 #include "world.h"
@@ -133,22 +134,27 @@ static void (*const breaks[])(struct writing *w, struct buf *apdu) = {
     [SIM_NO_SENSE] = lose_sense,
 };
 
+static struct p1_relay relay_of(const struct sim_robot *r, const struct mts_passage *passage)
+{
+    return (struct p1_relay){
+        .passage = passage,
+        .internal = sim_get(r->entry, "pp") == SIM_PP ? P1_INTERNAL_ALL : P1_INTERNAL_NONE,
+        .extensions = sim_get(r->entry, "pp") ? P1_EXTENSIONS_EXPLICIT : P1_EXTENSIONS_ALL,
+        .to_1984 = sim_get(r->entry, "mode") % 3 == MODE_1984,
+    };
+}
+
 void sim_robot_write(struct sim_robot *r, struct sim_letter *l, struct buf *out)
 {
     struct writing w = {.robot = r, .letter = l};
     const uint64_t len = sim_get(l->entry, "probe") ? 0 : (uint64_t)sim_get(l->entry, "size");
     const struct mts_passage passage = {
         .own = &w.own, .arrival_ms = w.now_ms, .deferred_ms = MTS_NO_TIME};
-    const struct p1_relay relay = {
-        .passage = &passage,
-        .internal = P1_INTERNAL_NONE,
-        .extensions = sim_get(r->entry, "pp") ? P1_EXTENSIONS_EXPLICIT : P1_EXTENSIONS_ALL,
-        .recipients = w.all,
-        .recipient_count = l->entry->to_count,
-        .to_1984 = sim_get(r->entry, "mode") % 3 == MODE_1984,
-    };
+    struct p1_relay relay = relay_of(r, &passage);
     struct buf stored;
 
+    relay.recipients = w.all;
+    relay.recipient_count = l->entry->to_count;
     arena_init(&w.arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&stored, LIMIT_ENVELOPE);
     fill_in(&w);
@@ -291,6 +297,43 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
     }
 }
 
+static bool is_probe_of_mta(const struct mts_apdu *apdu)
+{
+    return mts_apdu_kind(apdu) == MTS_PROBE &&
+           slice_find(apdu->probe.identifier.local, SLICE_LIT(MTA_ENCODING_PROBE_SUFFIX));
+}
+
+/* Such a probe is no letter of the ledger, and neither is the report. */
+static void answer_probe(struct reading *r)
+{
+    const struct sim_robot *robot = r->robot;
+    const int64_t now_ms = robot->io->ops->wall(robot->io);
+    const struct mts_identity own = {.mta_name = slice_str(robot->name),
+                                     .gdi = mts_gdi_make("GB", " ", robot->name)};
+    const struct mts_passage passage = {
+        .own = &own, .arrival_ms = now_ms, .deferred_ms = MTS_NO_TIME};
+    const struct p1_relay relay = relay_of(robot, &passage);
+    const struct mts_report_params params = {
+        .own = &own,
+        .identifier = {.gdi = own.gdi,
+                       .local = slice_str(arena_printf(&r->arena, "%s.report.%zu", robot->name,
+                                                       robot->digest_count))},
+        .now_ms = now_ms,
+        .subject = &r->apdu,
+        .subject_arrival_ms = now_ms,
+        .outcomes = &(struct mts_outcome){.delivered = true, .delivery_ms = now_ms},
+        .outcome_count = 1,
+    };
+    struct buf stored;
+
+    sim_robot_say(robot, "answers a probe of the MTA itself");
+    buf_init(&stored, LIMIT_ENVELOPE);
+    if (mts_report_build(&params, MTS_REPORT_AUDITED, &r->arena, &stored) ||
+        p1_out_prefix(buf_view(&stored), 0, &relay, &sim_robot_post(r->robot)->apdu))
+        abort();
+    buf_free(&stored);
+}
+
 static void keep_content(void *ctx, struct slice octets)
 {
     buf_slice(ctx, octets);
@@ -375,6 +418,8 @@ bool sim_robot_take(struct sim_robot *robot, struct slice apdu)
         sim_robot_say(robot, "has had this APDU before");
     else if (decoded && mts_apdu_kind(&r.apdu) == MTS_REPORT)
         read_report(&r);
+    else if (decoded && is_probe_of_mta(&r.apdu))
+        answer_probe(&r);
     else if (decoded)
         read_message(&r, mts_apdu_envelope(&r.apdu));
     buf_free(&r.content);

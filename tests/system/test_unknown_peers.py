@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400d sends, with its defaults, to a peer of which it knows nothing yet, and what it learns."""
 import contextlib
+import json
 import sqlite3
 import time
 
 import pytest
-from harness.apdu import extension, extensions
+from harness.apdu import PROBE, extension, extensions
 from harness.ber import ia5, integer, tlv
 from harness.mta import wait_for
 from harness.p1client import MODES, NORMAL, X410, X1984
@@ -114,6 +115,28 @@ def test_what_pp_has_confirmed_and_discarded_is_sent_again(link):
     it.check_mail_with_extensions()
     assert [len(it.mta.events(number)) for number in (PERHAPS_UNREAD, SENT_AGAIN)] == [1, 2]
     assert len(it.mta.messages('bob')) == 2
+
+
+@pytest.mark.parametrize('in_our_domain', [False, True])
+def test_a_pp_that_never_sends_is_probed(link, in_our_domain):
+    it = link(X410)
+    if in_our_domain:
+        gdi = {'country': it.here.country, 'admd': ' ', 'prmd': it.here.prmd}
+        it.mta.ctl('set', it.connector, f'remote-gdi={json.dumps(gdi)}')
+    it.mta.send(it.here.user('ann'), [it.here.user('team')])
+    assert it.arrived() == [] and len(it.pp.unread) == 1
+    it.mta.stop()
+    with contextlib.closing(sqlite3.connect(it.mta.store / 'store.db')) as db, db:
+        db.execute('UPDATE deliveries SET delivered_ms = delivered_ms - 2 * 60 * 1000')
+    it.mta.start()
+    wait_for(lambda: it.pp.received, 'the probe comes')
+    [probe] = it.arrived()
+    assert (probe.kind, probe.extensions, probe.originator) == (PROBE, {}, it.here.user('ann'))
+    assert [(r.address, r.indicators[:5]) for r in probe.recipients] == [(it.to, '11100')]
+    it.pp.report(probe, more=[it.pp.internal_trace(0xa1)])
+    wait_for(lambda: it.pp.received, 'the copy is sent again')
+    [copy] = it.arrived()
+    assert HISTORY in copy.extensions and len(it.pp.unread) == 1 and not it.mta.reports('ann')
 
 
 def test_it_is_sent_again_when_the_operator_names_the_encoding(link):

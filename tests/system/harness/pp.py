@@ -42,8 +42,8 @@ class Pp(Tester):
         made = Responder(connection, place, take)
         return made
 
-    def internal_trace(self):
+    def internal_trace(self, tag=0xa3):
         """The member of the envelope that PP adds to all that it sends over 1988 P1."""
         step = tlv(0x30, apdu.domain(self.user('mta')), ia5(self.place.name),
                    tlv(0x31, apdu.utc(tag=0x80), integer(0, 0x82)))
-        return apdu.extensions(tlv(0x30, tlv(0xa0, integer(38)), tlv(0xa2, tlv(0x30, step))))
+        return tlv(tag, tlv(0x30, tlv(0xa0, integer(38)), tlv(0xa2, tlv(0x30, step))))

@@ -57,7 +57,7 @@ class Tester:
     def probe(self, to, *more, size=1000):
         return self.transfer(apdu.probe(self.user('tess'), to, next(self.local_ids), size, more))
 
-    def report(self, subject, outcome=DELIVERED, content=None):
+    def report(self, subject, outcome=DELIVERED, content=None, more=()):
         """On this tester's recipients of a message: to the list that was expanded last, or the originator."""
         kind = (tlv(0xa0, apdu.utc(tag=0x80)) if outcome == DELIVERED else
                 tlv(0xa1, integer(outcome[0], 0x80), integer(outcome[1], 0x81)))
@@ -71,7 +71,7 @@ class Tester:
             destination = lists.members[-1].child(0x60)
         envelope = [apdu.mts_id(me, next(self.local_ids)), destination.encoded(), apdu.trace(me), history]
         returned = tlv(0x81, content) if content else b''
-        return self.transfer(tlv(apdu.REPORT, tlv(0x31, *envelope),
+        return self.transfer(tlv(apdu.REPORT, tlv(0x31, *envelope, *more),
                                  tlv(0x31, subject.identifier, tlv(0xa0, *results), returned)))
 
     def take(self):
