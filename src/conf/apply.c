@@ -310,14 +310,17 @@ int directory_finish(struct directory *directory, struct conf_errors *errors)
 
     if (result == X4_OK) {
         const struct sorted objects = directory->objects, addresses = directory->addresses;
+        const struct sorted memberships = directory->memberships;
 
         directory->objects = built->objects;
         directory->addresses = built->addresses;
+        directory->memberships = built->memberships;
         conf_gateways_unref(directory->gateways);
         directory->gateways = built->gateways;
         built->gateways = NULL;
         built->objects = objects;
         built->addresses = addresses;
+        built->memberships = memberships;
     }
     directory_unref(&built);
     json_decref(directory->loading);

@@ -249,6 +249,8 @@ static int build(struct builder *b, const struct directory *from, bool replace,
     conf_check_changes(from, directory, errors);
     error = conf_index_addresses(from, directory, errors);
     if (!error)
+        error = conf_index_memberships(from, directory);
+    if (!error)
         error = conf_index_gateways(from, directory, errors);
     return error ? error : errors->count > 0 ? X4_ECONFIG : X4_OK;
 }

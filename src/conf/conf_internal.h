@@ -100,6 +100,7 @@ struct directory {
     int64_t revision;
     struct sorted objects;              /* struct slot, by DN; the marks are the classes */
     struct sorted addresses;            /* struct address_key */
+    struct sorted memberships;          /* struct party_key */
     struct gateway_maps *gateways;      /* NULL: there are none */
     struct sorted_at *last;             /* position of the last result of directory_next() */
     json_t *fallback[CONF_CLASS_COUNT]; /* shared by all snapshots */
@@ -166,12 +167,24 @@ int conf_slot_compare(const void *dn, const void *slot);
 
 /* ---- recipients and senders ------------------------------------------------------------------ */
 
-/* Marks in directory.objects, besides the classes: it names recipients or senders; has members. */
+/* Mark in directory.objects, besides the classes: it names recipients or senders. */
 #define CONF_MARK_PARTIES (1u << CONF_CLASS_COUNT)
-#define CONF_MARK_MEMBERS (2u << CONF_CLASS_COUNT)
 unsigned conf_party_marks(const struct entry *entry);
 bool conf_index_parties(struct entry *entry); /* false: out of memory */
 void conf_free_parties(struct entry *entry);
+
+/* An item of an attribute that names recipients or senders. */
+struct party_key {
+    char *text; /* a name, or the key of an address */
+    struct entry *holder;
+};
+/* Compares a text with that of a key. */
+int conf_party_key_compare(const void *text, const void *key);
+/* The members of a list. *count is left alone if there are none. */
+struct party_key *conf_member_keys(const struct entry *entry, size_t *count);
+extern const struct sorted_kind conf_memberships; /* by member, then by list */
+/* X4_OK, X4_ENOMEM. */
+int conf_index_memberships(const struct directory *before, struct directory *after);
 
 bool conf_type_names_parties(enum conf_type type);
 bool conf_class_receives(const struct conf_class *class_);

@@ -127,6 +127,7 @@ static struct directory *directory_new(json_t *const fallback[CONF_CLASS_COUNT])
     directory->refs = 1;
     directory->objects.kind = &slots;
     directory->addresses.kind = &addresses;
+    directory->memberships.kind = &conf_memberships;
     directory->last = calloc(1, sizeof(*directory->last));
     for (int i = 0; i < CONF_CLASS_COUNT; i++)
         directory->fallback[i] = json_incref(fallback[i]);
@@ -171,6 +172,7 @@ void directory_unref(struct directory **directory)
     if (!d || --d->refs > 0)
         return;
     conf_gateways_unref(d->gateways);
+    sorted_free(&d->memberships);
     sorted_free(&d->addresses);
     sorted_free(&d->objects);
     for (int i = 0; i < CONF_CLASS_COUNT; i++)

@@ -18,7 +18,7 @@ struct party_index {
     const struct conf_attribute *attribute;
     struct route_table *spaces; /* the targets are the numbers of items; NULL: none */
     size_t count;
-    char *keys[]; /* sorted: names, and the keys of addresses */
+    struct party_key keys[]; /* sorted */
 };
 
 /* ---- names ----------------------------------------------------------------------------------- */
@@ -48,6 +48,11 @@ static size_t site_len(const char *dn)
     conf_dn_step(&p);
     conf_dn_step(&p);
     return (size_t)(p - dn);
+}
+
+static bool is_same_site(const char *a, const char *b)
+{
+    return slice_eq_nocase(slice_make(a, site_len(a)), slice_make(b, site_len(b)));
 }
 
 const struct conf_object *conf_find_in_site(const struct directory *directory, const char *near,
@@ -90,6 +95,13 @@ const char *conf_party_address(const struct directory *directory, const struct c
     return object ? conf_item(object, "addresses", 0) : item;
 }
 
+bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
+                       const char *attribute)
+{
+    return is_same_site(a->dn, b->dn) &&
+           json_equal(conf_value(a, attribute), conf_value(b, attribute));
+}
+
 /* ---- the index ------------------------------------------------------------------------------- */
 
 bool conf_type_names_parties(enum conf_type type)
@@ -98,9 +110,14 @@ bool conf_type_names_parties(enum conf_type type)
            type == CONF_ASSIGNMENTS;
 }
 
+int conf_party_key_compare(const void *text, const void *key)
+{
+    return conf_dn_compare(text, ((const struct party_key *)key)->text);
+}
+
 static int compare_keys(const void *a, const void *b)
 {
-    return conf_dn_compare(*(const char *const *)a, *(const char *const *)b);
+    return conf_party_key_compare(((const struct party_key *)a)->text, b);
 }
 
 static bool add_space(struct party_index *index, const char *space, size_t n)
@@ -109,8 +126,9 @@ static bool add_space(struct party_index *index, const char *space, size_t n)
            route_table_add(index->spaces, slice_str(space), 1, (uint32_t)n, NULL) == X4_OK;
 }
 
-static bool add_item(struct party_index *index, const json_t *item, size_t n)
+static bool add_item(struct entry *entry, const json_t *item, size_t n)
 {
+    struct party_index *index = entry->parties;
     const char *text = json_string_value(item);
     char *key;
 
@@ -119,13 +137,14 @@ static bool add_item(struct party_index *index, const json_t *item, size_t n)
     if (index->attribute->type == CONF_SENDERS && !conf_party_is_name(text))
         return add_space(index, text, 0);
     key = conf_party_is_name(text) ? strdup(text) : conf_oraddr_key(text);
-    index->keys[index->count++] = key;
+    index->keys[index->count++] = (struct party_key){key, entry};
     return key != NULL;
 }
 
 static bool add_index(struct entry *entry, const struct conf_attribute *a, const json_t *list)
 {
-    struct party_index *index = calloc(1, sizeof(*index) + json_array_size(list) * sizeof(char *));
+    struct party_index *index =
+        calloc(1, sizeof(*index) + json_array_size(list) * sizeof(*index->keys));
 
     if (!index)
         return false;
@@ -133,9 +152,9 @@ static bool add_index(struct entry *entry, const struct conf_attribute *a, const
     index->next = entry->parties;
     entry->parties = index;
     for (size_t n = 0; n < json_array_size(list); n++)
-        if (!add_item(index, json_array_get(list, n), n))
+        if (!add_item(entry, json_array_get(list, n), n))
             return false;
-    qsort(index->keys, index->count, sizeof(char *), compare_keys);
+    qsort(index->keys, index->count, sizeof(*index->keys), compare_keys);
     return !index->spaces || route_table_seal(index->spaces) == X4_OK;
 }
 
@@ -161,16 +180,16 @@ void conf_free_parties(struct entry *entry)
 
         entry->parties = index->next;
         for (size_t i = 0; i < index->count; i++)
-            free(index->keys[i]);
+            free(index->keys[i].text);
         route_table_free(&index->spaces);
         free(index);
     }
 }
 
 /* NULL: the attribute is absent. */
-static const struct party_index *index_of(const struct conf_object *object, const char *attribute)
+static struct party_index *index_of(const struct conf_object *object, const char *attribute)
 {
-    const struct party_index *index = ((const struct slot *)object)->entry->parties;
+    struct party_index *index = ((const struct slot *)object)->entry->parties;
 
     while (index && strcmp(index->attribute->name, attribute) != 0)
         index = index->next;
@@ -179,34 +198,54 @@ static const struct party_index *index_of(const struct conf_object *object, cons
 
 unsigned conf_party_marks(const struct entry *entry)
 {
-    if (!entry->parties)
-        return 0;
-    return CONF_MARK_PARTIES | (index_of(&entry->slot.object, "members") ? CONF_MARK_MEMBERS : 0);
+    return entry->parties ? CONF_MARK_PARTIES : 0;
+}
+
+struct party_key *conf_member_keys(const struct entry *entry, size_t *count)
+{
+    struct party_index *index = index_of(&entry->slot.object, "members");
+
+    if (!index)
+        return NULL;
+    *count = index->count;
+    return index->keys;
 }
 
 /* ---- look-ups -------------------------------------------------------------------------------- */
 
-static bool has_key(const struct party_index *index, const char *key)
+/* A text by which items name an object: one of its addresses, its DN, or its name. */
+struct naming {
+    const char *text;
+    const char *near; /* a DN, if the text means the object only in this site; else NULL */
+    char key[2 * LIMIT_ORADDR_TEXT + 1];
+};
+
+/* The n-th of them. False: there are no more. */
+static bool naming_of(const struct conf_object *object, size_t n, struct naming *out)
 {
-    return bsearch(&key, index->keys, index->count, sizeof(char *), compare_keys) != NULL;
+    const struct entry *entry = ((const struct slot *)object)->entry;
+
+    out->near = n > entry->key_count ? object->dn : NULL;
+    out->text = out->near ? conf_dn_leaf(object->dn) : object->dn;
+    if (n < entry->key_count) {
+        conf_plain_key(entry->keys[n].text, out->key, sizeof(out->key));
+        out->text = out->key;
+    }
+    return n < entry->key_count + 2;
 }
 
-/* By its DN, its name, or any of its addresses. */
 static bool has_object(const struct party_index *index, const struct conf_object *holder,
                        const struct conf_object *object)
 {
-    const struct entry *entry = ((const struct slot *)object)->entry;
-    char key[2 * LIMIT_ORADDR_TEXT + 1];
+    struct naming name;
 
-    for (size_t i = 0; i < entry->key_count; i++) {
-        conf_plain_key(entry->keys[i].text, key, sizeof(key));
-        if (has_key(index, key))
+    for (size_t n = 0; naming_of(object, n, &name); n++) {
+        if (bsearch(name.text, index->keys, index->count, sizeof(*index->keys),
+                    conf_party_key_compare) &&
+            (!name.near || is_same_site(name.near, holder->dn)))
             return true;
     }
-    return has_key(index, object->dn) ||
-           (has_key(index, conf_dn_leaf(object->dn)) &&
-            slice_eq_nocase(slice_make(holder->dn, site_len(holder->dn)),
-                            slice_make(object->dn, site_len(object->dn))));
+    return false;
 }
 
 /* 1: found, and *n is its item; 0; X4_ENOMEM. */
@@ -245,111 +284,111 @@ void conf_sender_free(struct conf_sender *s)
     *s = (struct conf_sender){.key = NULL};
 }
 
+enum { OBJECTS_MIN = 8 };
+#define GOLDEN_RATIO UINT64_C(0x9e3779b97f4a7c15) /* spreads addresses that lie close together */
+
+/* Where the object is, or would be. */
+static const struct conf_object **place_of(const struct conf_sender *s,
+                                           const struct conf_object *object)
+{
+    const size_t mask = 2 * s->room - 1;
+    size_t at = (size_t)((uintptr_t)object * GOLDEN_RATIO >> 32) & mask;
+
+    while (s->hashed[at] && s->hashed[at] != object)
+        at = (at + 1) & mask;
+    return &s->hashed[at];
+}
+
+static bool is_among(const struct conf_sender *s, const struct conf_object *object)
+{
+    return s->count && *place_of(s, object);
+}
+
+static bool make_room(struct conf_sender *s)
+{
+    const size_t room = s->room ? 2 * s->room : OBJECTS_MIN;
+    const struct conf_object **more = calloc(3 * room, sizeof(*more));
+
+    if (!more)
+        return false;
+    s->hashed = more + room;
+    s->room = room;
+    for (size_t i = 0; i < s->count; i++)
+        *place_of(s, s->objects[i]) = more[i] = s->objects[i];
+    free(s->objects);
+    s->objects = more;
+    return true;
+}
+
 static bool add_object(struct conf_sender *s, const struct conf_object *object)
 {
-    if (s->count == s->room) {
-        const size_t room = s->room * 2 + 8;
-        const struct conf_object **more = realloc(s->objects, room * sizeof(*more));
-
-        if (!more)
-            return false;
-        s->objects = more;
-        s->room = room;
-    }
+    if (is_among(s, object))
+        return true;
+    if (s->count == s->room && !make_room(s))
+        return false;
+    *place_of(s, object) = object;
     s->objects[s->count++] = object;
     return true;
 }
 
-/* A part of a sender's objects, sorted by where they lie. */
-struct some_objects {
-    size_t first, count;
-};
-
-static int compare_objects(const void *a, const void *b)
-{
-    const struct conf_object *const *x = a, *const *y = b;
-
-    return ((uintptr_t)*x > (uintptr_t)*y) - ((uintptr_t)*x < (uintptr_t)*y);
-}
-
-static struct some_objects sort_objects(struct conf_sender *s, size_t first, size_t end)
-{
-    if (end > first)
-        qsort(s->objects + first, end - first, sizeof(*s->objects), compare_objects);
-    return (struct some_objects){first, end - first};
-}
-
-static bool is_among(const struct conf_sender *s, struct some_objects some,
-                     const struct conf_object *object)
-{
-    return object && some.count &&
-           bsearch(&object, s->objects + some.first, some.count, sizeof(object), compare_objects);
-}
-
-/* An attribute of an object. */
-struct parties {
-    const struct directory *directory;
-    const struct conf_object *holder;
-    const struct party_index *index;
-};
-
-/* Goes through the shorter side: a sender may be in thousands of lists, and a list have thousands
- * of members. */
-static bool has_any(const struct parties *p, const struct conf_sender *s, struct some_objects some)
+/* Goes through the shorter side: a sender may be in thousands of lists, and an attribute name
+ * thousands. */
+static bool has_any(const struct directory *directory, const struct conf_object *holder,
+                    const struct party_index *index, const struct conf_sender *s)
 {
     bool found = false;
 
-    if (some.count <= p->index->count) {
-        for (size_t i = 0; i < some.count && !found; i++)
-            found = has_object(p->index, p->holder, s->objects[some.first + i]);
+    if (s->count <= index->count) {
+        for (size_t i = 0; i < s->count && !found; i++)
+            found = has_object(index, holder, s->objects[i]);
         return found;
     }
-    for (size_t i = 0; i < p->index->count && !found; i++) {
-        const char *key = p->index->keys[i];
+    for (size_t i = 0; i < index->count && !found; i++) {
+        const char *key = index->keys[i].text;
 
-        found = is_among(s, some, conf_party_object(p->directory, p->holder, key)) ||
-                is_among(s, some, directory_find_address(p->directory, key));
+        found = is_among(s, conf_party_object(directory, holder, key)) ||
+                is_among(s, directory_find_address(directory, key));
     }
     return found;
 }
 
-/* Adds the lists that have one of the objects from the place newest on; while there is no object,
- * those that have the sender's address. The objects that were there before end up sorted. */
-static bool add_lists(struct conf_sender *s, const struct directory *directory, size_t newest)
+/* Never 0, so that a search ends at the first of all keys with this text. */
+static int compare_before(const void *text, const void *key)
 {
-    const struct sorted *all = &directory->objects;
-    const struct some_objects older = {0, newest}, newer = sort_objects(s, newest, s->count);
-    const struct slot *list;
+    return conf_party_key_compare(text, key) > 0 ? 1 : -1;
+}
 
-    for (struct sorted_at at = sorted_first(all, CONF_MARK_MEMBERS); (list = sorted_get(all, at));
-         sorted_next(all, &at, CONF_MARK_MEMBERS)) {
-        const struct conf_object *o = &list->object;
-        const struct parties members = {directory, o, index_of(o, "members")};
+/* Adds the lists that have this text among their members. near: as in struct naming. */
+static bool add_lists(struct conf_sender *s, const struct directory *directory, const char *text,
+                      const char *near)
+{
+    const struct sorted *all = &directory->memberships;
+    const struct party_key *member;
+    struct sorted_at at;
 
-        if (is_among(s, older, o) || is_among(s, newer, o))
-            continue;
-        if ((newer.count ? has_any(&members, s, newer) : has_key(members.index, s->key)) &&
-            !add_object(s, o))
+    sorted_find(all, text, compare_before, &at);
+    for (; (member = sorted_get(all, at)) && conf_party_key_compare(text, member) == 0;
+         sorted_step(all, &at)) {
+        const struct conf_object *list = &member->holder->slot.object;
+
+        if ((!near || is_same_site(near, list->dn)) && !add_object(s, list))
             return false;
     }
-    sort_objects(s, 0, newest + newer.count);
     return true;
 }
 
-/* Looks at all lists once for each depth of nesting. */
 static int find_objects(struct conf_sender *s, const struct directory *directory, const char *key)
 {
     const struct conf_object *own = directory_find_address(directory, key);
+    struct naming name;
     bool good;
 
     conf_sender_free(s);
     s->key = strdup(key);
-    good = s->key && (own ? add_object(s, own) : add_lists(s, directory, 0));
-    for (size_t newest = 0; good && newest < s->count;) {
-        const size_t end = s->count;
-
-        good = add_lists(s, directory, newest);
-        newest = end;
+    good = s->key && (own ? add_object(s, own) : add_lists(s, directory, key, NULL));
+    for (size_t i = 0; good && i < s->count; i++) {
+        for (size_t n = 0; good && naming_of(s->objects[i], n, &name); n++)
+            good = add_lists(s, directory, name.text, name.near);
     }
     return good ? X4_OK : X4_ENOMEM;
 }
@@ -384,7 +423,5 @@ int conf_has_sender(const struct directory *directory, const struct conf_object 
     if (found || !index || index->count == 0)
         return found;
     found = identify(memory, directory, address);
-    return found ? found
-                 : has_any(&(struct parties){directory, holder, index}, memory,
-                           (struct some_objects){0, memory->count});
+    return found ? found : has_any(directory, holder, index, memory);
 }

@@ -17,11 +17,16 @@ const char *conf_party_address(const struct directory *directory, const struct c
 int conf_assigned(const struct conf_object *holder, const char *attribute,
                   const struct or_address *address, const char **item);
 
+/* Do two objects name the same in this attribute, in the same words? */
+bool conf_same_parties(const struct conf_object *a, const struct conf_object *b,
+                       const char *attribute);
+
 /* The objects that stand for a sender: its own, and the lists that have it, at any depth. They are
  * remembered until another sender is asked for. Begins as zeros; for one directory only. */
 struct conf_sender {
     char *key;
-    const struct conf_object **objects;
+    const struct conf_object **objects; /* as they were found */
+    const struct conf_object **hashed;  /* the same, in 2 * room places */
     size_t count, room;
 };
 void conf_sender_free(struct conf_sender *sender);

@@ -246,6 +246,12 @@ static void skip(const struct sorted *set, struct sorted_at *at, unsigned marks)
     }
 }
 
+void sorted_step(const struct sorted *set, struct sorted_at *at)
+{
+    if (++at->index == set->page[at->page]->count)
+        *at = (struct sorted_at){.page = at->page + 1};
+}
+
 void sorted_next(const struct sorted *set, struct sorted_at *at, unsigned marks)
 {
     at->index++;
@@ -261,12 +267,6 @@ struct sorted_at sorted_first(const struct sorted *set, unsigned marks)
 }
 
 /* ---- comparing ------------------------------------------------------------------------------- */
-
-static void step(const struct sorted *set, struct sorted_at *at)
-{
-    if (++at->index == set->page[at->page]->count)
-        *at = (struct sorted_at){.page = at->page + 1};
-}
 
 static bool at_same_page(const struct sorted *a, struct sorted_at x, const struct sorted *b,
                          struct sorted_at y)
@@ -293,8 +293,8 @@ void sorted_compare(const struct sorted *before, const struct sorted *after,
         if (old != new)
             each(ctx, order <= 0 ? old : NULL, order >= 0 ? new : NULL);
         if (order <= 0)
-            step(before, &x);
+            sorted_step(before, &x);
         if (order >= 0)
-            step(after, &y);
+            sorted_step(after, &y);
     }
 }

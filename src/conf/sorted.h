@@ -53,6 +53,8 @@ bool sorted_find(const struct sorted *set, const void *key,
                  int (*compare)(const void *key, const void *item), struct sorted_at *at);
 /* The item at a position, NULL at the end. */
 void *sorted_get(const struct sorted *set, struct sorted_at at);
+/* Goes from an item to the next. */
+void sorted_step(const struct sorted *set, struct sorted_at *at);
 /* Goes to the next item that has one of the marks. */
 void sorted_next(const struct sorted *set, struct sorted_at *at, unsigned marks);
 /* The first item that has one of the marks. */
