@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "mta/follow.h"
 #include "mta/lists.h"
+#include "mta/routes.h"
 
 #include <stdlib.h>
 
@@ -41,8 +42,11 @@ struct walk {
     bool only_failing;
     struct level top;
     struct list levels;
-    struct level *current; /* NULL: between two portions of members */
-    json_t *served;        /* key of a party: name of the list that serves it */
+    struct level *current;         /* NULL: between two portions of members */
+    struct arena portion;          /* lasts for the rows that are printed at once */
+    struct mta_choices choices;    /* in that arena, */
+    const struct level *chosen_at; /* for the members of this list */
+    json_t *served;                /* key of a party: name of the list that serves it */
     int64_t count[OUTCOMES];
     bool any;
     int error;
@@ -78,12 +82,18 @@ static struct row enter(struct walk *w, struct level *at, const struct conf_obje
 static struct row route(struct walk *w, const struct level *at, const struct or_address *to,
                         struct arena *arena)
 {
-    const struct mta_route_question q = {
-        .to = to, .content_len = w->size, .sent_as = sent_as(w, at)};
+    const struct mta_route_question q = {.to = to,
+                                         .content_len = w->size,
+                                         .sent_as = sent_as(w, at),
+                                         .is_brief = true,
+                                         .choices = &w->choices};
     struct mta_route_followed f;
     const struct mta_route_explained *e = &f.route;
     const char *why;
 
+    if (w->chosen_at != at)
+        w->choices = (struct mta_choices){.arena = &w->portion};
+    w->chosen_at = at;
     w->error = mta_route_follow(w->mta, q, arena, &f);
     if (w->error)
         return (struct row){.outcome = FAILS};
@@ -156,6 +166,8 @@ static bool print_some(void *ctx, struct buf *out)
     struct walk *w = ctx;
 
     buf_text(out, w->top.next ? " " : "{\"items\":[");
+    arena_init(&w->portion, CONTROL_ARENA);
+    w->chosen_at = NULL;
     if (w->top.next++ == 0)
         print_row(w, &w->top, &w->asked, &w->arena, out);
     for (int n = 0; n < ROWS_AT_ONCE && !w->error && !list_empty(&w->levels); n++) {
@@ -165,6 +177,7 @@ static bool print_some(void *ctx, struct buf *out)
         print_member(w, &arena, out);
         arena_free(&arena);
     }
+    arena_free(&w->portion);
     if (w->error)
         out->error = w->error;
     else if (!list_empty(&w->levels))

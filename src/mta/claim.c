@@ -430,6 +430,14 @@ bool mta_claim_is_stored(struct mta_work *w, const struct mta_claim *claim)
     return mta_work_finds(w, key) || has_former_key(w, claim);
 }
 
+bool mta_claim_is_noted(struct mta_work *w, const struct mta_claim *claim)
+{
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return w->root->claimed && *slot(w->root, key);
+}
+
 bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
 {
     if (w->root->claimed && *slot(w->root, key))

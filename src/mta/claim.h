@@ -29,6 +29,8 @@ enum mta_fact {
     MTA_FACT_LED_BACK, /* the member's copy has come back to it, in any form of the content */
     MTA_FACT_EXEMPTED, /* the originator wants no copy for the party */
     MTA_FACT_TAKEN,    /* one of its members ends here */
+    /* Of any list: */
+    MTA_FACT_BEGUN, /* the object of this number is being expanded by it */
 };
 
 /* The recipient number alone is ambiguous, because all members of a list have the list's number. */
@@ -55,6 +57,8 @@ struct mta_claim mta_claim_for(struct mta_work *work, uint32_t recipient, enum m
 bool mta_claim_exists(struct mta_work *work, const struct mta_claim *claim);
 /* Does it exist in the store? */
 bool mta_claim_is_stored(struct mta_work *work, const struct mta_claim *claim);
+/* Has this transaction added or noted it? */
+bool mta_claim_is_noted(struct mta_work *work, const struct mta_claim *claim);
 /* Adds the claim. False: it existed. */
 bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
 /* The same for this transaction only: nothing is stored. */

@@ -121,7 +121,7 @@ static bool excuse_revisit(struct mta_work *w, const struct mts_loop_query *quer
     return any && all;
 }
 
-/* Checks all names of this MTA: connectors can have their own. */
+/* Checks all names of this MTA that the trace has: connectors can have their own. */
 static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace,
                                 const struct ber_list *internal)
 {
@@ -131,9 +131,9 @@ static enum mts_loop check_loop(struct mta_work *w, const struct ber_list *trace
     struct mts_identity own = s->identity;
     enum mts_loop loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
 
-    for (size_t i = 0; i < s->next_hop_count && loop == MTS_LOOP_NONE && internal->count > 0; i++) {
-        own.mta_name = slice_str(s->next_hops[i].own_name);
-        if (slice_present(own.mta_name))
+    for (size_t i = 0; i < internal->count && loop == MTS_LOOP_NONE; i++) {
+        own.mta_name = BER_ITEM(*internal, struct mts_internal_element, i)->mta_name;
+        if (mta_has_own_name(s, own.mta_name))
             loop = mts_loop_check(&own, trace, internal, elsewhere, &limits);
     }
     if (w->kind != STORE_REPORT && (loop == MTS_LOOP_EXTERNAL || loop == MTS_LOOP_INTERNAL) &&

@@ -114,6 +114,7 @@ bool mta_work_step_tasks(struct mta_work *w)
 
     if (list_empty(&w->tasks))
         return true;
+    w->choices = (struct mta_choices){.arena = NULL}; /* the event loop may have gone on */
     task = LIST_ITEM(w->tasks.next, struct mta_task, link);
     done = task->step(w, task);
     while (last->next != &w->tasks) {

@@ -320,23 +320,17 @@ static bool begin(struct mta_work *w, const struct expansion *draft, struct ber_
     return true;
 }
 
-static bool is_begun(const struct mta_work *w, const struct conf_object *list)
-{
-    LIST_EACH(it, &w->tasks)
-    {
-        if (LIST_ITEM(it, struct mta_task, link)->step == step &&
-            LIST_ITEM(it, struct expansion, task.link)->list == list)
-            return true;
-    }
-    return false;
-}
-
 /* Thousands of recipients may have been redirected to one list. Its members are read once. */
 static void take(struct mta_work *w, const struct expansion *draft, struct ber_list history)
 {
-    if (is_begun(w, draft->list))
+    const struct mta_claim begun = {
+        .fact = MTA_FACT_BEGUN, .party = draft->list->dn, .passage = "", .number = w->object_id};
+
+    if (mta_claim_is_noted(w, &begun))
         succeed(w, draft->recipient, true);
-    else if (!begin(w, draft, history))
+    else if (begin(w, draft, history))
+        mta_claim_note(w, &begun);
+    else
         return;
     note_absent(w, draft->recipient);
     mta_work_note_copy(w, draft->recipient, draft->list->dn, true);

@@ -82,7 +82,9 @@ static int follow(struct mta *mta, struct mta_route_question q, struct arena *ar
     if (!error && q.sent_as)
         error = record_redirection(mta, &q, arena);
     q.to = &out->redirection[out->count++].to;
-    q.from = NULL; /* it may go back now */
+    if (q.from) /* it may go back now */
+        q.choices = NULL;
+    q.from = NULL;
     return error ? error : follow(mta, q, arena, out);
 }
 

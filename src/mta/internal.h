@@ -65,7 +65,10 @@ struct mta_settings {
     struct route_table *routes;
     struct mta_next_hop *next_hops; /* by route target */
     size_t next_hop_count;
+    struct slice *own_names; /* that connectors give this MTA; see mta_has_own_name() */
+    size_t own_name_count;
     struct conf_sender senders[MTA_SENDERS]; /* that were judged last */
+    struct conf_sender redirector;           /* likewise, of those who hand mail to a deputy */
 };
 
 struct mta {
@@ -126,6 +129,8 @@ struct mta {
 bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out);
 /* Makes the routing table. Reuses what has not changed since the settings in force. */
 int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size);
+/* Does one of the connectors put this name into the trace? */
+bool mta_has_own_name(const struct mta_settings *s, struct slice name);
 
 /* ---- queues.c -------------------------------------------------------------------------------- */
 

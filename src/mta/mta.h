@@ -213,11 +213,15 @@ struct mta_route_explained {
     const char *no_route; /* why there is neither mailbox nor connector; else NULL */
     bool is_unknown;      /* and that is because of the address alone */
 };
+struct mta_choices;
 struct mta_route_question {
     const struct or_address *to;
     const char *from; /* DN of the connector that the message comes from, or NULL */
     uint64_t content_len;
     const struct mts_envelope *sent_as; /* for delivery restrictions; NULL: none apply */
+    /* For who asks about many addresses, since to explain each row costs far more than to route: */
+    bool is_brief;               /* the only candidate is the chosen one, without texts */
+    struct mta_choices *choices; /* shared by questions that differ only in to; or NULL */
 };
 int mta_route_explain(struct mta *mta, const struct mta_route_question *question,
                       struct arena *arena, struct mta_route_explained *out);

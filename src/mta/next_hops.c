@@ -2,10 +2,12 @@
 /* Makes the next hops and the routing table from the connectors and their address spaces. */
 #include "mta/restrict.h"
 
+#include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Makes the routes of new settings. */
 struct maker {
@@ -129,7 +131,7 @@ static void update(void *ctx, enum directory_change change, const struct conf_ob
     u->other_hops |= id != CONF_CONNECTOR;
 }
 
-int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
+static int make_or_update(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
 {
     const struct mta_settings *in_force = mta->settings;
     struct update u = {.maker = {mta->next_hops, s}, .in_force = in_force};
@@ -150,6 +152,42 @@ int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, s
         s->next_hops[i] =
             describe(mta->next_hops, s, directory_find(s->directory, s->next_hops[i].dn));
     return X4_OK;
+}
+
+/* Any order will do in which case does not count. */
+static int compare_names(const void *a, const void *b)
+{
+    const struct slice *x = a, *y = b;
+    int order = (x->len > y->len) - (x->len < y->len);
+
+    for (size_t i = 0; i < x->len && !order; i++)
+        order = ascii_lower(x->p[i]) - ascii_lower(y->p[i]);
+    return order;
+}
+
+static int gather_own_names(struct mta_settings *s)
+{
+    s->own_names = arena_array(&s->arena, s->next_hop_count + 1, sizeof(*s->own_names));
+    if (!s->own_names)
+        return X4_ENOMEM;
+    for (size_t i = 0; i < s->next_hop_count; i++) {
+        if (s->next_hops[i].own_name)
+            s->own_names[s->own_name_count++] = slice_str(s->next_hops[i].own_name);
+    }
+    qsort(s->own_names, s->own_name_count, sizeof(*s->own_names), compare_names);
+    return X4_OK;
+}
+
+int mta_routes_make(const struct mta *mta, struct mta_settings *s, char *text, size_t size)
+{
+    const int error = make_or_update(mta, s, text, size);
+
+    return error ? error : gather_own_names(s);
+}
+
+bool mta_has_own_name(const struct mta_settings *s, struct slice name)
+{
+    return bsearch(&name, s->own_names, s->own_name_count, sizeof(name), compare_names) != NULL;
 }
 
 bool mta_describe_next_hop(const struct mta *mta, const char *dn, struct mta_next_hop *out)

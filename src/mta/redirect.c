@@ -182,21 +182,36 @@ static void tell(struct mta_work *w, const struct redirection *r, enum result re
     buf_free(&to);
 }
 
-/* The claim that a copy was redirected whose internal trace began like this one's. 1984 P1 drops
- * that trace, so it begins anew in what has gone round. Without a trace there is no passage. */
-static struct mta_claim claim_of_start(struct mta_work *w, struct redirection *r)
+/* Time and MTA of the first internal trace element. */
+static const char *read_trace_start(struct mta_work *w)
 {
-    struct mta_claim claim = mta_claim_for(w, r->recipient, MTA_FACT_REDIRECTED);
+    const char *start = NULL;
+    struct ber_list trace;
+    struct arena scratch;
     int error;
-    const struct ber_list trace =
-        mts_internal_trace(&mta_work_abridged(w)->extensions, &r->arena, &error);
 
+    arena_init(&scratch, MTA_ARENA);
+    trace = mts_internal_trace(&mta_work_envelope(w)->extensions, &scratch, &error);
     if (!error && trace.count > 0) {
         const struct mts_internal_element *first = BER_ITEM(trace, struct mts_internal_element, 0);
 
-        claim.passage = arena_printf(&r->arena, "%.*s %.*s", SLICE_ARG(first->info.arrival_time),
-                                     SLICE_ARG(first->mta_name));
+        start = arena_printf(w->arena, "%.*s %.*s", SLICE_ARG(first->info.arrival_time),
+                             SLICE_ARG(first->mta_name));
     }
+    arena_free(&scratch);
+    return start;
+}
+
+/* The claim that a copy was redirected whose internal trace began like this one's. 1984 P1 drops
+ * that trace, so it begins anew in what has gone round. Without a trace there is no passage. */
+static struct mta_claim claim_of_start(struct mta_work *w, uint32_t i)
+{
+    struct mta_claim claim = mta_claim_for(w, i, MTA_FACT_REDIRECTED);
+
+    if (!w->has_trace_start)
+        w->trace_start = read_trace_start(w);
+    w->has_trace_start = true;
+    claim.passage = w->trace_start;
     return claim;
 }
 
@@ -219,7 +234,7 @@ static int rename_recipient(struct mta_work *w, struct redirection *r)
         return error;
     mta_work_note_delivered(w, r->recipient);
     if (*w->source) {
-        const struct mta_claim start = claim_of_start(w, r);
+        const struct mta_claim start = claim_of_start(w, r->recipient);
 
         mta_claim_add(w, &claim);
         mta_claim_add(w, &start);
@@ -313,11 +328,10 @@ static bool end_at_team(struct mta_work *w, uint32_t i, const struct or_name *na
 }
 
 /* Has it left for an MTA of this domain, and may it have passed 1984 P1 since? */
-static bool may_be_back(struct mta_work *w, struct redirection *r)
+static bool may_be_back(struct mta_work *w, const struct redirection *r)
 {
-    const struct mta_route_query query = {.to = &r->to.address, .from = "", .exclude = ""};
-    const struct mta_route route = mta_find_route(w->mta, &query);
-    const struct mta_claim start = claim_of_start(w, r);
+    const struct mta_route route = mta_work_usual_route(w, &r->to.address);
+    const struct mta_claim start = claim_of_start(w, r->recipient);
 
     return route.queue && route.trace != MTA_TRACE_EXTERNAL &&
            mts_trace_ends_with(&mta_work_envelope(w)->trace, &w->mta->settings->identity.gdi) &&

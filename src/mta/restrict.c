@@ -68,15 +68,16 @@ enum mta_permission mta_permission(struct mta *mta, const struct conf_object *ob
     return permission;
 }
 
-static enum mta_permission judge_redirections(struct mta_settings *s,
-                                              const struct conf_object *object,
+enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf_object *connector,
                                               const struct mts_recipient *r)
 {
+    struct mta_settings *s = mta->settings;
     struct ber_list history = {.count = 0};
-    struct conf_sender memory = {.key = NULL};
     struct arena arena;
     int found;
 
+    if (!conf_count(connector, "reject-from"))
+        return MTA_PERMITTED;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     found = mts_extension_get(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &history);
     if (found) { /* there is none, or it cannot be read */
@@ -87,24 +88,11 @@ static enum mta_permission judge_redirections(struct mta_settings *s,
         const struct mts_redirection *step = BER_ITEM(history, struct mts_redirection, i);
 
         if (step->reason == MTS_REDIRECT_RECIPIENT_ASSIGNED)
-            found = conf_has_sender(s->directory, object, "reject-from",
-                                    &step->intended.name.address, &memory);
+            found = conf_has_sender(s->directory, connector, "reject-from",
+                                    &step->intended.name.address, &s->redirector);
     }
-    conf_sender_free(&memory);
     arena_free(&arena);
     return found < 0 ? MTA_PERMISSION_NOMEM : found ? MTA_REJECTED : MTA_PERMITTED;
-}
-
-enum mta_permission mta_permission_to_leave(struct mta *mta, const struct conf_object *connector,
-                                            const struct mts_envelope *envelope, size_t recipient)
-{
-    const enum mta_permission permission = mta_permission(mta, connector, envelope);
-
-    if (permission != MTA_PERMITTED || recipient >= envelope->recipients.count ||
-        !conf_count(connector, "reject-from"))
-        return permission;
-    return judge_redirections(mta->settings, connector,
-                              BER_ITEM(envelope->recipients, struct mts_recipient, recipient));
 }
 
 enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_object *connector,
@@ -113,7 +101,7 @@ enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_
     enum mta_permission permission = MTA_PERMITTED;
 
     for (; handed_on && permission == MTA_PERMITTED; handed_on = handed_on->before)
-        permission = judge_redirections(mta->settings, connector, handed_on->recipient);
+        permission = mta_permission_redirected(mta, connector, handed_on->recipient);
     return permission;
 }
 

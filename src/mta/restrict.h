@@ -24,11 +24,11 @@ struct mta_handed_on {
 };
 
 /* For a connector. Whoever has handed the recipient's mail to a deputy sends it too, and must not
- * be in reject-from either. recipient: an index; the envelope of a question may have none. */
-enum mta_permission mta_permission_to_leave(struct mta *mta, const struct conf_object *connector,
-                                            const struct mts_envelope *envelope, size_t recipient);
-/* For operators: "the sender is in reject-from". */
-const char *mta_permission_text(enum mta_permission permission);
+ * be in reject-from either. */
+enum mta_permission mta_permission_redirected(struct mta *mta, const struct conf_object *connector,
+                                              const struct mts_recipient *recipient);
 /* The same for those who have handed it to a list; handed_on may be NULL. */
 enum mta_permission mta_permission_handed_on(struct mta *mta, const struct conf_object *connector,
                                              const struct mta_handed_on *handed_on);
+/* For operators: "the sender is in reject-from". */
+const char *mta_permission_text(enum mta_permission permission);

@@ -68,6 +68,8 @@ struct mta_route_query mta_work_route_query(struct mta_work *work, uint32_t reci
  */
 struct mta_route mta_work_find_route(struct mta_work *work, uint32_t recipient,
                                      const char *exclude);
+/* The best route to an address, whatever the object is and whoever has sent it. */
+struct mta_route mta_work_usual_route(struct mta_work *work, const struct or_address *to);
 /* The route over this connector, whatever its address spaces are, if it can take the recipient. */
 struct mta_route mta_work_route_over(struct mta_work *work, uint32_t recipient, const char *dn);
 /* The mailbox of an address, or NULL. Out of memory is the work's error. */

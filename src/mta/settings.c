@@ -135,6 +135,7 @@ void mta_settings_free(struct mta_settings **settings)
         return;
     for (size_t i = 0; i < MTA_SENDERS; i++)
         conf_sender_free(&s->senders[i]);
+    conf_sender_free(&s->redirector);
     route_table_free(&s->routes);
     arena_free(&s->arena);
     directory_unref(&s->directory);

@@ -113,16 +113,14 @@ static enum taker visit_later(struct search *s, const struct conf_object *list)
 /* Behind 1984 P1 a member's copy has no history, so its failure would not reach the list. */
 static enum taker judge_elsewhere(struct mta_work *w, const struct or_address *to)
 {
-    const struct mta_route_query query = {.to = to, .from = "", .exclude = ""};
-
-    return mta_find_route(w->mta, &query).to_1984 ? NOBODY : ELSEWHERE;
+    return mta_work_usual_route(w, to).to_1984 ? NOBODY : ELSEWHERE;
 }
 
 static enum taker follow_mailbox(struct search *s, const struct mta_party *member,
                                  struct arena *arena)
 {
     struct mta_work *w = s->w;
-    const struct mta_route_question question = {.to = &member->name.address};
+    const struct mta_route_question question = {.to = &member->name.address, .is_brief = true};
     struct mta_route_followed f;
     int error;
 

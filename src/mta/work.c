@@ -211,34 +211,48 @@ void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
               EV_STR("detail", failure->supplementary));
 }
 
+/* Where the queue's group is, or would be. */
+static struct mta_group **place_of(const struct mta_work *w, const struct mta_queue *queue)
+{
+    const size_t mask = 2 * w->group_room - 1;
+    size_t at = mta_hash(slice_make(&queue, sizeof(queue))) & mask;
+
+    while (w->group_by_queue[at] && w->group_by_queue[at]->queue != queue)
+        at = (at + 1) & mask;
+    return &w->group_by_queue[at];
+}
+
 static bool make_room_for_group(struct mta_work *w)
 {
     size_t room = w->group_room ? w->group_room * 2 : GROUPS_MIN;
-    struct mta_group *more;
+    struct mta_group *more, **places;
 
     if (w->group_count < w->group_room)
         return true;
     more = arena_array(w->arena, room, sizeof(*more));
-    if (!more)
+    places = arena_array(w->arena, 2 * room, sizeof(*places));
+    if (!more || !places)
         return false;
-    if (w->group_count)
-        memcpy(more, w->groups, w->group_count * sizeof(*more));
-    w->groups = more;
+    w->group_by_queue = places;
     w->group_room = room;
+    for (size_t i = 0; i < w->group_count; i++) {
+        more[i] = w->groups[i];
+        *place_of(w, more[i].queue) = &more[i];
+    }
+    w->groups = more;
     return true;
 }
 
 /* NULL: out of memory. Valid until the next group is made. */
 static struct mta_group *group_of(struct mta_work *w, struct mta_queue *queue)
 {
-    for (size_t i = 0; i < w->group_count; i++) {
-        if (w->groups[i].queue == queue)
-            return &w->groups[i];
-    }
-    if (!make_room_for_group(w))
-        return NULL;
-    w->groups[w->group_count].queue = queue;
-    return &w->groups[w->group_count++];
+    struct mta_group *g = w->group_count ? *place_of(w, queue) : NULL;
+
+    if (g || !make_room_for_group(w))
+        return g;
+    g = &w->groups[w->group_count++];
+    g->queue = queue;
+    return *place_of(w, queue) = g;
 }
 
 static bool make_room(struct mta_work *w, struct mta_group *g)

@@ -123,7 +123,8 @@ struct mta_work {
     struct mta_redirected *redirected; /* the task that takes more of them, or NULL */
     struct mta_group *groups;
     size_t group_count;
-    size_t group_room;
+    size_t group_room;                 /* a power of two */
+    struct mta_group **group_by_queue; /* a hash table of twice as many places */
     unsigned deliveries;
     struct mta_history next_history; /* of new items in other queues */
     struct list items;               /* new ones, which enter their queues when durable */
@@ -164,6 +165,8 @@ struct mta_work {
     bool has_identity;
     uint8_t timeless[MTA_DIGEST]; /* the same without the submission time */
     bool has_timeless;
+    const char *trace_start; /* see redirect.c; NULL: there is none */
+    bool has_trace_start;
 };
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);

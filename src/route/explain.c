@@ -81,18 +81,25 @@ static void put_mismatch(struct buf *out, const struct route_query *q,
 
 struct explainer {
     struct route_query q;
-    struct route_candidates candidates;
+    struct route_candidates candidates; /* by target */
     struct buf text;
 };
+
+static int compare_targets(const void *x, const void *y)
+{
+    const struct route_candidate *a = x, *b = y;
+
+    return (a->target > b->target) - (a->target < b->target);
+}
 
 static const struct route_candidate *candidate_for(const struct explainer *e,
                                                    const struct route_row *row)
 {
-    for (size_t i = 0; i < e->candidates.count; i++) {
-        if (e->candidates.items[i].target == row->target)
-            return &e->candidates.items[i];
-    }
-    return NULL;
+    const struct route_candidate wanted = {.target = row->target};
+
+    return e->candidates.count ? bsearch(&wanted, e->candidates.items, e->candidates.count,
+                                         sizeof(wanted), compare_targets)
+                               : NULL;
 }
 
 static int explain_row(struct explainer *e, const struct route_row *row, struct route_reason *out)
@@ -158,6 +165,8 @@ int route_explain(const struct route_table *t, const struct or_address *a, struc
     out->items = arena_array(arena, t->count, sizeof(*out->items));
     if (!out->items)
         return X4_ENOMEM;
+    if (e.candidates.count)
+        qsort(e.candidates.items, e.candidates.count, sizeof(*e.candidates.items), compare_targets);
     buf_init(&e.text, REASON_MAX);
     for (; out->count < t->count && !error; out->count++)
         error = explain_row(&e, &t->rows[out->count], &out->items[out->count]);

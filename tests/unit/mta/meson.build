@@ -4,7 +4,9 @@ dep_mta_test = declare_dependency(
   include_directories: include_directories('.'), dependencies: mta_test_needs)
 wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=store_commit',
            'large': ['-Wl,--wrap=ber_single,--wrap=mta_queue_activation',
-                     '-Wl,--wrap=mts_apdu_decode,--wrap=conf_plain_key'],
+                     '-Wl,--wrap=mts_apdu_decode,--wrap=conf_dn_compare',
+                     '-Wl,--wrap=conf_has_sender,--wrap=route_explain',
+                     '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace'],
            'races': '-Wl,--wrap=store_find_digest'}
 foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',

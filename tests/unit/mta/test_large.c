@@ -330,6 +330,97 @@ static void what_differs_between_recipients_still_decides(void **state)
         assert_copy(b, bench_send(b, connector(b, (size_t)n)), n + 1, 3, 6);
 }
 
+static size_t judgements;
+
+int __real_conf_has_sender(const struct directory *directory, const struct conf_object *holder,
+                           const char *attribute, const struct or_address *address,
+                           struct conf_sender *memory);
+int __wrap_conf_has_sender(const struct directory *directory, const struct conf_object *holder,
+                           const char *attribute, const struct or_address *address,
+                           struct conf_sender *memory);
+
+int __wrap_conf_has_sender(const struct directory *directory, const struct conf_object *holder,
+                           const char *attribute, const struct or_address *address,
+                           struct conf_sender *memory)
+{
+    judgements++;
+    return __real_conf_has_sender(directory, holder, attribute, address, memory);
+}
+
+/* Eva's mail is refused by all connectors but the dearest, Ann's by none. */
+static void a_redirected_recipient_is_not_put_to_each_connector(void **state)
+{
+    enum { CONNECTORS = 20, COUNT = 100 };
+    struct bench *b = *state;
+    struct mts_apdu *apdu = to_italians(b, COUNT);
+
+    add_connector(b, 0, "C=IT", 2, ", \"reject-from\": [\"C=AT\"]");
+    for (size_t n = 1; n < CONNECTORS; n++)
+        add_connector(b, n, "C=IT", 1, ", \"reject-from\": [\"C=DE\"]");
+    for (size_t i = 0; i < COUNT; i++)
+        recipient_of(apdu, i)->extensions = bench_redirected_from(b, i % 2 ? ANN : EVA, 1);
+    judgements = 0;
+    assert_int_equal(receive(b, apdu), X4_OK);
+    assert_in_range(judgements, COUNT, CONNECTORS + 2 * COUNT);
+    assert_copy(b, bench_send(b, connector(b, 0)), 1, 2, COUNT - 1);
+    assert_copy(b, bench_send(b, connector(b, 1)), 2, 2, COUNT);
+}
+
+/* The size limit is the reason only at a connector that would let the recipient pass. */
+static void a_redirected_recipient_fails_for_its_own_reason(void **state)
+{
+    static const uint8_t content[2000];
+    struct bench *b = *state;
+    struct mts_apdu *apdu = to_italians(b, 2);
+    const struct mts_reported_recipient *results;
+
+    for (size_t n = 0; n < 3; n++)
+        add_connector(b, n, "C=IT", 1, ", \"reject-from\": [\"C=DE\", \"C=AT\"]");
+    add_connector(b, 3, "C=IT", 1, ", \"reject-from\": [\"C=DE\"], \"message-size-limit\": 1");
+    recipient_of(apdu, 0)->extensions = bench_redirected_from(b, EVA, 1);
+    recipient_of(apdu, 1)->extensions = bench_redirected_from(b, "/S=Sepp/ADMD= /C=AT/", 1);
+    apdu->message.content = slice_make(content, sizeof(content));
+    assert_int_equal(receive(b, apdu), X4_OK);
+    results = bench_decode(b, bench_send(b, TO_PARIS))->report.content.recipients.items;
+    assert_int_equal(results[0].last_trace.report_type.non_delivery.reason,
+                     MTS_RESTRICTED_DELIVERY);
+    bench_assert_failed(&results[1], MTS_UNABLE_TO_TRANSFER, MTS_CONTENT_TOO_LONG);
+}
+
+static size_t explanations;
+
+int __real_route_explain(const struct route_table *t, const struct or_address *a,
+                         struct arena *arena, struct route_explanation *out);
+int __wrap_route_explain(const struct route_table *t, const struct or_address *a,
+                         struct arena *arena, struct route_explanation *out);
+
+int __wrap_route_explain(const struct route_table *t, const struct or_address *a,
+                         struct arena *arena, struct route_explanation *out)
+{
+    explanations++;
+    return __real_route_explain(t, a, arena, out);
+}
+
+static void the_chosen_connector_is_named_behind_many_cheaper_ones(void **state)
+{
+    struct bench *b = *state;
+    const struct or_name to = bench_name(b, ITALIAN);
+
+    for (size_t n = 0; n < MTA_CANDIDATES; n++)
+        add_connector(b, n, "C=IT", 1, ", \"enabled\": false");
+    add_connector(b, MTA_CANDIDATES, "C=IT", 2, "");
+    for (int is_brief = 0; is_brief < 2; is_brief++) {
+        const struct mta_route_question question = {.to = &to.address, .is_brief = is_brief};
+        struct mta_route_explained e;
+
+        explanations = 0;
+        assert_int_equal(mta_route_explain(b->mta, &question, &b->arena, &e), X4_OK);
+        assert_int_equal(explanations, !is_brief);
+        assert_in_range(e.chosen, 0, MTA_CANDIDATES - 1);
+        assert_string_equal(e.candidate[e.chosen].connector, connector(b, MTA_CANDIDATES));
+    }
+}
+
 static void the_copies_of_a_message_share_its_envelope(void **state)
 {
     enum { CONNECTORS = 5, COUNT = 300 };
@@ -357,15 +448,15 @@ static void the_copies_of_a_message_share_its_envelope(void **state)
 
 /* ---- many lists ------------------------------------------------------------------------------ */
 
-static size_t member_searches;
+static size_t name_comparisons;
 
-void __real_conf_plain_key(const char *text, char *key, size_t size);
-void __wrap_conf_plain_key(const char *text, char *key, size_t size);
+int __real_conf_dn_compare(const char *a, const char *b);
+int __wrap_conf_dn_compare(const char *a, const char *b);
 
-void __wrap_conf_plain_key(const char *text, char *key, size_t size)
+int __wrap_conf_dn_compare(const char *a, const char *b)
 {
-    member_searches++;
-    __real_conf_plain_key(text, key, size);
+    name_comparisons++;
+    return __real_conf_dn_compare(a, b);
 }
 
 #define LISTS        "/o=Acme/ou=London/cn=Distribution Lists/cn="
@@ -378,6 +469,22 @@ static void add_list(struct bench *b, const char *name, const char *member)
                               "{\"addresses\": [\"/S=%s" LIST_ADDRESS "\"], \"members\": [\"%s\"]}",
                               name, member));
 }
+
+/* Does Ann get a letter from Bob if she accepts only this list? */
+static bool has_bob(struct bench *b, const char *list)
+{
+    const struct letter letter = {.originator = BOB, .recipients = {ANN}};
+    const size_t before = bench_entries(b, BOX_ANN);
+
+    bench_change(b, BOX_ANN, arena_printf(&b->arena, "{\"accept-from\": [\"%s\"]}", list));
+    name_comparisons = 0;
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, SLICE_LIT("content"))),
+                     X4_OK);
+    return bench_entries(b, BOX_ANN) > before;
+}
+
+/* For each list of a sender, there is a search among all members under each of its three names. */
+enum { COMPARISONS_FOR_A_LIST = 50 };
 
 static void a_sender_in_many_lists_costs_their_number(void **state)
 {
@@ -395,18 +502,144 @@ static void a_sender_in_many_lists_costs_their_number(void **state)
     for (int n = 0; n < COUNT; n++)
         add_list(b, arena_printf(&b->arena, "l%d", n), BOB);
     for (size_t i = 0; i < sizeof(outer) / sizeof(outer[0]); i++) {
-        const struct letter letter = {.originator = BOB, .recipients = {ANN}};
-        const size_t before = bench_entries(b, BOX_ANN);
-
         add_list(b, outer[i].list, outer[i].member);
-        bench_change(b, BOX_ANN,
-                     arena_printf(&b->arena, "{\"accept-from\": [\"%s\"]}", outer[i].list));
-        member_searches = 0;
-        assert_int_equal(
-            bench_receive(b, TO_PARIS, bench_foreign(b, &letter, SLICE_LIT("content"))), X4_OK);
-        assert_int_equal(bench_entries(b, BOX_ANN) - before, outer[i].has_bob);
-        assert_in_range(member_searches, 0, COUNT);
+        assert_int_equal(has_bob(b, outer[i].list), outer[i].has_bob);
+        assert_in_range(name_comparisons, 0, COUNT * COMPARISONS_FOR_A_LIST);
     }
+}
+
+static void a_sender_in_nested_lists_costs_their_depth(void **state)
+{
+    enum { DEPTH = 100 };
+    struct bench *b = *state;
+
+    add_list(b, "d0", BOB);
+    for (int n = 1; n < DEPTH; n++)
+        add_list(b, arena_printf(&b->arena, "d%d", n), arena_printf(&b->arena, "d%d", n - 1));
+    assert_true(has_bob(b, "d99"));
+    assert_in_range(name_comparisons, DEPTH, DEPTH * COMPARISONS_FOR_A_LIST);
+}
+
+static void restrictions_follow_the_changes_of_a_list(void **state)
+{
+    struct bench *b = *state;
+
+    add_list(b, "inner", BOB);
+    add_list(b, "outer", "INNER");
+    bench_change(b, LISTS "inner", "{\"members\": [\"jim\", \"outer\", \"" BOB "\"]}");
+    assert_true(has_bob(b, "outer"));
+    bench_restart(b);
+    assert_true(has_bob(b, "outer"));
+    add_list(b, "inner", "jim");
+    assert_false(has_bob(b, "outer"));
+}
+
+/* ---- long traces ----------------------------------------------------------------------------- */
+
+static size_t loop_checks, trace_decodings;
+
+enum mts_loop __real_mts_loop_check(const struct mts_identity *own, const struct ber_list *trace,
+                                    const struct ber_list *internal, bool from_other_md,
+                                    const struct mts_loop_limits *limits);
+enum mts_loop __wrap_mts_loop_check(const struct mts_identity *own, const struct ber_list *trace,
+                                    const struct ber_list *internal, bool from_other_md,
+                                    const struct mts_loop_limits *limits);
+
+enum mts_loop __wrap_mts_loop_check(const struct mts_identity *own, const struct ber_list *trace,
+                                    const struct ber_list *internal, bool from_other_md,
+                                    const struct mts_loop_limits *limits)
+{
+    loop_checks++;
+    return __real_mts_loop_check(own, trace, internal, from_other_md, limits);
+}
+
+struct ber_list __real_mts_internal_trace(const struct ber_list *extensions, struct arena *arena,
+                                          int *error);
+struct ber_list __wrap_mts_internal_trace(const struct ber_list *extensions, struct arena *arena,
+                                          int *error);
+
+struct ber_list __wrap_mts_internal_trace(const struct ber_list *extensions, struct arena *arena,
+                                          int *error)
+{
+    trace_decodings++;
+    return __real_mts_internal_trace(extensions, arena, error);
+}
+
+#define OUR_DOMAIN ", \"remote-gdi\": {\"country\": \"GB\", \"admd\": \" \", \"prmd\": \"ACME\"}"
+
+/* Extensions with an internal trace that has passed this MTA of our domain so often. */
+static struct ber_list passed(struct bench *b, const char *mta_name, size_t times)
+{
+    struct mts_internal_element *all = arena_array(&b->arena, times, sizeof(*all));
+
+    assert_non_null(all);
+    for (size_t i = 0; i < times; i++)
+        all[i] = (struct mts_internal_element){.gdi = mta_identity(b->mta)->gdi,
+                                               .mta_name = slice_str(mta_name),
+                                               .info.arrival_time = SLICE_LIT("261118110000Z")};
+    return bench_extended(b, &(struct ber_list){.count = 0}, MTS_EXT_INTERNAL_TRACE_INFORMATION,
+                          bench_encoded(b, &ber_type_internal_trace_information,
+                                        &(struct ber_list){.items = all, .count = times}));
+}
+
+static void only_own_names_that_the_trace_has_are_looked_for(void **state)
+{
+    enum { CONNECTORS = 20 };
+    struct bench *b = *state;
+
+    for (size_t n = 0; n < CONNECTORS; n++)
+        add_connector(b, n, "C=IT", 1,
+                      arena_printf(&b->arena, ", \"local-mta-name\": \"Own%zu\"", n));
+    for (size_t is_ours = 0; is_ours < 2; is_ours++) {
+        struct mts_apdu *apdu = to_italians(b, 1);
+
+        apdu->message.envelope.extensions =
+            passed(b, is_ours ? "oWN7" : "Own77", mts_loop_defaults.passes + 1);
+        loop_checks = 0;
+        assert_int_equal(receive(b, apdu), X4_OK);
+        assert_int_equal(mta_counters(b->mta)->loops, is_ours);
+        assert_int_equal(loop_checks, 1 + is_ours);
+    }
+}
+
+static void the_trace_is_not_decoded_for_each_deputy(void **state)
+{
+    enum { COUNT = 50 };
+    struct bench *b = *state;
+    struct mts_apdu *apdu = message(b, COUNT);
+
+    bench_change(b, BOX_ANN, "{\"deputy\": \"" EVA "\"}");
+    for (size_t i = 0; i < COUNT; i++)
+        recipient_of(apdu, i)->name = bench_name(b, ANN);
+    apdu->message.envelope.extensions = passed(b, "other", 1);
+    trace_decodings = 0;
+    assert_int_equal(receive(b, apdu), X4_OK);
+    assert_in_range(trace_decodings, 1, FEW);
+    assert_copy(b, bench_send(b, TO_BERLIN), 1, 1, COUNT);
+}
+
+/* It has passed the MTA behind the cheapest connector. */
+static void the_trace_of_a_report_is_not_searched_for_each_connector(void **state)
+{
+    enum { CONNECTORS = 20 };
+    struct bench *b = *state;
+    struct mts_apdu *apdu = message(b, 1), *report;
+
+    recipient_of(apdu, 0)->name = bench_name(b, NOBODY);
+    assert_int_equal(receive(b, apdu), X4_OK);
+    report = bench_decode(b, bench_send(b, TO_PARIS));
+    report->raw = report->report.raw = report->report.envelope.raw = SLICE_NONE;
+    report->report.envelope.destination = bench_name(b, ITALIAN);
+    report->report.envelope.trace = apdu->message.envelope.trace;
+    report->report.envelope.extensions = passed(b, "C0", 1);
+    for (size_t n = 0; n < CONNECTORS; n++)
+        add_connector(b, n, "C=IT", (int)n + 1, OUR_DOMAIN);
+    loop_checks = trace_decodings = 0;
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_encoded(b, &ber_type_mts_apdu, report)),
+                     X4_OK);
+    assert_int_equal(bench_queued(b, connector(b, 1)), 1);
+    assert_in_range(loop_checks, 1, FEW);
+    assert_in_range(trace_decodings, 1, FEW);
 }
 
 /* ---- huge parts ------------------------------------------------------------------------------ */
@@ -587,8 +820,16 @@ int main(void)
         T(a_copy_in_1984_costs_the_sum_too),
         T(connectors_of_one_space_are_compared_once),
         T(what_differs_between_recipients_still_decides),
+        T(a_redirected_recipient_is_not_put_to_each_connector),
+        T(a_redirected_recipient_fails_for_its_own_reason),
+        T(the_chosen_connector_is_named_behind_many_cheaper_ones),
         T(the_copies_of_a_message_share_its_envelope),
         T(a_sender_in_many_lists_costs_their_number),
+        T(a_sender_in_nested_lists_costs_their_depth),
+        T(restrictions_follow_the_changes_of_a_list),
+        T(only_own_names_that_the_trace_has_are_looked_for),
+        T(the_trace_is_not_decoded_for_each_deputy),
+        T(the_trace_of_a_report_is_not_searched_for_each_connector),
         T(an_extension_is_heeded_behind_many_others),
         T(a_huge_address_has_no_way),
         T(a_huge_identifier_is_kept),
