@@ -391,7 +391,7 @@ EVENT(TLS_FILE_READ, 20363, INFO, SECURITY,
       "{attribute} {file} of {object} is in use, valid until {ends}", "")
 EVENT(TLS_FILE_UNUSABLE, 20364, ERROR, SECURITY,
       "{attribute} {file} of {object} cannot be used: {detail}; {effect}",
-      "Correct the file, and let the user of x400d read it. It is read again within 10 seconds, and what is not valid yet is taken when its time has come. If a certificate is meant to come from another authority, give its file a new name.")
+      "Correct the file, and let the user of x400d read it. It is read again within 10 seconds, and what is not valid yet is taken when its time has come. If a certificate is meant to come from another authority, or a revocation list to be an older one, give its file a new name.")
 EVENT(TLS_IN_USE, 20365, INFO, SECURITY,
       "association {association} with {connector} uses TLS {version} ({cipher}); the peer is {subject}, SHA-256 {fingerprint}", "")
 EVENT(TLS_FILE_DOUBTFUL, 20366, WARNING, SECURITY,

@@ -55,6 +55,8 @@ bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expec
 bool tls_list_is_delta(const X509_CRL *list);
 /* Are they from one issuer, and about the same of its certificates? */
 bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b);
+/* Compares the numbers of two that are alike, as strcmp() does; also 0 if these do not tell. */
+int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b);
 int64_t tls_lists_end(const struct tls_bundle *lists);
 /* Does no list revoke the certificate, or an issuer above it? Missing lists do not matter here.
  * issuers: those that are not in doubt besides the anchors, or NULL. */

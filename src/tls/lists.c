@@ -29,6 +29,20 @@ bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b)
            !differ_in(a, b, NID_issuing_distribution_point);
 }
 
+/* An issuer counts each scope by itself, complete lists and deltas in one sequence (5.2.3). */
+int tls_lists_compare_numbers(const X509_CRL *a, const X509_CRL *b)
+{
+    const bool one_scope = !extension_of(a, NID_issuing_distribution_point) ==
+                           !extension_of(b, NID_issuing_distribution_point);
+    ASN1_INTEGER *of_a = X509_CRL_get_ext_d2i(a, NID_crl_number, NULL, NULL);
+    ASN1_INTEGER *of_b = X509_CRL_get_ext_d2i(b, NID_crl_number, NULL, NULL);
+    const int order = one_scope && of_a && of_b ? ASN1_INTEGER_cmp(of_a, of_b) : 0;
+
+    ASN1_INTEGER_free(of_a);
+    ASN1_INTEGER_free(of_b);
+    return order;
+}
+
 /* A list that is followed by another of its kind need not be replaced. */
 static int64_t end_of_kind(const struct tls_bundle *b, const X509_CRL *list)
 {

@@ -193,15 +193,23 @@ static bool is_understood(const X509_CRL *list)
     return true;
 }
 
+static int64_t issued_ms(const X509_CRL *list)
+{
+    return tls_time_ms(X509_CRL_get0_lastUpdate(list));
+}
+
+static enum flaw flaw_of_dates(const X509_CRL *list, int64_t now_ms)
+{
+    if (now_ms < issued_ms(list))
+        return EARLY;
+    return now_ms < tls_time_ms(X509_CRL_get0_nextUpdate(list)) ? NO_FLAW : ENDED;
+}
+
 static enum flaw flaw_of(X509_CRL *list, const struct tls_trial *t)
 {
     if (has_bad_signature(list, t->issuers))
         return BAD_SIGNATURE;
-    if (!is_understood(list))
-        return NOT_UNDERSTOOD;
-    if (t->now_ms < tls_time_ms(X509_CRL_get0_lastUpdate(list)))
-        return EARLY;
-    return t->now_ms < tls_time_ms(X509_CRL_get0_nextUpdate(list)) ? NO_FLAW : ENDED;
+    return is_understood(list) ? flaw_of_dates(list, t->now_ms) : NOT_UNDERSTOOD;
 }
 
 static void note_list(struct tls_outcome *outcome, enum tls_finding finding, const X509_CRL *list,
@@ -250,7 +258,54 @@ static bool has_alike(STACK_OF(X509_CRL) * lists, int count, const X509_CRL *kin
     return false;
 }
 
-/* Adds the lists in use that still hold and have no successor. False: out of memory. */
+/* Numbers decide, else dates. An authority's mishap must not bar its lists for good: one that has
+ * begun to count anew is followed when the list in use has ended, and a date in the future proves
+ * nothing. */
+static bool is_older(const X509_CRL *list, const X509_CRL *in_use, int64_t now_ms)
+{
+    const int order = tls_lists_compare_numbers(list, in_use);
+    const enum flaw dates = flaw_of_dates(in_use, now_ms);
+
+    if (order)
+        return order < 0 && (dates != ENDED || issued_ms(list) <= issued_ms(in_use));
+    return dates != EARLY && issued_ms(list) < issued_ms(in_use);
+}
+
+/* Has the file gone back behind this list? Then it may lack revocations, whether or not the list
+ * has ended. A delta can follow only a delta. */
+static bool is_ahead(X509_CRL *in_use, const struct offer *offer, const struct tls_trial *t)
+{
+    bool has_older = false;
+
+    for (int i = 0; i < sk_X509_CRL_num(offer->lists); i++) {
+        const X509_CRL *list = sk_X509_CRL_value(offer->lists, i);
+
+        if (offer->flaws[i] >= NOT_UNDERSTOOD || !tls_lists_are_alike(list, in_use) ||
+            (tls_list_is_delta(list) && !tls_list_is_delta(in_use)))
+            continue;
+        if (!is_older(list, in_use, t->now_ms))
+            return false;
+        has_older = true;
+    }
+    return has_older && flaw_of(in_use, t) < NOT_UNDERSTOOD;
+}
+
+static void note_ahead(struct tls_outcome *outcome, const X509_CRL *in_use, const X509_CRL *list)
+{
+    char issuer[TLS_TEXT], when[TLS_TIME_TEXT], text[TLS_TEXT];
+
+    tls_name_print(X509_CRL_get_issuer(in_use), issuer);
+    tls_time_print(X509_CRL_get0_lastUpdate(in_use), when);
+    snprintf(
+        text, sizeof(text),
+        "the list of %.100s %s than the %s of %s that is in use; a restart would go back to it",
+        issuer, issued_ms(list) < issued_ms(in_use) ? "is older" : "has a lower number",
+        tls_list_is_delta(in_use) ? "delta" : "one", when);
+    note(outcome, TLS_HELD_BACK, text);
+}
+
+/* Adds the lists in use that are newer than the file's, and those that still hold and have no
+ * successor. False: out of memory. */
 static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
                        const struct offer *offer, const struct tls_trial *t,
                        struct tls_outcome *outcome)
@@ -259,8 +314,9 @@ static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
         X509_CRL *list = sk_X509_CRL_value(in_use->lists, i);
         char issuer[TLS_TEXT], text[TLS_TEXT];
 
-        if (covers(offer, list) || flaw_of(list, t) ||
-            (tls_list_is_delta(list) && sk_X509_CRL_find(offer->lists, list) >= 0))
+        if (!is_ahead(list, offer, t) &&
+            (covers(offer, list) || flaw_of(list, t) ||
+             (tls_list_is_delta(list) && sk_X509_CRL_find(offer->lists, list) >= 0)))
             continue;
         if (!tls_bundle_add_list(next, list))
             return false;
@@ -272,6 +328,19 @@ static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
         note(outcome, TLS_REMARKABLE, text);
     }
     return true;
+}
+
+/* Tells if a list of the file is behind one that was carried over. It is taken beside that one all
+ * the same: its date or number may be wrong, and what it revokes right. */
+static void note_if_older(const X509_CRL *list, STACK_OF(X509_CRL) * carried, int count,
+                          int64_t now_ms, struct tls_outcome *outcome)
+{
+    for (int i = 0; i < count; i++) {
+        const X509_CRL *in_use = sk_X509_CRL_value(carried, i);
+
+        if (tls_lists_are_alike(list, in_use) && is_older(list, in_use, now_ms))
+            note_ahead(outcome, in_use, list);
+    }
 }
 
 /* Each issuer is renewed by itself, so that one authority's bad day does not keep back what the
@@ -300,6 +369,8 @@ static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
             note_list(outcome, stands_in ? TLS_HELD_BACK : TLS_UNFIT, list, flaw);
         else if (flaw == BAD_SIGNATURE)
             note_list(outcome, TLS_REMARKABLE, list, flaw);
+        if (flaw < NOT_UNDERSTOOD)
+            note_if_older(list, next->lists, carried, t->now_ms, outcome);
         /* OpenSSL would prefer it to a good one that is older. */
         if (flaw != BAD_SIGNATURE || !(stands_in || covered))
             ok = tls_bundle_add_list(next, list);

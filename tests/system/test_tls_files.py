@@ -46,8 +46,8 @@ def one_file(link, certificate):
     return path
 
 
-def use_lists(link, octets):
-    path = put(link.ca.home / 'lists', octets)
+def use_lists(link, octets, name='lists'):
+    path = put(link.ca.home / name, octets)
     assign(link.mta, link.stack, revocation_lists=path)
     return path
 
@@ -188,16 +188,15 @@ def test_our_certificate_without_client_usage(link):
 
 def test_delta_lists(link):
     ca, theirs = link.ca, link.theirs
-    lists = use_lists(link, ca.delta_list())
+    use_lists(link, ca.delta_list())
     link.fails('revocation-list', 'stack')
     complete = ca.revocation_list(days=(-3, 7))
     held = ca.delta_list(theirs, reason='certificateHold', days=(-2, 7))
     released = ca.delta_list(theirs, reason='removeFromCRL')
-    for deltas, revoked in [(ca.delta_list(), False), (ca.delta_list() + ca.delta_list(theirs), True),
-                            (held, True), (released + held, False),
-                            (ca.delta_list(theirs, days=(-2, 7)) + released, True)]:
-        put(lists, complete + deltas)
-        link.reload(READ)
+    for n, (deltas, revoked) in enumerate([
+            (ca.delta_list(), False), (ca.delta_list() + ca.delta_list(theirs), True), (held, True),
+            (released + held, False), (ca.delta_list(theirs, days=(-2, 7)) + released, True)]):
+        use_lists(link, complete + deltas, f'lists-{n}')
         link.fails('revoked', 'certificate') if revoked else link.passes()
 
 
@@ -302,6 +301,64 @@ def test_a_list_is_taken_when_it_begins_and_no_issuer_holds_up_another(link):
     link.passes()
     put(lists, other.revocation_list(days=(-2, -1)) + link.ca.revocation_list(link.theirs))
     assert 'CN=other is out of date' in link.reload(UNUSABLE)['detail']
+    link.fails('revoked', 'certificate')
+
+
+@pytest.mark.parametrize('old, new, why', [
+    ({'days': (-2, 7)}, {}, 'is older than the one of'),
+    ({'days': (-2, 7), 'number': 255}, {'number': 256}, 'is older than the one of'),
+    ({'days': (-1, 7), 'number': 1}, {'days': (-2, 7), 'number': 2}, 'has a lower number'),
+    ({'days': (-3, 7)}, {'days': (-2, -1)}, 'is older than the one of'),
+    ({'number': 1}, {'days': (1, 7), 'number': 2}, 'is older than the one of')],
+    ids=['date', 'both', 'number', 'ended', 'early'])
+def test_an_older_list_admits_nobody_again(link, old, new, why):
+    older = link.ca.revocation_list(**old)
+    lists = use_lists(link, link.ca.revocation_list(link.theirs, **new))
+    for _ in range(2):
+        put(lists, older)
+        event = link.reload(UNUSABLE)
+        assert why in event['detail'] and 'stays in use' in event['effect']
+        link.fails('revoked', 'certificate')
+    use_lists(link, older, 'on-purpose')
+    link.passes()
+
+
+def test_an_older_list_still_revokes_and_delays_no_other_issuer(link):
+    other = Certificate(link.ca.home, 'other', AUTHORITY)
+    second, third = other.issue('paris'), link.ca.issue('paris')
+    assign(link.mta, link.connector, trust_anchors=put(other.home / 'anchors', pkcs7(other, link.ca)))
+    lists = use_lists(link, link.ca.revocation_list(number=2) + other.revocation_list(number=1))
+    older = link.ca.revocation_list(third, days=(-2, 7), number=1)
+    put(lists, older + other.revocation_list(second, number=2))
+    assert 'CN=root is older' in link.reload(UNUSABLE)['detail']
+    link.passes()
+    for revoked in second, third:
+        link.show(revoked)
+        link.fails('revoked', 'certificate')
+
+
+def test_a_delta_stays_until_something_newer_comes(link):
+    ca = link.ca
+    complete, first = ca.revocation_list(days=(-4, 7), number=1), ca.delta_list(days=(-3, 7), number=2)
+    held = ca.delta_list(link.theirs, reason='certificateHold', days=(-2, 7), number=3)
+    lists = use_lists(link, complete + held)
+    for octets in complete + first, complete:
+        put(lists, octets)
+        assert 'is older than the delta of' in link.reload(UNUSABLE)['detail']
+        link.fails('revoked', 'certificate')
+    put(lists, ca.revocation_list(number=4) + first)
+    link.reload(READ)
+    link.passes()
+
+
+def test_an_authority_that_counts_anew_still_revokes(link):
+    ca = link.ca
+    lists = use_lists(link, ca.revocation_list(days=(-3, -2), number=9))
+    put(lists, ca.revocation_list(days=(-2, 7), number=5))
+    link.reload(READ)
+    link.passes()
+    put(lists, ca.revocation_list(link.theirs, number=1))
+    assert 'has a lower number' in link.reload(UNUSABLE)['detail']
     link.fails('revoked', 'certificate')
 
 

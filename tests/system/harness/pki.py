@@ -74,11 +74,15 @@ class Certificate:
     def issue(self, name, *extensions, **options):
         return Certificate(self.home, name, *extensions, issuer=self, **options)
 
-    def revocation_list(self, *revoked, days=(-1, 7), reason=None, extension=None):
+    def revocation_list(self, *revoked, days=(-1, 7), reason=None, extension=None, number=None):
         """In PEM; what was revoked before stays in it."""
         for certificate in revoked:
             self.ca('-revoke', certificate.path, *(['-crl_reason', reason] if reason else []))
-        (self.home / 'config').write_text(f'{CONFIG}[list]\n{extension or ""}\n')
+        config = f'{CONFIG}[list]\n{extension or ""}\n'
+        if number:
+            (self.home / 'number').write_text(f'{number:08X}\n')
+            config = config.replace('[own]\n', '[own]\ncrlnumber = number\n')
+        (self.home / 'config').write_text(config)
         return self.ca('-gencrl', '-crl_lastupdate', day(days[0]), '-crl_nextupdate', day(days[1]),
                        *(['-crlexts', 'list'] if extension else []))
 
