@@ -2,6 +2,7 @@
 /* Orders of operators about one queued item. */
 #include "control/queue.h"
 
+#include "api/refusals.h"
 #include "base/error.h"
 
 #include <stdio.h>
@@ -124,7 +125,7 @@ const char *control_order_refusal(const struct admin_queue_order *order, int err
     case X4_EAGAIN: return "it waits for its deferred delivery time; only \"now\" sends it earlier";
     case X4_EUNSUPP: return "it is held, or waits for its deferred delivery time";
     case X4_EEXIST: return "no other connector can take it";
-    case X4_EDUP: return "the peer may have it already, so it could arrive twice";
+    case X4_EDUP: return API_REFUSAL_IN_DOUBT;
     default: return x4_strerror(error);
     }
 }

@@ -129,7 +129,8 @@ def test_rerouting_leaves_what_is_held_or_in_doubt(scene):
     code, out, _ = scene.mta.run(*command, '--dry-run')
     assert code == 0 and '3 would be rerouted' in out and '2 skipped: the peer may have it' in out
     assert scene.count('connector:berne') == 0
-    assert scene.mta.run(*command)[0] == 1 and scene.count('connector:berne') == 3
+    code, out, _ = scene.mta.run(*command)
+    assert code == 1 and 'arrive twice; --in-doubt reroutes it' in out and scene.count('connector:berne') == 3
     scene.mta.run(*command, '--in-doubt')
     back = scene.order('reroute', filter='', to=scene.here.connector(scene.source))
     assert back['refused'] == {'no other connector can take it': 5}

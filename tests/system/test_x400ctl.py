@@ -384,6 +384,15 @@ COMPLETIONS = [
 ]
 
 
+def test_what_can_be_set_is_listed_as_json_too(world):
+    london = world.single()
+    listed = london.ctl('set', 'TCP')
+    assert {'attribute': 'port', 'value': '0 to 65535'}.items() < next(
+        row for row in listed if row['attribute'] == 'port').items()
+    table = london.run('set', 'TCP')[1]
+    assert all(row['meaning'] and f'\n{row["attribute"]} ' in table for row in listed)
+
+
 def test_bash_completes(world):
     """Commands and options of the help, names of the MTA."""
     london, _ = world.pair()

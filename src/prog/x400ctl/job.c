@@ -2,6 +2,8 @@
 /* Orders about queued items that the MTA carries out as a job: preview, start, wait. */
 #include "prog/x400ctl/ctl.h"
 
+#include "api/refusals.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -84,6 +86,8 @@ static void show_counts(json_t *counts, const char *lead)
     {
         printf("%8" PRId64 " %s", (int64_t)json_integer_value(count), lead);
         print_safe(stdout, name);
+        if (*lead && strcmp(name, API_REFUSAL_IN_DOUBT) == 0)
+            printf("; --in-doubt reroutes it nevertheless");
         printf("\n");
     }
 }

@@ -106,7 +106,8 @@ static void value_allowed(const struct conf_attribute *a, struct buf *out)
     if (a->type == CONF_BOOL) {
         buf_text(out, "true or false");
     } else if (a->type == CONF_INT) {
-        buf_printf(out, "%" PRId64 " to %" PRId64 " %s", a->min, a->max, a->unit);
+        buf_printf(out, "%" PRId64 " to %" PRId64 "%s%s", a->min, a->max, *a->unit ? " " : "",
+                   a->unit);
     } else if (a->values) {
         if (a->type == CONF_SCHEDULE)
             buf_text(out, "times of the week, ");
@@ -117,21 +118,38 @@ static void value_allowed(const struct conf_attribute *a, struct buf *out)
     }
 }
 
-static void show_allowed(const struct conf_class *class_)
+/* [{attribute, value, meaning}] */
+static json_t *allowed_in(const struct conf_class *class_)
 {
-    struct table table;
+    json_t *list = json_array();
     struct buf text;
 
-    table_begin(&table, "=ATTRIBUTE|~VALUE|~MEANING");
     buf_init(&text, PATH_MAX_LEN);
     for (size_t i = 0; i < class_->count; i++) {
+        const struct conf_attribute *a = &class_->attributes[i];
+
         buf_reset(&text);
-        value_allowed(&class_->attributes[i], &text);
-        table_add(&table, class_->attributes[i].name);
-        table_add(&table, buf_cstr(&text));
-        table_add(&table, class_->attributes[i].doc);
+        value_allowed(a, &text);
+        json_array_append_new(list, json_pack("{s:s, s:s?, s:s?}", "attribute", a->name, "value",
+                                              buf_cstr(&text), "meaning", a->doc));
     }
     buf_free(&text);
+    return list;
+}
+
+static void show_allowed(const json_t *list)
+{
+    struct table table;
+    json_t *row;
+    size_t i;
+
+    table_begin(&table, "=ATTRIBUTE|~VALUE|~MEANING");
+    json_array_foreach(list, i, row)
+    {
+        table_add(&table, text_member(row, "attribute"));
+        table_add(&table, text_member(row, "value"));
+        table_add(&table, text_member(row, "meaning"));
+    }
     table_end(&table, "");
 }
 
@@ -148,8 +166,12 @@ static int list_attributes(struct ctl *ctl)
         status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
         name = text_member(json_object_get(answer.json, "object"), "class");
         class_ = name ? conf_class_find(name) : NULL;
-        if (status == EXIT_DONE && class_)
-            show_allowed(class_);
+        if (status == EXIT_DONE && class_) {
+            json_t *allowed = allowed_in(class_);
+
+            finish(ctl, allowed, show_allowed);
+            json_decref(allowed);
+        }
         answer_free(&answer);
     }
     buf_free(&request);
