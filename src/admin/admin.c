@@ -99,7 +99,8 @@ static struct MHD_Daemon *start_http(struct admin *admin, int fd)
         (unsigned)(ADMIN_CONNECTIONS + ADMIN_TURNED_AWAY), MHD_OPTION_CONNECTION_TIMEOUT,
         (unsigned)ADMIN_IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)CONNECTION_MEMORY,
         MHD_OPTION_NOTIFY_COMPLETED, admin_completed, admin, MHD_OPTION_NOTIFY_CONNECTION,
-        admin_client_changed, admin, MHD_OPTION_END);
+        admin_client_changed, admin, MHD_OPTION_URI_LOG_CALLBACK, admin_client_names_target, admin,
+        MHD_OPTION_END);
 }
 
 /* One descriptor to poll, over MHD's and ours. */

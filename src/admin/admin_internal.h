@@ -16,6 +16,7 @@
 enum {
     ADMIN_BODY_MAX = 16 * 1024 * 1024, /* of a request; a submission's content is streamed */
     ADMIN_ENVELOPE_MAX = 8 * 1024 * 1024,
+    ADMIN_TARGET_MAX = 48 * 1024, /* leaves a connection the memory for its parameters */
     ADMIN_STREAM_BLOCK = 64 * 1024,
     ADMIN_CONNECTIONS = 64,
     ADMIN_TURNED_AWAY = 16, /* besides: those that are being closed because they are too many */
@@ -161,6 +162,9 @@ void admin_client_changed(void *ctx, struct MHD_Connection *connection, void **c
                           enum MHD_ConnectionNotificationCode what);
 /* A request has begun, or has been answered. */
 void admin_client_asks(struct MHD_Connection *connection, bool asks);
+/* MHD's URI callback, and whether the target that it saw last is beyond the limits. */
+void *admin_client_names_target(void *ctx, const char *target, struct MHD_Connection *connection);
+bool admin_client_target_is_too_long(struct MHD_Connection *connection);
 /* Ends connections on which nothing is asked. */
 void admin_clients_check(struct admin *admin);
 /* When that is next to be done, admin_clock_ms(); INT64_MAX: no connections. */

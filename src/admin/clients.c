@@ -2,6 +2,7 @@
 /* Connections of the API. Those who may only look share a part of them, and nobody keeps one
  * without asking for something: so root always gets in. */
 #include "admin/admin_internal.h"
+#include "api/target.h"
 
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -10,6 +11,7 @@ struct client {
     struct list link;
     int fd;
     bool viewer;
+    bool target_too_long;
     bool asks;         /* a request is worked on */
     int64_t silent_ms; /* since when none is */
 };
@@ -58,11 +60,38 @@ void admin_client_changed(void *ctx, struct MHD_Connection *connection, void **c
         left(ctx, *context);
 }
 
-void admin_client_asks(struct MHD_Connection *connection, bool asks)
+/* NULL: there was no memory for it. */
+static struct client *client_of(struct MHD_Connection *connection)
 {
     const union MHD_ConnectionInfo *info =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
-    struct client *client = info ? info->socket_context : NULL;
+
+    return info ? info->socket_context : NULL;
+}
+
+void *admin_client_names_target(void *ctx, const char *target, struct MHD_Connection *connection)
+{
+    struct client *client = client_of(connection);
+
+    (void)ctx;
+    if (!client)
+        return NULL;
+    client->target_too_long = target && !api_target_fits(target, ADMIN_TARGET_MAX);
+    if (client->target_too_long)
+        api_target_drop_query(target);
+    return NULL;
+}
+
+bool admin_client_target_is_too_long(struct MHD_Connection *connection)
+{
+    const struct client *client = client_of(connection);
+
+    return client && client->target_too_long;
+}
+
+void admin_client_asks(struct MHD_Connection *connection, bool asks)
+{
+    struct client *client = client_of(connection);
 
     if (!client)
         return;

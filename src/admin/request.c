@@ -2,6 +2,7 @@
 /* A request from its first line to its answer. */
 #include "admin/admin_internal.h"
 #include "api/body.h"
+#include "api/target.h"
 #include "base/error.h"
 
 #include <inttypes.h>
@@ -177,6 +178,11 @@ static void begin_request(struct request *request, const char *method, const cha
     struct admin_reply *reply = &request->reply;
     bool other_method;
 
+    if (admin_client_target_is_too_long(reply->connection)) {
+        admin_reply_error(reply, X4_ELIMIT, "the URL has more than %d octets or %d parameters",
+                          ADMIN_TARGET_MAX, API_PARAMETERS_MAX);
+        return;
+    }
     request->route = admin_route_find(method, path, &request->match, &other_method);
     if (request->route && request->route->body == BODY_DOCUMENT)
         request->body.max = CONF_FILE_MAX;

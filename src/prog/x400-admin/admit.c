@@ -36,7 +36,8 @@ static bool is_well_formed(struct request *r)
         reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax", "the length of the body is ambiguous");
     r->path = syntax_path(r->target);
     if (!r->path)
-        reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax", "the URL is malformed or too long");
+        reply_error(r, MHD_HTTP_BAD_REQUEST, "syntax",
+                    "the URL is malformed, too long, or has too many parameters");
     reply_header(r, "Connection", "close");
     return !r->status;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/http.h"
 
+#include "api/target.h"
 #include "prog/x400-admin/admit.h"
 #include "prog/x400-admin/call.h"
 #include "prog/x400-admin/clients.h"
@@ -104,6 +105,8 @@ static void *request_began(void *ctx, const char *target, struct MHD_Connection 
         clear_request(&c->request);
         c->request.target = strdup(target ? target : "");
     }
+    if (target && !api_target_fits(target, TARGET_MAX))
+        api_target_drop_query(target);
     return c;
 }
 

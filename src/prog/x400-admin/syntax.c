@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400-admin/syntax.h"
 
+#include "api/target.h"
+
 #include "base/ascii.h"
 
 #include <stdio.h>
@@ -17,7 +19,7 @@ static bool is_target(const char *target)
         if ((uint8_t)*p <= ' ' || (uint8_t)*p > '~' || *p == '#')
             return false;
     }
-    return *target == '/' && strlen(target) <= TARGET_MAX;
+    return *target == '/' && api_target_fits(target, TARGET_MAX);
 }
 
 static bool unescape(char *text)

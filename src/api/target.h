@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The limits of a request's target, for the servers of x400d and x400-admin. */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+enum { API_PARAMETERS_MAX = 128 };
+
+/* Does it have at most max octets, and API_PARAMETERS_MAX parameters? */
+bool api_target_fits(const char *target, size_t max);
+/* For the URI callback of libmicrohttpd, with a target that is going to be refused. The library
+ * (0.9.75) next makes a record of each parameter, and if its memory for the connection runs out
+ * over that, the client gets no answer. The callback cannot answer either. So this empties the
+ * query in the library's buffer, and the request gets to the handler. */
+void api_target_drop_query(const char *target);
