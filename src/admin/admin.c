@@ -115,6 +115,13 @@ static bool join_descriptors(struct admin *admin)
            epoll_ctl(admin->epoll, EPOLL_CTL_ADD, http, &event) == 0;
 }
 
+static void wake(void *ctx)
+{
+    const struct admin *admin = ctx;
+
+    (void)eventfd_write(admin->wake, 1);
+}
+
 static void release(struct admin *admin)
 {
     aside_free(&admin->aside);
@@ -150,7 +157,7 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
     list_init(&admin->clients);
     admin->socket = strdup(params->socket);
     admin->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    admin->aside = aside_new(admin->wake, params->threaded);
+    admin->aside = aside_new(wake, admin, params->threaded);
     fd = admin->socket && admin->aside ? open_socket(params, &result, text, size) : -1;
     if (fd >= 0) {
         admin->daemon = start_http(admin, fd);
@@ -175,7 +182,7 @@ int admin_new(const struct admin_params *params, struct admin **out, char *text,
 void admin_resume(struct admin *admin, struct MHD_Connection *connection)
 {
     MHD_resume_connection(connection);
-    (void)eventfd_write(admin->wake, 1);
+    wake(admin);
 }
 
 void admin_free(struct admin **admin)

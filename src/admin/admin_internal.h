@@ -5,11 +5,11 @@
 #pragma once
 
 #include "admin/admin.h"
-#include "admin/aside.h"
 #include "admin/inner.h"
 #include "api/path.h"
 #include "api/rights.h"
 #include "base/list.h"
+#include "io/aside.h"
 
 #include <microhttpd.h>
 

@@ -1,7 +1,6 @@
 lib_admin = static_library('admin',
   [
     'admin.c',
-    'aside.c',
     'call.c',
     'change.c',
     'clients.c', 'confirm.c',
@@ -25,6 +24,6 @@ lib_admin = static_library('admin',
   ],
   c_args: seldom_run,
   include_directories: src_inc,
-  dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson, dep_threads])
+  dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_lib_io, dep_microhttpd, dep_jansson, dep_threads])
 dep_lib_admin = declare_dependency(link_with: lib_admin, include_directories: src_inc,
-  dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_microhttpd, dep_jansson])
+  dependencies: [dep_lib_api, dep_lib_log, dep_lib_conf, dep_lib_io, dep_microhttpd, dep_jansson])

@@ -163,6 +163,20 @@ static const char *ending(const struct subject *s, int64_t days)
 }
 
 /* Lists are issued every few days, so only their last day is worth a word. */
+/* Comes first, because a terminal cuts the text off. */
+static const char *who_lacks_it(const struct subject *s)
+{
+    const json_t *connectors = json_object_get(s->file, "connectors");
+    const char *first = json_string_value(json_array_get(connectors, 0));
+
+    if (!first)
+        return "";
+    if (json_array_size(connectors) == 1)
+        return TEXT("%s has no usable certificate for TLS: ", conf_dn_leaf(first));
+    return TEXT("%s and %zu more have no usable certificate for TLS: ", conf_dn_leaf(first),
+                json_array_size(connectors) - 1);
+}
+
 static bool file_needs_renewal(const struct subject *s, struct finding *f)
 {
     const char *attribute = member(s->file, "attribute"), *problem = member(s->file, "problem");
@@ -170,8 +184,9 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
     const bool in_use = json_is_true(json_object_get(s->file, "in-use"));
     const int64_t days = json_object_get(s->file, "ends-ms") ? days_left(s, s->file) : INT64_MAX;
     const char *what = *problem ? TEXT("cannot be used: %s", problem) : ending(s, days);
+    const char *who = who_lacks_it(s);
 
-    if (!what || (!*problem && days > (is_list ? 1 : CERTIFICATE_DAYS)))
+    if (!what || !who || (!*problem && days > (is_list ? 1 : CERTIFICATE_DAYS)))
         return false;
     f->alarm = !in_use || !days;
     f->level = f->alarm ? ATTENTION_STOPPED : f->level;
@@ -181,8 +196,8 @@ static bool file_needs_renewal(const struct subject *s, struct finding *f)
                        *problem ? "cannot be used"
                        : days   ? "ends soon"
                                 : "has ended");
-    f->text = TEXT("%s (%s) %s. Replace the file; x400d needs no restart", member(s->file, "file"),
-                   attribute, what);
+    f->text = TEXT("%s%s (%s) %s. Replace the file; x400d needs no restart", who,
+                   member(s->file, "file"), attribute, what);
     offer(f, "edit", f->part);
     return true;
 }

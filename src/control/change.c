@@ -34,6 +34,7 @@ struct prepared {
     int64_t revision_part; /* of struct control, once it is committed */
     bool needs_survey;     /* a dry run that may alter routes */
     json_t *files;         /* with certificates, that it names newly */
+    struct x400_read_ahead *large_files;
 };
 
 static void prepared_free(void *ctx)
@@ -43,6 +44,7 @@ static void prepared_free(void *ctx)
     mta_settings_free(&p->settings);
     store_abandon(&p->txn);
     json_decref(p->files);
+    x400_read_ahead_free(&p->large_files);
     free(p);
 }
 
@@ -92,7 +94,7 @@ int control_prepare(void *ctx, struct admin_change *change, char *text, size_t s
         return error;
     p->needs_survey = change->dry_run && route_survey_is_needed(change->diff);
     p->files = x400_try_certificate_files(mta_io(c->p.mta), change->before, change->after,
-                                          mta_settings_server(p->settings));
+                                          mta_settings_server(p->settings), &p->large_files);
     change->prepared = p;
     change->drop = prepared_free;
     return X4_OK;
@@ -275,6 +277,7 @@ static void put_in_force(struct change *ch)
     json_t *problem;
 
     mta_adopt(ch->c->p.mta, &ch->prepared->settings);
+    x400_take_files(ch->c->p.x400, ch->prepared->large_files);
     x400_configure(ch->c->p.x400);
     after = control_problems(ch->c);
     json_array_foreach(after, i, problem)

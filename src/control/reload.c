@@ -23,6 +23,7 @@ struct reload {
     char why[CONF_ERROR_TEXT];
     struct stored_directory stored;
     struct mta_settings *settings;
+    struct x400_read_ahead *large_files;
 };
 
 void control_set_version(struct control *c, int64_t version)
@@ -61,6 +62,9 @@ static void prepare(void *ctx)
         conf_error_print(&errors, 0, r->why);
     if (directory)
         r->error = mta_prepare(mta, directory, &r->settings, r->why, sizeof(r->why));
+    if (r->settings) /* the node that made the change has warned of them */
+        json_decref(x400_try_certificate_files(mta_io(mta), mta_directory(mta), directory,
+                                               mta_settings_server(r->settings), &r->large_files));
     conf_errors_free(&errors);
     directory_unref(&directory);
     directory_unref(&r->stored.loaded);
@@ -73,21 +77,33 @@ static void free_settings(void *ctx)
     mta_settings_free(&settings);
 }
 
+static void free_files(void *ctx)
+{
+    struct x400_read_ahead *files = ctx;
+
+    x400_read_ahead_free(&files);
+}
+
 static void put_in_force(struct reload *r)
 {
     struct control *c = r->c;
 
     mta_adopt(c->p.mta, &r->settings);
+    x400_take_files(c->p.x400, r->large_files);
     x400_configure(c->p.x400);
     c->revision_part = r->stored.head.part;
     control_set_version(c, r->stored.version);
     LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_FOLLOWED,
               EV_INT("revision", r->stored.head.revision), EV_STR("node", c->p.node));
-    if (c->admin)
+    if (c->admin) {
         admin_aside(c->admin, free_settings, r->settings);
-    else
+        admin_aside(c->admin, free_files, r->large_files);
+    } else {
         free_settings(r->settings);
+        free_files(r->large_files);
+    }
     r->settings = NULL;
+    r->large_files = NULL;
 }
 
 /* After an error that may pass, the next look is the next attempt. */
@@ -182,5 +198,6 @@ void reload_free(struct reload **handle)
     mta_io(r->c->p.mta)->ops->timer_free(&r->timer);
     directory_unref(&r->stored.loaded);
     mta_settings_free(&r->settings);
+    x400_read_ahead_free(&r->large_files);
     free(r);
 }

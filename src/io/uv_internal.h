@@ -33,6 +33,7 @@ struct io_uv {
     uint64_t round;     /* of these */
     struct list items;
     struct uv_names *names; /* lookups */
+    struct aside *aside;    /* for work() */
     uint8_t *read_buffer;
     int socket_end; /* connections must have file descriptors below this */
 };
@@ -145,9 +146,6 @@ void uv_op_conn_addrs(const struct io_conn *conn, struct io_addr *local, struct 
 /* uv_file.c */
 uint64_t uv_op_file_stamp(struct io *io, const char *path);
 const char *uv_op_file_read(struct io *io, const char *path, struct buf *out);
-
-/* uv_work.c */
-bool uv_op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx);
 
 /* uv_output.c */
 void uv_op_no_collecting(struct io_conn *conn);

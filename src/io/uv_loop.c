@@ -2,6 +2,7 @@
 /* The event loop: time, timers, wake-up from other threads, signals, and file descriptors of
  * others. */
 #include "base/error.h"
+#include "io/aside.h"
 #include "io/uv_internal.h"
 
 #include <signal.h>
@@ -158,6 +159,7 @@ static void on_wake(uv_async_t *handle)
 {
     struct io_uv *loop = handle->data;
 
+    aside_dispatch(loop->aside);
     if (loop->io.on_wake)
         loop->io.on_wake(loop->io.wake_ctx);
 }
@@ -165,6 +167,16 @@ static void on_wake(uv_async_t *handle)
 static void op_wake(struct io *io)
 {
     uv_async_send(&uv_of(io)->wake);
+}
+
+static void work_has_ended(void *ctx)
+{
+    op_wake(ctx);
+}
+
+static bool op_work(struct io *io, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
+{
+    return aside_try(uv_of(io)->aside, run, done, ctx);
 }
 
 /* ---- output of a round ----------------------------------------------------------------------- */
@@ -329,7 +341,7 @@ static const struct io_ops ops = {
     .resolve_end = uv_op_resolve_end,
     .file_stamp = uv_op_file_stamp,
     .file_read = uv_op_file_read,
-    .work = uv_op_work,
+    .work = op_work,
     .wake = op_wake,
 };
 
@@ -356,7 +368,9 @@ struct io *io_uv_new(void)
     if (!loop)
         return NULL;
     loop->read_buffer = malloc(UV_READ_BUFFER);
-    if (!loop->read_buffer || !open_loop(loop)) {
+    loop->aside = aside_new(work_has_ended, &loop->io, true);
+    if (!loop->read_buffer || !loop->aside || !open_loop(loop)) {
+        aside_free(&loop->aside);
         free(loop->read_buffer);
         free(loop);
         return NULL;
@@ -396,6 +410,7 @@ void io_uv_free(struct io **io)
 
     if (!loop)
         return;
+    aside_free(&loop->aside);
     while (!list_empty(&loop->items)) {
         struct uv_item *item = LIST_ITEM(loop->items.next, struct uv_item, link);
 

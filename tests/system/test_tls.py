@@ -114,6 +114,7 @@ def test_revocation(link):
     assert 'out of date' in link.reload(DOUBTFUL)['detail']
     link.fails('revocation-list', 'stack')
     assert link.attention() == [('stopped', 'A revocation list has ended')]
+    assert f'revocation-lists {lists} has ended' in link.mta.run('status')[1]
     lists.write_bytes(link.ca.revocation_list() + middle.revocation_list())
     link.reload(READ)
     with link.call() as client:
@@ -197,12 +198,18 @@ def test_start_without_a_usable_certificate(unstarted):
     mta.start()
     assert [file['in-use'] for file in Api(mta).get('/v1/status')['certificates']] == [False, True]
     assert link.attention() == [('stopped', 'A certificate cannot be used')]
+    assert mta.run('status')[1].startswith(
+        f'WARNING: connector {link.connector}: has no usable certificate, so its TLS fails: '
+        f'certificate {link.own.path} cannot be used: its private-key: it is not a regular file\n')
+    assert 'to paris has no usable certificate for TLS' in mta.run('top')[1]
+    assert mta.run('status', '--check')[:2] == (0, '')  # a failover would not help
     assign(mta, link.connector, open_interval=3600)
     link.fails('own-certificate', 'stack')
     mta.send(mta.place.user('ann'), [link.peer.user('eve')])
     os.rename(kept, link.own.key)
     link.reload(READ)
     wait_for(lambda: link.peer.received, 'the call is repeated at once')
+    assert 'WARNING' not in mta.run('status')[1]
 
 
 def test_settings_that_contradict_each_other_are_refused(link):

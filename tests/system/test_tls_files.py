@@ -137,20 +137,24 @@ def test_renewals_and_a_stop_while_a_list_is_parsed(link):
 
 
 def test_a_list_of_more_than_eight_megabytes(link):
-    empty = link.ca.revocation_list()
+    """Neither a new name nor a renewal takes the event loop from the mail."""
     large = long_list(link, 120_000)
-    lists = use_lists(link, large)
     assert len(large) > 8 << 20
-    link.fails('revoked', 'certificate')
-    put(lists, empty)
-    link.reload(READ)
-    with link.call(), link.call():
+
+    def on_the_loop(action, *arguments):
         before = ticks(link.mta.process)
-        put(lists, large)
-        link.reload(READ)
+        action(*arguments)
         loop, in_all = (now - then for now, then in zip(ticks(link.mta.process), before))
+        return loop / in_all
+
+    assert on_the_loop(use_lists, link, large, 'large') < 1 / 4  # parsed there again, it is about a half
+    link.fails('revoked', 'certificate')
+    (link.ca.home / 'index').write_text('')
+    lists = use_lists(link, link.ca.revocation_list(days=(-2, 7)))
+    with link.call(), link.call():
+        put(lists, large)
+        assert on_the_loop(link.reload, READ) < 3 / 4
         assert {event['fields']['check'] for event in link.mta.wait_event(WITHDRAWN, 2)} == {'revoked'}
-    assert loop < in_all * 3 / 4  # a renewal leaves the event loop to the mail
 
 
 def test_ip_addresses_as_names(link):

@@ -36,6 +36,8 @@ declare namespace Api {
     /** Of what is in use. */
     'ends-ms'?: Instant;
     problem?: string;
+    /** Those with TLS that have no usable certificate, because this one is not in use or has ended. */
+    connectors?: Dn[];
   }
 
   interface Counts {

@@ -2,6 +2,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "connector/x400/review.h"
 #include "connector/x400/trust_source.h"
 
 #include <stdio.h>
@@ -10,7 +11,6 @@
 enum {
     LOOK_MS = 10 * 1000,
     TIME_TEXT = 24,
-    LARGE = 256 * 1024, /* a revocation list of this size takes 10 ms to parse */
 };
 
 /* A large file is parsed on another thread, which has texts, bundle and why until it is done. */
@@ -111,7 +111,8 @@ static bool parse_aside(struct x400 *x, struct file *f, const struct tls_texts *
 }
 
 /* One that could not be read is read each time: the reason need not be in the file. The first time
- * the loop waits, however large it is, because its associations would be refused meanwhile. */
+ * the loop waits, because its associations would be refused meanwhile; but a large one has been
+ * read ahead then, unless the MTA is starting. */
 static void read_if_changed(struct x400 *x, struct file *f)
 {
     const uint64_t stamp = trust_source_stamp(x->io, &f->source);
@@ -124,8 +125,8 @@ static void read_if_changed(struct x400 *x, struct file *f)
         return;
     f->stamp = stamp;
     if (trust_source_read(x->io, &f->source, &texts, unread)) {
-        f->large = f->large || texts.text.len > LARGE;
-        if (texts.text.len > LARGE && may_go_on && parse_aside(x, f, &texts))
+        f->large = f->large || texts.text.len > TRUST_LARGE;
+        if (texts.text.len > TRUST_LARGE && may_go_on && parse_aside(x, f, &texts))
             return;
         offered = tls_texts_parse(&texts, unread);
     }
@@ -258,55 +259,7 @@ static struct file *file_of(struct x400 *x, struct trust_source s)
     return f;
 }
 
-/* ---- checking open associations again -------------------------------------------------------- */
-
-static void review(struct x400_assoc *a)
-{
-    a->review_due = false;
-    x400_tls_review(a);
-    x400_strong_review(a);
-}
-
-bool x400_trust_holds(struct x400_assoc *a)
-{
-    if (a->review_due)
-        review(a);
-    return !a->abort_why;
-}
-
-static void review_all(struct x400 *x)
-{
-    LIST_EACH(it, &x->associations)
-    {
-        review(LIST_ITEM(it, struct x400_assoc, link));
-    }
-}
-
-static void review_next(void *ctx)
-{
-    struct x400 *x = ctx;
-
-    LIST_EACH(it, &x->associations)
-    {
-        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
-
-        if (a->review_due) {
-            review(a);
-            x->io->ops->timer_set(x->review_timer, 0);
-            return;
-        }
-    }
-}
-
-/* Each check hashes the issuer's list, so with a large one mail goes on between any two. */
-static void review_gradually(struct x400 *x)
-{
-    LIST_EACH(it, &x->associations)
-    {
-        LIST_ITEM(it, struct x400_assoc, link)->review_due = true;
-    }
-    x->io->ops->timer_set(x->review_timer, 0);
-}
+/* ---- all of them ----------------------------------------------------------------------------- */
 
 static bool has_large_file(const struct x400 *x)
 {
@@ -317,8 +270,6 @@ static bool has_large_file(const struct x400 *x)
     }
     return false;
 }
-
-/* ---- all of them ----------------------------------------------------------------------------- */
 
 /* How an identity fares depends on the other files and on the configuration. True: see
  * try_file(). */
@@ -370,9 +321,9 @@ static void try_all(struct x400 *x, bool configured)
         return;
     guard_forgive(x->guard);
     if (configured || !has_large_file(x))
-        review_all(x);
+        x400_review_all(x);
     else
-        review_gradually(x);
+        x400_review_gradually(x);
     x400_tls_call_again(x);
 }
 
@@ -462,6 +413,20 @@ static void claim(struct x400 *x, const struct conf_object *o)
     }
 }
 
+void x400_take_files(struct x400 *x, struct x400_read_ahead *ahead)
+{
+    for (struct x400_read_ahead *a = ahead; a; a = a->next) {
+        struct file *f = file_of(x, a->source);
+
+        if (!f || f->user)
+            continue;
+        f->stamp = a->stamp;
+        f->large = true;
+        set_offered(x, f, a->bundle, a->problem);
+        a->bundle = NULL;
+    }
+}
+
 void x400_trust_configure(struct x400 *x)
 {
     LIST_EACH(it, &x->files)
@@ -480,7 +445,7 @@ void x400_trust_configure(struct x400 *x)
             claim(x, c->profile.object);
     }
     renew(x, true);
-    review_all(x);
+    x400_review_all(x);
 }
 
 static void look_at_files(void *ctx)
@@ -491,7 +456,7 @@ static void look_at_files(void *ctx)
 int x400_trust_init(struct x400 *x)
 {
     x->files_timer = x->io->ops->timer_new(x->io, look_at_files, x);
-    x->review_timer = x->io->ops->timer_new(x->io, review_next, x);
+    x->review_timer = x->io->ops->timer_new(x->io, x400_review_next, x);
     return x->files_timer && x->review_timer ? X4_OK : X4_ENOMEM;
 }
 
@@ -570,6 +535,34 @@ bool x400_check_certificate(struct x400 *x, const struct x400_profile *p,
     return !verdict->failed && tls_check_peer(shown, &expected, verdict);
 }
 
+static bool is_usable(const struct x400 *x, const struct file *f)
+{
+    return f->bundle && x400_wall(x) < tls_bundle_ends(f->bundle);
+}
+
+/* The connectors with TLS that have nothing else to show, as callers or when called. NULL: none. */
+static json_t *connectors_showing(const struct x400 *x, const struct file *f)
+{
+    json_t *names = NULL;
+
+    LIST_EACH(it, &x->connectors)
+    {
+        const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+        const struct file *own, *client;
+
+        if (c->removed || !c->profile.enabled || c->profile.tls == CONF_TLS_OFF)
+            continue;
+        own = find(x, trust_source_of(c->profile.stack, TRUST_OWN));
+        client = find(x, trust_source_of(c->profile.stack, TRUST_CLIENT));
+        if (f != (client && client->bundle ? client : own) &&
+            (f != own || c->profile.tls != CONF_TLS_REQUIRED))
+            continue;
+        names = names ? names : json_array();
+        json_array_append_new(names, json_string(c->dn));
+    }
+    return names;
+}
+
 json_t *x400_certificate_files(const struct x400 *x)
 {
     json_t *list = json_array();
@@ -577,10 +570,14 @@ json_t *x400_certificate_files(const struct x400 *x)
     LIST_EACH(it, &x->files)
     {
         const struct file *f = LIST_ITEM(it, struct file, link);
+        json_t *file;
 
-        if (f->user)
-            json_array_append_new(list,
-                                  trust_source_json(f->user, &f->source, f->bundle, problem_of(f)));
+        if (!f->user)
+            continue;
+        file = trust_source_json(f->user, &f->source, f->bundle, problem_of(f));
+        if (is_identity(f) && !is_usable(x, f))
+            json_object_set_new(file, "connectors", connectors_showing(x, f));
+        json_array_append_new(list, file);
     }
     return list;
 }

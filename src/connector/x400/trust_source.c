@@ -4,6 +4,7 @@
 #include "connector/x400/x400.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 const struct trust_kind_entry trust_kinds[TRUST_KINDS] = {
     [TRUST_ANCHORS] = {"trust-anchors", NULL, TLS_CERTIFICATES, TLS_CHECK_CHAIN},
@@ -63,15 +64,6 @@ bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_t
     return !why;
 }
 
-/* NULL: problem says why. */
-static struct tls_bundle *load(struct io *io, const struct trust_source *s,
-                               char problem[TRUST_TEXT])
-{
-    struct tls_texts texts;
-
-    return trust_source_read(io, s, &texts, problem) ? tls_texts_parse(&texts, problem) : NULL;
-}
-
 static bool is_called_from(const struct directory *d, const struct conf_object *stack)
 {
     for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;) {
@@ -108,7 +100,44 @@ struct survey {
     const struct directory *directory;
     const struct conf_object *server;
     json_t *files;
+    struct x400_read_ahead *large;
 };
+
+/* NULL: problem says why. A large file is parsed once, however many name it. */
+static struct tls_bundle *load(struct survey *v, const struct trust_source *s,
+                               char problem[TRUST_TEXT])
+{
+    struct x400_read_ahead *a = v->large;
+    struct tls_texts texts;
+
+    while (a && !trust_source_is_same(a->source, *s))
+        a = a->next;
+    if (!a) {
+        const uint64_t stamp = trust_source_stamp(v->io, s);
+
+        if (!trust_source_read(v->io, s, &texts, problem))
+            return NULL;
+        a = texts.text.len > TRUST_LARGE ? malloc(sizeof(*a)) : NULL;
+        if (!a)
+            return tls_texts_parse(&texts, problem);
+        *a = (struct x400_read_ahead){.next = v->large, .source = *s, .stamp = stamp};
+        a->bundle = tls_texts_parse(&texts, a->problem);
+        v->large = a;
+    }
+    memcpy(problem, a->problem, TRUST_TEXT);
+    return tls_bundle_ref(a->bundle);
+}
+
+void x400_read_ahead_free(struct x400_read_ahead **ahead)
+{
+    while (*ahead) {
+        struct x400_read_ahead *a = *ahead;
+
+        *ahead = a->next;
+        tls_bundle_free(&a->bundle);
+        free(a);
+    }
+}
 
 static bool is_of_server(const struct survey *v, const struct conf_object *o)
 {
@@ -119,24 +148,24 @@ static bool is_of_server(const struct survey *v, const struct conf_object *o)
 }
 
 /* What is wrong with it is told when its own turn comes. */
-static struct tls_bundle *read_quietly(struct io *io, const struct conf_object *o,
+static struct tls_bundle *read_quietly(struct survey *v, const struct conf_object *o,
                                        enum trust_kind kind)
 {
     const struct trust_source s = trust_source_of(o, kind);
     char problem[TRUST_TEXT];
 
-    return s.path ? load(io, &s, problem) : NULL;
+    return s.path ? load(v, &s, problem) : NULL;
 }
 
-static json_t *try_source(const struct survey *v, const struct conf_object *o,
+static json_t *try_source(struct survey *v, const struct conf_object *o,
                           const struct trust_source *s)
 {
     const bool is_identity = trust_kinds[s->kind].content == TLS_IDENTITY;
     char problem[TRUST_TEXT] = "";
-    struct tls_bundle *offered = load(v->io, s, problem), *taken = NULL;
+    struct tls_bundle *offered = load(v, s, problem), *taken = NULL;
     struct tls_bundle *anchors =
-        is_identity || s->kind == TRUST_LISTS ? read_quietly(v->io, o, TRUST_ANCHORS) : NULL;
-    struct tls_bundle *lists = is_identity ? read_quietly(v->io, o, TRUST_LISTS) : NULL;
+        is_identity || s->kind == TRUST_LISTS ? read_quietly(v, o, TRUST_ANCHORS) : NULL;
+    struct tls_bundle *lists = is_identity ? read_quietly(v, o, TRUST_LISTS) : NULL;
     struct tls_trial trial = {.now_ms = v->io->ops->wall(v->io),
                               .anchors = anchors,
                               .revocations = lists,
@@ -165,7 +194,7 @@ static json_t *try_source(const struct survey *v, const struct conf_object *o,
 static void try_object(void *ctx, enum directory_change change, const struct conf_object *before,
                        const struct conf_object *o)
 {
-    const struct survey *v = ctx;
+    struct survey *v = ctx;
 
     if (change == DIRECTORY_REMOVED || !is_of_server(v, o))
         return;
@@ -177,18 +206,27 @@ static void try_object(void *ctx, enum directory_change change, const struct con
     }
 }
 
+static void try_class(struct survey *v, enum conf_class_id id)
+{
+    for (const struct conf_object *o = NULL; (o = directory_next(v->directory, id, o)) != NULL;)
+        try_object(v, DIRECTORY_ADDED, NULL, o);
+}
+
 json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
-                                   const struct directory *d, const struct conf_object *server)
+                                   const struct directory *d, const struct conf_object *server,
+                                   struct x400_read_ahead **ahead)
 {
     struct survey v = {.io = io, .directory = d, .server = server, .files = json_array()};
 
     if (before) {
         directory_diff(before, d, try_object, &v);
-        return v.files;
+    } else {
+        try_class(&v, CONF_STACK);
+        try_class(&v, CONF_CONNECTOR);
     }
-    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_STACK, o)) != NULL;)
-        try_object(&v, DIRECTORY_ADDED, NULL, o);
-    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;)
-        try_object(&v, DIRECTORY_ADDED, NULL, o);
+    if (ahead)
+        *ahead = v.large;
+    else
+        x400_read_ahead_free(&v.large);
     return v.files;
 }

@@ -8,7 +8,10 @@
 #include "tls/renewal.h"
 #include "tls/source.h"
 
-enum { TRUST_TEXT = 2 * TLS_TEXT };
+enum {
+    TRUST_TEXT = 2 * TLS_TEXT,
+    TRUST_LARGE = 256 * 1024, /* a revocation list of this size takes 10 ms to parse */
+};
 
 enum trust_kind { TRUST_OWN, TRUST_CLIENT, TRUST_ANCHORS, TRUST_PINS, TRUST_LISTS, TRUST_KINDS };
 
@@ -24,6 +27,15 @@ struct trust_source {
     enum trust_kind kind;
     const char *path;             /* NULL: the object names none */
     const char *key, *passphrase; /* further files of an identity, or "" */
+};
+
+/* A large file that was parsed while a change of the configuration was prepared. */
+struct x400_read_ahead {
+    struct x400_read_ahead *next;
+    struct trust_source source; /* borrows from the new directory */
+    uint64_t stamp;
+    struct tls_bundle *bundle; /* NULL: see problem */
+    char problem[TRUST_TEXT];
 };
 
 /* o may be NULL. */

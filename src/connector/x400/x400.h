@@ -38,10 +38,17 @@ void x400_add_problems(const struct x400 *x, json_t *problems);
 /* Each a CertificateFile of the API: those in force, */
 json_t *x400_certificate_files(const struct x400 *x);
 /* and, on any thread, those that a directory names newly; before NULL: all of them. These also have
- * the "effect" that a problem would have, and may have a "remark". */
+ * the "effect" that a problem would have, and may have a "remark". ahead, unless NULL, gets the
+ * large ones as they were parsed. */
+struct x400_read_ahead;
 json_t *x400_try_certificate_files(struct io *io, const struct directory *before,
                                    const struct directory *directory,
-                                   const struct conf_object *server);
+                                   const struct conf_object *server,
+                                   struct x400_read_ahead **ahead);
+/* Just before x400_configure() with that directory, so that mail does not wait while they are
+ * parsed again. ahead may be NULL, and still has to be freed. */
+void x400_take_files(struct x400 *x, struct x400_read_ahead *ahead);
+void x400_read_ahead_free(struct x400_read_ahead **ahead);
 /* The member "addresses" of a Cluster. */
 json_t *x400_addresses(const struct x400 *x);
 /* What is looked at every second, without the cost of JSON. */

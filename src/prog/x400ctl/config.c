@@ -28,6 +28,43 @@ static void show_problems(const json_t *json)
     show_each(json_object_get(json, "problems"), "PROBLEM");
 }
 
+static void warn_of_file(const json_t *file, const char *kind, const char *dn, const char *effect)
+{
+    const char *problem = text_member(file, "problem");
+
+    printf("WARNING: %s ", kind);
+    print_safe(stdout, dn);
+    printf(": %s%s ", effect, text_member(file, "attribute"));
+    print_safe(stdout, text_member(file, "file"));
+    fputs(problem ? " cannot be used: " : " has ended", stdout);
+    print_safe(stdout, problem ? problem : "");
+    printf("\n");
+}
+
+/* These are no problems: a cluster would restart or move an MTA for them, which does not help. */
+static void show_certificates(const json_t *status)
+{
+    json_t *file, *dn;
+    size_t i, k;
+
+    json_array_foreach(json_object_get(status, "certificates"), i, file)
+    {
+        const json_t *connectors = json_object_get(file, "connectors");
+        const bool in_use = json_is_true(json_object_get(file, "in-use"));
+        const bool has_ended = json_object_get(file, "ends-ms") &&
+                               int_member(file, "ends-ms") <= int_member(status, "now-ms");
+
+        json_array_foreach(connectors, k, dn)
+        {
+            warn_of_file(file, "connector", json_string_value(dn),
+                         "has no usable certificate, so its TLS fails: ");
+        }
+        if (!connectors && (has_ended || text_member(file, "problem")))
+            warn_of_file(file, "file of", text_member(file, "object"),
+                         in_use && !has_ended ? "what was read before is in use: " : "");
+    }
+}
+
 int64_t free_mib(const json_t *status)
 {
     const int64_t mib = int_member(json_object_get(status, "disk"), "free-mib");
@@ -42,6 +79,7 @@ static void show_status(const json_t *json)
 
     show_problems(json);
     show_each(json_object_get(json, "warnings"), "WARNING");
+    show_certificates(json);
     json_object_del(rest, "problems");
     json_object_del(rest, "warnings");
     if (free_mib(json) == -1) {

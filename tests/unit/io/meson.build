@@ -1,4 +1,5 @@
 io_wraps = {'accept': ['-Wl,--wrap=uv_accept', '-Wl,--wrap=calloc'],
+            'loop': ['-Wl,--wrap=pthread_create'],
             'resolve': ['-Wl,--wrap=getaddrinfo'],
             'silence': ['-Wl,--wrap=uv_now', '-Wl,--wrap=uv_socket_waits']}
 foreach name : ['addr', 'loop', 'conn', 'close', 'accept', 'share', 'resolve', 'silence']

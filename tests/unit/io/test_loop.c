@@ -2,6 +2,7 @@
 /* Time, timers, waking, signals, descriptors, names. */
 #include "loop.h"
 
+#include <errno.h>
 #include <pthread.h>
 #include <signal.h>
 #include <unistd.h>
@@ -266,6 +267,55 @@ static void others_have_their_turn_between_portions(void **state)
     bench_free(b);
 }
 
+static bool no_threads;
+
+int __real_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *),
+                          void *ctx);
+int __wrap_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *),
+                          void *ctx);
+int __wrap_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *),
+                          void *ctx)
+{
+    return no_threads ? EAGAIN : __real_pthread_create(thread, attributes, run, ctx);
+}
+
+struct chore {
+    struct io *io;
+    pthread_t ran_on;
+    unsigned done;
+};
+
+static void run_chore(void *ctx)
+{
+    ((struct chore *)ctx)->ran_on = pthread_self();
+}
+
+static void end_chore(void *ctx)
+{
+    struct chore *c = ctx;
+
+    assert_false(pthread_equal(c->ran_on, pthread_self()));
+    c->done++;
+    io_uv_stop(c->io);
+}
+
+static void work_is_declined_while_there_can_be_no_thread(void **state)
+{
+    struct bench *b = bench_new();
+    struct chore c = {.io = b->io};
+
+    (void)state;
+    no_threads = true;
+    assert_false(b->io->ops->work(b->io, run_chore, end_chore, &c));
+    no_threads = false;
+    assert_true(b->io->ops->work(b->io, run_chore, end_chore, &c));
+    assert_int_equal(c.done, 0);
+    RUN_UNTIL(b, c.done == 1);
+    assert_true(b->io->ops->work(b->io, run_chore, end_chore, &c));
+    bench_free(b);
+    assert_int_equal(c.done, 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -278,6 +328,7 @@ int main(void)
         cmocka_unit_test(signals_come_on_the_loop),
         cmocka_unit_test(foreign_descriptors_are_watched),
         cmocka_unit_test(others_have_their_turn_between_portions),
+        cmocka_unit_test(work_is_declined_while_there_can_be_no_thread),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "admin/aside.h"
+#include "io/aside.h"
 
 #include "base/list.h"
 
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <sys/eventfd.h>
 
 struct task {
     struct list link; /* of the waiting ones, or of those that have been done */
@@ -21,7 +20,8 @@ struct aside {
     pthread_cond_t more;
     struct list waiting;
     struct list ended;
-    int wake;
+    void (*wake)(void *ctx);
+    void *wake_ctx;
     bool threaded;
     bool started; /* the thread, with the first task */
     bool ending;
@@ -52,7 +52,7 @@ static void *work(void *ctx)
         t->run(t->ctx);
         pthread_mutex_lock(&a->lock);
         list_push_back(&a->ended, &t->link);
-        (void)eventfd_write(a->wake, 1);
+        a->wake(a->wake_ctx);
     }
     pthread_mutex_unlock(&a->lock);
     return NULL;
@@ -72,13 +72,14 @@ static bool start(struct aside *a)
     return a->started;
 }
 
-struct aside *aside_new(int wake, bool threaded)
+struct aside *aside_new(void (*wake)(void *ctx), void *ctx, bool threaded)
 {
     struct aside *a = calloc(1, sizeof(*a));
 
     if (!a)
         return NULL;
     a->wake = wake;
+    a->wake_ctx = ctx;
     a->threaded = threaded;
     list_init(&a->waiting);
     list_init(&a->ended);
@@ -107,22 +108,28 @@ void aside_free(struct aside **aside)
     *aside = NULL;
 }
 
-void aside_do(struct aside *a, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
+bool aside_try(struct aside *a, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
 {
     struct task *t = start(a) ? malloc(sizeof(*t)) : NULL;
 
-    if (!t) {
-        run(ctx);
-        if (done)
-            done(ctx);
-        return;
-    }
+    if (!t)
+        return false;
     *t = (struct task){.run = run, .done = done, .ctx = ctx};
     list_init(&t->link);
     pthread_mutex_lock(&a->lock);
     list_push_back(&a->waiting, &t->link);
     pthread_cond_signal(&a->more);
     pthread_mutex_unlock(&a->lock);
+    return true;
+}
+
+void aside_do(struct aside *a, void (*run)(void *ctx), void (*done)(void *ctx), void *ctx)
+{
+    if (aside_try(a, run, done, ctx))
+        return;
+    run(ctx);
+    if (done)
+        done(ctx);
 }
 
 static struct task *take_ended(struct aside *a)

@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* After a large revocation list is renewed, associations are reviewed one by one. One whose turn
+ * has not come yet must not carry another message of a revoked peer. */
+#include "connector/x400/internal.h"
+#include "connector/x400/trust_source.h"
+#include "pair.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+#include <openssl/pem.h>
+
+enum { KEY_LEN = 32 };
+
+#define SINCE "200101000000Z"
+#define UNTIL "491231000000Z"
+#define STACK "tls: required, certificate: /own, trust-anchors: /anchors, revocation-lists: /lists"
+
+/* ---- the files of a site; the first letter of a name is its serial number -------------------- */
+
+struct files {
+    const char *name;
+    const char *revoked; /* NULL: nobody is */
+};
+
+static EVP_PKEY *key_of(const char *name)
+{
+    const uint8_t secret[KEY_LEN] = {(uint8_t)*name};
+
+    return EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, NULL, secret, sizeof(secret));
+}
+
+static void set_name(X509_NAME *name, const char *text)
+{
+    X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC, (const uint8_t *)text, -1, -1, 0);
+}
+
+static void put_certificate(BIO *out, const char *name, EVP_PKEY *signer)
+{
+    EVP_PKEY *key = key_of(name);
+    X509 *certificate = X509_new();
+
+    ASN1_INTEGER_set(X509_get_serialNumber(certificate), *name);
+    set_name(X509_get_subject_name(certificate), name);
+    set_name(X509_get_issuer_name(certificate), "root");
+    ASN1_TIME_set_string(X509_getm_notBefore(certificate), SINCE);
+    ASN1_TIME_set_string(X509_getm_notAfter(certificate), UNTIL);
+    X509_set_pubkey(certificate, key);
+    X509_sign(certificate, signer, NULL);
+    PEM_write_bio_X509(out, certificate);
+    PEM_write_bio_PrivateKey(out, key, NULL, NULL, 0, NULL, NULL);
+    X509_free(certificate);
+    EVP_PKEY_free(key);
+}
+
+static void put_large_list(BIO *out, const char *revoked, EVP_PKEY *signer)
+{
+    X509_CRL *list = X509_CRL_new();
+    X509_REVOKED *entry = X509_REVOKED_new();
+    ASN1_INTEGER *serial = ASN1_INTEGER_new();
+    ASN1_TIME *since = ASN1_TIME_new();
+
+    ASN1_INTEGER_set(serial, revoked ? *revoked : 1);
+    ASN1_TIME_set_string(since, SINCE);
+    X509_REVOKED_set_serialNumber(entry, serial);
+    X509_REVOKED_set_revocationDate(entry, since);
+    X509_CRL_add0_revoked(list, entry);
+    set_name(X509_CRL_get_issuer(list), "root");
+    X509_CRL_set1_lastUpdate(list, since);
+    X509_CRL_sign(list, signer, NULL);
+    PEM_write_bio_X509_CRL(out, list);
+    for (int len = 0; len <= TRUST_LARGE;)
+        len += BIO_puts(out, "Text between the blocks of PEM is passed over.\n");
+    ASN1_TIME_free(since);
+    ASN1_INTEGER_free(serial);
+    X509_CRL_free(list);
+}
+
+static uint64_t read_file(void *ctx, const char *path, struct buf *text)
+{
+    const struct files *files = ctx;
+    const bool is_list = strcmp(path, "/lists") == 0;
+
+    if (text) {
+        EVP_PKEY *signer = key_of("root");
+        BIO *out = BIO_new(BIO_s_mem());
+        char *octets;
+        long len;
+
+        if (is_list)
+            put_large_list(out, files->revoked, signer);
+        else
+            put_certificate(out, strcmp(path, "/own") == 0 ? files->name : "root", signer);
+        len = BIO_get_mem_data(out, &octets);
+        buf_append(text, octets, (size_t)len);
+        BIO_free(out);
+        EVP_PKEY_free(signer);
+    }
+    return is_list && files->revoked;
+}
+
+/* ---- the tests ------------------------------------------------------------------------------- */
+
+static const struct io_ops *real_ops;
+static const struct io_timer *withheld;
+
+static void set_other_timers(struct io_timer *timer, int64_t delay_ms)
+{
+    if (timer != withheld)
+        real_ops->timer_set(timer, delay_ms);
+}
+
+/* As if there were always other associations to be reviewed first. */
+static void renew_without_reviews(struct site *s)
+{
+    struct io_ops ops = *s->io->ops;
+
+    real_ops = s->io->ops;
+    withheld = s->x400->review_timer;
+    ops.timer_set = set_other_timers;
+    s->io->ops = &ops;
+    x400_renew_certificates(s->x400);
+    s->io->ops = real_ops;
+}
+
+/* LONDON sends. Returns how many of its two messages arrive, if one site renews between them. */
+static size_t arrivals(bool at_sender, const char *revoked)
+{
+    struct pair *p = pair_new(&(struct pair_options){.a_connector = "tls: required",
+                                                     .b_connector = "tls: required",
+                                                     .a_stack = STACK,
+                                                     .b_stack = STACK});
+    struct files files[] = {{.name = "LONDON"}, {.name = "PARIS"}};
+    struct site *renewing = at_sender ? &p->a : &p->b;
+    size_t arrived;
+
+    sim_host_files(p->a.io, read_file, &files[0]);
+    sim_host_files(p->b.io, read_file, &files[1]);
+    x400_renew_certificates(p->a.x400);
+    x400_renew_certificates(p->b.x400);
+    site_send(&p->a, &(struct parcel){.octets = 100});
+    pair_advance(p, 1000);
+    assert_int_equal(site_messages(&p->b), 1);
+
+    files[!at_sender].revoked = revoked;
+    renew_without_reviews(renewing);
+    pair_settle(p);
+    assert_int_equal(site_associations(renewing), 1);
+    site_send(&p->a, &(struct parcel){.octets = 100});
+    pair_advance(p, 1000);
+    arrived = site_messages(&p->b);
+    assert_int_equal(site_queued(&p->a), 2 - arrived);
+    assert_int_equal(site_events(renewing, EVENT_TLS_WITHDRAWN), 2 - arrived);
+    pair_free(&p);
+    return arrived;
+}
+
+static void test_nothing_more_is_sent_to_a_revoked_peer(void **state)
+{
+    (void)state;
+    assert_int_equal(arrivals(true, "PARIS"), 1);
+}
+
+static void test_nothing_more_is_taken_from_a_revoked_peer(void **state)
+{
+    (void)state;
+    assert_int_equal(arrivals(false, "LONDON"), 1);
+}
+
+static void test_other_peers_go_on(void **state)
+{
+    (void)state;
+    assert_int_equal(arrivals(true, "BERNE"), 2);
+    assert_int_equal(arrivals(false, "BERNE"), 2);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_nothing_more_is_sent_to_a_revoked_peer),
+        cmocka_unit_test(test_nothing_more_is_taken_from_a_revoked_peer),
+        cmocka_unit_test(test_other_peers_go_on),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
