@@ -43,6 +43,8 @@ struct database_module {
     const struct engine_ops *engine; /* store_params.directory is the address */
     /* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
     int (*describe)(const char *address, char *text, size_t size);
+    /* Writes a parameter of libpq as the address or the environment has it; "": neither does. */
+    void (*parameter)(const char *address, const char *keyword, char *text, size_t size);
 };
 
 /* Loads the module for good. NULL: text says why not. */

@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from harness.console import X400ADMIN, Client
+from harness.console import X400ADMIN, Client, Console
 from harness.mta import HANGS, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -76,6 +76,42 @@ def test_requests_of_other_sites_are_refused(consoles):
 
 def dial(console, source='127.0.0.1'):
     return socket.create_connection(('127.0.0.1', console.port), HANGS, (source, 0))
+
+
+def test_any_number_of_parameters_is_answered(consoles):
+    """By x400d too. Their records must not use up the memory that libmicrohttpd has for a connection."""
+    console = consoles(tls=False)
+
+    def status(line, path, count, padding=0):
+        with line:
+            query = '&'.join(['a=' + 'b' * padding] + ['a=b'] * (count - 1))
+            line.sendall(f'GET {path}?{query} HTTP/1.1\r\nHost: localhost\r\n\r\n'.encode())
+            return int(line.recv(12)[9:])
+
+    def to_mta():
+        line = socket.socket(socket.AF_UNIX)
+        line.settimeout(HANGS)
+        line.connect(str(console.mta.socket))
+        return line
+
+    for connect, path, padding, refusal in ((to_mta, '/v1/status', 47000, 413),
+                                            (lambda: dial(console), '/session', 15000, 400)):
+        assert status(connect(), path, 128, padding) == 200
+        for count in 129, 964, 5000, 11000:
+            assert status(connect(), path, count) == refusal
+        assert status(connect(), path, 100, padding + 15000) == refusal
+
+
+def test_the_test_tells_where_it_could_not_listen(consoles, tmp_path):
+    running = consoles(tls=False)
+    (tmp_path / 'file').touch()
+    places = [f'127.0.0.1:{running.port}', '127.0.0.1:0', tmp_path / 'file', tmp_path / 'no/socket',
+              tmp_path / 'socket']
+    done = Console(running.mta, 'second', tls=False, listen=places).run('-t')
+    assert done.returncode == 0
+    assert [line.split(';')[0] for line in done.stdout.splitlines()[1:]] == [
+        f'{places[0]}: address and port already in use', f'{places[2]}: exists and is not a socket',
+        f'{places[3]}: its directory is missing, unless the systemd unit makes it']
 
 
 def test_malformed_and_oversized_requests(consoles):

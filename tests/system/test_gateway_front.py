@@ -268,7 +268,10 @@ def test_settings_from_a_file_are_read_again_unless_they_are_wrong(crossing):
 def test_mistakes_in_the_node_file_are_named(crossing):
     gateway = crossing().gateway
     good = gateway.node
-    assert gateway.run('-t')[0] == 0 and gateway.lmtp.stat().st_mode & 0o777 == 0o660
+    status, said = gateway.run('-t')
+    assert status == 0 and gateway.lmtp.stat().st_mode & 0o777 == 0o660
+    assert f'{gateway.lmtp}: another process listens there; x400gw starts only after' in said
+    assert f'{good["p1-listen"]}: address and port already in use' in said
     assert gateway.run() == (1, f'x400gw: {gateway.state}/state.db is in use by another process\n')
     for change, text in (({'lmtp': '0.0.0.0:24'}, 'loopback'), ({'mta': '/x'}, 'mta: must be like'),
                          ({'remote-password': None}, 'remote-password'), ({'timeuot': 1}, 'timeout'),

@@ -10,6 +10,7 @@ import pytest
 
 from harness.mta import HANGS, X400D, wait_for
 from harness.p1client import P1Client
+from harness.pki import AUTHORITY, Certificate, der, put
 from harness.site import Place, site
 
 FAILED, CONFIG = 1, 78
@@ -50,6 +51,41 @@ def test_database_is_named_without_its_password(world, address, wanted, words):
     for options in (), ('-t',):
         status, said = start(config, *options)
         assert status == wanted and words in said and 'cret' not in said
+
+
+def test_the_files_of_libpq_are_tried_without_a_server(world, tmp_path):
+    ca = Certificate(tmp_path, 'root', AUTHORITY)
+    own, ended = ca.issue('x400d'), ca.issue('x400d', days=(-2, -1))
+    config = changed(world)
+    node = json.loads(config.read_text())
+
+    def file(name, octets, mode=0o600):
+        put(tmp_path / name, octets).chmod(mode)
+        return tmp_path / name
+
+    def complaints(**changes):
+        files = {'sslcert': own.path, 'sslkey': own.key, 'sslrootcert': ca.path,
+                 'sslcrl': file('list', ca.revocation_list()), 'passfile': file('pgpass', b'*:*:*:*:a\n')}
+        query = '&'.join(f'{name}={value}' for name, value in {**files, **changes}.items())
+        config.write_text(json.dumps({**node, 'store': f'postgresql:///x?host={tmp_path}/none&{query}'}))
+        return [line.split(': ', 1)[1] for line in start(config, '-t')[1].splitlines()
+                if ' of the store: ' in line]
+
+    sealed = file('sealed', own.openssl('pkey', '-in', own.key, '-aes128', '-passout', 'pass:word'))
+    assert complaints() == complaints(sslkey=sealed, sslpassword='word') == []
+    assert complaints(sslmode='disable', sslcert='/none') == []
+    for changes, keyword, why in [
+            ({'sslcert': tmp_path / 'none'}, 'sslcert', 'No such file'),
+            ({'sslcert': file('der', der(own.path.read_bytes()))}, 'sslcert', 'only PEM'),
+            ({'sslcert': ended.path, 'sslkey': ended.key}, 'sslcert', 'ended on'),
+            ({'sslkey': ended.key}, 'sslcert', 'not that of the first certificate'),
+            ({'sslkey': sealed}, 'sslcert', 'sslpassword'),
+            ({'sslkey': file('open', own.key.read_bytes(), 0o644)}, 'sslkey', 'mode 600'),
+            ({'sslrootcert': own.key}, 'sslrootcert', 'no certificate'),
+            ({'sslcrl': file('old', ca.revocation_list(days=(-2, -1)))}, 'sslcrl', 'out of date'),
+            ({'passfile': file('shared', b'*:*:*:*:a\n', 0o640)}, 'passfile', 'mode 600')]:
+        [said] = complaints(**changes)
+        assert said.startswith(keyword) and why in said
 
 
 def test_node_without_a_database_loads_no_libpq(world):

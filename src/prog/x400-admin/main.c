@@ -4,6 +4,7 @@
 #include "ber/strict.h"
 #include "confine/confine.h"
 #include "confine/sandbox.h"
+#include "io/vacant.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/clients.h"
 #include "prog/x400-admin/first_account.h"
@@ -187,9 +188,13 @@ static int run(struct console *c, const struct arguments *args)
     error = state_check(c);
     if (!error)
         error = console_open(c, true);
-    if (!error)
-        puts("the configuration is valid");
-    return error;
+    if (error)
+        return error;
+    puts("the configuration is valid");
+    for (size_t i = 0; i < c->conf.listener_count; i++)
+        io_tell_unless_vacant("x400-admin", c->conf.listeners[i].address, c->conf.listeners[i].port,
+                              true);
+    return X4_OK;
 }
 
 int main(int argc, char **argv)

@@ -2,29 +2,12 @@
 #include "prog/x400d/occupied.h"
 
 #include "base/error.h"
+#include "io/vacant.h"
 #include "store/lock.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/un.h>
-#include <unistd.h>
-
-/* Returns 0 if somebody listens, else errno. */
-static int knock(const char *path)
-{
-    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    int cause = 0;
-
-    if (fd < 0)
-        return errno;
-    snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
-    if (connect(fd, (const struct sockaddr *)&address, sizeof(address)) && errno != EAGAIN)
-        cause = errno;
-    close(fd);
-    return cause;
-}
 
 int occupied_test_files(struct daemon *d)
 {
@@ -32,7 +15,7 @@ int occupied_test_files(struct daemon *d)
     const char *path = conf_str(&d->node, "socket");
     char holder[LOCK_TEXT];
     const bool is_locked = has_lock && lock_is_held(d->storage.name, holder);
-    const int cause = knock(path);
+    const int cause = io_knock(path);
 
     d->beside_another = is_locked || cause == 0;
     if (is_locked)

@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "confine/privileges.h"
 #include "control/reload.h"
+#include "prog/x400d/database_files.h"
 #include "prog/x400d/occupied.h"
 #include "prog/x400d/places.h"
 #include "store/shared.h"
@@ -384,6 +385,8 @@ int daemon_test(struct daemon *d)
 
     if (error)
         return error;
+    if (d->storage.engine != &engine_sqlite)
+        database_files_test(d);
     error = look_into_store(d, &present);
     if (d->storage.engine != &engine_sqlite && (!error || error == X4_ENOTFOUND))
         printf("%s: not checked: the right to write, and whether node-name is free\n",

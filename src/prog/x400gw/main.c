@@ -3,6 +3,7 @@
 #include "ber/strict.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
+#include "io/vacant.h"
 #include "prog/x400gw/api.h"
 #include "prog/x400gw/converter.h"
 #include "prog/x400gw/in_force.h"
@@ -89,6 +90,8 @@ static int test(const struct gateway *g, struct why *why)
 
     if (error)
         return error;
+    io_tell_unless_vacant("x400gw", g->node.lmtp.address, g->node.lmtp.port, false);
+    io_tell_unless_vacant("x400gw", g->node.p1.address, g->node.p1.port, false);
     error = settings_fetch(g, &extract, why);
     if (error == X4_ENET) { /* the gateway would start, and wait for x400d */
         printf("the node file is valid; the gateway object is not checked: %s\n", why->text);

@@ -288,4 +288,4 @@ static const struct engine_ops ops = {
     .used_space = used_space,
 };
 
-const struct database_module database_postgresql = {X400D_VERSION, &ops, pg_describe};
+const struct database_module database_postgresql = {X400D_VERSION, &ops, pg_describe, pg_parameter};

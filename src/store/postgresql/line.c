@@ -152,6 +152,19 @@ int pg_describe(const char *address, char *text, size_t size)
     return good ? X4_OK : X4_ECONFIG;
 }
 
+void pg_parameter(const char *address, const char *keyword, char *text, size_t size)
+{
+    PQconninfoOption *options = PQconninfoParse(address, NULL);
+    const char *value = NULL;
+
+    for (const PQconninfoOption *o = options; o && o->keyword; o++) {
+        if (strcmp(o->keyword, keyword) == 0)
+            value = o->val || !o->envvar ? o->val : getenv(o->envvar);
+    }
+    snprintf(text, size, "%s", value ? value : "");
+    PQconninfoFree(options);
+}
+
 /* libpq gives a dead host 2 s at least, before it tries the next; TCP can be told to give it less.
  */
 #define CONNECTING_MS 900

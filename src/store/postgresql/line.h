@@ -55,6 +55,7 @@ int64_t pg_now_ms(void); /* monotonic */
 
 /* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
 int pg_describe(const char *address, char *text, size_t size);
+void pg_parameter(const char *address, const char *keyword, char *text, size_t size);
 /* name: for pg_stat_activity. beside: NULL, or an open line whose server is taken. X4_ELOST. */
 int pg_open(struct pg_line *line, const char *address, const char *name,
             const struct pg_line *beside);
