@@ -365,7 +365,7 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
     if (error)
         return quarantine(in, w, x4_strerror(error), in->framed.error_at);
     if (mta_work_is_repeated(w, in->apdu_digest, !in->decoding.code, may_decide_again(in)) &&
-        !mta_work_accept_resend(w))
+        !mta_work_accept_resend(w, in->apdu_digest))
         return w->error ? w->error : drop_duplicate(in, w);
     if (w->error)
         return w->error;

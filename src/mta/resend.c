@@ -7,6 +7,7 @@
  * forwarded are left alone. */
 #include "mta/resend.h"
 #include "mta/claim.h"
+#include "mta/repetition.h"
 
 #include "base/error.h"
 
@@ -38,16 +39,17 @@ static bool make_next(struct mta_work *w, const uint8_t digest[MTA_DIGEST],
     return make_digest(w, "sent again", slice_make(digest, MTA_DIGEST), next);
 }
 
-/* Finds the last accepted resend. False: there were too many. */
-static bool find_last_resend(struct mta_work *w)
+/* Finds the last accepted resend. False: there were too many. twin: NULL, or the digest from which
+ * a node of 0.2.0 would count; it becomes that of the next resend. */
+static bool find_last_resend(struct mta_work *w, uint8_t *twin)
 {
     uint8_t next[MTA_DIGEST] = {0};
 
     for (w->next_history.resend_count = 0; w->next_history.resend_count < MOST_RESENDS;
          w->next_history.resend_count++) {
-        if (!make_next(w, w->digest, next))
+        if (!make_next(w, w->digest, next) || (twin && !make_next(w, twin, twin)))
             return false;
-        if (!mta_work_finds(w, next))
+        if (!mta_work_finds(w, next) && !(twin && mta_work_finds(w, twin)))
             return true;
         memcpy(w->digest, next, sizeof(next));
     }
@@ -131,14 +133,19 @@ void mta_work_keep_arrival(struct mta_work *w)
                                      .json = slice_str(ms)});
 }
 
-bool mta_work_accept_resend(struct mta_work *w)
+bool mta_work_accept_resend(struct mta_work *w, const uint8_t exact[MTA_DIGEST])
 {
-    uint8_t first[MTA_DIGEST];
+    const bool has_twin = w->mta->cluster && memcmp(exact, w->digest, MTA_DIGEST) != 0;
+    uint8_t first[MTA_DIGEST], twin[MTA_DIGEST];
 
+    memcpy(twin, exact, sizeof(twin));
     memcpy(first, w->digest, sizeof(first));
-    if (find_last_resend(w) && (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
+    if (find_last_resend(w, has_twin ? twin : NULL) &&
+        (was_deleted_unread(w) || (w->mts_id && find_unreceived(w))) &&
         make_next(w, w->digest, w->digest)) {
         w->next_history.resend_count++;
+        if (has_twin)
+            mta_work_claim_apdu(w, twin);
         if (w->mts_id)
             find_first_arrival(w);
         return true;

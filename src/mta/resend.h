@@ -5,8 +5,9 @@
 #include "mta/work.h"
 
 /* Decides whether a duplicate APDU is processed again, because some recipients were returned or
- * deleted. Gives it a new digest. It has been decoded, if it can be. */
-bool mta_work_accept_resend(struct mta_work *work);
+ * deleted. Gives it a new digest. It has been decoded, if it can be. exact: the digest of its
+ * octets. */
+bool mta_work_accept_resend(struct mta_work *work, const uint8_t exact[MTA_DIGEST]);
 /* Was the recipient returned before this resend? */
 bool mta_work_was_returned(struct mta_work *work, uint32_t recipient);
 /* Is the result the same as before for all recipients? */
