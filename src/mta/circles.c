@@ -12,15 +12,18 @@
 
 enum {
     MEMORY_MS = 24 * 3600 * 1000,
-    PERIOD_MS = 10 * 60 * 1000, /* rounds count in their own period and in the next */
-    ROUNDS = 4,                 /* of a content that has another originator than at first */
-    REPETITIONS = 100,          /* of any: its sender may be repeating himself */
-    REPORTS = 8,                /* on one member, to a list that submits anew */
+    PERIOD_MS = 10 * 60 * 1000,      /* rounds count in their own period and in the next */
+    ROUNDS = 4,                      /* of a content that has another originator than at first */
+    SLOW_MEMORY_MS = 14 * MEMORY_MS, /* of a content that names itself */
+    SLOW_ROUNDS = 6,                 /* of it in that time, over a connector by which it has left */
+    REPETITIONS = 100,               /* of any: its sender may be repeating himself */
+    REPORTS = 8,                     /* on one member, to a list that submits anew */
     REPORTS_ON_OURS = 2, /* the same, if the message was made of something that we had sent */
 };
 
 struct mark {
     uint8_t key[MTA_DIGEST];
+    int64_t memory_ms;
 };
 
 /* The words are a stored format. */
@@ -28,7 +31,7 @@ static struct mark mark_of(struct mta_work *w, const char *word, struct slice su
                            const char *first, const char *second)
 {
     const struct slice parts[] = {slice_str(word), subject, slice_str(first), slice_str(second)};
-    struct mark mark = {.key = {0}};
+    struct mark mark = {.memory_ms = MEMORY_MS};
 
     if (mta_digest_of(parts, sizeof(parts) / sizeof(parts[0]), mark.key))
         w->error = X4_ENOMEM;
@@ -48,7 +51,7 @@ static bool is_set(struct mta_work *w, struct mark mark)
 
 static void set(struct mta_work *w, struct mark mark)
 {
-    mta_work_mark(w, mark.key, mta_wall(w->mta) + MEMORY_MS);
+    mta_work_mark(w, mark.key, mta_wall(w->mta) + mark.memory_ms);
 }
 
 static struct mark nth(struct mark counter, unsigned n)
@@ -106,22 +109,6 @@ static bool has_content(const struct mta_work *w)
 
 /* ---- lists and deputies ---------------------------------------------------------------------- */
 
-void mta_circle_note_exit(struct mta_work *w, const struct mta_queue *queue)
-{
-    if (w == w->root || !has_content(w))
-        return;
-    set(w, content_mark(w, "left by", queue->dn, NULL));
-    if (is_set(w, content_mark(w, "left", NULL, NULL)))
-        return;
-    set(w, content_mark(w, "left", NULL, NULL));
-    set(w, content_mark(w, "first from", mta_work_originator(w), NULL));
-}
-
-bool mta_circle_is_closed(struct mta_work *w)
-{
-    return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
-}
-
 /* Such a content has an identifier of its own, so two people do not write the same by chance. */
 static bool names_itself(struct mta_work *w)
 {
@@ -132,24 +119,91 @@ static bool names_itself(struct mta_work *w)
             type->built_in == MTS_CONTENT_EDI);
 }
 
-/* A neighbour that calls once an hour makes a circle as slow as a bulletin. But in a circle the
- * first originator has sent it once, and a bulletin he repeats too. */
-static bool count_return(struct mta_work *w, struct mark counter)
+/* A mark that has to outlast all rounds of a slow circle. */
+static struct mark lasting_mark(struct mta_work *w, const char *word, const char *first,
+                                const char *second)
 {
-    if (names_itself(w) && !is_set(w, content_mark(w, "repeated", NULL, NULL)))
-        return count(w, counter, ROUNDS);
-    return count_recent(w, counter, ROUNDS);
+    struct mark mark = content_mark(w, word, first, second);
+
+    if (names_itself(w))
+        mark.memory_ms = SLOW_MEMORY_MS;
+    return mark;
+}
+
+static void note_bulletin(struct mta_work *w)
+{
+    set(w, lasting_mark(w, "repeated", NULL, NULL));
+}
+
+void mta_circle_note_exit(struct mta_work *w, const struct mta_queue *queue)
+{
+    if (w == w->root || !has_content(w))
+        return;
+    set(w, lasting_mark(w, "left by", queue->dn, NULL));
+    if (!is_set(w, content_mark(w, "left", NULL, NULL))) {
+        set(w, lasting_mark(w, "left", NULL, NULL));
+        set(w, lasting_mark(w, "first from", mta_work_originator(w), NULL));
+        set(w, lasting_mark(w, "first by", w->root->source, NULL));
+    } else if (!*w->root->source && !w->root->replaced &&
+               is_set(w, content_mark(w, "first from", mta_work_originator(w), NULL))) {
+        note_bulletin(w); /* submitted here once more */
+    }
+}
+
+bool mta_circle_is_closed(struct mta_work *w)
+{
+    return *w->source && has_content(w) && is_set(w, content_mark(w, "left by", w->source, NULL));
+}
+
+/* In a circle the first originator has sent it once, and a bulletin he repeats. And a circle dies
+ * of a refusal, so what still comes a day later is a bulletin too. */
+static bool may_be_a_bulletin(struct mta_work *w)
+{
+    return !names_itself(w) || is_set(w, content_mark(w, "repeated", NULL, NULL)) ||
+           (is_set(w, content_mark(w, "ended", NULL, NULL)) &&
+            !is_set(w, content_mark(w, "ended today", NULL, NULL)));
+}
+
+static void note_end(struct mta_work *w)
+{
+    if (is_set(w, content_mark(w, "ended", NULL, NULL)))
+        return;
+    set(w, lasting_mark(w, "ended", NULL, NULL));
+    set(w, content_mark(w, "ended today", NULL, NULL));
+}
+
+/* A neighbour that calls once an hour or once a day makes a circle as slow as a bulletin. */
+static bool count_return(struct mta_work *w, const char *party, const char *originator)
+{
+    const struct mark rounds = content_mark(w, "round", party, originator);
+
+    if (may_be_a_bulletin(w))
+        return count_recent(w, rounds, ROUNDS);
+    if (count(w, rounds, ROUNDS) &&
+        (!mta_circle_is_closed(w) ||
+         count(w, lasting_mark(w, "slow round", party, originator), SLOW_ROUNDS)))
+        return true;
+    note_end(w);
+    return false;
+}
+
+/* A neighbour may keep the originator. The content then does not come the way that he has sent it,
+ * but from where we have sent it, or from outside although he is our own user. */
+static bool has_come_another_way(struct mta_work *w)
+{
+    return !is_set(w, content_mark(w, "first by", w->source, NULL)) && !may_be_a_bulletin(w) &&
+           (mta_circle_is_closed(w) || is_set(w, content_mark(w, "first by", "", NULL)));
 }
 
 /* Rounds are counted for each originator, because several may have sent the same octets. The
- * connector is no sign of a circle, since a sender may be behind the same one as a member. */
+ * connector alone is no sign of a circle, since a sender may be behind the same one as a member. */
 static bool count_round(struct mta_work *w, const char *party)
 {
     const char *originator = mta_work_originator(w);
 
-    if (is_set(w, content_mark(w, "first from", originator, NULL)))
-        set(w, content_mark(w, "repeated", NULL, NULL));
-    else if (!count_return(w, content_mark(w, "round", party, originator)))
+    if (is_set(w, content_mark(w, "first from", originator, NULL)) && !has_come_another_way(w))
+        note_bulletin(w);
+    else if (!count_return(w, party, originator))
         return false;
     return count_recent(w, content_mark(w, "repetition", party, NULL), REPETITIONS);
 }

@@ -8,7 +8,7 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
                      '-Wl,--wrap=conf_has_sender,--wrap=route_explain',
                      '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace'],
            'races': '-Wl,--wrap=store_find_digest'}
-foreach name : ['convert', 'dead_letters', 'dedup', 'digest', 'expand',
+foreach name : ['circles', 'convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'peers', 'portions', 'prefetch', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'retention', 'track']
