@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Items of a connector that was removed, and those of its namesake. */
+#include "fixture.h"
+
+#include "base/error.h"
+#include "mta/former_holder.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#define CONTENT SLICE_LIT("content, opaque to an MTA")
+
+enum { SECOND_MS = 1000, MINUTE_MS = 60 * SECOND_MS, FAILURES = 1000, MANY = 40 };
+
+static int failures_left; /* reads of items */
+
+int __real_store_get_item(struct store *store, int64_t id, struct arena *arena,
+                          struct store_item *out);
+int __wrap_store_get_item(struct store *store, int64_t id, struct arena *arena,
+                          struct store_item *out);
+int __wrap_store_get_item(struct store *store, int64_t id, struct arena *arena,
+                          struct store_item *out)
+{
+    if (!failures_left)
+        return __real_store_get_item(store, id, arena, out);
+    failures_left--;
+    return X4_EIO;
+}
+
+static void orphans_that_cannot_be_read_rest(void **state)
+{
+    struct bench *b = *state;
+    struct directory *after;
+    struct conf_errors errors;
+    char text[512];
+
+    for (int i = 0; i < MANY; i++) /* more than a batch, so that the next one follows at once */
+        bench_submit(b, &(struct letter){.recipients = {EVA}}, CONTENT);
+    failures_left = FAILURES;
+    conf_errors_init(&errors, "test");
+    assert_int_equal(directory_delete(b->directory, TO_BERLIN, &after, &errors), X4_OK);
+    assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), X4_OK);
+    directory_unref(&after);
+    bench_advance(b, MINUTE_MS - SECOND_MS);
+    assert_int_equal(FAILURES - failures_left, MANY);
+    failures_left = 0;
+    bench_advance(b, 10 * SECOND_MS);
+    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
+}
+
+/* From now on the connector counts as the namesake of one that was removed. */
+static void renew(struct bench *b, const char *connector)
+{
+    struct store_txn *txn = store_begin(b->store);
+
+    bench_advance(b, SECOND_MS);
+    mta_former_holder_note(txn, b->directory, directory_find(b->directory, connector), NULL,
+                           mta_wall(b->mta));
+    store_commit(&txn, NULL, NULL);
+    bench_advance(b, SECOND_MS);
+}
+
+/* Berlin is the cheaper way, so the item goes back there if it is routed anew. */
+static void assert_released_to(struct bench *b, bool renewed_before, const char *connector)
+{
+    struct mta_queue *berlin = mta_find_queue(b->mta, TO_BERLIN);
+    int64_t id;
+
+    if (renewed_before)
+        renew(b, TO_PARIS);
+    mta_queue_open_failed(b->mta, berlin, 144, "no answer");
+    bench_settle(b);
+    id = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NORMAL)->id;
+    assert_int_equal(mta_hold(b->mta, id, (struct mta_done){.fn = NULL}), X4_OK);
+    if (!renewed_before)
+        renew(b, TO_PARIS);
+    bench_settle(b);
+    bench_restart(b);
+    assert_int_equal(mta_release(b->mta, id, false, (struct mta_done){.fn = NULL}), X4_OK);
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, connector), 1);
+}
+
+static void what_was_rerouted_to_the_namesake_stays_there(void **state)
+{
+    bench_submit(*state, &(struct letter){.recipients = {EVA}}, CONTENT);
+    assert_released_to(*state, true, TO_PARIS);
+}
+
+static void what_was_rerouted_to_the_removed_one_is_routed_anew(void **state)
+{
+    bench_submit(*state, &(struct letter){.recipients = {EVA}}, CONTENT);
+    assert_released_to(*state, false, TO_BERLIN);
+}
+
+#define T(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        T(orphans_that_cannot_be_read_rest),
+        T(what_was_rerouted_to_the_namesake_stays_there),
+        T(what_was_rerouted_to_the_removed_one_is_routed_anew),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
