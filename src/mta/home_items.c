@@ -159,11 +159,21 @@ static void end_reading(struct mta *mta, struct mta_queue *q)
     mta_tell_observer(mta);
 }
 
+/* What earlier homes have counted is read before the first item. */
+static int scan_page(struct mta *mta, const struct store_page *page, struct reading *r)
+{
+    const struct mta_queue *q = r->queue;
+    const bool is_first = q->tenure.holding == MTA_LOADING && !q->tenure.read_to.id;
+    const int error = is_first && *q->dn == '/' ? mta_failed_opens_load(mta, q) : X4_OK;
+
+    return error ? error : store_scan_queue(mta->store, page, read_in_order, r);
+}
+
 static void read_page(struct mta *mta, struct mta_queue *q)
 {
     const struct store_page page = {slice_str(q->dn), q->tenure.read_to, mta->cluster->page};
     struct reading r = {.mta = mta, .queue = q};
-    const int result = store_scan_queue(mta->store, &page, read_in_order, &r);
+    const int result = scan_page(mta, &page, &r);
     const int error = result && result != X4_ENOTFOUND ? mta_read_result(mta, result) : r.error;
 
     if (mta->stalled)

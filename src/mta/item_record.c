@@ -62,6 +62,8 @@ static const struct ber_field history_fields[] = {
               BER_OPTIONAL, 0),
     BER_FIELD("entered", struct mta_history, entered_ms, &ber_type_integer, BER_CONTEXT(25),
               BER_DEFAULT, 0),
+    BER_FIELD("recounted", struct mta_history, recounted_ms, &ber_type_integer, BER_CONTEXT(30),
+              BER_DEFAULT, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -121,7 +123,7 @@ static bool is_eventful(const struct mta_history *history)
            slice_present(history->checksum) || history->resend_count > 0 ||
            slice_present(history->apdu) || history->form > 0 || history->rank.present ||
            history->composed || history->terms > 0 || history->traits > 0 || history->setbacks ||
-           history->entered_ms > 0;
+           history->entered_ms > 0 || history->recounted_ms > 0;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
@@ -172,13 +174,22 @@ static void restore_setbacks(const struct mta_setbacks *stored, struct mta_item 
         memcpy(item->strikes, stored->strikes.p, sizeof(item->strikes));
 }
 
-void mta_recipients_restore(struct slice octets, struct mta_item *item)
+/* Failed opens of its queue count for an item from this time on. */
+static int64_t counted_from(const struct mta_history *history, const struct mta_item *item)
 {
+    const int64_t came_ms = history->entered_ms ? history->entered_ms : item->arrival_ms;
+
+    return history->recounted_ms > came_ms ? history->recounted_ms : came_ms;
+}
+
+int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
+{
+    int64_t from_ms = INT64_MAX;
     struct mta_recipients r;
     struct arena arena;
 
     if (octets.len == mta_recipients_count(octets) * INDEX_OCTETS)
-        return;
+        return item->arrival_ms;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
         item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
@@ -188,8 +199,10 @@ void mta_recipients_restore(struct slice octets, struct mta_item *item)
             item->rank = (uint8_t)r.history.rank.value;
         if (r.history.setbacks)
             restore_setbacks(r.history.setbacks, item);
+        from_ms = counted_from(&r.history, item);
     }
     arena_free(&arena);
+    return from_ms;
 }
 
 int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
@@ -226,6 +239,9 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
     error = mta_item_read(mta, item, &arena, &row, &recipients);
     if (!error) {
         recipients.history.form = mta_offer_form(item);
+        if (item->open_base == item->queue->open_failures && /* as after a release */
+            mta_failed_opens_since(item->queue, counted_from(&recipients.history, item)))
+            recipients.history.recounted_ms = mta_wall(mta);
         row.recipients = mta_recipients_write(&arena, &recipients);
         *txn = slice_present(row.recipients) ? store_begin(mta->store) : NULL;
         error = *txn ? X4_OK : X4_ENOMEM;

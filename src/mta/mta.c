@@ -150,6 +150,7 @@ struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
                                const struct store_queued *row)
 {
     struct mta_item *item = calloc(1, sizeof(*item));
+    int64_t counted_from_ms;
 
     if (!item)
         return NULL;
@@ -166,13 +167,14 @@ struct mta_item *mta_item_load(struct mta *mta, struct mta_queue *queue,
     item->kind = (uint8_t)row->object.kind;
     item->rank = (uint8_t)mta_rank_of(row->object.kind, row->object.priority);
     item->too_long_at_start = queue->limit_at_start && item->content_len > queue->limit_at_start;
-    mta_recipients_restore(row->item.recipients, item);
+    counted_from_ms = mta_recipients_restore(row->item.recipients, item);
     /* it may have been in transfer when the last run ended */
     item->in_doubt = !item->unoffered && queue != mta->deferred && queue != mta->quarantine;
     mta_item_add(mta, item, queue,
                  row->item.state == STORE_HELD       ? MTA_PLACE_HELD
                  : row->item.state == STORE_DEFERRED ? MTA_PLACE_WAITING
                                                      : MTA_PLACE_READY);
+    item->open_base -= mta_failed_opens_since(queue, counted_from_ms);
     return item;
 }
 
@@ -200,6 +202,8 @@ static int load_all(struct mta *mta)
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         mta_queue_note_limit(mta, q);
     error = mta_seen_load(mta);
+    if (!error)
+        error = mta_failed_opens_load(mta, NULL);
     if (!error)
         error = store_scan_items(mta->store, load_item, mta);
     return error && error != X4_ENOTFOUND ? error : mta_kept_load(mta);

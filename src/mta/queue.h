@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/list.h"
+#include "mta/failed_opens.h"
 #include "mta/seen.h"
 #include "mta/takes.h"
 #include "mta/tenure.h"
@@ -170,6 +171,7 @@ struct mta_queue {
     size_t held_count;
     uint64_t octets;        /* contents of all items */
     unsigned open_failures; /* since the start, see mta_item.open_base */
+    struct mta_failed_opens failed_opens;
     struct mta_rerouting rerouting;
     int64_t orphans_rest_until; /* monotonic; its connector is gone, see housekeeping.c */
     bool backlog;               /* a long queue was reported, and has not shrunk yet */

@@ -62,6 +62,7 @@ static void queue_free(struct mta_queue *q)
     mta_free_items(&q->waiting);
     mta_free_items(&q->held);
     mta_free_items(&q->taken);
+    mta_failed_opens_free(&q->failed_opens);
     list_remove(&q->link);
     free(q->dn);
     free(q);

@@ -198,6 +198,7 @@ void mta_queue_open_failed_early(struct mta *mta, struct mta_queue *q, int max_a
 void mta_queue_open_failed(struct mta *mta, struct mta_queue *q, int max_attempts, const char *text)
 {
     q->open_failures++;
+    mta_failed_opens_note(mta, q);
     mta_queue_open_failed_early(mta, q, max_attempts, text);
 }
 

@@ -431,6 +431,8 @@ static struct mta_history history_of(const struct mta_work *w, const struct mta_
         history.passage =
             w->recipients.history.passage == MTA_PASSAGE_OPEN ? MTA_PASSAGE_OPEN : MTA_PASSAGE_ANEW;
     }
+    history.recounted_ms =
+        stays_in(w, g->queue) && g->queue->failed_opens.count ? mta_wall(w->mta) : 0;
     if (g->claimed)
         history.passage = MTA_PASSAGE_CLAIMED;
     history.form = stays_in(w, g->queue) ? mta_offer_form(w->replaced)

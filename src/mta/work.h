@@ -43,7 +43,8 @@ struct mta_history {
     int64_t traits;           /* of the next hop, by which copies are made; see mta_seen_traits() */
     bool composed;            /* by a user agent of this MTA */
     struct ber_optint rank;   /* enum mta_rank that an operator has given it */
-    int64_t entered_ms; /* when it came to its queue from another; 0: it has been in no other */
+    int64_t entered_ms;   /* when it came to its queue from another; 0: it has been in no other */
+    int64_t recounted_ms; /* failed opens up to then are in its attempts, or void; 0: none */
     struct mta_setbacks *setbacks; /* NULL: none */
 };
 
@@ -60,8 +61,9 @@ struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena
  * into octets. Writing: absent when out of memory. */
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
-/* Gives an item that is being loaded the form and rank of its history. */
-void mta_recipients_restore(struct slice octets, struct mta_item *item);
+/* Gives an item that is being loaded the form and rank of its history. Returns the time from which
+ * failed opens count for it. */
+int64_t mta_recipients_restore(struct slice octets, struct mta_item *item);
 /* Reads an item's row. The rank is that in memory: the order may not be in the store yet. */
 int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
                   struct store_item *row, struct mta_recipients *recipients);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "connector/x400/blocks.h"
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
@@ -36,8 +37,8 @@ void x400_bound(struct x400_assoc *a, const struct stack_open *open)
     const struct x400_connector *c = a->connector;
 
     a->state = X400_OPEN;
-    if (!a->initiator)
-        guard_bound(a->x->guard, &a->ticket);
+    if (!a->initiator && guard_bound(a->x->guard, &a->ticket))
+        x400_block_delete(a);
     a->mode = open->mode;
     a->two_way = open->two_way_alternate;
     a->checkpoint_kib = stack_checkpoint_kib(a->stack);

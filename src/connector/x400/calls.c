@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Incoming connections: which ones are accepted, and which events are logged about the others. */
+#include "connector/x400/blocks.h"
 #include "connector/x400/internal.h"
 
 #include <stdlib.h>
@@ -17,7 +18,7 @@ int x400_calls_init(struct x400 *x)
     return x->guard ? X4_OK : X4_ENOMEM;
 }
 
-void x400_calls_configure(struct x400 *x)
+void x400_calls_configure(struct x400 *x, bool at_start)
 {
     const struct conf_object *server = mta_server(x->mta);
     const struct guard_limits limits = {
@@ -31,6 +32,10 @@ void x400_calls_configure(struct x400 *x)
 
     guard_set_limits(x->guard, &limits);
     guard_forgive(x->guard);
+    if (at_start)
+        x400_blocks_read(x);
+    else
+        x400_blocks_delete(x);
 }
 
 static bool is_known(const struct x400 *x, const struct io_addr *remote)
@@ -127,6 +132,7 @@ void x400_call_failed(struct x400_assoc *a)
 
     if (!block_ms || !x400_call_may_tell(a))
         return;
+    x400_block_save(a, block_ms); /* as seldom as events, so a flood cannot fill the store */
     guard_source_print(&a->ticket, source);
     LOG_EVENT(x->log, x400_wall(x), EVENT_SOURCE_BLOCKED, EV_STR("source", source),
               EV_INT("seconds", block_ms / SECOND_MS));

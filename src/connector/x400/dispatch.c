@@ -424,6 +424,17 @@ void x400_dispatch(void *ctx)
 
 /* ---- results --------------------------------------------------------------------------------- */
 
+/* After a restart or a failover the peer is called at once. But a node that keeps restarting must
+ * not use up the attempts faster than one that runs. */
+static void inherit_interval(struct x400_connector *c, int64_t interval)
+{
+    const int64_t last_ms = c->queue->failed_opens.inherited_ms;
+    const int64_t left = last_ms + interval - x400_wall(c->x);
+
+    if (last_ms && left > 0 && left <= interval)
+        c->avoided_until = c->attempt_until = x400_now(c->x) + left;
+}
+
 /* Counts a failed attempt for the queued messages, unless another association is open and serves
  * them. Attempts before the retry time do not count towards max-open-retries; they are made at
  * first, when the peer has called us, or an association was lost soon after it opened. Nor do calls
@@ -436,6 +447,7 @@ static void note_failure(struct x400_connector *c, int64_t interval, const char 
     if (has_open(c))
         return;
     c->open_attempts++;
+    inherit_interval(c, interval);
     if (now < c->attempt_until || (x400_collect_is_due(c) && !x400_sendable(c))) {
         mta_queue_open_failed_early(c->x->mta, c->queue, max, text);
         return;

@@ -10,7 +10,6 @@
 enum {
     BUCKETS = 1024,         /* a power of two */
     EPISODE_MS = 60 * 1000, /* a limit that refused nobody for so long is logged again */
-    FORGET_FACTOR = 2,      /* a block is forgotten after so many times its length */
     TELL_BURST = 100,       /* events about unknown callers at once, */
     TELL_EACH_MS = 1000,    /* and then one in each such interval */
 };
@@ -250,10 +249,13 @@ static void no_longer_unbound(struct guard *g, struct guard_ticket *ticket)
     g->counters.unbound--;
 }
 
-void guard_bound(struct guard *g, struct guard_ticket *ticket)
+bool guard_bound(struct guard *g, struct guard_ticket *ticket)
 {
+    const bool was_blocked = ticket->source->block_ms > 0;
+
     no_longer_unbound(g, ticket);
     clear(ticket->source);
+    return was_blocked;
 }
 
 int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now)
@@ -263,15 +265,32 @@ int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now)
 
     g->counters.failed_binds++;
     s->failures++;
-    s->forget_at = now + FORGET_FACTOR * l->block_max_ms;
+    s->forget_at = now + GUARD_FORGET_FACTOR * l->block_max_ms;
     if (l->failures == 0 || s->failures <= l->failures || now < s->blocked_until)
         return 0;
     s->block_ms = s->block_ms ? s->block_ms * 2 : l->block_ms;
     if (s->block_ms > l->block_max_ms)
         s->block_ms = l->block_max_ms;
     s->blocked_until = now + s->block_ms;
-    s->forget_at = s->blocked_until + FORGET_FACTOR * s->block_ms;
+    s->forget_at = s->blocked_until + GUARD_FORGET_FACTOR * s->block_ms;
     return s->block_ms;
+}
+
+void guard_restore(struct guard *g, const struct guard_call *call, int64_t block_ms,
+                   int64_t left_ms)
+{
+    const int64_t length = block_ms < g->limits.block_max_ms ? block_ms : g->limits.block_max_ms;
+    const int64_t until = call->now + (left_ms < length ? left_ms : length);
+    const int64_t forget_at = until + GUARD_FORGET_FACTOR * length;
+    struct guard_source *s =
+        g->limits.failures && call->now < forget_at ? source_of(g, call) : NULL;
+
+    if (!s || (s->block_ms && s->blocked_until >= until))
+        return;
+    s->failures = g->limits.failures + 1;
+    s->block_ms = length;
+    s->blocked_until = until;
+    s->forget_at = forget_at;
 }
 
 static bool has_record(const struct guard_source *s)

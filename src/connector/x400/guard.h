@@ -31,6 +31,8 @@ struct guard_limits {
     int64_t block_max_ms;
 };
 
+enum { GUARD_FORGET_FACTOR = 2 }; /* a block is forgotten after so many times its length */
+
 struct guard;
 
 /* A connection for the guard. Embed it; link belongs to the guard. */
@@ -74,11 +76,15 @@ void guard_call(struct guard *g, const struct guard_call *call, struct guard_ver
  * guard_call(). */
 void guard_take(struct guard *g, const struct guard_call *call, const struct guard_verdict *verdict,
                 struct guard_ticket *ticket);
-/* The bind has succeeded: the source's failures are forgotten. */
-void guard_bound(struct guard *g, struct guard_ticket *ticket);
+/* The bind has succeeded: the source's failures are forgotten. True: it had been blocked. */
+bool guard_bound(struct guard *g, struct guard_ticket *ticket);
 /* The bind failed because of the caller's identity, or never came. Returns for how long the source
  * is blocked from now on, 0: not. */
 int64_t guard_failed(struct guard *g, struct guard_ticket *ticket, int64_t now);
+/* The source of the call was given a block of this length elsewhere. left_ms: negative if that is
+ * over; it still doubles the next one. */
+void guard_restore(struct guard *g, const struct guard_call *call, int64_t block_ms,
+                   int64_t left_ms);
 void guard_end(struct guard *g, struct guard_ticket *ticket);
 /* The source of a ticket: "192.0.2.1", "2001:db8:1:2::/64". */
 void guard_source_print(const struct guard_ticket *ticket, char text[IO_ADDR_TEXT]);

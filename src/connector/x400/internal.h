@@ -233,8 +233,8 @@ struct x400_stack *x400_stack_called(struct x400_stack *first, const struct io_a
 /* ---- calls from outside (calls.c) ------------------------------------------------------------ */
 
 int x400_calls_init(struct x400 *x);
-/* Applies the server's limits and ends all blocks. */
-void x400_calls_configure(struct x400 *x);
+/* Applies the server's limits. At the start the stored blocks hold again; a change ends all. */
+void x400_calls_configure(struct x400 *x, bool at_start);
 /* Is the connection accepted? Then guard_take() must follow. May free another association. */
 bool x400_call_taken(struct x400 *x, const struct guard_call *call, const struct io_addr *local,
                      struct guard_verdict *verdict);

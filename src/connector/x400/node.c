@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lets associations follow the state of the node, and their queue from home to home. */
+#include "connector/x400/blocks.h"
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
@@ -177,6 +178,8 @@ static void looked(void *ctx, const struct store_look *look)
         return;
     if (x->node.pauses_stale || x->node.membership != membership(look))
         read_pauses(x);
+    if (x->node.blocks_stale || x->node.membership != membership(look))
+        x400_blocks_read(x);
     x->node.membership = membership(look);
     if (x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;

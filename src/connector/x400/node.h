@@ -20,7 +20,7 @@ struct x400_node {
     int64_t state_since;
     int64_t round_at;     /* of what is done once a second */
     struct buf addresses; /* that we can call from, each followed by a space */
-    bool pauses_stale;
+    bool pauses_stale, blocks_stale;
     uint64_t membership;
 };
 

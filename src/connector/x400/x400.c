@@ -351,7 +351,8 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
 void x400_configure(struct x400 *x)
 {
     struct directory *before = x->followed;
-    struct following f = {.x = x, .all = !before};
+    const bool at_start = !before;
+    struct following f = {.x = x, .all = at_start};
 
     x->followed = directory_ref(mta_directory(x->mta));
     if (before) {
@@ -359,7 +360,7 @@ void x400_configure(struct x400 *x)
         directory_unref(&before);
     }
     if (f.some || f.all)
-        x400_calls_configure(x);
+        x400_calls_configure(x, at_start);
     if (f.all) {
         follow_stacks(x);
         follow_connectors(x, f.named);

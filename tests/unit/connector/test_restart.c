@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a sender still knows after a restart or a failover: which messages the peer may have, and
- * how far a transfer had come. */
+/* What a sender still knows after a restart or a failover: which messages the peer may have, how
+ * far a transfer had come, how often it has called in vain, and whom it has blocked. */
 #include "trio.h"
 
 #include "base/error.h"
+#include "connector/x400/guard.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -259,6 +260,135 @@ static void another_node_resumes(void **state)
     trio_free(&t);
 }
 
+/* ---- failed opens ---------------------------------------------------------------------------- */
+
+#define EVERY_MINUTE "open-interval: 60, max-open-retries: 5"
+
+/* Calls are made at once and after each minute, and the sixth is the last. */
+static void assert_returned_in_time(int64_t run_ms)
+{
+    struct pair *p = pair_of(EVERY_MINUTE, "");
+
+    sim_host_refuse(p->b.io, true);
+    sim_distance(p->net, 1);
+    site_send(&p->a, &letter);
+    for (int64_t ms = 0; ms < 270 * SECOND; ms += run_ms) {
+        const unsigned calls = sim_calls(p->net);
+
+        pair_advance(p, 10);
+        assert_int_equal(sim_calls(p->net), calls + 1);
+        pair_advance(p, run_ms);
+        if (ms < 180 * SECOND && ms + run_ms >= 180 * SECOND)
+            site_send(&p->a, &letter);
+        pair_settle(p);
+        site_restart(&p->a);
+    }
+    assert_int_equal(site_reports(&p->a), 0);
+    pair_advance(p, 125 * SECOND);
+    assert_int_equal(site_reports(&p->a), 1);
+    assert_int_equal(site_queued(&p->a), 1);
+    pair_free(&p);
+}
+
+static void failed_opens_count_on_after_restarts(void **state)
+{
+    (void)state;
+    assert_returned_in_time(90 * SECOND);
+    assert_returned_in_time(10 * SECOND);
+}
+
+static struct mta_item *first_item(const struct site *s)
+{
+    return mta_queue_first(mta_find_queue(s->mta, s->connector), MTA_RANK_NON_URGENT);
+}
+
+static void a_release_voids_them_for_good(void **state)
+{
+    struct pair *p = pair_of("open-interval: 1", "");
+    int attempts;
+
+    (void)state;
+    sim_host_refuse(p->b.io, true);
+    sim_distance(p->net, 1);
+    site_send(&p->a, &letter);
+    pair_advance(p, 300 * SECOND); /* more than the note lists */
+    attempts = mta_item_attempts(first_item(&p->a));
+    assert_in_range(attempts, 290, 300);
+    site_restart(&p->a);
+    assert_int_equal(mta_item_attempts(first_item(&p->a)), attempts);
+    assert_int_equal(
+        mta_release(p->a.mta, first_item(&p->a)->id, false, (struct mta_done){.fn = NULL}), X4_OK);
+    site_restart(&p->a);
+    assert_int_equal(mta_item_attempts(first_item(&p->a)), 0);
+    pair_free(&p);
+}
+
+static void a_new_home_counts_on(void **state)
+{
+    struct trio *t = trio_of("open-interval: 10", CALLS(VIRTUAL));
+
+    (void)state;
+    sim_host_refuse(t->paris.io, true);
+    sim_distance(t->net, 1);
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 21 * SECOND);
+    trio_kill(t, 0);
+    trio_advance(t, 4 * SECOND);
+    assert_int_equal(mta_item_attempts(first_item(&t->node[trio_home(t)])), 3);
+    trio_free(&t);
+}
+
+/* ---- blocks of callers ----------------------------------------------------------------------- */
+
+static unsigned blocked(const struct site *s)
+{
+    struct guard_counters n;
+
+    x400_count_calls(s->x400, &n);
+    return n.blocked;
+}
+
+static void a_block_outlasts_a_restart_but_no_change(void **state)
+{
+    struct pair *p =
+        pair_new(&(struct pair_options){.b_server = "bind-failures: 1, bind-block: 60"});
+
+    (void)state;
+    site_change(&p->b, "{\"remote-mta-password\": \"another\"}");
+    site_send(&p->a, &letter);
+    pair_advance(p, 6 * SECOND);
+    site_restart(&p->b);
+    pair_advance(p, 58 * SECOND);
+    assert_int_equal(blocked(&p->b), 1);
+    pair_advance(p, 2 * SECOND);
+    assert_int_equal(blocked(&p->b), 0);
+    site_restart(&p->b);
+    assert_int_equal(x400_open_now(p->a.x400, p->a.connector), X4_OK);
+    pair_advance(p, 119 * SECOND); /* one more failure, and twice as long */
+    assert_int_equal(blocked(&p->b), 1);
+    site_change(&p->b, "{\"remote-mta-password\": \"a third\"}");
+    site_restart(&p->b);
+    assert_int_equal(blocked(&p->b), 0);
+    pair_free(&p);
+}
+
+static void and_the_death_of_its_node(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL) ", local-mta-password: wrong");
+
+    (void)state;
+    site_send(&t->paris, &letter);
+    for (int i = 0; !blocked(&t->node[0]); i++) {
+        assert_true(i < 20);
+        x400_open_now(t->paris.x400, t->paris.connector);
+        trio_advance(t, 10);
+    }
+    trio_kill(t, 0);
+    trio_advance(t, 4 * SECOND);
+    assert_int_equal(blocked(&t->node[1]), 1);
+    trio_free(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -271,6 +401,11 @@ int main(void)
         cmocka_unit_test(a_new_home_keeps_the_doubt_about_a_transfer),
         cmocka_unit_test(a_sender_resumes_after_its_crashes),
         cmocka_unit_test(another_node_resumes),
+        cmocka_unit_test(failed_opens_count_on_after_restarts),
+        cmocka_unit_test(a_release_voids_them_for_good),
+        cmocka_unit_test(a_new_home_counts_on),
+        cmocka_unit_test(a_block_outlasts_a_restart_but_no_change),
+        cmocka_unit_test(and_the_death_of_its_node),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
