@@ -37,6 +37,8 @@ struct mta_peer {
 /* Takes the item of mta_out_next(). NULL: there is none, or it has to be read from the disk,
  * converted or cleared (see offers.c) first; then the queue is kicked afterwards. */
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
+/* The same for a ready item that the connector has chosen, of the rank of that one; or NULL. */
+struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item);
 /* Does the next item wait to be converted or cleared? */
 bool mta_out_is_preparing(const struct mta_queue *queue);
 /* Has the store failed to clear it? Then nothing goes until the queue is kicked again. */

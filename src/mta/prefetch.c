@@ -61,9 +61,14 @@ bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired)
 
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst)
 {
-    struct mta_item *item = queue->reading ? NULL : mta_out_next(mta, queue, worst);
+    return mta_out_take_chosen(mta, mta_out_next(mta, queue, worst));
+}
 
-    if (!item || mta->stalled || mta_content_is_busy(item->content))
+struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item)
+{
+    struct mta_queue *queue = item ? item->queue : NULL;
+
+    if (!queue || queue->reading || mta->stalled || mta_content_is_busy(item->content))
         return NULL;
     queue->reading = prefetch(mta, item, MTA_FOR_SENDING, false);
     queue->coming += queue->reading;

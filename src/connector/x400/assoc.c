@@ -50,6 +50,8 @@ void x400_assoc_free(struct x400_assoc *a)
     struct x400_connector *c = a->connector;
     bool full = x400_is_full(a->x);
 
+    if (a->out)
+        x400_overtaking_end(a, true);
     if (a->out && !x400_resume_lost(a, NULL, "the association ended"))
         x400_send_lost(a, X400_LOST, "the association ended");
     x400_reception_lost(a);
@@ -313,6 +315,8 @@ static void aborted(struct x400_assoc *a, const struct stack_abort *ab)
                   EV_STR("detail", a->abort_why ? a->abort_why : ab->text));
     if (a->state == X400_OPENING && a->initiator)
         x400_connector_failed(a->connector, a, x400_failure_of_abort(ab));
+    if (a->out)
+        x400_overtaking_end(a, true);
     if (a->out && (loss_by(a, ab) == X400_COMPLETED || !x400_resume_lost(a, ab, ab->text)))
         x400_send_lost(a, loss_by(a, ab), ab->text);
     x400_reception_lost(a);

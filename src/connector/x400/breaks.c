@@ -9,6 +9,8 @@ enum {
     BREAKS_MAX = 256,
     WINDOW_MIN = 3,
     WINDOWS_PER_BREAK = 10,
+    NARROWING = 3,          /* of the window, with each further break without progress */
+    NARROW_MS = 60 * 1000,  /* it stays so much longer than the next attempt can be away */
     REFUSALS_THAT_TELL = 2, /* one may only mean that the peer has lost this transfer */
     NOT_ASKED_S = 3600,
     SECOND_MS = 1000,
@@ -77,6 +79,35 @@ static unsigned suitable_window(const struct x400_assoc *a)
     return window < WINDOW_MIN     ? WINDOW_MIN
            : window < LIMIT_WINDOW ? (unsigned)window
                                    : LIMIT_WINDOW;
+}
+
+/* A fast line can carry all that it will before the receiver's first flush has ended. Only a window
+ * that makes the sender wait for it leaves a confirmed checkpoint. One break may be chance. */
+void x400_window_narrow(const struct x400_assoc *a)
+{
+    struct x400_connector *c = a->connector;
+    const unsigned suitable = suitable_window(a), part = (a->window + NARROWING - 1) / NARROWING;
+
+    if (!a->initiator || !x400_may_ask(c, X400_RESUME))
+        return;
+    if ((a->line.sent + a->line.received) / KIB >= (uint64_t)2 * a->window * a->checkpoint_kib)
+        return; /* the line carries more than a window, or there are no checkpoints */
+    if (x400_now(c->x) >= c->recovery.window_until)
+        c->recovery.window = 0;
+    else
+        c->recovery.window = suitable < part ? suitable : part;
+    c->recovery.window_until = x400_now(c->x) + c->profile.open_interval_ms +
+                               c->profile.recovery_ms + (a->out ? 0 : c->collect.interval_ms) +
+                               NARROW_MS;
+}
+
+unsigned x400_window_for(const struct x400_connector *c, const struct x400_break *b)
+{
+    unsigned window = x400_now(c->x) < c->recovery.window_until ? c->recovery.window : 0;
+
+    if (b && (!window || b->window < window))
+        window = b->window;
+    return window < c->profile.window ? window : 0;
 }
 
 void x400_break_move(struct x400_break *b, const struct x400_assoc *a)

@@ -295,7 +295,8 @@ static void open_more(struct x400_connector *c)
         return;
     urgent = have >= c->profile.max_associations && urgent_waits(c);
     needed = urgent || (c->open_attempts ? x400_sendable(c) > 0 : have < wanted(c));
-    if (!needed || !has_room(c, urgent) || is_limited(c))
+    if (!needed || !has_room(c, urgent) || x400_keeps_one_free(c, MTA_RANK_NON_URGENT) ||
+        is_limited(c))
         return;
     call(c, urgent);
     if (have && usable(c, false) < wanted(c))

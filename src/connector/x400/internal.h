@@ -9,6 +9,7 @@
 #include "connector/x400/guard.h"
 #include "connector/x400/identify.h"
 #include "connector/x400/node.h"
+#include "connector/x400/overtaking.h"
 #include "connector/x400/profile.h"
 #include "connector/x400/recovery.h"
 #include "connector/x400/schedule.h"
@@ -92,6 +93,7 @@ struct x400_connector {
     int64_t failing_since; /* wall */
     struct x400_pause pause;
     struct x400_collect collect;
+    struct x400_overtaking overtaking;
     struct x400_recovery recovery;
     struct x400_residence residence;
     uint64_t sent, received, opened, refused;
@@ -142,6 +144,8 @@ struct x400_assoc {
     int64_t out_deadline; /* monotonic */
     int64_t out_limit_ms;
     int64_t out_long_at; /* monotonic: when it begins to hold others up; INT64_MAX: it has */
+    int64_t out_since;   /* monotonic */
+    bool out_in_turn;    /* it has overtaken nothing */
     size_t put_off;      /* octets that the stack has asked for, and that wait for the store */
     /* receiving */
     struct mta_in *in;

@@ -64,6 +64,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     uint8_t stamp[MTA_DIGEST];
 
     x400_bookmarks_read(c);
+    opening->window = x400_window_for(c, NULL);
     if (list_empty(&c->recovery.breaks) ||
         !make_stamp(a, &c->profile, c->profile.mode, opening->two_way, stamp))
         return;
@@ -79,7 +80,7 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
         if (!b->recover)
             continue;
         b->recover = false;
-        opening->window = b->window < c->profile.window ? b->window : 0;
+        opening->window = x400_window_for(c, b);
         opening->recovers = may_recover(c) && x400_may_ask(c, X400_RECOVER) &&
                             memcmp(stamp, b->stamp, sizeof(stamp)) == 0;
         opening->lost = b->origin;

@@ -35,6 +35,8 @@ struct x400_recovery {
     unsigned calls_due;     /* whatever is in the queue */
     unsigned guesses;       /* recovers of unknown connections since the peer's last bind */
     int64_t bookmarks_read; /* 1 + the moves of the queue then; 0: never */
+    unsigned window;        /* for our calls after breaks without progress; 0: the connector's */
+    int64_t window_until;   /* monotonic: the last such break is remembered so long */
     struct x400_experience {
         bool granted;       /* the last time */
         unsigned refusals;  /* in a row */
@@ -86,6 +88,10 @@ void x400_break_free(struct x400_break *b); /* or NULL */
 /* The same when the transfer will not be resumed, so that its bookmark goes too. */
 void x400_break_end(struct x400_connector *c, struct x400_break *b);
 void x400_breaks_free(struct x400_connector *c);
+/* The association broke before the sender had a new checkpoint to go on from. */
+void x400_window_narrow(const struct x400_assoc *a);
+/* For a call; 0: the connector's. b: the break that it is made for, or NULL. */
+unsigned x400_window_for(const struct x400_connector *c, const struct x400_break *b);
 bool x400_may_ask(const struct x400_connector *c, enum x400_request request);
 void x400_peer_granted(struct x400_connector *c, enum x400_request request);
 void x400_peer_refused(struct x400_connector *c, enum x400_request request);

@@ -163,6 +163,8 @@ void x400_reception_lost(struct x400_assoc *a)
         a->in && a->initiator && (a->resuming.advanced || a->resuming.resumed);
     struct x400_break *b = worth_a_call ? x400_break_new(a, 0) : NULL;
 
+    if (a->in && a->checkpoint && !a->abort_why && !(a->resuming.resumed && a->resuming.advanced))
+        x400_window_narrow(a);
     if (a->in)
         mta_in_suspend(&a->in);
     if (!b)

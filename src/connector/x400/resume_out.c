@@ -8,6 +8,7 @@
 #include "base/error.h"
 
 enum {
+    KIB = 1024,
     HOLD_MS = 5 * 1000, /* other associations leave the item to the one that is being recovered */
     FRUITLESS_MAX = 2,  /* breaks without progress: some peers refuse by hanging up */
     FRUITLESS_MAX_GRANTED = 10, /* with a peer that has resumed before, it is rather the line */
@@ -59,7 +60,7 @@ struct mta_item *x400_resume_take(struct x400_assoc *a)
 
     a->resuming.item = 0;
     if (!item || item->place != MTA_PLACE_READY || item->unoffered || item->uncleared ||
-        !is_next(a, item))
+        !is_next(a, item) || x400_is_one_too_many(a->connector, item))
         return NULL;
     mta_queue_move(item, MTA_PLACE_TAKEN);
     return item;
@@ -241,6 +242,16 @@ static bool lost_without_progress(struct x400_assoc *a, const struct stack_abort
     return true;
 }
 
+/* The line broke after checkpoints had left, but before one was confirmed. */
+static bool was_in_vain(const struct x400_assoc *a, const struct stack_abort *abort)
+{
+    const struct x400_break *b = a->resuming.resumed ? own_break(a) : NULL;
+    struct stack_mark mark;
+
+    return abort && abort->layer == STACK_LAYER_TRANSPORT && !stack_confirmed(a->stack, &mark) &&
+           a->out_offset > (b ? b->mark.offset : 0) + (uint64_t)a->checkpoint_kib * KIB;
+}
+
 bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, const char *text)
 {
     struct x400_connector *c = a->connector;
@@ -250,6 +261,8 @@ bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, con
         return false;
     if (abort && abort->put_off && !a->resuming.resumed)
         return false; /* nothing broke */
+    if (was_in_vain(a, abort))
+        x400_window_narrow(a);
     b = note_progress(a);
     if (!b)
         return lost_without_progress(a, abort, text);

@@ -59,10 +59,11 @@ static void open_stream(struct x400_assoc *a)
             store_stream_new(mta_store(a->x->mta), item->object_id, item->content_len, fetched, a);
 }
 
-static void begin_transfer(struct x400_assoc *a)
+static void begin_transfer(struct x400_assoc *a, bool in_turn)
 {
     int error;
 
+    x400_overtaking_begin(a, in_turn);
     if (a->x->node.shared)
         open_stream(a);
     a->out_offset = 0;
@@ -77,11 +78,16 @@ static void begin_transfer(struct x400_assoc *a)
         x400_send_lost(a, X400_LOST, x4_strerror(error));
 }
 
-static struct mta_item *take(struct x400_assoc *a)
+static struct mta_item *take(struct x400_assoc *a, bool *in_turn)
 {
     struct mta_item *item = x400_resume_take(a);
 
-    return item ? item : mta_out_take(a->x->mta, a->connector->queue, x400_worst_rank(a));
+    *in_turn = true;
+    if (item)
+        return item;
+    item = x400_next_item(a->connector, x400_worst_rank(a));
+    *in_turn = item == mta_out_next(a->x->mta, a->connector->queue, x400_worst_rank(a));
+    return mta_out_take_chosen(a->x->mta, item);
 }
 
 /* Items that cannot be sent here are rescheduled or rerouted, which writes to the store. So a long
@@ -89,15 +95,16 @@ static struct mta_item *take(struct x400_assoc *a)
 void x400_send_next(struct x400_assoc *a)
 {
     struct mta_item *item;
+    bool in_turn;
     int others = 0;
 
     if (!a->connector || a->connector->removed || !a->connector->profile.enabled ||
         !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)))
         return;
     while (x400_assoc_can_send(a) && x400_trust_holds(a) && !x400_peer_comes_first(a) &&
-           others < OTHERS_AT_ONCE && (item = take(a)) != NULL) {
+           others < OTHERS_AT_ONCE && (item = take(a, &in_turn)) != NULL) {
         if (open_out(a, item) == MTA_OUT_READY)
-            begin_transfer(a);
+            begin_transfer(a, in_turn);
         else
             others++;
     }
@@ -199,6 +206,7 @@ void x400_send_done(struct x400_assoc *a)
 {
     store_stream_free(&a->stream);
     if (a->out) {
+        x400_overtaking_end(a, false);
         x400_resume_sent(a);
         mta_out_sent(&a->out);
     }
@@ -225,6 +233,7 @@ void x400_send_failed(struct x400_assoc *a, const struct stack_failure *f)
 
     if (!a->out)
         return;
+    x400_overtaking_end(a, false);
     if (!x400_resume_failed(a, f)) {
         if (f->completed)
             mta_out_sent(&a->out);

@@ -23,7 +23,8 @@ static int64_t own_priority(const struct x400_assoc *a)
                                                 [MTA_RANK_NON_URGENT] = PLEASE_NON_URGENT};
 
     if (!x400_sendable(a->connector) ||
-        mta_out_is_blocked(a->x->mta, a->connector->queue, x400_worst_rank(a)))
+        mta_out_is_blocked(a->x->mta, a->connector->queue, x400_worst_rank(a)) ||
+        (!a->out && x400_keeps_one_free(a->connector, x400_worst_rank(a))))
         return INT64_MAX;
     for (int rank = 0; rank <= (int)x400_worst_rank(a); rank++) {
         if (!list_empty(&a->connector->queue->ready[rank]))

@@ -17,7 +17,8 @@ wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store
            'homes': '-Wl,--wrap=store_free_space', 'fair': '-Wl,--wrap=store_free_space',
            'restart': '-Wl,--wrap=store_commit'}
 foreach name : ['association', 'collect', 'fair', 'far', 'full', 'listen', 'names', 'patience', 'peer', 'schedule',
-                'homes', 'nodes', 'recover', 'restart', 'review', 'siblings', 'stop', 'tokens', 'turn']
+                'homes', 'nodes', 'overtaking', 'recover', 'restart', 'review',
+                'siblings', 'stop', 'tokens', 'turn']
   test(name, executable('test_' + name, 'test_' + name + '.c',
       link_args: wrapped.get(name, []), dependencies: [dep_pair, dep_cmocka]),
     suite: 'unit', timeout: 120)
