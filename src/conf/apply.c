@@ -138,6 +138,13 @@ static void put_object(struct run *run, const struct conf_spot *spot, json_t *ob
     conf_builder_add(&run->builder, entry, false);
 }
 
+static void refuse_so_many(struct conf_errors *errors, const json_t *where)
+{
+    const struct conf_spot spot = {errors, where, NULL, "objects"};
+
+    conf_error_add(&spot, "more than %d objects", CONF_OBJECTS_MAX);
+}
+
 static void put_objects(struct run *run, const json_t *objects, const json_t *where)
 {
     const char *key;
@@ -149,10 +156,8 @@ static void put_objects(struct run *run, const json_t *objects, const json_t *wh
         conf_error_add(&spot, "must be a mapping of names to objects");
         return;
     }
-    if (json_object_size(objects) > CONF_OBJECTS_MAX) {
-        struct conf_spot spot = {run->errors, where, NULL, "objects"};
-
-        conf_error_add(&spot, "more than %d objects", CONF_OBJECTS_MAX);
+    if (!run->loading && json_object_size(objects) > CONF_OBJECTS_MAX) {
+        refuse_so_many(run->errors, where);
         return;
     }
     json_object_foreach((json_t *)(uintptr_t)objects, key, object)
@@ -191,6 +196,13 @@ static void read_head(struct run *run, const struct conf_document *document)
     }
 }
 
+/* What a store has is opened and can be changed, however much it is; it only does not grow. */
+static bool has_grown_too_much(const struct run *run, const struct directory *after)
+{
+    return !run->loading && directory_size(after) > CONF_OBJECTS_MAX &&
+           directory_size(after) > directory_size(run->from);
+}
+
 static int apply(struct run run, const struct conf_document *document, enum directory_mode mode,
                  struct directory **out)
 {
@@ -211,6 +223,11 @@ static int apply(struct run run, const struct conf_document *document, enum dire
             conf_builder_finish(&run.builder, run.from, mode == DIRECTORY_REPLACE, out, errors);
     else
         conf_builder_free(&run.builder);
+    if (result == X4_OK && has_grown_too_much(&run, *out)) {
+        refuse_so_many(errors, NULL);
+        directory_unref(out);
+        result = X4_ECONFIG;
+    }
     free(run.base);
     return result;
 }

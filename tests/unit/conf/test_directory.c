@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -686,6 +687,34 @@ static void a_directory_can_be_loaded_from_entries(void **state)
     directory_unref(&d);
 }
 
+/* A store of an earlier release may have more. */
+static void a_directory_does_not_grow_beyond_its_limit(void **state)
+{
+    struct directory *loaded = directory_empty(), *changed, *full, *more;
+    json_t *organization = json_object();
+    struct conf_errors errors;
+
+    (void)state;
+    conf_errors_init(&errors, NULL);
+    for (int n = 0; n <= CONF_OBJECTS_MAX; n++) {
+        char dn[16];
+
+        snprintf(dn, sizeof(dn), "/o=%06d", n);
+        assert_int_equal(directory_load(loaded, dn, "organization", json_incref(organization)),
+                         X4_OK);
+    }
+    assert_int_equal(directory_finish(loaded, &errors), X4_OK);
+    assert_int_equal(directory_put(loaded, "/o=000000", organization, &changed, &errors), X4_OK);
+    directory_unref(&changed);
+    assert_int_equal(directory_delete(loaded, "/o=000000", &full, &errors), X4_OK);
+    assert_int_equal(directory_put(full, "/o=More", organization, &more, &errors), X4_ECONFIG);
+    assert_null(more);
+    check_errors(&errors, "objects: more than 200000 objects");
+    json_decref(organization);
+    directory_unref(&full);
+    directory_unref(&loaded);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -709,6 +738,7 @@ int main(void)
         cmocka_unit_test(effective_values_are_told_apart),
         cmocka_unit_test(replacing_removes_the_rest),
         cmocka_unit_test(a_directory_can_be_loaded_from_entries),
+        cmocka_unit_test(a_directory_does_not_grow_beyond_its_limit),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
