@@ -219,6 +219,26 @@ static int parse_repeated(const char *first, const char *each, size_t count)
     return try_parse(buf_view(&input));
 }
 
+/* The fields of a delivery status are in a body, which the guard does not count. Each is kept as it
+ * came and decoded. */
+static int parse_statuses(size_t octets)
+{
+    enum { FIELD = 64 * 1024 };
+    int error;
+    struct buf all;
+
+    buf_init(&all, LIMIT_MIME_TREE);
+    buf_text(&all, MULTIPART("mixed", "b"));
+    while (all.len < octets && !all.error)
+        buf_printf(&all, "--b\r\nContent-Type: message/delivery-status\r\n\r\na: %0*d\r\n", FIELD,
+                   7);
+    assert_int_equal(all.error, X4_OK);
+    error = try_parse(buf_view(&all));
+    mime_read_free(&tree);
+    buf_free(&all);
+    return error;
+}
+
 static void limits_hold(void **state)
 {
     static const char enclosed[] = "Content-Type: message/rfc822\r\n\r\n";
@@ -236,6 +256,8 @@ static void limits_hold(void **state)
                      X4_ELIMIT);
     assert_int_equal(parse_repeated("To: ", "a@b,", LIMIT_RECIPIENTS + 1), X4_ELIMIT);
     assert_null(tree);
+    assert_int_equal(parse_statuses(LIMIT_MIME_TREE / 32), X4_OK);
+    assert_int_equal(parse_statuses(LIMIT_MIME_TREE / 2), X4_ELIMIT);
 }
 
 static int read_fails(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)

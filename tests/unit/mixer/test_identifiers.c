@@ -2,6 +2,7 @@
 /* Message identifiers and times, there and back. */
 #include "support.h"
 
+#include "base/limits.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
 
@@ -47,6 +48,21 @@ static void a_message_id_of_any_length_comes_back(void **state)
         assert_int_equal(rig->rows != NULL, len > 62);
         assert_string_equal(to_internet(rig, there), id);
         rig->rows = NULL;
+    }
+}
+
+static void a_huge_ipm_identifier_is_not_remembered(void **state)
+{
+    struct rig *rig = *state;
+
+    for (int is_huge = 0; is_huge < 2; is_huge++) {
+        const int len = LIMIT_MIXER_IDENTIFIER - (is_huge ? 0 : 8);
+        const struct ipm_identifier id = {.user_relative_identifier =
+                                              slice_str(arena_printf(&rig->arena, "%0*d", len, 7))};
+
+        rig->rows = NULL;
+        assert_non_null(to_internet(rig, &id));
+        assert_int_equal(rig->rows == NULL, is_huge);
     }
 }
 
@@ -192,6 +208,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         RIG_TEST(a_message_id_of_any_length_comes_back),
+        RIG_TEST(a_huge_ipm_identifier_is_not_remembered),
         RIG_TEST(odd_message_ids_come_back),
         RIG_TEST(an_ipm_identifier_comes_back_octet_for_octet),
         RIG_TEST(another_spelling_does_not_take_an_identifier_over),

@@ -3,6 +3,8 @@
 #include "notices.h"
 
 #include "base/limits.h"
+
+#include "base/limits.h"
 #include "ber/strict.h"
 #include "mixer/date.h"
 #include "mixer/notice/codes.h"
@@ -437,6 +439,42 @@ static void a_dsn_returns_the_content_but_relays_none(void **state)
     assert_string_equal(mime_find_raw(dsn->parts[1].groups, "Original-Envelope-Id"), "QQ314159");
 }
 
+/* An IPM of exactly so many octets. */
+static struct slice content_of_length(struct rig *rig, size_t len)
+{
+    enum { LONG = 100000 }; /* from here on, the lengths within it take the same room */
+    char *text = memset(rig_array(rig, len, 1), 'x', len);
+    struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = slice_make(text, LONG)};
+    const struct ipm_message message = {.this_ipm.local = "L", .parts = &part, .part_count = 1};
+    struct buf octets;
+
+    buf_init(&octets, len);
+    assert_int_equal(ipm_compose(&message, &octets), X4_OK);
+    part.data.len = len - (octets.len - LONG);
+    buf_reset(&octets);
+    assert_int_equal(ipm_compose(&message, &octets), X4_OK);
+    assert_int_equal(octets.len, len);
+    return rig_keep(rig, &octets);
+}
+
+static void a_long_content_is_returned_in_neither_direction(void **state)
+{
+    struct rig *rig = *state;
+    const struct mts_apdu *report = report_on(rig, send_figures(rig, 0), unknown);
+    const struct smtp_reply refusal = smtp_reply_make(550, "5.1.1", "no such user");
+    struct mts_apdu *message = rig_message(rig, ANN, JO, NULL);
+
+    message->message.envelope.indicators.octets = SLICE_LIT("\x10"); /* content-return-request */
+    for (size_t excess = 0; excess < 2; excess++) {
+        const struct slice content = content_of_length(rig, LIMIT_MIXER_RETURNED + excess);
+
+        assert_int_equal(leave(rig, report, content).len < LIMIT_MIXER_RETURNED, excess);
+        mixer_outcome_of_reply(&refusal, rig->outcomes);
+        assert_int_equal(rig_report(rig, message, content), X4_OK);
+        assert_int_equal(rig->apdus->content.len, excess ? 0 : content.len);
+    }
+}
+
 static void a_report_adds_no_fields_and_tells_others_nothing(void **state)
 {
     struct rig *rig = *state;
@@ -665,6 +703,7 @@ int main(void)
         RIG_TEST(only_who_has_asked_gets_a_dsn),
         RIG_TEST(a_report_goes_to_who_has_had_the_alias),
         RIG_TEST(a_dsn_returns_the_content_but_relays_none),
+        RIG_TEST(a_long_content_is_returned_in_neither_direction),
         RIG_TEST(a_report_adds_no_fields_and_tells_others_nothing),
         RIG_TEST(a_member_of_a_list_is_not_taken_for_the_rcpt_of_its_number),
         RIG_TEST(a_forwarded_report_is_a_dsn),

@@ -656,6 +656,29 @@ static void a_huge_address_has_no_way(void **state)
     assert_int_equal(bench_queued(b, TO_PARIS), 1); /* the report */
 }
 
+/* The copy of each list repeats the extensions. */
+static void an_expansion_ends_when_its_envelopes_take_too_much(void **state)
+{
+    enum { MIB = 1024 * 1024, EXTENSION = 8 * MIB, COPIES = 4 };
+    struct bench *b = *state;
+    struct mts_apdu *apdu = message(b, COPIES + 1);
+    const struct slice value =
+        bench_encoded(b, &ber_type_or_name, (struct or_name[]){huge_name(b, EXTENSION)});
+    struct mts_extension private = {.type = SLICE_LIT("\x83\x02\x2b\x07"), .value = value};
+
+    for (size_t i = 0; i <= COPIES; i++) {
+        add_list(b, arena_printf(&b->arena, "l%zu", i),
+                 arena_printf(&b->arena, "/S=m%zu/ADMD= /C=DE/", i));
+        recipient_of(apdu, i)->name =
+            bench_name(b, arena_printf(&b->arena, "/S=l%zu" LIST_ADDRESS, i));
+    }
+    apdu->message.envelope.extensions = (struct ber_list){.items = &private, .count = 1};
+    assert_int_equal(receive(b, apdu), X4_OK);
+    assert_int_equal(bench_queued(b, TO_BERLIN), COPIES);
+    bench_assert_failed(bench_only_result(bench_decode(b, bench_send(b, TO_PARIS))),
+                        MTS_UNABLE_TO_TRANSFER, MTS_DL_EXPANSION_FAILURE);
+}
+
 static void a_huge_identifier_is_kept(void **state)
 {
     struct bench *b = *state;
@@ -832,6 +855,7 @@ int main(void)
         T(the_trace_of_a_report_is_not_searched_for_each_connector),
         T(an_extension_is_heeded_behind_many_others),
         T(a_huge_address_has_no_way),
+        T(an_expansion_ends_when_its_envelopes_take_too_much),
         T(a_huge_identifier_is_kept),
         T(what_grows_too_much_when_decoded_is_kept),
         T(who_has_no_room_in_one_report_is_in_another),

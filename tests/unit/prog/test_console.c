@@ -117,6 +117,25 @@ static void account_displaces_only_its_own_sessions(void **state)
     sessions_free(&s);
 }
 
+static void sessions_of_all_accounts_are_limited(void **state)
+{
+    struct sessions *s = sessions_new(MINUTE, MINUTE);
+
+    (void)state;
+    for (int i = 0; i <= SESSIONS_MAX; i++) {
+        char dn[16];
+        json_t *somebody;
+
+        snprintf(dn, sizeof(dn), "/o=%d", i);
+        somebody = account(dn);
+        assert_int_equal(
+            sessions_begin(s, dn, &(struct sign_in){somebody, "::1", "password", NOON}),
+            i < SESSIONS_MAX);
+        json_decref(somebody);
+    }
+    sessions_free(&s);
+}
+
 static void wait_doubles_up_to_a_quarter_of_an_hour(void **state)
 {
     static const int64_t seconds[] = {0, 0, 0, 0, 15, 30, 60, 120, 240, 480, 900, 900};
@@ -272,6 +291,7 @@ int main(void)
         cmocka_unit_test(ambiguous_name_is_nobody_and_late_answer_is_dropped),
         cmocka_unit_test(session_ends_by_idleness_and_age_except_at_a_wall),
         cmocka_unit_test(account_displaces_only_its_own_sessions),
+        cmocka_unit_test(sessions_of_all_accounts_are_limited),
         cmocka_unit_test(wait_doubles_up_to_a_quarter_of_an_hour),
         cmocka_unit_test(source_waits_despite_successes_and_a_full_table),
         cmocka_unit_test(codes_are_those_of_the_rfc),
