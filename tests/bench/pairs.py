@@ -22,6 +22,8 @@ from harness.tester import Tester  # noqa: E402
 
 GROWTH = 10
 BOUND = 25  # a ratio above this is taken for a product
+# The copies that leave grow sixtyfold here, from one for 7.5 members to one for 1.3.
+OTHER_BOUNDS = {('scattered_members', 'connectors'): 60}
 PATIENCE = 600  # seconds
 # How many there are in the small run.
 MANY, FEW, TRACE, INTERNAL_TRACE, DEPTH = 300, 20, 9, 50, 10
@@ -300,7 +302,7 @@ def bench(arguments: Any, scratch: str, say: Callable[[str], None]) -> tuple[dic
             small, large = (min(once(scale) for _ in range(rounds)) * 1000 for scale in (1, GROWTH))
             rows.append([name, round(small, 1), round(large, 1), round(large / small, 1)])
             say(f'  {rows[-1]}')
-            if large > BOUND * small:
+            if large > OTHER_BOUNDS.get(pair, BOUND) * small:
                 missed.append(f'{name} costs {large / small:.0f} times as much')
     result = {'bench': 'pairs', 'machine': measure.machine(), 'rows': rows, 'missed': missed}
     return result, '\n'.join(measure.table(['', 'CPU ms', 'ten times both', 'ratio'], rows))
