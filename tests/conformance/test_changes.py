@@ -4,6 +4,7 @@ import json
 
 import pytest
 from harness.apdu import To
+from harness.api import Api
 from harness.mta import wait_for
 from harness.tester import WANTS_NOTHING
 
@@ -11,6 +12,7 @@ from conformance.test_lists import UNKNOWN, dl
 from conformance.test_receipts import Notification, asking
 
 REPORT_UNROUTABLE = 141
+REFUSED = 5  # exit status
 
 
 def change(bed, objects):
@@ -243,3 +245,108 @@ def test_a_renamed_stack_tells_of_the_associations_that_it_ends(bed):
     assert [event for event in bed.iut.events() if 'its stack was removed' in event['text']]
     one.send([bed.user('ann')])
     assert len(bed.iut.messages('ann')) == 1
+
+
+def replace_site(bed, objects):
+    code, *texts = bed.iut.run('apply', '--replace', '--force', '-',
+                               text_input=json.dumps({'objects': objects}).encode())
+    return code, ''.join(texts)
+
+
+@pytest.mark.parametrize('old, new', [('/o=Test', '/o=Other'), ('/ou=iutland', '/ou=other')],
+                         ids=['organization', 'site'])
+def test_all_goes_on_when_every_object_gets_another_name(bed, old, new):
+    far = bed.lands[1].user('far')
+    one, two, three = bed.start({bed.connector(3): {'schedule': 'never'}} |
+                                dl(bed, 'team', far, report_failures_to='originator'))
+    sent = ann_writes(bed)
+    letter = one.message([bed.user('bob'), bed.user('team')])
+    one.transfer(letter)
+    _, [copy], _ = bed.outcome()
+    for name in 'waiting', 'held':
+        one.send([three.user(name)])
+    held = bed.iut.queue()[1]['id']
+    bed.iut.ctl('queue', 'hold', held)
+    objects = seed(bed)
+    objects[bed.connector(3)]['schedule'] = 'always'
+
+    code, text = replace_site(bed, json.loads(json.dumps(objects).replace(old, new)))
+    assert code == 0 and 'remains' in text, text
+    bed.iut.ctl('queue', 'release', held)
+    one.transfer(letter)  # its acknowledgement may have been lost
+    one.report(sent, UNKNOWN)
+    two.report(copy, UNKNOWN)
+    [told], [], arrived = bed.outcome()
+    assert told.outcomes == {far: UNKNOWN}
+    assert sorted(got.responsible for got in arrived) == [[three.user('held')], [three.user('waiting')]]
+    ann, bob = (bed.here.mailbox(name).replace(old, new) for name in ('ann', 'bob'))
+    assert [len(bed.iut.ctl('mailbox', 'list', dn)) for dn in (ann, bob)] == [1, 0]
+    [left] = bed.iut.ctl('remains', 'list')
+    assert (left['mailbox'], left['entries']) == (bed.here.mailbox('bob'), 1)
+
+
+def test_the_site_and_the_organization_of_the_mta_cannot_be_removed(bed):
+    one, two, _ = bed.start({bed.connector(1): {'schedule': 'never'}})
+    two.send([one.user('far')])
+    for dn in '/o=Test', bed.here.base:
+        assert bed.iut.run('delete', '--force', dn)[0] == REFUSED
+        code, text = replace_site(bed, {key: value for key, value in seed(bed).items() if dn not in key})
+        assert code == REFUSED and 'server' in text, text
+    bed.iut.ctl('set', bed.connector(1), 'schedule=always')
+    assert list(map(len, bed.outcome())) == [1, 0, 0]
+
+
+def test_what_is_under_way_when_the_site_moves_to_another_domain(bed):
+    one, two, three = bed.start({bed.connector(n): {'schedule': 'never'} for n in (2, 3)})
+    for to in two, three:
+        bed.iut.send(bed.user('ann'), [to.user('far')])
+        one.send([to.user('far')])
+    letter = one.message([bed.user('bob')], content=asking(bed.user('bob')))
+    one.transfer(letter)
+    objects = seed(bed)
+    objects[bed.here.base]['gdi']['prmd'] = 'NEWLAND'
+    objects[bed.connector(2)]['schedule'] = 'always'
+    for name in 'ann', 'bob':
+        objects[bed.here.mailbox(name)]['addresses'] = [f'/S={name}/PRMD=NEWLAND/ADMD= /C=XX/']
+
+    change(bed, objects | {bed.connector(3): None})
+    bed.iut.wait_reports('ann', 1)
+    [returned], sent, _ = bed.outcome()
+    assert returned.outcomes == {three.user('far'): UNKNOWN} and len(sent) == 2
+    one.transfer(letter)  # its acknowledgement may have been lost
+    assert bed.outcome() == [[], [], []] and len(bed.iut.messages('bob')) == 1
+    for message in sent:
+        two.report(message, UNKNOWN)
+    one.send([bed.user('bob')])
+    one.send([To(bed.user('ann'), indicators=WANTS_NOTHING)])  # as a receipt comes
+    assert [report.outcomes for report in bed.outcome()[0]] == [{two.user('far'): UNKNOWN},
+                                                                {bed.user('bob'): UNKNOWN}]
+    assert reports(bed, 'ann') == [2] and len(bed.iut.messages('ann')) == 1
+    bed.iut.ctl('mailbox', 'confirm', 'bob', 'last')
+    [receipt], _, _ = bed.outcome()
+    assert Notification(receipt).sender == bed.user('bob')
+
+
+@pytest.mark.parametrize('renamed', [False, True], ids=['removed', 'renamed'])
+def test_what_waits_when_the_defaults_of_its_connector_go(bed, renamed):
+    dn, defaults = f'{bed.here.base}/cn=Configuration/cn=Defaults', {'window-size': 3}
+    one, two, _ = bed.start({dn: defaults, bed.connector(1): {'schedule': 'never'}})
+    two.send([one.user('far')])
+    change(bed, {dn: None, **({f'{dn}2': defaults} if renamed else {})})
+    effective = Api(bed.iut).get(f'/v1/objects{bed.connector(1)}', effective=1)['effective']
+    assert effective['window-size']['from'] == (f'{dn}2' if renamed else 'built-in')
+    bed.iut.ctl('set', bed.connector(1), 'schedule=always')
+    assert list(map(len, bed.outcome())) == [1, 0, 0]
+
+
+def test_all_goes_on_when_the_server_gets_another_dn(bed):
+    one, two, _ = bed.start({bed.connector(2): {'schedule': 'never'}})
+    sent = ann_writes(bed)
+    one.send([two.user('far')])
+    assert bed.iut.run('delete', '--force', bed.here.server)[0] == REFUSED
+    objects = seed(bed)
+    objects[bed.connector(2)]['schedule'] = 'always'
+    renamed = json.dumps(objects).replace(bed.here.server, f'{bed.here.server}2')
+    assert replace_site(bed, json.loads(renamed))[0] == 0
+    one.report(sent, UNKNOWN)
+    assert list(map(len, bed.outcome())) == [0, 1, 0] and reports(bed, 'ann') == [1]
