@@ -10,6 +10,7 @@
 #include "mta/home.h"
 #include "store/bulk.h"
 #include "store/database.h"
+#include "store/log_audit.h"
 
 #include <stdio.h>
 #include <time.h>
@@ -80,6 +81,7 @@ static void add_store_problems(const struct control *c, json_t *list)
     const int64_t wanted = conf_int(mta_server(c->p.mta), "minimum-free-disk");
     int error;
     const char *trouble = store_trouble(store, &error);
+    const struct log_audit *audit = store_log_audit(store);
     char largest[CONTROL_TEXT];
 
     usage_name_largest(c->usage, largest, sizeof(largest));
@@ -96,6 +98,10 @@ static void add_store_problems(const struct control *c, json_t *list)
         add_store_problem(
             c, list,
             json_string("is open for an inquiry: nothing is received, sent, delivered or expired"));
+    if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
+        add_store_problem(c, list,
+                          json_string("has lost commits with its write-ahead log: see event 20104, "
+                                      "then move store.db" LOG_AUDIT_COPY " away"));
     if (mta_damage_remains(c->p.mta))
         add_problem(
             c, list, "content",

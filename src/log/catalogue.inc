@@ -273,6 +273,13 @@ EVENT(CONTENTS_CUT, 20102, ERROR, INTERNAL,
 EVENT(INQUIRY, 20103, WARNING, ADMIN,
       "started for an inquiry: nothing is received, sent, delivered or expired",
       "Start x400d without --inquiry if this store is the one in use.")
+EVENT(WAL_LOST, 20104, ERROR, INTERNAL,
+      "the write-ahead log of {store} is damaged or ends at octet {offset}: the latest {count} or more commits "
+      "are lost, with the mail that they accepted; {detail}",
+      "Check the disk, and the store with x400d --check. Ask neighbours and users to send again what they sent after the last event before this start. Then move store.db-wal.damaged out of the store.")
+EVENT(WAL_REPAIRED, 20105, WARNING, INTERNAL,
+      "the write-ahead log of {store} was damaged at octet {offset}, and has been repaired without loss",
+      "Check the disk, and the store with x400d --check.")
 EVENT(SENT_AGAIN, 20110, INFO, X400,
       "{mts-id}: received again from {connector} and accepted for recipient {recipient}, whose first "
       "copy had been returned or deleted", "")
@@ -418,6 +425,8 @@ EVENT(REMAINS_GIVEN, 20402, INFO, SECURITY,
       "{user} has given the entries of {from} to {mailbox}", "")
 EVENT(REMAINS_DELETED, 20403, INFO, SECURITY,
       "{user} has deleted {count} entries of {from}", "")
+EVENT(ARCHIVE_DELETED, 20404, INFO, SECURITY,
+      "{user} has deleted the damaged entry {entry} of the archive", "")
 EVENT(RECEIPT_SENT, 20410, INFO, X400,
       "{mts-id}: {mailbox} has sent its {kind} notification, {notification}", "")
 EVENT(RECEIPT_FAILED, 20411, WARNING, X400,

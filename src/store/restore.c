@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/restore.h"
 
+#include "base/error.h"
 #include "base/limits.h"
-#include "store/sqlite_conn.h"
+#include "store/log_audit.h"
 #include "store/tar.h"
 
 #include <errno.h>
@@ -11,11 +12,11 @@
 #include <unistd.h>
 
 /* The members of a backup, in its order, and what opening them adds. */
-enum { DATABASE, LOG, CONTENTS, MEMBERS, LOG_INDEX = MEMBERS, LOCK, NAMES };
-static const char *const names[NAMES] = {"store.db", "store.db-wal", "contents", "store.db-shm",
-                                         "lock"};
+enum { DATABASE, LOG, CONTENTS, MEMBERS, LOG_INDEX = MEMBERS, LOCK, LOG_COPY, NAMES };
+static const char *const names[NAMES] = {
+    "store.db", "store.db-wal", "contents", "store.db-shm", "lock", ("store.db" LOG_AUDIT_COPY)};
 
-enum { LOG_HEAD = 32, FRAME_HEAD = 24, PATH_ROOM = PATH_MAX + 16 };
+enum { PATH_ROOM = PATH_MAX + 32 };
 
 static const struct store_files *const files = &files_system;
 
@@ -131,29 +132,15 @@ static int copy_member(struct store_restore *r, FILE *backup, int member, int64_
     return rc < 0 || whole ? told(r, rc, path) : lacks(r, backup, names[member]);
 }
 
-/* SQLite takes a damaged frame for the end of the log, as after a crash, and would drop all later
- * commits without a word. But the log of a backup ends with a commit, so every frame must count. */
-static int check_log(struct store_restore *r, int64_t size)
+static int check_log(struct store_restore *r)
 {
     char path[PATH_ROOM];
-    struct conn c = {.db = NULL};
-    int64_t page_size = 0;
-    int frames = 0;
-    int rc = conn_open(&c, path_of(r->unpacked, DATABASE, path), NULL, SQLITE_OPEN_READWRITE,
-                       "PRAGMA synchronous = FULL; PRAGMA schema_version;");
+    struct log_audit audit = {
+        .files = files, .database = path_of(r->unpacked, DATABASE, path), .is_of_backup = true};
+    const int rc = told(r, log_audit_settle(&audit), r->unpacked);
 
-    if (!rc) {
-        struct query q = query_begin(&c, SQL_PAGE_SIZE);
-
-        page_size = query_row(&q) ? query_get_int(&q, 0) : 0;
-        rc = query_end(&q);
-    }
-    if (!rc && sqlite3_wal_checkpoint_v2(c.db, NULL, SQLITE_CHECKPOINT_PASSIVE, &frames, NULL))
-        rc = conn_error(&c);
-    snprintf(r->text, sizeof(r->text), "%s", c.text);
-    conn_close(&c);
-    if (rc || size == 0 || size == LOG_HEAD + frames * (FRAME_HEAD + page_size))
-        return rc == X4_EIO ? X4_ESYNTAX : rc;
+    if (rc || !audit.lost)
+        return rc;
     snprintf(r->text, sizeof(r->text), "%s is damaged in it: the latest changes are lost",
              names[LOG]);
     return X4_EDAMAGED;
@@ -162,19 +149,19 @@ static int check_log(struct store_restore *r, int64_t size)
 int store_restore_unpack(struct store_restore *r, FILE *backup)
 {
     uint8_t end[TAR_END];
-    int64_t size[MEMBERS];
 
     for (int i = 0; i < MEMBERS; i++) {
-        int rc = read_header(r, backup, i, &size[i]);
+        int64_t size = 0;
+        int rc = read_header(r, backup, i, &size);
 
         if (!rc)
-            rc = copy_member(r, backup, i, size[i]);
+            rc = copy_member(r, backup, i, size);
         if (rc)
             return rc == X4_EDAMAGED && i == DATABASE ? X4_ESYNTAX : rc;
     }
     if (fread(end, sizeof(end), 1, backup) != 1)
         return lacks(r, backup, "its last blocks");
-    return check_log(r, size[LOG]);
+    return check_log(r);
 }
 
 /* ---- taking ---------------------------------------------------------------------------------- */

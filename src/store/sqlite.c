@@ -370,6 +370,8 @@ static int open_locked(struct engine_sqlite *e, const struct store_params *param
     if (!rc)
         rc = open_contents(e, params->directory, true, text);
     if (!rc)
+        rc = log_examine(e, text);
+    if (!rc)
         rc = log_rewrite(e, text);
     return rc ? rc : open_for_writing(e, now_ms, text);
 }

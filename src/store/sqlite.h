@@ -8,6 +8,7 @@
 #include "store/backup.h"
 #include "store/contents.h"
 #include "store/lock.h"
+#include "store/log_audit.h"
 #include "store/log_vfs.h"
 #include "store/sqlite_conn.h"
 
@@ -20,6 +21,7 @@ struct engine_sqlite {
     const struct store_files *files;
     struct lock lock; /* not held: read-only */
     struct contents contents;
+    struct log_audit audit; /* of the opening */
 
     /* the caller's thread only */
     struct summer *summer;
@@ -63,6 +65,8 @@ static inline struct engine_sqlite *sqlite_of(struct engine *engine)
 }
 
 /* ---- sqlite_log.c: the write-ahead log */
+/* Before SQLite opens the log: deals with damage to what was durable. */
+int log_examine(struct engine_sqlite *e, char *text);
 /* After a failed flush, the log may contain frames that the system shows but never wrote to disk.
  * Frames appended to them would be lost with them, so the whole log is written again before SQLite
  * opens it. */

@@ -3,6 +3,8 @@
  * be on disk there, because the log, their only other copy, is soon overwritten. */
 #include "store/sqlite.h"
 
+#include "store/front.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -28,6 +30,22 @@ enum {
 };
 
 /* ---- opening --------------------------------------------------------------------------------- */
+
+int log_examine(struct engine_sqlite *e, char *text)
+{
+    char path[PATH_MAX];
+    int rc;
+
+    e->audit = (struct log_audit){.files = e->files, .database = e->path};
+    rc = log_audit_settle(&e->audit);
+    snprintf(path, sizeof(path), "%s-wal", e->path);
+    return rc < 0 ? files_error(rc, path, text, ENGINE_TEXT) : X4_OK;
+}
+
+const struct log_audit *store_log_audit(const struct store *store)
+{
+    return store->engine->ops == &engine_sqlite ? &sqlite_of(store->engine)->audit : NULL;
+}
 
 /* Writes the same octets at the same offsets, so that readers see no change and a full disk has
  * space for it. */

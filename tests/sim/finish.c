@@ -3,6 +3,7 @@
 #include "mta/internal.h"
 #include "mta/perhaps_unread.h"
 #include "operate.h"
+#include "store/log_audit.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -198,8 +199,11 @@ static void check_drained(struct sim_world *w, struct sim_node *n)
 
 static void check_store(struct sim_world *w, struct sim_node *n)
 {
+    const struct log_audit *audit = store_log_audit(n->store);
     char text[256] = "";
 
+    if (audit && (audit->damaged || audit->has_copy))
+        sim_violated(w, "store-sound", 0, "%s: its log was taken for damaged", n->name);
     if (store_check(n->store, text, sizeof(text)))
         sim_violated(w, "store-sound", 0, "%s: %s", n->name, text);
 }

@@ -429,6 +429,8 @@ int daemon_run(struct daemon *d)
         confine(d);
         error = start(d);
     }
+    if (d->store)
+        storage_tell_of_log(d);
     if (error) {
         tell_not_started(d, error);
     } else {

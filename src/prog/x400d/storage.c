@@ -2,6 +2,7 @@
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
+#include "store/log_audit.h"
 #include "tls/export.h"
 
 #include <stdio.h>
@@ -117,6 +118,20 @@ static void tell_not_opened(struct daemon *d, int error)
     if (d->storage.engine == &engine_sqlite)
         LOG_EVENT(d->log, wall(d), error == X4_EBUSY ? EVENT_STORE_LOCKED : EVENT_STORE_FATAL,
                   EV_STR("store", d->storage.name), EV_STR("detail", d->why));
+}
+
+void storage_tell_of_log(struct daemon *d)
+{
+    const struct log_audit *audit = store_log_audit(d->store);
+
+    if (audit && audit->lost)
+        LOG_EVENT(d->log, wall(d), EVENT_WAL_LOST, EV_STR("store", d->storage.name),
+                  EV_INT("offset", audit->damaged_at), EV_INT("count", audit->lost),
+                  EV_STR("detail", audit->copied ? "it is kept as store.db" LOG_AUDIT_COPY
+                                                 : "no copy of it could be kept"));
+    else if (audit && audit->damaged)
+        LOG_EVENT(d->log, wall(d), EVENT_WAL_REPAIRED, EV_STR("store", d->storage.name),
+                  EV_INT("offset", audit->damaged_at));
 }
 
 /* Beside other nodes an inquiry would be given queues that it never sends. Opening for reading also

@@ -5,6 +5,7 @@
 #include "disk.h"
 #include "fixture.h"
 #include "store/files.h"
+#include "store/log_audit.h"
 
 #include <errno.h>
 #include <sqlite3.h>
@@ -230,6 +231,7 @@ static void check_all(struct world *w)
             check_message(w, &w->messages[i]);
     }
     assert_sound(&w->f);
+    assert_false(store_log_audit(w->f.store)->damaged); /* a torn end is no damage */
     assert_true(store_new_id(w->f.store) > w->last_id);
 }
 
