@@ -50,13 +50,26 @@ void control_connectors(void *ctx, const char *dn, struct admin_reply *reply)
         admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
 }
 
+/* True after an error reply. */
+static bool inquiry_refuses(const struct control *c, const char *dn, struct admin_reply *reply)
+{
+    if (!mta_is_inquiry(c->p.mta) || !mta_find_queue(c->p.mta, dn))
+        return false;
+    admin_reply_error(reply, X4_ESTATE,
+                      "%s: x400d was started for an inquiry, and transfers no mail", dn);
+    return true;
+}
+
 void control_connector_do(void *ctx, const char *dn, enum admin_connector_action action,
                           struct admin_reply *reply)
 {
     struct control *c = ctx;
     bool open = action == ADMIN_CONNECTOR_OPEN;
-    int error = open ? x400_open_now(c->p.x400, dn) : x400_close_all(c->p.x400, dn);
+    int error;
 
+    if (open && inquiry_refuses(c, dn, reply))
+        return;
+    error = open ? x400_open_now(c->p.x400, dn) : x400_close_all(c->p.x400, dn);
     if (error) {
         admin_reply_error(reply, error,
                           error == X4_ENOTFOUND ? "%s: no such connector of this server"
@@ -152,8 +165,11 @@ void control_collect(void *ctx, const struct admin_query *query, struct admin_re
 {
     const struct control *c = ctx;
     const char *dn = query->object->dn;
-    const int error = x400_collect_now(c->p.x400, dn);
+    int error;
 
+    if (inquiry_refuses(c, dn, reply))
+        return;
+    error = x400_collect_now(c->p.x400, dn);
     if (error == X4_EINVAL) {
         admin_reply_error(reply, X4_ESTATE, "%s: collecting needs two-way-alternate", dn);
     } else if (error == X4_ESTATE) {

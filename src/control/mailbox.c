@@ -302,7 +302,9 @@ void control_entry_receipt(void *ctx, const struct admin_query *query, struct ad
 {
     const char *dn = control_mailbox_of(query, reply);
 
-    if (dn)
+    if (dn && mta_is_inquiry(control_mta(ctx)))
+        admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
+    else if (dn)
         control_when_read(
             &(struct control_request){ctx, reply, confirm, query->id, dn, .content = true});
 }

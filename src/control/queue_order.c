@@ -106,6 +106,9 @@ int control_order_obstacle(const struct control *c, const struct admin_queue_ord
 {
     if (item->place == MTA_PLACE_TAKEN)
         return X4_ESTATE;
+    if (mta_is_inquiry(control_mta(c)) &&
+        (order->action == ADMIN_QUEUE_RELEASE || order->action == ADMIN_QUEUE_RETURN))
+        return X4_EDENIED;
     if (order->action == ADMIN_QUEUE_RELEASE && !order->now && *item->queue->dn != '/' &&
         item->place == MTA_PLACE_WAITING && item->next_ms > mta_wall(control_mta(c)) &&
         item->kind != STORE_QUARANTINE)
@@ -123,6 +126,7 @@ const char *control_order_refusal(const struct admin_queue_order *order, int err
                    ? "its originator cannot be decoded, so it cannot be returned, only deleted"
                    : "it is too damaged to be processed; return it to its originator, or delete it";
     case X4_EAGAIN: return "it waits for its deferred delivery time; only \"now\" sends it earlier";
+    case X4_EDENIED: return "x400d was started for an inquiry, and sends and delivers nothing";
     case X4_EUNSUPP: return "it is held, or waits for its deferred delivery time";
     case X4_EEXIST: return "no other connector can take it";
     case X4_EDUP: return API_REFUSAL_IN_DOUBT;
@@ -179,8 +183,9 @@ static void order_one(const struct control_request *r)
         return;
     if (wait)
         control_wait_cancel(wait);
-    admin_reply_error(reply, error == X4_EAGAIN || error == X4_ESYNTAX ? X4_ESTATE : error,
-                      "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
+    admin_reply_error(
+        reply, error == X4_EAGAIN || error == X4_ESYNTAX || error == X4_EDENIED ? X4_ESTATE : error,
+        "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
 }
 
 /* Accepts only codes that X.411 defines, because the originator has to understand them. */
