@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "control/roster.h"
+#include "mta/damage.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -136,6 +137,8 @@ static json_t *recipient_at(const json_t *envelope, const struct store_item *row
     const json_t *all = json_object_get(envelope, "recipients");
     const size_t index = mta_recipients_at(row->recipients, n);
 
+    if (n == 0 && mta_damage_in_recipients(row->recipients))
+        return NULL;
     if (!all)
         return n == 0 ? json_object_get(envelope, "destination") : NULL;
     /* An item in quarantine lists none. */
@@ -167,6 +170,8 @@ static void put_columns(struct shown *q, json_t *out)
     json_t *connector = x400_connectors(q->c->p.x400, q->item->queue->dn);
 
     find_out(q->item, connector, &q->waits);
+    if (mta_is_inquiry(control_mta(q->c)) && q->item->place != MTA_PLACE_HELD)
+        q->waits = (struct waiting){.text = "the end of the inquiry", .why = ""};
 #define PUT(name, value, title, cell) put(q, out, name, value);
     QUEUE_COLUMNS(PUT)
 #undef PUT

@@ -4,6 +4,8 @@
  * freed as a whole: relaying does nothing for it. */
 #include "control/queue_texts.h"
 
+#include "mta/damage.h"
+
 #include <stdlib.h>
 
 enum {
@@ -130,6 +132,8 @@ static struct queue_texts *texts_of(const struct mts_apdu *apdu, const struct st
         return t;
     }
     t->originator = text_of(control_address(&env->originator.address), arena);
+    if (mta_damage_in_recipients(row->recipients))
+        t->count = 0;
     for (size_t n = 0; n < t->count; n++) {
         const size_t index = listed ? mta_recipients_at(row->recipients, n) : 0;
 

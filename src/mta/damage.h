@@ -24,5 +24,7 @@ void mta_damage_hold(struct mta *mta, struct mta_item *item);
 void mta_damage_set_aside(struct mta *mta, struct mta_item *item, int error);
 /* What an error of decoding means for octets that were decoded before they were stored. */
 int mta_damage_of_decoding(int error);
+/* Are these not the recipients of an item as they were stored? (item_record.c) */
+bool mta_damage_in_recipients(struct slice octets);
 /* Has the store still any of the objects that were found damaged? */
 bool mta_damage_remains(struct mta *mta);

@@ -11,7 +11,7 @@
 
 #include <limits.h>
 
-enum { INDEX_OCTETS = 4 };
+enum { INDEX_OCTETS = 4, SEAL_OCTETS = 4 };
 /* Separates indices and history; no index is that large. */
 #define END_OF_INDICES UINT32_C(0xffffffff)
 
@@ -64,6 +64,9 @@ static const struct ber_field history_fields[] = {
               BER_DEFAULT, 0),
     BER_FIELD("recounted", struct mta_history, recounted_ms, &ber_type_integer, BER_CONTEXT(30),
               BER_DEFAULT, 0),
+    /* the last, because it covers what is before it */
+    BER_FIELD("seal", struct mta_history, seal, &ber_type_octet_string, BER_CONTEXT(29),
+              BER_OPTIONAL, 0),
     BER_END,
 };
 static BER_STRUCT_TYPE(history_type, "Past", BER_SEQUENCE, BER_T_SEQUENCE, struct mta_history,
@@ -99,31 +102,55 @@ size_t mta_recipients_count(struct slice octets)
     return n;
 }
 
+/* FNV-1a, in which no change of one octet goes unnoticed. */
+static uint32_t seal_of(struct slice octets)
+{
+    uint32_t hash = UINT32_C(0x811c9dc5);
+
+    for (size_t i = 0; i < octets.len; i++)
+        hash = (hash ^ octets.p[i]) * UINT32_C(0x01000193);
+    return hash;
+}
+
+static bool fits_seal(struct slice octets, struct slice seal)
+{
+    return !slice_present(seal) ||
+           (seal.len == SEAL_OCTETS &&
+            index_at(seal, 0) == seal_of(slice_sub(octets, 0, octets.len - SEAL_OCTETS)));
+}
+
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out)
 {
     const size_t count = mta_recipients_count(octets);
     struct slice rest = slice_from(octets, count * INDEX_OCTETS);
+    int error;
 
     *out = (struct mta_recipients){.count = count};
     out->index = arena_array(arena, count + 1, sizeof(*out->index));
     if (!out->index)
         return X4_ENOMEM;
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         out->index[i] = index_at(octets, i);
+        if (out->index[i] > LIMIT_ENVELOPE) /* such as the separator, with an octet changed */
+            return X4_EDAMAGED;
+    }
     if (rest.len == 0)
         return X4_OK;
-    return ber_decode(&history_type, slice_from(rest, INDEX_OCTETS), arena, &out->history, NULL,
-                      NULL);
+    error =
+        ber_decode(&history_type, slice_from(rest, INDEX_OCTETS), arena, &out->history, NULL, NULL);
+    return error || fits_seal(octets, out->history.seal) ? error : X4_EDAMAGED;
 }
 
-static bool is_eventful(const struct mta_history *history)
+bool mta_damage_in_recipients(struct slice octets)
 {
-    return history->released_ms.present || history->reroutes > 0 ||
-           history->passage != MTA_PASSAGE_OPEN || history->domain || slice_present(history->mta) ||
-           slice_present(history->checksum) || history->resend_count > 0 ||
-           slice_present(history->apdu) || history->form > 0 || history->rank.present ||
-           history->composed || history->terms > 0 || history->traits > 0 || history->setbacks ||
-           history->entered_ms > 0 || history->recounted_ms > 0;
+    struct mta_recipients r;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    error = mta_damage_of_decoding(mta_recipients_read(octets, &arena, &r));
+    arena_free(&arena);
+    return error == X4_EDAMAGED;
 }
 
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *r)
@@ -135,14 +162,16 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
     buf_init(&out, LIMIT_ENVELOPE);
     for (size_t i = 0; i < r->count; i++)
         put_index(&out, r->index[i]);
-    if (is_eventful(&history)) {
-        history.raw = SLICE_NONE;
-        put_index(&out, END_OF_INDICES);
-        if (ber_encode(&history_type, &history, &out, NULL))
-            out.error = X4_ENOMEM;
+    put_index(&out, END_OF_INDICES);
+    history.raw = SLICE_NONE;
+    history.seal = SLICE_LIT("room");
+    if (ber_encode(&history_type, &history, &out, NULL))
+        out.error = X4_ENOMEM;
+    if (!out.error) {
+        out.len -= SEAL_OCTETS;
+        put_index(&out, seal_of(buf_view(&out)));
+        octets = arena_dup(arena, buf_view(&out));
     }
-    if (!out.error)
-        octets = out.len ? arena_dup(arena, buf_view(&out)) : SLICE_LIT("");
     buf_free(&out);
     return octets;
 }
@@ -210,6 +239,8 @@ int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *ar
 {
     int error = mta_read_result(mta, store_get_item(mta->store, item->id, arena, row));
 
+    if (!error && row->object_id != item->object_id)
+        error = X4_EDAMAGED;
     if (!error)
         error = mta_damage_of_decoding(mta_recipients_read(row->recipients, arena, recipients));
     if (error)

@@ -52,6 +52,18 @@ int mta_work_read_object(struct mta_work *w)
     return w->source ? X4_OK : X4_ENOMEM;
 }
 
+/* Items of older versions have no seal, and an index must not lead out of the envelope. */
+static bool has_its_recipients(const struct mta_work *w)
+{
+    if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
+        return true;
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        if (w->recipients.index[i] >= mta_work_envelope(w)->recipients.count)
+            return false;
+    }
+    return true;
+}
+
 static int read_item(struct mta_work *w)
 {
     struct mta *mta = w->mta;
@@ -89,6 +101,8 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
         return X4_ENOMEM;
     w->replaced = item;
     error = read_item(w);
+    if (!error && !has_its_recipients(w))
+        error = X4_EDAMAGED;
     if (error && error != X4_EDAMAGED && !mta->stalled)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
                   EV_STR("where", "reading a queued item"), EV_INT("item", item->id),

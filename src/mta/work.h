@@ -46,6 +46,7 @@ struct mta_history {
     int64_t entered_ms;   /* when it came to its queue from another; 0: it has been in no other */
     int64_t recounted_ms; /* failed opens up to then are in its attempts, or void; 0: none */
     struct mta_setbacks *setbacks; /* NULL: none */
+    struct slice seal;             /* checksum of the stored form; older versions write none */
 };
 
 struct mta_recipients {
@@ -57,8 +58,8 @@ struct mta_recipients {
 /* For the item's row. NULL: it has had none, or memory is short. */
 struct mta_setbacks *mta_item_setbacks(const struct mta_item *item, struct arena *arena);
 
-/* To and from the store's form. Reading: X4_ENOMEM, or an error of ber_decode(); the result points
- * into octets. Writing: absent when out of memory. */
+/* To and from the store's form. Reading: X4_ENOMEM, X4_EDAMAGED, or an error of ber_decode(); the
+ * result points into octets. Writing: absent when out of memory. */
 int mta_recipients_read(struct slice octets, struct arena *arena, struct mta_recipients *out);
 struct slice mta_recipients_write(struct arena *arena, const struct mta_recipients *recipients);
 /* Gives an item that is being loaded the form and rank of its history. Returns the time from which

@@ -102,9 +102,26 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
 /* SQLite treats $1 as a name and numbers names in the order of their first use, so these must be in
  * order. */
 
-#define RANK "CASE priority WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
-#define ITEM_COLUMNS                                                                               \
-    "id, object_id, state, attempts, next_ms, expires_ms, queue, recipients, reason"
+#define RANK         "CASE priority WHEN 2 THEN 0 WHEN 0 THEN 1 ELSE 2 END"
+#define ITEM_STATE   "state, attempts, next_ms, expires_ms, queue, recipients, reason"
+#define ITEM_COLUMNS "id, object_id, " ITEM_STATE
+
+/* A changed octet in a reference could show or send somebody else's message. The indexes have a
+ * second copy of each, so a row r that one of them contradicts is given an id that no object has.
+ */
+#define CONFIRMED_BY(table, index, column)                                                         \
+    "EXISTS (SELECT 1 FROM " table " INDEXED BY " index " WHERE " column " = r." column            \
+    " AND id = r.id)"
+#define OBJECT_IF(confirmed) "CASE WHEN " confirmed " THEN object_id ELSE -id END"
+#define ITEM_OBJECT          OBJECT_IF(CONFIRMED_BY("items", "items_by_object", "object_id"))
+#define OBJECT_CONFIRMED     CONFIRMED_BY("deliveries", "deliveries_by_object", "object_id")
+#define MAILBOX_CONFIRMED    CONFIRMED_BY("deliveries", "deliveries_by_mailbox", "mailbox")
+#define DELIVERY_REST        ", mailbox, delivered_ms, seen, envelope FROM deliveries AS r"
+#define DELIVERIES_WITH(mailbox_confirmed)                                                         \
+    "SELECT id, " OBJECT_IF(OBJECT_CONFIRMED " AND " mailbox_confirmed) DELIVERY_REST
+/* A scan has the name from the index, so it asks the table. */
+#define DELIVERIES_OF_MAILBOX                                                                      \
+    DELIVERIES_WITH("$1 = (SELECT mailbox FROM deliveries WHERE id = r.id)") " WHERE mailbox = $1"
 #define NOTES_IN_RANGE                                                                             \
     "SELECT name, until_ms, json FROM notes WHERE topic = $1 AND name >= $2 AND name <= $3"
 
@@ -249,22 +266,18 @@ const char *const sql_text[SQL_COUNT] = {
         "SELECT o.content_len, o.content, p.length, SUBSTR(p.blocks, $1, $2),"
         " (SELECT SUBSTR(json, 2 * $1 + 7, 2 * $2) FROM notes" SUMS_NAMED "CAST($3 AS TEXT))"
         " FROM objects AS o LEFT JOIN places AS p ON p.object_id = o.id WHERE o.id = $3",
-    [SQL_GET_ITEM] = "SELECT " ITEM_COLUMNS " FROM items WHERE id = $1",
+    [SQL_GET_ITEM] = "SELECT id, " ITEM_OBJECT ", " ITEM_STATE " FROM items AS r WHERE id = $1",
     [SQL_SCAN_ITEMS] =
         "SELECT " ITEM_COLUMNS REPEATED_COLUMNS " FROM items ORDER BY rank, arrival_ms, id",
     [SQL_HAS_DIGEST] = "SELECT 1 FROM digests WHERE digest = $1",
-    [SQL_SCAN_DELIVERIES] = "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
-                            " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id",
-    [SQL_SCAN_DELIVERIES_BEFORE] =
-        "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
-        " FROM deliveries WHERE mailbox = $1 AND id < $2 ORDER BY id DESC",
+    [SQL_SCAN_DELIVERIES] = DELIVERIES_OF_MAILBOX " AND id > $2 ORDER BY id",
+    [SQL_SCAN_DELIVERIES_BEFORE] = DELIVERIES_OF_MAILBOX " AND id < $2 ORDER BY id DESC",
     [SQL_TALLY_DELIVERIES] =
         "SELECT entries, (SELECT COUNT(*) FROM deliveries"
         " WHERE mailbox = $1 AND seen = 0 AND id > $2 AND id <= newest), newest"
         " FROM (SELECT COUNT(*) AS entries, COALESCE(MAX(id), $2) AS newest FROM (SELECT id"
         " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id LIMIT $3) AS ids) AS portion",
-    [SQL_GET_DELIVERY] = "SELECT id, object_id, mailbox, delivered_ms, seen, envelope"
-                         " FROM deliveries WHERE id = $1",
+    [SQL_GET_DELIVERY] = DELIVERIES_WITH(MAILBOX_CONFIRMED) " WHERE id = $1",
     [SQL_SCAN_TRACK] = "SELECT id, time_ms, mts_id, action, detail FROM track"
                        " WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id",
     [SQL_SCAN_TRACK_BEFORE] = "SELECT id, time_ms, mts_id, action, detail FROM track"
