@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "control/address_filter.h"
 #include "control/filter.h"
+#include "control/namesakes.h"
 #include "ipm/types.h"
 #include "mta/archive.h"
 #include "mta/damage.h"
@@ -17,18 +18,35 @@
 /* Work is measured in octets decoded. */
 enum {
     WORK_OF_A_ROW = 64,
+    WORK_OF_A_HISTORY = 16 * WORK_OF_A_ROW,
     WORK_OF_A_PORTION = 4 * CONTROL_PORTION, /* the queue shares that thread */
     PORTIONS = 64,                           /* of one answer; its cursor leads to the rest */
     NAMES_SHOWN = 10,
 };
 
 /* From KIND on they need the object. */
-enum { SINCE, UNTIL, DIRECTION, MAILBOX, USER, KIND, PRIORITY, SIZE, ID, IPM, SUBJECT, FROM, TO };
+enum {
+    SINCE,
+    UNTIL,
+    DIRECTION,
+    MAILBOX,
+    FORMER,
+    USER,
+    KIND,
+    PRIORITY,
+    SIZE,
+    ID,
+    IPM,
+    SUBJECT,
+    FROM,
+    TO
+};
 static const struct filter_field fields[] = {
     [SINCE] = {"since", FILTER_SINCE, NULL, "sent or received at or after this time"},
     [UNTIL] = {"until", FILTER_UNTIL, NULL, "sent or received before this time"},
     [DIRECTION] = {"direction", FILTER_WORD, "sent|received", "submitted here, or delivered here"},
     [MAILBOX] = {"mailbox", FILTER_TEXT, NULL, "name of the mailbox that sent or received it"},
+    [FORMER] = {"former", FILTER_TEXT, NULL, "the same, of a mailbox that has been removed"},
     [USER] = {"user", FILTER_TEXT, NULL, "who submitted it"},
     [KIND] = {"kind", FILTER_WORD, "message|notification|report", "kind of entry"},
     [PRIORITY] = {"priority", FILTER_WORD, "urgent|normal|non-urgent", "priority of a message"},
@@ -46,8 +64,10 @@ struct search {
     struct admin_reply *reply;
     struct arena arena;
     const struct filter *filter;
-    int64_t before; /* the last row that was examined */
-    int64_t left;   /* rows of the page */
+    struct directory *directory;
+    json_t *histories; /* of the names of mailboxes, by DN, as far as they were needed */
+    int64_t before;    /* the last row that was examined */
+    int64_t left;      /* rows of the page */
     unsigned portions;
     bool any, more, fetching;
 
@@ -165,6 +185,25 @@ static int describe(struct row *row)
     return error ? X4_ENOMEM : X4_OK;
 }
 
+static int mark_removed(struct row *row)
+{
+    const char *dn = json_string_value(json_object_get(row->json, "mailbox"));
+    json_t *history = dn ? json_object_get(row->s->histories, dn) : NULL;
+    int64_t removal;
+
+    if (dn && !history) {
+        const int error = namesakes_read(row->s->store, dn, &history);
+
+        if (error || json_object_set_new(row->s->histories, dn, history))
+            return error ? error : X4_ENOMEM;
+        row->s->work += WORK_OF_A_HISTORY;
+    }
+    removal = namesakes_removal(history, row->delivery->delivered_ms);
+    return removal && json_object_set_new(row->json, "mailbox-removed", json_integer(removal))
+               ? X4_ENOMEM
+               : X4_OK;
+}
+
 /* Reads what a field needs. A failure ends the answer, which else would pass for complete. */
 static bool load(struct row *row, size_t field)
 {
@@ -172,8 +211,8 @@ static bool load(struct row *row, size_t field)
 
     if (field >= DIRECTION && !row->json) {
         row->json = mta_shelf_label(row->delivery);
-        if (!row->json)
-            *error = X4_ENOMEM;
+        if (!*error)
+            *error = row->json ? mark_removed(row) : X4_ENOMEM;
     }
     if (field >= KIND && !row->described && !*error) {
         row->described = true;
@@ -205,6 +244,16 @@ static bool test_recipients(const struct row *row, const struct filter_term *ter
     return fits;
 }
 
+/* A name stands for the mailbox that has it today; only if there is none, for those that had it. */
+static bool test_mailbox(const struct row *row, size_t field, const struct filter_term *term)
+{
+    const char *dn = member(row, "mailbox");
+    const bool is_removed = json_object_get(row->json, "mailbox-removed") != NULL;
+
+    return dn && test_text(conf_dn_leaf(dn), term) &&
+           (field == FORMER ? is_removed : !is_removed || !directory_find(row->s->directory, dn));
+}
+
 static bool test_field(void *ctx, size_t field, const struct filter_term *term)
 {
     struct row *row = ctx;
@@ -218,7 +267,7 @@ static bool test_field(void *ctx, size_t field, const struct filter_term *term)
     case SINCE:
     case UNTIL: return filter_number(term, row->delivery->delivered_ms);
     case MAILBOX:
-        return member(row, "mailbox") && test_text(conf_dn_leaf(member(row, "mailbox")), term);
+    case FORMER: return test_mailbox(row, field, term);
     case SIZE: return filter_number(term, (int64_t)row->s->mail.object.content_len);
     case ID:
         return test_text(member(row, "mts-id"), term) ||
@@ -303,6 +352,8 @@ static void end_search(void *ctx)
     struct search *s = ctx;
 
     mta_mail_clear(&s->mail);
+    directory_unref(&s->directory);
+    json_decref(s->histories);
     buf_free(&s->text);
     arena_free(&s->arena);
     free(s);
@@ -320,6 +371,8 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     }
     *s = (struct search){.c = ctx,
                          .reply = reply,
+                         .directory = directory_ref(mta_directory(mta)),
+                         .histories = json_object(),
                          .before = admin_query_int(query, "cursor", INT64_MAX),
                          .left = admin_query_int(query, "limit", CONTROL_MAILBOX_PAGE)};
     arena_init(&s->arena, CONTROL_ARENA);

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/change_routes.h"
+#include "control/namesakes.h"
 #include "control/reload.h"
 #include "control/remains.h"
 #include "control/revision.h"
@@ -48,6 +49,11 @@ static void prepared_free(void *ctx)
     free(p);
 }
 
+static bool has_records(const struct conf_object *o)
+{
+    return o->class_->id == CONF_MAILBOX || o->class_->id == CONF_CONNECTOR;
+}
+
 static void put_change(void *ctx, enum directory_change change, const struct conf_object *before,
                        const struct conf_object *after)
 {
@@ -62,6 +68,10 @@ static void put_change(void *ctx, enum directory_change change, const struct con
         remains_removed(p->txn, p->order, before->dn);
     if (change == DIRECTORY_ADDED && after->class_->id == CONF_MAILBOX)
         remains_added(p->txn, p->order, after->dn);
+    if (change == DIRECTORY_REMOVED && has_records(before))
+        namesakes_note(p->txn, p->order, before->dn, true);
+    if (change == DIRECTORY_ADDED && has_records(after))
+        namesakes_note(p->txn, p->order, after->dn, false);
     if (change == DIRECTORY_REMOVED)
         store_delete_entry(p->txn, slice_str(before->dn));
     else if (!p->error)

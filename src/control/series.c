@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "control/internal.h"
+#include "control/namesakes.h"
 #include "control/roster.h"
 #include "mta/home.h"
 #include "store/shared.h"
@@ -43,6 +44,8 @@ struct subject {
     const struct mta_queue *queue; /* NULL: the whole MTA */
     struct series_row last;        /* counters and levels as they were read, */
     int64_t last_s;                /* at this time */
+    int64_t revision;              /* of the directory, when the history of its name was read */
+    int64_t held_ms;               /* when the name last changed hands */
     bool changed, unsaved; /* since the blocks were stored: something happened; they have grown */
     struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
     struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring by their numbers */
@@ -132,6 +135,18 @@ static void save(struct series *s, struct subject *subject)
     }
     store_commit(&txn, NULL, NULL);
     subject->changed = subject->unsaved = false;
+}
+
+static void free_blocks(struct subject *subject)
+{
+    for (int i = 0; i < SERIES_STORED; i++) {
+        free(subject->block[i]);
+        subject->block[i] = NULL;
+    }
+    for (int i = 0; i < RECENT_BLOCKS; i++) {
+        free(subject->recent[i]);
+        subject->recent[i] = NULL;
+    }
 }
 
 static struct series_row read_whole(struct mta *mta)
@@ -255,6 +270,24 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
     remember(subject, at_s, row);
 }
 
+/* A block is of one holder of the name, so that a reader can tell by the time of its opening. */
+static void follow_name(struct series *s, struct subject *subject)
+{
+    const int64_t revision = directory_revision(mta_directory(s->mta));
+    json_t *history;
+
+    if (!subject->queue || subject->revision == revision ||
+        namesakes_read(mta_store(s->mta), subject->queue->dn, &history))
+        return;
+    subject->revision = revision;
+    if (namesakes_last_ms(history) != subject->held_ms) {
+        subject->held_ms = namesakes_last_ms(history);
+        save(s, subject);
+        free_blocks(subject);
+    }
+    json_decref(history);
+}
+
 /* Blocks are stored after a minute in which something has changed, else at the end of the hour. For
  * other nodes to see, a change is stored at once. */
 static void sample(struct series *s, struct subject *subject)
@@ -266,6 +299,7 @@ static void sample(struct series *s, struct subject *subject)
 
     if (at_s < 0)
         return;
+    follow_name(s, subject);
     record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
     subject->last_s = now_s;
     if (now_s / HOUR_S != at_s / HOUR_S ||
@@ -383,10 +417,7 @@ void series_free(struct series **handle)
         return;
     for (struct subject *subject = &s->whole, *next; subject; subject = next) {
         next = subject->next;
-        for (int i = 0; i < SERIES_STORED; i++)
-            free(subject->block[i]);
-        for (int i = 0; i < RECENT_BLOCKS; i++)
-            free(subject->recent[i]);
+        free_blocks(subject);
         if (subject->queue)
             free(subject);
     }

@@ -6,7 +6,7 @@
  *     key   SCALE/SUBJECT/NUMBER OF THE BLOCK/WHEN IT WAS OPENED
  *     JSON  [[number of the row, its columns without trailing zeros]...]
  * Rows can be added up. So a restart or a changed clock just opens another note for the same block,
- * and recording never reads.
+ * and recording never reads one. So does a connector that is made anew (namesakes.h).
  *
  * Nodes that share a store each record their own counts, with their epoch after the key. Levels and
  * seconds are recorded by one: a connector's by its home, the MTA's by the node that does upkeep.

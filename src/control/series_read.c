@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "control/internal.h"
+#include "control/namesakes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,10 +16,12 @@ enum { SECOND_MS = 1000, PERIOD_S = 6 * 3600, POINTS = 300, BLOCKS_AT_ONCE = 2, 
 struct period {
     int scale;
     int64_t from_s, step_s, points, now_s;
+    int64_t held_s; /* when the name last changed hands: nothing older is in memory */
 };
 
 struct reading {
     struct store *store;
+    json_t *history; /* of the name of the connector; NULL: the whole MTA */
     struct period period;
     unsigned kinds; /* bits, by index in series_kinds */
     char next[SERIES_KEY + 1], last[SERIES_KEY];
@@ -49,10 +52,14 @@ static bool add_note(void *ctx, const struct store_note *note)
     json_t *rows = slice_eq(note->key, slice_str(r->open))
                        ? NULL
                        : json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
-    int64_t block;
+    int64_t block, opened_ms;
+    char *end;
 
     snprintf(r->next, sizeof(r->next), "%.*s~", SLICE_ARG(slice_sub(note->key, 0, SERIES_KEY - 1)));
-    block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, NULL, 10); /* it begins like r->last */
+    block = (int32_t)strtol(strchr(r->next + 2, '/') + 1, &end, 10); /* it begins like r->last */
+    opened_ms = *end ? strtoll(end + 1, NULL, 10) : 0;
+    if (namesakes_removal(r->history, opened_ms))
+        json_array_clear(rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         struct series_row row;
 
@@ -179,7 +186,7 @@ static bool choose_period(struct control *c, const char *dn, const struct admin_
     if (from < 0 || from >= to)
         return false;
     least_s = (to - from - 1) / steps + 1;
-    if (scale_fits(SERIES_RECENT, SERIES_MINUTES, p->now_s - from, least_s) &&
+    if (scale_fits(SERIES_RECENT, SERIES_MINUTES, p->now_s - from, least_s) && from > p->held_s &&
         series_remembers(c->series, dn, from))
         p->scale = SERIES_RECENT;
     else if (scale_fits(SERIES_MINUTES, SERIES_HOURS, p->now_s - from, least_s))
@@ -223,6 +230,14 @@ static void add_open(void *ctx, const struct series_block *block)
         add_row(r, block->number, i, &block->row[i]);
 }
 
+static void end_reading(void *ctx)
+{
+    struct reading *r = ctx;
+
+    json_decref(r->history);
+    free(r);
+}
+
 static void begin(struct control *c, const char *dn, struct reading *r)
 {
     const struct period *p = &r->period;
@@ -240,11 +255,15 @@ void control_series(void *ctx, const struct admin_query *query, struct admin_rep
     struct control *c = ctx;
     const char *dn = admin_query_text(query, "connector");
     const unsigned kinds = choose_kinds(admin_query_text(query, "of"), !dn);
-    struct period period;
+    json_t *history = NULL;
+    const int error = dn && *dn == '/' ? namesakes_read(control_store(c), dn, &history) : X4_OK;
+    struct period period = {.held_s = namesakes_last_ms(history) / SECOND_MS};
     struct reading *r;
 
     if (dn && (*dn != '/' || !mta_find_queue(c->p.mta, dn))) {
         admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
+    } else if (error) {
+        admin_reply_error(reply, error, "the store cannot be read");
     } else if (!kinds) {
         admin_reply_error(reply, X4_EINVAL,
                           "of: there are received, sent, associations and queued; of the whole MTA "
@@ -256,7 +275,10 @@ void control_series(void *ctx, const struct admin_query *query, struct admin_rep
     } else {
         r->period = period;
         r->kinds = kinds;
+        r->history = json_incref(history);
         begin(c, dn ? dn : "", r);
-        admin_reply_pieces(reply, &(struct admin_pieces){"application/json", read_more, free, r});
+        admin_reply_pieces(reply,
+                           &(struct admin_pieces){"application/json", read_more, end_reading, r});
     }
+    json_decref(history);
 }

@@ -4,6 +4,8 @@ import contextlib
 import lzma
 import os
 import pathlib
+import re
+import shlex
 import socket
 import sqlite3
 import tarfile
@@ -217,6 +219,93 @@ def test_backup_of_a_release_is_restored(world, backup):
     assert code == 0 and 'in order' in text and 'probes: 0,' not in text, text
 
 
+def test_backup_tells_of_damage_and_check_how_to_remove_it(world, tmp_path):
+    mta = world.single(server={'archive': True})
+    bob = mta.place.user('bob')
+    send(mta, bob, 2_500_000)
+    bad = send(mta, bob, 2_500_000, mark=b'pay 100')
+    send(mta, bob, 100, '--deferred', '+1h', mark=b'pay 100')
+    assert mta.run('backup', tmp_path / 'b.tar') == (0, '', '')
+    mta.stop()
+    exchange(mta.store, b'pay 100', b'pay 900')
+    code, _, warning = mta.start().run('backup', tmp_path / 'b.tar')
+    assert code == 0 and '2 messages are damaged' in warning and '--force' in warning
+    assert mta.wait_event(CONTENT_DAMAGED)[0]['fields']['mts-id'] == bad
+
+    again = world.mta(mta.place, site(mta.place), 'again')
+    code, text = again.tool('--restore', tmp_path / 'b.tar')
+    assert code == DAMAGED and '--force restores all the rest' in text and 'another backup' not in text
+    assert again.tool('--restore', tmp_path / 'b.tar', '--force')[0] == 0
+
+    code, _, why = mta.run('archive', 'delete', mta.ctl('archive', 'list')[-1]['id'])
+    assert code == REFUSED and 'is not damaged' in why
+    commands = re.findall('^to .*?: x400ctl ([^;\n]*)', mta.tool('--check')[1], re.MULTILINE)
+    assert len(commands) == 5
+    for command in commands:
+        mta.ctl(*shlex.split(command))
+    assert mta.tool('--check')[0] == 0 and len(mta.messages('bob')) == 1
+    assert mta.run('backup', tmp_path / 'b.tar') == (0, '', '')
+
+
+@pytest.mark.parametrize('change', [
+    "x'00000000' || substr(recipients, 5)",  # the recipient who has it already
+    "x'00000007'",  # as older versions wrote it, and beyond the envelope
+    "substr(recipients, 1, 4) || x'fe' || substr(recipients, 6)"])
+def test_item_with_damaged_recipients_is_held(world, change):
+    london, paris = world.pair()
+    london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
+    london.send(london.place.user('ann'), [london.place.user('bob'), paris.place.user('bob')])
+    good = send(london, paris.place.user('bob'), 100)
+    london.stop()
+    sql(london, f'UPDATE items SET recipients = CAST({change} AS BLOB)'
+                ' WHERE id = (SELECT MIN(id) FROM items)')
+    if 'substr' in change:
+        code, text = london.tool('--check')
+        assert code == DAMAGED and 'recipients damaged: item' in text
+    london.start().ctl('connector', 'resume', london.place.connector(paris.place))
+    wait_for(lambda: [item['state'] for item in london.queue()] == ['held'], 'one is sent, one held')
+    assert [entry['mts-id'] for entry in paris.wait_messages('bob', 1)] == [good]
+    [item] = london.queue()
+    assert london.wait_event(CONTENT_DAMAGED) and not item.get('recipient')
+    london.ctl('queue', 'delete', item['item'])
+    assert len(london.messages('bob')) == 1 and london.tool('--check')[0] == 0
+
+
+def exchange_in(mta, tree, old, new):
+    """Changes octets in a table or index of one page, but not in the others."""
+    [(page,)] = sql(mta, f"SELECT rootpage FROM sqlite_master WHERE name = '{tree}'")
+    octets = bytearray((mta.store / 'store.db').read_bytes())
+    at = octets.index(old, (page - 1) * 4096, page * 4096)
+    octets[at:at + len(old)] = new
+    (mta.store / 'store.db').write_bytes(octets)
+
+
+def test_damaged_references_lead_to_no_other_message(world):
+    london, paris = world.pair()
+    london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
+    secret, *_, good = [send(london, to, 100) for to in (
+        london.place.user('ann'), london.place.user('bob'), paris.place.user('bob'), paris.place.user('bob'))]
+    london.stop()
+    of_ann, of_bob, queued, _ = [n.to_bytes(8, 'big') for n, in sql(london, 'SELECT id FROM objects')]
+    exchange_in(london, 'deliveries', of_bob, of_ann)
+    exchange_in(london, 'items', queued, of_ann)
+    exchange_in(london, 'deliveries_by_mailbox', b'cn=ann', b'cn=bob')
+    assert london.tool('--check')[0] == DAMAGED
+    london.start().ctl('connector', 'resume', london.place.connector(paris.place))
+    entries = london.entries('bob')
+    assert len(entries) == 2 and secret not in str(entries)
+    for entry in entries:
+        assert london.run('mailbox', 'export', 'bob', entry['entry'])[:2] == (REFUSED, '')
+    wait_for(lambda: [item['state'] for item in london.queue()] == ['held'], 'one is sent, one held')
+    assert [entry['mts-id'] for entry in paris.wait_messages('bob', 1)] == [good]
+    assert london.wait_event(CONTENT_DAMAGED)
+    london.run('queue', 'delete', london.queue()[0]['item'])
+    for entry in entries:
+        london.run('mailbox', 'delete', 'bob', entry['entry'])
+    send(london, paris.place.user('bob'), 100)  # whatever became of those orders, mail still moves
+    assert len(paris.wait_messages('bob', 2)) == 2
+
+
 def test_force_takes_what_is_left(saved):
     backup, again, paris = saved
     assert again.tool('--restore', '-', '--force', input=backup.read_bytes()[:2000])[0] == DAMAGED
@@ -244,7 +333,15 @@ def test_inquiry_changes_nothing(world, tmp_path):
     assert again.tool('--inquiry')[0] == CONFIG
     with socket.create_server((paris.address, paris.port)) as peer:
         again.start('--restore', tmp_path / 'b.tar', '--inquiry').wait_event(INQUIRY)
-        assert again.run('connector', 'open', london.connector(paris))[0] == REFUSED
+        items = again.queue()
+        assert {item['waits-for'] for item in items} == {'the end of the inquiry'}
+        for order in (('connector', 'open', london.connector(paris)),
+                      ('connector', 'collect', london.connector(paris)),
+                      ('queue', 'release', '--now', items[-1]['item']), ('queue', 'return', items[0]['item']),
+                      ('mailbox', 'confirm', 'bob', 'last')):
+            code, _, why = again.run(*order)
+            assert code == REFUSED and 'started for an inquiry' in why, order
+        assert '0 returned, 3 refused' in again.run('queue', 'return', '--all')[1]
         again.ctl('set', london.server, 'archive-retention=1')
         assert 'inquiry' in again.run('status', '--check')[1] and not again.ctl('status')['listeners']
         assert 'inquiry' in again.run('send', '--from', london.user('ann'), '--to', london.user('bob'),

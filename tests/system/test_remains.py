@@ -94,3 +94,46 @@ def test_what_an_older_version_left(world):
     make_bob(mta, 'bob')
     assert mta.entries('bob') == [] and mta.ctl('remains', 'list') == [left]
     assert mta.ctl('remains', 'delete', 1) == {'removed': 9001}
+
+
+def test_archive_tells_namesakes_apart(world):
+    mta = world.single(server={'archive': True})
+
+    def found(filter):
+        return [entry['subject'] for entry in mta.ctl('archive', 'list', '--filter', filter)]
+
+    mta.send(mta.place.user('ann'), [mta.place.user('bob')], 'for Bob')
+    first = remove_bob(mta)
+    assert found('mailbox:bob') == found('former:bob') == ['for Bob']
+    make_bob(mta, 'zoe')
+    mta.send(mta.place.user('ann'), [mta.place.user('zoe')], 'for Zoe')
+    assert (found('mailbox:bob'), found('former:bob')) == (['for Zoe'], ['for Bob'])
+    assert Api(mta).get('/v1/archive', filter='former:bob')['items'][0]['mailbox-removed'] == first
+    assert mta.run('archive', 'list')[1].count('bob (removed)') == 1
+    remove_bob(mta)
+    mta.ctl('revision', 'revert', first)
+    assert (found('mailbox:bob'), found('former:bob')) == (['for Bob'], ['for Zoe'])
+
+
+def test_new_connector_has_no_past(world):
+    london, paris = world.pair()
+    dn = london.place.connector(paris.place)
+
+    def sent(count):
+        for _ in range(count):
+            london.send(london.place.user('ann'), [paris.place.user('bob')])
+        wait_for(lambda: not london.queue(), 'all is sent')
+        now = london.ctl('status')['now-ms']
+        sums = {sum(Api(london).get('/v1/series', connector=dn, **{'from': now - ms})['counts']['sent'])
+                for ms in (60_000, 6 * 3600_000, 90 * 24 * 3600_000)}
+        return sums.pop() if len(sums) == 1 else sums
+
+    assert sent(2) == 2
+    own = london.run('export', '--secrets')[1].encode()
+    first = london.ctl('delete', dn, '--force')['revision']
+    london.ctl('apply', '-', text_input=own)
+    assert sent(0) == 0 and london.ctl('connector', 'show', dn)['sent'] == 0
+    assert sent(1) == 1
+    london.ctl('delete', dn, '--force')
+    london.ctl('revision', 'revert', first)
+    assert sent(0) == 2

@@ -49,6 +49,8 @@ CALL(GET, "/v1/archive/fields", VIEW, NONE, JSON, archive_fields,
      "The fields of a filter of the archive", NO_PARAMS)
 CALL(GET, "/v1/archive/{id}", CONTENTS, NONE, OCTETS, archive_apdu,
      "An entry of the archive as an MTS-APDU in BER, envelope and content; takes Range", NO_PARAMS)
+CALL(DELETE, "/v1/archive/{id}", EVERYTHING, NONE, JSON, archive_delete,
+     "Delete an entry of the archive whose message is damaged; others are refused", NO_PARAMS)
 CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search,
      "A page of mailboxes",
      {"filter", "string", "see /v1/mailboxes/fields"},

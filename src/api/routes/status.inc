@@ -29,5 +29,8 @@ ROUTE(GET, "/v1/openapi.json", VIEW, NONE, JSON, admin_get_openapi, "This descri
       NO_PARAMS)
 ROUTE(GET, "/metrics", VIEW, NONE, TEXT, admin_get_metrics, "Counters for Prometheus",
       NO_PARAMS)
+CALL(POST, "/v1/store/check", EVERYTHING, NONE, JSON, store_check,
+     "Compare envelopes and contents with their checksums, about 64 MiB at a time",
+     {"cursor", "integer", "next of the previous answer", 1})
 ROUTE(GET, "/v1/backup", EVERYTHING, NONE, OCTETS, admin_get_backup,
       "All of the store as a tar archive, with passwords and contents", NO_PARAMS)

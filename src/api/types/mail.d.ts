@@ -155,6 +155,8 @@ declare namespace Api {
     direction: 'sent' | 'received';
     /** Absent if the originator of what was sent has none. */
     mailbox?: Dn;
+    /** The revision that has removed that mailbox; one that has its name today is another. */
+    'mailbox-removed'?: Integer;
     /** Who submitted it. */
     user?: string;
     kind: 'message' | 'notification' | 'report';
@@ -186,6 +188,13 @@ declare namespace Api {
 
   interface Pruned {
     removed: Integer;
+    /** The cursor with which to go on; null at the end. */
+    next: string | null;
+  }
+
+  interface Checked {
+    /** Messages and reports; event 20101 names them. */
+    damaged: Integer;
     /** The cursor with which to go on; null at the end. */
     next: string | null;
   }
@@ -264,6 +273,8 @@ declare namespace Api {
     'DELETE /v1/remains/{id}': { answer: Pruned };
     'GET /v1/archive': { answer: ArchivePage };
     'POST /v1/archive/prune': { answer: Pruned };
+    'DELETE /v1/archive/{id}': { answer: { id: Id } };
+    'POST /v1/store/check': { answer: Checked };
     'GET /v1/archive/fields': { answer: FilterField[] };
     'POST /v1/mailboxes{dn}/{id}/receipt': { answer: Receipt };
     'POST /v1/mailboxes{dn}/{id}/read': { answer: EntryId };

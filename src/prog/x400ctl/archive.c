@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* archive list, export, prune. */
+/* archive list, export, delete, prune. */
 #include "prog/x400ctl/search.h"
+
+#include "conf/directory.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -78,12 +80,25 @@ static void add_text(struct table *table, const json_t *entry, const char *name)
     table_add(table, text_member(entry, name));
 }
 
+static void add_mailbox(struct table *table, const json_t *entry, const char *name)
+{
+    const char *dn = text_member(entry, name);
+    char text[PATH_MAX_LEN];
+
+    if (!dn || !int_member(entry, "mailbox-removed")) {
+        table_add_leaf(table, entry, name);
+        return;
+    }
+    snprintf(text, sizeof(text), "%s (removed)", conf_dn_leaf(dn));
+    table_add(table, text);
+}
+
 static void show_entries(const json_t *entries)
 {
     static const struct column columns[] = {
         {"id", ">NUMBER", add_text},
         {"time-ms", "=TIME", table_add_time},
-        {"mailbox", "MAILBOX", table_add_leaf},
+        {"mailbox", "MAILBOX", add_mailbox},
         {"direction", "=DIRECTION", add_text},
         {"content-length", ">OCTETS", table_add_member},
         {"subject", "SUBJECT", add_subject},
@@ -209,6 +224,27 @@ int cmd_archive_export(struct ctl *ctl)
     if (!value_is_id(args->word[0]))
         return complain(EXIT_USAGE, "'%s' is not a number of archive list", args->word[0]);
     return with_output(ctl, export_one);
+}
+
+/* ---- delete ---------------------------------------------------------------------------------- */
+
+int cmd_archive_delete(struct ctl *ctl)
+{
+    const char *number = ctl->args.word[0];
+    char request[PATH_MAX_LEN];
+    struct answer answer;
+    int status;
+
+    if (!value_is_id(number))
+        return complain(EXIT_USAGE, "'%s' is not a number of archive list", number);
+    snprintf(request, sizeof(request), "DELETE /v1/archive/%s", number);
+    status = api(ctl, request, NULL, &answer);
+    if (status == EXIT_DONE && ctl->json)
+        print_json(answer.json);
+    else if (status == EXIT_DONE)
+        printf("%s deleted\n", number);
+    answer_free(&answer);
+    return status;
 }
 
 /* ---- prune ----------------------------------------------------------------------------------- */

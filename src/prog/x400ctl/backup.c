@@ -44,9 +44,8 @@ static int write_backup(struct ctl *ctl, const char *part, const char *path)
     return status;
 }
 
-int cmd_backup(struct ctl *ctl)
+static int make_backup(struct ctl *ctl, const char *path)
 {
-    const char *path = ctl->args.word[0];
     struct stat st;
     char *part;
     int status;
@@ -59,5 +58,41 @@ int cmd_backup(struct ctl *ctl)
         return complain(EXIT_TEMPORARY, "out of memory");
     status = write_backup(ctl, part, path);
     free(part);
+    return status;
+}
+
+/* A backup copies files, and so their damage too. It is the best one to be had all the same. */
+static void warn_of_damage(struct ctl *ctl)
+{
+    struct answer page = {.status = 0};
+    long long damaged = 0;
+    int status;
+
+    do {
+        const char *next = text_member(page.json, "next");
+        char request[PATH_MAX_LEN];
+
+        snprintf(request, sizeof(request), "POST /v1/store/check%s%s", next ? "?cursor=" : "",
+                 next ? next : "");
+        answer_free(&page);
+        status = api(ctl, request, NULL, &page);
+        damaged += int_member(page.json, "damaged");
+    } while (status == EXIT_DONE && text_member(page.json, "next"));
+    answer_free(&page);
+    if (damaged)
+        complain(0,
+                 "warning: %lld %s damaged in the store, and so in this backup: x400d --restore"
+                 " needs --force for it. x400d --check says how to remove what is damaged",
+                 damaged, damaged == 1 ? "message is" : "messages are");
+    else if (status != EXIT_DONE)
+        complain(0, "warning: the backup is written, but the store could not be checked");
+}
+
+int cmd_backup(struct ctl *ctl)
+{
+    const int status = make_backup(ctl, ctl->args.word[0]);
+
+    if (status == EXIT_DONE)
+        warn_of_damage(ctl);
     return status;
 }

@@ -426,6 +426,8 @@ const struct command commands[] = {
      {{"output", "FILE", "write entry NUMBER to this file instead of standard output", NULL},
       {"directory", "PATH", "make this directory, with a file for each entry and an index", NULL},
       {"filter", "FILTER", "with --directory: only entries that match", NULL}}},
+    {"archive delete", "NUMBER", 1, 1, cmd_archive_delete,
+     "Delete an entry whose message is damaged in the store", "x400ctl archive delete 42", NONE},
     {"archive prune",
      "",
      0,

@@ -253,7 +253,7 @@ command_fn cmd_node_list, cmd_node_ready, cmd_node_drain, cmd_node_resume, cmd_n
 command_fn cmd_send, cmd_probe;
 command_fn cmd_mailbox_list, cmd_mailbox_read, cmd_mailbox_export, cmd_mailbox_delete;
 command_fn cmd_mailbox_confirm, cmd_mailbox_reply, cmd_archive_list, cmd_archive_export;
-command_fn cmd_archive_prune;
+command_fn cmd_archive_prune, cmd_archive_delete;
 command_fn cmd_remains_list, cmd_remains_export, cmd_remains_give, cmd_remains_delete;
 /* A list of EntrySummary, as a table. */
 void show_mailbox_entries(const json_t *json);

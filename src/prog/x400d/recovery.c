@@ -5,10 +5,13 @@
 #include "base/limits.h"
 #include "confine/confine.h"
 #include "confine/privileges.h"
+#include "control/check.h"
 #include "store/inspect.h"
+#include "store/log_audit.h"
 #include "store/restore.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -30,6 +33,8 @@ static int become_user(struct daemon *d)
 }
 
 /* ---- checking -------------------------------------------------------------------------------- */
+
+enum { ADVISED_MAX = 100000 };
 
 /* One object, taken out of its scan: a long read within that would keep the log from shrinking. */
 struct examined {
@@ -57,8 +62,13 @@ static bool take_object(void *ctx, const struct store_kept *kept)
 }
 
 struct findings {
+    const char *name;
+    bool advises; /* on how to get rid of what is damaged */
+    bool opened;
+    bool unsound; /* there is other damage than that of single messages */
     size_t objects;
-    size_t contents, envelopes; /* that are damaged */
+    size_t contents, envelopes, items; /* that are damaged */
+    struct buf object_ids;             /* of those contents and envelopes, ascending */
 };
 
 static int check_envelope(struct store *store, int64_t object_id)
@@ -87,6 +97,7 @@ static int check_objects(struct store *store, struct findings *found)
 {
     for (int64_t after = 0;; found->objects++) {
         struct examined e = {.object_id = 0};
+        const size_t known = found->envelopes + found->contents;
         int error = store_scan_objects(store, after, take_object, &e);
 
         if (error || !e.object_id)
@@ -98,50 +109,162 @@ static int check_objects(struct store *store, struct findings *found)
                                  "content", &e, &found->contents);
         if (error)
             return error;
+        if (found->envelopes + found->contents > known)
+            buf_slice(&found->object_ids, slice_make(&e.object_id, sizeof(e.object_id)));
     }
 }
 
+static int compare_ids(const void *a, const void *b)
+{
+    int64_t x, y;
+
+    memcpy(&x, a, sizeof(x));
+    memcpy(&y, b, sizeof(y));
+    return (x > y) - (x < y);
+}
+
+static bool needs_advice(const struct findings *found, int64_t object_id)
+{
+    const struct slice ids = buf_view(&found->object_ids);
+
+    return found->advises && ids.len &&
+           bsearch(&object_id, ids.p, ids.len / sizeof(object_id), sizeof(object_id), compare_ids);
+}
+
+static bool check_item(void *ctx, const struct store_queued *queued)
+{
+    struct findings *found = ctx;
+    const long long id = queued->item.id;
+    const bool is_damaged = control_item_is_damaged(&queued->item);
+
+    if (is_damaged)
+        printf("recipients damaged: item %lld\n", id);
+    found->items += is_damaged;
+    if (is_damaged && found->advises)
+        printf("to remove it: x400ctl queue delete %lld\n", id);
+    else if (needs_advice(found, queued->item.object_id))
+        printf("to tell its originator: x400ctl queue return %lld; if that is refused:"
+               " x400ctl queue delete %lld\n",
+               id, id);
+    return true;
+}
+
+static bool advise_on_entry(void *ctx, const struct store_delivery *row)
+{
+    if (needs_advice(ctx, row->object_id))
+        control_advise_on_entry(row, stdout);
+    return true;
+}
+
+static int advise_on_entries(struct store *store, struct findings *found)
+{
+    struct buf names[2];
+    int error = X4_OK;
+
+    buf_init(&names[0], LIMIT_ORADDR_TEXT);
+    buf_init(&names[1], LIMIT_ORADDR_TEXT);
+    for (int next = 0; !error; next = !next) {
+        buf_reset(&names[next]);
+        error = store_next_mailbox(store, buf_view(&names[!next]), &names[next]);
+        if (!error)
+            error = store_scan_deliveries(store, buf_view(&names[next]), advise_on_entry, found);
+    }
+    buf_free(&names[0]);
+    buf_free(&names[1]);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static int check_mail(struct store *store, struct findings *found)
+{
+    int error;
+
+    buf_init(&found->object_ids, ADVISED_MAX * sizeof(int64_t));
+    error = check_objects(store, found);
+    if (!error)
+        error = store_scan_items(store, check_item, found);
+    if (!error && found->advises && found->object_ids.len)
+        error = advise_on_entries(store, found);
+    buf_free(&found->object_ids);
+    return error;
+}
+
 /* Closes the store. */
-static int check(struct store **store, const char *name)
+static int check(struct store **store, struct findings *found)
 {
     char text[DAEMON_TEXT];
-    struct findings found = {.objects = 0};
     int error = store_check(*store, text, sizeof(text));
-    const bool unsound = error == X4_EIO;
     bool damaged;
 
-    if (unsound)
-        printf("%s: %s\n", name, text);
-    if (!error || unsound)
-        error = check_objects(*store, &found);
+    if (error == X4_EIO) {
+        printf("%s: %s\n", found->name, text);
+        found->unsound = true;
+    }
+    if (!error || error == X4_EIO)
+        error = check_mail(*store, found);
     store_close(store);
     if (error)
-        return fail(unsound ? X4_EDAMAGED : error, name, x4_strerror(error));
-    damaged = unsound || found.contents || found.envelopes;
+        return fail(found->unsound ? X4_EDAMAGED : error, found->name, x4_strerror(error));
+    damaged = found->unsound || found->contents || found->envelopes || found->items;
     printf("%s: %s; messages, reports and probes: %zu, with a damaged content: %zu,"
            " with a damaged envelope: %zu\n",
-           name, damaged ? "DAMAGED" : "in order", found.objects, found.contents, found.envelopes);
+           found->name, damaged ? "DAMAGED" : "in order", found->objects, found->contents,
+           found->envelopes);
     return damaged ? X4_EDAMAGED : X4_OK;
 }
 
-static int open_and_check(struct daemon *d, const struct store_params *params, const char *name,
-                          bool *opened)
+static int open_and_check(struct daemon *d, const struct store_params *params,
+                          struct findings *found)
 {
     struct store *store;
     const int error = store_open(params, &store, d->why, sizeof(d->why));
 
-    *opened = !error;
-    return error ? fail(error == X4_EIO ? X4_EDAMAGED : error, name, d->why) : check(&store, name);
+    found->opened = !error;
+    return error ? fail(error == X4_EIO ? X4_EDAMAGED : error, found->name, d->why)
+                 : check(&store, found);
+}
+
+/* False: the store must not be opened, because that would replace the index of a log whose damage
+ * the next start has to find. */
+static bool check_log(const char *name, int *error)
+{
+    char path[PATH_MAX];
+    struct log_audit audit = {.files = &files_system, .database = path};
+    int rc;
+
+    snprintf(path, sizeof(path), "%s/store.db", name);
+    rc = log_audit_look(&audit);
+    *error = audit.damaged || audit.has_copy ? X4_EDAMAGED : X4_OK;
+    if (rc < 0) {
+        *error = fail(x4_error_of_errno(-rc), name, strerror(-rc));
+        return false;
+    }
+    if (audit.has_copy)
+        printf("%s" LOG_AUDIT_COPY ": an earlier start has lost commits: see event 20104,"
+               " then move this file away\n",
+               path);
+    if (audit.lost)
+        printf("%s-wal: damaged or cut short at octet %lld: a start loses %lld or more commits,"
+               " and keeps a copy of the log\n",
+               path, (long long)audit.damaged_at, (long long)audit.lost);
+    else if (audit.damaged)
+        printf("%s-wal: damaged at octet %lld: a start repairs that without loss\n", path,
+               (long long)audit.damaged_at);
+    if (audit.damaged)
+        printf("%s: DAMAGED; check the rest after that start\n", name);
+    return !audit.damaged;
 }
 
 int recovery_check(struct daemon *d)
 {
     const struct store_params params = {
         .engine = d->storage.engine, .directory = conf_str(&d->node, "store"), .read_only = true};
-    const int error = become_user(d);
-    bool opened;
+    struct findings found = {.name = d->storage.name, .advises = true};
+    int error = become_user(d);
 
-    return error ? error : open_and_check(d, &params, d->storage.name, &opened);
+    if (error || (params.engine == &engine_sqlite && !check_log(found.name, &error)))
+        return error;
+    found.unsound = error == X4_EDAMAGED;
+    return open_and_check(d, &params, &found);
 }
 
 /* ---- restoring ------------------------------------------------------------------------------- */
@@ -164,15 +287,22 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
     const struct store_params params = {
         .engine = &engine_sqlite, .directory = r->unpacked, .owner = d->name};
     int error = store_restore_unpack(r, backup);
+    struct findings found = {.name = path};
     bool usable = error == X4_EDAMAGED;
 
     if (error)
         error = fail(error == X4_ESYNTAX ? X4_EDAMAGED : error, path, r->text);
-    if (!error || (usable && force))
-        error = open_and_check(d, &params, path, &usable);
+    if (!error || (usable && force)) {
+        error = open_and_check(d, &params, &found);
+        usable = found.opened;
+    }
     if (error == X4_EDAMAGED && usable && force)
         return X4_OK;
-    if (error == X4_EDAMAGED)
+    if (error == X4_EDAMAGED && found.opened && !found.unsound)
+        fail(error, "nothing was restored",
+             "the backup is complete, and only the messages above are damaged, perhaps since before"
+             " it was made; --force restores all the rest, and never sends or shows those");
+    else if (error == X4_EDAMAGED)
         fail(error, "nothing was restored",
              usable ? "take another backup, or use --force to get what is left of this one"
                     : "take another backup");
