@@ -3,6 +3,7 @@
 import pytest
 
 from harness import postgresql
+from harness.api import Api
 from harness.lab import NO_ANSWER, TEMPORARY
 from harness.mta import CtlError, wait_for
 from harness.site import Place, site
@@ -41,7 +42,8 @@ def test_damage_is_found_held_and_can_be_looked_at(database, world, tmp_path):
     (tmp_path / 'text').write_text(10_000 * 'pay 100 ' + '\n')
     sent = [ask(node, 'send', '--from', london.user('ann'), '--to', to.user('bob'), '--text-file',
                 tmp_path / 'text', *more)['mts-id']
-            for to, more in ((paris, ()), (paris, ()), (london, ('--deferred', '+1h')))]
+            for to, more in ((paris, ()), (paris, ()),
+                             (london, ('--deferred', '+1h', '--return-content')))]
     code, text = inquiry.tool('--inquiry')
     assert code == FAILED and 'needs a copy' in text
     assert node.tool('--check')[0] == 0
@@ -67,6 +69,12 @@ def test_damage_is_found_held_and_can_be_looked_at(database, world, tmp_path):
     assert [entry['mts-id'] for entry in peer.wait_messages('bob', 1)] == [sent[1]]
     assert {event['fields']['mts-id'] for event in node.wait_event(CONTENT_DAMAGED, 2)} == {sent[0], sent[2]}
     assert database.sql("SELECT COUNT(*) FROM x400.deliveries WHERE mailbox LIKE '%bob'") == '0'
+    assert Api(node).post('/v1/store/check') == {'damaged': 2, 'next': None}
     assert len(ask(node, 'archive', 'list')) == 3  # however old: no retention runs in the first hour
     ask(node, 'archive', 'prune', '--before', '2020-01-01')
     assert not ask(node, 'archive', 'list')
+
+    [item] = [item for item in node.queue() if item['mts-id'] == sent[2]]
+    ask(node, 'queue', 'return', item['item'])
+    [report] = node.wait_reports('ann', 1)  # without the content that it should return
+    assert report['content-length'] == 0 and node.run('mailbox', 'read', 'ann', report['entry'])[0] == 0

@@ -15,7 +15,7 @@ dep_pair = declare_dependency(
   include_directories: sim_inc, dependencies: pair_needs)
 wrapped = {'association': '-Wl,--wrap=store_set_lazy', 'full': '-Wl,--wrap=store_commit',
            'homes': '-Wl,--wrap=store_free_space', 'fair': '-Wl,--wrap=store_free_space',
-           'restart': '-Wl,--wrap=store_commit'}
+           'recover': '-Wl,--wrap=store_get_partial', 'restart': '-Wl,--wrap=store_commit'}
 foreach name : ['association', 'collect', 'fair', 'far', 'full', 'listen', 'names', 'patience', 'peer', 'schedule',
                 'homes', 'nodes', 'overtaking', 'recover', 'restart', 'review',
                 'siblings', 'stop', 'tokens', 'turn']

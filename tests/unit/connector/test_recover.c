@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Recovery and resumption: between two MTAs, and with peers that refuse it in all known ways. */
+#include "base/error.h"
 #include "osi/stack/stack_internal.h"
 #include "p1/p1_bind.h"
 #include "pair.h"
@@ -80,6 +81,39 @@ static void test_progress_costs_no_retries(void **state)
     (void)state;
     for (unsigned i = 0; i < 12; i++)
         break_often(modes[i / 4], i & 1, i & 2);
+}
+
+static bool partials_are_damaged;
+
+int __real_store_get_partial(struct store *store, int64_t id, struct arena *arena,
+                             struct store_partial *out);
+int __wrap_store_get_partial(struct store *store, int64_t id, struct arena *arena,
+                             struct store_partial *out);
+
+int __wrap_store_get_partial(struct store *store, int64_t id, struct arena *arena,
+                             struct store_partial *out)
+{
+    return partials_are_damaged ? X4_EDAMAGED : __real_store_get_partial(store, id, arena, out);
+}
+
+/* An abort would invite the sender to resume once more, in vain. */
+static void test_damaged_part_is_sent_anew(void **state)
+{
+    struct pair *p = pair_of(NO_RETRIES, NO_RETRIES);
+
+    (void)state;
+    sim_distance(p->net, DISTANCE);
+    site_send(&p->a, &long_one);
+    carry(p, 100 * KIB);
+    partials_are_damaged = true;
+    sim_break(p->a.io, p->b.io, false);
+    pair_advance(p, 3 * SECOND);
+    partials_are_damaged = false;
+    assert_int_equal(site_events(&p->b, EVENT_RESUME_REFUSED), 1);
+    assert_int_equal(site_events(&p->b, EVENT_TRANSFER_REFUSED), 0);
+    assert_int_equal(site_messages(&p->b), 1);
+    assert_int_equal(site_queued(&p->a), 0);
+    pair_free(&p);
 }
 
 static void test_changes_during_the_break(void **state)
@@ -310,6 +344,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_progress_costs_no_retries),
+        cmocka_unit_test(test_damaged_part_is_sent_anew),
         cmocka_unit_test(test_changes_during_the_break),
         cmocka_unit_test(test_refusers_get_it_anew),
         cmocka_unit_test(test_local_error_is_resumed_on_the_association),
