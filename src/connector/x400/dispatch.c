@@ -336,14 +336,16 @@ static void use_open(struct x400_connector *c)
     }
 }
 
-/* Gives back turns that were kept for messages about to enter the queue. */
+/* Passes on turns that were kept for a message which was about to enter the queue, or to be cleared
+ * for sending. Another association may have taken that message. */
 static void give_turns_back(struct x400_connector *c)
 {
     LIST_EACH_SAFE(it, &c->associations)
     {
         struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, in_connector);
 
-        if (a->state == X400_OPEN && a->two_way && !a->initiator && stack_has_turn(a->stack))
+        if (a->state == X400_OPEN && a->two_way && (!a->initiator || a->peer_wants_turn) &&
+            stack_has_turn(a->stack))
             link_wake(&a->line);
     }
 }
