@@ -531,6 +531,7 @@ const struct engine_ops engine_memory = {
     .scan_items = memory_scan_items,
     .has_digest = memory_has_digest,
     .scan_deliveries = memory_scan_deliveries,
+    .next_mailbox = memory_next_mailbox,
     .tally_deliveries = memory_tally_deliveries,
     .get_delivery = memory_get_delivery,
     .scan_track = memory_scan_track,

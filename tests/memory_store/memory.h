@@ -118,6 +118,7 @@ int memory_has_digest(struct engine *engine, struct slice digest, bool *out);
 int memory_scan_deliveries(struct engine *engine, const struct delivery_range *range,
                            bool (*each)(void *ctx, const struct store_delivery *delivery),
                            void *ctx);
+int memory_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
 int memory_tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out);
 int memory_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                         struct store_delivery *out);

@@ -199,6 +199,35 @@ int memory_scan_deliveries(struct engine *engine, const struct delivery_range *r
     return unlock(e, rc);
 }
 
+static bool is_before(struct slice a, struct slice b)
+{
+    const size_t common = a.len < b.len ? a.len : b.len;
+    const int order = common ? memcmp(a.p, b.p, common) : 0;
+
+    return order ? order < 0 : a.len < b.len;
+}
+
+/* The index of mailboxes is in order of their lengths, so all deliveries are looked at. */
+int memory_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+{
+    struct engine_memory *e = memory_of(engine);
+    const struct store_delivery *first = NULL;
+    struct kv_entry at = {.value = NULL};
+    struct memory_key prefix;
+
+    memory_key_table(&prefix, 'V');
+    lock(e);
+    while (memory_next(e, &prefix, &at)) {
+        const struct store_delivery *d = at.value;
+
+        if (is_before(after, d->mailbox) && (!first || is_before(d->mailbox, first->mailbox)))
+            first = d;
+    }
+    if (first)
+        buf_slice(out, first->mailbox);
+    return unlock(e, first ? X4_OK : X4_ENOTFOUND);
+}
+
 static bool tally(void *ctx, const struct store_delivery *delivery)
 {
     struct store_tally *t = ctx;

@@ -90,6 +90,11 @@ static int scan_deliveries(struct engine *engine, const struct delivery_range *r
     PASS_ON(memory_scan_deliveries, range, each, ctx);
 }
 
+static int next_mailbox(struct engine *engine, struct slice after, struct buf *out)
+{
+    PASS_ON(memory_next_mailbox, after, out);
+}
+
 static int tally_deliveries(struct engine *engine, struct slice mailbox, struct store_tally *out)
 {
     PASS_ON(memory_tally_deliveries, mailbox, out);
@@ -339,6 +344,7 @@ void member_add_reads(struct engine_ops *ops, struct engine_shared_ops *shared)
     ops->scan_items = scan_items;
     ops->has_digest = has_digest;
     ops->scan_deliveries = scan_deliveries;
+    ops->next_mailbox = next_mailbox;
     ops->tally_deliveries = tally_deliveries;
     ops->get_delivery = get_delivery;
     ops->scan_track = scan_track;
