@@ -28,7 +28,7 @@ static void send_letter(struct sim_world *w, const struct sim_entry *e)
     struct sim_node *n = robot ? NULL : sim_running(w, e, "node");
 
     if (robot)
-        sim_robot_submit(w, robot, e);
+        sim_robot_send(robot, sim_ledger_letter(&w->ledger, e));
     else if (n)
         sim_ledger_submit(w, n, e);
 }
@@ -219,10 +219,22 @@ const struct sim_kind sim_kinds[] = {
     {"default", {"node"}, NULL, "the recipient gets what is for unknown ones of U70 to U79", NULL},
     {"send",
      {"node", "from", "probe", "size", "priority", "report", "return", "disclose", "defer",
-      "latest", "broken", "id", "alternate", "redirect", "text"},
+      "latest", "broken", "id", "alternate", "redirect", "text", "label"},
      NULL,
      "a message or probe is submitted, or sent by a robot, perhaps broken",
      send_letter},
+    {"lodging", {"node"}, NULL, "U50 of a node is the address of one lodger after another", NULL},
+    {"leaves",
+     {"node", "how"},
+     NULL,
+     "the lodger 0 is removed, 1 moves to another address, 2 does so without a successor",
+     sim_lodger_leaves},
+    {"team", {"node"}, NULL, "U51 of a node is a list, and the deputy of one of its members", NULL},
+    {"circle",
+     {"node", "robot"},
+     "robot",
+     "the deputy of U53 of a node is at a robot, which submits to U53 anew",
+     NULL},
     {"office", {"node"}, NULL, "a node has an archive, a chief and clerks", NULL},
     {"memo",
      {"node", "clerk", "asks"},
@@ -257,6 +269,11 @@ const struct sim_kind sim_kinds[] = {
      "eio",
      "calls of a disk fail or take long at random",
      disk_chances},
+    {"damage",
+     {"node", "size", "octet"},
+     "damage",
+     "an octet changes on the disk, in the next content of that size in a queue",
+     sim_damage_arm},
     {"break", {"a", "b", "half"}, "break", "connections break", break_lines},
     {"cut", {"octets"}, "break", "the connection that carries an octet breaks there", cut_after},
     {"trip",

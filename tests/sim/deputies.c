@@ -5,6 +5,7 @@
 #include "mts/report.h"
 #include "mts/time.h"
 #include "operate.h"
+#include "returns.h"
 #include "rng.h"
 #include "site.h"
 #include "zone.h"
@@ -68,11 +69,12 @@ static bool has_1984(const struct sim_plan *plan)
 struct sim_lead sim_deputies_lead(const struct sim_plan *plan, const struct sim_entry *letter,
                                   int to)
 {
-    struct sim_lead lead = {.to = to, .diagnostic = -1};
+    struct sim_lead lead = {.to = sim_returns_lead(plan, to), .diagnostic = -1};
     const int64_t options = sim_get(letter, "redirect");
     const int64_t originator = sim_get(letter, "node") * 100 + sim_get(letter, "from");
     int alternate = (int)sim_get(letter, "alternate"), passed[STEPS];
 
+    lead.steps = lead.to != to;
     for (; lead.to % 100 >= FIRST_USER && lead.to % 100 <= NOBODY && lead.steps < STEPS;
          lead.steps++) {
         const struct sim_entry *deputy = sim_deputy_of(plan, lead.to);

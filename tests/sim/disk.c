@@ -149,6 +149,16 @@ uint64_t sim_disk_used(const struct sim_disk *disk)
     return disk->blocks * MEDIUM_BLOCK;
 }
 
+void sim_disk_damage_next_read(struct sim_disk *disk, size_t octet)
+{
+    disk->damage = (struct disk_damage){.is_due = true, .at = (int64_t)octet};
+}
+
+void sim_disk_mend(struct sim_disk *disk)
+{
+    disk->damage = (struct disk_damage){.file = NULL};
+}
+
 void sim_disk_fail(struct sim_disk *disk, unsigned calls, uint64_t n, uint64_t times)
 {
     disk->fail_calls = calls;

@@ -59,6 +59,11 @@ void sim_disk_set_capacity(struct sim_disk *disk, uint64_t octets);
 uint64_t sim_disk_capacity(const struct sim_disk *disk);
 uint64_t sim_disk_used(const struct sim_disk *disk);
 
+/* The next read of a file outside of SQLite finds this one of its octets changed, and so does each
+ * later read, until the octet is written again or the disk is mended. */
+void sim_disk_damage_next_read(struct sim_disk *disk, size_t octet);
+void sim_disk_mend(struct sim_disk *disk);
+
 /* Kinds of calls that can fail. */
 enum sim_disk_call {
     SIM_DISK_READ = 1,
@@ -100,6 +105,7 @@ struct sim_disk_counts {
     uint64_t changes; /* as sim_disk_cut_after() counts them */
     uint64_t failed;  /* with EIO */
     uint64_t full;    /* with ENOSPC */
+    uint64_t damaged; /* reads that gave a changed octet */
     uint64_t slow;
     uint64_t cuts;
     uint64_t lost; /* sectors that power cuts have lost */

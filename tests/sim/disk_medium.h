@@ -37,6 +37,11 @@ struct sim_disk {
     uint64_t fail_skip;
     uint64_t fail_times;
     long last_process;
+    struct disk_damage {
+        bool is_due;
+        const struct medium_file *file; /* NULL: none is damaged */
+        int64_t at;                     /* in the file, or while it is due in the next read */
+    } damage;
 };
 
 /* A file or a directory, whatever its names. */

@@ -80,11 +80,26 @@ static int lock_file(void *ctx, int file)
     return p->dead ? -EIO : vfs_lock_whole(p->opened[file], &p->opened[file]);
 }
 
+static bool meets_damage(const struct sim_process *p, int file, int64_t at, int64_t len)
+{
+    const struct disk_damage *d = &p->disk->damage;
+
+    return d->file == p->opened[file] && d->at >= at && d->at < at + len;
+}
+
 static int64_t read_file(void *ctx, int file, void *to, size_t len, int64_t at)
 {
     struct sim_process *p = ctx;
+    struct disk_damage *d = &p->disk->damage;
+    const int64_t got = p->dead ? -EIO : medium_read(p->opened[file], to, len, at);
 
-    return p->dead ? -EIO : medium_read(p->opened[file], to, len, at);
+    if (d->is_due && got > d->at)
+        *d = (struct disk_damage){.file = p->opened[file], .at = at + d->at};
+    if (meets_damage(p, file, at, got)) {
+        ((uint8_t *)to)[d->at - at] ^= 1;
+        p->disk->counts.damaged++;
+    }
+    return got;
 }
 
 static int64_t size_file(void *ctx, int file)
@@ -98,6 +113,8 @@ static int write_file(void *ctx, int file, struct slice from, int64_t at)
 {
     struct sim_process *p = ctx;
 
+    if (!p->dead && meets_damage(p, file, at, (int64_t)from.len))
+        sim_disk_mend(p->disk);
     return p->dead ? -EIO : medium_write(p->opened[file], from, at);
 }
 

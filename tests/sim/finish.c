@@ -35,6 +35,7 @@ void sim_heal(struct sim_world *w)
         for (unsigned h = 0; h < SIM_HOSTS; h++)
             heal_host(w, i, n->host[h]);
     }
+    sim_damage_heal(w);
     sim_robots_heal(w);
     sim_cluster_heal(w);
     sim_say(w, NULL, "all faults are over");
@@ -232,6 +233,7 @@ void sim_inspect(struct sim_world *w)
         check_quarantine(w, n);
         sim_office_inspect(w, n);
         sim_ledger_collect(w, n);
+        sim_lodgers_collect(w, n);
     }
     sim_robots_collect(w);
 }

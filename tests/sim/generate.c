@@ -4,6 +4,7 @@
 #include "cluster.h"
 #include "collect.h"
 #include "convert.h"
+#include "hardships.h"
 #include "office.h"
 #include "operate.h"
 
@@ -480,7 +481,7 @@ static void make_manner(struct making *m, int64_t at)
     struct sim_entry *e = sim_plan_add(m->plan, at, calls ? "calls" : "answers");
 
     *sim_arg(e, "robot") = robot;
-    *sim_arg(e, "how") = between(m, 0, (calls ? SIM_CALLS : SIM_ANSWERS) - 1);
+    *sim_arg(e, "how") = between(m, 0, (calls ? SIM_COMMON_CALLS : SIM_COMMON_ANSWERS) - 1);
     *sim_arg(e, "value") = percent(m, 60) ? between(m, 0, 4 * KIB) : between(m, 0, 100 * KIB);
     *sim_arg(e, "times") = percent(m, 20) ? between(m, 0, 20) : between(m, 1, 3);
     e = make_letter(m, at + 1);
@@ -522,7 +523,7 @@ static const struct {
     {"steer", make_steer}, {"change", make_change},
 };
 
-static bool is_listed(const char *list, const char *name)
+bool sim_is_listed(const char *list, const char *name)
 {
     const size_t len = strlen(name);
 
@@ -535,7 +536,8 @@ static bool is_listed(const char *list, const char *name)
 
 bool sim_is_chosen(const struct sim_choice *choice, const char *fault)
 {
-    return (!choice->only || is_listed(choice->only, fault)) && !is_listed(choice->without, fault);
+    return (!choice->only || sim_is_listed(choice->only, fault)) &&
+           !sim_is_listed(choice->without, fault);
 }
 
 /* A few of the kinds of faults only, so that each is also seen alone. */
@@ -640,5 +642,6 @@ void sim_generate(uint64_t seed, const struct sim_choice *choice, struct sim_pla
     sim_trip_generate(plan, choice, span);
     if (m.cluster)
         sim_cluster_generate(plan, choice, span);
+    sim_hardships_generate(plan, choice, span);
     sim_plan_sort(plan);
 }

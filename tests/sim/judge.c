@@ -6,6 +6,7 @@
 #include "deputies.h"
 #include "mts/report.h"
 #include "operate.h"
+#include "returns.h"
 
 #include <string.h>
 
@@ -220,7 +221,8 @@ static bool excuse_both(const struct case_ *c)
             return true;
     }
     /* The refusal of a whole copy ends the doubt. */
-    return c->robot && c->letter->denials > 1 && c->fate->reason == MTS_TRANSFER_FAILURE &&
+    return sim_robot_at(c->world, c->letter->entry->to[c->number - 1] / 100) &&
+           c->letter->denials > 1 && c->fate->reason == MTS_TRANSFER_FAILURE &&
            excuse(c, SIM_X_KEPT_AND_REFUSED);
 }
 
@@ -426,7 +428,7 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
         sim_lists_judge(w, l);
         return;
     }
-    if (l->state == SIM_REFUSED || (l->state == SIM_UNSURE && !has_traces(l)))
+    if (l->state == SIM_REFUSED || (l->state == SIM_UNSURE && !has_traces(l)) || sim_is_round(l))
         return;
     c.probe = sim_get(l->entry, "probe") != 0;
     c.report = sim_get(l->entry, "report");
@@ -448,7 +450,8 @@ static void judge_letter(struct sim_world *w, const struct sim_letter *l)
                      sim_node_has_newcomer(&w->node[c.to / 100], c.to % 100);
         c.exists = c.broken == SIM_WHOLE &&
                    (c.robot ? c.to / 100 != sim_get(l->entry, "node")
-                            : c.to / 100 <= (int)w->nodes && c.to % 100 < SIM_USERS);
+                            : c.to / 100 <= (int)w->nodes &&
+                                  (c.to % 100 < SIM_USERS || sim_is_lodging(w->plan, c.to)));
         judge_one(&c);
         w->result->recipients++;
     }

@@ -22,7 +22,8 @@ struct sim_letter *sim_ledger_letter(struct sim_ledger *ledger, const struct sim
     if (!l || !ledger->letter)
         abort();
     ledger->letter[ledger->count++] = l;
-    l->serial = (unsigned)ledger->count;
+    l->serial = l->content = (unsigned)ledger->count;
+    l->lodger = -1;
     l->entry = entry;
     return l;
 }
@@ -114,6 +115,7 @@ static void answered(void *ctx, int error, json_t *body, const char *text)
                : error                             ? SIM_REFUSED
                                                    : SIM_ACCEPTED;
     if (l->state == SIM_ACCEPTED) {
+        l->accepted_ms = sim_node_io(s->node)->ops->wall(sim_node_io(s->node));
         snprintf(l->mts_id, sizeof(l->mts_id), "%s",
                  json_string_value(json_object_get(body, "mts-id")));
         sim_say(s->world, s->node, "letter %u accepted as %s", l->serial, l->mts_id);
@@ -196,6 +198,8 @@ void sim_ledger_submit(struct sim_world *w, struct sim_node *node, const struct 
     if (!s)
         abort();
     l->written_ms = sim_node_io(node)->ops->wall(sim_node_io(node));
+    if (sim_get(entry, "from") == SIM_LODGER_USER)
+        l->lodger = sim_lodger_now(node);
     envelope = envelope_of(w, l);
     *s = (struct submission){.world = w, .node = node, .letter = l};
     s->reply = sim_reply_new(&(struct admin_reply){.done = answered, .resume = feed, .ctx = s});
@@ -288,7 +292,7 @@ void sim_ledger_compare(struct sim_world *w, const struct sim_letter *l, struct 
 
     if (!sent)
         abort();
-    sim_ledger_fill(l->serial, 0, sent, content.len);
+    sim_ledger_fill(l->content, 0, sent, content.len);
     if (sim_is_text(l))
         sim_text_check(w, l, content, 0);
     else if (content.len != size_of(l) || memcmp(sent, content.p, content.len) != 0)
@@ -423,6 +427,8 @@ static void take_entry(struct collecting *c, json_int_t id)
     l = letter_of(c, entry);
     if (l)
         learn_id(l, entry);
+    if (l && c->user == SIM_LODGER_USER)
+        sim_lodgers_judge(c->node, c->mailbox, l, entry);
     if (l && sim_lists_reach(c->world->plan, l->entry, NULL, NULL).lists)
         take_of_list(c, l, entry);
     else if (l && json_object_get(entry, "results"))
@@ -432,27 +438,35 @@ static void take_entry(struct collecting *c, json_int_t id)
     json_decref(entry);
 }
 
+size_t sim_ledger_collect_from(struct sim_world *w, struct sim_node *node, int user, const char *dn)
+{
+    struct collecting c = {.world = w, .node = node, .user = user, .mailbox = dn};
+    const json_t *entry;
+    json_t *all;
+    size_t i;
+
+    control_mailbox_entries(node->control, dn, &(struct admin_range){.after = 0},
+                            sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = &c}));
+    all = take_body(&c);
+    json_array_foreach(all, i, entry)
+        take_entry(&c, json_integer_value(json_object_get(entry, "entry")));
+    json_decref(all);
+    return i;
+}
+
 void sim_ledger_collect(struct sim_world *w, struct sim_node *node)
 {
     for (int user = 0; user < SIM_UNKNOWN_USER + SIM_NEWCOMERS; user++) {
-        char dn[SIM_DN];
-        struct collecting c = {.world = w, .node = node, .user = user, .mailbox = dn};
         const struct sim_entry *deputy = sim_deputy_of(w->plan, node->number * 100 + user);
-        const json_t *entry;
-        json_t *all;
-        size_t i;
+        char dn[SIM_DN];
+        size_t entries;
 
         if (user >= SIM_USERS && !sim_node_has_newcomer(node, user) && !deputy)
             continue;
         snprintf(dn, sizeof(dn), SIM_RECIPIENTS "U%d", user);
-        control_mailbox_entries(node->control, dn, &(struct admin_range){.after = 0},
-                                sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = &c}));
-        all = take_body(&c);
-        if (deputy && (int64_t)json_array_size(all) > sim_get(deputy, "quota"))
-            sim_violated(w, "limits", 0, "%s has %zu entries", dn, json_array_size(all));
-        json_array_foreach(all, i, entry)
-            take_entry(&c, json_integer_value(json_object_get(entry, "entry")));
-        json_decref(all);
+        entries = sim_ledger_collect_from(w, node, user, dn);
+        if (deputy && (int64_t)entries > sim_get(deputy, "quota"))
+            sim_violated(w, "limits", 0, "%s has %zu entries", dn, entries);
     }
 }
 

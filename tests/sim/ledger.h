@@ -31,14 +31,19 @@ struct sim_steered {
 };
 
 struct sim_letter {
-    unsigned serial; /* from 1 */
+    unsigned serial;  /* from 1 */
+    unsigned content; /* the serial of the first letter that had it */
     const struct sim_entry *entry;
+    struct sim_entry unplanned; /* the entry of a letter that a robot has made of another */
+    unsigned round;             /* how many were before it in a circle */
+    int lodger; /* who had its originator's address then; -1: no lodger, or unclear */
     enum sim_letter_state state;
     char mts_id[128];
-    int64_t written_ms; /* by the clock of its node or robot */
-    int64_t again_ms;   /* when the last copy that it sent once more was on its way */
-    unsigned agains;    /* how many of them were accepted */
-    unsigned denials;   /* how often a robot was sent some of it, and did not confirm it */
+    int64_t written_ms;  /* by the clock of its node or robot */
+    int64_t accepted_ms; /* by the clock of its node */
+    int64_t again_ms;    /* when the last copy that it sent once more was on its way */
+    unsigned agains;     /* how many of them were accepted */
+    unsigned denials;    /* how often a robot was sent some of it, and did not confirm it */
     struct sim_fate fate[SIM_TO];
     struct sim_steered steered[SIM_TO];
 };
@@ -84,6 +89,9 @@ void sim_ledger_passed(struct sim_ledger *ledger, struct slice mts_id);
 void sim_ledger_dying(struct sim_world *world, struct sim_node *node);
 /* Notes all that lies in the mailboxes of a node. */
 void sim_ledger_collect(struct sim_world *world, struct sim_node *node);
+/* The same for one mailbox, which counts as that user's. Returns how many entries it has. */
+size_t sim_ledger_collect_from(struct sim_world *world, struct sim_node *node, int user,
+                               const char *mailbox);
 /* Holds all of it against what was promised. */
 void sim_ledger_judge(struct sim_world *world);
 void sim_ledger_free(struct sim_ledger *ledger);

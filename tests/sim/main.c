@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* x400sim: whole networks of MTAs in one process, under virtual time. */
 #include "batch.h"
+#include "hardships.h"
 #include "robot.h"
 #include "shrink.h"
 
@@ -33,6 +34,7 @@ static const char usage[] =
     "  -k, --keep-going     go on after a failure\n"
     "  -F, --faults LIST    only these faults, joined by ','; \"none\": no faults\n"
     "  -W, --without LIST   not these faults\n"
+    "  -H, --with LIST      every plan has these hardships (see --list), or \"all\"\n"
     "  -d, --dense          small plans that all have lists, redirections and resumption\n"
     "  -c, --cluster        small plans in which one MTA is several active nodes\n"
     "  -l, --list           the kinds of entries that a plan can have\n"
@@ -70,6 +72,7 @@ static bool take_option(int c, const char *value, struct arguments *a)
     case 'k': a->batch.keep_going = true; return true;
     case 'F': a->batch.choice.only = value; return true;
     case 'W': a->batch.choice.without = value; return true;
+    case 'H': a->batch.choice.with = value; return sim_hardships_exist(value);
     case 'd': a->batch.choice.dense = true; return true;
     case 'c': a->batch.choice.cluster = true; return true;
     case 'p': a->plan = true; return true;
@@ -86,28 +89,20 @@ static bool take_option(int c, const char *value, struct arguments *a)
 static bool parse(int argc, char **argv, struct arguments *a)
 {
     static const struct option options[] = {
-        {"seed", required_argument, NULL, 's'},
-        {"replay", no_argument, NULL, 'r'},
-        {"plan", no_argument, NULL, 'p'},
-        {"quiet", no_argument, NULL, 'q'},
-        {"shrink", no_argument, NULL, 'S'},
-        {"runs", required_argument, NULL, 'n'},
-        {"from", required_argument, NULL, 'f'},
-        {"jobs", required_argument, NULL, 'j'},
-        {"keep-going", no_argument, NULL, 'k'},
-        {"faults", required_argument, NULL, 'F'},
-        {"without", required_argument, NULL, 'W'},
-        {"dense", no_argument, NULL, 'd'},
-        {"list", no_argument, NULL, 'l'},
-        {"help", no_argument, NULL, 'h'},
-        {"sweep", no_argument, NULL, 'w'},
-        {"cluster", no_argument, NULL, 'c'},
-        {NULL, 0, NULL, 0},
+        {"seed", required_argument, NULL, 's'},    {"replay", no_argument, NULL, 'r'},
+        {"plan", no_argument, NULL, 'p'},          {"quiet", no_argument, NULL, 'q'},
+        {"shrink", no_argument, NULL, 'S'},        {"runs", required_argument, NULL, 'n'},
+        {"from", required_argument, NULL, 'f'},    {"jobs", required_argument, NULL, 'j'},
+        {"keep-going", no_argument, NULL, 'k'},    {"faults", required_argument, NULL, 'F'},
+        {"without", required_argument, NULL, 'W'}, {"with", required_argument, NULL, 'H'},
+        {"dense", no_argument, NULL, 'd'},         {"list", no_argument, NULL, 'l'},
+        {"help", no_argument, NULL, 'h'},          {"sweep", no_argument, NULL, 'w'},
+        {"cluster", no_argument, NULL, 'c'},       {NULL, 0, NULL, 0},
     };
     int c;
 
     *a = (struct arguments){.batch = {.from = 1, .jobs = 1}};
-    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:dclh", options, NULL)) != -1) {
+    while ((c = getopt_long(argc, argv, "s:rpqSwn:f:j:kF:W:H:dclh", options, NULL)) != -1) {
         if (!take_option(c, optarg, a))
             return false;
     }
@@ -126,6 +121,7 @@ static void list_kinds(void)
         printf("answers how=%d: it %s\n", i, sim_when_called[i].name);
     for (int i = 0; i < SIM_CALLS; i++)
         printf("calls how=%d: it %s\n", i, sim_when_calling[i].name);
+    sim_hardships_print(stdout);
 }
 
 static void print_plan(const struct sim_plan *plan)

@@ -5,6 +5,7 @@ sim_sources = ['deputies.c',
   'robot.c', 'robot_letter.c', 'robot_manner.c', 'shrink.c', 'site.c', 'steer.c', 'trip.c', 'watch.c', 'world.c', 'zone.c']
 sim_sources += ['pki.c']
 sim_sources += 'office.c'
+sim_sources += ['damage.c', 'hardships.c', 'lodgers.c', 'returns.c']
 sim_sources += ['cause.c', 'excuse.c', 'journal.c']
 sim_sources += ['lists.c', 'lists_judge.c']
 sim_sources += ['cluster.c', 'cluster_generate.c', 'cluster_watch.c']

@@ -49,6 +49,20 @@ static int open_store(struct sim_node *n)
     return error;
 }
 
+int sim_node_site(const struct sim_node *n, const struct directory *directory,
+                  struct conf_document *out, struct conf_errors *errors)
+{
+    struct buf text;
+    int error;
+
+    buf_init(&text, SIZE_MAX / 2);
+    buf_text(&text, n->world->node[n->number].site);
+    sim_lodgers_put(n, directory, &text);
+    error = conf_document_parse(buf_view(&text), out, errors);
+    buf_free(&text);
+    return error;
+}
+
 static int seed(struct sim_node *n, struct directory **out)
 {
     struct conf_document document;
@@ -58,7 +72,7 @@ static int seed(struct sim_node *n, struct directory **out)
     int error;
 
     conf_errors_init(&errors, n->name);
-    error = conf_document_parse(slice_str(n->world->node[n->number].site), &document, &errors);
+    error = sim_node_site(n, NULL, &document, &errors);
     if (!error) {
         error = directory_apply(empty, &document, DIRECTORY_MERGE, out, &errors);
         conf_document_free(&document);
@@ -131,6 +145,7 @@ static void take_apart(struct sim_node *n)
     if (n->process)
         sim_process_free(&n->process);
     n->running = false;
+    n->uses_good_certificate = false;
     n->dying = false;
 }
 

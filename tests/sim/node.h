@@ -38,6 +38,7 @@ struct sim_node {
     uint64_t renewals;
 
     bool running;
+    bool uses_good_certificate;
     bool dying; /* what it says and does is not there any more */
     struct sim_process *process;
     struct store *store;
@@ -55,6 +56,9 @@ static inline bool sim_node_has_newcomer(const struct sim_node *node, int user)
     return user >= SIM_UNKNOWN_USER && user < SIM_UNKNOWN_USER + SIM_NEWCOMERS &&
            node->is_to_know[user - SIM_UNKNOWN_USER];
 }
+/* Its site, with the lodgers of that directory, or for NULL with the first. */
+int sim_node_site(const struct sim_node *node, const struct directory *directory,
+                  struct conf_document *out, struct conf_errors *errors);
 /* X4_OK, or why it could not start; then nothing is left of the attempt but what is on the disk. */
 int sim_node_start(struct sim_node *node);
 /* In order, as after SIGTERM: what is handed over is finished. */

@@ -120,6 +120,22 @@ void sim_operate_set(struct sim_node *n, const char *dn, const char *attribute, 
     json_decref(set);
 }
 
+void sim_operate_merge(struct sim_node *n, struct slice text)
+{
+    struct conf_document document;
+    struct directory *after = NULL;
+    struct conf_errors errors;
+
+    conf_errors_init(&errors, n->name);
+    if (conf_document_parse(text, &document, &errors) ||
+        directory_apply(mta_directory(n->mta), &document, DIRECTORY_MERGE, &after, &errors))
+        abort();
+    put_in_force(n, after, changed, n);
+    directory_unref(&after);
+    conf_document_free(&document);
+    conf_errors_free(&errors);
+}
+
 void sim_operate_change(struct sim_world *w, const struct sim_entry *e)
 {
     const size_t what = (size_t)sim_get(e, "what") % SIM_CHANGES;
@@ -228,7 +244,7 @@ static void note_difference(void *ctx, enum directory_change change,
     *(bool *)ctx = true;
 }
 
-bool sim_operate_restore(struct sim_world *w, struct sim_node *n)
+bool sim_operate_restore(struct sim_node *n)
 {
     struct conf_document document;
     struct directory *after = NULL;
@@ -239,7 +255,7 @@ bool sim_operate_restore(struct sim_world *w, struct sim_node *n)
         return false;
     release_all(n);
     conf_errors_init(&errors, n->name);
-    if (conf_document_parse(slice_str(w->node[n->number].site), &document, &errors) == X4_OK) {
+    if (sim_node_site(n, mta_directory(n->mta), &document, &errors) == X4_OK) {
         directory_apply(mta_directory(n->mta), &document, DIRECTORY_REPLACE, &after, &errors);
         conf_document_free(&document);
     }

@@ -15,6 +15,8 @@ void sim_operate_mailbox(struct sim_world *world, const struct sim_entry *entry)
 enum { SIM_RETURN_REASON = 1, SIM_RETURN_DIAGNOSTIC = 4 };
 void sim_operate_steer(struct sim_world *world, const struct sim_entry *entry);
 /* Puts everything back as the plan's sites have it; true: it is done. */
-bool sim_operate_restore(struct sim_world *world, struct sim_node *node);
+bool sim_operate_restore(struct sim_node *node);
+/* Changes the objects that a site file names. */
+void sim_operate_merge(struct sim_node *node, struct slice text);
 /* Sets one attribute. Takes ownership of value. */
 void sim_operate_set(struct sim_node *node, const char *dn, const char *attribute, json_t *value);

@@ -192,6 +192,15 @@ void sim_pki_watch(const struct sim_node *n, int64_t association)
     }
 }
 
+/* Only its peers know which name they expect. */
+void sim_pki_taken_into_use(struct sim_node *n)
+{
+    if (n->uses_good_certificate && n->certificate != SIM_GOOD && n->certificate != SIM_MISNAMED)
+        sim_violated(n->world, "tried-first", 0, "%s gives up a good certificate for a bad one",
+                     n->name);
+    n->uses_good_certificate = n->certificate == SIM_GOOD;
+}
+
 /* ---- plans ----------------------------------------------------------------------------------- */
 
 static void add_direction(struct sim_plan *plan, size_t link, const char *caller,

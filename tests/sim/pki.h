@@ -28,6 +28,8 @@ void sim_pki_install(struct sim_node *node, enum sim_certificate how);
 void sim_pki_replace(struct sim_world *world, const struct sim_entry *entry);
 /* The invariants of an association that has just been opened. */
 void sim_pki_watch(const struct sim_node *node, int64_t association);
+/* The node says that it uses what /tls/own holds. */
+void sim_pki_taken_into_use(struct sim_node *node);
 /* Gives a few plans TLS and strong binds on some links; faults: and certificates that change within
  * span. */
 void sim_pki_generate(struct sim_plan *plan, int64_t span, bool faults);

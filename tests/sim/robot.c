@@ -153,9 +153,9 @@ static struct sim_post *post(struct sim_robot *r, struct sim_letter *l)
     return p;
 }
 
-void sim_robot_submit(struct sim_world *w, struct sim_robot *r, const struct sim_entry *e)
+void sim_robot_send(struct sim_robot *r, struct sim_letter *l)
 {
-    struct sim_letter *l = sim_ledger_letter(&w->ledger, e);
+    const struct sim_entry *e = l->entry;
 
     l->written_ms = r->io->ops->wall(r->io);
     sim_robot_say(r, "letter %u: %s of %" PRId64 " octets to %u recipients%s", l->serial,
@@ -304,6 +304,10 @@ static void act_over(struct sim_visit *v, const struct stack_event *ev)
 {
     if (ev->type == STACK_EV_ABORTED && ev->u.abort.transfer_completed)
         sim_visit_sent(v);
+    if (ev->type == STACK_EV_ABORTED && v->manner->is_tolerated && ev->u.abort.by_peer &&
+        ev->u.abort.layer == STACK_LAYER_RTSE && ev->u.abort.reason == RT_ABORT_PROTOCOL_ERROR)
+        sim_violated(v->robot->world, "tolerant", 0, "%s %s, and is aborted", v->robot->name,
+                     v->manner->name);
     v->over = true;
 }
 

@@ -28,7 +28,8 @@ struct sim_manner {
     void (*sent)(struct sim_visit *v);             /* the MTA has it */
     void (*resumed)(struct sim_visit *v);          /* the MTA resumes; NULL: nor may it recover */
     int (*begin)(struct sim_visit *v, size_t len); /* our APDU is to go */
-    bool lies;                                     /* about its name or password */
+    bool is_tolerated; /* the MTA must not take it for an error of protocol */
+    bool lies;         /* about its name or password */
 };
 
 /* One association. */
@@ -50,7 +51,7 @@ struct sim_visit {
 /* An APDU that a robot is to send. */
 struct sim_post {
     struct list link;
-    struct sim_letter *letter; /* NULL: the report on a probe that the MTA has made itself */
+    struct sim_letter *letter; /* NULL: one that it passes on, or a report on the MTA's own probe */
     struct buf apdu;
     bool on_its_way;
     int64_t again_ms; /* since when it is to go once more; 0: it goes for the first time */
@@ -108,9 +109,8 @@ struct sim_robot *sim_robot_of(struct sim_world *world, int64_t number);
 struct sim_robot *sim_robot_at(struct sim_world *world, int64_t node);
 /* A letter that was accepted goes into its outbox again. */
 void sim_robot_again(struct sim_world *world, const struct sim_entry *entry);
-/* The letter of an entry goes into its outbox. */
-void sim_robot_submit(struct sim_world *world, struct sim_robot *robot,
-                      const struct sim_entry *entry);
+/* A new letter of its own goes into its outbox. */
+void sim_robot_send(struct sim_robot *robot, struct sim_letter *letter);
 /* An empty APDU goes into its outbox, for the caller to fill. */
 struct sim_post *sim_robot_post(struct sim_robot *robot);
 void sim_robot_answers(struct sim_world *world, const struct sim_entry *entry);
@@ -129,8 +129,13 @@ static inline enum sim_broken sim_broken(const struct sim_entry *e)
 /* By argument "pp" of a robot. The real PP has an internal trace in all that it sends. */
 enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 
-/* The first of each is how it should be. */
-enum { SIM_ANSWERS = 17, SIM_CALLS = 14 };
+/* The value of a letter's security label: "confidential". */
+#define SIM_LABEL SLICE_LIT("\x31\x03\x02\x01\x03")
+
+/* The first of each is how it should be. Any plan may have the common ones, the others are for
+ * hardships.c. */
+enum { SIM_COMMON_ANSWERS = 17, SIM_REFUSES = SIM_COMMON_ANSWERS, SIM_CHOKES, SIM_ANSWERS };
+enum { SIM_COMMON_CALLS = 14, SIM_OVERRUNS = SIM_COMMON_CALLS, SIM_CALLS };
 extern const struct sim_manner sim_when_called[SIM_ANSWERS], sim_when_calling[SIM_CALLS];
 
 void sim_robot_say(const struct sim_robot *robot, const char *format, ...)

@@ -2,9 +2,12 @@
 /* The APDUs of a robot: letters that it writes, and what it reads of those that come. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "cause.h"
 #include "mta/encoding_probe.h"
+#include "mts/amend.h"
 #include "p1/p1_in.h"
 #include "p1/p1_out.h"
+#include "returns.h"
 #include "world.h"
 
 #include <inttypes.h>
@@ -91,13 +94,45 @@ static void put_stored(const struct writing *w, struct buf *out)
     buf_free(&id);
 }
 
+/* The stored form of a message whose envelope has been changed. */
+static struct slice encode_anew(struct mts_apdu *apdu, struct arena *arena)
+{
+    struct slice stored;
+
+    apdu->raw = apdu->message.raw = apdu->message.envelope.raw = SLICE_NONE;
+    if (mts_encode(&ber_type_mts_apdu, apdu, arena, &stored))
+        abort();
+    return stored;
+}
+
+static bool has_label(const struct sim_letter *l)
+{
+    return sim_get(l->entry, "label") && !sim_get(l->entry, "probe");
+}
+
+/* It is not marked as critical, so that nothing but its meaning protects it. */
+static struct slice with_label(struct writing *w, struct slice stored)
+{
+    struct mts_extension *label;
+    struct mts_apdu apdu;
+
+    if (mts_apdu_decode(stored, &w->arena, &apdu, NULL))
+        abort();
+    label = mts_list_append(&apdu.message.envelope.extensions, sizeof(*label), &w->arena);
+    if (!label)
+        abort();
+    label->type = SLICE_LIT("\x80\x01\x14");
+    label->value = SIM_LABEL;
+    return encode_anew(&apdu, &w->arena);
+}
+
 static void put_content(const struct sim_letter *l, uint64_t len, struct buf *out)
 {
     uint8_t *at = buf_grow(out, len);
 
     if (!at)
         abort();
-    sim_ledger_fill(l->serial, 0, at, len);
+    sim_ledger_fill(l->content, 0, at, len);
 }
 
 /* A member that every envelope must have gets a tag that nobody knows: who sent it to whom can
@@ -159,7 +194,8 @@ void sim_robot_write(struct sim_robot *r, struct sim_letter *l, struct buf *out)
     buf_init(&stored, LIMIT_ENVELOPE);
     fill_in(&w);
     put_stored(&w, &stored);
-    if (p1_out_prefix(buf_view(&stored), len, &relay, out))
+    if (p1_out_prefix(has_label(l) ? with_label(&w, buf_view(&stored)) : buf_view(&stored), len,
+                      &relay, out))
         abort();
     put_content(l, len, out);
     if (breaks[sim_broken(l->entry)])
@@ -272,28 +308,91 @@ static void read_report(struct reading *r)
     }
 }
 
+/* Gives a recipient the address of that user, with a step in his history. */
+static void rename_recipient(struct reading *r, struct mts_recipient *one, int to, int64_t now_ms)
+{
+    char address[SIM_ADDRESS], now[MTS_UTCTIME_LEN + 1];
+    struct mts_redirection step = {.intended.name = one->name};
+    const struct ber_list history = {.items = &step, .count = 1};
+
+    mts_utctime_print(now_ms, now);
+    step.intended.time = slice_str(now);
+    sim_site_address(r->robot->world->plan, to, address);
+    one->raw = SLICE_NONE;
+    if (mts_extension_set(&one->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, &r->arena) ||
+        or_name_parse(arena_dup(&r->arena, slice_str(address)), &r->arena, &one->name, NULL))
+        abort();
+}
+
+/* Its element of the trace has no other-actions. */
+static void redirect_back(struct reading *r, struct mts_recipient one, int to)
+{
+    struct sim_robot *robot = r->robot;
+    const struct mts_identity own = {mts_gdi_make("GB", " ", robot->name), slice_str(robot->name)};
+    const struct mts_passage passage = {
+        .own = &own, .arrival_ms = robot->io->ops->wall(robot->io), .deferred_ms = MTS_NO_TIME};
+    const uint32_t first = 0;
+    struct p1_relay relay = relay_of(robot, &passage);
+    struct sim_post *post = sim_robot_post(robot);
+    struct mts_apdu apdu = r->apdu;
+
+    rename_recipient(r, &one, to, passage.arrival_ms);
+    apdu.message.envelope.recipients = (struct ber_list){.items = &one, .count = 1};
+    relay.recipients = &first;
+    relay.recipient_count = 1;
+    relay.add_external = relay.add_internal = true;
+    if (p1_out_prefix(encode_anew(&apdu, &r->arena), r->content.len, &relay, &post->apdu))
+        abort();
+    buf_slice(&post->apdu, buf_view(&r->content));
+}
+
+static void check_label(const struct reading *r, const struct mts_envelope *env)
+{
+    struct sim_world *w = r->robot->world;
+
+    if (!has_label(r->letter) ||
+        mts_extension_find(&env->extensions, MTS_EXT_MESSAGE_SECURITY_LABEL))
+        return;
+    if (sim_went_by_1984(w, sim_letter_id(r->letter), false))
+        sim_excuse(w, SIM_X_HISTORY_LOST, r->letter->serial);
+    else
+        sim_violated(w, "label-kept", r->letter->serial, "%s gets it without its security label",
+                     r->robot->name);
+}
+
+static void take_recipient(struct reading *r, const struct mts_recipient *one)
+{
+    const struct sim_entry *e = r->letter->entry;
+    const int to = one->number >= 1 && one->number <= e->to_count ? e->to[one->number - 1] : 0;
+    struct sim_robot *robot = r->robot;
+
+    sim_robot_say(robot, "takes letter %u for recipient %lld", r->letter->serial,
+                  (long long)one->number);
+    if (sim_is_round(r->letter))
+        sim_circle_turn(robot, r->letter);
+    else if (to / 100 != SIM_ROBOT_NODE + robot->number)
+        sim_violated(robot->world, "right-mailbox", r->letter->serial,
+                     "%s is to answer for recipient %lld", robot->name, (long long)one->number);
+    else if (to % 100 == SIM_REDIRECTING_USER && mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
+        redirect_back(r, *one, sim_returns_lead(robot->world->plan, to));
+    else
+        note(r, one->number, &one->extensions, (struct sim_taken){.delivered = true});
+}
+
 static void read_message(struct reading *r, const struct mts_envelope *env)
 {
     find_letter(r, &env->identifier, env->content_identifier);
     if (!r->letter)
         return;
     r->extensions = size_of(&env->extensions);
+    check_label(r, env);
     if (mts_apdu_kind(&r->apdu) == MTS_MESSAGE)
         sim_ledger_compare(r->robot->world, r->letter, buf_view(&r->content), r->robot->name);
     for (size_t i = 0; i < env->recipients.count; i++) {
         const struct mts_recipient *one = BER_ITEM(env->recipients, struct mts_recipient, i);
 
-        if (!mts_responsible(one))
-            continue;
-        sim_robot_say(r->robot, "takes letter %u for recipient %lld", r->letter->serial,
-                      (long long)one->number);
-        if (one->number < 1 || one->number > r->letter->entry->to_count ||
-            r->letter->entry->to[one->number - 1] / 100 != SIM_ROBOT_NODE + r->robot->number)
-            sim_violated(r->robot->world, "right-mailbox", r->letter->serial,
-                         "%s is to answer for recipient %lld", r->robot->name,
-                         (long long)one->number);
-        else
-            note(r, one->number, &one->extensions, (struct sim_taken){.delivered = true});
+        if (mts_responsible(one))
+            take_recipient(r, one);
     }
 }
 

@@ -2,6 +2,8 @@
 /* The ways in which a robot can break the protocol, or use it as nobody does. */
 #include "robot.h"
 
+#include "base/limits.h"
+#include "osi/stack/stack_internal.h"
 #include "p1/p1_bind.h"
 #include "world.h"
 
@@ -124,6 +126,15 @@ static void except_at_end(struct sim_visit *v)
     stack_receive_failed(v->peer.stack, v->value & 1, now(v));
 }
 
+/* The worst that a passing fault can do is to let just the copy without a label through. */
+static void refuse_labels(struct sim_visit *v)
+{
+    if (slice_find(buf_view(&v->apdu), SIM_LABEL) && v->value-- > 0)
+        stack_receive_failed(v->peer.stack, false, now(v));
+    else
+        sim_visit_take(v);
+}
+
 static void wrong_in_transfer(struct sim_visit *v)
 {
     if (is_time(v, v->apdu.len))
@@ -199,6 +210,8 @@ const struct sim_manner sim_when_called[SIM_ANSWERS] = {
     {.name = "hangs up, recovers, and refuses to resume",
      .heard = hang_up_in_transfer,
      .resumed = refuse_resume},
+    [SIM_REFUSES] = {.name = "refuses so many labelled APDUs", .whole = refuse_labels},
+    [SIM_CHOKES] = {.name = "hangs up in what is longer", .heard = hang_up_in_transfer},
 };
 
 /* ---- when it calls --------------------------------------------------------------------------- */
@@ -269,6 +282,12 @@ static int resume_the_unsent(struct sim_visit *v, size_t len)
     return stack_resume(v->peer.stack, len, &mark, now(v));
 }
 
+static int overrun(struct sim_visit *v, size_t len)
+{
+    v->peer.stack->rtpm.window = LIMIT_WINDOW;
+    return stack_transfer(v->peer.stack, len, now(v));
+}
+
 const struct sim_manner sim_when_calling[SIM_CALLS] = {
     {.name = "sends what it has"},
     {.name = "says nothing", .tcp = say_nothing},
@@ -284,4 +303,5 @@ const struct sim_manner sim_when_calling[SIM_CALLS] = {
     {.name = "hears the confirmation, and hangs up", .sent = hang_up_after},
     {.name = "forgets the confirmation, and sends again", .sent = forget},
     {.name = "resumes what it never sent", .begin = resume_the_unsent},
+    [SIM_OVERRUNS] = {.name = "sends beyond the window", .begin = overrun, .is_tolerated = true},
 };

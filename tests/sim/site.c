@@ -7,6 +7,7 @@
 #include "lists.h"
 #include "office.h"
 #include "pki.h"
+#include "returns.h"
 #include "zone.h"
 
 #include <inttypes.h>
@@ -357,6 +358,7 @@ char *sim_site_text(const struct sim_plan *plan, int node)
     for (int robot = 1; robot <= SIM_ROBOTS; robot++)
         put_robot(plan, node, robot, &out);
     sim_lists_put(plan, node, &out);
+    sim_returns_put(plan, node, &out);
     sim_deputies_put_mailboxes(plan, node, &out);
     for (int user = 0; user < SIM_USERS; user++) {
         char address[SIM_ADDRESS];

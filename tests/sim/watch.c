@@ -8,6 +8,7 @@
 enum {
     BEGIN_MS = 120 * 1000, /* until what may begin has begun */
     KIB = 1024,
+    HOG_TIMES = 4, /* two breaks make a breaker, but those before a resumption do not count */
 };
 
 /* ---- priority: what is taken is never less urgent than what has waited ----------------------- */
@@ -42,6 +43,41 @@ static void check_turn(struct sim_world *world, const struct sim_node *n, const 
                              (long long)w->turn[i].first[rank], rank);
         }
     }
+}
+
+static bool has_short_one_ready(const struct mta_item *long_one)
+{
+    const struct mta_item *item = mta_queue_first(long_one->queue, MTA_RANK_NON_URGENT);
+
+    while (item && (item->content_len >= long_one->content_len / 2 || mta_item_breaks_lines(item)))
+        item = mta_queue_after(item);
+    return item != NULL;
+}
+
+/* Calls are counted, not seconds, so that no slow line or disk matters. Beside another association
+ * this one may be for urgent items only, and a disk that fails cannot clear the others. */
+static void check_passing(struct sim_world *world, const struct sim_node *n, struct sim_watch *w,
+                          const struct x400_assoc *a)
+{
+    const char *name = conf_dn_leaf(a->connector->dn);
+    const struct sim_robot *robot = *name == 'R' ? sim_robot_of(world, name[1] - '0') : NULL;
+    const struct mta_item *item = mta_out_item(a->out);
+    const bool is_next_call = a->number != w->hog.association;
+    const uint64_t disk_faults = world->place[n->index].disk_faults;
+
+    if (!robot || robot->called.manner != &sim_when_called[SIM_CHOKES])
+        return;
+    if (item->id != w->hog.item || disk_faults != w->hog.disk_faults)
+        w->hog.times = 0;
+    w->hog.item = item->id;
+    w->hog.association = a->number;
+    w->hog.disk_faults = disk_faults;
+    if (a->in_connector.next != a->in_connector.prev || !has_short_one_ready(item))
+        w->hog.times = 0;
+    else if (is_next_call && ++w->hog.times > HOG_TIMES)
+        sim_violated(world, "others-pass", 0,
+                     "%s begins item %lld again and again, and others wait", n->name,
+                     (long long)item->id);
 }
 
 static bool was_sent(const struct mta_item *item)
@@ -85,8 +121,7 @@ static void check_home(struct sim_world *world, const struct sim_node *n, const 
                      mta_out_mts_id(a->out), item->queue->dn);
 }
 
-static void check_sending(struct sim_world *world, const struct sim_node *n,
-                          const struct sim_watch *w)
+static void check_sending(struct sim_world *world, const struct sim_node *n, struct sim_watch *w)
 {
     LIST_EACH(it, &n->x400->associations)
     {
@@ -98,6 +133,7 @@ static void check_sending(struct sim_world *world, const struct sim_node *n,
             continue;
         sim_journal_transfer(n, a);
         check_turn(world, n, w, mta_out_item(a->out));
+        check_passing(world, n, w, a);
         check_size(world, n, a);
     }
 }

@@ -28,6 +28,12 @@ struct sim_watch {
         int64_t waits_since; /* with work, and free to begin; -1: it does not */
     } connector[SIM_WATCHED];
     unsigned connector_count;
+    struct {
+        int64_t item;
+        uint32_t association;
+        unsigned times;       /* in a row that it went first, to a robot that chokes on it */
+        uint64_t disk_faults; /* before the first of them */
+    } hog;
 };
 
 struct sim_world;

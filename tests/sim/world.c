@@ -95,6 +95,12 @@ static void watch_event(struct sim_node *n, const struct event_record *r)
         sim_ledger_passed(&w->ledger, sim_event_text(r, "mts-id"));
         break;
     case EVENT_ASSOCIATION_OPENED: sim_pki_watch(n, sim_event_number(r, "association")); break;
+    case EVENT_TLS_FILE_READ:
+    case EVENT_TLS_FILE_DOUBTFUL:
+        if (slice_eq(sim_event_text(r, "attribute"), SLICE_LIT("certificate")))
+            sim_pki_taken_into_use(n);
+        break;
+    case EVENT_CONTENT_DAMAGED: sim_damage_told(n); break;
     case EVENT_INTERNAL_ERROR:
         if (!slice_find(sim_event_text(r, "detail"), slice_str(x4_strerror(X4_EIO))) ||
             !sim_excuse_disk(n, sim_now(w)))
@@ -241,7 +247,7 @@ static bool step_node(struct sim_world *w, unsigned i)
     }
     if (sim_is_awake(&w->node[i]) && w->place[i].restore_at >= 0 &&
         w->place[i].restore_at <= sim_now(w)) {
-        const bool done = sim_operate_restore(w, &w->node[i]);
+        const bool done = sim_operate_restore(&w->node[i]);
 
         w->place[i].restore_at = done ? -1 : sim_now(w) + SECOND;
         return true;
@@ -286,6 +292,7 @@ static bool step(struct sim_world *w)
         if (w->node[i].running)
             sim_watch_node(w, &w->node[i], &w->place[i].watch);
     }
+    sim_damage_watch(w);
     sim_collect_watch(w);
     sim_cluster_watch(w);
     w->result->steps += did;

@@ -5,9 +5,11 @@
 
 #include "cluster.h"
 #include "collect.h"
+#include "damage.h"
 #include "excuse.h"
 #include "journal.h"
 #include "ledger.h"
+#include "lodgers.h"
 #include "node.h"
 #include "office.h"
 #include "plan.h"
@@ -64,6 +66,8 @@ struct sim_world {
     struct sim_cluster cluster;
     struct sim_collect collect;
     struct sim_offices offices;
+    struct sim_lodgers lodgers;
+    struct sim_damage damage;
     struct sim_trip trip;
     struct sim_result *result;
     FILE *out; /* of the trace while it runs, or NULL */

@@ -119,6 +119,28 @@ def test_dense_plans_always_have_the_services():
         assert {'list', 'deputy', 'trip'} <= kinds
 
 
+@pytest.mark.parametrize('hardship,sign', [
+    ('lodgers', r'delivered to \S+=Lodger1'),
+    ('damage', r' 20101 .* is held'),
+    ('team', r'redirected from /S=U52.* to /S=U51'),
+    ('circle', r' 20306 '),
+    ('redirection', r'to /S=U54/PRMD=R.* sent to R'),
+    ('label', r'refuses so many labelled'),
+    ('choking', r'hangs up in what is longer'),
+    ('overrun', r'sends beyond the window')])
+def test_a_hardship_comes_about(hardship, sign):
+    for seed in range(1, 6):
+        done = run('--dense', '--faults', 'robot,damage', '--with', hardship, '--seed', seed)
+        assert done.returncode == 0, done.stdout.splitlines()[-1]
+        if re.search(sign, done.stdout):
+            return
+    pytest.fail('no run shows it')
+
+
+def test_an_unknown_hardship_is_refused():
+    assert run('--with', 'damage,hail', '--seed', 1).returncode == 2
+
+
 def test_a_plan_is_what_its_seed_does(tmp_path):
     plan = tmp_path / 'plan'
     plan.write_text(run('--seed', 41, '--plan').stdout)

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "returns.h"
+
+#include "world.h"
+
+#include <string.h>
+
+/* The letter that begins it, four that are let pass, and one more if two members of a cluster count
+ * at once. */
+enum { ROUNDS = 6 };
+
+static const struct sim_entry *find(const struct sim_plan *plan, const char *kind, int node)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct sim_entry *e = &plan->entry[i];
+
+        if (!e->off && strcmp(e->kind->name, kind) == 0 && sim_get(e, "node") == node)
+            return e;
+    }
+    return NULL;
+}
+
+static void put_absent(const struct sim_plan *plan, int user, int deputy, struct buf *out)
+{
+    char own[SIM_ADDRESS], to[SIM_ADDRESS];
+
+    sim_site_address(plan, user, own);
+    sim_site_address(plan, deputy, to);
+    buf_printf(out, "  cn=Recipients/cn=U%d: {addresses: ['%s'], deputy: '%s'}\n", user % 100, own,
+               to);
+}
+
+static void put_team(const struct sim_plan *plan, int node, struct buf *out)
+{
+    char team[SIM_ADDRESS], absent[SIM_ADDRESS], present[SIM_ADDRESS];
+
+    sim_site_address(plan, node * 100 + SIM_TEAM_USER, team);
+    sim_site_address(plan, node * 100 + SIM_TEAM_ABSENT, absent);
+    sim_site_address(plan, node * 100, present);
+    buf_printf(out, "  cn=Distribution Lists/cn=Team: {addresses: ['%s'], members: ['%s', '%s']}\n",
+               team, absent, present);
+    put_absent(plan, node * 100 + SIM_TEAM_ABSENT, node * 100 + SIM_TEAM_USER, out);
+}
+
+void sim_returns_put(const struct sim_plan *plan, int node, struct buf *out)
+{
+    const struct sim_entry *circle = find(plan, "circle", node);
+
+    if (find(plan, "team", node))
+        put_team(plan, node, out);
+    if (circle)
+        put_absent(plan, node * 100 + SIM_CIRCLE_USER,
+                   (SIM_ROBOT_NODE + (int)sim_get(circle, "robot")) * 100 + SIM_CIRCLE_USER, out);
+}
+
+int sim_returns_lead(const struct sim_plan *plan, int recipient)
+{
+    const int node = recipient / 100, user = recipient % 100;
+    const struct sim_entry *robot =
+        user == SIM_REDIRECTING_USER ? sim_site_robot(plan, node - SIM_ROBOT_NODE) : NULL;
+
+    if (robot)
+        return (int)sim_get(robot, "a") * 100;
+    return user == SIM_TEAM_USER && find(plan, "team", node) ? node * 100 : recipient;
+}
+
+bool sim_is_round(const struct sim_letter *l)
+{
+    return l->entry->to_count == 1 && l->entry->to[0] % 100 == SIM_CIRCLE_USER;
+}
+
+void sim_circle_turn(struct sim_robot *r, const struct sim_letter *before)
+{
+    struct sim_letter *l;
+
+    if (before->round + 1 > ROUNDS) {
+        sim_violated(r->world, "circle-ends", before->serial, "%s gets it for the %u. time",
+                     r->name, before->round + 1);
+        return;
+    }
+    l = sim_ledger_letter(&r->world->ledger, NULL);
+    l->round = before->round + 1;
+    l->content = before->content;
+    l->unplanned = (struct sim_entry){
+        .kind = before->entry->kind, .to = {before->entry->to[0]}, .to_count = 1};
+    l->entry = &l->unplanned;
+    *sim_arg(&l->unplanned, "node") = SIM_ROBOT_NODE + r->number;
+    *sim_arg(&l->unplanned, "from") = SIM_CIRCLE_USER;
+    *sim_arg(&l->unplanned, "size") = sim_get(before->entry, "size");
+    sim_robot_send(r, l);
+}
