@@ -188,11 +188,11 @@ static void check_quarantine(struct sim_world *w, struct sim_node *n)
     }
 }
 
-/* Nothing comes back from the disk. */
+/* Nothing comes back from the disk. A peer that is still silent is probed anew after a start. */
 static void check_drained(struct sim_world *w, struct sim_node *n)
 {
     for (struct mta_queue *q = mta_next_queue(n->mta, NULL); q; q = mta_next_queue(n->mta, q)) {
-        if (q->count && q != n->mta->quarantine)
+        if (q->count > q->seen.unanswered_probes && q != n->mta->quarantine)
             sim_violated(w, "stays-drained", 0, "%zu items are in queue %s of %s again", q->count,
                          q->dn, n->name);
     }

@@ -126,6 +126,7 @@ static void on_event(void *ctx, const struct event_record *r)
     }
     text[len] = '\0';
     sim_say(w, n, "%d %s", r->entry->number, text);
+    w->has_probed |= r->entry->number == EVENT_ENCODING_PROBE;
     watch_event(n, r);
     sim_trip_event(n, r);
 }
@@ -463,6 +464,8 @@ static void idle(struct sim_world *w)
 
     run_until(w, sim_now(w) + PUT_AWAY_MS, NULL);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
+    if (w->has_probed)
+        return;
     sim_check_idle(w);
     deleting = nodes_that_delete(w);
     before = blocks_in_use(w, deleting);
@@ -470,7 +473,7 @@ static void idle(struct sim_world *w)
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_quiet);
     after = blocks_in_use(w, deleting);
     /* The first content that a store frees begins its list of free places. */
-    if (after > before + __builtin_popcount(deleting))
+    if (!w->has_probed && after > before + __builtin_popcount(deleting))
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more after nothing but time has gone by",
                      after - before);
 }
@@ -483,13 +486,28 @@ static void idle_with_cluster(struct sim_world *w)
     int64_t blocks;
 
     run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
+    if (w->has_probed)
+        return;
     sim_check_idle(w);
     blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
     sim_world_wait(w, WHILE_MS);
     run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
     blocks = sim_memory_now().blocks - sim_collect_disk_memory(w) - blocks;
-    if (blocks > UNDER_WAY)
+    if (!w->has_probed && blocks > UNDER_WAY)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more in an idle cluster", blocks);
+}
+
+/* A probe that gets no answer is repeated, ever more seldom. That is work, so the world drains and
+ * idles once more. */
+static void drain_and_idle(struct sim_world *w)
+{
+    do {
+        if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !w->result->failed)
+            sim_tell_waiting(w);
+        w->has_probed = false;
+        if (!w->result->failed)
+            (w->cluster.members ? idle_with_cluster : idle)(w);
+    } while (w->has_probed);
 }
 
 static void check_memory(struct sim_result *r, const struct sim_memory *before)
@@ -532,10 +550,7 @@ void sim_run(const struct sim_plan *plan, FILE *out, struct sim_result *result)
     sim_collect_start(w);
     run_until(w, plan->count ? plan->entry[plan->count - 1].at : 0, NULL);
     sim_heal(w);
-    if (!run_until(w, sim_now(w) + DRAIN_MS, sim_is_quiet) && !result->failed)
-        sim_tell_waiting(w);
-    if (!result->failed)
-        (w->cluster.members ? idle_with_cluster : idle)(w);
+    drain_and_idle(w);
     sim_inspect(w);
     if (!result->failed)
         sim_ledger_judge(w);
