@@ -365,7 +365,8 @@ static int judge(struct log_audit *a, struct scan *s, int64_t vouched)
 }
 
 /* Without a head only the index can tell whether anything is lost. After a power failure it may be
- * older than a wiping of the log, but then its last frame is gone too. */
+ * older than a wiping of the log, but then its last frame is gone too. Only a failure in the midst
+ * of the wiping can raise a false alarm, and the database has all of the log then. */
 static int judge_headless(struct log_audit *a, struct scan *s, const struct index_head *index)
 {
     uint8_t frame[FRAME_HEAD];

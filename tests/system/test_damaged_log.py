@@ -43,7 +43,14 @@ def killed(world):
     return mta, Log(mta)
 
 
+def assert_test_passes(mta):
+    """The resource agent runs it before each start, so it must not destroy the evidence."""
+    code, text = mta.tool('-t')
+    assert code == 0 and 'write-ahead log is damaged' in text, text
+
+
 def assert_repaired(mta):
+    assert_test_passes(mta)
     code, text = mta.tool('--check')
     assert code == DAMAGED and 'repairs that without loss' in text, text
     assert mta.start().wait_event(REPAIRED) and len(mta.messages('bob')) == MESSAGES
@@ -53,6 +60,7 @@ def assert_repaired(mta):
 def assert_lost(mta, log):
     """Told once, and a problem until the copy has gone."""
     octets, copy = log.path.exists() and log.path.read_bytes(), mta.store / 'store.db-wal.damaged'
+    assert_test_passes(mta)
     code, text = mta.tool('--check')
     assert code == DAMAGED and 'a start loses' in text, text
     [event] = mta.start().wait_event(LOST)

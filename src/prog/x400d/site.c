@@ -8,6 +8,7 @@
 #include "prog/x400d/database_files.h"
 #include "prog/x400d/occupied.h"
 #include "prog/x400d/places.h"
+#include "store/log_audit.h"
 #include "store/shared.h"
 
 #include <fcntl.h>
@@ -246,15 +247,32 @@ static int test_as_user(struct daemon *d)
     return X4_OK;
 }
 
+/* Opening would replace the index of the log, which the start needs to find and repair the damage.
+ * If the files cannot be read, opening says so. */
+static bool has_damaged_log(const struct daemon *d)
+{
+    char path[PATH_MAX];
+    struct log_audit audit = {.files = &files_system, .database = path};
+
+    snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
+    return d->storage.engine == &engine_sqlite && log_audit_look(&audit) == 0 && audit.damaged;
+}
+
 /* The directory of a store that may be in use. X4_ENOTFOUND: no store, or nothing in it. */
 static int look_into_store(struct daemon *d, struct directory **out)
 {
     const struct store_params params = {
         .engine = d->storage.engine, .directory = conf_str(&d->node, "store"), .read_only = true};
     struct store *store;
-    int error = store_open(&params, &store, d->why, sizeof(d->why));
+    int error;
 
     *out = NULL;
+    if (has_damaged_log(d)) {
+        snprintf(d->why, sizeof(d->why),
+                 "its write-ahead log is damaged; --check says what a start will make of that");
+        return X4_ESTATE;
+    }
+    error = store_open(&params, &store, d->why, sizeof(d->why));
     if (!error) {
         error = read_stored(d, store, out);
         store_close(&store);
