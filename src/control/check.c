@@ -214,8 +214,8 @@ static void delete_entry(const struct control_request *q)
 
 void control_archive_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_when_read(
-        &(struct control_request){ctx, reply, delete_entry, query->id, .dn = MTA_ARCHIVE});
+    control_when_read(&(struct control_request){ctx, reply, delete_entry, query->id,
+                                                .dn = MTA_ARCHIVE, .read = -1});
 }
 
 /* ---- for x400d --check ----------------------------------------------------------------------- */

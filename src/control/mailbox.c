@@ -192,12 +192,20 @@ const char *control_place_of(const struct control_request *q)
     return !q->dn ? "the queue" : strcmp(q->dn, MTA_ARCHIVE) == 0 ? "the archive" : q->dn;
 }
 
+/* The store says so if the row's reference to its message or to its mailbox is damaged. */
+static bool is_void(const struct store_delivery *d)
+{
+    return d->object_id < 0;
+}
+
+/* A void entry may be listed in one mailbox and name another, so it can be deleted from any. */
 int control_find_entry(const struct control_request *w, struct arena *arena,
                        struct store_delivery *out)
 {
     int error = store_get_delivery(control_store(w->c), w->id, arena, out);
 
-    if (!error && !slice_eq_nocase(out->mailbox, slice_str(w->dn)))
+    if (!error && !slice_eq_nocase(out->mailbox, slice_str(w->dn)) &&
+        !(w->read < 0 && is_void(out)))
         error = X4_ENOTFOUND;
     if (error && error != X4_ENOTFOUND)
         admin_reply_error(w->reply, error, "the store cannot be read");
@@ -222,7 +230,8 @@ static void hide_others(json_t *whole, int64_t recipient)
 
 static struct mta_entry entry_of(const struct control_request *q, const struct store_delivery *d)
 {
-    return (struct mta_entry){d->id, d->object_id, q->dn, mailbox_recipient_of(d->envelope)};
+    return (struct mta_entry){d->id, d->object_id, q->dn,
+                              is_void(d) ? -1 : mailbox_recipient_of(d->envelope)};
 }
 
 /* Nobody need confirm what a rule is about to. */

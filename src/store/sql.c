@@ -113,7 +113,8 @@ const char *const *const sql_steps[SQL_SCHEMA_VERSION] = {[2] = from_2, [3] = fr
     "EXISTS (SELECT 1 FROM " table " INDEXED BY " index " WHERE " column " = r." column            \
     " AND id = r.id)"
 #define OBJECT_IF(confirmed) "CASE WHEN " confirmed " THEN object_id ELSE -id END"
-#define ITEM_OBJECT          OBJECT_IF(CONFIRMED_BY("items", "items_by_object", "object_id"))
+#define ITEM_CONFIRMED       CONFIRMED_BY("items", "items_by_object", "object_id")
+#define ITEM_OBJECT          OBJECT_IF(ITEM_CONFIRMED)
 #define OBJECT_CONFIRMED     CONFIRMED_BY("deliveries", "deliveries_by_object", "object_id")
 #define MAILBOX_CONFIRMED    CONFIRMED_BY("deliveries", "deliveries_by_mailbox", "mailbox")
 #define DELIVERY_REST        ", mailbox, delivered_ms, seen, envelope FROM deliveries AS r"
@@ -230,6 +231,13 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_MOVE_DELIVERIES] = "UPDATE deliveries SET mailbox = $1 WHERE mailbox = $2",
     [SQL_NEXT_MAILBOX] =
         "SELECT mailbox FROM deliveries WHERE mailbox > $1 ORDER BY mailbox LIMIT 1",
+    [SQL_ANY_REFERENCE_BELOW] = "SELECT id FROM items WHERE object_id < $1"
+                                " UNION ALL SELECT id FROM deliveries WHERE object_id < $1 LIMIT 1",
+    /* Asks the tables, and SQL_REAP_OBJECT the indexes. Kind 3, quarantine, needs no reference. */
+    [SQL_NEXT_ORPHAN] = "SELECT id FROM objects WHERE id > $1"
+                        " AND id NOT IN (SELECT +object_id FROM items NOT INDEXED)"
+                        " AND id NOT IN (SELECT +object_id FROM deliveries NOT INDEXED)"
+                        " AND kind <> 3 ORDER BY id LIMIT 1",
 
     [SQL_PUT_DIGEST] = "INSERT INTO digests (digest, until_ms) VALUES ($1, $2)"
                        " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms",
@@ -307,6 +315,16 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_PAGE_COUNT] = "PRAGMA page_count",
     [SQL_FREE_PAGES] = "PRAGMA freelist_count",
 };
+
+/* New indexes would confirm any row, so those that the old ones contradict get for good the object
+ * that reads have given them. */
+#define REBUILD(table, confirmed)                                                                  \
+    "CREATE TEMP TABLE contradicted AS SELECT id FROM " table " AS r NOT INDEXED"                  \
+    " WHERE NOT (" confirmed "); REINDEX " table "; UPDATE " table " SET object_id = -id"          \
+    " WHERE id IN (SELECT id FROM contradicted); DROP TABLE contradicted;"
+
+const char sql_rebuild_indexes[] = REBUILD("items", ITEM_CONFIRMED)
+    REBUILD("deliveries", OBJECT_CONFIRMED " AND " MAILBOX_CONFIRMED);
 
 /* ---- checks ---------------------------------------------------------------------------------- */
 

@@ -68,6 +68,8 @@ enum sql_id {
     SQL_SET_READ,
     SQL_MOVE_DELIVERIES,
     SQL_NEXT_MAILBOX,
+    SQL_ANY_REFERENCE_BELOW,
+    SQL_NEXT_ORPHAN,
     /* the rest */
     SQL_PUT_DIGEST,
     SQL_CLAIM_DIGEST,
@@ -110,6 +112,8 @@ enum sql_id {
     SQL_COUNT
 };
 extern const char *const sql_text[SQL_COUNT];
+/* Several statements, for items and deliveries. */
+extern const char sql_rebuild_indexes[];
 
 /* Integrity checks: each statement returns the id of one invalid row, or no row. */
 struct sql_check {

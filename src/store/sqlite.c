@@ -452,8 +452,10 @@ static int engine_begin(struct engine *engine)
 
     if (e->lock.file < 0)
         return X4_EDENIED;
+    if (e->indexes_wrong)
+        rc = references_rebuild(e);
     e->taking = false;
-    if (e->distrust)
+    if (!rc && e->distrust)
         rc = engine_recover(engine);
     if (!rc && e->full && e->wal_pages > 0)
         rc = log_checkpoint(e);

@@ -37,9 +37,11 @@ struct engine_sqlite {
     bool adopted;  /* the transaction has assigned blocks to objects or partials */
     bool expiring; /* the last part of the expiry was full: there may be more */
     struct op_expire expire;
-    int wal_pages;        /* length of the write-ahead log at the last commit */
-    int wal_checked;      /* its length at the last checkpoint that could not finish */
-    int checkpoint_pages; /* 0: default */
+    bool indexes_wrong;    /* an operation has failed over them: the next begin rebuilds them */
+    bool may_have_orphans; /* since then: objects to which only a damaged row referred */
+    int wal_pages;         /* length of the write-ahead log at the last commit */
+    int wal_checked;       /* its length at the last checkpoint that could not finish */
+    int checkpoint_pages;  /* 0: default */
     /* room, in octets */
     int file; /* the database, beside SQLite; closed after it, as locks go with it */
     int64_t page_size;
@@ -63,6 +65,14 @@ static inline struct engine_sqlite *sqlite_of(struct engine *engine)
 {
     return (struct engine_sqlite *)engine;
 }
+
+/* ---- sqlite_references.c: rows that their indexes contradict */
+/* Returns the error of an operation, or X4_EDAMAGED if new indexes would let it succeed. */
+int references_note_failure(struct engine_sqlite *e, const struct op *op, int error);
+/* In a transaction of its own. Takes as long as reading all items and deliveries. */
+int references_rebuild(struct engine_sqlite *e);
+/* After an item or delivery of this object has been deleted. */
+int references_settle_delete(struct engine_sqlite *e, int64_t object_id);
 
 /* ---- sqlite_log.c: the write-ahead log */
 /* Before SQLite opens the log: deals with damage to what was durable. */

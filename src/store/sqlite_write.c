@@ -283,7 +283,7 @@ int sqlite_apply(struct engine *engine, const struct op *op)
     e->taking |= op->kind == OP_PUT_OBJECT && op->u.object.source.len > 0;
     e->secret |= op->kind == OP_PUT_ENTRY || op->kind == OP_DELETE_ENTRY;
     e->full |= rc == X4_EFULL;
-    return rc;
+    return rc ? references_note_failure(e, op, rc) : X4_OK;
 }
 
 int sqlite_settle(struct engine *engine, const struct op *op)
@@ -295,7 +295,8 @@ int sqlite_settle(struct engine *engine, const struct op *op)
                                     : X4_OK;
     case OP_SHARE_CONTENT: return content_settle(sqlite_of(engine), op->u.share.to);
     case OP_DELETE_ITEM:
-    case OP_DELETE_DELIVERY: return content_settle_delete(sqlite_of(engine), op->u.gone.object_id);
+    case OP_DELETE_DELIVERY:
+        return references_settle_delete(sqlite_of(engine), op->u.gone.object_id);
     default: return X4_OK;
     }
 }

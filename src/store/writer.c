@@ -204,8 +204,8 @@ static void execute_stride(struct writer *w, struct list *group)
         w->rest = group;
     } else if (rc && !w->out && count > 1) {
         narrow(w, to, count, rc);
-    } else if (rc == X4_EFULL && w->stride > 1) {
-        w->stride = 1; /* once more: the engine frees space if it can */
+    } else if ((rc == X4_EFULL || rc == X4_EDAMAGED) && w->stride > 1) {
+        w->stride = 1; /* once more: the engine frees space, or rebuilds its indexes, if it can */
     } else {
         if (rc)
             fail_range(w, w->rest, to, rc);

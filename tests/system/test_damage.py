@@ -280,7 +280,8 @@ def exchange_in(mta, tree, old, new):
     (mta.store / 'store.db').write_bytes(octets)
 
 
-def test_damaged_references_lead_to_no_other_message(world):
+@pytest.mark.parametrize('restarts', [False, True])
+def test_damaged_references_lead_to_no_other_message(world, restarts):
     london, paris = world.pair()
     london.ctl('connector', 'pause', london.place.connector(paris.place), '--urgent-too')
     secret, *_, good = [send(london, to, 100) for to in (
@@ -299,11 +300,52 @@ def test_damaged_references_lead_to_no_other_message(world):
     wait_for(lambda: [item['state'] for item in london.queue()] == ['held'], 'one is sent, one held')
     assert [entry['mts-id'] for entry in paris.wait_messages('bob', 1)] == [good]
     assert london.wait_event(CONTENT_DAMAGED)
-    london.run('queue', 'delete', london.queue()[0]['item'])
-    for entry in entries:
-        london.run('mailbox', 'delete', 'bob', entry['entry'])
-    send(london, paris.place.user('bob'), 100)  # whatever became of those orders, mail still moves
+
+    london.ctl('mailbox', 'delete', 'bob', entries[0]['entry'])
+    if restarts:
+        london.restart()
+    # New indexes do not make the other rows pass for sound.
+    assert london.run('mailbox', 'export', 'bob', entries[1]['entry'])[:2] == (REFUSED, '')
+    wait_for(lambda: [item['state'] for item in london.queue()] == ['held'], 'it is still held')
+    london.ctl('mailbox', 'delete', 'bob', entries[1]['entry'])
+    london.ctl('queue', 'delete', london.queue()[0]['item'])
+    assert not london.queue() + london.entries('bob') + london.entries('ann')
+    assert london.tool('--check')[0] == london.run('status', '--check')[0] == 0
+    send(london, paris.place.user('bob'), 100)
     assert len(paris.wait_messages('bob', 2)) == 2
+
+
+@pytest.mark.parametrize('tree', ['deliveries', 'deliveries_by_object'])
+def test_damaged_reference_does_not_stop_the_pruning_of_the_archive(world, tree):
+    mta = world.single(server={'archive': True})
+    for _ in range(3):
+        send(mta, mta.place.user('bob'), 100)
+    for entry in mta.entries('bob')[:2]:
+        mta.ctl('mailbox', 'delete', 'bob', entry['entry'])
+    mta.stop()
+    sql(mta, 'UPDATE deliveries SET delivered_ms = 1e12')
+    first = sql(mta, 'SELECT MIN(id) FROM objects')[0][0]
+    exchange_in(mta, tree, first.to_bytes(8, 'big'), (first - 1).to_bytes(8, 'big'))
+    assert mta.tool('--check')[0] == DAMAGED
+    mta.start().ctl('archive', 'prune', '--before', '2020-01-01')
+    assert not mta.ctl('archive', 'list') and len(mta.messages('bob')) == 1
+    assert mta.tool('--check')[0] == mta.run('status', '--check')[0] == 0
+
+
+def test_damaged_entry_is_deleted_after_a_restart_and_without_a_receipt(world):
+    mta = world.single()
+    mta.ctl('set', mta.place.mailbox('bob'), 'non-receipts=true')
+    for _ in range(3):
+        send(mta, mta.place.user('bob'), 100, '--non-receipt')
+    mta.stop()
+    *lost, kept = [n for n, in sql(mta, 'SELECT id FROM objects')]
+    for n in lost:
+        exchange_in(mta, 'deliveries', n.to_bytes(8, 'big'), kept.to_bytes(8, 'big'))
+    for objects_left in (3, 1):
+        mta.start().ctl('mailbox', 'delete', 'bob', mta.entries('bob')[0]['entry'])
+        mta.stop()
+        assert len(sql(mta, 'SELECT id FROM objects')) == objects_left
+    assert mta.tool('--check')[0] == 0 and len(mta.start().messages('bob')) == 1
 
 
 def test_force_takes_what_is_left(saved):
