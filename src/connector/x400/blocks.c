@@ -67,10 +67,11 @@ static bool delete_one(void *ctx, const struct store_note *note)
 }
 
 /* A block that stays because the store has failed ends by itself. */
-void x400_blocks_delete(struct x400 *x)
+void x400_blocks_end(struct x400 *x)
 {
     struct deletion d = {.store = mta_store(x->mta)};
 
+    guard_forgive(x->guard);
     (void)store_scan_notes(d.store, &(struct store_note_range){.topic = TOPIC}, delete_one, &d);
     if (d.txn)
         store_commit(&d.txn, NULL, NULL);

@@ -31,11 +31,10 @@ void x400_calls_configure(struct x400 *x, bool at_start)
     };
 
     guard_set_limits(x->guard, &limits);
-    guard_forgive(x->guard);
     if (at_start)
         x400_blocks_read(x);
     else
-        x400_blocks_delete(x);
+        x400_blocks_end(x);
 }
 
 static bool is_known(const struct x400 *x, const struct io_addr *remote)

@@ -2,6 +2,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "connector/x400/blocks.h"
 #include "connector/x400/review.h"
 #include "connector/x400/trust_source.h"
 
@@ -319,7 +320,8 @@ static void try_all(struct x400 *x, bool configured)
     x->io->ops->timer_set(x->files_timer, until_next_look(x));
     if (!renewed)
         return;
-    guard_forgive(x->guard);
+    if (!configured) /* a change of the configuration has ended them, and a start must not */
+        x400_blocks_end(x);
     if (configured || !has_large_file(x))
         x400_review_all(x);
     else

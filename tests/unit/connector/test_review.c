@@ -175,12 +175,47 @@ static void test_other_peers_go_on(void **state)
     assert_int_equal(arrivals(false, "BERNE"), 2);
 }
 
+static unsigned blocked(const struct site *s)
+{
+    struct guard_counters n;
+
+    x400_count_calls(s->x400, &n);
+    return n.blocked;
+}
+
+/* A renewal ends all blocks, because it may be what the caller has lacked. A start is none. */
+static void test_only_a_renewal_ends_stored_blocks(void **state)
+{
+    struct pair *p = pair_new(
+        &(struct pair_options){.b_server = "bind-failures: 1, bind-block: 60",
+                               .b_stack = "trust-anchors: /anchors, revocation-lists: /lists"});
+    struct files files = {.name = "PARIS"};
+
+    (void)state;
+    sim_host_files(p->b.io, read_file, &files);
+    site_change(&p->b, "{\"remote-mta-password\": \"another\"}");
+    site_send(&p->a, &(struct parcel){.octets = 100});
+    pair_advance(p, 6000);
+    assert_int_equal(blocked(&p->b), 1);
+    site_restart(&p->b);
+    assert_int_equal(blocked(&p->b), 1);
+
+    files.revoked = "BERNE";
+    x400_renew_certificates(p->b.x400);
+    pair_settle(p);
+    assert_int_equal(blocked(&p->b), 0);
+    site_restart(&p->b);
+    assert_int_equal(blocked(&p->b), 0);
+    pair_free(&p);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_nothing_more_is_sent_to_a_revoked_peer),
         cmocka_unit_test(test_nothing_more_is_taken_from_a_revoked_peer),
         cmocka_unit_test(test_other_peers_go_on),
+        cmocka_unit_test(test_only_a_renewal_ends_stored_blocks),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
