@@ -119,6 +119,9 @@ void x400_overtaking_end(struct x400_assoc *a, bool broke)
 {
     struct x400_overtaking *o = &a->connector->overtaking;
 
+    /* A long item may have waited for this end, and this association may be unable to take it. */
+    if (is_long(a) && a->connector->queue->ready_count)
+        x400_connector_kick(a->connector);
     if (!a->out_in_turn || mta_out_item(a->out)->content_len < SHORT)
         return;
     a->out_in_turn = false;

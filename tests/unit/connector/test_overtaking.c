@@ -97,6 +97,24 @@ static void a_long_urgent_one_is_neither_passed_nor_kept_waiting(void **state)
     pair_free(&p);
 }
 
+/* The association for urgent mail cannot take the long message that has waited for it. */
+static void the_end_of_a_long_urgent_one_lets_the_next_go(void **state)
+{
+    struct pair *p = slow_pair(SLOW ", max-associations: 2, urgent-associations: 1");
+
+    (void)state;
+    send_many(&p->a, 2, (struct parcel){.octets = 400 * KIB});
+    site_send(&p->a, &(struct parcel){.octets = 45 * KIB});
+    pair_advance(p, 7 * SECOND);
+    site_send(&p->a, &(struct parcel){.octets = 500 * KIB, .priority = MTS_URGENT});
+    pair_advance(p, 40 * SECOND);
+    assert_int_equal(site_associations(&p->b), 3);
+    assert_int_equal(site_messages(&p->b), 2);
+    pair_advance(p, MINUTE);
+    assert_int_equal(site_messages(&p->b), 4);
+    pair_free(&p);
+}
+
 static void count_tpkt(void *count, struct io *from, struct io *to, struct slice head)
 {
     (void)from;
@@ -243,6 +261,7 @@ int main(void)
         cmocka_unit_test(on_a_single_association_they_pass_in_between),
         cmocka_unit_test(a_stream_of_short_ones_starves_no_long_one),
         cmocka_unit_test(a_long_urgent_one_is_neither_passed_nor_kept_waiting),
+        cmocka_unit_test(the_end_of_a_long_urgent_one_lets_the_next_go),
         cmocka_unit_test(the_free_association_does_not_pass_the_turn_to_and_fro),
         cmocka_unit_test(a_fast_line_that_keeps_breaking_makes_progress),
         cmocka_unit_test(also_when_the_caller_collects),
