@@ -144,11 +144,13 @@ static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t 
     }
 }
 
+/* A note outlasts its connector, which must not get a queue again for that. */
 static bool load_note(void *mta, const struct store_note *note)
 {
     json_t *json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
     const char *dn = json_string_value(json_object_get(json, "connector"));
-    struct mta_queue *q = dn ? mta_queue_of(mta, dn) : NULL;
+    struct mta_queue *q =
+        dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;
 
     if (q)
         read_opens(&q->failed_opens, json_object_get(json, "opens"), mta_wall(mta));
