@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A note is named by a digest of the address and the time of the change, so the first one after a
  * time tells who had the address then. A removed object leaves such a note under its DN too, by
- * which it is told from a later one of the same name. */
+ * which it is told from a later one of the same name. That of a connector says where it has led. */
 #include "mta/former_holder.h"
 
 #include "base/error.h"
@@ -137,13 +137,25 @@ static int note_addresses(struct store_txn *txn, const struct conf_object *befor
     return error;
 }
 
-static int note_removal(struct store_txn *txn, const char *dn, int64_t now_ms)
+static int note_removal(struct store_txn *txn, const char *dn, int64_t now_ms, const char *json)
 {
     struct name name;
     const int error = name_of_dn(dn, &name);
 
     if (!error)
-        put(txn, &name, now_ms, "{}");
+        put(txn, &name, now_ms, json);
+    return error;
+}
+
+static int note_connector(struct store_txn *txn, const struct conf_object *o, int64_t now_ms)
+{
+    json_t *peer = json_pack("{s:s, s:O}", "mta", conf_str(o, "remote-mta-name"), "hosts",
+                             conf_value(o, "remote-hosts"));
+    char *json = peer ? json_dumps(peer, JSON_COMPACT) : NULL;
+    const int error = json ? note_removal(txn, o->dn, now_ms, json) : X4_ENOMEM;
+
+    json_decref(peer);
+    conf_json_text_free(json);
     return error;
 }
 
@@ -156,7 +168,7 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
     int error;
 
     if (before->class_->id == CONF_CONNECTOR && !after &&
-        (error = note_removal(txn, before->dn, now_ms)) != X4_OK)
+        (error = note_connector(txn, before, now_ms)) != X4_OK)
         store_fail(txn, error);
     if ((before->class_->id != CONF_LIST && before->class_->id != CONF_MAILBOX) ||
         (after && json_equal(conf_value(before, "addresses"), conf_value(after, "addresses"))))
@@ -168,7 +180,7 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
     if (!error)
         error = note_addresses(txn, before, after, now_ms, json);
     if (!error && !after)
-        error = note_removal(txn, before->dn, now_ms);
+        error = note_removal(txn, before->dn, now_ms, "{}");
     if (error)
         store_fail(txn, error);
     conf_json_text_free(json);
@@ -187,6 +199,56 @@ int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, boo
     *out = removal != NULL;
     json_decref(removal);
     return error;
+}
+
+/* The name alone does not tell, because MTAs of different domains may have the same. */
+static const char *connector_to(const struct mta_settings *s, const json_t *peer)
+{
+    const struct slice name = slice_str(json_string_value(json_object_get(peer, "mta")));
+
+    for (size_t i = 0; name.len && i < s->next_hop_count; i++) {
+        const struct mta_next_hop *hop = &s->next_hops[i];
+
+        if (slice_eq_nocase(slice_str(hop->mta_name), name) &&
+            json_equal(conf_value(directory_find(s->directory, hop->dn), "remote-hosts"),
+                       json_object_get(peer, "hosts")))
+            return hop->dn;
+    }
+    return NULL;
+}
+
+int mta_follow_rename(struct mta *mta, const char **dn, int64_t since_ms)
+{
+    json_t *peer = NULL;
+    struct name name;
+    const char *successor;
+    int error;
+
+    if (directory_find(mta_directory(mta), *dn))
+        return X4_OK;
+    error = name_of_dn(*dn, &name);
+    if (!error)
+        error = get(mta, &name, since_ms, &peer);
+    successor = connector_to(mta->settings, peer);
+    json_decref(peer);
+    if (successor)
+        *dn = successor;
+    return error;
+}
+
+/* The DN is copied, because a work may outlast the directory. */
+const char *mta_work_way_back(struct mta_work *w)
+{
+    const char *dn = w->source;
+    int error;
+
+    if (w->way_back || !*dn)
+        return w->way_back ? w->way_back : dn;
+    error = mta_follow_rename(w->mta, &dn, w->arrival_ms);
+    w->way_back = dn == w->source ? dn : arena_str(w->arena, slice_str(dn));
+    if (error || !w->way_back)
+        w->error = error ? error : X4_ENOMEM;
+    return w->way_back ? w->way_back : w->source;
 }
 
 /* The object of today, unless it has been removed since then and this is its namesake. */

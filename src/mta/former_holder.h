@@ -19,6 +19,13 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
  * it is a namesake. X4_OK, or an error of reading the store. */
 int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, bool *out);
 
+/* To rename a connector is to remove it and to add another. So if the one that *dn named at that
+ * time is gone, *dn becomes the directory's DN of one that leads to the same MTA, if there is any.
+ * X4_OK, or an error of reading the store. */
+int mta_follow_rename(struct mta *mta, const char **dn, int64_t since_ms);
+/* The same for the connector that the work's object came from; "": none. An error is the work's. */
+const char *mta_work_way_back(struct mta_work *work);
+
 struct mta_former_holder {
     bool is_noted;                    /* there was one */
     const struct conf_object *object; /* the mailbox or list, if it is still there */

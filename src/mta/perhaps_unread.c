@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "mta/encoding_probe.h"
+#include "mta/former_holder.h"
 #include "store/deliver.h"
 
 #include <inttypes.h>
@@ -113,7 +114,9 @@ static int read_copy(struct mta_work *w, struct slice recipients)
 
     if (!error)
         error = mta_damage_of_decoding(mta_work_decode(w, NULL));
-    return error ? error : mta_recipients_read(recipients, w->arena, &w->recipients);
+    if (!error)
+        error = mta_damage_of_decoding(mta_recipients_read(recipients, w->arena, &w->recipients));
+    return error;
 }
 
 static void queue_again(struct mta_work *w, const struct store_delivery *row,
@@ -230,7 +233,11 @@ static enum mta_swept review(struct mta *mta, const struct store_delivery *row, 
     struct label label;
 
     *octets += row->envelope.len;
-    if (!read_label(row->envelope, &label) || !mta_describe_next_hop(mta, label.connector, &hop) ||
+    if (!read_label(row->envelope, &label))
+        return MTA_SWEPT_REMOVE;
+    if (mta_follow_rename(mta, &label.connector, row->delivered_ms))
+        return MTA_SWEPT_FAILED;
+    if (!mta_describe_next_hop(mta, label.connector, &hop) ||
         strcmp(name_of_peer(&hop), label.peer) != 0)
         return MTA_SWEPT_REMOVE;
     switch (known_of(mta, &hop)) {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the route of a recipient (R2.11), and explains it. */
+#include "mta/former_holder.h"
 #include "mta/ways.h"
 #include "mta/work.h"
 
@@ -97,7 +98,8 @@ struct mta_route_query mta_work_route_query(struct mta_work *w, uint32_t recipie
                                             const char *exclude)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu) ? mta_work_abridged(w) : NULL;
-    struct mta_route_query query = {.from = w->source, .exclude = exclude, .envelope = env};
+    struct mta_route_query query = {
+        .from = mta_work_way_back(w), .exclude = exclude, .envelope = env};
 
     if (!env) {
         query.to = &w->apdu.report.envelope.destination.address;

@@ -170,6 +170,7 @@ struct mta_work {
     bool has_timeless;
     const char *trace_start; /* see redirect.c; NULL: there is none */
     bool has_trace_start;
+    const char *way_back; /* see mta_work_way_back(); NULL: not asked for yet */
 };
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);

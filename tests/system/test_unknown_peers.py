@@ -147,6 +147,21 @@ def test_it_is_sent_again_when_the_operator_names_the_encoding(link):
     wait_for(lambda: it.pp.received, 'it is sent again')
 
 
+def test_it_is_sent_again_over_a_renamed_connector(link):
+    it = link(X410)
+    it.source.send([it.to], LABELLED)
+    assert it.arrived() == []
+    before, after = it.connector.rsplit('/', 1)[1], 'cn=renamed'
+    exported = it.mta.ctl('export', '--secrets')
+    exported['objects'] = {dn.replace(f'Connections/{before}', f'Connections/{after}'): attributes
+                           for dn, attributes in exported['objects'].items()}
+    it.mta.ctl('apply', '--replace', '--force', '-', text_input=json.dumps(exported).encode())
+    it.mta.restart()
+    it.pp_speaks()
+    wait_for(lambda: it.pp.received, 'it is sent again')
+    assert it.mta.events(SENT_AGAIN)[0]['fields']['connector'].endswith(after)
+
+
 def test_a_peer_that_keeps_to_x411_gets_nothing_twice(link):
     it = link(NORMAL, X410)
     other = it.source.user('otto')

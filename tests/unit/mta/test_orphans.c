@@ -7,6 +7,7 @@
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 
 #include <cmocka.h>
 
@@ -95,6 +96,66 @@ static void what_was_rerouted_to_the_removed_one_is_routed_anew(void **state)
     assert_released_to(*state, false, TO_BERLIN);
 }
 
+/* ---- a connector that is gone ---------------------------------------------------------------- */
+
+#define TO_FRANCE "/o=Acme/ou=London/cn=Configuration/cn=Connections/cn=to France"
+
+static void remove_paris(struct bench *b)
+{
+    struct directory *after;
+    struct conf_errors errors;
+    char text[512];
+
+    renew(b, TO_PARIS);
+    conf_errors_init(&errors, "test");
+    assert_int_equal(directory_delete(b->directory, TO_PARIS, &after, &errors), X4_OK);
+    directory_unref(&b->directory);
+    b->directory = after;
+    assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), X4_OK);
+}
+
+/* A message from Paris waits for Berlin, which fails. A new connector has an MTA called PARIS. */
+static size_t rerouted_to_france(struct bench *b, const char *host)
+{
+    const struct letter letter = {.originator = BOB, .recipients = {EVA}};
+    char attributes[256];
+
+    assert_int_equal(bench_receive(b, TO_PARIS, bench_foreign(b, &letter, CONTENT)), X4_OK);
+    remove_paris(b);
+    snprintf(attributes, sizeof(attributes),
+             "{\"stack\": \"/o=Acme/ou=London/cn=Configuration/cn=Servers/cn=EX1/cn=TCP\","
+             " \"remote-mta-name\": \"Paris\", \"remote-hosts\": \"%s\","
+             " \"address-spaces\": [\"C=DE\"]}",
+             host);
+    bench_change(b, TO_FRANCE, attributes);
+    mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_BERLIN), 144, "no answer");
+    bench_settle(b);
+    assert_int_equal(bench_queued(b, TO_BERLIN) + bench_queued(b, TO_FRANCE), 1);
+    return bench_queued(b, TO_FRANCE);
+}
+
+static void nothing_goes_back_over_a_renamed_connector(void **state)
+{
+    assert_int_equal(rerouted_to_france(*state, "192.0.2.1"), 0);
+}
+
+static void another_mta_of_that_name_is_a_way(void **state)
+{
+    assert_int_equal(rerouted_to_france(*state, "192.0.2.9"), 1);
+}
+
+static void its_failed_opens_do_not_bring_its_queue_back(void **state)
+{
+    struct bench *b = *state;
+
+    bench_submit(b, &(struct letter){.originator = ANN, .recipients = {BOB}}, CONTENT);
+    mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_PARIS), 144, "no answer");
+    remove_paris(b);
+    bench_advance(b, MINUTE_MS);
+    bench_restart(b);
+    assert_null(mta_find_queue(b->mta, TO_PARIS));
+}
+
 #define T(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -103,6 +164,9 @@ int main(void)
         T(orphans_that_cannot_be_read_rest),
         T(what_was_rerouted_to_the_namesake_stays_there),
         T(what_was_rerouted_to_the_removed_one_is_routed_anew),
+        T(nothing_goes_back_over_a_renamed_connector),
+        T(another_mta_of_that_name_is_a_way),
+        T(its_failed_opens_do_not_bring_its_queue_back),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
