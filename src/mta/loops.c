@@ -10,6 +10,9 @@
 
 #include "base/error.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 /* The message may come back in its 1984 form or in the full one, so both are claimed. */
 enum { FORM_BARE, FORM_FULL, FORMS };
 
@@ -88,6 +91,35 @@ static bool was_sent_there(struct mta_work *w, const struct passage *p, bool to_
     return is_stored(w, p, bare ? FORM_BARE : FORM_FULL);
 }
 
+/* An item that is routed anew may find the claim that it has made itself, or that of an earlier
+ * round. A further claim, which includes the number of the stored object, tells them apart. */
+static struct mta_claim own_passage(struct mta_work *w, const struct passage *p,
+                                    uint8_t space[MTA_DIGEST])
+{
+    char number[24];
+    const int len = snprintf(number, sizeof(number), "%" PRId64, w->object_id);
+    const struct slice both[] = {slice_make(p->identity, MTA_DIGEST),
+                                 slice_make(number, (size_t)len)};
+
+    if (mta_digest_of(both, sizeof(both) / sizeof(both[0]), space))
+        w->error = X4_ENOMEM;
+    return passage_of(w, &(struct passage){p->recipient, p->queue, space}, FORM_FULL);
+}
+
+static bool has_claimed_it_itself(struct mta_work *w, const struct passage *p)
+{
+    const int64_t passage = w->recipients.history.passage;
+    uint8_t space[MTA_DIGEST] = {0};
+    struct mta_claim own;
+
+    if (passage == MTA_PASSAGE_OPEN)
+        return false;
+    if (passage == MTA_PASSAGE_CLAIMED && w->replaced && w->replaced->queue == p->queue)
+        return true;
+    own = own_passage(w, p, space);
+    return mta_claim_is_stored(w, &own);
+}
+
 /* Includes the recipient's octets, because a next hop that gets the trace recognizes duplicates by
  * octets alone. */
 static void make_recent_key(struct mta_work *w, const struct passage *p, uint8_t key[MTA_DIGEST])
@@ -138,26 +170,29 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
  * long the loop takes, so that takes a claim on disk. One that gets it sees the same octets only if
  * another MTA removes the trace and the message is back within the second. Memory is enough for
  * that; a claim would cost a write for each relayed recipient, and reject later, distinct copies.
- * An item that is routed again may have been sent itself, so it is not checked. */
+ */
 bool mta_work_is_looping(struct mta_work *w, uint32_t recipient, const struct mta_route *route)
 {
     struct passage p = {.recipient = recipient, .queue = route->queue};
     uint8_t space[MTA_DIGEST] = {0};
 
-    if (route->trace == MTA_TRACE_EXTERNAL || w->recipients.history.passage != MTA_PASSAGE_OPEN)
+    if (route->trace == MTA_TRACE_EXTERNAL)
         return false;
     p.identity = passing_identity(w, space);
     if (route->trace == MTA_TRACE_HIDDEN)
-        return was_sent_there(w, &p, route->to_1984);
+        return !has_claimed_it_itself(w, &p) && was_sent_there(w, &p, route->to_1984);
     /* The copies of an item that is replaced have a different trace. */
     return !w->replaced && was_just_sent_there(w, &p, this_second(w), w->digest);
 }
 
 void mta_work_claim_passage(struct mta_work *w, uint32_t recipient, const struct mta_queue *queue)
 {
-    uint8_t space[MTA_DIGEST] = {0};
+    uint8_t space[MTA_DIGEST] = {0}, own_space[MTA_DIGEST] = {0};
+    const struct passage p = {recipient, queue, passing_identity(w, space)};
+    const struct mta_claim own = own_passage(w, &p, own_space);
 
-    claim_passage(w, &(struct passage){recipient, queue, passing_identity(w, space)});
+    claim_passage(w, &p);
+    mta_claim_add(w, &own);
 }
 
 /* ---- converted copies ------------------------------------------------------------------------ */
