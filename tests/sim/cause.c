@@ -286,17 +286,18 @@ bool sim_excuse_failure(struct sim_world *w, const struct sim_letter *l, const s
 /* ---- doubt ----------------------------------------------------------------------------------- */
 
 /* An item in doubt lives an hour longer, to be offered again. That hour must be over, and have had
- * no association with the next hop: a schedule, a fault or a jump of the clock may have taken it.
+ * no new association that could have carried it: a schedule, a fault or a jump of the clock may
+ * have taken it.
  */
 static bool has_missed_its_hour(const struct sim_world *w, const struct sim_letter *l,
-                                const struct sim_note *g, int peer)
+                                const struct sim_note *g, const struct sim_note *sent)
 {
     const int64_t expiry = expiry_of(w, l, g);
 
     SIM_NOTES(n, w)
     {
-        if (n < g && n->seen == SIM_OPENED && n->node == g->node && n->peer == peer &&
-            n->wall_ms > expiry && n->wall_ms < expiry + DOUBT_MS)
+        if (sent < n && n < g && n->seen == SIM_OPENED && !n->only_receives && n->node == g->node &&
+            n->peer == sent->peer && n->wall_ms > expiry && n->wall_ms < expiry + DOUBT_MS)
             return false;
     }
     return g->wall_ms >= expiry + DOUBT_MS;
@@ -321,7 +322,7 @@ bool sim_excuse_doubt(struct sim_world *w, const struct sim_letter *l, const str
         return sim_excuse(w, SIM_X_GIVEN_UP_IN_DOUBT, l->serial);
     if (could_not_ask(w, g) && (expired || g->diagnostic == MTS_UNABLE_TO_DOWNGRADE))
         return sim_excuse(w, SIM_X_CANNOT_ASK, l->serial);
-    if (sent && g->reason == MTS_TRANSFER_FAILURE && has_missed_its_hour(w, l, g, sent->peer))
+    if (sent && g->reason == MTS_TRANSFER_FAILURE && has_missed_its_hour(w, l, g, sent))
         return sim_excuse(w, SIM_X_EXPIRED_IN_DOUBT, l->serial);
     return ((g->reason == MTS_TRANSFER_FAILURE && !expired) ||
             g->diagnostic == MTS_LOOP_DETECTED) &&

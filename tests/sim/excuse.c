@@ -37,7 +37,8 @@ static const struct {
     [SIM_X_GIVEN_UP_IN_DOUBT] = {"given-up-in-doubt",
                                  "it was sent, not confirmed, and its retries were used up"},
     [SIM_X_EXPIRED_IN_DOUBT] =
-        {"expired-in-doubt", "it was sent, not confirmed, and its extra hour had no association"},
+        {"expired-in-doubt",
+         "it was sent, not confirmed, and its extra hour had no association to send it over"},
     [SIM_X_KEPT_AND_REFUSED] = {"kept-and-refused",
                                 "a robot kept it without a word, and refused the next two copies"},
     [SIM_X_CANNOT_ASK] = {"cannot-ask", "it could not be offered again in 1984 P1 (event 20112)"},

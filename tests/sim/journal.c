@@ -229,6 +229,8 @@ static struct sim_note note_of(enum sim_seen seen, const struct event_record *r)
         .association = sim_event_number(r, "association"),
         .address = sim_address_in(sim_event_text(r, "to")),
         .discarded = seen == SIM_TRANSFER_FAILED && strstr(r->text, "this side discarded"),
+        .only_receives = slice_eq(sim_event_text(r, "direction"), SLICE_LIT("incoming")) &&
+                         slice_eq(sim_event_text(r, "dialogue"), SLICE_LIT("monologue")),
         .reason = code_of(sim_event_text(r, "reason"), mts_reason_text),
         .diagnostic = seen == SIM_DROPPED
                           ? why_dropped(r)
