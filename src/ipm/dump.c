@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content field by field, with the names of X.420. */
+#include "ipm/open.h"
 #include "ipm/part.h"
 
 #include "base/error.h"
@@ -76,20 +77,33 @@ static void dump_heading(struct dump *d, struct slice tlv, unsigned indent)
 
 /* ---- body parts ----------------------------------------------------------------------------- */
 
-/* A forwarded content, in the form ipm_part_read() made of it. */
+/* The TLV that an EXTERNAL holds; absent when it is no BER. */
+static struct slice external_tlv(const struct ber_external *external)
+{
+    struct ber_tlv tlv;
+    struct slice in = external->encoding.which == 1   ? external->encoding.single
+                      : external->encoding.which == 2 ? external->encoding.octets
+                                                      : SLICE_NONE;
+
+    return slice_present(in) && ber_single(in, &tlv) == X4_OK ? in : SLICE_NONE;
+}
+
+/* What a body part forwards, as the content that it was. */
 static void dump_nested(struct dump *d, struct slice tlv, unsigned indent)
 {
-    struct ipm_part part;
+    struct ipm_opened_part part;
+    struct slice content;
 
-    if (ipm_part_read(tlv, &d->arena, &part) || part.problem ||
-        (part.kind != IPM_PART_MESSAGE && part.kind != IPM_PART_NOTIFICATION)) {
+    if (ipm_open_body_part(tlv, &d->arena, &part) ||
+        (part.about.kind != IPM_PART_MESSAGE && part.about.kind != IPM_PART_NOTIFICATION) ||
+        ipm_source_load(&part.data, SIZE_MAX, &d->arena, &content)) {
         line(d, indent, "(not interpersonal, or cannot be read)");
         return;
     }
     if (++d->depth > IPM_NESTING_MAX)
         line(d, indent, "(nested too deep)");
     else
-        dump_content(d, part.octets, indent);
+        dump_content(d, content, indent);
     d->depth--;
 }
 
@@ -97,13 +111,13 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
                           unsigned indent)
 {
     enum ipm_extended type = ipm_extended_find(part->data.direct_reference, false, NULL);
-    struct slice data = ipm_external_tlv(&part->data);
+    struct slice data = external_tlv(&part->data);
 
     buf_printf(d->out, "%*sextended: %s ", (int)indent, "", ipm_extended_name(type));
     put_oid(d, part->data.direct_reference);
     buf_u8(d->out, '\n');
     if (part->parameters) {
-        struct slice parameters = ipm_external_tlv(part->parameters);
+        struct slice parameters = external_tlv(part->parameters);
 
         line(d, indent + STEP, "parameters:");
         if (slice_present(parameters))

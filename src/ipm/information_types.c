@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The encoded information types of a content. Its envelope declares them, so that MTAs on the way
  * know whether the recipient can read it. */
+#include "ipm/open.h"
 #include "ipm/part.h"
 
 #include "base/error.h"
@@ -14,7 +15,7 @@ struct collector {
     struct ipm_information_types *out;
 };
 
-static int collect(const struct collector *c, struct slice content, unsigned depth);
+static int collect(const struct collector *c, const struct ipm_source *content, unsigned depth);
 
 static int add(const struct collector *c, const char *type)
 {
@@ -30,15 +31,12 @@ static int add(const struct collector *c, const char *type)
 }
 
 /* A type for each character set that the parameters name. */
-static int add_general_text(const struct collector *c, const struct ipm_part *part)
+static int add_general_text(const struct collector *c, const struct ipm_opened_part *part)
 {
-    struct ipm_body_part body;
     struct ber_list sets = {NULL, 0};
-    int error = ber_decode(&ipm_type_body_part, part->tlv, c->arena, &body, NULL, NULL);
+    int error = ber_decode(&ipm_type_general_text_parameters, part->parameters, c->arena, &sets,
+                           NULL, NULL);
 
-    if (!error)
-        error = ipm_extended_parameters(&body.extended, &ipm_type_general_text_parameters, c->arena,
-                                        &sets);
     if (error || sets.count == 0)
         return error == X4_ENOMEM ? error : add(c, "unknown");
     for (size_t i = 0; i < sets.count && !error; i++)
@@ -59,30 +57,30 @@ static const char *built_in(const char *part)
     return strcmp(part, "g4-class1") == 0 ? "g4-class-1" : NULL;
 }
 
-static int add_part(const struct collector *c, const struct ipm_part *part, unsigned depth)
+static int add_part(const struct collector *c, const struct ipm_opened_part *part, unsigned depth)
 {
-    const char *type = built_in(part->type);
+    const char *type = built_in(part->about.type);
 
     if (type)
         return add(c, type);
-    if (strcmp(part->type, "general-text") == 0)
+    if (strcmp(part->about.type, "general-text") == 0)
         return add_general_text(c, part);
-    if (strcmp(part->type, "file-transfer") == 0)
+    if (strcmp(part->about.type, "file-transfer") == 0)
         return add(c, FILE_TRANSFER);
-    if (part->kind == IPM_PART_MESSAGE && depth < IPM_NESTING_MAX)
-        return collect(c, part->octets, depth + 1);
-    if (part->kind == IPM_PART_NOTIFICATION)
+    if (part->about.kind == IPM_PART_MESSAGE && depth < IPM_NESTING_MAX)
+        return collect(c, &part->data, depth + 1);
+    if (part->about.kind == IPM_PART_NOTIFICATION)
         return X4_OK;
     return add(c, "unknown");
 }
 
-static int collect(const struct collector *c, struct slice content, unsigned depth)
+static int collect(const struct collector *c, const struct ipm_source *content, unsigned depth)
 {
-    struct ipm_content parsed;
-    int error = ipm_parse(content, c->arena, &parsed);
+    struct ipm_opened opened;
+    int error = ipm_open(content, c->arena, &opened);
 
-    for (size_t i = 0; i < parsed.part_count && !error; i++)
-        error = add_part(c, &parsed.parts[i], depth);
+    for (size_t i = 0; i < opened.part_count && !error; i++)
+        error = add_part(c, &opened.parts[i], depth);
     return error;
 }
 
@@ -90,7 +88,8 @@ int ipm_information_types(struct slice content, struct arena *arena,
                           struct ipm_information_types *out)
 {
     const struct collector c = {arena, out};
+    const struct ipm_source source = ipm_source_of(&content);
 
     out->count = 0;
-    return collect(&c, content, 0);
+    return collect(&c, &source, 0);
 }

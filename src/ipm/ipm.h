@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Interpersonal messages and notifications (X.420): content types P2 (1984) and P22 (1988).
  *
- * This is what programs use: write a message or a notification from a plain struct, read one into a
- * plain struct, print one for people, take an attachment out. The ASN.1 types and their tables are
- * in ipm/types.h, character sets in ipm/charset.h. Contents that need not fit into memory are read
- * with ipm/open.h and written with ipm/write.h.
+ * This is what programs use: write a message or a notification from a plain struct, print one for
+ * people. Contents are read with ipm/open.h, and their body parts taken out with ipm/extract.h. The
+ * ASN.1 types and their tables are in ipm/types.h, character sets in ipm/charset.h. Contents that
+ * need not fit into memory are written with ipm/write.h.
  *
  * Text goes in and comes out as UTF-8. Arguments are borrowed for the call. Results are valid as
  * long as the content and the arena. */
@@ -189,16 +189,11 @@ struct ipm_notification {
 };
 int ipm_compose_notification(const struct ipm_notification *notification, struct buf *out);
 
-/* A body part read. */
+/* What a body part that has been opened says of itself. */
 struct ipm_part {
     enum ipm_part_kind kind;
     const char *type;      /* "ia5-text", "file-transfer", "2.6.1.4.99"; never NULL */
-    struct slice tlv;      /* the BodyPart as received */
-    struct slice text;     /* TEXT: UTF-8 */
     struct slice name;     /* file name (UTF-8), absent: none; not to be trusted as a path */
-    struct slice octets;   /* what an extraction writes: the file, the bilaterally-defined
-                            * octets, the text in UTF-8, the forwarded content as TLV, else the
-                            * TLV of the data; never absent */
     int64_t size;          /* FILE: object-size as stated, -1: not stated */
     struct slice modified; /* FILE: GeneralizedTime; absent: none */
     struct slice created;
@@ -210,19 +205,6 @@ struct ipm_part {
     const char *problem;                     /* NULL, or why parts of it could not be read */
 };
 
-/* A content read. The decoded types have all fields: see ipm/types.h. */
-struct ipm_content {
-    const struct ipm_heading *heading; /* IPM, else NULL */
-    const struct ipm_ipn *ipn;         /* IPN, else NULL */
-    struct ipm_part *parts;            /* IPM */
-    size_t part_count;
-    const char *subject; /* IPM: UTF-8, extended-subject where there is one; or NULL */
-};
-
-/* Reads a content: the TLV of InformationObject. A body part that is broken inside does not make
- * the content unreadable; its problem says so. Errors: those of ber_decode(). */
-int ipm_parse(struct slice content, struct arena *arena, struct ipm_content *out);
-
 /* The encoded information types of a content, each once: X.411's names of the built-in ones
  * ("ia5-text", "unknown"), dotted object identifiers of the others. Includes forwarded messages. */
 enum { IPM_INFORMATION_TYPES_MAX = 64 };
@@ -230,26 +212,19 @@ struct ipm_information_types {
     const char *names[IPM_INFORMATION_TYPES_MAX];
     size_t count;
 };
-/* Errors: those of ipm_parse(), X4_ELIMIT there are more. */
+/* Errors: those of ipm_open(), X4_ELIMIT there are more. */
 int ipm_information_types(struct slice content, struct arena *arena,
                           struct ipm_information_types *out);
 
 enum { IPM_SHOW_HEADINGS = 1, IPM_SHOW_TEXT = 2, IPM_SHOW_ALL = 3 };
 /* Appends the content in a form for people: headings, texts, a line per attachment; forwarded
- * messages indented. Errors: those of ipm_parse(), X4_ENOMEM. */
-int ipm_show(struct slice content, unsigned what, struct buf *out);
+ * messages indented. now_ms decides the century of its times. Errors: those of ipm_open(),
+ * X4_ENOMEM. */
+int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out);
 
 /* Appends every field with its ASN.1 name, extended body parts and extensions resolved, for
  * x400dump. Never fails on bad input: says what is wrong and where. */
 void ipm_dump(struct slice content, unsigned indent, struct buf *out);
-
-/* Body part i (0 = first) of the content. name, octets: as in struct ipm_part; when the part has no
- * name of its own a harmless one is made ("part-2.txt"). name holds no '/', no control characters
- * and does not begin with '.'. Errors: X4_ENOTFOUND, those of ipm_parse(). */
-int ipm_extract(struct slice content, size_t i, struct arena *arena, const char **name,
-                struct slice *octets);
-/* That name alone, of a part that has been read. NULL: out of memory. */
-const char *ipm_file_name(const struct ipm_part *part, size_t i, struct arena *arena);
 
 /* Appends a well-formed content with those heading fields and body parts that are complete in the
  * beginning of a message. Errors: X4_ESYNTAX it does not begin like one, those of the buffer. */

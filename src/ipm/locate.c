@@ -43,6 +43,10 @@ int ipm_locate_external(struct ipm_elements *e, const struct ipm_element *elemen
             error = ipm_locate_aligned(e, &child, out);
             if (error)
                 return error;
+        } else if (child.tag == BER_CONTEXT(2) && !child.constructed &&
+                   child.value < child.value_end) {
+            out->aligned = child; /* arbitrary: a BIT STRING, whose first octet counts spare bits */
+            out->aligned.value++;
         }
     }
     return error == X4_ENOTFOUND ? X4_OK : error;

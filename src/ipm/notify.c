@@ -3,39 +3,11 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "ber/walk.h"
 #include "ipm/compose.h"
 #include "mts/time.h"
 
-enum { SUPPLEMENTARY_MAX = 256, HEADERS_MAX = 32 };
+enum { SUPPLEMENTARY_MAX = 256 };
 enum { EXPIRED = 0, DELETED = 3 }; /* DiscardReasonField; ipm-deleted is of ISO/IEC 10021-7 */
-
-int ipm_parse_beginning(struct slice beginning, struct arena *arena, struct ipm_content *out)
-{
-    struct ber_walk top = ber_walk(beginning);
-    struct ber_node object;
-    struct ber_tlv heading;
-    struct slice kept;
-    struct buf bare;
-
-    *out = (struct ipm_content){.heading = NULL};
-    if (!ber_walk_next(&top, &object) || !object.tlv.constructed)
-        return X4_ESYNTAX;
-    if (object.tlv.tag == BER_CONTEXT(1))
-        return object.error || object.missing ? X4_EAGAIN : ipm_parse(object.raw, arena, out);
-    if (object.tlv.tag != BER_CONTEXT(0))
-        return X4_ESYNTAX;
-    if (ber_next(&object.tlv.value, &heading))
-        return X4_EAGAIN;
-    buf_init(&bare, heading.raw.len + HEADERS_MAX);
-    ber_put_header(&bare, BER_CONTEXT(0), true,
-                   heading.raw.len + ber_header_size(BER_T_SEQUENCE, 0));
-    buf_slice(&bare, heading.raw);
-    ber_put_header(&bare, BER_T_SEQUENCE, true, 0);
-    kept = bare.error ? SLICE_NONE : arena_dup(arena, buf_view(&bare));
-    buf_free(&bare);
-    return slice_present(kept) ? ipm_parse(kept, arena, out) : X4_ENOMEM;
-}
 
 const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_heading *h,
                                                          const struct or_address *address)

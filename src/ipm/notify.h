@@ -2,12 +2,7 @@
 /* Which notifications a message asks of a recipient, and writing them (X.420 7.1.2, 8). */
 #pragma once
 
-#include "ipm/ipm.h"
-#include "ipm/types.h"
-
-/* Reads a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:
- * more octets may help. Other errors: those of ipm_parse(). */
-int ipm_parse_beginning(struct slice beginning, struct arena *arena, struct ipm_content *out);
+#include "ipm/open.h"
 
 /* The first primary, copy or blind copy recipient with this address, or NULL. */
 const struct ipm_recipient_specifier *ipm_find_recipient(const struct ipm_heading *heading,
@@ -17,7 +12,7 @@ unsigned ipm_requests_of(const struct ipm_recipient_specifier *specifier);
 
 struct ipm_notice {
     enum ipm_notification_kind kind; /* a non-receipt says that the message was discarded */
-    const struct ipm_content *message;
+    const struct ipm_opened *message;
     const struct ipm_recipient_specifier *specifier; /* that asks for it */
     const struct or_name *recipient;                 /* who got the message */
     const struct mts_eits *converted;                /* NULL: it was not */

@@ -9,8 +9,8 @@
 #include "ipm/types.h"
 
 struct ipm_opened_part {
-    /* Without tlv, text and octets. A part with a problem (malformed, compressed, a structured
-     * file, an unknown character set) is of kind OTHER, and only its tlv is of use. */
+    /* A part with a problem (malformed, compressed, a structured file, an unknown character set) is
+     * of kind OTHER, and only its tlv and undecoded are of use. */
     struct ipm_part about;
     unsigned number;         /* of its tag; 15: extended */
     const char *oid;         /* of an extended one, in dots; else NULL */
@@ -24,13 +24,15 @@ struct ipm_opened_part {
      * MESSAGE, NOTIFICATION: a content for ipm_open(); the caller limits the depth.
      * Others: the TLV of the data of a fax or an extended part, else as tlv. */
     struct ipm_source data;
-    struct ipm_source undecoded; /* TEXT: its octets */
-    uint64_t undefined;          /* TEXT: characters that became U+FFFD */
+    /* The octets of a text as they were sent. Also those of a file with a problem, of a forwarded
+     * content of another type, and of a basic NATIONAL. read is NULL where there are none. */
+    struct ipm_source undecoded;
+    uint64_t undefined; /* TEXT: characters that became U+FFFD */
 };
 
 struct ipm_opened {
     const struct ipm_heading *heading; /* IPM, else NULL */
-    const char *subject;               /* as in struct ipm_content */
+    const char *subject;               /* UTF-8, extended-subject if there is one; or NULL */
     struct ipm_extensions extensions;  /* strings are unchecked, but have lost their NULs */
     struct ipm_opened_part *parts;
     size_t part_count;
@@ -41,3 +43,10 @@ struct ipm_opened {
 
 /* Errors: X4_ELIMIT, X4_ENOMEM, those of read(); any other: the content is malformed. */
 int ipm_open(const struct ipm_source *content, struct arena *arena, struct ipm_opened *out);
+/* The same for a content in memory, which has to live as long as the result. */
+int ipm_open_slice(struct slice content, struct arena *arena, struct ipm_opened *out);
+/* Opens a message without its body, or a notification, from the beginning of a content. X4_EAGAIN:
+ * more octets may help. */
+int ipm_open_beginning(struct slice beginning, struct arena *arena, struct ipm_opened *out);
+/* Opens the TLV of one BodyPart. What is malformed within it is no error, but its problem. */
+int ipm_open_body_part(struct slice tlv, struct arena *arena, struct ipm_opened_part *out);

@@ -53,22 +53,31 @@ static int open_file(struct ipm_elements *e, const struct ipm_located *x,
                      struct ipm_opened_part *out)
 {
     struct ipm_file_parameters p = {.raw = SLICE_NONE};
+    struct ipm_source file = {.read = NULL};
     struct ipm_pieces octets;
-    int error = X4_OK;
+    int error = X4_OK, gathered;
 
     out->about.kind = IPM_PART_FILE;
     if (slice_present(out->parameters))
         error = ber_decode(&ipm_type_file_parameters, out->parameters, e->arena, &p, NULL, NULL);
-    if (!error)
-        error = ipm_file_describe(&p, e->arena, &out->about);
     if (error)
-        return error;
-    if (!ipm_file_is(&p, ipm_oid_unstructured_binary) &&
+        p = (struct ipm_file_parameters){.raw = SLICE_NONE};
+    else
+        error = ipm_file_describe(&p, e->arena, &out->about);
+    if (!error && !ipm_file_is(&p, ipm_oid_unstructured_binary) &&
         !ipm_file_is(&p, ipm_oid_unstructured_text))
-        return X4_EUNSUPP;
+        error = X4_EUNSUPP;
+    if (error && !ipm_is_malformed(error))
+        return error;
+    /* Also the octets of a file that we cannot interpret are of use to its recipient. */
     ipm_pieces_init(&octets, e->source, e->arena);
-    error = ipm_gather_file(e, x, &p, &octets);
-    return error ? error : ipm_pieces_source(&octets, &out->data);
+    gathered = ipm_gather_file(e, x, &p, &octets);
+    if (!gathered)
+        gathered = ipm_pieces_source(&octets, &file);
+    if (gathered)
+        return gathered;
+    *(error ? &out->undecoded : &out->data) = file;
+    return error;
 }
 
 /* ForwardedContent: only interpersonal ones are messages to us. */
@@ -80,10 +89,13 @@ static int open_content(struct ipm_elements *e, const struct ipm_located *x,
     struct ipm_element object;
     int error = octets_of(e, &x->data, &content);
 
-    if (!error)
-        error = ipm_element_only(&inside, &object);
-    if (error || (object.tag != BER_CONTEXT(0) && object.tag != BER_CONTEXT(1)))
+    if (error)
         return error;
+    error = ipm_element_only(&inside, &object);
+    if (error || (object.tag != BER_CONTEXT(0) && object.tag != BER_CONTEXT(1))) {
+        out->undecoded = content;
+        return ipm_is_malformed(error) ? X4_OK : error; /* other types need not be BER */
+    }
     out->about.kind = object.tag == BER_CONTEXT(0) ? IPM_PART_MESSAGE : IPM_PART_NOTIFICATION;
     out->data = content;
     return X4_OK;
@@ -177,6 +189,8 @@ static int take_apart(struct ipm_elements *e, const struct ipm_element *part,
         error = ipm_locate_pair(e, part, &x.parameters.value, &x.data.value);
     } else if (part->tag == BER_CONTEXT(7)) {
         x.type = IPM_EXT_NATIONALLY_DEFINED;
+        error = ipm_source_run(e->source, part->value, part->value_end - part->value, e->arena,
+                               &out->undecoded);
     } else if (part->tag == BER_CONTEXT(15) && !error) {
         error = ipm_oid_text(x.data.oid, e->arena, &out->oid);
         if (!out->oid)
@@ -209,7 +223,7 @@ int ipm_open_part(struct ipm_elements *e, const struct ipm_element *part,
     if (error)
         return error;
     out->data = out->tlv;
-    error = take_apart(e, part, out);
+    error = basic->name ? take_apart(e, part, out) : X4_ESYNTAX;
     if (!ipm_is_malformed(error))
         return error;
     out->about.kind = IPM_PART_OTHER;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading one body part. Private to ipm/. */
+/* The strings and parameters that describe a body part. Private to ipm/. */
 #pragma once
 
 #include "ipm/charset.h"
@@ -9,9 +9,6 @@
 
 enum { IPM_NESTING_MAX = 16 /* forwarded messages inside of each other that are shown */ };
 
-/* Reads a BodyPart. Malformed input is described in out->problem; the only error is X4_ENOMEM. */
-int ipm_part_read(struct slice tlv, struct arena *arena, struct ipm_part *out);
-
 /* Sets the members of *out that the parameters of a file have; X4_ENOMEM. */
 int ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
                       struct ipm_part *out);
@@ -20,19 +17,10 @@ enum charset ipm_named_set(const struct ber_list *registrations);
 /* The only error is X4_ENOMEM. */
 int ipm_extensions_read(const struct ber_list *list, struct arena *arena,
                         struct ipm_extensions *out);
-/* extended-subject when it can be read, else the teletex one; NULL: there is none. X4_ENOMEM. */
-int ipm_subject(const struct ipm_heading *heading, struct arena *arena, const char **out);
 /* In dots; *out stays if it is malformed. X4_ENOMEM. */
 int ipm_oid_text(struct slice oid, struct arena *arena, const char **out);
 /* A string of all octets but the NULs, which would hide what follows them; NULL: no memory. */
 const char *ipm_string(struct slice in, struct arena *arena);
-
-/* The TLV that an EXTERNAL holds; absent when it is no BER. */
-struct slice ipm_external_tlv(const struct ber_external *external);
-
-/* The parameters of an extended body part; X4_EMISSING when there are none. */
-int ipm_extended_parameters(const struct ipm_extended_part *part, const struct ber_type *type,
-                            struct arena *arena, void *value);
 
 /* Text in arena, as UTF-8; absent stays absent, also when memory runs out. */
 struct slice ipm_text(struct slice in, enum charset upper, struct arena *arena);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content for people. */
+#include "ipm/extract.h"
 #include "ipm/part.h"
 
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "mts/time.h"
 
 #include <inttypes.h>
 
@@ -13,12 +15,13 @@ enum { STEP = 4, LABEL_WIDTH = 14, OID_TEXT = 256 };
 struct show {
     struct arena *arena;
     unsigned what; /* IPM_SHOW_* */
+    int64_t now_ms;
     unsigned indent;
     unsigned depth;
     struct buf *out;
 };
 
-static void show_content(struct show *s, const struct ipm_content *content);
+static void show_content(struct show *s, const struct ipm_opened *content);
 
 static void label(struct show *s, const char *name)
 {
@@ -102,7 +105,20 @@ static void show_ids(struct show *s, const char *name, const struct ber_list *li
         show_id(s, name, BER_ITEM(*list, struct ipm_identifier, i));
 }
 
-/* "YYMMDDhhmm[ss]zone", or with four digits of the year: as it came, but with separators. */
+/* The century that the MTA gives to the same year in an envelope. */
+static void put_century(struct show *s, struct slice utctime)
+{
+    char midsummer[] = "YY0701000000Z", iso[24];
+    int64_t ms;
+
+    memcpy(midsummer, utctime.p, 2);
+    if (mts_utctime_parse(slice_str(midsummer), s->now_ms, &ms))
+        return;
+    mts_time_print_iso(ms, iso);
+    buf_append(s->out, iso, 2);
+}
+
+/* "YYMMDDhhmm[ss]zone", or with four digits of the year: in its own zone, with separators. */
 static void put_time(struct show *s, struct slice t, bool utctime)
 {
     static const char before[] = "-- :: "; /* month, day, hour, minute, second */
@@ -115,6 +131,8 @@ static void put_time(struct show *s, struct slice t, bool utctime)
         put_text(s, t);
         return;
     }
+    if (utctime)
+        put_century(s, t);
     put_text(s, slice_sub(t, 0, year));
     for (size_t at = year; at < digits; at += 2) {
         buf_u8(s->out, (uint8_t)before[at < year + 10 ? (at - year) / 2 : 5]);
@@ -200,7 +218,7 @@ static void show_choices(struct show *s, const struct ipm_heading *h)
         show_text(s, "Forwarded:", SLICE_LIT("automatically"));
 }
 
-static void show_heading(struct show *s, const struct ipm_content *content)
+static void show_heading(struct show *s, const struct ipm_opened *content)
 {
     const struct ipm_heading *h = content->heading;
 
@@ -225,8 +243,13 @@ static void show_heading(struct show *s, const struct ipm_content *content)
 /* ---- body ----------------------------------------------------------------------------------- */
 
 /* "[2] file-transfer "plan.doc", 1234 octets, changed 2026-11-22 17:01Z" */
-static void show_part_line(struct show *s, const struct ipm_part *part, size_t number)
+static void show_part_line(struct show *s, const struct ipm_opened_part *opened, size_t number)
 {
+    const struct ipm_part *part = &opened->about;
+    const char *warning = ipm_warning(opened, s->arena);
+    struct ipm_source octets = opened->data;
+
+    (void)ipm_extract(opened, IPM_EXTRACT_USUAL, s->arena, &octets); /* only for its length */
     buf_printf(s->out, "%*s[%zu] %s", (int)s->indent, "", number, part->type);
     if (slice_present(part->name)) {
         buf_text(s->out, " \"");
@@ -234,8 +257,8 @@ static void show_part_line(struct show *s, const struct ipm_part *part, size_t n
         buf_u8(s->out, '"');
     }
     if (part->kind != IPM_PART_TEXT)
-        buf_printf(s->out, ", %zu octets", part->octets.len);
-    if (part->size >= 0 && (uint64_t)part->size != part->octets.len)
+        buf_printf(s->out, ", %" PRIu64 " octets", octets.len);
+    if (part->size >= 0 && (uint64_t)part->size != octets.len)
         buf_printf(s->out, " (stated: %" PRId64 ")", part->size);
     if (slice_present(part->modified)) {
         buf_text(s->out, ", changed ");
@@ -245,14 +268,14 @@ static void show_part_line(struct show *s, const struct ipm_part *part, size_t n
         buf_text(s->out, ", of ");
         put_text(s, part->application);
     }
-    if (part->problem)
-        buf_printf(s->out, " (%s)", part->problem);
+    if (warning)
+        buf_printf(s->out, " (%s)", warning);
     buf_u8(s->out, '\n');
 }
 
-static void show_nested(struct show *s, struct slice content)
+static void show_nested(struct show *s, const struct ipm_source *content)
 {
-    struct ipm_content nested;
+    struct ipm_opened nested;
     struct show inner = *s;
 
     inner.indent += STEP;
@@ -261,31 +284,37 @@ static void show_nested(struct show *s, struct slice content)
         buf_printf(s->out, "%*s(nested too deep)\n", (int)inner.indent, "");
         return;
     }
-    if (ipm_parse(content, s->arena, &nested))
+    if (ipm_open(content, s->arena, &nested))
         buf_printf(s->out, "%*s(cannot be read)\n", (int)inner.indent, "");
     else
         show_content(&inner, &nested);
 }
 
-static void show_part(struct show *s, const struct ipm_part *part, size_t number)
+static void show_part(struct show *s, const struct ipm_opened_part *part, size_t number)
 {
+    const enum ipm_part_kind kind = part->about.kind;
+
     show_part_line(s, part, number);
-    if (part->kind == IPM_PART_TEXT && s->what & IPM_SHOW_TEXT) {
+    if (kind == IPM_PART_TEXT && s->what & IPM_SHOW_TEXT) {
+        struct slice text;
+
+        if (ipm_readable_text(part, SIZE_MAX, s->arena, &text))
+            text = SLICE_LIT("(too long to be shown)");
         buf_printf(s->out, "%*s", (int)s->indent, "");
-        utf8_put_safe(part->text, s->indent, s->out);
+        utf8_put_safe(text, s->indent, s->out);
         buf_text(s->out, "\n");
     }
-    if (part->kind == IPM_PART_MESSAGE || part->kind == IPM_PART_NOTIFICATION)
-        show_nested(s, part->octets);
+    if (kind == IPM_PART_MESSAGE || kind == IPM_PART_NOTIFICATION)
+        show_nested(s, &part->data);
 }
 
 /* ---- notification --------------------------------------------------------------------------- */
 
-static void show_non_receipt(struct show *s, const struct ipm_non_receipt *n)
+static void show_non_receipt(struct show *s, const struct ipm_opened *content)
 {
+    const struct ipm_non_receipt *n = &content->ipn->choice.non_receipt;
     static const char *const discards[] = {"expired", "obsoleted",
                                            "the recipient is no longer a user", "deleted"};
-    struct buf content;
 
     show_text(s, "Kind:", SLICE_LIT("non-receipt notification"));
     show_text(s, "Reason:",
@@ -298,22 +327,21 @@ static void show_non_receipt(struct show *s, const struct ipm_non_receipt *n)
                                 ? discards[n->discard_reason.value]
                                 : "unknown value"));
     show_text(s, "Comment:", n->auto_forward_comment);
-    if (!n->returned_ipm)
+    if (!content->returned.len)
         return;
     show_text(s, "Returned:", SLICE_LIT("the message"));
-    buf_init(&content, n->returned_ipm->raw.len + 16);
-    if (ber_encode_tagged(&ipm_type_ipm, BER_CONTEXT(0), n->returned_ipm, &content, NULL) == X4_OK)
-        show_nested(s, buf_view(&content));
-    buf_free(&content);
+    show_nested(s, &content->returned);
 }
 
-static void show_notification(struct show *s, const struct ipm_ipn *ipn)
+static void show_notification(struct show *s, const struct ipm_opened *content)
 {
+    const struct ipm_ipn *ipn = content->ipn;
+
     show_id(s, "About:", &ipn->subject_ipm);
     show_descriptor(s, "From:", ipn->originator);
     show_descriptor(s, "Meant for:", ipn->intended_recipient);
     if (ipn->choice.which == IPM_NOTIFY_NON_RECEIPT) {
-        show_non_receipt(s, &ipn->choice.non_receipt);
+        show_non_receipt(s, content);
     } else if (ipn->choice.which == IPM_NOTIFY_RECEIPT) {
         show_text(s, "Kind:", SLICE_LIT("receipt notification"));
         show_time(s, "Received:", ipn->choice.receipt.receipt_time);
@@ -329,10 +357,10 @@ static void show_notification(struct show *s, const struct ipm_ipn *ipn)
 
 /* ---- content -------------------------------------------------------------------------------- */
 
-static void show_content(struct show *s, const struct ipm_content *content)
+static void show_content(struct show *s, const struct ipm_opened *content)
 {
     if (content->ipn) {
-        show_notification(s, content->ipn);
+        show_notification(s, content);
         return;
     }
     if (s->what & IPM_SHOW_HEADINGS)
@@ -344,18 +372,18 @@ static void show_content(struct show *s, const struct ipm_content *content)
     }
 }
 
-int ipm_show(struct slice content, unsigned what, struct buf *out)
+int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out)
 {
-    struct ipm_content parsed;
+    struct ipm_opened opened;
     struct arena arena;
-    struct show s = {.arena = &arena, .what = what, .out = out};
+    struct show s = {.arena = &arena, .what = what, .now_ms = now_ms, .out = out};
     int error;
 
-    /* texts may grow threefold, and forwarded messages are copied once per level */
+    /* texts may grow threefold */
     arena_init(&arena, LIMIT_ENVELOPE_ARENA + content.len * 4);
-    error = ipm_parse(content, &arena, &parsed);
+    error = ipm_open_slice(content, &arena, &opened);
     if (!error)
-        show_content(&s, &parsed);
+        show_content(&s, &opened);
     arena_free(&arena);
     return error ? error : out->error;
 }

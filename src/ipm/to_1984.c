@@ -3,6 +3,7 @@
 #include "ipm/conversion.h"
 
 #include "base/limits.h"
+#include "ipm/open.h"
 
 #include <stdio.h>
 
@@ -205,22 +206,25 @@ static const struct basic *find_basic(enum ipm_extended type, const struct ipm_e
 
 static int put_general_text(struct ipm_conversion *c, const struct ipm_located *x)
 {
-    struct ipm_part part;
-    struct slice tlv;
+    struct ipm_opened_part part;
+    struct slice tlv, text;
     int error;
 
     if (x->part.end - x->part.at > TEXT_MAX)
         return put_any_part(c, &x->part, x->data.oid);
     error = ipm_element_load(&c->elements, &x->part, TEXT_MAX, c->arena, &tlv);
     if (!error)
-        error = ipm_part_read(tlv, c->arena, &part);
+        error = ipm_open_body_part(tlv, c->arena, &part);
     if (error)
         return error;
-    if (part.kind != IPM_PART_TEXT || !slice_present(part.text))
+    if (part.about.kind != IPM_PART_TEXT)
         return put_any_part(c, &x->part, x->data.oid);
-    if (charset_choose(part.text) != CHARSET_ASCII)
-        return put_quoted_text(c, part.text, charset_choose(part.text));
-    put_text(c, part.text);
+    error = ipm_source_load(&part.data, SIZE_MAX, c->arena, &text);
+    if (error)
+        return error;
+    if (charset_choose(text) != CHARSET_ASCII)
+        return put_quoted_text(c, text, charset_choose(text));
+    put_text(c, text);
     return c->out->error;
 }
 

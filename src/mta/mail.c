@@ -37,7 +37,7 @@ static int read_heading(struct mta_mail *m, struct store *store)
         if (error)
             return m->damaged ? X4_OK : error;
         m->head_len = beginning.len;
-        error = ipm_parse_beginning(beginning, &m->arena, &m->ipm);
+        error = ipm_open_beginning(beginning, &m->arena, &m->ipm);
     }
     /* A malformed heading, or one that fills the arena, will never be readable. */
     return error == X4_ENOMEM && arena_error(&m->arena) != X4_ELIMIT ? error : X4_OK;

@@ -2,7 +2,7 @@
 /* A stored object as its users see it: the envelope, and the heading of its content. */
 #pragma once
 
-#include "ipm/ipm.h"
+#include "ipm/open.h"
 #include "mts/envelope.h"
 #include "store/store.h"
 
@@ -13,9 +13,9 @@ struct mta_mail {
     struct arena arena;
     struct store_object object; /* id 0: none */
     struct mts_apdu apdu;
-    struct ipm_content ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
-    size_t head_len;        /* octets of content read for that */
-    bool damaged;           /* that read has failed with X4_EDAMAGED */
+    struct ipm_opened ipm; /* without a body; all NULL unless it is a readable IPM or IPN */
+    size_t head_len;       /* octets of content read for that */
+    bool damaged;          /* that read has failed with X4_EDAMAGED */
 };
 
 /* Does nothing if it has this object already, as for the next member of a list. Else adds the

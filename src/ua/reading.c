@@ -5,8 +5,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/ipm.h"
-#include "ipm/types.h"
+#include "ipm/extract.h"
 #include "ua/text.h"
 
 #include <stdlib.h>
@@ -17,6 +16,7 @@ enum { TEXT_SHOWN = 256 * 1024, FIELDS_SHOWN = 16 * 1024, ROWS_SHOWN = 2000, NES
 struct reader {
     struct arena arena;
     size_t text_left, rows_left; /* a row is a person or a body part */
+    int64_t now_ms;
     unsigned depth;
     bool shortened;
 };
@@ -24,11 +24,11 @@ struct reader {
 static json_t *content_json(struct reader *r, struct slice content, const char *path);
 
 /* If only its beginning can be read, *content becomes that. */
-static int parse(struct slice *content, struct arena *arena, struct ipm_content *out)
+static int open_readable(struct slice *content, struct arena *arena, struct ipm_opened *out)
 {
     struct slice salvaged = SLICE_NONE;
     struct buf made;
-    int error = ipm_parse(*content, arena, out);
+    int error = ipm_open_slice(*content, arena, out);
 
     if (!error)
         return X4_OK;
@@ -36,7 +36,7 @@ static int parse(struct slice *content, struct arena *arena, struct ipm_content 
     if (ipm_salvage(*content, &made) == X4_OK)
         salvaged = arena_adopt(arena, &made);
     buf_free(&made);
-    if (!slice_present(salvaged) || ipm_parse(salvaged, arena, out))
+    if (!slice_present(salvaged) || ipm_open_slice(salvaged, arena, out))
         return error;
     *content = salvaged;
     return X4_OK;
@@ -90,7 +90,7 @@ static json_t *people_json(struct reader *r, struct ber_list list)
     return out;
 }
 
-static json_t *subject_json(const struct ipm_content *c)
+static json_t *subject_json(const struct ipm_opened *c)
 {
     if (c->heading)
         return ua_text(slice_sub(slice_str(c->subject), 0, LIMIT_ORADDR_TEXT));
@@ -102,12 +102,12 @@ static json_t *subject_json(const struct ipm_content *c)
 }
 
 /* As x400ctl prints them. */
-static json_t *fields_json(struct slice content)
+static json_t *fields_json(const struct reader *r, struct slice content)
 {
     struct buf text;
 
     buf_init(&text, FIELDS_SHOWN);
-    (void)ipm_show(content, IPM_SHOW_HEADINGS, &text); /* as many as fit */
+    (void)ipm_show(content, IPM_SHOW_HEADINGS, r->now_ms, &text); /* as many as fit */
     return ua_take_text(&text);
 }
 
@@ -118,6 +118,7 @@ static void put_heading(struct reader *r, const struct ipm_heading *h, json_t *o
         json_pack("{s:o, s:o*}", "local",
                   ua_text(slice_sub(h->this_ipm.user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
                   "address", ua_address(h->this_ipm.user)));
+    json_object_set_new(out, "authorized-by", people_json(r, h->authorizing_users));
     json_object_set_new(out, "to", recipients_json(r, h->primary_recipients));
     json_object_set_new(out, "cc", recipients_json(r, h->copy_recipients));
     json_object_set_new(out, "bcc", recipients_json(r, h->blind_copy_recipients));
@@ -126,24 +127,52 @@ static void put_heading(struct reader *r, const struct ipm_heading *h, json_t *o
 
 /* ---- body ------------------------------------------------------------------------------------ */
 
-static bool is_forwarded(const struct ipm_part *part)
+static bool is_forwarded(const struct ipm_opened_part *part)
 {
-    return part->kind == IPM_PART_MESSAGE || part->kind == IPM_PART_NOTIFICATION;
+    return part->about.kind == IPM_PART_MESSAGE || part->about.kind == IPM_PART_NOTIFICATION;
 }
 
-static json_t *part_json(struct reader *r, const struct ipm_part *part, size_t i, const char *above)
+static json_t *part_text_json(struct reader *r, const struct ipm_opened_part *part)
+{
+    struct slice text = SLICE_NONE;
+
+    if (part->about.kind != IPM_PART_TEXT)
+        return NULL;
+    (void)ipm_readable_text(part, r->text_left, &r->arena, &text); /* a failure shortens it */
+    r->shortened |= text.len < part->data.len;
+    return text_json(r, text);
+}
+
+static json_t *forwarded_json(struct reader *r, const struct ipm_opened_part *part,
+                              const char *path)
+{
+    struct slice content;
+    json_t *out;
+
+    if (!is_forwarded(part) || r->depth == NESTING_SHOWN)
+        return NULL;
+    if (ipm_source_load(&part->data, SIZE_MAX, &r->arena, &content)) {
+        r->shortened = true;
+        return NULL;
+    }
+    r->depth++;
+    out = content_json(r, content, path);
+    r->depth--;
+    return out;
+}
+
+static json_t *part_json(struct reader *r, const struct ipm_opened_part *part, size_t i,
+                         const char *above)
 {
     const char *path = arena_printf(&r->arena, "%s%s%zu", above, *above ? "." : "", i + 1);
-    json_t *out =
-        json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*}", "path", path, "type", part->type, "name",
-                  ipm_file_name(part, i, &r->arena), "length", (json_int_t)part->octets.len, "text",
-                  text_json(r, part->text), "problem", part->problem);
+    struct ipm_source download;
+    json_t *out = NULL;
 
-    if (out && is_forwarded(part) && r->depth < NESTING_SHOWN) {
-        r->depth++;
-        json_object_set_new(out, "forwarded", content_json(r, part->octets, path));
-        r->depth--;
-    }
+    if (path && ipm_extract(part, IPM_EXTRACT_USUAL, &r->arena, &download) == X4_OK)
+        out = json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*, s:o*}", "path", path, "type",
+                        part->about.type, "name", ipm_file_name(part, i, &r->arena), "length",
+                        (json_int_t)download.len, "text", part_text_json(r, part), "problem",
+                        ipm_warning(part, &r->arena), "forwarded", forwarded_json(r, part, path));
     r->shortened |= !out;
     return out;
 }
@@ -160,10 +189,10 @@ static bool is_plain_text(struct slice s)
 static json_t *content_json(struct reader *r, struct slice content, const char *path)
 {
     struct slice readable = content;
-    struct ipm_content c;
+    struct ipm_opened c;
     json_t *out, *parts;
 
-    if (parse(&readable, &r->arena, &c))
+    if (open_readable(&readable, &r->arena, &c))
         return json_pack("{s:s, s:o*}", "kind", "other", "text",
                          is_plain_text(content) ? text_json(r, content) : NULL);
     r->shortened |= readable.p != content.p;
@@ -173,15 +202,15 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
     out = json_pack("{s:s, s:o*, s:o*, s:o*, s:o}", "kind", c.heading ? "message" : "notification",
                     "subject", subject_json(&c), "from",
                     person_json(c.heading ? c.heading->originator : c.ipn->originator), "fields",
-                    r->depth == 0 || !c.heading ? fields_json(readable) : NULL, "parts", parts);
+                    r->depth == 0 || !c.heading ? fields_json(r, readable) : NULL, "parts", parts);
     if (c.heading)
         put_heading(r, c.heading, out);
     return out;
 }
 
-json_t *ua_reading(struct slice content)
+json_t *ua_reading(struct slice content, int64_t now_ms)
 {
-    struct reader r = {.text_left = TEXT_SHOWN, .rows_left = ROWS_SHOWN};
+    struct reader r = {.text_left = TEXT_SHOWN, .rows_left = ROWS_SHOWN, .now_ms = now_ms};
     json_t *out;
 
     arena_init(&r.arena, LIMIT_ENVELOPE_ARENA + content.len);
@@ -193,47 +222,48 @@ json_t *ua_reading(struct slice content)
 
 json_t *ua_subject(struct slice content)
 {
-    struct ipm_content c;
+    struct ipm_opened c;
     struct arena arena;
     json_t *out;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    out = parse(&content, &arena, &c) ? NULL : subject_json(&c);
+    out = open_readable(&content, &arena, &c) ? NULL : subject_json(&c);
     arena_free(&arena);
     return out ? out : json_null();
 }
 
 bool ua_is_interpersonal(struct slice content)
 {
-    struct ipm_content c;
+    struct ipm_opened c;
     struct arena arena;
     int error;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = parse(&content, &arena, &c);
+    error = open_readable(&content, &arena, &c);
     arena_free(&arena);
     return !error;
 }
 
 int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
-               struct slice *octets)
+               struct ipm_source *octets)
 {
     while (ascii_is_digit((uint8_t)*path)) {
         char *end;
         const size_t i = strtoul(path, &end, 10) - 1;
-        struct ipm_content c;
-        const int error = parse(&content, arena, &c);
+        struct ipm_opened c;
+        int error = open_readable(&content, arena, &c);
 
         if (error || i >= c.part_count)
             return error ? error : X4_ENOTFOUND;
-        content = c.parts[i].octets;
         if (!*end) {
-            *octets = content;
             *name = ipm_file_name(&c.parts[i], i, arena);
-            return *name ? X4_OK : X4_ENOMEM;
+            return *name ? ipm_extract(&c.parts[i], IPM_EXTRACT_USUAL, arena, octets) : X4_ENOMEM;
         }
         if (*end != '.' || !is_forwarded(&c.parts[i]))
             break;
+        error = ipm_source_load(&c.parts[i].data, SIZE_MAX, arena, &content);
+        if (error)
+            return error;
         path = end + 1;
     }
     return X4_ENOTFOUND;

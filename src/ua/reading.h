@@ -3,7 +3,7 @@
  * also the mere beginning of a content. NULL: out of memory. */
 #pragma once
 
-#include "base/arena.h"
+#include "ipm/pieces.h"
 
 #include <jansson.h>
 
@@ -14,11 +14,11 @@ enum ua_syntax {
 };
 /* A list of TreeNode, parents before their children. length: of the whole that in begins. */
 json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax);
-/* A Reading. */
-json_t *ua_reading(struct slice content);
+/* A Reading. now_ms decides the century of its times. */
+json_t *ua_reading(struct slice content, int64_t now_ms);
 /* A string; null if it has none, or is not interpersonal. */
 json_t *ua_subject(struct slice content);
 bool ua_is_interpersonal(struct slice content);
 /* As ipm_extract(), by the path that a Reading gives: "2", or "2.1" within a forwarded message. */
 int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
-               struct slice *octets);
+               struct ipm_source *octets);

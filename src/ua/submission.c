@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "ipm/open.h"
 #include "text/utf8.h"
 #include "ua/text.h"
 
@@ -47,12 +48,12 @@ bool ua_subject_fits(const char *subject)
 
 int ua_set_forwarded_kind(struct ipm_new_part *part)
 {
-    struct ipm_content content;
+    struct ipm_opened content;
     struct arena arena;
     int error;
 
     arena_init(&arena, ARENA_MAX);
-    error = ipm_parse(part->data, &arena, &content);
+    error = ipm_open_slice(part->data, &arena, &content);
     part->kind = content.ipn ? IPM_PART_NOTIFICATION : IPM_PART_MESSAGE;
     arena_free(&arena);
     return error;

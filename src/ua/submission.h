@@ -18,7 +18,7 @@ enum {
 void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1]);
 bool ua_is_identifier(const char *text);
 bool ua_subject_fits(const char *subject);
-/* Sets the kind of a part whose data is a content to forward. Errors: those of ipm_parse(). */
+/* Sets the kind of a part whose data is a content to forward. Errors: those of ipm_open(). */
 int ua_set_forwarded_kind(struct ipm_new_part *part);
 
 /* An element of the envelope's recipients. */

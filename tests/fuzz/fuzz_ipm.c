@@ -3,6 +3,7 @@
 /* slow: 2 */
 /* Contents (P2, P22): read, shown, dumped and taken apart. */
 #include "ipm/convert.h"
+#include "ipm/extract.h"
 #include "ipm/fax.h"
 #include "ipm/ipm.h"
 #include "ipm/notify.h"
@@ -95,11 +96,11 @@ static void to_1984(struct slice content, struct arena *arena)
 /* A receipt for a readable heading is a readable notification. */
 static void confirm(struct slice content, struct arena *arena, struct buf *out)
 {
-    struct ipm_content read;
+    struct ipm_opened read;
     struct ipm_notice notice = {.kind = IPM_NOTIFY_RECEIPT, .message = &read};
     int error;
 
-    if (ipm_parse_beginning(content, arena, &read) || !read.heading ||
+    if (ipm_open_beginning(content, arena, &read) || !read.heading ||
         !read.heading->primary_recipients.count)
         return;
     notice.specifier = read.heading->primary_recipients.items;
@@ -107,9 +108,29 @@ static void confirm(struct slice content, struct arena *arena, struct buf *out)
     buf_reset(out);
     if (!notice.recipient || ipm_notify(&notice, out))
         return;
-    error = ipm_parse_beginning(buf_view(out), arena, &read);
+    error = ipm_open_beginning(buf_view(out), arena, &read);
     if (error != X4_ENOMEM && !read.ipn)
         abort();
+}
+
+static void extract(struct slice content, struct arena *arena)
+{
+    struct ipm_opened m;
+
+    if (ipm_open_slice(content, arena, &m))
+        return;
+    for (size_t i = 0; i < m.part_count && i < PARTS_TRIED; i++) {
+        const char *name = ipm_file_name(&m.parts[i], i, arena);
+        struct ipm_source source;
+        struct slice octets;
+
+        if (!name || ipm_extract(&m.parts[i], IPM_EXTRACT_USUAL, arena, &source))
+            return;
+        /* a name is never a path */
+        if (name[0] == '\0' || name[0] == '.' || strchr(name, '/') ||
+            ipm_source_load(&source, SIZE_MAX, arena, &octets) == X4_ETRUNC)
+            abort();
+    }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -117,22 +138,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct slice content = slice_make(data ? data : (const uint8_t *)"", size);
     struct arena arena;
     struct buf text;
-    const char *name;
-    struct slice octets;
 
     arena_init(&arena, ARENA_MAX);
     buf_init(&text, TEXT_MAX);
-    ipm_show(content, IPM_SHOW_ALL, &text);
+    ipm_show(content, IPM_SHOW_ALL, 0, &text);
     buf_reset(&text);
     ipm_dump(content, 0, &text);
-    for (size_t i = 0; i < PARTS_TRIED; i++) {
-        if (ipm_extract(content, i, &arena, &name, &octets))
-            break;
-        /* a name is never a path */
-        if (name[0] == '\0' || name[0] == '.' || strchr(name, '/') || !slice_present(octets))
-            abort();
-        arena_reset(&arena);
-    }
+    extract(content, &arena);
     arena_reset(&arena);
     confirm(content, &arena, &text);
     arena_reset(&arena);

@@ -45,7 +45,7 @@ static void check_parts(struct slice in, const json_t *reading)
 {
     const json_t *parts = json_object_get(reading, "parts");
     const json_t *last = json_array_get(parts, json_array_size(parts) - 1);
-    struct slice octets;
+    struct ipm_source octets;
     struct arena arena;
     const char *name;
 
@@ -62,7 +62,7 @@ static void check_parts(struct slice in, const json_t *reading)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct slice in = slice_make(data ? data : (const uint8_t *)"", size);
-    json_t *reading = ua_reading(in);
+    json_t *reading = ua_reading(in, 0);
 
     if (!reading)
         abort();

@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "cause.h"
-#include "ipm/ipm.h"
+#include "ipm/open.h"
 #include "operate.h"
 
 #include <stdio.h>
@@ -157,13 +157,16 @@ static bool matches(const struct sim_letter *l, struct slice octets, bool plain)
 
 static bool is_converted(const struct sim_letter *l, struct slice content)
 {
-    struct ipm_content ipm;
+    struct ipm_opened ipm;
     struct arena arena;
+    struct slice text;
     bool is;
 
     arena_init(&arena, SIZE_MAX / 2);
-    is = ipm_parse(content, &arena, &ipm) == X4_OK && ipm.part_count == 1 &&
-         strcmp(ipm.parts[0].type, "ia5-text") == 0 && matches(l, ipm.parts[0].text, true);
+    is = ipm_open_slice(content, &arena, &ipm) == X4_OK && ipm.part_count == 1 &&
+         strcmp(ipm.parts[0].about.type, "ia5-text") == 0 &&
+         ipm_source_load(&ipm.parts[0].undecoded, SIZE_MAX, &arena, &text) == X4_OK &&
+         matches(l, text, true);
     arena_free(&arena);
     return is;
 }

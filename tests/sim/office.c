@@ -173,7 +173,7 @@ static bool look_at(void *ctx, const struct store_delivery *row)
 {
     struct finding *f = ctx;
     struct mta_mail mail = {.head_len = 0};
-    const struct ipm_content *c = &mail.ipm;
+    const struct ipm_opened *c = &mail.ipm;
     size_t octets = 0;
 
     (void)mta_mail_read(&mail, f->store, row->object_id, &octets);

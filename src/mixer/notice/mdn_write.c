@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An interpersonal notification becomes a message disposition notification (RFC 8098 8.1), with the
  * words of RFC 2156 5.3.5. */
+#include "ipm/extract.h"
 #include "ipm/open.h"
 #include "ipm/part.h"
 #include "mime/write.h"
@@ -91,7 +92,8 @@ static void put_non_receipt(struct letter *l, const struct ipm_non_receipt *non_
 static void put_advice(struct letter *l, bool is_absence, const struct ber_tlv *member)
 {
     struct mixer_time t;
-    struct ipm_part part;
+    struct ipm_opened_part part;
+    struct slice text;
     struct ber_tlv formal;
     struct or_name name;
     const char *address = NULL;
@@ -100,9 +102,10 @@ static void put_advice(struct letter *l, bool is_absence, const struct ber_tlv *
     if (mixer_utctime_read(member->value, &t)) {
         buf_printf(&l->words, "%s %s\n", is_absence ? "until" : "from", mixer_date(t).text);
     } else if (is_absence) {
-        error = ipm_part_read(member->raw, l->m->arena, &part);
-        if (!error)
-            utf8_put_safe(part.text, 0, &l->words);
+        error = ipm_open_body_part(member->raw, l->m->arena, &part);
+        if (!error && part.about.kind == IPM_PART_TEXT &&
+            (error = ipm_readable_text(&part, SIZE_MAX, l->m->arena, &text)) == X4_OK)
+            utf8_put_safe(text, 0, &l->words);
         buf_u8(&l->words, '\n');
     } else if (ber_find(member->value, ber_type_or_name.tag, &formal) == X4_OK) {
         error = ber_decode(&ber_type_or_name, formal.raw, l->m->arena, &name, NULL, NULL);

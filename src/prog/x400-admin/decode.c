@@ -4,6 +4,7 @@
 #include "prog/x400-admin/mail.h"
 
 #include "confine/sandbox.h"
+#include "prog/x400-admin/clock.h"
 #include "prog/x400-admin/console.h"
 #include "prog/x400-admin/gate.h"
 #include "prog/x400-admin/syntax.h"
@@ -122,6 +123,7 @@ static void decode(struct request *request, enum task_kind kind, const char *arg
         return;
     memset(&task, 0, sizeof(task)); /* its padding leaves the process too */
     task.kind = kind;
+    task.now_ms = clock_wall_ms();
     snprintf(task.argument, sizeof(task.argument), "%s", argument ? argument : "");
     if (task_fetch(request, source, query)) {
         task.length = task_fetched_length(request);

@@ -66,17 +66,38 @@ static json_t *subjects_json(struct slice in)
     return heads;
 }
 
+/* A piece at a time, since a sandbox has no memory for a second copy of the content. */
+static void send_file(int fd, const char *name, const struct ipm_source *file)
+{
+    struct task_result result = {.length = file->len};
+    uint8_t piece[4 * TASK_PIECE];
+    bool sent;
+
+    snprintf(result.text, sizeof(result.text), "%s", name);
+    sent = sandbox_write(fd, slice_make(&result, sizeof(result)));
+    for (uint64_t at = 0; sent && at < file->len; at += sizeof(piece)) {
+        const size_t len =
+            file->len - at < sizeof(piece) ? (size_t)(file->len - at) : sizeof(piece);
+
+        sent = ipm_source_read(file, at, piece, len) == X4_OK &&
+               sandbox_write(fd, slice_make(piece, len));
+    }
+}
+
 static void send_part(int fd, const struct task *task, struct slice in)
 {
-    struct slice octets = SLICE_NONE;
-    const char *name = "";
+    struct ipm_source file;
+    const char *name;
     struct arena arena;
     int error;
 
     arena_init(&arena, ARENA_MAX);
-    error = ua_extract(in, task->argument, &arena, &name, &octets);
-    send_result(fd, (struct task_result){.error = error},
-                error ? "there is no such body part" : name, octets);
+    error = ua_extract(in, task->argument, &arena, &name, &file);
+    if (error)
+        send_result(fd, (struct task_result){.error = error}, "there is no such body part",
+                    SLICE_NONE);
+    else
+        send_file(fd, name, &file);
     arena_free(&arena);
 }
 
@@ -133,7 +154,7 @@ void task_serve(int fd)
     if (got == 0 && !in.error) {
         switch (task.kind) {
         case TASK_TREE: send_json(fd, tree_json(&task, buf_view(&in))); break;
-        case TASK_READING: send_json(fd, ua_reading(buf_view(&in))); break;
+        case TASK_READING: send_json(fd, ua_reading(buf_view(&in), task.now_ms)); break;
         case TASK_SUBJECTS: send_json(fd, subjects_json(buf_view(&in))); break;
         case TASK_PART: send_part(fd, &task, buf_view(&in)); break;
         case TASK_COMPOSE: compose(fd, &task, buf_view(&in)); break;

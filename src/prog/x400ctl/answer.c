@@ -115,7 +115,7 @@ static void add_people(struct reply *r, const json_t *entry, const struct ipm_he
     add_copies(r, h->copy_recipients);
 }
 
-static void add_references(struct reply *r, const struct ipm_content *message)
+static void add_references(struct reply *r, const struct ipm_opened *message)
 {
     const struct ipm_identifier *id = &message->heading->this_ipm;
     const char *local = arena_str(&r->arena, id->user_relative_identifier);
@@ -135,12 +135,12 @@ static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
 {
     const size_t given = ctl->args.option_count;
     struct reply r = {.args = &ctl->args, .named = json_object()};
-    struct ipm_content message;
+    struct ipm_opened message;
     int status;
 
     arena_init(&r.arena, LIMIT_ENVELOPE_ARENA);
     if (!json_object_get(entry, "this-recipient") ||
-        ipm_parse_beginning(content, &r.arena, &message) || !message.heading) {
+        ipm_open_beginning(content, &r.arena, &message) || !message.heading) {
         status = complain(EXIT_REFUSED, "only an interpersonal message can be answered, not a "
                                         "report, a notification or another content");
     } else {

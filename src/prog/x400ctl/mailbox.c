@@ -3,14 +3,14 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/error.h"
-#include "ipm/ipm.h"
+#include "ipm/extract.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { ARENA_MAX = 256 * 1024 * 1024, PAGE_ROWS = 1000 };
+enum { ARENA_MAX = 256 * 1024 * 1024, PAGE_ROWS = 1000, PIECE = 64 * 1024 };
 
 static void show_mailboxes(const json_t *json)
 {
@@ -208,29 +208,59 @@ int cmd_mailbox_list(struct ctl *ctl)
     return status;
 }
 
-/* One body part to the file; number as people count. */
-static int export_part(struct ctl *ctl, int64_t number, FILE *to)
+static int write_source(const struct ipm_source *source, FILE *to)
+{
+    uint8_t piece[PIECE];
+
+    for (uint64_t at = 0; at < source->len; at += PIECE) {
+        const size_t len = source->len - at < PIECE ? (size_t)(source->len - at) : PIECE;
+        const int error = ipm_source_read(source, at, piece, len);
+
+        if (error)
+            return complain(EXIT_TEMPORARY, "%s", x4_strerror(error));
+        if (fwrite(piece, 1, len, to) != len)
+            return complain(EXIT_REFUSED, "the output cannot be written");
+    }
+    return EXIT_DONE;
+}
+
+static int write_part(const struct args *args, struct slice content, struct arena *arena, FILE *to)
+{
+    const long long number = args_int(args, "part", 1); /* as people count */
+    const enum ipm_extraction how =
+        args_option(args, "original") ? IPM_EXTRACT_ORIGINAL : IPM_EXTRACT_USUAL;
+    const struct ipm_opened_part *part;
+    struct ipm_source octets;
+    struct ipm_opened message;
+    const char *warning;
+    int error = ipm_open_slice(content, arena, &message);
+
+    if (error)
+        return complain(EXIT_REFUSED,
+                        "the content cannot be read as an interpersonal message, so it has no body "
+                        "parts; without --part all of it is written");
+    if (number < 1 || (uint64_t)number > message.part_count)
+        return complain(EXIT_REFUSED, "body part %lld: %s", number, x4_strerror(X4_ENOTFOUND));
+    part = &message.parts[number - 1];
+    error = ipm_extract(part, how, arena, &octets);
+    if (error)
+        return complain(EXIT_REFUSED, "body part %lld: %s", number, x4_strerror(error));
+    warning = ipm_warning(part, arena);
+    if (warning)
+        complain(0, "body part %lld is written as it was sent: %s", number, warning);
+    return write_source(&octets, to);
+}
+
+static int export_part(struct ctl *ctl, FILE *to)
 {
     struct answer content;
-    struct slice octets;
     struct arena arena;
-    const char *name;
     int status = on_entry(ctl, "GET", ctl->args.word[1], "/content", &content);
 
-    if (status == EXIT_DONE) {
-        int result;
-
-        arena_init(&arena, ARENA_MAX);
-        result = number < 1 ? X4_ENOTFOUND
-                            : ipm_extract(buf_view(&content.body), (size_t)number - 1, &arena,
-                                          &name, &octets);
-        if (result != X4_OK)
-            status = complain(EXIT_REFUSED, "body part %lld: %s", (long long)number,
-                              x4_strerror(result));
-        else if (octets.len > 0 && fwrite(octets.p, 1, octets.len, to) != octets.len)
-            status = complain(EXIT_REFUSED, "the output cannot be written");
-        arena_free(&arena);
-    }
+    arena_init(&arena, ARENA_MAX);
+    if (status == EXIT_DONE)
+        status = write_part(&ctl->args, buf_view(&content.body), &arena, to);
+    arena_free(&arena);
     answer_free(&content);
     return status;
 }
@@ -241,7 +271,7 @@ static int export_to(struct ctl *ctl, FILE *to)
     int status;
 
     if (args_option(&ctl->args, "part"))
-        return export_part(ctl, args_int(&ctl->args, "part", 1), to);
+        return export_part(ctl, to);
     if (entry_request(ctl, ctl->args.word[1], "/content", &path, &status))
         status = api_download(ctl, buf_cstr(&path), to);
     buf_free(&path);

@@ -3,12 +3,12 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/error.h"
-#include "ipm/ipm.h"
-#include "ipm/types.h"
+#include "ipm/open.h"
 #include "oraddr/oraddr.h"
 
 #include <inttypes.h>
 #include <string.h>
+#include <time.h>
 
 enum { SHOWN_MAX = 64 * 1024 * 1024, ARENA_MAX = 256 * 1024 * 1024, LABEL_WIDTH = 14 };
 enum { SLOW_MS = 60 * 1000 }; /* a delivery that took longer is told of */
@@ -25,7 +25,7 @@ static bool is_report(const json_t *entry)
 static void describe(const json_t *entry, const struct answer *content, struct buf *out)
 {
     const unsigned what = is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL;
-    int result = ipm_show(buf_view(&content->body), what, out);
+    int result = ipm_show(buf_view(&content->body), what, (int64_t)time(NULL) * 1000, out);
 
     if (result != X4_OK) {
         buf_reset(out);
@@ -124,12 +124,12 @@ static const char *sender_label(struct slice content, const char *sender)
 {
     const struct ipm_or_descriptor *named = NULL;
     struct or_address address;
-    struct ipm_content read;
+    struct ipm_opened read;
     const char *label = "From:";
     struct arena arena;
 
     arena_init(&arena, ARENA_MAX);
-    if (ipm_parse(content, &arena, &read) == X4_OK) {
+    if (ipm_open_beginning(content, &arena, &read) == X4_OK) {
         named = read.heading ? read.heading->originator : read.ipn->originator;
         if (named)
             label = "Sent by:";

@@ -2,9 +2,11 @@
 #include "prog/x400dump/apdu_dump.h"
 
 #include "base/error.h"
-#include "ipm/ipm.h"
+#include "ipm/open.h"
 #include "mts/extension.h"
 #include "prog/x400dump/assoc.h"
+
+#include <time.h>
 
 enum { TEXT_MAX = 128 * 1024 * 1024 };
 
@@ -13,16 +15,22 @@ enum { TEXT_MAX = 128 * 1024 * 1024 };
 /* Other contents are often made of P22's types: military messages (P772) are. */
 static bool is_interpersonal(int64_t content_type, struct slice content)
 {
-    struct ipm_content parsed;
+    struct ipm_opened parsed;
     struct arena arena;
     bool fine;
 
     if (content_type == MTS_CONTENT_P2 || content_type == MTS_CONTENT_P22)
         return true;
     arena_init(&arena, ASSOC_ARENA_MAX);
-    fine = ipm_parse(content, &arena, &parsed) == X4_OK;
+    fine = ipm_open_slice(content, &arena, &parsed) == X4_OK;
     arena_free(&arena);
     return fine;
+}
+
+/* A capture is read with the calendar of its own day. */
+static int64_t now_ms(const struct out_where *where)
+{
+    return where->time_us ? where->time_us / 1000 : (int64_t)time(NULL) * 1000;
 }
 
 void content_record(struct out *o, const struct out_where *where, int64_t content_type,
@@ -45,7 +53,8 @@ void content_record(struct out *o, const struct out_where *where, int64_t conten
     if (text.len > 0)
         out_block(o, "tree", &text);
     buf_reset(&text);
-    if (interpersonal && o->options.content && ipm_show(content, IPM_SHOW_ALL, &text) == X4_OK)
+    if (interpersonal && o->options.content &&
+        ipm_show(content, IPM_SHOW_ALL, now_ms(where), &text) == X4_OK)
         out_block(o, "content", &text);
     buf_free(&text);
     out_hex(o, "octets", content);

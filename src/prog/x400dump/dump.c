@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "ipm/ipm.h"
+#include "ipm/open.h"
 #include "p1/p1_bind.h"
 #include "prog/x400dump/apdu_dump.h"
 #include "prog/x400dump/assoc.h"
@@ -30,8 +30,8 @@ static int dump_apdu(struct slice file, struct arena *arena, struct out *out)
 
 static int dump_content(struct slice file, struct arena *arena, struct out *out)
 {
-    struct ipm_content content;
-    int error = ipm_parse(file, arena, &content);
+    struct ipm_opened content;
+    int error = ipm_open_slice(file, arena, &content);
 
     if (error)
         return error;

@@ -328,7 +328,7 @@ static void wrong_command_lines_are_explained(void **state)
         {{"queue", "show", "x"}, "x400ctl: 'x' is not the number of an item or entry\n"},
         {{"queue", "hold", "1", "-2"}, "x400ctl: '-2' is not the number of an item or entry\n"},
         {{"mailbox", "export", "--colour"},
-         "x400ctl: unknown option --colour; mailbox export has --output, --part\n"},
+         "x400ctl: unknown option --colour; mailbox export has --output, --part, --original\n"},
         {{"associations", "--all"}, "x400ctl: unknown option --all; associations has none\n"},
         {{"--all"}, "x400ctl: unknown option --all; options of a command must follow it\n"},
         {{"help", "frobnicate"},

@@ -2,8 +2,7 @@
 /* Writing contents, and reading back what was written. */
 #include "base/error.h"
 #include "ipm/charset.h"
-#include "ipm/ipm.h"
-#include "ipm/types.h"
+#include "ipm/open.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -16,7 +15,7 @@
 struct fixture {
     struct arena arena;
     struct buf out;
-    struct ipm_content content;
+    struct ipm_opened content;
 };
 
 static int set_up(void **state)
@@ -39,11 +38,19 @@ static int tear_down(void **state)
     return 0;
 }
 
+static struct slice all_of(struct fixture *f, const struct ipm_source *source)
+{
+    struct slice octets = SLICE_NONE;
+
+    assert_int_equal(ipm_source_load(source, SIZE_MAX, &f->arena, &octets), X4_OK);
+    return octets;
+}
+
 static void compose(struct fixture *f, const struct ipm_message *m)
 {
     buf_reset(&f->out);
     assert_int_equal(ipm_compose(m, &f->out), X4_OK);
-    assert_int_equal(ipm_parse(buf_view(&f->out), &f->arena, &f->content), X4_OK);
+    assert_int_equal(ipm_open_slice(buf_view(&f->out), &f->arena, &f->content), X4_OK);
     assert_non_null(f->content.heading);
 }
 
@@ -187,13 +194,13 @@ static void subjects(void **state)
 
 /* ---- body ----------------------------------------------------------------------------------- */
 
-static const struct ipm_part *one_part(struct fixture *f, const struct ipm_new_part *part)
+static const struct ipm_opened_part *one_part(struct fixture *f, const struct ipm_new_part *part)
 {
     struct ipm_message m = {.this_ipm = {.local = "1"}, .parts = part, .part_count = 1};
 
     compose(f, &m);
     assert_int_equal(f->content.part_count, 1);
-    assert_null(f->content.parts[0].problem);
+    assert_null(f->content.parts[0].about.problem);
     return &f->content.parts[0];
 }
 
@@ -213,12 +220,11 @@ static void texts(void **state)
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = slice_str(cases[i].text)};
-        const struct ipm_part *read = one_part(f, &part);
+        const struct ipm_opened_part *read = one_part(f, &part);
 
-        assert_int_equal(read->kind, IPM_PART_TEXT);
-        assert_string_equal(read->type, cases[i].type);
-        assert_slice(read->text, cases[i].read);
-        assert_slice(read->octets, cases[i].read);
+        assert_int_equal(read->about.kind, IPM_PART_TEXT);
+        assert_string_equal(read->about.type, cases[i].type);
+        assert_slice(all_of(f, &read->data), cases[i].read);
     }
 }
 
@@ -236,10 +242,10 @@ static void general_text_on_the_wire(void **state)
     };
     struct fixture *f = *state;
     struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = SLICE_LIT("café ok")};
-    const struct ipm_part *read = one_part(f, &part);
+    const struct ipm_opened_part *read = one_part(f, &part);
 
-    assert_int_equal(read->tlv.len, sizeof(expected));
-    assert_memory_equal(read->tlv.p, expected, sizeof(expected));
+    assert_int_equal(all_of(f, &read->tlv).len, sizeof(expected));
+    assert_memory_equal(all_of(f, &read->tlv).p, expected, sizeof(expected));
 }
 
 static void files(void **state)
@@ -251,27 +257,27 @@ static void files(void **state)
                                 .modified = "20261122170105Z",
                                 .created = "20261120",
                                 .application = "1.2.840.113556.4.2"};
-    const struct ipm_part *read;
+    const struct ipm_opened_part *read;
 
     part.created = "2026112010Z";
     read = one_part(f, &part);
-    assert_int_equal(read->kind, IPM_PART_FILE);
-    assert_string_equal(read->type, "file-transfer");
-    assert_slice(read->name, "plän.doc");
-    assert_int_equal(read->size, 4);
-    assert_slice(read->modified, "20261122170105Z");
-    assert_slice(read->created, "2026112010Z");
-    assert_slice(read->application, "1.2.840.113556.4.2");
-    assert_int_equal(read->octets.len, 4);
-    assert_memory_equal(read->octets.p, part.data.p, 4);
+    assert_int_equal(read->about.kind, IPM_PART_FILE);
+    assert_string_equal(read->about.type, "file-transfer");
+    assert_slice(read->about.name, "plän.doc");
+    assert_int_equal(read->about.size, 4);
+    assert_slice(read->about.modified, "20261122170105Z");
+    assert_slice(read->about.created, "2026112010Z");
+    assert_slice(read->about.application, "1.2.840.113556.4.2");
+    assert_int_equal(all_of(f, &read->data).len, 4);
+    assert_memory_equal(all_of(f, &read->data).p, part.data.p, 4);
 
     part = (struct ipm_new_part){.kind = IPM_PART_FILE, .application = "Write 3.1"};
     read = one_part(f, &part);
-    assert_slice(read->application, "Write 3.1");
-    assert_int_equal(read->octets.len, 0);
-    assert_int_equal(read->size, 0);
-    assert_false(slice_present(read->name));
-    assert_false(slice_present(read->modified));
+    assert_slice(read->about.application, "Write 3.1");
+    assert_int_equal(all_of(f, &read->data).len, 0);
+    assert_int_equal(read->about.size, 0);
+    assert_false(slice_present(read->about.name));
+    assert_false(slice_present(read->about.modified));
 }
 
 /* GraphicStrings take any set, when they say which. */
@@ -284,10 +290,10 @@ static void names_of_files_in_any_script(void **state)
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         struct ipm_new_part part = {
             .kind = IPM_PART_FILE, .name = names[i], .application = names[i]};
-        const struct ipm_part *read = one_part(f, &part);
+        const struct ipm_opened_part *read = one_part(f, &part);
 
-        assert_slice(read->name, names[i]);
-        assert_slice(read->application, names[i]);
+        assert_slice(read->about.name, names[i]);
+        assert_slice(read->about.application, names[i]);
     }
 }
 
@@ -296,12 +302,12 @@ static void a_large_file_stays_whole(void **state)
     struct fixture *f = *state;
     uint8_t *data = test_calloc(1, 300000);
     struct ipm_new_part part = {.kind = IPM_PART_FILE, .data = slice_make(data, 300000)};
-    const struct ipm_part *read;
+    const struct ipm_opened_part *read;
 
     for (size_t i = 0; i < 300000; i++)
         data[i] = (uint8_t)(i * 7);
     read = one_part(f, &part);
-    assert_true(slice_eq(read->octets, part.data));
+    assert_true(slice_eq(all_of(f, &read->data), part.data));
     test_free(data);
 }
 
@@ -340,14 +346,14 @@ static void defined_bilaterally_and_nationally(void **state)
 {
     struct fixture *f = *state;
     struct ipm_new_part part = {.kind = IPM_PART_BILATERAL, .data = SLICE_LIT("\x01\x02")};
-    const struct ipm_part *read = one_part(f, &part);
+    const struct ipm_opened_part *read = one_part(f, &part);
 
-    assert_int_equal(read->kind, IPM_PART_BILATERAL);
-    assert_true(slice_eq(read->octets, part.data));
+    assert_int_equal(read->about.kind, IPM_PART_BILATERAL);
+    assert_true(slice_eq(all_of(f, &read->data), part.data));
     part = (struct ipm_new_part){.kind = IPM_PART_NATIONAL, .data = SLICE_LIT("\x02\x01\x05")};
     read = one_part(f, &part);
-    assert_int_equal(read->kind, IPM_PART_NATIONAL);
-    assert_true(slice_eq(read->octets, part.data));
+    assert_int_equal(read->about.kind, IPM_PART_NATIONAL);
+    assert_true(slice_eq(all_of(f, &read->undecoded), part.data));
 }
 
 static void forwarded_contents(void **state)
@@ -361,7 +367,7 @@ static void forwarded_contents(void **state)
                                     {.kind = IPM_PART_NOTIFICATION}};
     struct ipm_message outer = {.this_ipm = {.local = "outer"}, .parts = parts, .part_count = 2};
     struct buf message, notification;
-    struct ipm_content read;
+    struct ipm_opened read;
 
     buf_init(&message, 1024);
     buf_init(&notification, 1024);
@@ -370,11 +376,11 @@ static void forwarded_contents(void **state)
     parts[0].data = buf_view(&message);
     parts[1].data = buf_view(&notification);
     compose(f, &outer);
-    assert_int_equal(f->content.parts[0].kind, IPM_PART_MESSAGE);
-    assert_true(slice_eq(f->content.parts[0].octets, buf_view(&message)));
-    assert_int_equal(f->content.parts[1].kind, IPM_PART_NOTIFICATION);
-    assert_true(slice_eq(f->content.parts[1].octets, buf_view(&notification)));
-    assert_int_equal(ipm_parse(f->content.parts[0].octets, &f->arena, &read), X4_OK);
+    assert_int_equal(f->content.parts[0].about.kind, IPM_PART_MESSAGE);
+    assert_true(slice_eq(all_of(f, &f->content.parts[0].data), buf_view(&message)));
+    assert_int_equal(f->content.parts[1].about.kind, IPM_PART_NOTIFICATION);
+    assert_true(slice_eq(all_of(f, &f->content.parts[1].data), buf_view(&notification)));
+    assert_int_equal(ipm_open_slice(all_of(f, &f->content.parts[0].data), &f->arena, &read), X4_OK);
     assert_string_equal(read.subject, "within");
     buf_free(&message);
     buf_free(&notification);
@@ -399,7 +405,7 @@ static void notifications(void **state)
     n.returned_ipm = arena_dup(&f->arena, buf_view(&f->out));
     buf_reset(&f->out);
     assert_int_equal(ipm_compose_notification(&n, &f->out), X4_OK);
-    assert_int_equal(ipm_parse(buf_view(&f->out), &f->arena, &f->content), X4_OK);
+    assert_int_equal(ipm_open_slice(buf_view(&f->out), &f->arena, &f->content), X4_OK);
     assert_null(f->content.heading);
     assert_int_equal(f->content.ipn->choice.which, IPM_NOTIFY_NON_RECEIPT);
     assert_slice(f->content.ipn->subject_ipm.user_relative_identifier, "about");
@@ -409,7 +415,7 @@ static void notifications(void **state)
     assert_int_equal(nrn->reason, 1);
     assert_false(nrn->discard_reason.present);
     assert_slice(nrn->auto_forward_comment, "gone fishing");
-    assert_non_null(nrn->returned_ipm);
+    assert_true(slice_eq(all_of(f, &f->content.returned), n.returned_ipm));
 
     n = (struct ipm_notification){.kind = IPM_NOTIFY_RECEIPT,
                                   .subject_ipm = {.local = "about"},
@@ -417,7 +423,7 @@ static void notifications(void **state)
                                   .automatic = true};
     buf_reset(&f->out);
     assert_int_equal(ipm_compose_notification(&n, &f->out), X4_OK);
-    assert_int_equal(ipm_parse(buf_view(&f->out), &f->arena, &f->content), X4_OK);
+    assert_int_equal(ipm_open_slice(buf_view(&f->out), &f->arena, &f->content), X4_OK);
     assert_int_equal(f->content.ipn->choice.which, IPM_NOTIFY_RECEIPT);
     assert_slice(f->content.ipn->choice.receipt.receipt_time, "261122170000Z");
     assert_int_equal(f->content.ipn->choice.receipt.acknowledgment_mode, 1);

@@ -2,6 +2,7 @@
 /* Reading contents where they lie, in the forms that others write. */
 #include "sources.h"
 
+#include "ipm/extract.h"
 #include "ipm/fax.h"
 
 #define EXTENDED(n, parameters, encoding)                                                          \
@@ -92,6 +93,45 @@ static void what_cannot_be_read_stays_whole(void **state)
         assert_int_equal(part->about.kind, IPM_PART_OTHER);
         assert_non_null(part->about.problem);
         assert_same(all_of(&part->data), cases[i]);
+    }
+}
+
+#define EDI "UNB+UNOC:3+A+B'NAD+BY+++M\xfcller'"
+
+static void what_is_saved(void **state)
+{
+    const struct {
+        struct slice part, saved;
+        const char *warning;
+    } cases[] = {
+        {S(IA5("\x16\x02\x80\xe4")), S("€ä"), NULL},
+        {S(IA5(TLV("\x36", "\x04\x1f" EDI))), S(EDI), NULL},
+        {S(GENERAL("\x02\x01\x64", "\x1b\x25\x1b(B\x1b-A" EDI)), S(EDI), NULL},
+        {S(IA5("\x16\x15UNA:*.? '\r\nUNB*UNOC\xfc\0")), S("UNA:*.? '\r\nUNB*UNOC\xfc\0"), NULL},
+        {S(GENERAL("\x02\x01\x64", "\x1b\x0c\x1b-AUNB+UNOW\xfc")), S("UNB+UNOWü"), NULL},
+        {S(IA5("\x16\x0a"
+               "UNBEDINGT\xfc")),
+         S("UNBEDINGTü"), NULL},
+        /* ISO 8859-3 has nothing at 10/5, and no set has the final octet 7/13 */
+        {S(GENERAL("\x02\x01\x6d", "\x1b\x02x\xa5")), S("x\xa5"),
+         "1 of its characters cannot be read"},
+        {S(GENERAL("\x02\x01\x06\x02\x02\x03\xe7", "\x1b\x06\x1b$(}GQ")), S("\x1b$(}GQ"),
+         "its character set is not known; it names ISO-IR 6, 999"},
+        {S(FTBP(TLV("\xa3", "\x80\x01\x2a"), DATUM("\x81\x01x"))), S("x"),
+         "the file is compressed"},
+        {S(FTBP("\x84\x01x", DATUM("\x81\x01x"))), S("x"), "the body part cannot be read"},
+        {S(FTBP("", DATUM("\x82\x03\0xy"))), S("xy"), NULL},
+        {S(EXTENDED("\x11", "\x31\0", "\x81\x03UNB")), S("UNB"), NULL},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct ipm_opened_part *part = part_of(cases[i].part);
+        struct ipm_source octets;
+
+        assert_int_equal(ipm_extract(part, IPM_EXTRACT_USUAL, &arena, &octets), X4_OK);
+        assert_same(all_of(&octets), cases[i].saved);
+        assert_same(slice_str(ipm_warning(part, &arena)), slice_str(cases[i].warning));
     }
 }
 
@@ -260,6 +300,7 @@ int main(void)
         TEST(texts),
         TEST(files_and_messages),
         TEST(what_cannot_be_read_stays_whole),
+        TEST(what_is_saved),
         TEST(many_segments),
         TEST(a_returned_message_is_not_loaded),
         TEST(a_nul_does_not_end_the_subject),

@@ -2,8 +2,7 @@
 /* Contents of 1988 on their way to systems of 1984. */
 #include "base/error.h"
 #include "ipm/convert.h"
-#include "ipm/ipm.h"
-#include "ipm/types.h"
+#include "ipm/open.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -17,7 +16,7 @@ struct fixture {
     struct arena arena;
     struct buf in, out;
     struct ipm_converted made;
-    struct ipm_content content;
+    struct ipm_opened content;
 };
 
 static int set_up(void **state)
@@ -69,15 +68,23 @@ static int convert(struct fixture *f, struct slice content)
     return error;
 }
 
+static struct slice all_of(struct fixture *f, const struct ipm_source *source)
+{
+    struct slice octets = SLICE_NONE;
+
+    assert_int_equal(ipm_source_load(source, SIZE_MAX, &f->arena, &octets), X4_OK);
+    return octets;
+}
+
 static void compose(struct fixture *f, const struct ipm_message *m)
 {
     buf_reset(&f->in);
     assert_int_equal(ipm_compose(m, &f->in), X4_OK);
     assert_int_equal(convert(f, buf_view(&f->in)), X4_OK);
-    assert_int_equal(ipm_parse(buf_view(&f->out), &f->arena, &f->content), X4_OK);
+    assert_int_equal(ipm_open_slice(buf_view(&f->out), &f->arena, &f->content), X4_OK);
     assert_int_equal(f->content.heading->extensions.count, 0);
     for (size_t i = 0; i < f->content.part_count; i++)
-        assert_int_not_equal(f->content.parts[i].tlv.p[0], 0xaf); /* extended */
+        assert_int_not_equal(all_of(f, &f->content.parts[i].tlv).p[0], 0xaf); /* extended */
 }
 
 static void one_part(struct fixture *f, enum ipm_part_kind kind, struct slice data)
@@ -89,12 +96,12 @@ static void one_part(struct fixture *f, enum ipm_part_kind kind, struct slice da
     assert_int_equal(f->content.part_count, 1);
 }
 
-static void assert_text(const struct ipm_part *part, const char *expected)
+static void assert_text(struct fixture *f, const struct ipm_opened_part *part, const char *expected)
 {
-    assert_int_equal(part->kind, IPM_PART_TEXT);
-    assert_string_equal(part->type, "ia5-text");
-    assert_int_equal(part->text.len, strlen(expected));
-    assert_memory_equal(part->text.p, expected, part->text.len);
+    assert_int_equal(part->about.kind, IPM_PART_TEXT);
+    assert_string_equal(part->about.type, "ia5-text");
+    assert_int_equal(all_of(f, &part->data).len, strlen(expected));
+    assert_memory_equal(all_of(f, &part->data).p, expected, all_of(f, &part->data).len);
 }
 
 /* ---- headings -------------------------------------------------------------------------------- */
@@ -158,7 +165,7 @@ static void a_directory_name_is_shown_as_text(void **state)
     const struct ipm_or_descriptor *originator;
 
     assert_int_equal(convert(f, slice_make(content, sizeof(content))), X4_OK);
-    assert_int_equal(ipm_parse(buf_view(&f->out), &f->arena, &f->content), X4_OK);
+    assert_int_equal(ipm_open_slice(buf_view(&f->out), &f->arena, &f->content), X4_OK);
     originator = f->content.heading->originator;
     assert_false(slice_present(originator->formal_name->directory_name));
     assert_true(slice_eq(originator->free_form_name, SLICE_LIT("Sales (Ann Smith, GB)")));
@@ -172,7 +179,7 @@ static void texts(void **state)
 
     one_part(f, IPM_PART_TEXT, SLICE_LIT("Grüße = \r\nan alle"));
     assert_true(f->made.converted);
-    assert_text(&f->content.parts[0],
+    assert_text(f, &f->content.parts[0],
                 "MIME-version: 1.0\r\nContent-type: text/plain; charset=ISO-8859-1\r\n"
                 "Content-transfer-encoding: quoted-printable\r\n\r\n"
                 "Gr=FC=DFe =3D=20\r\nan alle");
@@ -201,7 +208,7 @@ static void a_file_is_whole(void **state)
     for (size_t i = 0; i < FILE_LEN; i++)
         octets[i] = (uint8_t)(i * 7 + i / 251);
     compose(f, &m);
-    text = f->content.parts[0].text;
+    text = all_of(f, &f->content.parts[0].data);
     assert_true(text.len > sizeof(head));
     assert_memory_equal(text.p, head, sizeof(head) - 1);
     for (size_t i = sizeof(head) - 1; i < text.len;) {
@@ -243,7 +250,7 @@ static void extended(struct fixture *f, uint8_t n, struct slice data)
     buf_free(&tlv);
     buf_free(&body);
     assert_int_equal(convert(f, buf_view(&f->in)), X4_OK);
-    assert_int_equal(ipm_parse(buf_view(&f->out), &f->arena, &f->content), X4_OK);
+    assert_int_equal(ipm_open_slice(buf_view(&f->out), &f->arena, &f->content), X4_OK);
     assert_int_equal(f->content.part_count, 1);
 }
 
@@ -253,17 +260,17 @@ static void basic_forms(void **state)
     struct slice tlv;
 
     extended(f, 0, SLICE_LIT("\x16\x02Hi"));
-    assert_text(&f->content.parts[0], "Hi");
+    assert_text(f, &f->content.parts[0], "Hi");
     extended(f, 9, SLICE_LIT("\x04\x02\x01\x02"));
-    tlv = f->content.parts[0].tlv;
+    tlv = all_of(f, &f->content.parts[0].tlv);
     assert_true(slice_eq(tlv, SLICE_LIT("\x8e\x02\x01\x02")));
     extended(f, 10, SLICE_LIT("\x02\x01\x05"));
-    tlv = f->content.parts[0].tlv;
+    tlv = all_of(f, &f->content.parts[0].tlv);
     assert_true(slice_eq(tlv, SLICE_LIT("\xa7\x03\x02\x01\x05")));
     assert_false(f->made.converted);
     extended(f, 77, SLICE_LIT("\x02\x01\x05"));
     assert_true(f->made.converted);
-    assert_text(&f->content.parts[0],
+    assert_text(f, &f->content.parts[0],
                 "MIME-version: 1.0\r\nContent-type: application/x400-bp; bp-type=2.6.1.4.77\r\n"
                 "Content-transfer-encoding: base64\r\n\r\n"
                 "rw0oCwYEVgEETaADAgEF\r\n");
@@ -277,17 +284,18 @@ static void forwarded_messages(void **state)
                                       .parts = &text,
                                       .part_count = 1};
     struct fixture *f = *state;
-    struct ipm_content within;
+    struct ipm_opened within;
     struct slice copy;
 
     buf_reset(&f->in);
     assert_int_equal(ipm_compose(&inner, &f->in), X4_OK);
     copy = arena_dup(&f->arena, buf_view(&f->in));
     one_part(f, IPM_PART_MESSAGE, copy);
-    assert_int_equal(f->content.parts[0].kind, IPM_PART_MESSAGE);
-    assert_int_equal(ipm_parse(f->content.parts[0].octets, &f->arena, &within), X4_OK);
+    assert_int_equal(f->content.parts[0].about.kind, IPM_PART_MESSAGE);
+    assert_int_equal(ipm_open_slice(all_of(f, &f->content.parts[0].data), &f->arena, &within),
+                     X4_OK);
     assert_int_equal(within.heading->extensions.count, 0);
-    assert_string_equal(within.parts[0].type, "ia5-text");
+    assert_string_equal(within.parts[0].about.type, "ia5-text");
 }
 
 /* ---- what is no such content ----------------------------------------------------------------- */

@@ -49,7 +49,7 @@ static void heading_extensions(void **state)
     assert_true(read.extensions.incomplete_copy);
     assert_int_equal(read.extensions.other_count, 2);
     buf_init(&shown, 1024);
-    assert_int_equal(ipm_show(all_of(&written.content), IPM_SHOW_ALL, &shown), X4_OK);
+    assert_int_equal(ipm_show(all_of(&written.content), IPM_SHOW_ALL, 0, &shown), X4_OK);
     assert_non_null(slice_find(buf_view(&shown), S("Mail fields:  Keywords: x\n")));
     buf_free(&shown);
     m.extensions.fields = (struct ipm_strings){not_ia5, 1};

@@ -32,11 +32,11 @@ static inline struct slice replaced(struct rig *rig, struct slice text, const ch
         arena_printf(&rig->arena, "%.*s%s%s", (int)(at - text.p), text.p, new, at + strlen(old)));
 }
 
-static inline struct ipm_content content_of(struct rig *rig, const struct rig_apdu *apdu)
+static inline struct ipm_opened content_of(struct rig *rig, const struct rig_apdu *apdu)
 {
-    struct ipm_content content;
+    struct ipm_opened content;
 
-    assert_int_equal(ipm_parse(apdu->content, &rig->arena, &content), X4_OK);
+    assert_int_equal(ipm_open_slice(apdu->content, &rig->arena, &content), X4_OK);
     return content;
 }
 

@@ -3,6 +3,7 @@
 #include "support.h"
 
 #include "base/limits.h"
+#include "ipm/open.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
 
@@ -11,12 +12,12 @@
 /* As it is read from a heading that it was written into. */
 static const struct ipm_identifier *written(struct rig *rig, struct ipm_id id)
 {
-    struct ipm_content content;
+    struct ipm_opened content;
     struct buf octets;
 
     buf_init(&octets, 65536);
     assert_int_equal(ipm_compose(&(struct ipm_message){.this_ipm = id}, &octets), X4_OK);
-    assert_int_equal(ipm_parse(rig_keep(rig, &octets), &rig->arena, &content), X4_OK);
+    assert_int_equal(ipm_open_slice(rig_keep(rig, &octets), &rig->arena, &content), X4_OK);
     return &content.heading->this_ipm;
 }
 

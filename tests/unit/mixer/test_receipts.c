@@ -100,7 +100,7 @@ static void a_receipt_names_subject_and_message_id(void **state)
     const char *id = arena_printf(&rig->arena, "<%0900d@x>", 5);
     const struct slice mail =
         replaced(rig, SLICE_LIT(ASKING), "<a1.20261218@mail.example.org>", id);
-    const struct ipm_content message = content_of(rig, arrive(rig, JO_MAIL, ANN_MAIL, mail));
+    const struct ipm_opened message = content_of(rig, arrive(rig, JO_MAIL, ANN_MAIL, mail));
     const struct ipm_notice notice = {
         IPM_NOTIFY_RECEIPT,     &message, message.heading->primary_recipients.items,
         rig_name(rig, FOREIGN), NULL,     RIG_NOW_MS};

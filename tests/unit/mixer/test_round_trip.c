@@ -8,15 +8,15 @@
 #define PEOPLE      "From: Jo Stone <" JO ">\r\nTo: Ann Smith <" ANN_MAIL ">\r\n"
 #define PRINTF(...) arena_printf(&rig->arena, __VA_ARGS__)
 
-static struct ipm_content to_x400(struct rig *rig, const char *mail)
+static struct ipm_opened to_x400(struct rig *rig, const char *mail)
 {
-    struct ipm_content ipm;
+    struct ipm_opened ipm;
 
     assert_int_equal(rig_to_x400(rig, rig_envelope(rig, JO, ANN_MAIL, NULL), slice_str(mail)),
                      X4_OK);
     if (rig->apdu_count != 1)
         fail_msg("not sent: %s", rig->verdicts->text);
-    assert_int_equal(ipm_parse(rig->apdus->content, &rig->arena, &ipm), X4_OK);
+    assert_int_equal(ipm_open_slice(rig->apdus->content, &rig->arena, &ipm), X4_OK);
     return ipm;
 }
 
@@ -187,11 +187,11 @@ static void expect_same_id(const struct ipm_identifier *got, const struct ipm_id
     expect_octets(slice_from(got->raw, 1), slice_from(sent->raw, 1));
 }
 
-static struct ipm_content sent_ipm(struct outgoing *o)
+static struct ipm_opened sent_ipm(struct outgoing *o)
 {
-    struct ipm_content ipm;
+    struct ipm_opened ipm;
 
-    assert_int_equal(ipm_parse(outgoing_content(o), &o->rig->arena, &ipm), X4_OK);
+    assert_int_equal(ipm_open_slice(outgoing_content(o), &o->rig->arena, &ipm), X4_OK);
     return ipm;
 }
 
@@ -202,7 +202,7 @@ static void a_message_comes_back_with_its_heading_and_parts(void **state)
     struct rig *rig = *state;
     struct outgoing o = outgoing_new(rig, NULL);
     const struct ipm_recipient_specifier *to, *cc;
-    struct ipm_content sent, got;
+    struct ipm_opened sent, got;
 
     o.ipm.this_ipm = (struct ipm_id){.address = ANN, .local = "3 (three)"};
     o.ipm.in_reply_to = (struct ipm_id){.address = max.address, .local = "2"};
@@ -232,9 +232,9 @@ static void a_message_comes_back_with_its_heading_and_parts(void **state)
     expect_same_id(got.heading->related_ipms.items, sent.heading->related_ipms.items);
     assert_int_equal(got.part_count, sent.part_count);
     for (size_t i = 0; i < sent.part_count; i++) {
-        assert_string_equal(got.parts[i].type, sent.parts[i].type);
-        expect_octets(got.parts[i].name, sent.parts[i].name);
-        expect_octets(got.parts[i].octets, sent.parts[i].octets);
+        assert_string_equal(got.parts[i].about.type, sent.parts[i].about.type);
+        expect_octets(got.parts[i].about.name, sent.parts[i].about.name);
+        expect_octets(rig_read(rig, &got.parts[i].data), rig_read(rig, &sent.parts[i].data));
     }
 }
 
@@ -243,12 +243,12 @@ static void expect_one_thread(struct rig *rig, int id_len)
 {
     const char *subject = PRINTF("%send", repeated(rig, "long subject ", 23).p);
     const char *thread = "", *reply_fields = "";
-    struct ipm_content answer = {0};
+    struct ipm_opened answer = {0};
     struct ipm_id related[10];
 
     for (int round = 0; round <= 5; round++) {
         const char *id = PRINTF("<%0*d@example.org>", id_len - 12, round);
-        const struct ipm_content got =
+        const struct ipm_opened got =
             to_x400(rig, PRINTF(PEOPLE "Message-ID: %s\r\nSubject: %s\r\n%s\r\ntext\r\n", id,
                                 subject, reply_fields));
         const struct ber_list *earlier = &got.heading->related_ipms;

@@ -4,7 +4,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
-#include "ipm/ipm.h"
+#include "ipm/open.h"
 #include "memory_store/shared.h"
 #include "mta/home.h"
 #include "mta/internal.h"
@@ -75,12 +75,21 @@ static struct slice transfer(struct bench *b, const struct mta_failed *failed)
     return octets;
 }
 
-static const struct ipm_part *part_of(struct bench *b, struct slice apdu)
+static const struct ipm_opened_part *part_of(struct bench *b, struct slice apdu)
 {
-    struct ipm_content content;
+    struct ipm_opened content;
 
-    assert_int_equal(ipm_parse(bench_decode(b, apdu)->message.content, &b->arena, &content), X4_OK);
+    assert_int_equal(ipm_open_slice(bench_decode(b, apdu)->message.content, &b->arena, &content),
+                     X4_OK);
     return content.parts;
+}
+
+static struct slice text_of(struct bench *b, const struct ipm_opened_part *part)
+{
+    struct slice text = SLICE_NONE;
+
+    assert_int_equal(ipm_source_load(&part->data, SIZE_MAX, &b->arena, &text), X4_OK);
+    return text;
 }
 
 static void what_waits_follows_the_connector(void **state)
@@ -89,7 +98,7 @@ static void what_waits_follows_the_connector(void **state)
 
     submit(b, &to_bob, 1);
     bench_change(b, TO_PARIS, IA5_ONLY);
-    assert_slice(part_of(b, transfer(b, NULL))->text, SLICE_LIT("Zoe\r\n"));
+    assert_slice(text_of(b, part_of(b, transfer(b, NULL))), SLICE_LIT("Zoe\r\n"));
     assert_true(bench_has_event(b, 20420));
 }
 
@@ -103,7 +112,7 @@ static void a_deferred_message_stays_composed(void **state)
     bench_change(b, TO_PARIS, TELETEX);
     bench_restart(b);
     bench_advance(b, 10000);
-    assert_string_equal(part_of(b, transfer(b, NULL))->type, "teletex");
+    assert_string_equal(part_of(b, transfer(b, NULL))->about.type, "teletex");
 }
 
 /* Nothing is written when a transfer is abandoned, as when the process is killed. */
@@ -133,7 +142,7 @@ static void downgrading_is_among_the_terms(void **state)
     submit(b, &to_bob, 1);
     bench_change(b, TO_PARIS, "{\"downgrade-content\": \"never\"}");
     bench_restart(b);
-    assert_string_equal(part_of(b, transfer(b, NULL))->type, "ia5-text");
+    assert_string_equal(part_of(b, transfer(b, NULL))->about.type, "ia5-text");
 }
 
 /* The operator mends the connector because the peer chokes on the message. One that only hangs up
@@ -145,9 +154,9 @@ static void terms_end_with_the_doubt(void **state)
     submit(b, &to_bob, 1);
     transfer(b, &hung_up);
     bench_change(b, TO_PARIS, TELETEX);
-    assert_string_equal(part_of(b, transfer(b, &hung_up))->type, "general-text");
-    assert_string_equal(part_of(b, transfer(b, &refused))->type, "general-text");
-    assert_string_equal(part_of(b, transfer(b, NULL))->type, "teletex");
+    assert_string_equal(part_of(b, transfer(b, &hung_up))->about.type, "general-text");
+    assert_string_equal(part_of(b, transfer(b, &refused))->about.type, "general-text");
+    assert_string_equal(part_of(b, transfer(b, NULL))->about.type, "teletex");
 }
 
 static void old_terms_return_nothing(void **state)
@@ -158,7 +167,7 @@ static void old_terms_return_nothing(void **state)
     submit(b, &to_bob, 1);
     bench_restart(b);
     bench_change(b, TO_PARIS, TELETEX);
-    assert_string_equal(part_of(b, transfer(b, NULL))->type, "teletex");
+    assert_string_equal(part_of(b, transfer(b, NULL))->about.type, "teletex");
 }
 
 static struct mta_item *begin_long(struct bench *b)
@@ -177,14 +186,14 @@ static struct mta_item *begin_long(struct bench *b)
 static void a_long_text_is_examined_in_portions(void **state)
 {
     struct bench *b = *state;
-    const struct ipm_part *part;
+    const struct ipm_opened_part *part;
 
     bench_change(b, TO_PARIS, TELETEX);
     begin_long(b);
     assert_true(store_dispatch(b->store) >= 3);
     part = part_of(b, transfer(b, NULL));
-    assert_string_equal(part->type, "teletex");
-    assert_slice(part->text, lines(b, LONG));
+    assert_string_equal(part->about.type, "teletex");
+    assert_slice(text_of(b, part), lines(b, LONG));
 }
 
 static void a_resumed_copy_is_neither_changed_nor_examined_again(void **state)
@@ -206,7 +215,7 @@ static void a_resumed_copy_is_neither_changed_nor_examined_again(void **state)
     assert_non_null(out);
     assert_int_equal(mta_out_fingerprint(out, after), X4_OK);
     assert_memory_equal(before, after, MTA_DIGEST);
-    assert_slice(part_of(b, bench_octets(b, out))->text, lines(b, LONG / 10));
+    assert_slice(text_of(b, part_of(b, bench_octets(b, out))), lines(b, LONG / 10));
     mta_out_sent(&out);
     bench_settle(b);
 }
@@ -378,11 +387,11 @@ static void two_converted_texts_with_one_identifier_are_no_loop(void **state)
 
     bench_change(b, TO_BERLIN, ALL_TO_IA5);
     assert_int_equal(bench_receive(b, TO_PARIS, first), X4_OK);
-    assert_slice(part_of(b, send_to_berlin(b, &stripped))->text, SLICE_LIT("Zoe\r\n"));
+    assert_slice(text_of(b, part_of(b, send_to_berlin(b, &stripped))), SLICE_LIT("Zoe\r\n"));
     assert_int_equal(
         bench_receive(b, TO_PARIS, bench_changed(b, first, SLICE_LIT("Zo"), SLICE_LIT("Jo"))),
         X4_OK);
-    assert_slice(part_of(b, send_to_berlin(b, &stripped))->text, SLICE_LIT("Joe\r\n"));
+    assert_slice(text_of(b, part_of(b, send_to_berlin(b, &stripped))), SLICE_LIT("Joe\r\n"));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)

@@ -2,8 +2,7 @@
 /* Copies for peers that do not know all that X.411 and X.420 have. */
 #include "fixture.h"
 
-#include "ipm/ipm.h"
-#include "ipm/types.h"
+#include "ipm/open.h"
 #include "mta/queue.h"
 
 #include "../mts/ber_text.h"
@@ -69,15 +68,15 @@ static void contents_become_p2(void **state)
 {
     const struct mta_peer p2_only = {.to_1984 = true, .to_p2 = true};
     struct bench *b = *state;
-    struct ipm_content content;
+    struct ipm_opened content;
     const struct mts_apdu *apdu;
 
     bench_submit(b, &to_bob, message(b, "en", "Zoë"));
     apdu = sent_to(b, &p2_only);
     assert_int_equal(apdu->message.envelope.content_type.built_in, MTS_CONTENT_P2);
-    assert_int_equal(ipm_parse(apdu->message.content, &b->arena, &content), X4_OK);
+    assert_int_equal(ipm_open_slice(apdu->message.content, &b->arena, &content), X4_OK);
     assert_int_equal(content.heading->extensions.count, 0);
-    assert_string_equal(content.parts[0].type, "ia5-text");
+    assert_string_equal(content.parts[0].about.type, "ia5-text");
     assert_int_equal(bench_entries(b, BOX_ANN), 0);
 }
 

@@ -2,9 +2,7 @@
 /* Reading, showing, dumping and taking apart contents, good and bad. */
 #include "base/error.h"
 #include "ipm/charset.h"
-#include "ipm/ipm.h"
-#include "ipm/names.h"
-#include "ipm/types.h"
+#include "ipm/extract.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,10 +10,12 @@
 
 #include <cmocka.h>
 
+#define NOW_MS INT64_C(1795366800000) /* in November 2026 */
+
 struct fixture {
     struct arena arena;
     struct buf content, text;
-    struct ipm_content read;
+    struct ipm_opened read;
 };
 
 static int set_up(void **state)
@@ -40,9 +40,34 @@ static int tear_down(void **state)
     return 0;
 }
 
+static struct slice all_of(struct fixture *f, const struct ipm_source *source)
+{
+    struct slice octets = SLICE_NONE;
+
+    assert_int_equal(ipm_source_load(source, SIZE_MAX, &f->arena, &octets), X4_OK);
+    return octets;
+}
+
+static struct slice text_of(struct fixture *f, const struct ipm_opened_part *part)
+{
+    struct slice text = SLICE_NONE;
+
+    assert_int_equal(part->about.kind, IPM_PART_TEXT);
+    assert_int_equal(ipm_readable_text(part, SIZE_MAX, &f->arena, &text), X4_OK);
+    return text;
+}
+
+static struct slice saved(struct fixture *f, const struct ipm_opened_part *part)
+{
+    struct ipm_source octets;
+
+    assert_int_equal(ipm_extract(part, IPM_EXTRACT_USUAL, &f->arena, &octets), X4_OK);
+    return all_of(f, &octets);
+}
+
 static int parse(struct fixture *f, struct slice content)
 {
-    return ipm_parse(content, &f->arena, &f->read);
+    return ipm_open_slice(content, &f->arena, &f->read);
 }
 
 /* A message with these TLVs as body, heading as small as can be. */
@@ -58,7 +83,7 @@ static struct slice with_body(struct fixture *f, struct slice body)
     return buf_view(&f->content);
 }
 
-static const struct ipm_part *one_part(struct fixture *f, struct slice body_part)
+static const struct ipm_opened_part *one_part(struct fixture *f, struct slice body_part)
 {
     assert_int_equal(parse(f, with_body(f, body_part)), X4_OK);
     assert_int_equal(f->read.part_count, 1);
@@ -117,7 +142,7 @@ static void indefinite_and_constructed(void **state)
     assert_slice(f->read.heading->this_ipm.user_relative_identifier, "id");
     assert_string_equal(f->read.subject, "hi");
     assert_int_equal(f->read.part_count, 1);
-    assert_slice(f->read.parts[0].text, "abc");
+    assert_slice(text_of(f, &f->read.parts[0]), "abc");
 }
 
 static void general_text_without_escapes(void **state)
@@ -128,10 +153,10 @@ static void general_text_without_escapes(void **state)
         extended(f, "2.6.1.4.11", slice_make("\x31\x07\x02\x01\x06\x02\x02\x00\x90", 9),
                  slice_make("\x1b\x03\xbc\xd8\xe0", 5));
 
-    assert_slice(one_part(f, part)->text, "Мир");
-    /* and without parameters an upper half means nothing */
+    assert_slice(text_of(f, one_part(f, part)), "Мир");
+    /* and without parameters it is the set that most mean */
     part = extended(f, "2.6.1.4.11", SLICE_NONE, slice_make("\x1b\x02z\xe9", 4));
-    assert_slice(one_part(f, part)->text, "z\xef\xbf\xbd");
+    assert_slice(text_of(f, one_part(f, part)), "zé");
 }
 
 static void texts_in_other_places(void **state)
@@ -142,11 +167,11 @@ static void texts_in_other_places(void **state)
     static const uint8_t teletex[] = {0xa5, 0x0d, 0x31, 0x00, 0x30, 0x09, 0x14, 0x02,
                                       'p',  '1',  0x14, 0x03, 0xc2, 'e',  '2'};
 
-    assert_string_equal(one_part(f, part)->type, "ia5-text");
-    assert_slice(f->read.parts[0].text, "hi");
-    assert_string_equal(one_part(f, slice_make(teletex, sizeof(teletex)))->type, "teletex");
-    assert_int_equal(f->read.parts[0].kind, IPM_PART_TEXT);
-    assert_slice(f->read.parts[0].text, "p1é2");
+    assert_string_equal(one_part(f, part)->about.type, "ia5-text");
+    assert_slice(text_of(f, &f->read.parts[0]), "hi");
+    assert_string_equal(one_part(f, slice_make(teletex, sizeof(teletex)))->about.type, "teletex");
+    assert_int_equal(f->read.parts[0].about.kind, IPM_PART_TEXT);
+    assert_slice(text_of(f, &f->read.parts[0]), "p1\né2");
 }
 
 /* A file in two EXTERNALs, one octet-aligned, one an OCTET STRING as single-ASN1-type. */
@@ -158,15 +183,15 @@ static void a_file_in_pieces(void **state)
                                     0x81, 0x02, 'a',  'b',  0x28, 0x0a, 0x06, 0x02,
                                     0x51, 0x01, 0xa0, 0x04, 0x04, 0x02, 'c',  'd'};
     struct fixture *f = *state;
-    const struct ipm_part *part =
+    const struct ipm_opened_part *part =
         one_part(f, extended(f, "2.6.1.4.12", SLICE_NONE, slice_make(right, sizeof(right))));
 
-    assert_int_equal(part->kind, IPM_PART_FILE);
-    assert_null(part->problem);
-    assert_slice(part->octets, "abcd");
-    assert_int_equal(part->size, -1);
+    assert_int_equal(part->about.kind, IPM_PART_FILE);
+    assert_null(part->about.problem);
+    assert_slice(saved(f, part), "abcd");
+    assert_int_equal(part->about.size, -1);
     part = one_part(f, extended(f, "2.6.1.4.12", SLICE_NONE, slice_make(data, sizeof(data))));
-    assert_non_null(part->problem);
+    assert_non_null(part->about.problem);
 }
 
 /* ISO's drafts of 1986 had a text of their own: lines of ISO 6937. */
@@ -176,9 +201,9 @@ static void iso6937_text(void **state)
     struct slice part = SLICE_LIT("\xad\x10\x31\x00\x30\x0c\x80\x06Gr\xc8u\xfb"
                                   "e\x80\x02ja");
 
-    assert_int_equal(one_part(f, part)->kind, IPM_PART_TEXT);
-    assert_slice(f->read.parts[0].text, "Grüße\r\nja\r\n");
-    assert_slice(f->read.parts[0].octets, "Grüße\r\nja\r\n");
+    assert_int_equal(one_part(f, part)->about.kind, IPM_PART_TEXT);
+    assert_slice(text_of(f, &f->read.parts[0]), "Grüße\r\nja\r\n");
+    assert_slice(saved(f, &f->read.parts[0]), "Grüße\r\nja\r\n");
 }
 
 /* An attachment whose type is its application's object identifier: octet-aligned or as an OCTET
@@ -193,11 +218,11 @@ static void files_of_applications(void **state)
     struct fixture *f = *state;
 
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
-        const struct ipm_part *part = one_part(f, parts[i]);
+        const struct ipm_opened_part *part = one_part(f, parts[i]);
 
-        assert_int_equal(part->kind, IPM_PART_FILE);
-        assert_string_equal(part->type, "1.2.3.4");
-        assert_slice(part->octets, "\xd0\xcf\x11");
+        assert_int_equal(part->about.kind, IPM_PART_FILE);
+        assert_string_equal(part->about.type, "1.2.3.4");
+        assert_slice(saved(f, part), "\xd0\xcf\x11");
     }
 }
 
@@ -205,16 +230,16 @@ static void unknown_parts_are_kept(void **state)
 {
     struct fixture *f = *state;
     struct slice data = slice_make("\x02\x01\x2a", 3);
-    const struct ipm_part *part = one_part(f, extended(f, "1.2.3.4", SLICE_NONE, data));
+    const struct ipm_opened_part *part = one_part(f, extended(f, "1.2.3.4", SLICE_NONE, data));
 
-    assert_int_equal(part->kind, IPM_PART_OTHER);
-    assert_string_equal(part->type, "1.2.3.4");
-    assert_true(slice_eq(part->octets, data));
+    assert_int_equal(part->about.kind, IPM_PART_OTHER);
+    assert_string_equal(part->about.type, "1.2.3.4");
+    assert_true(slice_eq(saved(f, part), data));
     part = one_part(f, extended(f, "2.6.1.4.17.1", SLICE_NONE, data));
-    assert_string_equal(part->type, "content");
+    assert_string_equal(part->about.type, "content");
     part = one_part(f, slice_make("\xa3\x04\x31\x00\x30\x00", 6));
-    assert_string_equal(part->type, "g3-facsimile");
-    assert_int_equal(part->octets.len, 6);
+    assert_string_equal(part->about.type, "g3-facsimile");
+    assert_int_equal(saved(f, part).len, 6);
 }
 
 /* A forwarded content (1999) is recognised by what is in it. */
@@ -224,15 +249,15 @@ static void forwarded_content_body_part(void **state)
     struct slice inner = arena_dup(&f->arena, with_body(f, SLICE_LIT("")));
     struct slice octets;
     struct buf b;
-    const struct ipm_part *part;
+    const struct ipm_opened_part *part;
 
     buf_init(&b, 256);
     ber_put_tlv(&b, BER_T_OCTET_STRING, false, inner);
     octets = arena_dup(&f->arena, buf_view(&b));
     buf_free(&b);
     part = one_part(f, extended(f, "2.6.1.4.17.2.6.1.10.1", SLICE_NONE, octets));
-    assert_int_equal(part->kind, IPM_PART_MESSAGE);
-    assert_true(slice_eq(part->octets, inner));
+    assert_int_equal(part->about.kind, IPM_PART_MESSAGE);
+    assert_true(slice_eq(saved(f, part), inner));
 }
 
 static void one_broken_part_harms_no_other(void **state)
@@ -246,9 +271,9 @@ static void one_broken_part_harms_no_other(void **state)
     assert_int_equal(parse(f, with_body(f, slice_make(body, sizeof(body)))), X4_OK);
     assert_int_equal(f->read.part_count, 4);
     for (size_t i = 0; i < 3; i++)
-        assert_non_null(f->read.parts[i].problem);
-    assert_null(f->read.parts[3].problem);
-    assert_slice(f->read.parts[3].text, "ok");
+        assert_non_null(f->read.parts[i].about.problem);
+    assert_null(f->read.parts[3].about.problem);
+    assert_slice(text_of(f, &f->read.parts[3]), "ok");
 }
 
 /* ---- headings -------------------------------------------------------------------------------- */
@@ -325,7 +350,7 @@ static void shows_messages(void **state)
                                    "[receipt asked for]\n"
                                    "Subject:      A\n"
                                    "              B\n"
-                                   "Expires:      26-11-22 17:00:00Z\n"
+                                   "Expires:      2026-11-22 17:00:00Z\n"
                                    "Importance:   high\n"
                                    "Sensitivity:  personal\n"
                                    "Language:     de\n"
@@ -345,12 +370,25 @@ static void shows_messages(void **state)
     struct fixture *f = *state;
 
     compose_sample(f, parts, 2);
-    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, &f->text), X4_OK);
+    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
     assert_slice(buf_view(&f->text), expected);
     buf_reset(&f->text);
-    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_TEXT, &f->text), X4_OK);
+    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_TEXT, NOW_MS, &f->text), X4_OK);
     assert_null(strstr(buf_cstr(&f->text), "Subject"));
     assert_contains(&f->text, "bell");
+}
+
+static void times_have_their_century(void **state)
+{
+    const struct ipm_message m = {.this_ipm = {.local = "1"},
+                                  .expiry_time = "9912312330-0100",
+                                  .reply_time = "660102030405Z"};
+    struct fixture *f = *state;
+
+    assert_int_equal(ipm_compose(&m, &f->content), X4_OK);
+    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
+    assert_contains(&f->text, " 1999-12-31 23:30-0100\n");
+    assert_contains(&f->text, " 2066-01-02 03:04:05Z\n");
 }
 
 static void shows_forwarded_messages_indented(void **state)
@@ -362,7 +400,7 @@ static void shows_forwarded_messages_indented(void **state)
     compose_sample(f, &text, 1);
     outer.data = arena_dup(&f->arena, buf_view(&f->content));
     compose_sample(f, &outer, 1);
-    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, &f->text), X4_OK);
+    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
     assert_contains(&f->text, "[1] message, ");
     assert_contains(&f->text, "\n    Message:      id 1\n");
     assert_contains(&f->text, "\n    in\n    side\n");
@@ -379,7 +417,7 @@ static void nesting_has_a_limit(void **state)
         part.data = arena_dup(&f->arena, buf_view(&f->content));
         compose_sample(f, &part, 1);
     }
-    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, &f->text), X4_OK);
+    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
     assert_contains(&f->text, "(nested too deep)");
     buf_reset(&f->text);
     ipm_dump(buf_view(&f->content), 0, &f->text);
@@ -398,7 +436,7 @@ static void shows_notifications(void **state)
     n.returned_ipm = arena_dup(&f->arena, buf_view(&f->content));
     buf_reset(&f->content);
     assert_int_equal(ipm_compose_notification(&n, &f->content), X4_OK);
-    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, &f->text), X4_OK);
+    assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
     assert_contains(&f->text, "About:        about\n");
     assert_contains(&f->text, "Kind:         non-receipt notification\n");
     assert_contains(&f->text, "Discarded:    obsoleted\n");
@@ -449,13 +487,11 @@ static void names_of_files_are_harmless(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct ipm_new_part part = {
             .kind = IPM_PART_FILE, .data = SLICE_LIT("xyz"), .name = cases[i].given};
-        const char *name;
-        struct slice octets;
 
         compose_sample(f, &part, 1);
-        assert_int_equal(ipm_extract(buf_view(&f->content), 0, &f->arena, &name, &octets), X4_OK);
-        assert_string_equal(name, cases[i].made);
-        assert_slice(octets, "xyz");
+        assert_int_equal(parse(f, buf_view(&f->content)), X4_OK);
+        assert_string_equal(ipm_file_name(f->read.parts, 0, &f->arena), cases[i].made);
+        assert_slice(saved(f, f->read.parts), "xyz");
     }
 }
 
@@ -466,18 +502,13 @@ static void extracts_what_there_is(void **state)
         {.kind = IPM_PART_NATIONAL, .data = SLICE_LIT("\x05\x00")},
     };
     struct fixture *f = *state;
-    const char *name;
-    struct slice octets;
 
     compose_sample(f, parts, 2);
-    assert_int_equal(ipm_extract(buf_view(&f->content), 0, &f->arena, &name, &octets), X4_OK);
-    assert_string_equal(name, "part-1.txt");
-    assert_slice(octets, "é");
-    assert_int_equal(ipm_extract(buf_view(&f->content), 1, &f->arena, &name, &octets), X4_OK);
-    assert_string_equal(name, "part-2.ber");
-    assert_int_equal(ipm_extract(buf_view(&f->content), 2, &f->arena, &name, &octets),
-                     X4_ENOTFOUND);
-    assert_int_equal(ipm_extract(SLICE_LIT("x"), 0, &f->arena, &name, &octets), X4_ETRUNC);
+    assert_int_equal(parse(f, buf_view(&f->content)), X4_OK);
+    assert_string_equal(ipm_file_name(&f->read.parts[0], 0, &f->arena), "part-1.txt");
+    assert_slice(saved(f, &f->read.parts[0]), "é");
+    assert_string_equal(ipm_file_name(&f->read.parts[1], 1, &f->arena), "part-2.ber");
+    assert_true(slice_eq(saved(f, &f->read.parts[1]), parts[1].data));
 }
 
 /* ---- hostile input --------------------------------------------------------------------------- */
@@ -501,7 +532,7 @@ static void survives_damage(void **state)
         memcpy(copy, f->content.p, len);
         copy[i] ^= 0x55;
         buf_reset(&f->text);
-        ipm_show(slice_make(copy, len), IPM_SHOW_ALL, &f->text);
+        ipm_show(slice_make(copy, len), IPM_SHOW_ALL, NOW_MS, &f->text);
         ipm_dump(slice_make(copy, len), 0, &f->text);
         arena_reset(&f->arena);
     }
@@ -514,6 +545,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(indefinite_and_constructed),
+        TEST(times_have_their_century),
         TEST(general_text_without_escapes),
         TEST(texts_in_other_places),
         TEST(a_file_in_pieces),

@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ipm/extract.h"
+
+#include "base/error.h"
+#include "ipm/types.h"
+#include "text/control.h"
+#include "text/utf8.h"
+
+#include <inttypes.h>
+
+enum {
+    ESC = 0x1b,
+    NAME_MAX_OCTETS = 255,  /* of a file name, on most systems */
+    INTERCHANGE_HEAD = 128, /* enough for designations, UNA and the beginning of UNB */
+    SETS_NAMED = 8,
+};
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,
+                      struct slice *out)
+{
+    const size_t len = part->data.len < max ? (size_t)part->data.len : max;
+    uint8_t *text = arena_alloc(arena, len);
+    const int error = text ? ipm_source_read(&part->data, 0, text, len) : arena_error(arena);
+
+    if (error || !text)
+        return error;
+    for (size_t i = 0; i < len; i++) {
+        if (text[i] == '\f')
+            text[i] = '\n';
+    }
+    *out = slice_make(text, len);
+    return X4_OK;
+}
+
+/* With their registrations, which is what another program needs in order to read the octets. */
+static const char *unknown_sets(const struct ipm_opened_part *part, struct arena *arena)
+{
+    static const char unknown[] = "its character set is not known";
+    const char *numbers = "";
+    struct ber_list sets;
+
+    if (ber_decode(&ipm_type_general_text_parameters, part->parameters, arena, &sets, NULL, NULL) ||
+        sets.count == 0)
+        return unknown;
+    for (size_t i = 0; numbers && i < sets.count && i < SETS_NAMED; i++)
+        numbers = arena_printf(arena, "%s%s%" PRId64, numbers, i ? ", " : "",
+                               *BER_ITEM(sets, int64_t, i));
+    numbers = numbers ? arena_printf(arena, "%s; it names ISO-IR %s", unknown, numbers) : NULL;
+    return numbers ? numbers : unknown;
+}
+
+const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena)
+{
+    const char *counted;
+
+    if (part->about.problem && part->type == IPM_EXT_GENERAL_TEXT && part->undecoded.read)
+        return unknown_sets(part, arena);
+    if (part->about.problem || !part->undefined)
+        return part->about.problem;
+    counted = arena_printf(arena, "%" PRIu64 " of its characters cannot be read", part->undefined);
+    return counted ? counted : "some of its characters cannot be read";
+}
+
+/* ---- EDIFACT --------------------------------------------------------------------------------- */
+
+/* An escape sequence is ESC, intermediate octets of column 2, and a final one (ISO 2022 13.1). */
+static struct slice skip_escapes(struct slice text)
+{
+    while (text.len && text.p[0] == ESC) {
+        size_t n = 1;
+
+        while (n < text.len && text.p[n] >> 4 == 2)
+            n++;
+        text = slice_from(text, n + 1);
+    }
+    return text;
+}
+
+static struct slice skip_blanks(struct slice text)
+{
+    while (text.len && (text.p[0] == ' ' || text.p[0] == '\r' || text.p[0] == '\n'))
+        text = slice_from(text, 1);
+    return text;
+}
+
+static bool begins_with(struct slice text, const char *beginning)
+{
+    return slice_eq(slice_sub(text, 0, strlen(beginning)), slice_str(beginning));
+}
+
+/* The syntax identifier, such as "UNOC", of an interchange (ISO 9735); absent: it is none. UNA
+ * and its six separators may stand before the header, whose tag is followed by one of them. */
+static struct slice syntax_identifier(struct slice text)
+{
+    enum { UNA_LEN = 9, TAG_LEN = 4, IDENTIFIER_LEN = 4 };
+    uint8_t separator = '+';
+
+    if (begins_with(text, "\xef\xbb\xbf")) /* a byte order mark */
+        text = slice_from(text, 3);
+    text = skip_blanks(text);
+    if (begins_with(text, "UNA") && text.len > UNA_LEN) {
+        separator = text.p[4];
+        text = skip_blanks(slice_from(text, UNA_LEN));
+    }
+    if (text.len < TAG_LEN + IDENTIFIER_LEN || !begins_with(text, "UNB") ||
+        (text.p[3] != separator && text.p[3] != 0x1d)) /* IS3 is the default of level B */
+        return SLICE_NONE;
+    return slice_sub(text, TAG_LEN, IDENTIFIER_LEN);
+}
+
+int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena, struct ipm_source *out)
+{
+    const struct ipm_source *sent = &part->undecoded;
+    uint8_t head[INTERCHANGE_HEAD];
+    const size_t len = sent->len < sizeof(head) ? (size_t)sent->len : sizeof(head);
+    struct slice text, syntax;
+    size_t escapes;
+    int error;
+
+    if (part->about.kind != IPM_PART_TEXT)
+        return X4_ENOTFOUND;
+    error = ipm_source_read(sent, 0, head, len);
+    if (error)
+        return error;
+    text = skip_escapes(slice_make(head, len));
+    syntax = syntax_identifier(text);
+    if (!slice_present(syntax))
+        return X4_ENOTFOUND;
+    escapes = len - text.len;
+    /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
+     * for a letter and chose a set for it, which decoding undoes. */
+    if (escapes && !part->undefined && slice_eq(syntax, SLICE_LIT("UNOW"))) {
+        *out = part->data;
+        return X4_OK;
+    }
+    return ipm_source_run(sent, escapes, sent->len - escapes, arena, out);
+}
+
+/* ---- saving ---------------------------------------------------------------------------------- */
+
+int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
+                struct ipm_source *out)
+{
+    if (part->about.kind == IPM_PART_TEXT && how == IPM_EXTRACT_USUAL) {
+        const int error = ipm_interchange(part, arena, out);
+
+        if (error != X4_ENOTFOUND)
+            return error;
+        *out = part->undefined ? part->undecoded : part->data;
+    } else if (part->undecoded.read) {
+        *out = part->undecoded;
+    } else { /* the pages of a basic fax mean nothing without its parameters */
+        *out = part->about.kind == IPM_PART_OTHER && !part->oid ? part->tlv : part->data;
+    }
+    return X4_OK;
+}
+
+static const char *suffix_of(const struct ipm_opened_part *part)
+{
+    if (part->about.problem && part->undecoded.read)
+        return part->type == IPM_EXT_GENERAL_TEXT ? "txt" : "bin";
+    switch (part->about.kind) {
+    case IPM_PART_TEXT: return "txt";
+    case IPM_PART_MESSAGE:
+    case IPM_PART_NOTIFICATION: return "p22";
+    case IPM_PART_FILE:
+    case IPM_PART_BILATERAL: return "bin";
+    default: return "ber";
+    }
+}
+
+/* The last component of the path, without what a file system or a terminal would take amiss. */
+static const char *harmless_name(struct slice name, struct arena *arena)
+{
+    struct buf text;
+    const char *out = NULL;
+    size_t whole = 0;
+
+    for (size_t i = 0; i < name.len;) {
+        if (name.p[i] == '/' || name.p[i] == '\\')
+            name = slice_from(name, i + 1), i = 0;
+        else
+            i++;
+    }
+    while (name.len > 0 && (name.p[0] == '.' || name.p[0] == ' '))
+        name = slice_from(name, 1);
+    buf_init(&text, NAME_MAX_OCTETS + 8);
+    while (name.len > 0 && text.len <= NAME_MAX_OCTETS) {
+        uint32_t code = utf8_next(&name);
+
+        if (text_is_control(code))
+            code = '_';
+        whole = text.len;
+        utf8_put(code, &text);
+    }
+    if (text.len > NAME_MAX_OCTETS)
+        text.len = whole;
+    if (text.len > 0)
+        out = arena_str(arena, buf_view(&text));
+    buf_free(&text);
+    return out;
+}
+
+const char *ipm_file_name(const struct ipm_opened_part *part, size_t i, struct arena *arena)
+{
+    const char *name = harmless_name(part->about.name, arena);
+
+    return name ? name : arena_printf(arena, "part-%zu.%s", i + 1, suffix_of(part));
+}

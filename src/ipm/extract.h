@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a person gets of a body part: a text to read, a file to keep, and a word of warning. */
+#pragma once
+
+#include "ipm/open.h"
+
+/* The beginning of a TEXT, at most max octets, with a line end between its pages. */
+int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,
+                      struct slice *out);
+
+/* One line that says why the part cannot be read, or not without loss. NULL: it can. */
+const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena);
+
+/* Finds the EDIFACT interchange that a text part holds. An interchange names its own character set
+ * (UNB+UNOC), so these are the octets that were sent, without the escape sequences before them.
+ * X4_ENOTFOUND: the part holds none. */
+int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,
+                    struct ipm_source *out);
+
+enum ipm_extraction {
+    IPM_EXTRACT_USUAL,    /* a text as UTF-8, unless it is EDIFACT or has a warning */
+    IPM_EXTRACT_ORIGINAL, /* every text as it was sent */
+};
+/* The octets that are saved of a part: the file, the text, the forwarded content; of what we do not
+ * understand, as much as is needed to make sense of it elsewhere. */
+int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
+                struct ipm_source *out);
+
+/* A name to save part i (0 = first) under: its own without path, controls and leading dots, or one
+ * like "part-2.txt". NULL: out of memory. */
+const char *ipm_file_name(const struct ipm_opened_part *part, size_t i, struct arena *arena);
