@@ -66,6 +66,15 @@ const char *mime_label_parameter(const struct mime_label *label, const char *nam
     return NULL;
 }
 
+const char *mime_file_name(const struct mime_entity *entity)
+{
+    const char *name = mime_label_parameter(&entity->disposition, "filename");
+
+    if (!name || !*name)
+        name = mime_label_parameter(&entity->type, "name");
+    return name && *name ? name : NULL;
+}
+
 bool mime_name_in(const char *name, const char *list)
 {
     const struct slice whole = slice_str(name);

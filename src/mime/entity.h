@@ -61,8 +61,8 @@ struct mime_entity {
     const struct mime_entity *groups;
     size_t group_count;
 
-    /* application/ms-tnef (winmail.dat): its text and its files, as leaves with a body and a name.
-     */
+    /* A winmail.dat, or a text with uuencoded files in it: its text, and its files as leaves with a
+     * body and a name. These may have something packed in turn. */
     const struct mime_entity *packed;
     size_t packed_count;
     bool unpacked; /* all else in it is an ordinary message's properties */
@@ -83,6 +83,8 @@ int mime_find_word(const struct mime_entity *entity, const char *name, const cha
 
 /* NULL: there is none. */
 const char *mime_label_parameter(const struct mime_label *label, const char *name);
+/* That of its disposition, else that of its type; NULL: it has none. */
+const char *mime_file_name(const struct mime_entity *entity);
 /* Is name one of the list, in any case? In "keywords|list-*" a star stands for any ending. */
 bool mime_name_in(const char *name, const char *list);
 

@@ -24,11 +24,10 @@ struct body {
 struct mime_decoder {
     const struct body *body;
     struct mime_base64 base64;
-    GMimeFilter *uudecode; /* NULL: none */
-    iconv_t iconv;         /* NULL: none */
-    uint64_t taken;        /* of the encoded body */
-    struct buf pending;    /* in the body's character set */
-    struct buf window;     /* what was decoded last */
+    iconv_t iconv;      /* NULL: none */
+    uint64_t taken;     /* of the encoded body */
+    struct buf pending; /* in the body's character set */
+    struct buf window;  /* what was decoded last */
     uint64_t window_at;
     bool after_cr;
     bool malformed; /* some octets are not of the character set */
@@ -52,8 +51,6 @@ void mime_decoder_free(struct mime_decoder **decoder)
 
     if (!d)
         return;
-    if (d->uudecode)
-        g_object_unref(d->uudecode);
     if (d->iconv)
         iconv_close(d->iconv);
     buf_free(&d->pending);
@@ -74,8 +71,6 @@ static int restart(const struct body *body)
     d = body->reader->decoder = g_malloc0(sizeof(*d));
     d->body = body;
     d->iconv = converter;
-    if (body->encoding == GMIME_CONTENT_ENCODING_UUENCODE)
-        d->uudecode = g_mime_filter_basic_new(body->encoding, FALSE);
     buf_init(&d->pending, WINDOW_MAX);
     buf_init(&d->window, WINDOW_MAX);
     return X4_OK;
@@ -149,17 +144,14 @@ static bool finished(const struct mime_decoder *d)
 
 static struct slice undo_encoding(struct mime_decoder *d, uint8_t *in, size_t got)
 {
-    char *out = (char *)in;
-    size_t len = got, spare;
+    size_t len = got;
 
     if (d->body->encoding == GMIME_CONTENT_ENCODING_BASE64)
         len = mime_undo_base64(&d->base64, in, got);
     else if (d->body->encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
         len = mime_undo_quoted(in, &got, d->taken + got < d->body->encoded.len);
-    else if (d->uudecode)
-        g_mime_filter_filter(d->uudecode, out, got, 0, &out, &len, &spare);
     d->taken += got;
-    return slice_make(out, len);
+    return slice_make(in, len);
 }
 
 static int decode_block(struct mime_decoder *d)
@@ -261,7 +253,7 @@ void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
     const struct body body = {r, leaf->encoded, encoding, NULL};
 
     leaf->body = leaf->encoded;
-    if (encoding == GMIME_CONTENT_ENCODING_BASE64 || encoding == GMIME_CONTENT_ENCODING_UUENCODE ||
+    if (encoding == GMIME_CONTENT_ENCODING_BASE64 ||
         encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
         (void)measure(body, &leaf->body);
     if (mime_is(leaf, "text/*|message/*"))

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Header fields, address lists and parameters as plain strings in the arena. */
+/* Header fields as plain strings in the arena. */
 #include "mime/read/reader.h"
 
 /* GMime calls itself for each group within a group, without limit. */
@@ -27,11 +27,6 @@ const char *mime_reader_text(struct mime_reader *r, const char *text)
             *c = ' ';
     }
     return keep(r, valid);
-}
-
-static const char *keep_lower(struct mime_reader *r, const char *text)
-{
-    return keep(r, g_ascii_strdown(text ? text : "", -1));
 }
 
 void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count)
@@ -85,46 +80,28 @@ static char *without_base64(const char *raw)
     return g_string_free(out, FALSE);
 }
 
-static void add_mailboxes(struct mime_reader *r, InternetAddressList *list, GArray *out)
+const char *mime_reader_words(struct mime_reader *r, const char *raw)
 {
-    for (int i = 0; i < internet_address_list_length(list); i++) {
-        InternetAddress *item = internet_address_list_get_address(list, i);
-        const char *name = internet_address_get_name(item);
-        struct mime_mailbox mailbox = {.name = name && *name ? mime_reader_text(r, name) : NULL};
+    char *safe = without_base64(raw);
+    char *decoded = g_mime_utils_header_decode_text(r->options, safe);
+    const char *text = mime_reader_text(r, decoded);
 
-        if (INTERNET_ADDRESS_IS_MAILBOX(item)) {
-            const char *address =
-                internet_address_mailbox_get_idn_addr((InternetAddressMailbox *)item);
-
-            if (address && strchr(address, '@'))
-                mailbox.address = mime_reader_text(r, address);
-            else if (address && *address && !mailbox.name)
-                mailbox.name = mime_reader_text(r, address);
-        }
-        if (mailbox.name || mailbox.address)
-            g_array_append_val(out, mailbox);
-        if (INTERNET_ADDRESS_IS_GROUP(item))
-            add_mailboxes(r, internet_address_group_get_members((InternetAddressGroup *)item), out);
-    }
+    g_free(decoded);
+    g_free(safe);
+    return text;
 }
 
-static void read_mailboxes(struct mime_reader *r, const char *value,
-                           struct mime_header_field *field)
+const char *mime_reader_value(struct mime_reader *r, struct slice octets, const char *charset)
 {
-    GArray *all = g_array_new(FALSE, FALSE, sizeof(struct mime_mailbox));
-    InternetAddressList *list = internet_address_list_parse(r->options, value);
-    const struct mime_mailbox unread = {.name = field->text};
+    GString *word = g_string_new("");
+    const char *text;
 
-    if (list) {
-        add_mailboxes(r, list, all);
-        g_object_unref(list);
-    }
-    if (all->len == 0 && *field->text)
-        g_array_append_val(all, unread);
-    r->mailboxes += all->len;
-    if (r->mailboxes > LIMIT_RECIPIENTS)
-        reader_fail(r, X4_ELIMIT);
-    field->mailboxes = mime_reader_array(r, all, &field->mailbox_count);
+    g_string_printf(word, "=?%s?q?", charset);
+    for (size_t i = 0; i < octets.len; i++)
+        g_string_append_printf(word, "=%02X", octets.p[i] ? octets.p[i] : ' ');
+    text = mime_reader_words(r, g_string_append(word, "?=")->str);
+    g_string_free(word, TRUE);
+    return text;
 }
 
 static size_t count_colons(const char *text)
@@ -154,74 +131,18 @@ static void add_field(struct mime_reader *r, const char *name, const char *value
 {
     struct mime_header_field field = {.name = mime_reader_text(r, name),
                                       .raw = keep(r, unfold(value))};
-    char *safe = without_base64(field.raw);
-    char *text = g_mime_utils_header_decode_text(r->options, safe);
 
-    field.text = mime_reader_text(r, text);
-    g_free(text);
+    field.text = mime_reader_words(r, field.raw);
     if (mime_name_in(name, ADDRESS_FIELDS)) {
         if (count_colons(field.raw) > COLONS_MAX)
             reader_fail(r, X4_ELIMIT);
         else
-            read_mailboxes(r, safe, &field);
+            mime_reader_mailboxes(r, &field);
     }
-    g_free(safe);
     g_array_append_val(out, field);
 }
 
 /* ---- a header -------------------------------------------------------------------------------- */
-
-/* Those of the last field with that name, which is the one that GMime goes by. */
-static GMimeParamList *parse_parameters(struct mime_reader *r, const struct mime_entity *entity,
-                                        const char *name)
-{
-    const char *text = NULL;
-    GMimeParamList *list;
-    char *safe;
-
-    for (const struct mime_header_field *f = NULL; (f = mime_find_next(entity, name, f));)
-        text = strchr(f->raw, ';');
-    safe = without_base64(text ? text + 1 : "");
-    list = g_mime_param_list_parse(r->options, safe);
-    g_free(safe);
-    return list;
-}
-
-/* Takes the list. */
-static struct mime_label read_label(struct mime_reader *r, const char *value, GMimeParamList *list)
-{
-    const int count = g_mime_param_list_length(list);
-    struct mime_attribute *items = reader_alloc(r, (size_t)count, sizeof(*items));
-
-    for (int i = 0; items && i < count; i++) {
-        GMimeParam *parameter = g_mime_param_list_get_parameter_at(list, i);
-
-        items[i].name = keep_lower(r, g_mime_param_get_name(parameter));
-        items[i].value = mime_reader_text(r, g_mime_param_get_value(parameter));
-    }
-    g_object_unref(list);
-    return (struct mime_label){keep_lower(r, value), items, items ? (size_t)count : 0};
-}
-
-static void read_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out)
-{
-    GMimeContentType *type = object ? g_mime_object_get_content_type(object) : NULL;
-    const char *disposition = object ? g_mime_object_get_disposition(object) : NULL;
-
-    out->type.value = "text/plain";
-    out->disposition.value = "";
-    if (type) {
-        char *name = g_mime_content_type_get_mime_type(type);
-
-        out->type = read_label(r, name, parse_parameters(r, out, "Content-Type"));
-        if (mime_find_word(out, "Content-Type", "text") == 0) /* from before MIME */
-            out->type.value = "text/plain";
-        g_free(name);
-    }
-    if (disposition)
-        out->disposition =
-            read_label(r, disposition, parse_parameters(r, out, "Content-Disposition"));
-}
 
 static void add_header(struct mime_reader *r, GMimeObject *object, GArray *out)
 {
@@ -242,7 +163,7 @@ void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *
     add_header(r, outer, all);
     add_header(r, object, all);
     out->fields = mime_reader_array(r, all, &out->field_count);
-    read_labels(r, object, out);
+    mime_reader_labels(r, object, out);
 }
 
 /* ---- fields in a body ------------------------------------------------------------------------ */
@@ -277,7 +198,7 @@ static char *add_group(struct mime_reader *r, char *text, GArray *groups)
         }
     }
     group.fields = mime_reader_array(r, fields, &group.field_count);
-    read_labels(r, NULL, &group);
+    mime_reader_labels(r, NULL, &group);
     if (group.field_count)
         g_array_append_val(groups, group);
     return text + strspn(text, "\r\n");

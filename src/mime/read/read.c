@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From GMime's objects to the tree of mime/entity.h. None of them outlives mime_read(). */
+#include "mime/guard.h"
 #include "mime/read/reader.h"
 
 #include <iconv.h>
 
 enum { REPAIRS_MAX = 8 }; /* each means parsing again */
+enum { LOADED_MAX = LIMIT_MIME_TREE / 2 };
 #define NO_STRAY UINT64_MAX
 
 static const char FIELD_BODIES[] =
@@ -48,6 +50,30 @@ void mime_read_prepare(void)
 static void read_entity(struct mime_reader *r, GMimeObject *object,
                         const struct mime_enclosure *within, struct mime_entity *out);
 
+static GMimeObject *parse(struct mime_reader *r);
+
+bool mime_reader_load(struct mime_reader *r, struct ipm_source *source, struct slice *octets)
+{
+    if (r->error || source->len > LOADED_MAX - r->loaded)
+        return false;
+    r->loaded += source->len;
+    reader_fail(r, ipm_source_load(source, LOADED_MAX, &r->arena, octets));
+    if (!r->error)
+        reader_fail(r, ipm_source_borrow(*octets, &r->arena, source));
+    return !r->error;
+}
+
+struct mime_entity mime_reader_file(struct mime_reader *r, const char *name, struct ipm_source body)
+{
+    struct mime_attribute *parameter = reader_alloc(r, 1, sizeof(*parameter));
+
+    if (parameter)
+        *parameter = (struct mime_attribute){"name", name};
+    return (struct mime_entity){.type = {"application/octet-stream", parameter, parameter ? 1 : 0},
+                                .disposition = {"attachment"},
+                                .body = body};
+}
+
 static struct mime_entity *add_parts(struct mime_reader *r, size_t count,
                                      const struct mime_enclosure *inner, struct mime_entity *out)
 {
@@ -61,29 +87,60 @@ static struct mime_entity *add_parts(struct mime_reader *r, size_t count,
     return parts;
 }
 
+/* The first part is the Finder's notes on the file (RFC 1740 4), and often has the only name. It
+ * gets the one that macOS gives it on foreign disks, so that the file is not mistaken for it. */
+static void name_apple_double(struct mime_reader *r, struct mime_entity parts[2])
+{
+    const char *name = mime_file_name(&parts[1]);
+    const char *names[2];
+
+    names[1] = name ? name : mime_file_name(&parts[0]);
+    if (!names[1] || !mime_is(&parts[0], "application/applefile"))
+        return;
+    names[1] += !name && *names[1] == '%';
+    names[0] = arena_printf(&r->arena, "._%s", names[1]);
+    for (size_t i = 0; names[0] && i < 2; i++) {
+        struct mime_attribute *parameter = reader_alloc(r, 1, sizeof(*parameter));
+
+        if (!parameter || (i == 1 && name))
+            return;
+        *parameter = (struct mime_attribute){"filename", names[i]};
+        parts[i].disposition = (struct mime_label){"attachment", parameter, 1};
+    }
+}
+
+static struct ipm_source extent_of(struct mime_reader *r, GMimeObject *object,
+                                   const struct mime_enclosure *within)
+{
+    GMimeHeader *field =
+        g_mime_header_list_get_header(g_mime_object_get_header_list(object), "Content-Type");
+
+    return mime_reader_extent(r, field ? (uint64_t)g_mime_header_get_offset(field) : r->source.len,
+                              within);
+}
+
+static bool has_parts(GMimeObject *object)
+{
+    return GMIME_IS_MULTIPART(object) && g_mime_multipart_get_count((GMimeMultipart *)object) > 0;
+}
+
 static void read_multipart(struct mime_reader *r, GMimeObject *object,
                            const struct mime_enclosure *within, struct mime_entity *out)
 {
     const struct mime_enclosure inner = {
         g_mime_object_get_content_type_parameter(object, "boundary"), within->depth + 1, within};
     const int count = g_mime_multipart_get_count((GMimeMultipart *)object);
-    GMimeHeader *field =
-        g_mime_header_list_get_header(g_mime_object_get_header_list(object), "Content-Type");
     struct mime_entity *parts;
 
-    if (count == 0 || mime_is(out, "multipart/signed|multipart/encrypted"))
-        out->encoded = mime_reader_extent(
-            r, field ? (uint64_t)g_mime_header_get_offset(field) : r->source.len, within);
-    if (count == 0) { /* the boundary is wrong: all is preamble, which nobody would see */
-        out->type = (struct mime_label){.value = "text/plain"};
-        mime_reader_body(r, GMIME_CONTENT_ENCODING_DEFAULT, out);
-        return;
-    }
+    if (mime_is(out, "multipart/signed|multipart/encrypted") && !out->encoded.read)
+        out->encoded = extent_of(r, object, within);
     out->kind = MIME_MULTIPART;
     r->parts += (size_t)count;
     parts = add_parts(r, (size_t)count, &inner, out);
     for (int i = 0; parts && !r->error && i < count; i++)
         read_entity(r, g_mime_multipart_get_part((GMimeMultipart *)object, i), &inner, &parts[i]);
+    if (parts && !r->error && count == 2 && mime_is(out, "multipart/appledouble"))
+        name_apple_double(r, parts);
 }
 
 static void read_enclosed(struct mime_reader *r, GMimeMessagePart *object,
@@ -97,22 +154,158 @@ static void read_enclosed(struct mime_reader *r, GMimeMessagePart *object,
         read_entity(r, (GMimeObject *)g_mime_message_part_get_message(object), &inner, message);
 }
 
-/* part NULL: it is empty. */
-static void read_leaf(struct mime_reader *r, GMimePart *part, struct mime_entity *out)
+/* ---- parts that GMime has not found ---------------------------------------------------------- */
+
+/* The body behind a Content-Type that leaves no doubt. */
+static struct ipm_source relabelled(struct mime_reader *r, const struct mime_entity *leaf,
+                                    const struct ipm_source *body)
 {
-    GMimeDataWrapper *content = part ? g_mime_part_get_content(part) : NULL;
+    const char *boundary = mime_label_parameter(&leaf->type, "boundary");
+    GString *header = g_string_new("Content-Type: ");
+    struct ipm_source whole = {0};
+    struct ipm_pieces pieces;
+    char last[2] = "";
+
+    if (mime_is(leaf, "multipart/*")) {
+        g_string_append_printf(header, "multipart/%s; boundary=\"",
+                               mime_is(leaf, "multipart/digest") ? "digest" : "mixed");
+        for (const char *c = boundary; c && *c; c++)
+            g_string_append_printf(header, "%s%c", strchr("\"\\", *c) ? "\\" : "", *c);
+        g_string_append_c(header, '"');
+    } else {
+        g_string_append(header, "message/rfc822");
+    }
+    g_string_append(header, "\r\n\r\n");
+    ipm_pieces_init(&pieces, body, &r->arena);
+    ipm_pieces_put(&pieces, slice_str(header->str));
+    ipm_pieces_run(&pieces, 0, body->len);
+    if (body->len >= sizeof(last))
+        reader_fail(r, ipm_source_read(body, body->len - sizeof(last), last, sizeof(last)));
+    if (memcmp(last, "--", sizeof(last)) == 0) /* else GMime leaves a CR in the last part */
+        ipm_pieces_put(&pieces, SLICE_LIT("\r\n"));
+    reader_fail(r, ipm_pieces_source(&pieces, &whole));
+    g_string_free(header, TRUE);
+    return whole;
+}
+
+/* The guard that the message has passed could not see these parts. */
+static bool passes_guard(struct mime_reader *r, const struct ipm_source *source)
+{
+    struct mime_guard *guard = mime_guard_new();
+    uint8_t block[16 * 1024];
+    bool passes = guard != NULL;
+
+    reader_fail(r, guard ? X4_OK : X4_ENOMEM);
+    for (uint64_t at = 0; passes && !r->error && at < source->len; at += sizeof(block)) {
+        const size_t len = MIN(source->len - at, sizeof(block));
+
+        reader_fail(r, ipm_source_read(source, at, block, len));
+        passes = !r->error && !mime_guard_feed(guard, slice_make(block, len));
+    }
+    mime_guard_free(&guard);
+    return passes && !r->error;
+}
+
+/* GMime sees no parts behind a transfer encoding, or a Content-Type that it cannot read. So it gets
+ * the body again. What is decoded is copied first, since all bodies share one decoder; if that is
+ * too large, it stays a leaf. */
+static void reopen(struct mime_reader *r, bool is_decoded, const struct mime_enclosure *within,
+                   struct mime_entity *leaf)
+{
+    const struct mime_enclosure alone = {NULL, within->depth, NULL};
+    const struct ipm_source outer = r->source;
+    struct ipm_source body = leaf->body;
+    GMimeObject *object = NULL;
+    struct slice octets;
+
+    if (r->error || (is_decoded && !mime_reader_load(r, &body, &octets)))
+        return;
+    r->source = relabelled(r, leaf, &body);
+    if (passes_guard(r, &r->source))
+        object = parse(r);
+    if (has_parts(object))
+        read_multipart(r, object, &alone, leaf);
+    else if (GMIME_IS_MESSAGE_PART(object))
+        read_enclosed(r, (GMimeMessagePart *)object, &alone, leaf);
+    if (leaf->kind != MIME_LEAF)
+        leaf->body = leaf->text = (struct ipm_source){0};
+    if (object)
+        g_object_unref(object);
+    r->source = outer;
+}
+
+/* ---- leaves ---------------------------------------------------------------------------------- */
+
+static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
+                        struct mime_entity *leaf)
+{
+    const struct ipm_source as_it_came = leaf->encoded;
+
+    if (!r->error && (encoding == MIME_UUENCODE || encoding == MIME_YENC))
+        leaf->encoded = mime_reader_unlined(r, &as_it_came, encoding);
+    mime_reader_body(r,
+                     encoding == MIME_BASE64             ? GMIME_CONTENT_ENCODING_BASE64
+                     : encoding == MIME_QUOTED_PRINTABLE ? GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE
+                                                         : GMIME_CONTENT_ENCODING_DEFAULT,
+                     leaf);
+    leaf->encoded = as_it_came;
+}
+
+/* A multipart may bear the transfer encoding of its parts, so it is first taken as it is. If no
+ * boundary comes, all is preamble, which nobody would see. */
+static void read_unparted(struct mime_reader *r, const struct mime_enclosure *within,
+                          struct mime_entity *out)
+{
+    const enum mime_encoding encoding = mime_encoding_of(out);
+
+    if (mime_label_parameter(&out->type, "boundary")) {
+        out->body = out->encoded;
+        reopen(r, false, within, out);
+        if (out->kind == MIME_LEAF && encoding != MIME_UNENCODED) {
+            decode_leaf(r, encoding, out);
+            reopen(r, true, within, out);
+        }
+    }
+    if (out->kind == MIME_LEAF) {
+        out->type = (struct mime_label){.value = "text/plain"};
+        decode_leaf(r, MIME_UNENCODED, out);
+    }
+}
+
+static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within,
+                      struct mime_entity *out)
+{
+    const enum mime_encoding encoding = mime_encoding_of(out);
+
+    if (mime_is(out, "multipart/*"))
+        read_unparted(r, within, out);
+    else
+        decode_leaf(r, encoding, out);
+    if (r->error || out->kind != MIME_LEAF)
+        return;
+    if (mime_is(out, FIELD_BODIES))
+        mime_reader_groups(r, out);
+    else if (mime_is(out, "message/rfc822|message/global"))
+        reopen(r, encoding != MIME_UNENCODED, within, out);
+    else if (mime_is(out, "text/plain") && !mime_file_name(out) &&
+             strcmp(out->disposition.value, "attachment") != 0)
+        mime_reader_embedded(r, out);
+    else
+        mime_reader_tnef(r, out);
+}
+
+/* object NULL: it is empty. */
+static struct ipm_source encoded_body(struct mime_reader *r, GMimeObject *object,
+                                      const struct mime_enclosure *within)
+{
+    GMimeDataWrapper *content =
+        GMIME_IS_PART(object) ? g_mime_part_get_content((GMimePart *)object) : NULL;
     const GMimeStream *stream = content ? g_mime_data_wrapper_get_stream(content) : NULL;
 
-    out->encoded = stream ? mime_reader_run(r, &r->source, (uint64_t)stream->bound_start,
-                                            (uint64_t)stream->bound_end)
-                          : mime_reader_run(r, &r->source, 0, 0);
-    mime_reader_body(
-        r, stream ? g_mime_data_wrapper_get_encoding(content) : GMIME_CONTENT_ENCODING_DEFAULT,
-        out);
-    if (!r->error && mime_is(out, FIELD_BODIES))
-        mime_reader_groups(r, out);
-    if (!r->error && mime_is(out, "application/ms-tnef|application/vnd.ms-tnef"))
-        mime_reader_tnef(r, out);
+    if (GMIME_IS_MULTIPART(object))
+        return extent_of(r, object, within);
+    return mime_reader_run(r, &r->source, stream ? (uint64_t)stream->bound_start : 0,
+                           stream ? (uint64_t)stream->bound_end : 0);
 }
 
 static void read_entity(struct mime_reader *r, GMimeObject *object,
@@ -123,12 +316,14 @@ static void read_entity(struct mime_reader *r, GMimeObject *object,
     if (outer)
         object = g_mime_message_get_mime_part((GMimeMessage *)outer);
     mime_reader_fields(r, outer, object, out);
-    if (GMIME_IS_MULTIPART(object))
+    if (has_parts(object)) {
         read_multipart(r, object, within, out);
-    else if (GMIME_IS_MESSAGE_PART(object))
+    } else if (GMIME_IS_MESSAGE_PART(object)) {
         read_enclosed(r, (GMimeMessagePart *)object, within, out);
-    else
-        read_leaf(r, (GMimePart *)object, out);
+    } else {
+        out->encoded = encoded_body(r, object, within);
+        read_leaf(r, within, out);
+    }
 }
 
 /* ---- parsing --------------------------------------------------------------------------------- */
@@ -160,38 +355,44 @@ static void begin_body_at_stray(struct mime_reader *r)
     reader_fail(r, ipm_pieces_source(&repaired, &r->source));
 }
 
-/* false: the source has been repaired instead. */
-static bool parse_once(struct mime_reader *r)
+/* Of r->source, which may be repaired first; to be unreferenced. NULL: it has no header. */
+static GMimeObject *parse(struct mime_reader *r)
 {
-    GMimeStream *stream = mime_reader_stream(r);
-    GMimeParser *parser = g_mime_parser_new_with_stream(stream);
+    while (!r->error) {
+        GMimeStream *stream = mime_reader_stream(r);
+        GMimeParser *parser = g_mime_parser_new_with_stream(stream);
+        GMimeObject *object;
+
+        r->stray = NO_STRAY;
+        object = g_mime_parser_construct_part(parser, r->options);
+        g_object_unref(parser);
+        g_object_unref(stream);
+        if (r->stray >= r->source.len)
+            return object;
+        if (object)
+            g_object_unref(object);
+        begin_body_at_stray(r);
+        if (++r->repairs > REPAIRS_MAX)
+            reader_fail(r, X4_ELIMIT);
+    }
+    return NULL;
+}
+
+static void read_outermost(struct mime_reader *r)
+{
+    const struct mime_enclosure none = {0};
     GMimeObject *object;
 
-    r->stray = NO_STRAY;
-    object = g_mime_parser_construct_part(parser, r->options);
-    if (r->stray < r->source.len) {
-        begin_body_at_stray(r);
-    } else if (object) {
-        read_entity(r, object, &(struct mime_enclosure){0}, &r->message);
+    r->message.whole = r->source;
+    g_mime_parser_options_set_warning_callback(r->options, note_warning, r);
+    object = parse(r);
+    if (object) {
+        read_entity(r, object, &none, &r->message);
+        g_object_unref(object);
     } else {
         mime_reader_fields(r, NULL, NULL, &r->message);
         r->message.encoded = r->source;
-        mime_reader_body(r, GMIME_CONTENT_ENCODING_DEFAULT, &r->message);
-    }
-    if (object)
-        g_object_unref(object);
-    g_object_unref(parser);
-    g_object_unref(stream);
-    return r->stray >= r->source.len;
-}
-
-static void parse(struct mime_reader *r)
-{
-    r->message.whole = r->source;
-    g_mime_parser_options_set_warning_callback(r->options, note_warning, r);
-    for (unsigned repairs = 0; !r->error && !parse_once(r); repairs++) {
-        if (repairs == REPAIRS_MAX)
-            reader_fail(r, X4_ELIMIT);
+        read_leaf(r, &none, &r->message);
     }
 }
 
@@ -208,7 +409,7 @@ static int read_message(struct mime_reader *r, const char *fallback, struct mime
     r->fallback = g_mime_charset_iconv_name(charsets[1]);
     r->options = g_mime_parser_options_new();
     g_mime_parser_options_set_fallback_charsets(r->options, charsets);
-    parse(r);
+    read_outermost(r);
     g_mime_parser_options_free(r->options);
     error = r->error;
     *out = &r->message;

@@ -20,8 +20,10 @@ struct mime_reader {
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
-    size_t mailboxes, tnef_files, tnef_reads, rtf_octets;
-    int error; /* the first failure */
+    size_t mailboxes, packed_files, tnef_reads, rtf_octets;
+    size_t loaded;    /* octets, by mime_reader_load() */
+    unsigned repairs; /* of stray lines */
+    int error;        /* the first failure */
 };
 
 static inline void reader_fail(struct mime_reader *r, int error)
@@ -49,10 +51,32 @@ void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *
                         struct mime_entity *out);
 /* A copy in valid UTF-8, with blanks for control characters; "" after a failure. */
 const char *mime_reader_text(struct mime_reader *r, const char *text);
+/* The same of a text with encoded words or raw octets, and of octets in a named character set. */
+const char *mime_reader_words(struct mime_reader *r, const char *raw);
+const char *mime_reader_value(struct mime_reader *r, struct slice octets, const char *charset);
 /* Takes the array, and returns its items in the arena. */
 void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count);
 /* The groups of a leaf, from its text. */
 void mime_reader_groups(struct mime_reader *r, struct mime_entity *leaf);
+
+/* mailboxes.c: those of a field, from its raw value. */
+void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *field);
+
+/* label.c. Type and disposition, from the fields; object may be NULL. */
+void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out);
+enum mime_encoding { MIME_UNENCODED, MIME_BASE64, MIME_QUOTED_PRINTABLE, MIME_UUENCODE, MIME_YENC };
+enum mime_encoding mime_encoding_of(const struct mime_entity *entity);
+
+/* read.c. Makes the source one of a copy in the arena. false: the message has had its share. */
+bool mime_reader_load(struct mime_reader *r, struct ipm_source *source, struct slice *octets);
+/* An attachment that was packed in a leaf. */
+struct mime_entity mime_reader_file(struct mime_reader *r, const char *name,
+                                    struct ipm_source body);
+
+/* uuencode.c. A body in MIME_UUENCODE or MIME_YENC, decoded; and the files within a text. */
+struct ipm_source mime_reader_unlined(struct mime_reader *r, const struct ipm_source *body,
+                                      enum mime_encoding encoding);
+void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf);
 
 /* body.c. A run of a source, which it borrows; then body and text of a leaf, from its encoded. */
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
@@ -72,7 +96,7 @@ size_t mime_undo_base64(struct mime_base64 *state, uint8_t *octets, size_t len);
 enum { MIME_QUOTED_AHEAD = 80 };
 size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more);
 
-/* tnef.c: what is packed in a leaf, from its body. */
+/* tnef.c: what is packed in a leaf, if its body is a winmail.dat. */
 void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf);
 
 /* rtf.c: the value of PR_RTF_COMPRESSED as plain RTF. false: it is malformed or too large. */

@@ -179,14 +179,9 @@ static void read_message_properties(struct tnef *t, struct span in)
 
 static void add_file(struct tnef *t, const char *file_name, struct ipm_source body)
 {
-    struct mime_attribute *name = reader_alloc(t->reader, 1, sizeof(*name));
-    const struct mime_entity entity = {
-        .type = {"application/octet-stream", name, 1}, .disposition = {"attachment"}, .body = body};
+    const struct mime_entity entity = mime_reader_file(t->reader, file_name, body);
 
-    t->broken |= ++t->reader->tnef_files > LIMIT_MIME_PARTS;
-    if (!name)
-        return;
-    *name = (struct mime_attribute){"name", file_name};
+    t->broken |= ++t->reader->packed_files > LIMIT_MIME_PARTS;
     g_array_append_val(t->files, entity);
 }
 

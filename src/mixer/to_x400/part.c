@@ -32,16 +32,9 @@ static void add(struct inbound *in, struct ipm_new_part part, const struct ipm_s
     buf_append(parts, &part, sizeof(part));
 }
 
-static const char *given_name(const struct mime_entity *entity)
-{
-    const char *name = mime_label_parameter(&entity->disposition, "filename");
-
-    return name && *name ? name : mime_label_parameter(&entity->type, "name");
-}
-
 bool inbound_is_shown(const struct mime_entity *entity, const char *types)
 {
-    return entity->text.read && mime_is(entity, types) && !given_name(entity) &&
+    return entity->text.read && mime_is(entity, types) && !mime_file_name(entity) &&
            strcmp(entity->disposition.value, "attachment") != 0;
 }
 
@@ -49,7 +42,7 @@ bool inbound_is_shown(const struct mime_entity *entity, const char *types)
 
 static const char *file_name(struct inbound *in, const struct mime_entity *leaf, size_t number)
 {
-    const char *name = given_name(leaf);
+    const char *name = mime_file_name(leaf);
 
     for (size_t i = 0; !name && i < sizeof(NAMES) / sizeof(*NAMES); i++) {
         if (mime_is(leaf, NAMES[i].types))
@@ -81,7 +74,7 @@ static const char *application(struct inbound *in, const struct mime_entity *lea
 /* Would its type and disposition come back from an application reference and a name? */
 static bool is_ordinary_file(const struct mime_entity *leaf)
 {
-    return given_name(leaf) && strcmp(leaf->disposition.value, "attachment") == 0 &&
+    return mime_file_name(leaf) && strcmp(leaf->disposition.value, "attachment") == 0 &&
            leaf->type.parameter_count == (mime_label_parameter(&leaf->type, "name") ? 1 : 0);
 }
 
@@ -180,7 +173,7 @@ static void add_file(struct inbound *in, const struct mime_entity *leaf, struct 
     case MIXER_ATTACH_FTBP: part = file_transfer(in, leaf, parts->len / sizeof(part) + 1); break;
     case MIXER_ATTACH_MIME: part = mime_body_part(in, leaf); break;
     case MIXER_ATTACH_BP14:
-        in->lost |= given_name(leaf) || !mime_is(leaf, mixer_media_unknown.type);
+        in->lost |= mime_file_name(leaf) || !mime_is(leaf, mixer_media_unknown.type);
         break;
     }
     add(in, part, &leaf->body, parts);
@@ -308,14 +301,16 @@ static bool is_body_part(struct inbound *in, const struct mime_entity *leaf)
 static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
     for (size_t i = 0; i < leaf->packed_count; i++)
-        add_file(in, &leaf->packed[i], parts);
+        inbound_add_leaf(in, &leaf->packed[i], parts);
     if (!leaf->unpacked || !parts->len)
         add_file(in, leaf, parts);
 }
 
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
-    if (inbound_is_shown(leaf, in->strict ? "text/plain" : TEXTS))
+    if (leaf->packed_count && !in->strict)
+        add_unpacked(in, leaf, parts);
+    else if (inbound_is_shown(leaf, in->strict ? "text/plain" : TEXTS))
         add_plain(in, leaf, parts);
     else if (is_body_part(in, leaf))
         add(in, (struct ipm_new_part){.kind = IPM_PART_OTHER}, &leaf->body, parts);

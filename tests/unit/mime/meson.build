@@ -10,3 +10,6 @@ test('mime-write',
 test('mime-plain-text',
   executable('test_plain_text', 'test_plain_text.c', dependencies: [dep_lib_mime, dep_cmocka]),
   suite: 'unit')
+test('mime-lenient',
+  executable('test_lenient', 'test_lenient.c', dependencies: [dep_lib_mime_read, dep_cmocka]),
+  env: ['G_DEBUG=fatal-warnings'], suite: 'unit')

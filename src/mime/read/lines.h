@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A source, line by line. Private to mime/read. */
+#pragma once
+
+#include "mime/entity.h"
+
+enum { MIME_LINES_BLOCK = 16 * 1024, MIME_LINES_KEPT = 1024 };
+
+/* To begin, set source and at, and leave the rest zero. */
+struct mime_lines_in {
+    const struct ipm_source *source;
+    uint64_t at; /* of the next line */
+    int error;
+
+    /* The line that was read: */
+    uint64_t begin, end;            /* end: where its CR LF begins */
+    char text[MIME_LINES_KEPT + 1]; /* its beginning; a NUL follows */
+    size_t len;                     /* of text */
+
+    uint8_t block[MIME_LINES_BLOCK];
+    size_t taken, have;
+};
+
+/* false: the source is at its end, or has failed. */
+bool mime_next_line(struct mime_lines_in *lines);
+
+static inline bool mime_line_begins(const struct mime_lines_in *lines, const char *start)
+{
+    return strncmp(lines->text, start, strlen(start)) == 0;
+}

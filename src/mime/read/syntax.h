@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The pieces of structured header fields. Private to mime/read. */
+#pragma once
+
+#include <stddef.h>
+
+/* The length of the piece that the text begins with; 0: there is none, or it is never closed. */
+size_t mime_comment_len(const char *text);
+size_t mime_quoted_len(const char *text);
+size_t mime_bracketed_len(const char *text); /* [...] */
+size_t mime_encoded_word_len(const char *text);
+
+const char *mime_skip_blanks(const char *text);
+const char *mime_skip_comments(const char *text); /* and blanks */
