@@ -103,10 +103,12 @@ static json_t *message_json(const struct mta_mail *m, const struct mts_envelope 
                                       : m->ipm.heading ? &m->ipm.heading->this_ipm
                                                        : NULL;
 
-    return json_pack("{s:s, s:o, s:s, s:o*, s:o*}", "kind", m->ipm.ipn ? "notification" : "message",
-                     "originator", control_address(&env->originator.address), "priority",
+    return json_pack("{s:s, s:o, s:s, s:o*, s:o*, s:o*}", "kind",
+                     m->ipm.ipn ? "notification" : "message", "originator",
+                     control_address(&env->originator.address), "priority",
                      mta_priority_name((int)env->priority), "subject", json_string(m->ipm.subject),
-                     "ipm", id ? control_text(id->user_relative_identifier) : NULL);
+                     "ipm", id ? control_text(id->user_relative_identifier) : NULL,
+                     "content-type-text", control_content_type_text(&env->content_type));
 }
 
 static json_t *report_json(const struct mts_report *report)

@@ -43,6 +43,8 @@ struct store *control_store(const struct control *c);
 json_t *control_address(const struct or_address *address);
 json_t *control_text(struct slice s);
 json_t *control_mts_id(const struct mts_identifier *id);
+/* The type in words; NULL for an interpersonal message. */
+json_t *control_content_type_text(const struct mts_content_type *type);
 /* A number of 64 bits as text, which JavaScript does not round; and back, 0 if it is none. */
 json_t *control_id(int64_t id);
 int64_t control_read_id(const json_t *text);

@@ -81,7 +81,7 @@ json_t *control_entry_summary(struct control *c, const char *dn, const struct st
 {
     static const char *const shown[] = {"kind",           "mts-id",   "originator",
                                         "content-length", "priority", "content-type",
-                                        "subject-mts-id", "results"};
+                                        "subject-mts-id", "results",  "content-type-text"};
     json_t *whole = control_object_json(c, d->object_id);
     json_t *out;
 

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "ipm/convert.h"
 #include "mta/damage.h"
+#include "mts/content_type.h"
 
 static json_t *time_json(struct slice utctime, int64_t now)
 {
@@ -154,6 +155,17 @@ static json_t *content_type_json(const struct mts_content_type *type)
     return out;
 }
 
+json_t *control_content_type_text(const struct mts_content_type *type)
+{
+    struct buf text;
+    json_t *out;
+
+    buf_init(&text, LIMIT_EVENT_TEXT);
+    out = mts_content_type_describe(type, &text) ? control_text(buf_view(&text)) : NULL;
+    buf_free(&text);
+    return out;
+}
+
 static json_t *extensions_json(const struct ber_list *extensions)
 {
     json_t *list = json_array();
@@ -203,10 +215,11 @@ static void put_converted(json_t *out, const struct mts_eits *eits)
 
 static json_t *message_json(const struct mts_envelope *env, struct arena *arena, int64_t now)
 {
-    json_t *out = json_pack("{s:o, s:s, s:o, s:o, s:o, s:o, s:o}", "originator",
+    json_t *out = json_pack("{s:o, s:s, s:o, s:o*, s:o, s:o, s:o, s:o}", "originator",
                             control_address(&env->originator.address), "priority",
                             mta_priority_name((int)env->priority), "content-type",
-                            content_type_json(&env->content_type), "recipients",
+                            content_type_json(&env->content_type), "content-type-text",
+                            control_content_type_text(&env->content_type), "recipients",
                             recipients_json(env, now), "trace", trace_json(&env->trace, now),
                             "internal-trace", internal_json(&env->extensions, arena, now),
                             "extensions", extensions_json(&env->extensions));
@@ -277,10 +290,11 @@ static json_t *report_json(const struct mts_report *report, int64_t now)
         json_array_append_new(
             list, reported_json(
                       BER_ITEM(report->content.recipients, struct mts_reported_recipient, i), now));
-    out = json_pack("{s:o, s:o, s:o, s:o}", "destination",
+    out = json_pack("{s:o, s:o, s:o, s:o, s:o*}", "destination",
                     control_address(&report->envelope.destination.address), "subject-mts-id",
                     control_mts_id(&report->content.subject), "results", list, "trace",
-                    trace_json(&report->envelope.trace, now));
+                    trace_json(&report->envelope.trace, now), "content-type-text",
+                    control_content_type_text(&report->content.content_type));
     if (slice_present(report->content.content_identifier))
         json_object_set_new(out, "content-identifier",
                             control_text(report->content.content_identifier));

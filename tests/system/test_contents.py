@@ -5,6 +5,9 @@ import re
 
 import pytest
 
+from harness import apdu
+from harness.ber import integer, printable, tlv
+
 
 def read(mta, user):
     code, text, _ = mta.run('mailbox', 'read', mta.place.mailbox(user), 'last')
@@ -68,3 +71,78 @@ def test_an_answer_names_the_message_as_it_is_shown(world, identifier):
         assert shown.startswith(f'{identifier} of ') and 'S=bob' in shown
         assert count == 1 or shown == named
         named = shown
+
+
+def deliver(mta, directory, content, content_type='p22'):
+    """Any octets, as a content for bob."""
+    count = len(mta.messages('bob'))
+    (directory / 'content').write_bytes(content)
+    mta.ctl('send', '--from', mta.place.user('ann'), '--to', mta.place.user('bob'), '--content',
+            directory / 'content', '--content-type', content_type)
+    mta.wait_messages('bob', count + 1)
+
+
+def ipm(*parts, heading=()):
+    return tlv(0xa0, tlv(0x31, tlv(0x6b, printable('1')), *heading), tlv(0x30, *parts))
+
+
+def ia5_text(octets):
+    return tlv(0xa0, tlv(0x31), tlv(0x16, octets))
+
+
+def general_text(registration, octets):
+    sets = tlv(0x31, integer(6), integer(registration))
+    return tlv(0xaf, tlv(0xa0, tlv(0x06, b'\x56\x01\x0b\x0b'), tlv(0xa0, sets)),
+               tlv(0x28, tlv(0x06, b'\x56\x01\x04\x0b'), tlv(0xa0, tlv(0x1b, octets))))
+
+
+def test_texts_of_other_systems_are_read_or_kept(world, tmp_path):
+    mta = world.single()
+    interchange = b"UNB+UNOC:3+A+B'NAD+BY+++M\xfcller'"
+    pages = tlv(0xa5, tlv(0x31), tlv(0x30, tlv(0x14, b'page one'), tlv(0x14, b'Page two')))
+    deliver(mta, tmp_path, ipm(ia5_text('Grüße'.encode()), ia5_text(b'5 \x80'), pages,
+                               general_text(100, b'\x1b(B\x1b-A' + interchange),
+                               general_text(999, b'\x1b$(}GQ19')))
+    shown = read(mta, 'bob')
+    assert all(text in shown for text in ('\nGrüße\n', '\n5 €\n', '\npage one\nPage two\n', 'Müller'))
+    assert 'GQ19' not in shown and 'character set is not known' in shown
+
+    def export(*options):
+        return mta.run('mailbox', 'export', 'bob', 'last', '--part', *options, binary=True)
+
+    assert export(2) == (0, '5 €'.encode(), '')
+    assert export(2, '--original') == (0, b'5 \x80', '')
+    assert export(4) == (0, interchange, '')
+    code, octets, told = export(5)
+    assert (code, octets) == (0, b'\x1b$(}GQ19') and 'ISO-IR 6, 999' in told and told.count('\n') == 1
+
+
+def test_other_contents_are_named_by_their_type(world, tmp_path):
+    mta = world.single()
+    mta.ctl('set', '--class', 'server', mta.place.name, 'archive=true')
+    for content_type, content, words in (
+            ('2.6.7.10.0', b"UNB+UNOA:1'", 'EDI message (X.435)'),
+            ('1.3.26.0.4406.0.4.1', ipm(ia5_text(b'orders')), 'P772 military message'),
+            ('1.2.3.4', b'\x30\x00', 'content of type 1.2.3.4')):
+        deliver(mta, tmp_path, content, content_type)
+        shown = read(mta, 'bob')
+        assert words in shown and 'malformed' not in shown and ('orders' in shown) == (b'orders' in content)
+        assert words in mta.run('archive', 'list', '--limit', 1)[1]
+        assert mta.messages('bob')[-1]['content-type'] == content_type
+    deliver(mta, tmp_path, b'\x30\x00')
+    assert 'that is no interpersonal message' in read(mta, 'bob')
+
+
+def test_an_answer_goes_to_the_author_and_not_to_who_sent_it_for_him(world, tmp_path):
+    mta = world.single()
+    author = tlv(0xa1, tlv(0x31, apdu.orname(mta.place.user('bob'))))
+    robot = tlv(0xa0, apdu.orname(mta.place.user('ann')))
+    deliver(mta, tmp_path, ipm(ia5_text(b'news'), heading=(robot, author)))
+    mta.ctl('mailbox', 'reply', 'bob', 'last', '--text', 'thanks', '--all')
+    mta.wait_messages('bob', 2)
+    assert not mta.messages('ann')
+    wanted = tlv(0xab, tlv(0x31, apdu.orname(mta.place.user('ann'))))
+    deliver(mta, tmp_path, ipm(ia5_text(b'news'), heading=(author, wanted)))
+    mta.ctl('mailbox', 'reply', 'bob', 'last', '--text', 'thanks')
+    mta.wait_messages('ann', 1)
+    assert len(mta.messages('bob')) == 3

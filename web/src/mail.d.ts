@@ -40,6 +40,7 @@ declare namespace Console {
     length: number;
     text?: string;
     forwarded?: Reading;
+    /** Why it cannot be read, or not without loss. The download is then as it was sent. */
     problem?: string;
   }
 
@@ -50,6 +51,8 @@ declare namespace Console {
     id?: IpmId;
     subject?: string;
     from?: Person;
+    /** On whose behalf it was sent: the From of Internet mail that has a Sender. */
+    'authorized-by'?: Person[];
     to?: Person[];
     cc?: Person[];
     bcc?: Person[];

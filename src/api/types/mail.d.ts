@@ -68,6 +68,8 @@ declare namespace Api {
     originator?: string;
     priority?: Priority;
     'content-type'?: string;
+    /** The type in words, unless it is an interpersonal message: "EDI message (X.435)". */
+    'content-type-text'?: string;
     /** Of a report: the message or probe that it is about. */
     'subject-mts-id'?: string;
     results?: ReportResult[];
@@ -169,6 +171,7 @@ declare namespace Api {
     recipients: Integer;
     priority?: Priority;
     subject?: string;
+    'content-type-text'?: string;
     /** The IPM identifier of a message, or the one that a notification is about. */
     ipm?: string;
     /** Its heading or envelope is damaged in the store, so it matches whatever is sought in that. */

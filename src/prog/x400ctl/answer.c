@@ -93,16 +93,24 @@ static void add_copies(struct reply *r, struct ber_list field)
                        BER_ITEM(field, struct ipm_recipient_specifier, i)->recipient.formal_name));
 }
 
-/* To those whom the message names for replies (X.420 7.2.13), else to its originator. */
+static void add_addressees(struct reply *r, struct ber_list field)
+{
+    for (size_t i = 0; i < field.count; i++)
+        add_recipient(r, "to",
+                      address_of(r, BER_ITEM(field, struct ipm_or_descriptor, i)->formal_name));
+}
+
+/* To those whom the message names for replies (X.420 7.2.13), else to those on whose behalf it was
+ * sent, else to its originator. The authorizing users are the From of Internet mail that has a
+ * Sender, such as the robot of a list (RFC 2156 5.1.3). */
 static void add_people(struct reply *r, const json_t *entry, const struct ipm_heading *h)
 {
     const char *own = text_member(json_object_get(entry, "this-recipient"), "address");
     const char *author = h->originator ? address_of(r, h->originator->formal_name) : NULL;
 
-    for (size_t i = 0; i < h->reply_recipients.count; i++)
-        add_recipient(
-            r, "to",
-            address_of(r, BER_ITEM(h->reply_recipients, struct ipm_or_descriptor, i)->formal_name));
+    add_addressees(r, h->reply_recipients);
+    if (!args_option(r->args, "to"))
+        add_addressees(r, h->authorizing_users);
     if (!args_option(r->args, "to"))
         add_recipient(r, "to", author ? author : text_member(entry, "originator"));
     add_option(r, "from", own);

@@ -63,12 +63,16 @@ static void add_subject(struct table *table, const json_t *entry, const char *na
 {
     const char *kind = text_member(entry, "kind"), *report = text_member(entry, "subject-mts-id");
     const char *about = report ? report : text_member(entry, "ipm");
+    const char *type = text_member(entry, "content-type-text");
     char text[PATH_MAX_LEN];
 
     if (json_is_true(json_object_get(entry, "damaged"))) {
         table_add(table, "(damaged in the store)");
     } else if (kind && about && strcmp(kind, "message") != 0) {
         snprintf(text, sizeof(text), "(%s on %s)", kind, about);
+        table_add(table, text);
+    } else if (type && !text_member(entry, name)) {
+        snprintf(text, sizeof(text), "(%s)", type);
         table_add(table, text);
     } else {
         table_add(table, text_member(entry, name));

@@ -25,13 +25,21 @@ static bool is_report(const json_t *entry)
 static void describe(const json_t *entry, const struct answer *content, struct buf *out)
 {
     const unsigned what = is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL;
-    int result = ipm_show(buf_view(&content->body), what, (int64_t)time(NULL) * 1000, out);
+    const char *type = text_member(entry, "content-type-text");
+    int result;
 
-    if (result != X4_OK) {
-        buf_reset(out);
+    if (type) /* Some other types, such as P772, are built like an interpersonal message. */
+        buf_printf(out, "%-*s%s\n", LABEL_WIDTH, "Content:", type);
+    result = ipm_show(buf_view(&content->body), what, (int64_t)time(NULL) * 1000, out);
+    if (result == X4_OK)
+        return;
+    buf_reset(out);
+    if (type)
+        buf_printf(out, "(%s, %zu octets; x400ctl mailbox export writes it)\n", type,
+                   content->body.len);
+    else
         buf_printf(out, "(a content of %zu octets that is no interpersonal message: %s)\n",
                    content->body.len, x4_strerror(result));
-    }
 }
 
 static bool has_content(const json_t *entry)

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "ipm/open.h"
+#include "mts/content_type.h"
 #include "mts/extension.h"
 #include "prog/x400dump/assoc.h"
 
@@ -33,9 +34,10 @@ static int64_t now_ms(const struct out_where *where)
     return where->time_us ? where->time_us / 1000 : (int64_t)time(NULL) * 1000;
 }
 
-void content_record(struct out *o, const struct out_where *where, int64_t content_type,
-                    struct slice content)
+void content_record(struct out *o, const struct out_where *where,
+                    const struct mts_content_type *type, struct slice content)
 {
+    const int64_t content_type = type->which == MTS_CONTENT_BUILT_IN ? type->built_in : -1;
     bool interpersonal = is_interpersonal(content_type, content);
     struct ber_tlv tlv;
     struct buf text;
@@ -44,8 +46,11 @@ void content_record(struct out *o, const struct out_where *where, int64_t conten
               !interpersonal                   ? NULL
               : content_type == MTS_CONTENT_P2 ? "as P2"
                                                : "as P22");
-    out_field(o, "octets", "%zu", content.len);
     buf_init(&text, TEXT_MAX);
+    if (mts_content_type_describe(type, &text) && buf_cstr(&text))
+        out_field(o, "type", "%s", buf_cstr(&text));
+    buf_reset(&text);
+    out_field(o, "octets", "%zu", content.len);
     if (interpersonal)
         ipm_dump(content, 0, &text);
     else if (ber_single(content, &tlv) == X4_OK && tlv.constructed)
@@ -115,6 +120,13 @@ static void extensions_block(struct out *o, const struct mts_apdu *apdu)
 
 /* ---- APDU ----------------------------------------------------------------------------------- */
 
+static const struct mts_content_type *content_type_of(const struct mts_apdu *apdu)
+{
+    const struct mts_envelope *env = mts_apdu_envelope(apdu);
+
+    return env ? &env->content_type : &apdu->report.content.content_type;
+}
+
 static void put_head(struct out *o, const struct mts_apdu *apdu, size_t octets)
 {
     const struct mts_envelope *env = mts_apdu_envelope(apdu);
@@ -124,24 +136,13 @@ static void put_head(struct out *o, const struct mts_apdu *apdu, size_t octets)
     mts_identifier_print(mts_apdu_identifier(apdu), &text);
     out_field(o, "MTS-identifier", "%s", buf_cstr(&text) ? buf_cstr(&text) : "?");
     buf_reset(&text);
-    mts_content_type_print(env ? &env->content_type : &apdu->report.content.content_type, &text);
+    mts_content_type_print(content_type_of(apdu), &text);
     if (text.len > 0)
         out_field(o, "content-type", "%s", buf_cstr(&text));
     buf_free(&text);
     out_field(o, "recipients", "%zu",
               env ? env->recipients.count : apdu->report.content.recipients.count);
     out_field(o, "octets", "%zu", octets);
-}
-
-static int64_t content_type_of(const struct mts_apdu *apdu)
-{
-    const struct mts_envelope *env = mts_apdu_envelope(apdu);
-    const struct mts_content_type *type =
-        env ? &env->content_type : &apdu->report.content.content_type;
-
-    if (type->which == 0)
-        return -1;
-    return type->which == MTS_CONTENT_BUILT_IN ? type->built_in : MTS_CONTENT_EXTERNAL;
 }
 
 /* One malformed recipient does not keep the rest from being read. */

@@ -11,5 +11,5 @@ void apdu_record(struct out *o, const struct out_where *where, const struct mts_
                  struct slice octets);
 /* A content: interpersonal ones field by field, others as a TLV tree or octets. content_type: a
  * value of MTS_CONTENT_*, or -1 when it is not known. */
-void content_record(struct out *o, const struct out_where *where, int64_t content_type,
-                    struct slice content);
+void content_record(struct out *o, const struct out_where *where,
+                    const struct mts_content_type *type, struct slice content);

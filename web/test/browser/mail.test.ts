@@ -225,3 +225,45 @@ test('a receipt is confirmed, and its originator reads it', async (world) => {
   await otto.open(`/mailboxes/ann/${receipt?.id}`);
   await otto.sees(/Subject: Lunch/);
 });
+
+const tlv = (tag: number, value: string) => String.fromCharCode(tag, value.length) + value;
+const ipm = (fields: string, body: string) =>
+  tlv(0xa0, tlv(0x31, tlv(0x6b, tlv(0x13, '1')) + fields) + tlv(0x30, body));
+
+/** Any octets, as a content for bob. */
+const submit = (mta: Mta, type: string, content: string) =>
+  mta.api('POST /v1/messages', {
+    originator: mta.user('ann'),
+    recipients: [{ address: mta.user('bob') }],
+    'content-type': type,
+    content: Buffer.from(content, 'latin1').toString('base64'),
+  });
+
+test('what cannot be read is named, and comes as it was sent', async (world) => {
+  const { london, admin } = await world.pair();
+  // ISO 8859-3, which has no character at 10/5
+  const text = '\x1b-Cx\xa5';
+  const part = tlv(0xa0, tlv(0x31, '') + tlv(0x16, text));
+  await submit(london, 'edi', '\x30\x00');
+  await submit(london, 'p22', ipm('', part));
+  const [edi, damaged] = await entries(london, 'bob');
+  const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${edi?.id}`);
+  await otto.sees('It is no interpersonal message.');
+  await otto.sees(otto.role('definition').filter({ hasText: 'EDI message (X.435)' }));
+  await otto.open(`/mailboxes/bob/${damaged?.id}`);
+  await otto.sees('1 of its characters cannot be read');
+  assert.equal((await download(otto, 'Download original')).octets.toString('latin1'), text);
+});
+
+test('a reply goes to the author, and not to who sent it for him', async (world) => {
+  const { london, admin } = await world.pair();
+  const name = (surname: string) =>
+    tlv(0x60, tlv(0x30, tlv(0x61, tlv(0x13, 'GB')) + tlv(0xa5, tlv(0x80, surname))));
+  const fields = tlv(0xa0, name('robot')) + tlv(0xa1, tlv(0x31, name('carol')));
+  await submit(london, 'p22', ipm(fields, ''));
+  const [message] = await entries(london, 'bob');
+  const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${message?.id}`);
+  await otto.sees('Authorized by');
+  await otto.click('Reply');
+  assert.match(await otto.page.getByLabel('To', { exact: true }).inputValue(), /^\/S=carol\/.*$/);
+});

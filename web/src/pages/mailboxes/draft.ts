@@ -71,16 +71,16 @@ const isLegal = (id?: Console.IpmId) => id && /^[a-z\d '()+,\-./:=?]{0,64}$/i.te
 const addresses = (people: readonly (Console.Person | undefined)[] = []) =>
   people.flatMap((person) => person?.address ?? []);
 
-/** To those whom the heading names for replies, else to its originator. */
+/** To those whom the heading names for replies, else to its authors, else to its originator. */
 export function writeReply(
   from: string,
   entry: Api.Entry,
   reading: Console.Reading,
   toAll = false,
 ): void {
-  const to = [addresses(reading['reply-to']), addresses([reading.from])].find(
-    (list) => list.length,
-  ) ?? [entry.originator];
+  const to = [reading['reply-to'], reading['authorized-by'], [reading.from]]
+    .map(addresses)
+    .find((list) => list.length) ?? [entry.originator];
   const served = [...to, entry['this-recipient']?.address];
   const others = [...addresses(reading.to), ...addresses(reading.cc)].filter(
     (address) => !served.includes(address),

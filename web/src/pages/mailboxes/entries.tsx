@@ -75,7 +75,11 @@ function Subject({ row, subject }: { row: Row; subject?: string | null }) {
       {subject ? (
         <Text>{subject}</Text>
       ) : (
-        subject !== undefined && <span class="dim">({row['content-type']} message)</span>
+        subject !== undefined && (
+          <span class="dim">
+            ({row['content-type-text'] ?? `${row['content-type'] ?? ''} message`})
+          </span>
+        )
       )}
     </>
   );

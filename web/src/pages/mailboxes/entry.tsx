@@ -121,6 +121,7 @@ function Opened(props: Place & { entry: Api.Entry; reload: () => void }) {
               via={reportOn ? undefined : listFacts(entry)['Via list']}
               originator={entry.originator}
               converted={entry.converted}
+              type={entry['content-type-text']}
               delivered={reportOn ? undefined : delivered}
             />
           )}

@@ -52,7 +52,12 @@ function Content({ item }: Shown) {
     <Loaded resource={reading}>
       {(data) => (
         <>
-          <Reading reading={data} source={source} originator={item.originator} />
+          <Reading
+            reading={data}
+            source={source}
+            originator={item.originator}
+            type={item['content-type-text']}
+          />
           <div>
             <Download source={source} name={`${item.id}-content.ber`} label="Download content" />
           </div>

@@ -46,7 +46,7 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
       <div class={isShown ? 'row message-part control' : 'row card'}>
         <a href={apiUrl('/decode/part', { query: { of: source, path: part.path } })} download="">
           {isShown ? (
-            `Download ${part.forwarded ? 'forwarded message' : 'text'}`
+            `Download ${part.forwarded ? 'forwarded message' : part.problem ? 'original' : 'text'}`
           ) : (
             <Text>{part.name}</Text>
           )}
@@ -67,11 +67,13 @@ interface Props {
   originator?: string;
   delivered?: Api.Instant;
   converted?: string;
+  /** In words, if the envelope says that it is no interpersonal message. */
+  type?: string;
   /** The lists that it has passed. */
   via?: string;
 }
 
-export function Reading({ reading, source, originator, via, delivered, converted }: Props) {
+export function Reading({ reading, source, originator, via, delivered, converted, type }: Props) {
   const { kind, from, fields, text } = reading;
   const facts = {
     Subject: reading.subject && (
@@ -80,6 +82,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
       </strong>
     ),
     From: people(from && [from]),
+    'Authorized by': people(reading['authorized-by']),
     'Sent by': originator !== from?.address && shortAddress(originator),
     To: people(reading.to),
     Cc: people(reading.cc),
@@ -88,6 +91,7 @@ export function Reading({ reading, source, originator, via, delivered, converted
     'Reply to': people(reading['reply-to']),
     Delivered: delivered && <Time ms={delivered} age />,
     'Converted to': converted,
+    Content: type,
   };
   return (
     <div class="stack message-reading">
@@ -100,7 +104,8 @@ export function Reading({ reading, source, originator, via, delivered, converted
       <Facts facts={facts} />
       {kind === 'other' && !text && (
         <Empty title="This cannot be shown as a message">
-          It is of another type, encrypted or malformed. Its structure is under Octets.
+          {type ? 'It is no interpersonal message.' : 'It is encrypted or malformed.'} Its structure
+          is under Octets.
         </Empty>
       )}
       {text && (
