@@ -4,9 +4,10 @@
 # objects, items and connectors from the MTA if it answers.
 
 # Last values of the DNs of a class's objects; blanks become hyphens, which x400ctl reads as blanks.
+# A name that JSON has to escape, such as one with a direction character, is not offered.
 _x400ctl_names() { # [CLASS]
     "${_x400ctl[@]}" --json show ${1:+--class "$1"} 2>/dev/null |
-        sed -n 's|^ *"/[^"]*=\([^"=]*\)": {.*|\1|p' | tr ' ' '-'
+        sed -n 's|^ *"/[^"]*=\([^"=\\]*\)": {.*|\1|p' | tr ' ' '-'
 }
 
 # What stands for a placeholder of the help, one word a line.
@@ -32,7 +33,11 @@ _x400ctl_reply() { # PLACEHOLDER DOC CURRENT
         compopt -o filenames 2>/dev/null
         mapfile -t COMPREPLY < <(compgen -f -- "$3")
     else
-        mapfile -t COMPREPLY < <(compgen -W "$(_x400ctl_values "$1" "$2")" -- "$3")
+        # Not compgen -W, which would run a $(command) in a name.
+        local value
+        while IFS= read -r value; do
+            [[ $value == "$3"* ]] && COMPREPLY+=("$(printf %q "$value")")
+        done < <(_x400ctl_values "$1" "$2")
     fi
 }
 

@@ -2,6 +2,7 @@
 #include "conf/error.h"
 
 #include "conf/conf_internal.h"
+#include "text/control.h"
 #include "text/utf8.h"
 
 #include <stdarg.h>
@@ -78,7 +79,7 @@ static char *printable(const char *text)
             rest = slice_from(rest, 1);
             code = 0;
         }
-        p += utf8_write(code < 0x20 || (code >= 0x7F && code < 0xA0) ? '?' : code, (uint8_t *)p);
+        p += utf8_write(text_is_control(code) ? '?' : code, (uint8_t *)p);
     }
     if (copy)
         *p = '\0';

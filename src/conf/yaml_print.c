@@ -4,6 +4,7 @@
 #include "base/ascii.h"
 #include "base/buf.h"
 #include "conf/document.h"
+#include "text/control.h"
 #include "text/utf8.h"
 
 #include <inttypes.h>
@@ -40,11 +41,11 @@ static bool is_plain(const char *text)
 }
 
 /* Can the character be written without an escape? Line ends and no-break spaces would be changed
- * when they are read. */
+ * when they are read, and the file may be shown on a terminal. */
 static bool is_character(uint32_t code)
 {
-    return (code >= 0x20 && code < 0x7F) || (code > 0xA0 && code < 0x2028) ||
-           (code > 0x2029 && code < 0xFFFE && code != 0xFEFF) || code > 0xFFFF;
+    return !text_is_control(code) && code != 0xA0 && code != 0xFEFF && code != 0xFFFE &&
+           code != 0xFFFF;
 }
 
 static void put_text(struct buf *out, const char *text)

@@ -3,50 +3,11 @@
 #include "base/limits.h"
 #include "log/event.h"
 #include "log/log_internal.h"
+#include "text/control.h"
+#include "text/utf8.h"
 
 #include <inttypes.h>
 #include <time.h>
-
-/* The code point at the front of s and its length in octets; 0: not UTF-8. */
-static size_t utf8_front(struct slice s, uint32_t *code)
-{
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
-    uint8_t first = s.p[0];
-    size_t len = first < 0x80 ? 1 : first < 0xC0 ? 0 : first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
-
-    if (len == 0 || len > s.len || first > 0xF4)
-        return 0;
-    *code = len == 1 ? first : first & (0x7Fu >> len);
-    for (size_t i = 1; i < len; i++) {
-        if ((s.p[i] & 0xC0) != 0x80)
-            return 0;
-        *code = *code << 6 | (s.p[i] & 0x3Fu);
-    }
-    if (*code < least[len] || *code > 0x10FFFF || (*code >= 0xD800 && *code <= 0xDFFF))
-        return 0;
-    return len;
-}
-
-static bool is_utf8(struct slice s)
-{
-    uint32_t code;
-
-    while (s.len > 0) {
-        size_t len = utf8_front(s, &code);
-
-        if (len == 0)
-            return false;
-        s = slice_from(s, len);
-    }
-    return true;
-}
-
-/* Control characters, and those that change the direction of what follows. */
-static bool is_harmful(uint32_t code)
-{
-    return code < 0x20 || (code >= 0x7F && code < 0xA0) || code == 0x2028 || code == 0x2029 ||
-           (code >= 0x202A && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
-}
 
 /* Octets at the front of s that stay as they are wherever they are printed: most are. */
 static size_t plain_front(struct slice s)
@@ -69,21 +30,21 @@ static void put_plain(struct buf *out, struct slice *s)
 
 void event_escape(struct buf *out, struct slice s)
 {
-    uint32_t code = 0;
-
     for (put_plain(out, &s); s.len > 0; put_plain(out, &s)) {
-        size_t len = utf8_front(s, &code);
+        const struct slice before = s;
+        uint32_t code;
 
-        if (len == 0 || is_harmful(code)) {
-            len = len == 0 ? 1 : len;
-            for (size_t i = 0; i < len; i++)
-                buf_printf(out, "\\x%02X", s.p[i]);
+        if (!utf8_take(&s, &code)) {
+            buf_printf(out, "\\x%02X", s.p[0]);
+            s = slice_from(s, 1);
+        } else if (text_is_control(code)) {
+            for (size_t i = 0; i < before.len - s.len; i++)
+                buf_printf(out, "\\x%02X", before.p[i]);
         } else if (code == '\\') {
             buf_text(out, "\\\\");
         } else {
-            buf_append(out, s.p, len);
+            utf8_put(code, out);
         }
-        s = slice_from(s, len);
     }
 }
 
@@ -91,16 +52,15 @@ static void put_json_string(struct buf *out, struct slice s)
 {
     buf_u8(out, '"');
     for (put_plain(out, &s); s.len > 0; put_plain(out, &s)) {
-        const uint8_t octet = s.p[0];
+        const uint32_t code = utf8_next(&s);
 
-        s = slice_from(s, 1);
-        if (octet < 0x20 || octet == 0x7F) {
-            buf_printf(out, "\\u%04x", octet);
+        if (text_is_control(code)) {
+            buf_printf(out, "\\u%04x", code);
             continue;
         }
-        if (octet == '"' || octet == '\\')
+        if (code == '"' || code == '\\')
             buf_u8(out, '\\');
-        buf_u8(out, octet);
+        utf8_put(code, out);
     }
     buf_u8(out, '"');
 }
@@ -223,7 +183,7 @@ static void put_json_field(struct buf *out, const struct event_field *field)
     if ((field->type == EVENT_FIELD_INT || field->type == EVENT_FIELD_BOOL) &&
         !log_is_secret(field->name)) {
         buf_slice(out, buf_view(&value));
-    } else if (is_utf8(buf_view(&value))) {
+    } else if (utf8_valid(buf_view(&value))) {
         put_json_string(out, buf_view(&value));
     } else {
         event_escape(&escaped, buf_view(&value));

@@ -2,6 +2,7 @@
 #include "mixer/body_types.h"
 
 #include "ber/define.h"
+#include "text/control.h"
 #include "text/utf8.h"
 
 enum { FILE_NAME_MAX = 255, EXTENSION_MAX = 16 };
@@ -120,13 +121,6 @@ const struct mixer_media *mixer_media_by_magic(struct slice first_octets)
     return &mixer_media_unknown;
 }
 
-/* A change of the writing direction can make "fdp.exe" look like "exe.pdf". */
-static bool is_hidden(uint32_t code)
-{
-    return code < ' ' || (code >= 0x7f && code < 0xa0) || (code >= 0x2028 && code <= 0x202e) ||
-           (code >= 0x2066 && code <= 0x2069);
-}
-
 /* Whole characters, at most max octets; returns their number. */
 static size_t copy_visible(struct slice utf8, char *to, size_t max)
 {
@@ -135,7 +129,7 @@ static size_t copy_visible(struct slice utf8, char *to, size_t max)
     while (utf8.len) {
         uint8_t octets[UTF8_MAX];
         const uint32_t code = utf8_next(&utf8);
-        const size_t more = is_hidden(code) ? 0 : utf8_write(code, octets);
+        const size_t more = text_is_control(code) ? 0 : utf8_write(code, octets);
 
         if (len + more > max)
             break;

@@ -14,6 +14,7 @@
 #include "prog/x400-admin/task.h"
 #include "prog/x400-admin/tls.h"
 #include "prog/x400-admin/watch.h"
+#include "terminal/terminal.h"
 
 #include <curl/curl.h>
 #include <getopt.h>
@@ -201,9 +202,10 @@ int main(int argc, char **argv)
 {
     struct arguments args = {.config = NULL};
     struct console console = {.config_file = NULL};
-    const int status = parse(argc, argv, &args);
-    int error;
+    int status, error;
 
+    terminal_guard();
+    status = parse(argc, argv, &args);
     if (status >= 0)
         return status;
     confine_standard_files();

@@ -15,5 +15,5 @@ lib_console = static_library('console',
   c_args: [console_args, seldom_run], dependencies: console_deps)
 dep_lib_console = declare_dependency(link_with: lib_console, dependencies: console_deps)
 x400_admin = executable('x400-admin', 'main.c', c_args: console_args,
-  dependencies: dep_lib_console,
+  dependencies: [dep_lib_console, dep_lib_terminal],
   install: true, install_dir: get_option('sbindir'))

@@ -2,6 +2,8 @@
 /* Requests to the daemon over its control socket. */
 #include "prog/x400ctl/ctl.h"
 
+#include "terminal/terminal.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -193,7 +195,8 @@ static int show_progress(void *ctx, curl_off_t down_total, curl_off_t down, curl
     (void)down_total;
     (void)down;
     if (up > 0 && mib != *shown) {
-        fprintf(stderr, "\r%ld of %ld MiB ", mib, (long)(up_total / MIB));
+        terminal_command(stderr, "\r");
+        fprintf(stderr, "%ld of %ld MiB ", mib, (long)(up_total / MIB));
         *shown = mib;
     }
     return 0;
@@ -240,7 +243,7 @@ int api(struct ctl *ctl, const char *request, const struct upload *upload, struc
     curl_easy_setopt(ctl->curl, CURLOPT_HEADERDATA, answer);
     code = curl_easy_perform(ctl->curl);
     if (shown >= 0)
-        fputs("\r\033[K", stderr);
+        terminal_command(stderr, "\r\033[K");
     curl_easy_getinfo(ctl->curl, CURLINFO_RESPONSE_CODE, &answer->status);
     curl_slist_free_all(headers);
     answer->json = json_loadb((const char *)buf_view(&answer->body).p, answer->body.len, 0, NULL);

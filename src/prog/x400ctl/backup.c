@@ -2,6 +2,8 @@
 /* A backup to a file: what was there stays until the new one is whole and on the disk. */
 #include "prog/x400ctl/ctl.h"
 
+#include "terminal/terminal.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -50,8 +52,10 @@ static int make_backup(struct ctl *ctl, const char *path)
     char *part;
     int status;
 
-    if (strcmp(path, "-") == 0)
+    if (strcmp(path, "-") == 0) {
+        terminal_expect_data();
         return api_download(ctl, "/v1/backup", stdout);
+    }
     if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
         return complain(EXIT_USAGE, "%s: not a file", path);
     if (asprintf(&part, "%s.part", path) < 0)

@@ -3,6 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "conf/directory.h"
+#include "terminal/terminal.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -218,6 +219,8 @@ int cmd_export(struct ctl *ctl)
 
     snprintf(path, sizeof(path), "/v1/export?format=%s%s", ctl->json ? "json" : "yaml",
              args_option(&ctl->args, "secrets") ? "&secrets=1" : "");
+    if (!ctl->json) /* YAML comes with escapes of its own */
+        terminal_expect_data();
     return api_download(ctl, path, stdout);
 }
 

@@ -205,7 +205,8 @@ void time_zone(int64_t ms, char zone[ZONE_MAX]);
 /* "19:30", with the date unless that is today. */
 void near_time_text(int64_t ms, char text[32]);
 void print_json(const json_t *json);
-/* Text for a terminal: control characters but line feeds become '?'. */
+/* A value that must stay within its line: line feeds and tabs become '?', as other control
+ * characters do in all output (terminal/terminal.h). */
 void print_safe(FILE *to, const char *text);
 const char *text_member(const json_t *object, const char *name);
 int64_t int_member(const json_t *object, const char *name);

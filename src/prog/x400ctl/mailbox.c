@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "ipm/extract.h"
+#include "terminal/terminal.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -304,8 +305,10 @@ int with_output(struct ctl *ctl, int (*write)(struct ctl *ctl, FILE *to))
     FILE *to;
     int status;
 
-    if (!out.path)
+    if (!out.path) {
+        terminal_expect_data();
         return write(ctl, stdout);
+    }
     to = fopencookie(&out, "w", (cookie_io_functions_t){.write = write_output});
     if (!to)
         return complain(EXIT_TEMPORARY, "out of memory");

@@ -2,6 +2,8 @@
 /* x400ctl: the administrator's command line. */
 #include "prog/x400ctl/ctl.h"
 
+#include "terminal/terminal.h"
+
 #include <stdlib.h>
 
 #include <curl/curl.h>
@@ -14,11 +16,14 @@ int main(int argc, char **argv)
     const char *socket = getenv("X400_SOCKET");
     int status;
 
+    terminal_guard();
     ctl.socket = socket && *socket ? socket : DEFAULT_SOCKET;
     if (!args_parse(&ctl, argc, argv))
         return EXIT_USAGE;
     if (!ctl.args.command) /* help or version was asked for, and given */
         return EXIT_DONE;
+    if (ctl.json)
+        terminal_expect_json();
     curl_global_init(CURL_GLOBAL_NOTHING);
     ctl.curl = curl_easy_init();
     if (!ctl.curl)

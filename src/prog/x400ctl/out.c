@@ -22,15 +22,15 @@ int complain(int status, const char *format, ...)
     va_end(args);
     fflush(stdout); /* what was printed before stands before it, wherever both go */
     fputs("x400ctl: ", stderr);
-    print_safe(stderr, text);
+    fputs(text, stderr);
     fputc('\n', stderr);
     return status;
 }
 
 void print_safe(FILE *to, const char *text)
 {
-    for (const unsigned char *p = (const unsigned char *)text; *p; p++)
-        fputc((*p < 0x20 && *p != '\n') || *p == 0x7F ? '?' : *p, to);
+    for (; *text; text++)
+        fputc(*text == '\n' || *text == '\t' ? '?' : *text, to);
 }
 
 const char *text_member(const json_t *object, const char *name)

@@ -2,6 +2,7 @@
 #include "prog/x400ctl/screen.h"
 
 #include "prog/x400ctl/ctl.h"
+#include "terminal/terminal.h"
 #include "text/utf8.h"
 
 #include <errno.h>
@@ -110,10 +111,18 @@ int screen_fit(const char *text, int *room)
     return (int)(strlen(text) - rest.len);
 }
 
+static void go_to_line(int line, const char *then)
+{
+    char sequences[32];
+
+    snprintf(sequences, sizeof(sequences), "\033[%dH%s", line, then);
+    terminal_command(stdout, sequences);
+}
+
 void screen_line(enum screen_style style, const char *format, ...)
 {
     static const char *const styles[] = {
-        [SCREEN_PLAIN] = "0", [SCREEN_BOLD] = "1", [SCREEN_TITLES] = "7"};
+        [SCREEN_PLAIN] = "\033[0m", [SCREEN_BOLD] = "\033[1m", [SCREEN_TITLES] = "\033[7m"};
     char text[LINE_TEXT];
     int room = columns;
     va_list args;
@@ -126,22 +135,22 @@ void screen_line(enum screen_style style, const char *format, ...)
     text[screen_fit(text, &room)] = '\0';
     for (char *p = text; (p = strpbrk(p, "\n\t")) != NULL;)
         *p = ' ';
-    if (is_open)
-        printf("\033[%dH\033[%sm", ++drawn, styles[style]);
-    print_safe(stdout, text);
-    if (is_open)
-        printf("%*s\033[m", room, "");
-    else
-        printf("\n");
+    if (!is_open) {
+        puts(text);
+        return;
+    }
+    go_to_line(++drawn, styles[style]);
+    printf("%s%*s", text, room, "");
+    terminal_command(stdout, "\033[m");
 }
 
 /* The cursor rests where an error message does not scroll the picture. */
 void screen_end(void)
 {
     if (is_open && drawn < lines)
-        printf("\033[%dH\033[J", drawn + 1);
+        go_to_line(drawn + 1, "\033[J");
     if (is_open)
-        printf("\033[2H");
+        go_to_line(2, "");
     fflush(stdout);
 }
 

@@ -6,6 +6,7 @@
 #include "base/heap.h"
 #include "confine/confine.h"
 #include "prog/x400d/recovery.h"
+#include "terminal/terminal.h"
 
 #include <getopt.h>
 #include <stdio.h>
@@ -116,6 +117,7 @@ int main(int argc, char **argv)
     int error;
 
     confine_standard_files();
+    terminal_guard();
     status = parse(argc, argv, &args);
     if (status >= 0)
         return status;

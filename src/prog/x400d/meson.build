@@ -5,6 +5,7 @@ endif
 x400d = executable('x400d', ['daemon.c', 'database_files.c', 'main.c', 'occupied.c', 'places.c',
     'recovery.c', 'site.c', 'storage.c'],
   c_args: [x400d_args, seldom_run],
-  dependencies: [dep_lib_confine, dep_lib_cluster, dep_lib_database, dep_lib_io, dep_systemd],
+  dependencies: [dep_lib_confine, dep_lib_cluster, dep_lib_database, dep_lib_io, dep_lib_terminal,
+    dep_systemd],
   link_depends: module_postgresql,
   install: true, install_dir: get_option('sbindir'))

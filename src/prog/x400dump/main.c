@@ -3,6 +3,7 @@
 #include "prog/x400dump/dump.h"
 
 #include "base/error.h"
+#include "terminal/terminal.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -189,10 +190,14 @@ static int dump_one(const struct settings *s, const char *name, bool several)
 int main(int argc, char **argv)
 {
     struct settings s = {.params = {.type = DUMP_AUTO}};
-    int status = parse_options(argc, argv, &s);
+    int status;
 
+    terminal_guard();
+    status = parse_options(argc, argv, &s);
     if (status >= 0)
         return status;
+    if (s.options.json)
+        terminal_expect_json();
     status = EXIT_FINE;
     for (int i = optind; i < argc; i++) {
         int one = dump_one(&s, argv[i], argc - optind > 1);

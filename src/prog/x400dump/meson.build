@@ -7,5 +7,5 @@ dep_lib_x400dump = declare_dependency(link_with: lib_x400dump, include_directori
   dependencies: [dep_lib_rtse, dep_lib_p1, dep_lib_ipm])
 exe_x400dump = executable('x400dump', 'main.c',
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
-  dependencies: [dep_lib_x400dump],
+  dependencies: [dep_lib_x400dump, dep_lib_terminal],
   install: true)

@@ -3,6 +3,7 @@
 
 #include "ber/constraint.h"
 #include "ipm/charset.h"
+#include "text/control.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -44,7 +45,7 @@ static void json_string(struct buf *b, struct slice s)
 
         if (code == '"' || code == '\\')
             buf_printf(b, "\\%c", (int)code);
-        else if (code < 0x20 || (code >= 0x7f && code < 0xa0))
+        else if (text_is_control(code))
             buf_printf(b, "\\u%04x", code);
         else
             utf8_put(code, b);

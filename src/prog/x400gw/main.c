@@ -10,6 +10,7 @@
 #include "prog/x400gw/p1_pool.h"
 #include "prog/x400gw/serve.h"
 #include "prog/x400gw/state.h"
+#include "terminal/terminal.h"
 
 #include <getopt.h>
 #include <malloc.h>
@@ -159,11 +160,12 @@ int main(int argc, char **argv)
 {
     const char *config = DEFAULT_CONFIG;
     bool only_test = false;
-    const int status = parse(argc, argv, &config, &only_test);
     struct gateway g = {.stop = -1};
     struct why why = {""};
-    int error;
+    int status, error;
 
+    terminal_guard();
+    status = parse(argc, argv, &config, &only_test);
     if (status >= 0)
         return status;
     error = only_test ? X4_OK : prepare_process(&why);

@@ -11,5 +11,6 @@ lib_gateway = static_library('gateway',
    'serve.c', 'serve_lmtp.c', 'serve_p1.c', 'settings.c', 'spool.c', 'state.c', 'wire.c'],
   c_args: [gateway_args, seldom_run], dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)
-x400gw = executable('x400gw', 'main.c', c_args: gateway_args, dependencies: dep_lib_gateway,
+x400gw = executable('x400gw', 'main.c', c_args: gateway_args,
+  dependencies: [dep_lib_gateway, dep_lib_terminal],
   install: true, install_dir: get_option('sbindir'))

@@ -2,6 +2,7 @@
 /* x400load: puts load on an X.400 MTA and takes what comes out. See x400load(1). */
 #include "base/heap.h"
 #include "prog/x400load/load.h"
+#include "terminal/terminal.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,10 +13,14 @@ int main(int argc, char **argv)
 {
     struct load_settings settings;
     struct load *load;
-    int status = options_parse(argc, argv, &settings);
+    int status;
 
+    terminal_guard();
+    status = options_parse(argc, argv, &settings);
     if (status >= 0)
         return status;
+    if (settings.json)
+        terminal_expect_json();
     heap_keep();
     load = calloc(1, sizeof(*load));
     if (!load) {

@@ -8,5 +8,5 @@ exe_x400load = executable('x400load',
   ['assoc.c', 'main.c', 'options.c', 'result.c', 'run.c'],
   include_directories: src_inc,
   c_args: ['-DX400D_VERSION="@0@"'.format(meson.project_version()), seldom_run],
-  dependencies: [dep_lib_x400load, dep_lib_link, dep_jansson],
+  dependencies: [dep_lib_x400load, dep_lib_link, dep_lib_terminal, dep_jansson],
   install: true)

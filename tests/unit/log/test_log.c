@@ -144,6 +144,7 @@ static void one_event_is_one_harmless_line(void **state)
         {"surrogate \xed\xa0\x80", "surrogate \\xED\\xA0\\x80"},
         {"c1 \xc2\x9b", "c1 \\xC2\\x9B"},
         {"rtl \xe2\x80\xae", "rtl \\xE2\\x80\\xAE"},
+        {"marks \xe2\x80\x8f\xd8\x9c", "marks \\xE2\\x80\\x8F\\xD8\\x9C"},
         {"back\\slash", "back\\\\slash"},
         {"\xf4\x90\x80\x80", "\\xF4\\x90\\x80\\x80"},
         {"\xf0\x9f\x93\xa7", "\xf0\x9f\x93\xa7"},

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps control characters (text/control.h) out of standard output and standard error.
+ *
+ * Programs print subjects, names and reasons that strangers wrote. A terminal takes some characters
+ * for commands, and others turn a line around. They are caught in the streams themselves, so that
+ * no call of printf() has to remember it. A pipe or a file is treated alike, since it usually ends
+ * at a terminal too. */
+#pragma once
+
+#include <stdio.h>
+
+/* The first call of main(). From then on such a character is written as '?', except for line feed
+ * and tab; a carriage return before a line feed is left out; what is not UTF-8 becomes U+FFFD. */
+void terminal_guard(void);
+/* The output is JSON: they are written as \u escapes instead, which keeps every value exact. */
+void terminal_expect_json(void);
+/* The rest of standard output is data, such as a file: it passes unchanged, unless it goes to a
+ * terminal. */
+void terminal_expect_data(void);
+/* Writes a sequence of the program's own to stdout or stderr. */
+void terminal_command(FILE *to, const char *sequence);
