@@ -2,11 +2,11 @@
 /* What writing messages, body parts and notifications has in common. Private to ipm/. */
 #pragma once
 
-#include "ipm/charset.h"
 #include "ipm/ipm.h"
 #include "ipm/names.h"
 #include "ipm/types.h"
 #include "ipm/write.h"
+#include "text/charset.h"
 
 /* One content being written. Everything that its structs point to is in the arena. */
 struct composer {

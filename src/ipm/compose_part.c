@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/conversion.h"
+#include "text/spelling.h"
 
 enum { STRING_MAX = 256, DESIGNATION_OCTETS = 3 };
 
@@ -30,15 +31,20 @@ static int only_element(const struct ipm_source *tlv, struct ipm_element *out)
 static struct ber_list one_string(struct composer *c, const char *text, bool designate_latin1)
 {
     struct slice *item = composer_alloc(c, 1, sizeof(*item));
-    enum charset set = charset_choose(slice_str(text));
-    struct buf octets;
+    struct buf normal, octets;
+    enum charset set;
 
     if (!item)
         return (struct ber_list){NULL, 0};
+    buf_init(&normal, LIMIT_ENVELOPE);
+    spelling_normalize(slice_str(text), &normal);
+    composer_fail(c, normal.error);
+    set = charset_choose(buf_view(&normal));
     buf_init(&octets, STRING_MAX + DESIGNATION_OCTETS);
     if (set > CHARSET_8859_1 || designate_latin1)
         charset_put_designation(set, &octets);
-    charset_from_utf8(slice_str(text), set, STRING_MAX, &octets);
+    (void)spelling_write(slice_str(text), set, STRING_MAX, &octets);
+    buf_free(&normal);
     *item = composer_keep(c, &octets);
     return (struct ber_list){item, 1};
 }

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ber/strict.h"
+#include "text/spelling.h"
 
 enum { FREE_FORM_MAX = 64, TELEPHONE_MAX = 32, LOCAL_ID_MAX = 64 };
 
@@ -78,17 +79,12 @@ struct slice composer_text(struct composer *c, struct slice utf8, enum charset s
                            bool *lost)
 {
     struct buf text;
-    size_t all;
+    struct spelling_cost cost;
 
-    /* T.61 makes two octets of an accented letter that UTF-8 has in two; ours never grow more */
-    buf_init(&text, utf8.len * 2 + 1);
-    all = charset_from_utf8(utf8, set, SIZE_MAX, &text);
+    buf_init(&text, max);
+    cost = spelling_write(utf8, set, max, &text);
     if (lost)
-        *lost = all > 0 || text.len > max;
-    if (text.len > max) {
-        buf_reset(&text);
-        charset_from_utf8(utf8, set, max, &text);
-    }
+        *lost = spelling_missing(cost) > 0;
     return composer_keep(c, &text);
 }
 

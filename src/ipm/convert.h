@@ -6,9 +6,9 @@
  * source and target always give the same octets. */
 #pragma once
 
-#include "ipm/charset.h"
 #include "ipm/pieces.h"
 #include "mts/common.h"
+#include "text/charset.h"
 
 /* The body parts that can be converted. Stores have these numbers. */
 enum ipm_form {
@@ -29,6 +29,7 @@ struct ipm_target {
     unsigned refused_sets;  /* of general text, 1 << enum charset */
     bool basic_only;        /* no extended body part may be made */
     bool to_1984;           /* and those that are there go, see to_1984.h */
+    bool first_edition;     /* texts are read and spelt as by release 0.2, for the same octets */
 };
 
 static inline bool ipm_refuses_any(const struct ipm_target *target)

@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A text in another body part or character set. It is read three times, a block at a time: to find
- * the set that holds most of it, to learn its new length, and when it is sent. Only the decoder's
- * state at the start of each block is kept. */
+ * the set that holds most of it, to learn its new length, and when it is sent. Only the state of
+ * decoder and speller at the start of each block is kept. */
 #include "ipm/conversion.h"
 
 #include "ipm/filter.h"
-#include "ipm/spelling.h"
+#include "text/spelling.h"
 
 struct recoder {
-    struct charset_state from;
-    enum charset to;
+    struct text_decoder from;
+    struct speller to;
 };
 
 struct ipm_recoding {
     struct ipm_source octets; /* of the old text */
-    enum charset first;
     uint64_t at;
     struct recoder recoder;
     struct ipm_text_form to; /* form 0: not chosen yet */
@@ -26,19 +25,25 @@ struct ipm_recoding {
 static size_t take_census(void *state, struct slice in, bool more, struct buf *out)
 {
     struct ipm_conversion *c = state;
-    const size_t taken = charset_read(&c->text->recoder.from, in, more, out);
 
-    spelling_count(c->census, buf_view(out));
-    return taken;
+    text_decoder_feed(&c->text->recoder.from, in, more, out);
+    if (!out->error)
+        out->error = spelling_count(c->census, buf_view(out), more);
+    return in.len;
 }
 
 static size_t recode(void *state, struct slice in, bool more, struct buf *out)
 {
     struct recoder *r = state;
-    const size_t taken = charset_read(&r->from, in, more, out);
+    struct buf utf8;
 
-    spelling_change(out, r->to);
-    return taken;
+    buf_init(&utf8, out->max);
+    text_decoder_feed(&r->from, in, more, &utf8);
+    speller_feed(&r->to, buf_view(&utf8), more, out);
+    if (!out->error)
+        out->error = utf8.error;
+    buf_free(&utf8);
+    return in.len;
 }
 
 static int count_block(struct ipm_conversion *c, struct ipm_recoding *t)
@@ -46,7 +51,8 @@ static int count_block(struct ipm_conversion *c, struct ipm_recoding *t)
     const int error =
         ipm_filter_step(&(struct ipm_filter){take_census, c, 0}, &t->octets, &t->at, NULL);
 
-    return !error && t->recoder.from.unknown_set ? ipm_cannot(c->result, IPM_UNKNOWN_SET) : error;
+    return !error && t->recoder.from.report.unknown_set ? ipm_cannot(c->result, IPM_UNKNOWN_SET)
+                                                        : error;
 }
 
 static int put_block(struct ipm_conversion *c, struct ipm_recoding *t)
@@ -58,31 +64,43 @@ static int put_block(struct ipm_conversion *c, struct ipm_recoding *t)
 
 /* ---- the new body part ----------------------------------------------------------------------- */
 
-static uint64_t missing_in(const struct ipm_conversion *c, enum charset set)
+static struct spelling_cost cost_in(const struct ipm_conversion *c, enum charset set)
 {
-    return set == CHARSET_UTF8 ? c->text->recoder.from.bad : spelling_missing(c->census, set);
+    if (set == CHARSET_UTF8) /* in the others it is U+FFFD that counts */
+        return (struct spelling_cost){.lost = c->text->recoder.from.report.lost};
+    return spelling_cost_in(c->census, set);
 }
 
 static int choose(struct ipm_conversion *c)
 {
     struct ipm_text_form forms[IPM_TEXT_FORMS];
     const size_t count = ipm_text_forms(&c->target, forms);
-    uint64_t least = UINT64_MAX;
+    struct spelling_cost least = {.lost = UINT64_MAX};
 
     if (!count)
         return ipm_cannot(c->result, IPM_NO_TEXT_TAKEN);
-    for (size_t i = 0; i < count && least; i++) {
-        const uint64_t missing = missing_in(c, forms[i].set);
+    for (size_t i = 0; i < count && spelling_missing(least); i++) {
+        const struct spelling_cost cost = cost_in(c, forms[i].set);
 
-        if (missing < least) {
-            least = missing;
+        if (spelling_is_cheaper(cost, least)) {
+            least = cost;
             c->text->to = forms[i];
         }
     }
-    c->result->replaced += least;
-    c->result->lost |= least > 0;
+    /* A Japanese letter is better returned than delivered as question marks. */
+    if (least.lost && c->text->recoder.from.report.other_set)
+        return ipm_cannot(c->result, IPM_UNKNOWN_SET);
+    c->result->replaced += spelling_missing(least);
+    c->result->lost |= spelling_missing(least) > 0;
     ipm_types_add_text(&c->result->types, c->text->to);
     return X4_OK;
+}
+
+static void begin_census(struct ipm_conversion *c)
+{
+    memset(c->census, 0, sizeof(*c->census));
+    c->census->speller.first_edition = c->target.first_edition;
+    c->text->at = 0;
 }
 
 int ipm_text_step(struct ipm_conversion *c)
@@ -96,11 +114,16 @@ int ipm_text_step(struct ipm_conversion *c)
         c->text = NULL;
         return ipm_nest_close(&t->nest);
     }
+    if (text_decoder_reconsider(&t->recoder.from)) {
+        begin_census(c);
+        return X4_OK;
+    }
     error = choose(c);
     if (error)
         return error;
     t->at = 0;
-    t->recoder = (struct recoder){charset_begin(t->first), t->to.set};
+    text_decoder_rewind(&t->recoder.from);
+    t->recoder.to = (struct speller){.set = t->to.set, .first_edition = c->target.first_edition};
     c->result->extended |= t->to.form == IPM_AS_GENERAL_TEXT;
     ipm_nest_text(&t->nest, t->to);
     return X4_OK;
@@ -108,41 +131,40 @@ int ipm_text_step(struct ipm_conversion *c)
 
 /* ---- the old body part ----------------------------------------------------------------------- */
 
-/* The upper half until an escape sequence says otherwise; CHARSET_NONE: a set is not known. */
-static enum charset first_set(enum ipm_extended type, const struct ber_list *sets)
+/* False: it names a set that we do not have. */
+static bool choose_decoder(enum ipm_extended type, const struct ber_list *sets,
+                           struct text_decoder *out)
 {
-    enum charset upper = CHARSET_ASCII;
-
-    if (type != IPM_EXT_GENERAL_TEXT)
-        return type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5;
-    for (size_t i = 0; i < sets->count && upper != CHARSET_NONE; i++) {
-        const enum charset set = charset_by_registration(*BER_ITEM(*sets, int64_t, i));
-
-        if (set != CHARSET_ASCII)
-            upper = set;
+    if (type != IPM_EXT_GENERAL_TEXT) {
+        *out = text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
+        return true;
     }
-    return upper;
+    for (size_t i = 0; i < sets->count; i++) {
+        if (!charset_registration_name(*BER_ITEM(*sets, int64_t, i)))
+            return false;
+    }
+    *out = text_decoder_for_registrations(sets->items, sets->count, NULL);
+    return true;
 }
 
 int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
                    const struct ber_list *sets)
 {
-    const enum charset upper = first_set(x->type, sets);
     struct ipm_recoding *t = arena_alloc(c->arena, sizeof(*t));
     struct ipm_pieces octets;
     int error;
 
-    if (upper == CHARSET_NONE)
-        return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (!c->census)
         c->census = arena_alloc(c->arena, sizeof(*c->census));
     if (!t || !c->census)
         return X4_ENOMEM;
-    memset(c->census, 0, sizeof(*c->census));
-    t->first = upper;
-    t->recoder.from = charset_begin(upper);
+    if (!choose_decoder(x->type, sets, &t->recoder.from))
+        return ipm_cannot(c->result, IPM_UNKNOWN_SET);
+    if (c->target.first_edition)
+        text_decoder_take_literally(&t->recoder.from);
     t->nest.out = c->out;
     c->text = t;
+    begin_census(c);
     ipm_pieces_init(&octets, &c->out->source, c->arena);
     error = ipm_gather_text(&c->elements, *x, &octets);
     return error ? error : ipm_pieces_source(&octets, &t->octets);

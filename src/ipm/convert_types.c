@@ -125,10 +125,10 @@ void ipm_types_print(const struct ipm_types *types, struct buf *out)
     if (types->set_count)
         put_name("general-text", start, out);
     for (unsigned i = 0; i < types->set_count; i++) {
-        const enum charset set = charset_by_registration(types->sets[i]);
+        const char *name = charset_registration_name(types->sets[i]);
 
-        if (set > CHARSET_ASCII)
-            buf_printf(out, " (%s)", charset_name(set));
+        if (name && charset_by_registration(types->sets[i]) != CHARSET_ASCII)
+            buf_printf(out, " (%s)", name);
     }
     if (types->file)
         put_name("file-transfer", start, out);
@@ -168,6 +168,13 @@ static int foresee_text(const struct ipm_target *target, enum charset set,
     return X4_OK;
 }
 
+/* A set that we only read is converted if nothing is lost, which is certain with UTF-8 alone. */
+static bool is_only_recoded(const struct ipm_target *target, int64_t registration)
+{
+    return charset_registration_name(registration) && ipm_may_make(target, IPM_AS_GENERAL_TEXT) &&
+           !(target->refused_sets & 1u << CHARSET_UTF8);
+}
+
 static int foresee_file(const struct ipm_target *target, struct ipm_converted *out)
 {
     out->types.file = !(target->refused_forms & IPM_AS_FILE);
@@ -201,7 +208,8 @@ static int foresee_extended(const struct ber_list *oids, const struct ipm_target
             lower = true;
         } else {
             upper = true;
-            error = foresee_text(target, set, out);
+            error = foresee_text(target, is_only_recoded(target, registration) ? CHARSET_UTF8 : set,
+                                 out);
         }
     }
     return !error && lower && !upper ? foresee_text(target, CHARSET_ASCII, out) : error;

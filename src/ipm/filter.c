@@ -103,3 +103,50 @@ int ipm_filter_source(const struct ipm_filter *filter, const struct ipm_source *
     error = all_steps(filter, in, &blocks);
     return error ? error : ipm_pieces_source(&blocks, out);
 }
+
+/* ---- decoding -------------------------------------------------------------------------------- */
+
+struct text_filter {
+    struct text_decoder decoder;
+    uint64_t made;
+};
+
+static size_t decode_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    struct text_filter *f = state;
+
+    text_decoder_feed(&f->decoder, in, more, out);
+    if (out->len && memchr(out->p, 0, out->len)) {
+        size_t kept = 0;
+
+        for (size_t i = 0; i < out->len; i++) {
+            if (out->p[i])
+                out->p[kept++] = out->p[i];
+        }
+        out->len = kept;
+    }
+    f->made += out->len;
+    return in.len;
+}
+
+int ipm_filter_decode(struct text_decoder *decoder, const struct ipm_source *in,
+                      struct arena *arena, struct ipm_source *out)
+{
+    struct text_filter f = {.decoder = *decoder};
+    const struct ipm_filter filter = {decode_block, &f, sizeof(f)};
+    int error;
+
+    do {
+        f.made = 0;
+        error = ipm_filter_scan(&filter, in);
+    } while (!error && text_decoder_reconsider(&f.decoder));
+    *decoder = f.decoder;
+    if (error)
+        return error;
+    if (text_decoder_only_omits(decoder) && f.made == in->len) {
+        *out = *in;
+        return X4_OK;
+    }
+    text_decoder_rewind(&f.decoder);
+    return ipm_filter_source(&filter, in, arena, out);
+}

@@ -5,8 +5,9 @@
 #pragma once
 
 #include "ipm/pieces.h"
+#include "text/decoder.h"
 
-enum { IPM_BLOCK = 16 * 1024, IPM_FILTER_GROWTH = 4, IPM_FILTER_STATE_MAX = 128 };
+enum { IPM_BLOCK = 16 * 1024, IPM_FILTER_GROWTH = 8, IPM_FILTER_STATE_MAX = 256 };
 
 struct ipm_filter {
     /* Appends at most IPM_FILTER_GROWTH blocks and returns the octets taken. If more follows, in is
@@ -25,3 +26,7 @@ int ipm_filter_scan(const struct ipm_filter *filter, const struct ipm_source *in
 /* One block, from *at, which moves on. It is appended to out unless that is NULL. */
 int ipm_filter_step(const struct ipm_filter *filter, const struct ipm_source *in, uint64_t *at,
                     struct ipm_pieces *out);
+
+/* A text as UTF-8 without NULs. The decoder is a new one, and has its report afterwards. */
+int ipm_filter_decode(struct text_decoder *decoder, const struct ipm_source *in,
+                      struct arena *arena, struct ipm_source *out);

@@ -4,9 +4,9 @@
 #include "ipm/to_1984.h"
 
 #include "base/limits.h"
-#include "ipm/charset.h"
 #include "ipm/part.h"
 #include "oraddr/to_1984.h"
+#include "text/charset.h"
 
 enum {
     FREE_FORM_MAX = 64, /* ub-free-form-name */

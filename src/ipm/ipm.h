@@ -3,7 +3,7 @@
  *
  * This is what programs use: write a message or a notification from a plain struct, print one for
  * people. Contents are read with ipm/open.h, and their body parts taken out with ipm/extract.h. The
- * ASN.1 types and their tables are in ipm/types.h, character sets in ipm/charset.h. Contents that
+ * ASN.1 types and their tables are in ipm/types.h, character sets in text/. Contents that
  * need not fit into memory are written with ipm/write.h.
  *
  * Text goes in and comes out as UTF-8. Arguments are borrowed for the call. Results are valid as

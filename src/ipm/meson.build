@@ -1,11 +1,11 @@
 lib_ipm = static_library('ipm',
-  ['body_types.c', 'charset.c', 'charset_tables.c', 'compose.c', 'compose_part.c', 'compose_text.c',
+  ['body_types.c', 'compose.c', 'compose_part.c', 'compose_text.c',
    'composer.c', 'convert.c', 'convert_file.c', 'convert_text.c', 'convert_types.c',
    'delivery_types.c', 'dump.c', 'elements.c', 'extensions.c', 'extract.c',
    'fax.c', 'file_types.c', 'filter.c',
    'heading_to_1984.c', 'heading_types.c', 'information_types.c', 'locate.c', 'names.c', 'nest.c',
    'notify.c', 'open.c', 'open_part.c', 'open_text.c', 'part.c', 'pieces.c', 'salvage.c',
-   'show.c', 'spelling.c', 'to_1984.c'],
+   'show.c', 'to_1984.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_mts])
 dep_lib_ipm = declare_dependency(link_with: lib_ipm, include_directories: src_inc,

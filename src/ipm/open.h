@@ -7,6 +7,7 @@
 #include "ipm/names.h"
 #include "ipm/pieces.h"
 #include "ipm/types.h"
+#include "text/decoder.h"
 
 struct ipm_opened_part {
     /* A part with a problem (malformed, compressed, a structured file, an unknown character set) is
@@ -18,8 +19,7 @@ struct ipm_opened_part {
     struct slice parameters; /* TLV; absent: none */
     struct slice delivered;  /* MESSAGE, NOTIFICATION: UTCTime; absent: not stated */
     struct ipm_source tlv;   /* the whole BodyPart */
-    /* TEXT: UTF-8 without NULs, line ends as they are, a form feed between pages. IA5 with octets
-     *       above 127 is read as UTF-8 if it is that, else as Windows-1252.
+    /* TEXT: UTF-8 without NULs, line ends as they are, a form feed between pages.
      * FILE (also an unknown extended type that holds octets), BILATERAL: the octets.
      * MESSAGE, NOTIFICATION: a content for ipm_open(); the caller limits the depth.
      * Others: the TLV of the data of a fax or an extended part, else as tlv. */
@@ -27,7 +27,8 @@ struct ipm_opened_part {
     /* The octets of a text as they were sent. Also those of a file with a problem, of a forwarded
      * content of another type, and of a basic NATIONAL. read is NULL where there are none. */
     struct ipm_source undecoded;
-    uint64_t undefined; /* TEXT: characters that became U+FFFD */
+    uint64_t undefined;         /* TEXT: characters that became U+FFFD */
+    struct text_report reading; /* TEXT, also of an unknown set: how undecoded was read */
 };
 
 struct ipm_opened {

@@ -68,19 +68,6 @@ int ipm_oid_text(struct slice oid, struct arena *arena, const char **out)
 
 /* X.420 has nothing designated at the start (RFC 1502 3.2), but many send no escape sequence: then
  * the parameters tell. */
-enum charset ipm_named_set(const struct ber_list *registrations)
-{
-    enum charset upper = CHARSET_ASCII;
-
-    for (size_t i = 0; i < registrations->count; i++) {
-        enum charset set = charset_by_registration(*BER_ITEM(*registrations, int64_t, i));
-
-        if (set > CHARSET_ASCII)
-            upper = set;
-    }
-    return upper;
-}
-
 /* ---- files ---------------------------------------------------------------------------------- */
 
 static struct slice file_time(const struct ipm_file_time *time)

@@ -2,18 +2,16 @@
 /* The strings and parameters that describe a body part. Private to ipm/. */
 #pragma once
 
-#include "ipm/charset.h"
 #include "ipm/ipm.h"
 #include "ipm/names.h"
 #include "ipm/types.h"
+#include "text/decoder.h"
 
 enum { IPM_NESTING_MAX = 16 /* forwarded messages inside of each other that are shown */ };
 
 /* Sets the members of *out that the parameters of a file have; X4_ENOMEM. */
 int ipm_file_describe(const struct ipm_file_parameters *p, struct arena *arena,
                       struct ipm_part *out);
-/* The upper half that the parameters of a general text name; ASCII if none of ours. */
-enum charset ipm_named_set(const struct ber_list *registrations);
 /* The only error is X4_ENOMEM. */
 int ipm_extensions_read(const struct ber_list *list, struct arena *arena,
                         struct ipm_extensions *out);

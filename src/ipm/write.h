@@ -5,6 +5,7 @@
 
 #include "ipm/convert.h"
 #include "ipm/ipm.h"
+#include "text/spelling.h"
 
 struct ipm_written {
     struct ipm_source content; /* needs the arena, the parts' data and what their sources read */
@@ -22,9 +23,9 @@ enum {
     IPM_SETS_USUAL = IPM_SETS_8859 | (1 << CHARSET_UTF8), /* what 0 stands for */
 };
 
-/* The first of the sets that lacks the fewest characters of a text, and how many those are.
- * X4_EINVAL: it is not UTF-8. */
+/* The first of the sets in which a text loses the fewest characters, and then needs the fewest
+ * substitutes. X4_EINVAL: it is not UTF-8. */
 int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *set,
-                   uint64_t *missing);
+                   struct spelling_cost *cost);
 /* Is it fit to be the data of IPM_PART_OTHER without an oid? X4_EINVAL: no. */
 int ipm_check_part(const struct ipm_source *tlv);

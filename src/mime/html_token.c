@@ -2,7 +2,7 @@
 #include "mime/html_token.h"
 
 #include "base/ascii.h"
-#include "ipm/charset.h"
+#include "text/charset.h"
 
 enum { AHEAD = 32, CODE_MAX = 0x10ffff };
 

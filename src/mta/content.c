@@ -206,7 +206,7 @@ static const struct refusal obstacles[] = {
                                  "the next hop takes no attachments"},
     [IPM_UNKNOWN_SET] =
         {MTS_UNABLE_TO_TRANSFER, MTS_EITS_UNSUPPORTED,
-         "the next hop does not take a text, and its character set is not known here"},
+         "the next hop does not take a text, and its character set cannot be converted"},
     [IPM_NO_PLAIN_FILE] =
         {MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_IMPRACTICAL,
          "the next hop takes plain octets only, and a file is compressed or structured"},
@@ -319,6 +319,7 @@ static bool find_target(const struct mta_work *w, bool to_p2, struct ipm_target 
 
     *out = (struct ipm_target){.refused_forms = takes.refused_forms,
                                .refused_sets = takes.refused_sets,
+                               .first_edition = takes.first_edition,
                                .basic_only = to_p2,
                                .to_1984 = to_p2 && type->built_in == MTS_CONTENT_P22};
     return type->which == MTS_CONTENT_BUILT_IN &&

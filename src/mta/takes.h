@@ -11,6 +11,7 @@ struct mta_takes {
     enum mta_downgrade downgrade;
     unsigned refused_forms, refused_sets; /* as in struct ipm_target */
     bool convert_relayed;                 /* else these two are for what was composed here */
+    bool first_edition;                   /* only in terms that release 0.2 has stored */
 };
 
 struct conf_object;

@@ -5,6 +5,8 @@
 
 /* Stores have this layout. 0: the item is a report, or older than terms. */
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
+/* Set beside what is refused, since texts are read and spelt as they are today. */
+enum { SECOND_EDITION = 1 << 30 };
 
 /* Reading a connector's attributes costs too much to do it for each message. */
 static struct mta_takes takes_of(const struct mta *mta, struct mta_queue *queue)
@@ -25,8 +27,10 @@ uint32_t mta_terms_for(const struct mta_work *w, struct mta_queue *queue)
 
     if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
         return 0;
-    if (takes.convert_relayed || w->next_history.composed)
-        terms |= takes.refused_forms << FORMS_SHIFT | takes.refused_sets << SETS_SHIFT;
+    if ((takes.convert_relayed || w->next_history.composed) &&
+        (takes.refused_forms || takes.refused_sets))
+        terms |=
+            takes.refused_forms << FORMS_SHIFT | takes.refused_sets << SETS_SHIFT | SECOND_EDITION;
     return terms;
 }
 
@@ -42,7 +46,8 @@ struct mta_takes mta_terms_unpack(uint32_t terms)
     return (struct mta_takes){
         .downgrade = (enum mta_downgrade)(terms >> DOWNGRADE_SHIFT & DOWNGRADE_MASK),
         .refused_forms = terms >> FORMS_SHIFT & IPM_AS_ANY,
-        .refused_sets = terms >> SETS_SHIFT,
+        .refused_sets = (terms & ~(uint32_t)SECOND_EDITION) >> SETS_SHIFT,
+        .first_edition = !(terms & SECOND_EDITION),
     };
 }
 

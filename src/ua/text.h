@@ -2,8 +2,8 @@
 /* Texts from messages as JSON strings, and JSON as text. */
 #pragma once
 
-#include "ipm/charset.h"
 #include "oraddr/oraddr.h"
+#include "text/decoder.h"
 
 #include <jansson.h>
 

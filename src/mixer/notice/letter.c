@@ -2,11 +2,11 @@
 #include "mixer/notice/letter.h"
 
 #include "base/limits.h"
-#include "ipm/charset.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/result.h"
 #include "mixer/to_internet/message.h"
+#include "text/decoder.h"
 
 /* A returned message can hold a forwarded notice, so these differ. */
 #define SENT      MIME_BOUNDARY_PREFIX "report"

@@ -2,9 +2,9 @@
 /* O/R descriptors as mailboxes (RFC 2156 4.7.2), and the fields that name people (5.3.4). */
 #include "mixer/to_internet/draft.h"
 
-#include "ipm/charset.h"
 #include "mixer/addresses.h"
 #include "mixer/notice/sent.h"
+#include "text/decoder.h"
 
 enum {
     NAME_MAX_OCTETS = 256, /* X.420 allows 64 */

@@ -115,10 +115,10 @@ static const char *local_charset(struct draft *d, const struct ipm_opened_part *
 {
     const char *name = d->m->settings->fallback_charset;
     enum charset set;
-    uint64_t missing;
+    struct spelling_cost cost;
 
     if (!name || part->type != IPM_EXT_IA5_TEXT ||
-        draft_decoded(d, ipm_choose_set(&part->undecoded, 1u << CHARSET_UTF8, &set, &missing)))
+        draft_decoded(d, ipm_choose_set(&part->undecoded, 1u << CHARSET_UTF8, &set, &cost)))
         return NULL;
     return name;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The P1 envelope, from the SMTP envelope and the header (RFC 2156 5.1.5 to 5.1.7, appendix A). */
 #include "base/ascii.h"
-#include "ipm/spelling.h"
 #include "mime/write.h"
 #include "mixer/addresses.h"
 #include "mixer/date.h"
@@ -9,6 +8,7 @@
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"
 #include "mts/submit.h"
+#include "text/spelling.h"
 
 #include <stdio.h>
 
@@ -21,12 +21,7 @@ static struct slice content_identifier(struct inbound *in)
     struct slice subject = slice_str(mime_find_text(in->mail->message, "Subject")), out;
     struct buf text = inbound_list();
 
-    while (subject.len && text.len <= MTS_UB_CONTENT_ID) {
-        const struct spelling s = spelling_of(utf8_next(&subject), CHARSET_ASCII);
-
-        for (size_t i = 0; i < s.len; i++)
-            buf_u8(&text, ascii_is_printablestring(s.octets[i]) ? s.octets[i] : '?');
-    }
+    (void)spelling_write_printable(subject, &text);
     if (text.len > MTS_UB_CONTENT_ID) {
         text.len = MTS_UB_CONTENT_ID - strlen("...");
         buf_text(&text, "...");

@@ -213,18 +213,18 @@ static enum fit add_text(struct inbound *in, const struct ipm_source *text, stru
 {
     unsigned sets = in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
     enum charset set;
-    uint64_t missing;
+    struct spelling_cost cost;
 
     if (looks_like_fields(in, text))
         sets &= ~(1u << CHARSET_ASCII);
-    if (!inbound_ok(in, ipm_choose_set(text, sets, &set, &missing)) ||
-        missing > (in->strict ? 0 : text->len / OCTETS_FOR_A_SUBSTITUTE))
+    if (!inbound_ok(in, ipm_choose_set(text, sets, &set, &cost)) ||
+        spelling_missing(cost) > (in->strict ? 0 : text->len / OCTETS_FOR_A_SUBSTITUTE))
         return NOT_ADDED;
     add(in,
         (struct ipm_new_part){
             .kind = IPM_PART_TEXT, .sets = 1u << set, .locking_shift = in->strict},
         text, parts);
-    return missing ? WITH_SUBSTITUTES : EXACT;
+    return spelling_missing(cost) ? WITH_SUBSTITUTES : EXACT;
 }
 
 static bool parameter_is(const struct mime_entity *leaf, const char *name, const char *value)
@@ -267,7 +267,7 @@ void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, s
     struct ipm_pieces pieces;
     struct ipm_source whole;
     enum charset set;
-    uint64_t missing = 0;
+    struct spelling_cost cost;
     int error;
 
     ipm_pieces_init(&pieces, &entity->encoded, in->m->arena);
@@ -280,8 +280,8 @@ void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, s
     ipm_pieces_run(&pieces, 0, entity->encoded.len);
     if (!inbound_ok(in, ipm_pieces_source(&pieces, &whole)))
         return;
-    error = ipm_choose_set(&whole, ia5.sets, &set, &missing);
-    if (error == X4_EINVAL || missing)
+    error = ipm_choose_set(&whole, ia5.sets, &set, &cost);
+    if (error == X4_EINVAL || (!error && spelling_missing(cost)))
         add_made_file(in, "message.eml", &whole, parts);
     else if (inbound_ok(in, error))
         add(in, ia5, &whole, parts);

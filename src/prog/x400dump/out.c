@@ -2,8 +2,8 @@
 #include "prog/x400dump/out.h"
 
 #include "ber/constraint.h"
-#include "ipm/charset.h"
 #include "text/control.h"
+#include "text/utf8.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writing contents, and reading back what was written. */
 #include "base/error.h"
-#include "ipm/charset.h"
 #include "ipm/open.h"
+#include "text/charset.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

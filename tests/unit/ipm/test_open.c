@@ -81,7 +81,7 @@ static void what_cannot_be_read_stays_whole(void **state)
         S("\xa0\x02\x05\0"),
         S("\x89\0"),
         S("\xaf\0"),
-        S(GENERAL("\x02\x01\x57", "\x1b\x05\x1b$B4A")),
+        S(GENERAL("\x02\x01\x57", "\x1b\x06\x1b$(}4A")),
         S(FTBP(TLV("\xa3", "\x80\x01\x2a"), DATUM("\x81\x01x"))), /* compressed */
         S(FTBP("", DATUM(TLV("\xa0", "\x30\0")))),
     };

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reading, showing, dumping and taking apart contents, good and bad. */
 #include "base/error.h"
-#include "ipm/charset.h"
 #include "ipm/extract.h"
+#include "text/charset.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

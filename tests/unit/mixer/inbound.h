@@ -2,10 +2,10 @@
 /* What the tests of mixer/to_x400 share. */
 #pragma once
 
-#include "ipm/charset.h"
 #include "ipm/open.h"
 #include "mixer/body_types.h"
 #include "support.h"
+#include "text/decoder.h"
 
 #define JO  "jo.stone@example.org"
 #define ANN "Ann.Smith@works.acme.example.com"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Character sets of interpersonal messages, to and from UTF-8: IA5, T.61 (teletex), the parts of
- * ISO 8859, with the designating escape sequences of ISO 2022 that general-text uses (RFC 1502),
- * and UTF-8 itself as ISO-IR 196. */
+/* The character sets in which we write X.400: IA5, T.61 (teletex), parts of ISO 8859, with the
+ * escape sequences of ISO 2022 that general-text uses (RFC 1502), and UTF-8 as ISO-IR 196.
+ * decoder.h reads these and many more; spelling.h writes a text that its set cannot hold. */
 #pragma once
 
 #include "base/buf.h"
@@ -29,9 +29,7 @@ enum charset {
     CHARSET_UTF8,
     CHARSET_COUNT,
     CHARSET_NONE = -1,
-    /* Reading only: IA5 has no second set, so SHIFT OUT means nothing until a set is designated.
-     * Octets above 7/15, which should not be there, are read as ISO 8859-1. */
-    CHARSET_IA5 = -2,
+    CHARSET_IA5 = -2, /* reading only: it should be ASCII, and may be anything */
 };
 
 /* The registrations of the control characters, and of ASCII as lower half */
@@ -43,27 +41,13 @@ int charset_registration(enum charset set);
 /* CHARSET_NONE: not one of ours. The registrations of lower halves (2, 6, 102) and of control
  * characters (1, 77, 106, 107) are CHARSET_ASCII. */
 enum charset charset_by_registration(int64_t registration);
+/* Also of the sets that are only read: "KS X 1001". NULL: we do not have it. */
+const char *charset_registration_name(int64_t registration);
 
-/* Appends in as UTF-8. upper is the initial character set of the upper half; escape sequences
- * change it. Undefined characters become U+FFFD; returns their number. */
-size_t charset_to_utf8(struct slice in, enum charset upper, struct buf *out);
-/* The same in blocks. The state has what is designated and invoked. */
-struct charset_state {
-    enum charset upper;
-    bool second;      /* there is a second set to shift to */
-    bool shifted;     /* SHIFT OUT: the upper set stands in the lower half too */
-    bool unknown_set; /* one was designated, so that what follows may be read wrongly */
-    size_t bad;
-};
-struct charset_state charset_begin(enum charset upper);
-/* Returns the octets taken. If more follows, the last few are left for the next block. */
-size_t charset_read(struct charset_state *state, struct slice in, bool more, struct buf *out);
 /* A block of UTF-8; if more follows, without its last character, which may be incomplete. */
 struct slice charset_utf8_block(struct slice in, bool more);
 /* The character of an octet. The five that have none stand for the controls of their number. */
 uint32_t charset_windows_1252(uint8_t octet);
-/* BMPString (width 2) or UniversalString (width 4). */
-size_t charset_wide_to_utf8(struct slice in, unsigned width, struct buf *out);
 
 /* The octets of one character; 0: the set does not have it. */
 size_t charset_encode(uint32_t code, enum charset set, uint8_t octets[UTF8_MAX]);

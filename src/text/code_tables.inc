@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The code tables, and what iconv calls them. The second name fills the holes of the first; the
+ * prefix brings iconv to the plane that is wanted. */
+
+/* clang-format off */
+OCTETS(8859_1, "ISO-8859-1")    OCTETS(8859_2, "ISO-8859-2")    OCTETS(8859_3, "ISO-8859-3")
+OCTETS(8859_4, "ISO-8859-4")    OCTETS(8859_5, "ISO-8859-5")    OCTETS(8859_6, "ISO-8859-6")
+OCTETS(8859_7, "ISO-8859-7")    OCTETS(8859_8, "ISO-8859-8")    OCTETS(8859_9, "ISO-8859-9")
+OCTETS(8859_10, "ISO-8859-10")  OCTETS(8859_11, "ISO-8859-11")  OCTETS(8859_13, "ISO-8859-13")
+OCTETS(8859_14, "ISO-8859-14")  OCTETS(8859_15, "ISO-8859-15")  OCTETS(8859_16, "ISO-8859-16")
+OCTETS(1250, "CP1250")  OCTETS(1251, "CP1251")  OCTETS(1252, "CP1252")  OCTETS(1253, "CP1253")
+OCTETS(1254, "CP1254")  OCTETS(1255, "CP1255")  OCTETS(1256, "CP1256")  OCTETS(1257, "CP1257")
+OCTETS(1258, "CP1258")  OCTETS(437, "CP437")    OCTETS(737, "CP737")    OCTETS(775, "CP775")
+OCTETS(850, "CP850")    OCTETS(852, "CP852")    OCTETS(855, "CP855")    OCTETS(857, "CP857")
+OCTETS(858, "CP858")    OCTETS(860, "CP860")    OCTETS(861, "CP861")    OCTETS(862, "CP862")
+OCTETS(863, "CP863")    OCTETS(865, "CP865")    OCTETS(866, "CP866")    OCTETS(869, "CP869")
+OCTETS(874, "CP874")    OCTETS(KOI8_R, "KOI8-R")  OCTETS(KOI8_U, "KOI8-U")  OCTETS(KOI8_RU, "KOI8-RU")
+OCTETS(MAC_ROMAN, "MACINTOSH")  OCTETS(MAC_CYRILLIC, "MAC-CYRILLIC")
+OCTETS(MAC_CENTRAL, "MAC-CENTRALEUROPE")  OCTETS(ROMAN_8, "HP-ROMAN8")  OCTETS(VISCII, "VISCII")
+OCTETS(EBCDIC_037, "IBM037")  OCTETS(EBCDIC_500, "IBM500")
+OCTETS(646_JP, "ISO646-JP")  OCTETS(646_CN, "ISO646-CN")  OCTETS(KATAKANA, "CP932")
+
+TABLE(SHIFT_JIS,  PAIRS,    "CP932",           NULL,         "")
+TABLE(GBK,        PAIRS,    "GB18030",         NULL,         "")
+TABLE(GB18030,    FOURS,    "GB18030",         NULL,         "")
+TABLE(BIG5,       PAIRS,    "BIG5",            "BIG5-HKSCS", "")
+TABLE(UHC,        PAIRS,    "CP949",           "EUC-KR",     "")
+TABLE(JIS_0208,   SQUARE,   "EUC-JP",          NULL,         "")
+TABLE(JIS_0212,   SQUARE,   "EUC-JP",          NULL,         "\x8f")
+TABLE(JIS_0213_1, SQUARE,   "EUC-JISX0213",    NULL,         "")
+TABLE(JIS_0213_2, SQUARE,   "EUC-JISX0213",    NULL,         "\x8f")
+TABLE(IR_165,     SQUARE_7, "ISO-2022-CN-EXT", NULL,         "\x1b$)E\x0e")
+TABLE(CNS_1,      SQUARE,   "EUC-TW",          NULL,         "")
+TABLE(CNS_2,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa2")
+TABLE(CNS_3,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa3")
+TABLE(CNS_4,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa4")
+TABLE(CNS_5,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa5")
+TABLE(CNS_6,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa6")
+TABLE(CNS_7,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa7")
+/* clang-format on */

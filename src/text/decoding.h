@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files behind decoder.h share. Private to text/. */
+#pragma once
+
+#include "text/code_tables.h"
+#include "text/decoder.h"
+
+enum { ESC = 0x1b, SHIFT_OUT = 0x0e, SHIFT_IN = 0x0f };
+
+/* How octets are grouped into characters. Those before ISO 2022 have no state. */
+enum scheme {
+    SCHEME_UTF8,
+    SCHEME_OCTETS,     /* one each, ASCII below */
+    SCHEME_OCTETS_ALL, /* one each, all from the table */
+    SCHEME_PAIRS,      /* ASCII, or two */
+    SCHEME_SHIFT_JIS,
+    SCHEME_GB18030,
+    SCHEME_EUC_JP,
+    SCHEME_EUC_TW,
+    SCHEME_ISO_2022,
+    SCHEME_HZ,
+    SCHEME_UTF7,
+    SCHEME_UTF16_LE,
+    SCHEME_UTF16_BE,
+    SCHEME_UTF32_LE,
+    SCHEME_UTF32_BE,
+    SCHEME_USER_DEFINED,
+};
+
+/* ---- encodings.c ----------------------------------------------------------------------------- */
+
+enum { MISTAKEN_MAX = 2 };
+
+struct encoding {
+    const char *name;
+    enum scheme scheme;
+    unsigned table; /* enum code_table_id; with ISO 2022 the place of the first G1 */
+    const char *labels;
+    const char *mistaken_for[MISTAKEN_MAX]; /* what programs write under this label by mistake */
+};
+
+/* Places in encodings[]. */
+enum {
+    ENCODING_NONE,
+    ENCODING_UNSTATED, /* labels that say nothing about octets above 127 */
+    ENCODING_UTF8,
+    ENCODING_UTF16, /* either order */
+    ENCODING_UTF16_LE,
+    ENCODING_UTF16_BE,
+    ENCODING_UTF32,
+    ENCODING_UTF32_LE,
+    ENCODING_UTF32_BE,
+    ENCODING_1252,
+    ENCODING_X400,
+    ENCODING_2022_JP,
+    ENCODING_2022_KR,
+    ENCODING_2022_CN,
+};
+
+extern const struct encoding encodings[];
+
+uint8_t encoding_by_label(const char *label);
+
+/* ---- schemes.c, iso2022.c -------------------------------------------------------------------- */
+
+struct decoding {
+    struct text_decoder *decoder;
+    struct buf *out;
+};
+
+/* Each takes a character or a control function and returns the number of its octets. in has
+ * TEXT_LOOKAHEAD octets or all that are left. */
+size_t scheme_take(struct decoding *x, const struct encoding *encoding, struct slice in);
+size_t iso2022_take(struct decoding *x, struct slice in);
+/* At the end of the text. */
+void scheme_end(struct decoding *x);
+/* Appends what a code table has given; 0: a character is lost. */
+void decoding_put(struct decoding *x, uint32_t code);
+/* A character of a set of 94 by 94; the high bits of the octets do not matter. */
+uint32_t scheme_square_at(enum code_table_id table, uint8_t row, uint8_t cell);
+
+/* ---- verdict.c ------------------------------------------------------------------------------- */
+
+void evidence_gather(struct text_evidence *seen, struct slice in, bool more);
+/* By the first octets: a byte order mark, whose length is returned, or the order of UTF-16. */
+size_t verdict_at_beginning(struct text_decoder *d, struct slice in);
+/* True: it has chosen another way to read the text. */
+bool verdict_at_end(struct text_decoder *d);
+/* For text_report.charset. */
+const char *verdict_name(const struct text_decoder *d);

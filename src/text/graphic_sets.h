@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The sets of the International Register that ISO 2022 can designate. Private to text/. */
+#pragma once
+
+#include "text/charset.h"
+#include "text/code_tables.h"
+
+enum set_size { SET_94, SET_96, SET_94_BY_94, SET_OTHER_CODING };
+
+struct graphic_set {
+    const char *name;
+    int registration;
+    enum set_size size;
+    uint8_t final; /* the last octet of the escape sequence that designates it */
+    enum code_table_id table;
+    const char *mime_name; /* of a text that has it above ASCII; NULL: there is none */
+};
+
+/* Places in graphic_sets[], which begins with enum charset. */
+enum {
+    SET_UNKNOWN = CHARSET_COUNT,
+    SET_UNKNOWN_PAIRS,
+    SET_KATAKANA,
+    SET_GB_2312,
+    SET_KS_X_1001,
+};
+
+extern const struct graphic_set graphic_sets[];
+
+/* Both give a place. SET_UNKNOWN, SET_UNKNOWN_PAIRS: we do not have it. */
+uint8_t graphic_set_by_final(enum set_size size, uint8_t final);
+uint8_t graphic_set_by_registration(int64_t registration);

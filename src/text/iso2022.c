@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* ISO 2022, which general text (RFC 1502), teletex and the ISO-2022-* of Internet mail all are.
+ * Escape sequences designate sets as G0 to G3; shifts invoke one of these into the left half of the
+ * code (octets below 128) or into the right. */
+#include "text/decoding.h"
+#include "text/graphic_sets.h"
+#include "text/t61.h"
+
+enum { SINGLE_SHIFT_2 = 0x8e, SINGLE_SHIFT_3 = 0x8f };
+
+/* ---- escape sequences ------------------------------------------------------------------------ */
+
+static void designate(struct text_decoder *d, unsigned g, uint8_t set)
+{
+    d->at.g[g] = set;
+    d->at.has_g1 |= g == 1;
+    if (set == SET_UNKNOWN || set == SET_UNKNOWN_PAIRS)
+        d->report.unknown_set = true;
+    else if (set >= CHARSET_COUNT)
+        d->report.other_set = true;
+}
+
+/* A shift to G2 or G3 while nothing is there means nothing. */
+static void shift(struct text_position *at, uint8_t final)
+{
+    const uint8_t g = strchr("Nn}", final) ? 2 : strchr("Oo|", final) ? 3 : 0;
+
+    if (final == '~')
+        at->right = 1;
+    if (!g || at->g[g] == CHARSET_ASCII)
+        return;
+    if (final == 'N' || final == 'O')
+        at->single_shift = g;
+    else if (final == 'n' || final == 'o')
+        at->left = g;
+    else
+        at->right = g;
+}
+
+/* ESC 2/5: UTF-8, in which the right half is all that differs. */
+static uint8_t other_coding(struct slice sequence)
+{
+    if (slice_eq(sequence, SLICE_LIT("%G")) ||
+        (sequence.len == 3 && sequence.p[1] == '/' && strchr("GHI", sequence.p[2])))
+        return CHARSET_UTF8;
+    return SET_UNKNOWN;
+}
+
+/* sequence: the intermediate octets, of which there is one at least, and the final one. */
+static void obey(struct text_decoder *d, struct slice sequence)
+{
+    const bool pairs = sequence.p[0] == '$';
+    const struct slice rest = slice_from(sequence, pairs);
+    const uint8_t final = sequence.p[sequence.len - 1];
+    const uint8_t target = rest.len == 1 ? '(' : rest.p[0]; /* ESC 2/4 F is short for G0 */
+    const enum set_size size = pairs ? SET_94_BY_94 : target < ',' ? SET_94 : SET_96;
+
+    if (target == '%' && sequence.len == 2 && final == '@') {
+        d->at.g[1] = CHARSET_ASCII; /* the return from UTF-8 */
+    } else if (target == '%') {
+        designate(d, 1, other_coding(sequence));
+        d->at.right = 1;
+    } else if (target >= '(') {
+        designate(d, target & 3u, graphic_set_by_final(size, rest.len <= 2 ? final : 0));
+    }
+    /* Announcers, revisions and sets of control characters change nothing that we keep. */
+}
+
+static size_t take_escape(struct decoding *x, struct slice in)
+{
+    size_t last = 1;
+
+    in = slice_sub(in, 0, TEXT_LOOKAHEAD);
+    while (last < in.len && in.p[last] >= 0x20 && in.p[last] < 0x30)
+        last++;
+    if (last == in.len || in.p[last] < 0x30 || in.p[last] >= 0x7f) {
+        decoding_put(x, 0);
+        return 1;
+    }
+    if (last == 1)
+        shift(&x->decoder->at, in.p[1]);
+    else
+        obey(x->decoder, slice_sub(in, 1, last));
+    return last + 1;
+}
+
+/* ---- characters ------------------------------------------------------------------------------ */
+
+/* An accent of T.61 takes the letter after it. */
+static size_t take_t61(struct decoding *x, struct slice in)
+{
+    const uint8_t octet = in.p[0] | 0x80, base = in.len > 1 ? in.p[1] : 0;
+    const uint32_t accent = t61_accent(octet);
+    uint32_t code = t61_compose(base, accent);
+
+    if (!accent || base < 0x20 || base >= 0x7f) {
+        decoding_put(x, accent ? 0 : t61_code(octet));
+        return 1;
+    }
+    if (base == ' ' && (octet == 0xc1 || octet == 0xc3 || octet == 0xc4)) /* on their own */
+        code = octet == 0xc1 ? '`' : octet == 0xc3 ? '^' : '~';
+    decoding_put(x, code ? code : base);
+    if (!code)
+        decoding_put(x, accent);
+    return 2;
+}
+
+static size_t take_utf8_octets(struct decoding *x, struct slice in)
+{
+    struct slice rest = in;
+    uint32_t code = 0;
+
+    if (in.p[0] < 0x80 || !utf8_take(&rest, &code))
+        rest = slice_from(in, 1);
+    decoding_put(x, code == UTF8_REPLACEMENT && x->decoder->literal ? 0 : code);
+    return in.len - rest.len;
+}
+
+static bool is_graphic(uint8_t octet)
+{
+    return (octet & 0x7f) > 0x20 && (octet & 0x7f) < 0x7f;
+}
+
+static size_t take_from(struct decoding *x, uint8_t place, struct slice in)
+{
+    const struct graphic_set *set = &graphic_sets[place];
+    const uint8_t octet = in.p[0];
+    const bool lower_half = set->table == TABLE_646_JP || set->table == TABLE_646_CN;
+
+    if (place == CHARSET_T61)
+        return take_t61(x, in);
+    if (place == CHARSET_UTF8)
+        return take_utf8_octets(x, in);
+    x->decoder->report.unknown_set |= place == SET_UNKNOWN;
+    x->decoder->report.other_set |= place > SET_UNKNOWN_PAIRS;
+    if (set->size != SET_94_BY_94) {
+        decoding_put(x, code_table_at(set->table, 0, lower_half ? octet & 0x7fu : octet | 0x80u));
+        return 1;
+    }
+    if (in.len < 2 || !is_graphic(octet) || !is_graphic(in.p[1]) || (octet ^ in.p[1]) & 0x80) {
+        decoding_put(x, 0);
+        return 1;
+    }
+    decoding_put(x, scheme_square_at(set->table, octet, in.p[1]));
+    return 2;
+}
+
+static size_t take_right(struct decoding *x, struct slice in)
+{
+    struct text_decoder *d = x->decoder;
+    const uint8_t octet = in.p[0], set = d->at.g[d->at.right];
+
+    if (d->upper_half)
+        return scheme_take(x, &encodings[d->upper_half], in);
+    if (octet >= 0xa0 || set == CHARSET_UTF8)
+        return take_from(x, set, in);
+    if (octet == SINGLE_SHIFT_2 || octet == SINGLE_SHIFT_3)
+        shift(&d->at, octet == SINGLE_SHIFT_2 ? 'N' : 'O');
+    if (d->at.single_shift)
+        return 1;
+    /* Programs on Windows call their quotes and their euro ISO 8859-1. */
+    decoding_put(x, set == CHARSET_8859_1 && !d->literal ? code_table_at(TABLE_1252, 0, octet) : 0);
+    return 1;
+}
+
+size_t iso2022_take(struct decoding *x, struct slice in)
+{
+    struct text_position *at = &x->decoder->at;
+    const uint8_t octet = in.p[0], once = at->single_shift;
+
+    at->single_shift = 0;
+    if (once && (octet & 0x7f) >= 0x20)
+        return take_from(x, at->g[once], in);
+    if (octet == ESC)
+        return take_escape(x, in);
+    if (octet >= 0x80)
+        return take_right(x, in);
+    if (octet == SHIFT_OUT || octet == SHIFT_IN)
+        at->left = octet == SHIFT_OUT && at->has_g1;
+    else if (is_graphic(octet) && (at->left || at->g[0] != CHARSET_ASCII))
+        return take_from(x, at->g[at->left], in);
+    else
+        buf_u8(x->out, octet);
+    return 1;
+}

@@ -1,0 +1,372 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a spelling needs beyond the single character: the normal form, the neighbours of a number,
+ * and places where a text can be cut without harm to either. */
+#include "text/spelling.h"
+
+#include "base/ascii.h"
+#include "base/error.h"
+#include "text/ascii_text.h"
+#include "text/substitutes.h"
+
+#include <stdlib.h>
+#include <unictype.h>
+#include <uninorm.h>
+
+enum { REMEMBERED = 256, FIRST_ACCENT = 0x300, NORMAL_GROWTH = 3 };
+
+/* ---- normal form ----------------------------------------------------------------------------- */
+
+/* Can normalising join it to what stands before it? Hangul has its vowels and finals as letters. */
+static bool joins(uint32_t code)
+{
+    return code >= FIRST_ACCENT &&
+           ((code >= 0x1160 && code < 0x1200) || uc_is_general_category(code, UC_MARK));
+}
+
+static void put_normal(struct slice valid, struct buf *out)
+{
+    uint8_t room[256];
+    size_t len = sizeof(room);
+    uint8_t *normal = u8_normalize(UNINORM_NFC, valid.p, valid.len, room, &len);
+
+    if (normal)
+        buf_append(out, normal, len);
+    else if (!out->error)
+        out->error = X4_ENOMEM;
+    if (normal != room)
+        free(normal);
+}
+
+/* Characters below the first accent are normal, and only the last of them can take an accent. So
+ * the library, which is slow, sees no more of a Latin text than its decomposed letters. */
+void spelling_normalize(struct slice utf8, struct buf *out)
+{
+    enum { FIRST_ACCENT_LEAD = 0xcc };
+
+    while (utf8.len) {
+        size_t low = 0, base = 0;
+        struct slice rest;
+        uint32_t code;
+
+        for (; low < utf8.len && utf8.p[low] < FIRST_ACCENT_LEAD; low++)
+            base = (utf8.p[low] & 0xc0) == 0x80 ? base : low;
+        rest = slice_from(utf8, low);
+        while (rest.len && rest.p[0] >= FIRST_ACCENT_LEAD && utf8_take(&rest, &code))
+            ;
+        if (rest.len == utf8.len - low) { /* the end, or an octet that is not UTF-8 */
+            buf_slice(out, slice_sub(utf8, 0, low + 1));
+            utf8 = slice_from(utf8, low + 1);
+            continue;
+        }
+        if (!utf8_valid(slice_sub(utf8, base, low - base)))
+            base = low;
+        buf_append(out, utf8.p, base);
+        put_normal(slice_sub(utf8, base, utf8.len - rest.len - base), out);
+        utf8 = rest;
+    }
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+struct writing {
+    struct spelling_rules rules;
+    struct buf *out;
+    size_t room;
+    struct spelling_cost cost;
+    bool after_digit;  /* the last octet is a digit, */
+    bool after_number; /* and ends a number of its own, such as 1/2 or ^3 */
+    struct {
+        uint32_t code; /* 0: none yet */
+        struct spelling spelling;
+    } known[REMEMBERED]; /* finding one means searching tables */
+};
+
+static void add_cost(struct spelling_cost *cost, enum fit fit, uint64_t count)
+{
+    cost->substituted += fit == FIT_SAME_MEANING ? count : 0;
+    cost->lost += fit == FIT_LOSS ? count : 0;
+}
+
+static const struct spelling *look_up(struct writing *w, uint32_t code)
+{
+    const size_t i = code % REMEMBERED;
+
+    if (!code || w->known[i].code != code) {
+        w->known[i].code = code;
+        w->known[i].spelling = spelling_of(code, &w->rules);
+    }
+    return &w->known[i].spelling;
+}
+
+/* is_number: the octets must not run into digits beside them, as in 1½. */
+static void put(struct writing *w, struct slice octets, bool is_number)
+{
+    const bool apart = octets.len && ascii_is_digit(octets.p[0]) && w->after_digit &&
+                       (is_number || w->after_number);
+
+    if (!octets.len)
+        return;
+    if (octets.len + apart > w->room) {
+        w->room = 0;
+        w->cost.lost++;
+        return;
+    }
+    if (apart)
+        buf_u8(w->out, ' ');
+    buf_slice(w->out, octets);
+    w->room -= octets.len + apart;
+    w->after_digit = ascii_is_digit(octets.p[octets.len - 1]);
+    w->after_number = is_number;
+}
+
+static void put_character(struct writing *w, uint32_t code, bool is_number)
+{
+    const struct spelling *s = look_up(w, code);
+
+    add_cost(&w->cost, s->fit, 1);
+    put(w, slice_make(s->octets, s->len), is_number);
+}
+
+/* A run of raised or lowered characters is spelt as a whole: 10²⁴ is 10^24, also in a set that has
+ * the ². False: none begins here, or the set has all of it. */
+static bool put_script(struct writing *w, struct slice *text)
+{
+    struct slice rest = *text, run = *text;
+    uint32_t plain;
+    const uint8_t mark = script_of(utf8_next(&rest), &plain);
+    bool exact = true;
+
+    for (rest = *text; mark && rest.len;) {
+        struct slice after = rest;
+        const uint32_t code = utf8_next(&after);
+
+        if (script_of(code, &plain) != mark)
+            break;
+        exact &= look_up(w, code)->fit == FIT_EXACT;
+        rest = after;
+    }
+    run.len -= rest.len;
+    if (!run.len)
+        return false;
+    if (!exact)
+        put_character(w, mark, false);
+    while (run.len) {
+        const uint32_t code = utf8_next(&run);
+
+        (void)script_of(code, &plain);
+        put_character(w, exact ? code : plain, false);
+        w->cost.lost += !exact;
+    }
+    w->after_number = true;
+    *text = rest;
+    return true;
+}
+
+/* True for most characters whose octet is their code in every set. */
+static bool is_common(uint32_t code)
+{
+    return code <= 'Z' ? code != '#' && code != '$' : code >= 'a' && code <= 'z';
+}
+
+static void put_next(struct writing *w, struct slice *text)
+{
+    const bool modern = !w->rules.first_edition;
+    size_t common = 0;
+    uint32_t code;
+
+    while (common < text->len && common + 1 < w->room && is_common(text->p[common]))
+        common++;
+    if (common) {
+        put(w, slice_sub(*text, 0, common), false);
+        *text = slice_from(*text, common);
+        return;
+    }
+    if (modern && put_script(w, text))
+        return;
+    code = utf8_next(text);
+    /* Between digits the dot may be a decimal point as well as a product. */
+    if (modern && code == 0xb7 && w->after_digit && look_up(w, code)->fit != FIT_EXACT)
+        code = UTF8_REPLACEMENT;
+    put_character(w, code, modern && code >= 0x80 && uc_decimal_value(code) < 0);
+}
+
+static struct spelling_cost write_text(struct spelling_rules rules, struct slice utf8, size_t limit,
+                                       struct buf *out)
+{
+    struct writing w = {.rules = rules, .out = out, .room = limit};
+    struct buf normal;
+
+    buf_init(&normal, utf8.len * NORMAL_GROWTH + 1);
+    if (!rules.first_edition && rules.set != CHARSET_UTF8 && !text_is_ascii(utf8)) {
+        spelling_normalize(utf8, &normal);
+        utf8 = buf_view(&normal);
+    }
+    while (utf8.len)
+        put_next(&w, &utf8);
+    if (!out->error)
+        out->error = normal.error;
+    buf_free(&normal);
+    return w.cost;
+}
+
+struct spelling_cost spelling_write(struct slice utf8, enum charset set, size_t limit,
+                                    struct buf *out)
+{
+    return write_text((struct spelling_rules){.set = set, .keeps_ascii = true}, utf8, limit, out);
+}
+
+struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out)
+{
+    const size_t start = out->len;
+    struct spelling_cost cost = spelling_write(utf8, CHARSET_ASCII, SIZE_MAX, out);
+
+    for (size_t i = start; i < out->len; i++) {
+        if (!ascii_is_printablestring(out->p[i])) {
+            out->p[i] = '?';
+            cost.lost++;
+        }
+    }
+    return cost;
+}
+
+/* ---- blocks ---------------------------------------------------------------------------------- */
+
+/* Is its spelling the same whatever stands beside it, and does it leave theirs alone? */
+static bool is_aloof(uint32_t code)
+{
+    ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];
+    int tag = UC_DECOMP_CANONICAL;
+
+    if (uc_is_general_category(code, UC_NUMBER) || uc_is_property_default_ignorable_code_point(code))
+        return false;
+    return uc_decomposition(code, &tag, parts) < 0 || tag == UC_DECOMP_CANONICAL;
+}
+
+static size_t character_before(struct slice text, size_t at)
+{
+    const size_t from = at;
+
+    while (at > 0 && (text.p[--at] & 0xc0) == 0x80 && from - at < UTF8_MAX)
+        ;
+    return at;
+}
+
+static uint32_t character_at(struct slice text, size_t at)
+{
+    text = slice_from(text, at);
+    return utf8_next(&text);
+}
+
+/* The length of the front of a text that nothing which follows can change. */
+static size_t settled_part(struct slice text)
+{
+    const size_t whole = charset_utf8_block(text, true).len;
+
+    for (size_t at = character_before(text, whole); text.len - at <= SPELLING_HELD;) {
+        const size_t before = character_before(text, at);
+        uint32_t left, right;
+
+        if (at == 0)
+            return 0;
+        left = character_at(text, before);
+        right = character_at(text, at);
+        if (!joins(right) && ((left | right) < 0x80 || is_aloof(left)))
+            return at;
+        at = before;
+    }
+    return whole;
+}
+
+/* Makes *joined, which the caller frees, and returns the part of it that can be spelt now. */
+static struct slice next_block(struct speller *s, struct slice utf8, bool more, struct buf *joined)
+{
+    struct slice text, rest;
+
+    buf_init(joined, utf8.len + SPELLING_HELD + 1);
+    buf_append(joined, s->held, s->held_len);
+    buf_slice(joined, utf8);
+    text = buf_view(joined);
+    rest = slice_from(text, more ? settled_part(text) : text.len);
+    s->held_len = (uint8_t)rest.len;
+    memcpy(s->held, rest.p, rest.len);
+    return slice_sub(text, 0, text.len - rest.len);
+}
+
+void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *out)
+{
+    const struct spelling_rules rules = {.set = s->set, .first_edition = s->first_edition};
+    struct buf joined;
+
+    if (s->set == CHARSET_UTF8) {
+        buf_slice(out, utf8);
+        return;
+    }
+    (void)write_text(rules, next_block(s, utf8, more, &joined), SIZE_MAX, out);
+    if (!out->error)
+        out->error = joined.error;
+    buf_free(&joined);
+}
+
+/* ---- census ---------------------------------------------------------------------------------- */
+
+static void count(struct spelling_census *census, struct slice utf8)
+{
+    struct writing w = {.rules = {.set = CHARSET_ASCII,
+                                  .first_edition = census->speller.first_edition}};
+
+    census->end = census->end ? census->end : 0x80;
+    while (utf8.len) {
+        uint32_t code;
+        size_t ascii = 0;
+
+        while (ascii < utf8.len && utf8.p[ascii] < 0x80)
+            census->count[utf8.p[ascii++]]++;
+        utf8 = slice_from(utf8, ascii);
+        if (!utf8.len)
+            break;
+        code = utf8_next(&utf8);
+        if (code >= SPELLING_COUNTED) {
+            add_cost(&census->beyond, look_up(&w, code)->fit, 1);
+            continue;
+        }
+        census->count[code]++;
+        census->end = code < census->end ? census->end : code + 1;
+    }
+}
+
+int spelling_count(struct spelling_census *census, struct slice utf8, bool more)
+{
+    struct buf joined, normal;
+    struct slice text = next_block(&census->speller, utf8, more, &joined);
+    int error;
+
+    buf_init(&normal, text.len * NORMAL_GROWTH + 1);
+    if (!census->speller.first_edition && !text_is_ascii(text)) {
+        spelling_normalize(text, &normal);
+        census->normalized |= !slice_eq(text, buf_view(&normal));
+        text = buf_view(&normal);
+    }
+    count(census, text);
+    error = joined.error ? joined.error : normal.error;
+    buf_free(&joined);
+    buf_free(&normal);
+    return error;
+}
+
+struct spelling_cost spelling_cost_in(const struct spelling_census *census, enum charset set)
+{
+    const struct spelling_rules rules = {.set = set,
+                                         .first_edition = census->speller.first_edition};
+    struct spelling_cost cost = census->beyond;
+
+    if (set == CHARSET_UTF8)
+        return (struct spelling_cost){0, 0};
+    for (uint32_t code = 0; code < census->end; code++) {
+        if (census->count[code])
+            add_cost(&cost, spelling_of(code, &rules).fit, census->count[code]);
+    }
+    /* Nothing missing in ASCII must mean that the octets stay: the sign for kelvin becomes K. */
+    if (set == CHARSET_ASCII && census->normalized && !spelling_missing(cost))
+        cost.substituted = 1;
+    return cost;
+}

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A change here changes the octets of copies that are in doubt during an upgrade. So a new
+ * substitute needs a new edition, which the MTA stores with an item (mta/terms.c). */
+#include "text/substitutes.h"
+
+#include "text/t61.h"
+
+#include <uchar.h>
+#include <unictype.h>
+#include <uninorm.h>
+
+enum { OMEGA = 0x3a9, OHM = 0x2126, DEPTH_MAX = 3 };
+
+/* In ASCII. What is not here is made from Unicode's decompositions. */
+static const struct substitute {
+    const char16_t *characters;
+    const char *text;
+    enum fit fit;
+    unsigned edition;
+} substitutes[] = {
+    {u"‘’‚´", "'", FIT_SAME_MEANING, 1},
+    {u"‛′ʼ‹›", "'", FIT_SAME_MEANING, 2},
+    {u"“”„«»", "\"", FIT_SAME_MEANING, 1},
+    {u"‟″", "\"", FIT_SAME_MEANING, 2},
+    {u"‐‑–—−", "-", FIT_SAME_MEANING, 1},
+    {u"‒―⁃", "-", FIT_SAME_MEANING, 2},
+    {u"\u00a0\u202f", " ", FIT_SAME_MEANING, 1},
+    {u"\u2028\u2029", "\r\n", FIT_SAME_MEANING, 2},
+    {u"\u00ad\u034f\u200b\u2060\ufe0e\ufe0f\ufeff", "", FIT_SAME_MEANING, 2},
+    {u"\u200c\u200d\u200e\u200f", "", FIT_LOSS, 2},
+    {u"…", "...", FIT_SAME_MEANING, 1},
+    {u"•", "*", FIT_SAME_MEANING, 1},
+    {u"‣◦▪●∗", "*", FIT_SAME_MEANING, 2},
+    {u"·", "*", FIT_LOSS, 1},
+    {u"€", "EUR", FIT_SAME_MEANING, 1},
+    {u"£", "GBP", FIT_LOSS, 1},
+    {u"©", "(C)", FIT_SAME_MEANING, 1},
+    {u"®", "(R)", FIT_SAME_MEANING, 1},
+    {u"™", "(TM)", FIT_SAME_MEANING, 2},
+    {u"×", "x", FIT_SAME_MEANING, 1},
+    {u"±", "+/-", FIT_SAME_MEANING, 1},
+    {u"÷⁄∕", "/", FIT_LOSS, 2},
+    {u"≤", "<=", FIT_SAME_MEANING, 2},
+    {u"≥", ">=", FIT_SAME_MEANING, 2},
+    {u"≠", "<>", FIT_LOSS, 2},
+    {u"←", "<-", FIT_LOSS, 2},
+    {u"→", "->", FIT_LOSS, 2},
+    {u"ß", "ss", FIT_LOSS, 1},
+    {u"ẞ", "SS", FIT_LOSS, 2},
+    {u"Æ", "AE", FIT_LOSS, 1},
+    {u"æ", "ae", FIT_LOSS, 1},
+    {u"Œ", "OE", FIT_SAME_MEANING, 1},
+    {u"œ", "oe", FIT_SAME_MEANING, 1},
+    {u"Ĳ", "IJ", FIT_SAME_MEANING, 1},
+    {u"ĳ", "ij", FIT_SAME_MEANING, 1},
+    {u"Þ", "Th", FIT_LOSS, 1},
+    {u"þ", "th", FIT_LOSS, 1},
+    {u"Ø", "O", FIT_LOSS, 1},
+    {u"ø", "o", FIT_LOSS, 1},
+    {u"Ł", "L", FIT_LOSS, 1},
+    {u"ł", "l", FIT_LOSS, 1},
+    {u"ĐÐ", "D", FIT_LOSS, 1},
+    {u"đð", "d", FIT_LOSS, 1},
+    {u"Ħ", "H", FIT_LOSS, 2},
+    {u"ħ", "h", FIT_LOSS, 2},
+    {u"ı", "i", FIT_LOSS, 1},
+    {u"{", "(", FIT_LOSS, 1},
+    {u"}", ")", FIT_LOSS, 1},
+    {u"\\", "/", FIT_LOSS, 1},
+};
+
+static const struct substitute *listed(uint32_t code, bool first_edition)
+{
+    for (size_t i = 0; i < sizeof(substitutes) / sizeof(substitutes[0]); i++) {
+        for (const char16_t *c = substitutes[i].characters; *c; c++) {
+            if (*c == code)
+                return first_edition && substitutes[i].edition > 1 ? NULL : &substitutes[i];
+        }
+    }
+    return NULL;
+}
+
+/* The lower half of T.61 lacks eight characters of ASCII; five are in the upper. NULL: another. */
+static const char *moved_in_t61(uint32_t code)
+{
+    switch (code) {
+    case '#': return "\xa6";
+    case '$': return "\xa4";
+    case '`': return "\xc1 ";
+    case '^': return "\xc3 ";
+    case '~': return "\xc4 ";
+    case '\\':
+    case '{':
+    case '}': return "";
+    default: return NULL;
+    }
+}
+
+uint8_t script_of(uint32_t code, uint32_t *plain)
+{
+    ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];
+    int tag;
+
+    if (code < 0xb2 || code > 0x209c || code == 0xba || /* º is no exponent */
+        (code > 0xba && code < 0x2070) || uc_decomposition(code, &tag, parts) != 1)
+        return 0;
+    *plain = parts[0] == 0x2212 ? '-' : parts[0];
+    return tag == UC_DECOMP_SUPER ? '^' : tag == UC_DECOMP_SUB ? '_' : 0;
+}
+
+/* ---- making one ------------------------------------------------------------------------------ */
+
+/* Each of these appends to s. False: there is no way, or no room. */
+
+static bool add_octets(struct spelling *s, struct slice octets, enum fit fit)
+{
+    if (octets.len > sizeof(s->octets) - s->len)
+        return false;
+    memcpy(s->octets + s->len, octets.p, octets.len);
+    s->len = (uint8_t)(s->len + octets.len);
+    s->fit = fit > s->fit ? fit : s->fit;
+    return true;
+}
+
+static bool add_exact(struct spelling *s, uint32_t code, const struct spelling_rules *rules)
+{
+    const bool t61 = rules->set == CHARSET_T61;
+    const char *moved = t61 && !rules->keeps_ascii ? moved_in_t61(code) : NULL;
+    uint8_t octets[UTF8_MAX];
+    struct slice exact = slice_str(moved);
+
+    if (t61 && code == OMEGA && !rules->first_edition) /* what normalising makes of the ohm */
+        code = OHM;
+    if (!moved)
+        exact = slice_make(octets, charset_encode(code, rules->set, octets));
+    return exact.len && add_octets(s, exact, FIT_EXACT);
+}
+
+static bool add(struct spelling *s, uint32_t code, const struct spelling_rules *rules, int depth);
+
+/* A raised letter, such as ª, is an abbreviation; a raised digit needs its mark. */
+static bool add_script(struct spelling *s, uint32_t code, const struct spelling_rules *rules)
+{
+    uint32_t plain = 0;
+    const uint8_t mark = script_of(code, &plain);
+
+    s->fit = FIT_LOSS;
+    return mark && add_exact(s, mark, rules) && add_exact(s, plain, rules);
+}
+
+static bool add_decomposed(struct spelling *s, uint32_t code, const struct spelling_rules *rules,
+                           int depth)
+{
+    ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];
+    int tag = UC_DECOMP_CANONICAL;
+    const int count = depth < DEPTH_MAX ? uc_decomposition(code, &tag, parts) : -1;
+    const bool circled = tag == UC_DECOMP_CIRCLE;
+    const bool is_form = tag == UC_DECOMP_WIDE || tag == UC_DECOMP_NOBREAK ||
+                         (tag == UC_DECOMP_COMPAT && !uc_is_general_category(code, UC_NUMBER));
+    bool made = count > 0;
+
+    if (made && tag == UC_DECOMP_CANONICAL) {
+        /* A letter can do without its accent. A sign cannot: ≮ is < with a stroke. */
+        s->fit = count > 1 ? FIT_LOSS : s->fit;
+        return (count == 1 || uc_is_general_category(parts[0], UC_LETTER)) &&
+               add(s, parts[0], rules, depth + 1);
+    }
+    if (made && (tag == UC_DECOMP_SUPER || tag == UC_DECOMP_SUB) &&
+        !uc_is_general_category(parts[0], UC_LETTER))
+        return add_script(s, code, rules);
+    made = made && add_octets(s, slice_str(circled ? "(" : ""), is_form ? FIT_SAME_MEANING : FIT_LOSS);
+    for (int i = 0; made && i < count; i++)
+        made = add(s, parts[i], rules, depth + 1);
+    return made && add_octets(s, slice_str(circled ? ")" : ""), FIT_EXACT);
+}
+
+static bool add(struct spelling *s, uint32_t code, const struct spelling_rules *rules, int depth)
+{
+    const struct substitute *substitute;
+    uint8_t accented[2];
+    int digit;
+
+    if (add_exact(s, code, rules))
+        return true;
+    if (t61_split(code, accented))
+        return add_octets(s, slice_make(&accented[1], 1), FIT_LOSS);
+    substitute = listed(code, rules->first_edition);
+    if (substitute)
+        return add_octets(s, slice_str(substitute->text),
+                          rules->first_edition ? FIT_LOSS : substitute->fit);
+    if (rules->first_edition)
+        return false;
+    digit = code < 0xff10 ? uc_decimal_value(code) : -1;
+    if (digit >= 0)
+        return add_octets(s, slice_make(&"0123456789"[digit], 1), FIT_LOSS);
+    return add_decomposed(s, code, rules, depth);
+}
+
+struct spelling spelling_of(uint32_t code, const struct spelling_rules *rules)
+{
+    struct spelling s = {.fit = FIT_EXACT};
+
+    return add(&s, code, rules, 0) ? s : (struct spelling){{'?'}, 1, FIT_LOSS};
+}

@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What to do when label and octets disagree. docs/internals/text.md has the rules as a table. */
+#include "text/decoding.h"
+#include "text/graphic_sets.h"
+
+enum {
+    LABEL_MAX = 40, /* RFC 2978 2.3 */
+    LAST_LATIN = 0x24f,
+    ONE_CROWDED_IN = 8, /* accented letters stand alone or in twos, but for so few */
+    ONE_LOST_IN = 8,    /* octets above 127; fewer are damage, and not another set */
+    SHORT_ONES_THAT_TELL = 8,
+};
+
+/* ---- evidence -------------------------------------------------------------------------------- */
+
+/* Two octets of another set are often UTF-8 by chance, as ß“ is in windows-1252, but seldom that of
+ * a character which anybody uses. */
+static bool is_likely(uint32_t code)
+{
+    static const uint32_t ranges[][2] = {
+        {0xa0, 0x17f},    {0x1a0, 0x1b0},   {0x218, 0x21b},     {0x300, 0x30c}, {0x386, 0x3ce},
+        {0x400, 0x45f},   {0x5d0, 0x5ea},   {0x621, 0x64a},     {0x900, 0xeff}, {0x10a0, 0x11ff},
+        {0x1e00, 0xd7a3}, {0xfb00, 0xfffd}, {0x1f000, 0x2ffff},
+    };
+
+    for (size_t i = 0; i < sizeof(ranges) / sizeof(ranges[0]); i++) {
+        if (code <= ranges[i][1])
+            return code >= ranges[i][0];
+    }
+    return false;
+}
+
+static void end_sequence(struct text_evidence *seen)
+{
+    uint8_t again[UTF8_MAX];
+    const uint32_t code = seen->code;
+
+    if (code > CODE_TABLE_SINGLE_MAX || code >> 11 == 0x1b ||
+        utf8_write(code, again) != seen->length) {
+        seen->bad++;
+    } else if (is_likely(code)) {
+        seen->likely++;
+        seen->long_ones += seen->length > 2;
+    } else {
+        seen->unlikely++;
+    }
+}
+
+static void see_as_utf8(struct text_evidence *seen, uint8_t octet)
+{
+    if (seen->missing && (octet & 0xc0) == 0x80) {
+        seen->code = seen->code << 6 | (octet & 0x3fu);
+        if (--seen->missing == 0)
+            end_sequence(seen);
+        return;
+    }
+    seen->bad += seen->missing > 0;
+    seen->missing = 0;
+    if (octet >= 0xc2 && octet < 0xf5) {
+        seen->length = octet >= 0xf0 ? 4 : octet >= 0xe0 ? 3 : 2;
+        seen->missing = (uint8_t)(seen->length - 1);
+        seen->code = octet & (0x7fu >> seen->length);
+    } else if (octet >= 0x80) {
+        seen->bad++;
+    }
+}
+
+/* Terminals have escape sequences too, such as ESC ( B and ESC [ m, but not these. */
+static void see_escape(struct text_evidence *seen, uint8_t intermediate, uint8_t next)
+{
+    if (intermediate == '$' ? next && strchr("@AB()*+", next) : intermediate == '(' && next == 'I')
+        seen->designates = seen->designates_pairs = true;
+    else if (intermediate == '-' ? next >= 'A' && next <= 'z' : intermediate == '%' && next == 'G')
+        seen->designates = true;
+}
+
+static bool is_plain(uint8_t octet)
+{
+    return octet >= ' ' && octet < 0x80;
+}
+
+void evidence_gather(struct text_evidence *seen, struct slice in, bool more)
+{
+    for (size_t i = 0; i < in.len; i++) {
+        const uint8_t octet = in.p[i];
+
+        if (is_plain(octet) && is_plain(seen->before[0]) && is_plain(seen->before[1])) {
+            while (i + 1 < in.len && is_plain(in.p[i + 1]))
+                i++;
+            continue;
+        }
+        see_as_utf8(seen, octet);
+        if (seen->before[0] == ESC)
+            see_escape(seen, seen->before[1], octet);
+        seen->high += octet >= 0x80;
+        seen->crowded += (octet & seen->before[0] & seen->before[1]) >= 0x80;
+        seen->has_nul |= octet == 0;
+        seen->has_crlf |= octet == '\n' && seen->before[1] == '\r';
+        seen->before[0] = seen->before[1];
+        seen->before[1] = octet;
+    }
+    if (!more)
+        see_as_utf8(seen, 0);
+}
+
+/* ---- the first octets ------------------------------------------------------------------------ */
+
+static bool begins(struct slice in, struct slice with)
+{
+    return slice_eq(slice_sub(in, 0, with.len), with);
+}
+
+static bool is_wide(uint8_t encoding)
+{
+    return encoding >= ENCODING_UTF16 && encoding <= ENCODING_UTF32_BE;
+}
+
+static size_t byte_order_mark(const struct text_decoder *d, struct slice in, uint8_t *encoding)
+{
+    const bool utf32 = d->claimed >= ENCODING_UTF32 && d->claimed <= ENCODING_UTF32_BE;
+    const struct {
+        struct slice octets;
+        uint8_t encoding;
+        bool counts;
+    } marks[] = {
+        {SLICE_LIT("\xef\xbb\xbf"), ENCODING_UTF8, true},
+        {SLICE_LIT("\0\0\xfe\xff"), ENCODING_UTF32_BE, true},
+        {SLICE_LIT("\xff\xfe\0\0"), ENCODING_UTF32_LE, utf32},
+        {SLICE_LIT("\xff\xfe"), ENCODING_UTF16_LE, true},
+        {SLICE_LIT("\xfe\xff"), ENCODING_UTF16_BE, true},
+    };
+
+    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
+        if (marks[i].counts && begins(in, marks[i].octets)) {
+            *encoding = marks[i].encoding;
+            return marks[i].octets.len;
+        }
+    }
+    return 0;
+}
+
+/* Without a mark, the zeros of Latin letters and blanks show the order. */
+static uint8_t wide_order(uint8_t encoding, struct slice in)
+{
+    int big_endian = 0;
+
+    if (encoding == ENCODING_UTF32)
+        return in.p[0] ? ENCODING_UTF32_LE : ENCODING_UTF32_BE;
+    for (size_t i = 0; i < in.len && i < TEXT_LOOKAHEAD; i++)
+        big_endian += in.p[i] ? 0 : i % 2 ? -1 : 1;
+    return big_endian > 0 ? ENCODING_UTF16_BE : ENCODING_UTF16_LE;
+}
+
+size_t verdict_at_beginning(struct text_decoder *d, struct slice in)
+{
+    uint8_t marked = ENCODING_NONE;
+    const size_t len = d->encoding == ENCODING_X400 ? 0 : byte_order_mark(d, in, &marked);
+
+    if (len && d->attempt == 0) {
+        if (marked != d->encoding)
+            d->report.basis = TEXT_EVIDENT;
+        d->encoding = marked;
+    } else if (d->encoding == ENCODING_UTF16 || d->encoding == ENCODING_UTF32) {
+        d->encoding = wide_order(d->encoding, in);
+    }
+    return len;
+}
+
+/* ---- all octets ------------------------------------------------------------------------------ */
+
+static bool choose(struct text_decoder *d, uint8_t encoding, enum text_basis basis)
+{
+    d->encoding = encoding;
+    d->report.basis = basis;
+    d->settled = true;
+    return true;
+}
+
+/* Is it UTF-8, although another set is stated? Chinese and Korean names of two characters are that
+ * by chance, so these labels are not given up as easily. */
+static bool is_utf8_instead(const struct text_decoder *d)
+{
+    const struct text_evidence *seen = &d->seen;
+    const enum scheme scheme = encodings[d->encoding].scheme;
+    const bool has_pairs =
+        (scheme >= SCHEME_PAIRS && scheme <= SCHEME_EUC_TW) || d->report.other_set;
+
+    if (seen->bad || !seen->high)
+        return false;
+    if (has_pairs && !d->report.lost)
+        return seen->long_ones >= 2 || seen->likely >= SHORT_ONES_THAT_TELL;
+    return d->report.lost || seen->likely > seen->unlikely;
+}
+
+/* Runs of octets above 127 are no text in a Latin alphabet. */
+static enum text_basis fallback_basis(const struct text_decoder *d)
+{
+    const struct encoding *e = &encodings[d->fallback];
+    const bool latin = e->scheme == SCHEME_OCTETS &&
+                       code_table_at((enum code_table_id)e->table, 0, 0xe9) <= LAST_LATIN;
+
+    if (d->unknown_label || (latin && d->seen.crowded > d->seen.high / ONE_CROWDED_IN))
+        return TEXT_GUESSED;
+    return TEXT_ASSUMED;
+}
+
+static bool judge_x400(struct text_decoder *d)
+{
+    if (d->at.g[1] != CHARSET_UTF8 && !d->report.unknown_set && is_utf8_instead(d)) {
+        d->upper_half = ENCODING_UTF8;
+        return choose(d, ENCODING_X400, TEXT_EVIDENT);
+    }
+    if (d->at.g[1] != CHARSET_ASCII || d->labelled || d->report.unknown_set || !d->report.lost ||
+        !d->seen.high)
+        return false;
+    d->upper_half = d->fallback;
+    return choose(d, ENCODING_X400, fallback_basis(d));
+}
+
+/* It was read as UTF-8, by its label or for want of one. */
+static bool judge_utf8(struct text_decoder *d)
+{
+    if (d->x400 && d->seen.designates) {
+        d->upper_half = d->seen.high && !d->seen.bad ? ENCODING_UTF8 : ENCODING_NONE;
+        return choose(d, ENCODING_X400, TEXT_EVIDENT);
+    }
+    if (d->seen.bad <= d->seen.likely) { /* at worst damaged, or with a footer in another set */
+        if (!d->labelled && d->seen.high)
+            d->report.basis = TEXT_EVIDENT;
+        return false;
+    }
+    return choose(d, d->fallback, fallback_basis(d));
+}
+
+/* The sets that its label is known to be mistaken for are tried in turn. One that loses nothing is
+ * taken; else the label stands. */
+static bool try_mistaken(struct text_decoder *d)
+{
+    const char *next =
+        d->attempt < MISTAKEN_MAX ? encodings[d->claimed].mistaken_for[d->attempt] : NULL;
+
+    if (!next)
+        return d->attempt > 0 && choose(d, d->claimed, TEXT_AS_LABELLED);
+    d->encoding = encoding_by_label(next);
+    d->report.basis = TEXT_GUESSED;
+    return true;
+}
+
+static bool seems_mistaken(const struct text_decoder *d)
+{
+    switch (encodings[d->encoding].scheme) {
+    case SCHEME_OCTETS: return d->report.lost > 0;
+    case SCHEME_ISO_2022:
+        return d->seen.high && !d->seen.designates &&
+               (d->report.lost || d->encoding == ENCODING_2022_JP);
+    default: return d->report.lost > d->seen.high / ONE_LOST_IN;
+    }
+}
+
+bool verdict_at_end(struct text_decoder *d)
+{
+    const enum scheme scheme = encodings[d->encoding].scheme;
+
+    if (d->attempt > 0)
+        return d->report.lost && try_mistaken(d);
+    if (d->encoding == ENCODING_X400)
+        return judge_x400(d);
+    if (is_wide(d->encoding)) /* line ends of one octet each: the text was recoded, the label not */
+        return d->seen.has_crlf && !d->seen.has_nul && !d->seen.bad &&
+               choose(d, ENCODING_UTF8, TEXT_EVIDENT);
+    if (d->seen.designates_pairs && !d->seen.high && scheme != SCHEME_ISO_2022)
+        return choose(d, d->x400 ? ENCODING_X400 : ENCODING_2022_JP, TEXT_EVIDENT);
+    if (scheme == SCHEME_UTF8)
+        return judge_utf8(d);
+    if (is_utf8_instead(d))
+        return choose(d, ENCODING_UTF8, TEXT_EVIDENT);
+    return seems_mistaken(d) && try_mistaken(d);
+}
+
+/* ---- the name -------------------------------------------------------------------------------- */
+
+static bool is_fit_label(const char *label)
+{
+    const size_t len =
+        strspn(label, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.+");
+
+    return len <= LABEL_MAX && !label[len];
+}
+
+static const char *name_in_x400(const struct text_decoder *d)
+{
+    const char *name = graphic_sets[d->at.g[1]].mime_name;
+
+    if (d->upper_half)
+        return encodings[d->upper_half].name;
+    if (!d->report.other_set && !d->report.unknown_set)
+        return name ? name : d->seen.high ? "unknown-8bit" : "us-ascii";
+    if (d->seen.high || d->report.unknown_set)
+        return "unknown-8bit";
+    if (d->at.g[1] == SET_KS_X_1001)
+        return encodings[ENCODING_2022_KR].name;
+    return d->at.g[1] == SET_GB_2312 ? encodings[ENCODING_2022_CN].name : "iso-2022-jp-2";
+}
+
+const char *verdict_name(const struct text_decoder *d)
+{
+    const bool by_escapes = d->encoding == ENCODING_2022_JP && d->claimed != ENCODING_2022_JP;
+
+    if (d->encoding == ENCODING_X400 || (by_escapes && d->at.g[1] != SET_KATAKANA))
+        return name_in_x400(d);
+    if (d->report.basis == TEXT_GUESSED && d->unknown_label && is_fit_label(d->unknown_label))
+        return d->unknown_label;
+    if (d->encoding == ENCODING_UTF8 && !d->labelled && !d->seen.high)
+        return encodings[ENCODING_UNSTATED].name;
+    return encodings[d->encoding].name;
+}
