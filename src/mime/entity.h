@@ -7,6 +7,7 @@
 #pragma once
 
 #include "ipm/pieces.h"
+#include "text/decoder.h"
 
 /* An item of an address list. A group is an item without address, followed by its members. */
 struct mime_mailbox {
@@ -18,6 +19,9 @@ struct mime_header_field {
     const char *name;
     const char *raw;  /* the value unfolded, without blanks around it; any octets but CR and LF */
     const char *text; /* that in UTF-8, encoded words decoded, control characters as blanks */
+    /* NULL unless text lacks characters or is a guess: raw in ASCII, its other octets in encoded
+     * words. */
+    const char *original;
     /* From, Sender, Reply-To, To, Cc, Bcc, Disposition-Notification-To */
     const struct mime_mailbox *mailboxes;
     size_t mailbox_count;
@@ -26,6 +30,7 @@ struct mime_header_field {
 struct mime_attribute {
     const char *name;  /* lower case */
     const char *value; /* UTF-8, RFC 2231 undone */
+    bool is_doubtful;  /* it lacks characters, or is a guess */
 };
 
 /* Content-Type or Content-Disposition */
@@ -51,10 +56,11 @@ struct mime_entity {
     size_t part_count;
 
     /* A source that an entity does not have has no function to read it. */
-    struct ipm_source body;    /* leaves: the transfer encoding undone */
-    struct ipm_source text;    /* leaves of the types text and message: UTF-8, CR LF, no NUL */
-    struct ipm_source encoded; /* leaves, multipart/signed and /encrypted: the body as it came */
-    struct ipm_source whole;   /* the outermost message: header and body as they came */
+    struct ipm_source body;     /* leaves: the transfer encoding undone */
+    struct ipm_source text;     /* leaves of the types text and message: UTF-8, CR LF, no NUL */
+    struct ipm_source encoded;  /* leaves, multipart/signed and /encrypted: the body as it came */
+    struct ipm_source whole;    /* the outermost message: header and body as they came */
+    struct text_report reading; /* how text was made of body */
 
     /* Leaves whose body is fields (delivery-status, disposition-notification, rfc822-headers and
      * their "global" twins): an entity, with fields only, for each run between empty lines. */

@@ -43,67 +43,6 @@ void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count)
 
 /* ---- one field ------------------------------------------------------------------------------- */
 
-/* Where the text of an encoded word in base64 begins, and its length; NULL: word is none. */
-static char *base64_text(char *word, size_t *len)
-{
-    char *text = strncmp(word, "=?", 2) == 0 ? strpbrk(word + 2, "? ") : NULL;
-
-    if (!text || g_ascii_strncasecmp(text, "?b?", 3) != 0)
-        return NULL;
-    text += 3;
-    *len = strcspn(text, "?");
-    return strncmp(text + *len, "?=", 2) == 0 ? text : NULL;
-}
-
-/* GMime joins encoded words before it decodes them, and so loses those behind one that ends in
- * padding. It gets them in the Q encoding instead. To be freed. */
-static char *without_base64(const char *raw)
-{
-    GString *out = g_string_new("");
-    char *copy = g_strdup(raw);
-
-    for (char *rest = copy; *rest;) {
-        size_t len, made;
-        char *text = base64_text(rest, &len);
-
-        if (!text) {
-            g_string_append_len(out, rest++, 1);
-            continue;
-        }
-        g_string_append_printf(out, "%.*sq?", (int)(text - rest) - 2, rest);
-        made = mime_undo_base64(&(struct mime_base64){0}, (uint8_t *)text, len);
-        for (size_t i = 0; i < made; i++)
-            g_string_append_printf(out, "=%02X", text[i] ? (uint8_t)text[i] : ' ');
-        rest = text + len;
-    }
-    g_free(copy);
-    return g_string_free(out, FALSE);
-}
-
-const char *mime_reader_words(struct mime_reader *r, const char *raw)
-{
-    char *safe = without_base64(raw);
-    char *decoded = g_mime_utils_header_decode_text(r->options, safe);
-    const char *text = mime_reader_text(r, decoded);
-
-    g_free(decoded);
-    g_free(safe);
-    return text;
-}
-
-const char *mime_reader_value(struct mime_reader *r, struct slice octets, const char *charset)
-{
-    GString *word = g_string_new("");
-    const char *text;
-
-    g_string_printf(word, "=?%s?q?", charset);
-    for (size_t i = 0; i < octets.len; i++)
-        g_string_append_printf(word, "=%02X", octets.p[i] ? octets.p[i] : ' ');
-    text = mime_reader_words(r, g_string_append(word, "?=")->str);
-    g_string_free(word, TRUE);
-    return text;
-}
-
 static size_t count_colons(const char *text)
 {
     size_t count = 0;
@@ -131,8 +70,11 @@ static void add_field(struct mime_reader *r, const char *name, const char *value
 {
     struct mime_header_field field = {.name = mime_reader_text(r, name),
                                       .raw = keep(r, unfold(value))};
+    const size_t doubts = r->doubts;
 
     field.text = mime_reader_words(r, field.raw);
+    if (r->doubts > doubts)
+        field.original = mime_reader_original(r, field.raw);
     if (mime_name_in(name, ADDRESS_FIELDS)) {
         if (count_colons(field.raw) > COLONS_MAX)
             reader_fail(r, X4_ELIMIT);
@@ -155,11 +97,26 @@ static void add_header(struct mime_reader *r, GMimeObject *object, GArray *out)
     }
 }
 
+/* Programs that put raw octets into a header write it in the set of their text. */
+static const char *set_of_text(GMimeObject *object)
+{
+    const char *label;
+
+    for (unsigned depth = 0; GMIME_IS_MULTIPART(object) && depth < LIMIT_MIME_DEPTH; depth++) {
+        if (g_mime_multipart_get_count((GMimeMultipart *)object) > 0)
+            object = g_mime_multipart_get_part((GMimeMultipart *)object, 0);
+    }
+    label = object ? g_mime_object_get_content_type_parameter(object, "charset") : NULL;
+    return text_label_can_fall_back(label) ? text_label_name(label) : NULL;
+}
+
 void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *object,
                         struct mime_entity *out)
 {
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct mime_header_field));
 
+    if (outer || set_of_text(object)) /* else that of its message still holds */
+        r->header_fallback = set_of_text(object);
     add_header(r, outer, all);
     add_header(r, object, all);
     out->fields = mime_reader_array(r, all, &out->field_count);

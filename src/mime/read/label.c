@@ -214,10 +214,13 @@ static void add_parameters(struct mime_reader *r, const GArray *sections, struct
     out->parameters = items;
     for (size_t i = 0; items && i < sections->len; i++) {
         const char *name = mime_reader_text(r, g_array_index(sections, struct section, i).name);
+        const size_t doubts = r->doubts;
+        const char *value;
 
-        if (*name && !mime_label_parameter(out, name))
-            items[out->parameter_count++] =
-                (struct mime_attribute){name, value_of(r, sections, name)};
+        if (!*name || mime_label_parameter(out, name))
+            continue;
+        value = value_of(r, sections, name);
+        items[out->parameter_count++] = (struct mime_attribute){name, value, r->doubts > doubts};
     }
 }
 

@@ -3,8 +3,6 @@
 #include "mime/guard.h"
 #include "mime/read/reader.h"
 
-#include <iconv.h>
-
 enum { REPAIRS_MAX = 8 }; /* each means parsing again */
 enum { LOADED_MAX = LIMIT_MIME_TREE / 2 };
 #define NO_STRAY UINT64_MAX
@@ -13,36 +11,13 @@ static const char FIELD_BODIES[] =
     "message/delivery-status|message/disposition-notification|text/rfc822-headers|"
     "message/global-delivery-status|message/global-disposition-notification|message/global-headers";
 
-static const char *const CHARSETS[] = {
-    "iso-8859-1",  "iso-8859-2",  "iso-8859-3",  "iso-8859-4",  "iso-8859-5",  "iso-8859-6",
-    "iso-8859-7",  "iso-8859-8",  "iso-8859-9",  "iso-8859-10", "iso-8859-11", "iso-8859-13",
-    "iso-8859-14", "iso-8859-15", "iso-8859-16", "cp1250",      "cp1251",      "cp1252",
-    "cp1253",      "cp1254",      "cp1255",      "cp1256",      "cp1257",      "cp1258",
-    "cp437",       "cp850",       "cp852",       "cp866",       "cp874",       "cp932",
-    "cp949",       "koi8-r",      "koi8-u",      "macintosh",   "tis-620",     "utf-7",
-    "utf-16",      "utf-16le",    "utf-16be",    "iso-2022-jp", "iso-2022-kr", "shift_jis",
-    "euc-jp",      "euc-kr",      "gbk",         "gb18030",     "big5",        "t.61",
-};
-
-static void start_gmime(void)
+void mime_read_prepare(void)
 {
     static bool started;
 
     if (!started)
         g_mime_init();
     started = true;
-}
-
-void mime_read_prepare(void)
-{
-    /* A module stays loaded while a descriptor uses it. */
-    static iconv_t held[G_N_ELEMENTS(CHARSETS)];
-
-    start_gmime();
-    for (size_t i = 0; i < G_N_ELEMENTS(CHARSETS); i++) {
-        if (!held[i])
-            held[i] = iconv_open("UTF-8", CHARSETS[i]);
-    }
 }
 
 /* ---- the tree -------------------------------------------------------------------------------- */
@@ -401,14 +376,12 @@ static void read_outermost(struct mime_reader *r)
 /* Takes the reader, which has its source. */
 static int read_message(struct mime_reader *r, const char *fallback, struct mime_entity **out)
 {
-    const char *charsets[] = {"utf-8", fallback ? fallback : "windows-1252", "iso-8859-1", NULL};
     int error;
 
-    start_gmime();
+    mime_read_prepare();
     arena_init(&r->arena, LIMIT_MIME_TREE);
-    r->fallback = g_mime_charset_iconv_name(charsets[1]);
+    r->fallback = fallback;
     r->options = g_mime_parser_options_new();
-    g_mime_parser_options_set_fallback_charsets(r->options, charsets);
     read_outermost(r);
     g_mime_parser_options_free(r->options);
     error = r->error;

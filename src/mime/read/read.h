@@ -5,9 +5,8 @@
 
 #include "mime/entity.h"
 
-/* Starts GMime, and loads the C library's modules for the character sets of mail, which a process
- * that may open no files cannot do. Call it before confining the process, or once before forking
- * many. A process that is not confined need not. */
+/* Starts GMime, which a process that may open no files cannot do. Call it before confining the
+ * process, or once before forking many. A process that is not confined need not. */
 void mime_read_prepare(void);
 
 /* The tree is valid until mime_read_free(), and as long as what the source reads. Anything is a

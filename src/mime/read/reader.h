@@ -17,6 +17,8 @@ struct mime_reader {
     struct slice octets; /* what source reads, if the message is in memory */
     uint64_t stray;      /* offset of the first line in a header that is no field */
     const char *fallback;
+    const char *header_fallback; /* the set of the body whose header is being read, or NULL */
+    size_t doubts;               /* texts in headers that lack characters, or are a guess */
     GMimeParserOptions *options;
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
@@ -51,13 +53,17 @@ void mime_reader_fields(struct mime_reader *r, GMimeObject *outer, GMimeObject *
                         struct mime_entity *out);
 /* A copy in valid UTF-8, with blanks for control characters; "" after a failure. */
 const char *mime_reader_text(struct mime_reader *r, const char *text);
-/* The same of a text with encoded words or raw octets, and of octets in a named character set. */
-const char *mime_reader_words(struct mime_reader *r, const char *raw);
-const char *mime_reader_value(struct mime_reader *r, struct slice octets, const char *charset);
 /* Takes the array, and returns its items in the arena. */
 void *mime_reader_array(struct mime_reader *r, GArray *array, size_t *count);
 /* The groups of a leaf, from its text. */
 void mime_reader_groups(struct mime_reader *r, struct mime_entity *leaf);
+
+/* words.c. As mime_reader_text(), of a text with encoded words or raw octets, and of octets in a
+ * named character set. */
+const char *mime_reader_words(struct mime_reader *r, const char *raw);
+const char *mime_reader_value(struct mime_reader *r, struct slice octets, const char *charset);
+/* For mime_header_field.original. */
+const char *mime_reader_original(struct mime_reader *r, const char *raw);
 
 /* mailboxes.c: those of a field, from its raw value. */
 void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *field);

@@ -94,15 +94,15 @@ static struct span take_counted(struct tnef *t, struct span *in)
 
 static const char *text_of(struct tnef *t, struct span in, const char *charset)
 {
-    char octets[NAME_OCTETS + 1] = "", *utf8;
-    const char *text;
+    char octets[NAME_OCTETS] = "";
+    const size_t width = strcmp(charset, "UTF-16LE") == 0 ? 2 : 1;
+    const size_t loaded = MIN(in.end - in.at, NAME_OCTETS);
+    size_t len = 0;
 
     load(t, in, octets, NAME_OCTETS);
-    utf8 = g_convert(octets, (gssize)MIN(in.end - in.at, NAME_OCTETS), "UTF-8", charset, NULL, NULL,
-                     NULL);
-    text = mime_reader_text(t->reader, utf8 ? utf8 : octets);
-    g_free(utf8);
-    return text;
+    while (len + width <= loaded && memcmp(octets + len, "\0", width) != 0)
+        len += width;
+    return mime_reader_value(t->reader, slice_make(octets, len), charset);
 }
 
 /* ---- properties ------------------------------------------------------------------------------ */

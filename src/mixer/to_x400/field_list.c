@@ -12,6 +12,9 @@ static const char MAPPED[] =
     "Autoforwarded|Auto-Submitted|Autosubmitted|Incomplete-Copy|Priority|Conversion|"
     "Conversion-With-Loss|DL-Expansion-History|Delivery-Date|MIME-Version|Content-*";
 
+/* Their place is for text, which may not have been read for certain. */
+static const char WITH_TEXT[] = "From|Sender|Reply-To|To|Cc|Subject";
+
 /* They give away blind copies, ask for answers, or are true of this transfer only (5.1.7). */
 static const char NEVER[] =
     "Bcc|Resent-Bcc|Delivered-To|X-Original-To|Envelope-To|Original-Recipient|"
@@ -64,7 +67,9 @@ const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
     struct buf line = inbound_list();
     size_t len = 0;
 
-    if (text_is_ascii(slice_str(field->raw)))
+    if (field->original)
+        buf_printf(&line, "%s: %s", field->name, field->original);
+    else if (text_is_ascii(slice_str(field->raw)))
         buf_printf(&line, "%s: %s", field->name, field->raw);
     else
         put_encoded(entity, field, &line);
@@ -97,9 +102,13 @@ static bool is_our_result(const struct inbound *in, const struct mime_entity *me
            slice_eq_nocase(slice_make(field->raw, strcspn(field->raw, " \t;")), slice_str(host));
 }
 
-static bool is_listed(const struct inbound *in, const char *name, const char *cut)
+static bool is_listed(const struct inbound *in, const struct mime_header_field *field,
+                      const char *cut)
 {
+    const char *name = field->name;
+
     return !mime_name_in(name, NEVER) && (mime_name_in(name, USUAL) || mime_name_in(name, cut) ||
+                                          (field->original && mime_name_in(name, WITH_TEXT)) ||
                                           (in->strict && !mime_name_in(name, MAPPED)));
 }
 
@@ -110,7 +119,7 @@ struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_
     struct ipm_strings out;
 
     for (size_t i = 0; i < message->field_count; i++) {
-        if (is_listed(in, message->fields[i].name, cut) ||
+        if (is_listed(in, &message->fields[i], cut) ||
             is_our_result(in, message, &message->fields[i]))
             add_field(in, message, i, &list);
     }

@@ -4,23 +4,19 @@
 #include "mixer/addresses.h"
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"
+#include "text/spelling.h"
 
 enum { FREE_FORM_MAX = 64 };
 
-/* 0: T.61 cannot hold it. */
-static size_t teletex_len(struct slice text)
+/* What T.61 makes of it; *len gets the octets. */
+static struct spelling_cost in_teletex(struct slice text, size_t *len)
 {
-    size_t len = 0;
+    struct buf octets = inbound_list();
+    const struct spelling_cost cost = spelling_write(text, CHARSET_T61, octets.max, &octets);
 
-    while (text.len) {
-        uint8_t octets[UTF8_MAX];
-        const size_t more = charset_encode(utf8_next(&text), CHARSET_T61, octets);
-
-        if (more == 0)
-            return 0;
-        len += more;
-    }
-    return len;
+    *len = octets.len;
+    buf_free(&octets);
+    return cost;
 }
 
 /* The best that T.61 can hold, never "????"; absent: nothing, or nothing is needed. */
@@ -38,7 +34,9 @@ static struct slice free_form_name(const struct mime_mailbox *mailbox, bool has_
     if (has_formal_name && !mailbox->name)
         return SLICE_NONE;
     for (size_t i = 0; i < sizeof(choices) / sizeof(*choices); i++) {
-        if (teletex_len(choices[i]))
+        size_t len;
+
+        if (!in_teletex(choices[i], &len).lost && len)
             return choices[i];
     }
     return SLICE_NONE;
@@ -78,10 +76,11 @@ int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailb
 
 static bool is_whole(const struct mime_mailbox *mailbox, const struct ipm_person *person)
 {
-    const size_t len = teletex_len(slice_str(mailbox->name));
+    size_t len;
+    const bool exact = !spelling_missing(in_teletex(slice_str(mailbox->name), &len));
 
     return (!mailbox->address || slice_present(person->or_name)) &&
-           (!mailbox->name || (len > 0 && len <= FREE_FORM_MAX));
+           (!mailbox->name || (exact && len > 0 && len <= FREE_FORM_MAX));
 }
 
 struct ipm_people inbound_people(struct inbound *in, const struct mime_entity *message,
