@@ -160,6 +160,7 @@ size_t verdict_at_beginning(struct text_decoder *d, struct slice in)
         if (marked != d->encoding)
             d->report.basis = TEXT_EVIDENT;
         d->encoding = marked;
+        d->settled = true;
     } else if (d->encoding == ENCODING_UTF16 || d->encoding == ENCODING_UTF32) {
         d->encoding = wide_order(d->encoding, in);
     }

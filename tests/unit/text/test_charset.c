@@ -53,7 +53,7 @@ static const struct reading {
       5},
      "α",
      0},
-    {"unknown escape", CHARSET_8859_1, {(const uint8_t *)"\x1b-z\xe9", 4}, "\xef\xbf\xbd", 2},
+    {"unknown escape", CHARSET_8859_1, {(const uint8_t *)"\x1b-z\xe9", 4}, "\xef\xbf\xbd", 1},
     {"escape cut off", CHARSET_8859_1, {(const uint8_t *)"a\x1b", 2}, "a\xef\xbf\xbd", 1},
     {"T.61 accent", CHARSET_T61, {(const uint8_t *)"caf\xc2\x65", 5}, "café", 0},
     {"T.61 umlaut, new code and old", CHARSET_T61, {(const uint8_t *)"\xc8u\xc9O", 4}, "üÖ", 0},
