@@ -55,13 +55,14 @@ static const struct conf_attribute gateway_attributes[] = {
            "Body part for files: file transfer, bilaterally defined (without names, for systems of "
            "1984), or MIME"),
     A("utf8-text", BOOL, 0, 0, "false", "", LIVE, 0,
-      "Send text that no part of ISO 8859 holds as general text in UTF-8; false = as a file",
+      "Send text that no part of ISO 8859 holds as general text in UTF-8; false = with "
+      "substitutes, and as a file",
       .label = "UTF-8 text"),
     CHOICE("fallback-charset", ENUM, fallback_values, "\"windows-1252\"", LIVE, 0,
            "Character set of text, in either direction, that names none and is not UTF-8"),
     A("keep-signed", BOOL, 0, 0, "false", "", LIVE, 0,
       "Pass signed mail unchanged inside a text (RFC 1496); false = its parts, and the signature "
-      "as a file"),
+      "and the unchanged mail as files"),
     A("extra-fields", BOOL, 0, 0, "true", "", LIVE, 0,
       "Carry header fields that X.400 lacks in a heading extension, which some MTAs refuse",
       .group = "Heading and envelope"),

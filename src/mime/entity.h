@@ -72,6 +72,9 @@ struct mime_entity {
     const struct mime_entity *packed;
     size_t packed_count;
     bool unpacked; /* all else in it is an ordinary message's properties */
+
+    /* application/pkcs7-mime: the letter within its signature; NULL: none that can be read. */
+    const struct mime_entity *signed_content;
 };
 
 /* The next field of that name, which may be a list as for mime_name_in(); or NULL. */

@@ -1,13 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* HTML as plain text for people: paragraphs, lists and quotations keep their shape, a table has a
- * line for each row, a link is "text <url>". Any input gives a text. Nothing is fetched. */
+ * line for each row, a link is "text <url>", a power "10^3", and what is struck out
+ * "[deleted: text]". Any input gives a text. Nothing is fetched. */
 #pragma once
 
 #include "ipm/pieces.h"
 
 enum { MIME_HTML_TEXT_MAX = 1024 * 1024 };
 
-/* Both are UTF-8. The text is in the arena, and each of its lines ends in CR LF. One that comes
- * near the maximum is cut, and ends with a line "[...]". Errors: those of the arena and of read().
- */
-int mime_html_to_text(const struct ipm_source *html, struct arena *arena, struct slice *text);
+struct mime_rendition {
+    /* Each of its lines ends in CR LF. One that comes near the maximum is cut, and ends with a line
+     * "[...]". */
+    struct slice text;
+    /* The HTML has more: hidden words, a picture that is no part of the mail, another kind of link.
+     */
+    bool is_partial;
+};
+
+/* The label in a "meta" tag near the beginning of undecoded HTML, in the arena; NULL: none. */
+int mime_html_charset(const struct ipm_source *octets, struct arena *arena, const char **label);
+
+/* Both are UTF-8. The text is in the arena. Errors: those of the arena and of read(). */
+int mime_html_to_text(const struct ipm_source *html, struct arena *arena,
+                      struct mime_rendition *out);

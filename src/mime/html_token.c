@@ -60,10 +60,16 @@ static bool take(struct html_reader *r, const char *text)
     return true;
 }
 
-static void skip_past(struct html_reader *r, const char *text)
+/* As much of what is passed as fits goes to kept, unless that is NULL. */
+static void skip_past(struct html_reader *r, const char *text, struct buf *kept)
 {
-    while (fill(r) && !take(r, text))
-        skip(r, 1);
+    for (; fill(r); skip(r, 1)) {
+        if (r->rest.p[0] == (uint8_t)text[0] && take(r, text))
+            return;
+        if (kept && kept->len < HTML_CSS_MAX)
+            buf_u8(kept, r->rest.p[0]);
+    }
+    r->has_skipped = true;
 }
 
 /* ---- characters ------------------------------------------------------------------------------ */
@@ -86,7 +92,7 @@ static uint32_t take_number(struct html_reader *r)
 }
 
 /* The names of ISO 8859-1 need no semicolon, but "?a=1&copy=2" is a URL. */
-static uint32_t take_named(struct html_reader *r)
+static uint32_t take_named(struct html_reader *r, bool in_value)
 {
     size_t len = 0;
     uint32_t code;
@@ -94,20 +100,23 @@ static uint32_t take_named(struct html_reader *r)
     while (len <= HTML_NAME_MAX && (ascii_is_alpha(peek(r, len)) || ascii_is_digit(peek(r, len))))
         len++;
     code = html_entity(slice_sub(r->rest, 0, len));
-    if (!code || (peek(r, len) != ';' && (code > UINT8_MAX || peek(r, len) == '=')))
+    while (!code && len > 1 && ascii_is_digit(peek(r, len - 1))) /* "&pound100" */
+        code = html_entity(slice_sub(r->rest, 0, --len));
+    if (!code || (peek(r, len) != ';' && (code > UINT8_MAX || peek(r, len) == '=' ||
+                                          (in_value && ascii_is_digit(peek(r, len))))))
         return '&';
     skip(r, len);
     take(r, ";");
     return code;
 }
 
-static uint32_t take_character(struct html_reader *r)
+static uint32_t take_character(struct html_reader *r, bool in_value)
 {
     const uint32_t code = utf8_next(&r->rest);
 
     if (code != '&')
         return code;
-    return peek(r, 0) == '#' ? take_number(r) : take_named(r);
+    return peek(r, 0) == '#' ? take_number(r) : take_named(r, in_value);
 }
 
 /* ---- tags ------------------------------------------------------------------------------------ */
@@ -132,9 +141,10 @@ static void take_value(struct html_reader *r, struct html_value *value)
         if (value && value->len + UTF8_MAX > HTML_VALUE_MAX) {
             value->len = 0;
             value = NULL;
+            r->has_skipped = true;
         }
         if (value)
-            value->len += utf8_write(take_character(r), value->octets + value->len);
+            value->len += utf8_write(take_character(r, true), value->octets + value->len);
         else
             skip(r, 1);
     }
@@ -144,14 +154,19 @@ static void take_value(struct html_reader *r, struct html_value *value)
 
 static void take_attribute(struct html_reader *r)
 {
-    static const char *const names[HTML_ATTRIBUTES] = {"href", "alt", "style", "class", "start"};
+    static const char *const names[HTML_ATTRIBUTES] = {
+        "href",     "src",  "alt",   "style",   "class",   "id",      "hidden",  "dir",    "start",
+        "reversed", "type", "value", "checked", "colspan", "rowspan", "charset", "content"};
     struct html_value *value = NULL;
     char name[HTML_NAME_MAX + 1];
 
     take_name(r, name);
-    for (size_t i = 0; i < HTML_ATTRIBUTES; i++) {
-        if (strcmp(name, names[i]) == 0 && !r->values[i].len) /* the first one counts */
+    for (size_t i = 0; i < HTML_ATTRIBUTES && !value; i++) {
+        if (strcmp(name, names[i]) == 0 && !(r->attributes & 1u << i)) { /* the first one counts */
+            r->attributes |= 1u << i;
             value = &r->values[i];
+            value->len = 0;
+        }
     }
     skip_any(r, BLANKS);
     if (take(r, "=")) {
@@ -160,21 +175,21 @@ static void take_attribute(struct html_reader *r)
     }
 }
 
-/* False: it ends in "/>". */
-static bool take_tag(struct html_reader *r)
+static void take_tag(struct html_reader *r)
 {
-    for (size_t i = 0; i < HTML_ATTRIBUTES; i++)
-        r->values[i].len = 0;
+    r->attributes = 0;
+    r->is_empty = false;
     take_name(r, r->name);
-    while (fill(r) && !take(r, ">")) {
-        if (take(r, "/>"))
-            return false;
+    while (fill(r)) {
+        r->is_empty = take(r, "/>");
+        if (r->is_empty || take(r, ">"))
+            return;
         if (at_any(r, BLANKS "/"))
             skip(r, 1);
         else
             take_attribute(r);
     }
-    return true;
+    r->has_skipped = true;
 }
 
 /* What these hold is neither markup nor text for the reader. */
@@ -182,34 +197,65 @@ static void skip_raw_text(struct html_reader *r)
 {
     static const char *const ends[] = {"</script", "</style", "</title", "</xml"};
 
-    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+    for (size_t i = 0; !r->is_empty && i < sizeof(ends) / sizeof(ends[0]); i++) {
         if (strcmp(r->name, ends[i] + 2) == 0) {
-            skip_past(r, ends[i]);
-            skip_past(r, ">");
+            skip_past(r, ends[i], strcmp(r->name, "style") == 0 ? &r->css : NULL);
+            skip_past(r, ">", NULL);
+            r->is_empty = true;
         }
     }
 }
 
+void html_reader_init(struct html_reader *r, const struct ipm_source *source)
+{
+    memset(r, 0, offsetof(struct html_reader, values)); /* the rest is large, and written first */
+    r->source = source;
+    buf_init(&r->css, HTML_CSS_MAX);
+}
+
+void html_reader_free(struct html_reader *r)
+{
+    buf_free(&r->css);
+}
+
 enum html_token html_next(struct html_reader *r)
 {
-    while (take(r, "<!") || take(r, "<?"))
-        skip_past(r, peek(r, 0) == '-' && peek(r, 1) == '-' ? "-->" : ">");
+    while (peek(r, 0) == '<' && (take(r, "<!") || take(r, "<?")))
+        skip_past(r, peek(r, 0) == '-' && peek(r, 1) == '-' ? "-->" : ">", NULL);
     if (!fill(r))
         return HTML_END;
-    if (take(r, "</")) {
+    if (r->rest.p[0] == '<' && take(r, "</")) {
         take_tag(r);
         return HTML_CLOSING;
     }
-    if (ascii_is_alpha(peek(r, 1)) && take(r, "<")) {
-        if (take_tag(r))
-            skip_raw_text(r);
+    if (r->rest.p[0] == '<' && ascii_is_alpha(peek(r, 1))) {
+        skip(r, 1);
+        buf_reset(&r->css);
+        take_tag(r);
+        skip_raw_text(r);
         return HTML_OPENING;
     }
-    r->code = take_character(r);
+    r->code = take_character(r, false);
     return HTML_CHARACTER;
 }
 
 struct slice html_attribute(const struct html_reader *r, enum html_attribute which)
 {
-    return slice_make(r->values[which].octets, r->values[which].len);
+    return r->attributes & 1u << which ? slice_make(r->values[which].octets, r->values[which].len)
+                                       : SLICE_NONE;
+}
+
+long html_number(const struct html_reader *r, enum html_attribute which, long otherwise)
+{
+    enum { DIGITS_MAX = 9 };
+    struct slice text = html_attribute(r, which);
+    long value = 0, sign = 1;
+
+    for (; text.len && strchr(" +-", text.p[0]); text = slice_from(text, 1))
+        sign = text.p[0] == '-' ? -1 : 1;
+    if (!text.len || !ascii_is_digit(text.p[0]))
+        return otherwise;
+    for (size_t i = 0; i < text.len && i < DIGITS_MAX && ascii_is_digit(text.p[i]); i++)
+        value = value * 10 + (text.p[i] - '0');
+    return sign * value;
 }

@@ -1,13 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* HTML as a sequence of characters and tags, read through a window. Comments, declarations,
- * scripts, styles and the title are passed over. Private to mime/. */
+ * scripts and the title are passed over. Private to mime/. */
 #pragma once
 
+#include "base/buf.h"
 #include "ipm/pieces.h"
 
-enum { HTML_WINDOW = 16 * 1024, HTML_NAME_MAX = 15, HTML_VALUE_MAX = 4096 };
+enum {
+    HTML_WINDOW = 16 * 1024,
+    HTML_NAME_MAX = 15,
+    HTML_VALUE_MAX = 4096,
+    HTML_CSS_MAX = 64 * 1024
+};
 
-enum html_attribute { HTML_HREF, HTML_ALT, HTML_STYLE, HTML_CLASS, HTML_START, HTML_ATTRIBUTES };
+enum html_attribute {
+    HTML_HREF,
+    HTML_SRC,
+    HTML_ALT,
+    HTML_STYLE,
+    HTML_CLASS,
+    HTML_ID,
+    HTML_HIDDEN,
+    HTML_DIR,
+    HTML_START,
+    HTML_REVERSED,
+    HTML_TYPE,
+    HTML_VALUE,
+    HTML_CHECKED,
+    HTML_COLSPAN,
+    HTML_ROWSPAN,
+    HTML_CHARSET,
+    HTML_CONTENT,
+    HTML_ATTRIBUTES
+};
 enum html_token { HTML_END, HTML_CHARACTER, HTML_OPENING, HTML_CLOSING };
 
 struct html_value {
@@ -15,20 +40,27 @@ struct html_value {
     size_t len;
 };
 
-/* It begins zeroed but for the source. */
 struct html_reader {
     const struct ipm_source *source;
     int error;                    /* of reading, which ends the tokens */
     uint32_t code;                /* of a character */
     char name[HTML_NAME_MAX + 1]; /* of a tag, in lower case */
+    unsigned attributes;          /* that it has, as 1 << enum html_attribute */
+    bool is_empty;                /* it ends in "/>" */
+    struct buf css;               /* of the tag "style": the beginning of what it holds */
+    bool has_skipped;             /* a value that is too long, or markup that never ends */
+    struct slice rest;            /* of the window */
+    uint64_t read;
     struct html_value values[HTML_ATTRIBUTES];
     uint8_t window[HTML_WINDOW];
-    struct slice rest; /* of the window */
-    uint64_t read;
 };
 
+void html_reader_init(struct html_reader *r, const struct ipm_source *source);
+void html_reader_free(struct html_reader *r);
 enum html_token html_next(struct html_reader *r);
-/* Of the last tag; empty if it has none, or one that is too long. */
+/* Of the last tag; absent if it has none, empty if it is too long. */
 struct slice html_attribute(const struct html_reader *r, enum html_attribute which);
+/* The integer that it begins with. */
+long html_number(const struct html_reader *r, enum html_attribute which, long otherwise);
 /* The character that "&name;" stands for; 0: none that we know. */
 uint32_t html_entity(struct slice name);

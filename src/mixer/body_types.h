@@ -44,7 +44,8 @@ const char *mixer_file_name(struct slice utf8, size_t number, const char *extens
                             struct arena *arena);
 
 /* The names that a part gets towards X.400 if it has none, for mime_name_in(). */
-#define MIXER_MADE_UP_NAMES "part-*|text.txt|message.html|meeting.ics|smime.p7*|winmail.dat"
+#define MIXER_MADE_UP_NAMES                                                                        \
+    "part-*|text.txt|original.txt|message.html|meeting.ics|smime.p7*|winmail.dat"
 
 /* MultipartType, the value of the heading extension mixer_oid_multipart (6.6) */
 struct mixer_multipart {

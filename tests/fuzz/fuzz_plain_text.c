@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_mime */
-/* words: src/mime/html.c src/mime/html_token.c */
-/* Any octets as HTML and as flowed text. Neither fails; HTML gives lines of UTF-8 without controls.
- */
+/* words: src/mime/html.c src/mime/html_style.c src/mime/html_token.c */
+/* Any octets as HTML, enriched and flowed text. None fails; HTML gives lines of UTF-8 without
+ * controls, and a text says nothing beyond itself. */
+#include "mime/enriched.h"
 #include "mime/flowed.h"
 #include "mime/html.h"
+#include "mime/wording.h"
 #include "text/utf8.h"
 
 #include <stdlib.h>
@@ -15,11 +17,21 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct slice in = slice_make(data, size), text;
     struct ipm_source source = ipm_source_of(&in);
+    struct ipm_source plain;
+    struct mime_rendition html;
+    struct mime_wording words;
+    struct mime_news news;
     struct arena arena;
 
     arena_init(&arena, 2 * MIME_HTML_TEXT_MAX + 4 * size);
-    if (mime_html_to_text(&source, &arena, &text) || !utf8_valid(text))
+    if (mime_html_to_text(&source, &arena, &html) || !utf8_valid(html.text))
         abort();
+    text = html.text;
+    mime_wording_init(&words);
+    if (mime_enriched_to_text(&source, &arena, &plain) || mime_wording_add(&words, &plain) ||
+        mime_wording_compare(&words, &words, &news) || news.any != words.is_partial)
+        abort();
+    mime_wording_free(&words);
     for (size_t i = 0; i < text.len; i++) {
         if (slice_eq(slice_sub(text, i, 2), SLICE_LIT("\r\n")))
             i++;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Bodies as sources: transfer encoding, character set and line ends are undone block by block. Each
  * body is decoded once to learn its length, and again when it is read. */
+#include "mime/html.h"
 #include "mime/read/reader.h"
 
 enum {
@@ -175,6 +176,15 @@ static void measure(struct body wanted, struct ipm_source *out, struct text_repo
         *report = r->decoder->text.report;
 }
 
+static const char *label_of(struct mime_reader *r, const struct mime_entity *leaf)
+{
+    const char *label = mime_label_parameter(&leaf->type, "charset"), *own = NULL;
+
+    if (!r->error && mime_is(leaf, "text/html") && (!label || mime_name_in(label, "us-ascii")))
+        reader_fail(r, mime_html_charset(&leaf->body, &r->arena, &own));
+    return own ? own : label;
+}
+
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf)
 {
@@ -187,6 +197,6 @@ void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
     if (!mime_is(leaf, "text/*|message/*"))
         return;
     body.is_text = true;
-    body.text = text_decoder_for_label(mime_label_parameter(&leaf->type, "charset"), r->fallback);
+    body.text = text_decoder_for_label(label_of(r, leaf), r->fallback);
     measure(body, &leaf->text, &leaf->reading);
 }

@@ -2,6 +2,7 @@
 /* From GMime's objects to the tree of mime/entity.h. None of them outlives mime_read(). */
 #include "mime/guard.h"
 #include "mime/read/reader.h"
+#include "mime/smime.h"
 
 enum { REPAIRS_MAX = 8 }; /* each means parsing again */
 enum { LOADED_MAX = LIMIT_MIME_TREE / 2 };
@@ -209,6 +210,33 @@ static void reopen(struct mime_reader *r, bool is_decoded, const struct mime_enc
     r->source = outer;
 }
 
+/* What is signed need not be a letter. One that is too deep or too large stays within. */
+static void open_signed(struct mime_reader *r, const struct mime_enclosure *within,
+                        struct mime_entity *leaf)
+{
+    const struct mime_enclosure inner = {NULL, within->depth + 1, NULL};
+    const struct ipm_source outer = r->source;
+    struct mime_entity *letter = reader_alloc(r, 1, sizeof(*letter));
+    struct ipm_source content = {0};
+    const int error = mime_signed_content(leaf, &r->arena, &content);
+    GMimeObject *object;
+    struct slice octets;
+
+    reader_fail(r, error == X4_ENOTFOUND ? X4_OK : error);
+    if (error || inner.depth > LIMIT_MIME_DEPTH / 2 || !mime_reader_load(r, &content, &octets) ||
+        !passes_guard(r, &content))
+        return;
+    r->source = content;
+    object = parse(r);
+    if (object && letter && g_mime_object_get_header(object, "Content-Type")) {
+        read_entity(r, object, &inner, letter);
+        leaf->signed_content = letter;
+    }
+    if (object)
+        g_object_unref(object);
+    r->source = outer;
+}
+
 /* ---- leaves ---------------------------------------------------------------------------------- */
 
 static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
@@ -265,6 +293,8 @@ static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within
     else if (mime_is(out, "text/plain") && !mime_file_name(out) &&
              strcmp(out->disposition.value, "attachment") != 0)
         mime_reader_embedded(r, out);
+    else if (mime_is(out, "application/pkcs7-mime|application/x-pkcs7-mime"))
+        open_signed(r, within, out);
     else
         mime_reader_tnef(r, out);
 }

@@ -180,7 +180,7 @@ static void read_parameters(struct draft *d, struct slice tlv, struct carried *f
         carried_add(d, fields, *BER_ITEM(p.fields, struct slice, i));
 }
 
-static bool put_carried_mime(struct draft *d, const struct ipm_opened_part *part, size_t number)
+struct carried draft_mime_fields(struct draft *d, const struct ipm_opened_part *part)
 {
     struct carried fields = {0};
 
@@ -190,6 +190,13 @@ static bool put_carried_mime(struct draft *d, const struct ipm_opened_part *part
         read_parameters(d, part->parameters, &fields);
     else if (slice_eq(part->about.application, SLICE_LIT(MIXER_APPLICATION_MIME)))
         carried_add_all(d, &fields, part->about.fields);
+    return fields;
+}
+
+static bool put_carried_mime(struct draft *d, const struct ipm_opened_part *part, size_t number)
+{
+    const struct carried fields = draft_mime_fields(d, part);
+
     return put_mime(d, part, &fields, number);
 }
 

@@ -114,14 +114,19 @@ static bool put_report(struct draft *d, const struct ipm_opened_part *part)
            is_converted(d, mixer_forwarded_report(d->m, tlv, &d->text));
 }
 
-static void put_part(struct draft *d, const struct ipm_opened_part *part, size_t number)
+static void put_part(struct draft *d, const struct draft_part *planned)
 {
+    const struct ipm_opened_part *part = planned->part;
     /* A message and its multipart take two levels, and a report around all of it two more. */
     const bool has_room = d->depth + 4 < LIMIT_MIME_DEPTH;
     const size_t before = d->text.len;
 
     if (!draft_ok(d, ++d->parts > LIMIT_MIME_PARTS ? X4_ELIMIT : X4_OK))
         return;
+    if (planned->is_original) {
+        draft_original(d, planned);
+        return;
+    }
     switch (part->about.kind) {
     case IPM_PART_TEXT: draft_text(d, part); return;
     case IPM_PART_MESSAGE:
@@ -136,7 +141,10 @@ static void put_part(struct draft *d, const struct ipm_opened_part *part, size_t
     default: break;
     }
     d->text.len = before;
-    draft_attachment(d, part, number);
+    if (draft_is_unread_text(part) && !d->m->settings->strict)
+        draft_unread_text(d, part, planned->number);
+    else
+        draft_attachment(d, part, planned->number);
 }
 
 /* Other gateways keep no parameters of a multipart, but two mandatory ones only name the type of a
@@ -169,32 +177,48 @@ static struct slice carried_parameters(const struct draft_message *message)
                : SLICE_NONE;
 }
 
-static void put_multipart(struct draft *d, const struct draft_message *message,
-                          struct slice subtype)
+unsigned draft_begin_multipart(struct draft *d, struct slice subtype, struct slice parameters)
 {
-    const struct ipm_opened *ipm = &message->ipm;
-    const struct slice parameters = carried_parameters(message);
-    const unsigned number = ++d->multiparts;
-    size_t type_end, part_place;
-
     /* The last dot keeps one boundary from being the beginning of another. */
     buf_printf(&d->value, "multipart/%.*s; boundary=\"%s.%u.\"", SLICE_ARG(subtype),
-               d->delimiter + strlen("--"), number);
+               d->delimiter + strlen("--"), ++d->multiparts);
     buf_slice(&d->value, parameters);
     draft_built(d, "Content-Type");
-    type_end = d->text.len - strlen("\r\n");
     d->depth++;
     d->open_multiparts++;
-    for (size_t i = 0; i < ipm->part_count && !d->error; i++) {
-        buf_printf(&d->text, "\r\n%s.%u.\r\n", d->delimiter, number);
-        d->header_place = part_place = d->text.len;
-        put_part(d, &ipm->parts[i], i + 1);
+    return d->multiparts;
+}
+
+void draft_next_part(struct draft *d, unsigned multipart)
+{
+    buf_printf(&d->text, "\r\n%s.%u.\r\n", d->delimiter, multipart);
+    d->header_place = d->text.len;
+}
+
+void draft_end_multipart(struct draft *d, unsigned multipart)
+{
+    buf_printf(&d->text, "\r\n%s.%u.--\r\n", d->delimiter, multipart);
+    d->open_multiparts--;
+    d->depth--;
+}
+
+static void put_multipart(struct draft *d, const struct draft_message *message,
+                          const struct draft_part *parts, size_t count, struct slice subtype)
+{
+    const struct slice parameters = carried_parameters(message);
+    const unsigned multipart = draft_begin_multipart(d, subtype, parameters);
+    const size_t type_end = d->text.len - strlen("\r\n");
+
+    for (size_t i = 0; i < count && !d->error; i++) {
+        size_t part_place;
+
+        draft_next_part(d, multipart);
+        part_place = d->text.len;
+        put_part(d, &parts[i]);
         if (!parameters.len && add_type_parameter(d, subtype, i, part_place))
             draft_insert(d, type_end);
     }
-    buf_printf(&d->text, "\r\n%s.%u.--\r\n", d->delimiter, number);
-    d->open_multiparts--;
-    d->depth--;
+    draft_end_multipart(d, multipart);
 }
 
 static bool is_digest(const struct ipm_opened *ipm)
@@ -217,13 +241,16 @@ static void put_body(struct draft *d, const struct draft_message *message)
 {
     const struct ipm_opened *ipm = &message->ipm;
     const struct slice subtype = multipart_of(d, ipm).subtype;
+    size_t count;
+    const struct draft_part *parts = draft_parts(d, ipm, &count);
 
-    if (!ipm->part_count)
+    if (!parts || !count)
         mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
     else if (subtype.len)
-        put_multipart(d, message, is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
-    else if (ipm->part_count == 1)
-        put_part(d, ipm->parts, 1);
+        put_multipart(d, message, parts, count,
+                      is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
+    else if (count == 1)
+        put_part(d, parts);
     else
-        put_multipart(d, message, slice_str(is_digest(ipm) ? "digest" : "mixed"));
+        put_multipart(d, message, parts, count, slice_str(is_digest(ipm) ? "digest" : "mixed"));
 }

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "mime/entity.h"
+#include "mixer/original.h"
 
 enum { FIELD_NAME_MAX = 76, FIELDS_MAX = 256 /* that are written */ };
 
@@ -170,7 +171,8 @@ void carried_put_part_fields(struct draft *d, const struct carried *fields)
 
     for (const struct carried_field *f = fields->first; f && count++ < FIELDS_MAX; f = f->next) {
         if (mime_name_in(f->name, "content-*") &&
-            !mime_name_in(f->name, "content-transfer-encoding|content-length"))
+            !mime_name_in(f->name,
+                          "content-transfer-encoding|content-length|" MIXER_ORIGINAL_FIELD))
             put(d, f, true);
     }
 }

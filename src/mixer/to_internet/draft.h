@@ -128,12 +128,31 @@ void draft_heading(struct draft *d, const struct draft_message *message);
 
 /* body.c */
 bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_message *out);
+/* Writes the Content-Type, with these parameters, and returns what the other two need. */
+unsigned draft_begin_multipart(struct draft *d, struct slice subtype, struct slice parameters);
+void draft_next_part(struct draft *d, unsigned multipart);
+void draft_end_multipart(struct draft *d, unsigned multipart);
 /* From the heading on. */
 void draft_message(struct draft *d, const struct draft_message *message);
+
+/* original.c */
+struct draft_part {
+    const struct ipm_opened_part *part;
+    size_t number;               /* in the body, 1 the first */
+    bool is_original, is_entity; /* see mixer/original.h */
+};
+/* Those of a body, without renditions whose original is there. */
+const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count);
+void draft_original(struct draft *d, const struct draft_part *original);
 
 /* text.c */
 bool draft_text_begins(struct draft *d, const struct ipm_opened_part *part, const char *beginning);
 void draft_text(struct draft *d, const struct ipm_opened_part *part);
+/* Is it a text in a character set that is not known? */
+bool draft_is_unread_text(const struct ipm_opened_part *part);
+void draft_unread_text(struct draft *d, const struct ipm_opened_part *part, size_t number);
+/* Ends a header, and adds a body that is read as text but keeps every octet. */
+void draft_exact_text(struct draft *d, const struct ipm_source *octets);
 /* A MIME entity whose body stays as it is. false: it cannot, and nothing is written. */
 bool draft_entity(struct draft *d, const struct carried *fields, struct draft_body body);
 /* "text/plain" of the value of a Content-Type; NULL: malformed. */
@@ -141,6 +160,8 @@ const char *draft_media_type(struct draft *d, struct slice value);
 
 /* attachment.c: any part that is neither text nor message. number: 1 the first. */
 void draft_attachment(struct draft *d, const struct ipm_opened_part *part, size_t number);
+/* The fields of a file that came from MIME with its type; else none has that name. */
+struct carried draft_mime_fields(struct draft *d, const struct ipm_opened_part *part);
 void draft_file(struct draft *d, const char *type, const char *name, const struct ipm_source *data);
 
 /* copies.c: addresses has those of the recipients that get it, else NULL. */

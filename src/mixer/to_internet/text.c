@@ -2,9 +2,19 @@
 /* Texts (RFC 2157 6.1, 6.2, 6.7), and MIME entities that have come as text (3.1.3). */
 #include "mixer/to_internet/draft.h"
 
+#include "ipm/filter.h"
 #include "ipm/write.h"
 #include "mime/entity.h"
 #include "mime/guard.h"
+#include "mixer/verbatim.h"
+
+#define ORIGINAL "original.txt"
+#define DOUBTFUL                                                                                   \
+    "[Some characters of this text could not be read. The attachment " ORIGINAL                    \
+    " has it as it came.]"
+#define UNREAD                                                                                     \
+    "[This text is in a character set that is not known here. The attachment " ORIGINAL            \
+    " has it as it came.]"
 
 bool draft_text_begins(struct draft *d, const struct ipm_opened_part *part, const char *beginning)
 {
@@ -123,24 +133,155 @@ static const char *local_charset(struct draft *d, const struct ipm_opened_part *
     return name;
 }
 
-void draft_text(struct draft *d, const struct ipm_opened_part *part)
+static void put_charset(struct draft *d, const char *charset)
 {
-    const char *charset = local_charset(d, part);
-    struct draft_body body = {.source = charset ? part->undecoded : part->data, .is_text = true};
+    buf_text(&d->value, "text/plain");
+    mime_add_parameter(&d->value, "charset", slice_str(charset));
+    draft_built(d, "Content-Type");
+}
+
+/* charset NULL: it is UTF-8. */
+static void put_lines(struct draft *d, const struct ipm_source *text, const char *charset)
+{
+    struct draft_body body = {.source = *text, .is_text = true};
     struct mime_lines lines = {0};
 
-    if (put_encapsulated(d, part))
-        return;
     draft_survey(d, &body, &lines);
-    if (charset) {
-        buf_text(&d->value, "text/plain");
-        mime_add_parameter(&d->value, "charset", slice_str(charset));
-        draft_built(d, "Content-Type");
-    } else {
-        check_loss(d, part);
+    if (charset)
+        put_charset(d, charset);
+    else
         mime_put_text_type(&d->text, "text/plain", &lines);
-    }
     body.encoding = mime_lines_encoding(&lines, !d->open_multiparts);
     mime_end_header(&d->text, body.encoding);
     draft_add_body(d, body);
+}
+
+/* ---- texts that keep their octets ------------------------------------------------------------ */
+
+void draft_exact_text(struct draft *d, const struct ipm_source *octets)
+{
+    struct draft_body body = {.source = *octets, .encoding = TRANSFER_BASE64};
+    struct mime_lines lines = {0};
+
+    if (draft_ok(d, mixer_is_plain_ascii(octets, &body.is_text)) && body.is_text) {
+        draft_survey(d, &body, &lines);
+        body.encoding = mime_lines_encoding(&lines, !d->open_multiparts);
+    }
+    mime_end_header(&d->text, body.encoding);
+    draft_add_body(d, body);
+}
+
+struct unescaping {
+    uint8_t upper;      /* the final octet of the designation of the upper half */
+    uint8_t introducer; /* within an escape sequence: its last octet so far */
+    bool shifted, changes_set;
+};
+
+/* Escape sequences and shifts are how general text says what MIME says with a label. */
+static size_t unescape_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    enum { ESC = 0x1b, SHIFT_OUT = 0x0e, SHIFT_IN = 0x0f };
+    struct unescaping *u = state;
+
+    (void)more;
+    for (size_t i = 0; i < in.len; i++) {
+        const uint8_t c = in.p[i];
+
+        if (u->introducer == '-') {
+            u->changes_set |= u->upper && u->upper != c;
+            u->upper = c;
+        }
+        if (c == ESC || u->introducer)
+            u->introducer = c < '0' ? c : 0;
+        else if (c == SHIFT_OUT || c == SHIFT_IN)
+            u->shifted = c == SHIFT_OUT && u->upper;
+        else
+            buf_u8(out, u->shifted && c >= ' ' ? c | 0x80u : c);
+    }
+    return in.len;
+}
+
+/* RFC 2157 6.2. Among other words, data goes so only if mail programs can still show them. */
+static bool put_verbatim(struct draft *d, const struct ipm_opened_part *part,
+                         enum mixer_verbatim data, const char *charset)
+{
+    const struct text_report *reading = &part->reading;
+    struct ipm_source octets = part->undecoded;
+    struct unescaping u = {.upper = 0};
+
+    if (part->type == IPM_EXT_GENERAL_TEXT && !reading->other_set)
+        draft_ok(d, ipm_filter_source(&(struct ipm_filter){unescape_block, &u, sizeof(u)}, &octets,
+                                      d->m->arena, &octets));
+    if (data != MIXER_IS_DATA && (u.changes_set || reading->other_set || reading->unknown_set ||
+                                  part->type == IPM_EXT_TELETEX))
+        return false;
+    put_charset(d, charset ? charset : reading->charset);
+    draft_exact_text(d, &octets);
+    return true;
+}
+
+static void put_original(struct draft *d, const struct ipm_opened_part *part)
+{
+    put_charset(d, part->reading.charset);
+    draft_field(d, "Content-Disposition", "attachment; filename=" ORIGINAL);
+    draft_exact_text(d, &part->undecoded);
+}
+
+static void put_with_original(struct draft *d, const struct ipm_opened_part *part)
+{
+    const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
+    struct ipm_source text = part->data;
+    struct ipm_pieces pieces;
+
+    if (text_is_doubtful(&part->reading)) {
+        ipm_pieces_init(&pieces, &part->data, d->m->arena);
+        ipm_pieces_run(&pieces, 0, part->data.len);
+        ipm_pieces_put(&pieces, SLICE_LIT("\r\n" DOUBTFUL "\r\n"));
+        draft_ok(d, ipm_pieces_source(&pieces, &text));
+    }
+    draft_next_part(d, multipart);
+    put_lines(d, &text, NULL);
+    draft_next_part(d, multipart);
+    put_original(d, part);
+    draft_end_multipart(d, multipart);
+}
+
+/* ---- the choice ------------------------------------------------------------------------------ */
+
+void draft_text(struct draft *d, const struct ipm_opened_part *part)
+{
+    const char *charset = local_charset(d, part);
+    enum mixer_verbatim data = MIXER_PROSE;
+
+    if (put_encapsulated(d, part) || !draft_ok(d, mixer_find_verbatim(&part->data, &data)) ||
+        (data && put_verbatim(d, part, data, charset)))
+        return;
+    if (charset) {
+        put_lines(d, &part->undecoded, charset);
+        return;
+    }
+    check_loss(d, part);
+    if (data || text_is_doubtful(&part->reading))
+        put_with_original(d, part);
+    else
+        put_lines(d, &part->data, NULL);
+}
+
+bool draft_is_unread_text(const struct ipm_opened_part *part)
+{
+    return part->about.kind == IPM_PART_OTHER && part->reading.unknown_set;
+}
+
+/* The body part itself comes too, since only its parameters may name the set. */
+void draft_unread_text(struct draft *d, const struct ipm_opened_part *part, size_t number)
+{
+    const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
+
+    draft_next_part(d, multipart);
+    mime_put_text_part(&d->text, "text/plain", SLICE_LIT(UNREAD "\r\n"));
+    draft_next_part(d, multipart);
+    put_original(d, part);
+    draft_next_part(d, multipart);
+    draft_attachment(d, part, number);
+    draft_end_multipart(d, multipart);
 }

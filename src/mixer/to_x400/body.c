@@ -1,22 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The structure of a body. Plain: one flat list of what an X.400 user can read. Strict: every
  * multipart is a message of its own, and nothing is left out (RFC 2157 6.6, 7). */
-#include "base/ascii.h"
 #include "base/limits.h"
-#include "mime/html.h"
+#include "mime/wording.h"
 #include "mime/write.h"
 #include "mixer/to_x400/inbound.h"
+#include "mixer/verbatim.h"
 #include "mts/amend.h"
 
-enum { STUB_MAX = 400 }; /* octets of a text that only points to the HTML */
+enum {
+    COMPARED_MAX = 8, /* texts of one multipart/alternative; further ones are kept unread */
+    BLANK_MAX = 256,  /* octets of a text that may turn out to be empty */
+    NEW_WORDS = 3,    /* so many make HTML worth showing beside a text */
+};
 
-static const char RENDITIONS[] =
-    "text/plain|text/html|text/enriched|text/richtext|text/watch-html|text/x-amp-html";
+/* What a multipart/alternative has given so far. */
+struct alternatives {
+    struct mime_wording said;
+    bool has_text;
+    bool in_chosen;
+    unsigned compared;
+    size_t plain_from, plain_to; /* in the list of parts: the plain texts that it begins with */
+};
 
 struct body {
     struct inbound *in;
-    struct buf parts;  /* of struct ipm_new_part */
-    bool text_is_said; /* within an alternative that was not chosen: only its files count */
+    struct buf parts;                  /* of struct ipm_new_part */
+    struct alternatives *alternatives; /* NULL: it is within none */
+    bool without_files;                /* they are in an original, and would not fit in twice */
 };
 
 static void add_entity(struct body *b, const struct mime_entity *entity);
@@ -29,78 +40,133 @@ static void add_all(struct body *b, const struct mime_entity *multipart)
 
 /* ---- multipart/alternative ------------------------------------------------------------------- */
 
-/* The first such text in it, not counting enclosed messages. */
-static const struct mime_entity *find_shown(const struct mime_entity *entity, const char *type)
+static bool is_blank(struct inbound *in, const struct ipm_source *text)
 {
-    const struct mime_entity *found = inbound_is_shown(entity, type) ? entity : NULL;
+    char start[BLANK_MAX + 1] = "";
+
+    return !text->len || (text->len <= BLANK_MAX &&
+                          inbound_ok(in, ipm_source_read(text, 0, start, (size_t)text->len)) &&
+                          !start[strspn(start, " \t\r\n")]);
+}
+
+/* Not counting enclosed messages. */
+static bool has_text(struct inbound *in, const struct mime_entity *entity, const char *types)
+{
+    bool found = inbound_is_shown(entity, types) && !is_blank(in, &entity->text);
 
     for (size_t i = 0; !found && entity->kind == MIME_MULTIPART && i < entity->part_count; i++)
-        found = find_shown(&entity->parts[i], type);
+        found = has_text(in, &entity->parts[i], types);
     return found;
 }
 
-/* Are two of three words of the text in the other one? */
-static bool shares_words(struct slice text, struct slice other)
-{
-    size_t words = 0, shared = 0;
-
-    while (text.len) {
-        size_t len = 0;
-
-        while (len < text.len &&
-               (ascii_is_alpha(text.p[len]) || ascii_is_digit(text.p[len]) || text.p[len] >= 0x80))
-            len++;
-        words += len > 0;
-        shared += len > 0 && slice_find(other, slice_sub(text, 0, len));
-        text = slice_from(text, len + 1);
-    }
-    return words > 0 && shared * 3 >= words * 2;
-}
-
-/* "Your program cannot show this message": short, and the HTML says much more or something else. */
-static bool is_stub(struct inbound *in, const struct mime_entity *plain,
-                    const struct mime_entity *html)
-{
-    struct slice text, rich;
-    struct arena arena;
-    bool stub;
-
-    if (!html || plain->text.len > STUB_MAX)
-        return false;
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    stub = inbound_ok(in, ipm_source_load(&plain->text, STUB_MAX, &arena, &text)) &&
-           inbound_ok(in, mime_html_to_text(&html->text, &arena, &rich)) &&
-           (rich.len > text.len + STUB_MAX || !shares_words(text, rich));
-    arena_free(&arena);
-    return stub;
-}
-
-/* The plain text, else the HTML, else the last, which its sender likes best. */
+/* The one that comes first: the plain text, else the HTML, else what there is. */
 static size_t choose_alternative(struct inbound *in, const struct mime_entity *multipart)
 {
-    const struct mime_entity *plain = find_shown(multipart, "text/plain");
-    const char *type = plain && !is_stub(in, plain, find_shown(multipart, "text/html"))
-                           ? "text/plain"
-                           : "text/html";
-    size_t i = 0;
+    static const char *const preferred[] = {"text/plain", "text/html", INBOUND_LETTERS};
 
-    while (i + 1 < multipart->part_count && !find_shown(&multipart->parts[i], type))
-        i++;
-    return i;
+    for (size_t rank = 0; rank < sizeof(preferred) / sizeof(*preferred); rank++) {
+        for (size_t i = 0; i < multipart->part_count; i++) {
+            if (has_text(in, &multipart->parts[i], preferred[rank]))
+                return i;
+        }
+    }
+    return 0;
+}
+
+/* Words are not all that counts in an interchange or a signed text. */
+static void read_wording(struct inbound *in, const struct mime_entity *leaf,
+                         struct mime_wording *out)
+{
+    enum mixer_verbatim data = MIXER_PROSE;
+    struct ipm_source text;
+    struct arena arena;
+    bool is_partial;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    text = inbound_readable(in, leaf, &arena, &is_partial);
+    if (!in->error && inbound_ok(in, mime_wording_add(out, &text)) && mime_is(leaf, "text/plain"))
+        inbound_ok(in, mixer_find_verbatim(&text, &data));
+    out->is_partial |= is_partial || data || text_is_doubtful(&leaf->reading);
+    arena_free(&arena);
+}
+
+static void say(struct body *b, const struct mime_entity *leaf)
+{
+    struct alternatives *a = b->alternatives;
+    const bool follows_plain = a->plain_to == b->parts.len;
+
+    inbound_add_leaf(b->in, leaf, &b->parts);
+    if (follows_plain && mime_is(leaf, "text/plain"))
+        a->plain_to = b->parts.len;
+    if (a->compared < COMPARED_MAX)
+        read_wording(b->in, leaf, &a->said);
+    a->has_text = true;
+}
+
+/* The rendition of HTML that says all that the plain text says, and more, takes its place. */
+static void withdraw_plain(struct body *b, const struct mime_wording *html)
+{
+    struct alternatives *a = b->alternatives;
+    struct mime_news news;
+
+    if (a->plain_to != b->parts.len || b->in->rendered >= INBOUND_RENDERED_MAX ||
+        !inbound_ok(b->in, mime_wording_compare(&a->said, html, &news)) || news.any)
+        return;
+    b->parts.len = a->plain_to = a->plain_from;
+}
+
+/* A text that was not chosen is left out only if all its words and links have been said. HTML that
+ * adds little is a file, so that nobody reads the letter twice. */
+static void add_other_text(struct body *b, const struct mime_entity *leaf)
+{
+    const bool is_html = mime_is(leaf, INBOUND_HTML);
+    struct mime_news news = {.any = true};
+    struct mime_wording wording;
+    bool adds_much;
+
+    mime_wording_init(&wording);
+    read_wording(b->in, leaf, &wording);
+    inbound_ok(b->in, mime_wording_compare(&wording, &b->alternatives->said, &news));
+    adds_much = news.words >= NEW_WORDS || (news.words && 2 * news.words >= news.of_words);
+    if (is_html && adds_much)
+        withdraw_plain(b, &wording);
+    mime_wording_free(&wording);
+    if (news.any && is_html && !adds_much)
+        inbound_add_file(b->in, (struct inbound_file){.leaf = leaf}, &b->parts);
+    else if (news.any)
+        say(b, leaf);
+}
+
+static void add_alternative_text(struct body *b, const struct mime_entity *leaf)
+{
+    struct alternatives *a = b->alternatives;
+
+    if (a->in_chosen || !a->has_text || ++a->compared > COMPARED_MAX)
+        say(b, leaf);
+    else
+        add_other_text(b, leaf);
 }
 
 /* Invitations, and all attachments of Apple Mail, are in the other alternatives. */
-static void add_alternative(struct body *b, const struct mime_entity *multipart)
+static void add_alternatives(struct body *b, const struct mime_entity *multipart)
 {
+    struct alternatives own = {
+        .in_chosen = true, .plain_from = b->parts.len, .plain_to = b->parts.len};
+    struct alternatives *const outer = b->alternatives, *const a = outer ? outer : &own;
     const size_t chosen = choose_alternative(b->in, multipart);
+    const bool in_chosen = a->in_chosen;
 
+    mime_wording_init(&own.said);
+    b->alternatives = a;
     add_entity(b, &multipart->parts[chosen]);
-    b->text_is_said = find_shown(&multipart->parts[chosen], RENDITIONS) != NULL;
+    a->in_chosen = false;
     for (size_t i = 0; i < multipart->part_count; i++) {
         if (i != chosen)
             add_entity(b, &multipart->parts[i]);
     }
-    b->text_is_said = false;
+    a->in_chosen = in_chosen;
+    b->alternatives = outer;
+    mime_wording_free(&own.said);
 }
 
 /* ---- multipart/related (RFC 2387) ------------------------------------------------------------ */
@@ -126,6 +192,76 @@ static void add_related(struct body *b, const struct mime_entity *multipart)
         if (i != root)
             add_entity(b, &multipart->parts[i]);
     }
+}
+
+/* ---- signed and encrypted mail --------------------------------------------------------------- */
+
+#define ENCRYPTED "[This letter is encrypted. A mail program with the key can open the attachment.]"
+#define SEALED    "[This letter is within its signature. A mail program can open the attachment.]"
+
+static bool is_protected(const struct mime_entity *entity)
+{
+    const char *kind = mime_label_parameter(&entity->type, "smime-type");
+
+    if (entity->kind == MIME_MULTIPART)
+        return mime_is(entity, "multipart/signed|multipart/encrypted");
+    return entity->signed_content ||
+           (kind && mime_name_in(kind, "signed-data|enveloped-data|authEnveloped-data") &&
+            mime_name_in(mime_file_name(entity) ? mime_file_name(entity) : "smime.p7m",
+                         "smime.p7m"));
+}
+
+static void add_readable(struct body *b, const struct mime_entity *entity)
+{
+    const char *kind = mime_label_parameter(&entity->type, "smime-type");
+
+    if (entity->signed_content) {
+        add_entity(b, entity->signed_content);
+    } else if (mime_is(entity, "multipart/signed")) {
+        add_all(b, entity);
+    } else {
+        inbound_add_remark(b->in, kind && mime_name_in(kind, "signed-data") ? SEALED : ENCRYPTED,
+                           &b->parts);
+        for (size_t i = 0; i < entity->part_count; i++) {
+            if (!mime_is(&entity->parts[i], "application/pgp-encrypted")) /* only "Version: 1" */
+                add_entity(b, &entity->parts[i]);
+        }
+    }
+}
+
+/* What can be read of it, and the original. One original serves all that is protected within it. */
+static void add_protected(struct body *b, const struct mime_entity *entity)
+{
+    const uint64_t max = b->in->m->settings->max_content;
+    const bool is_within = b->in->is_protected;
+    const struct body outer = *b;
+
+    b->in->is_protected = true;
+    b->alternatives = NULL;
+    b->without_files |= max && b->in->mail->message->whole.len > max / 2;
+    add_readable(b, entity);
+    b->in->is_protected = is_within;
+    b->alternatives = outer.alternatives;
+    b->without_files = outer.without_files;
+    if (entity->kind == MIME_LEAF)
+        inbound_add_original(b->in, (struct inbound_file){.leaf = entity}, outer.parts.len, 0,
+                             &b->parts);
+    else if (!is_within)
+        inbound_add_protected(b->in, entity, outer.parts.len, &b->parts);
+}
+
+/* Of a file that is left in the original, the reader is told. */
+static void add_leaf(struct body *b, const struct mime_entity *leaf)
+{
+    enum { SMALL = 64 * 1024 };
+
+    if (b->alternatives && inbound_is_shown(leaf, INBOUND_LETTERS))
+        add_alternative_text(b, leaf);
+    else if (b->without_files && leaf->body.len > SMALL && !inbound_is_shown(leaf, INBOUND_LETTERS))
+        inbound_add_remark(b->in, "[A large file is only in the attached original of this mail.]",
+                           &b->parts);
+    else
+        inbound_add_leaf(b->in, leaf, &b->parts);
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
@@ -237,21 +373,20 @@ static void add_message(struct body *b, const struct mime_entity *entity)
 
 static void add_entity(struct body *b, const struct mime_entity *entity)
 {
-    if (b->in->error || (b->text_is_said && inbound_is_shown(entity, RENDITIONS)))
+    if (b->in->error)
         return;
     if (stays_mime(b->in, entity))
         inbound_add_harpoon(b->in, entity, &b->parts);
+    else if (is_protected(entity) && !b->in->strict)
+        add_protected(b, entity);
     else if (entity->kind == MIME_LEAF)
-        inbound_add_leaf(b->in, entity, &b->parts);
+        add_leaf(b, entity);
     else if (entity->kind == MIME_MESSAGE || b->in->strict)
         add_message(b, entity);
-    else if (mime_is(entity, "multipart/alternative") && !b->text_is_said)
-        add_alternative(b, entity);
+    else if (mime_is(entity, "multipart/alternative"))
+        add_alternatives(b, entity);
     else if (mime_is(entity, "multipart/related"))
         add_related(b, entity);
-    else if (mime_is(entity, "multipart/encrypted") && entity->part_count == 2 &&
-             mime_is(entity->parts, "application/pgp-encrypted"))
-        add_entity(b, &entity->parts[1]); /* the first only says "Version: 1" */
     else
         add_all(b, entity);
 }

@@ -7,6 +7,7 @@
 #include "ipm/types.h"
 #include "ipm/write.h"
 #include "mixer/body_types.h"
+#include "mixer/original.h"
 #include "mixer/to_x400/message.h"
 
 /* One mail on its way to X.400. */
@@ -17,6 +18,8 @@ struct inbound {
     bool lost;          /* the name or type of a file */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */
     unsigned made_ids;
+    bool is_protected; /* within signed mail, whose original comes along as a whole */
+    uint64_t rendered; /* octets of text that HTML has given */
     int error;
 };
 
@@ -69,13 +72,46 @@ void inbound_list_parameters(struct inbound *in, const struct mime_entity *multi
 struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message);
 struct ipm_id inbound_made_id(struct inbound *in);
 
-/* ---- part.c, body.c, envelope.c -------------------------------------------------------------- */
+/* ---- part.c, letter.c: these append to parts, a list of struct ipm_new_part ------------------ */
 
-/* These append to parts, a list of struct ipm_new_part. */
-void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
-void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts);
+#define INBOUND_HTML "text/html|text/watch-html|text/x-amp-html"
+/* The forms that the text of a letter comes in. */
+#define INBOUND_LETTERS                                                                            \
+    "text/plain|text/enriched|text/richtext|text/markdown|text/x-markdown|" INBOUND_HTML
+
+/* Octets of all renditions of HTML, which are in memory. */
+enum { INBOUND_RENDERED_MAX = 4 * 1024 * 1024 };
+
+/* A file that is not simply an attachment of the mail. */
+struct inbound_file {
+    const struct mime_entity *leaf;
+    const char *name;        /* NULL: the one that it has, or gets for its type */
+    const char *original_of; /* the field of mixer/original.h; NULL: none */
+};
+
 /* Is it of these types, and meant to be read rather than saved? */
 bool inbound_is_shown(const struct mime_entity *entity, const char *types);
+void inbound_add(struct inbound *in, struct ipm_new_part part, const struct ipm_source *data,
+                 struct buf *parts);
+void inbound_add_file(struct inbound *in, struct inbound_file file, struct buf *parts);
+/* Adds the file in front of the last few parts, as the original of all that were added since parts
+ * had the length from. */
+void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from, size_t after,
+                          struct buf *parts);
+void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
+void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts);
+/* The entity unchanged, as a file that mail programs open, and as such an original. */
+void inbound_add_protected(struct inbound *in, const struct mime_entity *entity, size_t from,
+                           struct buf *parts);
+
+/* A leaf that is shown, as plain text in UTF-8; it needs the arena. *is_partial: it has more. */
+struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
+                                   struct arena *arena, bool *is_partial);
+void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
+/* A line of ASCII from the gateway to the reader. */
+void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts);
+
+/* ---- body.c, envelope.c ---------------------------------------------------------------------- */
 
 /* Heading and body. */
 struct ipm_message inbound_ipm(struct inbound *in, const struct mime_entity *message);

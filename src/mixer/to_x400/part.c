@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A leaf of the tree becomes a text, a file, or both (RFC 2157). */
-#include "mime/flowed.h"
-#include "mime/html.h"
+/* The body part for a leaf of the tree, and for MIME that stays as it is (RFC 2157). */
+#include "base/limits.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"
 
-/* A text is worth reading with one substitute in that many octets. */
-enum { OCTETS_FOR_A_SUBSTITUTE = 10 };
-
-static const char TEXTS[] =
-    "text/plain|text/rfc822-headers|message/delivery-status|"
+static const char REPORTS[] =
+    "text/rfc822-headers|message/delivery-status|"
     "message/disposition-notification|message/feedback-report|message/global-*";
+
+/* Parameters without which a file means something else. */
+static const char NEEDED[] = "charset|method|smime-type|id|number|total";
 
 /* For files that come without a name. */
 static const struct {
@@ -25,8 +24,8 @@ static const struct {
     {"message/rfc822|message/global", "message.eml"},
 };
 
-static void add(struct inbound *in, struct ipm_new_part part, const struct ipm_source *data,
-                struct buf *parts)
+void inbound_add(struct inbound *in, struct ipm_new_part part, const struct ipm_source *data,
+                 struct buf *parts)
 {
     part.source = inbound_keep(in, data, sizeof(*data));
     buf_append(parts, &part, sizeof(part));
@@ -40,8 +39,9 @@ bool inbound_is_shown(const struct mime_entity *entity, const char *types)
 
 /* ---- files ----------------------------------------------------------------------------------- */
 
-static const char *file_name(struct inbound *in, const struct mime_entity *leaf, size_t number)
+static const char *file_name(struct inbound *in, struct inbound_file file, size_t number)
 {
+    const struct mime_entity *leaf = file.leaf;
     const char *name = mime_file_name(leaf);
 
     for (size_t i = 0; !name && i < sizeof(NAMES) / sizeof(*NAMES); i++) {
@@ -50,6 +50,8 @@ static const char *file_name(struct inbound *in, const struct mime_entity *leaf,
     }
     if (inbound_is_shown(leaf, "text/html|text/plain"))
         name = mime_is(leaf, "text/html") ? "message.html" : "text.txt";
+    if (file.name)
+        name = file.name;
     name =
         mixer_file_name(slice_str(name ? name : ""), number,
                         mixer_media_by_type(slice_str(leaf->type.value))->extension, in->m->arena);
@@ -78,15 +80,68 @@ static bool is_ordinary_file(const struct mime_entity *leaf)
            leaf->type.parameter_count == (mime_label_parameter(&leaf->type, "name") ? 1 : 0);
 }
 
+static bool needs_its_type(const struct mime_entity *leaf)
+{
+    for (size_t i = 0; i < leaf->type.parameter_count; i++) {
+        const struct mime_attribute *p = &leaf->type.parameters[i];
+
+        if (mime_name_in(p->name, NEEDED) && !mime_name_in(p->value, "us-ascii"))
+            return mime_is(leaf, "text/*|message/partial|application/*");
+    }
+    return false;
+}
+
+static void add_line(struct inbound *in, struct buf *line, struct buf *lines)
+{
+    size_t len;
+    const char *kept = inbound_items(in, line, 1, &len);
+
+    if (kept)
+        buf_append(lines, &kept, sizeof(kept));
+    *line = inbound_list();
+}
+
+/* The fields of a file that has its type with it. A name of our own would not by itself make it an
+ * attachment on the way back. */
+static struct ipm_strings labels(struct inbound *in, struct inbound_file file, const char *name,
+                                 bool with_type)
+{
+    const struct mime_label *type = &file.leaf->type;
+    struct buf line = inbound_list(), lines = inbound_list();
+    struct ipm_strings out;
+
+    if (with_type) {
+        buf_printf(&line, "Content-Type: %s",
+                   text_is_ascii(slice_str(type->value)) ? type->value : mixer_media_unknown.type);
+        for (size_t i = 0; i < type->parameter_count; i++) {
+            const struct mime_attribute *p = &type->parameters[i];
+
+            if (mime_name_in(p->name, NEEDED) || mime_name_in(p->name, "name|format|delsp"))
+                mime_add_parameter(&line, p->name, slice_str(p->value));
+        }
+        add_line(in, &line, &lines);
+    }
+    if (name && (file.name || mime_name_in(name, MIXER_MADE_UP_NAMES))) {
+        buf_text(&line, "Content-Disposition: attachment");
+        mime_add_parameter(&line, "filename", slice_str(name));
+        add_line(in, &line, &lines);
+    }
+    if (file.original_of)
+        buf_append(&lines, &file.original_of, sizeof(file.original_of));
+    out.items = inbound_items(in, &lines, sizeof(*out.items), &out.count);
+    return out;
+}
+
 /* 2.3, 3.1.1 */
-static struct ipm_new_part file_transfer(struct inbound *in, const struct mime_entity *leaf,
+static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file file,
                                          size_t number)
 {
+    const struct mime_entity *leaf = file.leaf;
     const struct mime_label *about = &leaf->disposition;
     struct slice id = slice_str(mime_find_raw(leaf, "Content-ID"));
     struct ipm_new_part part = {
         .kind = IPM_PART_FILE,
-        .name = file_name(in, leaf, number),
+        .name = file_name(in, file, number),
         .application = application(in, leaf),
         .description = mime_find_text(leaf, "Content-Description"),
         .created = inbound_generalized(in, mime_label_parameter(about, "creation-date")),
@@ -103,6 +158,9 @@ static struct ipm_new_part file_transfer(struct inbound *in, const struct mime_e
         part.application = MIXER_APPLICATION_MIME;
         part.fields = inbound_content_fields(
             in, leaf, "Content-Transfer-Encoding|Content-Length|Content-ID|Content-Description");
+    } else if (file.original_of || needs_its_type(leaf)) {
+        part.application = MIXER_APPLICATION_MIME;
+        part.fields = labels(in, file, part.name, true);
     }
     if (!part.application)
         part.application = MIXER_APPLICATION_UNKNOWN;
@@ -134,8 +192,11 @@ static struct ipm_mime_parameter mime_parameter(struct inbound *in,
 }
 
 /* 3.1.2 */
-static struct ipm_new_part mime_body_part(struct inbound *in, const struct mime_entity *leaf)
+static struct ipm_new_part mime_body_part(struct inbound *in, struct inbound_file file)
 {
+    const struct mime_entity *leaf = file.leaf;
+    const struct ipm_strings ours =
+        labels(in, file, file.name || file.original_of ? file_name(in, file, 1) : NULL, false);
     const struct ipm_strings others =
         inbound_content_fields(in, leaf, "Content-Transfer-Encoding|Content-Length|Content-Type");
     struct ipm_mime_parameters p = {.content_type = slice_str(leaf->type.value)};
@@ -152,8 +213,9 @@ static struct ipm_new_part mime_body_part(struct inbound *in, const struct mime_
         if (mime_is_token(slice_str(leaf->type.parameters[i].name)))
             buf_append(&parameters, &item, sizeof(item));
     }
-    for (size_t i = 0; i < others.count; i++) {
-        const struct slice line = slice_str(others.items[i]);
+    for (size_t i = 0; i < ours.count + others.count; i++) {
+        const struct slice line =
+            slice_str(i < ours.count ? ours.items[i] : others.items[i - ours.count]);
 
         buf_append(&fields, &line, sizeof(line));
     }
@@ -165,126 +227,134 @@ static struct ipm_new_part mime_body_part(struct inbound *in, const struct mime_
     return part;
 }
 
-static void add_file(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
+void inbound_add_file(struct inbound *in, struct inbound_file file, struct buf *parts)
 {
+    const struct mime_entity *leaf = file.leaf;
     struct ipm_new_part part = {.kind = IPM_PART_BILATERAL};
 
     switch (in->m->settings->attachments) {
-    case MIXER_ATTACH_FTBP: part = file_transfer(in, leaf, parts->len / sizeof(part) + 1); break;
-    case MIXER_ATTACH_MIME: part = mime_body_part(in, leaf); break;
+    case MIXER_ATTACH_FTBP: part = file_transfer(in, file, parts->len / sizeof(part) + 1); break;
+    case MIXER_ATTACH_MIME: part = mime_body_part(in, file); break;
     case MIXER_ATTACH_BP14:
-        in->lost |= mime_file_name(leaf) || !mime_is(leaf, mixer_media_unknown.type);
+        in->lost |= file.name || mime_file_name(leaf) || !mime_is(leaf, mixer_media_unknown.type);
         break;
     }
-    add(in, part, &leaf->body, parts);
+    inbound_add(in, part, &leaf->body, parts);
 }
 
-/* Octets of our own making. */
-static void add_made_file(struct inbound *in, const char *name, const struct ipm_source *data,
+static void add_file(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
+{
+    inbound_add_file(in, (struct inbound_file){.leaf = leaf}, parts);
+}
+
+/* ---- originals ------------------------------------------------------------------------------- */
+
+/* The parts are written and opened, so that the digest is of just what the way back will see. */
+static void digest_parts(struct inbound *in, struct slice list, struct mixer_original *original)
+{
+    const struct ipm_message message = {.this_ipm.local = "1",
+                                        .parts = (const void *)list.p,
+                                        .part_count = list.len / sizeof(struct ipm_new_part)};
+    struct ipm_written written;
+    struct ipm_opened opened;
+    struct arena arena;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    if (list.len && !in->error && inbound_ok(in, ipm_write(&message, &arena, &written)) &&
+        inbound_ok(in, ipm_open(&written.content, &arena, &opened)))
+        inbound_ok(in, mixer_original_digest(opened.parts, opened.part_count, original->digest));
+    arena_free(&arena);
+}
+
+static void add_original(struct inbound *in, struct inbound_file file,
+                         struct mixer_original original, struct buf *parts)
+{
+    struct ipm_new_part added, *place;
+    const size_t rendition = (original.before + original.after) * sizeof(added);
+
+    if (!inbound_ok(in, parts->error))
+        return;
+    if (!in->strict && in->m->settings->attachments != MIXER_ATTACH_BP14) {
+        digest_parts(in, slice_from(buf_view(parts), parts->len - rendition), &original);
+        file.original_of = mixer_original_write(&original, in->m->arena);
+        inbound_ok(in, file.original_of ? X4_OK : X4_ENOMEM);
+    }
+    inbound_add_file(in, file, parts);
+    if (!inbound_ok(in, parts->error))
+        return;
+    place = (struct ipm_new_part *)(void *)(parts->p + parts->len) - 1 - original.after;
+    added = place[original.after];
+    memmove(place + 1, place, original.after * sizeof(added));
+    *place = added;
+}
+
+static size_t count_since(const struct buf *parts, size_t from)
+{
+    return (parts->len - from) / sizeof(struct ipm_new_part);
+}
+
+void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from, size_t after,
                           struct buf *parts)
 {
-    const struct mime_attribute parameters[] = {{"name", name}, {"charset", "utf-8"}};
-    struct mime_entity file = {
-        .type = {mixer_media_by_name(slice_str(name))->type, parameters, 1},
-        .disposition = {"attachment"},
-        .body = *data,
-    };
-
-    file.type.parameter_count += mime_is(&file, "text/*");
-    add_file(in, &file, parts);
+    add_original(
+        in, file,
+        (struct mixer_original){.before = count_since(parts, from) - after, .after = after}, parts);
 }
 
-/* ---- texts ----------------------------------------------------------------------------------- */
+/* ---- MIME that stays as it is ---------------------------------------------------------------- */
 
-/* As ia5-text, the next gateway would take it for fields (2.2). */
-static bool looks_like_fields(struct inbound *in, const struct ipm_source *text)
+static void put_line(struct ipm_pieces *pieces, const char *line)
 {
-    char start[sizeof("RFC-822-Headers:")] = "";
-
-    inbound_ok(in, ipm_source_read(text, 0, start,
-                                   text->len < sizeof(start) ? text->len : sizeof(start) - 1));
-    return mime_name_in(start, "MIME-Version:*|RFC-822-Headers:");
+    ipm_pieces_put(pieces, slice_str(line));
+    ipm_pieces_put(pieces, SLICE_LIT("\r\n"));
 }
 
-enum fit { EXACT, WITH_SUBSTITUTES, NOT_ADDED };
-
-/* A typographic apostrophe is in no set that all peers take, and must not hide a whole letter. */
-static enum fit add_text(struct inbound *in, const struct ipm_source *text, struct buf *parts)
+/* As a leaf without a type, whose body is the entity's header and body. more: further fields. */
+static struct mime_entity unchanged(struct inbound *in, const struct mime_entity *entity,
+                                    const char *more)
 {
-    unsigned sets = in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
-    enum charset set;
-    struct spelling_cost cost;
+    const struct ipm_strings fields = inbound_content_fields(in, entity, "Content-Length");
+    struct mime_entity file = {.type = {mixer_media_unknown.type}, .disposition = {"attachment"}};
+    const struct mime_header_field *field = NULL;
+    struct ipm_pieces pieces;
 
-    if (looks_like_fields(in, text))
-        sets &= ~(1u << CHARSET_ASCII);
-    if (!inbound_ok(in, ipm_choose_set(text, sets, &set, &cost)) ||
-        spelling_missing(cost) > (in->strict ? 0 : text->len / OCTETS_FOR_A_SUBSTITUTE))
-        return NOT_ADDED;
-    add(in,
-        (struct ipm_new_part){
-            .kind = IPM_PART_TEXT, .sets = 1u << set, .locking_shift = in->strict},
-        text, parts);
-    return spelling_missing(cost) ? WITH_SUBSTITUTES : EXACT;
-}
-
-static bool parameter_is(const struct mime_entity *leaf, const char *name, const char *value)
-{
-    return slice_eq_nocase(slice_str(mime_label_parameter(&leaf->type, name)), slice_str(value));
-}
-
-static void add_plain(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
-{
-    struct ipm_source text = leaf->text;
-
-    if (parameter_is(leaf, "format", "flowed"))
-        inbound_ok(
-            in, mime_unflow(&leaf->text, parameter_is(leaf, "delsp", "yes"), in->m->arena, &text));
-    if (in->error || add_text(in, &text, parts) == EXACT)
-        return;
-    if (in->strict)
-        add_file(in, leaf, parts);
-    else
-        add_made_file(in, "text.txt", &text, parts);
-}
-
-static void add_html(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
-{
-    struct ipm_source source;
-    struct slice text;
-
-    if (inbound_ok(in, mime_html_to_text(&leaf->text, in->m->arena, &text)) &&
-        inbound_ok(in, ipm_source_borrow(text, in->m->arena, &source)) &&
-        add_text(in, &source, parts) == NOT_ADDED)
-        add_made_file(in, "text.txt", &source, parts);
-    add_file(in, leaf, parts);
+    ipm_pieces_init(&pieces, &entity->encoded, in->m->arena);
+    while ((field = mime_find_next(entity, more, field)) != NULL)
+        put_line(&pieces, inbound_field(in, entity, field));
+    put_line(&pieces, "MIME-Version: 1.0");
+    for (size_t i = 0; i < fields.count; i++)
+        put_line(&pieces, fields.items[i]);
+    put_line(&pieces, "");
+    ipm_pieces_run(&pieces, 0, entity->encoded.len);
+    inbound_ok(in, ipm_pieces_source(&pieces, &file.body));
+    return file;
 }
 
 /* 3.1.3. Octets that IA5 does not have make it a file, which a mail program can open. */
 void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts)
 {
-    const struct ipm_strings fields = inbound_content_fields(in, entity, "Content-Length");
     const struct ipm_new_part ia5 = {.kind = IPM_PART_TEXT, .sets = 1u << CHARSET_ASCII};
-    struct ipm_pieces pieces;
-    struct ipm_source whole;
+    const struct mime_entity whole = unchanged(in, entity, "");
     enum charset set;
-    struct spelling_cost cost;
-    int error;
+    struct spelling_cost cost = {0};
+    const int error = in->error ? in->error : ipm_choose_set(&whole.body, ia5.sets, &set, &cost);
 
-    ipm_pieces_init(&pieces, &entity->encoded, in->m->arena);
-    ipm_pieces_put(&pieces, SLICE_LIT("MIME-Version: 1.0\r\n"));
-    for (size_t i = 0; i < fields.count; i++) {
-        ipm_pieces_put(&pieces, slice_str(fields.items[i]));
-        ipm_pieces_put(&pieces, SLICE_LIT("\r\n"));
-    }
-    ipm_pieces_put(&pieces, SLICE_LIT("\r\n"));
-    ipm_pieces_run(&pieces, 0, entity->encoded.len);
-    if (!inbound_ok(in, ipm_pieces_source(&pieces, &whole)))
-        return;
-    error = ipm_choose_set(&whole, ia5.sets, &set, &cost);
-    if (error == X4_EINVAL || (!error && spelling_missing(cost)))
-        add_made_file(in, "message.eml", &whole, parts);
+    if (error == X4_EINVAL || spelling_missing(cost))
+        inbound_add_file(in, (struct inbound_file){.leaf = &whole, .name = "message.eml"}, parts);
     else if (inbound_ok(in, error))
-        add(in, ia5, &whole, parts);
+        inbound_add(in, ia5, &whole.body, parts);
+}
+
+/* A mail program compares the signer with From. */
+void inbound_add_protected(struct inbound *in, const struct mime_entity *entity, size_t from,
+                           struct buf *parts)
+{
+    const struct mime_entity whole = unchanged(in, entity, "From|Sender|Date|Subject");
+    const char *name = mime_is(entity, "multipart/signed") ? "signed.eml" : "encrypted.eml";
+
+    add_original(in, (struct inbound_file){.leaf = &whole, .name = name},
+                 (struct mixer_original){.is_entity = true, .before = count_since(parts, from)},
+                 parts);
 }
 
 /* ---- a leaf ---------------------------------------------------------------------------------- */
@@ -310,14 +380,13 @@ void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct
 {
     if (leaf->packed_count && !in->strict)
         add_unpacked(in, leaf, parts);
-    else if (inbound_is_shown(leaf, in->strict ? "text/plain" : TEXTS))
-        add_plain(in, leaf, parts);
+    else if (inbound_is_shown(leaf, in->strict ? "text/plain" : INBOUND_LETTERS) ||
+             (!in->strict && inbound_is_shown(leaf, REPORTS)))
+        inbound_add_letter(in, leaf, parts);
     else if (is_body_part(in, leaf))
-        add(in, (struct ipm_new_part){.kind = IPM_PART_OTHER}, &leaf->body, parts);
+        inbound_add(in, (struct ipm_new_part){.kind = IPM_PART_OTHER}, &leaf->body, parts);
     else if (in->strict)
         add_file(in, leaf, parts);
-    else if (inbound_is_shown(leaf, "text/html"))
-        add_html(in, leaf, parts);
     else
         add_unpacked(in, leaf, parts);
 }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* HTML and format=flowed as plain text. */
+/* HTML, text/enriched and format=flowed as plain text, and what one text says beyond another. */
 #include "base/error.h"
 #include "ipm/filter.h"
+#include "mime/enriched.h"
 #include "mime/flowed.h"
 #include "mime/html.h"
 #include "mime/html_token.h"
+#include "mime/wording.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,13 +16,19 @@
 
 static struct arena arena;
 
+static struct mime_rendition rendition(const char *html)
+{
+    struct slice in = slice_str(html);
+    const struct ipm_source source = ipm_source_of(&in);
+    struct mime_rendition out;
+
+    assert_int_equal(mime_html_to_text(&source, &arena, &out), X4_OK);
+    return out;
+}
+
 static const char *of_html(const char *html)
 {
-    struct slice in = slice_str(html), text;
-    const struct ipm_source source = ipm_source_of(&in);
-
-    assert_int_equal(mime_html_to_text(&source, &arena, &text), X4_OK);
-    return arena_str(&arena, text);
+    return arena_str(&arena, rendition(html).text);
 }
 
 static const char *unflowed(const char *flowed, bool delsp)
@@ -87,6 +95,125 @@ static void html_keeps_its_shape(void **state)
         assert_string_equal(of_html(cases[i][0]), repeated(cases[i][1], 1, "\r\n"));
 }
 
+static void html_keeps_its_meaning(void **state)
+{
+    static const char *const cases[][2] = {
+        {"10<sup>3</sup> at <s>100</s><b>80</b>", "10^3 at [deleted: 100] 80"},
+        {"10<sup>-3</sup>5 2<sup>n+1</sup> 2<sup>8</sup>1 101<sub>2</sub>",
+         "10^(-3)5 2^(n+1) 2^8 1 101_2"},
+        {"the 1<sup>st</sup>, Acme<sup>&reg;</sup><sup> </sup>", "the 1st, Acme®"},
+        {"<del>5</del><ins>6</ins>", "[deleted: 5][inserted: 6]"},
+        {"<strike><p>a</p><p>b</p></strike>c", "[deleted: a\r\n\r\nb]\r\n\r\nc"},
+        {"<span style='TEXT-DECORATION : underline line-through'>1<span>0</span>0</span>8",
+         "[deleted: 100] 8"},
+        {"<style><!-- /* x */ b, i.old {text-decoration:line-through} @media x {u{display:none}}"
+         "#p {vertical-align: super}--></style><i class='a old'>9</i><u class=old>7</u><u id=p>2",
+         "[deleted: 9] 7^2"},
+        {"<s style='text-decoration:none'>1</s>", "1"},
+        {"<ul><li style=text-decoration:line-through>a<li>b</ul>", "* [deleted: a]\r\n* b"},
+        {"1<b hidden>2</b><i style='visibility:hidden'>3</i><font style=font-size:0px>4</font>"
+         "<u style=opacity:0>5</u><template>6</template><u style=opacity:0.5>7",
+         "17"},
+        {"<p style='display :none !important'>a<p>b", "b"},
+        {"<span hidden><div>a</div></span>b", "b"},
+        {"<table><tr hidden><td>1<tr><td hidden>2<td>3</table>", "3"},
+        {"<div style='max-height:0;overflow:hidden'>a</div><div style=font-size:0><p>b</div>", "b"},
+        {"<span style=display:block>1</span>2<span style=display:inline-block>3</span>4",
+         "1\r\n2 3 4"},
+        {"1<div style=display:inline>0</div>0<img>5<b style='margin:0 4px'>6</b>", "100 5 6"},
+        {"<button>1</button><button>2</button><input value=3><input type=checkbox checked>",
+         "1 2[3][x]"},
+        {"<table><tr><th>in<th>out<tr><td><td>5<tr><td colspan=2>a<td>6</table>",
+         "in | out\r\n| 5\r\na | | 6"},
+        {"<table><tr><td rowspan=2>a<td>1<tr><td>2<tr><td>b<td>3</table>", "a | 1\r\n| 2\r\nb | 3"},
+        {"<ol type=a start=26><li>x<li><li>y</ol>", "z. x\r\nab. y"},
+        {"<ol style=list-style-type:upper-roman><li value=49>x<li>y</ol>", "XLIX. x\r\nL. y"},
+        {"<ol reversed><li>x<li>y</ol><ol start=-1><li>z</ol>", "2. x\r\n1. y\r\n\r\n-1. z"},
+        {"<b><ol><li>x</b><li>y</ol>", "1. x\r\n2. y"},
+        {"not <q>yes</q>", "not \"yes\""},
+        {"<bdo dir=rtl>12ä</bdo> <bdo dir=rtl>אב</bdo>", "ä21 אב"},
+        {"<ruby>漢<rp>(</rp><rt>kan</rt><rp>)</rp></ruby>", "漢(kan)"},
+        {"<math><msup><mn>10</mn><mn>3</mn></msup></math>", "10^3"},
+        {"<div style=white-space:pre>1\n2</div>", "1\r\n2"},
+        {"&pound100 1&frac13; ab&shy;c <a href=http://a/?b&reg1>d",
+         "£100 1⅓ abc d <http://a/?b&reg1>"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_string_equal(of_html(cases[i][0]), repeated(cases[i][1], 1, "\r\n"));
+    assert_string_equal(of_html(repeated("<font>", 1000, "1<s>2</s>")), "1[deleted: 2]\r\n");
+}
+
+static void html_tells_what_it_leaves_out(void **state)
+{
+    static const char *const partial[] = {
+        "<p hidden>a", "<img src=https://a/b>", "<a href=zoommtg:1>a", "<title>a",
+        "<!-- a",      "<form action=x>"};
+
+    (void)state;
+    assert_false(rendition("<title>a</title><a href=#b><img src=cid:c></a><p hidden> ").is_partial);
+    for (size_t i = 0; i < sizeof(partial) / sizeof(partial[0]); i++)
+        assert_true(rendition(partial[i]).is_partial);
+}
+
+static bool says_more(const char *text, const char *than)
+{
+    struct slice octets[] = {slice_str(text), slice_str(than)};
+    struct mime_wording wordings[2];
+    struct mime_news news;
+
+    for (size_t i = 0; i < 2; i++) {
+        const struct ipm_source source = ipm_source_of(&octets[i]);
+
+        mime_wording_init(&wordings[i]);
+        assert_int_equal(mime_wording_add(&wordings[i], &source), X4_OK);
+    }
+    assert_int_equal(mime_wording_compare(&wordings[0], &wordings[1], &news), X4_OK);
+    mime_wording_free(&wordings[0]);
+    mime_wording_free(&wordings[1]);
+    return news.any;
+}
+
+static void a_text_says_more_or_not(void **state)
+{
+    static const char *const same[][2] = {
+        {"It’s 5.50, Ann", "> *IT'S*\r\n> 5.50 [logo] Ann."},
+        {"a <http://x/1> b <https://x/2/>", "a [1] b [2]\r\n[2] http://x/2.\r\n[1] (http://x/1)"},
+        {"注文です。", "注文\r\n> です"},
+    };
+    static const char *const other[][2] = {
+        {"1.5", "1 5"},       {"-5", "5"},
+        {"5 €", "5 $"},       {"10^3", "103"},
+        {"pay", "repay"},     {"A 1 B 2", "A 2 B 1"},
+        {"中止", "中野で止"}, {"<http://x/c/77>", "http://x/c/771 77"},
+        {"OK 👎", "OK 👍"},     {"a\ufffd", "a\ufffd"},
+    };
+    const char *many = repeated("a ", 140000, "");
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(same) / sizeof(same[0]); i++)
+        assert_false(says_more(same[i][0], same[i][1]));
+    for (size_t i = 0; i < sizeof(other) / sizeof(other[0]); i++)
+        assert_true(says_more(other[i][0], other[i][1]));
+    for (size_t n = IPM_BLOCK - 30; n < IPM_BLOCK; n++)
+        assert_false(says_more("für http://x/1", repeated(" ", n, "für https://x/1")));
+    assert_true(says_more(repeated(many, 1, "b"), many));
+}
+
+static void enriched_text_loses_its_commands(void **state)
+{
+    struct slice in = SLICE_LIT("<color><param>red</param>1 << 2</color>\r\na\r\n\r\n"
+                                "<nofill>b\r\nc</nofill>"),
+                 text;
+    struct ipm_source source = ipm_source_of(&in);
+
+    (void)state;
+    assert_int_equal(mime_enriched_to_text(&source, &arena, &source), X4_OK);
+    assert_int_equal(ipm_source_load(&source, SIZE_MAX, &arena, &text), X4_OK);
+    assert_string_equal(arena_str(&arena, text), "1 < 2 a\r\nb\r\nc");
+}
+
 static void html_across_windows(void **state)
 {
     (void)state;
@@ -135,9 +262,15 @@ static void flowed_across_blocks(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(html_keeps_its_shape), cmocka_unit_test(html_across_windows),
-        cmocka_unit_test(html_is_bounded),      cmocka_unit_test(flowed_paragraphs),
+        cmocka_unit_test(html_keeps_its_shape),
+        cmocka_unit_test(html_across_windows),
+        cmocka_unit_test(html_is_bounded),
+        cmocka_unit_test(flowed_paragraphs),
         cmocka_unit_test(flowed_across_blocks),
+        cmocka_unit_test(html_keeps_its_meaning),
+        cmocka_unit_test(html_tells_what_it_leaves_out),
+        cmocka_unit_test(a_text_says_more_or_not),
+        cmocka_unit_test(enriched_text_loses_its_commands),
     };
     int failed;
 

@@ -49,8 +49,13 @@ static void a_loss_can_be_prohibited(void **state)
 {
     struct outgoing o = outgoing_new(*state, NULL);
     const struct ipm_new_part undefined = PART(IPM_PART_OTHER, "\xa5\7\x31\0\x30\3\x14\1\xd8");
+    const struct mime_entity *mail = send_part(o.rig, undefined);
 
-    expect_plain(o.rig, send_part(o.rig, undefined), "\xef\xbf\xbd");
+    assert_int_equal(mail->part_count, 2);
+    expect_plain(o.rig, mail->parts,
+                 "\ufffd\r\n[Some characters of this text could not be read. The attachment "
+                 "original.txt has it as it came.]\r\n");
+    expect_part(o.rig, &mail->parts[1], "text/plain", "original.txt", SLICE_LIT("\xd8"));
     outgoing_extend(&o, &o.envelope->extensions, MTS_EXT_CONVERSION_WITH_LOSS_PROHIBITED,
                     &(int64_t){1});
     outgoing_add(&o, TEXT("Grüße"));
@@ -59,6 +64,56 @@ static void a_loss_can_be_prohibited(void **state)
     outgoing_fails(&o, 2, 19);
     o.envelope->indicators = (struct ber_bits){SLICE_LIT("\x40"), 0};
     outgoing_fails(&o, 2, 9);
+}
+
+/* General text whose parameters name ASCII and this registration. */
+static const struct mime_entity *send_general(struct rig *rig, int registration, const char *text)
+{
+    const size_t len = strlen(text);
+    struct buf tlv;
+
+    buf_init(&tlv, 200);
+    buf_printf(&tlv, "\xaf%c\xa0\x10\6\4\x56\1\x0b\x0b\xa0\x08\x31\6\2\1\6\2\1%c", (int)len + 30,
+               registration);
+    buf_printf(&tlv, "\x28%c\6\4\x56\1\4\x0b\xa0%c\x1b%c%s", (int)len + 10, (int)len + 2, (int)len,
+               text);
+    return send_part(rig,
+                     (struct ipm_new_part){.kind = IPM_PART_OTHER, .data = rig_keep(rig, &tlv)});
+}
+
+static void expect_data(struct rig *rig, const struct mime_entity *part, const char *charset,
+                        const char *octets)
+{
+    assert_true(mime_name_in(mime_label_parameter(&part->type, "charset"), charset));
+    expect_octets(rig_read(rig, &part->body), slice_str(octets));
+}
+
+static void data_keeps_its_octets(void **state)
+{
+#define PGP "Hi\r\n-----BEGIN PGP SIGNED MESSAGE-----\r\n"
+    struct rig *rig = *state;
+
+    expect_data(rig, send_general(rig, 100, "\x1b(B\x1b-A\x1b~UNB+UNOC:3+\xfc'\n"), "iso-8859-1",
+                "UNB+UNOC:3+\xfc'\n");
+    expect_data(rig, send_general(rig, 101, "\x1b-BUNB+UNOD:3+\016#\017'"), "iso-8859-2",
+                "UNB+UNOD:3+\xa3'");
+    expect_data(rig, send_general(rig, 100, PGP "\xfc"), "iso-8859-1", PGP "\xfc");
+    expect_data(rig, send_ia5(rig, SLICE_LIT("ISA*00*\nGS*\r")), "us-ascii", "ISA*00*\nGS*\r");
+    expect_data(rig, send_ia5(rig, SLICE_LIT("UNB+UNOC:3+\xfc'")), "windows-1252",
+                "UNB+UNOC:3+\xfc'");
+    expect_data(rig, send_general(rig, 100, "\x1b-AUnbar \xfc"), "utf-8", "Unbar ü");
+    expect_data(rig, send_general(rig, 100, PGP "\x1b-A\xfc\x1b-B\xa3")->parts, "utf-8", PGP "üŁ");
+}
+
+static void a_text_in_an_unknown_set_is_announced(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail = send_general(rig, 71, "\x1b-3ab\xe1");
+
+    assert_int_equal(mail->part_count, 3);
+    expect_within(rig_read(rig, &mail->parts->text), "not known here");
+    expect_data(rig, &mail->parts[1], "unknown-8bit", "\x1b-3ab\xe1");
+    assert_string_equal(mail->parts[2].type.value, WHOLE);
 }
 
 /* Q164852, Q238430, Q232370, Q193762, Q166573, Q275030 */
@@ -331,6 +386,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         RIG_TEST(texts_become_utf8_in_lines),
         RIG_TEST(a_loss_can_be_prohibited),
+        RIG_TEST(data_keeps_its_octets),
+        RIG_TEST(a_text_in_an_unknown_set_is_announced),
         RIG_TEST(every_file_has_its_name_and_type),
         RIG_TEST(a_long_name_keeps_its_extension),
         RIG_TEST(what_has_no_mime_form_goes_whole),

@@ -161,6 +161,73 @@ static void a_strict_gateway_keeps_the_structure(void **state)
                           "application/pkcs7-signature", "=smime.p7s", "MAA=") "\r\n--b--\r\n");
 }
 
+#define TYPED(type, body) "Content-Type: " type "\r\n\r\n" body
+#define SIGNED(part)                                                                               \
+    TYPED("multipart/signed; boundary=s; protocol=\"application/pgp-signature\"",                  \
+          "--s\r\n" part "\r\n--s\r\n" TYPED("application/pgp-signature", "S") "\r\n--s--\r\n")
+
+static void a_letter_leaves_as_it_came(void **state)
+{
+    static const char *const letters[] = {
+        TYPED("text/plain; charset=utf-8", "注文です\r\n"),
+        TYPED("text/plain; charset=utf-8", "It’s OK 👍"),
+        TYPED("text/plain; charset=utf-8", "Grüße aus Köln, schöne Grüße \xff"),
+        TYPED("text/html; charset=windows-1251", "<b>\xc7\xe0\xea\xe0\xe7</b>"),
+        TYPED("text/html; charset=utf-8", "<b>注文です</b>"),
+        TYPED("text/plain; charset=iso-8859-1", "UNB+UNOC:3+M\xfcller'"),
+        TYPED("application/pkcs7-mime; smime-type=enveloped-data; name=smime.p7m", "E"),
+        SIGNED(TYPED("text/html;  charset=utf-8", "&#27880; ")),
+        TYPED("multipart/mixed; boundary=b",
+              "--b\r\n" SIGNED("\r\na") "\r\n--b\r\n\r\nfooter\r\n--b\r\n" TYPED(
+                  "text/plain; charset=utf-8", "注文") "\r\n--b--\r\n"),
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < 2 * COUNT(letters); i++) {
+        const char *mail = PRINTF(PEOPLE "%s", letters[i / 2]);
+        const struct mime_entity *sent = rig_parse(rig, slice_str(mail)), *got;
+
+        rig->settings.attachments = i % 2 ? MIXER_ATTACH_MIME : MIXER_ATTACH_FTBP;
+        to_x400(rig, mail);
+        got = to_internet(rig, rig->apdus->content);
+        expect_field(got, "Content-Original-Of", NULL);
+        if (mime_is(sent, "text/*")) {
+            expect_field(got, "Content-Disposition", NULL);
+            expect_field(got, "Content-Type", mime_find_text(sent, "Content-Type"));
+            expect_octets(rig_read(rig, &got->body), rig_read(rig, &sent->body));
+        }
+        assert_string_equal(got->type.value, sent->type.value);
+        assert_int_equal(got->part_count, sent->part_count);
+        if (mime_is(sent, "multipart/signed"))
+            expect_octets(rig_read(rig, &got->encoded), rig_read(rig, &sent->encoded));
+    }
+}
+
+static void an_edited_rendition_is_not_left_out(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail;
+
+    to_x400(rig, PEOPLE TYPED("text/plain; charset=utf-8", "Pay 100 👍"));
+    *(uint8_t *)(uintptr_t)slice_find(rig->apdus->content, SLICE_LIT("100 ?")) = '9';
+    mail = to_internet(rig, rig->apdus->content);
+    assert_int_equal(mail->part_count, 2);
+    expect_within(rig_read(rig, &mail->parts->text), "Pay 900");
+    expect_part(rig, &mail->parts[1], "text/plain", "text.txt", SLICE_LIT("Pay 100 👍"));
+    expect_field(&mail->parts[1], "Content-Type", "text/plain; charset=utf-8");
+    expect_field(&mail->parts[1], "Content-Original-Of", NULL);
+}
+
+static void files_keep_the_parameters_that_they_need(void **state)
+{
+    expect_round_trip(
+        *state, PEOPLE TYPED("multipart/mixed; boundary=b", "--b\r\n\r\nSee")
+                    FILE_PART("text/calendar; method=REQUEST", "=a.ics", "YQ==") "\r\n--b--\r\n");
+    expect_round_trip(*state, PEOPLE "Content-Disposition: attachment; filename=a.csv\r\n" TYPED(
+                                  "text/csv; charset=koi8-r", "\xfa;5"));
+    expect_within(((struct rig *)*state)->mails->data, "text/csv; charset=koi8-r");
+}
+
 static void mail_comes_back_through_a_system_of_1984(void **state)
 {
     struct rig *rig = *state;
@@ -357,6 +424,9 @@ int main(void)
         RIG_TEST(mail_comes_back_with_its_fields_and_files),
         RIG_TEST(lines_of_any_length_come_back),
         RIG_TEST(a_strict_gateway_keeps_the_structure),
+        RIG_TEST(a_letter_leaves_as_it_came),
+        RIG_TEST(an_edited_rendition_is_not_left_out),
+        RIG_TEST(files_keep_the_parameters_that_they_need),
         RIG_TEST(mail_comes_back_through_a_system_of_1984),
         RIG_TEST(a_message_comes_back_with_its_heading_and_parts),
         RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),

@@ -18,6 +18,14 @@
     BEGIN(subtype) first NEXT(subtype)                                                             \
     second END(subtype)
 
+#define REPLACED                                                                                   \
+    "\r\n[Some characters have been replaced. The exact text is in the attachment text.txt.]\r\n"
+#define ELSEWHERE                                                                                  \
+    "[The text needs characters that X.400 lacks here. It is in the attachment text.txt.]\r\n"
+#define ENCRYPTED                                                                                  \
+    "[This letter is encrypted. A mail program with the key can open the attachment.]\r\n"
+#define QUOTED "Content-Transfer-Encoding: quoted-printable\r\n"
+
 #define SIGNED TWO(signed, TEXT("Hi "), LEAF("application/pkcs7-signature", "S"))
 
 /* "ia5-text(Hi) a.pdf(octets) subject{...}" */
@@ -67,11 +75,14 @@ static void text_finds_a_character_set(void **state)
     struct rig *rig = *state;
 
     EXPECT(TEXT("Мир"), "general-text(Мир)");
-    EXPECT(TEXT("日本語"), "text.txt(日本語)");
-    EXPECT(TEXT("Thank you all 🙂"), "ia5-text(Thank you all ?) text.txt(Thank you all 🙂)");
+    EXPECT(TEXT("日本語"), "text.txt(日本語) ia5-text(" ELSEWHERE ")");
+    EXPECT(TEXT("OK 👍"), "ia5-text(OK ?" REPLACED ") text.txt(OK 👍)");
+    EXPECT(TEXT("“a”–„b“"), "ia5-text(\"a\"-\"b\"" REPLACED ") text.txt(“a”–„b“)");
+    EXPECT(TEXT("Thank you all 🙂"),
+           "ia5-text(Thank you all ?" REPLACED ") text.txt(Thank you all 🙂)");
     EXPECT(TEXT("MIME-Version: 1.0"), "general-text(MIME-Version: 1.0)");
     EXPECT(TEXT("\033-L Grüße \016and the rest\017 of it"),
-           "general-text(?-L Grüße ?and the rest? of it) "
+           "general-text(?-L Grüße ?and the rest? of it" REPLACED ") "
            "text.txt(\033-L Grüße \016and the rest\017 of it)");
     EXPECT(TEXT("\033[1mbold"), "ia5-text(\033[1mbold)");
     rig->settings.utf8_text = true;
@@ -136,7 +147,7 @@ static void one_alternative_is_read_and_no_file_lost(void **state)
 
     EXPECT(TWO(alternative, TEXT("*Yes*"), HTML("<b>Yes</b>")), "ia5-text(*Yes*)");
     EXPECT(TWO(alternative, TEXT("Use an HTML reader"), HTML("Code 12")),
-           "ia5-text(Code 12\r\n) message.html(Code 12)");
+           "ia5-text(Use an HTML reader) ia5-text(Code 12\r\n) message.html(Code 12)");
     EXPECT(TWO(alternative, TEXT(""), HTML("x")), "ia5-text(x\r\n) message.html(x)");
     EXPECT(TWO(alternative, TEXT("Come"), LEAF("text/calendar", "C")),
            "ia5-text(Come) meeting.ics(C)");
@@ -144,6 +155,81 @@ static void one_alternative_is_read_and_no_file_lost(void **state)
            "ia5-text(See) a.pdf(P)");
     EXPECT(TWO(mixed, TWO(alternative, TEXT("a"), HTML("a")), TEXT("footer")),
            "ia5-text(a) ia5-text(footer)");
+}
+
+static void an_alternative_goes_only_if_all_of_it_is_said(void **state)
+{
+#define LINKED "Go <a href=http://x/7>here</a>"
+#define LONGER "Fly at 06:40. Be early."
+    struct rig *rig = *state;
+    const char *many = BEGIN(alternative) TEXT("a");
+
+    EXPECT(TWO(alternative, TEXT("Be early."), HTML(LONGER)),
+           "ia5-text(" LONGER "\r\n) message.html(" LONGER ")");
+    EXPECT(TWO(alternative, TEXT("Go here"), HTML(LINKED)),
+           "ia5-text(Go here) message.html(" LINKED ")");
+    EXPECT(TWO(alternative, TEXT("Go here (http://x/7)"), HTML(LINKED)),
+           "ia5-text(Go here (http://x/7))");
+    EXPECT(TWO(alternative, TEXT("Code 4"), HTML("<img src=http://x/a>")),
+           "ia5-text(Code 4) message.html(<img src=http://x/a>)");
+    EXPECT(TWO(alternative, TEXT("at 100 80"), HTML("at <s>100</s> 80")),
+           "ia5-text(at 100 80) message.html(at <s>100</s> 80)");
+    EXPECT(TWO(alternative, TEXT(" "), TEXT("Order 7")), "ia5-text(Order 7)");
+    EXPECT(TWO(alternative, TEXT("Yes"), TEXT("Oui")), "ia5-text(Yes) ia5-text(Oui)");
+    EXPECT(TWO(alternative, TEXT("a"), LEAF("text/enriched", "<bold>a</bold>")), "ia5-text(a)");
+    EXPECT(TWO(alternative, TEXT("a"), LEAF("text/enriched", "<bold>b</bold>")),
+           "ia5-text(a) ia5-text(b) original.txt(<bold>b</bold>)");
+    EXPECT(TWO(alternative, TEXT("a"), TWO(related, HTML("a"), TEXT("b"))),
+           "ia5-text(a) ia5-text(b)");
+    EXPECT(TWO(alternative, IMAGE("i"), TEXT("a")), "ia5-text(a) part-2.gif(i)");
+    EXPECT(TWO(alternative, TEXT("a"), LEAF("message/rfc822", "Subject: s\r\n\r\na")),
+           "ia5-text(a) s{ia5-text(a)}");
+    for (size_t i = 0; i < 20; i++)
+        many = arena_printf(&rig->arena, "%s" NEXT(alternative) TEXT("%zu"), many, i);
+    assert_int_equal(convert(rig, many).part_count, 21);
+}
+
+static void html_may_name_its_own_character_set(void **state)
+{
+#define KOI8 "<meta http-equiv=Content-Type content='text/html; charset=koi8-r'>\xe4\xc1"
+    struct rig *rig = *state;
+
+    EXPECT(HTML(KOI8), "general-text(Да\r\n) message.html(" KOI8 ")");
+    EXPECT(LEAF("text/html; charset=utf-8", "<meta charset=koi8-r>ü"),
+           "general-text(ü\r\n) message.html(<meta charset=koi8-r>ü)");
+}
+
+static void a_doubtful_text_has_its_octets_with_it(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(TEXT("Grüße aus Köln, schöne Grüße \xff"),
+           "general-text(Grüße aus Köln, schöne Grüße ?\r\n[The character set of this text is in "
+           "doubt. The attachment original.txt has it as it came.]\r\n) "
+           "text.txt(Grüße aus Köln, schöne Grüße \ufffd) "
+           "original.txt(Grüße aus Köln, schöne Grüße \xff)");
+    EXPECT(HTML("<img src=http://x/a>"),
+           "ia5-text([This letter cannot be shown as text. It is in the attachment "
+           "message.html.]\r\n) message.html(<img src=http://x/a>)");
+}
+
+static void data_keeps_its_octets(void **state)
+{
+#define PGP "-----BEGIN PGP SIGNED MESSAGE-----\r\n\r\n"
+    struct rig *rig = *state;
+
+    EXPECT(LEAF("text/plain; format=flowed", "UNB+UNOA:1+A \r\nB'"),
+           "ia5-text(UNB+UNOA:1+A \r\nB')");
+    EXPECT(TEXT("UNA:+.? 'UNB+UNOW:4+ü'"), "interchange.edi(UNA:+.? 'UNB+UNOW:4+ü')");
+    EXPECT(LEAF("text/plain", "\r\nUNB+UNOC:3+\xfc'"), "interchange.edi(\r\nUNB+UNOC:3+\xfc')");
+    EXPECT(QUOTED LEAF("text/plain", "ISA*00*=0AGS*=0A"), "interchange.edi(ISA*00*\nGS*\n)");
+    EXPECT(TEXT("See:\r\nUNB+UNOW:4+ü"),
+           "general-text(See:\r\nUNB+UNOW:4+ü) original.txt(See:\r\nUNB+UNOW:4+ü)");
+    EXPECT(TEXT("UNBÄNDIG, ISA 00"), "general-text(UNBÄNDIG, ISA 00)");
+    EXPECT(TEXT(PGP "a"), "ia5-text(" PGP "a)");
+    EXPECT(TEXT(PGP "ä"), "general-text(" PGP "ä) original.txt(" PGP "ä)");
+    rig->settings.strict = true;
+    EXPECT(TEXT("UNB+UNOW:4+ü'"), "text.txt(UNB+UNOW:4+ü')");
 }
 
 static void images_outlive_their_html(void **state)
@@ -162,23 +248,38 @@ static void images_outlive_their_html(void **state)
 
 static void signed_and_encrypted(void **state)
 {
+#define SECRET    TWO(encrypted, LEAF("application/pgp-encrypted", "Version: 1"), NAMED("m.asc", "E"))
 #define EIGHT_BIT TWO(signed, TEXT("ä"), TEXT("S"))
     struct rig *rig = *state;
 
-    EXPECT(SIGNED, "ia5-text(Hi ) smime.p7s(S)");
+    EXPECT(SIGNED, "ia5-text(Hi ) smime.p7s(S) signed.eml(MIME-Version: 1.0\r\n" SIGNED ")");
+    EXPECT(LEAF("application/pkcs7-mime; smime-type=enveloped-data", "E"),
+           "ia5-text(" ENCRYPTED ") smime.p7m(E)");
     EXPECT(LEAF("application/pkcs7-mime", "E"), "smime.p7m(E)");
-    EXPECT(TWO(encrypted, LEAF("application/pgp-encrypted", "Version: 1"), NAMED("m.asc", "E")),
-           "m.asc(E)");
+    EXPECT(SECRET,
+           "ia5-text(" ENCRYPTED ") m.asc(E) encrypted.eml(MIME-Version: 1.0\r\n" SECRET ")");
     rig->settings.keep_signed = true;
     EXPECT("Subject: x\r\n" SIGNED, "ia5-text(MIME-Version: 1.0\r\n" SIGNED ")");
     EXPECT(EIGHT_BIT, "message.eml(MIME-Version: 1.0\r\n" EIGHT_BIT ")");
+}
+
+static void signed_mail_that_does_not_fit_twice_has_its_files_once(void **state)
+{
+    struct rig *rig = *state;
+    const char *mail = arena_printf(
+        &rig->arena, TWO(signed, TWO(mixed, TEXT("Hi"), NAMED("a.bin", "%0100000d")), TEXT("S")),
+        0);
+
+    expect_text(convert(rig, mail).parts[1].about.name, "a.bin");
+    rig->settings.max_content = 150000;
+    expect_within(slice_str(outline(rig, convert(rig, mail))),
+                  "ia5-text(Hi) ia5-text([A large file");
 }
 
 /* Q157705, Q241482: digests and winmail.dat, whole or broken, pass. */
 static void other_structures(void **state)
 {
 #define EXTERNAL LEAF("message/external-body; access-type=local-file; name=f", "A: b\r\n")
-#define QUOTED   "Content-Transfer-Encoding: quoted-printable\r\n"
 #define WINMAIL  QUOTED LEAF("application/ms-tnef", "x=9F>=22kk=02=0F=80=06=00=01=00=00=00Fcc")
     struct rig *rig = *state;
 
@@ -236,6 +337,11 @@ int main(void)
         RIG_TEST(files_have_their_attributes),
         RIG_TEST(attachments_take_the_form_that_is_set),
         RIG_TEST(one_alternative_is_read_and_no_file_lost),
+        RIG_TEST(an_alternative_goes_only_if_all_of_it_is_said),
+        RIG_TEST(html_may_name_its_own_character_set),
+        RIG_TEST(a_doubtful_text_has_its_octets_with_it),
+        RIG_TEST(data_keeps_its_octets),
+        RIG_TEST(signed_mail_that_does_not_fit_twice_has_its_files_once),
         RIG_TEST(images_outlive_their_html),
         RIG_TEST(signed_and_encrypted),
         RIG_TEST(other_structures),

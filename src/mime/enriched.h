@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* text/enriched (RFC 1896) without its commands. */
+#pragma once
+
+#include "ipm/pieces.h"
+
+/* Both are UTF-8 with CR LF. *out needs the arena and what text reads from. */
+int mime_enriched_to_text(const struct ipm_source *text, struct arena *arena,
+                          struct ipm_source *out);

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The text that is made of HTML. A tag only notes what is owed before the next visible character:
+ * empty elements leave no trace, and no line ends in a blank. Private to mime/. */
+#pragma once
+
+#include "mime/html_token.h"
+
+enum {
+    HTML_LEVELS = 16,    /* of lists and quotations that are shown */
+    HTML_OWED_MAX = 200, /* blanks, or ends of lines */
+    HTML_MARKS = 8,      /* within each other */
+    HTML_LABEL_MAX = 24,
+};
+
+enum { HTML_IN_LINE, HTML_LINE, HTML_PARAGRAPH }; /* ends of lines around an element */
+
+/* What plain text can only say with further characters. */
+enum html_mark {
+    HTML_DELETED,
+    HTML_INSERTED,
+    HTML_QUOTED,
+    HTML_ASIDE,
+    HTML_POWER,
+    HTML_INDEX,
+    HTML_DIVISOR,
+    HTML_BACKWARDS,
+};
+
+/* What a blank has to keep from touching the last character. */
+enum html_gap { HTML_NO_GAP, HTML_GAP_IN_NUMBER, HTML_GAP_IN_WORD };
+
+struct html_page {
+    struct buf out;
+    /* What is owed */
+    unsigned breaks, blanks, bars; /* the last stand between cells */
+    bool space;
+    enum html_gap gap;
+    char label[HTML_LABEL_MAX]; /* of a list's item */
+
+    size_t column;
+    size_t quotes, quotes_before; /* now, and in the last line */
+    size_t lists;
+    bool preformatted;
+    bool row_has_text;
+
+    struct {
+        enum html_mark kind;
+        size_t text; /* where it begins */
+    } marks[HTML_MARKS];
+    size_t mark_count, marks_begun;
+
+    struct html_value link; /* that is open */
+    bool link_has_text;
+    size_t link_text; /* where it begins */
+    bool has_lost_link;
+};
+
+void html_put_character(struct html_page *p, uint32_t code);
+/* On one line */
+void html_put_words(struct html_page *p, struct slice text);
+void html_break_line(struct html_page *p);
+void html_owe_breaks(struct html_page *p, unsigned count);
+void html_owe_gap(struct html_page *p, enum html_gap gap);
+/* kind: as the numbering of struct html_style */
+void html_owe_label(struct html_page *p, char kind, long n);
+/* false: there are too many, and it must not be closed. */
+bool html_open_mark(struct html_page *p, enum html_mark kind);
+void html_close_mark(struct html_page *p);
+/* Ends the link that is open, and begins one unless href is empty. */
+void html_set_link(struct html_page *p, struct slice href);
+/* In any case. */
+bool html_take_prefix(struct slice *text, const char *prefix);

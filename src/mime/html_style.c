@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mime/html_style.h"
+
+#include "base/ascii.h"
+#include "mime/entity.h"
+#include "mime/wording.h"
+
+enum {
+    WORD_MAX = 31,
+    CLASSES_MAX = 16, /* of one element */
+    DISPLAY = HTML_UNDISPLAYED | HTML_BLOCK | HTML_INLINE | HTML_BOX,
+    SHIFT = HTML_RAISED | HTML_LOWERED,
+};
+
+/* The first row that fits counts. Every length of nothing is the value "0". */
+static const struct {
+    const char *properties, *values;
+    unsigned traits, stated;
+} meanings[] = {
+    {"display", "none", HTML_UNDISPLAYED, DISPLAY},
+    {"display", "inline|contents", HTML_INLINE, DISPLAY},
+    {"display", "inline-*|table-cell", HTML_BOX, DISPLAY},
+    {"display", "*", HTML_BLOCK, DISPLAY},
+    {"visibility", "hidden|collapse", HTML_INVISIBLE, HTML_INVISIBLE},
+    {"visibility", "*", 0, HTML_INVISIBLE},
+    {"opacity", "0", HTML_TRANSPARENT, HTML_TRANSPARENT},
+    {"opacity", "*", 0, HTML_TRANSPARENT},
+    {"max-height|height", "0", HTML_FLAT, HTML_FLAT},
+    {"overflow", "hidden", HTML_CLIPPED, HTML_CLIPPED},
+    {"font-size", "0", HTML_TINY, HTML_TINY},
+    {"font-size|font", "*", 0, HTML_TINY},
+    {"text-decoration|text-decoration-line", "line-through", HTML_STRUCK, HTML_STRUCK},
+    {"text-decoration|text-decoration-line", "none", 0, HTML_STRUCK},
+    {"vertical-align", "super", HTML_RAISED, SHIFT},
+    {"vertical-align", "sub", HTML_LOWERED, SHIFT},
+    {"margin*|padding*|float", "0|none", 0, 0},
+    {"margin*|padding*|float", "*", HTML_PADDED, HTML_PADDED},
+    {"unicode-bidi", "bidi-override|isolate-override", HTML_OVERRIDE, HTML_OVERRIDE},
+    {"direction", "rtl", HTML_RIGHT_TO_LEFT, HTML_RIGHT_TO_LEFT},
+    {"white-space", "pre|pre-*|break-spaces", HTML_KEEPS_BLANKS, HTML_KEEPS_BLANKS},
+    {"white-space", "*", 0, HTML_KEEPS_BLANKS},
+};
+
+static const struct {
+    const char *values;
+    char numbering;
+} numberings[] = {
+    {"decimal*", '1'},
+    {"lower-alpha|lower-latin", 'a'},
+    {"upper-alpha|upper-latin", 'A'},
+    {"lower-roman", 'i'},
+    {"upper-roman", 'I'},
+    {"none|disc|circle|square", '*'},
+};
+
+uint64_t html_hash(struct slice name)
+{
+    uint64_t hash = MIME_HASH_START;
+
+    for (size_t i = 0; i < name.len; i++)
+        hash = mime_hash_add(hash, ascii_lower(name.p[i]));
+    return hash | 1;
+}
+
+/* Takes what stands before the first of these characters, and that one. */
+static struct slice take_until(struct slice *text, const char *ends)
+{
+    struct slice taken = slice_sub(*text, 0, 0);
+
+    while (taken.len < text->len && !strchr(ends, text->p[taken.len]))
+        taken.len++;
+    *text = slice_from(*text, taken.len + 1);
+    return taken;
+}
+
+/* Empty at the end. */
+static struct slice take_word(struct slice *text)
+{
+    struct slice word = SLICE_NONE;
+
+    while (text->len && !word.len)
+        word = take_until(text, " \t\r\n\f!");
+    return word;
+}
+
+static const char *as_string(struct slice word, char room[WORD_MAX + 1])
+{
+    word = slice_sub(word, 0, WORD_MAX);
+    for (size_t i = 0; i < word.len; i++)
+        room[i] = (char)ascii_lower(word.p[i]);
+    room[word.len] = '\0';
+    return room;
+}
+
+static const char *as_value(struct slice word, char room[WORD_MAX + 1])
+{
+    const char *value = as_string(word, room);
+    const size_t zeros = strspn(value, "0.");
+
+    return zeros && !ascii_is_digit((uint8_t)value[zeros]) ? "0" : value;
+}
+
+static void overrule(struct html_style *style, struct html_style by)
+{
+    style->traits = (style->traits & ~by.stated) | by.traits;
+    style->stated |= by.stated;
+    if (by.numbering)
+        style->numbering = by.numbering;
+}
+
+static void declare(const char *property, const char *value, struct html_style *style)
+{
+    char start[sizeof("abc")] = ""; /* which rules out most rows at once */
+
+    memcpy(start, property, strnlen(property, sizeof(start) - 1));
+    for (size_t i = 0; i < sizeof(meanings) / sizeof(*meanings); i++) {
+        if (strstr(meanings[i].properties, start) &&
+            mime_name_in(property, meanings[i].properties) &&
+            mime_name_in(value, meanings[i].values)) {
+            overrule(style, (struct html_style){meanings[i].traits, meanings[i].stated, 0});
+            return;
+        }
+    }
+    if (!mime_name_in(property, "list-style|list-style-type"))
+        return;
+    for (size_t i = 0; i < sizeof(numberings) / sizeof(*numberings); i++) {
+        if (mime_name_in(value, numberings[i].values))
+            style->numbering = numberings[i].numbering;
+    }
+}
+
+void html_style_read(struct slice declarations, struct html_style *style)
+{
+    while (declarations.len) {
+        struct slice values = take_until(&declarations, ";"), name = take_until(&values, ":"), word;
+        char property[WORD_MAX + 1], value[WORD_MAX + 1];
+
+        as_string(take_word(&name), property);
+        while ((word = take_word(&values)).len && !slice_eq_nocase(word, SLICE_LIT("important")))
+            declare(property, as_value(word, value), style);
+    }
+}
+
+/* ---- style sheets ---------------------------------------------------------------------------- */
+
+static bool is_name(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if (!ascii_is_alpha(text.p[i]) && !ascii_is_digit(text.p[i]) && text.p[i] != '-' &&
+            text.p[i] != '_')
+            return false;
+    }
+    return true;
+}
+
+static void add_rule(struct slice selector, struct html_style style, struct html_sheet *sheet)
+{
+    const struct slice whole = take_word(&selector);
+    struct slice name = whole;
+    const struct slice tag = take_until(&name, ".#");
+
+    if ((tag.len || name.len) && is_name(tag) && is_name(name) && !take_word(&selector).len &&
+        sheet->count < HTML_RULES)
+        sheet->rules[sheet->count++] =
+            (struct html_rule){tag.len ? html_hash(tag) : 0, name.len ? html_hash(name) : 0,
+                               name.len && whole.p[tag.len] == '#', style};
+}
+
+/* Behind "{": takes all up to the "}" that belongs to it. */
+static struct slice take_block(struct slice *css)
+{
+    struct slice block = slice_sub(*css, 0, 0);
+
+    for (size_t depth = 1; block.len < css->len; block.len++) {
+        depth += css->p[block.len] == '{';
+        if (css->p[block.len] == '}' && --depth == 0)
+            break;
+    }
+    *css = slice_from(*css, block.len + 1);
+    return block;
+}
+
+/* Comments and statements such as "@import x;" may stand before the selectors. */
+static struct slice last_statement(struct slice text)
+{
+    size_t begin = text.len;
+
+    while (begin && text.p[begin - 1] != '/' && text.p[begin - 1] != ';')
+        begin--;
+    return slice_from(text, begin);
+}
+
+void html_sheet_read(struct slice css, struct html_sheet *sheet)
+{
+    const uint8_t *comment = slice_find(slice_sub(css, 0, WORD_MAX), SLICE_LIT("<!--"));
+
+    if (comment)
+        css = slice_from(css, (size_t)(comment - css.p) + strlen("<!--"));
+    while (css.len) {
+        struct slice selectors = last_statement(take_until(&css, "{"));
+        const struct slice block = take_block(&css);
+        struct html_style style = {0};
+
+        if (slice_find(selectors, SLICE_LIT("@")))
+            continue;
+        html_style_read(block, &style);
+        while (selectors.len && (style.stated || style.numbering))
+            add_rule(take_until(&selectors, ","), style, sheet);
+    }
+}
+
+static void apply(const struct html_sheet *sheet, struct html_rule wanted, struct html_style *style)
+{
+    for (const struct html_rule *r = sheet->rules; r < sheet->rules + sheet->count; r++) {
+        if (r->name == wanted.name && r->is_id == wanted.is_id && (!r->tag || r->tag == wanted.tag))
+            overrule(style, r->style);
+    }
+}
+
+void html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
+                      struct slice id, struct html_style *style)
+{
+    struct slice class;
+
+    apply(sheet, (struct html_rule){.tag = tag}, style);
+    for (size_t i = 0; i < CLASSES_MAX && (class = take_word(&classes)).len; i++)
+        apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(class)}, style);
+    if (id.len)
+        apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(id), .is_id = true}, style);
+}

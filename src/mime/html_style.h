@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The little of CSS that changes what a text says. Private to mime/. */
+#pragma once
+
+#include "base/slice.h"
+
+enum html_trait {
+    HTML_UNDISPLAYED = 1 << 0,
+    HTML_INVISIBLE = 1 << 1,
+    HTML_TRANSPARENT = 1 << 2,
+    HTML_FLAT = 1 << 3,    /* it has no height, */
+    HTML_CLIPPED = 1 << 4, /* and what does not fit is not shown */
+    HTML_TINY = 1 << 5,    /* its letters have no size */
+    HTML_STRUCK = 1 << 6,
+    HTML_RAISED = 1 << 7,
+    HTML_LOWERED = 1 << 8,
+    HTML_BLOCK = 1 << 9,
+    HTML_INLINE = 1 << 10,
+    HTML_BOX = 1 << 11,    /* it stands apart within its line, */
+    HTML_PADDED = 1 << 12, /* or has room beside it */
+    HTML_OVERRIDE = 1 << 13,
+    HTML_RIGHT_TO_LEFT = 1 << 14,
+    HTML_KEEPS_BLANKS = 1 << 15,
+};
+
+struct html_style {
+    unsigned traits, stated; /* of the latter it is known whether it has them */
+    char numbering;          /* of a list, as the attribute "type" has it, or '*'; 0: not stated */
+};
+
+/* Rules for one tag, class or identifier. Others, and those for certain media, are passed over. */
+enum { HTML_RULES = 128 };
+struct html_sheet {
+    struct html_rule {
+        uint64_t tag, name; /* hashes; 0: any */
+        bool is_id;
+        struct html_style style;
+    } rules[HTML_RULES];
+    size_t count;
+};
+
+/* Of a name in any case; never 0. */
+uint64_t html_hash(struct slice name);
+/* "display: none; color: red" overrules what the style has. */
+void html_style_read(struct slice declarations, struct html_style *style);
+void html_sheet_read(struct slice css, struct html_sheet *sheet);
+void html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
+                      struct slice id, struct html_style *style);

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The words and link targets of texts, to tell whether one says all that another does. Blanks, ends
+ * of lines, punctuation and the case of ASCII letters do not count. A number keeps its sign and its
+ * separators. Where a script has no blanks, each two neighbouring characters are a word.
+ *
+ * Memory is bounded: of a text with too many words, the rest is taken for new. */
+#pragma once
+
+#include "base/buf.h"
+#include "ipm/pieces.h"
+
+struct mime_wording {
+    struct buf words, links; /* hashes, in their order */
+    bool is_partial;         /* the texts have more than that */
+};
+
+/* What a text has beyond another one. */
+struct mime_news {
+    size_t words, of_words;
+    bool any; /* also a link, or the same words in another order */
+};
+
+void mime_wording_init(struct mime_wording *w);
+void mime_wording_free(struct mime_wording *w);
+/* Appends those of a text in UTF-8. Errors: X4_ENOMEM, those of read(). */
+int mime_wording_add(struct mime_wording *w, const struct ipm_source *text);
+/* X4_ENOMEM */
+int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
+                         struct mime_news *out);
+
+/* FNV-1a. Only the sender of a mail could gain from a collision, and could as well leave the words
+ * out. */
+#define MIME_HASH_START UINT64_C(0xcbf29ce484222325)
+
+static inline uint64_t mime_hash_add(uint64_t hash, uint32_t code)
+{
+    return (hash ^ code) * UINT64_C(0x100000001b3);
+}

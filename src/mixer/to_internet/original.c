@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Mail that came in leaves as what it was: an original takes the place of its rendition. */
+#include "mixer/to_internet/draft.h"
+
+#include "mime/entity.h"
+#include "mixer/original.h"
+
+/* false: it cannot be sent as it is, and nothing is written. */
+static bool put_entity(struct draft *d, const struct ipm_opened_part *part)
+{
+    struct draft_body body = {.source = part->data};
+    struct mime_lines lines = {0};
+    struct carried fields;
+
+    body.from = carried_read(d, &body.source, &fields);
+    draft_survey(d, &body, &lines);
+    /* Else NULs or ends of lines would be changed, and a signature broken. */
+    return body.from && lines.len == body.source.len - body.from && draft_entity(d, &fields, body);
+}
+
+/* It is tried, and taken back. */
+static bool entity_fits(struct draft *d, const struct ipm_opened_part *part)
+{
+    const size_t len = d->text.len, header_place = d->header_place;
+    struct draft_body **const last_body = d->last_body;
+    bool fits;
+
+    d->header_place = len;
+    fits = put_entity(d, part);
+    d->text.len = len;
+    d->header_place = header_place;
+    d->last_body = last_body;
+    *last_body = NULL;
+    return fits;
+}
+
+static bool is_leaf(struct draft *d, const struct carried *fields)
+{
+    const char *type = draft_media_type(d, carried_find(fields, "content-type"));
+
+    return type && !mime_name_in(type, "multipart/*|message/*");
+}
+
+/* Does it say that it is an original? */
+static bool read_claim(struct draft *d, const struct ipm_opened_part *part,
+                       struct mixer_original *out)
+{
+    struct carried fields;
+    struct slice value;
+
+    if (part->about.kind != IPM_PART_FILE)
+        return false;
+    fields = draft_mime_fields(d, part);
+    value = carried_find(&fields, MIXER_ORIGINAL_FIELD);
+    return value.len && mixer_original_read((const char *)value.p, out) && is_leaf(d, &fields);
+}
+
+static bool claim_holds(struct draft *d, const struct ipm_opened_part *part,
+                        const struct mixer_original *claim)
+{
+    char digest[MIXER_ORIGINAL_DIGEST + 1] = "";
+
+    return draft_ok(d, mixer_original_digest(part - claim->before, claim->before, digest)) &&
+           draft_ok(d, mixer_original_digest(part + 1, claim->after, digest)) &&
+           strcmp(digest, claim->digest) == 0 && (!claim->is_entity || entity_fits(d, part));
+}
+
+/* From the end, since the rendition of signed mail has originals of its own. No part is digested
+ * twice, whatever is claimed. */
+const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count)
+{
+    struct draft_part *parts = draft_array(d, ipm->part_count + 1, sizeof(*parts));
+    size_t first = ipm->part_count, unclaimed = ipm->part_count;
+
+    for (size_t i = ipm->part_count; parts && i-- > 0;) {
+        struct draft_part part = {.part = &ipm->parts[i], .number = i + 1};
+        struct mixer_original claim = {.before = 0};
+
+        if (i < unclaimed && read_claim(d, part.part, &claim) && claim.before <= i &&
+            claim.after < unclaimed - i) {
+            unclaimed = i - claim.before;
+            part.is_original = claim_holds(d, part.part, &claim);
+            part.is_entity = claim.is_entity;
+        }
+        if (part.is_original) {
+            first += claim.after;
+            i = unclaimed;
+        }
+        parts[--first] = part;
+    }
+    *count = ipm->part_count - first;
+    return parts ? parts + first : NULL;
+}
+
+/* A text had no name, or it would not have been rendered. */
+void draft_original(struct draft *d, const struct draft_part *original)
+{
+    const struct carried fields = draft_mime_fields(d, original->part);
+    const struct slice type = carried_find(&fields, "content-type");
+
+    if (original->is_entity && put_entity(d, original->part))
+        return;
+    if (!slice_eq_nocase(slice_sub(type, 0, strlen("text/")), SLICE_LIT("text/"))) {
+        draft_attachment(d, original->part, original->number);
+        return;
+    }
+    mime_put_field(&d->text, "Content-Type", type);
+    draft_exact_text(d, &original->part->data);
+}

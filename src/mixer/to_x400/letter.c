@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a mail program would show becomes a text part. If that is not all that was sent, the
+ * original comes along as a file (mixer/original.h), and a line tells the reader of any loss. */
+#include "mime/enriched.h"
+#include "mime/flowed.h"
+#include "mime/html.h"
+#include "mixer/to_x400/inbound.h"
+#include "mixer/verbatim.h"
+
+#define REPLACED                                                                                   \
+    "[Some characters have been replaced. The exact text is in the attachment text.txt.]"
+#define ELSEWHERE                                                                                  \
+    "[The text needs characters that X.400 lacks here. It is in the attachment text.txt.]"
+#define DOUBTFUL                                                                                   \
+    "[The character set of this text is in doubt. The attachment %s has it as it came.]"
+#define UNSHOWN "[This letter cannot be shown as text. It is in the attachment message.html.]"
+
+/* How well a text fits into a body part. */
+enum fit { EXACT, WITH_SUBSTITUTES, UNREADABLE };
+
+struct letter {
+    struct inbound *in;
+    const struct mime_entity *leaf;
+    struct ipm_source text;
+    enum charset set;
+    enum fit fit;
+};
+
+static bool parameter_is(const struct mime_entity *leaf, const char *name, const char *value)
+{
+    return slice_eq_nocase(slice_str(mime_label_parameter(&leaf->type, name)), slice_str(value));
+}
+
+struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
+                                   struct arena *arena, bool *is_partial)
+{
+    struct ipm_source text = leaf->text;
+    struct mime_rendition html = {.is_partial = false};
+
+    if (mime_is(leaf, INBOUND_HTML)) {
+        if (inbound_ok(in, mime_html_to_text(&leaf->text, arena, &html)))
+            inbound_ok(in, ipm_source_borrow(html.text, arena, &text));
+    } else if (mime_is(leaf, "text/enriched|text/richtext")) {
+        inbound_ok(in, mime_enriched_to_text(&leaf->text, arena, &text));
+    } else if (parameter_is(leaf, "format", "flowed")) {
+        inbound_ok(in, mime_unflow(&leaf->text, parameter_is(leaf, "delsp", "yes"), arena, &text));
+    }
+    *is_partial = html.is_partial;
+    return text;
+}
+
+void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
+{
+    const char *text = arena_printf(in->m->arena, "%s\r\n", line);
+    const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = slice_str(text)};
+
+    inbound_ok(in, text ? X4_OK : X4_ENOMEM);
+    buf_append(parts, &part, sizeof(part));
+}
+
+/* ---- the text part --------------------------------------------------------------------------- */
+
+/* As ia5-text, the next gateway would take it for fields (RFC 2157 2.2). */
+static bool looks_like_fields(struct inbound *in, const struct ipm_source *text)
+{
+    char start[sizeof("RFC-822-Headers:")] = "";
+
+    inbound_ok(in, ipm_source_read(text, 0, start,
+                                   text->len < sizeof(start) ? text->len : sizeof(start) - 1));
+    return mime_name_in(start, "MIME-Version:*|RFC-822-Headers:");
+}
+
+/* A long text is worth reading with a character lost in ten octets. A short one is unless most of
+ * its characters are lost, which take three octets each. */
+static bool is_worth_reading(uint64_t lost, uint64_t octets)
+{
+    enum { FEW = 8 };
+
+    return lost * (lost <= FEW ? 4 : 10) <= octets;
+}
+
+static void choose_set(struct letter *l)
+{
+    unsigned sets = l->in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
+    struct spelling_cost cost = {0};
+
+    if (!l->in->error && looks_like_fields(l->in, &l->text))
+        sets &= ~(1u << CHARSET_ASCII);
+    if (!l->in->error)
+        inbound_ok(l->in, ipm_choose_set(&l->text, sets, &l->set, &cost));
+    if (spelling_missing(cost))
+        l->fit = is_worth_reading(cost.lost, l->text.len) ? WITH_SUBSTITUTES : UNREADABLE;
+}
+
+/* The remark is its last line, since many user agents show one text only. */
+static void add_text(struct letter *l, const char *remark, struct buf *parts)
+{
+    const struct ipm_new_part part = {
+        .kind = IPM_PART_TEXT, .sets = 1u << l->set, .locking_shift = l->in->strict};
+    struct ipm_source text = l->text;
+    struct ipm_pieces pieces;
+
+    if (remark) {
+        ipm_pieces_init(&pieces, &l->text, l->in->m->arena);
+        ipm_pieces_run(&pieces, 0, l->text.len);
+        ipm_pieces_put(&pieces, slice_str(l->text.len ? "\r\n" : ""));
+        ipm_pieces_put(&pieces, slice_str(remark));
+        ipm_pieces_put(&pieces, SLICE_LIT("\r\n"));
+        inbound_ok(l->in, ipm_pieces_source(&pieces, &text));
+    }
+    inbound_add(l->in, part, &text, parts);
+}
+
+/* Adds the text, and text.txt if the part cannot hold all of it. Where the part would be of no use,
+ * the file has its place and the remark follows. */
+static void add_rendition(struct letter *l, const char *remark, bool is_original, struct buf *parts)
+{
+    static const struct mime_attribute utf8 = {"charset", "utf-8"};
+    const struct mime_entity leaf = {
+        .type = {"text/plain", &utf8, 1}, .disposition = {"attachment"}, .body = l->text};
+    const struct inbound_file file = {.leaf = &leaf, .name = "text.txt"};
+    const size_t from = parts->len;
+
+    if (l->fit == EXACT) {
+        add_text(l, remark, parts);
+        return;
+    }
+    if (l->fit == WITH_SUBSTITUTES)
+        add_text(l, remark ? remark : REPLACED, parts);
+    if (!is_original)
+        inbound_add_file(l->in, file, parts);
+    if (l->fit == UNREADABLE)
+        inbound_add_remark(l->in, remark ? remark : ELSEWHERE, parts);
+    if (is_original)
+        inbound_add_original(l->in, file, from, l->fit == UNREADABLE, parts);
+}
+
+/* ---- the original ---------------------------------------------------------------------------- */
+
+/* What is in it that a text part would spoil. */
+static enum mixer_verbatim find_data(struct letter *l)
+{
+    enum mixer_verbatim found = MIXER_PROSE;
+    bool is_plain = false;
+
+    if (!mime_is(l->leaf, "text/plain") ||
+        !inbound_ok(l->in, mixer_find_verbatim(&l->leaf->text, &found)) || found == MIXER_PROSE ||
+        !inbound_ok(l->in, mixer_is_plain_ascii(&l->leaf->body, &is_plain)))
+        return found;
+    if (found == MIXER_IS_DATA) /* a blank at the end of a line is data too */
+        l->text = l->leaf->text;
+    return is_plain && l->text.len == l->leaf->body.len ? MIXER_PROSE : found;
+}
+
+static const char *original_name(const struct mime_entity *leaf)
+{
+    return mime_is(leaf, INBOUND_HTML) ? "message.html" : "original.txt";
+}
+
+static const char *remark_on(struct letter *l, bool is_partial)
+{
+    const char *remark;
+
+    if (!text_is_doubtful(&l->leaf->reading))
+        return is_partial && !l->text.len ? UNSHOWN : NULL;
+    remark = arena_printf(l->in->m->arena, DOUBTFUL, original_name(l->leaf));
+    inbound_ok(l->in, remark ? X4_OK : X4_ENOMEM);
+    return remark;
+}
+
+/* A rendition in memory is left out once the mail has had its share. */
+static bool render(struct letter *l)
+{
+    const bool is_html = mime_is(l->leaf, INBOUND_HTML);
+    bool is_partial = true;
+
+    if (!is_html || l->in->rendered < INBOUND_RENDERED_MAX)
+        l->text = inbound_readable(l->in, l->leaf, l->in->m->arena, &is_partial);
+    else
+        inbound_ok(l->in, ipm_source_borrow(SLICE_LIT(""), l->in->m->arena, &l->text));
+    l->in->rendered += is_html ? l->text.len : 0;
+    return is_partial;
+}
+
+void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
+{
+    struct letter l = {.in = in, .leaf = leaf};
+    struct inbound_file original = {.leaf = leaf};
+    const bool is_partial = render(&l);
+    const enum mixer_verbatim data = find_data(&l);
+    const bool is_marked_up = mime_is(leaf, INBOUND_LETTERS) && !mime_is(leaf, "text/plain");
+    const bool needs_original = data || is_marked_up || text_is_doubtful(&leaf->reading);
+    const size_t from = parts->len;
+
+    choose_set(&l);
+    if (in->error)
+        return;
+    if (in->strict && (needs_original || l.fit != EXACT)) {
+        inbound_add_file(in, original, parts);
+        return;
+    }
+    /* An interchange goes to a program, which must not find it twice. */
+    if (data != MIXER_IS_DATA)
+        add_rendition(&l, remark_on(&l, is_partial), !needs_original, parts);
+    original.name = data == MIXER_IS_DATA ? "interchange.edi" : original_name(leaf);
+    if (needs_original)
+        inbound_add_original(in, original, from, 0, parts);
+}

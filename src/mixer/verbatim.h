@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Texts that programs read, and that must keep their octets. An EDI interchange names its own
+ * character set and may use any octet as a separator; a signature holds only for what was signed.
+ */
+#pragma once
+
+#include "ipm/pieces.h"
+
+enum mixer_verbatim {
+    MIXER_PROSE,
+    MIXER_HAS_DATA, /* some line begins an interchange, or a text that OpenPGP has signed */
+    MIXER_IS_DATA,  /* it is an interchange: EDIFACT, X12 or TRADACOMS */
+};
+
+/* Of a text in UTF-8. Errors: those of read(). */
+int mixer_find_verbatim(const struct ipm_source *text, enum mixer_verbatim *out);
+/* Is it ASCII without NUL and ESC, with CR and LF in pairs only? Then no conversion changes it. */
+int mixer_is_plain_ascii(const struct ipm_source *octets, bool *out);
