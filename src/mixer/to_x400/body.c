@@ -27,7 +27,6 @@ struct body {
     struct inbound *in;
     struct buf parts;                  /* of struct ipm_new_part */
     struct alternatives *alternatives; /* NULL: it is within none */
-    bool without_files;                /* they are in an original, and would not fit in twice */
 };
 
 static void add_entity(struct body *b, const struct mime_entity *entity);
@@ -197,7 +196,9 @@ static void add_related(struct body *b, const struct mime_entity *multipart)
 /* ---- signed and encrypted mail --------------------------------------------------------------- */
 
 #define ENCRYPTED "[This letter is encrypted. A mail program with the key can open the attachment.]"
-#define SEALED    "[This letter is within its signature. A mail program can open the attachment.]"
+#define TOO_LARGE                                                                                  \
+    "[The original of this mail is too large to come along. No signature can be checked.]"
+#define SEALED "[This letter is within its signature. A mail program can open the attachment.]"
 
 static bool is_protected(const struct mime_entity *entity)
 {
@@ -229,35 +230,66 @@ static void add_readable(struct body *b, const struct mime_entity *entity)
     }
 }
 
-/* What can be read of it, and the original. One original serves all that is protected within it. */
+/* What would be left in the original alone. */
+static bool is_large_file(const struct mime_entity *leaf)
+{
+    enum { SMALL = 64 * 1024 };
+
+    return leaf->body.len > SMALL && !inbound_is_shown(leaf, INBOUND_LETTERS);
+}
+
+static uint64_t readable_size(const struct mime_entity *entity, bool with_files)
+{
+    uint64_t size = with_files || !is_large_file(entity) ? entity->body.len : 0;
+
+    if (entity->signed_content)
+        return readable_size(entity->signed_content, with_files);
+    for (size_t i = 0; i < entity->part_count; i++)
+        size += readable_size(&entity->parts[i], with_files);
+    return size;
+}
+
+/* The mail's own size stands for the original and for all that is around it. */
+static bool fits_with_original(const struct inbound *in, const struct mime_entity *entity,
+                               bool with_files)
+{
+    enum { MARGIN = 16 * 1024 };
+    const uint64_t max = in->m->settings->max_content;
+
+    return !max || in->mail->message->whole.len + readable_size(entity, with_files) + MARGIN <= max;
+}
+
+/* What can be read of it, and the original. One original serves all that is protected within it. A
+ * mail is not refused for the size that we add. */
 static void add_protected(struct body *b, const struct mime_entity *entity)
 {
-    const uint64_t max = b->in->m->settings->max_content;
-    const bool is_within = b->in->is_protected;
+    struct inbound *in = b->in;
+    const bool is_within = in->is_protected, without_files = in->without_files;
+    const bool has_original = entity->kind == MIME_LEAF || fits_with_original(in, entity, false);
     const struct body outer = *b;
 
-    b->in->is_protected = true;
+    in->is_protected = true;
+    in->without_files |= !is_within && has_original && !fits_with_original(in, entity, true);
     b->alternatives = NULL;
-    b->without_files |= max && b->in->mail->message->whole.len > max / 2;
     add_readable(b, entity);
-    b->in->is_protected = is_within;
     b->alternatives = outer.alternatives;
-    b->without_files = outer.without_files;
+    in->is_protected = is_within;
+    in->without_files = without_files;
     if (entity->kind == MIME_LEAF)
-        inbound_add_original(b->in, (struct inbound_file){.leaf = entity}, outer.parts.len, 0,
+        inbound_add_original(in, (struct inbound_file){.leaf = entity}, outer.parts.len, 0,
                              &b->parts);
+    else if (!is_within && has_original)
+        inbound_add_protected(in, entity, outer.parts.len, &b->parts);
     else if (!is_within)
-        inbound_add_protected(b->in, entity, outer.parts.len, &b->parts);
+        inbound_add_remark(in, TOO_LARGE, &b->parts);
 }
 
 /* Of a file that is left in the original, the reader is told. */
 static void add_leaf(struct body *b, const struct mime_entity *leaf)
 {
-    enum { SMALL = 64 * 1024 };
-
     if (b->alternatives && inbound_is_shown(leaf, INBOUND_LETTERS))
         add_alternative_text(b, leaf);
-    else if (b->without_files && leaf->body.len > SMALL && !inbound_is_shown(leaf, INBOUND_LETTERS))
+    else if (b->in->without_files && is_large_file(leaf))
         inbound_add_remark(b->in, "[A large file is only in the attached original of this mail.]",
                            &b->parts);
     else

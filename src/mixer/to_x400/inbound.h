@@ -18,8 +18,9 @@ struct inbound {
     bool lost;          /* the name or type of a file */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */
     unsigned made_ids;
-    bool is_protected; /* within signed mail, whose original comes along as a whole */
-    uint64_t rendered; /* octets of text that HTML has given */
+    bool is_protected;  /* within signed mail, whose original comes along as a whole */
+    bool without_files; /* they are in that original, and would not fit in twice */
+    uint64_t rendered;  /* octets of text that HTML has given */
     int error;
 };
 

@@ -274,6 +274,9 @@ static void signed_mail_that_does_not_fit_twice_has_its_files_once(void **state)
     rig->settings.max_content = 150000;
     expect_within(slice_str(outline(rig, convert(rig, mail))),
                   "ia5-text(Hi) ia5-text([A large file");
+    rig->settings.max_content = 105000;
+    expect_text(convert(rig, mail).parts[1].about.name, "a.bin");
+    expect_within(rig->apdus->content, "No signature can be checked");
 }
 
 /* Q157705, Q241482: digests and winmail.dat, whole or broken, pass. */
