@@ -13,9 +13,6 @@ struct text_writer {
     uint8_t before;
 };
 
-/* ESC, SO and SI. Outside of an ia5-text they would change what the octets behind them mean. */
-static const uint8_t SWITCHES[] = {0x1b, 0x0e, 0x0f};
-
 struct survey {
     struct spelling_census census;
     int error;
@@ -52,8 +49,8 @@ int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *s
             *set = each;
         }
     }
-    for (size_t i = 0; *set > CHARSET_ASCII && i < sizeof(SWITCHES); i++)
-        cost->lost += s->census.count[SWITCHES[i]];
+    if (s && *set > CHARSET_ASCII)
+        cost->lost += spelling_switches(&s->census);
     free(s);
     return !error && *set == CHARSET_NONE ? X4_EINVAL : error;
 }
@@ -74,10 +71,6 @@ static size_t write_block(void *state, struct slice in, bool more, struct buf *o
         }
     }
     buf_slice(&lines, slice_from(in, from));
-    for (size_t i = 0; w->speller.set != CHARSET_ASCII && i < lines.len; i++) {
-        if (lines.p[i] < ' ' && memchr(SWITCHES, lines.p[i], sizeof(SWITCHES)))
-            lines.p[i] = '?';
-    }
     speller_feed(&w->speller, buf_view(&lines), more, out);
     if (!out->error)
         out->error = lines.error;
@@ -95,6 +88,7 @@ void compose_text(struct composer *c, const struct ipm_new_part *part, struct ip
     struct spelling_cost cost;
     int error = ipm_choose_set(&utf8, part->sets, &w.speller.set, &cost);
 
+    w.speller.in_iso_2022 = w.speller.set != CHARSET_ASCII;
     if (!error)
         error = ipm_filter_source(&filter, &utf8, c->out.arena, &text);
     composer_fail(c, error);

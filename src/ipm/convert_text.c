@@ -90,6 +90,8 @@ static int choose(struct ipm_conversion *c)
     /* A Japanese letter is better returned than delivered as question marks. */
     if (least.lost && c->text->recoder.from.report.other_set)
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
+    if (c->text->to.form != IPM_AS_IA5)
+        least.lost += spelling_switches(c->census);
     c->result->replaced += spelling_missing(least);
     c->result->lost |= spelling_missing(least) > 0;
     ipm_types_add_text(&c->result->types, c->text->to);
@@ -123,7 +125,9 @@ int ipm_text_step(struct ipm_conversion *c)
         return error;
     t->at = 0;
     text_decoder_rewind(&t->recoder.from);
-    t->recoder.to = (struct speller){.set = t->to.set, .first_edition = c->target.first_edition};
+    t->recoder.to = (struct speller){.set = t->to.set,
+                                     .first_edition = c->target.first_edition,
+                                     .in_iso_2022 = t->to.form != IPM_AS_IA5};
     c->result->extended |= t->to.form == IPM_AS_GENERAL_TEXT;
     ipm_nest_text(&t->nest, t->to);
     return X4_OK;

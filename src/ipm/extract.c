@@ -57,6 +57,8 @@ const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena)
 
     if (part->about.problem && part->type == IPM_EXT_GENERAL_TEXT && part->undecoded.read)
         return unknown_sets(part, arena);
+    if (!part->about.problem && !part->undefined && part->reading.basis == TEXT_GUESSED)
+        return "its character set is not stated, and may have been guessed wrongly";
     if (part->about.problem || !part->undefined)
         return part->about.problem;
     counted = arena_printf(arena, "%" PRIu64 " of its characters cannot be read", part->undefined);
@@ -148,7 +150,7 @@ int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, str
 
         if (error != X4_ENOTFOUND)
             return error;
-        *out = part->undefined ? part->undecoded : part->data;
+        *out = text_is_doubtful(&part->reading) ? part->undecoded : part->data;
     } else if (part->undecoded.read) {
         *out = part->undecoded;
     } else { /* the pages of a basic fax mean nothing without its parameters */

@@ -25,11 +25,13 @@ const struct encoding encodings[] = {
                        "1252 iso88591 819 csisolatin1 isoir100 l1 latin1 ansi "
                        "iso88591windows30latin1 iso88591windows31latin1"},
     [ENCODING_X400] = {"", SCHEME_ISO_2022, CHARSET_ASCII, ""},
-    [ENCODING_2022_JP] = {"iso-2022-jp", SCHEME_ISO_2022, SET_KATAKANA,
+    [ENCODING_2022_JP] = {"iso-2022-jp",
+                          SCHEME_ISO_2022,
+                          SET_KATAKANA,
                           "iso2022jp csiso2022jp iso2022jpms 50220 50221 50222 jis",
                           {"euc-jp", "shift_jis"}},
-    [ENCODING_2022_KR] = {"iso-2022-kr", SCHEME_ISO_2022, SET_KS_X_1001,
-                          "iso2022kr csiso2022kr 50225", {"euc-kr"}},
+    [ENCODING_2022_KR] =
+        {"iso-2022-kr", SCHEME_ISO_2022, SET_KS_X_1001, "iso2022kr csiso2022kr 50225", {"euc-kr"}},
     [ENCODING_2022_CN] = {"iso-2022-cn", SCHEME_ISO_2022, SET_GB_2312, "iso2022cn csiso2022cn"},
     {"iso-2022-cn-ext", SCHEME_ISO_2022, SET_GB_2312, "iso2022cnext"},
     {"iso-2022-jp-1", SCHEME_ISO_2022, SET_KATAKANA, "iso2022jp1"},
@@ -37,9 +39,15 @@ const struct encoding encodings[] = {
     {"iso-2022-jp-3", SCHEME_ISO_2022, SET_KATAKANA, "iso2022jp3"},
     {"iso-2022-jp-2004", SCHEME_ISO_2022, SET_KATAKANA, "iso2022jp2004"},
     {"t.61-8bit", SCHEME_ISO_2022, CHARSET_T61, "t618bit t61 isoir103 csiso103t618bit"},
-    {"shift_jis", SCHEME_SHIFT_JIS, TABLE_SHIFT_JIS,
-     "shiftjis sjis csshiftjis mskanji windows31j cswindows31j 932", {"euc-jp"}},
-    {"euc-jp", SCHEME_EUC_JP, TABLE_JIS_0208, "eucjp cseucpkdfmtjapanese eucjpms 51932",
+    {"shift_jis",
+     SCHEME_SHIFT_JIS,
+     TABLE_SHIFT_JIS,
+     "shiftjis sjis csshiftjis mskanji windows31j cswindows31j 932",
+     {"euc-jp"}},
+    {"euc-jp",
+     SCHEME_EUC_JP,
+     TABLE_JIS_0208,
+     "eucjp cseucpkdfmtjapanese eucjpms 51932",
      {"shift_jis"}},
     {"euc-jis-2004", SCHEME_EUC_JP, TABLE_JIS_0213_1, "eucjis2004 eucjisx0213"},
     {"gbk", SCHEME_GB18030, TABLE_GBK,
@@ -52,7 +60,10 @@ const struct encoding encodings[] = {
     {"euc-kr", SCHEME_PAIRS, TABLE_UHC,
      "euckr cseuckr csksc56011987 isoir149 korean ksc5601 ksc56011987 ksc56011989 uhc 949"},
     {"utf-7", SCHEME_UTF7, 0, "utf7 unicode11utf7 unicode20utf7 csunicode11utf7 65000"},
-    {"iso-8859-2", SCHEME_OCTETS, TABLE_8859_2, "iso88592 csisolatin2 isoir101 l2 latin2",
+    {"iso-8859-2",
+     SCHEME_OCTETS,
+     TABLE_8859_2,
+     "iso88592 csisolatin2 isoir101 l2 latin2",
      {"windows-1250"}},
     {"iso-8859-3", SCHEME_OCTETS, TABLE_8859_3, "iso88593 csisolatin3 isoir109 l3 latin3"},
     {"iso-8859-4", SCHEME_OCTETS, TABLE_8859_4, "iso88594 csisolatin4 isoir110 l4 latin4"},
@@ -60,17 +71,28 @@ const struct encoding encodings[] = {
     {"iso-8859-6", SCHEME_OCTETS, TABLE_8859_6,
      "iso88596 iso88596e iso88596i csiso88596e csiso88596i csisolatinarabic arabic asmo708 "
      "ecma114 isoir127"},
-    {"iso-8859-7", SCHEME_OCTETS, TABLE_8859_7,
+    {"iso-8859-7",
+     SCHEME_OCTETS,
+     TABLE_8859_7,
      "iso88597 csisolatingreek ecma118 elot928 greek greek8 isoir126 suneugreek",
      {"windows-1253"}},
-    {"iso-8859-8", SCHEME_OCTETS, TABLE_8859_8,
-     "iso88598 iso88598e csiso88598e csisolatinhebrew hebrew isoir138 visual", {"windows-1255"}},
-    {"iso-8859-8-i", SCHEME_OCTETS, TABLE_8859_8, "iso88598i csiso88598i logical",
+    {"iso-8859-8",
+     SCHEME_OCTETS,
+     TABLE_8859_8,
+     "iso88598 iso88598e csiso88598e csisolatinhebrew hebrew isoir138 visual",
+     {"windows-1255"}},
+    {"iso-8859-8-i",
+     SCHEME_OCTETS,
+     TABLE_8859_8,
+     "iso88598i csiso88598i logical",
      {"windows-1255"}},
     {"iso-8859-10", SCHEME_OCTETS, TABLE_8859_10, "iso885910 csisolatin6 isoir157 l6 latin6"},
     {"iso-8859-13", SCHEME_OCTETS, TABLE_8859_13, "iso885913 isoir179 l7 latin7", {"windows-1257"}},
     {"iso-8859-14", SCHEME_OCTETS, TABLE_8859_14, "iso885914 isoir199 l8 latin8"},
-    {"iso-8859-15", SCHEME_OCTETS, TABLE_8859_15, "iso885915 csisolatin9 isoir203 l9 latin9",
+    {"iso-8859-15",
+     SCHEME_OCTETS,
+     TABLE_8859_15,
+     "iso885915 csisolatin9 isoir203 l9 latin9",
      {"windows-1252"}},
     {"iso-8859-16", SCHEME_OCTETS, TABLE_8859_16, "iso885916 isoir226 l10 latin10"},
     {"windows-874", SCHEME_OCTETS, TABLE_874, "874 iso885911 tis620"},
@@ -122,10 +144,12 @@ static struct slice without_vendor(struct slice label)
         letters++;
     for (end = letters; end < label.len && ascii_is_digit(label.p[end]);)
         end++;
-    for (size_t i = 0; end == label.len && i < sizeof(vendors) / sizeof(vendors[0]); i++) {
+    if (end == letters || end < label.len)
+        return label;
+    for (size_t i = 0; i < sizeof(vendors) / sizeof(vendors[0]); i++) {
         if (!slice_eq(slice_sub(label, 0, letters), slice_str(vendors[i])))
             continue;
-        while (letters < label.len && label.p[letters] == '0')
+        while (letters + 1 < label.len && label.p[letters] == '0')
             letters++;
         return slice_from(label, letters);
     }

@@ -5,16 +5,32 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "text/ascii_text.h"
 #include "text/substitutes.h"
 
 #include <stdlib.h>
 #include <unictype.h>
 #include <uninorm.h>
 
-enum { REMEMBERED = 256, FIRST_ACCENT = 0x300, NORMAL_GROWTH = 3 };
+enum {
+    REMEMBERED = 256,
+    MIDDLE_DOT = 0xb7,
+    FIRST_ACCENT = 0x300,
+    FIRST_ACCENT_LEAD = 0xcc,
+    NORMAL_GROWTH = 3
+};
+
+static const uint8_t SWITCHES[] = {0x1b, 0x0e, 0x0f};
 
 /* ---- normal form ----------------------------------------------------------------------------- */
+
+static size_t character_before(struct slice text, size_t at)
+{
+    const size_t from = at;
+
+    while (at > 0 && (text.p[--at] & 0xc0) == 0x80 && from - at < UTF8_MAX)
+        ;
+    return at;
+}
 
 /* Can normalising join it to what stands before it? Hangul has its vowels and finals as letters. */
 static bool joins(uint32_t code)
@@ -37,36 +53,77 @@ static void put_normal(struct slice valid, struct buf *out)
         free(normal);
 }
 
-/* Characters below the first accent are normal, and only the last of them can take an accent. So
- * the library, which is slow, sees no more of a Latin text than its decomposed letters. */
+/* Normal as it stands, unless an accent follows: most characters of most texts. */
+static bool is_plainly_normal(uint32_t code)
+{
+    static const uint32_t ranges[][2] = {
+        {0, FIRST_ACCENT - 1}, {0x388, 0x482},   {0x5d0, 0x5ea},
+        {0x621, 0x64a},        {0x2010, 0x20cf}, {0x3000, 0x3029},
+        {0x3041, 0x3096},      {0x30a0, 0x9fff}, {0xac00, 0xd7a3},
+    };
+
+    for (size_t i = 0; i < sizeof(ranges) / sizeof(ranges[0]); i++) {
+        if (code <= ranges[i][1])
+            return code >= ranges[i][0];
+    }
+    return false;
+}
+
+/* Has it a character from the first accent on? Eight octets are looked at together: adding to the
+ * low seven bits carries into the eighth. */
+static bool may_change(struct slice utf8)
+{
+    const uint64_t ones = UINT64_MAX / 0xff;
+    uint64_t found = 0;
+
+    for (size_t at = 0; at < utf8.len; at += sizeof(found)) {
+        uint64_t word = 0;
+
+        if (utf8.len - at >= sizeof(word))
+            memcpy(&word, utf8.p + at, sizeof(word));
+        else
+            memcpy(&word, utf8.p + at, utf8.len - at);
+        found |= word & ((word & ones * 0x7f) + ones * (0x100 - FIRST_ACCENT_LEAD));
+    }
+    return found & ones * 0x80;
+}
+
+/* The library is slow, so it gets only the runs of other characters, each with the one before. */
 void spelling_normalize(struct slice utf8, struct buf *out)
 {
-    enum { FIRST_ACCENT_LEAD = 0xcc };
+    size_t copied = 0;
 
-    while (utf8.len) {
-        size_t low = 0, base = 0;
-        struct slice rest;
+    for (size_t at = 0; at < utf8.len;) {
+        struct slice rest = slice_from(utf8, at), after;
         uint32_t code;
+        size_t base;
 
-        for (; low < utf8.len && utf8.p[low] < FIRST_ACCENT_LEAD; low++)
-            base = (utf8.p[low] & 0xc0) == 0x80 ? base : low;
-        rest = slice_from(utf8, low);
-        while (rest.len && rest.p[0] >= FIRST_ACCENT_LEAD && utf8_take(&rest, &code))
-            ;
-        if (rest.len == utf8.len - low) { /* the end, or an octet that is not UTF-8 */
-            buf_slice(out, slice_sub(utf8, 0, low + 1));
-            utf8 = slice_from(utf8, low + 1);
+        if (utf8.p[at] < FIRST_ACCENT_LEAD || !utf8_take(&rest, &code) || is_plainly_normal(code)) {
+            at++;
             continue;
         }
-        if (!utf8_valid(slice_sub(utf8, base, low - base)))
-            base = low;
-        buf_append(out, utf8.p, base);
-        put_normal(slice_sub(utf8, base, utf8.len - rest.len - base), out);
-        utf8 = rest;
+        for (after = rest; utf8_take(&after, &code) && !is_plainly_normal(code);)
+            rest = after;
+        base = character_before(utf8, at);
+        if (base < copied || !utf8_valid(slice_sub(utf8, base, at - base)))
+            base = at;
+        at = utf8.len - rest.len;
+        buf_slice(out, slice_sub(utf8, copied, base - copied));
+        put_normal(slice_sub(utf8, base, at - base), out);
+        copied = at;
     }
+    buf_slice(out, slice_from(utf8, copied));
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
+
+/* Finding these out means searching tables. */
+struct character {
+    uint32_t code; /* 0: none yet */
+    struct spelling spelling;
+    uint8_t script; /* see script_of() */
+    bool is_number; /* see put() */
+};
 
 struct writing {
     struct spelling_rules rules;
@@ -75,10 +132,7 @@ struct writing {
     struct spelling_cost cost;
     bool after_digit;  /* the last octet is a digit, */
     bool after_number; /* and ends a number of its own, such as 1/2 or ^3 */
-    struct {
-        uint32_t code; /* 0: none yet */
-        struct spelling spelling;
-    } known[REMEMBERED]; /* finding one means searching tables */
+    struct character known[REMEMBERED];
 };
 
 static void add_cost(struct spelling_cost *cost, enum fit fit, uint64_t count)
@@ -87,15 +141,19 @@ static void add_cost(struct spelling_cost *cost, enum fit fit, uint64_t count)
     cost->lost += fit == FIT_LOSS ? count : 0;
 }
 
-static const struct spelling *look_up(struct writing *w, uint32_t code)
+static const struct character *look_up(struct writing *w, uint32_t code)
 {
-    const size_t i = code % REMEMBERED;
+    struct character *c = &w->known[code % REMEMBERED];
+    uint32_t plain;
 
-    if (!code || w->known[i].code != code) {
-        w->known[i].code = code;
-        w->known[i].spelling = spelling_of(code, &w->rules);
+    if (code && c->code == code)
+        return c;
+    *c = (struct character){.code = code, .spelling = spelling_of(code, &w->rules)};
+    if (!w->rules.first_edition && code >= 0x80) {
+        c->script = script_of(code, &plain);
+        c->is_number = uc_decimal_value(code) < 0;
     }
-    return &w->known[i].spelling;
+    return c;
 }
 
 /* is_number: the octets must not run into digits beside them, as in 1½. */
@@ -119,47 +177,40 @@ static void put(struct writing *w, struct slice octets, bool is_number)
     w->after_number = is_number;
 }
 
-static void put_character(struct writing *w, uint32_t code, bool is_number)
+static void put_character(struct writing *w, const struct character *c)
 {
-    const struct spelling *s = look_up(w, code);
-
-    add_cost(&w->cost, s->fit, 1);
-    put(w, slice_make(s->octets, s->len), is_number);
+    add_cost(&w->cost, c->spelling.fit, 1);
+    put(w, slice_make(c->spelling.octets, c->spelling.len), c->is_number);
 }
 
 /* A run of raised or lowered characters is spelt as a whole: 10²⁴ is 10^24, also in a set that has
- * the ². False: none begins here, or the set has all of it. */
-static bool put_script(struct writing *w, struct slice *text)
+ * the ². Takes it off the text. */
+static void put_script(struct writing *w, uint8_t script, struct slice *text)
 {
-    struct slice rest = *text, run = *text;
-    uint32_t plain;
-    const uint8_t mark = script_of(utf8_next(&rest), &plain);
+    struct slice run = *text;
     bool exact = true;
 
-    for (rest = *text; mark && rest.len;) {
-        struct slice after = rest;
-        const uint32_t code = utf8_next(&after);
+    while (text->len) {
+        struct slice after = *text;
+        const struct character *c = look_up(w, utf8_next(&after));
 
-        if (script_of(code, &plain) != mark)
+        if (c->script != script)
             break;
-        exact &= look_up(w, code)->fit == FIT_EXACT;
-        rest = after;
+        exact &= c->spelling.fit == FIT_EXACT;
+        *text = after;
     }
-    run.len -= rest.len;
-    if (!run.len)
-        return false;
+    run.len -= text->len;
     if (!exact)
-        put_character(w, mark, false);
+        put_character(w, look_up(w, script));
     while (run.len) {
-        const uint32_t code = utf8_next(&run);
+        uint32_t code = utf8_next(&run);
 
-        (void)script_of(code, &plain);
-        put_character(w, exact ? code : plain, false);
+        if (!exact)
+            (void)script_of(code, &code);
+        put_character(w, look_up(w, code));
         w->cost.lost += !exact;
     }
     w->after_number = true;
-    *text = rest;
-    return true;
 }
 
 /* True for most characters whose octet is their code in every set. */
@@ -170,24 +221,28 @@ static bool is_common(uint32_t code)
 
 static void put_next(struct writing *w, struct slice *text)
 {
-    const bool modern = !w->rules.first_edition;
+    struct slice rest = *text;
+    const struct character *c;
     size_t common = 0;
-    uint32_t code;
 
-    while (common < text->len && common + 1 < w->room && is_common(text->p[common]))
+    while (common < rest.len && common + 1 < w->room && is_common(rest.p[common]))
         common++;
     if (common) {
-        put(w, slice_sub(*text, 0, common), false);
-        *text = slice_from(*text, common);
+        put(w, slice_sub(rest, 0, common), false);
+        *text = slice_from(rest, common);
         return;
     }
-    if (modern && put_script(w, text))
+    c = look_up(w, utf8_next(&rest));
+    if (c->script) {
+        put_script(w, c->script, text);
         return;
-    code = utf8_next(text);
+    }
     /* Between digits the dot may be a decimal point as well as a product. */
-    if (modern && code == 0xb7 && w->after_digit && look_up(w, code)->fit != FIT_EXACT)
-        code = UTF8_REPLACEMENT;
-    put_character(w, code, modern && code >= 0x80 && uc_decimal_value(code) < 0);
+    if (c->code == MIDDLE_DOT && w->after_digit && c->spelling.fit != FIT_EXACT &&
+        !w->rules.first_edition)
+        c = look_up(w, UTF8_REPLACEMENT);
+    put_character(w, c);
+    *text = rest;
 }
 
 static struct spelling_cost write_text(struct spelling_rules rules, struct slice utf8, size_t limit,
@@ -197,7 +252,7 @@ static struct spelling_cost write_text(struct spelling_rules rules, struct slice
     struct buf normal;
 
     buf_init(&normal, utf8.len * NORMAL_GROWTH + 1);
-    if (!rules.first_edition && rules.set != CHARSET_UTF8 && !text_is_ascii(utf8)) {
+    if (!rules.first_edition && rules.set != CHARSET_UTF8 && may_change(utf8)) {
         spelling_normalize(utf8, &normal);
         utf8 = buf_view(&normal);
     }
@@ -237,18 +292,10 @@ static bool is_aloof(uint32_t code)
     ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];
     int tag = UC_DECOMP_CANONICAL;
 
-    if (uc_is_general_category(code, UC_NUMBER) || uc_is_property_default_ignorable_code_point(code))
+    if (uc_is_general_category(code, UC_NUMBER) ||
+        uc_is_property_default_ignorable_code_point(code))
         return false;
     return uc_decomposition(code, &tag, parts) < 0 || tag == UC_DECOMP_CANONICAL;
-}
-
-static size_t character_before(struct slice text, size_t at)
-{
-    const size_t from = at;
-
-    while (at > 0 && (text.p[--at] & 0xc0) == 0x80 && from - at < UTF8_MAX)
-        ;
-    return at;
 }
 
 static uint32_t character_at(struct slice text, size_t at)
@@ -295,24 +342,32 @@ static struct slice next_block(struct speller *s, struct slice utf8, bool more, 
 void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *out)
 {
     const struct spelling_rules rules = {.set = s->set, .first_edition = s->first_edition};
-    struct buf joined;
+    const size_t start = out->len;
 
     if (s->set == CHARSET_UTF8) {
         buf_slice(out, utf8);
-        return;
+    } else {
+        struct buf joined;
+
+        (void)write_text(rules, next_block(s, utf8, more, &joined), SIZE_MAX, out);
+        if (!out->error)
+            out->error = joined.error;
+        buf_free(&joined);
     }
-    (void)write_text(rules, next_block(s, utf8, more, &joined), SIZE_MAX, out);
-    if (!out->error)
-        out->error = joined.error;
-    buf_free(&joined);
+    for (size_t i = 0; s->in_iso_2022 && start < out->len && i < sizeof(SWITCHES); i++) {
+        uint8_t *at = out->p + start, *end = out->p + out->len;
+
+        while ((at = memchr(at, SWITCHES[i], (size_t)(end - at))))
+            *at = '?';
+    }
 }
 
 /* ---- census ---------------------------------------------------------------------------------- */
 
 static void count(struct spelling_census *census, struct slice utf8)
 {
-    struct writing w = {.rules = {.set = CHARSET_ASCII,
-                                  .first_edition = census->speller.first_edition}};
+    struct writing w = {
+        .rules = {.set = CHARSET_ASCII, .first_edition = census->speller.first_edition}};
 
     census->end = census->end ? census->end : 0x80;
     while (utf8.len) {
@@ -326,7 +381,7 @@ static void count(struct spelling_census *census, struct slice utf8)
             break;
         code = utf8_next(&utf8);
         if (code >= SPELLING_COUNTED) {
-            add_cost(&census->beyond, look_up(&w, code)->fit, 1);
+            add_cost(&census->beyond, look_up(&w, code)->spelling.fit, 1);
             continue;
         }
         census->count[code]++;
@@ -341,7 +396,7 @@ int spelling_count(struct spelling_census *census, struct slice utf8, bool more)
     int error;
 
     buf_init(&normal, text.len * NORMAL_GROWTH + 1);
-    if (!census->speller.first_edition && !text_is_ascii(text)) {
+    if (!census->speller.first_edition && may_change(text)) {
         spelling_normalize(text, &normal);
         census->normalized |= !slice_eq(text, buf_view(&normal));
         text = buf_view(&normal);
@@ -369,4 +424,13 @@ struct spelling_cost spelling_cost_in(const struct spelling_census *census, enum
     if (set == CHARSET_ASCII && census->normalized && !spelling_missing(cost))
         cost.substituted = 1;
     return cost;
+}
+
+uint64_t spelling_switches(const struct spelling_census *census)
+{
+    uint64_t sum = 0;
+
+    for (size_t i = 0; i < sizeof(SWITCHES); i++)
+        sum += census->count[SWITCHES[i]];
+    return sum;
 }

@@ -35,20 +35,21 @@ struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out
 
 /* ---- texts of any length --------------------------------------------------------------------- */
 
-enum { SPELLING_HELD = 46 };
+enum { SPELLING_HELD = 45, SPELLING_GROWTH = 5 };
 
-/* Zeroed but for the first two members. It owns nothing, and may be copied. */
+/* Zeroed but for the first three members. It owns nothing, and may be copied. */
 struct speller {
     enum charset set;
     /* As release 0.2 has spelt: not normalised, with fewer substitutes, which all count as lost. */
     bool first_edition;
+    bool in_iso_2022; /* ESC, SO and SI would change what follows them, and become '?' */
     uint8_t held_len;
     uint8_t held[SPELLING_HELD]; /* the end of a block, which the next may still change */
 };
 
-/* Takes all of utf8 and appends its spelling, at most five octets for each. Where a text is cut
- * into blocks makes no difference, but within a run of accents or superscripts that is too long to
- * be held. */
+/* Takes all of utf8 and appends its spelling, at most SPELLING_GROWTH octets for each. Where a text
+ * is cut into blocks makes no difference, but within a run of accents or superscripts that is too
+ * long to be held. */
 void speller_feed(struct speller *s, struct slice utf8, bool more, struct buf *out);
 
 /* Only UTF-8 has characters from this one on. */
@@ -67,3 +68,5 @@ struct spelling_census {
 /* X4_OK, X4_ENOMEM. */
 int spelling_count(struct spelling_census *census, struct slice utf8, bool more);
 struct spelling_cost spelling_cost_in(const struct spelling_census *census, enum charset set);
+/* What in_iso_2022 loses besides, in any set. */
+uint64_t spelling_switches(const struct spelling_census *census);

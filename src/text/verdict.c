@@ -190,7 +190,7 @@ static bool is_utf8_instead(const struct text_decoder *d)
         return false;
     if (has_pairs && !d->report.lost)
         return seen->long_ones >= 2 || seen->likely >= SHORT_ONES_THAT_TELL;
-    return d->report.lost || seen->likely > seen->unlikely;
+    return seen->likely > (d->report.lost ? 0 : seen->unlikely);
 }
 
 /* Runs of octets above 127 are no text in a Latin alphabet. */
@@ -294,7 +294,7 @@ static const char *name_in_x400(const struct text_decoder *d)
 
     if (d->upper_half)
         return encodings[d->upper_half].name;
-    if (!d->report.other_set && !d->report.unknown_set)
+    if (!d->report.other_set && !d->report.unknown_set && !d->at.g[2] && !d->at.g[3])
         return name ? name : d->seen.high ? "unknown-8bit" : "us-ascii";
     if (d->seen.high || d->report.unknown_set)
         return "unknown-8bit";

@@ -112,6 +112,8 @@ static void what_is_saved(void **state)
         {S(IA5("\x16\x0a"
                "UNBEDINGT\xfc")),
          S("UNBEDINGTü"), NULL},
+        {S(IA5("\x16\x03\xed\xc9\xd2")), S("\xed\xc9\xd2"),
+         "its character set is not stated, and may have been guessed wrongly"},
         /* ISO 8859-3 has nothing at 10/5, and no set has the final octet 7/13 */
         {S(GENERAL("\x02\x01\x6d", "\x1b\x02x\xa5")), S("x\xa5"),
          "1 of its characters cannot be read"},

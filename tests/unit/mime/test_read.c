@@ -72,6 +72,37 @@ static void words_behind_padding_are_kept(void **state)
     assert_string_equal(mime_label_parameter(&tree->type, "name"), "äö");
 }
 
+static void words_are_read_like_bodies(void **state)
+{
+    static const char *const cases[][3] = {
+        {"=?iso-8859-1?q?Offer_=96_500_=80?=", "Offer – 500 €", NULL},
+        {"=?us-ascii?Q?Gr=FC=DFe?= x=?x-unknown?Q?=E4?=", "Grüße xä", NULL},
+        {"=?iso-8859-1?Q?Müller?= =?utf-8*de?q?a b?\?=", "Müllera b?", NULL},
+        {"=?shift_jis?q?=87?= =?x-sjis?q?=40?=", "①", NULL},
+        {"=?iso-2022-jp?q?=1B$B-?=\t=?ISO-2022-JP?b?ajszGyhC?=", "㈱山", NULL},
+        {"\x1b$B;3\x1b(B", "山", NULL},
+        {"=?utf-7?q?+AOQ?= =?utf-7?q?bc?=", "äbc", NULL},
+        {"=?utf-16?b?/v8AYQ==?= =?utf-16?b?/v8AYg==?=", "ab", NULL},
+        {"=?a?x?b?= =?utf-8?q?", "=?a?x?b?= =?utf-8?q?", NULL},
+        {"\xed\xc9\xd2\r\nContent-Type: text/plain; charset=koi8-r", "Мир", NULL},
+        {"=?x-nobody?q?\xe4?=", "ä", "=?x-nobody?q?=E4?="},
+        {"\"\xed\xc9\xd2\" <a@b>", "\"íÉÒ\" <a@b>", "\"=?windows-1252?Q?=ED=C9=D2?=\" <a@b>"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        buf_reset(&input);
+        buf_printf(&input, "Subject: %s\r\n\r\n", cases[i][0]);
+        assert_int_equal(try_parse(buf_view(&input)), X4_OK);
+        assert_string_equal(tree->fields[0].text, cases[i][1]);
+        assert_true(slice_eq(slice_str(tree->fields[0].original), slice_str(cases[i][2])));
+    }
+    PARSE("Content-Type: a/b; x*0*=windows-31j''%87; x*1*=%40; y*=euc-kr''%C9%A1\r\n\r\n");
+    assert_string_equal(mime_label_parameter(&tree->type, "x"), "①");
+    assert_false(tree->type.parameters[0].is_doubtful);
+    assert_true(tree->type.parameters[1].is_doubtful);
+}
+
 static void addresses_keep_quotes_and_groups(void **state)
 {
     static const struct mime_mailbox expected[] = {
@@ -351,19 +382,13 @@ int main(void)
 {
 #define TEST(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
     const struct CMUnitTest tests[] = {
-        TEST(fields_are_unfolded_and_decoded),
-        TEST(addresses_keep_quotes_and_groups),
-        TEST(words_behind_padding_are_kept),
-        TEST(identifiers_are_exact),
-        TEST(texts_become_utf8),
-        TEST(long_bodies_are_read_anywhere),
-        TEST(malformed_messages_lose_no_text),
-        TEST(signed_bodies_keep_their_octets),
-        TEST(reports_have_groups_of_fields),
-        TEST(a_failing_source_is_no_empty_message),
-        TEST(winmail_is_unpacked),
-        TEST(winmail_gives_its_richest_text),
-        TEST(limits_hold),
+        TEST(fields_are_unfolded_and_decoded),      TEST(addresses_keep_quotes_and_groups),
+        TEST(words_behind_padding_are_kept),        TEST(identifiers_are_exact),
+        TEST(words_are_read_like_bodies),           TEST(texts_become_utf8),
+        TEST(long_bodies_are_read_anywhere),        TEST(malformed_messages_lose_no_text),
+        TEST(signed_bodies_keep_their_octets),      TEST(reports_have_groups_of_fields),
+        TEST(a_failing_source_is_no_empty_message), TEST(winmail_is_unpacked),
+        TEST(winmail_gives_its_richest_text),       TEST(limits_hold),
     };
 
     mime_read_prepare();

@@ -217,6 +217,17 @@ static void blind_recipients_see_only_themselves(void **state)
     }
 }
 
+static void doubtful_fields_come_along(void **state)
+{
+    struct rig *rig = *state;
+    const struct ipm_opened ipm = convert(rig, "Subject: =?x-nobody?q?K=E4se?=\r\n"
+                                               "From: Mu\u0308ller <" JO ">\r\n\r\nx");
+
+    assert_string_equal(ipm.subject, "Käse");
+    assert_string_equal(joined(rig, ipm.extensions.fields), "Subject: =?x-nobody?q?K=E4se?=|");
+    assert_true(slice_eq(ipm.heading->originator->free_form_name, SLICE_LIT("M\xc8uller")));
+}
+
 static void a_thousand_blind_recipients_are_few_copies(void **state)
 {
     struct rig *rig = *state;
@@ -367,6 +378,7 @@ int main(void)
         RIG_TEST(only_a_list_can_claim_an_expansion),
         RIG_TEST(blind_recipients_see_only_themselves),
         RIG_TEST(a_thousand_blind_recipients_are_few_copies),
+        RIG_TEST(doubtful_fields_come_along),
         RIG_TEST(receipts_are_asked_of_this_envelope_for_its_sender),
         RIG_TEST(people_can_be_answered),
         RIG_TEST(subjects_are_whole_or_absent),

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Texts, converted for a peer that does not take their form or set. */
+#include "sources.h"
+
+#include "ipm/convert.h"
+#include "ipm/filter.h"
+
+#define IA5(text) TLV("\xa0", "\x31\0" text)
+#define GENERAL(sets, text)                                                                        \
+    TLV("\xaf", TLV("\xa0", "\x06\x04\x56\x01\x0b\x0b" TLV("\xa0", TLV("\x31", sets)))             \
+                    TLV("\x28", "\x06\x04\x56\x01\x04\x0b" TLV("\xa0", text)))
+#define KOREAN GENERAL("\x02\x02\0\x95", "\x1b\x06\x1b$(CGQ")
+
+enum {
+    ONLY_IA5 = IPM_AS_TELETEX | IPM_AS_GENERAL_TEXT,
+    ONLY_GENERAL = IPM_AS_IA5 | IPM_AS_TELETEX
+};
+
+static struct ipm_converted result;
+
+static int try_convert(struct slice part, struct ipm_target target)
+{
+    const struct ipm_source content = message_of(part, 1);
+
+    return ipm_convert(&content, &target, &arena, &result);
+}
+
+static struct slice text_for(struct slice part, struct ipm_target target)
+{
+    struct ipm_source content;
+
+    assert_int_equal(try_convert(part, target), X4_OK);
+    assert_int_equal(ipm_pieces_source(&result.content, &content), X4_OK);
+    return all_of(&opened(content).parts->data);
+}
+
+static void old_terms_give_the_old_octets(void **state)
+{
+    const struct slice latin = S(GENERAL("\x02\x01\x64", "\x1b\x06"
+                                                         "10\xb3 5\x80"));
+    const struct slice utf8 = S(IA5("\x16\x02ä"));
+
+    (void)state;
+    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5}), S("10^3 5EUR"));
+    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5, .first_edition = true}), S("10? 5?"));
+    assert_same(text_for(utf8, (struct ipm_target){IPM_AS_IA5 | IPM_AS_GENERAL_TEXT}), S("ä"));
+    assert_same(text_for(utf8, (struct ipm_target){IPM_AS_IA5 | IPM_AS_GENERAL_TEXT,
+                                                   .first_edition = true}),
+                S("Ã¤"));
+}
+
+static void asian_text_is_converted_whole_or_not_at_all(void **state)
+{
+    (void)state;
+    assert_same(text_for(S(KOREAN), (struct ipm_target){.refused_sets = IPM_OTHER_SETS}), S("한"));
+    assert_false(result.lost);
+    assert_int_equal(try_convert(S(KOREAN), (struct ipm_target){ONLY_IA5}), X4_EUNSUPP);
+    assert_int_equal(result.obstacle, IPM_UNKNOWN_SET);
+}
+
+static void a_shift_in_ia5_does_not_garble_the_rest(void **state)
+{
+    (void)state;
+    assert_same(text_for(S(IA5("\x16\x03"
+                               "a\x0ez")),
+                         (struct ipm_target){ONLY_GENERAL}),
+                S("a?z"));
+    assert_int_equal(result.replaced, 1);
+}
+
+static void accents_find_their_letter_across_blocks(void **state)
+{
+    (void)state;
+    for (size_t n = IPM_BLOCK - 12; n <= IPM_BLOCK; n++) {
+        const struct ipm_source part =
+            joined(S("\xa0\x80\x31\0\x36\x80"), S("\x04\x01x"), n, S("\x04\x04u\u0308.\0\0\0\0"));
+        const struct slice text = text_for(
+            all_of(&part), (struct ipm_target){ONLY_GENERAL, .refused_sets = 1 << CHARSET_UTF8});
+
+        assert_same(slice_from(text, n), S("ü."));
+        assert_false(result.lost);
+        arena_free(&arena);
+        (void)set_up(NULL);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(old_terms_give_the_old_octets),
+        TEST(asian_text_is_converted_whole_or_not_at_all),
+        TEST(a_shift_in_ia5_does_not_garble_the_rest),
+        TEST(accents_find_their_letter_across_blocks),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
