@@ -37,4 +37,5 @@ TABLE(CNS_4,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa4")
 TABLE(CNS_5,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa5")
 TABLE(CNS_6,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa6")
 TABLE(CNS_7,      SQUARE,   "EUC-TW",          NULL,         "\x8e\xa7")
+TABLE(CNS_15,     SQUARE,   "EUC-TW",          NULL,         "\x8e\xaf")
 /* clang-format on */

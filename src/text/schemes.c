@@ -109,11 +109,13 @@ static size_t take_euc_jp(struct decoding *x, enum code_table_id table, struct s
 
 static size_t take_euc_tw(struct decoding *x, struct slice in)
 {
-    const unsigned plane = octet_at(in, 1) - 0xa1u;
+    const unsigned plane = octet_at(in, 1) - 0xa0u;
 
-    if (in.p[0] != 0x8e || plane > 15)
+    if (in.p[0] != 0x8e || !is_between(plane, 1, 16))
         return take_square(x, TABLE_CNS_1, in, 0);
-    return take_square(x, plane < 7 ? (enum code_table_id)(TABLE_CNS_1 + plane) : TABLE_NONE, in, 2);
+    if (plane <= 7)
+        return take_square(x, (enum code_table_id)(TABLE_CNS_1 + plane - 1), in, 2);
+    return take_square(x, plane == 15 ? TABLE_CNS_15 : TABLE_NONE, in, 2);
 }
 
 /* RFC 1843 */
