@@ -23,8 +23,7 @@ struct inbound {
 static int note_and_take(void *ctx, const struct mixer_apdu *apdu)
 {
     const struct inbound *in = ctx;
-    const int error =
-        *in->mail->envelope->reverse_path ? mixer_note_mail(in->m, in->mail, apdu) : X4_OK;
+    const int error = mixer_note_mail(in->m, in->mail, apdu);
 
     return error ? error : in->sink->take(in->sink->ctx, apdu);
 }
@@ -85,6 +84,7 @@ static int without_reports(const struct inbound *in, struct smtp_reply *verdicts
 {
     struct smtp_envelope e = *in->mail->envelope;
     struct mixer_mail mail = *in->mail;
+    struct inbound quiet = {in->m, &mail, in->sink};
 
     e.recipients = arena_array(in->m->arena, e.recipient_count, sizeof(*e.recipients));
     if (!e.recipients)
@@ -94,7 +94,8 @@ static int without_reports(const struct inbound *in, struct smtp_reply *verdicts
         e.recipients[i].notify = SMTP_NOTIFY_NEVER;
     }
     mail.envelope = &e;
-    return mixer_message_to_x400(in->m, &mail, in->sink, verdicts);
+    return mixer_message_to_x400(in->m, &mail, &(struct mixer_apdu_sink){note_and_take, &quiet},
+                                 verdicts);
 }
 
 /* Does the mail name a message that its one recipient has sent? part: that of a notice, or NULL. */

@@ -186,7 +186,8 @@ static int note_request(const struct mixer *m, const struct mixer_mail *mail,
     const struct slice id = mime_next_id(&field);
     struct buf value;
 
-    if (!slice_present(id) || !mime_find(message, "Disposition-Notification-To"))
+    if (!slice_present(id) || !mime_find(message, "Disposition-Notification-To") ||
+        !*mail->envelope->reverse_path || mime_is(message, "multipart/report"))
         return X4_OK;
     if (x400_name(m, id, originator, &name))
         return X4_ENOMEM;
@@ -250,13 +251,24 @@ int mixer_find_mail(const struct mixer *m, const struct mts_identifier *id,
     return path ? spell_path(m, path, &out->reverse_path) : X4_ENOMEM;
 }
 
-static bool has_line(const char *lines, struct slice wanted)
+/* The mapping writes quotes where they are needed, and mail has them where it likes. */
+static int has_author(const char *lines, struct slice address, bool *found)
 {
-    for (const char *end; lines && (end = strchr(lines, '\n')); lines = end + 1) {
-        if (slice_eq_nocase(slice_make(lines, (size_t)(end - lines)), wanted))
-            return true;
+    struct buf wanted, line;
+    int error;
+
+    buf_init(&wanted, LIMIT_ENVELOPE);
+    buf_init(&line, LIMIT_ENVELOPE);
+    put_bare(&wanted, address, true);
+    for (const char *end; !*found && lines && (end = strchr(lines, '\n')); lines = end + 1) {
+        line.len = 0;
+        put_bare(&line, slice_make(lines, (size_t)(end - lines)), true);
+        *found = !wanted.error && !line.error && slice_eq(buf_view(&line), buf_view(&wanted));
     }
-    return false;
+    error = wanted.error ? wanted.error : line.error;
+    buf_free(&wanted);
+    buf_free(&line);
+    return error;
 }
 
 int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelope,
@@ -272,8 +284,7 @@ int mixer_check_author(const struct mixer *m, const struct mts_envelope *envelop
     if (error || *genuine)
         return error;
     error = mixer_find_mail(m, &envelope->identifier, &envelope->originator, &sent);
-    *genuine = !error && has_line(sent.authors, author.internet);
-    return error;
+    return error ? error : has_author(sent.authors, author.internet, genuine);
 }
 
 int mixer_find_request(const struct mixer *m, const char *message_id,

@@ -37,6 +37,7 @@ bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_
         return false;
     take_header_part(d, out);
     carried_add_all(d, &out->fields, out->ipm.extensions.fields);
+    carried_add_old_lists(d, &out->fields, &out->ipm.extensions);
     return !d->error;
 }
 
@@ -244,6 +245,8 @@ static void put_body(struct draft *d, const struct draft_message *message)
     size_t count;
     const struct draft_part *parts = draft_parts(d, ipm, &count);
 
+    if (draft_carried_body(d, message))
+        return;
     if (!parts || !count)
         mime_put_text_part(&d->text, "text/plain", SLICE_LIT(""));
     else if (subtype.len)

@@ -67,6 +67,34 @@ void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings
         carried_add(d, fields, slice_str(lines.items[i]));
 }
 
+bool carried_is_old_list(struct slice type)
+{
+    /* 0.9.2342.N.200.1. RFC 1327 has a misprint for N, which PP cuts to 31 bits. */
+    return slice_eq(type, SLICE_LIT("\x09\x92\x26\x86\xe8\xc4\xb5\xbe\x2c\x81\x48\x01")) ||
+           slice_eq(type, SLICE_LIT("\x09\x92\x26\x87\xff\xff\xff\x7f\x81\x48\x01")) ||
+           slice_eq(type, SLICE_LIT("\x09\x92\x26\x89\x93\xf2\x2c\x81\x48\x01"));
+}
+
+void carried_add_old_lists(struct draft *d, struct carried *fields, const struct ipm_extensions *e)
+{
+    for (size_t i = 0; i < e->other_count; i++) {
+        struct ber_list lines;
+
+        if (!carried_is_old_list(e->others[i].type) ||
+            !draft_decoded(d, ber_decode(&ipm_type_field_list, e->others[i].value, d->m->arena,
+                                         &lines, NULL, NULL)))
+            continue;
+        for (size_t k = 0; k < lines.count; k++)
+            carried_add(d, fields, *BER_ITEM(lines, struct slice, k));
+    }
+}
+
+bool carried_is_encoded(const struct draft *d, struct slice text)
+{
+    return d->was_mail && text_is_ascii(text) && slice_find(text, SLICE_LIT("=?")) &&
+           slice_find(text, SLICE_LIT("?="));
+}
+
 static bool is_empty_line(struct slice line)
 {
     return slice_eq(line, SLICE_LIT("\r\n")) || slice_eq(line, SLICE_LIT("\n"));

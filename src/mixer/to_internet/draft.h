@@ -33,6 +33,7 @@ struct draft {
     struct buf text;
     struct buf value;    /* of the field that is being made */
     struct slice names;  /* the rest of the carried field that has the same people */
+    bool was_mail;       /* the message whose header is being made has come from the Internet */
     size_t header_place; /* where the header that is being made begins */
     size_t copy_place;   /* of the fields that differ between copies */
     struct draft_body *bodies, **last_body;
@@ -84,6 +85,11 @@ struct carried {
 /* false: it is no field. */
 bool carried_add(struct draft *d, struct carried *fields, struct slice line);
 void carried_add_all(struct draft *d, struct carried *fields, struct ipm_strings lines);
+/* Is this the type of a field list by RFC 1327? Then those of a heading. */
+bool carried_is_old_list(struct slice type);
+void carried_add_old_lists(struct draft *d, struct carried *fields, const struct ipm_extensions *e);
+/* Has a gateway that does not know MIME left encoded words in this subject or name? */
+bool carried_is_encoded(const struct draft *d, struct slice text);
 /* The header that a text begins with; returns where the body begins. 0: there is no header. */
 uint64_t carried_read(struct draft *d, const struct ipm_source *text, struct carried *out);
 struct slice carried_find(const struct carried *fields, const char *name);
@@ -155,6 +161,9 @@ void draft_unread_text(struct draft *d, const struct ipm_opened_part *part, size
 void draft_exact_text(struct draft *d, const struct ipm_source *octets);
 /* A MIME entity whose body stays as it is. false: it cannot, and nothing is written. */
 bool draft_entity(struct draft *d, const struct carried *fields, struct draft_body body);
+/* The body of a MIME message whose fields have been carried, because its gateway did not know MIME.
+ * false: it is none, and nothing is written. */
+bool draft_carried_body(struct draft *d, const struct draft_message *message);
 /* "text/plain" of the value of a Content-Type; NULL: malformed. */
 const char *draft_media_type(struct draft *d, struct slice value);
 

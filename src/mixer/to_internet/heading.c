@@ -79,6 +79,8 @@ static void put_subject(struct draft *d, const struct draft_message *message)
 
     if (uncut.len)
         mime_put_field(&d->text, "Subject", uncut);
+    else if (carried_is_encoded(d, subject))
+        mime_put_field(&d->text, "Subject", subject);
     else if (subject.len)
         mime_put_text_field(&d->text, "Subject", subject);
 }
@@ -125,7 +127,8 @@ static void put_extensions(struct draft *d, const struct draft_message *message)
     }
     draft_built(d, "Content-Language");
     for (size_t i = 0; i < e->other_count; i++) {
-        if (!slice_eq(e->others[i].type, mixer_oid_multipart))
+        if (!slice_eq(e->others[i].type, mixer_oid_multipart) &&
+            !carried_is_old_list(e->others[i].type))
             trace_add_oid(draft_item(d), e->others[i].type);
     }
     draft_built(d, "Discarded-X400-IPMS-Extensions");
@@ -133,6 +136,11 @@ static void put_extensions(struct draft *d, const struct draft_message *message)
 
 void draft_heading(struct draft *d, const struct draft_message *message)
 {
+    const struct ipm_identifier *id = &message->ipm.heading->this_ipm;
+
+    /* The identifier is what gateways make of a Message-ID (RFC 2156 4.7.3.3). */
+    d->was_mail = message->fields.first ||
+                  (!id->user && slice_find(id->user_relative_identifier, SLICE_LIT("(a)")));
     draft_people(d, message);
     put_subject(d, message);
     put_ids(d, message);

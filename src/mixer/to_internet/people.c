@@ -2,6 +2,7 @@
 /* O/R descriptors as mailboxes (RFC 2156 4.7.2), and the fields that name people (5.3.4). */
 #include "mixer/to_internet/draft.h"
 
+#include "mixer/address/mailbox.h"
 #include "mixer/addresses.h"
 #include "mixer/notice/sent.h"
 #include "text/decoder.h"
@@ -91,6 +92,8 @@ static struct slice whole_name(struct draft *d, struct slice name, const char *a
 {
     const struct slice whole = address ? carried_take_name(&d->names, address) : SLICE_NONE;
 
+    if (carried_is_encoded(d, name) && (whole.len || !address_has_any(name, "()<>@,;:\\\"[]")))
+        return whole.len || !address ? whole : name;
     return name.len >= NAME_CUT ||
                    (name.len && slice_eq_nocase(name, slice_sub(slice_str(address), 0, name.len)))
                ? whole
@@ -194,6 +197,24 @@ static const char *submitter_of(struct draft *d)
         ADDRESS_ORIGINATOR);
 }
 
+/* Do the reply recipients only repeat the authors? A mail program answers those anyway. */
+static bool answers_go_to_authors(const struct ipm_heading *h)
+{
+    const struct ipm_or_descriptor *authors = h->authorizing_users.items;
+    const struct ipm_or_descriptor *named = h->reply_recipients.items;
+    size_t same = 0;
+
+    for (size_t i = 0; i < h->authorizing_users.count; i++) {
+        if (!authors[i].formal_name)
+            continue;
+        if (same == h->reply_recipients.count || !named[same].formal_name ||
+            !or_address_equal(formal_name(&authors[i]), formal_name(&named[same])))
+            return false;
+        same++;
+    }
+    return same == h->reply_recipients.count;
+}
+
 static void put_origin(struct draft *d, const struct draft_message *message, bool outermost)
 {
     const struct ipm_heading *heading = message->ipm.heading;
@@ -207,7 +228,8 @@ static void put_origin(struct draft *d, const struct draft_message *message, boo
         put_senders(d, message, submitter);
     }
     d->names = carried_find(&message->fields, "Reply-To");
-    add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
+    if (borrowed || address_has_any(d->names, "@") || !answers_go_to_authors(heading))
+        add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
     if (borrowed && !d->value.len)
         draft_add_person(d, borrowed);
     draft_built(d, "Reply-To");

@@ -107,6 +107,23 @@ static bool put_encapsulated(struct draft *d, const struct ipm_opened_part *part
     return body.from && draft_entity(d, &fields, body);
 }
 
+bool draft_carried_body(struct draft *d, const struct draft_message *message)
+{
+    const struct ipm_opened_part *part = message->ipm.parts;
+    struct carried_field plain = {"Content-Type", SLICE_LIT("text/plain"), message->fields.first};
+    const struct carried with_type = {&plain, message->fields.last};
+    const bool has_type = carried_find(&message->fields, "content-type").len > 0;
+
+    if (!slice_eq(slice_sub(carried_find(&message->fields, "mime-version"), 0, 1),
+                  SLICE_LIT("1")) ||
+        message->ipm.part_count != 1 || part->type != IPM_EXT_IA5_TEXT ||
+        part->about.kind != IPM_PART_TEXT || draft_text_begins(d, part, "MIME-Version:") ||
+        (!has_type && !carried_find(&message->fields, "content-transfer-encoding").len))
+        return false;
+    return draft_entity(d, has_type ? &message->fields : &with_type,
+                        (struct draft_body){.source = part->undecoded});
+}
+
 static void check_loss(struct draft *d, const struct ipm_opened_part *part)
 {
     static const char why[] = "a text has characters that its character set does not define";

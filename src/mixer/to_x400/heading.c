@@ -19,7 +19,10 @@ struct heading {
 
 static void note_cut(struct heading *h, const char *field)
 {
-    buf_printf(&h->cut, "%s|", field);
+    const char *noted = buf_cstr(&h->cut);
+
+    if (!noted || !mime_name_in(field, noted))
+        buf_printf(&h->cut, "%s|", field);
 }
 
 /* ---- people ---------------------------------------------------------------------------------- */
@@ -44,6 +47,34 @@ static const struct ipm_person *one_of(struct ipm_people all)
     return all.count ? all.items : NULL;
 }
 
+static bool is_same(const struct ipm_person *a, const struct ipm_person *b)
+{
+    return a && b && slice_eq_nocase(a->or_name, b->or_name);
+}
+
+/* Mail programs answer From, but X.400 user agents the originator, which is Sender: often the robot
+ * of a list. So the authors become reply recipients (X.420 7.2.13). The way back leaves out a
+ * Reply-To that only repeats them, unless the field list shows that the mail had one. */
+static struct ipm_people reply_recipients(struct heading *h)
+{
+    const struct ipm_people named = people(h, "Reply-To"), authors = h->out.authorizing;
+    struct buf list = inbound_list();
+    struct ipm_people out;
+
+    for (size_t i = 0; named.count && i < authors.count; i++) {
+        if (is_same(named.items, &authors.items[i]))
+            note_cut(h, "Reply-To");
+    }
+    if (named.count || (authors.count == 1 && is_same(authors.items, h->out.originator)))
+        return named;
+    for (size_t i = 0; i < authors.count; i++) {
+        if (slice_present(authors.items[i].or_name))
+            buf_append(&list, &authors.items[i], sizeof(*authors.items));
+    }
+    out.items = inbound_items(h->in, &list, sizeof(*out.items), &out.count);
+    return out;
+}
+
 static void map_people(struct heading *h)
 {
     const struct ipm_people from = people(h, "From"), sender = people(h, "Sender");
@@ -51,10 +82,12 @@ static void map_people(struct heading *h)
     h->out.originator = one_of(sender.count ? sender : from);
     if (sender.count || from.count > 1)
         h->out.authorizing = from;
+    if (sender.count > 1)
+        note_cut(h, "Sender");
     h->out.to = people(h, "To");
     h->out.cc = people(h, "Cc");
     h->out.bcc = people(h, "Bcc");
-    h->out.reply_to = people(h, "Reply-To");
+    h->out.reply_to = reply_recipients(h);
 }
 
 /* ---- identifiers ----------------------------------------------------------------------------- */
@@ -147,7 +180,7 @@ static void map_subject(struct heading *h)
     h->out.subject = rest.len ? subject : NULL;
     for (size_t i = 0; i < SUBJECT_MAX && rest.len; i++)
         (void)utf8_next(&rest);
-    if (rest.len)
+    if (rest.len || (subject && strstr(subject, "=?"))) /* which would pass for an encoded word */
         note_cut(h, "Subject");
 }
 
@@ -213,6 +246,54 @@ static void map_languages(struct heading *h)
     out->items = inbound_items(h->in, &list, sizeof(*out->items), &out->count);
 }
 
+/* ---- what cannot be read --------------------------------------------------------------------- */
+
+/* Has the value more than identifiers, such as ones without their brackets? */
+static bool has_more_than_ids(const char *value)
+{
+    struct slice rest = slice_str(value), id;
+    size_t unread = 0;
+
+    for (const char *c = value; *c; c++)
+        unread += !strchr("<>, \t", *c);
+    while (slice_present(id = mime_next_id(&rest))) {
+        for (size_t i = 0; i < id.len; i++)
+            unread -= !strchr("<>, \t", id.p[i]);
+    }
+    return unread > 0;
+}
+
+/* Such a field travels in the field list, so that people can still read it. */
+static void note_unread(struct heading *h)
+{
+    static const char *const single[] = {"Subject", "Date", "Message-ID", "Importance",
+                                         "Sensitivity"};
+    static const char *const words[][2] = {
+        {"Importance", "low|normal|high"},
+        {"Sensitivity", "normal|personal|private|company-confidential"},
+        {"Priority", "normal|non-urgent|urgent"},
+    };
+    static const char ids[] = "Message-ID|In-Reply-To|References|Supersedes|Obsoletes";
+    const struct mime_entity *message = h->message;
+
+    for (size_t i = 0; i < sizeof(single) / sizeof(*single); i++) {
+        if (mime_find_next(message, single[i], mime_find(message, single[i])))
+            note_cut(h, single[i]);
+    }
+    for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {
+        if (mime_find_word(message, words[i][0], words[i][1]) < 0)
+            note_cut(h, words[i][0]);
+    }
+    for (const struct mime_header_field *f = NULL; (f = mime_find_next(message, ids, f));) {
+        const bool is_bare_id =
+            mime_name_in(f->name, "Message-ID|In-Reply-To") && !strpbrk(f->raw, "<> \t");
+
+        if (!is_bare_id && has_more_than_ids(f->raw))
+            note_cut(h, f->name);
+    }
+    (void)map_time(h, "Date");
+}
+
 struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message)
 {
     struct heading h = {.in = in, .message = message, .cut = inbound_list()};
@@ -222,6 +303,7 @@ struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity 
     map_identifiers(&h);
     map_subject(&h);
     map_languages(&h);
+    note_unread(&h);
     h.out.expiry_time = map_time(&h, "Expires|Expiry-Date");
     h.out.reply_time = map_time(&h, "Reply-By");
     h.out.importance = importance(message);

@@ -79,6 +79,10 @@ static bool is_whole(const struct mime_mailbox *mailbox, const struct ipm_person
     size_t len;
     const bool exact = !spelling_missing(in_teletex(slice_str(mailbox->name), &len));
 
+    /* An address that could not be read, or what the way back would take for an encoded word. */
+    if (mailbox->name &&
+        (strstr(mailbox->name, "=?") || (!mailbox->address && strpbrk(mailbox->name, "@<"))))
+        return false;
     return (!mailbox->address || slice_present(person->or_name)) &&
            (!mailbox->name || (exact && len > 0 && len <= FREE_FORM_MAX));
 }
@@ -98,6 +102,8 @@ struct ipm_people inbound_people(struct inbound *in, const struct mime_entity *m
             *cut |= !is_whole(&f->mailboxes[i], &person);
             if (slice_present(person.or_name) || (person.free_form_name && !formal_only))
                 buf_append(&list, &person, sizeof(person));
+            else
+                *cut = true;
         }
     }
     people.items = inbound_items(in, &list, sizeof(*people.items), &people.count);

@@ -16,7 +16,7 @@ foreach name : ['identifiers', 'receipts', 'reports', 'to_x400', 'to_x400_body',
 endforeach
 
 lib_outgoing = static_library('outgoing', 'outgoing.c', dependencies: dep_mixer_support)
-foreach name : ['out_header', 'out_body', 'round_trip']
+foreach name : ['out_header', 'out_body', 'people', 'round_trip']
   test('mixer-' + name,
     executable('test_' + name, 'test_' + name + '.c', link_with: lib_outgoing,
       dependencies: dep_mixer_support),

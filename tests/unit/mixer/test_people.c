@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Who an answer goes to, who stays the author, and fields that only people can read. */
+#include "outgoing.h"
+
+#include "mts/amend.h"
+
+#define JO          "jo@example.org"
+#define ROBOT       "list-bounces@example.org"
+#define PRINTF(...) arena_printf(&rig->arena, __VA_ARGS__)
+
+static struct ipm_opened to_x400(struct rig *rig, const char *reverse_path, const char *mail)
+{
+    struct ipm_opened ipm;
+
+    assert_int_equal(
+        rig_to_x400(rig, rig_envelope(rig, reverse_path, ANN_MAIL, NULL), slice_str(mail)), X4_OK);
+    assert_int_equal(rig->apdu_count, 1);
+    assert_int_equal(ipm_open_slice(rig->apdus->content, &rig->arena, &ipm), X4_OK);
+    return ipm;
+}
+
+/* The last message goes on to the Internet, with its identifier and originator. */
+static const struct mime_entity *redirected(struct rig *rig)
+{
+    struct mts_apdu *apdu = rig_message(rig, ANN, OUTSIDE("kim"), NULL);
+
+    apdu->message.envelope.identifier = rig->apdus->apdu.message.envelope.identifier;
+    apdu->message.envelope.originator = rig->apdus->apdu.message.envelope.originator;
+    assert_int_equal(rig_to_internet(rig, rig_recode(rig, apdu), rig->apdus->content), X4_OK);
+    assert_int_equal(rig->mail_count, 1);
+    return rig_parse(rig, rig->mails->data);
+}
+
+static void answers_go_to_reply_to_or_from(void **state)
+{
+    static const struct {
+        const char *fields, *reply_to, *answered[2];
+    } cases[] = {
+        {"From: " JO},
+        {"From: Jo <" JO ">\r\nSender: " JO},
+        {"From: " JO "\r\nSender: " ROBOT, NULL, {OUTSIDE("jo")}},
+        {"From: " JO "\r\nSender: root", NULL, {OUTSIDE("jo")}},
+        {"From: " JO "\r\nSender: " ROBOT "\r\nReply-To: nobody", NULL, {OUTSIDE("jo")}},
+        {"From: " JO ", al@example.org", NULL, {OUTSIDE("jo"), OUTSIDE("al")}},
+        {"From: " JO "\r\nSender: " ROBOT "\r\nReply-To: " JO, JO, {OUTSIDE("jo")}},
+        {"From: " JO "\r\nSender: " ROBOT "\r\nReply-To: al@example.org",
+         "al@example.org",
+         {OUTSIDE("al")}},
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct ber_list named =
+            to_x400(rig, ROBOT, PRINTF("%s\r\n\r\nx", cases[i].fields)).heading->reply_recipients;
+
+        assert_int_equal(named.count, !!cases[i].answered[0] + !!cases[i].answered[1]);
+        for (size_t k = 0; k < named.count; k++)
+            expect_name(rig, BER_ITEM(named, struct ipm_or_descriptor, k)->formal_name,
+                        cases[i].answered[k]);
+        expect_field(redirected(rig), "Reply-To", cases[i].reply_to);
+    }
+}
+
+static void from_stays_from(void **state)
+{
+#define REPORT                                                                                     \
+    "Content-Type: multipart/report; boundary=b\r\n\r\n--b\r\n"                                    \
+    "Content-Type: message/delivery-status\r\n\r\nAction: unheard of\r\n--b--\r\n"
+    static const char *const cases[][3] = {
+        {"", JO, "Auto-Submitted: auto-replied\r\n\r\nAway"},
+        {"", JO, REPORT},
+        {ROBOT, JO, REPORT},
+        {ROBOT, "\"jo\"@example.org", "\r\nx"},
+        {ROBOT, "jo..@example.org", "\r\nx"},
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct mime_entity *mail;
+
+        to_x400(rig, cases[i][0], PRINTF("From: %s\r\n%s", cases[i][1], cases[i][2]));
+        mail = redirected(rig);
+        expect_within(slice_str(mime_find_raw(mail, "From")), "jo");
+        expect_field(mail, "Reply-To", NULL);
+        assert_string_equal(rig->mails->envelope.reverse_path, cases[i][0]);
+    }
+}
+
+static void what_cannot_be_read_is_carried(void **state)
+{
+    static const char *const fields[] = {
+        "Cc: a@example.org, \"Al <al@example.org>\"",
+        "Cc: al@",
+        "Reply-To: the secretariat",
+        "Sender: a@example.org, b@example.org",
+        "Date: last Tuesday",
+        "In-Reply-To: your letter of 1 May",
+        "References: <1@example.org> 2@example.org",
+        "Importance: very",
+        "Sensitivity: secret",
+        "Subject: second",
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < COUNT(fields); i++) {
+        const char *first = mime_name_in(fields[i], "Subject*") ? "Subject: first\r\n" : "";
+        const struct ipm_strings list =
+            to_x400(rig, JO, PRINTF("%s%s\r\n\r\nx", first, fields[i])).extensions.fields;
+
+        assert_true(list.count > 0);
+        assert_string_equal(list.items[list.count - 1], fields[i]);
+    }
+    assert_int_equal(to_x400(rig, JO,
+                             "Cc: a@example.org; b@example.org\r\nReferences: <1@x>, <2@x>"
+                             "\r\nMessage-ID: 3@x\r\nImportance: Low\r\n\r\nx")
+                         .extensions.fields.count,
+                     0);
+}
+
+/* ---- from a gateway that does not know MIME -------------------------------------------------- */
+
+#define WORD "=?iso-8859-1?Q?Gr=FC=DFe?="
+
+static void expect_greetings(struct outgoing *o)
+{
+    const struct mime_entity *mail;
+
+    o->ipm.subject = WORD;
+    outgoing_add_ia5(o, SLICE_LIT("Gr=FC=DFe\r\n"));
+    mail = outgoing_send(o);
+    expect_field(mail, "Subject", "Grüße");
+    expect_field(mail, "Discarded-X400-IPMS-Extensions", NULL);
+    expect_text(rig_read(o->rig, &mail->text), "Grüße\r\n");
+}
+
+static void mime_in_carried_fields_is_mime_again(void **state)
+{
+    static struct slice lines[] = {
+        {(const uint8_t *)"MIME-Version: 1.0", 17},
+        {(const uint8_t *)"Content-Type: text/plain; charset=iso-8859-1", 44},
+        {(const uint8_t *)"Content-Transfer-Encoding:  quoted-printable", 44},
+    };
+    static const char *const types[] = {"0.9.2342.234219200300.200.1", "0.9.2342.2147483647.200.1"};
+    struct rig *rig = *state;
+    struct outgoing o = outgoing_new(rig, NULL);
+
+    outgoing_add_ia5(&o, slice_str(PRINTF("RFC-822-HEADERS:\r\n%s\r\n%s\r\n%s\r\n", lines[0].p,
+                                          lines[1].p, lines[2].p)));
+    expect_greetings(&o);
+    for (size_t i = 0; i < COUNT(types); i++) {
+        struct ipm_extension list = {0};
+
+        assert_int_equal(ber_oid_parse(types[i], &rig->arena, &list.type), X4_OK);
+        assert_int_equal(mts_encode(&ipm_type_field_list, &(struct ber_list){lines, COUNT(lines)},
+                                    &rig->arena, &list.value),
+                         X4_OK);
+        o = outgoing_new(rig, NULL);
+        o.ipm.extensions = (struct ipm_extensions){.others = &list, .other_count = 1};
+        expect_greetings(&o);
+    }
+}
+
+static void what_only_looks_encoded_stays_as_it_is(void **state)
+{
+#define HIDDEN "=?utf-8?q?=3D=3Futf-8=3Fq=3Fa=3F=3D?="
+    struct rig *rig = *state;
+    struct outgoing o = outgoing_new(rig, NULL);
+    const struct mime_entity *mail;
+
+    o.ipm.subject = WORD;
+    expect_field(outgoing_send(&o), "Subject", WORD);
+    to_x400(rig, JO,
+            "From: " HIDDEN " <" JO ">\r\nSubject: " HIDDEN "\r\nMessage-ID: <1@x>\r\n\r\n");
+    mail = redirected(rig);
+    expect_field(mail, "Subject", "=?utf-8?q?a?=");
+    expect_field(mail, "From", "=?utf-8?q?a?= <" JO ">");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        RIG_TEST(answers_go_to_reply_to_or_from),
+        RIG_TEST(from_stays_from),
+        RIG_TEST(what_cannot_be_read_is_carried),
+        RIG_TEST(mime_in_carried_fields_is_mime_again),
+        RIG_TEST(what_only_looks_encoded_stays_as_it_is),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
