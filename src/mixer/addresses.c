@@ -25,15 +25,29 @@ struct smtp_reply mixer_address_reply(const struct address_refusal *refusal)
     return reply;
 }
 
+static int map_sender(const struct mixer *m, const char *reverse_path, struct address_result *r)
+{
+    *r = (struct address_result){
+        .refusal = address_check_sender(m->settings->map, slice_str(reverse_path))};
+    return r->refusal ? X4_OK : mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, r);
+}
+
+int mixer_check_sender(const struct mixer *m, const char *reverse_path, struct smtp_reply *verdict)
+{
+    struct address_result r;
+    const int error = map_sender(m, reverse_path, &r);
+
+    if (!error)
+        *verdict = r.refusal ? mixer_address_reply(r.refusal) : smtp_reply_make(250, "2.1.0", "ok");
+    return error;
+}
+
 int mixer_check_recipient(const struct mixer *m, const char *reverse_path, const char *recipient,
                           struct or_name *name, struct smtp_reply *verdict)
 {
-    struct address_result r = {.refusal =
-                                   address_check_sender(m->settings->map, slice_str(reverse_path))};
-    int error = X4_OK;
+    struct address_result r;
+    int error = map_sender(m, reverse_path, &r);
 
-    if (!r.refusal)
-        error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &r);
     if (!error && !r.refusal)
         error = mixer_address_to_x400(m, recipient, ADDRESS_RECIPIENT, &r);
     if (error)

@@ -24,7 +24,9 @@ int mixer_find_thread(const struct mixer *m, struct slice id, struct slice *refe
 /* A Message-ID, with < >, for what has none: the same for the same seed and number. */
 int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned number,
                           const char **out);
-/* Likewise an MTS identifier of our domain. seed: the mail's digest; number: which of its APDUs. */
+/* Likewise an MTS identifier of our domain. seed: the mail's digest; number: 0, or that of a blind
+ * copy. This is a stored format: by it a later release finds what an earlier one has sent. */
+enum { MIXER_BLIND_COPIES = 10 };
 int mixer_made_mts_id(const struct mixer *m, struct slice seed, unsigned number,
                       struct mts_identifier *out);
 /* The ENVID, not yet as xtext, by which a DSN finds the X.400 message. */

@@ -52,13 +52,17 @@ struct mixer_apdu_sink {
     void *ctx;
 };
 
+/* The reply to MAIL. */
+int mixer_check_sender(const struct mixer *m, const char *reverse_path, struct smtp_reply *verdict);
+
 /* The reply to RCPT, as far as the mapping decides it. If it is positive, *name is where the mail
  * would go, in the arena; or_address_absent(): it would be discarded. */
 int mixer_check_recipient(const struct mixer *m, const char *reverse_path, const char *recipient,
                           struct or_name *name, struct smtp_reply *verdict);
 
-/* Has a message lately left with this reverse path? Then RCPT must take it even if it leads nowhere
- * by now, because only the data tell whether a mail is a notice about that message. */
+/* Has a message lately left with this reverse path? Then RCPT must take it from the null sender
+ * even if it leads nowhere by now, because only the data tell whether a mail is a notice about that
+ * message. */
 int mixer_awaits_notices(const struct mixer *m, const char *recipient, bool *awaits);
 
 /* verdicts: one for each recipient of the envelope. 250 holds once the APDUs that cover it are

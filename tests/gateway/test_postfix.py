@@ -148,6 +148,34 @@ def test_stranger_learns_of_an_unknown_name_at_rcpt(planned):
     assert 'erin@example.net' in office.read('ann')
 
 
+def rcpt(office, sender, recipient):
+    """What Postfix answers a stranger."""
+    with office.postfix.session(OUTSIDE) as client:
+        client.mail(sender)
+        code, text = client.rcpt(recipient)
+    return f'{code} {text[:5].decode()}'
+
+
+def test_nobody_is_taken_whom_the_gateway_would_refuse(planned):
+    """Postfix is set up as a relay, in a chroot. Ann has written, so notices to her are still awaited."""
+    planned.postfix.configure('parent_domain_matches_subdomains =', 'smtpd_recipient_restrictions = permit',
+                              'relay_recipient_maps = inline:{ frank@backup.example=ok }')
+    planned.postfix.configure('-F', '*/inet/chroot = y')
+    office, erin = planned.start(**{'allow-from': ['example.net']}), 'erin@example.net'
+    office.mta.ctl('set', 'bob', f'addresses={office.place.space}; O=Test; OU1=sales; S=bob')
+    assert [rcpt(office, erin, f'{name}@sales.{MAPPED}') for name in ('bob', 'al')] == \
+        ['250 2.1.5', '550 5.1.1']
+    assert [rcpt(office, sender, ANN) for sender in (erin, CAROL)] == ['250 2.1.5', '550 5.7.1']
+    office.send([CAROL])
+    office.settle()
+    office.mta.ctl('delete', office.place.mailbox('ann'), '--force')
+    assert [rcpt(office, sender, ANN) for sender in (erin, '')] == ['550 5.1.1', '250 2.1.5']
+    assert rcpt(office, '', f'nobody@{MAPPED}') == '550 5.1.1'
+    office.gateway.stop()
+    assert rcpt(office, erin, f'bob@sales.{MAPPED}').startswith('451')
+    office.gateway.start()
+
+
 def test_each_internet_recipient_is_reported(planned):
     """Delivered; at a host without DSN (Q152928); refused at RCPT; refused later."""
     planned.add_remote_host('old.example')
@@ -291,7 +319,7 @@ def test_receipt_names_the_x400_message_that_asked_for_it(office, reverse_path):
 
 
 def test_stranger_cannot_relay_by_an_encapsulated_address(office):
-    """Q237927, Q264330. Sessions side by side, since Postfix takes a second to verify an address."""
+    """Q237927, Q264330"""
     gate = 'O=MailGate/PRMD=LONDON/C=GB'
     tricks = [f'"/RFC-822=dave(a)example.org/{gate}/"@{DOMAIN}', f'"/RFC-822=dave(a)example.org/"@{MAPPED}',
               f'"/DD.SMTP=dave(a)example.org/{gate}/"@{DOMAIN}', f'IMCEASMTP-dave+40example+2Eorg@{DOMAIN}',

@@ -2,6 +2,8 @@
 """Mail that has to wait at the gateway, and comes again: to whom, how often, and who else waits."""
 import concurrent.futures
 import email
+import re
+import socket
 import threading
 
 import pytest
@@ -10,6 +12,7 @@ from harness.crossing import letter
 from harness.gateway import CONFIGURED, gateway_dn
 from harness.mta import HANGS, wait_for
 from harness.steps import hang_up
+from upgrade.gateway import notice
 
 OK, LATER = '250 2.0.0', '451 4.4.1'
 DEFERRED = 20522
@@ -121,7 +124,42 @@ def test_a_bounce_finds_a_mailbox_that_has_another_address_by_now(crossing):
     x.mta.ctl('set', 'ann', f'addresses={x.here.user("married")}')
     bounce = letter('failure', fields=f'In-Reply-To: {email.message_from_bytes(mail.data)["Message-ID"]}\r\n')
     assert x.codes(bounce, ['ann'], sender='') == [OK] and len(x.mta.messages('ann')) == 1
-    assert x.codes(bounce, ['nobody'], sender='') == ['550 5.1.1']
+    assert x.codes(bounce, ['nobody'], sender='') == x.codes(letter('late'), ['ann']) == ['550 5.1.1']
+
+
+def test_a_notice_that_comes_again_is_not_converted_again(crossing):
+    """A later release might make another report of it, with another identifier."""
+    x = crossing(tapped=True)
+    x.send(['eve'])
+    dsn = notice({'header': bytes(x.wait_mails(1)[0].data).partition(b'\r\n\r\n')[0].decode()}).encode()
+    x.to_mta.at['acknowledgement'] = hang_up
+    assert x.codes(dsn, sender='') == [LATER]
+    x.to_mta.at['start'] = hang_up
+    assert x.codes(dsn, sender='') == [OK] and len(told(x)) == 1
+
+
+@pytest.mark.parametrize('reply, again', [('552 5.5.3 too many', True), ('552 too many', True),
+                                          ('452 4.5.3 too many', True), ('552 5.2.2 full', False)])
+def test_recipients_that_are_too_many_follow_at_once(crossing, reply, again):
+    x = slow(crossing())
+    x.server.at['RCPT'] = lambda: x.server.at.update(RCPT=lambda: reply)
+    x.send(['eve', 'al', 'kim'])
+    x.mta.wait_idle()
+    assert [mail.recipients for mail in x.server.mails] == \
+        [[EVE, 'kim@example.org']] + [['al@example.org']] * again
+    assert len(told(x)) == (not again)
+
+
+def test_postfix_is_answered_however_its_questions_are_cut(crossing):
+    x = crossing()
+    asked = [f'recipient {x.internet("ann")}', f'notice {x.internet("nobody")}', f'sender {EVE}', 'other a']
+    with socket.socket(socket.AF_UNIX) as line:
+        line.settimeout(HANGS)
+        line.connect(f'{x.gateway.lmtp}.map')
+        for octet in ''.join(f'{len(text)}:{text},' for text in asked) + 'x':
+            line.sendall(octet.encode())
+        with line.makefile() as replies:
+            assert re.fullmatch(r'8:OK DUNNO,\d+:OK 550 5.1.1 .*,8:OK DUNNO,\d+:PERM .*,', replies.read())
 
 
 def test_mail_shares_an_association_if_the_mta_takes_no_second_one(crossing):

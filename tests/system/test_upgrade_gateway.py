@@ -9,7 +9,8 @@ import pytest
 from harness import apdu
 from harness.ber import printable, tlv
 from harness.crossing import SENDER
-from upgrade import clock, gateway, recording
+from harness.p1client import P1Client
+from upgrade import clock, gateway, in_flight, recording
 
 CONFIGURED = 20502  # event number
 
@@ -90,6 +91,27 @@ def test_unacknowledged_mail_is_repeated_under_its_old_settings(upgraded):
     assert x.codes(first['mail'].encode(), ['bob']) == ['250 2.0.0']
     assert [(m['mts-id'], m['originator']) for m in x.mta.messages('bob')] == \
         [(first['mts-id'], first['originator'])]
+
+
+@pytest.mark.parametrize('reached', [slice(0), slice(1), slice(1, 2), slice(2)],
+                         ids=['none', 'first', 'second', 'all'])
+@pytest.mark.parametrize('release', recording.releases('in-flight.json'), ids=lambda path: path.name)
+def test_mail_in_flight_arrives_once_though_it_is_converted_otherwise_now(world, release, reached):
+    """Whichever of the release's APDUs have reached the MTA."""
+    def counts():
+        return {user: len(x.mta.entries(user)) for user in ('ann', 'bob', 'carl')}
+
+    with in_flight.opened(world, release) as (x, mails):
+        for name, was in mails.items():
+            expected = {user: count + (user in was['users']) for user, count in counts().items()}
+            with P1Client(x.here.address, x.here.port, source=x.gate.address) as client:
+                client.bind(x.gate.name, x.gate.password)
+                for octets in was['apdus'][reached]:
+                    client.transfer(bytes.fromhex(octets))
+                client.release()
+            for _ in range(2):
+                assert set(x.codes(was['mail'].encode(), was['users'], sender=was['sender'])) == {'250 2.0.0'}
+            assert counts() == expected, name
 
 
 def test_the_last_good_settings_serve_while_x400d_is_away(upgraded, request):

@@ -2,12 +2,13 @@
 /* Who gets which copy of a mail, and what each RCPT is answered. */
 #include "base/limits.h"
 #include "mixer/addresses.h"
+#include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
 
 #include <inttypes.h>
 
 /* Each has the whole content. Further blind recipients get the common copy, which names none. */
-enum { BLIND_COPIES_MAX = 10 };
+enum { BLIND_COPIES_MAX = MIXER_BLIND_COPIES };
 
 struct addressee {
     struct slice key; /* or_address_key(); absent: it has its verdict already */

@@ -118,3 +118,32 @@ int api_check_address(struct api *api, const struct or_address *address, const c
     buf_free(&target);
     return error;
 }
+
+int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)
+{
+    json_t *records = NULL;
+    bool found = false;
+    struct buf target;
+    int error;
+
+    buf_init(&target, URL_MAX);
+    put_parameter(&target, "/v1/track?mts-id=", id);
+    error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), &records, why) : X4_ENOMEM;
+    for (size_t i = 0; !error && i < json_array_size(records); i++) {
+        json_t *record = json_array_get(records, i);
+        const char *action = json_string_value(json_object_get(record, "action"));
+
+        if (!action || strcmp(action, "transfer-in") != 0 ||
+            !json_is_string(json_object_get(record, "mts-id")))
+            continue;
+        found = true;
+        error = json_array_append(arrivals, record) ? X4_ENOMEM : X4_OK;
+    }
+    json_decref(records);
+    buf_free(&target);
+    if (error == X4_ENOMEM)
+        return why_no_memory(why);
+    if (error)
+        return why_set(why, X4_ENET, "the X.400 MTA is not available: %s", why->text);
+    return found ? X4_OK : X4_ENOTFOUND;
+}

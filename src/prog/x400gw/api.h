@@ -14,3 +14,6 @@ int api_get(struct api *api, const char *target, json_t **answer, struct why *wh
  * X4_ENOTFOUND: no. */
 int api_check_address(struct api *api, const struct or_address *address, const char *connector,
                       struct why *why);
+/* Has x400d taken a transfer with this MTS identifier, or local part of one? Appends its tracking
+ * records of that to an array. X4_ENOTFOUND: no. */
+int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);

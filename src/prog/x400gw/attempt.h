@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How a mail was offered to the MTA. The MTA recognizes a repetition only by its octets, which
  * depend on the settings and on the other recipients. Both may have changed when the mail server
- * tries again, so they are written down first, and the attempt is repeated as it was. */
+ * tries again, so they are written down first, and the attempt is repeated as it was, unless
+ * the MTA is found to have it (arrival.h). */
 #pragma once
 
 #include "prog/x400gw/settings.h"

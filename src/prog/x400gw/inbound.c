@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/inbound.h"
 
-#include "mixer/addresses.h"
 #include "prog/x400gw/api.h"
-#include "prog/x400gw/attempt.h"
+#include "prog/x400gw/arrival.h"
 #include "prog/x400gw/in_force.h"
 #include "prog/x400gw/p1_pool.h"
 #include "prog/x400gw/quarantine.h"
@@ -11,19 +10,23 @@
 
 enum { ADDRESS_MEMORY = 1024 * 1024 };
 
-struct smtp_reply inbound_check_sender(const struct gateway *g,
-                                       const struct smtp_envelope *envelope)
+struct smtp_reply inbound_check_sender(const struct gateway *g, const char *reverse_path)
 {
-    struct smtp_reply reply = smtp_reply_make(250, "2.1.0", "ok");
-    const struct address_refusal *r;
+    const struct mixer_memory memory = state_memory(g->state);
+    struct smtp_reply reply;
+    struct arena arena;
     struct why why;
     struct settings *s = in_force_get(g, &why);
+    int error;
 
     if (!s)
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
-    r = address_check_sender(s->mixer->map, slice_str(envelope->reverse_path));
-    if (r)
-        reply = mixer_address_reply(r);
+    arena_init(&arena, ADDRESS_MEMORY);
+    error = mixer_check_sender(&(struct mixer){s->mixer, &memory, &arena, wall_ms()}, reverse_path,
+                               &reply);
+    if (error)
+        reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+    arena_free(&arena);
     settings_unref(&s);
     return reply;
 }
@@ -40,10 +43,11 @@ static struct smtp_reply ask_mta(const struct gateway *g, const struct settings 
     }
 }
 
-struct smtp_reply inbound_check_recipient(const struct gateway *g,
-                                          const struct smtp_envelope *envelope)
+/* An address that leads nowhere by now still takes notices, but only from the null sender: any
+ * other mail would be refused after its data, and bounce. */
+struct smtp_reply inbound_check_recipient(const struct gateway *g, const char *reverse_path,
+                                          const char *recipient)
 {
-    const char *recipient = envelope->recipients[envelope->recipient_count - 1].address;
     const struct mixer_memory memory = state_memory(g->state);
     struct smtp_reply reply;
     struct or_name name;
@@ -58,10 +62,10 @@ struct smtp_reply inbound_check_recipient(const struct gateway *g,
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
     arena_init(&arena, ADDRESS_MEMORY);
     m = (struct mixer){s->mixer, &memory, &arena, wall_ms()};
-    error = mixer_check_recipient(&m, envelope->reverse_path, recipient, &name, &reply);
+    error = mixer_check_recipient(&m, reverse_path ? reverse_path : "", recipient, &name, &reply);
     if (!error && smtp_reply_positive(&reply) && g->api && !or_address_absent(&name.address))
         reply = ask_mta(g, s, &name.address);
-    if (!error && smtp_reply_permanent(&reply))
+    if (!error && smtp_reply_permanent(&reply) && reverse_path && !*reverse_path)
         error = mixer_awaits_notices(&m, recipient, &awaits);
     if (error)
         reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
@@ -81,7 +85,8 @@ struct passage {
     struct smtp_reply *verdicts; /* code 0: none yet */
     int64_t deadline;
     struct attempts attempts;
-    bool offered; /* the MTA may have something of the last attempt */
+    struct arrival arrival; /* of the attempt that is being made */
+    bool offered;           /* the MTA may have something of the last attempt */
     struct why why;
 };
 
@@ -90,6 +95,8 @@ static int hand_over(struct passage *in, struct conversion *c, const struct smtp
 {
     bool covered[LIMIT_SMTP_RECIPIENTS] = {false};
 
+    if (arrival_prepare(c, envelope))
+        return X4_EIO;
     if (state_flush(c->gateway->state)) /* the attempt, and what its reports will be matched with */
         return why_no_state(&c->why);
     LIST_EACH(it, &c->products)
@@ -129,12 +136,10 @@ static struct smtp_reply reply_to(int error, const struct why *why)
     }
 }
 
-/* Its place in the attempt, if the recipient is there and has no verdict yet; else -1. */
-static int place_in(const struct attempt *a, const struct passage *p, size_t recipient)
+/* -1: it is not in the attempt. */
+static int place_of(const struct attempt *a, const struct smtp_recipient *r)
 {
-    const struct smtp_recipient *r = &p->envelope->recipients[recipient];
-
-    for (size_t i = 0; !p->verdicts[recipient].code && i < a->envelope.recipient_count; i++) {
+    for (size_t i = 0; i < a->envelope.recipient_count; i++) {
         const struct smtp_recipient *other = &a->envelope.recipients[i];
 
         if (strcmp(r->address, other->address) == 0 && r->notify == other->notify &&
@@ -144,6 +149,12 @@ static int place_in(const struct attempt *a, const struct passage *p, size_t rec
     return -1;
 }
 
+/* The same, and -1 if the recipient has a verdict. */
+static int place_in(const struct attempt *a, const struct passage *p, size_t recipient)
+{
+    return p->verdicts[recipient].code ? -1 : place_of(a, &p->envelope->recipients[recipient]);
+}
+
 static bool is_wanted(const struct attempt *a, const struct passage *p)
 {
     for (size_t i = 0; i < p->envelope->recipient_count; i++) {
@@ -151,6 +162,23 @@ static bool is_wanted(const struct attempt *a, const struct passage *p)
             return true;
     }
     return false;
+}
+
+/* If they are grouped otherwise than the first time, those who still lack the mail are left without
+ * a verdict, and get an attempt of their own. */
+static void drop_overlapping(const struct arrival *arrival, struct conversion *c,
+                             struct smtp_reply *verdicts)
+{
+    for (struct list *it = c->products.next, *next; it != &c->products; it = next) {
+        const struct product *product = LIST_ITEM(it, struct product, link);
+
+        next = it->next;
+        if (!arrival_overlaps(arrival, product))
+            continue;
+        for (size_t i = 0; i < product->cover_count; i++)
+            verdicts[product->covers[i]].code = 0;
+        list_remove(it);
+    }
 }
 
 static int make_attempt(struct passage *p, const struct attempt *a)
@@ -169,8 +197,10 @@ static int make_attempt(struct passage *p, const struct attempt *a)
         error = convert_mail(&c, a->version, &a->envelope, verdicts);
     if (error == X4_EUNSUPP)
         quarantine(&c, SLICE_NONE, ".eml");
-    if (!error)
+    if (!error) {
+        drop_overlapping(&p->arrival, &c, verdicts);
         error = hand_over(p, &c, &a->envelope, verdicts);
+    }
     for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
         const int place = place_in(a, p, i);
 
@@ -179,6 +209,52 @@ static int make_attempt(struct passage *p, const struct attempt *a)
     }
     p->why = c.why;
     conversion_free(&c);
+    return error;
+}
+
+static int recall_attempt(struct passage *p, const struct attempt *a)
+{
+    const int error = arrival_find(&p->arrival, &p->attempts, a, &p->why);
+    bool any = false;
+
+    for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
+        const int place = place_in(a, p, i);
+
+        if (place < 0 || !p->arrival.served[place])
+            continue;
+        p->verdicts[i] =
+            smtp_reply_make(250, "2.0.0", "transferred as %s", p->arrival.served[place]);
+        any = true;
+    }
+    if (any)
+        arrival_tell(&p->arrival, p->gateway, p->envelope->reverse_path);
+    return error;
+}
+
+static int repeat_attempt(struct passage *p, const struct attempt *a)
+{
+    const int error = recall_attempt(p, a);
+
+    for (size_t i = 0; !error && i < p->envelope->recipient_count; i++) {
+        const int place = place_of(a, &p->envelope->recipients[i]);
+
+        if (place >= 0 && smtp_reply_positive(&p->verdicts[i]) && !p->arrival.served[place])
+            p->arrival.served[place] = "that of another attempt";
+    }
+    return error || !is_wanted(a, p) ? error : make_attempt(p, a);
+}
+
+/* Those that have a recipient without a verdict. */
+static int each_attempt(struct passage *p, int (*visit)(struct passage *, const struct attempt *))
+{
+    struct attempt earlier;
+    int error = X4_OK;
+
+    for (p->attempts.read = 0; !error && attempts_next(&p->attempts, &earlier);) {
+        if (is_wanted(&earlier, p))
+            error = visit(p, &earlier);
+        arrival_free(&p->arrival);
+    }
     return error;
 }
 
@@ -215,12 +291,11 @@ void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope,
 {
     struct passage p = {g, envelope, data, verdicts, gateway_deadline(g)};
     int error = attempts_open(&p.attempts, g, envelope, data, &p.why);
-    struct attempt earlier;
 
-    while (!error && attempts_next(&p.attempts, &earlier)) {
-        if (is_wanted(&earlier, &p))
-            error = make_attempt(&p, &earlier);
-    }
+    if (!error)
+        error = each_attempt(&p, recall_attempt);
+    if (!error)
+        error = each_attempt(&p, repeat_attempt);
     if (!error)
         error = make_new_attempt(&p);
     for (size_t i = 0; i < envelope->recipient_count; i++) {

@@ -31,6 +31,7 @@ struct passage {
     size_t count; /* of outcomes; 0: too little could be decoded */
     struct progress progress;
     bool forgetful; /* some of it is not on the disk */
+    bool overfull;  /* the last transaction had too many recipients, and some are settled */
     struct buf id;
     struct buf originator; /* its key, if its rate is limited */
 };
@@ -88,6 +89,21 @@ static int check_rate(struct passage *p)
     return X4_OK;
 }
 
+/* The server takes no more recipients in this transaction. Old ones say so with 552 (RFC 5321
+ * 4.5.3.1.10), which also refuses a full mailbox or a long message, and never means it of the
+ * first. */
+static bool is_one_too_many(const struct smtp_client *client, size_t i)
+{
+    const struct smtp_reply *r = smtp_client_result(client, i);
+
+    if (i == 0 || (r->code != 452 && r->code != 552))
+        return false;
+    if (r->status.subject == 5 && r->status.detail == 3)
+        return true;
+    return r->status.subject != 2 && r->status.subject != 3 &&
+           smtp_client_result(client, 0)->code != r->code;
+}
+
 /* X4_EBUSY: some have to wait. */
 static int read_replies(struct passage *p, const struct product *t)
 {
@@ -102,7 +118,8 @@ static int read_replies(struct passage *p, const struct product *t)
         const struct smtp_reply *r = smtp_client_result(client, i);
         struct mixer_outcome *outcome = &p->progress.outcomes[t->covers[i]];
 
-        if (smtp_reply_permanent(r)) {
+        p->overfull |= settled && is_one_too_many(client, i);
+        if (smtp_reply_permanent(r) && !is_one_too_many(client, i)) {
             mixer_outcome_of_reply(r, outcome);
         } else if (smtp_reply_positive(r)) {
             *outcome = smtp_client_offers(client, SMTP_DSN) ? *outcome : relayed;
@@ -154,6 +171,20 @@ static struct product next_batch(const struct passage *p, struct product *rest)
     return batch;
 }
 
+/* Those for whom there was no room follow at once. */
+static int send_batch(struct passage *p, struct product batch)
+{
+    for (;;) {
+        int error;
+
+        p->overfull = false;
+        error = transact(p, &batch);
+        if (error != X4_EBUSY || !p->overfull)
+            return error;
+        batch = next_batch(p, &batch);
+    }
+}
+
 static int send_all(struct passage *p)
 {
     bool some_wait = false;
@@ -163,7 +194,7 @@ static int send_all(struct passage *p)
         struct product *rest = LIST_ITEM(it, struct product, link);
 
         for (struct product t; (t = next_batch(p, rest)).cover_count > 0;) {
-            const int error = transact(p, &t);
+            const int error = send_batch(p, t);
 
             if (error && error != X4_EBUSY)
                 return error;

@@ -11,6 +11,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
@@ -27,7 +28,10 @@ enum {
     ASSOCIATION_IDLE_MS = 10 * SECOND_MS,
     STOP_S = 30,
 };
-enum { LMTP, P1, LISTENERS };
+enum { LMTP, MAP, P1, LISTENERS };
+
+static void (*const SERVERS[LISTENERS])(const struct gateway *g, int fd) = {
+    [LMTP] = serve_lmtp, [MAP] = serve_map, [P1] = serve_p1};
 
 struct worker {
     const struct gateway *gateway;
@@ -39,6 +43,7 @@ struct worker {
 
 struct server {
     struct gateway *gateway;
+    struct conf_listener places[LISTENERS]; /* an empty address: there is no such listener */
     int listeners[LISTENERS];
     int signals;
     struct worker workers[LISTENERS][CONNECTIONS];
@@ -112,8 +117,8 @@ static bool take_connection(struct server *s, size_t listener)
     }
     if (w->serve)
         pthread_join(w->thread, NULL);
-    *w = (struct worker){s->gateway, listener == LMTP ? serve_lmtp : serve_p1,
-                         wire_accept(s->listeners[listener]), .busy = true};
+    *w = (struct worker){s->gateway, SERVERS[listener], wire_accept(s->listeners[listener]),
+                         .busy = true};
     if (w->fd >= 0 && pthread_create(&w->thread, NULL, work, w) == 0)
         return true;
     if (w->fd >= 0)
@@ -133,7 +138,7 @@ static unsigned accept_connections(struct server *s)
 
         for (size_t i = 0; i < LISTENERS; i++)
             fds[i] = (struct pollfd){full[i] ? -1 : s->listeners[i], POLLIN};
-        poll(fds, LISTENERS + 1, full[LMTP] || full[P1] ? FULL_MS : -1);
+        poll(fds, LISTENERS + 1, full[LMTP] || full[MAP] || full[P1] ? FULL_MS : -1);
         for (size_t i = 0; i < LISTENERS; i++)
             full[i] = fds[i].revents && !take_connection(s, i);
         if (!fds[LISTENERS].revents || read(s->signals, &got, sizeof(got)) <= 0)
@@ -160,18 +165,8 @@ static bool join_all(struct server *s)
 
 /* ---- start and end --------------------------------------------------------------------------- */
 
-static int open_listeners(struct server *s, struct why *why)
+static int share_socket(const struct conf_gateway_node *node, const char *path, struct why *why)
 {
-    const struct conf_gateway_node *node = &s->gateway->node;
-    const char *path = node->lmtp.address;
-
-    for (size_t i = 0; i < LISTENERS; i++) {
-        s->listeners[i] = wire_listen(i == LMTP ? &node->lmtp : &node->p1, why);
-        if (s->listeners[i] < 0)
-            return why_set(why, s->listeners[i], "cannot listen on %s", why->text);
-    }
-    if (*path != '/')
-        return X4_OK;
     if (chown(path, (uid_t)-1, privileges_group(conf_str(&node->keys, "socket-group"))))
         return why_errno(why, "socket-group, of which the gateway's user must be a member");
     if (chmod(path, (mode_t)strtoul(conf_str(&node->keys, "socket-mode"), NULL, 8)))
@@ -179,13 +174,38 @@ static int open_listeners(struct server *s, struct why *why)
     return X4_OK;
 }
 
+/* The socket for Postfix's questions lies beside that of LMTP, so x400gw-postfix knows both. */
+static int open_listeners(struct server *s, struct why *why)
+{
+    const struct conf_gateway_node *node = &s->gateway->node;
+    const size_t room = sizeof(node->lmtp.address) - sizeof(".map");
+    int error = X4_OK;
+
+    s->places[LMTP] = node->lmtp;
+    s->places[P1] = node->p1;
+    if (*node->lmtp.address == '/' && strlen(node->lmtp.address) <= room)
+        snprintf(s->places[MAP].address, sizeof(s->places[MAP].address), "%.*s.map", (int)room,
+                 node->lmtp.address);
+    for (size_t i = 0; i < LISTENERS && !error; i++) {
+        if (!*s->places[i].address)
+            continue;
+        s->listeners[i] = wire_listen(&s->places[i], why);
+        if (s->listeners[i] < 0)
+            return why_set(why, s->listeners[i], "cannot listen on %s", why->text);
+        if (*s->places[i].address == '/')
+            error = share_socket(node, s->places[i].address, why);
+    }
+    return error;
+}
+
 static void close_listeners(const struct server *s)
 {
-    if (s->listeners[LMTP] >= 0 && *s->gateway->node.lmtp.address == '/')
-        unlink(s->gateway->node.lmtp.address);
     for (size_t i = 0; i < LISTENERS; i++) {
-        if (s->listeners[i] >= 0)
-            close(s->listeners[i]);
+        if (s->listeners[i] < 0)
+            continue;
+        if (*s->places[i].address == '/')
+            unlink(s->places[i].address);
+        close(s->listeners[i]);
     }
 }
 
@@ -223,7 +243,7 @@ static int start(struct server *s, struct why *why)
 
 int serve(struct gateway *g, struct why *why)
 {
-    struct server s = {.gateway = g, .listeners = {-1, -1}};
+    struct server s = {.gateway = g, .listeners = {-1, -1, -1}};
     int error = start(&s, why);
     const bool started = !error;
 

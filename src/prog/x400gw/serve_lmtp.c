@@ -46,19 +46,22 @@ static void answer(struct session *s, const char *recipient, struct smtp_reply r
 static void on_sender(struct session *s)
 {
     s->refusal.code = 0;
-    answer(s, "anybody", inbound_check_sender(s->gateway, smtp_server_envelope(s->server)));
+    answer(s, "anybody",
+           inbound_check_sender(s->gateway, smtp_server_envelope(s->server)->reverse_path));
 }
 
 /* If one has to wait, all do: an MTA that does not answer is not asked a thousand times. */
 static void on_recipient(struct session *s)
 {
     const struct smtp_envelope *e = smtp_server_envelope(s->server);
+    const char *recipient = e->recipients[e->recipient_count - 1].address;
     const struct smtp_reply reply =
-        s->refusal.code ? s->refusal : inbound_check_recipient(s->gateway, e);
+        s->refusal.code ? s->refusal
+                        : inbound_check_recipient(s->gateway, e->reverse_path, recipient);
 
     if (!smtp_reply_positive(&reply) && !smtp_reply_permanent(&reply))
         s->refusal = reply;
-    answer(s, e->recipients[e->recipient_count - 1].address, reply);
+    answer(s, recipient, reply);
 }
 
 static void on_begin(struct session *s)

@@ -27,6 +27,7 @@ static const struct table {
     [MIXER_ALIASES] = {"aliases", FOREVER},
     [STATE_DONE] = {"done", DAYS(14)}, /* longer than an MTA repeats a message */
     [STATE_ATTEMPTS] = {"attempts", DAYS(14)},
+    [STATE_OFFERS] = {"offers", DAYS(14)},
     [STATE_VERSIONS] = {"versions", DAYS(15)}, /* renewed daily while in use */
     [STATE_FAILURES] = {"failures", DAYS(14)},
     [STATE_RATES] = {"rates", (int64_t)60 * SECOND_MS},

@@ -9,6 +9,7 @@
 enum state_table {
     STATE_DONE = MIXER_TABLES, /* lists: progress.h */
     STATE_ATTEMPTS,            /* lists: attempt.h */
+    STATE_OFFERS,              /* lists: arrival.h */
     STATE_VERSIONS,            /* of the settings, that attempts name */
     STATE_FAILURES,            /* messages on which a converter has failed */
     STATE_RATES,
