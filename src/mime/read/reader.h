@@ -108,6 +108,9 @@ void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf);
 /* rtf.c: the value of PR_RTF_COMPRESSED as plain RTF. false: it is malformed or too large. */
 bool mime_reader_rtf(struct mime_reader *r, struct ipm_source *value);
 
+/* rtf_text.c: its words in UTF-8. false: they are too many. */
+bool mime_reader_rtf_text(struct mime_reader *r, struct slice rtf, struct ipm_source *text);
+
 /* extent.c. What a part is within, innermost first. A message has no boundary. */
 struct mime_enclosure {
     const char *boundary;

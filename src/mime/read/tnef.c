@@ -28,6 +28,7 @@ enum property {
     HTML = 0x1013,
     DATA = 0x3701,
     LONG_NAME = 0x3707,
+    HTML_CODE_PAGE = 0x3fde,
     FIRST_NAMED = 0x8000
 };
 enum type { OBJECT = 0x0d, STRING = 0x1e, UNICODE = 0x1f, BINARY = 0x102, MULTIPLE = 0x1000 };
@@ -38,7 +39,7 @@ struct span {
 
 struct property_value {
     unsigned id, type;
-    struct span octets; /* of a type that is counted */
+    struct span octets;
 };
 
 struct tnef {
@@ -48,7 +49,8 @@ struct tnef {
     bool has_more; /* than files and an ordinary message */
     char code_page[16];
     GArray *files;
-    struct property_value text; /* the richest form of it, which has the highest id */
+    uint32_t html_code_page;
+    struct property_value plain, rich; /* forms of the text; of rich ones, the highest id */
     struct packed_file {
         bool begun, is_object;
         const char *name;
@@ -138,8 +140,8 @@ static struct property_value take_property(struct tnef *t, struct span *in)
         skip_name(t, in);
     count = size && !(tag & MULTIPLE) ? 1 : take_number(t, in);
     if (size) {
-        (void)take(t, in, count * size);
-        return (struct property_value){0};
+        value = take(t, in, count * size);
+        return (struct property_value){id == HTML_CODE_PAGE ? id : 0, type, value};
     }
     t->broken |= type != OBJECT && type != STRING && type != UNICODE && type != BINARY;
     for (; count && !t->broken; count--)
@@ -159,9 +161,14 @@ static void note_of_file(struct tnef *t, struct property_value p)
 
 static void note_of_message(struct tnef *t, struct property_value p)
 {
-    if ((p.id == TEXT || p.id == RTF || p.id == HTML) && p.id > t->text.id &&
-        p.octets.end - p.octets.at > 2)
-        t->text = p;
+    if (p.octets.end - p.octets.at <= 2)
+        return;
+    if (p.id == TEXT && t->plain.type != UNICODE)
+        t->plain = p;
+    else if ((p.id == RTF || p.id == HTML) && p.id > t->rich.id)
+        t->rich = p;
+    else if (p.id == HTML_CODE_PAGE && p.octets.end - p.octets.at == sizeof(t->html_code_page))
+        t->html_code_page = take_number(t, &p.octets);
 }
 
 /* If they cannot be read, the files still can. */
@@ -199,17 +206,78 @@ static void end_file(struct tnef *t)
     t->file = (struct packed_file){.begun = true};
 }
 
+/* NULL: the HTML has to say it. */
+static const char *charset_of(struct tnef *t, struct property_value p)
+{
+    enum { KOI8_R = 20866, ISO_8859 = 28590, ISO_8859_LAST = 28605 };
+    const uint32_t page = t->html_code_page;
+    char label[32];
+
+    if (p.type != BINARY || p.id == TEXT)
+        return p.type == UNICODE ? "utf-16le" : mime_reader_text(t->reader, t->code_page);
+    if (page > ISO_8859 && page <= ISO_8859_LAST)
+        g_snprintf(label, sizeof(label), "iso-8859-%u", page - ISO_8859);
+    else
+        g_snprintf(label, sizeof(label), "cp%u", page);
+    return page == KOI8_R ? "koi8-r" : page ? mime_reader_text(t->reader, label) : NULL;
+}
+
+/* As a leaf that is shown. The octets are in memory, since all bodies share one decoder. */
+static void add_letter(struct tnef *t, const char *type, const char *charset,
+                       struct ipm_source octets)
+{
+    struct mime_attribute *label = reader_alloc(t->reader, 1, sizeof(*label));
+    struct mime_entity letter = {
+        .type = {type, label, charset ? 1 : 0}, .disposition = {""}, .encoded = octets};
+
+    if (!label)
+        return;
+    *label = (struct mime_attribute){"charset", charset};
+    mime_reader_body(t->reader, GMIME_CONTENT_ENCODING_DEFAULT, &letter);
+    g_array_append_val(t->files, letter);
+}
+
+/* Plain text or HTML; one that is too long is a file. */
+static void add_text(struct tnef *t, struct property_value p)
+{
+    const struct slice nul = slice_make("\0", p.type == UNICODE ? 2 : 1);
+    struct ipm_source text = source_of(t, p.octets);
+    struct slice octets;
+
+    if (!mime_reader_load(t->reader, &text, &octets)) {
+        add_file(t, p.id == HTML ? "message.html" : "text.txt", text);
+        return;
+    }
+    if (slice_eq(slice_from(octets, octets.len - nul.len), nul))
+        text.len -= nul.len;
+    add_letter(t, p.id == HTML ? "text/html" : "text/plain", charset_of(t, p), text);
+}
+
+static void add_rtf(struct tnef *t)
+{
+    struct ipm_source rtf = source_of(t, t->rich.octets), words;
+    struct slice octets;
+
+    if (!mime_reader_rtf(t->reader, &rtf)) {
+        t->has_more = true;
+        return;
+    }
+    add_file(t, "message.rtf", rtf);
+    if (!t->plain.id && mime_reader_load(t->reader, &rtf, &octets) &&
+        mime_reader_rtf_text(t->reader, octets, &words))
+        add_letter(t, "text/plain", "utf-8", words);
+}
+
 /* Outlook usually sends the text in front of its winmail.dat too, but what stands there may as well
  * be a disclaimer. */
-static void add_text(struct tnef *t)
+static void add_texts(struct tnef *t)
 {
-    const unsigned id = t->text.id;
-    struct ipm_source text = source_of(t, t->text.octets);
-
-    if (id == RTF && !mime_reader_rtf(t->reader, &text))
-        t->has_more = true;
-    else
-        add_file(t, id == RTF ? "message.rtf" : id == HTML ? "message.html" : "text.txt", text);
+    if (t->rich.id == RTF)
+        add_rtf(t);
+    if (t->plain.id)
+        add_text(t, t->plain);
+    if (t->rich.id == HTML)
+        add_text(t, t->rich);
 }
 
 static void read_attribute(struct tnef *t, enum attribute which, struct span value)
@@ -255,8 +323,8 @@ void mime_reader_tnef(struct mime_reader *r, struct mime_entity *leaf)
         (void)take(&t, &in, MIN(in.end - in.at, 2)); /* checksum, which some writers get wrong */
     }
     end_file(&t);
-    if (t.text.id && !t.broken)
-        add_text(&t);
+    if (!t.broken)
+        add_texts(&t);
     if (t.broken)
         g_array_set_size(t.files, 0);
     leaf->packed = mime_reader_array(r, t.files, &leaf->packed_count);

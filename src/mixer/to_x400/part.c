@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The body part for a leaf of the tree, and for MIME that stays as it is (RFC 2157). */
 #include "base/limits.h"
+#include "mime/wording.h"
 #include "mime/write.h"
 #include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
@@ -368,10 +369,54 @@ static bool is_body_part(struct inbound *in, const struct mime_entity *leaf)
     return error != X4_EINVAL && inbound_ok(in, error);
 }
 
+/* Does it say what the texts just before it do not? */
+static bool is_news(struct inbound *in, const struct mime_entity *letter, const struct buf *parts)
+{
+    enum { PARTS_BACK = 4 };
+    const struct ipm_new_part *all = (const void *)parts->p;
+    const size_t count = parts->len / sizeof(*all);
+    struct mime_news news = {.words = 1};
+    struct mime_wording said, wording;
+    struct ipm_source text;
+    struct arena arena;
+    bool is_partial;
+
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    mime_wording_init(&said);
+    mime_wording_init(&wording);
+    for (size_t i = count > PARTS_BACK ? count - PARTS_BACK : 0; i < count && !in->error; i++) {
+        if (all[i].kind == IPM_PART_TEXT && all[i].source)
+            inbound_ok(in, mime_wording_add(&said, all[i].source));
+    }
+    text = inbound_readable(in, letter, &arena, &is_partial);
+    if (!in->error && inbound_ok(in, mime_wording_add(&wording, &text)))
+        inbound_ok(in, mime_wording_compare(&wording, &said, &news));
+    mime_wording_free(&said);
+    mime_wording_free(&wording);
+    arena_free(&arena);
+    return mime_is(letter, INBOUND_HTML) ? news.words > 0 : news.any;
+}
+
+/* A winmail.dat mostly repeats the text in front of it, which nobody should have to read twice. */
+static void add_packed_letter(struct inbound *in, const struct mime_entity *leaf,
+                              const struct mime_entity *letter, struct buf *parts)
+{
+    if (inbound_is_shown(leaf, "text/plain") || is_news(in, letter, parts))
+        inbound_add_letter(in, letter, parts);
+    else if (mime_is(letter, INBOUND_HTML))
+        add_file(in, letter, parts);
+}
+
 static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
-    for (size_t i = 0; i < leaf->packed_count; i++)
-        inbound_add_leaf(in, &leaf->packed[i], parts);
+    for (size_t i = 0; i < leaf->packed_count; i++) {
+        if (inbound_is_shown(&leaf->packed[i], INBOUND_LETTERS))
+            add_packed_letter(in, leaf, &leaf->packed[i], parts);
+    }
+    for (size_t i = 0; i < leaf->packed_count; i++) {
+        if (!inbound_is_shown(&leaf->packed[i], INBOUND_LETTERS))
+            inbound_add_leaf(in, &leaf->packed[i], parts);
+    }
     if (!leaf->unpacked || !parts->len)
         add_file(in, leaf, parts);
 }

@@ -321,6 +321,49 @@ static void winmail_is_known_by_its_octets(void **state)
     expect_tree("text/plain[WINMAIL.DAT[application/octet-stream=Cat]]");
 }
 
+static void put_number(struct buf *out, size_t number)
+{
+    for (unsigned shift = 0; shift < 32; shift += 8)
+        buf_u8(out, number >> shift & 0xff);
+}
+
+/* A winmail.dat with a code page for its HTML, and one more property. */
+static void expect_letter(uint32_t tag, struct slice value, const char *type, const char *text)
+{
+    const size_t padding = (4 - value.len % 4) % 4;
+    const struct mime_entity *letter;
+
+    buf_reset(&input);
+    buf_slice(&input, SLICE_LIT("Content-Type: a/b\r\n\r\n\x78\x9f\x3e\x22\1\1\1\3\x90\6\0"));
+    put_number(&input, 24 + value.len + padding);
+    buf_slice(&input, SLICE_LIT("\2\0\0\0\3\0\xde\x3f\xb3\x6f\0\0")); /* ISO 8859-5 */
+    put_number(&input, tag);
+    put_number(&input, 1);
+    put_number(&input, value.len);
+    buf_slice(&input, value);
+    buf_append(&input, "\0\0\0\0", padding + 2);
+    parse_input();
+    assert_true(tree->unpacked && tree->packed_count);
+    letter = &tree->packed[tree->packed_count - 1];
+    assert_string_equal(letter->type.value, type);
+    assert_int_equal(ipm_source_append(&letter->text, &seen), X4_OK);
+    assert_string_equal(buf_cstr(&seen), text);
+}
+
+static void the_letter_in_a_winmail_is_text(void **state)
+{
+    (void)state;
+    expect_letter(0x1000001e, SLICE_LIT("Gr\xfcn\0"), "text/plain", "Grün");
+    expect_letter(0x1000001f, SLICE_LIT("\x2f\4a\0\0\0"), "text/plain", "Яa");
+    expect_letter(0x10130102, SLICE_LIT("<p>\xcf</p>"), "text/html", "<p>Я</p>");
+    expect_letter(
+        0x10090102,
+        SLICE_LIT("sizesizeMELAcrc.{\\rtf1\\ansicpg1252{\\fonttbl{\\f0 Arial;}"
+                  "{\\f1\\fcharset204 Arial;}}{\\*\\htmltag <p>}Gr\\'fcn {\\f1\\'df}\\par\r\n"
+                  "10{\\super 3} at {\\strike 9}8\\u8364? \\{\\u-10179?\\u-9139?\\}}"),
+        "text/plain", "Grün Я\r\n10^3 at [deleted: 9]8€ {👍}");
+}
+
 static void an_apple_double_file_has_its_name(void **state)
 {
     (void)state;
@@ -344,6 +387,7 @@ int main(void)
         TEST(files_are_cut_out_of_a_text),
         TEST(a_long_uuencoded_file_is_read_anywhere),
         TEST(winmail_is_known_by_its_octets),
+        TEST(the_letter_in_a_winmail_is_text),
         TEST(an_apple_double_file_has_its_name),
     };
 

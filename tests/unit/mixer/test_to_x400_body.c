@@ -290,7 +290,10 @@ static void other_structures(void **state)
            "A{ia5-text(1)} B{ia5-text(2)}");
     EXPECT(TWO(mixed, TEXT("See"), WINMAIL), "ia5-text(See) part-2.bin(F)");
     EXPECT(TWO(mixed, TEXT("Disclaimer"), WINMAIL "=01=0C=80=02=00=03=00=00=00Seecc"),
-           "ia5-text(Disclaimer) part-2.bin(F) text.txt(See)");
+           "ia5-text(Disclaimer) ia5-text(See) part-3.bin(F)");
+    EXPECT(TWO(mixed, TEXT("See"), WINMAIL "=01=0C=80=02=00=03=00=00=00Seecc"),
+           "ia5-text(See) part-2.bin(F)");
+    EXPECT("\r\nSee\r\nbegin 644 a.txt\r\n#0V%T\r\n`\r\nend\r\n", "ia5-text(See\r\n) a.txt(Cat)");
     EXPECT(TWO(mixed, TEXT("See"), LEAF("application/ms-tnef", "?")),
            "ia5-text(See) winmail.dat(?)");
     EXPECT(EXTERNAL, "ia5-text(MIME-Version: 1.0\r\n" EXTERNAL ")");
