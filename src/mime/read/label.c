@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 /* Each is compared with all before it. */
-enum { SECTIONS_MAX = 1000 };
+enum { SECTIONS_MAX = 200 };
 
 static const char FILE_NAMES[] = "name|filename";
 /* These end a file name that has no quotes, even without a semicolon. */

@@ -275,6 +275,22 @@ static void read_unparted(struct mime_reader *r, const struct mime_enclosure *wi
     }
 }
 
+/* A message in a transfer encoding is a good file too, and no reason to refuse the mail. */
+static void open_message(struct mime_reader *r, const struct mime_enclosure *within,
+                         struct mime_entity *leaf)
+{
+    const struct mime_entity as_file = *leaf;
+    const size_t parts = r->parts, mailboxes = r->mailboxes;
+
+    reopen(r, mime_encoding_of(leaf) != MIME_UNENCODED, within, leaf);
+    if (r->error != X4_ELIMIT || r->arena.full)
+        return;
+    r->error = X4_OK;
+    r->parts = parts;
+    r->mailboxes = mailboxes;
+    *leaf = as_file;
+}
+
 static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within,
                       struct mime_entity *out)
 {
@@ -289,7 +305,7 @@ static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within
     if (mime_is(out, FIELD_BODIES))
         mime_reader_groups(r, out);
     else if (mime_is(out, "message/rfc822|message/global"))
-        reopen(r, encoding != MIME_UNENCODED, within, out);
+        open_message(r, within, out);
     else if (mime_is(out, "text/plain") && !mime_file_name(out) &&
              strcmp(out->disposition.value, "attachment") != 0)
         mime_reader_embedded(r, out);

@@ -253,6 +253,15 @@ static void an_encoded_message_beyond_the_limits_stays_a_file(void **state)
     parse_input();
     assert_int_equal(tree->kind, MIME_LEAF);
     assert_true(tree->body.len > LIMIT_MIME_PARTS);
+
+    buf_reset(&input);
+    for (size_t i = 0; i < LIMIT_MIME_DEPTH; i++)
+        buf_text(&input, "Content-Type: message/rfc822\r\n\r\n");
+    buf_text(&input, "Content-Type: message/rfc822\r\n");
+    put_encoded(TRANSFER_BASE64, SLICE_LIT("Subject: too deep\r\n\r\n"));
+    parse_input();
+    describe(tree);
+    assert_non_null(strstr(buf_cstr(&seen), "[message/rfc822=Subject: too deep"));
 }
 
 static void files_are_cut_out_of_a_text(void **state)
