@@ -40,6 +40,8 @@ enum { IPM_TEXT_FORMS = CHARSET_COUNT + 1 };
 
 bool ipm_may_make(const struct ipm_target *target, enum ipm_form form);
 bool ipm_takes_set(const struct ipm_target *target, int64_t registration);
+/* A set that we only read, such as an Asian one, is converted for peers that take UTF-8. */
+bool ipm_converts_set(const struct ipm_target *target, int64_t registration);
 /* The forms that a text may get, the most widely read first; returns their number. */
 size_t ipm_text_forms(const struct ipm_target *target, struct ipm_text_form out[IPM_TEXT_FORMS]);
 void ipm_types_add_basic(struct ipm_types *types, uint32_t tag);

@@ -135,16 +135,16 @@ int ipm_text_step(struct ipm_conversion *c)
 
 /* ---- the old body part ----------------------------------------------------------------------- */
 
-/* False: it names a set that we do not have. */
-static bool choose_decoder(enum ipm_extended type, const struct ber_list *sets,
-                           struct text_decoder *out)
+/* False: it names a set that is not converted. */
+static bool choose_decoder(const struct ipm_target *target, enum ipm_extended type,
+                           const struct ber_list *sets, struct text_decoder *out)
 {
     if (type != IPM_EXT_GENERAL_TEXT) {
         *out = text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
         return true;
     }
     for (size_t i = 0; i < sets->count; i++) {
-        if (!charset_registration_name(*BER_ITEM(*sets, int64_t, i)))
+        if (!ipm_converts_set(target, *BER_ITEM(*sets, int64_t, i)))
             return false;
     }
     *out = text_decoder_for_registrations(sets->items, sets->count, NULL);
@@ -162,7 +162,7 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
         c->census = arena_alloc(c->arena, sizeof(*c->census));
     if (!t || !c->census)
         return X4_ENOMEM;
-    if (!choose_decoder(x->type, sets, &t->recoder.from))
+    if (!choose_decoder(&c->target, x->type, sets, &t->recoder.from))
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (c->target.first_edition)
         text_decoder_take_literally(&t->recoder.from);

@@ -28,6 +28,15 @@ bool ipm_takes_set(const struct ipm_target *target, int64_t registration)
            !(target->refused_sets & (set == CHARSET_NONE ? IPM_OTHER_SETS : 1u << set));
 }
 
+bool ipm_converts_set(const struct ipm_target *target, int64_t registration)
+{
+    const bool takes_utf8 =
+        ipm_may_make(target, IPM_AS_GENERAL_TEXT) && !(target->refused_sets & 1u << CHARSET_UTF8);
+
+    return charset_by_registration(registration) != CHARSET_NONE ||
+           (takes_utf8 && charset_registration_name(registration));
+}
+
 size_t ipm_text_forms(const struct ipm_target *target, struct ipm_text_form out[IPM_TEXT_FORMS])
 {
     size_t count = 0;
@@ -168,13 +177,6 @@ static int foresee_text(const struct ipm_target *target, enum charset set,
     return X4_OK;
 }
 
-/* A set that we only read is converted if nothing is lost, which is certain with UTF-8 alone. */
-static bool is_only_recoded(const struct ipm_target *target, int64_t registration)
-{
-    return charset_registration_name(registration) && ipm_may_make(target, IPM_AS_GENERAL_TEXT) &&
-           !(target->refused_sets & 1u << CHARSET_UTF8);
-}
-
 static int foresee_file(const struct ipm_target *target, struct ipm_converted *out)
 {
     out->types.file = !(target->refused_forms & IPM_AS_FILE);
@@ -208,8 +210,8 @@ static int foresee_extended(const struct ber_list *oids, const struct ipm_target
             lower = true;
         } else {
             upper = true;
-            error = foresee_text(target, is_only_recoded(target, registration) ? CHARSET_UTF8 : set,
-                                 out);
+            error = foresee_text(
+                target, ipm_converts_set(target, registration) ? CHARSET_UTF8 : CHARSET_NONE, out);
         }
     }
     return !error && lower && !upper ? foresee_text(target, CHARSET_ASCII, out) : error;

@@ -57,11 +57,12 @@ const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena)
 
     if (part->about.problem && part->type == IPM_EXT_GENERAL_TEXT && part->undecoded.read)
         return unknown_sets(part, arena);
-    if (!part->about.problem && !part->undefined && part->reading.basis == TEXT_GUESSED)
+    if (!part->about.problem && !part->reading.lost && part->reading.basis == TEXT_GUESSED)
         return "its character set is not stated, and may have been guessed wrongly";
-    if (part->about.problem || !part->undefined)
+    if (part->about.problem || !part->reading.lost)
         return part->about.problem;
-    counted = arena_printf(arena, "%" PRIu64 " of its characters cannot be read", part->undefined);
+    counted =
+        arena_printf(arena, "%" PRIu64 " of its characters cannot be read", part->reading.lost);
     return counted ? counted : "some of its characters cannot be read";
 }
 
@@ -133,7 +134,7 @@ int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena, str
     escapes = len - text.len;
     /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
      * for a letter and chose a set for it, which decoding undoes. */
-    if (escapes && !part->undefined && slice_eq(syntax, SLICE_LIT("UNOW"))) {
+    if (escapes && !part->reading.lost && slice_eq(syntax, SLICE_LIT("UNOW"))) {
         *out = part->data;
         return X4_OK;
     }

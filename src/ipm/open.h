@@ -27,7 +27,6 @@ struct ipm_opened_part {
     /* The octets of a text as they were sent. Also those of a file with a problem, of a forwarded
      * content of another type, and of a basic NATIONAL. read is NULL where there are none. */
     struct ipm_source undecoded;
-    uint64_t undefined;         /* TEXT: characters that became U+FFFD */
     struct text_report reading; /* TEXT, also of an unknown set: how undecoded was read */
 };
 

@@ -31,7 +31,6 @@ int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
     if (!error)
         error = ipm_filter_decode(&decoder, &part->undecoded, arena, &part->data);
     part->reading = decoder.report;
-    part->undefined = decoder.report.lost;
     if (!error && decoder.report.unknown_set && part->type != IPM_EXT_IA5_TEXT)
         return X4_EUNSUPP;
     return error;

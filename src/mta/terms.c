@@ -27,10 +27,10 @@ uint32_t mta_terms_for(const struct mta_work *w, struct mta_queue *queue)
 
     if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
         return 0;
-    if ((takes.convert_relayed || w->next_history.composed) &&
-        (takes.refused_forms || takes.refused_sets))
-        terms |=
-            takes.refused_forms << FORMS_SHIFT | takes.refused_sets << SETS_SHIFT | SECOND_EDITION;
+    if (takes.convert_relayed || w->next_history.composed)
+        terms |= takes.refused_forms << FORMS_SHIFT | takes.refused_sets << SETS_SHIFT;
+    if (terms >> FORMS_SHIFT)
+        terms |= SECOND_EDITION;
     return terms;
 }
 

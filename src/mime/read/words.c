@@ -186,15 +186,18 @@ static void put_as_words(struct mime_reader *r, struct slice octets, GString *ou
     }
 }
 
-/* The signs that give an address list its structure stay outside of the words. */
+/* The signs that give addresses and parameters their structure stay outside of the words, unless
+ * they may be octets of ISO 2022. */
 static void put_raw(struct mime_reader *r, struct slice raw, GString *out)
 {
+    const char *signs = memchr(raw.p, '\x1b', raw.len) ? "" : "\"<>(),;:=";
+
     while (raw.len) {
         size_t len = 0;
         struct slice inner;
         bool needed = false;
 
-        for (; len < raw.len && !strchr("\"<>(),;:", raw.p[len]); len++)
+        for (; len < raw.len && !strchr(signs, raw.p[len]); len++)
             needed |= needs_encoding(raw.p[len]);
         inner = slice_sub(raw, 0, len);
         while (inner.len && inner.p[0] == ' ')

@@ -129,7 +129,7 @@ static void check_loss(struct draft *d, const struct ipm_opened_part *part)
     static const char why[] = "a text has characters that its character set does not define";
     const struct mts_envelope *e = d->envelope;
 
-    if (!part->undefined || !e)
+    if (!part->reading.lost || !e)
         return;
     if (ber_bit(&e->indicators, MTS_IMPLICIT_CONVERSION_PROHIBITED))
         draft_refuse(d, MTS_CONVERSION_NOT_PERFORMED, MTS_IMPLICIT_CONVERSION_NOT_ALLOWED, why);

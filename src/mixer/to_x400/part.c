@@ -133,6 +133,16 @@ static struct ipm_strings labels(struct inbound *in, struct inbound_file file, c
     return out;
 }
 
+/* Then its field comes along, from which somebody can make out the file's name. */
+static bool is_doubtful(const struct mime_label *label)
+{
+    for (size_t i = 0; i < label->parameter_count; i++) {
+        if (label->parameters[i].is_doubtful)
+            return true;
+    }
+    return false;
+}
+
 /* 2.3, 3.1.1 */
 static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file file,
                                          size_t number)
@@ -154,8 +164,9 @@ static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file
     id = mime_next_id(&id);
     if (id.len)
         inbound_ok(in, mixer_id_to_x400(in->m, id, &part.content_id));
-    if (in->strict && mime_find(leaf, "Content-Type") &&
-        !(part.application && is_ordinary_file(leaf))) {
+    if (mime_find(leaf, "Content-Type") &&
+        ((in->strict && !(part.application && is_ordinary_file(leaf))) ||
+         (!file.original_of && (is_doubtful(&leaf->type) || is_doubtful(about))))) {
         part.application = MIXER_APPLICATION_MIME;
         part.fields = inbound_content_fields(
             in, leaf, "Content-Transfer-Encoding|Content-Length|Content-ID|Content-Description");

@@ -217,6 +217,16 @@ static void blind_recipients_see_only_themselves(void **state)
     }
 }
 
+static void a_doubtful_file_name_comes_along(void **state)
+{
+    struct rig *rig = *state;
+    const struct ipm_opened ipm =
+        convert(rig, "Content-Type: application/pdf; name*=x-nobody''%E4.pdf\r\n\r\nx");
+
+    assert_true(slice_eq(ipm.parts[ipm.part_count - 1].about.name, SLICE_LIT("ä.pdf")));
+    assert_non_null(slice_find(rig->apdus[0].content, SLICE_LIT("name*=x-nobody''%E4.pdf")));
+}
+
 static void doubtful_fields_come_along(void **state)
 {
     struct rig *rig = *state;
@@ -379,6 +389,7 @@ int main(void)
         RIG_TEST(blind_recipients_see_only_themselves),
         RIG_TEST(a_thousand_blind_recipients_are_few_copies),
         RIG_TEST(doubtful_fields_come_along),
+        RIG_TEST(a_doubtful_file_name_comes_along),
         RIG_TEST(receipts_are_asked_of_this_envelope_for_its_sender),
         RIG_TEST(people_can_be_answered),
         RIG_TEST(subjects_are_whole_or_absent),

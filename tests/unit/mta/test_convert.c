@@ -4,10 +4,12 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "ipm/convert.h"
 #include "ipm/open.h"
 #include "memory_store/shared.h"
 #include "mta/home.h"
 #include "mta/internal.h"
+#include "mta/terms.h"
 
 #include "../mts/ber_text.h"
 
@@ -132,6 +134,27 @@ static void a_copy_in_doubt_keeps_its_octets(void **state)
             bench_restart(b);
         assert_slice(transfer(b, NULL), first);
     }
+}
+
+/* What the first edition gives is tested in tests/unit/ipm/test_convert.c. */
+static void only_terms_of_the_last_release_spell_as_it_did(void **state)
+{
+    enum { IA5_ONLY_IN_RELEASE_0_2 = 0xf1 };
+    const struct mta_takes old = mta_terms_unpack(IA5_ONLY_IN_RELEASE_0_2);
+    const struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = SLICE_LIT("10³")};
+    struct bench *b = *state;
+    struct buf content;
+
+    assert_true(old.first_edition);
+    assert_int_equal(old.refused_forms, IPM_AS_ANY & ~IPM_AS_IA5);
+    buf_init(&content, LIMIT_ENVELOPE);
+    assert_int_equal(
+        ipm_compose(&(struct ipm_message){.this_ipm.local = "1", .parts = &part, .part_count = 1},
+                    &content),
+        X4_OK);
+    bench_change(b, TO_PARIS, IA5_ONLY);
+    bench_submit(b, &to_bob, arena_adopt(&b->arena, &content));
+    assert_slice(text_of(b, part_of(b, transfer(b, NULL))), SLICE_LIT("10^3"));
 }
 
 static void downgrading_is_among_the_terms(void **state)
@@ -402,6 +425,7 @@ int main(void)
         TEST(what_waits_follows_the_connector),
         TEST(a_deferred_message_stays_composed),
         TEST(a_copy_in_doubt_keeps_its_octets),
+        TEST(only_terms_of_the_last_release_spell_as_it_did),
         TEST(downgrading_is_among_the_terms),
         TEST(terms_end_with_the_doubt),
         TEST(old_terms_return_nothing),
