@@ -281,25 +281,9 @@ static size_t replacements_in(struct slice text)
 
 static void any_octets_are_read_or_told(void **state)
 {
-    static const char *const pieces[] = {"\x1b$B",
-                                         "\x1b(B",
-                                         "\x1b$)C",
-                                         "\x1b-F",
-                                         "\x1b%G",
-                                         "\x1b$*H",
-                                         "\x1bN",
-                                         "\x1b",
-                                         "\x0e",
-                                         "\x0f",
-                                         "~{",
-                                         "+",
-                                         "\r\n",
-                                         "ä",
-                                         "\xfe\xff",
-                                         "\x81"
-                                         "0",
-                                         "\x8e",
-                                         "\x8f"};
+    static const char *const pieces[] = {
+        "\x1b$B", "\x1b(B", "\x1b$)C", "\x1b-F", "\x1b%G", "\x1b$*H",  "\x1bN",    "\x1b", "\x0e",
+        "\x0f",   "~{",     "+",       "\r\n",   "ä",      "\xfe\xff", "\x81\x30", "\x8e", "\x8f"};
 
     (void)state;
     for (size_t round = 0; round < 30 * (COUNT(SETS) + CHARSET_COUNT + 3); round++) {
