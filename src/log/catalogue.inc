@@ -305,6 +305,9 @@ EVENT(UNREAD_SENT_AGAIN, 20142, INFO, X400,
       "{mts-id}: queued again for {connector}, whose peer has confirmed it and cannot have read it", "")
 EVENT(ENCODING_PROBE, 20143, INFO, X400,
       "{mts-id}: probe queued for {connector}, whose peer has never sent anything: its report will show whether it has read the objects with extensions that it has confirmed", "")
+EVENT(ENCODING_PROBE_UNANSWERED, 20144, WARNING, X400,
+      "{connector}: the peer has confirmed objects with extensions, but has never sent anything and answers no probe; if it is PP, it has discarded them",
+      "Ask the peer's operator. For PP set extensions to explicit, which sends the kept objects again; for any other MTA set it to all.")
 EVENT(LOG_LOST, 20150, WARNING, INTERNAL,
       "{count} events are missing in {sink}, which was blocked",
       "Look for a stopped journal, a pipe without a reader or a disk that hangs.")

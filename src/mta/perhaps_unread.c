@@ -147,6 +147,9 @@ static void queue_probe(struct mta_work *w, const struct store_delivery *row,
     mta_encoding_probe_queue(w, queue);
     if (w->error)
         return;
+    if (seen->unanswered_probes)
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ENCODING_PROBE_UNANSWERED,
+                  EV_STR("connector", queue->dn));
     seen->next_probe_at =
         w->mta->io->ops->now(w->mta->io) + ((int64_t)PROBE_AGAIN_MS << seen->unanswered_probes);
     seen->unanswered_probes += seen->unanswered_probes < PROBE_DOUBLINGS;

@@ -137,6 +137,12 @@ def test_a_hardship_comes_about(hardship, sign):
     pytest.fail('no run shows it')
 
 
+def test_an_unanswered_probe_is_told_of():
+    trace = run('--replay', pathlib.Path(__file__).parent / '../sim/seeds/probe-answered-another-way.plan').stdout
+    numbers = [line.split()[2] for line in trace.splitlines() if ' 2014' in line]
+    assert numbers[:3] == ['20143', '20143', '20144']
+
+
 def test_an_unknown_hardship_is_refused():
     assert run('--with', 'damage,hail', '--seed', 1).returncode == 2
 
