@@ -12,7 +12,10 @@
 #include <unistd.h>
 
 #ifdef HAVE_SECCOMP
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <seccomp.h>
+#include <stddef.h>
 #endif
 
 /* A sanitizer maps terabytes, and must open files to report what it has found in here. Such builds
@@ -47,9 +50,35 @@ static bool set_limit(unsigned resource, rlim_t value)
     return setrlimit(resource, &(struct rlimit){value, value}) == 0;
 }
 
-static bool filter_calls(void)
-{
 #ifdef HAVE_SECCOMP
+enum { INSTRUCTIONS_MAX = 256 };
+
+/* libseccomp's program follows a first instruction whose result it does not use. When a filter is
+ * loaded, the kernel runs it for every system call there is, to remember the verdicts; that takes
+ * longer than all the calls of a short life. It gives up where an argument is read. */
+static struct sock_filter instructions[INSTRUCTIONS_MAX] = {
+    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args))};
+static struct sock_fprog program = {0, instructions}; /* the kernel refuses an empty one */
+
+static void export_filter(scmp_filter_ctx filter)
+{
+    const size_t room = sizeof(instructions) - sizeof(instructions[0]);
+    ssize_t len = 0;
+    int ends[2];
+
+    if (pipe(ends))
+        return;
+    if (seccomp_export_bpf(filter, ends[1]) == 0)
+        len = read(ends[0], instructions + 1, room);
+    if (len > 0 && (size_t)len < room)
+        program.len = (unsigned short)(1 + (size_t)len / sizeof(instructions[0]));
+    close(ends[0]);
+    close(ends[1]);
+}
+
+/* Once, for all sandboxes. After a failure none of them starts. */
+static void compile_filter(void)
+{
     static const char *const allowed[] = {"read",  "pread64",   "send",      "sendto", "brk",
                                           "mmap",  "mmap2",     "mremap",    "munmap", "madvise",
                                           "futex", "getrandom", "exit_group"};
@@ -62,13 +91,26 @@ static bool filter_calls(void)
     if (good && keeps_stderr)
         good = seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(write), 1,
                                 SCMP_A0(SCMP_CMP_EQ, STDERR_FILENO)) == 0;
-    good = good && seccomp_load(filter) == 0;
+    if (good)
+        export_filter(filter);
     seccomp_release(filter);
-    return good;
-#else
-    return true;
-#endif
 }
+
+static bool filter_calls(void)
+{
+    return prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0 &&
+           prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L) == 0;
+}
+#else
+static void compile_filter(void)
+{
+}
+
+static bool filter_calls(void)
+{
+    return true;
+}
+#endif
 
 static bool confine(void)
 {
@@ -128,6 +170,7 @@ static _Noreturn void run_maker(int from)
     signal(SIGHUP, SIG_IGN);
     signal(SIGINT, SIG_IGN);
     signal(SIGTERM, SIG_IGN);
+    compile_filter();
     for (;;) {
         struct parcel parcel;
         struct cmsghdr *header = parcel_init(&parcel);
