@@ -4,6 +4,10 @@
 #include "ber/strict.h"
 #include "mixer/address/internal.h"
 
+/* SHA256() finds its code through OpenSSL's providers, on a score of pages that each converter
+ * of the gateway would first have to map. The older functions are that code. */
+#define OPENSSL_API_COMPAT 10101
+
 #include <assert.h>
 #include <openssl/sha.h>
 
@@ -13,9 +17,10 @@ enum { PREFIX_LEN = sizeof(PREFIX) - 1, DIGEST_LEN = 16 };
 int address_digest(struct slice data, size_t len, char *out)
 {
     uint8_t digest[SHA256_DIGEST_LENGTH + 1] = {0};
+    SHA256_CTX sum;
 
     assert(len <= 52);
-    if (!SHA256(data.p, data.len, digest))
+    if (!SHA256_Init(&sum) || !SHA256_Update(&sum, data.p, data.len) || !SHA256_Final(digest, &sum))
         return X4_ENOMEM;
     for (size_t i = 0, bit = 0; i < len; i++, bit += 5) {
         const unsigned pair = digest[bit / 8] * 256u + digest[bit / 8 + 1];

@@ -2,6 +2,7 @@
 #include "prog/x400gw/api.h"
 
 #include <curl/curl.h>
+#include <dlfcn.h>
 #include <pthread.h>
 #include <stdlib.h>
 
@@ -13,6 +14,39 @@ struct api {
     CURL *curl;
 };
 
+/* libcurl brings two dozen other libraries. Were they there from the start, the kernel would copy
+ * and take down their mappings for each converter, which costs more than converting a letter. */
+static struct {
+    __typeof__(curl_easy_init) *init;
+    __typeof__(curl_easy_setopt) *setopt;
+    __typeof__(curl_easy_perform) *perform;
+    __typeof__(curl_easy_getinfo) *getinfo;
+    __typeof__(curl_easy_strerror) *describe;
+    __typeof__(curl_easy_cleanup) *cleanup;
+    __typeof__(curl_global_cleanup) *global_cleanup;
+} libcurl;
+
+static bool find_function(void *library, const char *name, void *pointer)
+{
+    void *address = dlsym(library, name);
+
+    memcpy(pointer, &address, sizeof(address));
+    return address != NULL;
+}
+
+static bool load_libcurl(void)
+{
+    void *library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
+
+    return library && find_function(library, "curl_easy_init", &libcurl.init) &&
+           find_function(library, "curl_easy_setopt", &libcurl.setopt) &&
+           find_function(library, "curl_easy_perform", &libcurl.perform) &&
+           find_function(library, "curl_easy_getinfo", &libcurl.getinfo) &&
+           find_function(library, "curl_easy_strerror", &libcurl.describe) &&
+           find_function(library, "curl_easy_cleanup", &libcurl.cleanup) &&
+           find_function(library, "curl_global_cleanup", &libcurl.global_cleanup);
+}
+
 static size_t on_body(char *octets, size_t size, size_t count, void *ctx)
 {
     struct buf *body = ctx;
@@ -21,27 +55,32 @@ static size_t on_body(char *octets, size_t size, size_t count, void *ctx)
     return body->error ? 0 : size * count;
 }
 
-struct api *api_new(const char *socket)
+int api_open(struct gateway *g, struct why *why)
 {
-    struct api *api = malloc(sizeof(*api));
+    const char *socket = conf_str(&g->node.keys, "control");
+    struct api *api;
 
+    if (!load_libcurl())
+        return why_set(why, X4_EIO, "libcurl is needed to ask x400d: %s", dlerror());
+    api = malloc(sizeof(*api));
     if (!api)
-        return NULL;
-    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, curl_easy_init()};
-    if (!api->curl || curl_easy_setopt(api->curl, CURLOPT_UNIX_SOCKET_PATH, socket) ||
-        curl_easy_setopt(api->curl, CURLOPT_PROXY, "") ||
-        curl_easy_setopt(api->curl, CURLOPT_NOSIGNAL, 1L) ||
-        curl_easy_setopt(api->curl, CURLOPT_TIMEOUT, (long)PATIENCE_S) ||
-        curl_easy_setopt(api->curl, CURLOPT_WRITEFUNCTION, on_body))
+        return why_no_memory(why);
+    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, libcurl.init()};
+    if (!api->curl || libcurl.setopt(api->curl, CURLOPT_UNIX_SOCKET_PATH, socket) ||
+        libcurl.setopt(api->curl, CURLOPT_PROXY, "") ||
+        libcurl.setopt(api->curl, CURLOPT_NOSIGNAL, 1L) ||
+        libcurl.setopt(api->curl, CURLOPT_TIMEOUT, (long)PATIENCE_S) ||
+        libcurl.setopt(api->curl, CURLOPT_WRITEFUNCTION, on_body))
         api_free(&api);
-    return api;
+    g->api = api;
+    return api ? X4_OK : why_no_memory(why);
 }
 
 void api_free(struct api **api)
 {
     if (*api) {
-        curl_easy_cleanup((*api)->curl);
-        curl_global_cleanup();
+        libcurl.cleanup((*api)->curl);
+        libcurl.global_cleanup();
     }
     free(*api);
     *api = NULL;
@@ -57,16 +96,16 @@ static int fetch(struct api *api, const char *target, struct buf *body, struct w
     snprintf(url, sizeof(url), "http://x400d%s", target);
     if (pthread_mutex_clocklock(&api->lock, CLOCK_MONOTONIC, &until)) /* or the waits add up */
         return why_set(why, X4_ENET, "%s: no answer in time", api->socket);
-    curl_easy_setopt(api->curl, CURLOPT_URL, url);
-    curl_easy_setopt(api->curl, CURLOPT_WRITEDATA, body);
-    result = curl_easy_perform(api->curl);
-    curl_easy_getinfo(api->curl, CURLINFO_RESPONSE_CODE, &status);
+    libcurl.setopt(api->curl, CURLOPT_URL, url);
+    libcurl.setopt(api->curl, CURLOPT_WRITEDATA, body);
+    result = libcurl.perform(api->curl);
+    libcurl.getinfo(api->curl, CURLINFO_RESPONSE_CODE, &status);
     if (result == CURLE_COULDNT_CONNECT)
-        curl_easy_getinfo(api->curl, CURLINFO_OS_ERRNO, &cause);
+        libcurl.getinfo(api->curl, CURLINFO_OS_ERRNO, &cause);
     pthread_mutex_unlock(&api->lock);
     if (result)
         return why_set(why, X4_ENET, "%s: %s", api->socket,
-                       cause ? strerror((int)cause) : curl_easy_strerror(result));
+                       cause ? strerror((int)cause) : libcurl.describe(result));
     if (status != HTTP_OK)
         return why_set(why, status == HTTP_BAD_REQUEST ? X4_ESYNTAX : X4_ENET,
                        "x400d answers %ld %.*s", status, SLICE_ARG(buf_view(body)));
@@ -88,8 +127,10 @@ int api_get(struct api *api, const char *target, json_t **answer, struct why *wh
 static void put_parameter(struct buf *target, const char *before, struct slice value)
 {
     buf_text(target, before);
-    for (size_t i = 0; i < value.len; i++)
-        buf_printf(target, "%%%02X", value.p[i]);
+    for (size_t i = 0; i < value.len; i++) {
+        buf_u8(target, '%');
+        buf_hex(target, slice_sub(value, i, 1));
+    }
 }
 
 int api_check_address(struct api *api, const struct or_address *address, const char *connector,

@@ -5,7 +5,8 @@
 #include "oraddr/oraddr.h"
 #include "prog/x400gw/gateway.h"
 
-struct api *api_new(const char *socket); /* NULL: out of memory */
+/* Sets g->api. Call it after sandbox_start(), since it loads libraries. */
+int api_open(struct gateway *g, struct why *why);
 void api_free(struct api **api);
 
 /* target: "/v1/status". X4_ESYNTAX: x400d finds fault with the question; X4_ENET. */

@@ -10,6 +10,7 @@
 /* Octets that a converter may have written to the disk, as products and as rows of the state. */
 #define OUTPUT_MAX ((uint64_t)4 << 30)
 enum { REMEMBERED_MAX = 4 * FRAME_MAX, ATTEMPTS = 2, FAILED = X4_EPROTO };
+enum { ROWS_AT_ONCE = 32 };
 
 struct talk {
     struct conversion *c;
@@ -19,6 +20,9 @@ struct talk {
     struct cursor in;        /* over body */
     struct product *product; /* that is being written */
     size_t remembered;
+    struct state_row rows[ROWS_AT_ONCE]; /* that are still to be written */
+    size_t row_count;
+    struct arena row_octets;
 };
 
 void conversion_init(struct conversion *c, const struct gateway *g, struct spool *input)
@@ -60,13 +64,37 @@ static int nonsense(struct talk *t)
     return failed(t, "has given a malformed answer");
 }
 
+/* Before the converter can ask for them, and before its products go on. */
+static int write_rows(struct talk *t)
+{
+    const int error =
+        t->row_count ? state_put_all(t->c->gateway->state, t->rows, t->row_count) : X4_OK;
+
+    t->row_count = 0;
+    arena_reset(&t->row_octets);
+    return error;
+}
+
+static int add_row(struct talk *t, unsigned table, struct slice key, struct slice value)
+{
+    const struct state_row row = {table, arena_dup(&t->row_octets, key),
+                                  arena_dup(&t->row_octets, value)};
+
+    if (row.key.len != key.len || row.value.len != value.len)
+        return X4_ENOMEM;
+    t->rows[t->row_count++] = row;
+    return t->row_count == ROWS_AT_ONCE || t->body.len > PIECE ? write_rows(t) : X4_OK;
+}
+
 /* If the converter has gone, the next frame shows it. */
 static int answer_get(struct talk *t, unsigned table, struct slice key)
 {
     struct slice value = SLICE_NONE;
     struct arena arena;
-    int error;
+    int error = write_rows(t);
 
+    if (error)
+        return error;
     arena_init(&arena, FRAME_MAX);
     error = state_get(t->c->gateway->state, table, key, &arena, &value);
     frame_write(t->fd, error ? FRAME_NO_VALUE : FRAME_VALUE, value);
@@ -88,7 +116,7 @@ static int on_memory(struct talk *t, enum frame_kind kind)
     if (kind != FRAME_PUT)
         error = answer_get(t, table, key);
     else
-        error = state_put(t->c->gateway->state, table, key, cursor_rest(&t->in));
+        error = add_row(t, table, key, cursor_rest(&t->in));
     return error ? why_no_state(&t->c->why) : X4_OK;
 }
 
@@ -131,6 +159,11 @@ static int on_cancel(struct talk *t)
     return X4_OK;
 }
 
+static int on_result(struct talk *t)
+{
+    return write_rows(t) ? why_no_state(&t->c->why) : spool_end(&t->c->output, &t->c->why);
+}
+
 static int on_frame(struct talk *t, enum frame_kind kind)
 {
     t->in = cursor_make(buf_view(&t->body));
@@ -141,7 +174,7 @@ static int on_frame(struct talk *t, enum frame_kind kind)
     case FRAME_BEGIN: return on_begin(t);
     case FRAME_DATA: return t->product ? on_data(t) : nonsense(t);
     case FRAME_CANCEL: return t->product ? on_cancel(t) : nonsense(t);
-    case FRAME_RESULT: return spool_end(&t->c->output, &t->c->why);
+    case FRAME_RESULT: return on_result(t);
     case FRAME_ERROR:
         return why_set(&t->c->why, FAILED, "the converter has failed: %.*s", SLICE_ARG(t->in.in));
     case FRAME_NONE: return failed(t, "has crashed, or has reached a limit of time or memory");
@@ -157,9 +190,20 @@ static struct talk talk_begin(struct conversion *c, enum frame_kind request, siz
 
     c->count = count;
     buf_init(&t.body, FRAME_MAX);
+    arena_init(&t.row_octets, REMEMBERED_MAX);
     frame_put_number(&t.body, wall_ms());
     frame_put_number(&t.body, (int64_t)c->input->len);
     return t;
+}
+
+static int start_converter(const struct spool *input)
+{
+    const int file = spool_share(input);
+    const int fd = file >= 0 ? sandbox_open(file) : X4_EBUSY;
+
+    if (file >= 0)
+        close(file);
+    return fd;
 }
 
 /* Until t->in is the result. */
@@ -169,7 +213,7 @@ static int talk_on(struct talk *t)
     enum frame_kind kind;
     int error;
 
-    t->fd = t->body.error ? t->body.error : sandbox_open(c->input->fd);
+    t->fd = t->body.error ? t->body.error : start_converter(c->input);
     if (t->fd < 0)
         return why_set(&c->why, t->fd, "no converter can be started");
     frame_flush(t->fd, t->request, &t->body);
@@ -191,6 +235,7 @@ static int talk_end(struct talk *t, int error)
     if (!error && t->in.error)
         error = nonsense(t);
     buf_free(&t->body);
+    arena_free(&t->row_octets);
     if (error == FAILED &&
         state_add(c->gateway->state, STATE_FAILURES, digest_view(&c->digest), 1) >= ATTEMPTS)
         return X4_EUNSUPP;

@@ -19,13 +19,33 @@ struct converter {
     int fd;
     struct mixer mixer;
     struct ipm_source input;
-    struct buf body; /* of the next frame */
-    struct buf data; /* of the product, until it is worth a frame */
+    struct buf body;   /* of the next frame */
+    struct buf data;   /* of the product, until it is worth a frame */
+    struct buf frames; /* that have not been written yet */
 };
+
+static int write_frames(struct converter *c)
+{
+    const bool written = !c->frames.error && sandbox_write(c->fd, buf_view(&c->frames));
+
+    buf_reset(&c->frames);
+    return written ? X4_OK : X4_EIO;
+}
+
+/* Each write wakes the front. So what needs no answer waits for more, unless it is long. */
+static int tell(struct converter *c, enum frame_kind kind, struct buf *body)
+{
+    if (!body->error && body->len >= PIECE)
+        return write_frames(c) == X4_OK && frame_flush(c->fd, kind, body) ? X4_OK : X4_EIO;
+    frame_queue(&c->frames, kind, body);
+    return c->frames.error || c->frames.len >= PIECE ? write_frames(c) : X4_OK;
+}
 
 static int say(struct converter *c, enum frame_kind kind)
 {
-    return frame_flush(c->fd, kind, &c->body) ? X4_OK : X4_EIO;
+    const int error = tell(c, kind, &c->body);
+
+    return error ? error : write_frames(c);
 }
 
 /* Reads settings from the next frame, and puts them in force. */
@@ -83,7 +103,7 @@ static int put(void *ctx, enum mixer_table table, struct slice key, struct slice
     frame_put_number(&c->body, table);
     frame_put_octets(&c->body, key);
     buf_slice(&c->body, value);
-    return say(c, FRAME_PUT);
+    return tell(c, FRAME_PUT, &c->body);
 }
 
 /* ---- products -------------------------------------------------------------------------------- */
@@ -101,14 +121,14 @@ static int write_data(void *ctx, struct slice data)
     struct converter *c = ctx;
 
     buf_slice(&c->data, data);
-    return c->data.len < PIECE || frame_flush(c->fd, FRAME_DATA, &c->data) ? X4_OK : X4_EIO;
+    return c->data.len < PIECE ? X4_OK : tell(c, FRAME_DATA, &c->data);
 }
 
 static int end_product(void *ctx, bool complete)
 {
     struct converter *c = ctx;
 
-    return frame_flush(c->fd, complete ? FRAME_DATA : FRAME_CANCEL, &c->data) ? X4_OK : X4_EIO;
+    return tell(c, complete ? FRAME_DATA : FRAME_CANCEL, &c->data);
 }
 
 static int begin_transaction(void *ctx, const struct mixer_transaction *t)
@@ -117,7 +137,7 @@ static int begin_transaction(void *ctx, const struct mixer_transaction *t)
 
     put_head(c, t->message_id, t->covers, t->envelope->recipient_count);
     frame_put_envelope(&c->body, t->envelope);
-    return say(c, FRAME_BEGIN);
+    return tell(c, FRAME_BEGIN, &c->body);
 }
 
 static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
@@ -130,7 +150,7 @@ static int begin_apdu(struct converter *c, const struct mixer_apdu *apdu)
     mts_identifier_print(mts_apdu_identifier(&decoded), &c->data);
     put_head(c, buf_cstr(&c->data), apdu->covers, apdu->cover_count);
     buf_reset(&c->data);
-    return say(c, FRAME_BEGIN);
+    return tell(c, FRAME_BEGIN, &c->body);
 }
 
 static int take_apdu(void *ctx, const struct mixer_apdu *apdu)
@@ -220,6 +240,7 @@ static void serve(int fd)
     buf_init(&asked, FRAME_MAX);
     buf_init(&c.body, FRAME_MAX);
     buf_init(&c.data, FRAME_MAX);
+    buf_init(&c.frames, FRAME_MAX);
     kind = frame_read(fd, &asked);
     if (kind == FRAME_NONE)
         return;
@@ -237,12 +258,28 @@ static void serve(int fd)
 
 /* ---- in the process that makes the converters ------------------------------------------------ */
 
+/* GMime sets up each of its classes when it meets the first object. */
+static void read_sample(void)
+{
+    struct mime_entity *sample = NULL;
+
+    mime_read_octets(SLICE_LIT("From: a@example.org\r\n"
+                               "Content-Type: multipart/mixed; boundary=b\r\n\r\n"
+                               "--b\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\na\r\n"
+                               "--b\r\nContent-Type: application/pdf\r\n"
+                               "Content-Disposition: attachment; filename=a\r\n"
+                               "Content-Transfer-Encoding: base64\r\n\r\nYQ==\r\n--b--\r\n"),
+                     &sample);
+    mime_read_free(&sample);
+}
+
 /* They open files when they are first used, which a converter cannot. */
 static void load_libraries(void)
 {
     uint8_t digest[SHA256_DIGEST_LENGTH];
 
     mime_read_prepare();
+    read_sample();
     SHA256((const uint8_t *)"", 0, digest);
     tzset();
 }

@@ -11,9 +11,17 @@ struct header {
 
 bool frame_write(int fd, enum frame_kind kind, struct slice body)
 {
-    const struct header h = {kind, (uint32_t)body.len};
+    /* The beginning goes with the header, so that a short frame wakes its reader once. */
+    struct {
+        struct header header;
+        uint8_t start[2048];
+    } first = {.header = {kind, (uint32_t)body.len}};
+    const size_t len = slice_sub(body, 0, sizeof(first.start)).len;
 
-    return sandbox_write(fd, slice_make(&h, sizeof(h))) && sandbox_write(fd, body);
+    if (len)
+        memcpy(first.start, body.p, len);
+    return sandbox_write(fd, slice_make(&first, sizeof(first.header) + len)) &&
+           sandbox_write(fd, slice_from(body, len));
 }
 
 bool frame_flush(int fd, enum frame_kind kind, struct buf *body)
@@ -22,6 +30,17 @@ bool frame_flush(int fd, enum frame_kind kind, struct buf *body)
 
     buf_reset(body);
     return written;
+}
+
+void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body)
+{
+    const struct header h = {kind, (uint32_t)body->len};
+
+    if (!frames->error)
+        frames->error = body->error;
+    buf_append(frames, &h, sizeof(h));
+    buf_slice(frames, buf_view(body));
+    buf_reset(body);
 }
 
 enum frame_kind frame_read(int fd, struct buf *body)

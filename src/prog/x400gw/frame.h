@@ -31,6 +31,8 @@ enum { FRAME_MAX = 4 * LIMIT_ENVELOPE };
 bool frame_write(int fd, enum frame_kind kind, struct slice body);
 /* The same, and empties the buffer. */
 bool frame_flush(int fd, enum frame_kind kind, struct buf *body);
+/* Moves the body, as a frame, to the end of those that are to be written together. */
+void frame_queue(struct buf *frames, enum frame_kind kind, struct buf *body);
 enum frame_kind frame_read(int fd, struct buf *body);
 
 /* Values within a body. What is taken borrows the body; errors are the cursor's. */

@@ -77,10 +77,7 @@ static int load(struct gateway *g, const char *path, struct why *why)
     if (group && privileges_group(group) == (gid_t)-1)
         return why_set(why, X4_ECONFIG, "%s: socket-group: this machine has no group %s", path,
                        group);
-    if (conf_str(&g->node.keys, "directory"))
-        return X4_OK;
-    g->api = api_new(conf_str(&g->node.keys, "control"));
-    return g->api ? X4_OK : why_no_memory(why);
+    return conf_str(&g->node.keys, "directory") ? X4_OK : api_open(g, why);
 }
 
 static int test(const struct gateway *g, struct why *why)

@@ -3,7 +3,8 @@ gateway_args = ['-DX400D_VERSION="@0@"'.format(meson.project_version()),
 gateway_args += dep_systemd.found() ? ['-DHAVE_SYSTEMD'] : []
 gateway_deps = [dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_log, dep_lib_mime_read,
   dep_lib_mixer, dep_lib_mixer_configured, dep_lib_p1, dep_lib_smtp, dep_lib_stack,
-  dep_crypto, dep_curl, dep_sqlite, dep_systemd, dep_threads]
+  dep_crypto, dep_sqlite, dep_systemd, dep_threads,
+  dep_curl.partial_dependency(compile_args: true, includes: true)]  # api.c loads it
 # Apart from main(), so that it can be tested.
 lib_gateway = static_library('gateway',
   ['api.c', 'arrival.c', 'assoc.c', 'attempt.c', 'convert.c', 'converter.c', 'digest.c', 'frame.c',
@@ -13,5 +14,6 @@ lib_gateway = static_library('gateway',
   c_args: [gateway_args, seldom_run], dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)
 x400gw = executable('x400gw', 'main.c', c_args: gateway_args,
+  link_args: '-Wl,-z,now',  # or each converter would look up the functions that it calls
   dependencies: [dep_lib_gateway, dep_lib_terminal],
   install: true, install_dir: get_option('sbindir'))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A message on its way through: a file without a name, which is never flushed to the disk, because
- * its sender still has the message. The first error stays until spool_end(). */
+/* A message on its way through: in memory while it is short, then a file without a name, which is
+ * never flushed to the disk, because its sender still has the message. The first error stays until
+ * spool_end(). */
 #pragma once
 
 #include "ipm/pieces.h"
@@ -9,7 +10,10 @@
 #include <stdio.h>
 
 struct spool {
-    FILE *file;
+    const char *directory;
+    bool in_memory;
+    struct buf held; /* while it is */
+    FILE *file;      /* afterwards */
     int fd;
     uint64_t len;
     uint64_t reserve; /* octets of the disk that it leaves free */
@@ -21,6 +25,9 @@ void spool_write(struct spool *s, struct slice octets);
 /* From now on it can be read. */
 int spool_end(struct spool *s, struct why *why);
 struct ipm_source spool_source(struct spool *s);
+/* After spool_end(): a descriptor of a file that never holds another message, which the caller
+ * closes; or -1. */
+int spool_share(const struct spool *s);
 /* Also for a struct of zeros. */
 void spool_close(struct spool *s);
 

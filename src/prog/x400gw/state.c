@@ -42,7 +42,19 @@ static const char schema[] =
     "CREATE INDEX IF NOT EXISTS kept_expiry ON kept (expires_ms); COMMIT";
 
 enum parameter { NOW = 1, KIND, KEY, EXPIRES, VALUE };
-enum statement { GET, PUT, APPEND, WITHDRAW, LIST, ADD, SWEEP, STATEMENTS };
+enum statement {
+    GET,
+    PUT,
+    APPEND,
+    WITHDRAW,
+    LIST,
+    ADD,
+    SWEEP,
+    BEGIN,
+    COMMIT,
+    ROLLBACK,
+    STATEMENTS
+};
 static const char *const texts[STATEMENTS] = {
     [GET] = "SELECT value FROM kept WHERE kind = ?2 AND key = ?3 AND expires_ms > ?1",
     [PUT] = "REPLACE INTO kept VALUES (?2, ?3, ?4, ?5)",
@@ -56,6 +68,9 @@ static const char *const texts[STATEMENTS] = {
              " expires_ms = iif(expires_ms > ?1, expires_ms, ?4) RETURNING value"),
     [SWEEP] = ("DELETE FROM kept WHERE rowid IN"
                " (SELECT rowid FROM kept WHERE expires_ms <= ?1 LIMIT 2000)"),
+    [BEGIN] = "BEGIN",
+    [COMMIT] = "COMMIT",
+    [ROLLBACK] = "ROLLBACK",
 };
 
 struct state {
@@ -184,13 +199,12 @@ static void bind_octets(sqlite3_stmt *q, enum parameter at, struct slice octets)
                         SQLITE_STATIC);
 }
 
-/* Takes the lock. A statement ignores the parameters that it does not have. */
-static sqlite3_stmt *begin(struct state *s, enum statement which, unsigned table, struct slice key)
+/* A statement ignores the parameters that it does not have. */
+static sqlite3_stmt *bound(struct state *s, enum statement which, unsigned table, struct slice key)
 {
     sqlite3_stmt *q = s->statements[which];
     const int64_t now = wall_ms();
 
-    pthread_mutex_lock(&s->lock);
     sqlite3_bind_int64(q, NOW, now);
     sqlite3_bind_text(q, KIND, tables[table].name, -1, SQLITE_STATIC);
     bind_octets(q, KEY, key);
@@ -198,11 +212,15 @@ static sqlite3_stmt *begin(struct state *s, enum statement which, unsigned table
     return q;
 }
 
-/* Releases it. Returns the result of the statement's step. */
-static int end(struct state *s, sqlite3_stmt *q)
+/* Takes the lock. */
+static sqlite3_stmt *begin(struct state *s, enum statement which, unsigned table, struct slice key)
 {
-    const int result = sqlite3_reset(q);
+    pthread_mutex_lock(&s->lock);
+    return bound(s, which, table, key);
+}
 
+static int unlock(struct state *s, int result)
+{
     if (result && monotonic_ms() >= s->silent_until) {
         GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_STATE_FAILED,
                       EV_STR("detail", sqlite3_errstr(result)));
@@ -210,6 +228,18 @@ static int end(struct state *s, sqlite3_stmt *q)
     }
     pthread_mutex_unlock(&s->lock);
     return result ? X4_EIO : X4_OK;
+}
+
+/* Releases the lock. Returns the result of the statement's step. */
+static int end(struct state *s, sqlite3_stmt *q)
+{
+    return unlock(s, sqlite3_reset(q));
+}
+
+static int run(sqlite3_stmt *q)
+{
+    sqlite3_step(q);
+    return sqlite3_reset(q);
 }
 
 int state_get(struct state *s, unsigned table, struct slice key, struct arena *arena,
@@ -230,11 +260,26 @@ int state_get(struct state *s, unsigned table, struct slice key, struct arena *a
 
 int state_put(struct state *s, unsigned table, struct slice key, struct slice value)
 {
-    sqlite3_stmt *q = begin(s, PUT, table, key);
+    return state_put_all(s, &(struct state_row){table, key, value}, 1);
+}
 
-    bind_octets(q, VALUE, value);
-    sqlite3_step(q);
-    return end(s, q);
+int state_put_all(struct state *s, const struct state_row *rows, size_t count)
+{
+    int result;
+
+    pthread_mutex_lock(&s->lock);
+    result = run(s->statements[BEGIN]);
+    for (size_t i = 0; !result && i < count; i++) {
+        sqlite3_stmt *q = bound(s, PUT, rows[i].table, rows[i].key);
+
+        bind_octets(q, VALUE, rows[i].value);
+        result = run(q);
+    }
+    if (!result)
+        result = run(s->statements[COMMIT]);
+    if (!sqlite3_get_autocommit(s->db)) /* after some errors SQLite has done so itself */
+        run(s->statements[ROLLBACK]);
+    return unlock(s, result);
 }
 
 /* This is all that "synchronous = FULL" would add. Without the lock, threads share their flushes.

@@ -17,6 +17,11 @@ enum state_table {
     STATE_TABLES,
 };
 
+struct state_row {
+    unsigned table;
+    struct slice key, value;
+};
+
 /* Sets g->state. X4_EBUSY: another gateway has it. X4_EUNSUPP: it is of a version that we cannot
  * read, and stays as it is. */
 int state_open(struct gateway *g, struct why *why);
@@ -30,6 +35,8 @@ int state_get(struct state *s, unsigned table, struct slice key, struct arena *a
               struct slice *value);
 /* A row outlasts the process. */
 int state_put(struct state *s, unsigned table, struct slice key, struct slice value);
+/* All of them or none, which writes less than one by one. */
+int state_put_all(struct state *s, const struct state_row *rows, size_t count);
 /* All rows so far also outlast a power failure. */
 int state_flush(struct state *s);
 /* Adds an entry to a list; the keys of a table have one length. Returns its number, or an error. */

@@ -9,4 +9,5 @@ test('wipe', executable('test_wipe', 'test_wipe.c', link_args: '-Wl,--wrap=free'
 test('console', executable('test_console', 'test_console.c',
     dependencies: [dep_lib_console, dep_cmocka]), suite: 'unit')
 test('gateway', executable('test_gateway', 'test_gateway.c', link_args: '-Wl,--wrap=wall_ms',
+    c_args: dep_seccomp.found() and get_option('b_sanitize') == 'none' ? ['-DFILTERS_CALLS'] : [],
     dependencies: [dep_lib_gateway, dep_cmocka]), suite: 'unit')

@@ -5,9 +5,13 @@
 #include "prog/x400gw/frame.h"
 #include "prog/x400gw/state.h"
 
+#include <errno.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -42,6 +46,7 @@ static int set_up(void **unused)
     fprintf(file, "{remote-mta-name: a, remote-password: b, state: %s}", directory);
     fclose(file);
     conf_errors_init(&errors, NULL);
+    gateway.log = log_new();
     return conf_gateway_node_load(file_named("node"), &gateway.node, &errors) ||
            state_open(&gateway, &why);
 }
@@ -50,6 +55,7 @@ static int tear_down(void **unused)
 {
     (void)unused;
     state_close(&gateway.state);
+    log_free(&gateway.log);
     conf_node_free(&gateway.node.keys);
     return unlink(file_named("node")) || unlink(file_named("state.db")) || rmdir(directory);
 }
@@ -126,9 +132,87 @@ static void a_list_keeps_its_order_under_a_key_of_any_octets(void **unused)
     buf_free(&list);
 }
 
+static void rows_are_put_together_or_not_at_all(void **unused)
+{
+    static const uint8_t octets[256 * 1024];
+    const struct state_row rows[] = {{STATE_VERSIONS, SLICE_LIT("key"), SLICE_LIT("short")},
+                                     {STATE_VERSIONS, SLICE_LIT("long"), {octets, sizeof(octets)}}};
+    struct rlimit usual;
+    int error;
+
+    (void)unused;
+    signal(SIGXFSZ, SIG_IGN);
+    getrlimit(RLIMIT_FSIZE, &usual);
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){sizeof(octets), usual.rlim_max});
+    error = state_put_all(gateway.state, rows, 2);
+    setrlimit(RLIMIT_FSIZE, &usual);
+    assert_int_equal(error, X4_EIO);
+    assert_false(has_row(STATE_VERSIONS));
+    assert_int_equal(state_put_all(gateway.state, rows, 2), X4_OK);
+    assert_true(has_row(STATE_VERSIONS));
+}
+
+/* ---- the spool ------------------------------------------------------------------------------- */
+
+static void a_spool_reads_the_same_from_memory_and_disk(void **unused)
+{
+    static uint8_t octets[2 * PIECE], read[sizeof(octets)];
+    static const size_t lengths[] = {0, 1, PIECE, PIECE + 1, sizeof(octets)};
+
+    (void)unused;
+    for (size_t i = 0; i < sizeof(octets); i++)
+        octets[i] = (uint8_t)(i % 251);
+    for (size_t i = 0; i < sizeof(lengths) / sizeof(lengths[0]); i++) {
+        const struct slice all = slice_make(octets, lengths[i]);
+        struct ipm_source source;
+        struct spool spool;
+        struct why why;
+        int fd;
+
+        spool_open(&spool, &gateway);
+        for (size_t at = 0; at < all.len; at += 1000)
+            spool_write(&spool, slice_sub(all, at, 1000));
+        assert_int_equal(spool_end(&spool, &why), X4_OK);
+        source = spool_source(&spool);
+        assert_int_equal(ipm_source_read(&source, 0, read, all.len), X4_OK);
+        assert_true(slice_eq(slice_make(read, all.len), all));
+        fd = spool_share(&spool);
+        spool_close(&spool);
+        memset(read, 0, sizeof(read));
+        assert_int_equal(pread(fd, read, sizeof(read), 0), all.len);
+        assert_true(slice_eq(slice_make(read, all.len), all));
+        close(fd);
+    }
+}
+
 /* ---- a converter that lies ------------------------------------------------------------------- */
 
 enum lie { NO_LIE, OTHER_TABLE, DATA_FIRST, OTHER_RECIPIENT, ENDLESS_TEXT, NO_VERDICT, LIES };
+
+/* Puts more rows than the front writes at once, and asks for the last. */
+static bool finds_what_it_has_put(int fd, struct buf *body)
+{
+    enum { ROWS = 70 };
+
+    for (unsigned i = 0; i <= ROWS; i++) {
+        const uint8_t key = (uint8_t)(i < ROWS ? i : ROWS - 1);
+
+        frame_put_number(body, MIXER_SENT);
+        frame_put_octets(body, slice_make(&key, 1));
+        frame_flush(fd, i < ROWS ? FRAME_PUT : FRAME_GET, body);
+    }
+    return frame_read(fd, body) == FRAME_VALUE;
+}
+
+/* A call that cannot fail by itself. */
+static bool is_confined(void)
+{
+#ifdef FILTERS_CALLS
+    return syscall(SYS_getppid) < 0 && errno == EPERM;
+#else
+    return true;
+#endif
+}
 
 /* The message is one octet: the lie. */
 static void converter(int fd)
@@ -139,6 +223,9 @@ static void converter(int fd)
 
     buf_init(&body, FRAME_MAX);
     if (frame_read(fd, &body) != FRAME_MAIL || pread(SANDBOX_FILE, &lie, 1, 0) != 1)
+        return;
+    buf_reset(&body);
+    if (!is_confined() || !finds_what_it_has_put(fd, &body))
         return;
     buf_reset(&body);
     frame_put_number(&body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
@@ -178,8 +265,10 @@ static void a_lie_counts_as_a_crash(void **unused)
     struct smtp_reply verdict;
 
     (void)unused;
+    assert_false(has_row(MIXER_IDS));
     assert_int_equal(convert_with(NO_LIE, &verdict), X4_OK);
     assert_string_equal(verdict.text, "no??250 yes");
+    assert_true(has_row(MIXER_IDS));
     for (unsigned lie = NO_LIE + 1; lie < LIES; lie++) {
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EPROTO);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EUNSUPP);
@@ -199,6 +288,8 @@ int main(void)
         cmocka_unit_test(rows_expire_by_their_table),
         cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
         cmocka_unit_test(a_list_keeps_its_order_under_a_key_of_any_octets),
+        cmocka_unit_test(rows_are_put_together_or_not_at_all),
+        cmocka_unit_test(a_spool_reads_the_same_from_memory_and_disk),
         cmocka_unit_test(a_lie_counts_as_a_crash),
     };
 
