@@ -11,19 +11,42 @@ import measure
 import x400
 
 SINK = 'erin@sink.example'
-LOADS = {'5 KB': (5000, 500, 10), '10 MB': (10_000_000, 10, 2)}  # octets, messages, sessions
 WAYS = ('Postfix alone', 'to X.400', 'from X.400')
 
 
-def letter(size: int) -> bytes:
+def headed() -> email.message.EmailMessage:
     message = email.message.EmailMessage()
     message['From'], message['To'], message['Subject'] = 'carol@example.org', SINK, 'Order'
+    return message
+
+
+def letter(size: int) -> bytes:
+    message = headed()
     message.set_content('The order is attached.\n')
     message.add_attachment(os.urandom((size - 600) * 57 // 78), 'application', 'pdf', filename='order.pdf')
     return bytes(message)
 
 
-def one_round(scratch: str, size: int, messages: int, sessions: int) -> dict[str, float]:
+def offer(size: int) -> bytes:
+    """Text and HTML, which the gateway renders to see whether both say the same."""
+    message, items = headed(), range((size - 500) // 250)
+    message.set_content(''.join(
+        f'Item {i}: {i + 2} boxes for Zürich, by Friday.\nSee https://example.org/items/{i}\n\n'
+        for i in items), cte='quoted-printable')
+    message.add_alternative('<html><body>\n' + ''.join(
+        f'<p style="margin:0;font-family:Arial"><b>Item {i}:</b> {i + 2} boxes for Zürich, by Friday.<br>\n'
+        f'See <a href="https://example.org/items/{i}">https://example.org/items/{i}</a></p>\n'
+        for i in items) + '</body></html>\n', 'html', cte='quoted-printable')
+    return bytes(message)
+
+
+LOADS = {  # the mail, its octets, messages, sessions
+    '5 KB': (letter, 5000, 500, 10),
+    '5 KB, text and HTML': (offer, 5000, 500, 10),
+    '10 MB': (letter, 10_000_000, 10, 2)}
+
+
+def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[str, float]:
     """Messages per second. What goes to X.400 is forwarded there, and waits in x400d's queue until the
     way back is measured."""
     from harness import postfix  # it looks for the programs when imported
@@ -34,10 +57,17 @@ def one_round(scratch: str, size: int, messages: int, sessions: int) -> dict[str
                     f'{postfix.INSIDE}:{office.postfix.port}')
 
     def timed(begin: Callable[[], None]) -> None:
-        start, wanted = time.monotonic(), messages * (len(rates) + 1)
-        begin()
-        postfix.wait_for(lambda: office.postfix.log.read_bytes().count(b' status=sent ') == wanted,
-                         'Postfix has passed on all', x400.TIMEOUT)
+        """It looks often, and only at what is new, so that the looking neither lags nor takes a core."""
+        with office.postfix.log.open('rb') as log:
+            log.seek(0, os.SEEK_END)
+            start, sent, rest = time.monotonic(), 0, b''
+            begin()
+            while sent < messages:
+                if time.monotonic() - start > x400.TIMEOUT:
+                    raise RuntimeError(f'Postfix has passed on {sent} of {messages}')
+                time.sleep(0.005)
+                lines, _, rest = (rest + log.read()).rpartition(b'\n')
+                sent += lines.count(b' status=sent ')
         rates.append(messages / (time.monotonic() - start))
 
     rates: list[float] = []
@@ -45,10 +75,11 @@ def one_round(scratch: str, size: int, messages: int, sessions: int) -> dict[str
         office.add_remote_host('sink.example')
         office.postfix.configure('message_size_limit = 20000000')
         office.start(**{'local-domains': ['sink.example']})
-        (office.home / 'letter').write_bytes(letter(size))
+        (office.home / 'letter').write_bytes(mail)
         ctl, connector = office.mta.ctl, office.place.connector(office.gateway.place)
         ctl('set', office.place.mailbox('ann'), f'deputy={office.x400(SINK)}')
         ctl('connector', 'pause', connector)
+        postfix.wait_for(office.postfix.log.exists, 'Postfix has a log')
         timed(lambda: source(SINK))
         timed(lambda: source(postfix.ANN))
         timed(lambda: ctl('connector', 'resume', connector))
@@ -60,11 +91,13 @@ def one_round(scratch: str, size: int, messages: int, sessions: int) -> dict[str
 def bench(arguments: argparse.Namespace, scratch: str, say: Callable[[str], None]) -> tuple[dict, str]:
     os.environ['X400D_BUILD'] = str(arguments.build)
     result, rows = {'machine': measure.machine()}, []
-    for name, (size, messages, sessions) in LOADS.items():
+    for name, (make, size, messages, sessions) in LOADS.items():
         rounds = result[name] = []
         for turn in range(1 if arguments.quick else arguments.rounds):
             say(f'{name}, round {turn + 1}')
-            rounds.append(one_round(scratch, size, messages // 5 if arguments.quick else messages, sessions))
-        rates = [[run[way] for run in rounds] for way in WAYS]
-        rows.append([name, *(f'{statistics.median(r):.1f} ({min(r):.1f} to {max(r):.1f})' for r in rates)])
-    return result, '\n'.join(measure.table(['messages/s', *WAYS], rows))
+            count = messages // 5 if arguments.quick else messages
+            rounds.append(one_round(scratch, make(size), count, sessions))
+        ratios = [[run[way] / run[WAYS[0]] for run in rounds] for way in WAYS]
+        rows.append([name, *(f'{statistics.median(run[way] for run in rounds):.1f}' for way in WAYS),
+                     *('{1:.2f} ({0:.2f} to {2:.2f})'.format(*measure.spread(r)) for r in ratios[1:])])
+    return result, '\n'.join(measure.table(['messages/s', *WAYS, 'ratio to', 'ratio from'], rows))
