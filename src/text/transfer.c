@@ -10,6 +10,46 @@ const char *transfer_encoding_name(enum transfer_encoding encoding)
     return names[encoding];
 }
 
+/* The value of each digit, plus one. */
+static const uint8_t base64_values[256] = {
+    ['A'] = 1,  ['B'] = 2,  ['C'] = 3,  ['D'] = 4,  ['E'] = 5,  ['F'] = 6,  ['G'] = 7,  ['H'] = 8,
+    ['I'] = 9,  ['J'] = 10, ['K'] = 11, ['L'] = 12, ['M'] = 13, ['N'] = 14, ['O'] = 15, ['P'] = 16,
+    ['Q'] = 17, ['R'] = 18, ['S'] = 19, ['T'] = 20, ['U'] = 21, ['V'] = 22, ['W'] = 23, ['X'] = 24,
+    ['Y'] = 25, ['Z'] = 26, ['a'] = 27, ['b'] = 28, ['c'] = 29, ['d'] = 30, ['e'] = 31, ['f'] = 32,
+    ['g'] = 33, ['h'] = 34, ['i'] = 35, ['j'] = 36, ['k'] = 37, ['l'] = 38, ['m'] = 39, ['n'] = 40,
+    ['o'] = 41, ['p'] = 42, ['q'] = 43, ['r'] = 44, ['s'] = 45, ['t'] = 46, ['u'] = 47, ['v'] = 48,
+    ['w'] = 49, ['x'] = 50, ['y'] = 51, ['z'] = 52, ['0'] = 53, ['1'] = 54, ['2'] = 55, ['3'] = 56,
+    ['4'] = 57, ['5'] = 58, ['6'] = 59, ['7'] = 60, ['8'] = 61, ['9'] = 62, ['+'] = 63, ['/'] = 64,
+};
+
+bool base64_is_digit(uint8_t c)
+{
+    return base64_values[c] != 0;
+}
+
+size_t base64_read(struct base64_reader *reader, struct slice in, uint8_t *to)
+{
+    struct base64_reader r = *reader;
+    size_t made = 0;
+
+    for (size_t i = 0; i < in.len; i++) {
+        const unsigned value = base64_values[in.p[i]];
+
+        if (value) {
+            r.bits = (r.bits & 0xff) << 6 | (value - 1);
+            r.count += 6;
+        } else if (in.p[i] == '=') {
+            r.count = 0;
+        }
+        if (r.count >= 8) {
+            r.count -= 8;
+            to[made++] = (uint8_t)(r.bits >> r.count);
+        }
+    }
+    *reader = r;
+    return made;
+}
+
 size_t base64_write(struct slice in, uint8_t *to)
 {
     static const uint8_t digits[] =

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing the transfer encodings of RFC 2045, block by block. */
+/* The transfer encodings of RFC 2045, block by block. */
 #pragma once
 
 #include "base/buf.h"
@@ -10,6 +10,15 @@ enum { BASE64_LINE_IN = 57, BASE64_LINE_OUT = 78 /* with CR LF */ };
 size_t base64_write(struct slice in, uint8_t *to);
 /* The same for at most BASE64_LINE_IN octets, and CR LF. */
 size_t base64_write_line(struct slice in, uint8_t *to);
+
+bool base64_is_digit(uint8_t c);
+/* Zeroed at the beginning. */
+struct base64_reader {
+    unsigned bits, count;
+};
+/* Returns the number of octets made; to may be in.p, or before it. Goes on behind padding, needs
+ * none, and skips what is no digit. */
+size_t base64_read(struct base64_reader *reader, struct slice in, uint8_t *to);
 
 enum transfer_encoding { TRANSFER_7BIT, TRANSFER_QUOTED_PRINTABLE, TRANSFER_BASE64 };
 const char *transfer_encoding_name(enum transfer_encoding encoding);

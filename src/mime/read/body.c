@@ -15,6 +15,7 @@ struct body {
     struct ipm_source encoded;
     GMimeContentEncoding encoding;
     bool is_text;
+    bool of_text;             /* it is a text, or the octets of one */
     struct text_decoder text; /* at its beginning */
 };
 
@@ -27,6 +28,7 @@ struct mime_decoder {
     struct buf window; /* what was decoded last */
     uint64_t window_at;
     bool after_cr;
+    bool within_line; /* that is where the encoded text ends so far */
 };
 
 struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source *source,
@@ -61,6 +63,7 @@ static void restart(const struct body *body)
     d = body->reader->decoder = g_malloc0(sizeof(*d));
     d->body = body;
     d->text = body->text;
+    d->base64.may_be_clear = body->of_text;
     buf_init(&d->block, WINDOW_MAX);
     buf_init(&d->window, WINDOW_MAX);
 }
@@ -88,14 +91,18 @@ static bool finished(const struct mime_decoder *d)
     return d->taken == d->body->encoded.len;
 }
 
+/* Clear text behind base64 is read as further lines of a text, but is no part of a file. */
 static struct slice undo_encoding(struct mime_decoder *d, uint8_t *in, size_t got)
 {
+    const bool more = d->taken + got < d->body->encoded.len;
     size_t len = got;
 
-    if (d->body->encoding == GMIME_CONTENT_ENCODING_BASE64)
-        len = mime_undo_base64(&d->base64, in, got);
+    if (d->base64.has_ended)
+        len = d->body->is_text || !d->base64.has_begun ? got : 0;
+    else if (d->body->encoding == GMIME_CONTENT_ENCODING_BASE64)
+        len = mime_undo_base64(&d->base64, in, &got, more);
     else if (d->body->encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
-        len = mime_undo_quoted(in, &got, d->taken + got < d->body->encoded.len);
+        len = mime_undo_quoted(in, &got, more);
     d->taken += got;
     return slice_make(in, len);
 }
@@ -105,6 +112,7 @@ static int decode_block(struct mime_decoder *d)
     uint8_t in[BLOCK];
     const size_t len = MIN(d->body->encoded.len - d->taken, sizeof(in));
     const int error = ipm_source_read(&d->body->encoded, d->taken, in, len);
+    const bool is_clear = d->base64.has_ended;
     struct slice octets;
 
     if (error)
@@ -116,6 +124,10 @@ static int decode_block(struct mime_decoder *d)
     octets = undo_encoding(d, in, len);
     if (d->body->is_text) {
         buf_reset(&d->block);
+        if (is_clear && d->within_line)
+            text_decoder_feed(&d->text, SLICE_LIT("\n"), true, &d->block);
+        if (octets.len)
+            d->within_line = !is_clear && octets.p[octets.len - 1] != '\n';
         text_decoder_feed(&d->text, octets, !finished(d), &d->block);
         put_text(d, buf_view(&d->block));
     } else {
@@ -188,7 +200,10 @@ static const char *label_of(struct mime_reader *r, const struct mime_entity *lea
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf)
 {
-    struct body body = {.reader = r, .encoded = leaf->encoded, .encoding = encoding};
+    struct body body = {.reader = r,
+                        .encoded = leaf->encoded,
+                        .encoding = encoding,
+                        .of_text = mime_is(leaf, "text/*")};
 
     leaf->body = leaf->encoded;
     if (encoding == GMIME_CONTENT_ENCODING_BASE64 ||

@@ -283,6 +283,11 @@ static const char *whole_type(const struct mime_entity *entity)
     return "application/octet-stream";
 }
 
+struct mime_label mime_reader_first_type(struct mime_reader *r, const struct mime_entity *entity)
+{
+    return read_label(r, entity, "Content-Type", NULL);
+}
+
 void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out)
 {
     const char *found = NULL;

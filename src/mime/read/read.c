@@ -100,19 +100,46 @@ static bool has_parts(GMimeObject *object)
     return GMIME_IS_MULTIPART(object) && g_mime_multipart_get_count((GMimeMultipart *)object) > 0;
 }
 
+static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within,
+                      struct mime_entity *out);
+
+/* Of two Content-Type fields GMime follows the last, and mail programs the first. If that says
+ * text, the preamble is the letter. false: it is only a preamble. */
+static bool read_preamble(struct mime_reader *r, GMimeObject *object,
+                          const struct mime_enclosure *inner, const struct mime_entity *multipart,
+                          struct mime_entity *out)
+{
+    const struct mime_header_field *first = mime_find_next(multipart, "Content-Type", NULL);
+
+    if (!first || !mime_find_next(multipart, "Content-Type", first))
+        return false;
+    *out = (struct mime_entity){.type = mime_reader_first_type(r, multipart),
+                                .disposition = {""},
+                                .fields = mime_find(multipart, "Content-Transfer-Encoding")};
+    if (r->error || !mime_is(out, "text/*"))
+        return false;
+    out->field_count = out->fields ? 1 : 0;
+    out->encoded = extent_of(r, object, inner);
+    read_leaf(r, inner, out);
+    return !r->error && out->body.len > 0;
+}
+
 static void read_multipart(struct mime_reader *r, GMimeObject *object,
                            const struct mime_enclosure *within, struct mime_entity *out)
 {
     const struct mime_enclosure inner = {
         g_mime_object_get_content_type_parameter(object, "boundary"), within->depth + 1, within};
     const int count = g_mime_multipart_get_count((GMimeMultipart *)object);
-    struct mime_entity *parts;
+    struct mime_entity *parts, letter;
+    const size_t before = read_preamble(r, object, &inner, out, &letter) ? 1 : 0;
 
     if (mime_is(out, "multipart/signed|multipart/encrypted") && !out->encoded.read)
         out->encoded = extent_of(r, object, within);
     out->kind = MIME_MULTIPART;
-    r->parts += (size_t)count;
-    parts = add_parts(r, (size_t)count, &inner, out);
+    r->parts += before + (size_t)count;
+    parts = add_parts(r, before + (size_t)count, &inner, out);
+    if (parts && before)
+        *parts++ = letter;
     for (int i = 0; parts && !r->error && i < count; i++)
         read_entity(r, g_mime_multipart_get_part((GMimeMultipart *)object, i), &inner, &parts[i]);
     if (parts && !r->error && count == 2 && mime_is(out, "multipart/appledouble"))

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "mime/read/read.h"
+#include "text/transfer.h"
 
 #include <gmime/gmime.h>
 
@@ -70,6 +71,8 @@ void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *fiel
 
 /* label.c. Type and disposition, from the fields; object may be NULL. */
 void mime_reader_labels(struct mime_reader *r, GMimeObject *object, struct mime_entity *out);
+/* What the first Content-Type says. */
+struct mime_label mime_reader_first_type(struct mime_reader *r, const struct mime_entity *entity);
 enum mime_encoding { MIME_UNENCODED, MIME_BASE64, MIME_QUOTED_PRINTABLE, MIME_UUENCODE, MIME_YENC };
 enum mime_encoding mime_encoding_of(const struct mime_entity *entity);
 
@@ -91,15 +94,17 @@ void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf);
 void mime_decoder_free(struct mime_decoder **decoder);
 
-/* transfer.c. Both decode in place, and return the new length. */
+/* transfer.c. Both decode in place, and return the new length. *len becomes what was taken: if more
+ * follows, up to that many octets are left for the next call. */
+enum { MIME_TRANSFER_AHEAD = 80 };
 struct mime_base64 {
-    unsigned bits, count;
-    bool padded, ended;
+    bool may_be_clear; /* set by the caller: it is a text, whose label may be false */
+    bool has_begun;    /* something was encoded */
+    bool has_ended;    /* what has not been taken is clear text */
+    bool is_within, is_padded, line_is_empty;
+    struct base64_reader digits;
 };
-size_t mime_undo_base64(struct mime_base64 *state, uint8_t *octets, size_t len);
-/* *len becomes what was taken: if more follows, up to that many octets are left for the next call.
- */
-enum { MIME_QUOTED_AHEAD = 80 };
+size_t mime_undo_base64(struct mime_base64 *state, uint8_t *octets, size_t *len, bool more);
 size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more);
 
 /* tnef.c: what is packed in a leaf, if its body is a winmail.dat. */

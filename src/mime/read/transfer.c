@@ -3,49 +3,106 @@
  * word: all that follows the first padding, and a last group that has none. */
 #include "base/ascii.h"
 #include "mime/read/reader.h"
+#include "text/ascii_text.h"
+#include "text/utf8.h"
 
-enum { NO_DIGIT = 64 };
+enum {
+    GROUP = 4,     /* digits of base64 */
+    LONG_RUN = 40, /* no word has so many */
+};
 
-static const uint8_t *base64_values(void)
+/* ---- base64 ---------------------------------------------------------------------------------- */
+
+/* Lists and scanners append their footers in clear, and some programs label clear text as base64.
+ * is_whole: the line would have to consist of whole groups. */
+static bool is_words(struct slice line, bool is_whole)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    static uint8_t values[256];
+    bool found = false;
+    size_t run = 0;
 
-    if (values[0] != NO_DIGIT) {
-        memset(values, NO_DIGIT, sizeof(values));
-        for (size_t i = 0; digits[i]; i++)
-            values[(uint8_t)digits[i]] = (uint8_t)i;
+    for (size_t i = 0; i < line.len; i++) {
+        const uint8_t c = line.p[i];
+
+        if (base64_is_digit(c) || (c == '=' && run)) {
+            if (++run == LONG_RUN)
+                return false;
+            continue;
+        }
+        found |= !text_is_blank(c) || run % GROUP != 0;
+        run = 0;
     }
-    return values;
+    return found || (is_whole && run % GROUP != 0);
 }
 
-size_t mime_undo_base64(struct mime_base64 *state, uint8_t *octets, size_t len)
+static bool decodes_to_text(struct slice line)
 {
-    const uint8_t *values = base64_values();
-    struct mime_base64 s = *state;
-    size_t made = 0;
+    uint8_t octets[MIME_TRANSFER_AHEAD];
+    const size_t len = base64_read(&(struct base64_reader){0}, line, octets);
 
-    for (size_t i = 0; i < len && !s.ended; i++) {
-        const uint8_t c = octets[i];
+    for (size_t i = 0; i < len; i++) {
+        if (octets[i] < ' ' && !g_ascii_isspace(octets[i]) && octets[i] != '\x1b')
+            return false;
+    }
+    return len && utf8_valid(slice_make(octets, len));
+}
 
-        if (values[c] != NO_DIGIT) {
-            s.bits = (s.bits & 0xff) << 6 | values[c];
-            s.count += 6;
-            s.padded = false;
-        } else if (c == '=') {
-            s.count = 0;
-            s.padded = true;
-        } else if (s.padded && c > ' ') {
-            s.ended = true; /* the "-- " or "____" of a mailing list's footer */
-        }
-        if (s.count >= 8) {
-            s.count -= 8;
-            octets[made++] = (uint8_t)(s.bits >> s.count);
+/* rest begins with something that is no blank. At the very beginning the label has more weight. */
+static bool is_clear(const struct mime_base64 *s, struct slice rest)
+{
+    const struct slice ahead = slice_sub(rest, 0, MIME_TRANSFER_AHEAD);
+    const uint8_t *end = memchr(ahead.p, '\n', ahead.len);
+    const struct slice line =
+        text_trim(slice_sub(ahead, 0, end ? (size_t)(end - ahead.p) : SIZE_MAX));
+
+    if (s->has_begun)
+        return is_words(line, s->is_padded && s->may_be_clear) &&
+               !(base64_is_digit(rest.p[0]) && decodes_to_text(line));
+    /* No number of octets gives one digit more than whole groups. */
+    return s->may_be_clear && !memchr(line.p, '=', line.len) && !decodes_to_text(line) &&
+           (is_words(line, false) ||
+            (line.len % GROUP == 1 && line.len < LONG_RUN && text_trim(ahead).len == line.len));
+}
+
+/* Up to the next place where the encoding may end: behind padding, or an empty line. */
+static struct slice take_digits(struct mime_base64 *s, struct slice rest)
+{
+    const uint8_t *end = memchr(rest.p, '\n', rest.len), *padding;
+    struct slice run = slice_sub(rest, 0, end ? (size_t)(end - rest.p) + 1 : rest.len);
+
+    padding = memchr(run.p, '=', run.len);
+    if (padding)
+        run.len = (size_t)(padding - run.p) + 1;
+    s->is_padded = padding != NULL;
+    s->is_within = !padding && !(end && s->line_is_empty && !text_trim(run).len);
+    s->line_is_empty = end || (s->line_is_empty && !text_trim(run).len);
+    return run;
+}
+
+size_t mime_undo_base64(struct mime_base64 *s, uint8_t *octets, size_t *len, bool more)
+{
+    const size_t end = more ? *len - MIME_TRANSFER_AHEAD : *len;
+    size_t taken = 0, made = 0;
+
+    while (taken < end && !s->has_ended) {
+        if (s->is_within) {
+            const struct slice run = take_digits(s, slice_make(octets + taken, end - taken));
+
+            made += base64_read(&s->digits, run, octets + made);
+            taken += run.len;
+        } else if (text_is_blank(octets[taken]) || (s->has_begun && octets[taken] == '=')) {
+            (void)base64_read(&s->digits, slice_make(octets + taken++, 1), octets + made);
+        } else if (is_clear(s, slice_make(octets + taken, *len - taken))) {
+            s->has_ended = true;
+        } else {
+            s->is_within = s->has_begun = true;
+            s->line_is_empty = false;
         }
     }
-    *state = s;
+    *len = taken;
     return made;
 }
+
+/* ---- quoted-printable ------------------------------------------------------------------------ */
 
 /* Of the text behind an equals sign; 0: it is no soft line break. Transport may add blanks. */
 static size_t soft_break_len(struct slice rest)
@@ -59,13 +116,13 @@ static size_t soft_break_len(struct slice rest)
 
 size_t mime_undo_quoted(uint8_t *octets, size_t *len, bool more)
 {
-    const size_t end = more ? *len - MIME_QUOTED_AHEAD : *len;
+    const size_t end = more ? *len - MIME_TRANSFER_AHEAD : *len;
     size_t taken = 0, made = 0;
 
     while (taken < end) {
         const uint8_t c = octets[taken++];
         const struct slice rest =
-            slice_make(octets + taken, c == '=' ? MIN(*len - taken, MIME_QUOTED_AHEAD) : 0);
+            slice_make(octets + taken, c == '=' ? MIN(*len - taken, MIME_TRANSFER_AHEAD) : 0);
 
         if (rest.len >= 2 && ascii_hex_value(rest.p[0]) >= 0 && ascii_hex_value(rest.p[1]) >= 0) {
             octets[made++] =

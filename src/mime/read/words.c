@@ -1,78 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The text of a header: encoded words (RFC 2047), and octets that stand there raw. Words count
- * wherever they are, also within quotes or other words, as mail programs have it. */
-#include "base/ascii.h"
+/* The texts of a header as strings of the tree. */
 #include "mime/read/reader.h"
-#include "text/ascii_text.h"
+#include "text/encoded_word.h"
 
-enum { LABEL_MAX = 64, UTF8_GROWTH = 3, OCTETS_IN_A_WORD = 16 };
-
-struct word {
-    const char *begin, *end;
-    struct slice label, text;
-    bool is_base64;
-};
-
-struct words {
-    struct mime_reader *reader;
-    GString *octets;           /* that wait to be decoded together */
-    char label[LABEL_MAX + 1]; /* theirs */
-    struct buf text;
-};
-
-/* ---- finding words --------------------------------------------------------------------------- */
-
-/* false: there is no further one. */
-static bool find_word(const char *from, struct word *out)
-{
-    for (const char *at = from; (at = strstr(at, "=?")); at++) {
-        const char *label = at + 2, *mark = label, *end;
-
-        while (*mark && *mark != '?' && mark - label < LABEL_MAX)
-            mark++;
-        if (*mark != '?' || !mark[1] || !strchr("BbQq", mark[1]) || mark[2] != '?' ||
-            memchr(label, '=', (size_t)(mark - label)))
-            continue;
-        end = strstr(mark + 3, "?=");
-        if (!end)
-            return false;
-        *out = (struct word){at, end + 2, slice_make(label, (size_t)(mark - label)),
-                             slice_make(mark + 3, (size_t)(end - mark - 3)),
-                             ascii_lower((uint8_t)mark[1]) == 'b'};
-        return true;
-    }
-    return false;
-}
-
-static void add_octets(const struct word *word, GString *out)
-{
-    const struct slice text = word->text;
-    const size_t start = out->len;
-
-    if (word->is_base64) {
-        g_string_append_len(out, (const char *)text.p, (gssize)text.len);
-        g_string_truncate(out, start + mime_undo_base64(&(struct mime_base64){0},
-                                                        (uint8_t *)out->str + start, text.len));
-        return;
-    }
-    for (size_t i = 0; i < text.len; i++) {
-        const int high = text.p[i] == '=' && i + 2 < text.len ? ascii_hex_value(text.p[i + 1]) : -1;
-        const int low = high >= 0 ? ascii_hex_value(text.p[i + 2]) : -1;
-        const int octet = low >= 0 ? high * 16 + low : text.p[i] == '_' ? ' ' : text.p[i];
-
-        g_string_append_c(out, (char)octet);
-        i += low >= 0 ? 2 : 0;
-    }
-}
+enum { UTF8_GROWTH = 3, OCTETS_IN_A_WORD = 16 };
 
 /* ---- decoding -------------------------------------------------------------------------------- */
+
+static const char *fallback_of(const struct mime_reader *r)
+{
+    return r->header_fallback ? r->header_fallback : r->fallback;
+}
 
 static struct text_report decode(struct mime_reader *r, struct slice octets, const char *label,
                                  struct buf *out)
 {
-    const char *fallback = r->header_fallback ? r->header_fallback : r->fallback;
     const struct text_report report =
-        text_decoder_run(text_decoder_for_label(label, fallback), octets, out);
+        text_decoder_run(text_decoder_for_label(label, fallback_of(r)), octets, out);
 
     r->doubts += text_is_doubtful(&report);
     return report;
@@ -107,60 +51,15 @@ const char *mime_reader_value(struct mime_reader *r, struct slice octets, const 
     return keep_text(r, &text);
 }
 
-static void flush(struct words *w)
-{
-    if (w->octets->len)
-        (void)decode(w->reader, slice_make(w->octets->str, w->octets->len), w->label, &w->text);
-    g_string_truncate(w->octets, 0);
-}
-
-static void add_raw(struct words *w, struct slice raw)
-{
-    if (!raw.len)
-        return;
-    flush(w);
-    if (text_is_ascii(raw) && !memchr(raw.p, '\x1b', raw.len))
-        buf_slice(&w->text, raw);
-    else
-        (void)decode(w->reader, raw, NULL, &w->text);
-}
-
-/* Programs cut words in the middle of a character, so neighbours of one set are decoded together.
- * Not in UTF-7, where the end of a word ends a run of base64. */
-static void add_word(struct words *w, const struct word *word)
-{
-    char label[sizeof(w->label)];
-    const char *name;
-
-    g_snprintf(label, sizeof(label), "%.*s", SLICE_ARG(word->label));
-    name = text_label_name(label);
-    if (name != text_label_name(w->label) || g_strcmp0(name, "utf-7") == 0)
-        flush(w);
-    memcpy(w->label, label, sizeof(label));
-    add_octets(word, w->octets);
-}
-
 const char *mime_reader_words(struct mime_reader *r, const char *raw)
 {
-    struct words w = {.reader = r};
-    const char *at = raw;
-    struct word word;
+    struct buf text;
 
     if (!strstr(raw, "=?") && !strchr(raw, '\x1b') && g_str_is_ascii(raw))
         return mime_reader_text(r, raw);
-    w.octets = g_string_new("");
-    buf_init(&w.text, UTF8_GROWTH * strlen(raw) + 1);
-    for (; find_word(at, &word); at = word.end) {
-        const struct slice between = slice_make(at, (size_t)(word.begin - at));
-
-        if (at == raw || strspn(at, " \t") < between.len) /* blanks between words are no text */
-            add_raw(&w, between);
-        add_word(&w, &word);
-    }
-    add_raw(&w, slice_str(at));
-    flush(&w);
-    g_string_free(w.octets, TRUE);
-    return keep_text(r, &w.text);
+    buf_init(&text, UTF8_GROWTH * strlen(raw) + 1);
+    r->doubts += encoded_words_decode(raw, fallback_of(r), &text);
+    return keep_text(r, &text);
 }
 
 /* ---- the original, in ASCII ------------------------------------------------------------------ */
@@ -220,9 +119,9 @@ const char *mime_reader_original(struct mime_reader *r, const char *raw)
 {
     GString *out = g_string_new("");
     const char *kept;
-    struct word word;
+    struct encoded_word word;
 
-    for (; find_word(raw, &word); raw = word.end) {
+    for (; encoded_word_find(raw, &word); raw = word.end) {
         put_raw(r, slice_make(raw, (size_t)(word.begin - raw)), out);
         for (const char *c = word.begin; c < word.end; c++)
             g_string_append_printf(out, needs_encoding((uint8_t)*c) ? "=%02X" : "%c", (uint8_t)*c);

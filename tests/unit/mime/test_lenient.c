@@ -200,6 +200,66 @@ static void transfer_encodings_are_undone(void **state)
     }
 }
 
+static void clear_text_is_not_taken_for_base64(void **state)
+{
+    /* What came, the octets of the file, and the text. */
+    static const char *const cases[][3] = {
+        {"Q2F0cw==\r\n-- \r\nThe list\r\n", "Cats", "Cats\r\n-- \r\nThe list\r\n"},
+        {"Q2F0\r\n\r\n____\r\nThe list", "Cat", "Cat\r\n____\r\nThe list"},
+        {"Q2F0Cg==\r\nThis mail was scanned", "Cat\n", "Cat\r\nThis mail was scanned"},
+        {"Q2F0cw== scanned", "Cats", "Cats\r\nscanned"},
+        {"Dear Ann,\r\nyes", "Dear Ann,\r\nyes", "Dear Ann,\r\nyes"},
+        {"Hello\r\n", "Hello\r\n", "Hello\r\n"},
+        {"Qw==\r\nYQ== dA", "Cat", "Cat"},
+        {"\r\nQ2F0\r\n\r\nQ2F0\r\n \r\ncw", "CatCats", "CatCats"},
+        {"Q2 F*0!\r\nQ2\tF0", "CatCat", "CatCat"},
+        {"R3L 832U=", "Gr\xfc\xdf\x65", "Grüße"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        PARSE("Content-Transfer-Encoding: base64\r\n\r\n%s", cases[i][0]);
+        assert_int_equal(ipm_source_append(&tree->body, &seen), X4_OK);
+        assert_string_equal(buf_cstr(&seen), cases[i][1]);
+        buf_reset(&seen);
+        assert_int_equal(ipm_source_append(&tree->text, &seen), X4_OK);
+        assert_string_equal(buf_cstr(&seen), cases[i][2]);
+    }
+    PARSE("Content-Type: a/b\r\nContent-Transfer-Encoding: base64\r\n\r\nQ2F0\r\n\r\nThe list.");
+    expect_tree("a/b=Cat");
+}
+
+/* The footer begins at every place around the end of a block. */
+static void a_footer_is_found_behind_a_long_text(void **state)
+{
+    enum { BLOCK = 32 * 1024 };
+
+    (void)state;
+    for (size_t groups = (BLOCK - 200) / 4; groups < BLOCK / 4 + 2; groups++) {
+        buf_reset(&input);
+        buf_text(&input, "Content-Transfer-Encoding: base64\r\n\r\n");
+        for (size_t i = 0; i < groups; i++)
+            buf_text(&input, "Q2F0");
+        buf_printf(&input, "\r\n\r\nThe list%100s", ".");
+        parse_input();
+        assert_int_equal(tree->body.len, 3 * groups);
+        assert_int_equal(tree->text.len, 3 * groups + strlen("\r\nThe list") + 100);
+    }
+}
+
+static void a_letter_before_a_second_type_is_no_preamble(void **state)
+{
+#define PARTS "Content-Type: multipart/mixed; boundary=b\r\n\r\n%s--b\r\n\r\nx\r\n--b--\r\n"
+    (void)state;
+    PARSE("Content-Type: text/html\r\nContent-Transfer-Encoding: quoted-printable\r\n" PARTS,
+          "=43at\r\n");
+    expect_tree("multipart/mixed[text/html=Cat|text/plain=x]");
+    PARSE("Content-Type: text/plain\r\n" PARTS, "");
+    expect_tree("multipart/mixed[text/plain=x]");
+    PARSE(PARTS, "This is MIME.\r\n");
+    expect_tree("multipart/mixed[text/plain=x]");
+}
+
 static void parts_are_found_behind_a_faulty_label(void **state)
 {
     static const char *const types[] = {
@@ -390,6 +450,9 @@ int main(void)
         TEST(every_file_has_its_name),
         TEST(types_are_understood),
         TEST(transfer_encodings_are_undone),
+        TEST(clear_text_is_not_taken_for_base64),
+        TEST(a_footer_is_found_behind_a_long_text),
+        TEST(a_letter_before_a_second_type_is_no_preamble),
         TEST(parts_are_found_behind_a_faulty_label),
         TEST(encoded_messages_are_opened),
         TEST(an_encoded_message_beyond_the_limits_stays_a_file),
