@@ -41,6 +41,27 @@ static void add_ids(struct draft *d, const struct ber_list *ids)
         add_id(d, message_id(d, BER_ITEM(*ids, struct ipm_identifier, i)));
 }
 
+/* A message may have only one such field. */
+static void add_further_references(struct draft *d, const struct carried *fields)
+{
+    unsigned count = 0;
+
+    for (const struct carried_field *f = fields->first; f; f = f->next) {
+        struct slice rest = mime_name_in(f->name, "references") && count++ ? f->value : SLICE_NONE;
+
+        for (; rest.len && count < IDS_MAX; count++) {
+            const struct slice id = mime_next_id(&rest);
+            const char *text;
+
+            if (!id.len || d->value.len + id.len >= IDS_ROOM)
+                continue;
+            text = arena_printf(d->m->arena, "<%.*s>", SLICE_ARG(id));
+            draft_ok(d, text ? X4_OK : X4_ENOMEM);
+            add_id(d, text);
+        }
+    }
+}
+
 static void put_ids(struct draft *d, const struct draft_message *message)
 {
     const struct ipm_heading *h = message->ipm.heading;
@@ -66,6 +87,7 @@ static void put_ids(struct draft *d, const struct draft_message *message)
         buf_slice(&d->value, references);
     else
         add_ids(d, &h->related_ipms);
+    add_further_references(d, &message->fields);
     add_id(d, answered);
     draft_built(d, "References");
     add_ids(d, &h->obsoleted_ipms);

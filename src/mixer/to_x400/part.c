@@ -92,6 +92,13 @@ static bool needs_its_type(const struct mime_entity *leaf)
     return false;
 }
 
+/* Would nothing else say what kind of file it is? */
+static bool has_only_its_type(const struct mime_entity *leaf, const struct ipm_new_part *part)
+{
+    return !part->application && !mime_is(leaf, "application/octet-stream|message/*|multipart/*") &&
+           mixer_media_by_name(slice_str(part->name)) == &mixer_media_unknown;
+}
+
 static void add_line(struct inbound *in, struct buf *line, struct buf *lines)
 {
     size_t len;
@@ -170,7 +177,7 @@ static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file
         part.application = MIXER_APPLICATION_MIME;
         part.fields = inbound_content_fields(
             in, leaf, "Content-Transfer-Encoding|Content-Length|Content-ID|Content-Description");
-    } else if (file.original_of || needs_its_type(leaf)) {
+    } else if (file.original_of || needs_its_type(leaf) || has_only_its_type(leaf, &part)) {
         part.application = MIXER_APPLICATION_MIME;
         part.fields = labels(in, file, part.name, true);
     }

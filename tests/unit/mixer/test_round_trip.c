@@ -228,6 +228,26 @@ static void files_keep_the_parameters_that_they_need(void **state)
     expect_within(((struct rig *)*state)->mails->data, "text/csv; charset=koi8-r");
 }
 
+static void a_type_that_no_name_tells_comes_back(void **state)
+{
+    struct rig *rig = *state;
+
+    expect_round_trip(rig, PEOPLE TYPED("multipart/mixed; boundary=b", "--b\r\n\r\nSee")
+                               FILE_PART("text/plain", "=Makefile", "YQ==")
+                                   FILE_PART("image/vnd.dwg", "=plan.dwg", "YQ==") "\r\n--b--\r\n");
+    expect_text(to_x400(rig, PEOPLE TYPED("image/jpg", "x")).parts->about.name, "part-1.jpg");
+}
+
+static void two_references_fields_leave_as_one(void **state)
+{
+    struct rig *rig = *state;
+
+    to_x400(rig, PEOPLE "References: <1@a.example>\r\n"
+                        "References: <1@a.example>, <2@a.example> <3\r\n\r\nx");
+    expect_field(to_internet(rig, rig->apdus->content), "References",
+                 "<1@a.example> <2@a.example>");
+}
+
 static void mail_comes_back_through_a_system_of_1984(void **state)
 {
     struct rig *rig = *state;
@@ -427,6 +447,8 @@ int main(void)
         RIG_TEST(a_letter_leaves_as_it_came),
         RIG_TEST(an_edited_rendition_is_not_left_out),
         RIG_TEST(files_keep_the_parameters_that_they_need),
+        RIG_TEST(a_type_that_no_name_tells_comes_back),
+        RIG_TEST(two_references_fields_leave_as_one),
         RIG_TEST(mail_comes_back_through_a_system_of_1984),
         RIG_TEST(a_message_comes_back_with_its_heading_and_parts),
         RIG_TEST(replies_stay_one_thread_with_identifiers_of_any_length),
