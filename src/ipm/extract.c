@@ -17,6 +17,22 @@ enum {
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+bool ipm_has_text(const struct ipm_opened_part *part)
+{
+    const struct ipm_part *about = &part->about;
+
+    if (about->kind == IPM_PART_FILE && slice_eq(about->name, SLICE_LIT("text.txt"))) {
+        for (size_t i = 0; i < about->fields.count; i++) {
+            const struct slice field = slice_str(about->fields.items[i]);
+            const struct slice label = SLICE_LIT("Content-Type: text/plain; charset=utf-8");
+
+            if (slice_eq_nocase(slice_sub(field, 0, label.len), label))
+                return true;
+        }
+    }
+    return about->kind == IPM_PART_TEXT;
+}
+
 int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,
                       struct slice *out)
 {

@@ -4,7 +4,9 @@
 
 #include "ipm/open.h"
 
-/* The beginning of a TEXT, at most max octets, with a line end between its pages. */
+/* A TEXT, or the file in which a mail gateway has put a letter that no text part could hold. */
+bool ipm_has_text(const struct ipm_opened_part *part);
+/* The beginning of that text, at most max octets, with a line end between its pages. */
 int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,
                       struct slice *out);
 

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "mts/time.h"
+#include "text/encoded_word.h"
 
 #include <inttypes.h>
 
@@ -161,6 +162,20 @@ static void show_text(struct show *s, const char *name, struct slice utf8)
 
 /* ---- heading -------------------------------------------------------------------------------- */
 
+/* Names beyond T.61 are only there, as encoded words. What is in doubt stays as it came. */
+static void show_field(struct show *s, const char *name, struct slice field)
+{
+    const char *raw = slice_find(field, SLICE_LIT("=?")) ? ipm_string(field, s->arena) : NULL;
+    struct buf text;
+
+    buf_init(&text, 3 * field.len + 1);
+    if (raw && !encoded_words_decode(raw, NULL, &text) && !text.error && text.len &&
+        !memchr(text.p, '\n', text.len))
+        field = buf_view(&text);
+    show_text(s, name, field);
+    buf_free(&text);
+}
+
 /* False: it is malformed. */
 static bool show_strings(struct show *s, const char *name, const struct ber_type *type,
                          struct slice value)
@@ -170,7 +185,7 @@ static bool show_strings(struct show *s, const char *name, const struct ber_type
     if (!value.len || ber_decode(type, value, s->arena, &strings, NULL, NULL))
         return false;
     for (size_t i = 0; i < strings.count; i++)
-        show_text(s, i ? "" : name, *BER_ITEM(strings, struct slice, i));
+        show_field(s, i ? "" : name, *BER_ITEM(strings, struct slice, i));
     return true;
 }
 
@@ -295,7 +310,7 @@ static void show_part(struct show *s, const struct ipm_opened_part *part, size_t
     const enum ipm_part_kind kind = part->about.kind;
 
     show_part_line(s, part, number);
-    if (kind == IPM_PART_TEXT && s->what & IPM_SHOW_TEXT) {
+    if (ipm_has_text(part) && s->what & IPM_SHOW_TEXT) {
         struct slice text;
 
         if (ipm_readable_text(part, SIZE_MAX, s->arena, &text))

@@ -136,7 +136,7 @@ static json_t *part_text_json(struct reader *r, const struct ipm_opened_part *pa
 {
     struct slice text = SLICE_NONE;
 
-    if (part->about.kind != IPM_PART_TEXT)
+    if (!ipm_has_text(part))
         return NULL;
     (void)ipm_readable_text(part, r->text_left, &r->arena, &text); /* a failure shortens it */
     r->shortened |= text.len < part->data.len;

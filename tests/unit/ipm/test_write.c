@@ -56,6 +56,32 @@ static void heading_extensions(void **state)
     assert_int_equal(ipm_write(&m, &arena, &written), X4_EINVAL);
 }
 
+static void mail_beyond_the_sets_of_x400_is_shown(void **state)
+{
+    static const char *const carried[] = {"From: =?ISO-2022-JP?B?GyRCOzMbKEI=?= <a@b.example>",
+                                          "To: =?utf-8?q?a=0AFrom:_b?=", "Cc: =?x-nobody?q?=E4?="};
+    static const char *const label[] = {"Content-Type: text/plain; charset=utf-8"};
+    const struct ipm_new_part parts[] = {
+        {.kind = IPM_PART_FILE, .name = "text.txt", .data = S("はい 👍\x1b"), .fields = {label, 1}},
+        {.kind = IPM_PART_FILE, .name = "list.txt", .data = S("other"), .fields = {label, 1}},
+        {.kind = IPM_PART_FILE, .name = "text.txt", .data = S("other")},
+    };
+    const struct ipm_message m = {
+        .this_ipm.local = "1", .extensions.fields = {carried, 3}, .parts = parts, .part_count = 3};
+    struct buf shown;
+
+    (void)state;
+    through(&m);
+    buf_init(&shown, 1024);
+    assert_int_equal(ipm_show(all_of(&written.content), IPM_SHOW_ALL, 0, &shown), X4_OK);
+    assert_non_null(slice_find(buf_view(&shown), S("From: 山 <a@b.example>\n")));
+    assert_non_null(slice_find(buf_view(&shown), slice_str(carried[1])));
+    assert_non_null(slice_find(buf_view(&shown), slice_str(carried[2])));
+    assert_non_null(slice_find(buf_view(&shown), S("\nはい 👍?\n")));
+    assert_null(slice_find(buf_view(&shown), S("other")));
+    buf_free(&shown);
+}
+
 static void a_common_name_needs_type_22(void **state)
 {
     struct ipm_message m = {.this_ipm = {.address = "S=x; A=y; C=GB", .local = "1"}};
@@ -221,10 +247,15 @@ static void a_forwarded_gigabyte_is_neither_read_nor_kept(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(heading_extensions),       TEST(a_common_name_needs_type_22),
-        TEST(identifiers_are_repeated), TEST(texts_in_wanted_sets),
-        TEST(texts_across_blocks),      TEST(all_of_a_file),
-        TEST(raw_and_extended_parts),   TEST(a_forwarded_gigabyte_is_neither_read_nor_kept),
+        TEST(heading_extensions),
+        TEST(a_common_name_needs_type_22),
+        TEST(identifiers_are_repeated),
+        TEST(texts_in_wanted_sets),
+        TEST(texts_across_blocks),
+        TEST(all_of_a_file),
+        TEST(raw_and_extended_parts),
+        TEST(a_forwarded_gigabyte_is_neither_read_nor_kept),
+        TEST(mail_beyond_the_sets_of_x400_is_shown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
