@@ -39,22 +39,17 @@ static int new_identifier(struct mta *mta, struct arena *arena, struct mts_ident
     return X4_OK;
 }
 
-/* A report travels from the recipient that it speaks of to its destination. */
+/* A report names nobody who could be the originator: its recipient may be a list, which would pass
+ * the answer on to its owner. */
 static int find_ends(const struct mta_work *copy, const struct or_name **from,
                      const struct or_name **to)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&copy->apdu);
-    const struct mts_report *report = &copy->apdu.report;
 
-    if (env && copy->recipients.count && copy->recipients.index[0] < env->recipients.count) {
-        *from = &env->originator;
-        *to = &BER_ITEM(env->recipients, struct mts_recipient, copy->recipients.index[0])->name;
-    } else if (!env && report->content.recipients.count) {
-        *from = &BER_ITEM(report->content.recipients, struct mts_reported_recipient, 0)->actual;
-        *to = &report->envelope.destination;
-    } else {
+    if (!env || !copy->recipients.count || copy->recipients.index[0] >= env->recipients.count)
         return X4_EMISSING;
-    }
+    *from = &env->originator;
+    *to = &BER_ITEM(env->recipients, struct mts_recipient, copy->recipients.index[0])->name;
     return X4_OK;
 }
 

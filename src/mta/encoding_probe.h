@@ -8,7 +8,7 @@
 
 /* Queues a probe for the peer of this queue, in the transaction of copy. It has the originator and
  * the first recipient of that copy, because the peer is known to accept these, and to have a way
- * back through us. */
+ * back through us. A copy that lacks them sets its error to X4_EMISSING. */
 void mta_encoding_probe_queue(struct mta_work *copy, struct mta_queue *queue);
 
 /* Is the work's object such a probe, or a report on one? */

@@ -167,7 +167,7 @@ static enum mta_swept judge_failure(struct mta *mta, const struct store_delivery
         mta_damage_found(mta, row->object_id, "a peer has discarded it, and it is not sent again");
         return is_old(mta, row) ? MTA_SWEPT_REMOVE : MTA_SWEPT_KEEP;
     }
-    if (error == X4_EMISSING) /* no probe can be made for a name without an address */
+    if (error == X4_EMISSING) /* no probe can be made from this one */
         return MTA_SWEPT_KEEP;
     if (error == X4_ENOMEM || error == X4_EBUSY || error == X4_EIO)
         return MTA_SWEPT_FAILED;
