@@ -48,6 +48,6 @@ def test_shown(bed):
     encrypted = tlv(0xa8, tlv(0x31, tlv(0x30, oid('1.2.840.113549.1.1.1'))), bits('10101010', 0x03))
     one.send([bed.user('ann')], content=ipm(encrypted, heading=heading))
     read = bed.iut.ctl('mailbox', 'read', 'ann', 'last')['text']
-    for line in ('Authorized by: +S=chief', 'Expires: +30-06-15 12:00', 'Forwarded: +automatically',
+    for line in ('Authorized by: +S=chief', 'Expires: +2030-06-15 12:00', 'Forwarded: +automatically',
                  'incomplete.copy', r'language.*\bfr\b', 'encrypted'):
         assert re.search(line, read, re.I), line

@@ -3,6 +3,7 @@
 #include "support.h"
 
 #include "base/limits.h"
+#include "ber/strict.h"
 #include "ipm/open.h"
 #include "mixer/date.h"
 #include "mixer/identifier.h"
@@ -58,9 +59,15 @@ static void a_huge_ipm_identifier_is_not_remembered(void **state)
 
     for (int is_huge = 0; is_huge < 2; is_huge++) {
         const int len = LIMIT_MIXER_IDENTIFIER - (is_huge ? 0 : 8);
-        const struct ipm_identifier id = {.user_relative_identifier =
-                                              slice_str(arena_printf(&rig->arena, "%0*d", len, 7))};
+        struct ipm_identifier id = {.user_relative_identifier =
+                                        slice_str(arena_printf(&rig->arena, "%0*d", len, 7))};
+        struct buf sent;
 
+        /* Only a faulty peer writes one so long, and what has been received has its octets. */
+        buf_init(&sent, LIMIT_ENVELOPE);
+        assert_int_equal(ber_encode_unchecked(&ipm_type_identifier, &id, &sent), X4_OK);
+        id.raw = arena_dup(&rig->arena, buf_view(&sent));
+        buf_free(&sent);
         rig->rows = NULL;
         assert_non_null(to_internet(rig, &id));
         assert_int_equal(rig->rows == NULL, is_huge);
