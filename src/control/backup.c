@@ -57,7 +57,8 @@ static void begin_backup(struct control *c, struct admin_reply *reply)
         *b = (struct backup){.c = c, .reply = reply, .files = store_backup_new()};
     if (!b || !b->files || !txn) {
         store_abandon(&txn);
-        free(b ? b->files : NULL);
+        if (b)
+            store_backup_end(&b->files);
         free(b);
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return;

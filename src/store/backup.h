@@ -3,6 +3,7 @@
  * While it is held, the engine does not change them. */
 #pragma once
 
+#include "store/backup_sums.h"
 #include "store/files.h"
 
 #include <stdatomic.h>
@@ -12,8 +13,6 @@ enum backup_hold {
     BACKUP_HELD,
     BACKUP_LOST, /* the store needed the disk space */
 };
-
-enum { BACKUP_FILES = 3 };
 
 struct backup_file {
     const char *name;
@@ -27,4 +26,5 @@ struct store_backup {
     atomic_int *hold;                      /* the engine's; NULL: not begun */
     long owner, group;
     int64_t time_s;
+    struct backup_sums sums; /* of what has been read */
 };

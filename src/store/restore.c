@@ -65,6 +65,7 @@ void store_restore_end(struct store_restore *r)
 {
     if (*r->unpacked)
         remove_unpacked(r);
+    backup_sums_free(&r->sums);
     lock_release(&r->lock);
 }
 
@@ -92,7 +93,7 @@ static int lacks(struct store_restore *r, FILE *backup, const char *what)
     return X4_EDAMAGED;
 }
 
-static int read_header(struct store_restore *r, FILE *backup, int member, int64_t *size)
+static int read_header(struct store_restore *r, FILE *backup, const char *name, int64_t *size)
 {
     struct tar_header h;
 
@@ -100,11 +101,13 @@ static int read_header(struct store_restore *r, FILE *backup, int member, int64_
         return lacks(r, backup, "the header of a file");
     *size = number_of(h.size, sizeof(h.size));
     if (*size >= 0 && number_of(h.sum, sizeof(h.sum)) == tar_sum(&h) &&
-        strncmp(h.name, names[member], sizeof(h.name)) == 0)
+        strncmp(h.name, name, sizeof(h.name)) == 0) {
+        r->has_sums |= memcmp(h.mark, TAR_MARK, sizeof(TAR_MARK)) == 0;
         return X4_OK;
+    }
     snprintf(r->text, sizeof(r->text),
              "it is damaged, or not as x400ctl backup writes one: %s is not where it belongs",
-             names[member]);
+             name);
     return X4_EDAMAGED;
 }
 
@@ -124,6 +127,8 @@ static int copy_member(struct store_restore *r, FILE *backup, int member, int64_
 
         whole = got == padded;
         rc = files->write(NULL, file, slice_make(octets, got < len ? got : len), at);
+        if (whole && !backup_sums_add(&r->sums, member, slice_make(octets, len)))
+            rc = -ENOMEM;
     }
     if (rc >= 0)
         rc = files->sync(NULL, file);
@@ -132,13 +137,47 @@ static int copy_member(struct store_restore *r, FILE *backup, int member, int64_
     return rc < 0 || whole ? told(r, rc, path) : lacks(r, backup, names[member]);
 }
 
-static int check_log(struct store_restore *r)
+static int read_sums(struct store_restore *r, FILE *backup, bool altered[MEMBERS])
+{
+    char stated[TAR_BLOCK], line[BACKUP_SUM_LINE];
+    int64_t size;
+    size_t at = 0;
+    const int rc = read_header(r, backup, BACKUP_SUMS_NAME, &size);
+
+    if (rc)
+        return rc;
+    if (fread(stated, sizeof(stated), 1, backup) != 1)
+        return lacks(r, backup, BACKUP_SUMS_NAME);
+    for (int i = 0; i < MEMBERS; i++) {
+        if (!backup_sums_line(&r->sums, i, names[i], line))
+            return told(r, -ENOMEM, BACKUP_SUMS_NAME);
+        altered[i] = memcmp(stated + at, line, strlen(line)) != 0;
+        at += strlen(line);
+    }
+    return X4_OK;
+}
+
+static int check_sums(struct store_restore *r, const bool altered[MEMBERS])
+{
+    for (int i = 0; i < MEMBERS; i++) {
+        if (!altered[i])
+            continue;
+        snprintf(r->text, sizeof(r->text), "it is damaged: %s does not fit its checksum", names[i]);
+        r->is_altered = true;
+        return X4_EDAMAGED;
+    }
+    return X4_OK;
+}
+
+/* The log has a checksum in each frame. If these show that the damage is harmless, it is mended. */
+static int check_log(struct store_restore *r, bool *altered)
 {
     char path[PATH_ROOM];
     struct log_audit audit = {
         .files = files, .database = path_of(r->unpacked, DATABASE, path), .is_of_backup = true};
     const int rc = told(r, log_audit_settle(&audit), r->unpacked);
 
+    *altered = *altered && !audit.damaged;
     if (rc || !audit.lost)
         return rc;
     snprintf(r->text, sizeof(r->text), "%s is damaged in it: the latest changes are lost",
@@ -148,20 +187,26 @@ static int check_log(struct store_restore *r)
 
 int store_restore_unpack(struct store_restore *r, FILE *backup)
 {
+    bool altered[MEMBERS] = {false};
     uint8_t end[TAR_END];
+    int rc;
 
     for (int i = 0; i < MEMBERS; i++) {
         int64_t size = 0;
-        int rc = read_header(r, backup, i, &size);
 
+        rc = read_header(r, backup, names[i], &size);
         if (!rc)
             rc = copy_member(r, backup, i, size);
         if (rc)
             return rc == X4_EDAMAGED && i == DATABASE ? X4_ESYNTAX : rc;
     }
+    rc = r->has_sums ? read_sums(r, backup, altered) : X4_OK;
+    if (rc)
+        return rc;
     if (fread(end, sizeof(end), 1, backup) != 1)
         return lacks(r, backup, "its last blocks");
-    return check_log(r);
+    rc = check_log(r, &altered[LOG]);
+    return rc ? rc : check_sums(r, altered);
 }
 
 /* ---- taking ---------------------------------------------------------------------------------- */

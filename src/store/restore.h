@@ -4,6 +4,7 @@
  * one. Functions return an enum x4_error, which text explains. */
 #pragma once
 
+#include "store/backup_sums.h"
 #include "store/lock.h"
 
 #include <limits.h>
@@ -13,13 +14,16 @@ struct store_restore {
     const char *directory;
     char unpacked[PATH_MAX]; /* a directory within that; "": none */
     struct lock lock;
+    struct backup_sums sums; /* of what is unpacked */
+    bool has_sums;           /* the backup says so */
+    bool is_altered;         /* it is complete, but a file does not fit its checksum */
     char text[PATH_MAX + LOCK_TEXT];
 };
 
 /* Locks the directory, which is made if need be. X4_EEXIST: it has a store; X4_EBUSY: in use. */
 int store_restore_begin(struct store_restore *r, const char *directory, const char *owner);
 /* X4_ESYNTAX: it is no backup, or nothing of use is left of it. X4_EDAMAGED: it has its database,
- * but lacks something else; what it has is unpacked. */
+ * but lacks something else or is altered; what it has is unpacked. */
 int store_restore_unpack(struct store_restore *r, FILE *backup);
 /* Makes what is unpacked the store, durably. */
 int store_restore_take(struct store_restore *r);

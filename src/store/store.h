@@ -381,9 +381,9 @@ struct store_backup *store_backup_new(void); /* NULL: out of memory */
  * files. */
 void store_put_backup(struct store_txn *txn, struct store_backup *backup);
 /* After the transaction has succeeded. read: up to len octets from offset on; X4_EIO: the backup is
- * no longer valid. */
+ * no longer valid. It ends with checksums: X4_EINVAL there, unless it has been read in order. */
 uint64_t store_backup_size(const struct store_backup *backup);
-int store_backup_read(const struct store_backup *backup, uint64_t offset, void *to, size_t len,
+int store_backup_read(struct store_backup *backup, uint64_t offset, void *to, size_t len,
                       size_t *got);
 /* Call it before the store is closed, but not while the transaction is pending. */
 void store_backup_end(struct store_backup **backup);

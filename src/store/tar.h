@@ -7,6 +7,10 @@
 
 enum { TAR_BLOCK = 512, TAR_END = 2 * TAR_BLOCK, SIZE_DIGITS = 11 };
 
+/* In each header of a backup that ends with checksums, so that their loss does not make it pass for
+ * one of release 0.2, which has none. */
+#define TAR_MARK "summed"
+
 struct tar_header { /* POSIX.1-1988, "ustar" */
     char name[100];
     char mode[8], owner[8], group[8];
@@ -16,7 +20,8 @@ struct tar_header { /* POSIX.1-1988, "ustar" */
     char type;
     char link[100];
     char magic[6], version[2];
-    char rest[247];
+    char rest[235];
+    char mark[12]; /* unused by tar */
 };
 _Static_assert(sizeof(struct tar_header) == TAR_BLOCK, "a header is a block");
 

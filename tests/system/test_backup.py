@@ -10,6 +10,7 @@ from harness.mta import OUR_USER, CtlError, X400CTL
 from harness.site import Place, site
 
 BACKUP_READ = 20100
+DAMAGED = 4
 
 
 def restore(world, place, site_file, archive, name):
@@ -81,7 +82,32 @@ def test_server_dies_under_a_backup(world, tmp_path):
     assert len(mta.messages('bob')) == 1
     mta.ctl('backup', tmp_path / 'whole.tar')
     with tarfile.open(tmp_path / 'whole.tar') as tar:
-        assert tar.getnames() == ['store.db', 'store.db-wal', 'contents']
+        assert tar.getnames() == ['store.db', 'store.db-wal', 'contents', 'SHA256SUMS']
+
+
+def test_backup_has_checksums(world, tmp_path):
+    mta = world.single(server={'mta-password': 'sesame-1'})
+    mta.ctl('backup', tmp_path / 'b.tar')
+    in_log = (tmp_path / 'b.tar').read_bytes()
+    mta.restart().ctl('backup', tmp_path / 'b.tar')  # now the password is in the database
+    whole = (tmp_path / 'b.tar').read_bytes()
+    altered = whole.replace(b'sesame-1', b'sesame-2')
+    again = world.mta(mta.place, site(mta.place), 'again')
+
+    def assert_refused(octets, why):
+        code, text = again.tool('--restore', '-', input=octets)
+        assert code == DAMAGED and why in text and 'in order' not in text, text
+        assert not (again.store / 'store.db').exists()
+    assert_refused(altered, 'store.db does not fit its checksum')
+    assert_refused(in_log.replace(b'sesame-1', b'sesame-2'), 'damaged')
+    with tarfile.open(tmp_path / 'b.tar') as tar:
+        tar.extractall(tmp_path / 'unpacked')
+        sums = tar.getmember('SHA256SUMS')
+    subprocess.run(['sha256sum', '--strict', '-c', sums.name], cwd=tmp_path / 'unpacked', check=True)
+    assert_refused(whole[:sums.offset], 'incomplete')
+    assert_refused(whole[:sums.offset_data + 100], 'ends within SHA256SUMS')
+    assert_refused(whole[:sums.offset].ljust(len(whole), b'\0'), 'SHA256SUMS is not where it belongs')
+    assert again.tool('--restore', '-', '--force', input=altered)[0] == 0
 
 
 def test_backup_that_cannot_be_kept(world, tmp_path):

@@ -287,12 +287,12 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
     const struct store_params params = {
         .engine = &engine_sqlite, .directory = r->unpacked, .owner = d->name};
     int error = store_restore_unpack(r, backup);
-    struct findings found = {.name = path};
+    struct findings found = {.name = path, .unsound = r->is_altered};
     bool usable = error == X4_EDAMAGED;
 
     if (error)
         error = fail(error == X4_ESYNTAX ? X4_EDAMAGED : error, path, r->text);
-    if (!error || (usable && force)) {
+    if (!error || r->is_altered || (usable && force)) {
         error = open_and_check(d, &params, &found);
         usable = found.opened;
     }
