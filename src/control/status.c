@@ -99,9 +99,11 @@ static void add_store_problems(const struct control *c, json_t *list)
             c, list,
             json_string("is open for an inquiry: nothing is received, sent, delivered or expired"));
     if (audit && audit->has_copy && log_audit_has_copy(audit->files, audit->database))
-        add_store_problem(c, list,
-                          json_string("has lost commits with its write-ahead log: see event 20104, "
-                                      "then move store.db" LOG_AUDIT_COPY " away"));
+        add_store_problem(
+            c, list,
+            json_sprintf("has lost commits with its write-ahead log: see event 20104, "
+                         "then %s",
+                         log_audit_advice(audit->files, audit->database)));
     if (mta_damage_remains(c->p.mta))
         add_problem(
             c, list, "content",

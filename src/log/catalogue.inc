@@ -276,7 +276,7 @@ EVENT(INQUIRY, 20103, WARNING, ADMIN,
 EVENT(WAL_LOST, 20104, ERROR, INTERNAL,
       "the write-ahead log of {store} is damaged or ends at octet {offset}: the latest {count} or more commits "
       "are lost, with the mail that they accepted; {detail}",
-      "Check the disk, and the store with x400d --check. Ask neighbours and users to send again what they sent after the last event before this start. Then move store.db-wal.damaged out of the store.")
+      "Check the disk, and the store with x400d --check. Ask neighbours and users to send again what they sent after the last event before this start. Then move store.db-wal.damaged out of the store; if it is empty, it only marks the loss and can be deleted.")
 EVENT(WAL_REPAIRED, 20105, WARNING, INTERNAL,
       "the write-ahead log of {store} was damaged at octet {offset}, and has been repaired without loss",
       "Check the disk, and the store with x400d --check.")

@@ -174,6 +174,18 @@ bool log_audit_has_copy(const struct store_files *files, const char *database)
     return files->exists(files->ctx, path) >= 0;
 }
 
+const char *log_audit_advice(const struct store_files *files, const char *database)
+{
+    const struct log_audit a = {.files = files, .database = database};
+    const int copy = open_beside(&a, LOG_AUDIT_COPY, false);
+    const bool is_empty = copy >= 0 && files->size(files->ctx, copy) == 0;
+
+    if (copy >= 0)
+        files->close(files->ctx, copy);
+    return is_empty ? "delete the empty file store.db" LOG_AUDIT_COPY ", which only marks the loss"
+                    : "move store.db" LOG_AUDIT_COPY " away";
+}
+
 /* ---- the heads ------------------------------------------------------------------------------- */
 
 /* One that cannot be trusted becomes one without frames. */
@@ -391,6 +403,7 @@ static int examine(struct log_audit *a, struct scan *s)
     s->size = s->log < 0 ? 0 : s->files->size(s->files->ctx, s->log);
     if (rc || s->size < 0)
         return rc ? rc : (int)s->size;
+    a->is_empty = s->size == 0;
     if (s->size < LOG_HEAD)
         return judge_headless(a, s, &index);
     rc = read_beside(a, "-wal", s->head, LOG_HEAD, 0);

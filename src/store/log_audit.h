@@ -9,7 +9,8 @@
 
 #include "store/files.h"
 
-/* A damaged log is kept under the name of the database and this. */
+/* A damaged log is kept under the name of the database and this. If there is nothing to keep, or
+ * no room, the file is empty: it still marks the loss. */
 #define LOG_AUDIT_COPY "-wal.damaged"
 
 struct log_audit {
@@ -21,6 +22,7 @@ struct log_audit {
     bool damaged;
     int64_t damaged_at; /* offset in the log */
     int64_t lost;       /* commits, at least */
+    bool is_empty;      /* or missing */
     bool copied;        /* this time */
     bool has_copy;      /* of this or an earlier time */
 };
@@ -32,6 +34,8 @@ int log_audit_look(struct log_audit *audit);
 int log_audit_settle(struct log_audit *audit);
 /* A copy stands for a loss that the operator has not dealt with yet. */
 bool log_audit_has_copy(const struct store_files *files, const char *database);
+/* What to do with the copy then, as the end of a sentence. */
+const char *log_audit_advice(const struct store_files *files, const char *database);
 
 /* What the opening of a store has found; NULL: its engine has no such log. */
 struct store;

@@ -64,6 +64,9 @@ def assert_lost(mta, log):
     code, text = mta.tool('--check')
     assert code == DAMAGED and 'a start loses' in text, text
     [event] = mta.start().wait_event(LOST)
+    assert ('keeps a copy' in text) == ('is kept as' in event['fields']['detail']) == bool(octets)
+    for advice in mta.run('status')[1], mta.tool('--check')[1]:
+        assert ('then move' if octets else 'then delete the empty file') in advice
     assert copy.read_bytes() == (octets or b'')
     wait_for(lambda: f' {LOST} ' in mta.run('events')[1], 'the store has the event')
     mta.kill()
@@ -121,7 +124,8 @@ def test_wrong_page_number_is_not_taken_for_a_needless_frame(killed):
     lambda log: log.flip(HEAD + log.commits[-1] * FRAME + 2000),
     lambda log: os.truncate(log.path, HEAD + (log.commits[-3] + 1) * FRAME),
     lambda log: log.path.write_bytes(bytes(512) + log.path.read_bytes()[512:]),
-    lambda log: log.path.unlink()], ids=['last commit', 'cut short', 'first sector', 'missing'])
+    lambda log: os.truncate(log.path, 0),
+    lambda log: log.path.unlink()], ids=['last commit', 'cut short', 'first sector', 'emptied', 'missing'])
 def test_index_proves_what_is_gone(killed, harm):
     mta, log = killed
     harm(log)

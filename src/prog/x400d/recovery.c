@@ -239,13 +239,17 @@ static bool check_log(const char *name, int *error)
         return false;
     }
     if (audit.has_copy)
-        printf("%s" LOG_AUDIT_COPY ": an earlier start has lost commits: see event 20104,"
-               " then move this file away\n",
-               path);
-    if (audit.lost)
+        printf("%s: an earlier start has lost commits: see event 20104, then %s\n", name,
+               log_audit_advice(audit.files, path));
+    if (audit.lost && audit.is_empty)
+        printf("%s-wal: missing or empty: a start loses %lld or more commits;"
+               " if the log was moved away, put it back first\n",
+               path, (long long)audit.lost);
+    else if (audit.lost)
         printf("%s-wal: damaged or cut short at octet %lld: a start loses %lld or more commits,"
-               " and keeps a copy of the log\n",
-               path, (long long)audit.damaged_at, (long long)audit.lost);
+               " and keeps a copy of the log%s\n",
+               path, (long long)audit.damaged_at, (long long)audit.lost,
+               audit.has_copy ? " only if that file has gone" : "");
     else if (audit.damaged)
         printf("%s-wal: damaged at octet %lld: a start repairs that without loss\n", path,
                (long long)audit.damaged_at);

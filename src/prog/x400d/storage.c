@@ -120,6 +120,13 @@ static void tell_not_opened(struct daemon *d, int error)
                   EV_STR("store", d->storage.name), EV_STR("detail", d->why));
 }
 
+static const char *fate_of_log(const struct log_audit *audit)
+{
+    if (audit->is_empty)
+        return "it was missing or empty, so there is no copy of it";
+    return audit->copied ? "it is kept as store.db" LOG_AUDIT_COPY : "no copy of it could be kept";
+}
+
 void storage_tell_of_log(struct daemon *d)
 {
     const struct log_audit *audit = store_log_audit(d->store);
@@ -127,8 +134,7 @@ void storage_tell_of_log(struct daemon *d)
     if (audit && audit->lost)
         LOG_EVENT(d->log, wall(d), EVENT_WAL_LOST, EV_STR("store", d->storage.name),
                   EV_INT("offset", audit->damaged_at), EV_INT("count", audit->lost),
-                  EV_STR("detail", audit->copied ? "it is kept as store.db" LOG_AUDIT_COPY
-                                                 : "no copy of it could be kept"));
+                  EV_STR("detail", fate_of_log(audit)));
     else if (audit && audit->damaged)
         LOG_EVENT(d->log, wall(d), EVENT_WAL_REPAIRED, EV_STR("store", d->storage.name),
                   EV_INT("offset", audit->damaged_at));
