@@ -25,7 +25,9 @@ struct tls_bundle *tls_bundle_new(enum tls_content content)
     b->content = content;
     b->certificates = sk_X509_new_null();
     b->lists = sk_X509_CRL_new_null();
-    if (!b->certificates || !b->lists)
+    b->unsound = sk_X509_CRL_new_null();
+    b->heads = sk_X509_CRL_new_null();
+    if (!b->certificates || !b->lists || !b->unsound || !b->heads)
         tls_bundle_free(&b);
     return b;
 }
@@ -55,6 +57,8 @@ void tls_bundle_free(struct tls_bundle **bundle)
         return;
     sk_X509_pop_free(b->certificates, X509_free);
     sk_X509_CRL_pop_free(b->lists, X509_CRL_free);
+    sk_X509_CRL_free(b->unsound);
+    sk_X509_CRL_pop_free(b->heads, X509_CRL_free);
     EVP_PKEY_free(b->key);
     SSL_CTX_free(b->context);
     free(b);

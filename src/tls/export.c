@@ -3,8 +3,7 @@
 
 #include "tls/internal.h"
 
-/* Frees pem. */
-static bool append_written(BIO *pem, bool written, struct buf *out)
+bool tls_append_pem(BIO *pem, bool written, struct buf *out)
 {
     char *text = NULL;
     const long len = written ? BIO_get_mem_data(pem, &text) : 0;
@@ -23,13 +22,13 @@ bool tls_export_certificates(const struct tls_bundle *bundle, struct buf *out)
 
     for (int i = 0; written && tls_bundle_certificate(bundle, i); i++)
         written = PEM_write_bio_X509(pem, tls_bundle_certificate(bundle, i));
-    return append_written(pem, written, out);
+    return tls_append_pem(pem, written, out);
 }
 
 bool tls_export_key(const struct tls_bundle *identity, struct buf *out)
 {
     BIO *pem = BIO_new(BIO_s_secmem());
 
-    return append_written(
+    return tls_append_pem(
         pem, pem && PEM_write_bio_PrivateKey(pem, identity->key, NULL, NULL, 0, NULL, NULL), out);
 }

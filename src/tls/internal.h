@@ -2,6 +2,7 @@
 /* What the files of tls/ share. */
 #pragma once
 
+#include "base/buf.h"
 #include "tls/certificate.h"
 
 #include <openssl/err.h>
@@ -21,6 +22,8 @@ struct tls_bundle {
     enum tls_content content;
     STACK_OF(X509) * certificates;
     STACK_OF(X509_CRL) * lists;
+    STACK_OF(X509_CRL) * unsound; /* borrowed: the lists that a trial has found forged or unclear */
+    STACK_OF(X509_CRL) * heads;   /* of newer lists than these; see kept_lists.h */
     EVP_PKEY *key;
     SSL_CTX *context; /* of an identity */
 };
@@ -51,7 +54,13 @@ bool tls_check_path(const struct tls_bundle *shown, const struct tls_expected *e
 bool tls_check_name_in(const X509 *certificate, const struct tls_expected *expected,
                        struct tls_verdict *verdict);
 
+/* export.c. Frees pem. */
+bool tls_append_pem(BIO *pem, bool written, struct buf *out);
+
 /* lists.c */
+/* Adds those of more that are neither there nor in except, which may be NULL. False: no memory. */
+bool tls_lists_join(STACK_OF(X509_CRL) * lists, STACK_OF(X509_CRL) * more,
+                    STACK_OF(X509_CRL) * except);
 bool tls_list_is_delta(const X509_CRL *list);
 /* Are they from one issuer, and about the same of its certificates? */
 bool tls_lists_are_alike(const X509_CRL *a, const X509_CRL *b);

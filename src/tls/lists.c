@@ -3,6 +3,28 @@
  * its dates: a revocation does not end with the list that tells of it. */
 #include "tls/internal.h"
 
+static bool has_list(STACK_OF(X509_CRL) * lists, const X509_CRL *list)
+{
+    for (int i = 0; i < sk_X509_CRL_num(lists); i++) {
+        if (X509_CRL_match(sk_X509_CRL_value(lists, i), list) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool tls_lists_join(STACK_OF(X509_CRL) * lists, STACK_OF(X509_CRL) * more,
+                    STACK_OF(X509_CRL) * except)
+{
+    for (int i = 0; i < sk_X509_CRL_num(more); i++) {
+        X509_CRL *list = sk_X509_CRL_value(more, i);
+
+        if (!has_list(lists, list) && !has_list(except, list) &&
+            (sk_X509_CRL_push(lists, list) <= 0 || !X509_CRL_up_ref(list)))
+            return false;
+    }
+    return true;
+}
+
 bool tls_list_is_delta(const X509_CRL *list)
 {
     return X509_CRL_get_ext_by_NID(list, NID_delta_crl, -1) >= 0;

@@ -1,4 +1,4 @@
-lib_tls = static_library('tls', ['certificate.c', 'check.c', 'export.c', 'lists.c', 'name.c',
+lib_tls = static_library('tls', ['certificate.c', 'check.c', 'export.c', 'kept_lists.c', 'lists.c', 'name.c',
     'policy.c', 'read.c', 'renewal.c', 'session.c', 'signature.c', 'source.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_mts, dep_ssl, dep_crypto])

@@ -273,7 +273,7 @@ static bool is_older(const X509_CRL *list, const X509_CRL *in_use, int64_t now_m
 
 /* Has the file gone back behind this list? Then it may lack revocations, whether or not the list
  * has ended. A delta can follow only a delta. */
-static bool is_ahead(X509_CRL *in_use, const struct offer *offer, const struct tls_trial *t)
+static bool is_ahead(const X509_CRL *in_use, const struct offer *offer, const struct tls_trial *t)
 {
     bool has_older = false;
 
@@ -287,20 +287,19 @@ static bool is_ahead(X509_CRL *in_use, const struct offer *offer, const struct t
             return false;
         has_older = true;
     }
-    return has_older && flaw_of(in_use, t) < NOT_UNDERSTOOD;
+    return has_older;
 }
 
-static void note_ahead(struct tls_outcome *outcome, const X509_CRL *in_use, const X509_CRL *list)
+static void note_ahead(struct tls_outcome *outcome, const X509_CRL *in_use, const X509_CRL *list,
+                       const char *use)
 {
     char issuer[TLS_TEXT], when[TLS_TIME_TEXT], text[TLS_TEXT];
 
     tls_name_print(X509_CRL_get_issuer(in_use), issuer);
     tls_time_print(X509_CRL_get0_lastUpdate(in_use), when);
-    snprintf(
-        text, sizeof(text),
-        "the list of %.100s %s than the %s of %s that is in use; a restart would go back to it",
-        issuer, issued_ms(list) < issued_ms(in_use) ? "is older" : "has a lower number",
-        tls_list_is_delta(in_use) ? "delta" : "one", when);
+    snprintf(text, sizeof(text), "the list of %.100s %s than the %s of %s that %s", issuer,
+             issued_ms(list) < issued_ms(in_use) ? "is older" : "has a lower number",
+             tls_list_is_delta(in_use) ? "delta" : "one", when, use);
     note(outcome, TLS_HELD_BACK, text);
 }
 
@@ -314,7 +313,7 @@ static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
         X509_CRL *list = sk_X509_CRL_value(in_use->lists, i);
         char issuer[TLS_TEXT], text[TLS_TEXT];
 
-        if (!is_ahead(list, offer, t) &&
+        if (!(is_ahead(list, offer, t) && flaw_of(list, t) < NOT_UNDERSTOOD) &&
             (covers(offer, list) || flaw_of(list, t) ||
              (tls_list_is_delta(list) && sk_X509_CRL_find(offer->lists, list) >= 0)))
             continue;
@@ -330,16 +329,45 @@ static bool carry_over(struct tls_bundle *next, const struct tls_bundle *in_use,
     return true;
 }
 
+/* Likewise the heads, unless a list that was carried over makes up for them. */
+static bool carry_heads(struct tls_bundle *next, const struct tls_bundle *in_use,
+                        const struct offer *offer, const struct tls_trial *t)
+{
+    for (int i = 0; in_use && i < sk_X509_CRL_num(in_use->heads); i++) {
+        X509_CRL *head = sk_X509_CRL_value(in_use->heads, i);
+        bool stays = is_ahead(head, offer, t) ||
+                     (!covers(offer, head) && flaw_of_dates(head, t->now_ms) != ENDED);
+
+        for (int j = 0; stays && j < sk_X509_CRL_num(next->lists); j++) {
+            const X509_CRL *list = sk_X509_CRL_value(next->lists, j);
+
+            stays = !tls_lists_are_alike(list, head) || is_older(list, head, t->now_ms) ||
+                    (tls_list_is_delta(list) && !tls_list_is_delta(head));
+        }
+        if (stays && (sk_X509_CRL_push(next->heads, head) <= 0 || !X509_CRL_up_ref(head)))
+            return false;
+    }
+    return true;
+}
+
 /* Tells if a list of the file is behind one that was carried over. It is taken beside that one all
  * the same: its date or number may be wrong, and what it revokes right. */
-static void note_if_older(const X509_CRL *list, STACK_OF(X509_CRL) * carried, int count,
+static void note_if_older(const X509_CRL *list, const struct tls_bundle *next, int carried,
                           int64_t now_ms, struct tls_outcome *outcome)
 {
-    for (int i = 0; i < count; i++) {
-        const X509_CRL *in_use = sk_X509_CRL_value(carried, i);
+    for (int i = 0; i < sk_X509_CRL_num(next->heads); i++) {
+        const X509_CRL *head = sk_X509_CRL_value(next->heads, i);
+
+        if (!tls_lists_are_alike(list, head) || !is_older(list, head, now_ms))
+            continue;
+        outcome->lacks_newer |= outcome->finding != TLS_HELD_BACK;
+        note_ahead(outcome, head, list, "has been in use, and was too large to be kept");
+    }
+    for (int i = 0; i < carried; i++) {
+        const X509_CRL *in_use = sk_X509_CRL_value(next->lists, i);
 
         if (tls_lists_are_alike(list, in_use) && is_older(list, in_use, now_ms))
-            note_ahead(outcome, in_use, list);
+            note_ahead(outcome, in_use, list, "is in use");
     }
 }
 
@@ -357,7 +385,8 @@ static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
 
     for (int i = 0; i < sk_X509_CRL_num(offer.lists); i++)
         offer.flaws[i] = flaw_of(sk_X509_CRL_value(offer.lists, i), t);
-    ok = next && carry_over(next, in_use, &offer, t, outcome);
+    ok = next && carry_over(next, in_use, &offer, t, outcome) &&
+         carry_heads(next, in_use, &offer, t);
     carried = ok ? sk_X509_CRL_num(next->lists) : 0;
     for (int i = 0; ok && i < sk_X509_CRL_num(offer.lists); i++) {
         X509_CRL *list = sk_X509_CRL_value(offer.lists, i);
@@ -370,15 +399,35 @@ static struct tls_bundle *renew_lists(const struct tls_bundle *offered,
         else if (flaw == BAD_SIGNATURE)
             note_list(outcome, TLS_REMARKABLE, list, flaw);
         if (flaw < NOT_UNDERSTOOD)
-            note_if_older(list, next->lists, carried, t->now_ms, outcome);
+            note_if_older(list, next, carried, t->now_ms, outcome);
         /* OpenSSL would prefer it to a good one that is older. */
         if (flaw != BAD_SIGNATURE || !(stands_in || covered))
-            ok = tls_bundle_add_list(next, list);
+            ok = tls_bundle_add_list(next, list) &&
+                 (flaw < NOT_UNDERSTOOD || sk_X509_CRL_push(next->unsound, list) > 0);
     }
     if (!ok) {
         tls_bundle_free(&next);
         note(outcome, TLS_HELD_BACK, x4_strerror(X4_ENOMEM));
     }
+    return next;
+}
+
+/* What is recalled counts as in use. NULL: out of memory. */
+static struct tls_bundle *renew_recalled(const struct tls_bundle *offered,
+                                         const struct tls_bundle *in_use, const struct tls_trial *t,
+                                         struct tls_outcome *outcome)
+{
+    struct tls_bundle *all = tls_bundle_new(TLS_REVOCATIONS), *next = NULL;
+
+    if (all &&
+        (!in_use || (tls_lists_join(all->lists, in_use->lists, NULL) &&
+                     tls_lists_join(all->heads, in_use->heads, NULL))) &&
+        tls_lists_join(all->lists, t->recalled->lists, offered->lists) &&
+        tls_lists_join(all->heads, t->recalled->heads, NULL))
+        next = renew_lists(offered, all, t, outcome);
+    else
+        note(outcome, TLS_HELD_BACK, x4_strerror(X4_ENOMEM));
+    tls_bundle_free(&all);
     return next;
 }
 
@@ -392,6 +441,8 @@ struct tls_bundle *tls_renew(struct tls_bundle *offered, struct tls_bundle *in_u
         try_identity(offered, in_use, trial, outcome);
     else if (offered->content == TLS_CERTIFICATES)
         try_certificates(offered, in_use, trial->now_ms, outcome);
+    else if (trial->recalled)
+        made = renew_recalled(offered, in_use, trial, outcome);
     else
         made = renew_lists(offered, in_use, trial, outcome);
     ERR_clear_error();

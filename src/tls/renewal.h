@@ -15,6 +15,8 @@ struct tls_trial {
     bool is_named_anew; /* the operator has chosen this file, so it may be from anybody */
     /* For revocation lists: certificates among which their issuers may be. */
     const struct tls_bundle *issuers;
+    /* Lists that an earlier run or another node has had in use (kept_lists.h). */
+    const struct tls_bundle *recalled;
 };
 
 enum tls_finding {
@@ -26,6 +28,7 @@ enum tls_finding {
 
 struct tls_outcome {
     enum tls_finding finding;
+    bool lacks_newer;    /* it is held back, but of the newer list only the head is left */
     char text[TLS_TEXT]; /* "" if it is sound */
 };
 

@@ -327,6 +327,38 @@ def test_an_older_list_admits_nobody_again(link, old, new, why):
     link.passes()
 
 
+def test_an_older_list_admits_nobody_after_a_crash(link):
+    older = link.ca.revocation_list(days=(-2, 7))
+    lists = use_lists(link, older)
+    put(lists, link.ca.revocation_list(link.theirs))
+    link.reload(READ)
+    put(lists, older)
+    for _ in range(2):
+        assign(link.mta, link.stack, note=str(_))  # commits are in order
+        link.mta.kill()
+        assert 'is older than the one of' in link.mta.start().run('status')[1]
+        link.fails('revoked', 'certificate')
+    use_lists(link, older, 'on-purpose')
+    use_lists(link, older)
+    link.mta.restart()
+    link.passes()
+
+
+def test_a_list_that_is_too_large_to_be_kept_is_missed_after_a_restart(link):
+    older = link.ca.revocation_list(days=(-2, 7), number=1)
+    with (link.ca.home / 'index').open('a') as index:
+        index.writelines(f'R\t491231000000Z\t200101000000Z\t7{n:037X}\tunknown\t/CN={n}\n' for n in range(7000))
+    newer = link.ca.revocation_list(link.theirs, number=2)
+    lists = use_lists(link, newer)
+    put(lists, older)
+    for _ in range(2):
+        assert 'too large to be kept' in link.mta.restart().run('status')[1]
+    assert 'are admitted' in link.mta.events(UNUSABLE)[-1]['fields']['effect']
+    put(lists, newer)
+    link.reload(READ)
+    assert 'is older' not in link.mta.run('status')[1] + link.mta.restart().run('status')[1]
+
+
 def test_an_older_list_still_revokes_and_delays_no_other_issuer(link):
     other = Certificate(link.ca.home, 'other', AUTHORITY)
     second, third = other.issue('paris'), link.ca.issue('paris')

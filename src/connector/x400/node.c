@@ -2,6 +2,7 @@
 /* Lets associations follow the state of the node, and their queue from home to home. */
 #include "connector/x400/blocks.h"
 #include "connector/x400/internal.h"
+#include "connector/x400/list_notes.h"
 
 #include "base/error.h"
 
@@ -148,6 +149,12 @@ static void read_pauses(struct x400 *x)
     x->node.pauses_stale = x400_load_pauses(x) != X4_OK;
 }
 
+static void read_lists(struct x400 *x)
+{
+    x->node.list_news++;
+    x400_renew_certificates(x);
+}
+
 static void ask_for_queues(struct x400 *x)
 {
     LIST_EACH(it, &x->connectors)
@@ -180,6 +187,8 @@ static void looked(void *ctx, const struct store_look *look)
         read_pauses(x);
     if (x->node.blocks_stale || x->node.membership != membership(look))
         x400_blocks_read(x);
+    if (x->node.membership != membership(look))
+        read_lists(x);
     x->node.membership = membership(look);
     if (x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
@@ -205,15 +214,19 @@ static void hear_of_peer(struct x400 *x, const struct store_news *news)
 
 static void heard(void *x, const struct store_news *news, size_t count)
 {
-    bool notes = false;
+    bool notes = false, lists = false;
 
     for (size_t i = 0; i < count; i++) {
         notes |= news[i].kind == STORE_NEWS_NOTE || news[i].kind == STORE_NEWS_MISSED;
+        lists |= (news[i].kind == STORE_NEWS_NOTE && news[i].about == LIST_NOTES_NEWS) ||
+                 news[i].kind == STORE_NEWS_MISSED;
         if (news[i].kind == STORE_NEWS_CROWDED || news[i].kind == STORE_NEWS_CALLED)
             hear_of_peer(x, &news[i]);
     }
     if (notes)
         read_pauses(x);
+    if (lists)
+        read_lists(x);
 }
 
 int x400_node_init(struct x400 *x)

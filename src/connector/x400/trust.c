@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "connector/x400/blocks.h"
+#include "connector/x400/list_notes.h"
 #include "connector/x400/review.h"
 #include "connector/x400/trust_source.h"
 
@@ -39,6 +40,7 @@ struct file {
     int64_t tried_ms, due_ms; /* between these the outcome holds */
     bool fresh;               /* offered has not been tried yet */
     bool untold;
+    struct list_notes notes;
     char names[];
 };
 
@@ -175,6 +177,7 @@ static bool try_file(struct x400 *x, struct file *f, const struct conf_object *u
                               .anchors = known,
                               .issuers = known,
                               .revocations = lists ? lists->bundle : NULL,
+                              .recalled = f->notes.recalled,
                               .is_named_anew = f->inherited};
     struct tls_outcome outcome;
     bool changed;
@@ -182,6 +185,7 @@ static bool try_file(struct x400 *x, struct file *f, const struct conf_object *u
     if (is_identity(f))
         trust_set_duties(mta_directory(x->mta), user, f->source.kind, &trial);
     next = tls_renew(f->offered, f->bundle, &trial, &outcome);
+    list_notes_tried(&f->notes);
     changed = next != f->bundle;
     f->untold = f->untold || outcome.finding != f->outcome.finding ||
                 strcmp(outcome.text, f->outcome.text) != 0;
@@ -208,8 +212,7 @@ static void tell_file(struct x400 *x, struct file *f)
         LOG_EVENT(x->log, x400_wall(x), EVENT_TLS_FILE_UNUSABLE, EV_STR("object", f->user->dn),
                   EV_STR("attribute", attribute), EV_STR("file", f->source.path),
                   EV_STR("detail", problem_of(f)),
-                  EV_STR("effect", f->bundle ? "what was read before stays in use"
-                                             : "associations that need it fail"));
+                  EV_STR("effect", trust_effect(f->bundle, &f->outcome)));
         return;
     }
     if (tls_bundle_ends(f->bundle) != INT64_MAX)
@@ -231,6 +234,7 @@ static void file_free(struct x400 *x, struct file *f)
     list_remove(&f->link);
     discard(x, f, &f->offered);
     discard(x, f, &f->bundle);
+    list_notes_free(&f->notes);
     free(f->user_dn);
     free(f);
 }
@@ -284,8 +288,11 @@ static bool try_kind(struct x400 *x, enum trust_kind kind, bool others_changed)
 
         if (f->source.kind != kind || !f->user)
             continue;
+        if (kind == TRUST_LISTS && list_notes_recall(x, &f->notes, f->source.path))
+            f->fresh = f->offered != NULL;
         if (is_due(f, x400_wall(x)) || (others_changed && is_identity(f) && f->offered))
             changed = try_file(x, f, f->user) || changed;
+        list_notes_keep(x, &f->notes, f->source.path, f->bundle);
         if (f->untold)
             tell_file(x, f);
     }
@@ -347,10 +354,12 @@ static void renew(struct x400 *x, bool configured)
     {
         struct file *f = LIST_ITEM(it, struct file, link);
 
-        if (f->user)
+        if (f->user) {
             read_if_changed(x, f);
-        else
-            file_free(x, f);
+            continue;
+        }
+        list_notes_delete(x, &f->notes);
+        file_free(x, f);
     }
     if (configured || !is_parsing(x))
         try_all(x, configured);

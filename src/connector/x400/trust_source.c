@@ -82,6 +82,13 @@ void trust_set_duties(const struct directory *d, const struct conf_object *stack
                                             (trial->answers || is_called_from(d, stack)));
 }
 
+const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outcome *outcome)
+{
+    if (outcome->lacks_newer)
+        return "peers that only the newer list revokes are admitted";
+    return in_use ? "what was read before stays in use" : "associations that need it fail";
+}
+
 json_t *trust_source_json(const struct conf_object *user, const struct trust_source *s,
                           const struct tls_bundle *in_use, const char *problem)
 {

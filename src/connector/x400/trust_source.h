@@ -49,6 +49,8 @@ bool trust_source_read(struct io *io, const struct trust_source *s, struct tls_t
 /* Tells the trial what the stack needs an identity of that kind for. */
 void trust_set_duties(const struct directory *d, const struct conf_object *stack,
                       enum trust_kind kind, struct tls_trial *trial);
+/* What it means that a file is not in use, for event 20364. */
+const char *trust_effect(const struct tls_bundle *in_use, const struct tls_outcome *outcome);
 /* A CertificateFile of the API. */
 json_t *trust_source_json(const struct conf_object *user, const struct trust_source *s,
                           const struct tls_bundle *in_use, const char *problem);

@@ -3,7 +3,7 @@
  * has not come yet must not carry another message of a revoked peer. */
 #include "connector/x400/internal.h"
 #include "connector/x400/trust_source.h"
-#include "pair.h"
+#include "trio.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,6 +14,7 @@
 enum { KEY_LEN = 32 };
 
 #define SINCE "200101000000Z"
+#define LATER "210101000000Z"
 #define UNTIL "491231000000Z"
 #define STACK "tls: required, certificate: /own, trust-anchors: /anchors, revocation-lists: /lists"
 
@@ -22,6 +23,7 @@ enum { KEY_LEN = 32 };
 struct files {
     const char *name;
     const char *revoked; /* NULL: nobody is */
+    bool is_later;       /* the list is dated LATER */
 };
 
 static EVP_PKEY *key_of(const char *name)
@@ -54,15 +56,15 @@ static void put_certificate(BIO *out, const char *name, EVP_PKEY *signer)
     EVP_PKEY_free(key);
 }
 
-static void put_large_list(BIO *out, const char *revoked, EVP_PKEY *signer)
+static void put_large_list(BIO *out, const struct files *files, EVP_PKEY *signer)
 {
     X509_CRL *list = X509_CRL_new();
     X509_REVOKED *entry = X509_REVOKED_new();
     ASN1_INTEGER *serial = ASN1_INTEGER_new();
     ASN1_TIME *since = ASN1_TIME_new();
 
-    ASN1_INTEGER_set(serial, revoked ? *revoked : 1);
-    ASN1_TIME_set_string(since, SINCE);
+    ASN1_INTEGER_set(serial, files->revoked ? *files->revoked : 1);
+    ASN1_TIME_set_string(since, files->is_later ? LATER : SINCE);
     X509_REVOKED_set_serialNumber(entry, serial);
     X509_REVOKED_set_revocationDate(entry, since);
     X509_CRL_add0_revoked(list, entry);
@@ -89,7 +91,7 @@ static uint64_t read_file(void *ctx, const char *path, struct buf *text)
         long len;
 
         if (is_list)
-            put_large_list(out, files->revoked, signer);
+            put_large_list(out, files, signer);
         else
             put_certificate(out, strcmp(path, "/own") == 0 ? files->name : "root", signer);
         len = BIO_get_mem_data(out, &octets);
@@ -209,6 +211,32 @@ static void test_only_a_renewal_ends_stored_blocks(void **state)
     pair_free(&p);
 }
 
+static void test_nodes_learn_of_a_newer_list(void **state)
+{
+    struct trio *t = trio_of("", "");
+    struct files files[NODES] = {{.name = "LONDON"}, {.name = "LONDON"}, {.name = "LONDON"}};
+
+    (void)state;
+    for (int i = 0; i < NODES; i++) {
+        struct site *s = &t->node[i];
+
+        sim_host_files(s->io, read_file, &files[i]);
+        site_change_object(s, directory_next(s->directory, CONF_STACK, NULL)->dn,
+                           "{\"trust-anchors\": \"/anchors\", \"revocation-lists\": \"/lists\"}");
+    }
+    trio_advance(t, 1000);
+    assert_int_equal(trio_events(t, EVENT_TLS_FILE_UNUSABLE), 0);
+    files[0] = (struct files){.name = "LONDON", .revoked = "PARIS", .is_later = true};
+    x400_renew_certificates(t->node[0].x400);
+    trio_advance(t, 30 * 1000);
+    assert_int_equal(site_events(&t->node[0], EVENT_TLS_FILE_UNUSABLE), 0);
+    for (int i = 1; i < NODES; i++) {
+        assert_int_equal(site_events(&t->node[i], EVENT_TLS_FILE_UNUSABLE), 1);
+        assert_true(site_event_says(&t->node[i], EVENT_TLS_FILE_UNUSABLE, "that is in use"));
+    }
+    trio_free(&t);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -216,6 +244,7 @@ int main(void)
         cmocka_unit_test(test_nothing_more_is_taken_from_a_revoked_peer),
         cmocka_unit_test(test_other_peers_go_on),
         cmocka_unit_test(test_only_a_renewal_ends_stored_blocks),
+        cmocka_unit_test(test_nodes_learn_of_a_newer_list),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A key is a digest of the file's name and one of the note's text. So nodes whose files differ
+ * never overwrite each other's notes: each replaces only those that it has taken into account. */
+#include "connector/x400/list_notes.h"
+
+#include "base/error.h"
+#include "connector/x400/internal.h"
+#include "mta/digest.h"
+#include "tls/kept_lists.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TOPIC  SLICE_LIT("revocation-lists")
+#define FORMAT "{s:s, s:s}"
+
+enum {
+    KEY_LEN = LIST_NOTES_KEY - 1,
+    HALF = KEY_LEN / 2,
+    KNOWN_MAX = 1024 * KEY_LEN,
+    PEM_MAX = 8 * TLS_KEPT_WHOLE,
+};
+
+struct list_commit {
+    struct x400 *x;
+    struct list_notes *notes; /* NULL: they are gone, and perhaps x too */
+};
+
+static bool put_digest(struct slice text, char *half)
+{
+    uint8_t digest[MTA_DIGEST];
+
+    if (mta_digest_of(&text, 1, digest) != X4_OK)
+        return false;
+    for (size_t i = 0; i < HALF / 2; i++)
+        snprintf(half + 2 * i, 3, "%02x", digest[i]);
+    return true;
+}
+
+static bool is_known(const struct list_notes *n, struct slice key)
+{
+    for (size_t at = 0; at < n->known.len; at += KEY_LEN) {
+        if (slice_eq(slice_sub(buf_view(&n->known), at, KEY_LEN), key))
+            return true;
+    }
+    return false;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+struct recall {
+    struct list_notes *notes;
+    struct buf found; /* keys */
+};
+
+static bool recall_one(void *ctx, const struct store_note *note)
+{
+    struct recall *r = ctx;
+    const char *whole, *heads;
+    json_t *json;
+
+    if (note->key.len != KEY_LEN)
+        return true;
+    buf_slice(&r->found, note->key);
+    if (is_known(r->notes, note->key))
+        return true;
+    json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    if (json && !json_unpack(json, FORMAT, "whole", &whole, "heads", &heads))
+        tls_lists_read(&r->notes->recalled, slice_str(whole), slice_str(heads));
+    json_decref(json);
+    return true;
+}
+
+bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path)
+{
+    char first[LIST_NOTES_KEY], last[LIST_NOTES_KEY];
+    struct recall r = {.notes = n};
+    int error;
+
+    if ((n->is_read && n->news == x->node.list_news) || n->commit ||
+        !put_digest(slice_str(path), first))
+        return false;
+    snprintf(last, sizeof(last), "%.*sz", HALF, first);
+    buf_init(&r.found, KNOWN_MAX);
+    error =
+        store_scan_notes(mta_store(x->mta),
+                         &(struct store_note_range){
+                             .topic = TOPIC, .first = slice_str(first), .last = slice_str(last)},
+                         recall_one, &r);
+    n->is_read = !error || error == X4_ENOTFOUND;
+    n->news = x->node.list_news;
+    buf_free(n->is_read ? &n->known : &r.found);
+    if (n->is_read)
+        n->known = r.found;
+    return n->recalled != NULL;
+}
+
+void list_notes_tried(struct list_notes *n)
+{
+    tls_bundle_free(&n->recalled);
+    n->is_due = true;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* NULL: out of memory. */
+static char *text_of(const struct tls_bundle *lists)
+{
+    struct buf whole, heads;
+    json_t *json = NULL;
+    char *text;
+
+    buf_init(&whole, PEM_MAX);
+    buf_init(&heads, PEM_MAX);
+    if (tls_lists_write(lists, &whole, &heads))
+        json = json_pack(FORMAT, "whole", buf_cstr(&whole), "heads", buf_cstr(&heads));
+    text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+    json_decref(json);
+    buf_free(&whole);
+    buf_free(&heads);
+    return text;
+}
+
+static void delete_known(struct store_txn *txn, const struct list_notes *n)
+{
+    for (size_t at = 0; at < n->known.len; at += KEY_LEN)
+        store_delete_note(txn, TOPIC, slice_sub(buf_view(&n->known), at, KEY_LEN));
+}
+
+static void committed(void *ctx, int result)
+{
+    struct list_commit *commit = ctx;
+    struct list_notes *n = commit->notes;
+    struct x400 *x = commit->x;
+
+    free(commit);
+    if (!n)
+        return;
+    n->commit = NULL;
+    if (result == X4_OK) {
+        buf_reset(&n->known);
+        buf_text(&n->known, n->own);
+        if (n->is_due || n->news != x->node.list_news) /* they have had to wait for this */
+            x->io->ops->timer_set(x->files_timer, 0);
+    } else {
+        *n->own = '\0';
+        n->is_due = true;
+    }
+}
+
+/* False: out of memory. */
+static bool replace_known(struct x400 *x, struct list_notes *n, const struct store_note *note)
+{
+    struct store_txn *txn = store_begin(mta_store(x->mta));
+
+    n->commit = txn ? malloc(sizeof(*n->commit)) : NULL;
+    if (!n->commit) {
+        store_abandon(&txn);
+        return false;
+    }
+    *n->commit = (struct list_commit){x, n};
+    delete_known(txn, n);
+    store_put_note(txn, note);
+    store_tell(txn, STORE_NEWS_NOTE, 0, LIST_NOTES_NEWS);
+    store_commit(&txn, committed, n->commit);
+    return true;
+}
+
+void list_notes_keep(struct x400 *x, struct list_notes *n, const char *path,
+                     const struct tls_bundle *in_use)
+{
+    char key[LIST_NOTES_KEY], *text;
+
+    if (!n->is_due || !in_use || !n->is_read || n->recalled || n->commit)
+        return;
+    text = text_of(in_use);
+    if (text && put_digest(slice_str(path), key) && put_digest(slice_str(text), key + HALF) &&
+        (strcmp(key, n->own) == 0 || is_known(n, slice_str(key)) ||
+         replace_known(x, n,
+                       &(struct store_note){TOPIC, slice_str(key), INT64_MAX, slice_str(text)}))) {
+        memcpy(n->own, key, sizeof(key));
+        n->is_due = false;
+    }
+    conf_json_text_free(text);
+}
+
+void list_notes_delete(struct x400 *x, const struct list_notes *n)
+{
+    struct store_txn *txn = n->known.len || *n->own ? store_begin(mta_store(x->mta)) : NULL;
+
+    if (!txn)
+        return;
+    delete_known(txn, n);
+    if (*n->own)
+        store_delete_note(txn, TOPIC, slice_str(n->own));
+    store_commit(&txn, NULL, NULL);
+}
+
+void list_notes_free(struct list_notes *n)
+{
+    if (n->commit)
+        n->commit->notes = NULL;
+    tls_bundle_free(&n->recalled);
+    buf_free(&n->known);
+}

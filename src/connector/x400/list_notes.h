@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the revocation lists that are in use as notes in the store, under the name of their file.
+ * So a stale copy of the file admits nobody again after a restart, or at another node. */
+#pragma once
+
+#include "base/buf.h"
+#include "tls/certificate.h"
+
+struct x400;
+
+enum {
+    LIST_NOTES_NEWS = 2, /* store_news.about of such a STORE_NEWS_NOTE */
+    LIST_NOTES_KEY = 65,
+};
+
+/* Of one file. Begins as all zeros. */
+struct list_notes {
+    struct tls_bundle *recalled; /* for the next trial, or NULL */
+    bool is_read;
+    unsigned news;              /* x400_node.list_news when they were read */
+    struct buf known;           /* the keys of those that were read or written */
+    char own[LIST_NOTES_KEY];   /* the key of what is in use, once that is stored */
+    bool is_due;                /* what is in use may have changed */
+    struct list_commit *commit; /* in progress, or NULL */
+};
+
+/* Reads them if they may have changed. True: there is something new in recalled. */
+bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path);
+/* A trial has taken recalled into account. */
+void list_notes_tried(struct list_notes *n);
+/* Stores what is in use, if that is due. After a failure the next call tries again. */
+void list_notes_keep(struct x400 *x, struct list_notes *n, const char *path,
+                     const struct tls_bundle *in_use);
+/* The configuration no longer names the file. */
+void list_notes_delete(struct x400 *x, const struct list_notes *n);
+void list_notes_free(struct list_notes *n);
