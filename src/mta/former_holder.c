@@ -202,17 +202,27 @@ int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, boo
 }
 
 /* The name alone does not tell, because MTAs of different domains may have the same. */
+static bool leads_to(const struct conf_object *connector, const char *name, const json_t *hosts)
+{
+    return name && *name &&
+           slice_eq_nocase(slice_str(conf_str(connector, "remote-mta-name")), slice_str(name)) &&
+           json_equal(conf_value(connector, "remote-hosts"), hosts);
+}
+
+bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b)
+{
+    return leads_to(a, conf_str(b, "remote-mta-name"), conf_value(b, "remote-hosts"));
+}
+
 static const char *connector_to(const struct mta_settings *s, const json_t *peer)
 {
-    const struct slice name = slice_str(json_string_value(json_object_get(peer, "mta")));
+    for (size_t i = 0; peer && i < s->next_hop_count; i++) {
+        const char *dn = s->next_hops[i].dn;
 
-    for (size_t i = 0; name.len && i < s->next_hop_count; i++) {
-        const struct mta_next_hop *hop = &s->next_hops[i];
-
-        if (slice_eq_nocase(slice_str(hop->mta_name), name) &&
-            json_equal(conf_value(directory_find(s->directory, hop->dn), "remote-hosts"),
-                       json_object_get(peer, "hosts")))
-            return hop->dn;
+        if (leads_to(directory_find(s->directory, dn),
+                     json_string_value(json_object_get(peer, "mta")),
+                     json_object_get(peer, "hosts")))
+            return dn;
     }
     return NULL;
 }

@@ -23,7 +23,10 @@ int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, boo
  * time is gone, *dn becomes the directory's DN of one that leads to the same MTA, if there is any.
  * X4_OK, or an error of reading the store. */
 int mta_follow_rename(struct mta *mta, const char **dn, int64_t since_ms);
-/* The same for the connector that the work's object came from; "": none. An error is the work's. */
+/* The test for that, where both connectors are at hand. */
+bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b);
+/* mta_follow_rename() for the connector that the work's object came from; "": none. An error is
+ * the work's. */
 const char *mta_work_way_back(struct mta_work *work);
 
 struct mta_former_holder {

@@ -122,6 +122,12 @@ int mta_seen_load(struct mta *mta)
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 
+void mta_seen_inherit(struct mta *mta, struct mta_queue *successor, const struct mta_queue *queue)
+{
+    mta_seen_merge(&successor->seen, mta_seen_pack(&queue->seen));
+    mta_seen_save(mta, successor);
+}
+
 void mta_seen_forget(struct mta *mta, struct mta_queue *queue)
 {
     queue->seen = (struct mta_seen){.stored = queue->seen.stored};

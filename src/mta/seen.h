@@ -60,6 +60,8 @@ bool mta_seen_is_shown(int64_t packed);
 void mta_seen_save(struct mta *mta, struct mta_queue *queue);
 /* At the start, for all queues. */
 int mta_seen_load(struct mta *mta);
+/* The connector has been renamed. */
+void mta_seen_inherit(struct mta *mta, struct mta_queue *successor, const struct mta_queue *queue);
 /* The connector is gone, or may lead to another MTA from now on. */
 void mta_seen_forget(struct mta *mta, struct mta_queue *queue);
 /* Our own domain has changed, and with it the answer to whether a peer is in another one. */

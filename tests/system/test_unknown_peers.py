@@ -160,6 +160,7 @@ def test_it_is_sent_again_over_a_renamed_connector(link):
     it.pp_speaks()
     wait_for(lambda: it.pp.received, 'it is sent again')
     assert it.mta.events(SENT_AGAIN)[0]['fields']['connector'].endswith(after)
+    assert it.mta.events(PERHAPS_UNREAD)[0]['fields']['connector'].endswith(after)
 
 
 def test_a_peer_that_keeps_to_x411_gets_nothing_twice(link):

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Status, attention, series, pauses, test binds and routes, as the API and x400ctl show them."""
 import concurrent.futures
+import contextlib
 import json
 import os
 import pty
 import select
 import signal
 import socket
+import sqlite3
 import subprocess
 import termios
 
@@ -196,6 +198,39 @@ def test_a_pause_outlasts_a_crash_but_not_its_connector(line):
     line.london.ctl('apply', line.london.seed)
     line.london.restart()
     assert line.api.get(line.path)['state'] == 'idle'
+
+
+def test_a_pause_follows_a_renamed_connector(line):
+    london = line.london
+
+    def rename(before, after):
+        exported = london.ctl('export', '--secrets')
+        exported['objects'] = {dn.replace(f'Connections/cn={before}', f'Connections/cn={after}'): attributes
+                               for dn, attributes in exported['objects'].items()}
+        london.ctl('apply', '--replace', '--force', '-', text_input=json.dumps(exported).encode())
+
+    def assert_waits(name):
+        wait_for(lambda: [item['waits-for'] for item in london.queue()] == [f'{name} is paused'], 'it waits')
+    london.ctl('connector', 'pause', 'to-paris')
+    line.send()
+    for before, after in ('to paris', 'new'), ('new', 'to paris'), ('to paris', 'last'):
+        rename(before, after)
+        assert_waits(after)
+        london.restart()
+        assert_waits(after)
+    london.stop()
+    with contextlib.closing(sqlite3.connect(london.store / 'store.db')) as db, db:  # a crash before the move
+        rows = dict(db.execute("SELECT name, json FROM notes WHERE topic = 'pause' ORDER BY name"))
+        last, _, former = rows
+        db.execute('UPDATE notes SET json = ? WHERE name = ?', (rows[last], former))
+        db.execute('DELETE FROM notes WHERE name = ?', (last,))
+    london.start()
+    assert_waits('last')
+    london.ctl('connector', 'resume', 'last')
+    line.paris.wait_messages('bob', 1)
+    london.restart()
+    line.send()
+    line.paris.wait_messages('bob', 2)
 
 
 def test_series_go_on_after_a_restart(line):

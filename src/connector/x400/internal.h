@@ -10,6 +10,7 @@
 #include "connector/x400/identify.h"
 #include "connector/x400/node.h"
 #include "connector/x400/overtaking.h"
+#include "connector/x400/pause.h"
 #include "connector/x400/profile.h"
 #include "connector/x400/recovery.h"
 #include "connector/x400/schedule.h"
@@ -52,13 +53,6 @@ struct x400_stack {
     struct list listeners;
     bool stale;   /* during x400_configure(): not found in the directory yet */
     bool changed; /* its object is a different one than before */
-};
-
-struct x400_pause {
-    json_t *json;     /* as the API shows it; NULL: there is none */
-    int64_t until_ms; /* wall; INT64_MAX: until it is resumed */
-    bool urgent_passes;
-    bool stale; /* while they are read: not found in the store yet */
 };
 
 struct x400_connector {
@@ -339,14 +333,6 @@ void x400_want_turn(struct x400_assoc *a);
  * layer drops it if it crosses a discard; otherwise the peer has sent a message and may have
  * forgotten it. */
 void x400_ask_again(struct x400_assoc *a, bool lost);
-
-/* ---- pauses (pause.c) ------------------------------------------------------------------------ */
-
-bool x400_is_paused(const struct x400_connector *c);
-/* Ready items that may be sent. During a pause all urgent ones count as one. */
-size_t x400_sendable(const struct x400_connector *c);
-/* The connector is removed: a later one of its name shall not be paused. */
-void x400_forget_pause(struct x400_connector *c);
 
 /* ---- delays of calls (backoff.c) ------------------------------------------------------------- */
 

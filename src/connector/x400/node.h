@@ -20,6 +20,7 @@ struct x400_node {
     int64_t state_since;
     int64_t round_at;     /* of what is done once a second */
     struct buf addresses; /* that we can call from, each followed by a space */
+    bool pauses_read;     /* since the start */
     bool pauses_stale, blocks_stale;
     unsigned list_news; /* counts when notes of revocation lists may have changed */
     uint64_t membership;

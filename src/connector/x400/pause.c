@@ -1,13 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A paused connector sends nothing, or only what is urgent; it still receives. The pause is a note
- * in the store, so it outlasts a restart and moves with the cluster. */
+ * in the store, so it outlasts a restart and moves with the cluster.
+ *
+ * When a connector is renamed, its note is stored under the new name. The old one is marked as
+ * moved and stays for a while, or nodes that have not followed the change yet would take the pause
+ * for ended. */
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "mta/former_holder.h"
 
 #include <stdlib.h>
 
 #define TOPIC SLICE_LIT("pause")
+#define MOVED "{\"moved\":true}"
+
+enum { MOVED_MS = 3600 * 1000 };
 
 bool x400_is_paused(const struct x400_connector *c)
 {
@@ -37,6 +45,7 @@ static void adopt(struct x400 *x, const char *dn, json_t *pause)
     if (!c)
         return;
     json_decref(c->pause.json);
+    free(c->pause.former);
     c->pause = (struct x400_pause){
         .json = json_incref(pause),
         .until_ms = end_of(pause),
@@ -45,19 +54,111 @@ static void adopt(struct x400 *x, const char *dn, json_t *pause)
     x400_connector_kick(c);
 }
 
+/* A transaction that stores the pause, or its end. NULL: out of memory. */
+static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t *pause)
+{
+    char space[CONF_DN_MAX + 1];
+    const struct slice key = conf_dn_key(slice_str(dn), space);
+    char *text = pause ? json_dumps(pause, JSON_COMPACT) : NULL;
+    struct store_txn *txn = text || !pause ? store_begin(mta_store(x->mta)) : NULL;
+
+    if (txn && pause)
+        store_put_note(txn, &(struct store_note){TOPIC, key, end_of(pause), slice_str(text)});
+    else if (txn)
+        store_delete_note(txn, TOPIC, key);
+    if (txn)
+        store_tell(txn, STORE_NEWS_NOTE, 0, 0);
+    if (text)
+        conf_json_text_free(text);
+    return txn;
+}
+
+static void move_note(struct x400 *x, const char *from, const struct x400_connector *to)
+{
+    struct store_txn *txn = write_note(x, to->dn, to->pause.json);
+    char key[CONF_DN_MAX + 1];
+
+    if (!txn)
+        return;
+    store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(from), key),
+                                             x400_wall(x) + MOVED_MS, SLICE_LIT(MOVED)});
+    store_commit(&txn, NULL, NULL);
+}
+
+static bool is_moved(const struct store_note *note)
+{
+    return slice_eq(note->json, SLICE_LIT(MOVED));
+}
+
+/* The note of a connector that is gone may not have been moved yet. */
+static void confirm_successors(struct x400 *x, const char *dn)
+{
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_pause *pause = &LIST_ITEM(it, struct x400_connector, link)->pause;
+
+        if (pause->former && conf_dn_equal(pause->former, dn))
+            pause->stale = false;
+    }
+}
+
+struct loading {
+    struct x400 *x;
+    json_t *orphans; /* pauses by the DN of a connector that is not here */
+};
+
 static bool load(void *ctx, const struct store_note *note)
 {
+    struct loading *l = ctx;
     json_t *pause = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
     char dn[CONF_DN_MAX + 1];
+    struct x400_connector *c;
 
     conf_dn_key(note->key, dn);
-    adopt(ctx, dn, pause);
+    c = x400_find(l->x, dn);
+    if (c && is_moved(note)) {
+        c->pause.stale = false;
+    } else if (c) {
+        adopt(l->x, dn, pause);
+    } else if (!is_moved(note)) {
+        confirm_successors(l->x, dn);
+        json_object_set(l->orphans, dn, pause);
+    }
     json_decref(pause);
     return true;
 }
 
+static void inherit(struct x400_connector *successor, const char *dn, json_t *pause)
+{
+    adopt(successor->x, successor->dn, pause);
+    successor->pause.former = strdup(dn);
+}
+
+/* The last run may have ended between a rename and the move of the note. */
+static int finish_moves(struct x400 *x, json_t *orphans)
+{
+    const char *dn;
+    json_t *pause;
+
+    json_object_foreach(orphans, dn, pause)
+    {
+        const char *renamed = dn;
+        const int error = mta_follow_rename(x->mta, &renamed, MTS_NO_TIME);
+        struct x400_connector *successor = x400_find(x, renamed);
+
+        if (error)
+            return error;
+        if (!successor || successor->pause.json)
+            continue;
+        inherit(successor, dn, pause);
+        move_note(x, dn, successor);
+    }
+    return X4_OK;
+}
+
 int x400_load_pauses(struct x400 *x)
 {
+    struct loading l = {.x = x, .orphans = x->node.pauses_read ? NULL : json_object()};
     int error;
 
     LIST_EACH(it, &x->connectors)
@@ -65,9 +166,13 @@ int x400_load_pauses(struct x400 *x)
         LIST_ITEM(it, struct x400_connector, link)->pause.stale = true;
     }
     error =
-        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, x);
-    if (error && error != X4_ENOTFOUND)
+        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, &l);
+    if (!error || error == X4_ENOTFOUND)
+        error = finish_moves(x, l.orphans);
+    json_decref(l.orphans);
+    if (error)
         return error;
+    x->node.pauses_read = true;
     LIST_EACH(it, &x->connectors)
     {
         const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
@@ -98,25 +203,6 @@ static void committed(void *ctx, int result)
     free(p);
 }
 
-/* A transaction that stores the pause, or its end. NULL: out of memory. */
-static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t *pause)
-{
-    char space[CONF_DN_MAX + 1];
-    const struct slice key = conf_dn_key(slice_str(dn), space);
-    char *text = pause ? json_dumps(pause, JSON_COMPACT) : NULL;
-    struct store_txn *txn = text || !pause ? store_begin(mta_store(x->mta)) : NULL;
-
-    if (txn && pause)
-        store_put_note(txn, &(struct store_note){TOPIC, key, end_of(pause), slice_str(text)});
-    else if (txn)
-        store_delete_note(txn, TOPIC, key);
-    if (txn)
-        store_tell(txn, STORE_NEWS_NOTE, 0, 0);
-    if (text)
-        conf_json_text_free(text);
-    return txn;
-}
-
 int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done done)
 {
     struct pending *p;
@@ -136,9 +222,36 @@ int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done do
     return X4_OK;
 }
 
+static bool see_if_moved(void *moved, const struct store_note *note)
+{
+    *(bool *)moved = is_moved(note);
+    return false;
+}
+
+/* A node that follows late must not bring back a pause that has been ended under the new name. */
+void x400_inherit_pause(struct x400_connector *successor, struct x400_connector *c)
+{
+    char space[CONF_DN_MAX + 1];
+    const struct slice key = conf_dn_key(slice_str(c->dn), space);
+    bool moved = false;
+
+    if (!x400_is_paused(c))
+        return;
+    inherit(successor, c->dn, c->pause.json);
+    c->pause.is_inherited = true;
+    if (c->x->node.shared)
+        (void)store_scan_notes(
+            mta_store(c->x->mta),
+            &(struct store_note_range){.topic = TOPIC, .first = key, .last = key}, see_if_moved,
+            &moved);
+    if (!moved)
+        move_note(c->x, c->dn, successor);
+}
+
 void x400_forget_pause(struct x400_connector *c)
 {
-    struct store_txn *txn = c->pause.json ? write_note(c->x, c->dn, NULL) : NULL;
+    struct store_txn *txn =
+        c->pause.json && !c->pause.is_inherited ? write_note(c->x, c->dn, NULL) : NULL;
 
     if (txn)
         store_commit(&txn, NULL, NULL);

@@ -4,6 +4,7 @@
 #include "connector/x400/next_hop.h"
 
 #include "base/error.h"
+#include "mta/former_holder.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -209,6 +210,7 @@ static void connector_free(struct x400_connector *c)
     x400_breaks_free(c);
     json_decref(c->failure);
     json_decref(c->pause.json);
+    free(c->pause.former);
     json_decref(c->collect.failure);
     free(c->dn);
     free(c);
@@ -310,6 +312,7 @@ static void follow_connectors(struct x400 *x, bool named)
 
 struct following {
     struct x400 *x;
+    const struct directory *before;
     bool some, all; /* connectors may be affected */
     bool named;     /* our MTA name or password has changed */
 };
@@ -317,6 +320,27 @@ struct following {
 static bool same_value(const struct conf_object *a, const struct conf_object *b, const char *name)
 {
     return json_equal(conf_value(a, name), conf_value(b, name));
+}
+
+/* The connector is gone. One that the same change adds for the same peer is it under a new name. */
+static void follow_rename(struct following *f, struct x400_connector *c,
+                          const struct conf_object *before)
+{
+    const struct directory *d = mta_directory(f->x->mta);
+
+    for (const struct conf_object *o = NULL; (o = directory_next(d, CONF_CONNECTOR, o)) != NULL;) {
+        struct x400_connector *successor;
+
+        if (!mta_leads_to_same_peer(before, o) || directory_find(f->before, o->dn) ||
+            !is_ours(f->x, o))
+            continue;
+        follow_connector(f->x, o, false);
+        successor = x400_find(f->x, o->dn);
+        if (successor)
+            x400_inherit_pause(successor, c);
+        if (successor && same_value(before, o, "extensions"))
+            mta_seen_inherit(f->x->mta, successor->queue, c->queue);
+    }
 }
 
 static void follow_change(void *ctx, enum directory_change change, const struct conf_object *before,
@@ -341,6 +365,8 @@ static void follow_change(void *ctx, enum directory_change change, const struct 
     if (c && before && after &&
         (!same_value(before, after, "remote-mta-name") || !same_value(before, after, "extensions")))
         mta_seen_forget(f->x->mta, c->queue);
+    if (c && before && !after)
+        follow_rename(f, c, before);
     if (after && is_ours(f->x, after))
         follow_connector(f->x, after, false);
     else if (c)
@@ -352,7 +378,7 @@ void x400_configure(struct x400 *x)
 {
     struct directory *before = x->followed;
     const bool at_start = !before;
-    struct following f = {.x = x, .all = at_start};
+    struct following f = {.x = x, .before = before, .all = at_start};
 
     x->followed = directory_ref(mta_directory(x->mta));
     if (before) {
