@@ -347,7 +347,8 @@ def test_an_older_list_admits_nobody_after_a_crash(link):
 def test_a_list_that_is_too_large_to_be_kept_is_missed_after_a_restart(link):
     older = link.ca.revocation_list(days=(-2, 7), number=1)
     with (link.ca.home / 'index').open('a') as index:
-        index.writelines(f'R\t491231000000Z\t200101000000Z\t7{n:037X}\tunknown\t/CN={n}\n' for n in range(7000))
+        index.writelines(f'R\t491231000000Z\t200101000000Z\t7{n:037X}\tunknown\t/CN={n}\n'
+                         for n in range(7000))
     newer = link.ca.revocation_list(link.theirs, number=2)
     lists = use_lists(link, newer)
     put(lists, older)

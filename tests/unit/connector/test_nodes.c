@@ -372,6 +372,49 @@ static void a_pause_holds_on_all_nodes(void **state)
     trio_free(&t);
 }
 
+static void rename_connector(struct site *s)
+{
+    json_t *attributes = json_deep_copy(directory_find(s->directory, s->connector)->json);
+    struct directory *without;
+    struct conf_errors errors;
+
+    conf_errors_init(&errors, "rename");
+    assert_int_equal(directory_delete(s->directory, s->connector, &without, &errors), X4_OK);
+    directory_unref(&s->directory);
+    s->connector[strlen(s->connector) - 1] = '2';
+    assert_int_equal(directory_put(without, s->connector, attributes, &s->directory, &errors),
+                     X4_OK);
+    directory_unref(&without);
+    json_decref(attributes);
+    site_change(s, "{}");
+}
+
+/* The home of the queue follows after another node, and the third when the pause is over. */
+static void a_pause_follows_a_rename_on_all_nodes(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    json_t *pause = json_object();
+    int durable = 0;
+    const struct mta_done done = {.fn = count_success, .ctx = &durable};
+
+    (void)state;
+    x400_pause(t->node[1].x400, t->node[1].connector, pause, done);
+    json_decref(pause);
+    trio_advance(t, 0);
+    site_send(&t->node[0], &letter);
+    for (int i = 1; i >= 0; i--) {
+        rename_connector(&t->node[i]);
+        trio_advance(t, 5000);
+        assert_int_equal(site_messages(&t->paris), 0);
+    }
+    x400_pause(t->node[1].x400, t->node[1].connector, NULL, done);
+    trio_advance(t, 0);
+    rename_connector(&t->node[2]);
+    trio_advance(t, 5000);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_free(&t);
+}
+
 static void a_reception_goes_round_the_living_nodes(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL) ", window-size: 4");
@@ -462,6 +505,7 @@ int main(void)
         cmocka_unit_test(a_single_node_drains_too),
         cmocka_unit_test(a_wrong_clock_expires_nothing),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
+        cmocka_unit_test(a_pause_follows_a_rename_on_all_nodes),
         cmocka_unit_test(a_reception_goes_round_the_living_nodes),
         cmocka_unit_test(a_resumed_reception_outlasts_a_read_without_an_answer),
         cmocka_unit_test(a_resumption_that_never_arrived_is_tried_again),
