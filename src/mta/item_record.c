@@ -223,6 +223,8 @@ int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
     if (mta_recipients_read(octets, &arena, &r) == X4_OK) {
         item->unoffered = r.history.form == MTA_FORM_UNOFFERED;
         item->form = (uint8_t)r.history.form;
+        if (slice_present(r.history.seal)) /* its release has noted whether it was offered */
+            item->too_long_at_start = false;
         item->ranked = r.history.rank.present && (uint64_t)r.history.rank.value < MTA_RANKS;
         if (item->ranked)
             item->rank = (uint8_t)r.history.rank.value;
