@@ -8,7 +8,8 @@
 #include "mta/sweep.h"
 
 /* An encoding is given up for an object at ENOUGH strikes. A crash or a broken line looks like a
- * hang-up, so that counts less as long as the copy is in its original encoding. */
+ * hang-up, so that counts less as long as the copy is in its original encoding, or in
+ * the one that the peer is known to read. */
 enum { HANG_UP = 1, REFUSAL = 2, ENOUGH = 4 };
 
 /* Hang-ups in a row over different objects, after which new objects begin with another encoding. */
@@ -83,12 +84,13 @@ unsigned mta_encoding_carries(const struct mta_work *w, enum p1_internal_trace t
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const struct ber_list *extensions =
         env ? &env->extensions : &w->apdu.report.envelope.extensions;
-    const bool adds_trace = trace == P1_INTERNAL_ALL && *w->source != '\0' &&
-                            !mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    const bool has_trace = mts_extension_find(extensions, MTS_EXT_INTERNAL_TRACE_INFORMATION);
+    const bool writes_trace = trace == P1_INTERNAL_ALL && (has_trace || *w->source != '\0');
 
     return describe_object(&w->apdu, env && p1_hides_others(env) ? &w->recipients : NULL,
                            trace == P1_INTERNAL_ALL) |
-           (adds_trace ? MTA_CARRIES_STANDARD | MTA_CARRIES_OPTIONAL : 0);
+           (writes_trace ? MTA_CARRIES_STANDARD : 0) |
+           (writes_trace && !has_trace ? MTA_CARRIES_OPTIONAL : 0);
 }
 
 /* ---- the choice ------------------------------------------------------------------------------ */
@@ -189,11 +191,12 @@ static void add_evidence(struct mta_queue *q, const struct mta_offer *offer)
     q->seen.open_failures = q->open_failures;
 }
 
-static unsigned weight_of(enum p1_extensions encoding, bool hung_up)
+static unsigned weight_of(const struct ladder *ladder, enum p1_extensions encoding, bool hung_up)
 {
     if (encoding == P1_EXTENSIONS_CRITICAL)
         return ENOUGH;
-    return hung_up && encoding == P1_EXTENSIONS_ALL ? HANG_UP : REFUSAL;
+    return hung_up && (encoding == P1_EXTENSIONS_ALL || encoding == ladder->step[0]) ? HANG_UP
+                                                                                     : REFUSAL;
 }
 
 void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
@@ -214,7 +217,7 @@ void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mt
     if (!offer->adapts || !offer->carries || *strikes >= ENOUGH ||
         (ladder.count == 1 && ladder.step[0] == offer->encoding))
         return;
-    *strikes = (uint8_t)(*strikes + weight_of(offer->encoding, hung_up));
+    *strikes = (uint8_t)(*strikes + weight_of(&ladder, offer->encoding, hung_up));
     item->hung_up |= hung_up;
     next = next_step(&ladder, item);
     if (*strikes >= ENOUGH && offer->encoding != P1_EXTENSIONS_CRITICAL) {

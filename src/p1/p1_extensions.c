@@ -21,7 +21,7 @@ static int put_explicit_type(struct p1_editor *e, const struct ber_tlv *tlv, str
 }
 
 /* The reverse. What has not the form of an explicit tag stays as it came. */
-static int put_standard_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
+int p1_put_standard_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out)
 {
     struct ber_tlv inner;
 
@@ -45,8 +45,8 @@ static bool is_critical(const struct ber_tlv *field, struct arena *arena)
 static int put_field(struct p1_editor *e, const struct ber_tlv *field, struct buf *out)
 {
     static const struct p1_edit_rule standard[] = {
-        {BER_CONTEXT(0), put_standard_type},
-        {BER_CONTEXT(3), put_standard_type},
+        {BER_CONTEXT(0), p1_put_standard_type},
+        {BER_CONTEXT(3), p1_put_standard_type},
         {.tag = BER_TAG_NONE},
     };
     static const struct p1_edit_rule explicit[] = {

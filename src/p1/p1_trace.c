@@ -217,10 +217,21 @@ static int edit_internal_value(struct p1_editor *e, const struct ber_tlv *value,
     return error;
 }
 
-/* The extension field: type and criticality stay as they came. */
+/* Within the domain the field is as much ours as the last MTA's. With PP's explicit tag at its type
+ * the next MTA would take us for PP. */
+static int edit_internal_type(struct p1_editor *e, const struct ber_tlv *type, struct buf *out)
+{
+    if (e->relay->internal == P1_INTERNAL_ALL)
+        return p1_put_standard_type(e, type, out);
+    buf_slice(out, type->raw);
+    return out->error;
+}
+
+/* The extension field: its criticality stays as it came. */
 static int edit_internal(struct p1_editor *e, const struct ber_tlv *field, struct buf *out)
 {
     static const struct p1_edit_rule rules[] = {
+        {BER_CONTEXT(0), edit_internal_type},
         {BER_CONTEXT(2), edit_internal_value},
         {.tag = BER_TAG_NONE},
     };
