@@ -197,14 +197,17 @@ static bool has_expired(const struct sim_world *w, const struct sim_letter *l,
     return g->wall_ms >= expiry_of(w, l, g);
 }
 
-/* Has it failed more often on one connector than that allows? Calls count for all that wait. */
+/* Has it failed more often on one connector than that allows? Calls count for all that wait. After
+ * a restart the MTA knows only by its clock which of them have failed since an item came. */
 static bool has_used_up(const struct sim_world *w, const struct sim_note *g, bool by_calls)
 {
     unsigned failures[SIM_ROBOT_NODE + SIM_ROBOTS + 1] = {0};
+    const struct sim_note *came = arrival_of(w, g);
 
-    for (const struct sim_note *n = arrival_of(w, g); n < g; n++) {
+    for (const struct sim_note *n = w->journal.note; n < g; n++) {
         const bool counts =
-            (n->seen == SIM_TRANSFER_FAILED && n->id == g->id) || n->seen == SIM_CALL_FAILED;
+            (n->seen == SIM_TRANSFER_FAILED && n->id == g->id) ||
+            (n->seen == SIM_CALL_FAILED && (n > came || n->wall_ms > came->wall_ms));
 
         if (n->node != g->node || !counts || !is_on_the_way(w, g, n->peer))
             continue;

@@ -12,8 +12,8 @@ static const struct {
     [SIM_X_EXPIRED] = {"expired", "its time had run out by the clock of the MTA that gave it up"},
     [SIM_X_RETRIES_USED_UP] = {"retries-used-up",
                                "more of its transfers had failed than the connector allows"},
-    [SIM_X_UNREACHABLE] = {"unreachable",
-                           "more calls had failed since it came than the connector allows"},
+    [SIM_X_UNREACHABLE] = {"unreachable", "more calls had failed since it came, by the clock of "
+                                          "that MTA, than the connector allows"},
     [SIM_X_TOO_LONG] = {"too-long",
                         "it was above a size limit in force at the MTA that gave it up"},
     [SIM_X_NO_1984_FORM] = {"no-1984-form",
@@ -21,7 +21,8 @@ static const struct {
     [SIM_X_DETOUR] = {"detour", "it took an alternate route and came to the same MTA again"},
     [SIM_X_COPY_LIKE_A_LOOP] = {"copy-like-a-loop",
                                 "a second copy came to an MTA whose next hop gets no trace"},
-    [SIM_X_NO_MAILBOX_YET] = {"no-mailbox-yet", "it was given up before the mailbox was made"},
+    [SIM_X_NO_MAILBOX_YET] = {"no-mailbox-yet", "it was given up before the mailbox was made, or "
+                                                "by a member that had yet to hear of that"},
     [SIM_X_RETURNED] = {"returned", "an operator returned an item for this recipient"},
     [SIM_X_HISTORY_LOST] = {"history-lost",
                             "it or its report went by 1984 P1, which drops lists and redirections"},

@@ -118,6 +118,7 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
     note->size_limit = INT64_MAX;
     if (!n->mta || !n->x400) /* it is starting */
         return;
+    note->lags = note->seen == SIM_GIVEN_UP && !mta_directory_is_current(n->mta);
     lower_limit(note, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
         note->ia5_only |= conf_count(o, "body-parts") == 1;
@@ -238,13 +239,14 @@ static struct sim_note note_of(enum sim_seen seen, const struct event_record *r)
     };
 }
 
-/* Nobody can read whose it is, but the robot knows what it has just sent. */
+/* Nobody can read whose it is, but the robot knows the last broken letter that it has sent. If
+ * it is a whole one after all, that will be missed. */
 static void note_quarantined(const struct sim_node *n, const struct event_record *r)
 {
     const struct sim_robot *robot = sim_robot_at(n->world, peer_of(sim_event_text(r, "connector")));
-    const struct sim_letter *l = robot ? robot->last_said : NULL;
+    const struct sim_letter *l = robot ? robot->last_broken : NULL;
 
-    if (!l || sim_broken(l->entry) == SIM_WHOLE)
+    if (!l)
         sim_violated(n->world, "no-internal-error", 0, "%s", r->text);
     else
         sim_journal_add(n->world, n,

@@ -48,6 +48,7 @@ struct sim_note {
     size_t extensions;  /* SIM_ROBOT_TOOK: the octets of those that came with it */
     bool discarded;     /* SIM_TRANSFER_FAILED: by the sender */
     bool only_receives; /* SIM_OPENED: the node can send nothing over it */
+    bool lags;          /* SIM_GIVEN_UP: a change of the directory has yet to reach this member */
     bool in_1984;       /* SIM_BEGUN: the association */
     bool ia5_only;      /* at that moment the node's connectors to nodes take no other texts */
     /* The server, and the connectors to the peer or towards the address, at that moment: */

@@ -91,7 +91,9 @@ static bool is_reported(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
     const bool served = f->delivered || (c->probe && c->served);
-    const bool due = served ? c->report == 2 && !c->robot : c->given_up && c->report >= 1;
+    /* What cannot be read stays in quarantine if the order to return it was not stored. */
+    const bool stays = c->broken > SIM_NO_MEMBER && !c->steered->return_told;
+    const bool due = served ? c->report == 2 && !c->robot : c->given_up && c->report >= 1 && !stays;
 
     if (!due || f->reported_delivered || f->reported_failed)
         return true;
@@ -267,7 +269,8 @@ static bool has_cause(const struct case_ *c, const struct sim_note *g)
     if (is_returned(c, g->reason, g->diagnostic))
         return excuse(c, SIM_X_RETURNED);
     if (c->newcomer && g->diagnostic == MTS_UNRECOGNISED_OR_NAME)
-        return (!known_since(c) || g->at <= known_since(c)) && excuse(c, SIM_X_NO_MAILBOX_YET);
+        return (!known_since(c) || g->at <= known_since(c) || g->lags) &&
+               excuse(c, SIM_X_NO_MAILBOX_YET);
     /* Without a history, a circle of deputies looks like any loop. */
     if (c->lead.diagnostic == MTS_REDIRECTION_LOOP_DETECTED && g->diagnostic == MTS_LOOP_DETECTED &&
         sim_went_by_1984(c->world, c->id, false))

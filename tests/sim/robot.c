@@ -103,8 +103,9 @@ void sim_visit_say(struct sim_visit *v, size_t len)
         return;
     if (stack_send_segment(v->peer.stack, part, sim_peer_now(&v->peer)) == X4_OK)
         v->said += part.len;
-    if (v->out && v->said == v->out->apdu.len)
-        v->robot->last_said = v->out->letter;
+    if (v->out && v->said == v->out->apdu.len && v->out->letter &&
+        sim_broken(v->out->letter->entry) != SIM_WHOLE)
+        v->robot->last_broken = v->out->letter;
 }
 
 static void note_accepted(const struct sim_robot *r, const struct sim_post *p)

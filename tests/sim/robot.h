@@ -84,9 +84,9 @@ struct sim_robot {
     size_t digest_count;
     struct sim_taken *taken;
     size_t taken_count;
-    const struct sim_letter *last_said; /* whose last octet went last */
-    int64_t call_at;                    /* not before that, for what is in the outbox */
-    uint64_t drawn;                     /* for octets without meaning */
+    const struct sim_letter *last_broken; /* of those that break the protocol, the last sent */
+    int64_t call_at;                      /* not before that, for what is in the outbox */
+    uint64_t drawn;                       /* for octets without meaning */
 };
 
 /* All are where the plan wants them; those it does not have are zero. */
