@@ -66,8 +66,6 @@ int ipm_oid_text(struct slice oid, struct arena *arena, const char **out)
     return *out ? X4_OK : X4_ENOMEM;
 }
 
-/* X.420 has nothing designated at the start (RFC 1502 3.2), but many send no escape sequence: then
- * the parameters tell. */
 /* ---- files ---------------------------------------------------------------------------------- */
 
 static struct slice file_time(const struct ipm_file_time *time)

@@ -33,9 +33,9 @@ int p1_edit_members(struct p1_editor *e, struct slice members, const struct p1_e
 int p1_edit_within(struct p1_editor *e, const struct ber_tlv *tlv, const struct p1_edit_rule *rules,
                    struct buf *out);
 
-/* Is this ExtensionField the standard one with that number? */
 /* Writes the type of an extension as X.411 encodes it, also if it came with an explicit tag. */
 int p1_put_standard_type(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
+/* Is this ExtensionField the standard one with that number? */
 bool p1_is_extension(const struct ber_tlv *field, int64_t number);
 /* trace-information; extensions with internal-trace-information (p1_trace.c) */
 int p1_edit_trace(struct p1_editor *e, const struct ber_tlv *tlv, struct buf *out);
