@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/body_types.h"
 
+#include "base/ascii.h"
 #include "ber/define.h"
 #include "text/control.h"
 #include "text/utf8.h"
@@ -141,6 +142,21 @@ const struct mixer_media *mixer_media_by_magic(struct slice first_octets)
     return &mixer_media_unknown;
 }
 
+/* A slash alone does not show it: people call a file "Invoice 12/2024.pdf". */
+static bool is_path(struct slice name)
+{
+    static const char *const beginnings[] = {"/", "\\", "~/", "./", "../"};
+    static const char *const within[] = {"://", "/../", "\\../"};
+    bool found = name.len > 2 && ascii_is_alpha(name.p[0]) && name.p[1] == ':' &&
+                 (name.p[2] == '/' || name.p[2] == '\\');
+
+    for (size_t i = 0; i < sizeof(beginnings) / sizeof(*beginnings); i++)
+        found |= is(beginnings[i], slice_sub(name, 0, strlen(beginnings[i])));
+    for (size_t i = 0; i < sizeof(within) / sizeof(*within); i++)
+        found |= slice_find(name, slice_str(within[i])) != NULL;
+    return found;
+}
+
 /* Whole characters, at most max octets; returns their number. */
 static size_t copy_visible(struct slice utf8, char *to, size_t max)
 {
@@ -149,7 +165,8 @@ static size_t copy_visible(struct slice utf8, char *to, size_t max)
     while (utf8.len) {
         uint8_t octets[UTF8_MAX];
         const uint32_t code = utf8_next(&utf8);
-        const size_t more = text_is_control(code) ? 0 : utf8_write(code, octets);
+        const size_t more =
+            text_is_control(code) ? 0 : utf8_write(code == '/' ? '_' : code, octets);
 
         if (len + more > max)
             break;
@@ -163,9 +180,10 @@ const char *mixer_file_name(struct slice utf8, size_t number, const char *extens
                             struct arena *arena)
 {
     char name[FILE_NAME_MAX + 1] = "", tail[EXTENSION_MAX];
+    const uint8_t separator = is_path(utf8) ? '/' : '\\';
     size_t begin = utf8.len, len, tail_len;
 
-    while (begin && utf8.p[begin - 1] != '/' && utf8.p[begin - 1] != '\\')
+    while (begin && utf8.p[begin - 1] != separator && utf8.p[begin - 1] != '\\')
         begin--;
     utf8 = slice_from(utf8, begin);
     tail_len = copy_visible(extension_of(utf8), tail, sizeof(tail));

@@ -38,8 +38,9 @@ const struct mixer_media *mixer_media_by_oid(struct slice dotted); /* either of 
 enum { MIXER_MAGIC_MAX = 8 };
 const struct mixer_media *mixer_media_by_magic(struct slice first_octets);
 
-/* A name that is no path: the last component, without control characters, at most 255 octets with
- * its extension. If nothing is left, "part-NUMBER.EXTENSION". NULL: out of memory. */
+/* A name that is no path: the last component of one, "_" for any other slash, no control
+ * characters, at most 255 octets with its extension. If nothing is left, "part-NUMBER.EXTENSION".
+ * NULL: out of memory. */
 const char *mixer_file_name(struct slice utf8, size_t number, const char *extension,
                             struct arena *arena);
 

@@ -163,6 +163,30 @@ static void a_long_name_keeps_its_extension(void **state)
                         name + 2 * (300 - 125));
 }
 
+static void a_slash_ends_a_directory_only_in_a_path(void **state)
+{
+    static const char *const names[][2] = {
+        {"Invoice 12/2024.pdf", "Invoice 12_2024.pdf"},
+        {"Mr./Mrs. Ford, v1.2/3", "Mr._Mrs. Ford, v1.2_3"},
+        {"scans\\12/2024.pdf", "12_2024.pdf"},
+        {".\x01./a", ".._a"},
+        {"/home/jo/a.pdf", "a.pdf"},
+        {"~/a.pdf", "a.pdf"},
+        {"./a.pdf", "a.pdf"},
+        {"x/../../a.pdf", "a.pdf"},
+        {"x\\../a.pdf", "a.pdf"},
+        {"C:/x/a.pdf", "a.pdf"},
+        {"C:\\x/a.pdf", "a.pdf"},
+        {"https://example.org/a.pdf", "a.pdf"},
+        {"/", "part-1.bin"},
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < COUNT(names); i++)
+        assert_string_equal(mixer_file_name(slice_str(names[i][0]), 1, "bin", &rig->arena),
+                            names[i][1]);
+}
+
 static void what_has_no_mime_form_goes_whole(void **state)
 {
     const struct ipm_new_part videotex = PART(IPM_PART_OTHER, "\xa6\5\x31\0\x15\1x"),
@@ -390,6 +414,7 @@ int main(void)
         RIG_TEST(a_text_in_an_unknown_set_is_announced),
         RIG_TEST(every_file_has_its_name_and_type),
         RIG_TEST(a_long_name_keeps_its_extension),
+        RIG_TEST(a_slash_ends_a_directory_only_in_a_path),
         RIG_TEST(what_has_no_mime_form_goes_whole),
         RIG_TEST(a_fax_becomes_a_tiff_if_it_may),
         RIG_TEST(mime_in_a_text_is_unwrapped_if_it_is_sound),
