@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fields that X.400 has no place for travel as text, in an rfc-822-field-list (RFC 2156 5.1.2). */
 #include "mime/write.h"
+#include "mixer/original.h"
 #include "mixer/to_x400/inbound.h"
 
 static const char USUAL[] = "Comments|Keywords|Resent-*|List-*";
@@ -136,7 +137,9 @@ struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_
     for (size_t i = 0; i < entity->field_count; i++) {
         const char *name = entity->fields[i].name;
 
-        if (mime_name_in(name, "Content-*") && !mime_name_in(name, except))
+        /* With our own field, a sender could have a file replace what people have read. */
+        if (mime_name_in(name, "Content-*") && !mime_name_in(name, except) &&
+            !mime_name_in(name, MIXER_ORIGINAL_FIELD))
             add_field(in, entity, i, &list);
     }
     out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);

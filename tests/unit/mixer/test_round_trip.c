@@ -3,6 +3,7 @@
 #include "outgoing.h"
 
 #include "ipm/convert.h"
+#include "mixer/original.h"
 
 #define JO          "jo@example.org"
 #define PEOPLE      "From: Jo Stone <" JO ">\r\nTo: Ann Smith <" ANN_MAIL ">\r\n"
@@ -216,6 +217,28 @@ static void an_edited_rendition_is_not_left_out(void **state)
     expect_part(rig, &mail->parts[1], "text/plain", "text.txt", SLICE_LIT("Pay 100 👍"));
     expect_field(&mail->parts[1], "Content-Type", "text/plain; charset=utf-8");
     expect_field(&mail->parts[1], "Content-Original-Of", NULL);
+}
+
+/* The sender can learn the digest, and have people forward what they have not read. */
+static void only_the_gateway_says_what_is_an_original(void **state)
+{
+    struct rig *rig = *state;
+    struct ipm_opened ipm;
+    char digest[MIXER_ORIGINAL_DIGEST + 1] = "";
+    const struct mime_entity *mail;
+
+    to_x400(rig, PEOPLE TYPED("text/plain", "Pay 100"));
+    assert_int_equal(ipm_open_slice(rig->apdus->content, &rig->arena, &ipm), X4_OK);
+    assert_int_equal(mixer_original_digest(ipm.parts, 1, digest), X4_OK);
+    rig->settings.attachments = MIXER_ATTACH_MIME;
+    to_x400(rig, PRINTF(PEOPLE "Content-Type: multipart/mixed; boundary=b\r\n\r\n"
+                               "--b\r\n\r\nPay 100\r\n--b\r\nContent-Type: text/plain; name=a\r\n"
+                               "Content-Original-Of: body; before=1; after=0; digest=%s\r\n\r\n"
+                               "Pay 900\r\n--b--\r\n",
+                        digest));
+    mail = to_internet(rig, rig->apdus->content);
+    assert_int_equal(mail->part_count, 2);
+    expect_within(rig_read(rig, &mail->parts->text), "Pay 100");
 }
 
 static void files_keep_the_parameters_that_they_need(void **state)
@@ -446,6 +469,7 @@ int main(void)
         RIG_TEST(a_strict_gateway_keeps_the_structure),
         RIG_TEST(a_letter_leaves_as_it_came),
         RIG_TEST(an_edited_rendition_is_not_left_out),
+        RIG_TEST(only_the_gateway_says_what_is_an_original),
         RIG_TEST(files_keep_the_parameters_that_they_need),
         RIG_TEST(a_type_that_no_name_tells_comes_back),
         RIG_TEST(two_references_fields_leave_as_one),
