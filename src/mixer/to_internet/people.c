@@ -92,7 +92,8 @@ static struct slice whole_name(struct draft *d, struct slice name, const char *a
 {
     const struct slice whole = address ? carried_take_name(&d->names, address) : SLICE_NONE;
 
-    if (carried_is_encoded(d, name) && (whole.len || !address_has_any(name, "()<>@,;:\\\"[]")))
+    if (name.len <= NAME_MAX_OCTETS && carried_is_encoded(d, name) &&
+        (whole.len || !address_has_any(name, "()<>@,;:\\\"[]")))
         return whole.len || !address ? whole : name;
     return name.len >= NAME_CUT ||
                    (name.len && slice_eq_nocase(name, slice_sub(slice_str(address), 0, name.len)))

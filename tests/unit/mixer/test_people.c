@@ -176,6 +176,26 @@ static void what_only_looks_encoded_stays_as_it_is(void **state)
     expect_field(mail, "From", "=?utf-8?q?a?= <" JO ">");
 }
 
+/* A mail server would cut the field, and leave the name to pass for the address. */
+static void an_encoded_name_cannot_push_the_address_away(void **state)
+{
+    struct rig *rig = *state;
+    struct buf ipm;
+
+    /* A heading with an identifier, and an originator whose name has 5,000 octets. */
+    buf_init(&ipm, 8192);
+    buf_slice(&ipm, SLICE_LIT("\xa0\x80\x31\x80\x6b\5\x13\3(a)\xa0\x80\x80\x82\x13\x88"));
+    buf_slice(&ipm, repeated(rig, "=?a?q?b?= ", 500));
+    buf_slice(&ipm, SLICE_LIT("\0\0\0\0\x30\0\0\0"));
+    assert_int_equal(rig_to_internet(rig,
+                                     rig_recode(rig, rig_message(rig, ANN, OUTSIDE("kim"), NULL)),
+                                     buf_view(&ipm)),
+                     X4_OK);
+    buf_free(&ipm);
+    assert_int_equal(rig->mail_count, 1);
+    assert_in_range(strlen(mime_find_raw(rig_parse(rig, rig->mails->data), "From")), 1, 1000);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -184,6 +204,7 @@ int main(void)
         RIG_TEST(what_cannot_be_read_is_carried),
         RIG_TEST(mime_in_carried_fields_is_mime_again),
         RIG_TEST(what_only_looks_encoded_stays_as_it_is),
+        RIG_TEST(an_encoded_name_cannot_push_the_address_away),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
