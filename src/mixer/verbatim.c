@@ -6,10 +6,11 @@
 
 enum { AHEAD = 64, ESC = 0x1b };
 
-/* How interchanges begin. '9' is a digit, 'a' a letter, '_' neither, '.' any octet. */
+/* How interchanges begin. '9' is a digit, 'a' a letter, '_' neither, '.' any octet. The
+ * first element of X12 is a code below 10, and a letter may begin "ISA 95". */
 static const char *const INTERCHANGES[] = {
     "UNA_____.UNB_", "UNA_____.UIB_", "UNA_____.\r\nU", "UNA_____.\nU", "UNB_aaaa_9",
-    "UIB_aaaa_9",    "UNH+9",         "ISA_99_",        "STX=ANA",
+    "UIB_aaaa_9",    "UNH+9",         "ISA_09_",        "STX=ANA",
 };
 
 struct search {

@@ -226,6 +226,7 @@ static void data_keeps_its_octets(void **state)
     EXPECT(TEXT("See:\r\nUNB+UNOW:4+ü"),
            "general-text(See:\r\nUNB+UNOW:4+ü) original.txt(See:\r\nUNB+UNOW:4+ü)");
     EXPECT(TEXT("UNBÄNDIG, ISA 00"), "general-text(UNBÄNDIG, ISA 00)");
+    EXPECT(TEXT("ISA 95 für alle"), "general-text(ISA 95 für alle)");
     EXPECT(TEXT(PGP "a"), "ia5-text(" PGP "a)");
     EXPECT(TEXT(PGP "ä"), "general-text(" PGP "ä) original.txt(" PGP "ä)");
     rig->settings.strict = true;
