@@ -397,7 +397,7 @@ def test_setup_keeps_what_postfix_has_and_can_be_repeated(planned):
     assert server.configure('-n') == before
     assert setup(DOMAIN) == setup(MAPPED) == 0
     assert server.configure('-xh', 'relay_domains', 'smtpd_forbid_bare_newline') == \
-        f'backup.example, {MAPPED}\nreject\n'
+        f'backup.example, {MAPPED} .{MAPPED}\nreject\n'
 
 
 def test_demo():
