@@ -391,11 +391,10 @@ static const struct conf_attribute connector_attributes[] = {
       "Global domain identifier of the other MTA; absent = as the trace information of messages "
       "from there shows, and until then another domain if no address space is in the server's own",
       .label = "Remote domain"),
-    CHOICE(
-        "internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
-        "Send internal trace information to the other MTA, or strip it; auto = an MTA in another "
-        "domain gets only the elements that record a redirection or an expansion, and none until "
-        "it has sent something; nor does one in X.410 mode without remote-gdi until then"),
+    CHOICE("internal-trace", ENUM, trace_values, "\"auto\"", NEXT, 0,
+           "Send internal trace to the other MTA, or strip it; auto = another domain gets only "
+           "redirections and expansions; in X.410 mode without remote-gdi none goes until it has "
+           "sent"),
     CHOICE("extensions", ENUM, extension_values, "\"auto\"", NEXT, 0,
            "Envelope extensions to send: all, all with an explicit tag on their type (for ISODE "
            "and PP), or only critical ones; auto = as the peer sends or accepts them, and without "
