@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#define OCTETS(id, name) TABLE_##id,
+#define OCTETS(id, name)                            TABLE_##id,
 #define TABLE(id, shape, name, second_name, prefix) TABLE_##id,
 enum code_table_id {
     TABLE_NONE, /* it has no characters */

@@ -13,14 +13,12 @@ enum shape { SINGLE, PAIRS, SQUARE, SQUARE_7, FOURS };
 static const struct extent {
     unsigned first_row, rows, first_cell, cells;
 } extents[] = {
-    [SINGLE] = {0, 1, 0, 256},
-    [PAIRS] = {0x81, 126, 0x40, 191},
-    [SQUARE] = {0xa1, 94, 0xa1, 94},
-    [SQUARE_7] = {0xa1, 94, 0xa1, 94},
+    [SINGLE] = {0, 1, 0, 256},       [PAIRS] = {0x81, 126, 0x40, 191},
+    [SQUARE] = {0xa1, 94, 0xa1, 94}, [SQUARE_7] = {0xa1, 94, 0xa1, 94},
     [FOURS] = {0, 32, 0, 1260}, /* the rest follows from a formula */
 };
 
-#define OCTETS(id, name) {#id, SINGLE, name, NULL, ""},
+#define OCTETS(id, name)                            {#id, SINGLE, name, NULL, ""},
 #define TABLE(id, shape, name, second_name, prefix) {#id, shape, name, second_name, prefix},
 static const struct table {
     const char *id;

@@ -168,7 +168,8 @@ static bool add_decomposed(struct spelling *s, uint32_t code, const struct spell
     if (made && (tag == UC_DECOMP_SUPER || tag == UC_DECOMP_SUB) &&
         !uc_is_general_category(parts[0], UC_LETTER))
         return add_script(s, code, rules);
-    made = made && add_octets(s, slice_str(circled ? "(" : ""), is_form ? FIT_SAME_MEANING : FIT_LOSS);
+    made =
+        made && add_octets(s, slice_str(circled ? "(" : ""), is_form ? FIT_SAME_MEANING : FIT_LOSS);
     for (int i = 0; made && i < count; i++)
         made = add(s, parts[i], rules, depth + 1);
     return made && add_octets(s, slice_str(circled ? ")" : ""), FIT_EXACT);

@@ -22,5 +22,6 @@ struct spelling_rules {
 
 struct spelling spelling_of(uint32_t code, const struct spelling_rules *rules);
 
-/* '^' for a raised digit or sign, '_' for a lowered one, and *plain is what it stands for; else 0. */
+/* '^' for a raised digit or sign, '_' for a lowered one, and *plain is what it stands for; else 0.
+ */
 uint8_t script_of(uint32_t code, uint32_t *plain);

@@ -3,8 +3,6 @@
 #include "notices.h"
 
 #include "base/limits.h"
-
-#include "base/limits.h"
 #include "ber/strict.h"
 #include "mixer/date.h"
 #include "mixer/notice/codes.h"
