@@ -391,6 +391,11 @@ bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *k)
     return mta->cluster && store_epoch_of(k->id) != mta->cluster->epoch;
 }
 
+bool mta_kept_awaits_commit(const struct mta *mta, const struct mta_kept *k)
+{
+    return mta->cluster && !mta_kept_is_foreign(mta, k) && (k->ending || !k->saved);
+}
+
 /* Ours stand first in the list. */
 static struct mta_kept *find_own(const struct mta *mta, int64_t id)
 {

@@ -88,3 +88,5 @@ int64_t mta_kept_trim(struct mta *mta, int64_t lacking);
 void mta_kept_saved(struct mta *mta, int64_t id);
 /* Is it in the hands of another node, living or dead? */
 bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *kept);
+/* Is it ours, in a shared store, and has the commit that takes or ends it not come back yet? */
+bool mta_kept_awaits_commit(const struct mta *mta, const struct mta_kept *kept);

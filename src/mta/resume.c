@@ -460,8 +460,10 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
     struct arena arena;
     int error;
 
-    /* Another node may have taken over the one that is ending here, which then fails and goes. */
-    if (in->mta->cluster && namesake && (k->ending || namesake->ending))
+    /* Another node may have taken over the one that is being stored here, which then fails and
+     * goes. */
+    if (namesake &&
+        (mta_kept_awaits_commit(in->mta, k) || mta_kept_awaits_commit(in->mta, namesake)))
         return X4_EBUSY;
     if (!k || k->state.ambiguous || namesake || (k->owner && k->owner->error == X4_EINVAL))
         return X4_ENOTFOUND;
