@@ -295,6 +295,7 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
     w->kept = true;
     mta_track_arrival(w, NULL);
+    mta_peer_seen(w, in->queue); /* or it might not be able to read the report */
     report_violation(w);
     return X4_OK;
 }
