@@ -365,10 +365,25 @@ static void internal_trace_leaves_as_the_policy_says(void **state)
 static void extension_type_of_1991_stays_as_it_came(void **state)
 {
     struct fixture *f = *state;
+    struct scene *s = scene(f);
+    const struct mts_envelope *env =
+        relayed_envelope(f, s, message(f, WITH("a3{ 30{ a003020117 a2{ 160141 } } } ")));
+
+    assert_slice(BER_ITEM(env->extensions, struct mts_extension, 0)->type,
+                 ber_text(&f->arena, "a003020117"));
+    s->relay.internal = P1_INTERNAL_FLAGGED;
+    env = relayed_envelope(f, s, message(f, internal));
+    assert_slice(BER_ITEM(env->extensions, struct mts_extension, 0)->type,
+                 ber_text(&f->arena, "a003020126"));
+}
+
+static void internal_trace_of_our_domain_gets_the_type_of_x411(void **state)
+{
+    struct fixture *f = *state;
     const struct mts_envelope *env = relayed_envelope(f, scene(f), message(f, internal));
 
     assert_slice(BER_ITEM(env->extensions, struct mts_extension, 0)->type,
-                 ber_text(&f->arena, "a003020126"));
+                 ber_text(&f->arena, "800126"));
 }
 
 static void emptied_extensions_are_left_out(void **state)
@@ -592,6 +607,7 @@ int main(void)
         TEST(full_trace_is_an_error),
         TEST(internal_trace_leaves_as_the_policy_says),
         TEST(extension_type_of_1991_stays_as_it_came),
+        TEST(internal_trace_of_our_domain_gets_the_type_of_x411),
         TEST(emptied_extensions_are_left_out),
         TEST(own_internal_element_is_amended_where_it_is_there_already),
         TEST(unreadable_internal_trace_stays_inside),
