@@ -101,8 +101,11 @@ static bool is_reported(const struct case_ *c)
         return excuse(c, SIM_X_REPORT_DELETED);
     SIM_NOTES(n, c->world)
     {
-        if (is_about(c, n, served ? SIM_SERVED : SIM_GIVEN_UP) &&
-            sim_excuse_report(c->world, c->letter, n))
+        /* That a probe was served may have been said of its namesake. */
+        const bool is_outcome = is_about(c, n, served ? SIM_SERVED : SIM_GIVEN_UP) ||
+                                (c->probe && c->shares_id && is_about(c, n, SIM_GIVEN_UP));
+
+        if (is_outcome && sim_excuse_report(c->world, c->letter, n))
             return true;
     }
     return c->steered->deleted && !f->delivered && excuse(c, SIM_X_DELETED);
