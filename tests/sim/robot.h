@@ -126,6 +126,10 @@ static inline enum sim_broken sim_broken(const struct sim_entry *e)
     return (enum sim_broken)((uint64_t)sim_get(e, "broken") % SIM_BROKEN_KINDS);
 }
 
+/* Is it the identifier of a probe that an MTA has made itself, and so of no letter? */
+struct mts_identifier;
+bool sim_names_probe_of_mta(const struct mts_identifier *id);
+
 /* By argument "pp" of a robot. The real PP has an internal trace in all that it sends. */
 enum sim_pp { SIM_NOT_PP, SIM_PP_WITHOUT_TRACE, SIM_PP };
 

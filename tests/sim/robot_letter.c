@@ -276,7 +276,7 @@ static void find_letter(struct reading *r, const struct mts_identifier *id, stru
         snprintf(r->letter->mts_id, sizeof(r->letter->mts_id), "%s", print_id(r, id));
 }
 
-static bool is_identifier_of_probe(const struct mts_identifier *id)
+bool sim_names_probe_of_mta(const struct mts_identifier *id)
 {
     return slice_find(id->local, SLICE_LIT(MTA_ENCODING_PROBE_SUFFIX));
 }
@@ -285,7 +285,7 @@ static void read_report(struct reading *r)
 {
     const struct mts_report_content *c = &r->apdu.report.content;
 
-    if (is_identifier_of_probe(&c->subject) && !mts_report_user_count(&r->apdu.report))
+    if (sim_names_probe_of_mta(&c->subject) && !mts_report_user_count(&r->apdu.report))
         return; /* it has not passed the MTA that has asked for it */
     find_letter(r, &c->subject, c->content_identifier);
     if (!r->letter)
@@ -405,7 +405,7 @@ static void read_message(struct reading *r, const struct mts_envelope *env)
 
 static bool is_probe_of_mta(const struct mts_apdu *apdu)
 {
-    return mts_apdu_kind(apdu) == MTS_PROBE && is_identifier_of_probe(&apdu->probe.identifier);
+    return mts_apdu_kind(apdu) == MTS_PROBE && sim_names_probe_of_mta(&apdu->probe.identifier);
 }
 
 /* Such a probe is no letter of the ledger, and neither is the report. */
