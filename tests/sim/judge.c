@@ -325,6 +325,11 @@ static bool is_obeyed(const struct case_ *c)
         return excuse(c, SIM_X_ORDERED_IN_DOUBT);
     if (c->taken_up)
         return excuse(c, SIM_X_SENT_AGAIN);
+    SIM_NOTES(n, c->world) /* an earlier hop, which had no confirmation, may report on its copy */
+    {
+        if (stopped && is_told(c, n) && sim_excuse_doubt(c->world, c->letter, n))
+            return true;
+    }
     return sim_has_second_copy(c->world, c->id) && excuse(c, SIM_X_SECOND_COPY);
 }
 
