@@ -85,6 +85,9 @@ void mta_rows_write(struct mta *mta, const struct store_look *look);
 void mta_rows_bequeath(struct store_txn *txn, const struct mta_queue *queue,
                        int64_t doubt_until_ms);
 void mta_queue_learn_traits(struct mta_queue *queue, int64_t traits);
+/* Tells the other nodes what a peer has just shown, in the transaction that accepts its object.
+ * This node may die before it next writes its rows. */
+void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *queue);
 enum mta_activation mta_queue_activation(const struct mta_queue *queue);
 int64_t mta_queue_tag(const struct mta_queue *queue); /* for store_news.about */
 

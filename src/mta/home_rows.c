@@ -114,6 +114,12 @@ static int64_t traits_of(const struct mta_queue *q)
     return mta_seen_pack(&q->seen);
 }
 
+void mta_queue_tell_traits(struct store_txn *txn, const struct mta_queue *q)
+{
+    if (q->tenure.mta && q->tenure.known_traits != traits_of(q))
+        store_tell(txn, STORE_NEWS_PEER, traits_of(q), mta_queue_tag(q));
+}
+
 void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
 {
     const int64_t before = traits_of(q);

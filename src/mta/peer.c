@@ -3,6 +3,7 @@
  * crash. */
 #include "mta/peer.h"
 
+#include "mta/cluster.h"
 #include "mta/encoding_probe.h"
 #include "mta/terms.h"
 
@@ -37,6 +38,7 @@ void mta_peer_seen(const struct mta_work *w, struct mta_queue *queue)
         queue->seen.elsewhere = !mts_trace_ends_with(trace_of(w), &mta_identity(w->mta)->gdi);
     }
     mta_seen_save(w->mta, queue);
+    mta_queue_tell_traits(w->txn, queue);
 }
 
 /* ---- traits ---------------------------------------------------------------------------------- */
