@@ -200,6 +200,9 @@ static bool is_reported_once(const struct case_ *c)
         return deliveries <= 1;
     if (failures <= 1 + c->taken_up)
         return excuse(c, SIM_X_SENT_AGAIN);
+    /* What an operator deletes from quarantine is forgotten, so that it can be sent again. */
+    if (c->broken != SIM_WHOLE && c->steered->deleted && failures <= c->given_up)
+        return excuse(c, SIM_X_UNQUARANTINED);
     return failures <= c->given_up && has_failed_in_two_places(c) && excuse(c, SIM_X_FAILED_TWICE);
 }
 
