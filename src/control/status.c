@@ -10,7 +10,7 @@
 #include "mta/home.h"
 #include "store/bulk.h"
 #include "store/database.h"
-#include "store/log_audit.h"
+#include "store/wal_audit.h"
 
 #include <stdio.h>
 #include <time.h>

@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "store/log_audit.h"
 #include "store/tar.h"
+#include "store/wal_audit.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -8,9 +8,9 @@
 #include "store/backup.h"
 #include "store/contents.h"
 #include "store/lock.h"
-#include "store/log_audit.h"
 #include "store/log_vfs.h"
 #include "store/sqlite_conn.h"
+#include "store/wal_audit.h"
 
 struct engine_sqlite {
     struct engine base; /* first */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The course of a decoding: its beginning, its blocks, and beginning again. */
+/* Decodes a text block by block into UTF-8. decoder.h has the contract. */
 #include "text/decoding.h"
 #include "text/graphic_sets.h"
 

@@ -3,7 +3,7 @@
 #include "mta/internal.h"
 #include "mta/perhaps_unread.h"
 #include "operate.h"
-#include "store/log_audit.h"
+#include "store/wal_audit.h"
 
 #include <stdio.h>
 #include <string.h>

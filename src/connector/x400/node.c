@@ -2,7 +2,7 @@
 /* Lets associations follow the state of the node, and their queue from home to home. */
 #include "connector/x400/blocks.h"
 #include "connector/x400/internal.h"
-#include "connector/x400/list_notes.h"
+#include "connector/x400/revocation_notes.h"
 
 #include "base/error.h"
 

@@ -3,8 +3,8 @@
 
 #include "base/error.h"
 #include "connector/x400/blocks.h"
-#include "connector/x400/list_notes.h"
 #include "connector/x400/review.h"
+#include "connector/x400/revocation_notes.h"
 #include "connector/x400/trust_source.h"
 
 #include <stdio.h>

@@ -7,8 +7,8 @@
 #include "confine/privileges.h"
 #include "control/check.h"
 #include "store/inspect.h"
-#include "store/log_audit.h"
 #include "store/restore.h"
+#include "store/wal_audit.h"
 
 #include <errno.h>
 #include <stdlib.h>

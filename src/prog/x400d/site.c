@@ -8,8 +8,8 @@
 #include "prog/x400d/database_files.h"
 #include "prog/x400d/occupied.h"
 #include "prog/x400d/places.h"
-#include "store/log_audit.h"
 #include "store/shared.h"
+#include "store/wal_audit.h"
 
 #include <fcntl.h>
 #include <limits.h>

@@ -2,7 +2,7 @@
 #include "prog/x400d/daemon.h"
 
 #include "base/error.h"
-#include "store/log_audit.h"
+#include "store/wal_audit.h"
 #include "tls/export.h"
 
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "disk.h"
 #include "fixture.h"
 #include "store/files.h"
-#include "store/log_audit.h"
+#include "store/wal_audit.h"
 
 #include <errno.h>
 #include <sqlite3.h>

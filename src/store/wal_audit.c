@@ -6,7 +6,7 @@
  * durable: a frame that continues its checksum, because the next commit begins only after the
  * flush; and the log's index, which is written after the flush too, and outlives a killed process.
  */
-#include "store/log_audit.h"
+#include "store/wal_audit.h"
 
 #include <endian.h>
 #include <errno.h>

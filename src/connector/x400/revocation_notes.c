@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A key is a digest of the file's name and one of the note's text. So nodes whose files differ
  * never overwrite each other's notes: each replaces only those that it has taken into account. */
-#include "connector/x400/list_notes.h"
+#include "connector/x400/revocation_notes.h"
 
 #include "base/error.h"
 #include "connector/x400/internal.h"
