@@ -32,6 +32,7 @@ static const struct conf_attribute keys[] = {
     KEY("rate-limit", INT, 0, 1000000, "0", ""),
     KEY("timeout", INT, 1, 3600, "540", "s"),
     KEY("partial-timeout", INT, 1, 604800, "86400", "s"),
+    KEY("messages-per-converter", INT, 1, 10000, "100", ""),
     KEY("seccomp", BOOL, 0, 0, "true", ""),
     KEY("log", SINKS, 0, 6, "[{\"to\":\"stderr\",\"level\":\"info\"}]", ""),
 };

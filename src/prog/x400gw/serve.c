@@ -186,6 +186,9 @@ static int open_listeners(struct server *s, struct why *why)
     if (*node->lmtp.address == '/' && strlen(node->lmtp.address) <= room)
         snprintf(s->places[MAP].address, sizeof(s->places[MAP].address), "%.*s.map", (int)room,
                  node->lmtp.address);
+    else if (*node->lmtp.address == '/') /* no error, since other mail servers do without */
+        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_NO_TABLES, EV_STR("lmtp", node->lmtp.address),
+                      EV_INT("limit", room));
     for (size_t i = 0; i < LISTENERS && !error; i++) {
         if (!*s->places[i].address)
             continue;
