@@ -11,11 +11,11 @@ import urllib.parse
 
 import pytest
 
-from harness.console import Console, trust
+from harness.console import ACCOUNTS, HASH, Client, Console, trust
 from harness.mta import wait_for
 from harness.site import Place, site
 
-DENIED, CONTENT_READ = 20061, 20210
+DENIED, SIGNED_OUT, CONTENT_READ = 20061, 20072, 20210
 MIB = 1024 * 1024
 
 pytestmark = pytest.mark.unrecorded('only the API is used')
@@ -124,6 +124,34 @@ def test_probe_and_deferral(desk):
     nodes = desk.decode('tree', f'/v1/queue/{item["id"]}/envelope', syntax='apdu')['nodes']
     assert 'deferred-delivery-time' in [node['name'] for node in nodes]
     assert not desk.mta.entries('bob')
+
+
+@pytest.mark.parametrize('chunked', [False, True], ids=['length', 'chunks'])
+@pytest.mark.parametrize('path', ['/compose', '/api/v1/messages'])
+def test_an_account_is_renamed_while_its_mail_is_under_way(desk, path, chunked):
+    """What x400d has taken stays, under the old name. What is still being uploaded is refused."""
+    [sent] = desk.compose(**{'deferred-until-ms': int(time.time() + 3600) * 1000}).body['sent']
+    renamed = {ACCOUNTS + 'olga': None, ACCOUNTS + 'helga': {'role': 'operator', 'password-hash': HASH}}
+    cat, length = desk.place.user('cat'), 12 * MIB  # more than the sockets take, so its head was read
+    form = {'from': desk.place.mailbox('ann'), 'to': [cat], 'attachments': [{'name': 'a', 'length': length}]}
+    envelope = {'originator': desk.place.user('ann'), 'recipients': [{'address': cat}]}
+    body = json.dumps(form if path == '/compose' else envelope).encode() + b'\n' + bytes(length)
+
+    def upload():
+        yield body if chunked else body[:-1]
+        desk.mta.ctl('apply', '--force', '-', text_input=json.dumps({'objects': renamed}).encode())
+        desk.mta.wait_event(SIGNED_OUT)
+        if not chunked:
+            yield body[-1:]
+
+    headers = {'Content-Length': None if chunked else len(body)}
+    assert desk.client.refusal('POST', path, upload(), headers) == (401, 'signed-out')
+    helga = Client(desk.console)
+    assert helga.sign_in('helga').status == 200
+    [item] = helga.get('/api/v1/queue')['items']
+    assert helga.ask('POST', f'/api/v1/queue/{item["id"]}/return').status == 200
+    assert desk.mta.wait_reports('ann', 1)[0]['subject-mts-id'] == sent['mts-id']
+    assert 'olga' in json.dumps(desk.mta.ctl('track', sent['mts-id'])) and not desk.mta.entries('cat')
 
 
 def test_a_refusal_names_the_field_and_nothing_is_sent(desk):

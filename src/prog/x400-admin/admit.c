@@ -3,6 +3,7 @@
 
 #include "prog/x400-admin/identity.h"
 #include "prog/x400-admin/page.h"
+#include "prog/x400-admin/sessions.h"
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/tls.h"
 
@@ -84,6 +85,19 @@ bool admit_length(struct request *r, uint64_t max)
     reply_error(r, MHD_HTTP_CONTENT_TOO_LARGE, "too-large",
                 "the body is longer than %" PRIu64 " octets", max);
     return false;
+}
+
+bool admit_still(struct request *r)
+{
+    json_t *session;
+
+    if (!*r->session || !r->handler->rights)
+        return true;
+    session = sessions_get(r->console->sessions, r->session);
+    if (!session)
+        r->person.rights = 0;
+    json_decref(session);
+    return request_may(r, r->handler->rights);
 }
 
 bool admit_request(struct request *r)

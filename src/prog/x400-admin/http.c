@@ -173,7 +173,7 @@ static enum MHD_Result take_body(struct connection *c, struct slice piece)
     if (r->status) /* dropped, for as long as our patience lasts */
         return MHD_YES;
     c->client.owes_since_ms = INT64_MAX;
-    if (admit_length(r, r->handler->body_max))
+    if (admit_length(r, r->handler->body_max) && admit_still(r))
         (r->handler->take ? r->handler->take : hold)(r, piece);
     late_ms -= (int64_t)piece.len / OCTETS_PER_MS;
     c->client.owes_since_ms = clock_ms() - (late_ms > 0 ? late_ms : 0);
@@ -201,7 +201,9 @@ static enum MHD_Result handle(void *ctx, struct MHD_Connection *connection, cons
     if (piece.len > 0)
         return take_body(c, piece);
     c->client.owes_since_ms = INT64_MAX;
-    if (!c->request.status)
+    /* The end of a body in chunks comes apart from its last piece. Any other may have been acted
+     * upon by now, and may itself have ended the session. */
+    if (!c->request.status && (request_length(&c->request) >= 0 || admit_still(&c->request)))
         c->request.handler->answer(&c->request);
     return send_reply(&c->request);
 }
