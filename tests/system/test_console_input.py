@@ -13,6 +13,7 @@ from harness.console import X400ADMIN, Client, Console
 from harness.mta import HANGS, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+MIB = 1024 * 1024
 
 pytestmark = pytest.mark.unrecorded('only the API is used')
 
@@ -137,6 +138,28 @@ def test_malformed_and_oversized_requests(consoles):
         assert ada.refusal('POST', '/session', body) == (400, 'syntax')
         assert ada.refusal('POST', '/password', body) == (400, 'syntax')
     assert ada.name() == 'ada'
+
+
+def test_bodies_in_memory_are_limited_together(consoles):
+    console = consoles(tls=False, request_timeout=120)
+    otto = console.person('otto', 'operator')
+    head = ('POST /compose HTTP/1.1\r\nHost: localhost\r\nX-X400: 1\r\n'
+            f'Cookie: {otto.headers["Cookie"]}\r\nContent-Length: %d\r\n\r\n').encode()
+
+    def status(octets):
+        """400: it was taken in, and is no form."""
+        return otto.ask('POST', '/compose', bytes(octets)).status
+
+    with dial(console) as line:
+        line.sendall(head % (16 * MIB + 1))
+        assert line.recv(12) == b'HTTP/1.1 413'
+    assert status(16 * MIB) == 400
+    with contextlib.ExitStack() as stack:
+        for _ in range(10):
+            stack.enter_context(dial(console)).sendall(head % (16 * MIB) + bytes(16 * MIB - 1))
+        wait_for(lambda: status(2 * MIB) == 429, 'the memory for bodies is used up')
+        assert status(MIB) == 400 and Client(console).sign_in('otto').status == 200
+    wait_for(lambda: status(16 * MIB) == 400, 'it is free again')
 
 
 def is_closed(line):

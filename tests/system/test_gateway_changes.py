@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Mappings, the gateway and the site are removed, renamed and changed while mail is under way."""
+"""Mappings, aliases, the gateway and the site are removed, renamed and changed while mail is under way."""
 import contextlib
 import email
 import json
@@ -66,6 +66,29 @@ def test_what_waits_for_a_mapped_address(crossing, what):
     now = {'renamed': [[SENDER]], 'another domain': [['eve@example.net']]}.get(what, [])
     assert notices == [[SENDER]] and messages == now
     assert len(x.mta.reports('ann')) == (not now)
+
+
+@pytest.mark.parametrize('what', ['removed', 'renamed', 'given to another'])
+def test_mail_and_bounces_outlast_a_change_of_an_alias(crossing, what):
+    """A bounce goes to who has written; what waits leaves under the address that its sender has now."""
+    x = crossing()
+    dn = f'{gateway_dn(x.here)}/cn=Aliases/cn=sales'
+    alias = {'internet-address': 'sales@example.com', 'or-address': x.here.user('ann')}
+    x.gateway.kill()
+    x.mta.ctl('apply', '-', text_input=json.dumps({'objects': {dn: alias}}).encode())
+    x.gateway.start()
+    x.send(['eve'])
+    [mail] = x.wait_mails(1)
+    assert mail.sender == 'sales@example.com'
+    x.mta.ctl('set', 'to gate', 'enabled=false')
+    x.send(['zoe'])
+    apply(x, {'removed': {dn: None}, 'renamed': {dn: None, f'{dn}2': alias},
+              'given to another': {dn: {**alias, 'or-address': x.here.user('bob')}}}[what])
+    x.mta.ctl('set', 'to gate', 'enabled=true')
+    later = x.wait_mails(2)[1]
+    assert (later.sender == mail.sender) == (what == 'renamed') and later.recipients == ['zoe@example.org']
+    bounce(x, mail)
+    assert len(x.mta.messages('ann')) == 1 and not x.mta.entries('bob')
 
 
 def test_the_gateway_follows_its_site_to_another_name(crossing):

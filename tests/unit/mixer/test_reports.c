@@ -564,6 +564,23 @@ static void a_full_arena_gives_no_half_dsn(void **state)
     assert_true(slice_eq(rig->mails->data, whole));
 }
 
+/* A DSN has the supplementary information twice, for people and for programs. */
+static void a_dsn_that_is_too_large_is_dropped_whole(void **state)
+{
+    struct rig *rig = *state;
+    const struct mts_apdu *report = report_on(rig, send_figures(rig, 0), unknown);
+    const size_t len = LIMIT_MIXER_NOTICE / 2;
+    char *words = memset(rig_array(rig, len, 1), 'o', len);
+
+    for (size_t i = 60; i < len; i += 60)
+        words[i] = ' ';
+    reported(report, 0)->supplementary = slice_make(words, len / 64);
+    assert_true(leave(rig, report, SLICE_NONE).len > len / 32);
+    reported(report, 0)->supplementary.len = len;
+    assert_null(leave(rig, report, SLICE_NONE).p);
+    assert_string_equal(rig->outcomes->text, "it is too large to be written");
+}
+
 static void with_allow_from_the_null_sender_may_only_answer(void **state)
 {
     struct rig *rig = *state;
@@ -707,6 +724,7 @@ int main(void)
         RIG_TEST(a_forwarded_report_is_a_dsn),
         RIG_TEST(a_memory_that_fails_means_try_again),
         RIG_TEST(a_full_arena_gives_no_half_dsn),
+        RIG_TEST(a_dsn_that_is_too_large_is_dropped_whole),
         RIG_TEST(with_allow_from_the_null_sender_may_only_answer),
         RIG_TEST(a_report_that_is_too_large_is_split_or_given_up),
         RIG_TEST(every_code_has_its_status),

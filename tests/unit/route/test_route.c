@@ -343,6 +343,18 @@ static void refuses_bad_rows(void **state)
     assert_int_equal(route_table_add(f->table, SLICE_LIT("C=GB"), 1, 1, NULL), X4_ESTATE);
 }
 
+static void a_full_table_takes_no_further_row(void **state)
+{
+    struct fixture *f = *state;
+
+    for (size_t i = 1; i < ROUTE_ROWS_MAX; i++)
+        add(f, "*", 1, 1);
+    add(f, "C=GB", 1, 2);
+    assert_int_equal(route_table_add(f->table, SLICE_LIT("C=FR"), 1, 3, &f->text), X4_ELIMIT);
+    assert_string_equal(buf_cstr(&f->text), "too many address spaces");
+    assert_int_equal(route_table_rows(f->table), ROUTE_ROWS_MAX);
+}
+
 static void runs_out_of_memory_cleanly(void **state)
 {
     struct fixture *f = *state;
@@ -514,6 +526,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(explains_every_row, setup, teardown),
         cmocka_unit_test(tells_spaces_of_other_domains),
         cmocka_unit_test_setup_teardown(refuses_bad_rows, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_full_table_takes_no_further_row, setup, teardown),
         cmocka_unit_test_setup_teardown(runs_out_of_memory_cleanly, setup, teardown),
         cmocka_unit_test_setup_teardown(finds_its_way_among_many_rows, setup, teardown),
         cmocka_unit_test_setup_teardown(rows_that_begin_alike_are_not_all_compared, setup,
