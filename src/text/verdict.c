@@ -193,6 +193,22 @@ static bool is_utf8_instead(const struct text_decoder *d)
     return seen->likely > (d->report.lost ? 0 : seen->unlikely);
 }
 
+/* One character is all that speaks for UTF-8, and by the label it is a capital letter and a sign
+ * that may follow one: "AMANHÃ…" in windows-1252 is "AMANHÅ". Few words end in the letter of 0xc2,
+ * which begins UTF-8's own signs. */
+static bool may_be_as_labelled(const struct text_decoder *d)
+{
+    enum { NO_BREAK_SPACE = 0xa0, EN_DASH = 0x2013, ELLIPSIS = 0x2026, FIRST_OF_C3 = 0xc0 };
+    const struct encoding *e = &encodings[d->encoding];
+    uint32_t sign;
+
+    if (d->x400 || e->scheme != SCHEME_OCTETS || d->report.lost || d->seen.high != 2 ||
+        d->seen.code < FIRST_OF_C3)
+        return false;
+    sign = code_table_at((enum code_table_id)e->table, 0, (uint8_t)(0x80 | (d->seen.code & 0x3f)));
+    return sign == NO_BREAK_SPACE || (sign >= EN_DASH && sign <= ELLIPSIS);
+}
+
 /* Runs of octets above 127 are no text in a Latin alphabet. */
 static enum text_basis fallback_basis(const struct text_decoder *d)
 {
@@ -274,7 +290,7 @@ bool verdict_at_end(struct text_decoder *d)
     if (scheme == SCHEME_UTF8)
         return judge_utf8(d);
     if (is_utf8_instead(d))
-        return choose(d, ENCODING_UTF8, TEXT_EVIDENT);
+        return choose(d, ENCODING_UTF8, may_be_as_labelled(d) ? TEXT_GUESSED : TEXT_EVIDENT);
     return seems_mistaken(d) && try_mistaken(d);
 }
 

@@ -76,6 +76,9 @@ static void mail_as_programs_write_it(void **state)
         {"utf-16be", S("\xd8\x3d\0a\0"), "�a�", "utf-16be", TEXT_AS_LABELLED, 2},
         /* the octets know better */
         {"iso-8859-1", S("Müller"), "Müller", "utf-8", TEXT_EVIDENT, 0},
+        {"iso-8859-1", S("AMANH\xc3\x85"), "AMANHÅ", "utf-8", TEXT_GUESSED, 0},
+        {"iso-8859-1", S("Åland, Åbo"), "Åland, Åbo", "utf-8", TEXT_EVIDENT, 0},
+        {"iso-8859-1", S("5\xc2\xa0kg"), "5\xc2\xa0kg", "utf-8", TEXT_EVIDENT, 0},
         {"gb2312", S("中文"), "中文", "utf-8", TEXT_EVIDENT, 0},
         {"iso-2022-jp", S("日本語"), "日本語", "utf-8", TEXT_EVIDENT, 0},
         {"koi8-r",
