@@ -146,7 +146,8 @@ static void header_line(struct mime_guard *g, struct slice line)
         g->items += line.p[i] == ',' || line.p[i] == ';' || line.p[i] == '@';
     if (g->items > MAX_ITEMS) {
         g->refusal = "the message has too many header fields and addresses";
-    } else if (g->header > LIMIT_MIME_HEADER || g->all_headers > LIMIT_MIME_HEADERS) {
+    } else if (g->header > MIME_GUARD_HEADER || g->all_headers > LIMIT_MIME_HEADERS ||
+               line.len + (g->in_type ? g->type_len : 0) > LIMIT_MIME_HEADER) {
         g->refusal = "the header fields of the message are too long";
     } else if (g->in_type) {
         /* It fits: the line has a name or a space more than the text. */

@@ -8,6 +8,11 @@
 
 #include "base/slice.h"
 
+/* Of one header. Postfix cuts each field at 100 KiB and has no limit for their sum, so this leaves
+ * room for To, Cc and References of that length. A line, and Content-Type, have LIMIT_MIME_HEADER.
+ */
+enum { MIME_GUARD_HEADER = 320 * 1024 };
+
 struct mime_guard;
 
 /* For one message. NULL: out of memory. */

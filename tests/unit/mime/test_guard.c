@@ -116,10 +116,12 @@ static void headers_are_limited_each_and_together(void **state)
     (void)state;
     char part[4000];
 
-    expect("passes", "", "a:\r\n", LIMIT_MIME_HEADER / 4);
-    expect("too long", "", "a:\r\n", LIMIT_MIME_HEADER / 4 + 1);
+    expect("passes", "", "a: bcdefghijkl\r\n", MIME_GUARD_HEADER / 16);
+    expect("too long", "", "a: bcdefghijkl\r\n", MIME_GUARD_HEADER / 16 + 1);
+    expect("passes", "Subject: a\r\n", " b\r\n", LIMIT_MIME_HEADER / 2);
+    expect("too long", "Subject: ", "x", LIMIT_MIME_HEADER);
     expect("too long", "Content-Type: ", "x", 2 * LIMIT_MIME_HEADER);
-    expect("too long", MIXED "--b\r\nContent-Type: a\r\n", " b\r\n", LIMIT_MIME_HEADER / 4);
+    expect("too long", MIXED "--b\r\nContent-Type: a\r\n", " b\r\n", LIMIT_MIME_HEADER / 2);
     snprintf(part, sizeof part, "--b\r\na: %3000s\r\n", "x");
     expect("too long", MIXED, part, 800);
 #define TEN(text) text text text text text text text text text text
