@@ -73,6 +73,15 @@ struct mime_entity {
     size_t packed_count;
     bool unpacked; /* all else in it is an ordinary message's properties */
 
+    /* Words behind the last boundary of a multipart, or behind the base64 of a file or of HTML, as
+     * a plain text. Lists and scanners put their footers there. NULL: there are none. */
+    const struct mime_entity *epilogue;
+    /* Such words behind a plain text: its text ends with them, but its body lacks them. */
+    const struct mime_entity *footer;
+    /* A multipart whose first Content-Type says plain text: all of its body, read as that. Else
+     * NULL. */
+    const struct mime_entity *as_text;
+
     /* application/pkcs7-mime: the letter within its signature; NULL: none that can be read. */
     const struct mime_entity *signed_content;
 };

@@ -559,7 +559,7 @@ static void lay_out(struct layout *l, const struct ipm_source *html, struct fore
     l->open[0].element = &other_element;
     buf_init(&l->page.out, MIME_HTML_TEXT_MAX);
     html_reader_init(&l->reader, html);
-    while ((token = html_next(&l->reader)) != HTML_END &&
+    while ((token = html_next(&l->reader)) != HTML_END && l->reader.effort < MIME_HTML_EFFORT_MAX &&
            l->page.out.len < MIME_HTML_TEXT_MAX - 2 * TOKEN_MAX)
         put_token(l, token);
     for (size_t i = 1; i <= l->depth; i++) {
@@ -589,7 +589,8 @@ int mime_html_to_text(const struct ipm_source *html, struct arena *arena,
     }
     error = l->reader.error ? l->reader.error : l->page.out.error;
     if (!error)
-        *out = (struct mime_rendition){arena_dup(arena, buf_view(&l->page.out)), l->is_partial};
+        *out = (struct mime_rendition){arena_dup(arena, buf_view(&l->page.out)), l->is_partial,
+                                       l->reader.effort};
     buf_free(&l->page.out);
     free(l);
     return error || slice_present(out->text) ? error : arena_error(arena);

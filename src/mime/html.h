@@ -6,15 +6,17 @@
 
 #include "ipm/pieces.h"
 
-enum { MIME_HTML_TEXT_MAX = 1024 * 1024 };
+enum { MIME_HTML_TEXT_MAX = 1024 * 1024, MIME_HTML_EFFORT_MAX = 512 * 1024 };
 
 struct mime_rendition {
-    /* Each of its lines ends in CR LF. One that comes near the maximum is cut, and ends with a line
+    /* Each of its lines ends in CR LF. One that comes near a maximum is cut, and ends with a line
      * "[...]". */
     struct slice text;
     /* The HTML has more: hidden words, a picture that is no part of the mail, another kind of link.
      */
     bool is_partial;
+    /* Tags that were read, and their styles as so many tags. They take time and give no text. */
+    uint64_t effort;
 };
 
 /* The label in a "meta" tag near the beginning of undecoded HTML, in the arena; NULL: none. */

@@ -4,7 +4,7 @@
 #include "base/ascii.h"
 #include "text/charset.h"
 
-enum { AHEAD = 32, CODE_MAX = 0x10ffff };
+enum { AHEAD = 32, CODE_MAX = 0x10ffff, STYLE_AS_A_TAG = 32 /* octets */ };
 
 #define BLANKS " \t\r\n\f"
 
@@ -177,6 +177,7 @@ static void take_attribute(struct html_reader *r)
 
 static void take_tag(struct html_reader *r)
 {
+    r->effort++;
     r->attributes = 0;
     r->is_empty = false;
     take_name(r, r->name);
@@ -233,6 +234,7 @@ enum html_token html_next(struct html_reader *r)
         buf_reset(&r->css);
         take_tag(r);
         skip_raw_text(r);
+        r->effort += (html_attribute(r, HTML_STYLE).len + r->css.len) / STYLE_AS_A_TAG;
         return HTML_OPENING;
     }
     r->code = take_character(r, false);

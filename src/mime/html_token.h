@@ -51,6 +51,7 @@ struct html_reader {
     bool has_skipped;             /* a value that is too long, or markup that never ends */
     struct slice rest;            /* of the window */
     uint64_t read;
+    uint64_t effort; /* as in mime/html.h */
     struct html_value values[HTML_ATTRIBUTES];
     uint8_t window[HTML_WINDOW];
 };

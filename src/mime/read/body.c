@@ -2,6 +2,7 @@
 /* Bodies as sources: transfer encoding, character set and line ends are undone block by block. Each
  * body is decoded once to learn its length, and again when it is read. */
 #include "mime/html.h"
+#include "mime/read/lines.h"
 #include "mime/read/reader.h"
 
 enum {
@@ -16,6 +17,7 @@ struct body {
     GMimeContentEncoding encoding;
     bool is_text;
     bool of_text;             /* it is a text, or the octets of one */
+    bool with_footer;         /* clear text behind its base64 is part of it */
     struct text_decoder text; /* at its beginning */
 };
 
@@ -24,6 +26,7 @@ struct mime_decoder {
     struct mime_base64 base64;
     struct text_decoder text;
     uint64_t taken;    /* of the encoded body */
+    uint64_t footer;   /* where clear text begins behind base64; 0: nowhere */
     struct buf block;  /* of a text: UTF-8, with the line ends that it came with */
     struct buf window; /* what was decoded last */
     uint64_t window_at;
@@ -91,19 +94,20 @@ static bool finished(const struct mime_decoder *d)
     return d->taken == d->body->encoded.len;
 }
 
-/* Clear text behind base64 is read as further lines of a text, but is no part of a file. */
 static struct slice undo_encoding(struct mime_decoder *d, uint8_t *in, size_t got)
 {
     const bool more = d->taken + got < d->body->encoded.len;
     size_t len = got;
 
     if (d->base64.has_ended)
-        len = d->body->is_text || !d->base64.has_begun ? got : 0;
+        len = d->body->with_footer || !d->base64.has_begun ? got : 0;
     else if (d->body->encoding == GMIME_CONTENT_ENCODING_BASE64)
         len = mime_undo_base64(&d->base64, in, &got, more);
     else if (d->body->encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
         len = mime_undo_quoted(in, &got, more);
     d->taken += got;
+    if (d->base64.has_ended && d->base64.has_begun && !d->footer)
+        d->footer = d->taken;
     return slice_make(in, len);
 }
 
@@ -124,7 +128,7 @@ static int decode_block(struct mime_decoder *d)
     octets = undo_encoding(d, in, len);
     if (d->body->is_text) {
         buf_reset(&d->block);
-        if (is_clear && d->within_line)
+        if (is_clear && d->within_line && octets.len)
             text_decoder_feed(&d->text, SLICE_LIT("\n"), true, &d->block);
         if (octets.len)
             d->within_line = !is_clear && octets.p[octets.len - 1] != '\n';
@@ -197,6 +201,42 @@ static const char *label_of(struct mime_reader *r, const struct mime_entity *lea
     return own ? own : label;
 }
 
+/* Blank lines and stray boundaries say nothing. */
+static bool has_words(struct mime_reader *r, const struct ipm_source *text)
+{
+    struct mime_lines_in l = {.source = text};
+
+    while (mime_next_line(&l)) {
+        const bool is_boundary = mime_line_begins(&l, "--") && !strchr(g_strchomp(l.text), ' ');
+
+        for (const char *c = l.text; *c && !is_boundary; c++) {
+            if (g_ascii_isalnum(*c) || (uint8_t)*c >= 0x80)
+                return true;
+        }
+    }
+    reader_fail(r, l.error);
+    return false;
+}
+
+const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets)
+{
+    struct mime_entity *text =
+        !r->error && has_words(r, &octets) ? reader_alloc(r, 1, sizeof(*text)) : NULL;
+
+    if (!text)
+        return NULL;
+    *text = (struct mime_entity){.type = {"text/plain"}, .disposition = {""}, .encoded = octets};
+    mime_reader_body(r, GMIME_CONTENT_ENCODING_DEFAULT, text);
+    return text;
+}
+
+/* A footer goes on where a plain text ends. It would spoil a file, and is no HTML. */
+static bool takes_footer(const struct mime_entity *leaf)
+{
+    return mime_is(leaf, "text/plain") && !mime_file_name(leaf) &&
+           strcmp(leaf->disposition.value, "attachment") != 0;
+}
+
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf)
 {
@@ -209,9 +249,13 @@ void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
     if (encoding == GMIME_CONTENT_ENCODING_BASE64 ||
         encoding == GMIME_CONTENT_ENCODING_QUOTEDPRINTABLE)
         measure(body, &leaf->body, NULL);
+    if (!r->error && encoding == GMIME_CONTENT_ENCODING_BASE64 && r->decoder->footer)
+        *(takes_footer(leaf) ? &leaf->footer : &leaf->epilogue) = mime_reader_afterword(
+            r, mime_reader_run(r, &leaf->encoded, r->decoder->footer, leaf->encoded.len));
     if (!mime_is(leaf, "text/*|message/*"))
         return;
     body.is_text = true;
+    body.with_footer = takes_footer(leaf);
     body.text = text_decoder_for_label(label_of(r, leaf), r->fallback);
     measure(body, &leaf->text, &leaf->reading);
 }

@@ -3,6 +3,7 @@
 #include "mime/guard.h"
 #include "mime/read/reader.h"
 #include "mime/smime.h"
+#include "text/ascii_text.h"
 
 enum { REPAIRS_MAX = 8 }; /* each means parsing again */
 enum { LOADED_MAX = LIMIT_MIME_TREE / 2 };
@@ -102,6 +103,8 @@ static bool has_parts(GMimeObject *object)
 
 static void read_leaf(struct mime_reader *r, const struct mime_enclosure *within,
                       struct mime_entity *out);
+static void decode_leaf(struct mime_reader *r, enum mime_encoding encoding,
+                        struct mime_entity *leaf);
 
 /* Of two Content-Type fields GMime follows the last, and mail programs the first. If that says
  * text, the preamble is the letter. false: it is only a preamble. */
@@ -124,6 +127,31 @@ static bool read_preamble(struct mime_reader *r, GMimeObject *object,
     return !r->error && out->body.len > 0;
 }
 
+/* That is how mail programs show it: boundaries and all. */
+static void read_as_text(struct mime_reader *r, GMimeObject *object,
+                         const struct mime_enclosure *within, const struct mime_entity *letter,
+                         struct mime_entity *out)
+{
+    struct mime_entity *text = reader_alloc(r, 1, sizeof(*text));
+
+    if (!text)
+        return;
+    *text = (struct mime_entity){
+        .type = letter->type, .disposition = {""}, .encoded = extent_of(r, object, within)};
+    decode_leaf(r, mime_encoding_of(letter), text);
+    out->as_text = text;
+}
+
+static void read_epilogue(struct mime_reader *r, GMimeObject *object, struct mime_entity *out)
+{
+    struct slice octets = slice_str(g_mime_multipart_get_epilogue((GMimeMultipart *)object));
+    struct ipm_source source = ipm_source_of(&octets);
+    struct slice copy;
+
+    if (text_trim(octets).len && mime_reader_load(r, &source, &copy))
+        out->epilogue = mime_reader_afterword(r, source);
+}
+
 static void read_multipart(struct mime_reader *r, GMimeObject *object,
                            const struct mime_enclosure *within, struct mime_entity *out)
 {
@@ -144,6 +172,11 @@ static void read_multipart(struct mime_reader *r, GMimeObject *object,
         read_entity(r, g_mime_multipart_get_part((GMimeMultipart *)object, i), &inner, &parts[i]);
     if (parts && !r->error && count == 2 && mime_is(out, "multipart/appledouble"))
         name_apple_double(r, parts);
+    if (before && mime_is(&letter, "text/plain"))
+        read_as_text(r, object, within, &letter, out);
+    /* It would pass for a part of what is signed. */
+    if (!mime_is(out, "multipart/signed|multipart/encrypted"))
+        read_epilogue(r, object, out);
 }
 
 static void read_enclosed(struct mime_reader *r, GMimeMessagePart *object,

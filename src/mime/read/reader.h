@@ -24,9 +24,10 @@ struct mime_reader {
     struct mime_decoder *decoder; /* one for all bodies */
     size_t parts;                 /* of all multiparts */
     size_t mailboxes, packed_files, tnef_reads, rtf_octets;
-    size_t loaded;    /* octets, by mime_reader_load() */
-    unsigned repairs; /* of stray lines */
-    int error;        /* the first failure */
+    size_t loaded;          /* octets, by mime_reader_load() */
+    uint64_t decoded_again; /* octets, for the files within texts */
+    unsigned repairs;       /* of stray lines */
+    int error;              /* the first failure */
 };
 
 static inline void reader_fail(struct mime_reader *r, int error)
@@ -92,6 +93,8 @@ struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source
                                   uint64_t from, uint64_t to);
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf);
+/* An epilogue or a footer, as a plain text; NULL: it has no words. */
+const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets);
 void mime_decoder_free(struct mime_decoder **decoder);
 
 /* transfer.c. Both decode in place, and return the new length. *len becomes what was taken: if more

@@ -260,6 +260,19 @@ static bool add_rest(struct mime_reader *r, const struct mime_entity *leaf,
     return true;
 }
 
+/* To read a long file again, a text in a transfer encoding is decoded from its beginning. So that
+ * time stays linear, a message has a share of that. false: it is used up. */
+static bool may_go_back(struct mime_reader *r, const struct mime_entity *leaf,
+                        const struct block *b)
+{
+    enum { SHORT = 64 * 1024, DECODED_AGAIN_MAX = 512 * 1024 * 1024 };
+
+    if (b->end - b->begin <= SHORT || mime_encoding_of(leaf) == MIME_UNENCODED)
+        return true;
+    r->decoded_again += b->end;
+    return r->decoded_again <= DECODED_AGAIN_MAX;
+}
+
 void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf)
 {
     GArray *packed = g_array_new(FALSE, FALSE, sizeof(struct mime_entity));
@@ -276,7 +289,7 @@ void mime_reader_embedded(struct mime_reader *r, struct mime_entity *leaf)
             begin_block(&l, &b);
         } else if (continue_block(&l, &b)) {
             r->packed_files++;
-            if (add_block(r, &leaf->body, &b, packed)) {
+            if (may_go_back(r, leaf, &b) && add_block(r, &leaf->body, &b, packed)) {
                 ipm_pieces_run(&rest, kept, b.begin - kept);
                 kept = b.end;
             }

@@ -244,6 +244,8 @@ static uint64_t readable_size(const struct mime_entity *entity, bool with_files)
 
     if (entity->signed_content)
         return readable_size(entity->signed_content, with_files);
+    if (entity->epilogue)
+        size += entity->epilogue->body.len;
     for (size_t i = 0; i < entity->part_count; i++)
         size += readable_size(&entity->parts[i], with_files);
     return size;
@@ -421,4 +423,10 @@ static void add_entity(struct body *b, const struct mime_entity *entity)
         add_related(b, entity);
     else
         add_all(b, entity);
+    if (b->in->strict)
+        return;
+    if (entity->epilogue)
+        inbound_add_letter(b->in, entity->epilogue, &b->parts);
+    if (entity->as_text && inbound_may_repeat(b->in, entity->as_text))
+        inbound_add_file(b->in, (struct inbound_file){.leaf = entity->as_text}, &b->parts);
 }

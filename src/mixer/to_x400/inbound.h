@@ -21,6 +21,7 @@ struct inbound {
     bool is_protected;  /* within signed mail, whose original comes along as a whole */
     bool without_files; /* they are in that original, and would not fit in twice */
     uint64_t rendered;  /* octets of text that HTML has given */
+    uint64_t effort;    /* of all renditions of HTML, also those made only to compare */
     int error;
 };
 
@@ -99,6 +100,8 @@ void inbound_add_file(struct inbound *in, struct inbound_file file, struct buf *
  * had the length from. */
 void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from, size_t after,
                           struct buf *parts);
+/* Is there room for a text as it came, beside the parts that were found in it? */
+bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text);
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
 void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, struct buf *parts);
 /* The entity unchanged, as a file that mail programs open, and as such an original. */

@@ -15,6 +15,8 @@
     "[The character set of this text is in doubt. The attachment %s has it as it came.]"
 #define UNSHOWN "[This letter cannot be shown as text. It is in the attachment message.html.]"
 
+enum { EFFORT_MAX = 4 * MIME_HTML_EFFORT_MAX }; /* for all HTML of a mail */
+
 /* How well a text fits into a body part. */
 enum fit { EXACT, WITH_SUBSTITUTES, UNREADABLE };
 
@@ -38,7 +40,12 @@ struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity 
     struct mime_rendition html = {.is_partial = false};
 
     if (mime_is(leaf, INBOUND_HTML)) {
-        if (inbound_ok(in, mime_html_to_text(&leaf->text, arena, &html)))
+        if (in->effort < EFFORT_MAX)
+            inbound_ok(in, mime_html_to_text(&leaf->text, arena, &html));
+        else
+            html = (struct mime_rendition){.text = SLICE_LIT(""), .is_partial = true};
+        in->effort += html.effort;
+        if (!in->error)
             inbound_ok(in, ipm_source_borrow(html.text, arena, &text));
     } else if (mime_is(leaf, "text/enriched|text/richtext")) {
         inbound_ok(in, mime_enriched_to_text(&leaf->text, arena, &text));
@@ -205,4 +212,6 @@ void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, stru
     original.name = data == MIXER_IS_DATA ? "interchange.edi" : original_name(leaf);
     if (needs_original)
         inbound_add_original(in, original, from, 0, parts);
+    if (needs_original && leaf->footer) /* the original, which takes the text's place, lacks it */
+        inbound_add_letter(in, leaf->footer, parts);
 }

@@ -150,6 +150,17 @@ static bool is_doubtful(const struct mime_label *label)
     return false;
 }
 
+/* A slash or backslash may be part of the name, or end a folder's, and a backslash may be an
+ * escape. X.400 gets our reading, and the field for those who read it otherwise, unless that would
+ * cost the file its application reference. A path that begins at the root or leads upwards is not
+ * passed on. */
+static bool has_ambiguous_name(const struct mime_entity *leaf)
+{
+    const char *name = mime_file_name(leaf);
+
+    return name && strpbrk(name, "/\\") && !strchr("/\\~", *name) && !strstr(name, "..");
+}
+
 /* 2.3, 3.1.1 */
 static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file file,
                                          size_t number)
@@ -173,7 +184,8 @@ static struct ipm_new_part file_transfer(struct inbound *in, struct inbound_file
         inbound_ok(in, mixer_id_to_x400(in->m, id, &part.content_id));
     if (mime_find(leaf, "Content-Type") &&
         ((in->strict && !(part.application && is_ordinary_file(leaf))) ||
-         (!file.original_of && (is_doubtful(&leaf->type) || is_doubtful(about))))) {
+         (!file.original_of && (is_doubtful(&leaf->type) || is_doubtful(about) ||
+                                (!part.application && has_ambiguous_name(leaf)))))) {
         part.application = MIXER_APPLICATION_MIME;
         part.fields = inbound_content_fields(
             in, leaf, "Content-Transfer-Encoding|Content-Length|Content-ID|Content-Description");
@@ -425,8 +437,21 @@ static void add_packed_letter(struct inbound *in, const struct mime_entity *leaf
         add_file(in, letter, parts);
 }
 
+/* Nobody quotes a megabyte of code by way of example, and no mail is refused for what we add. */
+bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text)
+{
+    enum { REPEATED_MAX = 1024 * 1024, MARGIN = 16 * 1024 };
+    const uint64_t max = in->m->settings->max_content;
+
+    return text->body.len <= REPEATED_MAX && !in->is_protected &&
+           (!max || 2 * in->mail->message->whole.len + MARGIN <= max);
+}
+
+/* That lines of a text are a file is a guess, so the text comes along as it was. */
 static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
+    const size_t from = parts->len;
+
     for (size_t i = 0; i < leaf->packed_count; i++) {
         if (inbound_is_shown(&leaf->packed[i], INBOUND_LETTERS))
             add_packed_letter(in, leaf, &leaf->packed[i], parts);
@@ -437,6 +462,11 @@ static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, str
     }
     if (!leaf->unpacked || !parts->len)
         add_file(in, leaf, parts);
+    else if (inbound_is_shown(leaf, "text/plain") && inbound_may_repeat(in, leaf))
+        inbound_add_original(in, (struct inbound_file){.leaf = leaf, .name = "original.txt"}, from,
+                             0, parts);
+    if (leaf->footer)
+        inbound_add_letter(in, leaf->footer, parts);
 }
 
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)

@@ -373,6 +373,24 @@ static void a_long_uuencoded_file_is_read_anywhere(void **state)
     }
 }
 
+/* Each would have all text before it decoded again. */
+static void long_files_in_an_encoded_text_have_a_share(void **state)
+{
+    enum { FILES = 150, LINES = 1100 };
+
+    (void)state;
+    buf_text(&input, "Content-Transfer-Encoding: quoted-printable\r\n\r\n");
+    for (size_t i = 0; i < FILES; i++) {
+        buf_text(&input, "begin 644 a\r\n");
+        for (size_t k = 0; k < LINES; k++)
+            buf_printf(&input, "M%060d\r\n", 0);
+        buf_text(&input, "end\r\n");
+    }
+    parse_input();
+    assert_in_range(tree->packed_count, FILES / 2, FILES - 1);
+    assert_true(tree->packed->text.len > (FILES - tree->packed_count + 1) * LINES * 63);
+}
+
 static void winmail_is_known_by_its_octets(void **state)
 {
     static const char *const types[] = {"application/octet-stream", "text/plain; name=ATT1.dat"};
@@ -458,6 +476,7 @@ int main(void)
         TEST(an_encoded_message_beyond_the_limits_stays_a_file),
         TEST(files_are_cut_out_of_a_text),
         TEST(a_long_uuencoded_file_is_read_anywhere),
+        TEST(long_files_in_an_encoded_text_have_a_share),
         TEST(winmail_is_known_by_its_octets),
         TEST(the_letter_in_a_winmail_is_text),
         TEST(an_apple_double_file_has_its_name),

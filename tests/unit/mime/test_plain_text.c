@@ -229,6 +229,9 @@ static void html_is_bounded(void **state)
     (void)state;
     assert_in_range(strlen(text), MIME_HTML_TEXT_MAX * 9 / 10, MIME_HTML_TEXT_MAX);
     assert_string_equal(strchr(text, '['), "[...]\r\n");
+    assert_string_equal(
+        of_html(arena_printf(&arena, "a%s", repeated("</b>", MIME_HTML_EFFORT_MAX, "b"))),
+        "a\r\n[...]\r\n");
     assert_string_equal(of_html(repeated("<a href=http://", 1000, ">b")), "b <http://%3Ca>\r\n");
     assert_string_equal(of_html(repeated("<a href=tel:", 1, repeated("1", 9000, ">b"))), "b\r\n");
 }

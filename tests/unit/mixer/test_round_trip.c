@@ -173,6 +173,8 @@ static void a_letter_leaves_as_it_came(void **state)
         TYPED("text/plain; charset=utf-8", "注文です\r\n"),
         TYPED("text/plain; charset=utf-8", "It’s OK 👍"),
         TYPED("text/plain; charset=utf-8", "Grüße aus Köln, schöne Grüße \xff"),
+        TYPED("text/plain; charset=iso-8859-1", "AMANH\xc3\x85"),
+        TYPED("text/plain", "Like this:\r\nbegin 644 cat\r\n#0V%T\r\n`\r\nend\r\nSee?\r\n"),
         TYPED("text/html; charset=windows-1251", "<b>\xc7\xe0\xea\xe0\xe7</b>"),
         TYPED("text/html; charset=utf-8", "<b>注文です</b>"),
         TYPED("text/plain; charset=iso-8859-1", "UNB+UNOC:3+M\xfcller'"),
@@ -259,6 +261,38 @@ static void a_type_that_no_name_tells_comes_back(void **state)
                                FILE_PART("text/plain", "=Makefile", "YQ==")
                                    FILE_PART("image/vnd.dwg", "=plan.dwg", "YQ==") "\r\n--b--\r\n");
     expect_text(to_x400(rig, PEOPLE TYPED("image/jpg", "x")).parts->about.name, "part-1.jpg");
+}
+
+static void a_name_that_may_be_a_path_comes_back_as_written(void **state)
+{
+#define WITH_NAME(name)                                                                            \
+    PEOPLE "Content-Disposition: attachment; filename=\"" name "\"\r\n" TYPED("image/png", "x")
+    struct rig *rig = *state;
+
+    expect_text(to_x400(rig, WITH_NAME("Plan 12\\2026.png")).parts->about.name, "2026.png");
+    expect_round_trip(rig, WITH_NAME("Plan 12\\2026.png"));
+    expect_round_trip(rig, WITH_NAME("Plan 12/2026.png"));
+    to_x400(rig, WITH_NAME("a/../../b.png"));
+    assert_string_equal(mime_file_name(to_internet(rig, rig->apdus->content)), "b.png");
+}
+
+static void a_footer_behind_base64_comes_back(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail;
+
+    to_x400(rig, PEOPLE
+            "Content-Transfer-Encoding: base64\r\n" TYPED("text/html", "Q2F0\r\n\r\nThe list."));
+    mail = to_internet(rig, rig->apdus->content);
+    assert_int_equal(mail->part_count, 2);
+    expect_part(rig, mail->parts, "text/html", NULL, SLICE_LIT("Cat"));
+    expect_part(rig, &mail->parts[1], "text/plain", NULL, SLICE_LIT("The list."));
+
+    to_x400(rig, PEOPLE "Content-Transfer-Encoding: base64\r\n" TYPED("text/plain; charset=utf-8",
+                                                                      "w6T/\r\n\r\nThe list."));
+    mail = to_internet(rig, rig->apdus->content);
+    assert_int_equal(mail->part_count, 2);
+    expect_part(rig, &mail->parts[1], "text/plain", NULL, SLICE_LIT("The list."));
 }
 
 static void two_references_fields_leave_as_one(void **state)
@@ -472,6 +506,8 @@ int main(void)
         RIG_TEST(only_the_gateway_says_what_is_an_original),
         RIG_TEST(files_keep_the_parameters_that_they_need),
         RIG_TEST(a_type_that_no_name_tells_comes_back),
+        RIG_TEST(a_name_that_may_be_a_path_comes_back_as_written),
+        RIG_TEST(a_footer_behind_base64_comes_back),
         RIG_TEST(two_references_fields_leave_as_one),
         RIG_TEST(mail_comes_back_through_a_system_of_1984),
         RIG_TEST(a_message_comes_back_with_its_heading_and_parts),

@@ -3,6 +3,7 @@
 #include "inbound.h"
 
 #include "base/limits.h"
+#include "mime/html.h"
 
 #define TYPE(type)        "Content-Type: " type "\r\n"
 #define LEAF(type, data)  TYPE(type) "\r\n" data
@@ -294,7 +295,9 @@ static void other_structures(void **state)
            "ia5-text(Disclaimer) ia5-text(See) part-3.bin(F)");
     EXPECT(TWO(mixed, TEXT("See"), WINMAIL "=01=0C=80=02=00=03=00=00=00Seecc"),
            "ia5-text(See) part-2.bin(F)");
-    EXPECT("\r\nSee\r\nbegin 644 a.txt\r\n#0V%T\r\n`\r\nend\r\n", "ia5-text(See\r\n) a.txt(Cat)");
+    EXPECT("\r\nSee\r\nbegin 644 a.txt\r\n#0V%T\r\n`\r\nend\r\n",
+           "ia5-text(See\r\n) a.txt(Cat) original.txt(See\r\nbegin 644 "
+           "a.txt\r\n#0V%T\r\n`\r\nend\r\n)");
     EXPECT(TWO(mixed, TEXT("See"), LEAF("application/ms-tnef", "?")),
            "ia5-text(See) winmail.dat(?)");
     EXPECT(EXTERNAL, "ia5-text(MIME-Version: 1.0\r\n" EXTERNAL ")");
@@ -335,6 +338,54 @@ static void the_deepest_mail_is_converted(void **state)
     expect_within(slice_str(outline(rig, convert(rig, message))), "{a(1)}");
 }
 
+#define BASE64 "Content-Transfer-Encoding: base64\r\n"
+
+static void words_behind_a_body_are_a_text(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(TWO(alternative, TEXT("Hi"), HTML("Hi")) "-- The list --",
+           "ia5-text(Hi) ia5-text(-- The list --)");
+    EXPECT(BEGIN(mixed) TEXT("Hi") END(mixed) "\r\n.\r\n--other--\r\n", "ia5-text(Hi)");
+    EXPECT(BASE64 NAMED("a", "Q2F0\r\n\r\nThe list."), "a(Cat) ia5-text(The list.)");
+    EXPECT(BASE64 HTML("Q2F0\r\n\r\nThe <list>."),
+           "ia5-text(Cat\r\n) message.html(Cat) ia5-text(The <list>.)");
+    assert_int_equal(convert(rig, SIGNED "Pay 900").part_count, convert(rig, SIGNED).part_count);
+}
+
+static void a_text_in_which_parts_are_found_comes_along(void **state)
+{
+#define CAT "begin 644 cat\r\n#0V%T\r\n`\r\nend\r\n"
+    struct rig *rig = *state;
+
+    EXPECT(TEXT("See\r\n" CAT), "ia5-text(See\r\n) cat(Cat) original.txt(See\r\n" CAT ")");
+    EXPECT(TYPE("text/plain")
+               LEAF("multipart/mixed; boundary=b", "Hi\r\n--b\r\n\r\nx\r\n--b--\r\n"),
+           "ia5-text(Hi) ia5-text(x) text.txt(Hi\r\n--b\r\n\r\nx\r\n--b--\r\n)");
+    rig->settings.max_content = 10000;
+    EXPECT(TEXT("See\r\n" CAT), "ia5-text(See\r\n) cat(Cat)");
+}
+
+static void tags_without_text_have_a_share_of_the_mail(void **state)
+{
+    struct rig *rig = *state;
+    struct ipm_opened ipm;
+    struct buf mail;
+
+    buf_init(&mail, LIMIT_ENVELOPE);
+    buf_text(&mail, BEGIN(mixed));
+    for (size_t part = 0; part < 4; part++) {
+        buf_text(&mail, HTML(""));
+        for (size_t i = 0; i < MIME_HTML_EFFORT_MAX; i++)
+            buf_text(&mail, "</>");
+        buf_text(&mail, NEXT(mixed));
+    }
+    buf_text(&mail, HTML("Hi") END(mixed));
+    ipm = convert(rig, (const char *)rig_keep(rig, &mail).p);
+    expect_within(rig_read(rig, &ipm.parts[ipm.part_count - 2].data), "cannot be shown");
+    expect_text(rig_read(rig, &ipm.parts[ipm.part_count - 1].data), "Hi");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -353,6 +404,9 @@ int main(void)
         RIG_TEST(signed_and_encrypted),
         RIG_TEST(other_structures),
         RIG_TEST(strict_nests_and_drops_nothing),
+        RIG_TEST(words_behind_a_body_are_a_text),
+        RIG_TEST(a_text_in_which_parts_are_found_comes_along),
+        RIG_TEST(tags_without_text_have_a_share_of_the_mail),
         RIG_TEST(the_deepest_mail_is_converted),
     };
 
