@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content for people. */
 #include "ipm/extract.h"
+#include "ipm/mail.h"
 #include "ipm/part.h"
 
 #include "base/ascii.h"
@@ -19,6 +20,9 @@ struct show {
     int64_t now_ms;
     unsigned indent;
     unsigned depth;
+    const char *above;          /* what the numbers of its parts begin with: "", "2." */
+    const char *subject;        /* of the heading that is being shown */
+    struct ipm_mailboxes names; /* of the mail field that has the people who are being shown */
     struct buf *out;
 };
 
@@ -41,7 +45,7 @@ static void put_descriptor(struct show *s, const struct ipm_or_descriptor *d)
     bool named = slice_present(d->free_form_name);
 
     if (named)
-        put_text(s, ipm_text(d->free_form_name, CHARSET_T61, s->arena));
+        put_text(s, ipm_exact_name(d, &s->names, s->arena));
     if (d->formal_name) {
         buf_text(s->out, named ? " <" : "");
         or_address_print(&d->formal_name->address, OR_TEXT_A, s->out);
@@ -162,7 +166,16 @@ static void show_text(struct show *s, const char *name, struct slice utf8)
 
 /* ---- heading -------------------------------------------------------------------------------- */
 
-/* Names beyond T.61 are only there, as encoded words. What is in doubt stays as it came. */
+static bool is_subject(const struct show *s, struct slice field)
+{
+    const struct slice name = SLICE_LIT("Subject: ");
+
+    return slice_eq_nocase(slice_sub(field, 0, name.len), name) &&
+           slice_eq(slice_from(field, name.len), slice_str(s->subject));
+}
+
+/* Names beyond T.61 are only there, as encoded words. What is in doubt stays as it came, and so
+ * does a subject that would only be repeated: it is there for the sake of its octets. */
 static void show_field(struct show *s, const char *name, struct slice field)
 {
     const char *raw = slice_find(field, SLICE_LIT("=?")) ? ipm_string(field, s->arena) : NULL;
@@ -170,7 +183,7 @@ static void show_field(struct show *s, const char *name, struct slice field)
 
     buf_init(&text, 3 * field.len + 1);
     if (raw && !encoded_words_decode(raw, NULL, &text) && !text.error && text.len &&
-        !memchr(text.p, '\n', text.len))
+        !memchr(text.p, '\n', text.len) && !is_subject(s, buf_view(&text)))
         field = buf_view(&text);
     show_text(s, name, field);
     buf_free(&text);
@@ -233,17 +246,47 @@ static void show_choices(struct show *s, const struct ipm_heading *h)
         show_text(s, "Forwarded:", SLICE_LIT("automatically"));
 }
 
+static void take_names(struct show *s, const struct ipm_opened *content, const char *field)
+{
+    s->names = ipm_mailboxes(ipm_mail_field(content, field), s->arena);
+}
+
+/* Of mail with a Sender, that is the originator, and From the authorizing users (RFC 2156 5.1.3).
+ */
+static void show_origin(struct show *s, const struct ipm_opened *content)
+{
+    const struct ipm_heading *h = content->heading;
+    const bool has_authors = h->authorizing_users.count > 0;
+    const bool as_mail = has_authors && s->what & IPM_SHOW_AS_MAIL && ipm_was_mail(content);
+
+    if (as_mail) {
+        take_names(s, content, "From");
+        show_descriptors(s, "From:", &h->authorizing_users);
+    }
+    take_names(s, content, has_authors && ipm_mail_field(content, "Sender") ? "Sender" : "From");
+    show_descriptor(s, as_mail ? "Sender:" : "From:", h->originator);
+    if (!as_mail) {
+        take_names(s, content, "From");
+        show_descriptors(s, "Authorized by:", &h->authorizing_users);
+    }
+}
+
 static void show_heading(struct show *s, const struct ipm_opened *content)
 {
     const struct ipm_heading *h = content->heading;
 
     show_id(s, "Message:", &h->this_ipm);
-    show_descriptor(s, "From:", h->originator);
-    show_descriptors(s, "Authorized by:", &h->authorizing_users);
+    show_origin(s, content);
+    take_names(s, content, "To");
     show_recipients(s, "To:", &h->primary_recipients);
+    take_names(s, content, "Cc");
     show_recipients(s, "Cc:", &h->copy_recipients);
+    take_names(s, content, "Bcc");
     show_recipients(s, "Bcc:", &h->blind_copy_recipients);
+    take_names(s, content, ipm_mail_field(content, "Reply-To") ? "Reply-To" : "From");
     show_descriptors(s, "Reply to:", &h->reply_recipients);
+    s->names = (struct ipm_mailboxes){0};
+    s->subject = content->subject;
     if (h->replied_to_ipm)
         show_id(s, "In reply to:", h->replied_to_ipm);
     show_ids(s, "Obsoletes:", &h->obsoleted_ipms);
@@ -258,17 +301,18 @@ static void show_heading(struct show *s, const struct ipm_opened *content)
 /* ---- body ----------------------------------------------------------------------------------- */
 
 /* "[2] file-transfer "plan.doc", 1234 octets, changed 2026-11-22 17:01Z" */
-static void show_part_line(struct show *s, const struct ipm_opened_part *opened, size_t number)
+static void show_part_line(struct show *s, const struct ipm_opened_part *opened, size_t number,
+                           struct slice name)
 {
     const struct ipm_part *part = &opened->about;
     const char *warning = ipm_warning(opened, s->arena);
     struct ipm_source octets = opened->data;
 
     (void)ipm_extract(opened, IPM_EXTRACT_USUAL, s->arena, &octets); /* only for its length */
-    buf_printf(s->out, "%*s[%zu] %s", (int)s->indent, "", number, part->type);
-    if (slice_present(part->name)) {
+    buf_printf(s->out, "%*s[%s%zu] %s", (int)s->indent, "", s->above, number, part->type);
+    if (slice_present(name)) {
         buf_text(s->out, " \"");
-        put_text(s, part->name);
+        put_text(s, name);
         buf_u8(s->out, '"');
     }
     if (part->kind != IPM_PART_TEXT)
@@ -288,28 +332,48 @@ static void show_part_line(struct show *s, const struct ipm_opened_part *opened,
     buf_u8(s->out, '\n');
 }
 
-static void show_nested(struct show *s, const struct ipm_source *content)
+/* Returns why it cannot be shown, or NULL. */
+static const char *open_nested(struct show *s, const struct ipm_source *content,
+                               struct ipm_opened *out)
 {
-    struct ipm_opened nested;
+    if (s->depth >= IPM_NESTING_MAX)
+        return "nested too deep";
+    return ipm_open(content, s->arena, out) ? "cannot be read" : NULL;
+}
+
+static void show_nested(struct show *s, const struct ipm_opened *nested, const char *problem,
+                        const char *above)
+{
     struct show inner = *s;
 
     inner.indent += STEP;
     inner.depth++;
-    if (inner.depth > IPM_NESTING_MAX) {
-        buf_printf(s->out, "%*s(nested too deep)\n", (int)inner.indent, "");
-        return;
-    }
-    if (ipm_open(content, s->arena, &nested))
-        buf_printf(s->out, "%*s(cannot be read)\n", (int)inner.indent, "");
+    inner.above = above;
+    if (problem || !above)
+        buf_printf(s->out, "%*s(%s)\n", (int)inner.indent, "", problem ? problem : "too long");
     else
-        show_content(&inner, &nested);
+        show_content(&inner, nested);
+}
+
+static void show_forwarded(struct show *s, const struct ipm_opened_part *part, size_t number)
+{
+    struct ipm_opened nested = {0};
+    const char *problem = open_nested(s, &part->data, &nested);
+
+    show_part_line(s, part, number,
+                   problem ? SLICE_NONE : ipm_mail_text(&nested, IPM_FORWARDED_AS_FIELD, s->arena));
+    show_nested(s, &nested, problem, arena_printf(s->arena, "%s%zu.", s->above, number));
 }
 
 static void show_part(struct show *s, const struct ipm_opened_part *part, size_t number)
 {
     const enum ipm_part_kind kind = part->about.kind;
 
-    show_part_line(s, part, number);
+    if (kind == IPM_PART_MESSAGE || kind == IPM_PART_NOTIFICATION) {
+        show_forwarded(s, part, number);
+        return;
+    }
+    show_part_line(s, part, number, part->about.name);
     if (ipm_has_text(part) && s->what & IPM_SHOW_TEXT) {
         struct slice text;
 
@@ -319,8 +383,6 @@ static void show_part(struct show *s, const struct ipm_opened_part *part, size_t
         utf8_put_safe(text, s->indent, s->out);
         buf_text(s->out, "\n");
     }
-    if (kind == IPM_PART_MESSAGE || kind == IPM_PART_NOTIFICATION)
-        show_nested(s, &part->data);
 }
 
 /* ---- notification --------------------------------------------------------------------------- */
@@ -330,6 +392,7 @@ static void show_non_receipt(struct show *s, const struct ipm_opened *content)
     const struct ipm_non_receipt *n = &content->ipn->choice.non_receipt;
     static const char *const discards[] = {"expired", "obsoleted",
                                            "the recipient is no longer a user", "deleted"};
+    struct ipm_opened returned = {0};
 
     show_text(s, "Kind:", SLICE_LIT("non-receipt notification"));
     show_text(s, "Reason:",
@@ -345,7 +408,7 @@ static void show_non_receipt(struct show *s, const struct ipm_opened *content)
     if (!content->returned.len)
         return;
     show_text(s, "Returned:", SLICE_LIT("the message"));
-    show_nested(s, &content->returned);
+    show_nested(s, &returned, open_nested(s, &content->returned, &returned), s->above);
 }
 
 static void show_notification(struct show *s, const struct ipm_opened *content)
@@ -391,7 +454,7 @@ int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *ou
 {
     struct ipm_opened opened;
     struct arena arena;
-    struct show s = {.arena = &arena, .what = what, .now_ms = now_ms, .out = out};
+    struct show s = {.arena = &arena, .what = what, .now_ms = now_ms, .above = "", .out = out};
     int error;
 
     /* texts may grow threefold */
