@@ -215,9 +215,14 @@ const char *mime_guard_feed(struct mime_guard *g, struct slice piece)
     return g->refusal;
 }
 
+/* To clear the two long arrays would take more time than to guard a letter. */
 struct mime_guard *mime_guard_new(void)
 {
-    return calloc(1, sizeof(struct mime_guard));
+    struct mime_guard *guard = malloc(sizeof(*guard));
+
+    if (guard)
+        memset(guard, 0, offsetof(struct mime_guard, type));
+    return guard;
 }
 
 void mime_guard_free(struct mime_guard **guard)
