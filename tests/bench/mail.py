@@ -12,6 +12,7 @@ import x400
 
 SINK = 'erin@sink.example'
 WAYS = ('Postfix alone', 'to X.400', 'from X.400')
+PARTS = ('Postfix', 'x400d', "the gateway's front", 'converters')
 
 
 def headed() -> email.message.EmailMessage:
@@ -41,14 +42,21 @@ def offer(size: int) -> bytes:
 
 
 LOADS = {  # the mail, its octets, messages, sessions
-    '5 KB': (letter, 5000, 500, 10),
-    '5 KB, text and HTML': (offer, 5000, 500, 10),
-    '10 MB': (letter, 10_000_000, 10, 2)}
+    '5 KB with an attachment': (letter, 5000, 500, 10),
+    '5 KB of text and HTML': (offer, 5000, 500, 10),
+    '10 MB with an attachment': (letter, 10_000_000, 10, 2)}
 
 
-def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[str, float]:
-    """Messages per second. What goes to X.400 is forwarded there, and waits in x400d's queue until the
-    way back is measured."""
+def processor_seconds(postfix: int, mta: int, gateway: int) -> list[float]:
+    """So far, for each of PARTS; of these processes and all below them."""
+    front = measure.cpu_of(gateway)
+    return [measure.cpu_seconds(postfix), measure.cpu_seconds(mta), front,
+            measure.cpu_seconds(gateway) - front]
+
+
+def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[str, dict[str, float]]:
+    """For each way, messages per second, and milliseconds of CPU that PARTS take for one. What goes to
+    X.400 is forwarded there, and waits in x400d's queue until the way back is measured."""
     from harness import postfix  # it looks for the programs when imported
 
     def source(recipient: str) -> None:
@@ -58,6 +66,8 @@ def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[s
 
     def timed(begin: Callable[[], None]) -> None:
         """It looks often, and only at what is new, so that the looking neither lags nor takes a core."""
+        pids = office.postfix.master.pid, office.mta.process.pid, office.gateway.process.pid
+        before = processor_seconds(*pids)
         with office.postfix.log.open('rb') as log:
             log.seek(0, os.SEEK_END)
             start, sent, rest = time.monotonic(), 0, b''
@@ -68,9 +78,11 @@ def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[s
                 time.sleep(0.005)
                 lines, _, rest = (rest + log.read()).rpartition(b'\n')
                 sent += lines.count(b' status=sent ')
-        rates.append(messages / (time.monotonic() - start))
+        rate = messages / (time.monotonic() - start)
+        costs = ((now - then) * 1000 / messages for now, then in zip(processor_seconds(*pids), before))
+        figures.append({'rate': rate, **dict(zip(PARTS, costs))})
 
-    rates: list[float] = []
+    figures: list[dict[str, float]] = []
     with postfix.Office(scratch) as office:
         office.add_remote_host('sink.example')
         office.postfix.configure('message_size_limit = 20000000')
@@ -85,19 +97,29 @@ def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[s
         timed(lambda: ctl('connector', 'resume', connector))
         if office.postfix.log.read_text().count(f' to=<{SINK}>') != 2 * messages:
             raise RuntimeError('some mail has not reached the sink')
-    return dict(zip(WAYS, rates))
+    return dict(zip(WAYS, figures))
+
+
+def median(rounds: list[dict[str, dict[str, float]]], way: str, figure: str) -> float:
+    return statistics.median(run[way][figure] for run in rounds)
 
 
 def bench(arguments: argparse.Namespace, scratch: str, say: Callable[[str], None]) -> tuple[dict, str]:
     os.environ['X400D_BUILD'] = str(arguments.build)
-    result, rows = {'machine': measure.machine()}, []
+    result, rows, costs = {'machine': measure.machine()}, [], []
     for name, (make, size, messages, sessions) in LOADS.items():
+        if arguments.only not in name:
+            continue
         rounds = result[name] = []
         for turn in range(1 if arguments.quick else arguments.rounds):
             say(f'{name}, round {turn + 1}')
             count = messages // 5 if arguments.quick else messages
             rounds.append(one_round(scratch, make(size), count, sessions))
-        ratios = [[run[way] / run[WAYS[0]] for run in rounds] for way in WAYS]
-        rows.append([name, *(f'{statistics.median(run[way] for run in rounds):.1f}' for way in WAYS),
+        ratios = [[run[way]['rate'] / run[WAYS[0]]['rate'] for run in rounds] for way in WAYS]
+        rows.append([name, *(f'{median(rounds, way, "rate"):.1f}' for way in WAYS),
                      *('{1:.2f} ({0:.2f} to {2:.2f})'.format(*measure.spread(r)) for r in ratios[1:])])
-    return result, '\n'.join(measure.table(['messages/s', *WAYS, 'ratio to', 'ratio from'], rows))
+        for way in WAYS:
+            parts = [median(rounds, way, part) for part in PARTS]
+            costs.append([name, way, *(f'{ms:.2f}' for ms in (*parts, sum(parts)))])
+    return result, '\n'.join([*measure.table(['messages/s', *WAYS, 'ratio to', 'ratio from'], rows), '',
+                              *measure.table(['ms of CPU for a mail', '', *PARTS, 'all'], costs)])

@@ -42,12 +42,10 @@ def children():
 
 
 def cpu_of(pid):
-    """Seconds that the threads of one process have run, and its children that ended."""
-    running = 0
-    for task in pathlib.Path(f'/proc/{pid}/task').iterdir():
-        running += int((task / 'schedstat').read_text().split()[0])
+    """Seconds that one process has run, with its threads and children that ended."""
+    running = time.clock_gettime(~pid << 3 | 2)  # what clock_getcpuclockid() gives
     fields = pathlib.Path(f'/proc/{pid}/stat').read_text().rsplit(')', 1)[1].split()
-    return running / 1e9 + (int(fields[13]) + int(fields[14])) / TICK
+    return running + (int(fields[13]) + int(fields[14])) / TICK
 
 
 def cpu_seconds(pid):
