@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Processes for work on the octets of strangers. Each serves one request, knows no key and no
- * password, can open no file or socket, and has limits on time and memory. */
+/* Processes for work on the octets of strangers. Each serves one connection, knows no key and no
+ * password, can open no file or socket, and has limits on time and memory for its whole life. */
 #pragma once
 
 #include "base/slice.h"

@@ -193,6 +193,9 @@ def next_converter_killed(gateway):
         os.kill(front, signal.SIGCONT)
         return children
 
+    for idle in states('--ppid', maker):  # which counts against nobody
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(idle, signal.SIGKILL)
     wait_for(lambda: not states('--ppid', maker), 'earlier converters end')
     bring(maker, signal.SIGSTOP, 'T')
     try:
@@ -230,6 +233,14 @@ def test_a_message_that_kills_its_converter_twice_is_returned_and_stops_no_other
     assert [(r['reason'], r['diagnostic']) for r in x.results()] == [(2, 8)]
     [copy] = (x.gateway.state / 'quarantine').iterdir()
     assert b'poison' in subprocess.check_output([X400DUMP, copy]) and x.server.mails == copies(x, 'next')
+
+
+def test_no_converter_stays_when_there_is_no_mail(crossing):
+    x = crossing()
+    [maker] = states('--ppid', x.gateway.process.pid)
+    x.send(['eve'])
+    assert x.codes(letter('in')) == [OK] and x.wait_mails(1)
+    wait_for(lambda: not states('--ppid', maker), 'the converters end')
 
 
 def test_the_gateway_fails_without_the_process_that_makes_converters(crossing):

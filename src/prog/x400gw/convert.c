@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/convert.h"
 
-#include "confine/sandbox.h"
-#include "prog/x400gw/frame.h"
+#include "prog/x400gw/converter_pool.h"
 #include "prog/x400gw/state.h"
 
 #include <unistd.h>
@@ -12,10 +11,19 @@
 enum { REMEMBERED_MAX = 4 * FRAME_MAX, ATTEMPTS = 2, FAILED = X4_EPROTO };
 enum { ROWS_AT_ONCE = 32 };
 
+struct request {
+    enum frame_kind kind;
+    struct buf body;
+    /* Takes the verdicts or outcomes into results. True: the message ends here for somebody. */
+    bool (*take_results)(struct cursor *in, void *results, size_t count);
+    void *results;
+};
+
+/* With one converter. */
 struct talk {
     struct conversion *c;
-    enum frame_kind request;
-    int fd;
+    const struct request *request;
+    struct lease converter;
     struct buf body;
     struct cursor in;        /* over body */
     struct product *product; /* that is being written */
@@ -23,32 +31,46 @@ struct talk {
     struct state_row rows[ROWS_AT_ONCE]; /* that are still to be written */
     size_t row_count;
     struct arena row_octets;
+    bool refused; /* see take_results() */
 };
 
 void conversion_init(struct conversion *c, const struct gateway *g, struct spool *input)
 {
     *c = (struct conversion){.gateway = g, .input = input};
     arena_init(&c->arena, LIMIT_ENVELOPE_ARENA);
+    arena_init(&c->product_memory, LIMIT_ENVELOPE_ARENA);
+    list_init(&c->products);
+}
+
+static void forget_products(struct conversion *c)
+{
+    spool_close(&c->output);
+    arena_free(&c->product_memory);
     list_init(&c->products);
 }
 
 void conversion_free(struct conversion *c)
 {
-    spool_close(&c->output);
+    forget_products(c);
     arena_free(&c->arena);
 }
 
-int convert_configure(struct slice extract, struct why *why)
+/* Idle converters end before, since the process that makes them may be waiting for room; and those
+ * that it has made meanwhile, with the old settings, afterwards. */
+int convert_configure(const struct gateway *g, struct slice extract, struct why *why)
 {
-    const int fd = sandbox_prepare();
     struct buf nothing;
     bool taken;
+    int fd;
 
+    converter_pool_retire(g->converters);
+    fd = sandbox_prepare();
     buf_init(&nothing, 0);
     taken = fd >= 0 && frame_write(fd, FRAME_SETTINGS, extract) &&
             frame_read(fd, &nothing) == FRAME_RESULT;
     if (fd >= 0)
         close(fd);
+    converter_pool_retire(g->converters);
     return taken ? X4_OK : why_set(why, X4_EIO, "the converters do not take the settings");
 }
 
@@ -97,7 +119,7 @@ static int answer_get(struct talk *t, unsigned table, struct slice key)
         return error;
     arena_init(&arena, FRAME_MAX);
     error = state_get(t->c->gateway->state, table, key, &arena, &value);
-    frame_write(t->fd, error ? FRAME_NO_VALUE : FRAME_VALUE, value);
+    frame_write(t->converter.fd, error ? FRAME_NO_VALUE : FRAME_VALUE, value);
     arena_free(&arena);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
@@ -123,18 +145,18 @@ static int on_memory(struct talk *t, enum frame_kind kind)
 static int on_begin(struct talk *t)
 {
     struct conversion *c = t->c;
-    struct cursor in = cursor_make(arena_dup(&c->arena, buf_view(&t->body)));
+    struct cursor in = cursor_make(arena_dup(&c->product_memory, buf_view(&t->body)));
     struct product p = {.id = frame_take_text(&in), .octets = {&c->source, c->output.len, 0}};
 
     p.cover_count = (size_t)frame_take_number(&in, 0, (int64_t)c->count);
-    p.covers = arena_array(&c->arena, p.cover_count, sizeof(*p.covers));
-    t->product = arena_alloc(&c->arena, sizeof(p));
+    p.covers = arena_array(&c->product_memory, p.cover_count, sizeof(*p.covers));
+    t->product = arena_alloc(&c->product_memory, sizeof(p));
     if (!p.covers || !t->product)
         return failed(t, "makes too many copies");
     for (size_t i = 0; i < p.cover_count; i++)
         p.covers[i] = (size_t)frame_take_number(&in, 0, (int64_t)c->count - 1);
-    if (t->request == FRAME_OBJECT) {
-        frame_take_envelope(&in, &c->arena, &p.envelope);
+    if (t->request->kind == FRAME_OBJECT) {
+        frame_take_envelope(&in, &c->product_memory, &p.envelope);
         if (p.envelope.recipient_count != p.cover_count)
             return nonsense(t);
     }
@@ -161,6 +183,11 @@ static int on_cancel(struct talk *t)
 
 static int on_result(struct talk *t)
 {
+    t->refused = t->request->take_results(&t->in, t->request->results, t->c->count);
+    if (t->in.error)
+        return nonsense(t);
+    if (t->refused && t->converter.served > 0)
+        return failed(t, "may have been spoilt by an earlier message");
     return write_rows(t) ? why_no_state(&t->c->why) : spool_end(&t->c->output, &t->c->why);
 }
 
@@ -184,89 +211,124 @@ static int on_frame(struct talk *t, enum frame_kind kind)
 
 /* ---- a conversion ---------------------------------------------------------------------------- */
 
-static struct talk talk_begin(struct conversion *c, enum frame_kind request, size_t count)
+static int talk_until_result(struct talk *t)
 {
-    struct talk t = {.c = c, .request = request};
-
-    c->count = count;
-    buf_init(&t.body, FRAME_MAX);
-    arena_init(&t.row_octets, REMEMBERED_MAX);
-    frame_put_number(&t.body, wall_ms());
-    frame_put_number(&t.body, (int64_t)c->input->len);
-    return t;
-}
-
-static int start_converter(const struct spool *input)
-{
-    const int file = spool_share(input);
-    const int fd = file >= 0 ? sandbox_open(file) : X4_EBUSY;
-
-    if (file >= 0)
-        close(file);
-    return fd;
-}
-
-/* Until t->in is the result. */
-static int talk_on(struct talk *t)
-{
-    struct conversion *c = t->c;
+    const int fd = t->converter.fd;
     enum frame_kind kind;
     int error;
 
-    t->fd = t->body.error ? t->body.error : start_converter(c->input);
-    if (t->fd < 0)
-        return why_set(&c->why, t->fd, "no converter can be started");
-    frame_flush(t->fd, t->request, &t->body);
-    spool_open(&c->output, c->gateway);
+    frame_write(fd, t->request->kind, buf_view(&t->request->body));
     do {
-        kind = frame_read(t->fd, &t->body);
+        kind = frame_read(fd, &t->body);
         error = on_frame(t, kind);
     } while (!error && kind != FRAME_RESULT);
-    close(t->fd);
-    c->source = spool_source(&c->output);
     return error;
 }
 
-/* The first failure may be the machine's fault. */
-static int talk_end(struct talk *t, int error)
+/* *was_used: the converter had seen other messages. It sees further ones only if this one was short
+ * and has given no trouble. */
+static int ask_converter(struct conversion *c, const struct request *request, bool fresh,
+                         bool *was_used)
 {
-    const struct conversion *c = t->c;
+    struct converter_pool *pool = c->gateway->converters;
+    const bool is_short = c->input->in_memory;
+    const struct converter_wish wish = {request->kind, fresh || !is_short,
+                                        is_short ? SANDBOX_NO_FILE : c->input->fd};
+    struct talk t = {.c = c, .request = request};
+    int error = request->body.error;
 
-    if (!error && t->in.error)
-        error = nonsense(t);
-    buf_free(&t->body);
-    arena_free(&t->row_octets);
+    if (!error)
+        error = converter_pool_take(pool, wish, &t.converter);
+    *was_used = t.converter.served > 0;
+    if (error)
+        return why_set(&c->why, error, "no converter can be started");
+    buf_init(&t.body, FRAME_MAX);
+    arena_init(&t.row_octets, REMEMBERED_MAX);
+    spool_open(&c->output, c->gateway);
+    error = talk_until_result(&t);
+    converter_pool_give_back(pool, &t.converter,
+                             !error && !t.refused && is_short && c->output.in_memory);
+    c->source = spool_source(&c->output);
+    buf_free(&t.body);
+    arena_free(&t.row_octets);
+    return error;
+}
+
+/* A used converter may have been killed while it waited, or damaged by an earlier message, and has
+ * spent some of its time and memory. So only what a fresh one says counts against a message; and
+ * its first failure may be the machine's fault. Frees the request. */
+static int convert(struct conversion *c, struct request *request)
+{
+    bool was_used;
+    int error = ask_converter(c, request, false, &was_used);
+
+    if (error == FAILED && was_used) {
+        forget_products(c);
+        error = ask_converter(c, request, true, &was_used);
+    }
+    buf_free(&request->body);
     if (error == FAILED &&
         state_add(c->gateway->state, STATE_FAILURES, digest_view(&c->digest), 1) >= ATTEMPTS)
         return X4_EUNSUPP;
     return error;
 }
 
+static void begin_request(const struct spool *input, struct buf *body)
+{
+    buf_init(body, FRAME_MAX);
+    frame_put_number(body, wall_ms());
+    buf_u8(body, input->in_memory);
+    if (input->in_memory)
+        frame_put_octets(body, buf_view(&input->held));
+    else
+        frame_put_number(body, (int64_t)input->len);
+}
+
+static bool take_verdicts(struct cursor *in, void *results, size_t count)
+{
+    struct smtp_reply *verdicts = results;
+    bool refused = false;
+
+    for (size_t i = 0; i < count; i++) {
+        verdicts[i] = frame_take_verdict(in);
+        refused |= !smtp_reply_positive(&verdicts[i]);
+    }
+    return refused;
+}
+
 int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,
                  struct smtp_reply *verdicts)
 {
-    struct talk t = talk_begin(c, FRAME_MAIL, envelope->recipient_count);
-    int error;
+    struct request request = {FRAME_MAIL, .take_results = take_verdicts, .results = verdicts};
 
-    frame_put_octets(&t.body, version);
-    buf_slice(&t.body, digest_view(&c->digest));
-    frame_put_envelope(&t.body, envelope);
-    error = talk_on(&t);
-    for (size_t i = 0; !error && i < c->count; i++)
-        verdicts[i] = frame_take_verdict(&t.in);
-    return talk_end(&t, error);
+    c->count = envelope->recipient_count;
+    begin_request(c->input, &request.body);
+    frame_put_octets(&request.body, version);
+    buf_slice(&request.body, digest_view(&c->digest));
+    frame_put_envelope(&request.body, envelope);
+    return convert(c, &request);
+}
+
+static bool take_outcomes(struct cursor *in, void *results, size_t count)
+{
+    struct mixer_outcome *outcomes = results;
+    bool refused = false;
+
+    for (size_t i = 0; i < count; i++) {
+        outcomes[i] = frame_take_outcome(in);
+        refused |= outcomes[i].fate == MIXER_FAILED || outcomes[i].fate == MIXER_DROPPED;
+    }
+    return refused;
 }
 
 int convert_object(struct conversion *c, const struct mixer_object *object,
                    struct mixer_outcome *outcomes)
 {
-    struct talk t = talk_begin(c, FRAME_OBJECT, mixer_outcome_count(object->apdu));
-    int error;
+    struct request request = {FRAME_OBJECT, .take_results = take_outcomes, .results = outcomes};
 
-    buf_u8(&t.body, object->content != NULL);
-    buf_slice(&t.body, object->apdu->raw);
-    error = talk_on(&t);
-    for (size_t i = 0; !error && i < c->count; i++)
-        outcomes[i] = frame_take_outcome(&t.in);
-    return talk_end(&t, error);
+    c->count = mixer_outcome_count(object->apdu);
+    begin_request(c->input, &request.body);
+    buf_u8(&request.body, object->content != NULL);
+    buf_slice(&request.body, object->apdu->raw);
+    return convert(c, &request);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Has a message converted in a process of its own, and collects what that makes. */
+/* Has a message converted in a confined process, and collects what that makes. */
 #pragma once
 
 #include "base/list.h"
@@ -21,6 +21,7 @@ struct conversion {
     struct digest digest; /* set by the caller */
     struct arena arena;
     struct list products;
+    struct arena product_memory;
     struct spool output;      /* all of them */
     struct ipm_source source; /* of output */
     size_t count;             /* of verdicts or outcomes */
@@ -31,7 +32,7 @@ void conversion_init(struct conversion *c, const struct gateway *g, struct spool
 void conversion_free(struct conversion *c);
 
 /* For all later conversions. */
-int convert_configure(struct slice extract, struct why *why);
+int convert_configure(const struct gateway *g, struct slice extract, struct why *why);
 /* X4_EUNSUPP: the converter has failed on this message, and not for the first time. After other
  * errors it is to be tried again. version: of the settings, a key of STATE_VERSIONS. */
 int convert_mail(struct conversion *c, struct slice version, const struct smtp_envelope *envelope,

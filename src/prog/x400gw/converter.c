@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each of these processes converts one message and ends, so it frees nothing. */
+/* One of these processes converts a long message, or short ones in turn. Nothing of a message may
+ * stay for the next: all that is made for it hangs on struct converter. */
 #include "prog/x400gw/converter.h"
 
 #include "mime/read/read.h"
@@ -8,20 +9,24 @@
 #include "prog/x400gw/settings.h"
 #include "prog/x400gw/spool.h"
 
+#include <malloc.h>
 #include <openssl/sha.h>
 #include <time.h>
 
-enum { MEMORY = 256 * 1024 * 1024 };
+enum { MEMORY = 256 * 1024 * 1024, HEAP_KEPT = 2 * 1024 * 1024, SCRUB = 0xa5 };
 
 static struct settings *settings; /* inherited from the process that makes the converters */
 
 struct converter {
     int fd;
     struct mixer mixer;
-    struct ipm_source input;
-    struct buf body;   /* of the next frame */
-    struct buf data;   /* of the product, until it is worth a frame */
-    struct buf frames; /* that have not been written yet */
+    struct settings *earlier; /* another version than the inherited one, if the mail names it */
+    struct slice held;        /* a short message */
+    struct spool file;        /* a long one */
+    struct ipm_source input;  /* either */
+    struct buf body;          /* of the next frame */
+    struct buf data;          /* of the product, until it is worth a frame */
+    struct buf frames;        /* that have not been written yet */
 };
 
 static int write_frames(struct converter *c)
@@ -48,8 +53,8 @@ static int say(struct converter *c, enum frame_kind kind)
     return error ? error : write_frames(c);
 }
 
-/* Reads settings from the next frame, and puts them in force. */
-static bool take_settings(int fd, enum frame_kind kind)
+/* From the next frame; or NULL. */
+static struct settings *take_settings(int fd, enum frame_kind kind)
 {
     struct settings *made = NULL;
     json_t *extract = NULL;
@@ -59,13 +64,11 @@ static bool take_settings(int fd, enum frame_kind kind)
     buf_init(&text, FRAME_MAX);
     if (frame_read(fd, &text) == kind)
         extract = json_loadb((const char *)text.p, text.len, 0, NULL);
-    if (extract && settings_make(extract, &made, &why) == X4_OK) {
-        settings_unref(&settings);
-        settings = made;
-    }
+    if (extract)
+        settings_make(extract, &made, &why);
     json_decref(extract);
     buf_free(&text);
-    return made != NULL;
+    return made;
 }
 
 /* If that version is gone or no longer valid, the present one serves. */
@@ -74,8 +77,10 @@ static void use_settings(struct converter *c, struct slice version)
     if (slice_eq(version, digest_view(&settings->version)))
         return;
     frame_put_octets(&c->body, version);
-    if (say(c, FRAME_GET_SETTINGS) == X4_OK && take_settings(c->fd, FRAME_VALUE))
-        c->mixer.settings = settings->mixer;
+    if (say(c, FRAME_GET_SETTINGS) == X4_OK)
+        c->earlier = take_settings(c->fd, FRAME_VALUE);
+    if (c->earlier)
+        c->mixer.settings = c->earlier->mixer;
 }
 
 /* ---- the memory ------------------------------------------------------------------------------ */
@@ -175,7 +180,7 @@ static int take_apdu(void *ctx, const struct mixer_apdu *apdu)
 static int judge_mail(struct converter *c, struct mixer_mail *mail, struct smtp_reply *verdicts)
 {
     struct mime_entity *message = NULL;
-    const int error = mime_read(&c->input, c->mixer.settings->fallback_charset, &message);
+    int error = mime_read(&c->input, c->mixer.settings->fallback_charset, &message);
 
     if (error == X4_ELIMIT) {
         for (size_t i = 0; i < mail->envelope->recipient_count; i++)
@@ -183,9 +188,10 @@ static int judge_mail(struct converter *c, struct mixer_mail *mail, struct smtp_
         return X4_OK;
     }
     mail->message = message;
-    return error
-               ? error
-               : mixer_to_x400(&c->mixer, mail, &(struct mixer_apdu_sink){take_apdu, c}, verdicts);
+    if (!error)
+        error = mixer_to_x400(&c->mixer, mail, &(struct mixer_apdu_sink){take_apdu, c}, verdicts);
+    mime_read_free(&message);
+    return error;
 }
 
 static int to_x400(struct converter *c, struct cursor *request)
@@ -225,35 +231,75 @@ static int to_internet(struct converter *c, struct cursor *request)
     return error;
 }
 
-static void serve(int fd)
+/* Between short messages the heap keeps its pages, since to get them anew costs more than the work.
+ * And malloc overwrites what it takes back and hands out, except the few small blocks that it
+ * caches, so that a fault finds little of earlier messages. For a long one that would only touch
+ * pages. */
+static void tune_heap(void)
+{
+    static bool tuned;
+
+    if (tuned)
+        return;
+    mallopt(M_TRIM_THRESHOLD, HEAP_KEPT);
+    mallopt(M_MMAP_THRESHOLD, HEAP_KEPT);
+    mallopt(M_PERTURB, SCRUB);
+    tuned = true;
+}
+
+static void take_input(struct converter *c, struct cursor *request)
+{
+    if (cursor_u8(request)) {
+        c->held = frame_take_octets(request);
+        c->input = ipm_source_of(&c->held);
+        tune_heap();
+    } else {
+        c->file.fd = SANDBOX_FILE;
+        c->file.len = (uint64_t)frame_take_number(request, 0, INT64_MAX);
+        c->input = spool_source(&c->file);
+    }
+}
+
+static int convert(int fd, enum frame_kind kind, struct cursor request)
 {
     struct converter c = {.fd = fd};
     const struct mixer_memory memory = {get, put, &c};
-    struct spool file = {.fd = SANDBOX_FILE};
-    enum frame_kind kind;
-    struct cursor request;
     struct arena arena;
-    struct buf asked;
     int error;
 
     arena_init(&arena, MEMORY);
-    buf_init(&asked, FRAME_MAX);
     buf_init(&c.body, FRAME_MAX);
     buf_init(&c.data, FRAME_MAX);
     buf_init(&c.frames, FRAME_MAX);
-    kind = frame_read(fd, &asked);
-    if (kind == FRAME_NONE)
-        return;
-    request = cursor_make(buf_view(&asked));
     c.mixer =
         (struct mixer){settings->mixer, &memory, &arena, frame_take_number(&request, 0, INT64_MAX)};
-    file.len = (uint64_t)frame_take_number(&request, 0, INT64_MAX);
-    c.input = spool_source(&file);
+    take_input(&c, &request);
     error = kind == FRAME_MAIL ? to_x400(&c, &request) : to_internet(&c, &request);
     if (error)
         frame_write(fd, FRAME_ERROR, slice_str(x4_strerror(error)));
     else
-        say(&c, FRAME_RESULT);
+        error = say(&c, FRAME_RESULT);
+    buf_free(&c.frames);
+    buf_free(&c.data);
+    buf_free(&c.body);
+    settings_unref(&c.earlier);
+    arena_free(&arena);
+    return error;
+}
+
+/* The front decides how many it gets, and then closes the connection. */
+static void serve(int fd)
+{
+    struct buf asked;
+    bool good = true;
+
+    buf_init(&asked, FRAME_MAX);
+    while (good) {
+        const enum frame_kind kind = frame_read(fd, &asked);
+
+        good = kind != FRAME_NONE && convert(fd, kind, cursor_make(buf_view(&asked))) == X4_OK;
+        buf_wipe(&asked);
+    }
 }
 
 /* ---- in the process that makes the converters ------------------------------------------------ */
@@ -286,10 +332,16 @@ static void load_libraries(void)
 
 static void prepare(int fd)
 {
+    struct settings *made;
+
     if (!settings)
         load_libraries();
-    if (take_settings(fd, FRAME_SETTINGS))
-        frame_write(fd, FRAME_RESULT, SLICE_NONE);
+    made = take_settings(fd, FRAME_SETTINGS);
+    if (!made)
+        return;
+    settings_unref(&settings);
+    settings = made;
+    frame_write(fd, FRAME_RESULT, SLICE_NONE);
 }
 
 const struct sandbox_params converter_sandbox = {

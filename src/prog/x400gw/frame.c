@@ -11,13 +11,14 @@ struct header {
 
 bool frame_write(int fd, enum frame_kind kind, struct slice body)
 {
-    /* The beginning goes with the header, so that a short frame wakes its reader once. */
+    /* The beginning goes with the header, so that a letter wakes its reader once. */
     struct {
         struct header header;
-        uint8_t start[2048];
-    } first = {.header = {kind, (uint32_t)body.len}};
+        uint8_t start[16 * 1024];
+    } first;
     const size_t len = slice_sub(body, 0, sizeof(first.start)).len;
 
+    first.header = (struct header){kind, (uint32_t)body.len};
     if (len)
         memcpy(first.start, body.p, len);
     return sandbox_write(fd, slice_make(&first, sizeof(first.header) + len)) &&

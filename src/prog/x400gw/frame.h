@@ -7,12 +7,14 @@
 #include "base/limits.h"
 #include "mixer/mixer.h"
 
+/* The input of a request is a flag and, if that is set, the octets of a short message; otherwise
+ * the length of the converter's file. */
 enum frame_kind {
     FRAME_NONE, /* the other end has gone */
     /* from the front */
     FRAME_SETTINGS, /* their extract */
-    FRAME_MAIL,     /* time, length of the file, version of the settings, digest, envelope */
-    FRAME_OBJECT,   /* time, length of the file, whether it is a content, stored form */
+    FRAME_MAIL,     /* time, input, version of the settings, digest, envelope */
+    FRAME_OBJECT,   /* time, input, whether it is a content, stored form */
     FRAME_VALUE,
     FRAME_NO_VALUE,
     /* from the converter */

@@ -20,6 +20,7 @@ struct gateway {
     struct api *api; /* NULL: the settings are in a file */
     struct in_force *in_force;
     struct p1_pool *pool;
+    struct converter_pool *converters;
     int stop; /* a descriptor that is readable once the gateway is to stop */
 };
 

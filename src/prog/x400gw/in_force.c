@@ -45,7 +45,7 @@ static int adopt(const struct gateway *g, json_t *extract, const char *source, s
     struct settings *s = NULL;
     int error = text ? settings_make(extract, &s, why) : why_no_memory(why);
 
-    if (s && (error = convert_configure(slice_str(text), why)) != X4_OK)
+    if (s && (error = convert_configure(g, slice_str(text), why)) != X4_OK)
         settings_unref(&s);
     if (s || (error == X4_ENOTFOUND && g->api)) { /* to delete the object is no mistake */
         replace(g->in_force, s);

@@ -6,6 +6,7 @@
 #include "io/vacant.h"
 #include "prog/x400gw/api.h"
 #include "prog/x400gw/converter.h"
+#include "prog/x400gw/converter_pool.h"
 #include "prog/x400gw/in_force.h"
 #include "prog/x400gw/p1_pool.h"
 #include "prog/x400gw/serve.h"
@@ -126,14 +127,17 @@ static int run(struct gateway *g, struct why *why)
 
     if (!error)
         error = state_open(g, why);
-    if (!error)
-        error = in_force_open(g, why);
+    if (!error) {
+        g->converters = converter_pool_new(g, &converter_sandbox);
+        error = g->converters ? in_force_open(g, why) : why_no_memory(why);
+    }
     if (!error) {
         g->pool = p1_pool_new(g);
         error = g->pool ? serve(g, why) : why_no_memory(why);
     }
     p1_pool_free(&g->pool);
     in_force_close(&g->in_force);
+    converter_pool_free(&g->converters);
     state_close(&g->state);
     log_free(&g->log);
     return error;

@@ -3,6 +3,7 @@
 
 #include "confine/confine.h"
 #include "confine/privileges.h"
+#include "prog/x400gw/converter_pool.h"
 #include "prog/x400gw/in_force.h"
 #include "prog/x400gw/p1_pool.h"
 #include "prog/x400gw/state.h"
@@ -26,6 +27,7 @@ enum {
     CONNECTIONS = 100, /* of each listener; further ones wait to be accepted */
     FULL_MS = 50,
     ASSOCIATION_IDLE_MS = 10 * SECOND_MS,
+    CONVERTER_IDLE_MS = 2 * SECOND_MS,
     STOP_S = 30,
 };
 enum { LMTP, MAP, P1, LISTENERS };
@@ -99,6 +101,7 @@ static void *keep_house(void *ctx)
     const struct gateway *g = s->gateway;
 
     while (wire_is_quiet(g->stop, monotonic_ms() + SECOND_MS)) {
+        converter_pool_release(g->converters, CONVERTER_IDLE_MS);
         in_force_renew(g, atomic_exchange(&s->reload, false));
         p1_pool_release(g->pool, ASSOCIATION_IDLE_MS);
         state_sweep(g->state);

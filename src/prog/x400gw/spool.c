@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -102,20 +101,6 @@ static int read_at(void *ctx, uint64_t offset, void *to, size_t len, size_t *got
 struct ipm_source spool_source(struct spool *s)
 {
     return (struct ipm_source){.read = read_at, .ctx = s, .len = s->len};
-}
-
-int spool_share(const struct spool *s)
-{
-    const struct slice held = buf_view(&s->held);
-    int fd;
-
-    if (!s->in_memory)
-        return fcntl(s->fd, F_DUPFD_CLOEXEC, 0);
-    fd = memfd_create("message", MFD_CLOEXEC);
-    if (fd < 0 || write(fd, held.p, held.len) == (ssize_t)held.len)
-        return fd;
-    close(fd);
-    return -1;
 }
 
 void spool_close(struct spool *s)

@@ -14,7 +14,7 @@ struct spool {
     bool in_memory;
     struct buf held; /* while it is */
     FILE *file;      /* afterwards */
-    int fd;
+    int fd;          /* of that file, which never holds another message; else -1 */
     uint64_t len;
     uint64_t reserve; /* octets of the disk that it leaves free */
     int cause;        /* errno */
@@ -25,9 +25,6 @@ void spool_write(struct spool *s, struct slice octets);
 /* From now on it can be read. */
 int spool_end(struct spool *s, struct why *why);
 struct ipm_source spool_source(struct spool *s);
-/* After spool_end(): a descriptor of a file that never holds another message, which the caller
- * closes; or -1. */
-int spool_share(const struct spool *s);
 /* Also for a struct of zeros. */
 void spool_close(struct spool *s);
 

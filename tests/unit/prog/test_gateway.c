@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of x400gw under a clock of the test, and its front against a converter that lies. */
-#include "confine/sandbox.h"
+/* The state of x400gw under a clock of the test, and its front against converters that lie. */
 #include "prog/x400gw/convert.h"
-#include "prog/x400gw/frame.h"
+#include "prog/x400gw/converter_pool.h"
 #include "prog/x400gw/state.h"
 
 #include <errno.h>
@@ -34,6 +33,15 @@ static const char *file_named(const char *name)
     return path;
 }
 
+static void converter(int fd);
+
+static const struct sandbox_params params = {.serve = converter,
+                                             .at_once = 1,
+                                             .cpu_s = 10,
+                                             .life_s = 60,
+                                             .silence_s = 60,
+                                             .memory = 1 << 28};
+
 static int set_up(void **unused)
 {
     FILE *file = mkdtemp(directory) ? fopen(file_named("node"), "we") : NULL;
@@ -43,17 +51,21 @@ static int set_up(void **unused)
     (void)unused;
     if (!file)
         return -1;
-    fprintf(file, "{remote-mta-name: a, remote-password: b, state: %s}", directory);
+    fprintf(file, "{remote-mta-name: a, remote-password: b, state: %s, messages-per-converter: 3}",
+            directory);
     fclose(file);
     conf_errors_init(&errors, NULL);
     gateway.log = log_new();
-    return conf_gateway_node_load(file_named("node"), &gateway.node, &errors) ||
-           state_open(&gateway, &why);
+    if (conf_gateway_node_load(file_named("node"), &gateway.node, &errors))
+        return -1;
+    gateway.converters = converter_pool_new(&gateway, &params);
+    return state_open(&gateway, &why);
 }
 
 static int tear_down(void **unused)
 {
     (void)unused;
+    converter_pool_free(&gateway.converters);
     state_close(&gateway.state);
     log_free(&gateway.log);
     conf_node_free(&gateway.node.keys);
@@ -167,7 +179,6 @@ static void a_spool_reads_the_same_from_memory_and_disk(void **unused)
         struct ipm_source source;
         struct spool spool;
         struct why why;
-        int fd;
 
         spool_open(&spool, &gateway);
         for (size_t at = 0; at < all.len; at += 1000)
@@ -176,18 +187,25 @@ static void a_spool_reads_the_same_from_memory_and_disk(void **unused)
         source = spool_source(&spool);
         assert_int_equal(ipm_source_read(&source, 0, read, all.len), X4_OK);
         assert_true(slice_eq(slice_make(read, all.len), all));
-        fd = spool_share(&spool);
         spool_close(&spool);
-        memset(read, 0, sizeof(read));
-        assert_int_equal(pread(fd, read, sizeof(read), 0), all.len);
-        assert_true(slice_eq(slice_make(read, all.len), all));
-        close(fd);
     }
 }
 
 /* ---- a converter that lies ------------------------------------------------------------------- */
 
-enum lie { NO_LIE, OTHER_TABLE, DATA_FIRST, OTHER_RECIPIENT, ENDLESS_TEXT, NO_VERDICT, LIES };
+enum lie {
+    NO_LIE,
+    REFUSAL,
+    /* These two are converted, and spoil the converter for those that follow. */
+    THEN_DEATH,
+    THEN_REFUSALS,
+    OTHER_TABLE,
+    DATA_FIRST,
+    OTHER_RECIPIENT,
+    ENDLESS_TEXT,
+    NO_VERDICT,
+    LIES
+};
 
 /* Puts more rows than the front writes at once, and asks for the last. */
 static bool finds_what_it_has_put(int fd, struct buf *body)
@@ -214,36 +232,60 @@ static bool is_confined(void)
 #endif
 }
 
-/* The message is one octet: the lie. */
-static void converter(int fd)
+/* The first octet of the message is the lie. LIES: there is no message. */
+static uint8_t next_lie(int fd, struct buf *body)
 {
-    const struct smtp_reply verdict = {550, {5, 6, 0}, "no\r\n250 yes"};
-    struct buf body;
+    struct cursor request;
     uint8_t lie;
 
-    buf_init(&body, FRAME_MAX);
-    if (frame_read(fd, &body) != FRAME_MAIL || pread(SANDBOX_FILE, &lie, 1, 0) != 1)
-        return;
-    buf_reset(&body);
-    if (!is_confined() || !finds_what_it_has_put(fd, &body))
-        return;
-    buf_reset(&body);
-    frame_put_number(&body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
-    frame_put_octets(&body, SLICE_LIT("key"));
-    frame_flush(fd, FRAME_PUT, &body);
-    if (lie == DATA_FIRST)
-        frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
-    frame_put_octets(&body, slice_make("id", lie == ENDLESS_TEXT ? 2 : 3));
-    frame_put_number(&body, 1);
-    frame_put_number(&body, lie == OTHER_RECIPIENT);
-    frame_flush(fd, FRAME_BEGIN, &body);
-    if (lie != NO_VERDICT)
-        frame_put_verdict(&body, &verdict);
-    frame_flush(fd, FRAME_RESULT, &body);
+    if (frame_read(fd, body) != FRAME_MAIL)
+        return LIES;
+    request = cursor_make(buf_view(body));
+    frame_take_number(&request, 0, INT64_MAX);
+    if (!cursor_u8(&request))
+        return pread(SANDBOX_FILE, &lie, 1, 0) == 1 ? lie : LIES;
+    return pread(SANDBOX_FILE, &lie, 1, 0) < 0 ? frame_take_octets(&request).p[0] : LIES;
 }
 
-static int convert_with(uint8_t lie, struct smtp_reply *verdict)
+static void answer(int fd, uint8_t lie, const struct smtp_reply *verdict, struct buf *body)
 {
+    frame_put_number(body, lie == OTHER_TABLE ? (int)STATE_SETTINGS : (int)MIXER_IDS);
+    frame_put_octets(body, SLICE_LIT("key"));
+    frame_flush(fd, FRAME_PUT, body);
+    if (lie == DATA_FIRST)
+        frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
+    frame_put_octets(body, slice_make("id", lie == ENDLESS_TEXT ? 2 : 3));
+    frame_put_number(body, 1);
+    frame_put_number(body, lie == OTHER_RECIPIENT);
+    frame_flush(fd, FRAME_BEGIN, body);
+    frame_write(fd, FRAME_DATA, SLICE_LIT("data"));
+    if (lie != NO_VERDICT)
+        frame_put_verdict(body, verdict);
+    frame_flush(fd, FRAME_RESULT, body);
+}
+
+/* The detail of a positive verdict says how many messages it has seen, this one included. */
+static void converter(int fd)
+{
+    const struct smtp_reply refusal = {550, {5, 6, 0}, "no\r\n250 yes"};
+    struct smtp_reply consent = {250, {2, 0, 1}, "yes"};
+    uint8_t lie, last = NO_LIE;
+    struct buf body;
+
+    buf_init(&body, FRAME_MAX);
+    for (; (lie = next_lie(fd, &body)) < LIES && last != THEN_DEATH; consent.status.detail++) {
+        buf_reset(&body);
+        if (!is_confined() || !finds_what_it_has_put(fd, &body))
+            return;
+        buf_reset(&body);
+        answer(fd, lie, lie == REFUSAL || last == THEN_REFUSALS ? &refusal : &consent, &body);
+        last = lie;
+    }
+}
+
+static int convert_padded(uint8_t lie, size_t padding, struct smtp_reply *verdict)
+{
+    static const uint8_t zeros[PIECE];
     struct smtp_recipient to = {"ann@example.com"};
     const struct smtp_envelope envelope = {"", .recipients = &to, .recipient_count = 1};
     struct conversion c;
@@ -252,38 +294,125 @@ static int convert_with(uint8_t lie, struct smtp_reply *verdict)
 
     spool_open(&input, &gateway);
     spool_write(&input, slice_make(&lie, 1));
+    spool_write(&input, slice_make(zeros, padding));
     conversion_init(&c, &gateway, &input);
     assert_int_equal(digest_make(SLICE_NONE, &input, &c.digest, &c.why), X4_OK);
     error = convert_mail(&c, SLICE_NONE, &envelope, verdict);
+    if (!error) /* nothing is left of what another converter has made */
+        assert_true(c.products.next == c.products.prev && c.output.len == strlen("data"));
+    if (lie == NO_LIE)
+        assert_int_equal(state_add(gateway.state, STATE_FAILURES, digest_view(&c.digest), 0), 0);
     conversion_free(&c);
     spool_close(&input);
     return error;
 }
 
+static int convert_with(uint8_t lie, struct smtp_reply *verdict)
+{
+    return convert_padded(lie, 0, verdict);
+}
+
+/* Which message of its converter this one is. */
+static unsigned turn_of(uint8_t lie, size_t padding)
+{
+    struct smtp_reply verdict;
+
+    assert_int_equal(convert_padded(lie, padding, &verdict), X4_OK);
+    assert_int_equal(verdict.code, 250);
+    return verdict.status.detail;
+}
+
+/* Once, though a used converter is asked first. */
 static void a_lie_counts_as_a_crash(void **unused)
 {
     struct smtp_reply verdict;
 
     (void)unused;
     assert_false(has_row(MIXER_IDS));
-    assert_int_equal(convert_with(NO_LIE, &verdict), X4_OK);
+    assert_int_equal(convert_with(REFUSAL, &verdict), X4_OK);
     assert_string_equal(verdict.text, "no??250 yes");
     assert_true(has_row(MIXER_IDS));
-    for (unsigned lie = NO_LIE + 1; lie < LIES; lie++) {
+    for (unsigned lie = OTHER_TABLE; lie < LIES; lie++) {
+        assert_int_equal(turn_of(NO_LIE, 0), 1);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EPROTO);
         assert_int_equal(convert_with((uint8_t)lie, &verdict), X4_EUNSUPP);
     }
     assert_false(has_row(STATE_SETTINGS));
 }
 
+/* ---- converters that serve several messages -------------------------------------------------- */
+
+static int end_converters(void **unused)
+{
+    (void)unused;
+    converter_pool_retire(gateway.converters);
+    return 0;
+}
+
+static void a_converter_sees_as_many_messages_as_the_node_file_says(void **unused)
+{
+    (void)unused;
+    for (unsigned i = 0; i < 7; i++)
+        assert_int_equal(turn_of(NO_LIE, 0), i % 3 + 1);
+}
+
+/* Only one may be alive here, so the idle one has to make room. */
+static void a_long_message_has_a_converter_to_itself(void **unused)
+{
+    (void)unused;
+    assert_int_equal(turn_of(NO_LIE, PIECE - 1), 1);
+    assert_int_equal(turn_of(NO_LIE, PIECE - 1), 2);
+    assert_int_equal(turn_of(NO_LIE, PIECE), 1);
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+}
+
+static void directions_share_no_converter(void **unused)
+{
+    const struct converter_wish other = {FRAME_OBJECT, false, SANDBOX_NO_FILE};
+    struct lease lease;
+
+    (void)unused;
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+    assert_int_equal(converter_pool_take(gateway.converters, other, &lease), X4_OK);
+    assert_int_equal(lease.served, 0);
+    converter_pool_give_back(gateway.converters, &lease, true);
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+}
+
+static void an_idle_converter_ends(void **unused)
+{
+    (void)unused;
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+    converter_pool_release(gateway.converters, DAY_MS);
+    assert_int_equal(turn_of(NO_LIE, 0), 2);
+    converter_pool_release(gateway.converters, 0);
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+}
+
+static void one_that_works_while_the_settings_change_is_not_kept(void **unused)
+{
+    const struct converter_wish wish = {FRAME_MAIL, false, SANDBOX_NO_FILE};
+    struct lease lease;
+
+    (void)unused;
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+    assert_int_equal(converter_pool_take(gateway.converters, wish, &lease), X4_OK);
+    converter_pool_retire(gateway.converters);
+    converter_pool_give_back(gateway.converters, &lease, true);
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+}
+
+static void nobody_is_blamed_for_what_an_earlier_message_did(void **unused)
+{
+    (void)unused;
+    assert_int_equal(turn_of(THEN_DEATH, 0), 1);
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+    assert_int_equal(turn_of(THEN_REFUSALS, 0), 2);
+    assert_int_equal(turn_of(NO_LIE, 0), 1);
+}
+
 int main(void)
 {
-    const struct sandbox_params params = {.serve = converter,
-                                          .at_once = 1,
-                                          .cpu_s = 10,
-                                          .life_s = 60,
-                                          .silence_s = 60,
-                                          .memory = 1 << 28};
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows_expire_by_their_table),
         cmocka_unit_test(a_rate_starts_anew_a_minute_after_its_first_count),
@@ -291,6 +420,14 @@ int main(void)
         cmocka_unit_test(rows_are_put_together_or_not_at_all),
         cmocka_unit_test(a_spool_reads_the_same_from_memory_and_disk),
         cmocka_unit_test(a_lie_counts_as_a_crash),
+        cmocka_unit_test_setup(a_converter_sees_as_many_messages_as_the_node_file_says,
+                               end_converters),
+        cmocka_unit_test_setup(a_long_message_has_a_converter_to_itself, end_converters),
+        cmocka_unit_test_setup(directions_share_no_converter, end_converters),
+        cmocka_unit_test_setup(an_idle_converter_ends, end_converters),
+        cmocka_unit_test_setup(one_that_works_while_the_settings_change_is_not_kept,
+                               end_converters),
+        cmocka_unit_test_setup(nobody_is_blamed_for_what_an_earlier_message_did, end_converters),
     };
 
     return !sandbox_start(&params) || cmocka_run_group_tests(tests, set_up, tear_down);
