@@ -28,6 +28,25 @@ static size_t take_census(void *state, struct slice in, bool more, struct buf *o
     return s->error ? 0 : in.len;
 }
 
+/* The Greek set has curly apostrophes, but that does not make English a text for it. */
+static bool is_of_another_script(const struct spelling_census *census, enum charset set)
+{
+    static const struct {
+        uint32_t first, last;
+    } letters[CHARSET_COUNT] = {
+        [CHARSET_8859_5] = {0x400, 0x45f},
+        [CHARSET_8859_6] = {0x600, 0x652},
+        [CHARSET_8859_7] = {0x386, 0x3ce},
+        [CHARSET_8859_8] = {0x5d0, 0x5ea},
+    };
+
+    for (uint32_t code = letters[set].first; code && code <= letters[set].last; code++) {
+        if (census->count[code])
+            return false;
+    }
+    return letters[set].first != 0;
+}
+
 int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *set,
                    struct spelling_cost *cost)
 {
@@ -41,7 +60,8 @@ int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *s
     *set = CHARSET_NONE;
     *cost = (struct spelling_cost){.lost = UINT64_MAX};
     for (enum charset each = CHARSET_ASCII; each < CHARSET_COUNT && !error; each++) {
-        const bool tried = sets & 1u << each && spelling_missing(*cost);
+        const bool tried = sets & 1u << each && spelling_missing(*cost) &&
+                           (*set == CHARSET_NONE || !is_of_another_script(&s->census, each));
         const struct spelling_cost there = tried ? spelling_cost_in(&s->census, each) : *cost;
 
         if (spelling_is_cheaper(there, *cost)) {

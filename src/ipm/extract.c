@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ipm/extract.h"
 
+#include "base/ascii.h"
 #include "base/error.h"
 #include "ipm/types.h"
 #include "text/control.h"
@@ -13,24 +14,65 @@ enum {
     NAME_MAX_OCTETS = 255,  /* of a file name, on most systems */
     INTERCHANGE_HEAD = 128, /* enough for designations, UNA and the beginning of UNB */
     SETS_NAMED = 8,
+    LABEL_MAX = 40, /* of a character set, RFC 2978 2.3 */
 };
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+/* What follows the first Content-Type that a mail gateway has given a file; NULL: it has none. */
+static const char *mime_type(const struct ipm_part *about)
+{
+    const struct slice name = SLICE_LIT("Content-Type: ");
+
+    for (size_t i = 0; about->kind == IPM_PART_FILE && i < about->fields.count; i++) {
+        if (slice_eq_nocase(slice_sub(slice_str(about->fields.items[i]), 0, name.len), name))
+            return about->fields.items[i] + name.len;
+    }
+    return NULL;
+}
+
+/* "text.txt", or "text-2.txt" where that name is taken. */
+static bool is_named_as_letter(struct slice name)
+{
+    size_t end = strlen("text");
+
+    if (slice_eq(slice_sub(name, 0, end + 1), SLICE_LIT("text-"))) {
+        for (end++; end < name.len && ascii_is_digit(name.p[end]);)
+            end++;
+    }
+    return slice_eq(slice_sub(name, 0, strlen("text")), SLICE_LIT("text")) &&
+           slice_eq(slice_from(name, end), SLICE_LIT(".txt"));
+}
+
 bool ipm_has_text(const struct ipm_opened_part *part)
 {
-    const struct ipm_part *about = &part->about;
+    const struct slice label = SLICE_LIT("text/plain; charset=utf-8");
 
-    if (about->kind == IPM_PART_FILE && slice_eq(about->name, SLICE_LIT("text.txt"))) {
-        for (size_t i = 0; i < about->fields.count; i++) {
-            const struct slice field = slice_str(about->fields.items[i]);
-            const struct slice label = SLICE_LIT("Content-Type: text/plain; charset=utf-8");
+    return part->about.kind == IPM_PART_TEXT ||
+           (is_named_as_letter(part->about.name) &&
+            slice_eq_nocase(slice_sub(slice_str(mime_type(&part->about)), 0, label.len), label));
+}
 
-            if (slice_eq_nocase(slice_sub(field, 0, label.len), label))
-                return true;
-        }
-    }
-    return about->kind == IPM_PART_TEXT;
+struct slice ipm_file_charset(const struct ipm_opened_part *part)
+{
+    const char *type = mime_type(&part->about);
+    const char *parameter = type ? strcasestr(type, " charset=") : NULL;
+    struct slice label;
+    size_t len = 0;
+
+    if (!parameter)
+        return SLICE_NONE;
+    label = slice_from(slice_str(parameter), strlen(" charset="));
+    label = slice_from(label, label.len && label.p[0] == '"' ? 1 : 0);
+    while (len < label.len && len < LABEL_MAX &&
+           (ascii_is_alpha(label.p[len]) || ascii_is_digit(label.p[len]) ||
+            strchr("-_.:", label.p[len])))
+        len++;
+    label = slice_sub(label, 0, len);
+    return slice_eq_nocase(label, SLICE_LIT("utf-8")) ||
+                   slice_eq_nocase(label, SLICE_LIT("us-ascii"))
+               ? SLICE_NONE
+               : label;
 }
 
 int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,

@@ -10,6 +10,10 @@ bool ipm_has_text(const struct ipm_opened_part *part);
 int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,
                       struct slice *out);
 
+/* The character set that a mail has named for a file, which keeps its octets: "koi8-r". Empty if
+ * there is none, or if the file can be read as UTF-8. */
+struct slice ipm_file_charset(const struct ipm_opened_part *part);
+
 /* One line that says why the part cannot be read, or not without loss. NULL: it can. */
 const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena);
 

@@ -317,6 +317,8 @@ static void show_part_line(struct show *s, const struct ipm_opened_part *opened,
     }
     if (part->kind != IPM_PART_TEXT)
         buf_printf(s->out, ", %" PRIu64 " octets", octets.len);
+    if (ipm_file_charset(opened).len)
+        buf_printf(s->out, " in %.*s", SLICE_ARG(ipm_file_charset(opened)));
     if (part->size >= 0 && (uint64_t)part->size != octets.len)
         buf_printf(s->out, " (stated: %" PRId64 ")", part->size);
     if (slice_present(part->modified)) {

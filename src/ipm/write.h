@@ -24,7 +24,8 @@ enum {
 };
 
 /* The first of the sets in which a text loses the fewest characters, and then needs the fewest
- * substitutes. X4_EINVAL: it is not UTF-8. */
+ * substitutes. That of a script other than Latin is only for a text with letters of it.
+ * X4_EINVAL: it is not UTF-8. */
 int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *set,
                    struct spelling_cost *cost);
 /* Is it fit to be the data of IPM_PART_OTHER without an oid? X4_EINVAL: no. */

@@ -249,6 +249,9 @@ static int write_part(const struct args *args, struct slice content, struct aren
     warning = ipm_warning(part, arena);
     if (warning)
         complain(0, "body part %lld is written as it was sent: %s", number, warning);
+    else if (ipm_file_charset(part).len)
+        complain(0, "body part %lld is written as it was sent: its character set is %.*s", number,
+                 SLICE_ARG(ipm_file_charset(part)));
     return write_source(&octets, to);
 }
 

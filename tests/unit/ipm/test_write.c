@@ -56,6 +56,45 @@ static void heading_extensions(void **state)
     assert_int_equal(ipm_write(&m, &arena, &written), X4_EINVAL);
 }
 
+static void files_of_mail_are_shown_with_their_character_set(void **state)
+{
+    static const char *const labels[] = {"Content-Type: text/html; charset=\"koi8-r\"; name=a",
+                                         "Content-Type: text/plain; charset=utf-8"};
+    const struct ipm_new_part parts[] = {
+        {.kind = IPM_PART_FILE, .name = "a.html", .data = S("\xe4\xc1"), .fields = {labels, 1}},
+        {.kind = IPM_PART_FILE, .name = "text-2.txt", .data = S("はい"), .fields = {labels + 1, 1}},
+    };
+    struct buf shown;
+
+    (void)state;
+    through(&(struct ipm_message){.this_ipm.local = "1", .parts = parts, .part_count = 2});
+    buf_init(&shown, 1024);
+    assert_int_equal(ipm_show(all_of(&written.content), IPM_SHOW_ALL, 0, &shown), X4_OK);
+    assert_non_null(slice_find(buf_view(&shown), S("2 octets in koi8-r\n")));
+    assert_non_null(slice_find(buf_view(&shown), S("6 octets\nはい\n")));
+    buf_free(&shown);
+}
+
+static enum charset chosen(struct slice text, unsigned sets)
+{
+    const struct ipm_source source = ipm_source_of(&text);
+    struct spelling_cost cost;
+    enum charset set;
+
+    assert_int_equal(ipm_choose_set(&source, sets, &set, &cost), X4_OK);
+    return set;
+}
+
+static void letters_decide_the_script_of_a_set(void **state)
+{
+    (void)state;
+    assert_int_equal(chosen(S("Don’t"), IPM_SETS_8859), CHARSET_ASCII);
+    assert_int_equal(chosen(S("Don’t"), IPM_SETS_USUAL), CHARSET_UTF8);
+    assert_int_equal(chosen(S("Don’t"), 1u << CHARSET_8859_7), CHARSET_8859_7);
+    assert_int_equal(chosen(S("It’s £5"), IPM_SETS_8859), CHARSET_8859_1);
+    assert_int_equal(chosen(S("Σ’ αγαπώ"), IPM_SETS_USUAL), CHARSET_8859_7);
+}
+
 static void mail_beyond_the_sets_of_x400_is_shown(void **state)
 {
     static const char *const carried[] = {"From: =?ISO-2022-JP?B?GyRCOzMbKEI=?= <a@b.example>",
@@ -256,6 +295,8 @@ int main(void)
         TEST(raw_and_extended_parts),
         TEST(a_forwarded_gigabyte_is_neither_read_nor_kept),
         TEST(mail_beyond_the_sets_of_x400_is_shown),
+        TEST(files_of_mail_are_shown_with_their_character_set),
+        TEST(letters_decide_the_script_of_a_set),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
