@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "text/charset.h"
 
+#include "text/control_sequence.h"
 #include "text/graphic_sets.h"
 #include "text/t61.h"
 
@@ -37,12 +38,25 @@ uint32_t charset_windows_1252(uint8_t octet)
 
 /* ---- UTF-8 ---------------------------------------------------------------------------------- */
 
+/* Takes off what follows an ESC, if that is a control sequence which only changes looks. */
+static bool skip_looks(struct slice *in)
+{
+    enum sequence_state state = in->len && in->p[0] == '[' ? SEQUENCE_PARAMETERS : SEQUENCE_NONE;
+    size_t len = 1;
+
+    while (sequence_goes_on(state) && len < in->len)
+        state = sequence_next(state, in->p[len++]);
+    if (state == SEQUENCE_OF_LOOKS)
+        *in = slice_from(*in, len);
+    return state == SEQUENCE_OF_LOOKS;
+}
+
 void utf8_put_safe(struct slice in, unsigned indent, struct buf *out)
 {
     while (in.len > 0) {
         uint32_t code = utf8_next(&in);
 
-        if (code == '\r' && in.len > 0 && in.p[0] == '\n')
+        if ((code == '\r' && in.len > 0 && in.p[0] == '\n') || (code == '\x1b' && skip_looks(&in)))
             continue;
         if (code == '\n')
             buf_printf(out, "\n%*s", (int)indent, "");

@@ -62,6 +62,7 @@ enum charset charset_choose(struct slice utf8);
 /* Appends the escape sequence that designates the set's upper half (ESC 2/13 4/1). */
 void charset_put_designation(enum charset set, struct buf *out);
 
-/* Appends in for a terminal: control characters but line feed and tab become '?', CR before LF goes
- * away, broken UTF-8 becomes U+FFFD. After each line feed comes indent blanks. */
+/* Appends in for a terminal: control characters but line feed and tab become '?', CR before LF and
+ * control sequences for emphasis go away, broken UTF-8 becomes U+FFFD. After each line feed comes
+ * indent blanks. */
 void utf8_put_safe(struct slice in, unsigned indent, struct buf *out);

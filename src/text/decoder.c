@@ -3,6 +3,8 @@
 #include "text/decoding.h"
 #include "text/graphic_sets.h"
 
+enum { IR_IA5 = 2, IR_T61_LEFT = 102 };
+
 /* ---- beginning ------------------------------------------------------------------------------- */
 
 void text_decoder_rewind(struct text_decoder *d)
@@ -14,6 +16,7 @@ void text_decoder_rewind(struct text_decoder *d)
     d->at = (struct text_position){.right = 1};
     if (e->scheme != SCHEME_ISO_2022)
         return;
+    d->at.g[0] = d->first_g0;
     d->at.g[1] = d->x400 ? d->first_g1 : (uint8_t)e->table;
     /* IA5 has no second set, so SHIFT OUT means nothing there until one is designated. */
     d->at.has_g1 = d->claimed != ENCODING_UTF8 || !d->x400;
@@ -79,17 +82,38 @@ static int claim_to_right_half(uint8_t set)
 {
     const enum code_table_id table = graphic_sets[set].table;
 
-    if (set == CHARSET_ASCII || table == TABLE_646_JP || table == TABLE_646_CN)
+    if (set == CHARSET_ASCII || graphic_set_is_variant(set))
         return 0;
     if (set == SET_UNKNOWN)
         return 1;
     return set == SET_KATAKANA || table == TABLE_JIS_0212 || table > TABLE_CNS_1 ? 2 : 3;
 }
 
+/* Notes what could be in the left half of a text that designates nothing there. */
+static void name_left_half(struct text_decoder *d, const int64_t *registrations, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (registrations[i] == CHARSET_IR_ASCII || registrations[i] == IR_IA5 ||
+            registrations[i] == IR_T61_LEFT)
+            return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t set = graphic_set_by_registration(registrations[i]);
+
+        if (set != SET_UNKNOWN && !graphic_set_is_variant(set) &&
+            graphic_sets[set].size != SET_94_BY_94)
+            continue;
+        d->rivals_g0 |= d->named_g0 && d->named_g0 != set;
+        if (!graphic_set_is_variant(d->named_g0))
+            d->named_g0 = set;
+    }
+}
+
 struct text_decoder text_decoder_for_registrations(const int64_t *registrations, size_t count,
                                                    const char *fallback)
 {
     uint8_t g1 = CHARSET_ASCII;
+    struct text_decoder d;
 
     for (size_t i = 0; i < count; i++) {
         const uint8_t set = graphic_set_by_registration(registrations[i]);
@@ -97,7 +121,15 @@ struct text_decoder text_decoder_for_registrations(const int64_t *registrations,
         if (claim_to_right_half(set) && claim_to_right_half(set) >= claim_to_right_half(g1))
             g1 = set;
     }
-    return for_g1(g1, fallback);
+    d = for_g1(g1, fallback);
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t set = graphic_set_by_registration(registrations[i]);
+
+        d.rivals_g1 |= set != g1 && claim_to_right_half(set);
+        d.names_latin1 |= set == CHARSET_8859_1;
+    }
+    name_left_half(&d, registrations, count);
+    return d;
 }
 
 void text_decoder_take_literally(struct text_decoder *d)
@@ -115,8 +147,9 @@ static size_t plain_run(const struct text_decoder *d, struct slice in)
     const enum scheme scheme = encodings[d->encoding].scheme;
     size_t n = 0;
 
-    if (scheme == SCHEME_ISO_2022 ? d->at.left || d->at.g[0] || d->at.single_shift
-                                  : scheme == SCHEME_OCTETS_ALL || scheme > SCHEME_ISO_2022)
+    if (scheme == SCHEME_ISO_2022
+            ? d->at.left || d->at.g[0] || d->at.single_shift || d->at.sequence || d->at.level
+            : scheme == SCHEME_OCTETS_ALL || scheme > SCHEME_ISO_2022)
         return 0;
     while (n < in.len && in.p[n] < 0x80 && (in.p[n] >= ' ' || in.p[n] == '\r' || in.p[n] == '\n'))
         n++;
@@ -187,8 +220,10 @@ void text_decoder_feed(struct text_decoder *d, struct slice in, bool more, struc
         take_held(&x, &in, more);
     if (in.len)
         hold(&d->at, slice_from(in, take(&x, in, sure_part(in, more))));
-    if (!more)
+    if (!more) {
+        iso2022_end(&x);
         scheme_end(&x);
+    }
 }
 
 bool text_decoder_reconsider(struct text_decoder *d)

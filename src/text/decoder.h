@@ -45,17 +45,28 @@ struct text_evidence {
     uint32_t high, crowded;         /* octets above 127; those that follow two such */
     uint32_t likely, unlikely, bad; /* sequences of UTF-8: characters of daily use, others, none */
     uint32_t long_ones;             /* the likely ones of three and four octets */
+    uint32_t of_latin1;             /* those of ISO 8859-1 */
     uint32_t code;                  /* the sequence in progress */
     uint8_t length, missing;
     uint8_t before[2];
     bool designates, designates_pairs, has_nul, has_crlf;
+    bool has_c1;         /* octets 128 to 159 */
+    bool letter_in_word; /* a letter of ISO 8859-1 stands beside one of ASCII */
+    bool utf8_in_word;   /* what may be UTF-8 stands beside a small letter of ASCII */
 };
 
 /* Where in its coding a text is. */
 struct text_position {
     uint8_t g[4], left, right, single_shift; /* ISO 2022: G0 to G3, and which are invoked */
     bool has_g1;
-    bool begun, shifted; /* shifted: UTF-7 and HZ are beyond ASCII */
+    bool g0_designated, g1_designated;
+    bool g1_presumed;         /* it was used before any designation */
+    bool has_variant;         /* of ISO 646, but for those of Japan and China */
+    uint8_t sequence;         /* enum sequence_state */
+    int8_t level;             /* half lines above the line, or below it */
+    bool level_marked;        /* by ^ or _ */
+    uint32_t accents, strays; /* T.61: letters with an accent; octets without a meaning */
+    bool begun, shifted;      /* shifted: UTF-7 and HZ are beyond ASCII */
     uint8_t bit_count;
     uint16_t surrogate;
     uint32_t bits;
@@ -68,7 +79,9 @@ struct text_decoder {
     /* The rest is private. Encodings are places in the table of encodings.c. */
     const char *unknown_label;
     uint8_t claimed, fallback, encoding;
-    uint8_t first_g1;
+    uint8_t first_g0, first_g1;
+    uint8_t named_g0; /* general text that does not name ASCII: what it names in its place */
+    bool rivals_g0, rivals_g1, names_latin1; /* rivals: several sets that it names could be there */
     uint8_t upper_half; /* if not 0, the encoding of octets above 127, whatever is designated */
     uint8_t attempt;
     bool labelled, x400, literal, settled;
@@ -90,7 +103,8 @@ struct text_decoder text_decoder_for_registrations(const int64_t *registrations,
 void text_decoder_take_literally(struct text_decoder *d);
 
 /* Takes all of in and appends UTF-8, at most three octets for each. Where a text is cut into blocks
- * makes no difference. Control characters stay; a byte order mark at the beginning does not. */
+ * makes no difference. Control characters stay, but for the control functions of ISO 2022 and
+ * teletex, and a byte order mark at the beginning. */
 void text_decoder_feed(struct text_decoder *d, struct slice in, bool more, struct buf *out);
 /* After the last block. True, at most three times: the decoder is at the beginning again and knows
  * better. */

@@ -73,6 +73,7 @@ struct decoding {
 size_t scheme_take(struct decoding *x, const struct encoding *encoding, struct slice in);
 size_t iso2022_take(struct decoding *x, struct slice in);
 /* At the end of the text. */
+void iso2022_end(struct decoding *x);
 void scheme_end(struct decoding *x);
 /* Appends what a code table has given; 0: a character is lost. */
 void decoding_put(struct decoding *x, uint32_t code);

@@ -27,6 +27,12 @@ enum {
 
 extern const struct graphic_set graphic_sets[];
 
+/* Is it a national variant of ISO 646, which takes the place of ASCII? */
+static inline bool graphic_set_is_variant(uint8_t place)
+{
+    return graphic_sets[place].table >= TABLE_646_JP && graphic_sets[place].table <= TABLE_646_YU;
+}
+
 /* Both give a place. SET_UNKNOWN, SET_UNKNOWN_PAIRS: we do not have it. */
 uint8_t graphic_set_by_final(enum set_size size, uint8_t final);
 uint8_t graphic_set_by_registration(int64_t registration);

@@ -2,11 +2,78 @@
 /* ISO 2022, which general text (RFC 1502), teletex and the ISO-2022-* of Internet mail all are.
  * Escape sequences designate sets as G0 to G3; shifts invoke one of these into the left half of the
  * code (octets below 128) or into the right. */
+#include "text/control_sequence.h"
 #include "text/decoding.h"
 #include "text/graphic_sets.h"
 #include "text/t61.h"
 
-enum { SINGLE_SHIFT_2 = 0x8e, SINGLE_SHIFT_3 = 0x8f };
+#include <uchar.h>
+
+/* Each of these is also written as ESC and the octet that is C1_BY_ESCAPE less. */
+enum {
+    PARTIAL_LINE_DOWN = 0x8b,
+    PARTIAL_LINE_UP = 0x8c,
+    SINGLE_SHIFT_2 = 0x8e,
+    SINGLE_SHIFT_3 = 0x8f,
+    CONTROL_SEQUENCE_INTRODUCER = 0x9b,
+    C1_BY_ESCAPE = 0x40,
+};
+
+/* ---- control functions ----------------------------------------------------------------------- */
+
+/* Those of T.61 3.3.3; any other is lost. */
+static void obey_control(struct decoding *x, uint8_t control)
+{
+    struct text_position *at = &x->decoder->at;
+    const int step = control == PARTIAL_LINE_UP ? 1 : control == PARTIAL_LINE_DOWN ? -1 : 0;
+
+    if (control == CONTROL_SEQUENCE_INTRODUCER) {
+        at->sequence = SEQUENCE_PARAMETERS;
+    } else if (step && step != at->level) {
+        at->level = (int8_t)(at->level + step);
+        at->level_marked = false;
+    } else {
+        decoding_put(x, 0);
+    }
+}
+
+/* False: the octet is no part of the control sequence, which is lost. */
+static bool continue_sequence(struct decoding *x, uint8_t octet)
+{
+    struct text_position *at = &x->decoder->at;
+    const enum sequence_state next = sequence_next((enum sequence_state)at->sequence, octet);
+
+    at->sequence = (uint8_t)(sequence_goes_on(next) ? next : SEQUENCE_NONE);
+    if (next == SEQUENCE_OF_EFFECT || next == SEQUENCE_BROKEN)
+        decoding_put(x, 0);
+    return next != SEQUENCE_BROKEN;
+}
+
+void iso2022_end(struct decoding *x)
+{
+    if (x->decoder->at.sequence)
+        (void)continue_sequence(x, 0);
+}
+
+/* Above or below the line, digits and signs become Unicode's own. Anything else is left to the
+ * caller, behind a ^ or _. True: the octet is done with. */
+static bool put_off_line(struct decoding *x, uint8_t octet)
+{
+    static const char plain[] = "0123456789+-=()";
+    static const char16_t raised[] = u"⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾", lowered[] = u"₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎";
+    struct text_position *at = &x->decoder->at;
+    const char *found = at->left || at->g[0] ? NULL : memchr(plain, octet, sizeof(plain) - 1);
+
+    if (found) {
+        decoding_put(x, (at->level > 0 ? raised : lowered)[found - plain]);
+    } else if (octet == '\n' || octet == '\f') {
+        at->level = 0;
+    } else if ((octet & 0x7f) > ' ' && !at->level_marked) {
+        buf_u8(x->out, at->level > 0 ? '^' : '_');
+        at->level_marked = true;
+    }
+    return found != NULL;
+}
 
 /* ---- escape sequences ------------------------------------------------------------------------ */
 
@@ -14,6 +81,9 @@ static void designate(struct text_decoder *d, unsigned g, uint8_t set)
 {
     d->at.g[g] = set;
     d->at.has_g1 |= g == 1;
+    d->at.g0_designated |= g == 0;
+    d->at.g1_designated |= g == 1;
+    d->at.has_variant |= graphic_set_is_variant(set) && graphic_sets[set].table > TABLE_646_CN;
     if (set == SET_UNKNOWN || set == SET_UNKNOWN_PAIRS)
         d->report.unknown_set = true;
     else if (set >= CHARSET_COUNT)
@@ -77,7 +147,9 @@ static size_t take_escape(struct decoding *x, struct slice in)
         decoding_put(x, 0);
         return 1;
     }
-    if (last == 1)
+    if (last == 1 && in.p[1] >> 5 == 2 && !strchr("NO", in.p[1]) && !x->decoder->literal)
+        obey_control(x, (uint8_t)(in.p[1] + C1_BY_ESCAPE));
+    else if (last == 1)
         shift(&x->decoder->at, in.p[1]);
     else
         obey(x->decoder, slice_sub(in, 1, last));
@@ -93,7 +165,10 @@ static size_t take_t61(struct decoding *x, struct slice in)
     const uint32_t accent = t61_accent(octet);
     uint32_t code = t61_compose(base, accent);
 
+    x->decoder->at.accents += code != 0;
     if (!accent || base < 0x20 || base >= 0x7f) {
+        /* An accent at the very end shows only that the string was cut. */
+        x->decoder->at.strays += accent ? in.len > 1 : !t61_code(octet);
         decoding_put(x, accent ? 0 : t61_code(octet));
         return 1;
     }
@@ -125,7 +200,7 @@ static size_t take_from(struct decoding *x, uint8_t place, struct slice in)
 {
     const struct graphic_set *set = &graphic_sets[place];
     const uint8_t octet = in.p[0];
-    const bool lower_half = set->table == TABLE_646_JP || set->table == TABLE_646_CN;
+    const bool lower_half = graphic_set_is_variant(place);
 
     if (place == CHARSET_T61)
         return take_t61(x, in);
@@ -152,12 +227,18 @@ static size_t take_right(struct decoding *x, struct slice in)
 
     if (d->upper_half)
         return scheme_take(x, &encodings[d->upper_half], in);
+    d->at.g1_presumed |= d->at.right == 1 && !d->at.g1_designated;
     if (octet >= 0xa0 || set == CHARSET_UTF8)
         return take_from(x, set, in);
     if (octet == SINGLE_SHIFT_2 || octet == SINGLE_SHIFT_3)
         shift(&d->at, octet == SINGLE_SHIFT_2 ? 'N' : 'O');
     if (d->at.single_shift)
         return 1;
+    if (!d->literal &&
+        (set == CHARSET_T61 || (d->first_g1 == CHARSET_T61 && set != CHARSET_8859_1))) {
+        obey_control(x, octet);
+        return 1;
+    }
     /* Programs on Windows call their quotes and their euro ISO 8859-1. */
     decoding_put(x, set == CHARSET_8859_1 && !d->literal ? code_table_at(TABLE_1252, 0, octet) : 0);
     return 1;
@@ -168,7 +249,12 @@ size_t iso2022_take(struct decoding *x, struct slice in)
     struct text_position *at = &x->decoder->at;
     const uint8_t octet = in.p[0], once = at->single_shift;
 
+    if (at->sequence && continue_sequence(x, octet))
+        return 1;
+    if (at->level && !once && put_off_line(x, octet))
+        return 1;
     at->single_shift = 0;
+    at->g1_presumed |= at->left == 1 && !at->g1_designated && is_graphic(octet);
     if (once && (octet & 0x7f) >= 0x20)
         return take_from(x, at->g[once], in);
     if (octet == ESC)

@@ -267,7 +267,17 @@ static struct spelling_cost write_text(struct spelling_rules rules, struct slice
 struct spelling_cost spelling_write(struct slice utf8, enum charset set, size_t limit,
                                     struct buf *out)
 {
-    return write_text((struct spelling_rules){.set = set, .keeps_ascii = true}, utf8, limit, out);
+    const size_t start = out->len;
+    struct spelling_cost cost =
+        write_text((struct spelling_rules){.set = set, .keeps_ascii = true}, utf8, limit, out);
+
+    for (size_t i = start; i < out->len; i++) {
+        if (memchr(SWITCHES, out->p[i], sizeof(SWITCHES))) {
+            out->p[i] = '?';
+            cost.lost++;
+        }
+    }
+    return cost;
 }
 
 struct spelling_cost spelling_write_printable(struct slice utf8, struct buf *out)

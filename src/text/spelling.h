@@ -27,7 +27,8 @@ void spelling_normalize(struct slice utf8, struct buf *out);
 /* ---- strings: subjects and names ------------------------------------------------------------- */
 
 /* Appends at most limit octets, without escape sequences; what does not fit counts as lost. All of
- * ASCII stays, also in T.61, as user agents expect in a heading. */
+ * ASCII stays, also in T.61, as user agents expect in a heading; but ESC, SO and SI, which would
+ * change what follows them, become '?'. */
 struct spelling_cost spelling_write(struct slice utf8, enum charset set, size_t limit,
                                     struct buf *out);
 /* Appends it in the characters of PrintableString. */

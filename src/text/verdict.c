@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What to do when label and octets disagree. docs/internals/text.md has the rules as a table. */
+#include "base/ascii.h"
 #include "text/decoding.h"
 #include "text/graphic_sets.h"
 
@@ -8,7 +9,10 @@ enum {
     LAST_LATIN = 0x24f,
     ONE_CROWDED_IN = 8, /* accented letters stand alone or in twos, but for so few */
     ONE_LOST_IN = 8,    /* octets above 127; fewer are damage, and not another set */
-    SHORT_ONES_THAT_TELL = 8,
+    /* Sequences of UTF-8 with two octets that are no chance, by the kind of set that is stated. */
+    TELLING_IN_LATIN = 2,
+    TELLING_IN_ALPHABETS = 4,
+    TELLING_IN_PAIRS = 8,
 };
 
 /* ---- evidence -------------------------------------------------------------------------------- */
@@ -40,6 +44,7 @@ static void end_sequence(struct text_evidence *seen)
         seen->bad++;
     } else if (is_likely(code)) {
         seen->likely++;
+        seen->of_latin1 += code <= 0xff;
         seen->long_ones += seen->length > 2;
     } else {
         seen->unlikely++;
@@ -72,6 +77,21 @@ static void see_escape(struct text_evidence *seen, uint8_t intermediate, uint8_t
         seen->designates = seen->designates_pairs = true;
     else if (intermediate == '-' ? next >= 'A' && next <= 'z' : intermediate == '%' && next == 'G')
         seen->designates = true;
+    else if (intermediate == '(')
+        seen->designates |= graphic_set_is_variant(graphic_set_by_final(SET_94, next));
+}
+
+static bool is_small_letter(uint8_t octet)
+{
+    return octet >= 'a' && octet <= 'z';
+}
+
+static void see_neighbours(struct text_evidence *seen, uint8_t first, uint8_t second)
+{
+    seen->letter_in_word |=
+        (first >= 0xc0 && ascii_is_alpha(second)) || (second >= 0xc0 && ascii_is_alpha(first));
+    seen->utf8_in_word |=
+        (first >= 0x80 && is_small_letter(second)) || (second >= 0x80 && is_small_letter(first));
 }
 
 static bool is_plain(uint8_t octet)
@@ -87,11 +107,14 @@ void evidence_gather(struct text_evidence *seen, struct slice in, bool more)
         if (is_plain(octet) && is_plain(seen->before[0]) && is_plain(seen->before[1])) {
             while (i + 1 < in.len && is_plain(in.p[i + 1]))
                 i++;
+            seen->before[1] = in.p[i];
             continue;
         }
         see_as_utf8(seen, octet);
         if (seen->before[0] == ESC)
             see_escape(seen, seen->before[1], octet);
+        see_neighbours(seen, seen->before[1], octet);
+        seen->has_c1 |= octet >= 0x80 && octet < 0xa0;
         seen->high += octet >= 0x80;
         seen->crowded += (octet & seen->before[0] & seen->before[1]) >= 0x80;
         seen->has_nul |= octet == 0;
@@ -177,6 +200,32 @@ static bool choose(struct text_decoder *d, uint8_t encoding, enum text_basis bas
     return true;
 }
 
+static bool is_latin(enum code_table_id table)
+{
+    return code_table_at(table, 0, 0xe9) <= LAST_LATIN;
+}
+
+/* Runs of octets above 127 are no text in a Latin alphabet. */
+static bool is_crowded(const struct text_evidence *seen)
+{
+    return seen->crowded > seen->high / ONE_CROWDED_IN;
+}
+
+/* Short words in capitals are UTF-8 by chance, as ФЗ is in ISO 8859-5. So a label under which
+ * nothing is lost gives way only to what no text in its set has. */
+static bool outweighs_label(const struct text_decoder *d)
+{
+    const struct text_evidence *seen = &d->seen;
+    const struct encoding *e = &encodings[d->encoding];
+    const enum code_table_id table = e->scheme == SCHEME_ISO_2022 ? graphic_sets[d->at.g[1]].table
+                                                                  : (enum code_table_id)e->table;
+
+    if (seen->has_c1 || seen->long_ones || seen->utf8_in_word)
+        return true;
+    return is_latin(table) ? seen->of_latin1 || seen->likely >= TELLING_IN_LATIN
+                           : seen->likely >= TELLING_IN_ALPHABETS;
+}
+
 /* Is it UTF-8, although another set is stated? Chinese and Korean names of two characters are that
  * by chance, so these labels are not given up as easily. */
 static bool is_utf8_instead(const struct text_decoder *d)
@@ -188,9 +237,16 @@ static bool is_utf8_instead(const struct text_decoder *d)
 
     if (seen->bad || !seen->high)
         return false;
-    if (has_pairs && !d->report.lost)
-        return seen->long_ones >= 2 || seen->likely >= SHORT_ONES_THAT_TELL;
-    return seen->likely > (d->report.lost ? 0 : seen->unlikely);
+    if (d->report.lost)
+        return seen->likely > 0;
+    /* A designation is no label that a program sets by habit, and neither is T.61: they hold if
+     * the octets are theirs. */
+    if (d->encoding == ENCODING_X400 && !seen->has_c1 &&
+        (!d->at.g1_presumed || d->first_g1 == CHARSET_T61))
+        return false;
+    if (has_pairs)
+        return seen->long_ones >= 2 || seen->likely >= TELLING_IN_PAIRS;
+    return seen->likely > seen->unlikely && outweighs_label(d);
 }
 
 /* One character is all that speaks for UTF-8, and by the label it is a capital letter and a sign
@@ -209,27 +265,60 @@ static bool may_be_as_labelled(const struct text_decoder *d)
     return sign == NO_BREAK_SPACE || (sign >= EN_DASH && sign <= ELLIPSIS);
 }
 
-/* Runs of octets above 127 are no text in a Latin alphabet. */
 static enum text_basis fallback_basis(const struct text_decoder *d)
 {
     const struct encoding *e = &encodings[d->fallback];
-    const bool latin = e->scheme == SCHEME_OCTETS &&
-                       code_table_at((enum code_table_id)e->table, 0, 0xe9) <= LAST_LATIN;
+    const bool latin = e->scheme == SCHEME_OCTETS && is_latin((enum code_table_id)e->table);
 
-    if (d->unknown_label || (latin && d->seen.crowded > d->seen.high / ONE_CROWDED_IN))
-        return TEXT_GUESSED;
-    return TEXT_ASSUMED;
+    return d->unknown_label || (latin && is_crowded(&d->seen)) ? TEXT_GUESSED : TEXT_ASSUMED;
+}
+
+/* Only what T.61 does not have can show it: the ü of ISO 8859-1 is a good þ there. */
+static bool is_latin1_instead_of_t61(const struct text_decoder *d)
+{
+    return d->first_g1 == CHARSET_T61 && !d->at.g1_designated && d->at.strays > d->at.accents &&
+           d->seen.letter_in_word && !is_crowded(&d->seen);
+}
+
+/* General text that uses a half without designating it: its parameters have to tell. */
+static bool judge_undesignated(struct text_decoder *d)
+{
+    const bool variant = graphic_set_is_variant(d->named_g0);
+    const bool left_open =
+        d->named_g0 && !d->at.g0_designated && (variant || (!d->seen.high && !d->at.g1_designated));
+    const bool right_open = d->rivals_g1 && d->at.g1_presumed;
+
+    if (!left_open && !right_open)
+        return false;
+    if (left_open && d->named_g0 != SET_UNKNOWN)
+        d->first_g0 = d->named_g0;
+    if (right_open && d->names_latin1 && !is_crowded(&d->seen))
+        d->first_g1 = CHARSET_8859_1;
+    choose(d, ENCODING_X400,
+           right_open || !variant || d->rivals_g0 ? TEXT_GUESSED : TEXT_AS_LABELLED);
+    d->settled = variant || !d->first_g0; /* a set of pairs is only tried */
+    return true;
 }
 
 static bool judge_x400(struct text_decoder *d)
 {
+    if (d->attempt > 0) {
+        d->first_g0 = d->report.lost ? CHARSET_ASCII : d->first_g0;
+        return d->report.lost && choose(d, ENCODING_X400, TEXT_GUESSED);
+    }
     if (d->at.g[1] != CHARSET_UTF8 && !d->report.unknown_set && is_utf8_instead(d)) {
         d->upper_half = ENCODING_UTF8;
         return choose(d, ENCODING_X400, TEXT_EVIDENT);
     }
+    if (is_latin1_instead_of_t61(d)) {
+        d->upper_half = ENCODING_1252;
+        return choose(d, ENCODING_X400, TEXT_GUESSED);
+    }
+    if (d->report.unknown_set && !d->report.lost) /* it may be a coding that changes both halves */
+        d->report.basis = TEXT_GUESSED;
     if (d->at.g[1] != CHARSET_ASCII || d->labelled || d->report.unknown_set || !d->report.lost ||
         !d->seen.high)
-        return false;
+        return judge_undesignated(d);
     d->upper_half = d->fallback;
     return choose(d, ENCODING_X400, fallback_basis(d));
 }
@@ -278,10 +367,10 @@ bool verdict_at_end(struct text_decoder *d)
 {
     const enum scheme scheme = encodings[d->encoding].scheme;
 
-    if (d->attempt > 0)
-        return d->report.lost && try_mistaken(d);
     if (d->encoding == ENCODING_X400)
         return judge_x400(d);
+    if (d->attempt > 0)
+        return d->report.lost && try_mistaken(d);
     if (is_wide(d->encoding)) /* line ends of one octet each: the text was recoded, the label not */
         return d->seen.has_crlf && !d->seen.has_nul && !d->seen.bad &&
                choose(d, ENCODING_UTF8, TEXT_EVIDENT);
@@ -310,6 +399,8 @@ static const char *name_in_x400(const struct text_decoder *d)
 
     if (d->upper_half)
         return encodings[d->upper_half].name;
+    if (d->first_g0 || d->at.has_variant || (d->rivals_g1 && d->at.g1_presumed))
+        return "unknown-8bit";
     if (!d->report.other_set && !d->report.unknown_set && !d->at.g[2] && !d->at.g[3])
         return name ? name : d->seen.high ? "unknown-8bit" : "us-ascii";
     if (d->seen.high || d->report.unknown_set)

@@ -223,8 +223,8 @@ static void safe_text_has_no_controls(void **state)
 
     (void)state;
     buf_init(&out, 64);
-    utf8_put_safe(OCTETS("a\r\nb\x1b[31m\tc\x7f\xc2\x9b\xff"), 2, &out);
-    assert_text(&out, "a\n  b?[31m\tc??\xef\xbf\xbd");
+    utf8_put_safe(OCTETS("a\r\nb\x1b[31m\x1b[2J\tc\x7f\xc2\x9b\xff"), 2, &out);
+    assert_text(&out, "a\n  b?[2J\tc??\xef\xbf\xbd");
     buf_free(&out);
 }
 

@@ -92,6 +92,11 @@ static void mail_as_programs_write_it(void **state)
         /* but not by chance */
         {"iso-8859-1", S("Gru\xdf\x93"), "Gruß“", "windows-1252", TEXT_AS_LABELLED, 0},
         {"gb2312", S("\xc2\xb3\xd1\xb8"), "鲁迅", "gbk", TEXT_AS_LABELLED, 0},
+        {"iso-8859-5", S("\xc4\xb7 152"), "ФЗ 152", "iso-8859-5", TEXT_AS_LABELLED, 0},
+        {"cp1251", S("\xc5\xb8"), "Её", "windows-1251", TEXT_AS_LABELLED, 0},
+        {"iso-8859-1", S("\xc4\xb0 x"), "Ä° x", "windows-1252", TEXT_AS_LABELLED, 0},
+        {"iso-8859-1", S("£5"), "£5", "utf-8", TEXT_EVIDENT, 0},
+        {"koi8-r", S("Да"), "Да", "utf-8", TEXT_EVIDENT, 0},
         {NULL, S("\x1b(B\x1b[1m"), "\x1b(B\x1b[1m", "us-ascii", TEXT_AS_LABELLED, 0},
         /* the fallback, and sets that are mistaken for each other */
         {"utf-8",
@@ -138,6 +143,13 @@ static void general_text_by_registrations(void **state)
         {{6, 100, 126}, S("\x1b-A\x1b.F\xe1\x1b}\xe1\x1b~\x8e\xe2\xe2"), "áαβâ", "unknown-8bit"},
         {{1, 6, 100}, S("\x1b-A\x80 5"), "€ 5", "iso-8859-1"},
         {{1, 6, 100}, S("\x1b-AGrüße"), "Grüße", "utf-8"},
+        {{1, 6, 144}, S("\x1b-L\xc4\xb7 152"), "ФЗ 152", "iso-8859-5"},
+        {{1, 6, 144}, S("\xc4\xb7 152"), "ФЗ 152", "iso-8859-5"},
+        {{1, 6, 58}, S("\x1b$)A\xc4\xbf\xc2\xbc"), "目录", "unknown-8bit"},
+        {{1, 6, 100}, S("a \x1b[1;38;5;200m100\x1b[0m"), "a 100", "iso-8859-1"},
+        {{1, 6, 21}, S("}\x1b(K}~\x1b(A#\x1b(B#"), "}üß£#", "unknown-8bit"},
+        {{1, 21, 21}, S("Gr}~e"), "Grüße", "unknown-8bit"},
+        {{1, 6, 21}, S("{}"), "{}", "us-ascii"},
         {{1, 6, 6}, S("K\xe4se"), "Käse", "windows-1252"},
         {{1, 6, 999}, S("plain"), "plain", "us-ascii"},
     };
@@ -155,6 +167,64 @@ static void general_text_by_registrations(void **state)
         decode(text_decoder_for_set(CHARSET_ASCII, NULL), S("\x1b$(}GQ\x1b(Ba")).unknown_set);
     assert_holds(&made, S("�a"), "a set that is not known is not read as Latin letters");
     assert_true(decode(text_decoder_for_set(CHARSET_NONE, NULL), S("\xe4")).unknown_set);
+}
+
+static void undesignated_sets_are_guessed_aloud(void **state)
+{
+    const struct {
+        int64_t sets[3];
+        struct slice in;
+        const char *text;
+    } cases[] = {
+        {{6, 100, 144}, S("K\xf6ln"), "Köln"},   {{6, 100, 144}, S("\xbc\xd8\xe0"), "Мир"},
+        {{6, 100, 101}, S("cr\xe8me"), "crème"}, {{1, 1, 87}, S("F|K\\"), "日本"},
+        {{1, 1, 87}, S("abc"), "abc"},           {{1, 4, 21}, S("#1"), "£1"},
+        {{1, 1, 999}, S("abc"), "abc"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct text_report r =
+            decode(text_decoder_for_registrations(cases[i].sets, 3, NULL), cases[i].in);
+
+        assert_holds(&made, slice_str(cases[i].text), r.charset);
+        assert_int_equal(r.basis, TEXT_GUESSED);
+        assert_int_equal(r.lost, 0);
+    }
+}
+
+static void teletex_with_controls_and_wrong_octets(void **state)
+{
+    const struct {
+        struct slice in;
+        const char *text;
+        bool doubtful;
+    } cases[] = {
+        {S("\x1b[4m100\x1b[0m \2334mEUR\2330m\2330 K"), "100 EUR", false},
+        {S("10\214-3\2135 H\2132\214O 2\x1bLn\x1bK"), "10⁻³5 H₂O 2^n", false},
+        {S("1\2142\r\n3"), "1²\r\n3", false},
+        {S("1\x1b[5C2"), "1�2", true},
+        {S("1\x1b[ 100"), "1�100", true},
+        {S("1\x1b[4"), "1�", true},
+        {S("Gr\374\337e aus K\366ln"), "Grüße aus Köln", true},
+        {S("M\374ller"), "Mþller", false},
+        {S("M\310uller\330"), "Müller�", true},
+        {S("caf\302"), "caf�", true},
+        {S("\340\261\260"), "\u2126±°", false},
+        {S("Müller"), "Müller", false},
+    };
+    struct text_decoder first_edition = text_decoder_for_set(CHARSET_T61, NULL);
+
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct text_report r = decode(text_decoder_for_set(CHARSET_T61, NULL), cases[i].in);
+
+        assert_holds(&made, slice_str(cases[i].text), r.charset);
+        assert_int_equal(text_is_doubtful(&r), cases[i].doubtful);
+    }
+    text_decoder_take_literally(&first_edition);
+    (void)decode(first_edition, S("\x1b[4m1\2143"));
+    assert_holds(&made, S("4m1�3"), "the first edition");
 }
 
 /* ---- properties ------------------------------------------------------------------------------ */
@@ -273,6 +343,46 @@ static void what_iconv_writes_comes_back(void **state)
     buf_free(&octets);
 }
 
+/* Short texts, since these are what is UTF-8 by chance. */
+static void what_we_write_comes_back(void **state)
+{
+    struct buf octets;
+
+    (void)state;
+    buf_init(&octets, 64);
+    for (int round = 0; round < 400 * CHARSET_T61; round++) {
+        const enum charset set = (enum charset)(CHARSET_8859_1 + round % CHARSET_T61);
+        const int64_t sets[] = {CHARSET_IR_ASCII, charset_registration(set)};
+        struct text_report r;
+
+        buf_reset(&given);
+        for (unsigned n = 1 + below(3); n > 0; n--) {
+            const uint8_t octet = (uint8_t)(0xa0 + below(0x60));
+
+            buf_reset(&made);
+            r = text_decoder_run(text_decoder_for_set(set, NULL), slice_make(&octet, 1), &made);
+            buf_slice(&given, r.lost ? S("x") : buf_view(&made));
+        }
+        buf_reset(&octets);
+        if (set != CHARSET_T61)
+            charset_put_designation(set, &octets);
+        if (charset_from_utf8(buf_view(&given), set, SIZE_MAX, &octets))
+            continue;
+        r = decode(text_decoder_for_registrations(sets, 2, NULL), buf_view(&octets));
+        assert_holds(&made, buf_view(&given), charset_name(set));
+        assert_false(text_is_doubtful(&r));
+    }
+    buf_free(&octets);
+}
+
+static void a_string_cannot_designate(void **state)
+{
+    (void)state;
+    assert_int_equal(spelling_write(S("x\x1b-L\016é"), CHARSET_T61, SIZE_MAX, &given).lost, 2);
+    (void)decode(text_decoder_for_set(CHARSET_T61, NULL), buf_view(&given));
+    assert_holds(&made, S("x?-L?é"), "read back");
+}
+
 static size_t replacements_in(struct slice text)
 {
     size_t count = 0;
@@ -285,8 +395,9 @@ static size_t replacements_in(struct slice text)
 static void any_octets_are_read_or_told(void **state)
 {
     static const char *const pieces[] = {
-        "\x1b$B", "\x1b(B", "\x1b$)C", "\x1b-F", "\x1b%G", "\x1b$*H",  "\x1bN",    "\x1b", "\x0e",
-        "\x0f",   "~{",     "+",       "\r\n",   "ä",      "\xfe\xff", "\x81\x30", "\x8e", "\x8f"};
+        "\x1b$B",   "\x1b(B",   "\x1b$)C", "\x1b-F", "\x1b%G", "\x1b$*H", "\x1bN",
+        "\x1b",     "\x0e",     "\x0f",    "~{",     "+",      "\r\n",    "ä",
+        "\xfe\xff", "\x81\x30", "\x8e",    "\x8f",   "\x1b[",  "\x8c",    "\x1b(K"};
 
     (void)state;
     for (size_t round = 0; round < 30 * (COUNT(SETS) + CHARSET_COUNT + 3); round++) {
@@ -312,9 +423,15 @@ static void any_octets_are_read_or_told(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(labels_of_browsers_are_known),  TEST(mail_as_programs_write_it),
-        TEST(general_text_by_registrations), TEST(what_iconv_writes_comes_back),
+        TEST(labels_of_browsers_are_known),
+        TEST(mail_as_programs_write_it),
+        TEST(general_text_by_registrations),
+        TEST(what_iconv_writes_comes_back),
         TEST(any_octets_are_read_or_told),
+        TEST(undesignated_sets_are_guessed_aloud),
+        TEST(teletex_with_controls_and_wrong_octets),
+        TEST(what_we_write_comes_back),
+        TEST(a_string_cannot_designate),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
