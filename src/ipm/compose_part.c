@@ -41,9 +41,13 @@ static struct ber_list one_string(struct composer *c, const char *text, bool des
     composer_fail(c, normal.error);
     set = charset_choose(buf_view(&normal));
     buf_init(&octets, STRING_MAX + DESIGNATION_OCTETS);
-    if (set > CHARSET_8859_1 || designate_latin1)
-        charset_put_designation(set, &octets);
     (void)spelling_write(slice_str(text), set, STRING_MAX, &octets);
+    /* Nor does it go without if its octets could be taken for UTF-8. */
+    if (set > CHARSET_8859_1 || designate_latin1 || utf8_valid(buf_view(&octets))) {
+        octets.len = 0;
+        charset_put_designation(set, &octets);
+        (void)spelling_write(slice_str(text), set, STRING_MAX, &octets);
+    }
     buf_free(&normal);
     *item = composer_keep(c, &octets);
     return (struct ber_list){item, 1};

@@ -93,7 +93,8 @@ static int choose(struct ipm_conversion *c)
     if (c->text->to.form != IPM_AS_IA5)
         least.lost += spelling_switches(c->census);
     c->result->replaced += spelling_missing(least);
-    c->result->lost |= spelling_missing(least) > 0;
+    c->result->lost |=
+        spelling_missing(least) > 0 || c->text->recoder.from.report.basis == TEXT_GUESSED;
     ipm_types_add_text(&c->result->types, c->text->to);
     return X4_OK;
 }

@@ -1,7 +1,7 @@
 lib_ipm = static_library('ipm',
   ['body_types.c', 'compose.c', 'compose_part.c', 'compose_text.c',
    'composer.c', 'convert.c', 'convert_file.c', 'convert_text.c', 'convert_types.c',
-   'delivery_types.c', 'dump.c', 'elements.c', 'extensions.c', 'extract.c',
+   'delivery_types.c', 'doubts.c', 'dump.c', 'elements.c', 'extensions.c', 'extract.c',
    'fax.c', 'file_types.c', 'filter.c',
    'heading_to_1984.c', 'heading_types.c', 'information_types.c', 'locate.c', 'mail.c', 'names.c',
    'nest.c', 'notify.c', 'open.c', 'open_part.c', 'open_text.c', 'part.c', 'pieces.c', 'salvage.c',

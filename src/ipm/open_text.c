@@ -23,6 +23,14 @@ static int choose_decoder(const struct ipm_opened_part *part, struct arena *aren
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
+/* A third of it or more, where what could be read is counted in octets. */
+static bool is_largely_lost(const struct ipm_opened_part *part)
+{
+    const uint64_t lost = part->reading.lost, replacements = lost * strlen("\ufffd");
+
+    return lost && part->data.len <= replacements + 2 * lost;
+}
+
 int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
 {
     struct text_decoder decoder;
@@ -31,7 +39,8 @@ int ipm_open_text(struct ipm_opened_part *part, struct arena *arena)
     if (!error)
         error = ipm_filter_decode(&decoder, &part->undecoded, arena, &part->data);
     part->reading = decoder.report;
-    if (!error && decoder.report.unknown_set && part->type != IPM_EXT_IA5_TEXT)
+    if (!error && decoder.report.unknown_set && part->type != IPM_EXT_IA5_TEXT &&
+        is_largely_lost(part))
         return X4_EUNSUPP;
     return error;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Printing a content for people. */
+#include "ipm/doubts.h"
 #include "ipm/extract.h"
 #include "ipm/mail.h"
 #include "ipm/part.h"
@@ -271,6 +272,17 @@ static void show_origin(struct show *s, const struct ipm_opened *content)
     }
 }
 
+static void show_heading_doubts(struct show *s, const struct ipm_heading *h)
+{
+    struct buf doubts;
+
+    buf_init(&doubts, LIMIT_ENVELOPE);
+    ipm_put_heading_doubts(h, &doubts);
+    if (doubts.len)
+        show_text(s, "Warning:", SLICE_LIT("the subject or a name cannot be read for certain"));
+    buf_free(&doubts);
+}
+
 static void show_heading(struct show *s, const struct ipm_opened *content)
 {
     const struct ipm_heading *h = content->heading;
@@ -296,9 +308,21 @@ static void show_heading(struct show *s, const struct ipm_opened *content)
     show_time(s, "Reply by:", h->reply_time);
     show_choices(s, h);
     show_extensions(s, &h->extensions);
+    show_heading_doubts(s, h);
 }
 
 /* ---- body ----------------------------------------------------------------------------------- */
+
+static void put_name_doubts(struct show *s, const struct ipm_opened_part *part)
+{
+    struct buf doubts;
+
+    buf_init(&doubts, LIMIT_ENVELOPE);
+    ipm_put_name_doubts(part, s->arena, &doubts);
+    if (doubts.len)
+        buf_text(s->out, " (its name or description cannot be read for certain)");
+    buf_free(&doubts);
+}
 
 /* "[2] file-transfer "plan.doc", 1234 octets, changed 2026-11-22 17:01Z" */
 static void show_part_line(struct show *s, const struct ipm_opened_part *opened, size_t number,
@@ -331,6 +355,7 @@ static void show_part_line(struct show *s, const struct ipm_opened_part *opened,
     }
     if (warning)
         buf_printf(s->out, " (%s)", warning);
+    put_name_doubts(s, opened);
     buf_u8(s->out, '\n');
 }
 

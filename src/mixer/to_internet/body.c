@@ -2,10 +2,16 @@
 /* The structure of a body: multiparts and what is forwarded (RFC 2157 2.2, 6.5, 6.6). */
 #include "mixer/to_internet/draft.h"
 
+#include "ipm/doubts.h"
 #include "mixer/body_types.h"
 #include "mixer/notice/forwarded.h"
 
 enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
+
+#define STRINGS "heading.txt"
+#define STRINGS_IN_DOUBT                                                                           \
+    "[The subject, a name or a file name could not be read for certain. The attachment " STRINGS   \
+    " has it as it came.]"
 
 static void put_body(struct draft *d, const struct draft_message *message);
 
@@ -57,10 +63,51 @@ static struct mixer_multipart multipart_of(struct draft *d, const struct ipm_ope
     return (struct mixer_multipart){.is_a_message = true};
 }
 
+/* Empty: all strings of heading and files have been read well. */
+static struct slice doubtful_strings(struct draft *d, const struct ipm_opened *ipm)
+{
+    struct slice kept = SLICE_NONE;
+    struct buf lines;
+
+    buf_init(&lines, LIMIT_ENVELOPE_ARENA);
+    if (ipm->heading)
+        ipm_put_heading_doubts(ipm->heading, &lines);
+    for (size_t i = 0; i < ipm->part_count; i++)
+        ipm_put_name_doubts(&ipm->parts[i], d->m->arena, &lines);
+    if (draft_ok(d, lines.error) && lines.len) {
+        kept = arena_dup(d->m->arena, buf_view(&lines));
+        draft_ok(d, slice_present(kept) ? X4_OK : X4_ENOMEM);
+    }
+    buf_free(&lines);
+    return kept;
+}
+
+static void put_body_and_strings(struct draft *d, const struct draft_message *message,
+                                 const struct ipm_source *strings)
+{
+    const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
+
+    draft_next_part(d, multipart);
+    put_body(d, message);
+    draft_next_part(d, multipart);
+    mime_put_text_part(&d->text, "text/plain", SLICE_LIT(STRINGS_IN_DOUBT "\r\n"));
+    draft_next_part(d, multipart);
+    draft_field(d, "Content-Type", "text/plain; charset=unknown-8bit");
+    draft_field(d, "Content-Disposition", "attachment; filename=" STRINGS);
+    draft_exact_text(d, strings);
+    draft_end_multipart(d, multipart);
+}
+
 void draft_message(struct draft *d, const struct draft_message *message)
 {
+    const struct slice doubtful = doubtful_strings(d, &message->ipm);
+    struct ipm_source strings;
+
     draft_heading(d, message);
-    put_body(d, message);
+    if (doubtful.len && draft_ok(d, ipm_source_borrow(doubtful, d->m->arena, &strings)))
+        put_body_and_strings(d, message, &strings);
+    else
+        put_body(d, message);
 }
 
 static void begin_forwarded(struct draft *d, const struct ipm_opened_part *part)

@@ -12,6 +12,9 @@
 #define DOUBTFUL                                                                                   \
     "[Some characters of this text could not be read. The attachment " ORIGINAL                    \
     " has it as it came.]"
+#define GUESSED                                                                                    \
+    "[The character set of this text had to be guessed. The attachment " ORIGINAL                  \
+    " has it as it came.]"
 #define UNREAD                                                                                     \
     "[This text is in a character set that is not known here. The attachment " ORIGINAL            \
     " has it as it came.]"
@@ -137,17 +140,20 @@ static void check_loss(struct draft *d, const struct ipm_opened_part *part)
         draft_refuse(d, MTS_CONVERSION_NOT_PERFORMED, MTS_CONVERSION_WITH_LOSS_NOT_ALLOWED, why);
 }
 
-/* What the operator says that an ia5-text is in, if it is neither ASCII nor UTF-8. */
-static const char *local_charset(struct draft *d, const struct ipm_opened_part *part)
+/* The operator may know better what an ia5-text is in, if it is neither ASCII nor UTF-8. Returns
+ * that label if the text can go under it as it is. */
+static const char *read_with_fallback(struct draft *d, struct ipm_opened_part *part)
 {
     const char *name = d->m->settings->fallback_charset;
-    enum charset set;
-    struct spelling_cost cost;
+    struct text_decoder decoder;
 
-    if (!name || part->type != IPM_EXT_IA5_TEXT ||
-        draft_decoded(d, ipm_choose_set(&part->undecoded, 1u << CHARSET_UTF8, &set, &cost)))
+    if (!name || part->type != IPM_EXT_IA5_TEXT || part->reading.basis < TEXT_ASSUMED)
         return NULL;
-    return name;
+    decoder = text_decoder_for_set(CHARSET_IA5, name);
+    if (!draft_ok(d, ipm_filter_decode(&decoder, &part->undecoded, d->m->arena, &part->data)))
+        return NULL;
+    part->reading = decoder.report;
+    return text_is_doubtful(&part->reading) ? NULL : name;
 }
 
 static void put_charset(struct draft *d, const char *charset)
@@ -208,6 +214,11 @@ static size_t unescape_block(void *state, struct slice in, bool more, struct buf
             u->changes_set |= u->upper && u->upper != c;
             u->upper = c;
         }
+        if (u->introducer == ESC && c == '[') { /* a control sequence belongs to the data */
+            buf_text(out, "\x1b[");
+            u->introducer = 0;
+            continue;
+        }
         if (c == ESC || u->introducer)
             u->introducer = c < '0' ? c : 0;
         else if (c == SHIFT_OUT || c == SHIFT_IN)
@@ -253,7 +264,8 @@ static void put_with_original(struct draft *d, const struct ipm_opened_part *par
     if (text_is_doubtful(&part->reading)) {
         ipm_pieces_init(&pieces, &part->data, d->m->arena);
         ipm_pieces_run(&pieces, 0, part->data.len);
-        ipm_pieces_put(&pieces, SLICE_LIT("\r\n" DOUBTFUL "\r\n"));
+        ipm_pieces_put(&pieces, part->reading.lost ? SLICE_LIT("\r\n" DOUBTFUL "\r\n")
+                                                   : SLICE_LIT("\r\n" GUESSED "\r\n"));
         draft_ok(d, ipm_pieces_source(&pieces, &text));
     }
     draft_next_part(d, multipart);
@@ -265,9 +277,11 @@ static void put_with_original(struct draft *d, const struct ipm_opened_part *par
 
 /* ---- the choice ------------------------------------------------------------------------------ */
 
-void draft_text(struct draft *d, const struct ipm_opened_part *part)
+void draft_text(struct draft *d, const struct ipm_opened_part *opened)
 {
-    const char *charset = local_charset(d, part);
+    struct ipm_opened_part text = *opened;
+    const char *charset = read_with_fallback(d, &text);
+    const struct ipm_opened_part *part = &text;
     enum mixer_verbatim data = MIXER_PROSE;
 
     if (put_encapsulated(d, part) || !draft_ok(d, mixer_find_verbatim(&part->data, &data)) ||

@@ -98,6 +98,7 @@ static void data_keeps_its_octets(void **state)
     expect_data(rig, send_general(rig, 101, "\x1b-BUNB+UNOD:3+\016#\017'"), "iso-8859-2",
                 "UNB+UNOD:3+\xa3'");
     expect_data(rig, send_general(rig, 100, PGP "\xfc"), "iso-8859-1", PGP "\xfc");
+    expect_data(rig, send_general(rig, 100, PGP "\x1b[1m5"), "iso-8859-1", PGP "\x1b[1m5");
     expect_data(rig, send_ia5(rig, SLICE_LIT("ISA*00*\nGS*\r")), "us-ascii", "ISA*00*\nGS*\r");
     expect_data(rig, send_ia5(rig, SLICE_LIT("UNB+UNOC:3+\xfc'")), "windows-1252",
                 "UNB+UNOC:3+\xfc'");
@@ -114,6 +115,67 @@ static void a_text_in_an_unknown_set_is_announced(void **state)
     expect_within(rig_read(rig, &mail->parts->text), "not known here");
     expect_data(rig, &mail->parts[1], "unknown-8bit", "\x1b-3ab\xe1");
     assert_string_equal(mail->parts[2].type.value, WHOLE);
+}
+
+static void one_unknown_sign_hides_no_letter(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail = send_general(rig, 100, "\x1b-AK\xf6ln \x1b-z\xbf");
+
+    assert_int_equal(mail->part_count, 2);
+    expect_within(rig_read(rig, &mail->parts->text), "Köln \ufffd\r\n[Some characters");
+}
+
+static void a_fallback_is_no_excuse_for_silence(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail;
+
+    rig->settings.fallback_charset = "windows-1252";
+    mail = send_ia5(rig, SLICE_LIT("Grüße \xff"));
+    assert_int_equal(mail->part_count, 2);
+    expect_within(rig_read(rig, &mail->parts->text), "Grüße \ufffd\r\n[Some characters");
+    mail = send_ia5(rig, SLICE_LIT("\xed\xc9\xd2"));
+    assert_int_equal(mail->part_count, 2);
+    expect_within(rig_read(rig, &mail->parts->text), "had to be guessed");
+    rig->settings.fallback_charset = "koi8-r";
+    expect_plain(rig, send_ia5(rig, SLICE_LIT("\xed\xc9\xd2")), "Мир");
+}
+
+static void unreadable_strings_come_along(void **state)
+{
+    struct outgoing o = outgoing_new(*state, NULL);
+    struct ipm_new_part file = PART(IPM_PART_FILE, "1");
+    const struct mime_entity *mail;
+    struct buf content, shown;
+
+    o.ipm.subject = file.name = "QQQQ";
+    outgoing_add(&o, file);
+    buf_init(&content, 1000);
+    buf_slice(&content, outgoing_content(&o));
+    for (uint8_t *at; (at = memmem(content.p, content.len, "QQQQ", 4));)
+        memcpy(at, "\x1b-z\xbf", 4);
+    buf_init(&shown, 1000);
+    assert_int_equal(ipm_show(buf_view(&content), IPM_SHOW_HEADINGS, 0, &shown), X4_OK);
+    expect_within(buf_view(&shown), "the subject or a name cannot be read");
+    expect_within(buf_view(&shown), "its name or description cannot be read");
+    buf_free(&shown);
+    assert_int_equal(rig_to_internet(o.rig, rig_recode(o.rig, o.apdu), rig_keep(o.rig, &content)),
+                     X4_OK);
+    mail = rig_parse(o.rig, o.rig->mails->data);
+    assert_int_equal(mail->part_count, 3);
+    expect_within(rig_read(o.rig, &mail->parts[1].text), "could not be read for certain");
+    expect_part(o.rig, &mail->parts[2], "text/plain", "heading.txt",
+                SLICE_LIT("Subject: \x1b-z\xbf\r\nFile name: \x1b-z\xbf\r\n"));
+}
+
+static void a_file_name_reads_back(void **state)
+{
+    struct rig *rig = *state;
+    struct ipm_new_part file = PART(IPM_PART_FILE, "1");
+
+    file.name = "Ã¼.pdf";
+    expect_part(rig, send_part(rig, file), "application/pdf", file.name, SLICE_LIT("1"));
 }
 
 /* Q164852, Q238430, Q232370, Q193762, Q166573, Q275030 */
@@ -412,6 +474,10 @@ int main(void)
         RIG_TEST(a_loss_can_be_prohibited),
         RIG_TEST(data_keeps_its_octets),
         RIG_TEST(a_text_in_an_unknown_set_is_announced),
+        RIG_TEST(one_unknown_sign_hides_no_letter),
+        RIG_TEST(a_fallback_is_no_excuse_for_silence),
+        RIG_TEST(unreadable_strings_come_along),
+        RIG_TEST(a_file_name_reads_back),
         RIG_TEST(every_file_has_its_name_and_type),
         RIG_TEST(a_long_name_keeps_its_extension),
         RIG_TEST(a_slash_ends_a_directory_only_in_a_path),
