@@ -47,12 +47,29 @@ static bool is_of_another_script(const struct spelling_census *census, enum char
     return letters[set].first != 0;
 }
 
+static size_t read_block(void *state, struct slice in, bool more, struct buf *out)
+{
+    text_decoder_feed(state, in, more, out);
+    return in.len;
+}
+
+/* IA5 may have escapes, but not such as its readers take for the designation of a set. */
+static int find_designation(const struct ipm_source *utf8, bool *found)
+{
+    struct text_decoder reader = text_decoder_for_set(CHARSET_IA5, NULL);
+    const int error = ipm_filter_scan(&(struct ipm_filter){read_block, &reader, 0}, utf8);
+
+    *found = !error && text_decoder_reconsider(&reader);
+    return error;
+}
+
 int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *set,
                    struct spelling_cost *cost)
 {
     struct survey *s = calloc(1, sizeof(*s));
     const struct ipm_filter filter = {take_census, s, 0};
     int error = s ? ipm_filter_scan(&filter, utf8) : X4_ENOMEM;
+    bool designates = false;
 
     if (s && s->error)
         error = s->error;
@@ -69,7 +86,9 @@ int ipm_choose_set(const struct ipm_source *utf8, unsigned sets, enum charset *s
             *set = each;
         }
     }
-    if (s && *set > CHARSET_ASCII)
+    if (s && !error && *set == CHARSET_ASCII && spelling_switches(&s->census))
+        error = find_designation(utf8, &designates);
+    if (s && (*set > CHARSET_ASCII || designates))
         cost->lost += spelling_switches(&s->census);
     free(s);
     return !error && *set == CHARSET_NONE ? X4_EINVAL : error;
@@ -109,6 +128,8 @@ void compose_text(struct composer *c, const struct ipm_new_part *part, struct ip
     int error = ipm_choose_set(&utf8, part->sets, &w.speller.set, &cost);
 
     w.speller.in_iso_2022 = w.speller.set != CHARSET_ASCII;
+    if (!error && !w.speller.in_iso_2022 && cost.lost)
+        error = find_designation(&utf8, &w.speller.in_iso_2022);
     if (!error)
         error = ipm_filter_source(&filter, &utf8, c->out.arena, &text);
     composer_fail(c, error);

@@ -169,11 +169,12 @@ static void unreadable_strings_come_along(void **state)
                 SLICE_LIT("Subject: \x1b-z\xbf\r\nFile name: \x1b-z\xbf\r\n"));
 }
 
-static void a_file_name_reads_back(void **state)
+static void what_is_composed_reads_back(void **state)
 {
     struct rig *rig = *state;
     struct ipm_new_part file = PART(IPM_PART_FILE, "1");
 
+    expect_plain(rig, send_part(rig, TEXT("x\x1b(K}")), "x?(K}");
     file.name = "Ã¼.pdf";
     expect_part(rig, send_part(rig, file), "application/pdf", file.name, SLICE_LIT("1"));
 }
@@ -477,7 +478,7 @@ int main(void)
         RIG_TEST(one_unknown_sign_hides_no_letter),
         RIG_TEST(a_fallback_is_no_excuse_for_silence),
         RIG_TEST(unreadable_strings_come_along),
-        RIG_TEST(a_file_name_reads_back),
+        RIG_TEST(what_is_composed_reads_back),
         RIG_TEST(every_file_has_its_name_and_type),
         RIG_TEST(a_long_name_keeps_its_extension),
         RIG_TEST(a_slash_ends_a_directory_only_in_a_path),
