@@ -38,16 +38,21 @@ static json_t *redirections_json(const struct mta_route_followed *f)
 static json_t *answer_json(const char *address, const struct or_address *parsed,
                            const struct mta_route_followed *f)
 {
+    static const char *const obstacles[] = {[MTA_OBSTACLE_RESTRICTED] = "restricted",
+                                            [MTA_OBSTACLE_DISABLED] = "disabled",
+                                            [MTA_OBSTACLE_FULL] = "full",
+                                            [MTA_OBSTACLE_CIRCLE] = "circle",
+                                            [MTA_OBSTACLE_EMPTY_LIST] = "empty-list"};
     const struct mta_route_explained *e = &f->route;
     const char *local = e->list ? e->list : e->mailbox;
     const char *chosen = e->chosen >= 0 ? e->candidate[e->chosen].connector : local;
 
-    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*}", "address",
+    return json_pack("{s:s, s:o, s:o, s:s?, s:s*, s:s*, s:s*, s:o*, s:s*, s:o*, s:s*}", "address",
                      address, "normal-form", control_address(parsed), "candidates",
                      explained_json(e), "chosen", e->no_route ? NULL : chosen, "mailbox",
                      e->mailbox, "list", e->list, "no-route", e->no_route, "redirections",
                      redirections_json(f), "default-recipient", f->default_recipient, "unknown",
-                     e->is_unknown ? json_true() : NULL);
+                     e->is_unknown ? json_true() : NULL, "obstacle", obstacles[f->obstacle]);
 }
 
 static bool is_connector(struct mta *mta, const char *dn)

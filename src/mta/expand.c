@@ -400,7 +400,7 @@ static void decide(struct mta_work *w, uint32_t i, const struct conf_object *lis
     if (is_loop || mta_work_has_copy(w, i, list->dn)) {
         end_second_visit(w, i, list, is_loop);
     } else if (is_redirected(w, i) && reaches_nobody(w, list)) {
-        refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, "redirected to a list without members");
+        refuse(w, i, list, MTS_DL_EXPANSION_FAILURE, MTA_TO_AN_EMPTY_LIST);
     } else if (accepts(w, i, list, history.count)) {
         if (w->kind == STORE_PROBE)
             answer_probe(w, i, list);

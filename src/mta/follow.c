@@ -15,12 +15,28 @@ static bool has_passed(const struct mta_route_followed *f, const char *mailbox)
 }
 
 static int end_at_list(struct mta *mta, const struct mta_route_question *q,
-                       const struct conf_object *list, struct mta_route_explained *route)
+                       const struct conf_object *list, struct mta_route_followed *out)
 {
+    const int is_empty = out->count ? mta_list_reaches_nobody(mta_directory(mta), list) : 0;
     const struct mta_list_refusal r = mta_list_refusal(mta, list, q->sent_as, q->content_len, 0);
 
-    *route = (struct mta_route_explained){.list = list->dn, .chosen = -1, .no_route = r.why};
-    return r.error;
+    out->route = (struct mta_route_explained){
+        .list = list->dn, .chosen = -1, .no_route = is_empty > 0 ? MTA_TO_AN_EMPTY_LIST : r.why};
+    if (out->route.no_route)
+        out->obstacle = is_empty > 0 ? MTA_OBSTACLE_EMPTY_LIST : MTA_OBSTACLE_RESTRICTED;
+    return is_empty < 0 ? is_empty : r.error;
+}
+
+/* X.411 has one diagnostic for a mailbox that is disabled and for one that is full. */
+static enum mta_obstacle obstacle_at(struct mta *mta, const char *dn, const struct mta_verdict *v)
+{
+    const struct conf_object *mailbox = directory_find(mta_directory(mta), dn);
+
+    if (v->deputy)
+        return MTA_OBSTACLE_CIRCLE;
+    if (v->reason == MTS_RESTRICTED_DELIVERY)
+        return MTA_OBSTACLE_RESTRICTED;
+    return mailbox && conf_bool(mailbox, "enabled") ? MTA_OBSTACLE_FULL : MTA_OBSTACLE_DISABLED;
 }
 
 /* Restrictions judge the mailboxes that have redirected, so the envelope of the question gets a
@@ -62,11 +78,13 @@ static int follow(struct mta *mta, struct mta_route_question q, struct arena *ar
         mta_party_of(mta_directory(mta), &(struct or_name){.address = *q.to}, arena, &party);
 
     if (mta_party_is_list(&party))
-        return end_at_list(mta, &q, party.object, route);
+        return end_at_list(mta, &q, party.object, out);
     if (!error)
         error = mta_route_explain(mta, &q, arena, route);
     if (!error && route->is_unknown)
         return mta_default_recipient(mta, q.to, &out->default_recipient);
+    if (!error && route->no_route)
+        out->obstacle = MTA_OBSTACLE_RESTRICTED;
     if (!error && route->mailbox)
         error =
             local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as, &v);
@@ -74,6 +92,7 @@ static int follow(struct mta *mta, struct mta_route_question q, struct arena *ar
         return error;
     if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
         route->no_route = v.deputy ? MTA_IN_A_CIRCLE : v.text;
+        out->obstacle = obstacle_at(mta, route->mailbox, &v);
         return X4_OK;
     }
     out->redirection[out->count].mailbox = route->mailbox;
@@ -93,5 +112,6 @@ int mta_route_follow(struct mta *mta, struct mta_route_question question, struct
 {
     out->count = 0;
     out->default_recipient = NULL;
+    out->obstacle = MTA_NO_OBSTACLE;
     return follow(mta, question, arena, out);
 }

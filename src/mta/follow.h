@@ -4,6 +4,16 @@
 
 #include "mta/redirect.h"
 
+/* Why mail for a known address would be returned. */
+enum mta_obstacle {
+    MTA_NO_OBSTACLE,
+    MTA_OBSTACLE_RESTRICTED, /* a mailbox, list or connector refuses the sender or the size */
+    MTA_OBSTACLE_DISABLED,
+    MTA_OBSTACLE_FULL,
+    MTA_OBSTACLE_CIRCLE,
+    MTA_OBSTACLE_EMPTY_LIST, /* as a deputy */
+};
+
 struct mta_route_followed {
     struct {
         struct or_address to;
@@ -13,6 +23,7 @@ struct mta_route_followed {
     size_t count;
     struct mta_route_explained route; /* of the last address */
     const char *default_recipient;    /* without a route: if the originator allows it; or NULL */
+    enum mta_obstacle obstacle;
 };
 int mta_route_follow(struct mta *mta, struct mta_route_question question, struct arena *arena,
                      struct mta_route_followed *out);

@@ -29,6 +29,7 @@ bool mta_party_is_list(const struct mta_party *party);
 /* Has neither the list nor any within it a member that is no list? Reads a portion of members at
  * most. 1, 0, or X4_ENOMEM. */
 int mta_list_reaches_nobody(const struct directory *directory, const struct conf_object *list);
+#define MTA_TO_AN_EMPTY_LIST "redirected to a list without members"
 
 /* Gives the copy of an envelope this history, with the list at its end. */
 int mta_list_record(const struct conf_object *list, int64_t now_ms, struct ber_list history,

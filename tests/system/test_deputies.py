@@ -54,6 +54,9 @@ def test_route_answer(mta):
     assert answer['redirections'] == [
         {'mailbox': here.mailbox('cy'), 'why': 'the recipient is away', 'to': bob}]
     assert api.get('/v1/route', address=nobody)['default-recipient'] == bob
+    assert [api.get('/v1/route', address=to, originator=bob).get('obstacle')
+            for to in (ann, nobody, cy, di, Place('paris').user('x'))] == \
+        [None, None, 'restricted', 'circle', 'restricted']
     for question, said in (([di], 'in a circle'), ([cy, '--from', bob], 'does not accept'),
                            ([Place('paris').user('x'), '--from', bob], 'reject-from')):
         status, shown, _ = mta.run('route', *question)

@@ -210,6 +210,8 @@ declare namespace Api {
     'no-route'?: string;
     /** The reason is the address, not the sender, the size or the state of a mailbox. */
     unknown?: boolean;
+    /** Any other reason. It is `restricted` if the sender or the size is refused. */
+    obstacle?: 'restricted' | 'disabled' | 'full' | 'circle' | 'empty-list';
     /** To deputies, in their order. The other members then tell of the last address. */
     redirections?: { mailbox: Dn; why: string; to: string }[];
     /** Gets it in place of a return, if the originator allows an alternate recipient. */
