@@ -11,6 +11,7 @@ static const struct conf_attribute keys[] = {
     KEY("socket-mode", MODE, 0, 0, "\"0660\"", ""),
     KEY("socket-group", TEXT, 1, 64, NULL, ""),
     PLACE("smtp", "\"/var/spool/postfix/public/x400in\""),
+    KEY("policy", PATH, 1, 107, NULL, ""),
     PLACE("p1-listen", "\"127.0.0.1:10102\""),
     PLACE("mta", "\"127.0.0.1:102\""),
     KEY("mta-t-selector", SELECTOR, 0, 32, NULL, "octets"),

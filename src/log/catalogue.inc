@@ -458,9 +458,10 @@ EVENT(GATEWAY_BIND_REFUSED, 20505, WARNING, SECURITY,
 EVENT(GATEWAY_BUSY, 20506, WARNING, X400,
       "the gateway takes no mail from X.400: {detail}",
       "Mail waits in the MTA. Start the mail server, and check smtp in the node file.")
-EVENT(GATEWAY_NO_TABLES, 20507, WARNING, CONFIG,
-      "there is no socket for Postfix's tables beside {lmtp}: that path has more than {limit} octets",
-      "Postfix defers the mail about which it would ask. Shorten lmtp in the node file.")
+EVENT(GATEWAY_NO_POLICY, 20507, WARNING, CONFIG,
+      "Postfix cannot ask about recipients: {detail}",
+      "Postfix defers mail for X.400 from outside. The gateway's user must own the socket's "
+      "directory, and the unit must have it in ReadWritePaths. Then restart x400gw.")
 EVENT(GATEWAY_TO_X400, 20510, INFO, X400,
       "{mts-id}: from <{sender}> to X.400 (recipients: {recipients}, {size} octets)", "")
 EVENT(GATEWAY_MAIL_REFUSED, 20511, INFO, X400,

@@ -57,6 +57,10 @@ def test_guide_can_be_followed(tmp_path):
             for internet, x400 in addresses:
                 assert x400 in shell(f"x400ctl gateway map '{internet}'")
                 assert internet in shell(f"x400ctl gateway map '{x400}'")
+            # As a stranger, about whom smtpd asks the confined gateway from within its chroot.
+            shell('postconf mynetworks=; systemctl restart postfix')
+            assert '550 5.1.1 ' in machine.run('/usr/sbin/smtp-source', '-f', 'carol@example.org',
+                                               '-t', 'nobody@x400.example.com', '127.0.0.1').stderr
             shell('systemctl reload x400d x400gw; systemctl stop x400gw')
             assert machine.property('x400gw', 'Result') == 'success'
         finally:

@@ -176,6 +176,20 @@ def test_nobody_is_taken_whom_the_gateway_would_refuse(planned):
     office.gateway.start()
 
 
+def test_nobody_is_taken_whom_the_mta_would_refuse(planned):
+    """smtpd is in a chroot. Ann takes mail only from Erin, and Bob has left."""
+    planned.postfix.configure('-F', '*/inet/chroot = y')
+    office, erin = planned.start(), 'erin@example.net'
+    office.mta.ctl('set', 'ann', f'accept-from={office.x400(erin)}')
+    assert [rcpt(office, sender, BOB) for sender in ('"e r"@example.net', 'erin', f'{erin}.')] == \
+        ['250 2.1.5'] * 3
+    office.mta.ctl('set', 'bob', 'enabled=false')
+    assert [rcpt(office, *pair) for pair in ((CAROL, ANN), (erin, BOB))] == ['550 5.7.1', '550 5.2.1']
+    with office.postfix.session(OUTSIDE) as client:
+        assert not client.send_message(letter(From=erin))
+    assert erin in office.read('ann')
+
+
 def test_each_internet_recipient_is_reported(planned):
     """Delivered; at a host without DSN (Q152928); refused at RCPT; refused later."""
     planned.add_remote_host('old.example')

@@ -2,8 +2,6 @@
 """Mail that has to wait at the gateway, and comes again: to whom, how often, and who else waits."""
 import concurrent.futures
 import email
-import re
-import socket
 import threading
 
 import pytest
@@ -148,18 +146,6 @@ def test_recipients_that_are_too_many_follow_at_once(crossing, reply, again):
     assert [mail.recipients for mail in x.server.mails] == \
         [[EVE, 'kim@example.org']] + [['al@example.org']] * again
     assert len(told(x)) == (not again)
-
-
-def test_postfix_is_answered_however_its_questions_are_cut(crossing):
-    x = crossing()
-    asked = [f'recipient {x.internet("ann")}', f'notice {x.internet("nobody")}', f'sender {EVE}', 'other a']
-    with socket.socket(socket.AF_UNIX) as line:
-        line.settimeout(HANGS)
-        line.connect(f'{x.gateway.lmtp}.map')
-        for octet in ''.join(f'{len(text)}:{text},' for text in asked) + 'x':
-            line.sendall(octet.encode())
-        with line.makefile() as replies:
-            assert re.fullmatch(r'8:OK DUNNO,\d+:OK 550 5.1.1 .*,8:OK DUNNO,\d+:PERM .*,', replies.read())
 
 
 def test_mail_shares_an_association_if_the_mta_takes_no_second_one(crossing):

@@ -55,8 +55,8 @@ def test_what_waits_for_a_mapped_address(crossing, what):
     x.mta.ctl('set', gateway_dn(x.here), 'local-domains=example.org,example.net')
     changes = map_domain(x, 'example.org', f'OU1=Net; O=MailGate; {x.here.space}')
     x.mta.ctl('set', 'to gate', 'remote-port=1')
-    x.mta.ctl('set', 'bob', 'enabled=false')
-    assert x.codes(letter('is returned'), ['bob']) == ['250 2.0.0']
+    x.mta.ctl('set', 'bob', 'message-size-limit=1')
+    assert x.codes(letter('is returned', b'hello\r\n' * 200), ['bob']) == ['250 2.0.0']
     x.mta.send(x.here.user('ann'), [f'S=eve; OU1=Net; O=MailGate; {x.here.space}'])
     apply(x, changes[what])
     x.mta.ctl('set', 'to gate', f'remote-port={x.gate.port}')

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/api.h"
 
+#include "base/ascii.h"
+
 #include <curl/curl.h>
 #include <dlfcn.h>
 #include <pthread.h>
 #include <stdlib.h>
 
-enum { PATIENCE_S = 10, URL_MAX = 4 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
+enum { PATIENCE_S = 10, URL_MAX = 8 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
 
 struct api {
     pthread_mutex_t lock;
@@ -128,36 +130,91 @@ static void put_parameter(struct buf *target, const char *before, struct slice v
 {
     buf_text(target, before);
     for (size_t i = 0; i < value.len; i++) {
-        buf_u8(target, '%');
-        buf_hex(target, slice_sub(value, i, 1));
+        if (ascii_is_alpha(value.p[i]) || ascii_is_digit(value.p[i])) {
+            buf_u8(target, value.p[i]);
+        } else {
+            buf_u8(target, '%');
+            buf_hex(target, slice_sub(value, i, 1));
+        }
     }
 }
 
-int api_check_address(struct api *api, const struct or_address *address, const char *connector,
-                      struct why *why)
+struct route_query {
+    const char *address, *originator, *source; /* the last two may be NULL */
+};
+
+static int get_route(struct api *api, struct route_query q, json_t **answer, struct why *why)
 {
-    struct buf text, target;
-    json_t *answer = NULL;
+    struct buf target;
     int error;
 
-    buf_init(&text, LIMIT_ORADDR_TEXT);
     buf_init(&target, URL_MAX);
-    error = or_address_print(address, OR_TEXT_B, &text);
-    put_parameter(&target, "/v1/route?address=", buf_view(&text));
-    if (connector)
-        put_parameter(&target, "&source=", slice_str(connector));
-    if (error || !buf_cstr(&target))
-        error = why_no_memory(why);
-    else
-        error = api_get(api, buf_cstr(&target), &answer, why);
-    if (error == X4_ESYNTAX || (json_is_true(json_object_get(answer, "unknown")) &&
-                                !json_object_get(answer, "default-recipient")))
-        error =
-            why_set(why, X4_ENOTFOUND, "no such X.400 recipient: %.*s", SLICE_ARG(buf_view(&text)));
-    json_decref(answer);
-    buf_free(&text);
+    put_parameter(&target, "/v1/route?address=", slice_str(q.address));
+    if (q.originator)
+        put_parameter(&target, "&originator=", slice_str(q.originator));
+    if (q.source)
+        put_parameter(&target, "&source=", slice_str(q.source));
+    error = buf_cstr(&target) ? api_get(api, buf_cstr(&target), answer, why) : why_no_memory(why);
     buf_free(&target);
+    /* If x400d cannot read the originator as text, that is no fault of the recipient. */
+    if (error == X4_ESYNTAX && q.originator)
+        return get_route(api, (struct route_query){q.address, NULL, q.source}, answer, why);
     return error;
+}
+
+/* With an obstacle that a later x400d names, the mail goes on, and x400d reports. */
+static enum api_prospect prospect_of(const json_t *answer)
+{
+    static const char *const obstacles[] = {[API_RESTRICTED] = "restricted",
+                                            [API_DISABLED] = "disabled",
+                                            [API_FULL] = "full",
+                                            [API_CIRCLE] = "circle",
+                                            [API_EMPTY_LIST] = "empty-list"};
+    const char *obstacle = json_string_value(json_object_get(answer, "obstacle"));
+
+    for (enum api_prospect p = API_RESTRICTED; obstacle && p <= API_EMPTY_LIST; p++) {
+        if (strcmp(obstacle, obstacles[p]) == 0)
+            return p;
+    }
+    if (json_is_true(json_object_get(answer, "unknown")) &&
+        !json_object_get(answer, "default-recipient"))
+        return API_UNKNOWN;
+    return API_GOES_ON;
+}
+
+static int foresee(struct api *api, struct route_query q, struct why *why)
+{
+    json_t *answer = NULL, *second = NULL;
+    int result = get_route(api, q, &answer, why);
+    const char *stand_in = json_string_value(json_object_get(answer, "default-recipient"));
+
+    if (stand_in) /* what is redirected may go back over the connector */
+        result = get_route(api, (struct route_query){stand_in, q.originator, NULL}, &second, why);
+    if (!result)
+        result = (int)prospect_of(stand_in ? second : answer);
+    json_decref(answer);
+    json_decref(second);
+    return result == X4_ESYNTAX ? API_UNKNOWN : result;
+}
+
+int api_foresee(struct api *api, const struct api_question *q, struct why *why)
+{
+    struct buf to, from;
+    int result;
+
+    buf_init(&to, LIMIT_ORADDR_TEXT);
+    buf_init(&from, LIMIT_ORADDR_TEXT);
+    if (or_address_print(q->recipient, OR_TEXT_B, &to) || !buf_cstr(&to) ||
+        (q->originator && (or_address_print(q->originator, OR_TEXT_B, &from) || !buf_cstr(&from))))
+        result = why_no_memory(why);
+    else
+        result = foresee(api,
+                         (struct route_query){buf_cstr(&to), q->originator ? buf_cstr(&from) : NULL,
+                                              q->connector},
+                         why);
+    buf_free(&to);
+    buf_free(&from);
+    return result;
 }
 
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why)

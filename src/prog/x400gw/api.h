@@ -11,10 +11,26 @@ void api_free(struct api **api);
 
 /* target: "/v1/status". X4_ESYNTAX: x400d finds fault with the question; X4_ENET. */
 int api_get(struct api *api, const char *target, json_t **answer, struct why *why);
-/* Is there a recipient or a route for mail that comes over this connector, which may be NULL?
- * X4_ENOTFOUND: no. */
-int api_check_address(struct api *api, const struct or_address *address, const char *connector,
-                      struct why *why);
+
+struct api_question {
+    const struct or_address *recipient;
+    const struct or_address *originator; /* NULL: delivery restrictions are not looked at */
+    const char *connector;               /* over which the mail comes, or NULL */
+};
+
+enum api_prospect {
+    API_GOES_ON,
+    API_UNKNOWN,
+    API_RESTRICTED,
+    API_DISABLED,
+    API_FULL,
+    API_CIRCLE,
+    API_EMPTY_LIST,
+};
+
+/* What would x400d do now with a message that allows the default recipient? An api_prospect, or
+ * an error. */
+int api_foresee(struct api *api, const struct api_question *question, struct why *why);
 /* Has x400d taken a transfer with this MTS identifier, or local part of one? Appends its tracking
  * records of that to an array. X4_ENOTFOUND: no. */
 int api_find_arrival(struct api *api, struct slice id, json_t *arrivals, struct why *why);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/inbound.h"
 
+#include "mixer/addresses.h"
 #include "prog/x400gw/api.h"
 #include "prog/x400gw/arrival.h"
 #include "prog/x400gw/in_force.h"
@@ -31,22 +32,63 @@ struct smtp_reply inbound_check_sender(const struct gateway *g, const char *reve
     return reply;
 }
 
-static struct smtp_reply ask_mta(const struct gateway *g, const struct settings *s,
-                                 const struct or_address *address)
+/* A stranger reads this, so it names no deputy and no other setting. */
+static struct smtp_reply reply_for(enum api_prospect prospect, const struct or_address *recipient)
 {
-    struct why why;
+    static const struct {
+        const char *status, *text;
+    } refusals[] = {
+        [API_UNKNOWN] = {"5.1.1", "no such X.400 recipient"},
+        [API_RESTRICTED] = {"5.7.1", "this sender may not write to the X.400 recipient"},
+        [API_DISABLED] = {"5.2.1", "the X.400 mailbox is disabled"},
+        [API_FULL] = {"5.2.2", "the X.400 mailbox is full"},
+        [API_CIRCLE] = {"5.4.6", "mail for the X.400 recipient is redirected in a circle"},
+        [API_EMPTY_LIST] = {"5.2.4", "nobody gets the mail of the X.400 recipient"},
+    };
+    struct smtp_reply reply;
+    struct buf text;
 
-    switch (api_check_address(g->api, address, s->connector, &why)) {
-    case X4_OK: return smtp_reply_make(250, "2.1.5", "ok");
-    case X4_ENOTFOUND: return smtp_reply_make(550, "5.1.1", "%s", why.text);
-    default: return smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text);
+    if (prospect == API_GOES_ON)
+        return smtp_reply_make(250, "2.1.5", "ok");
+    buf_init(&text, LIMIT_ORADDR_TEXT);
+    or_address_print(recipient, OR_TEXT_B, &text);
+    reply = smtp_reply_make(550, refusals[prospect].status, "%s: %.*s", refusals[prospect].text,
+                            SLICE_ARG(buf_view(&text)));
+    buf_free(&text);
+    return reply;
+}
+
+/* The null sender is held neither to restrictions nor to quotas: it gets no bounce, its mail may
+ * become a report, which passes both, and a mail server verifies addresses for everybody with it.
+ */
+static struct smtp_reply ask_mta(const struct gateway *g, const struct mixer *m,
+                                 const char *reverse_path, struct api_question question,
+                                 enum inbound_stage stage)
+{
+    struct address_result from;
+    struct why why;
+    int prospect;
+
+    if (*reverse_path) {
+        const int error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
+
+        if (error)
+            return smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+        question.originator = &from.x400.address;
     }
+    prospect = api_foresee(g->api, &question, &why);
+    if (prospect < 0)
+        return smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text);
+    /* A queued mail may be the repetition of the very one that has filled the mailbox. */
+    if (prospect == API_FULL && (stage == INBOUND_QUEUED || !*reverse_path))
+        prospect = API_GOES_ON;
+    return reply_for((enum api_prospect)prospect, question.recipient);
 }
 
 /* An address that leads nowhere by now still takes notices, but only from the null sender: any
  * other mail would be refused after its data, and bounce. */
 struct smtp_reply inbound_check_recipient(const struct gateway *g, const char *reverse_path,
-                                          const char *recipient)
+                                          const char *recipient, enum inbound_stage stage)
 {
     const struct mixer_memory memory = state_memory(g->state);
     struct smtp_reply reply;
@@ -62,10 +104,12 @@ struct smtp_reply inbound_check_recipient(const struct gateway *g, const char *r
         return smtp_reply_make(451, "4.3.5", "%s", why.text);
     arena_init(&arena, ADDRESS_MEMORY);
     m = (struct mixer){s->mixer, &memory, &arena, wall_ms()};
-    error = mixer_check_recipient(&m, reverse_path ? reverse_path : "", recipient, &name, &reply);
+    error = mixer_check_recipient(&m, reverse_path, recipient, &name, &reply);
     if (!error && smtp_reply_positive(&reply) && g->api && !or_address_absent(&name.address))
-        reply = ask_mta(g, s, &name.address);
-    if (!error && smtp_reply_permanent(&reply) && reverse_path && !*reverse_path)
+        reply = ask_mta(
+            g, &m, reverse_path,
+            (struct api_question){.recipient = &name.address, .connector = s->connector}, stage);
+    if (!error && smtp_reply_permanent(&reply) && !*reverse_path)
         error = mixer_awaits_notices(&m, recipient, &awaits);
     if (error)
         reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));

@@ -5,10 +5,13 @@
 #include "prog/x400gw/spool.h"
 #include "smtp/envelope.h"
 
+/* The mail is only being offered to the mail server, or is in its queue. */
+enum inbound_stage { INBOUND_OFFERED, INBOUND_QUEUED };
+
 struct smtp_reply inbound_check_sender(const struct gateway *g, const char *reverse_path);
-/* reverse_path NULL: some sender who is allowed. */
+/* It also refuses a sender whom inbound_check_sender() would. */
 struct smtp_reply inbound_check_recipient(const struct gateway *g, const char *reverse_path,
-                                          const char *recipient);
+                                          const char *recipient, enum inbound_stage stage);
 /* Converts the message and gives it to the MTA. verdicts: one for each recipient, all zeros. */
 void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
                   struct smtp_reply *verdicts);

@@ -9,8 +9,8 @@ gateway_deps = [dep_lib_conf, dep_lib_confine, dep_lib_io, dep_lib_log, dep_lib_
 lib_gateway = static_library('gateway',
   ['api.c', 'arrival.c', 'assoc.c', 'attempt.c', 'convert.c', 'converter.c', 'converter_pool.c',
    'digest.c', 'frame.c', 'gateway.c', 'in_force.c', 'inbound.c', 'mailer.c', 'outbound.c',
-   'p1_pool.c', 'progress.c', 'quarantine.c', 'serve.c', 'serve_lmtp.c', 'serve_map.c', 'serve_p1.c',
-   'settings.c', 'spool.c', 'state.c', 'wire.c'],
+   'p1_pool.c', 'progress.c', 'quarantine.c', 'serve.c', 'serve_lmtp.c', 'serve_p1.c',
+   'serve_policy.c', 'settings.c', 'spool.c', 'state.c', 'wire.c'],
   c_args: [gateway_args, seldom_run], dependencies: gateway_deps)
 dep_lib_gateway = declare_dependency(link_with: lib_gateway, dependencies: gateway_deps)
 x400gw = executable('x400gw', 'main.c', c_args: gateway_args,

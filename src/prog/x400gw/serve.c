@@ -30,10 +30,10 @@ enum {
     CONVERTER_IDLE_MS = 2 * SECOND_MS,
     STOP_S = 30,
 };
-enum { LMTP, MAP, P1, LISTENERS };
+enum { LMTP, POLICY, P1, LISTENERS };
 
 static void (*const SERVERS[LISTENERS])(const struct gateway *g, int fd) = {
-    [LMTP] = serve_lmtp, [MAP] = serve_map, [P1] = serve_p1};
+    [LMTP] = serve_lmtp, [POLICY] = serve_policy, [P1] = serve_p1};
 
 struct worker {
     const struct gateway *gateway;
@@ -141,7 +141,7 @@ static unsigned accept_connections(struct server *s)
 
         for (size_t i = 0; i < LISTENERS; i++)
             fds[i] = (struct pollfd){full[i] ? -1 : s->listeners[i], POLLIN};
-        poll(fds, LISTENERS + 1, full[LMTP] || full[MAP] || full[P1] ? FULL_MS : -1);
+        poll(fds, LISTENERS + 1, full[LMTP] || full[POLICY] || full[P1] ? FULL_MS : -1);
         for (size_t i = 0; i < LISTENERS; i++)
             full[i] = fds[i].revents && !take_connection(s, i);
         if (!fds[LISTENERS].revents || read(s->signals, &got, sizeof(got)) <= 0)
@@ -177,30 +177,51 @@ static int share_socket(const struct conf_gateway_node *node, const char *path, 
     return X4_OK;
 }
 
-/* The socket for Postfix's questions lies beside that of LMTP, so x400gw-postfix knows both. */
+static int open_listener(struct server *s, size_t i, struct why *why)
+{
+    const struct conf_listener *at = &s->places[i];
+
+    s->listeners[i] = wire_listen(at, why);
+    if (s->listeners[i] < 0)
+        return why_set(why, s->listeners[i], "cannot listen on %s", why->text);
+    return *at->address == '/' ? share_socket(&s->gateway->node, at->address, why) : X4_OK;
+}
+
+static bool fits(int len)
+{
+    return len > 0 && (size_t)len < sizeof((struct conf_listener){.port = 0}.address);
+}
+
+/* An smtpd in a chroot sees only Postfix's queue directory, so x400gw-postfix makes x400gw there,
+ * beside public, where we send mail to. False: there is no such directory, and nobody will ask. */
+static bool find_policy_place(const struct conf_gateway_node *node, struct conf_listener *out)
+{
+    const char *given = conf_str(&node->keys, "policy"), *smtp = node->smtp.address;
+    const char *name = strrchr(smtp, '/');
+    const int queue = name ? (int)(name - smtp) - (int)strlen("/public") : 0;
+    char directory[sizeof(out->address)];
+
+    if (given)
+        return fits(snprintf(out->address, sizeof(out->address), "%s", given));
+    return queue > 0 && strncmp(smtp + queue, "/public/", strlen("/public/")) == 0 &&
+           fits(snprintf(directory, sizeof(directory), "%.*s/x400gw", queue, smtp)) &&
+           access(directory, F_OK) == 0 &&
+           fits(snprintf(out->address, sizeof(out->address), "%s/policy", directory));
+}
+
 static int open_listeners(struct server *s, struct why *why)
 {
     const struct conf_gateway_node *node = &s->gateway->node;
-    const size_t room = sizeof(node->lmtp.address) - sizeof(".map");
-    int error = X4_OK;
+    int error;
 
     s->places[LMTP] = node->lmtp;
     s->places[P1] = node->p1;
-    if (*node->lmtp.address == '/' && strlen(node->lmtp.address) <= room)
-        snprintf(s->places[MAP].address, sizeof(s->places[MAP].address), "%.*s.map", (int)room,
-                 node->lmtp.address);
-    else if (*node->lmtp.address == '/') /* no error, since other mail servers do without */
-        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_NO_TABLES, EV_STR("lmtp", node->lmtp.address),
-                      EV_INT("limit", room));
-    for (size_t i = 0; i < LISTENERS && !error; i++) {
-        if (!*s->places[i].address)
-            continue;
-        s->listeners[i] = wire_listen(&s->places[i], why);
-        if (s->listeners[i] < 0)
-            return why_set(why, s->listeners[i], "cannot listen on %s", why->text);
-        if (*s->places[i].address == '/')
-            error = share_socket(node, s->places[i].address, why);
-    }
+    error = open_listener(s, LMTP, why);
+    if (!error)
+        error = open_listener(s, P1, why);
+    /* Without this one, mail from within and to the Internet still goes on. */
+    if (!error && find_policy_place(node, &s->places[POLICY]) && open_listener(s, POLICY, why))
+        GATEWAY_EVENT(s->gateway, EVENT_GATEWAY_NO_POLICY, EV_STR("detail", why->text));
     return error;
 }
 

@@ -10,5 +10,5 @@ void serve_block_signals(void);
 
 /* One connection each, which they close. */
 void serve_lmtp(const struct gateway *g, int fd);
-void serve_map(const struct gateway *g, int fd);
+void serve_policy(const struct gateway *g, int fd);
 void serve_p1(const struct gateway *g, int fd);

@@ -56,8 +56,9 @@ static void on_recipient(struct session *s)
     const struct smtp_envelope *e = smtp_server_envelope(s->server);
     const char *recipient = e->recipients[e->recipient_count - 1].address;
     const struct smtp_reply reply =
-        s->refusal.code ? s->refusal
-                        : inbound_check_recipient(s->gateway, e->reverse_path, recipient);
+        s->refusal.code
+            ? s->refusal
+            : inbound_check_recipient(s->gateway, e->reverse_path, recipient, INBOUND_QUEUED);
 
     if (!smtp_reply_positive(&reply) && !smtp_reply_permanent(&reply))
         s->refusal = reply;
