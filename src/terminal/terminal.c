@@ -5,6 +5,9 @@
 #include "text/utf8.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -132,6 +135,45 @@ void terminal_expect_data(void)
     fflush(stdout);
     if (!isatty(STDOUT_FILENO))
         output.mode = AS_DATA;
+}
+
+void terminal_error(const char *format, ...)
+{
+    char line[BLOCK];
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(line, sizeof(line), format, args);
+    va_end(args);
+    for (char *c = line; (c = strpbrk(c, "\n\t")) != NULL;)
+        *c = '?';
+    fprintf(stderr, "%s\n", line);
+}
+
+static int close_guarded(void *cookie)
+{
+    struct guard *g = cookie;
+    const int result = close(g->fd);
+
+    free(g);
+    return result;
+}
+
+FILE *terminal_open_output(const char *path)
+{
+    const cookie_io_functions_t functions = {.write = write_guarded, .close = close_guarded};
+    const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY | O_CLOEXEC, 0666);
+    struct guard *g = fd < 0 ? NULL : malloc(sizeof(*g));
+    FILE *stream = g ? fopencookie(g, "w", functions) : NULL;
+
+    if (stream) {
+        *g = (struct guard){.fd = fd, .mode = isatty(fd) ? AS_TEXT : AS_DATA};
+    } else if (fd >= 0) {
+        close(fd);
+        free(g);
+        errno = ENOMEM;
+    }
+    return stream;
 }
 
 void terminal_command(FILE *to, const char *sequence)

@@ -17,5 +17,10 @@ void terminal_expect_json(void);
 /* The rest of standard output is data, such as a file: it passes unchanged, unless it goes to a
  * terminal. */
 void terminal_expect_data(void);
+/* Writes one line to standard error. Line feeds and tabs in it become '?' too, so that an argument
+ * cannot begin a line that looks like the program's own. */
+__attribute__((format(printf, 1, 2))) void terminal_error(const char *format, ...);
+/* Opens a file for data as fopen(path, "w") does, with the same guard if it is a terminal. */
+FILE *terminal_open_output(const char *path);
 /* Writes a sequence of the program's own to stdout or stderr. */
 void terminal_command(FILE *to, const char *sequence);

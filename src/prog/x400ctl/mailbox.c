@@ -295,7 +295,7 @@ static ssize_t write_output(void *ctx, const char *data, size_t len)
     struct output *out = ctx;
 
     if (!out->file)
-        out->file = fopen(out->path, "wbe");
+        out->file = terminal_open_output(out->path);
     if (out->file && fwrite(data, 1, len, out->file) == len)
         return (ssize_t)len;
     out->error = errno;

@@ -2,6 +2,8 @@
 /* Output for people. */
 #include "prog/x400ctl/ctl.h"
 
+#include "terminal/terminal.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -21,9 +23,7 @@ int complain(int status, const char *format, ...)
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     fflush(stdout); /* what was printed before stands before it, wherever both go */
-    fputs("x400ctl: ", stderr);
-    fputs(text, stderr);
-    fputc('\n', stderr);
+    terminal_error("x400ctl: %s", text);
     return status;
 }
 

@@ -39,12 +39,13 @@ static bool check_by(read_address *read, const char *what, const char *value)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
     good = read(slice_str(value), &arena, &address, &why) == X4_OK;
-    if (!good)
-        complain(0,
-                 "%s: '%s' is not an O/R address: %s\n"
-                 "Write it as 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB' or "
-                 "'/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/'",
-                 what, value, buf_cstr(&why) ? buf_cstr(&why) : "malformed");
+    if (!good) {
+        complain(0, "%s: '%s' is not an O/R address: %s", what, value,
+                 buf_cstr(&why) ? buf_cstr(&why) : "malformed");
+        fputs("Write it as 'G=Ann; S=Smith; O=London; P=ACME; A= ; C=GB' or "
+              "'/G=Ann/S=Smith/O=London/PRMD=ACME/ADMD= /C=GB/'\n",
+              stderr);
+    }
     buf_free(&why);
     arena_free(&arena);
     return good;

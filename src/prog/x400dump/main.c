@@ -69,8 +69,8 @@ static bool set_port(struct settings *s, const char *text)
 
     if (*text == '\0' || *end != '\0' || port < 1 || port > PORT_MAX ||
         s->params.port_count == DUMP_PORTS_MAX) {
-        fprintf(stderr, "x400dump: port \"%s\": a number from 1 to %d, at most %d times\n", text,
-                PORT_MAX, DUMP_PORTS_MAX);
+        terminal_error("x400dump: port \"%s\": a number from 1 to %d, at most %d times", text,
+                       PORT_MAX, DUMP_PORTS_MAX);
         return false;
     }
     s->params.ports[s->params.port_count++] = (uint16_t)port;
@@ -87,8 +87,7 @@ static bool set_type(struct settings *s, const char *text)
             return true;
         }
     }
-    fprintf(stderr, "x400dump: type \"%s\": one of auto, capture, apdu, content, bind, tree\n",
-            text);
+    terminal_error("x400dump: type \"%s\": one of auto, capture, apdu, content, bind, tree", text);
     return false;
 }
 
@@ -148,8 +147,8 @@ static bool read_file(const char *name, struct buf *to)
     bool fine = f && read_all(f, to);
 
     if (!fine)
-        fprintf(stderr, "x400dump: %s: %s\n", name,
-                to->error ? "the file is too big" : strerror(errno));
+        terminal_error("x400dump: %s: %s", name,
+                       to->error ? "the file is too big" : strerror(errno));
     if (f && !standard)
         fclose(f);
     return fine;
@@ -176,9 +175,10 @@ static int dump_one(const struct settings *s, const char *name, bool several)
             printf("==> %s\n", name);
         error = dump_file(&s->params, buf_view(&file), &out);
         if (error)
-            fprintf(stderr, "x400dump: %s: %s\n", name,
-                    error == X4_EUNSUPP ? "neither a capture nor X.400 in BER, or not of that type"
-                                        : x4_strerror(error));
+            terminal_error("x400dump: %s: %s", name,
+                           error == X4_EUNSUPP
+                               ? "neither a capture nor X.400 in BER, or not of that type"
+                               : x4_strerror(error));
         else
             status = out.problems ? EXIT_BROKEN : EXIT_FINE;
     }
@@ -205,7 +205,7 @@ int main(int argc, char **argv)
         status = one > status ? one : status;
     }
     if (fflush(stdout) || ferror(stdout)) {
-        fprintf(stderr, "x400dump: writing: %s\n", strerror(errno));
+        terminal_error("x400dump: writing: %s", strerror(errno));
         return EXIT_FAILED;
     }
     return status;

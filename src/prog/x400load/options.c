@@ -4,6 +4,7 @@
 
 #include "ber/constraint.h"
 #include "p1/p1_bind.h"
+#include "terminal/terminal.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -289,7 +290,7 @@ static int check(const struct load_settings *s, bool words_left)
         wrong = "--password must have at most 62 characters of ASCII";
     if (!wrong)
         return -1;
-    fprintf(stderr, "x400load: %s; try --help\n", wrong);
+    terminal_error("x400load: %s; try --help", wrong);
     return EXIT_USAGE;
 }
 
@@ -316,7 +317,7 @@ int options_parse(int argc, char **argv, struct load_settings *out)
         }
         if (option == '?' || !set_option(out, option, optarg)) {
             if (option != '?')
-                fprintf(stderr, "x400load: --%s: invalid value \"%s\"\n", name_of(option), optarg);
+                terminal_error("x400load: --%s: invalid value \"%s\"", name_of(option), optarg);
             fputs("x400load: try --help\n", stderr);
             return EXIT_USAGE;
         }
