@@ -6,7 +6,8 @@
 
 enum { INDENT = 2 };
 
-static void dump_nodes(struct ber_walk *walk, unsigned indent, struct buf *out);
+static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_calendar *calendar,
+                       struct buf *out);
 
 static void put_indent(struct buf *out, unsigned indent)
 {
@@ -26,7 +27,8 @@ static void end_line(const struct ber_node *node, struct buf *out)
 }
 
 /* The rest of its line, and its children. */
-static void dump_node(const struct ber_node *node, unsigned indent, struct buf *out)
+static void dump_node(const struct ber_node *node, unsigned indent,
+                      const struct ber_calendar *calendar, struct buf *out)
 {
     struct ber_walk children;
 
@@ -38,14 +40,15 @@ static void dump_node(const struct ber_node *node, unsigned indent, struct buf *
         buf_u8(out, '\n');
     } else if (!ber_walk_into(node, &children)) {
         ber_print_value(node, out);
+        ber_print_date(node, calendar, out);
         end_line(node, out);
     } else if (node->type) {
         buf_text(out, node->type->name);
         end_line(node, out);
-        dump_nodes(&children, indent + INDENT, out);
+        dump_nodes(&children, indent + INDENT, calendar, out);
     } else {
         buf_text(out, node->tlv.indefinite ? "{ (indefinite)\n" : "{\n");
-        dump_nodes(&children, indent + INDENT, out);
+        dump_nodes(&children, indent + INDENT, calendar, out);
         put_indent(out, indent);
         buf_text(out, "}\n");
     }
@@ -66,7 +69,8 @@ static void put_label(const struct ber_walk *walk, const struct ber_node *node, 
     }
 }
 
-static void dump_nodes(struct ber_walk *walk, unsigned indent, struct buf *out)
+static void dump_nodes(struct ber_walk *walk, unsigned indent, const struct ber_calendar *calendar,
+                       struct buf *out)
 {
     struct ber_node node;
 
@@ -74,18 +78,20 @@ static void dump_nodes(struct ber_walk *walk, unsigned indent, struct buf *out)
         put_indent(out, indent);
         if (!node.error)
             put_label(walk, &node, out);
-        dump_node(&node, indent, out);
+        dump_node(&node, indent, calendar, out);
     }
 }
 
-void ber_dump_tree(struct slice in, unsigned indent, struct buf *out)
+void ber_dump_tree_dated(struct slice in, unsigned indent, const struct ber_calendar *calendar,
+                         struct buf *out)
 {
     struct ber_walk walk = ber_walk(in);
 
-    dump_nodes(&walk, indent, out);
+    dump_nodes(&walk, indent, calendar, out);
 }
 
-void ber_dump(const struct ber_type *type, struct slice in, unsigned indent, struct buf *out)
+void ber_dump_dated(const struct ber_type *type, struct slice in, unsigned indent,
+                    const struct ber_calendar *calendar, struct buf *out)
 {
     struct ber_walk walk = ber_walk(in);
     struct ber_node node;
@@ -94,10 +100,20 @@ void ber_dump(const struct ber_type *type, struct slice in, unsigned indent, str
 
     put_indent(out, indent);
     if (!error && ber_walk_next(&walk, &node) && ber_node_read_as(&node, type)) {
-        dump_node(&node, indent, out);
+        dump_node(&node, indent, calendar, out);
         return;
     }
     buf_printf(out, "%s (not decoded: %s)\n", type ? type->name : "value",
                error ? x4_strerror(error) : "another tag was expected");
-    ber_dump_tree(in, indent + INDENT, out);
+    ber_dump_tree_dated(in, indent + INDENT, calendar, out);
+}
+
+void ber_dump_tree(struct slice in, unsigned indent, struct buf *out)
+{
+    ber_dump_tree_dated(in, indent, NULL, out);
+}
+
+void ber_dump(const struct ber_type *type, struct slice in, unsigned indent, struct buf *out)
+{
+    ber_dump_dated(type, in, indent, NULL, out);
 }

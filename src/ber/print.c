@@ -184,3 +184,13 @@ void ber_print_value(const struct ber_node *node, struct buf *out)
     else
         ber_print_hex(tlv->value, out);
 }
+
+void ber_print_date(const struct ber_node *node, const struct ber_calendar *calendar,
+                    struct buf *out)
+{
+    const bool is_time =
+        node->type ? node->type->kind == BER_UTCTIME : node->tlv.tag == BER_T_UTCTIME;
+
+    if (calendar && is_time && !node->error && !node->tlv.constructed)
+        calendar->explain(node->tlv.value, calendar->now_ms, out);
+}

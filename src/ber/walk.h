@@ -51,3 +51,17 @@ void ber_print_type(const struct ber_node *node, struct buf *out);
 void ber_print_value(const struct ber_node *node, struct buf *out);
 void ber_print_text(struct slice s, struct buf *out);
 void ber_print_hex(struct slice s, struct buf *out);
+
+/* A UTCTime has no century. The layers above have the rule for it, and the clock. */
+struct ber_calendar {
+    void (*explain)(struct slice utctime, int64_t now_ms, struct buf *out);
+    int64_t now_ms;
+};
+/* Appends what the calendar says of a node that is a UTCTime; calendar may be NULL. */
+void ber_print_date(const struct ber_node *node, const struct ber_calendar *calendar,
+                    struct buf *out);
+/* As ber_dump() and ber_dump_tree(), with that behind each time. */
+void ber_dump_dated(const struct ber_type *type, struct slice in, unsigned indent,
+                    const struct ber_calendar *calendar, struct buf *out);
+void ber_dump_tree_dated(struct slice in, unsigned indent, const struct ber_calendar *calendar,
+                         struct buf *out);

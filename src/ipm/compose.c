@@ -4,6 +4,8 @@
 
 #include "base/error.h"
 #include "ipm/nest.h"
+#include "ipm/part.h"
+#include "text/ascii_text.h"
 
 enum {
     SUBJECT_MAX = 128,          /* ub-subject-field */
@@ -87,8 +89,28 @@ static void add_value(struct composer *c, struct ipm_heading *h, struct slice ty
     add_extension(h, (struct ipm_extension){.type = type, .value = tlv});
 }
 
-static void set_subject(struct composer *c, const char *subject, struct ipm_heading *h)
+/* Absent: the subject is not the quoted one after a prefix, or that is too long. */
+static struct slice repeat_subject(struct composer *c, struct slice subject, struct slice quoted)
 {
+    const struct slice text = ipm_text(quoted, CHARSET_T61, &c->arena);
+    struct slice prefix;
+    struct buf octets;
+
+    if (!text.len || text.len > subject.len)
+        return SLICE_NONE;
+    prefix = slice_sub(subject, 0, subject.len - text.len);
+    if (!slice_eq(slice_from(subject, prefix.len), text) || !text_is_ascii(prefix) ||
+        prefix.len + quoted.len > SUBJECT_MAX)
+        return SLICE_NONE;
+    buf_init(&octets, SUBJECT_MAX);
+    buf_slice(&octets, prefix);
+    buf_slice(&octets, quoted);
+    return composer_keep(c, &octets);
+}
+
+static void set_subject(struct composer *c, const struct ipm_message *m, struct ipm_heading *h)
+{
+    const char *subject = m->subject;
     struct or_universal_string wide = {.raw = SLICE_NONE};
     struct buf characters;
     bool lost = false;
@@ -97,6 +119,9 @@ static void set_subject(struct composer *c, const char *subject, struct ipm_head
         return;
     if (!utf8_valid(slice_str(subject)))
         composer_fail(c, X4_EINVAL);
+    h->subject = repeat_subject(c, slice_str(subject), m->quoted_subject);
+    if (slice_present(h->subject))
+        return;
     h->subject = composer_text(c, slice_str(subject), CHARSET_T61, SUBJECT_MAX, &lost);
     if (!lost)
         return;
@@ -152,7 +177,7 @@ static void set_heading(struct composer *c, const struct ipm_message *m, struct 
     }
     h->obsoleted_ipms = identifiers(c, &m->obsoletes);
     h->related_ipms = identifiers(c, &m->related);
-    set_subject(c, m->subject, h);
+    set_subject(c, m, h);
     h->expiry_time = composer_utctime(c, m->expiry_time);
     h->reply_time = composer_utctime(c, m->reply_time);
     h->reply_recipients = descriptors(c, &m->reply_to);

@@ -11,6 +11,7 @@
 struct text_writer {
     struct speller speller;
     uint8_t before;
+    bool keeps_lines;
 };
 
 struct survey {
@@ -103,7 +104,7 @@ static size_t write_block(void *state, struct slice in, bool more, struct buf *o
 
     buf_init(&lines, 2 * in.len);
     for (size_t i = 0; i < in.len; w->before = in.p[i++]) {
-        if (in.p[i] == '\n' && w->before != '\r') {
+        if (in.p[i] == '\n' && w->before != '\r' && !w->keeps_lines) {
             buf_slice(&lines, slice_sub(in, from, i - from));
             buf_u8(&lines, '\r');
             from = i;
@@ -119,7 +120,7 @@ static size_t write_block(void *state, struct slice in, bool more, struct buf *o
 
 void compose_text(struct composer *c, const struct ipm_new_part *part, struct ipm_source utf8)
 {
-    struct text_writer w = {.before = 0};
+    struct text_writer w = {.keeps_lines = part->keeps_lines};
     const struct ipm_filter filter = {write_block, &w, sizeof(w)};
     struct ipm_nest nest = {.out = &c->out};
     struct ipm_text_form form;

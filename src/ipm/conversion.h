@@ -48,12 +48,15 @@ void ipm_types_add_basic(struct ipm_types *types, uint32_t tag);
 void ipm_types_add_set(struct ipm_types *types, int64_t registration);
 void ipm_types_add_text(struct ipm_types *types, struct ipm_text_form form);
 
-/* ---- convert_text.c, convert_file.c, to_1984.c ----------------------------------------------- */
+/* ---- convert_text.c, convert_interchange.c, convert_file.c, to_1984.c ------------------------ */
 
 /* Sets c->text, which the last step clears. sets: the parameters of a general text. */
 int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
                    const struct ber_list *sets);
 int ipm_text_step(struct ipm_conversion *c);
+/* text: the octets of the part. X4_ENOTFOUND: they are no interchange. */
+int ipm_convert_interchange(struct ipm_conversion *c, const struct ipm_located *x,
+                            const struct ipm_source *text);
 int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x);
 int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x);
 int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);

@@ -163,6 +163,14 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
         c->census = arena_alloc(c->arena, sizeof(*c->census));
     if (!t || !c->census)
         return X4_ENOMEM;
+    ipm_pieces_init(&octets, &c->out->source, c->arena);
+    error = ipm_gather_text(&c->elements, *x, true, &octets);
+    if (!error)
+        error = ipm_pieces_source(&octets, &t->octets);
+    if (!error)
+        error = c->target.first_edition ? X4_ENOTFOUND : ipm_convert_interchange(c, x, &t->octets);
+    if (error != X4_ENOTFOUND)
+        return error;
     if (!choose_decoder(&c->target, x->type, sets, &t->recoder.from))
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (c->target.first_edition)
@@ -170,7 +178,5 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
     t->nest.out = c->out;
     c->text = t;
     begin_census(c);
-    ipm_pieces_init(&octets, &c->out->source, c->arena);
-    error = ipm_gather_text(&c->elements, *x, &octets);
-    return error ? error : ipm_pieces_source(&octets, &t->octets);
+    return X4_OK;
 }

@@ -5,11 +5,14 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "ber/walk.h"
+#include "mts/time.h"
 
 enum { STEP = 2, OID_TEXT = 256 };
 
 struct dump {
     struct arena arena;
+    struct ber_calendar calendar;
     struct buf *out;
     unsigned depth;
 };
@@ -33,9 +36,9 @@ static void dump_value(struct dump *d, const struct ber_type *type, struct slice
                        unsigned indent)
 {
     if (type)
-        ber_dump(type, tlv, indent, d->out);
+        ber_dump_dated(type, tlv, indent, &d->calendar, d->out);
     else
-        ber_dump_tree(tlv, indent, d->out);
+        ber_dump_tree_dated(tlv, indent, &d->calendar, d->out);
 }
 
 /* ---- extensions ----------------------------------------------------------------------------- */
@@ -66,7 +69,7 @@ static void dump_heading(struct dump *d, struct slice tlv, unsigned indent)
 {
     struct ipm_heading h;
 
-    ber_dump(&ipm_type_heading, tlv, indent, d->out);
+    ber_dump_dated(&ipm_type_heading, tlv, indent, &d->calendar, d->out);
     if (ber_decode(&ipm_type_heading, tlv, &d->arena, &h, NULL, NULL))
         return;
     dump_extensions(d, &h.extensions, indent + STEP);
@@ -123,7 +126,8 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
         if (slice_present(parameters))
             dump_value(d, ipm_extended_parameters_type(type), parameters, indent + 2 * STEP);
         else
-            ber_dump(&ber_type_external, part->parameters->raw, indent + 2 * STEP, d->out);
+            ber_dump_dated(&ber_type_external, part->parameters->raw, indent + 2 * STEP,
+                           &d->calendar, d->out);
     }
     line(d, indent + STEP, "data:");
     if (type == IPM_EXT_MESSAGE || type == IPM_EXT_NOTIFICATION || type == IPM_EXT_CONTENT)
@@ -131,7 +135,7 @@ static void dump_extended(struct dump *d, const struct ipm_extended_part *part, 
     else if (slice_present(data))
         dump_value(d, ipm_extended_data_type(type), data, indent + 2 * STEP);
     else
-        ber_dump(&ber_type_external, part->data.raw, indent + 2 * STEP, d->out);
+        ber_dump_dated(&ber_type_external, part->data.raw, indent + 2 * STEP, &d->calendar, d->out);
 }
 
 static void dump_part(struct dump *d, struct slice tlv, unsigned indent)
@@ -139,15 +143,16 @@ static void dump_part(struct dump *d, struct slice tlv, unsigned indent)
     struct ipm_body_part part;
 
     if (ber_decode(&ipm_type_body_part, tlv, &d->arena, &part, NULL, NULL)) {
-        ber_dump(&ipm_type_body_part, tlv, indent, d->out);
+        ber_dump_dated(&ipm_type_body_part, tlv, indent, &d->calendar, d->out);
     } else if (part.which == IPM_BODY_EXTENDED) {
         dump_extended(d, &part.extended, tlv, indent);
     } else if (part.which == IPM_BODY_MESSAGE) {
         line(d, indent, "message:");
-        ber_dump(&ipm_type_message_parameters, part.message.parameters.raw, indent + STEP, d->out);
+        ber_dump_dated(&ipm_type_message_parameters, part.message.parameters.raw, indent + STEP,
+                       &d->calendar, d->out);
         dump_nested(d, tlv, indent + STEP);
     } else {
-        ber_dump(&ipm_type_body_part, tlv, indent, d->out);
+        ber_dump_dated(&ipm_type_body_part, tlv, indent, &d->calendar, d->out);
     }
 }
 
@@ -160,7 +165,7 @@ static void dump_ipm(struct dump *d, struct slice in, unsigned indent)
 
     line(d, indent, "IPM");
     if (ber_next(&in, &heading) || ber_next(&in, &body)) {
-        ber_dump_tree(in, indent + STEP, d->out);
+        ber_dump_tree_dated(in, indent + STEP, &d->calendar, d->out);
         return;
     }
     dump_heading(d, heading.raw, indent + STEP);
@@ -170,7 +175,7 @@ static void dump_ipm(struct dump *d, struct slice in, unsigned indent)
         struct ber_tlv part;
 
         if (ber_next(&in, &part)) {
-            ber_dump_tree(in, indent + 2 * STEP, d->out);
+            ber_dump_tree_dated(in, indent + 2 * STEP, &d->calendar, d->out);
             return;
         }
         buf_printf(d->out, "%*sBodyPart %zu\n", (int)(indent + 2 * STEP), "", i);
@@ -182,7 +187,7 @@ static void dump_ipn(struct dump *d, struct slice tlv, unsigned indent)
 {
     struct ipm_information_object object;
 
-    ber_dump(&ipm_type_information_object, tlv, indent, d->out);
+    ber_dump_dated(&ipm_type_information_object, tlv, indent, &d->calendar, d->out);
     if (ber_decode(&ipm_type_information_object, tlv, &d->arena, &object, NULL, NULL))
         return;
     dump_extensions(d, &object.ipn.notification_extensions, indent + STEP);
@@ -200,9 +205,9 @@ static void dump_content(struct dump *d, struct slice content, unsigned indent)
         dump_ipn(d, content, indent);
 }
 
-void ipm_dump(struct slice content, unsigned indent, struct buf *out)
+void ipm_dump(struct slice content, unsigned indent, int64_t now_ms, struct buf *out)
 {
-    struct dump d = {.out = out};
+    struct dump d = {.calendar = {mts_utctime_explain, now_ms}, .out = out};
 
     arena_init(&d.arena, LIMIT_ENVELOPE_ARENA + content.len * 4);
     dump_content(&d, content, indent);

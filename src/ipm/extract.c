@@ -3,6 +3,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "ipm/interchange.h"
 #include "ipm/types.h"
 #include "text/control.h"
 #include "text/utf8.h"
@@ -10,9 +11,7 @@
 #include <inttypes.h>
 
 enum {
-    ESC = 0x1b,
-    NAME_MAX_OCTETS = 255,  /* of a file name, on most systems */
-    INTERCHANGE_HEAD = 128, /* enough for designations, UNA and the beginning of UNB */
+    NAME_MAX_OCTETS = 255, /* of a file name, on most systems */
     SETS_NAMED = 8,
     LABEL_MAX = 40, /* of a character set, RFC 2978 2.3 */
 };
@@ -124,89 +123,17 @@ const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena)
     return counted ? counted : "some of its characters cannot be read";
 }
 
-/* ---- EDIFACT --------------------------------------------------------------------------------- */
-
-/* An escape sequence is ESC, intermediate octets of column 2, and a final one (ISO 2022 13.1). */
-static struct slice skip_escapes(struct slice text)
-{
-    while (text.len && text.p[0] == ESC) {
-        size_t n = 1;
-
-        while (n < text.len && text.p[n] >> 4 == 2)
-            n++;
-        text = slice_from(text, n + 1);
-    }
-    return text;
-}
-
-static struct slice skip_blanks(struct slice text)
-{
-    while (text.len && (text.p[0] == ' ' || text.p[0] == '\r' || text.p[0] == '\n'))
-        text = slice_from(text, 1);
-    return text;
-}
-
-static bool begins_with(struct slice text, const char *beginning)
-{
-    return slice_eq(slice_sub(text, 0, strlen(beginning)), slice_str(beginning));
-}
-
-/* The syntax identifier, such as "UNOC", of an interchange (ISO 9735); absent: it is none. UNA
- * and its six separators may stand before the header, whose tag is followed by one of them. */
-static struct slice syntax_identifier(struct slice text)
-{
-    enum { UNA_LEN = 9, TAG_LEN = 4, IDENTIFIER_LEN = 4 };
-    uint8_t separator = '+';
-
-    if (begins_with(text, "\xef\xbb\xbf")) /* a byte order mark */
-        text = slice_from(text, 3);
-    text = skip_blanks(text);
-    if (begins_with(text, "UNA") && text.len > UNA_LEN) {
-        separator = text.p[4];
-        text = skip_blanks(slice_from(text, UNA_LEN));
-    }
-    if (text.len < TAG_LEN + IDENTIFIER_LEN || !begins_with(text, "UNB") ||
-        (text.p[3] != separator && text.p[3] != 0x1d)) /* IS3 is the default of level B */
-        return SLICE_NONE;
-    return slice_sub(text, TAG_LEN, IDENTIFIER_LEN);
-}
-
-int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena, struct ipm_source *out)
-{
-    const struct ipm_source *sent = &part->undecoded;
-    uint8_t head[INTERCHANGE_HEAD];
-    const size_t len = sent->len < sizeof(head) ? (size_t)sent->len : sizeof(head);
-    struct slice text, syntax;
-    size_t escapes;
-    int error;
-
-    if (part->about.kind != IPM_PART_TEXT)
-        return X4_ENOTFOUND;
-    error = ipm_source_read(sent, 0, head, len);
-    if (error)
-        return error;
-    text = skip_escapes(slice_make(head, len));
-    syntax = syntax_identifier(text);
-    if (!slice_present(syntax))
-        return X4_ENOTFOUND;
-    escapes = len - text.len;
-    /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
-     * for a letter and chose a set for it, which decoding undoes. */
-    if (escapes && !part->reading.lost && slice_eq(syntax, SLICE_LIT("UNOW"))) {
-        *out = part->data;
-        return X4_OK;
-    }
-    return ipm_source_run(sent, escapes, sent->len - escapes, arena, out);
-}
-
 /* ---- saving ---------------------------------------------------------------------------------- */
 
 int ipm_extract(const struct ipm_opened_part *part, enum ipm_extraction how, struct arena *arena,
                 struct ipm_source *out)
 {
     if (part->about.kind == IPM_PART_TEXT && how == IPM_EXTRACT_USUAL) {
-        const int error = ipm_interchange(part, arena, out);
+        struct ipm_verbatim data;
+        const int error = ipm_interchange(part, arena, &data);
 
+        if (!error)
+            *out = data.octets;
         if (error != X4_ENOTFOUND)
             return error;
         *out = text_is_doubtful(&part->reading) ? part->undecoded : part->data;

@@ -17,14 +17,8 @@ struct slice ipm_file_charset(const struct ipm_opened_part *part);
 /* One line that says why the part cannot be read, or not without loss. NULL: it can. */
 const char *ipm_warning(const struct ipm_opened_part *part, struct arena *arena);
 
-/* Finds the EDIFACT interchange that a text part holds. An interchange names its own character set
- * (UNB+UNOC), so these are the octets that were sent, without the escape sequences before them.
- * X4_ENOTFOUND: the part holds none. */
-int ipm_interchange(const struct ipm_opened_part *part, struct arena *arena,
-                    struct ipm_source *out);
-
 enum ipm_extraction {
-    IPM_EXTRACT_USUAL,    /* a text as UTF-8, unless it is EDIFACT or has a warning */
+    IPM_EXTRACT_USUAL,    /* a text as UTF-8, unless it is an interchange or has a warning */
     IPM_EXTRACT_ORIGINAL, /* every text as it was sent */
 };
 /* The octets that are saved of a part: the file, the text, the forwarded content; of what we do not

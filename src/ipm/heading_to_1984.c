@@ -6,11 +6,15 @@
 #include "base/limits.h"
 #include "ipm/part.h"
 #include "oraddr/to_1984.h"
-#include "text/charset.h"
+#include "text/decoder.h"
+#include "text/spelling.h"
+#include "text/transfer.h"
 
 enum {
     FREE_FORM_MAX = 64, /* ub-free-form-name */
-    NAMES_MAX = 32,     /* relative names of a directory name that are shown */
+    SUBJECT_MAX = 128,  /* ub-subject-field */
+    WORD_OCTETS = 39, /* of an encoded word, so that it fits into a line of 76 behind "Subject: " */
+    NAMES_MAX = 32,   /* relative names of a directory name that are shown */
 };
 
 /* Appends what becomes of a member; nothing: it is left out. */
@@ -252,23 +256,80 @@ static bool take_fields(struct ipm_edit *e, struct slice list)
     return true;
 }
 
+static void put_encoded_words(struct slice utf8, struct buf *out)
+{
+    while (utf8.len) {
+        uint8_t digits[WORD_OCTETS / 3 * 4];
+        size_t len = utf8.len < WORD_OCTETS ? utf8.len : WORD_OCTETS;
+
+        while (len > 1 && len < utf8.len && (utf8.p[len] & 0xc0) == 0x80)
+            len--;
+        buf_text(out, " =?UTF-8?B?");
+        buf_append(out, digits, base64_write(slice_sub(utf8, 0, len), digits));
+        buf_text(out, "?=\r\n");
+        utf8 = slice_from(utf8, len);
+    }
+}
+
+static bool has_subject(struct slice fields)
+{
+    const struct slice name = SLICE_LIT("Subject:");
+
+    for (size_t i = 0; i < fields.len; i++) {
+        if ((i == 0 || fields.p[i - 1] == '\n') &&
+            slice_eq_nocase(slice_sub(fields, i, name.len), name))
+            return true;
+    }
+    return false;
+}
+
+/* An extended subject that says more than the subject can goes on as a header field, like one that
+ * is too long for a heading. A gateway makes the subject of it again. */
+static void take_subject(struct ipm_edit *e, struct slice value)
+{
+    struct or_universal_string wide;
+    struct buf utf8, spelt;
+
+    if (!e->fields || has_subject(buf_view(e->fields)) ||
+        ber_decode(&ipm_type_extended_subject, value, e->arena, &wide, NULL, NULL))
+        return;
+    buf_init(&utf8, wide.encoding.value.len * 2 + 8);
+    buf_init(&spelt, SUBJECT_MAX);
+    charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &utf8);
+    if (spelling_write(buf_view(&utf8), CHARSET_T61, SUBJECT_MAX, &spelt).lost) {
+        buf_text(e->fields, "Comments: The heading lacks characters of the subject. This field has "
+                            "all:\r\nSubject:");
+        put_encoded_words(buf_view(&utf8), e->fields);
+    }
+    if (!e->fields->error)
+        e->fields->error = utf8.error;
+    buf_free(&utf8);
+    buf_free(&spelt);
+}
+
 static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct buf *out)
 {
-    struct slice in = tlv->value;
+    struct slice in = tlv->value, subject = SLICE_NONE;
 
     (void)out;
     while (in.len) {
         struct ipm_extension extension;
         struct ber_tlv item;
+        bool has_value;
         int error = ber_next(&in, &item);
 
         if (error)
             return error;
-        if (ber_decode(&ipm_type_extension, item.raw, e->arena, &extension, NULL, NULL) ||
-            !slice_eq(extension.type, ipm_oid_field_list) || !slice_present(extension.value) ||
+        has_value = !ber_decode(&ipm_type_extension, item.raw, e->arena, &extension, NULL, NULL) &&
+                    slice_present(extension.value);
+        if (has_value && slice_eq(extension.type, ipm_oid_extended_subject))
+            subject = extension.value;
+        if (!has_value || !slice_eq(extension.type, ipm_oid_field_list) ||
             !take_fields(e, extension.value))
             e->lost = true;
     }
+    if (slice_present(subject))
+        take_subject(e, subject);
     return X4_OK;
 }
 

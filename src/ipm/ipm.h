@@ -121,6 +121,7 @@ struct ipm_new_part {
 
     /* TEXT */
     unsigned sets;      /* to choose from, see ipm_choose_set() */
+    bool keeps_lines;   /* a line feed gets no carriage return */
     bool locking_shift; /* ESC 7/14 follows the designation of ISO 8859 (RFC 2157 6.2) */
 
     /* FILE; all may be left out */
@@ -143,9 +144,12 @@ struct ipm_message {
     struct ipm_people authorizing, to, cc, bcc, reply_to;
     struct ipm_id in_reply_to;
     struct ipm_ids obsoletes, related;
-    const char *subject;     /* NULL: none. Cut to 128 characters of T.61 as X.420 bids;
-                              * the whole goes into extended-subject when T.61 cannot
-                              * hold it */
+    const char *subject; /* NULL: none. Cut to 128 characters of T.61 as X.420 bids;
+                          * the whole goes into extended-subject when T.61 cannot
+                          * hold it */
+    /* The TeletexString of the subject that is answered; absent: none. If subject is its text after
+     * a prefix in ASCII, these octets are repeated: their author's system can show them. */
+    struct slice quoted_subject;
     const char *expiry_time; /* UTCTime, "YYMMDDhhmmssZ"; NULL: none */
     const char *reply_time;
     enum ipm_importance importance;
@@ -223,8 +227,8 @@ enum { IPM_SHOW_HEADINGS = 1, IPM_SHOW_TEXT = 2, IPM_SHOW_ALL = 3 };
 int ipm_show(struct slice content, unsigned what, int64_t now_ms, struct buf *out);
 
 /* Appends every field with its ASN.1 name, extended body parts and extensions resolved, for
- * x400dump. Never fails on bad input: says what is wrong and where. */
-void ipm_dump(struct slice content, unsigned indent, struct buf *out);
+ * x400dump. Never fails on bad input: says what is wrong and where. now_ms as above. */
+void ipm_dump(struct slice content, unsigned indent, int64_t now_ms, struct buf *out);
 
 /* Appends a well-formed content with those heading fields and body parts that are complete in the
  * beginning of a message. Errors: X4_ESYNTAX it does not begin like one, those of the buffer. */

@@ -145,20 +145,20 @@ int ipm_gather_external(struct ipm_elements *e, const struct ipm_external *exter
 
 /* Teletex has pages (RFC 2157 6.7), ISO 6937 has lines. */
 static int gather_strings(struct ipm_elements *e, const struct ipm_element *strings, bool lines,
-                          struct ipm_pieces *to)
+                          bool paged, struct ipm_pieces *to)
 {
     struct ipm_element string = {.end = 0};
     int error = X4_OK;
 
     while (!error && (error = ipm_element_next(e, strings, &string)) == X4_OK) {
         error = ipm_gather(e, &string, to);
-        if (lines || string.end < strings->value_end)
+        if (lines || (paged && string.end < strings->value_end))
             ipm_pieces_put(to, slice_str(lines ? "\r\n" : "\f"));
     }
     return error == X4_ENOTFOUND ? to->error : error;
 }
 
-int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, struct ipm_pieces *to)
+int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, bool paged, struct ipm_pieces *to)
 {
     const int error = x.part.tag == BER_CONTEXT(15)
                           ? X4_OK
@@ -167,7 +167,7 @@ int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, struct ipm_pie
     if (error)
         return error;
     if (x.type == IPM_EXT_TELETEX)
-        return gather_strings(e, &x.data.value, x.part.tag == BER_CONTEXT(13), to);
+        return gather_strings(e, &x.data.value, x.part.tag == BER_CONTEXT(13), paged, to);
     return ipm_gather_external(e, &x.data, x.type == IPM_EXT_IA5_TEXT ? BER_T_IA5 : BER_T_GENERAL,
                                to);
 }
@@ -179,6 +179,25 @@ bool ipm_file_is(const struct ipm_file_parameters *p, struct slice document_type
                                 slice_eq(p->contents_type.document_type.name, document_type)));
 }
 
+static bool is_string(uint32_t tag)
+{
+    return tag == BER_T_GENERAL || tag == BER_T_GRAPHIC || tag == BER_T_IA5 ||
+           tag == BER_T_VISIBLE || tag == BER_T_PRINTABLE || tag == BER_T_TELETEX;
+}
+
+/* Is each string of an unstructured text a line? That is so if its string-significance is variable
+ * or fixed (ISO 8571-2 annex B, FTAM-1). */
+static bool has_lines(const struct ipm_document_type *type)
+{
+    enum { NOT_SIGNIFICANT = 2 };
+    struct ber_tlv parameters, significance;
+    int64_t value;
+
+    return !ber_single(type->parameter, &parameters) &&
+           !ber_find(parameters.value, BER_CONTEXT(2), &significance) &&
+           !ber_integer_value(significance.value, &value) && value != NOT_SIGNIFICANT;
+}
+
 static int gather_data_element(struct ipm_elements *e, const struct ipm_file_parameters *p,
                                const struct ipm_element *element, struct ipm_pieces *to)
 {
@@ -188,6 +207,13 @@ static int gather_data_element(struct ipm_elements *e, const struct ipm_file_par
 
     if (error)
         return error;
+    if (!data.aligned.end && is_string(data.value.tag) && p->contents_type.which &&
+        ipm_file_is(p, ipm_oid_unstructured_text)) {
+        error = ipm_gather(e, &data.value, to);
+        if (has_lines(&p->contents_type.document_type))
+            ipm_pieces_put(to, SLICE_LIT("\r\n"));
+        return error;
+    }
     if (!data.aligned.end && data.value.tag != BER_T_OCTET_STRING)
         return X4_EUNSUPP;
     /* The size tells a file that looks like an OCTET STRING from one that is wrapped in it. */

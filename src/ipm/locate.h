@@ -39,9 +39,10 @@ int ipm_gather(struct ipm_elements *e, const struct ipm_element *string, struct 
 /* The same for the string with this tag that an EXTERNAL holds, or for its bare octets. */
 int ipm_gather_external(struct ipm_elements *e, const struct ipm_external *external, uint32_t tag,
                         struct ipm_pieces *to);
-/* The octets of any kind of text, */
-int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, struct ipm_pieces *to);
-/* and those of a file; X4_EUNSUPP: it has data elements that are not octets. */
+/* The octets of any kind of text, if paged with a form feed between the pages of teletex, */
+int ipm_gather_text(struct ipm_elements *e, struct ipm_located x, bool paged,
+                    struct ipm_pieces *to);
+/* and those of a file; X4_EUNSUPP: it has data elements that are neither octets nor lines. */
 int ipm_gather_file(struct ipm_elements *e, const struct ipm_located *x,
                     const struct ipm_file_parameters *p, struct ipm_pieces *to);
 /* Is the file uncompressed, and of this document type or none? */

@@ -128,16 +128,17 @@ static void put_century(struct show *s, struct slice utctime)
 static void put_time(struct show *s, struct slice t, bool utctime)
 {
     static const char before[] = "-- :: "; /* month, day, hour, minute, second */
-    size_t year = utctime ? 2 : 4;
+    const size_t year = utctime && !mts_utctime_has_century(t) ? 2 : 4;
     size_t digits = 0;
+    int64_t ms;
 
     while (digits < t.len && ascii_is_digit(t.p[digits]))
         digits++;
-    if (digits < year + 6) {
+    if (digits < year + 6 || (utctime && mts_utctime_parse(t, s->now_ms, &ms))) {
         put_text(s, t);
         return;
     }
-    if (utctime)
+    if (year == 2)
         put_century(s, t);
     put_text(s, slice_sub(t, 0, year));
     for (size_t at = year; at < digits; at += 2) {

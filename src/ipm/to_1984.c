@@ -3,8 +3,10 @@
 #include "ipm/conversion.h"
 
 #include "base/limits.h"
-#include "ipm/open.h"
+#include "ipm/interchange.h"
+#include "text/ascii_text.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 enum {
@@ -108,23 +110,23 @@ static bool ends_line(struct slice in, size_t i)
     return i + 1 == in.len || in.p[i + 1] == '\r' || in.p[i + 1] == '\n';
 }
 
-static void put_quoted_printable(struct slice in, struct buf *out)
+/* exact: a CR or LF that stands alone is data, and no end of a line. */
+static void put_quoted_printable(struct slice in, bool exact, struct buf *out)
 {
     size_t line = out->len;
 
     for (size_t i = 0; i < in.len; i++) {
         const uint8_t c = in.p[i];
         const bool blank = c == ' ' || c == '\t';
+        const bool ends = c == '\n' && (!exact || (i > 0 && in.p[i - 1] == '\r'));
 
-        if (c == '\r')
+        if (c == '\r' && (!exact || (i + 1 < in.len && in.p[i + 1] == '\n')))
             continue;
-        if (c != '\n' && out->len - line >= QUOTED_MAX)
-            buf_text(out, "=\r\n");
-        else if (c == '\n')
-            buf_text(out, "\r\n");
-        if (c == '\n' || out->len - line >= QUOTED_MAX)
+        if (ends || out->len - line >= QUOTED_MAX) {
+            buf_text(out, ends ? "\r\n" : "=\r\n");
             line = out->len;
-        if (c == '\n')
+        }
+        if (ends)
             continue;
         if (blank ? ends_line(in, i) : c <= ' ' || c == '=' || c >= 0x7f)
             buf_printf(out, "=%02X", c);
@@ -133,35 +135,38 @@ static void put_quoted_printable(struct slice in, struct buf *out)
     }
 }
 
-/* "ISO 8859-1" is "ISO-8859-1" there. */
-static void put_charset(enum charset set, struct buf *out)
+/* charset: its name, of which "ISO 8859-1" and "iso-8859-1" both become "ISO-8859-1". */
+static int put_quoted(struct ipm_conversion *c, struct slice octets, const char *charset,
+                      bool exact)
 {
-    if (set == CHARSET_UTF8) {
-        buf_text(out, "UTF-8");
-        return;
-    }
-    for (const char *c = charset_name(set); *c; c++)
-        buf_u8(out, *c == ' ' ? '-' : (uint8_t)*c);
+    struct buf text;
+
+    buf_init(&text, octets.len * 4 + 256);
+    buf_text(&text, "MIME-version: 1.0\r\nContent-type: text/plain; charset=");
+    for (; *charset; charset++)
+        buf_u8(&text, *charset == ' ' ? '-' : (uint8_t)toupper((unsigned char)*charset));
+    buf_text(&text, "\r\nContent-transfer-encoding: quoted-printable\r\n\r\n");
+    put_quoted_printable(octets, exact, &text);
+    put_text(c, buf_view(&text));
+    c->result->converted = c->result->lost = true;
+    if (text.error)
+        c->out->error = X4_ENOMEM;
+    buf_free(&text);
+    return c->out->error;
 }
 
 static int put_quoted_text(struct ipm_conversion *c, struct slice utf8, enum charset set)
 {
-    struct buf encoded, text;
+    struct buf encoded;
+    int error;
 
     buf_init(&encoded, utf8.len + 1);
-    buf_init(&text, utf8.len * 4 + 256);
     charset_from_utf8(utf8, set, SIZE_MAX, &encoded);
-    buf_text(&text, "MIME-version: 1.0\r\nContent-type: text/plain; charset=");
-    put_charset(set, &text);
-    buf_text(&text, "\r\nContent-transfer-encoding: quoted-printable\r\n\r\n");
-    put_quoted_printable(buf_view(&encoded), &text);
-    put_text(c, buf_view(&text));
-    c->result->converted = c->result->lost = true;
-    if (encoded.error || text.error)
-        c->out->error = X4_ENOMEM;
+    error = encoded.error ? X4_ENOMEM
+                          : put_quoted(c, buf_view(&encoded),
+                                       set == CHARSET_UTF8 ? "UTF-8" : charset_name(set), false);
     buf_free(&encoded);
-    buf_free(&text);
-    return c->out->error;
+    return error;
 }
 
 /* ---- extended body parts --------------------------------------------------------------------- */
@@ -207,7 +212,9 @@ static const struct basic *find_basic(enum ipm_extended type, const struct ipm_e
 static int put_general_text(struct ipm_conversion *c, const struct ipm_located *x)
 {
     struct ipm_opened_part part;
-    struct slice tlv, text;
+    struct ipm_verbatim data;
+    struct slice tlv, text = SLICE_NONE;
+    bool is_data;
     int error;
 
     if (x->part.end - x->part.at > TEXT_MAX)
@@ -219,11 +226,15 @@ static int put_general_text(struct ipm_conversion *c, const struct ipm_located *
         return error;
     if (part.about.kind != IPM_PART_TEXT)
         return put_any_part(c, &x->part, x->data.oid);
-    error = ipm_source_load(&part.data, SIZE_MAX, c->arena, &text);
+    error = ipm_interchange(&part, c->arena, &data);
+    is_data = error != X4_ENOTFOUND;
+    if (!error || !is_data)
+        error = ipm_source_load(is_data ? &data.octets : &part.data, SIZE_MAX, c->arena, &text);
     if (error)
         return error;
-    if (charset_choose(text) != CHARSET_ASCII)
-        return put_quoted_text(c, text, charset_choose(text));
+    if (!text_is_ascii(text))
+        return is_data ? put_quoted(c, text, data.charset, true)
+                       : put_quoted_text(c, text, charset_choose(text));
     put_text(c, text);
     return c->out->error;
 }

@@ -9,10 +9,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { FIRST_YEAR = 1980, LAST_YEAR = 2079, MINUTE_MS = 60000, DAY_MS = 86400000 };
-
-/* Seen from this day of 2039, two digits are a year from 1980 to 2079. */
-static const int64_t viewpoint_ms = INT64_C(2190000000000);
+enum {
+    FIRST_YEAR = 1980,
+    LAST_YEAR = 2079,
+    MINUTE_MS = 60000,
+    DAY_MS = 86400000,
+    WEEK_MS = 7 * DAY_MS
+};
 
 static const char months[12][4] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                    "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
@@ -72,16 +75,16 @@ static int take_number(struct cursor *c, unsigned most_digits)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-bool mixer_utctime_read(struct slice text, struct mixer_time *out)
+bool mixer_utctime_read(struct slice text, int64_t now_ms, struct mixer_time *out)
 {
     int64_t ms, wall_ms;
     size_t zone = 0;
 
-    if (mts_utctime_parse(text, viewpoint_ms, &ms))
+    if (mts_utctime_parse(text, now_ms, &ms))
         return false;
     while (zone < text.len && ascii_is_digit(text.p[zone]))
         zone++;
-    if (mts_utctime_parse(slice_sub(text, 0, zone), viewpoint_ms, &wall_ms))
+    if (mts_utctime_parse(slice_sub(text, 0, zone), now_ms, &wall_ms))
         return false;
     *out = (struct mixer_time){ms, (int)((wall_ms - ms) / MINUTE_MS)};
     return true;
@@ -91,8 +94,12 @@ bool mixer_generalized_read(struct slice text, struct mixer_time *out)
 {
     struct cursor c = cursor_make(text);
     const int year = take_number(&c, 4);
+    /* Seen from about that year, its last two digits mean it. */
+    const int64_t then_ms = (int64_t)(year - 1970) * 365 * DAY_MS;
 
-    return year >= FIRST_YEAR && year <= LAST_YEAR && mixer_utctime_read(slice_from(text, 2), out);
+    return year >= FIRST_YEAR && year <= LAST_YEAR &&
+           !mts_utctime_has_century(slice_from(text, 2)) &&
+           mixer_utctime_read(slice_from(text, 2), then_ms, out);
 }
 
 /* 0: it is none. */
@@ -181,9 +188,10 @@ struct mixer_time_text mixer_generalized(struct mixer_time t)
 {
     const struct mixer_time_text utc = mixer_utctime(t);
     struct mixer_time_text out;
+    char iso[24];
 
-    (void)snprintf(out.text, sizeof(out.text), "%s%.17s", utc.text[0] >= '8' ? "19" : "20",
-                   utc.text);
+    mts_time_print_iso(local_ms(t), iso);
+    (void)snprintf(out.text, sizeof(out.text), "%.2s%.17s", iso, utc.text);
     return out;
 }
 
@@ -192,11 +200,12 @@ struct mixer_time_text mixer_date(struct mixer_time t)
     static const char days[7][4] = {"Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"};
     const struct mixer_time_text generalized = mixer_generalized(t);
     const char *g = generalized.text;
+    const int64_t in_week = (local_ms(t) % WEEK_MS + WEEK_MS) % WEEK_MS; /* also before 1970 */
     struct mixer_time_text out;
 
     (void)snprintf(out.text, sizeof(out.text), "%.3s, %.2s %.3s %.4s %.2s:%.2s:%.2s %.5s",
-                   days[(uint64_t)local_ms(t) / DAY_MS % 7], g + 6,
-                   months[(g[4] - '0') * 10 + g[5] - '1'], g, g + 8, g + 10, g + 12, g + 14);
+                   days[in_week / DAY_MS], g + 6, months[(g[4] - '0') * 10 + g[5] - '1'], g, g + 8,
+                   g + 10, g + 12, g + 14);
     return out;
 }
 
@@ -219,7 +228,7 @@ struct mixer_time mixer_mail_time(const struct mixer *m, const struct mime_entit
     struct mixer_time date = arrival;
 
     mixer_date_read(slice_str(mime_find_raw(message, "Date")), &date);
-    return llabs(date.ms - arrival.ms) <= INT64_C(7) * DAY_MS ? date : arrival;
+    return llabs(date.ms - arrival.ms) <= WEEK_MS ? date : arrival;
 }
 
 struct mixer_time mixer_trace_time(const struct mixer *m, const struct ber_list *trace)
@@ -228,7 +237,7 @@ struct mixer_time mixer_trace_time(const struct mixer *m, const struct ber_list 
 
     for (size_t i = 0; i < trace->count; i++) {
         if (mixer_utctime_read(BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time,
-                               &t))
+                               m->now_ms, &t))
             break;
     }
     return t;

@@ -14,11 +14,12 @@ struct mixer_time_text {
     char text[40];
 };
 
-/* Readers give false for what is absent, malformed or outside of the years 1980 to 2079, which are
- * those of a UTCTime; *out is as it was then. */
+/* Readers give false for what is absent or malformed; *out is as it was then. Outside of the years
+ * 1980 to 2079 a date is taken for that of a clock that was never set. */
 bool mixer_date_read(struct slice text, struct mixer_time *out); /* RFC 5322, obsolete forms too */
-bool mixer_utctime_read(struct slice text, struct mixer_time *out);
 bool mixer_generalized_read(struct slice text, struct mixer_time *out);
+/* Of any year. now_ms decides its century, as in the MTA (R11.5). */
+bool mixer_utctime_read(struct slice text, int64_t now_ms, struct mixer_time *out);
 
 struct mixer_time_text mixer_date(struct mixer_time t);        /* Fri, 18 Dec 2026 09:30:00 +0100 */
 struct mixer_time_text mixer_utctime(struct mixer_time t);     /* 261218093000+0100 */

@@ -1,53 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/verbatim.h"
 
-#include "base/ascii.h"
 #include "ipm/filter.h"
+#include "ipm/interchange.h"
 
 enum { AHEAD = 64, ESC = 0x1b };
-
-/* How interchanges begin. '9' is a digit, 'a' a letter, '_' neither, '.' any octet. The
- * first element of X12 is a code below 10, and a letter may begin "ISA 95". */
-static const char *const INTERCHANGES[] = {
-    "UNA_____.UNB_", "UNA_____.UIB_", "UNA_____.\r\nU", "UNA_____.\nU", "UNB_aaaa_9",
-    "UIB_aaaa_9",    "UNH+9",         "ISA_09_",        "STX=ANA",
-};
 
 struct search {
     enum mixer_verbatim found;
     bool in_line, has_text;
 };
 
-static bool fits(uint8_t octet, char wanted)
-{
-    switch (wanted) {
-    case '9': return ascii_is_digit(octet);
-    case 'a': return ascii_is_alpha(octet);
-    case '_': return !ascii_is_digit(octet) && !ascii_is_alpha(octet);
-    case '.': return true;
-    default: return octet == (uint8_t)wanted;
-    }
-}
-
-static bool begins_interchange(struct slice text)
-{
-    for (size_t i = 0; i < sizeof(INTERCHANGES) / sizeof(*INTERCHANGES); i++) {
-        const char *pattern = INTERCHANGES[i];
-        size_t len = 0;
-
-        while (pattern[len] && len < text.len && fits(text.p[len], pattern[len]))
-            len++;
-        if (!pattern[len])
-            return true;
-    }
-    return false;
-}
-
 static void look_at_line(struct search *s, struct slice text)
 {
     const struct slice signed_text = SLICE_LIT("-----BEGIN PGP SIGNED MESSAGE-----");
 
-    if (begins_interchange(text))
+    if (ipm_begins_interchange(text))
         s->found = s->has_text ? MIXER_HAS_DATA : MIXER_IS_DATA;
     else if (slice_eq(slice_sub(text, 0, signed_text.len), signed_text))
         s->found = MIXER_HAS_DATA;

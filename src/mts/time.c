@@ -7,6 +7,7 @@
 #include "base/cursor.h"
 
 #include <stdio.h>
+#include <string.h>
 
 enum {
     MS_PER_SECOND = 1000,
@@ -137,6 +138,15 @@ static bool is_valid(const struct civil *c)
            c->second <= 59;
 }
 
+bool mts_utctime_has_century(struct slice text)
+{
+    size_t digits = 0;
+
+    while (digits < text.len && ascii_is_digit(text.p[digits]))
+        digits++;
+    return digits == strlen("YYYYMMDDhhmmss");
+}
+
 int mts_utctime_parse(struct slice text, int64_t now_ms, int64_t *out)
 {
     struct cursor c = cursor_make(text);
@@ -144,7 +154,9 @@ int mts_utctime_parse(struct slice text, int64_t now_ms, int64_t *out)
     int offset;
 
     *out = MTS_NO_TIME;
-    t.year = full_year(two_digits(&c), now_ms);
+    t.year = two_digits(&c);
+    t.year = mts_utctime_has_century(text) ? t.year * 100 + two_digits(&c)
+                                           : full_year((unsigned)t.year, now_ms);
     t.month = two_digits(&c);
     t.day = two_digits(&c);
     t.hour = two_digits(&c);
@@ -187,4 +199,15 @@ void mts_time_print_iso(int64_t ms, char text[24])
 
     (void)snprintf(text, 24, "%04u-%02u-%02u %02u:%02u:%02uZ", (unsigned)(c.year % 10000) & 0x3fff,
                    c.month & 15, c.day & 31, c.hour & 31, c.minute & 63, c.second & 63);
+}
+
+void mts_utctime_explain(struct slice text, int64_t now_ms, struct buf *out)
+{
+    char iso[24];
+    int64_t ms;
+
+    if (mts_utctime_parse(text, now_ms, &ms))
+        return;
+    mts_time_print_iso(ms, iso);
+    buf_printf(out, " (%s)", iso);
 }

@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "text/transfer.h"
 #include "ua/text.h"
 
 enum { FORM_LINE_MAX = 256 * 1024 };
@@ -105,6 +106,16 @@ static bool read_people(struct ua_form *f, const char *field, struct ipm_person 
     return true;
 }
 
+static struct slice quoted_subject(struct ua_form *f, const json_t *replied)
+{
+    const struct slice digits = slice_str(text_of(replied, "subject-octets"));
+    struct base64_reader reader = {0, 0};
+
+    if (!digits.len || digits.len > sizeof(f->quoted_subject))
+        return SLICE_NONE;
+    return slice_make(f->quoted_subject, base64_read(&reader, digits, f->quoted_subject));
+}
+
 static bool read_heading(struct ua_form *f)
 {
     const json_t *replied = json_object_get(f->json, "in-reply-to");
@@ -116,6 +127,7 @@ static bool read_heading(struct ua_form *f)
         .originator = &f->from,
         .in_reply_to = {.address = text_of(replied, "address"), .local = text_of(replied, "local")},
         .subject = text_of(f->json, "subject"),
+        .quoted_subject = quoted_subject(f, replied),
         .importance = IPM_IMPORTANCE_NORMAL,
         .parts = f->parts,
     };
@@ -141,7 +153,7 @@ static bool read_body(struct ua_form *f)
     if (json_array_size(files) > UA_PARTS_MAX - 2)
         return refuse(f, "attachments", "at most %d files", UA_PARTS_MAX - 2);
     if (text.len > 0)
-        *part++ = (struct ipm_new_part){.kind = IPM_PART_TEXT, .data = text};
+        *part++ = ua_text_part(text, UA_TYPED);
     for (size_t i = 0; i < json_array_size(files); i++) {
         json_int_t length;
         const char *name;

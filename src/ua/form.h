@@ -23,6 +23,7 @@ struct ua_form {
     struct ipm_message message;
     struct ipm_person from, to[UA_RECIPIENTS_MAX], cc[UA_RECIPIENTS_MAX], bcc[UA_RECIPIENTS_MAX];
     struct ipm_new_part parts[UA_PARTS_MAX];
+    uint8_t quoted_subject[UA_SUBJECT_MAX];
     char delivered[MTS_UTCTIME_LEN + 1];
 };
 

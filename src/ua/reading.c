@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/extract.h"
+#include "text/spelling.h"
+#include "text/transfer.h"
 #include "ua/text.h"
 
 #include <stdlib.h>
@@ -111,13 +113,34 @@ static json_t *fields_json(const struct reader *r, struct slice content)
     return ua_take_text(&text);
 }
 
+/* For a reply to repeat, in base64. NULL: we would write the same octets for its text anyway. */
+static json_t *subject_octets_json(struct slice subject)
+{
+    enum { SUBJECT_MAX = 128 }; /* ub-subject-field */
+    uint8_t digits[(SUBJECT_MAX + 2) / 3 * 4];
+    struct buf text, spelt;
+    bool same;
+
+    if (!subject.len || subject.len > SUBJECT_MAX)
+        return NULL;
+    buf_init(&text, SUBJECT_MAX * UTF8_MAX);
+    buf_init(&spelt, SUBJECT_MAX);
+    charset_to_utf8(subject, CHARSET_T61, &text);
+    (void)spelling_write(buf_view(&text), CHARSET_T61, SUBJECT_MAX, &spelt);
+    same = slice_eq(buf_view(&spelt), subject);
+    buf_free(&text);
+    buf_free(&spelt);
+    return same ? NULL : json_stringn((const char *)digits, base64_write(subject, digits));
+}
+
 static void put_heading(struct reader *r, const struct ipm_heading *h, json_t *out)
 {
     json_object_set_new(
         out, "id",
-        json_pack("{s:o, s:o*}", "local",
+        json_pack("{s:o, s:o*, s:o*}", "local",
                   ua_text(slice_sub(h->this_ipm.user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
-                  "address", ua_address(h->this_ipm.user)));
+                  "address", ua_address(h->this_ipm.user), "subject-octets",
+                  subject_octets_json(h->subject)));
     json_object_set_new(out, "authorized-by", people_json(r, h->authorizing_users));
     json_object_set_new(out, "to", recipients_json(r, h->primary_recipients));
     json_object_set_new(out, "cc", recipients_json(r, h->copy_recipients));

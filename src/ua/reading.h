@@ -13,7 +13,7 @@ enum ua_syntax {
     UA_APDU,
 };
 /* A list of TreeNode, parents before their children. length: of the whole that in begins. */
-json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax);
+json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax, int64_t now_ms);
 /* A Reading. now_ms decides the century of its times. */
 json_t *ua_reading(struct slice content, int64_t now_ms);
 /* A string; null if it has none, or is not interpersonal. */

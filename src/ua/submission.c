@@ -3,7 +3,9 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "ipm/open.h"
+#include "ipm/interchange.h"
+#include "ipm/write.h"
+#include "text/ascii_text.h"
 #include "text/utf8.h"
 #include "ua/text.h"
 
@@ -44,6 +46,39 @@ bool ua_subject_fits(const char *subject)
     for (int n = 0; n < UA_SUBJECT_MAX && rest.len > 0; n++)
         utf8_next(&rest);
     return rest.len == 0;
+}
+
+bool ua_subject_is_teletex(const char *subject)
+{
+    struct spelling_cost cost;
+    struct buf spelt;
+
+    buf_init(&spelt, SPELLING_GROWTH * slice_str(subject).len + 1);
+    cost = spelling_write(slice_str(subject), CHARSET_T61, spelt.max, &spelt);
+    buf_free(&spelt);
+    return cost.lost == 0;
+}
+
+struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
+{
+    const struct ipm_source text = ipm_source_of(&utf8);
+    struct ipm_new_part part = {.kind = IPM_PART_TEXT, .data = utf8};
+    struct ipm_interchange_head head;
+    enum charset named;
+
+    if (ipm_interchange_head(&text, &head) || !head.is_one)
+        return part;
+    named = ipm_interchange_set(head.level);
+    part.keeps_lines = true;
+    part.sets = 1u << CHARSET_ASCII | 1u << CHARSET_UTF8;
+    if (origin == UA_TYPED && named != CHARSET_NONE)
+        part.sets |= 1u << named;
+    /* General text would take ESC, SO and SI for its own. */
+    if (!text_is_ascii(utf8) && (memchr(utf8.p, 0x1b, utf8.len) || memchr(utf8.p, 0x0e, utf8.len) ||
+                                 memchr(utf8.p, 0x0f, utf8.len)))
+        return (struct ipm_new_part){
+            .kind = IPM_PART_FILE, .data = utf8, .name = "interchange.edi"};
+    return part;
 }
 
 int ua_set_forwarded_kind(struct ipm_new_part *part)

@@ -18,6 +18,13 @@ enum {
 void ua_new_identifier(char text[UA_IDENTIFIER_MAX + 1]);
 bool ua_is_identifier(const char *text);
 bool ua_subject_fits(const char *subject);
+/* False: a user agent that does not know extended subjects shows substitutes that say less. */
+bool ua_subject_is_teletex(const char *subject);
+
+enum ua_text_origin { UA_TYPED, UA_FROM_FILE };
+/* The body part for a text. An EDI interchange keeps its line ends. From a file it keeps all its
+ * octets; typed, it has only characters, and gets the set that it names. */
+struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin);
 /* Sets the kind of a part whose data is a content to forward. Errors: those of ipm_open(). */
 int ua_set_forwarded_kind(struct ipm_new_part *part);
 

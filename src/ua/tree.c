@@ -10,6 +10,7 @@
 #include "ipm/types.h"
 #include "mts/envelope.h"
 #include "mts/extension.h"
+#include "mts/time.h"
 #include "ua/text.h"
 
 enum {
@@ -23,6 +24,7 @@ struct tree {
     struct slice in;
     uint64_t unread; /* octets that follow it */
     json_t *nodes;
+    struct ber_calendar calendar;
 };
 
 /* What an identifier says about the value that follows it. */
@@ -114,7 +116,7 @@ static json_t *type_json(const struct ber_node *node)
 }
 
 /* Strings are shown as characters, since their octets stand beside the tree. */
-static json_t *value_json(const struct ber_node *node)
+static json_t *value_json(const struct tree *t, const struct ber_node *node)
 {
     const struct slice shown = slice_sub(node->tlv.value, 0, TEXT_SHOWN);
     const struct ber_type *type = node->type;
@@ -123,6 +125,7 @@ static json_t *value_json(const struct ber_node *node)
     buf_init(&text, LINE_MAX_OCTETS);
     if (!type || type->kind != BER_STRING || node->tlv.constructed) {
         ber_print_value(node, &text);
+        ber_print_date(node, &t->calendar, &text);
         return ua_take_text(&text);
     }
     buf_u8(&text, '"');
@@ -184,7 +187,7 @@ static int add_node(struct tree *t, struct ber_node *node)
     if (is_named(node->type, ipm_type_ipm.name)) /* a forwarded one is opaque to the decoder */
         node->type = &ipm_type_ipm;
     if (!ber_walk_into(node, &children)) {
-        value = value_json(node);
+        value = value_json(t, node);
     } else if (node->type == &ber_type_or_name) {
         value = or_name_json(node);
     } else {
@@ -214,9 +217,10 @@ static int add_nodes(struct tree *t, struct ber_walk *walk, const struct ber_typ
                                                                                  : X4_OK;
 }
 
-json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax)
+json_t *ua_tree(struct slice in, uint64_t length, enum ua_syntax syntax, int64_t now_ms)
 {
-    struct tree t = {in, length > in.len ? length - in.len : 0, json_array()};
+    struct tree t = {
+        in, length > in.len ? length - in.len : 0, json_array(), {mts_utctime_explain, now_ms}};
     struct ber_walk walk = ber_walk(in);
     const struct ber_type *type = NULL;
 

@@ -143,7 +143,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     buf_init(&text, TEXT_MAX);
     ipm_show(content, IPM_SHOW_ALL, 0, &text);
     buf_reset(&text);
-    ipm_dump(content, 0, &text);
+    ipm_dump(content, 0, 0, &text);
     extract(content, &arena);
     arena_reset(&arena);
     confirm(content, &arena, &text);

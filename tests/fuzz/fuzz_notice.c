@@ -62,7 +62,10 @@ static void as_value(struct rig *rig, struct slice in)
     struct ipm_id id, back;
     const char *text;
 
-    if (mixer_date_read(in, &t) || mixer_utctime_read(in, &t))
+    if (mixer_utctime_read(in, rig->mixer.now_ms, &t))
+        require(mixer_utctime_read(slice_str(mixer_utctime(t).text), t.ms, &again) &&
+                again.ms == t.ms && again.zone == t.zone && *mixer_date(t).text);
+    if (mixer_date_read(in, &t) || mixer_generalized_read(in, &t))
         require(mixer_date_read(slice_str(mixer_date(t).text), &again) && again.ms == t.ms &&
                 again.zone == t.zone);
     require(mixer_id_to_x400(&rig->mixer, in, &id) == X4_OK && strlen(id.local) <= 64);

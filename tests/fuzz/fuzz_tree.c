@@ -22,7 +22,7 @@ static size_t number_of(const json_t *node, const char *name)
 static void check_tree(struct slice in, enum ua_syntax syntax)
 {
     size_t next[LIMIT_BER_DEPTH + 2] = {0}, end[LIMIT_BER_DEPTH + 2] = {in.len};
-    json_t *nodes = ua_tree(in, in.len, syntax);
+    json_t *nodes = ua_tree(in, in.len, syntax, 0);
 
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *node = json_array_get(nodes, i);

@@ -11,7 +11,7 @@ static inline bool has_marks(struct slice content)
     struct buf text;
 
     buf_init(&text, content.len * 256 + 65536);
-    ipm_dump(content, 0, &text);
+    ipm_dump(content, 0, 0, &text);
     for (size_t i = 0; i + 1 < text.len && !found; i++) {
         quoted ^= text.p[i] == '"';
         found = !quoted && text.p[i] == '!' && text.p[i + 1] == '!';

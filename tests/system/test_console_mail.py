@@ -11,6 +11,7 @@ import urllib.parse
 
 import pytest
 
+from harness.ber import tlv
 from harness.console import ACCOUNTS, HASH, Client, Console, trust
 from harness.mta import wait_for
 from harness.site import Place, site
@@ -82,6 +83,18 @@ def test_a_message_is_read_answered_and_forwarded(desk):
     assert desk.decode('subjects', heads, ids=','.join(subjects)) == subjects
     for path in ('', '0', '2', '1.', '1.2.1', '9' * 30):
         assert desk.client.ask('GET', desk.target('part', path=path)).status == 404, path
+
+
+def test_a_reply_repeats_the_octets_of_the_subject(desk):
+    japanese = b'\x1b$BF|K\\\x1b(B'
+    heading = tlv(0x31, tlv(0x6b, tlv(0x13, b'1')), tlv(0xa8, tlv(0x14, japanese)),
+                  tlv(0x89, b'660102030405Z'))
+    desk.send_file('--content', tlv(0xa0, heading, tlv(0x30)), '--content-type', 'p2')
+    first = desk.decode('reading')
+    values = {node.get('value') for node in desk.decode('tree')['nodes']}
+    assert '"660102030405Z" (2066-01-02 03:04:05Z)' in values
+    assert desk.compose(subject='Re: ' + first['subject'], **{'in-reply-to': first['id']}).status == 200
+    assert b'Re: ' + japanese in desk.client.get(f'/api{desk.source()}')
 
 
 def test_blind_copies_stay_blind_and_are_sent_once(desk):

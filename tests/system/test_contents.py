@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people write arrives as they wrote it, in any script, and comes out as the file it was."""
 import os
+import pty
 import re
 
 import pytest
@@ -115,6 +116,45 @@ def test_texts_of_other_systems_are_read_or_kept(world, tmp_path):
     assert export(4) == (0, interchange, '')
     code, octets, told = export(5)
     assert (code, octets) == (0, b'\x1b$(}GQ19') and 'ISO-IR 6, 999' in told and told.count('\n') == 1
+
+
+@pytest.mark.parametrize('octets', ["UNB+UNOW:4+Müller'\n".encode(), b"UNB+UNOA:1+A'\nUNZ+0'\n",
+                                    b"UNB+UNOX:4+\x1b$BF|\x1b(B'", 'ISA*00*ü\x0f'.encode()])
+def test_an_interchange_from_a_file_keeps_its_octets(world, tmp_path, octets):
+    mta = world.single()
+    (tmp_path / 'order').write_bytes(octets)
+    mta.ctl('send', '--from', mta.place.user('ann'), '--to', mta.place.user('bob'), '--text-file',
+            tmp_path / 'order')
+    mta.wait_messages('bob', 1)
+    assert mta.run('mailbox', 'export', 'bob', 'last', '--part', 1, binary=True) == (0, octets, '')
+
+
+def test_a_subject_for_older_user_agents(world, tmp_path):
+    mta = world.single()
+    japanese = b'\x1b$BF|K\\\x1b(B'
+    heading = tlv(0x31, tlv(0x6b, printable('1')), tlv(0xa8, tlv(0x14, japanese)))
+    deliver(mta, tmp_path, tlv(0xa0, heading, tlv(0x30, ia5_text(b'x'))))
+    assert mta.run('mailbox', 'reply', 'bob', 'last', '--text', 'ok')[::2] == (0, '')
+    mta.wait_messages('ann', 1)
+    assert b'Re: ' + japanese in mta.run('mailbox', 'export', 'ann', 'last', binary=True)[1]
+
+    code, _, told = mta.run('send', '--from', mta.place.user('ann'), '--to', mta.place.user('bob'),
+                            '--subject', 'Счёт', '--text', 'x')
+    assert code == 0 and 'older user agents' in told and told.count('\n') == 1
+
+
+def test_an_output_file_may_be_a_terminal(world, tmp_path):
+    mta = world.single()
+    deliver(mta, tmp_path, ipm(tlv(0x8e, '\x1b[31m\u202e'.encode())))
+    screen, line = pty.openpty()
+    try:
+        assert mta.run('mailbox', 'export', 'bob', 'last', '--part', 1, '--output', os.ttyname(line))[0] == 0
+        assert os.read(screen, 100) == b'?[31m?'
+    finally:
+        os.close(screen)
+        os.close(line)
+    told = mta.run('mailbox', 'export', 'bob', 'last', '--output', tmp_path / 'no\nsuch' / 'file')[2]
+    assert 'no?such' in told and told.count('\n') == 1
 
 
 def test_other_contents_are_named_by_their_type(world, tmp_path):

@@ -30,6 +30,8 @@ declare namespace Console {
   interface IpmId {
     local: string;
     address?: string;
+    /** In base64, if its subject is written in a way of its own. A reply repeats these octets. */
+    'subject-octets'?: string;
   }
 
   interface BodyPart {

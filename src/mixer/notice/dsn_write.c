@@ -78,7 +78,7 @@ static void put_step(struct letter *l, const char *field, const struct or_name *
     const char *address = letter_address(l, name, ADDRESS_HEADING);
     struct mixer_time t;
 
-    if (address && mixer_utctime_read(utctime, &t))
+    if (address && mixer_utctime_read(utctime, l->m->now_ms, &t))
         buf_printf(&l->value, "%s; %s;", address, mixer_date(t).text);
     mime_put_built(&l->fields, field, &l->value);
 }
@@ -174,7 +174,7 @@ static void put_success(struct letter *l, const struct mts_delivery_report *deli
 {
     struct mixer_time t;
 
-    if (mixer_utctime_read(delivery->delivery_time, &t))
+    if (mixer_utctime_read(delivery->delivery_time, l->m->now_ms, &t))
         buf_printf(&l->words, "at %s\n", mixer_date(t).text);
     buf_text(&l->fields, "Action: delivered\r\nStatus: 2.0.0\r\n");
     letter_time_field(l, "X400-Delivery-Time", delivery->delivery_time);

@@ -50,7 +50,7 @@ void letter_time_field(struct letter *l, const char *name, struct slice utctime)
 {
     struct mixer_time t;
 
-    if (mixer_utctime_read(utctime, &t))
+    if (mixer_utctime_read(utctime, l->m->now_ms, &t))
         letter_field(l, name, "", mixer_date(t).text);
 }
 

@@ -59,7 +59,7 @@ static void put_receipt(struct letter *l, const struct ipm_receipt *receipt, boo
     struct mixer_time t;
 
     buf_text(&l->words, "was received");
-    if (mixer_utctime_read(receipt->receipt_time, &t))
+    if (mixer_utctime_read(receipt->receipt_time, l->m->now_ms, &t))
         buf_printf(&l->words, " at %s", mixer_date(t).text);
     buf_printf(&l->words, "\n\nThis notification was generated %s.\n", mode);
     if (!subject_is_told ||
@@ -99,7 +99,7 @@ static void put_advice(struct letter *l, bool is_absence, const struct ber_tlv *
     const char *address = NULL;
     int error = X4_OK;
 
-    if (mixer_utctime_read(member->value, &t)) {
+    if (mixer_utctime_read(member->value, l->m->now_ms, &t)) {
         buf_printf(&l->words, "%s %s\n", is_absence ? "until" : "from", mixer_date(t).text);
     } else if (is_absence) {
         error = ipm_open_body_part(member->raw, l->m->arena, &part);

@@ -23,12 +23,12 @@ static int last_seen(const struct mixer *m, const struct mts_envelope *subject, 
     for (size_t i = 0; i < subject->trace.count; i++) {
         const struct mts_trace_element *e = BER_ITEM(subject->trace, struct mts_trace_element, i);
 
-        if (!mixer_utctime_read(e->info.deferred_time, &outer))
-            mixer_utctime_read(e->info.arrival_time, &outer);
+        if (!mixer_utctime_read(e->info.deferred_time, m->now_ms, &outer))
+            mixer_utctime_read(e->info.arrival_time, m->now_ms, &outer);
     }
     for (size_t i = 0; i < internal.count; i++)
         mixer_utctime_read(BER_ITEM(internal, struct mts_internal_element, i)->info.arrival_time,
-                           &inner);
+                           m->now_ms, &inner);
     *ms = inner.ms > outer.ms ? inner.ms : outer.ms;
     return error;
 }

@@ -96,7 +96,7 @@ void draft_time(struct draft *d, const char *name, struct slice utctime)
 {
     struct mixer_time time;
 
-    if (mixer_utctime_read(utctime, &time))
+    if (mixer_utctime_read(utctime, d->m->now_ms, &time))
         draft_field(d, name, mixer_date(time).text);
 }
 

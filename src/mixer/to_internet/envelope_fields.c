@@ -23,7 +23,7 @@ static void put_expansions(struct draft *d)
         const char *address = draft_address(d, &list->name.address);
         struct mixer_time time;
 
-        if (address && mixer_utctime_read(list->time, &time))
+        if (address && mixer_utctime_read(list->time, d->m->now_ms, &time))
             buf_printf(&d->value, "%s; %s;", address, mixer_date(time).text);
         draft_built(d, "DL-Expansion-History");
     }

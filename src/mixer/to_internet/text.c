@@ -3,6 +3,7 @@
 #include "mixer/to_internet/draft.h"
 
 #include "ipm/filter.h"
+#include "ipm/interchange.h"
 #include "ipm/write.h"
 #include "mime/entity.h"
 #include "mime/guard.h"
@@ -194,57 +195,17 @@ void draft_exact_text(struct draft *d, const struct ipm_source *octets)
     draft_add_body(d, body);
 }
 
-struct unescaping {
-    uint8_t upper;      /* the final octet of the designation of the upper half */
-    uint8_t introducer; /* within an escape sequence: its last octet so far */
-    bool shifted, changes_set;
-};
-
-/* Escape sequences and shifts are how general text says what MIME says with a label. */
-static size_t unescape_block(void *state, struct slice in, bool more, struct buf *out)
-{
-    enum { ESC = 0x1b, SHIFT_OUT = 0x0e, SHIFT_IN = 0x0f };
-    struct unescaping *u = state;
-
-    (void)more;
-    for (size_t i = 0; i < in.len; i++) {
-        const uint8_t c = in.p[i];
-
-        if (u->introducer == '-') {
-            u->changes_set |= u->upper && u->upper != c;
-            u->upper = c;
-        }
-        if (u->introducer == ESC && c == '[') { /* a control sequence belongs to the data */
-            buf_text(out, "\x1b[");
-            u->introducer = 0;
-            continue;
-        }
-        if (c == ESC || u->introducer)
-            u->introducer = c < '0' ? c : 0;
-        else if (c == SHIFT_OUT || c == SHIFT_IN)
-            u->shifted = c == SHIFT_OUT && u->upper;
-        else
-            buf_u8(out, u->shifted && c >= ' ' ? c | 0x80u : c);
-    }
-    return in.len;
-}
-
 /* RFC 2157 6.2. Among other words, data goes so only if mail programs can still show them. */
 static bool put_verbatim(struct draft *d, const struct ipm_opened_part *part,
                          enum mixer_verbatim data, const char *charset)
 {
-    const struct text_report *reading = &part->reading;
-    struct ipm_source octets = part->undecoded;
-    struct unescaping u = {.upper = 0};
+    struct ipm_verbatim text;
 
-    if (part->type == IPM_EXT_GENERAL_TEXT && !reading->other_set)
-        draft_ok(d, ipm_filter_source(&(struct ipm_filter){unescape_block, &u, sizeof(u)}, &octets,
-                                      d->m->arena, &octets));
-    if (data != MIXER_IS_DATA && (u.changes_set || reading->other_set || reading->unknown_set ||
-                                  part->type == IPM_EXT_TELETEX))
+    if (!draft_ok(d, ipm_verbatim(part, d->m->arena, &text)) ||
+        (data != MIXER_IS_DATA && (text.has_escapes || part->type == IPM_EXT_TELETEX)))
         return false;
-    put_charset(d, charset ? charset : reading->charset);
-    draft_exact_text(d, &octets);
+    put_charset(d, charset ? charset : text.charset);
+    draft_exact_text(d, &text.octets);
     return true;
 }
 

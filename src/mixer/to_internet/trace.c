@@ -70,7 +70,8 @@ static void add_actions(struct buf *value, const struct mts_mta_supplied *info)
         buf_text(value, ", Redirected");
 }
 
-static void put_element(const struct mts_internal_element *e, struct buf *header)
+static void put_element(const struct mixer *m, const struct mts_internal_element *e,
+                        struct buf *header)
 {
     struct mixer_time time;
     struct buf value;
@@ -83,7 +84,7 @@ static void put_element(const struct mts_internal_element *e, struct buf *header
         buf_text(&value, " in ");
     }
     mts_gdi_print(&e->gdi, &value);
-    if (mixer_utctime_read(e->info.deferred_time, &time))
+    if (mixer_utctime_read(e->info.deferred_time, m->now_ms, &time))
         buf_printf(&value, "; deferred until %s", mixer_date(time).text);
     if (e->info.converted_eits) {
         buf_text(&value, "; converted (");
@@ -91,7 +92,7 @@ static void put_element(const struct mts_internal_element *e, struct buf *header
         buf_u8(&value, ')');
     }
     add_actions(&value, &e->info);
-    if (mixer_utctime_read(e->info.arrival_time, &time))
+    if (mixer_utctime_read(e->info.arrival_time, m->now_ms, &time))
         buf_printf(&value, "; %s", mixer_date(time).text);
     mime_put_built(header, "X400-Received", &value);
     buf_free(&value);
@@ -141,13 +142,13 @@ int mixer_put_trace(const struct mixer *m, const struct ber_list *trace,
         for (; left && mts_gdi_equal(&mtas[left - 1].gdi, &domain->gdi); left--) {
             repeated |= repeats(&mtas[left - 1], domain);
             actions_told |= mts_has_actions(&mtas[left - 1].info.other_actions);
-            put_element(&mtas[left - 1], header);
+            put_element(m, &mtas[left - 1], header);
         }
         if (!repeated || !actions_told)
-            put_element(&nameless, header);
+            put_element(m, &nameless, header);
     }
     while (left)
-        put_element(&mtas[--left], header);
+        put_element(m, &mtas[--left], header);
     return error ? error : header->error;
 }
 
@@ -158,7 +159,8 @@ void draft_trace(struct draft *d)
 
     /* The arrival in the last domain stands for now, which would differ in a repetition. */
     for (size_t i = 0; i < trace->count; i++)
-        mixer_utctime_read(BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time, &time);
+        mixer_utctime_read(BER_ITEM(*trace, struct mts_trace_element, i)->info.arrival_time,
+                           d->m->now_ms, &time);
     buf_printf(&d->value, "by %s (MIXER conversion following RFC 2156); %s", d->m->settings->domain,
                mixer_date(time).text);
     draft_built(d, "Received");

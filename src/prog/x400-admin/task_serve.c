@@ -41,8 +41,8 @@ static json_t *tree_json(const struct task *task, struct slice in)
         syntax = UA_IPM;
     else if (strcmp(task->argument, "apdu") == 0)
         syntax = UA_APDU;
-    return json_pack("{s:o, s:I, s:I}", "nodes", ua_tree(in, task->length, syntax), "length",
-                     (json_int_t)task->length, "decoded", (json_int_t)in.len);
+    return json_pack("{s:o, s:I, s:I}", "nodes", ua_tree(in, task->length, syntax, task->now_ms),
+                     "length", (json_int_t)task->length, "decoded", (json_int_t)in.len);
 }
 
 static json_t *subjects_json(struct slice in)

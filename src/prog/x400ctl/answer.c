@@ -153,11 +153,14 @@ static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
                                         "report, a notification or another content");
     } else {
         add_people(&r, entry, message.heading);
+        if (!args_option(&ctl->args, "subject"))
+            ctl->quoted_subject = message.heading->subject;
         add_references(&r, &message);
         status = r.overflow ? complain(EXIT_REFUSED, "the reply has too many recipients")
                             : cmd_send(ctl);
     }
     ctl->args.option_count = given;
+    ctl->quoted_subject = SLICE_NONE;
     json_decref(r.named);
     arena_free(&r.arena);
     return status;

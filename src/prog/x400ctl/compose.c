@@ -3,6 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/error.h"
+#include "ipm/interchange.h"
 #include "mts/time.h"
 #include "oraddr/oraddr.h"
 #include "text/decode.h"
@@ -163,6 +164,9 @@ static bool set_heading(struct draft *draft, const struct args *args)
     }
     if (!ua_subject_fits(m->subject))
         complain(0, "--subject: only its first %d characters are sent", UA_SUBJECT_MAX);
+    if (!slice_present(m->quoted_subject) && !ua_subject_is_teletex(m->subject))
+        complain(0, "--subject: older user agents will show substitutes such as '?' for its "
+                    "characters beyond T.61");
     return set_ids(draft, args);
 }
 
@@ -197,7 +201,7 @@ static int add_text(struct draft *draft, const char *text)
 
     if (!part)
         return EXIT_USAGE;
-    *part = (struct ipm_new_part){.kind = IPM_PART_TEXT, .data = slice_str(text)};
+    *part = ua_text_part(slice_str(text), UA_TYPED);
     return check_text("--text", part->data) ? EXIT_DONE : EXIT_USAGE;
 }
 
@@ -212,12 +216,14 @@ static int check_forwarded(const char *what, struct ipm_new_part *part)
                     x4_strerror(error));
 }
 
-/* As UTF-8, whatever program has saved it. */
+/* As UTF-8, whatever program has saved it. An interchange stays as it is. */
 static struct slice text_of(struct buf *data)
 {
     struct slice text;
     struct buf room;
 
+    if (ipm_begins_interchange(buf_view(data)))
+        return buf_view(data);
     buf_init(&room, data->max);
     text = text_decode(buf_view(data), &room);
     if (room.error || !room.len) {
@@ -245,7 +251,7 @@ static int add_file(struct draft *draft, enum ipm_part_kind kind, const char *pa
                      "--attach: the file's name is not UTF-8; invalid characters are sent as '?'");
     }
     if (kind == IPM_PART_TEXT)
-        part->data = text_of(data);
+        *part = ua_text_part(text_of(data), UA_FROM_FILE);
     if (kind == IPM_PART_TEXT && !check_text(path, part->data))
         return EXIT_USAGE;
     return kind == IPM_PART_MESSAGE ? check_forwarded(path, part) : EXIT_DONE;
@@ -369,6 +375,7 @@ struct draft *draft_new(struct ctl *ctl, int *status)
         return NULL;
     }
     draft->args = &ctl->args;
+    draft->message.quoted_subject = ctl->quoted_subject;
     *status = set_heading(draft, &ctl->args) ? add_parts(ctl, draft) : EXIT_USAGE;
     if (*status == EXIT_DONE)
         return draft;

@@ -49,6 +49,7 @@ struct ctl {
     bool json;
     void *curl;
     struct args args;
+    struct slice quoted_subject; /* of a reply: see struct ipm_message */
 };
 
 typedef int command_fn(struct ctl *ctl);

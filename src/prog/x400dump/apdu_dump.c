@@ -5,6 +5,7 @@
 #include "ipm/open.h"
 #include "mts/content_type.h"
 #include "mts/extension.h"
+#include "mts/time.h"
 #include "prog/x400dump/assoc.h"
 
 #include <time.h>
@@ -28,16 +29,17 @@ static bool is_interpersonal(int64_t content_type, struct slice content)
     return fine;
 }
 
-/* A capture is read with the calendar of its own day. */
-static int64_t now_ms(const struct out_where *where)
+struct ber_calendar calendar_at(const struct out_where *where)
 {
-    return where->time_us ? where->time_us / 1000 : (int64_t)time(NULL) * 1000;
+    return (struct ber_calendar){mts_utctime_explain, where->time_us ? where->time_us / 1000
+                                                                     : (int64_t)time(NULL) * 1000};
 }
 
 void content_record(struct out *o, const struct out_where *where,
                     const struct mts_content_type *type, struct slice content)
 {
     const int64_t content_type = type->which == MTS_CONTENT_BUILT_IN ? type->built_in : -1;
+    const struct ber_calendar calendar = calendar_at(where);
     bool interpersonal = is_interpersonal(content_type, content);
     struct ber_tlv tlv;
     struct buf text;
@@ -52,14 +54,14 @@ void content_record(struct out *o, const struct out_where *where,
     buf_reset(&text);
     out_field(o, "octets", "%zu", content.len);
     if (interpersonal)
-        ipm_dump(content, 0, &text);
+        ipm_dump(content, 0, calendar.now_ms, &text);
     else if (ber_single(content, &tlv) == X4_OK && tlv.constructed)
-        ber_dump_tree(content, 0, &text);
+        ber_dump_tree_dated(content, 0, &calendar, &text);
     if (text.len > 0)
         out_block(o, "tree", &text);
     buf_reset(&text);
     if (interpersonal && o->options.content &&
-        ipm_show(content, IPM_SHOW_ALL, now_ms(where), &text) == X4_OK)
+        ipm_show(content, IPM_SHOW_ALL, calendar.now_ms, &text) == X4_OK)
         out_block(o, "content", &text);
     buf_free(&text);
     out_hex(o, "octets", content);
@@ -70,7 +72,8 @@ void content_record(struct out *o, const struct out_where *where,
 
 /* The envelope's table shows extension fields as they are: numbers and trees. Here are their names
  * and the standard ones' values. */
-static void put_extensions(const char *of, const struct ber_list *list, struct buf *out)
+static void put_extensions(const char *of, const struct ber_list *list,
+                           const struct ber_calendar *calendar, struct buf *out)
 {
     for (size_t i = 0; i < list->count; i++) {
         const struct mts_extension *e = BER_ITEM(*list, struct mts_extension, i);
@@ -80,39 +83,43 @@ static void put_extensions(const char *of, const struct ber_list *list, struct b
         mts_extension_print_id(e, out);
         buf_u8(out, '\n');
         if (info && info->type && slice_present(e->value))
-            ber_dump(info->type, e->value, 2, out);
+            ber_dump_dated(info->type, e->value, 2, calendar, out);
     }
 }
 
-static void put_message_extensions(const struct mts_envelope *env, struct buf *out)
+static void put_message_extensions(const struct mts_envelope *env,
+                                   const struct ber_calendar *calendar, struct buf *out)
 {
-    put_extensions("per message", &env->extensions, out);
+    put_extensions("per message", &env->extensions, calendar, out);
     for (size_t i = 0; i < env->recipients.count; i++)
         put_extensions("recipient", &BER_ITEM(env->recipients, struct mts_recipient, i)->extensions,
-                       out);
+                       calendar, out);
 }
 
-static void put_report_extensions(const struct mts_report *report, struct buf *out)
+static void put_report_extensions(const struct mts_report *report,
+                                  const struct ber_calendar *calendar, struct buf *out)
 {
     const struct ber_list *recipients = &report->content.recipients;
 
-    put_extensions("envelope", &report->envelope.extensions, out);
-    put_extensions("content", &report->content.extensions, out);
+    put_extensions("envelope", &report->envelope.extensions, calendar, out);
+    put_extensions("content", &report->content.extensions, calendar, out);
     for (size_t i = 0; i < recipients->count; i++)
         put_extensions("recipient",
-                       &BER_ITEM(*recipients, struct mts_reported_recipient, i)->extensions, out);
+                       &BER_ITEM(*recipients, struct mts_reported_recipient, i)->extensions,
+                       calendar, out);
 }
 
-static void extensions_block(struct out *o, const struct mts_apdu *apdu)
+static void extensions_block(struct out *o, const struct mts_apdu *apdu,
+                             const struct ber_calendar *calendar)
 {
     const struct mts_envelope *env = mts_apdu_envelope(apdu);
     struct buf text;
 
     buf_init(&text, TEXT_MAX);
     if (env)
-        put_message_extensions(env, &text);
+        put_message_extensions(env, calendar, &text);
     else
-        put_report_extensions(&apdu->report, &text);
+        put_report_extensions(&apdu->report, calendar, &text);
     if (text.len > 0)
         out_block(o, "extensions", &text);
     buf_free(&text);
@@ -168,16 +175,17 @@ void apdu_record(struct out *o, const struct out_where *where, const struct mts_
     struct slice content = kind == MTS_MESSAGE  ? apdu->message.content
                            : kind == MTS_REPORT ? apdu->report.content.returned_content
                                                 : SLICE_NONE;
+    const struct ber_calendar calendar = calendar_at(where);
     struct buf text;
 
     tell_malformed(o, where, apdu);
     out_begin(o, where, "mts", names[kind], NULL);
     put_head(o, apdu, octets.len);
     buf_init(&text, TEXT_MAX);
-    ber_dump(&ber_type_mts_apdu, octets, 0, &text);
+    ber_dump_dated(&ber_type_mts_apdu, octets, 0, &calendar, &text);
     out_block(o, "tree", &text);
     buf_free(&text);
-    extensions_block(o, apdu);
+    extensions_block(o, apdu, &calendar);
     out_hex(o, "octets", octets);
     out_end(o);
     if (slice_present(content))
@@ -212,13 +220,14 @@ void assoc_apdu(struct assoc *a, struct slice octets)
 
     a->counts.apdu_octets += octets.len;
     if (error) {
+        const struct ber_calendar calendar = calendar_at(&a->where);
         struct buf text;
 
         out_problem(a->out, &a->where, "the MTS-APDU of %zu octets cannot be read: %s", octets.len,
                     x4_strerror(error));
         out_begin(a->out, &a->where, "mts", "APDU", "as TLVs");
         buf_init(&text, TEXT_MAX);
-        ber_dump_tree(inner, 0, &text);
+        ber_dump_tree_dated(inner, 0, &calendar, &text);
         out_block(a->out, "tree", &text);
         buf_free(&text);
         out_end(a->out);

@@ -3,9 +3,12 @@
 #pragma once
 
 #include "base/arena.h"
+#include "ber/walk.h"
 #include "mts/envelope.h"
 #include "prog/x400dump/out.h"
 
+/* A capture is read with the calendar of its own day. */
+struct ber_calendar calendar_at(const struct out_where *where);
 /* The message, report or probe, then its content as a record of its own. */
 void apdu_record(struct out *o, const struct out_where *where, const struct mts_apdu *apdu,
                  struct slice octets);

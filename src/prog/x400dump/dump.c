@@ -83,6 +83,7 @@ static bool is_well_formed(struct slice in, unsigned depth)
 /* Any number of TLVs, one after the other. */
 static int dump_tree(struct slice file, struct arena *arena, struct out *out)
 {
+    const struct ber_calendar calendar = calendar_at(&nowhere);
     struct buf text;
 
     (void)arena;
@@ -91,7 +92,7 @@ static int dump_tree(struct slice file, struct arena *arena, struct out *out)
     if (!is_well_formed(file, 0))
         out_problem(out, &nowhere, "not well-formed BER");
     buf_init(&text, ASSOC_APDU_MAX);
-    ber_dump_tree(file, 0, &text);
+    ber_dump_tree_dated(file, 0, &calendar, &text);
     out_begin(out, &nowhere, "ber", "BER", NULL);
     out_field(out, "octets", "%zu", file.len);
     out_block(out, "tree", &text);

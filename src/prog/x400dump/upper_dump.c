@@ -8,6 +8,7 @@
 #include "osi/rtse/apdu.h"
 #include "p1/p1_bind.h"
 #include "p1/p1_strong.h"
+#include "prog/x400dump/apdu_dump.h"
 
 #include <stdio.h>
 
@@ -23,13 +24,14 @@ enum {
     PP_PROTOCOL_12 = 12 << 8,
 };
 
-static void put_tree(struct out *o, const char *name, struct slice tlv)
+static void put_tree(struct assoc *a, const char *name, struct slice tlv)
 {
+    const struct ber_calendar calendar = calendar_at(&a->where);
     struct buf text;
 
     buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump_tree(tlv, 0, &text);
-    out_block(o, name, &text);
+    ber_dump_tree_dated(tlv, 0, &calendar, &text);
+    out_block(a->out, name, &text);
     buf_free(&text);
 }
 
@@ -66,13 +68,14 @@ static void bind_error(struct assoc *a, struct slice tlv)
     out_end(a->out);
 }
 
-static void put_strong(struct out *o, struct slice tlv)
+static void put_strong(struct assoc *a, struct slice tlv)
 {
+    const struct ber_calendar calendar = calendar_at(&a->where);
     struct buf text;
 
     buf_init(&text, tlv.len * 64 + 4096);
-    ber_dump(&ber_type_strong_credentials, tlv, 0, &text);
-    out_block(o, "strong-credentials", &text);
+    ber_dump_dated(&ber_type_strong_credentials, tlv, 0, &calendar, &text);
+    out_block(a->out, "strong-credentials", &text);
     buf_free(&text);
 }
 
@@ -98,7 +101,7 @@ void assoc_bind(struct assoc *a, const char *name, struct slice tlv, bool error)
     else
         out_octets(a->out, "password", bind.password);
     if (slice_present(bind.strong))
-        put_strong(a->out, bind.strong);
+        put_strong(a, bind.strong);
     if (bind.security_context)
         out_field(a->out, "security-context", "present");
     out_breaches(a->out, &ber_type_mta_bind, tlv);
@@ -295,7 +298,7 @@ static void access_bind(struct assoc *a, const struct ber_list *list)
     out_begin(a->out, &a->where, "mts", "Bind", "of an access protocol");
     out_field(a->out, "octets", "%zu", value.tlv.len);
     if (a->out->options.show_secrets)
-        put_tree(a->out, "value", value.tlv);
+        put_tree(a, "value", value.tlv);
     out_end(a->out);
 }
 
@@ -405,7 +408,7 @@ void assoc_acse(struct assoc *a, struct slice apdu)
     case BER_T_INTEGER: dump_turn_please(a, tlv.value); break;
     default:
         out_begin(a->out, &a->where, "presentation", "PDV", "of an unknown kind");
-        put_tree(a->out, "value", apdu);
+        put_tree(a, "value", apdu);
         out_end(a->out);
         break;
     }

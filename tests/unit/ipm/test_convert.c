@@ -4,6 +4,7 @@
 
 #include "ipm/convert.h"
 #include "ipm/filter.h"
+#include "ipm/write.h"
 
 #define IA5(text) TLV("\xa0", "\x31\0" text)
 #define GENERAL(sets, text)                                                                        \
@@ -49,6 +50,61 @@ static void old_terms_give_the_old_octets(void **state)
                 S("Ã¤"));
 }
 
+static void an_interchange_keeps_its_octets_or_does_not_go(void **state)
+{
+    const struct slice latin = S(GENERAL("\x02\x01\x64", "\x1b\x0f\x1b-AUNB+UNOC:3\xfc\n"));
+    const struct slice ascii = S(IA5("\x16\x0cUNB+UNOB:3#\n"));
+
+    (void)state;
+    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5}), S("UNB+UNOC:3\xfc\n"));
+    assert_true(result.types.file && !result.lost);
+    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5 | IPM_AS_FILE}),
+                S("UNB+UNOC:3\xfc\n"));
+    assert_int_equal(try_convert(latin, (struct ipm_target){IPM_AS_ANY & ~IPM_AS_IA5}), X4_EUNSUPP);
+    assert_int_equal(result.obstacle, IPM_NO_ATTACHMENT_TAKEN);
+    assert_same(text_for(latin, (struct ipm_target){ONLY_IA5, .first_edition = true}),
+                S("UNB+UNOC:3u\n"));
+    assert_same(text_for(ascii, (struct ipm_target){IPM_AS_IA5}), S("UNB+UNOB:3#\n"));
+    assert_non_null(slice_find(
+        text_for(latin, (struct ipm_target){.to_1984 = true}),
+        S("ISO-8859-1\r\nContent-transfer-encoding: quoted-printable\r\n\r\nUNB+UNOC:3=FC=0A")));
+}
+
+static struct ipm_opened for_1984(struct ipm_message message)
+{
+    const struct ipm_new_part text = {.kind = IPM_PART_TEXT, .data = S("x")};
+    struct ipm_written written;
+    struct ipm_source content;
+
+    message.this_ipm.local = "1";
+    message.parts = &text;
+    message.part_count = 1;
+    assert_int_equal(ipm_write(&message, &arena, &written), X4_OK);
+    assert_int_equal(
+        ipm_convert(&written.content, &(struct ipm_target){.to_1984 = true}, &arena, &result),
+        X4_OK);
+    assert_int_equal(ipm_pieces_source(&result.content, &content), X4_OK);
+    return opened(content);
+}
+
+static void a_subject_beyond_teletex_comes_along_to_1984(void **state)
+{
+    const struct slice japanese = S("\x1b$BF|K\\\x1b(B");
+    struct ipm_opened m = for_1984((struct ipm_message){.subject = "Счёт"});
+
+    (void)state;
+    assert_int_equal(m.part_count, 2);
+    assert_non_null(
+        slice_find(all_of(&m.parts->data), S("\r\nSubject: =?UTF-8?B?0KHRh9GR0YI=?=\r\n")));
+    assert_int_equal(for_1984((struct ipm_message){.subject = "a \u2013 b"}).part_count, 1);
+
+    m = for_1984((struct ipm_message){.subject = "Re: 日本", .quoted_subject = japanese});
+    assert_same(m.heading->subject, S("Re: \x1b$BF|K\\\x1b(B"));
+    assert_int_equal(m.part_count, 1);
+    m = for_1984((struct ipm_message){.subject = "Re: another", .quoted_subject = japanese});
+    assert_same(m.heading->subject, S("Re: another"));
+}
+
 static void asian_text_is_converted_whole_or_not_at_all(void **state)
 {
     (void)state;
@@ -88,6 +144,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(old_terms_give_the_old_octets),
+        TEST(an_interchange_keeps_its_octets_or_does_not_go),
+        TEST(a_subject_beyond_teletex_comes_along_to_1984),
         TEST(asian_text_is_converted_whole_or_not_at_all),
         TEST(a_shift_in_ia5_does_not_garble_the_rest),
         TEST(accents_find_their_letter_across_blocks),

@@ -96,7 +96,8 @@ static void what_cannot_be_read_stays_whole(void **state)
     }
 }
 
-#define EDI "UNB+UNOC:3+A+B'NAD+BY+++M\xfcller'"
+#define FTAM_1(parameter) TLV("\xa1", TLV("\xa0", "\x06\x05\x28\xc2\x7b\x05\x01" parameter))
+#define EDI               "UNB+UNOC:3+A+B'NAD+BY+++M\xfcller'"
 
 static void what_is_saved(void **state)
 {
@@ -109,6 +110,19 @@ static void what_is_saved(void **state)
         {S(GENERAL("\x02\x01\x64", "\x1b\x25\x1b(B\x1b-A" EDI)), S(EDI), NULL},
         {S(IA5("\x16\x15UNA:*.? '\r\nUNB*UNOC\xfc\0")), S("UNA:*.? '\r\nUNB*UNOC\xfc\0"), NULL},
         {S(GENERAL("\x02\x01\x64", "\x1b\x0c\x1b-AUNB+UNOW\xfc")), S("UNB+UNOWü"), NULL},
+        {S(GENERAL("\x02\x01\x64", "\x1b\x28\x1b(B\x0f\x1b-A\x1b~" EDI)), S(EDI), NULL},
+        {S(GENERAL("\x02\x01\x64", "\x1b\x10\x1b-AUNB+UNOC:3\x0e|\x0f")), S("UNB+UNOC:3\xfc"),
+         NULL},
+        {S(GENERAL("\x02\x01\x64", "\x1b\x0eUNB+UNOC:3\x1b-A\xfc")), S("UNB+UNOC:3\xfc"), NULL},
+        {S(GENERAL("\x02\x01\x64", "\x1b\x11\x1b-AUNB+UNOX:4\x1b-L\xb0")),
+         S("UNB+UNOX:4\x1b-L\xb0"), NULL},
+        {S(TLV("\xa5", "\x31\0" TLV("\x30", "\x14\x05UNB+U\x14\x06NOC:3\xfc"))),
+         S("UNB+UNOC:3\xfc"), NULL},
+        {S(IA5("\x16\x08ISA*00*\xfc")), S("ISA*00*\xfc"), NULL},
+        {S(FTBP(FTAM_1(""), DATUM(TLV("\xa0", "\x1b\x01x")) DATUM(TLV("\xa0", "\x1b\x01\xfc")))),
+         S("x\xfc"), NULL},
+        {S(FTBP(FTAM_1(TLV("\xa0", "\x30\x03\x82\x01\0")), DATUM(TLV("\xa0", "\x19\x01x")))),
+         S("x\r\n"), NULL},
         {S(IA5("\x16\x0a"
                "UNBEDINGT\xfc")),
          S("UNBEDINGTü"), NULL},

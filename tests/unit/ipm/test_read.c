@@ -389,6 +389,13 @@ static void times_have_their_century(void **state)
     assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
     assert_contains(&f->text, " 1999-12-31 23:30-0100\n");
     assert_contains(&f->text, " 2066-01-02 03:04:05Z\n");
+    ipm_dump(buf_view(&f->content), 0, NOW_MS, &f->text);
+    assert_contains(&f->text, "\"660102030405Z\" (2066-01-02 03:04:05Z)\n");
+    assert_int_equal(ipm_show(SLICE_LIT("\xa0\x1a\x31\x16\x6b\x03\x13\x01i\x89\x0f"
+                                        "20270102030405Z\x30\0"),
+                              IPM_SHOW_ALL, NOW_MS, &f->text),
+                     X4_OK);
+    assert_contains(&f->text, " 2027-01-02 03:04:05Z\n");
 }
 
 static void shows_forwarded_messages_indented(void **state)
@@ -420,7 +427,7 @@ static void nesting_has_a_limit(void **state)
     assert_int_equal(ipm_show(buf_view(&f->content), IPM_SHOW_ALL, NOW_MS, &f->text), X4_OK);
     assert_contains(&f->text, "(nested too deep)");
     buf_reset(&f->text);
-    ipm_dump(buf_view(&f->content), 0, &f->text);
+    ipm_dump(buf_view(&f->content), 0, 0, &f->text);
     assert_contains(&f->text, "(nested too deep)");
 }
 
@@ -455,7 +462,7 @@ static void dumps_every_field(void **state)
     compose_sample(f, NULL, 0);
     parts[2].data = arena_dup(&f->arena, buf_view(&f->content));
     compose_sample(f, parts, 3);
-    ipm_dump(buf_view(&f->content), 0, &f->text);
+    ipm_dump(buf_view(&f->content), 0, 0, &f->text);
     assert_contains(&f->text, "importance: high (2)");
     assert_contains(&f->text, "extension 2.6.1.5.1 (languages)");
     assert_contains(&f->text, "extended: general-text 2.6.1.4.11");
@@ -464,10 +471,10 @@ static void dumps_every_field(void **state)
     assert_contains(&f->text, "BodyPart 3\n      message:\n");
     /* what is no content at all is shown as what it is */
     buf_reset(&f->text);
-    ipm_dump(slice_make("\x30\x03\x02\x01\x05", 5), 0, &f->text);
+    ipm_dump(slice_make("\x30\x03\x02\x01\x05", 5), 0, 0, &f->text);
     assert_contains(&f->text, "INTEGER 5");
     buf_reset(&f->text);
-    ipm_dump(SLICE_LIT("\x30\x84"), 0, &f->text);
+    ipm_dump(SLICE_LIT("\x30\x84"), 0, 0, &f->text);
     assert_true(f->text.len > 0);
 }
 
@@ -533,7 +540,7 @@ static void survives_damage(void **state)
         copy[i] ^= 0x55;
         buf_reset(&f->text);
         ipm_show(slice_make(copy, len), IPM_SHOW_ALL, NOW_MS, &f->text);
-        ipm_dump(slice_make(copy, len), 0, &f->text);
+        ipm_dump(slice_make(copy, len), 0, 0, &f->text);
         arena_reset(&f->arena);
     }
     test_free(copy);

@@ -191,6 +191,10 @@ static void dates_keep_their_zone(void **state)
     }
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
         assert_false(mixer_date_read(slice_str(bad[i]), &t));
+    assert_true(mixer_utctime_read(SLICE_LIT("690102030405Z"), RIG_NOW_MS, &t));
+    assert_string_equal(mixer_date(t).text, "Thu, 02 Jan 1969 03:04:05 +0000");
+    assert_true(mixer_utctime_read(SLICE_LIT("20790102030405+0100"), RIG_NOW_MS, &t));
+    assert_string_equal(mixer_date(t).text, "Mon, 02 Jan 2079 03:04:05 +0100");
 }
 
 static void a_date_far_from_the_arrival_is_not_believed(void **state)

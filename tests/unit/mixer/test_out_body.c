@@ -97,6 +97,9 @@ static void data_keeps_its_octets(void **state)
                 "UNB+UNOC:3+\xfc'\n");
     expect_data(rig, send_general(rig, 101, "\x1b-BUNB+UNOD:3+\016#\017'"), "iso-8859-2",
                 "UNB+UNOD:3+\xa3'");
+    expect_data(rig, send_general(rig, 100, "\x1b(B\x1b-AUNB+UNOX:4+\x1b-L\xb0'"), "iso-8859-5",
+                "UNB+UNOX:4+\x1b-L\xb0'");
+    expect_data(rig, send_general(rig, 100, "\x1b-AUNB+UNOW:4+\xfc'"), "utf-8", "UNB+UNOW:4+ü'");
     expect_data(rig, send_general(rig, 100, PGP "\xfc"), "iso-8859-1", PGP "\xfc");
     expect_data(rig, send_general(rig, 100, PGP "\x1b[1m5"), "iso-8859-1", PGP "\x1b[1m5");
     expect_data(rig, send_ia5(rig, SLICE_LIT("ISA*00*\nGS*\r")), "us-ascii", "ISA*00*\nGS*\r");

@@ -64,7 +64,7 @@ static void expect_reported(struct rig *rig, const struct mts_reported_recipient
                        number_at(expected, "non-delivery/diagnostic"));
         return;
     }
-    assert_true(mixer_utctime_read(delivery->delivery_time, &t));
+    assert_true(mixer_utctime_read(delivery->delivery_time, RIG_NOW_MS, &t));
     assert_string_equal(mixer_utctime(t).text,
                         vector_text(expected, "delivery/message-delivery-time"));
     assert_int_equal(delivery->type_of_user, number_at(expected, "delivery/type-of-MTS-user"));

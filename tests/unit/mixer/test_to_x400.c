@@ -356,6 +356,9 @@ static void small_fields_are_mapped(void **state)
     assert_string_equal(joined(rig, ipm.extensions.languages), "de|en|");
     assert_string_equal(joined(rig, ipm.extensions.fields),
                         "Content-Language: de-CH, haw, en|Expiry-Date: soon|");
+    /* As a UTCTime it would be read as 1975, and the message would have expired. */
+    assert_string_equal(listed(rig, RECEIVED "Expires: 1 Jan 2075 00:00 +0000\r\n"),
+                        "Expires: 1 Jan 2075 00:00 +0000|");
 }
 
 /* Q161948: it can be switched off. */
