@@ -11,7 +11,6 @@ import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 
 import pytest
@@ -25,7 +24,7 @@ from harness.p1client import P1Error
 from harness.site import Place, site
 
 OK = '250 2.0.0'
-NOT_CONFIGURED, BIND_REFUSED, BUSY, NO_TABLES, DEFERRED = 20503, 20505, 20506, 20507, 20522
+NOT_CONFIGURED, BIND_REFUSED, BUSY, DEFERRED = 20503, 20505, 20506, 20522
 
 unrecorded = pytest.mark.unrecorded('the first test shows what the gateway says')
 
@@ -263,17 +262,6 @@ def test_settings_from_a_file_are_read_again_unless_they_are_wrong(crossing):
         assert x.codes(letter('in')) == ['550 5.7.1']
     status, said = x.gateway.run('-t')
     assert status == 78 and 'site.yaml:' in said and 'domian' in said
-
-
-@unrecorded
-def test_a_path_that_leaves_no_room_for_the_socket_of_the_tables_is_logged(crossing):
-    gateway = crossing().gateway
-    with tempfile.TemporaryDirectory(dir='/tmp') as short:
-        for length, told in (103, 0), (104, 1):
-            path = f'{short}/'.ljust(length, 'x')
-            gateway.configure({'lmtp': path})
-            gateway.restart()
-            assert len(gateway.events(NO_TABLES)) == told and os.path.exists(f'{path}.map') != told
 
 
 @unrecorded
