@@ -120,7 +120,7 @@ static size_t write_block(void *state, struct slice in, bool more, struct buf *o
 
 void compose_text(struct composer *c, const struct ipm_new_part *part, struct ipm_source utf8)
 {
-    struct text_writer w = {.keeps_lines = part->keeps_lines};
+    struct text_writer w = {.keeps_lines = part->is_data};
     const struct ipm_filter filter = {write_block, &w, sizeof(w)};
     struct ipm_nest nest = {.out = &c->out};
     struct ipm_text_form form;
@@ -129,7 +129,7 @@ void compose_text(struct composer *c, const struct ipm_new_part *part, struct ip
     int error = ipm_choose_set(&utf8, part->sets, &w.speller.set, &cost);
 
     w.speller.in_iso_2022 = w.speller.set != CHARSET_ASCII;
-    if (!error && !w.speller.in_iso_2022 && cost.lost)
+    if (!error && !w.speller.in_iso_2022 && cost.lost && !part->is_data)
         error = find_designation(&utf8, &w.speller.in_iso_2022);
     if (!error)
         error = ipm_filter_source(&filter, &utf8, c->out.arena, &text);

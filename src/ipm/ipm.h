@@ -121,7 +121,7 @@ struct ipm_new_part {
 
     /* TEXT */
     unsigned sets;      /* to choose from, see ipm_choose_set() */
-    bool keeps_lines;   /* a line feed gets no carriage return */
+    bool is_data;       /* its line ends stay as they are, and in IA5 its escape sequences */
     bool locking_shift; /* ESC 7/14 follows the designation of ISO 8859 (RFC 2157 6.2) */
 
     /* FILE; all may be left out */

@@ -69,7 +69,7 @@ struct ipm_new_part ua_text_part(struct slice utf8, enum ua_text_origin origin)
     if (ipm_interchange_head(&text, &head) || !head.is_one)
         return part;
     named = ipm_interchange_set(head.level);
-    part.keeps_lines = true;
+    part.is_data = true;
     part.sets = 1u << CHARSET_ASCII | 1u << CHARSET_UTF8;
     if (origin == UA_TYPED && named != CHARSET_NONE)
         part.sets |= 1u << named;
