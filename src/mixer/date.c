@@ -117,32 +117,42 @@ static int take_month(struct cursor *c)
     return 0;
 }
 
-/* As the number hhmm. Unknown names count as UTC (RFC 5322 4.3). */
-static int take_zone(struct cursor *c)
+/* As the number hhmm. Unknown names count as UTC (RFC 5322 4.3). Behind those of RFC 5322, the
+ * table has names that are common and mean one zone only. */
+static int take_zone(struct cursor *c, bool *is_certain)
 {
+    enum { STANDARD = 12 };
     static const struct {
         const char *name;
         int hhmm;
-    } zones[] = {{"EDT", -400}, {"EST", -500}, {"CDT", -500}, {"CST", -600},
-                 {"MDT", -600}, {"MST", -700}, {"PDT", -700}, {"PST", -800}};
+    } zones[] = {{"EDT", -400},  {"EST", -500},  {"CDT", -500}, {"CST", -600}, {"MDT", -600},
+                 {"MST", -700},  {"PDT", -700},  {"PST", -800}, {"UT", 0},     {"UTC", 0},
+                 {"GMT", 0},     {"Z", 0},       {"WEST", 100}, {"CET", 100},  {"MET", 100},
+                 {"MEZ", 100},   {"CEST", 200},  {"MEST", 200}, {"MESZ", 200}, {"EET", 200},
+                 {"EEST", 300},  {"HKT", 800},   {"JST", 900},  {"KST", 900},  {"AEST", 1000},
+                 {"AEDT", 1100}, {"NZST", 1200}, {"NZDT", 1300}};
     const struct slice name = take_word(c);
     const bool west = take_mark(c, '-');
 
+    *is_certain = false;
     if (west || take_mark(c, '+')) {
         int hhmm = take_number(c, 2) * 100;
 
         if (take_mark(c, ':') || ascii_is_digit(peek(c)))
             hhmm += take_number(c, 2);
+        *is_certain = !name.len;
         return west ? -hhmm : hhmm;
     }
     for (size_t i = 0; i < sizeof(zones) / sizeof(zones[0]); i++) {
-        if (slice_eq_nocase(name, slice_str(zones[i].name)))
+        if (slice_eq_nocase(name, slice_str(zones[i].name))) {
+            *is_certain = i < STANDARD;
             return zones[i].hhmm;
+        }
     }
     return 0;
 }
 
-bool mixer_date_read(struct slice text, struct mixer_time *out)
+static bool read_date(struct slice text, struct mixer_time *out, bool *is_certain)
 {
     struct cursor c = cursor_make(text);
     int day, month, year, hour, minute, second, zone;
@@ -160,10 +170,27 @@ bool mixer_date_read(struct slice text, struct mixer_time *out)
         return false;
     minute = take_number(&c, 2);
     second = take_mark(&c, ':') ? take_number(&c, 2) : 0;
-    zone = take_zone(&c);
+    zone = take_zone(&c, is_certain);
+    skip_space(&c);
+    *is_certain &= !cursor_left(&c);
     (void)snprintf(generalized, sizeof(generalized), "%04d%02d%02d%02d%02d%02d%+05d", year, month,
                    day, hour, minute, second, zone);
     return !c.error && mixer_generalized_read(slice_str(generalized), out);
+}
+
+bool mixer_date_read(struct slice text, struct mixer_time *out)
+{
+    bool is_certain;
+
+    return read_date(text, out, &is_certain);
+}
+
+bool mixer_date_is_certain(struct slice text)
+{
+    struct mixer_time time;
+    bool is_certain = false;
+
+    return read_date(text, &time, &is_certain) && is_certain;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */

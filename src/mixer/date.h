@@ -20,6 +20,8 @@ bool mixer_date_read(struct slice text, struct mixer_time *out); /* RFC 5322, ob
 bool mixer_generalized_read(struct slice text, struct mixer_time *out);
 /* Of any year. now_ms decides its century, as in the MTA (R11.5). */
 bool mixer_utctime_read(struct slice text, int64_t now_ms, struct mixer_time *out);
+/* Can the date be read, with a zone that RFC 5322 defines and nothing behind it? */
+bool mixer_date_is_certain(struct slice text);
 
 struct mixer_time_text mixer_date(struct mixer_time t);        /* Fri, 18 Dec 2026 09:30:00 +0100 */
 struct mixer_time_text mixer_utctime(struct mixer_time t);     /* 261218093000+0100 */

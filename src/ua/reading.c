@@ -6,8 +6,10 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/extract.h"
+#include "ipm/mail.h"
 #include "text/spelling.h"
 #include "text/transfer.h"
+#include "ua/answering.h"
 #include "ua/text.h"
 
 #include <stdlib.h>
@@ -20,6 +22,7 @@ struct reader {
     size_t text_left, rows_left; /* a row is a person or a body part */
     int64_t now_ms;
     unsigned depth;
+    struct ipm_mailboxes names; /* of the mail field that has the people who are being read */
     bool shortened;
 };
 
@@ -65,12 +68,18 @@ static json_t *text_json(struct reader *r, struct slice text)
 
 /* ---- heading --------------------------------------------------------------------------------- */
 
-static json_t *person_json(const struct ipm_or_descriptor *d)
+static void take_names(struct reader *r, const struct ipm_opened *c, const char *field)
+{
+    r->names = ipm_mailboxes(ipm_mail_field(c, field), &r->arena);
+}
+
+static json_t *person_json(struct reader *r, const struct ipm_or_descriptor *d)
 {
     if (!d)
         return NULL;
-    return json_pack("{s:o*, s:o*}", "address", ua_address(d->formal_name), "name",
-                     ua_text_in(slice_sub(d->free_form_name, 0, LIMIT_ORADDR_TEXT), CHARSET_T61));
+    return json_pack(
+        "{s:o*, s:o*}", "address", ua_address(d->formal_name), "name",
+        ua_text(slice_sub(ipm_exact_name(d, &r->names, &r->arena), 0, LIMIT_ORADDR_TEXT)));
 }
 
 static json_t *recipients_json(struct reader *r, struct ber_list list)
@@ -79,7 +88,7 @@ static json_t *recipients_json(struct reader *r, struct ber_list list)
 
     for (size_t i = 0; i < list.count && take_row(r); i++)
         json_array_append_new(
-            out, person_json(&BER_ITEM(list, struct ipm_recipient_specifier, i)->recipient));
+            out, person_json(r, &BER_ITEM(list, struct ipm_recipient_specifier, i)->recipient));
     return out;
 }
 
@@ -88,7 +97,7 @@ static json_t *people_json(struct reader *r, struct ber_list list)
     json_t *out = json_array();
 
     for (size_t i = 0; i < list.count && take_row(r); i++)
-        json_array_append_new(out, person_json(BER_ITEM(list, struct ipm_or_descriptor, i)));
+        json_array_append_new(out, person_json(r, BER_ITEM(list, struct ipm_or_descriptor, i)));
     return out;
 }
 
@@ -103,13 +112,13 @@ static json_t *subject_json(const struct ipm_opened *c)
     }
 }
 
-/* As x400ctl prints them. */
+/* As x400ctl prints them, as many as fit. */
 static json_t *fields_json(const struct reader *r, struct slice content)
 {
     struct buf text;
 
     buf_init(&text, FIELDS_SHOWN);
-    (void)ipm_show(content, IPM_SHOW_HEADINGS, r->now_ms, &text); /* as many as fit */
+    (void)ipm_show(content, IPM_SHOW_HEADINGS | IPM_SHOW_AS_MAIL, r->now_ms, &text);
     return ua_take_text(&text);
 }
 
@@ -133,19 +142,42 @@ static json_t *subject_octets_json(struct slice subject)
     return same ? NULL : json_stringn((const char *)digits, base64_write(subject, digits));
 }
 
-static void put_heading(struct reader *r, const struct ipm_heading *h, json_t *out)
+/* What only Internet mail has. */
+static void put_mail(struct reader *r, const struct ipm_opened *c, json_t *out)
 {
+    const struct ua_answering answering = ua_answering(c, &r->arena);
+    const struct slice date = ipm_mail_text(c, "Date", &r->arena);
+    const struct slice name = ipm_mail_text(c, IPM_FORWARDED_AS_FIELD, &r->arena);
+
+    json_object_set_new(out, "mail",
+                        json_pack("{s:o*, s:o*, s:s*, s:b}", "date",
+                                  ua_text(slice_sub(date, 0, LIMIT_ORADDR_TEXT)), "file-name",
+                                  ua_text(slice_sub(name, 0, LIMIT_ORADDR_TEXT)), "reply-problem",
+                                  answering.problem, "unanswerable", answering.reaches_nobody));
+}
+
+static void put_heading(struct reader *r, const struct ipm_opened *c, json_t *out)
+{
+    const struct ipm_heading *h = c->heading;
+
     json_object_set_new(
         out, "id",
         json_pack("{s:o, s:o*, s:o*}", "local",
                   ua_text(slice_sub(h->this_ipm.user_relative_identifier, 0, LIMIT_ORADDR_TEXT)),
                   "address", ua_address(h->this_ipm.user), "subject-octets",
                   subject_octets_json(h->subject)));
+    take_names(r, c, "From");
     json_object_set_new(out, "authorized-by", people_json(r, h->authorizing_users));
+    take_names(r, c, "To");
     json_object_set_new(out, "to", recipients_json(r, h->primary_recipients));
+    take_names(r, c, "Cc");
     json_object_set_new(out, "cc", recipients_json(r, h->copy_recipients));
+    take_names(r, c, "Bcc");
     json_object_set_new(out, "bcc", recipients_json(r, h->blind_copy_recipients));
+    take_names(r, c, ipm_mail_field(c, "Reply-To") ? "Reply-To" : "From");
     json_object_set_new(out, "reply-to", people_json(r, h->reply_recipients));
+    if (ipm_was_mail(c))
+        put_mail(r, c, out);
 }
 
 /* ---- body ------------------------------------------------------------------------------------ */
@@ -222,12 +254,16 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
     parts = json_array();
     for (size_t i = 0; i < c.part_count && take_row(r); i++)
         json_array_append_new(parts, part_json(r, &c.parts[i], i, path));
+    take_names(r, &c,
+               c.heading && c.heading->authorizing_users.count && ipm_mail_field(&c, "Sender")
+                   ? "Sender"
+                   : "From");
     out = json_pack("{s:s, s:o*, s:o*, s:o*, s:o}", "kind", c.heading ? "message" : "notification",
                     "subject", subject_json(&c), "from",
-                    person_json(c.heading ? c.heading->originator : c.ipn->originator), "fields",
+                    person_json(r, c.heading ? c.heading->originator : c.ipn->originator), "fields",
                     r->depth == 0 || !c.heading ? fields_json(r, readable) : NULL, "parts", parts);
     if (c.heading)
-        put_heading(r, c.heading, out);
+        put_heading(r, &c, out);
     return out;
 }
 
@@ -267,8 +303,7 @@ bool ua_is_interpersonal(struct slice content)
     return !error;
 }
 
-int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
-               struct ipm_source *octets)
+int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out)
 {
     while (ascii_is_digit((uint8_t)*path)) {
         char *end;
@@ -276,11 +311,16 @@ int ua_extract(struct slice content, const char *path, struct arena *arena, cons
         struct ipm_opened c;
         int error = open_readable(&content, arena, &c);
 
+        if (!error && c.ipn && c.returned.len) {
+            error = ipm_source_load(&c.returned, SIZE_MAX, arena, &content);
+            if (!error)
+                error = open_readable(&content, arena, &c);
+        }
         if (error || i >= c.part_count)
             return error ? error : X4_ENOTFOUND;
         if (!*end) {
-            *name = ipm_file_name(&c.parts[i], i, arena);
-            return *name ? ipm_extract(&c.parts[i], IPM_EXTRACT_USUAL, arena, octets) : X4_ENOMEM;
+            *out = (struct ua_part){&c.parts[i], i};
+            return X4_OK;
         }
         if (*end != '.' || !is_forwarded(&c.parts[i]))
             break;
@@ -290,4 +330,16 @@ int ua_extract(struct slice content, const char *path, struct arena *arena, cons
         path = end + 1;
     }
     return X4_ENOTFOUND;
+}
+
+int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
+               struct ipm_source *octets)
+{
+    struct ua_part found;
+    const int error = ua_find_part(content, path, arena, &found);
+
+    if (error)
+        return error;
+    *name = ipm_file_name(found.part, found.index, arena);
+    return *name ? ipm_extract(found.part, IPM_EXTRACT_USUAL, arena, octets) : X4_ENOMEM;
 }

@@ -3,7 +3,7 @@
  * also the mere beginning of a content. NULL: out of memory. */
 #pragma once
 
-#include "ipm/pieces.h"
+#include "ipm/open.h"
 
 #include <jansson.h>
 
@@ -19,6 +19,15 @@ json_t *ua_reading(struct slice content, int64_t now_ms);
 /* A string; null if it has none, or is not interpersonal. */
 json_t *ua_subject(struct slice content);
 bool ua_is_interpersonal(struct slice content);
-/* As ipm_extract(), by the path that a Reading gives: "2", or "2.1" within a forwarded message. */
+
+struct ua_part {
+    const struct ipm_opened_part *part;
+    size_t index; /* in its body, 0 the first */
+};
+
+/* By the path that a Reading and ipm_show() give: "2", or "2.1" within a forwarded message. The
+ * parts of a notification are those of the message that it returns. X4_ENOTFOUND: there is none. */
+int ua_find_part(struct slice content, const char *path, struct arena *arena, struct ua_part *out);
+/* As ipm_extract(), by such a path. */
 int ua_extract(struct slice content, const char *path, struct arena *arena, const char **name,
                struct ipm_source *octets);

@@ -26,17 +26,6 @@ json_t *ua_take_text(struct buf *utf8)
     return out;
 }
 
-json_t *ua_text_in(struct slice octets, enum charset set)
-{
-    struct buf text;
-
-    if (!slice_present(octets))
-        return NULL;
-    buf_init(&text, (octets.len + 1) * UTF8_MAX);
-    charset_to_utf8(octets, set, &text);
-    return ua_take_text(&text);
-}
-
 json_t *ua_address(const struct or_name *name)
 {
     struct buf text;

@@ -10,7 +10,6 @@
 /* These return NULL for what is absent, and without memory. Controls other than tab and line feed
  * become '?'. */
 json_t *ua_text(struct slice utf8);
-json_t *ua_text_in(struct slice octets, enum charset set);
 /* Frees the buffer. */
 json_t *ua_take_text(struct buf *utf8);
 /* In the form of the API. */

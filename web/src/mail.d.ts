@@ -59,6 +59,17 @@ declare namespace Console {
     cc?: Person[];
     bcc?: Person[];
     'reply-to'?: Person[];
+    /** Only of a message that was Internet mail. */
+    mail?: {
+      /** Its Date as it was written, if the envelope does not have it. */
+      date?: string;
+      /** Under which it was forwarded. */
+      'file-name'?: string;
+      /** Whom an answer does not reach, as a sentence without its full stop. */
+      'reply-problem'?: string;
+      /** It would reach nobody whom it is for. */
+      unanswerable: boolean;
+    };
     /** All fields, as x400ctl prints them. */
     fields?: string;
     parts?: BodyPart[];

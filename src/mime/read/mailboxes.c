@@ -28,7 +28,10 @@ struct address_list {
     size_t count;
     size_t last_semicolon; /* 0: none */
     GArray *out;
+    bool is_decoded; /* its text was within encoded words */
 };
+
+static void add_list(struct mime_reader *r, const char *text, bool is_decoded, GArray *out);
 
 /* Outlook and web pages put these in front of an address. */
 static size_t scheme_len(const char *text)
@@ -274,6 +277,16 @@ static size_t find_kind(const struct address_list *l, size_t from, size_t to, en
     return from;
 }
 
+/* Some programs encode a whole mailbox, and mail programs find the address in it. Before a colon it
+ * is the name of a group. */
+static bool is_encoded_mailbox(const struct address_list *l, size_t from, size_t to,
+                               const char *name)
+{
+    return !l->is_decoded && name && strchr(name, '@') &&
+           mime_encoded_word_len(l->tokens[from].at + (*l->tokens[from].at == '"')) &&
+           (to == l->count || l->tokens[to].kind != COLON);
+}
+
 /* Between two separators; more than one mailbox if commas are missing. Before angle brackets even a
  * word with an @ is a name, as in "ann@example.org <ann@example.org>". */
 static void add_item(struct address_list *l, size_t from, size_t to)
@@ -285,7 +298,10 @@ static void add_item(struct address_list *l, size_t from, size_t to)
         const char *name = name_of(l, from, at);
 
         if (at == to) {
-            add_mailbox(l, name, NULL);
+            if (is_encoded_mailbox(l, from, to, name))
+                add_list(l->reader, name, true, l->out);
+            else
+                add_mailbox(l, name, NULL);
             return;
         }
         from = at + 1;
@@ -340,12 +356,12 @@ static void add_items(struct address_list *l)
     }
 }
 
-void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *field)
+static void add_list(struct mime_reader *r, const char *text, bool is_decoded, GArray *out)
 {
     GArray *tokens = g_array_new(FALSE, FALSE, sizeof(struct token));
-    struct address_list l = {r, .out = g_array_new(FALSE, FALSE, sizeof(struct mime_mailbox))};
+    struct address_list l = {r, .out = out, .is_decoded = is_decoded};
 
-    for (const char *rest = field->raw; *(rest = mime_skip_blanks(rest));) {
+    for (const char *rest = text; *(rest = mime_skip_blanks(rest));) {
         const struct token t = take_token(rest);
 
         if (t.kind == SEMICOLON)
@@ -357,6 +373,13 @@ void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *fiel
     l.count = tokens->len;
     add_items(&l);
     g_array_unref(tokens);
+}
+
+void mime_reader_mailboxes(struct mime_reader *r, struct mime_header_field *field)
+{
+    struct address_list l = {r, .out = g_array_new(FALSE, FALSE, sizeof(struct mime_mailbox))};
+
+    add_list(r, field->raw, false, l.out);
     if (l.out->len == 0 && *field->text)
         add_mailbox(&l, field->text, NULL);
     r->mailboxes += l.out->len;

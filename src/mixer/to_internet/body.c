@@ -5,6 +5,7 @@
 #include "ipm/doubts.h"
 #include "mixer/body_types.h"
 #include "mixer/notice/forwarded.h"
+#include "mixer/remarks.h"
 
 enum { MEDIA_TYPE_MAX = 255 }; /* RFC 6838 4.2 */
 
@@ -31,6 +32,17 @@ static void take_header_part(struct draft *d, struct draft_message *message)
     ipm->part_count--;
 }
 
+static void drop_remarks(struct draft *d, struct ipm_opened *ipm)
+{
+    for (unsigned r = MIXER_REMARKS; r-- > 0 && ipm->part_count && ipm_was_mail(ipm);) {
+        const struct ipm_opened_part *last = &ipm->parts[ipm->part_count - 1];
+        const char *line = mixer_remark((enum mixer_remark)r);
+
+        if (last->data.len == strlen(line) + strlen("\r\n") && draft_text_begins(d, last, line))
+            ipm->part_count--;
+    }
+}
+
 bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_message *out)
 {
     int error;
@@ -42,6 +54,7 @@ bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_
     if (!draft_decoded(d, error))
         return false;
     take_header_part(d, out);
+    drop_remarks(d, &out->ipm);
     carried_add_all(d, &out->fields, out->ipm.extensions.fields);
     carried_add_old_lists(d, &out->fields, &out->ipm.extensions);
     return !d->error;
@@ -110,9 +123,16 @@ void draft_message(struct draft *d, const struct draft_message *message)
         put_body(d, message);
 }
 
-static void begin_forwarded(struct draft *d, const struct ipm_opened_part *part)
+static void begin_forwarded(struct draft *d, const struct ipm_opened_part *part,
+                            struct slice file_name)
 {
-    buf_text(&d->text, "Content-Type: message/rfc822\r\n\r\n");
+    buf_text(&d->text, "Content-Type: message/rfc822\r\n");
+    if (file_name.len && file_name.len < MIME_LINE_MAX) {
+        buf_text(&d->value, "attachment");
+        mime_add_parameter(&d->value, "filename", file_name);
+        draft_built(d, "Content-Disposition");
+    }
+    buf_text(&d->text, "\r\n");
     d->header_place = d->text.len;
     draft_time(d, "Delivery-Date", part->delivered);
 }
@@ -142,7 +162,7 @@ static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
         put_body(d, &message);
         return true;
     }
-    begin_forwarded(d, part);
+    begin_forwarded(d, part, ipm_mail_text(&message.ipm, IPM_FORWARDED_AS_FIELD, d->m->arena));
     if (message.ipm.ipn) /* an MDN would lack the returned message */
         return !message.ipm.returned.len &&
                is_converted(d, mixer_forwarded_ipn(d->m, message.ipm.ipn, &d->text));
@@ -157,7 +177,7 @@ static bool put_report(struct draft *d, const struct ipm_opened_part *part)
 {
     struct slice tlv;
 
-    begin_forwarded(d, part);
+    begin_forwarded(d, part, SLICE_NONE);
     return draft_decoded(d, ipm_source_load(&part->data, LIMIT_CHUNK, d->m->arena, &tlv)) &&
            is_converted(d, mixer_forwarded_report(d->m, tlv, &d->text));
 }

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "base/limits.h"
-#include "ipm/open.h"
+#include "ipm/mail.h"
 #include "mime/write.h"
 #include "mixer/date.h"
 #include "mixer/to_internet/message.h"
@@ -31,8 +31,9 @@ struct draft {
     bool sending;                 /* it is too late to refuse */
 
     struct buf text;
-    struct buf value;    /* of the field that is being made */
-    struct slice names;  /* the rest of the carried field that has the same people */
+    struct buf value;               /* of the field that is being made */
+    struct slice names;             /* the rest of the carried field that has the same people */
+    struct ipm_mailboxes mailboxes; /* the same, decoded */
     bool was_mail;       /* the message whose header is being made has come from the Internet */
     size_t header_place; /* where the header that is being made begins */
     size_t copy_place;   /* of the fields that differ between copies */
@@ -119,7 +120,7 @@ void trace_add_eits(struct buf *value, const struct mts_eits *eits);
 bool envelope_honours(const struct mts_extension *extension);
 
 /* envelope_fields.c */
-void draft_envelope_fields(struct draft *d, const struct ipm_heading *heading);
+void draft_envelope_fields(struct draft *d, const struct draft_message *message);
 /* A list that is the value of an extension; empty if it is absent or malformed. */
 struct ber_list draft_history(struct draft *d, const struct ber_list *extensions, int number);
 
@@ -127,6 +128,9 @@ struct ber_list draft_history(struct draft *d, const struct ber_list *extensions
 /* NULL: it has no Internet address. */
 const char *draft_address(struct draft *d, const struct or_address *x400);
 void draft_add_person(struct draft *d, const struct ipm_or_descriptor *person);
+/* Has it come in through this gateway or a trusted one? What is forwarded vouches for nothing, and
+ * always counts. */
+bool draft_is_known_mail(struct draft *d);
 void draft_people(struct draft *d, const struct draft_message *message);
 
 /* heading.c */

@@ -103,14 +103,22 @@ static void put_details(struct draft *d, const struct ipm_heading *heading)
     draft_built(d, "Original-Encoded-Information-Types");
 }
 
-void draft_envelope_fields(struct draft *d, const struct ipm_heading *heading)
+void draft_envelope_fields(struct draft *d, const struct draft_message *message)
 {
+    const struct slice date = carried_find(&message->fields, "date");
+    struct mixer_time time;
+
     mts_identifier_print(&d->envelope->identifier, &d->value);
     draft_built(d, "X400-MTS-Identifier");
     if (d->m->settings->all_x400_headers)
-        put_details(d, heading);
+        put_details(d, message->ipm.heading);
     put_expansions(d);
     put_requests(d);
     put_discarded(d);
-    draft_field(d, "Date", mixer_date(mixer_trace_time(d->m, &d->envelope->trace)).text);
+    /* The trace could not hold it. What is no date for us comes back only in mail that had it. */
+    if (date.len && date.len < MIME_LINE_MAX &&
+        (mixer_date_read(date, &time) || draft_is_known_mail(d)))
+        mime_put_field(&d->text, "Date", date);
+    else
+        draft_field(d, "Date", mixer_date(mixer_trace_time(d->m, &d->envelope->trace)).text);
 }

@@ -107,14 +107,18 @@ static void put_subject(struct draft *d, const struct draft_message *message)
         mime_put_text_field(&d->text, "Subject", subject);
 }
 
-static void put_marks(struct draft *d, const struct ipm_heading *h)
+static void put_marks(struct draft *d, const struct draft_message *message)
 {
+    const struct ipm_heading *h = message->ipm.heading;
     static const char *const sensitivities[] = {NULL, "Personal", "Private",
                                                 "Company-Confidential"};
     const bool high = h->importance == IPM_IMPORTANCE_HIGH;
 
-    draft_time(d, "Expires", h->expiry_time);
-    draft_time(d, "Reply-By", h->reply_time);
+    /* One that is carried says more, and follows with the others. */
+    if (!carried_find(&message->fields, "expires").len)
+        draft_time(d, "Expires", h->expiry_time);
+    if (!carried_find(&message->fields, "reply-by").len)
+        draft_time(d, "Reply-By", h->reply_time);
     if (high || h->importance == IPM_IMPORTANCE_LOW) {
         draft_field(d, "Importance", high ? "high" : "low");
         draft_field(d, "X-Priority", high ? "1" : "5");
@@ -158,15 +162,11 @@ static void put_extensions(struct draft *d, const struct draft_message *message)
 
 void draft_heading(struct draft *d, const struct draft_message *message)
 {
-    const struct ipm_identifier *id = &message->ipm.heading->this_ipm;
-
-    /* The identifier is what gateways make of a Message-ID (RFC 2156 4.7.3.3). */
-    d->was_mail = message->fields.first ||
-                  (!id->user && slice_find(id->user_relative_identifier, SLICE_LIT("(a)")));
+    d->was_mail = message->fields.first || ipm_was_mail(&message->ipm);
     draft_people(d, message);
     put_subject(d, message);
     put_ids(d, message);
-    put_marks(d, message->ipm.heading);
+    put_marks(d, message);
     put_extensions(d, message);
     carried_put_message_fields(d, &message->fields);
     draft_field(d, "MIME-Version", "1.0");

@@ -15,7 +15,7 @@ static void convert_ipm(struct draft *d, struct draft_message *message)
         return;
     }
     draft_trace(d);
-    draft_envelope_fields(d, message->ipm.heading);
+    draft_envelope_fields(d, message);
     draft_message(d, message);
 }
 
@@ -30,7 +30,7 @@ static void unwrap_smime(struct draft *d, struct draft_message *message)
     if (is_mime)
         body.from = carried_read(d, &d->content, &message->fields);
     draft_trace(d);
-    draft_envelope_fields(d, &empty);
+    draft_envelope_fields(d, message);
     draft_heading(d, message);
     if (!is_mime)
         draft_file(d, "application/pkcs7-mime", "smime.p7m", &d->content);

@@ -87,15 +87,33 @@ static void add_telephone(struct buf *value, struct slice number)
     buf_u8(value, ')');
 }
 
-/* Towards X.400 a long name is cut, and the local part stands for one that T.61 cannot hold. */
-static struct slice whole_name(struct draft *d, struct slice name, const char *address)
+/* The people who follow are those of this carried field. */
+static void take_names(struct draft *d, struct slice field)
+{
+    d->names = field;
+    d->mailboxes = ipm_mailboxes((const char *)field.p, d->m->arena);
+}
+
+/* Towards X.400 a name may be cut, respelt or replaced by the local part. Absent: it was not. */
+static struct slice exact_name(struct draft *d, const struct ipm_or_descriptor *person)
+{
+    const size_t left = d->mailboxes.count;
+    const struct slice name =
+        left ? ipm_exact_name(person, &d->mailboxes, d->m->arena) : SLICE_NONE;
+
+    return d->mailboxes.count < left ? name : SLICE_NONE;
+}
+
+/* The same as it was written, which keeps the octets of a name that is in doubt. */
+static struct slice whole_name(struct draft *d, struct slice name, const char *address,
+                               bool is_carried)
 {
     const struct slice whole = address ? carried_take_name(&d->names, address) : SLICE_NONE;
 
     if (name.len <= NAME_MAX_OCTETS && carried_is_encoded(d, name) &&
         (whole.len || !address_has_any(name, "()<>@,;:\\\"[]")))
         return whole.len || !address ? whole : name;
-    return name.len >= NAME_CUT ||
+    return is_carried || name.len >= NAME_CUT ||
                    (name.len && slice_eq_nocase(name, slice_sub(slice_str(address), 0, name.len)))
                ? whole
                : SLICE_NONE;
@@ -104,10 +122,13 @@ static struct slice whole_name(struct draft *d, struct slice name, const char *a
 static void add_person(struct draft *d, const struct ipm_or_descriptor *person, const char *address)
 {
     const size_t before = d->value.len, begin = draft_item(d)->len;
-    const struct slice name = whole_name(d, person->free_form_name, address);
+    const struct slice exact = exact_name(d, person);
+    const struct slice name = whole_name(d, person->free_form_name, address, exact.len > 0);
 
     if (name.len)
         buf_printf(&d->value, "%.*s <%s>", SLICE_ARG(name), address);
+    else if (exact.len && exact.len <= NAME_MAX_OCTETS && text_is_ascii(slice_str(address)))
+        mime_add_mailbox(&d->value, exact, slice_str(address));
     else
         draft_ok(d, add_mailbox(&d->value, person->free_form_name, address));
     if (d->value.len == begin)
@@ -150,20 +171,61 @@ static void add_reachable(struct draft *d, const struct ber_list *list, enum add
     }
 }
 
+/* Addresses beyond ASCII have not crossed. As groups (RFC 6857 3.1.8), people still see them. */
+static void add_downgraded(struct draft *d, struct slice field)
+{
+    const struct ipm_mailboxes all = ipm_mailboxes((const char *)field.p, d->m->arena);
+
+    for (size_t i = 0; i < all.count && d->value.len < MIME_LINE_MAX; i++) {
+        if (ipm_mailbox_is_downgraded(&all.items[i]) && all.items[i].name.len <= NAME_MAX_OCTETS)
+            mime_add_mailbox(draft_item(d), all.items[i].name, SLICE_NONE);
+    }
+}
+
+bool draft_is_known_mail(struct draft *d)
+{
+    struct mixer_sent_mail sent;
+    bool trusted = false;
+
+    if (!d->envelope || d->depth)
+        return true;
+    if (!draft_ok(d, address_check_trusted(d->m->settings->map, &d->envelope->originator.address,
+                                           &trusted)) ||
+        trusted)
+        return trusted;
+    return draft_ok(d, mixer_find_mail(d->m, &d->envelope->identifier, &d->envelope->originator,
+                                       &sent)) &&
+           sent.authors;
+}
+
 static const struct ipm_or_descriptor nobody;
+
+static bool is_author(const struct ipm_heading *h, const struct ipm_or_descriptor *originator)
+{
+    const struct ipm_or_descriptor *first = h->authorizing_users.items;
+
+    return !h->authorizing_users.count ||
+           slice_eq(first->free_form_name, originator->free_form_name);
+}
 
 static void put_senders(struct draft *d, const struct draft_message *message, const char *otherwise)
 {
+    const struct slice from = carried_find(&message->fields, "From");
     const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *sender = heading->originator ? heading->originator : &nobody;
     const char *address = address_as(d, formal_name(sender), ADDRESS_ORIGINATOR);
     bool has_authors;
 
-    d->names = carried_find(&message->fields, "From");
+    take_names(d, from);
     add_reachable(d, &heading->authorizing_users, ADDRESS_ORIGINATOR);
+    /* Not anybody in X.400 may send with a From that only looks like an Internet address. */
+    if (from.len && (!address || heading->authorizing_users.count) && draft_is_known_mail(d))
+        add_downgraded(d, from);
     has_authors = d->value.len > 0;
     draft_built(d, "From");
-    d->names = carried_find(&message->fields, has_authors ? "Sender" : "From");
+    take_names(d, carried_find(&message->fields, has_authors ? "Sender" : "From"));
+    if (has_authors && !address && is_author(heading, sender))
+        sender = &nobody; /* whose name must not stand before the address of the envelope */
     add_person(d, sender, address ? address : otherwise);
     draft_built(d, has_authors ? "Sender" : "From");
 }
@@ -220,6 +282,7 @@ static void put_origin(struct draft *d, const struct draft_message *message, boo
 {
     const struct ipm_heading *heading = message->ipm.heading;
     const struct ipm_or_descriptor *borrowed = outermost ? borrowed_name(d, heading) : NULL;
+    const struct slice reply_to = carried_find(&message->fields, "Reply-To");
     const char *submitter = outermost ? submitter_of(d) : NULL;
 
     if (borrowed) {
@@ -228,9 +291,10 @@ static void put_origin(struct draft *d, const struct draft_message *message, boo
     } else {
         put_senders(d, message, submitter);
     }
-    d->names = carried_find(&message->fields, "Reply-To");
+    take_names(d, reply_to);
     if (borrowed || address_has_any(d->names, "@") || !answers_go_to_authors(heading))
         add_reachable(d, &heading->reply_recipients, ADDRESS_HEADING);
+    add_downgraded(d, reply_to);
     if (borrowed && !d->value.len)
         draft_add_person(d, borrowed);
     draft_built(d, "Reply-To");
@@ -244,13 +308,13 @@ void draft_people(struct draft *d, const struct draft_message *message)
 
     put_origin(d, message, outermost);
     before = d->text.len;
-    d->names = carried_find(&message->fields, "To");
+    take_names(d, carried_find(&message->fields, "To"));
     add_recipients(d, &heading->primary_recipients);
     draft_built(d, "To");
-    d->names = carried_find(&message->fields, "Cc");
+    take_names(d, carried_find(&message->fields, "Cc"));
     add_recipients(d, &heading->copy_recipients);
     draft_built(d, "Cc");
-    d->names = SLICE_NONE;
+    take_names(d, SLICE_NONE);
     if (!outermost)
         return;
     if (d->text.len == before)

@@ -23,7 +23,7 @@
 bool draft_text_begins(struct draft *d, const struct ipm_opened_part *part, const char *beginning)
 {
     const struct slice wanted = slice_str(beginning);
-    uint8_t room[32];
+    uint8_t room[128];
 
     return part->about.kind == IPM_PART_TEXT && part->type == IPM_EXT_IA5_TEXT &&
            slice_eq_nocase(

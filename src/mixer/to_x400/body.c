@@ -356,6 +356,8 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
     } else {
         add_entity(&b, entity);
     }
+    if (is_a_message)
+        inbound_add_heading_remarks(in, entity, out, &b.parts);
     out->parts = inbound_items(in, &b.parts, sizeof(*out->parts), &out->part_count);
 }
 
@@ -395,6 +397,7 @@ static void add_message(struct body *b, const struct mime_entity *entity)
 
     if (entity->kind == MIME_MESSAGE) {
         ipm = inbound_ipm(b->in, entity->parts);
+        inbound_list_file_name(b->in, entity, &ipm.extensions.fields);
         part.delivered = inbound_utctime(b->in, mime_find_raw(entity->parts, "Delivery-Date"));
     } else {
         ipm.this_ipm = inbound_made_id(b->in);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Fields that X.400 has no place for travel as text, in an rfc-822-field-list (RFC 2156 5.1.2). */
+#include "ipm/mail.h"
 #include "mime/write.h"
 #include "mixer/original.h"
 #include "mixer/to_x400/inbound.h"
@@ -30,7 +31,8 @@ static void add_label(struct buf *value, const struct mime_label *label)
         mime_add_parameter(value, label->parameters[i].name, slice_str(label->parameters[i].value));
 }
 
-static void add_mailboxes(struct buf *value, const struct mime_header_field *field)
+static void add_mailboxes(struct inbound *in, struct buf *value,
+                          const struct mime_header_field *field)
 {
     for (size_t i = 0; i < field->mailbox_count; i++) {
         const struct slice address = slice_str(field->mailboxes[i].address);
@@ -39,13 +41,13 @@ static void add_mailboxes(struct buf *value, const struct mime_header_field *fie
         if (text_is_ascii(address))
             mime_add_mailbox(value, slice_str(field->mailboxes[i].name), address);
         else /* RFC 6857 3.1.8 */
-            mime_add_mailbox(value, address, SLICE_NONE);
+            mime_add_mailbox(value, inbound_as_name(in, &field->mailboxes[i]), SLICE_NONE);
     }
 }
 
 /* One that came with octets beyond ASCII, in the encoding that its syntax has for them. */
-static void put_encoded(const struct mime_entity *entity, const struct mime_header_field *field,
-                        struct buf *out)
+static void put_encoded(struct inbound *in, const struct mime_entity *entity,
+                        const struct mime_header_field *field, struct buf *out)
 {
     struct buf value = inbound_list();
 
@@ -54,7 +56,7 @@ static void put_encoded(const struct mime_entity *entity, const struct mime_head
     else if (mime_name_in(field->name, "Content-Disposition"))
         add_label(&value, &entity->disposition);
     else
-        add_mailboxes(&value, field);
+        add_mailboxes(in, &value, field);
     if (value.len)
         mime_put_built(out, field->name, &value);
     else
@@ -62,24 +64,31 @@ static void put_encoded(const struct mime_entity *entity, const struct mime_head
     buf_free(&value);
 }
 
+/* Frees the buffer. */
+static const char *keep_line(struct inbound *in, struct buf *line)
+{
+    size_t len = 0;
+
+    for (size_t i = 0; i < line->len; i++) {
+        if (line->p[i] != '\r' && line->p[i] != '\n')
+            line->p[len++] = line->p[i] < ' ' || line->p[i] > '~' ? ' ' : line->p[i];
+    }
+    line->len = len;
+    return inbound_items(in, line, 1, &len);
+}
+
 const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
                           const struct mime_header_field *field)
 {
     struct buf line = inbound_list();
-    size_t len = 0;
 
     if (field->original)
         buf_printf(&line, "%s: %s", field->name, field->original);
     else if (text_is_ascii(slice_str(field->raw)))
         buf_printf(&line, "%s: %s", field->name, field->raw);
     else
-        put_encoded(entity, field, &line);
-    for (size_t i = 0; i < line.len; i++) {
-        if (line.p[i] != '\r' && line.p[i] != '\n')
-            line.p[len++] = line.p[i] < ' ' || line.p[i] > '~' ? ' ' : line.p[i];
-    }
-    line.len = len;
-    return inbound_items(in, &line, 1, &len);
+        put_encoded(in, entity, field, &line);
+    return keep_line(in, &line);
 }
 
 static void add_field(struct inbound *in, const struct mime_entity *entity, size_t i,
@@ -103,6 +112,18 @@ static bool is_our_result(const struct inbound *in, const struct mime_entity *me
            slice_eq_nocase(slice_make(field->raw, strcspn(field->raw, " \t;")), slice_str(host));
 }
 
+/* X.400 notifies the originator of the envelope alone. That a receipt is wanted elsewhere, the
+ * reader can at least see. */
+static bool is_unserved_request(const struct inbound *in, const struct mime_entity *message,
+                                const struct mime_header_field *field)
+{
+    return message == in->mail->message &&
+           mime_name_in(field->name, "Disposition-Notification-To") &&
+           (field->mailbox_count != 1 ||
+            !slice_eq_nocase(slice_str(field->mailboxes->address),
+                             slice_str(in->mail->envelope->reverse_path)));
+}
+
 static bool is_listed(const struct inbound *in, const struct mime_header_field *field,
                       const char *cut)
 {
@@ -121,7 +142,8 @@ struct ipm_strings inbound_heading_fields(struct inbound *in, const struct mime_
 
     for (size_t i = 0; i < message->field_count; i++) {
         if (is_listed(in, &message->fields[i], cut) ||
-            is_our_result(in, message, &message->fields[i]))
+            is_our_result(in, message, &message->fields[i]) ||
+            is_unserved_request(in, message, &message->fields[i]))
             add_field(in, message, i, &list);
     }
     out.items = inbound_items(in, &list, sizeof(*out.items), &out.count);
@@ -146,12 +168,34 @@ struct ipm_strings inbound_content_fields(struct inbound *in, const struct mime_
     return out;
 }
 
+/* Frees the buffer. An empty one adds nothing. */
+static void append_line(struct inbound *in, struct buf *text, struct ipm_strings *fields)
+{
+    const char *line = keep_line(in, text);
+    struct buf list = inbound_list();
+
+    if (!line || !*line || in->m->settings->no_extra_fields)
+        return;
+    buf_append(&list, fields->items, fields->count * sizeof(line));
+    buf_append(&list, &line, sizeof(line));
+    fields->items = inbound_items(in, &list, sizeof(line), &fields->count);
+}
+
+void inbound_list_file_name(struct inbound *in, const struct mime_entity *enclosure,
+                            struct ipm_strings *fields)
+{
+    const struct slice name = slice_str(mime_file_name(enclosure));
+    struct buf line = inbound_list();
+
+    if (name.len)
+        mime_put_text_field(&line, IPM_FORWARDED_AS_FIELD, name);
+    append_line(in, &line, fields);
+}
+
 void inbound_list_parameters(struct inbound *in, const struct mime_entity *multipart,
                              struct ipm_strings *fields)
 {
-    struct buf value = inbound_list(), list = inbound_list();
-    const char *line;
-    size_t len;
+    struct buf value = inbound_list();
 
     for (size_t i = 0; i < multipart->type.parameter_count; i++) {
         const struct mime_attribute *p = &multipart->type.parameters[i];
@@ -161,10 +205,5 @@ void inbound_list_parameters(struct inbound *in, const struct mime_entity *multi
         buf_text(&value, value.len ? "" : MIXER_MULTIPART_PARAMETERS ": ");
         mime_add_parameter(&value, p->name, slice_str(p->value));
     }
-    line = inbound_items(in, &value, 1, &len);
-    if (!len || in->m->settings->no_extra_fields)
-        return;
-    buf_append(&list, fields->items, fields->count * sizeof(line));
-    buf_append(&list, &line, sizeof(line));
-    fields->items = inbound_items(in, &list, sizeof(line), &fields->count);
+    append_line(in, &value, fields);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A header becomes a heading (RFC 2156 5.1.3). */
 #include "base/ascii.h"
+#include "mixer/date.h"
 #include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
 
@@ -77,8 +78,15 @@ static struct ipm_people reply_recipients(struct heading *h)
 
 static void map_people(struct heading *h)
 {
-    const struct ipm_people from = people(h, "From"), sender = people(h, "Sender");
+    const struct ipm_people from = people(h, "From");
+    const struct ipm_person *author = one_of(from);
+    struct ipm_people sender = people(h, "Sender");
 
+    /* Beside an author whose address has no O/R name, Sender would get the answers. */
+    if (author && !slice_present(author->or_name) && mime_find_mailbox(h->message, "From")) {
+        sender.count = 0;
+        note_cut(h, "Sender");
+    }
     h->out.originator = one_of(sender.count ? sender : from);
     if (sender.count || from.count > 1)
         h->out.authorizing = from;
@@ -186,11 +194,23 @@ static void map_subject(struct heading *h)
 
 static const char *map_time(struct heading *h, const char *field)
 {
-    const char *time = inbound_utctime(h->in, mime_find_raw(h->message, field));
+    const char *date = mime_find_raw(h->message, field);
+    const char *time = inbound_utctime(h->in, date);
 
-    if (!time)
+    if (!time || !mixer_date_is_certain(slice_str(date)))
         note_cut(h, field);
     return time;
+}
+
+/* The trace has the Date of the outermost message, unless that is far from its arrival. */
+static void map_date(struct heading *h)
+{
+    const struct slice date = slice_str(mime_find_raw(h->message, "Date"));
+    struct mixer_time time;
+
+    if (h->message != h->in->mail->message || !mixer_date_is_certain(date) ||
+        !mixer_date_read(date, &time) || time.ms != mixer_mail_time(h->in->m, h->message).ms)
+        note_cut(h, "Date");
 }
 
 static enum ipm_importance importance(const struct mime_entity *message)
@@ -291,7 +311,6 @@ static void note_unread(struct heading *h)
         if (!is_bare_id && has_more_than_ids(f->raw))
             note_cut(h, f->name);
     }
-    (void)map_time(h, "Date");
 }
 
 struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message)
@@ -312,8 +331,7 @@ struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity 
     h.out.auto_forwarded = mime_find_word(message, "Autoforwarded", "true") == 0;
     h.out.extensions.auto_submitted = auto_submitted(message);
     h.out.extensions.incomplete_copy = mime_find(message, "Incomplete-Copy") != NULL;
-    if (message != in->mail->message)
-        note_cut(&h, "Date"); /* it has no trace to hold it */
+    map_date(&h);
     cut = buf_cstr(&h.cut);
     if (inbound_ok(in, h.cut.error) && !in->m->settings->no_extra_fields)
         h.out.extensions.fields = inbound_heading_fields(in, message, cut);

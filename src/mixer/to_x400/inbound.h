@@ -51,11 +51,13 @@ const char *inbound_generalized(struct inbound *in, const char *date);
 bool inbound_prohibits(const struct inbound *in, const char *field);
 bool inbound_is_bulk(const struct inbound *in);
 
-/* ---- people.c, field_list.c, heading.c ------------------------------------------------------- */
+/* ---- people.c, field_list.c, heading*.c ------------------------------------------------------ */
 
 /* Those of all fields of that name. *cut is set if a name or an address is not whole. */
 struct ipm_people inbound_people(struct inbound *in, const struct mime_entity *message,
                                  const char *field, bool *cut);
+/* "Name <address>", or the address alone, to stand as a name. */
+struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mailbox);
 
 /* "Name: value" in printing ASCII; NULL after a failure. */
 const char *inbound_field(struct inbound *in, const struct mime_entity *entity,
@@ -73,6 +75,12 @@ void inbound_list_parameters(struct inbound *in, const struct mime_entity *multi
 /* With all blind copy recipients, and without requests for notifications. */
 struct ipm_message inbound_heading(struct inbound *in, const struct mime_entity *message);
 struct ipm_id inbound_made_id(struct inbound *in);
+/* Adds IPM_FORWARDED_AS_FIELD, if the entity that encloses a message has a file name. */
+void inbound_list_file_name(struct inbound *in, const struct mime_entity *enclosure,
+                            struct ipm_strings *fields);
+/* Appends those of mixer/remarks.h that are due to parts. */
+void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *message,
+                                 const struct ipm_message *heading, struct buf *parts);
 
 /* ---- part.c, letter.c: these append to parts, a list of struct ipm_new_part ------------------ */
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Mailboxes become O/R descriptors (RFC 2156 4.7.1). */
 #include "base/limits.h"
+#include "ipm/mail.h"
 #include "mixer/addresses.h"
 #include "mixer/to_x400/inbound.h"
 #include "mts/amend.h"
@@ -19,27 +20,57 @@ static struct spelling_cost in_teletex(struct slice text, size_t *len)
     return cost;
 }
 
-/* The best that T.61 can hold, never "????"; absent: nothing, or nothing is needed. */
-static struct slice free_form_name(const struct mime_mailbox *mailbox, bool has_formal_name)
+static void put_as_name(const struct mime_mailbox *mailbox, struct buf *out)
+{
+    if (mailbox->name)
+        buf_printf(out, "%s <%s>", mailbox->name, mailbox->address);
+    else
+        buf_text(out, mailbox->address);
+}
+
+struct slice inbound_as_name(struct inbound *in, const struct mime_mailbox *mailbox)
+{
+    struct buf text = inbound_list();
+    struct slice out;
+
+    put_as_name(mailbox, &text);
+    out.p = inbound_items(in, &text, 1, &out.len);
+    return out;
+}
+
+/* An address with a substitute in it would be somebody else's. */
+static bool is_exact(struct slice text, size_t max)
+{
+    size_t len;
+
+    return !spelling_missing(in_teletex(text, &len)) && len <= max;
+}
+
+/* The best that T.61 can hold, never "????"; empty: nothing, or nothing is needed. An address that
+ * has no O/R name is there for people to read. */
+static void put_free_form_name(const struct mime_mailbox *mailbox, bool has_formal_name,
+                               struct buf *out)
 {
     const struct slice address = slice_str(mailbox->address);
-    const char *at = mailbox->address ? strrchr(mailbox->address, '@') : NULL;
-    const struct slice domain = slice_str(at);
-    const struct slice choices[] = {
-        slice_str(mailbox->name),
-        has_formal_name ? slice_sub(address, 0, address.len - domain.len) : address,
-        has_formal_name ? SLICE_NONE : domain,
-    };
+    const struct slice domain = slice_str(mailbox->address ? strrchr(mailbox->address, '@') : NULL);
 
     if (has_formal_name && !mailbox->name)
-        return SLICE_NONE;
-    for (size_t i = 0; i < sizeof(choices) / sizeof(*choices); i++) {
-        size_t len;
-
-        if (!in_teletex(choices[i], &len).lost && len)
-            return choices[i];
+        return;
+    if (!has_formal_name && address.len) {
+        put_as_name(mailbox, out);
+        if (is_exact(buf_view(out), FREE_FORM_MAX))
+            return;
+        out->len = 0;
     }
-    return SLICE_NONE;
+    ipm_spell_name(slice_str(mailbox->name), out);
+    if (out->len)
+        return;
+    if (!has_formal_name)
+        buf_slice(out, is_exact(address, SIZE_MAX) ? address : domain);
+    else
+        buf_slice(out, slice_sub(address, 0, address.len - domain.len));
+    if (!is_exact(buf_view(out), SIZE_MAX))
+        out->len = 0;
 }
 
 /* Only the TLV is kept, because a heading may have thousands. */
@@ -62,16 +93,20 @@ static int formal_name(const struct mixer *m, const char *address, struct slice 
 int mixer_person_to_x400(const struct mixer *m, const struct mime_mailbox *mailbox,
                          struct ipm_person *out)
 {
-    struct slice name;
+    struct buf name = inbound_list();
     int error;
 
     *out = (struct ipm_person){0};
     error = mailbox->address ? formal_name(m, mailbox->address, &out->or_name) : X4_OK;
-    name = free_form_name(mailbox, slice_present(out->or_name));
-    if (error || !slice_present(name))
-        return error;
-    out->free_form_name = arena_str(m->arena, name);
-    return out->free_form_name ? X4_OK : X4_ENOMEM;
+    put_free_form_name(mailbox, slice_present(out->or_name), &name);
+    if (!error)
+        error = name.error;
+    if (!error && name.len) {
+        out->free_form_name = arena_str(m->arena, buf_view(&name));
+        error = out->free_form_name ? X4_OK : X4_ENOMEM;
+    }
+    buf_free(&name);
+    return error;
 }
 
 static bool is_whole(const struct mime_mailbox *mailbox, const struct ipm_person *person)

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "ipm/notify.h"
+#include "ua/answering.h"
 #include "ua/submission.h"
 
 #include <inttypes.h>
@@ -139,6 +140,24 @@ static void add_references(struct reply *r, const struct ipm_opened *message)
                        : arena_printf(&r->arena, "Re: %s", subject));
 }
 
+static int send_reply(struct ctl *ctl, struct reply *r, const json_t *entry,
+                      const struct ipm_opened *message)
+{
+    const struct ua_answering answering = ua_answering(message, &r->arena);
+
+    if (answering.reaches_nobody)
+        return complain(EXIT_REFUSED, "%s; mailbox read shows the address", answering.problem);
+    add_people(r, entry, message->heading);
+    if (!args_option(&ctl->args, "subject"))
+        ctl->quoted_subject = message->heading->subject;
+    add_references(r, message);
+    if (r->overflow)
+        return complain(EXIT_REFUSED, "the reply has too many recipients");
+    if (answering.problem)
+        complain(0, "%s", answering.problem);
+    return cmd_send(ctl);
+}
+
 static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
 {
     const size_t given = ctl->args.option_count;
@@ -152,12 +171,7 @@ static int reply_to(struct ctl *ctl, const json_t *entry, struct slice content)
         status = complain(EXIT_REFUSED, "only an interpersonal message can be answered, not a "
                                         "report, a notification or another content");
     } else {
-        add_people(&r, entry, message.heading);
-        if (!args_option(&ctl->args, "subject"))
-            ctl->quoted_subject = message.heading->subject;
-        add_references(&r, &message);
-        status = r.overflow ? complain(EXIT_REFUSED, "the reply has too many recipients")
-                            : cmd_send(ctl);
+        status = send_reply(ctl, &r, entry, &message);
     }
     ctl->args.option_count = given;
     ctl->quoted_subject = SLICE_NONE;

@@ -369,7 +369,7 @@ const struct command commands[] = {
      "Write the content, octet for octet",
      "x400ctl mailbox export ann last --part 2 --output report.pdf",
      {{"output", "FILE", "write to this file instead of standard output", NULL},
-      {"part", "N", "only body part N (1 is the first), decoded", NULL},
+      {"part", "PART", "only this body part, decoded: 2, or 2.1 in a forwarded message", NULL},
       {"original", NULL, "a text part as it was sent, not as UTF-8", NULL}}},
     {"mailbox delete", "MAILBOX ENTRY...", 2, ARGS_MAX, cmd_mailbox_delete, "Delete entries",
      "x400ctl mailbox delete ann first", NONE},

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "ipm/extract.h"
 #include "terminal/terminal.h"
+#include "ua/reading.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -227,10 +228,10 @@ static int write_source(const struct ipm_source *source, FILE *to)
 
 static int write_part(const struct args *args, struct slice content, struct arena *arena, FILE *to)
 {
-    const long long number = args_int(args, "part", 1); /* as people count */
+    const char *number = args_option(args, "part");
     const enum ipm_extraction how =
         args_option(args, "original") ? IPM_EXTRACT_ORIGINAL : IPM_EXTRACT_USUAL;
-    const struct ipm_opened_part *part;
+    struct ua_part found = {0};
     struct ipm_source octets;
     struct ipm_opened message;
     const char *warning;
@@ -240,18 +241,21 @@ static int write_part(const struct args *args, struct slice content, struct aren
         return complain(EXIT_REFUSED,
                         "the content cannot be read as an interpersonal message, so it has no body "
                         "parts; without --part all of it is written");
-    if (number < 1 || (uint64_t)number > message.part_count)
-        return complain(EXIT_REFUSED, "body part %lld: %s", number, x4_strerror(X4_ENOTFOUND));
-    part = &message.parts[number - 1];
-    error = ipm_extract(part, how, arena, &octets);
+    error = ua_find_part(content, number, arena, &found);
+    if (!error)
+        error = ipm_extract(found.part, how, arena, &octets);
     if (error)
-        return complain(EXIT_REFUSED, "body part %lld: %s", number, x4_strerror(error));
-    warning = ipm_warning(part, arena);
+        return complain(EXIT_REFUSED, "body part %s: %s", number, x4_strerror(error));
+    warning = ipm_warning(found.part, arena);
     if (warning)
-        complain(0, "body part %lld is written as it was sent: %s", number, warning);
-    else if (ipm_file_charset(part).len)
-        complain(0, "body part %lld is written as it was sent: its character set is %.*s", number,
-                 SLICE_ARG(ipm_file_charset(part)));
+        complain(0, "body part %s is written as it was sent: %s", number, warning);
+    else if (ipm_file_charset(found.part).len)
+        complain(0, "body part %s is written as it was sent: its character set is %.*s", number,
+                 SLICE_ARG(ipm_file_charset(found.part)));
+    else if (found.part->about.kind == IPM_PART_MESSAGE)
+        complain(0,
+                 "body part %s is a message, and is written in BER; --part %s.1 is its first part",
+                 number, number);
     return write_source(&octets, to);
 }
 

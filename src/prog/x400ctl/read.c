@@ -3,7 +3,7 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "base/error.h"
-#include "ipm/open.h"
+#include "ipm/mail.h"
 #include "oraddr/oraddr.h"
 
 #include <inttypes.h>
@@ -21,10 +21,12 @@ static bool is_report(const json_t *entry)
 }
 
 /* The content as people read it; of one that came back with a report only the heading, which says
- * what message it was. */
-static void describe(const json_t *entry, const struct answer *content, struct buf *out)
+ * what message it was. For programs "From:" is always the originator. */
+static void describe(const json_t *entry, const struct answer *content, bool for_program,
+                     struct buf *out)
 {
-    const unsigned what = is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL;
+    const unsigned what = (is_report(entry) ? IPM_SHOW_HEADINGS : IPM_SHOW_ALL) |
+                          (for_program ? 0 : IPM_SHOW_AS_MAIL);
     const char *type = text_member(entry, "content-type-text");
     int result;
 
@@ -109,6 +111,25 @@ static void show_redirections(const json_t *recipient)
     }
 }
 
+/* The Date of Internet mail comes along where the trace cannot hold it. false: there is none. */
+static bool show_mail_date(const json_t *entry, struct slice content)
+{
+    enum { DATE_MAX = 80 };
+    struct slice date = SLICE_NONE;
+    struct ipm_opened read;
+    struct arena arena;
+    char when[32];
+
+    arena_init(&arena, ARENA_MAX);
+    if (!is_report(entry) && ipm_open_beginning(content, &arena, &read) == X4_OK)
+        date = slice_sub(slice_str(ipm_mail_field(&read, "Date")), 0, DATE_MAX);
+    zoned_time_text(int_member(entry, "delivered-ms"), when);
+    if (date.len)
+        show_line("Date:", arena_printf(&arena, "%.*s, delivered %s", SLICE_ARG(date), when));
+    arena_free(&arena);
+    return date.len > 0;
+}
+
 /* When it was sent, which the envelope knows: contents have no date. */
 static void show_date(const json_t *entry)
 {
@@ -182,7 +203,8 @@ static void show_for_reader(const json_t *entry, struct slice content)
     const char *sender = text_member(entry, "originator");
     const char *label = sender ? sender_label(content, sender) : NULL;
 
-    show_date(entry);
+    if (!show_mail_date(entry, content))
+        show_date(entry);
     show_redirections(json_object_get(entry, "this-recipient"));
     if (label)
         show_line(label, sender);
@@ -230,7 +252,7 @@ int cmd_mailbox_read(struct ctl *ctl)
         buf_init(&text, 4 * (size_t)SHOWN_MAX);
         status = on_entry(ctl, "GET", entry, "/content", &content);
         if (status == EXIT_DONE) {
-            describe(answer.json, &content, &text);
+            describe(answer.json, &content, ctl->json, &text);
             json_object_set_new(answer.json, "text", json_string(buf_cstr(&text)));
         }
         buf_free(&text);

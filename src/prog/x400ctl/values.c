@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Values of options and arguments, judged before anything is asked of the MTA. What a value must be
- * is said by its placeholder: "ADDRESS", "N", "TIME", "TYPE", or a list of words. */
+ * is said by its placeholder: "ADDRESS", "N", "PART", "TIME", "TYPE", or a list of words. */
 #include "prog/x400ctl/ctl.h"
 
 #include "base/ascii.h"
@@ -73,6 +73,18 @@ static bool check_number(const char *what, const char *value)
     if (*value && strspn(value, "0123456789") == strlen(value) && strlen(value) <= 18)
         return true;
     complain(0, "%s: '%s' is not a number", what, value);
+    return false;
+}
+
+static bool check_part(const char *what, const char *value)
+{
+    const size_t len = strlen(value);
+
+    if (len && strspn(value, "0123456789.") == len && *value != '.' && value[len - 1] != '.' &&
+        !strstr(value, ".."))
+        return true;
+    complain(0, "%s: '%s' is not a number such as 2 or 2.1, as mailbox read shows them", what,
+             value);
     return false;
 }
 
@@ -164,11 +176,9 @@ bool value_check(const char *what, const char *placeholder, const char *value)
     static const struct {
         const char *placeholder;
         bool (*check)(const char *what, const char *value);
-    } checks[] = {{"ADDRESS", check_address},
-                  {"SHOWN ADDRESS", check_shown_address},
-                  {"N", check_number},
-                  {"TIME", check_time},
-                  {"TYPE", check_content_type}};
+    } checks[] = {{"ADDRESS", check_address}, {"SHOWN ADDRESS", check_shown_address},
+                  {"N", check_number},        {"PART", check_part},
+                  {"TIME", check_time},       {"TYPE", check_content_type}};
 
     for (size_t i = 0; i < sizeof(checks) / sizeof(checks[0]); i++) {
         if (strcmp(checks[i].placeholder, placeholder) == 0)

@@ -2,6 +2,8 @@
 /* Who an answer goes to, who stays the author, and fields that only people can read. */
 #include "outgoing.h"
 
+#include "ipm/mail.h"
+#include "mixer/remarks.h"
 #include "mts/amend.h"
 
 #define JO          "jo@example.org"
@@ -117,6 +119,183 @@ static void what_cannot_be_read_is_carried(void **state)
                      0);
 }
 
+/* ---- what a heading cannot hold -------------------------------------------------------------- */
+
+static void expect_free_form(struct rig *rig, const struct ipm_or_descriptor *person,
+                             const char *name)
+{
+    expect_text(ipm_exact_name(person, &(struct ipm_mailboxes){0}, &rig->arena), name);
+}
+
+/* The body is the letter "x" and the remark, and the mail leaves with the letter alone. */
+static const struct mime_entity *expect_remark(struct rig *rig, const struct ipm_opened *ipm,
+                                               enum mixer_remark remark)
+{
+    const struct mime_entity *mail;
+
+    assert_int_equal(ipm->part_count, 2);
+    expect_text(rig_read(rig, &ipm->parts[1].data), PRINTF("%s\r\n", mixer_remark(remark)));
+    mail = redirected(rig);
+    expect_text(rig_read(rig, &mail->text), "x\r\n");
+    return mail;
+}
+
+static void dates_come_back_as_they_were(void **state)
+{
+#define RECEIVED "Received: by mx.example.org; Fri, 18 Dec 2026 09:30:00 +0100\r\n"
+    static const struct {
+        const char *date, *in_trace;
+    } cases[] = {
+        {"1 Dec 2026 12:00:00 +0000", "261218093000+0100"},
+        {"1 Dec 2027 12:00:00 +0000", "261218093000+0100"},
+        {"Thu, 1 Jan 1970 00:00:00 +0000", "261218093000+0100"},
+        {"last Tuesday", "261218093000+0100"},
+        {"18 Dec 2026 12:00 JST", "261218120000+0900"},
+        {"18 Dec 2026 12:00 IST", "261218120000+0000"},
+        {"18 Dec 2026 12:00", "261218120000+0000"},
+    };
+    struct rig *rig = *state;
+    struct ipm_opened ipm;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        ipm = to_x400(rig, JO, PRINTF(RECEIVED "Date: %s\r\n\r\nx", cases[i].date));
+        expect_text(slice_str(ipm_mail_field(&ipm, "Date")), cases[i].date);
+        expect_text(BER_ITEM(rig->apdus->apdu.message.envelope.trace, struct mts_trace_element, 0)
+                        ->info.arrival_time,
+                    cases[i].in_trace);
+        expect_field(redirected(rig), "Date", cases[i].date);
+    }
+    ipm = to_x400(rig, JO, RECEIVED "Date: 17 Dec 2026 12:00 EST (New York)\r\n\r\nx");
+    assert_int_equal(ipm.extensions.fields.count, 0);
+    to_x400(rig, JO, "Reply-By: 20 Dec 2026 12:00 IST\r\n\r\nx");
+    expect_field(redirected(rig), "Reply-By", "20 Dec 2026 12:00 IST");
+}
+
+static void an_author_is_reached_if_there_is_a_way(void **state)
+{
+    static const char *const cases[][2] = {
+        {"=?utf-8?q?J=C3=B6rg_<jo@example.org>?=", OUTSIDE("jo")},
+        {"\"=?utf-8?q?jo@example.org?=\"", OUTSIDE("jo")},
+        {"=?utf-8?q?al@example.org?= <" JO ">", OUTSIDE("jo")},
+        {"jo@bücher.example", "DDA:RFC-822=jo(a)xn--bcher-kva.example; " RIG_GATEWAY},
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct ipm_opened ipm = to_x400(rig, ROBOT, PRINTF("From: %s\r\n\r\nx", cases[i][0]));
+
+        expect_name(rig, ipm.heading->originator->formal_name, cases[i][1]);
+        assert_int_equal(ipm.part_count, 1);
+        expect_field(redirected(rig), "Sender", NULL);
+    }
+}
+
+static void the_robot_never_becomes_the_author(void **state)
+{
+#define JOERG "Jörg <jörg@example.org>"
+    static const char *const further[] = {"", "Sender: " ROBOT "\r\n"};
+    static const char *const forged = "From: =?utf-8?q?boss=40example.org?= :;";
+    struct rig *rig = *state;
+    struct outgoing o;
+
+    for (size_t i = 0; i < COUNT(further); i++) {
+        const struct ipm_opened ipm =
+            to_x400(rig, ROBOT, PRINTF("From: " JOERG "\r\n%s\r\nx\r\n", further[i]));
+        const struct mime_entity *mail = expect_remark(rig, &ipm, MIXER_REMARK_AUTHOR);
+
+        assert_null(ipm.heading->originator->formal_name);
+        expect_free_form(rig, ipm.heading->originator, JOERG);
+        expect_field(mail, "From", JOERG " :;");
+        expect_field(mail, "Sender", ROBOT);
+    }
+    to_x400(rig, ROBOT, "From: " JO ", " JOERG "\r\nSender: " ROBOT "\r\n\r\nx");
+    expect_field(redirected(rig), "From", JO ", " JOERG " :;");
+
+    o = outgoing_new(rig, NULL);
+    o.ipm.originator = &(struct ipm_person){.free_form_name = "Ann"};
+    o.ipm.extensions.fields = (struct ipm_strings){&forged, 1};
+    expect_field(outgoing_send(&o), "From", "Ann <" ANN_MAIL ">");
+}
+
+static void a_reply_address_beyond_ascii_is_told_of(void **state)
+{
+    struct rig *rig = *state;
+    const struct ipm_opened ipm =
+        to_x400(rig, JO, "From: " JO "\r\nReply-To: jörg@example.org\r\n\r\nx\r\n");
+
+    expect_field(expect_remark(rig, &ipm, MIXER_REMARK_REPLY_TO), "Reply-To",
+                 "jörg@example.org :;");
+}
+
+static void a_name_has_substitutes_and_comes_back(void **state)
+{
+    static const char *const cases[][2] = {
+        {"Ștefan Popescu", "Stefan Popescu"},
+        {"Nguyễn Văn An", "Nguyên Văn An"},
+        {"Acme™ Shop 🎉", "Acme(TM) Shop"},
+        {"Anna Müller (Анна)", "Anna Müller"},
+        {"Иван Петров", "jo"},
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const char *mailbox = PRINTF("%s <" JO ">", cases[i][0]);
+        const struct ipm_opened ipm =
+            to_x400(rig, JO, PRINTF("From: %s\r\nCc: %s\r\n\r\nx", mailbox, mailbox));
+        struct ipm_mailboxes from = ipm_mailboxes(ipm_mail_field(&ipm, "From"), &rig->arena);
+        const struct mime_entity *mail = redirected(rig);
+
+        expect_free_form(rig, ipm.heading->originator, cases[i][1]);
+        expect_text(ipm_exact_name(ipm.heading->originator, &from, &rig->arena), cases[i][0]);
+        expect_field(mail, "From", mailbox);
+        expect_field(mail, "Cc", mailbox);
+    }
+}
+
+static void a_header_in_doubt_is_told_of(void **state)
+{
+#define RAW "\xd1\xf7\xb8\xf2"
+    struct rig *rig = *state;
+    struct ipm_opened ipm = to_x400(rig, JO, "Subject: " RAW "\r\n\r\nx\r\n");
+
+    expect_within(slice_str(ipm_mail_field(&ipm, "Subject")), "=D1=F7=B8=F2");
+    expect_within(
+        slice_str(mime_find_raw(expect_remark(rig, &ipm, MIXER_REMARK_SUBJECT), "Subject")),
+        "=D1=F7=B8=F2");
+    ipm = to_x400(rig, JO, "From: " RAW " <" JO ">\r\n\r\nx\r\n");
+    expect_within(slice_str(mime_find_raw(expect_remark(rig, &ipm, MIXER_REMARK_NAME), "From")),
+                  "=D1=F7=B8=F2");
+    ipm = to_x400(rig, JO, "Subject: " RAW "\r\n\r\nUNB+UNOA:1+A+B+261218:0930+1'UNZ+0+1'\r\n");
+    assert_int_equal(ipm.part_count, 1);
+}
+
+static void a_receipt_that_is_wanted_elsewhere_is_carried(void **state)
+{
+#define WANTED "Disposition-Notification-To"
+    struct rig *rig = *state;
+    struct ipm_opened ipm = to_x400(rig, ROBOT, WANTED ": " JO "\r\n\r\nx");
+
+    expect_text(slice_str(ipm_mail_field(&ipm, WANTED)), JO);
+    expect_field(redirected(rig), WANTED, NULL);
+    ipm = to_x400(rig, JO, WANTED ": " JO "\r\n\r\nx");
+    assert_null(ipm_mail_field(&ipm, WANTED));
+}
+
+static void a_forwarded_mail_keeps_its_file_name(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail;
+
+    to_x400(rig, JO,
+            "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nx\r\n--b\r\n"
+            "Content-Type: message/rfc822; name=\"Büro 77.eml\"\r\n\r\nSubject: "
+            "s\r\n\r\ny\r\n--b--\r\n");
+    mail = redirected(rig);
+    assert_int_equal(mail->part_count, 2);
+    expect_text(slice_str(mime_file_name(&mail->parts[1])), "Büro 77.eml");
+    expect_field(mail->parts[1].parts, IPM_FORWARDED_AS_FIELD, NULL);
+}
+
 /* ---- from a gateway that does not know MIME -------------------------------------------------- */
 
 #define WORD "=?iso-8859-1?Q?Gr=FC=DFe?="
@@ -202,6 +381,14 @@ int main(void)
         RIG_TEST(answers_go_to_reply_to_or_from),
         RIG_TEST(from_stays_from),
         RIG_TEST(what_cannot_be_read_is_carried),
+        RIG_TEST(dates_come_back_as_they_were),
+        RIG_TEST(an_author_is_reached_if_there_is_a_way),
+        RIG_TEST(the_robot_never_becomes_the_author),
+        RIG_TEST(a_reply_address_beyond_ascii_is_told_of),
+        RIG_TEST(a_name_has_substitutes_and_comes_back),
+        RIG_TEST(a_header_in_doubt_is_told_of),
+        RIG_TEST(a_receipt_that_is_wanted_elsewhere_is_carried),
+        RIG_TEST(a_forwarded_mail_keeps_its_file_name),
         RIG_TEST(mime_in_carried_fields_is_mime_again),
         RIG_TEST(what_only_looks_encoded_stays_as_it_is),
         RIG_TEST(an_encoded_name_cannot_push_the_address_away),

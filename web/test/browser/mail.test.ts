@@ -267,3 +267,18 @@ test('a reply goes to the author, and not to who sent it for him', async (world)
   await otto.click('Reply');
   assert.match(await otto.page.getByLabel('To', { exact: true }).inputValue(), /^\/S=carol\/.*$/);
 });
+
+test('of Internet mail the author is From', async (world) => {
+  const { london, admin } = await world.pair();
+  const list = (line: string) =>
+    tlv(0xaf, tlv(0x30, tlv(0x06, '\x2b\x06\x01\x07\x01\x03\x02') + tlv(0x30, tlv(0x16, line))));
+  const people = tlv(0xa0, tlv(0x80, 'robot')) + tlv(0xa1, tlv(0x31, tlv(0x80, 'Jo')));
+  await submit(london, 'p22', ipm(people + list('From: =?utf-8?q?Jo_<j=C3=B6=40x>?= :;'), ''));
+  const [message] = await entries(london, 'bob');
+  const otto = await world.signIn(admin, 'otto', `/mailboxes/bob/${message?.id}`);
+  await otto.sees(otto.role('term').filter({ hasText: 'Sender' }));
+  await otto.sees(otto.role('definition').filter({ hasText: 'Jo <jö@x>' }));
+  await otto.click('Reply');
+  await otto.sees(/no answer from here can reach the author/);
+  assert.equal(await otto.page.getByLabel('To', { exact: true }).inputValue(), '');
+});

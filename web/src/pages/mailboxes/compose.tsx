@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { asApiError, type ApiError } from '../../api';
 import { plural } from '../../format';
 import { param, setParams } from '../../router';
-import { Button, Dialog, ErrorNotice, Section, toast } from '../../ui';
+import { Button, Dialog, ErrorNotice, Notice, Section, toast } from '../../ui';
 import { trackLink } from '../message/envelope';
 import { TimeLine } from '../track/timeline';
 import { ComposeFields, FIELDS } from './compose-fields';
@@ -72,6 +72,7 @@ function Form({ start }: { start: Draft }) {
       submit={{ label: 'Send', need: 'operate', run: () => send(false) }}
     >
       <ComposeFields draft={draft} edit={edit} refusal={error?.body} />
+      {draft.warning && <Notice tone="warn">Mind that {draft.warning}.</Notice>}
       {!FIELDS.includes(error?.body.where ?? '') && <ErrorNotice error={error} />}
     </Dialog>
   );

@@ -11,6 +11,8 @@ const FILES_MAX = 15 * 1024 * 1024;
 
 export interface Draft {
   title: string;
+  /** A sentence without its full stop. */
+  warning?: string;
   /** The name of a mailbox. */
   from: string;
   /** Addresses or names of mailboxes, one a line. */
@@ -78,9 +80,10 @@ export function writeReply(
   reading: Console.Reading,
   toAll = false,
 ): void {
-  const to = [reading['reply-to'], reading['authorized-by'], [reading.from]]
+  const named = [reading['reply-to'], reading['authorized-by'], [reading.from]]
     .map(addresses)
-    .find((list) => list.length) ?? [entry.originator];
+    .find((list) => list.length);
+  const to = reading.mail?.unanswerable ? [] : (named ?? [entry.originator]);
   const served = [...to, entry['this-recipient']?.address];
   const others = [...addresses(reading.to), ...addresses(reading.cc)].filter(
     (address) => !served.includes(address),
@@ -91,6 +94,7 @@ export function writeReply(
     .replace(/^/gm, '> ');
   writeNew(from, {
     title: 'Reply',
+    warning: reading.mail?.['reply-problem'],
     to: to.join('\n'),
     cc: toAll ? [...new Set(others)].join('\n') : '',
     subject: prefixed('Re:', reading.subject),

@@ -36,7 +36,11 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
   const isShown = part.text !== undefined || part.forwarded;
   return (
     <div class={part.forwarded ? 'stack message-forwarded' : 'stack'}>
-      {part.forwarded && <small>Forwarded</small>}
+      {part.forwarded && (
+        <small>
+          Forwarded <Text>{part.forwarded.mail?.['file-name']}</Text>
+        </small>
+      )}
       {part.forwarded && <Reading reading={part.forwarded} source={source} />}
       {part.text && (
         <div class="message-text">
@@ -74,21 +78,25 @@ interface Props {
 }
 
 export function Reading({ reading, source, originator, via, delivered, converted, type }: Props) {
-  const { kind, from, fields, text } = reading;
+  const { kind, from, fields, text, mail } = reading;
+  const sender = people(from && [from]);
+  const authors = people(reading['authorized-by']);
   const facts = {
     Subject: reading.subject && (
       <strong>
         <Text>{reading.subject}</Text>
       </strong>
     ),
-    From: people(from && [from]),
-    'Authorized by': people(reading['authorized-by']),
+    ...(mail && authors
+      ? { From: authors, Sender: sender }
+      : { From: sender, 'Authorized by': authors }),
     'Sent by': originator !== from?.address && shortAddress(originator),
     To: people(reading.to),
     Cc: people(reading.cc),
     Bcc: people(reading.bcc),
     'Via list': via,
     'Reply to': people(reading['reply-to']),
+    Date: mail?.date && <Text>{mail.date}</Text>,
     Delivered: delivered && <Time ms={delivered} age />,
     'Converted to': converted,
     Content: type,

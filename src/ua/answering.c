@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "ua/answering.h"
+
+#include "ipm/mail.h"
+
+static size_t count_reachable(struct ber_list people)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < people.count; i++)
+        count += BER_ITEM(people, struct ipm_or_descriptor, i)->formal_name != NULL;
+    return count;
+}
+
+/* Has the mail field more addresses than the heading has people who can be reached? */
+static bool lacks_address(const char *field, size_t reachable, struct arena *arena)
+{
+    const struct ipm_mailboxes all = ipm_mailboxes(field, arena);
+    size_t count = 0;
+
+    for (size_t i = 0; i < all.count; i++) {
+        if (ipm_mailbox_is_downgraded(&all.items[i]))
+            return true;
+        count += slice_find(all.items[i].address, SLICE_LIT("@")) ? 1 : 0;
+    }
+    return count > reachable;
+}
+
+struct ua_answering ua_answering(const struct ipm_opened *message, struct arena *arena)
+{
+    const struct ipm_heading *h = message->heading;
+    const size_t named = count_reachable(h->reply_recipients);
+    const size_t authors = h->authorizing_users.count ? count_reachable(h->authorizing_users)
+                                                      : h->originator && h->originator->formal_name;
+    const bool lacks_author = lacks_address(ipm_mail_field(message, "From"), authors, arena);
+
+    if (lacks_author && !named && !authors)
+        return (struct ua_answering){"X.400 cannot hold the author's Internet address, so no "
+                                     "answer from here can reach the author",
+                                     true};
+    if (lacks_address(ipm_mail_field(message, "Reply-To"), named, arena))
+        return (struct ua_answering){
+            .problem = "the author asks for answers at an Internet address that X.400 cannot hold "
+                       "(Reply-To), and this answer does not go there"};
+    if (lacks_author && authors)
+        return (struct ua_answering){.problem = "X.400 cannot hold the Internet address of one of "
+                                                "the authors, and this answer does not go there"};
+    if (!named && !authors && ipm_was_mail(message))
+        return (struct ua_answering){
+            .problem =
+                "the mail names no address of its author, so this answer goes to its sender"};
+    return (struct ua_answering){0};
+}
