@@ -6,8 +6,8 @@ const char *mixer_remark(enum mixer_remark which)
     static const char *const lines[MIXER_REMARKS] = {
         [MIXER_REMARK_SUBJECT] = "[The character set of the subject is in doubt.]",
         [MIXER_REMARK_NAME] = "[The character set of a name in the heading is in doubt.]",
-        [MIXER_REMARK_AUTHOR] = "[X.400 cannot hold the author's address. An answer from here will "
-                                "not reach the author.]",
+        [MIXER_REMARK_AUTHOR] =
+            "[X.400 cannot hold the author's address, so no answer from here reaches the author.]",
         [MIXER_REMARK_REPLY_TO] =
             "[The author asks for answers at an address that X.400 cannot hold.]",
     };

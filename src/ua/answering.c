@@ -26,6 +26,15 @@ static bool lacks_address(const char *field, size_t reachable, struct arena *are
     return count > reachable;
 }
 
+/* All that is left of it, if the gateway writes no field list. */
+static bool has_address_as_name(const struct ipm_opened *message)
+{
+    const struct ipm_or_descriptor *originator = message->heading->originator;
+
+    return originator && ipm_was_mail(message) &&
+           slice_find(originator->free_form_name, SLICE_LIT("@"));
+}
+
 struct ua_answering ua_answering(const struct ipm_opened *message, struct arena *arena)
 {
     const struct ipm_heading *h = message->heading;
@@ -34,7 +43,7 @@ struct ua_answering ua_answering(const struct ipm_opened *message, struct arena 
                                                       : h->originator && h->originator->formal_name;
     const bool lacks_author = lacks_address(ipm_mail_field(message, "From"), authors, arena);
 
-    if (lacks_author && !named && !authors)
+    if ((lacks_author || has_address_as_name(message)) && !named && !authors)
         return (struct ua_answering){"X.400 cannot hold the author's Internet address, so no "
                                      "answer from here can reach the author",
                                      true};

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """What x400ctl shows of the people and parts of Internet mail, and whom it answers."""
+import itertools
+
 import pytest
 
 from harness.crossing import RECEIVED
+from harness.gateway import gateway_dn
+from harness.mta import wait_for
 
 ROBOT = 'bounces@example.org'
 FORWARD = ('Content-Type: multipart/mixed; boundary=b\n\n--b\n\nsee this\n--b\n'
@@ -13,7 +17,7 @@ FORWARD = ('Content-Type: multipart/mixed; boundary=b\n\n--b\n\nsee this\n--b\n'
 
 @pytest.mark.unrecorded('test_gateway_front.py shows what the gateway says')
 def test_readers_see_the_mail_as_it_was_written(crossing):
-    x = crossing()
+    x, numbers = crossing(), itertools.count()
 
     def read(header, rest='\nhello\n'):
         mail = f'Received: by mail.example.org; {RECEIVED}\nMessage-ID: <1@example.org>\n{header}\n{rest}'
@@ -44,4 +48,9 @@ def test_readers_see_the_mail_as_it_was_written(crossing):
     read('From: jo@example.org\nReply-To: jörg@example.org')
     code, _, told = reply()
     assert code == 0 and '(Reply-To)' in told
+
+    x.mta.ctl('set', gateway_dn(x.here), 'extra-fields=false')
+    wait_for(lambda: 'Mail fields' not in read(f'From: jörg@example.org\nKeywords: {next(numbers)}'),
+             'mail without a field list')
+    assert reply()[0] == 1
     assert [b'\r\nTo: jo@example.org\r\n' in mail.data for mail in x.wait_mails(2)] == [True, True]
