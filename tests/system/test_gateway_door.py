@@ -6,7 +6,7 @@ import re
 import socket
 
 from harness.crossing import SENDER, letter
-from harness.mta import HANGS
+from harness.mta import HANGS, wait_for
 
 FRIEND = 'zoe@example.org'
 NO_POLICY = 20507
@@ -85,3 +85,22 @@ def test_postfix_is_answered_however_its_questions_are_cut(crossing, world):
 def test_gateway_says_if_postfix_cannot_ask_and_passes_mail(crossing, world):
     x = crossing({'policy': str(world.directory / 'missing/policy')})
     assert len(x.gateway.events(NO_POLICY)) == 1 and x.codes(letter('passes')) == ['250 2.0.0']
+
+
+def test_only_further_mails_of_a_connection_rely_on_an_earlier_yes(crossing, world):
+    """Not for long, and not for another sender. All others learn at once that somebody has left."""
+    def reply_to(user, sender=SENDER):
+        busy.rset()
+        busy.mail(sender)
+        return busy.rcpt(x.internet(user))[0]
+
+    x = crossing({'policy': str(world.directory / 'policy')})
+    x.mta.ctl('set', 'bob', f'reject-from={x.here.space}; O=MailGate; DDA:RFC-822=zoe(a)example.org')
+    with contextlib.closing(x.lmtp()) as busy:
+        busy.sendmail(SENDER, [x.internet('ann')], letter('first'))
+        replies = [reply_to('bob'), reply_to('bob', FRIEND), reply_to('nobody'), reply_to('bob')]
+        assert replies == [250, 550, 550, 250]
+        x.mta.ctl('set', 'bob', 'enabled=false')
+        assert ask(world.directory / 'policy', request(SENDER, x.internet('bob')))[0].startswith('550 5.2.1')
+        assert x.codes(letter('second'), ['bob']) == ['550 5.2.1']
+        wait_for(lambda: reply_to('bob') == 550, 'the yes is forgotten')

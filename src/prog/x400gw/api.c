@@ -6,14 +6,26 @@
 #include <curl/curl.h>
 #include <dlfcn.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { PATIENCE_S = 10, URL_MAX = 8 * LIMIT_ORADDR_TEXT, HTTP_OK = 200, HTTP_BAD_REQUEST = 400 };
+
+enum { CONSENTS = 64, CONSENT_MS = SECOND_MS };
+
+/* A question to which the answer was API_GOES_ON. */
+struct consent {
+    char *question;
+    int64_t until;
+};
 
 struct api {
     pthread_mutex_t lock;
     const char *socket;
     CURL *curl;
+    pthread_mutex_t consents_lock;     /* unlike the other, it is not held while x400d answers */
+    struct consent consents[CONSENTS]; /* a ring */
+    size_t oldest;
 };
 
 /* libcurl brings two dozen other libraries. Were they there from the start, the kernel would copy
@@ -67,7 +79,8 @@ int api_open(struct gateway *g, struct why *why)
     api = malloc(sizeof(*api));
     if (!api)
         return why_no_memory(why);
-    *api = (struct api){PTHREAD_MUTEX_INITIALIZER, socket, libcurl.init()};
+    *api =
+        (struct api){PTHREAD_MUTEX_INITIALIZER, socket, libcurl.init(), PTHREAD_MUTEX_INITIALIZER};
     if (!api->curl || libcurl.setopt(api->curl, CURLOPT_UNIX_SOCKET_PATH, socket) ||
         libcurl.setopt(api->curl, CURLOPT_PROXY, "") ||
         libcurl.setopt(api->curl, CURLOPT_NOSIGNAL, 1L) ||
@@ -83,6 +96,8 @@ void api_free(struct api **api)
     if (*api) {
         libcurl.cleanup((*api)->curl);
         libcurl.global_cleanup();
+        for (size_t i = 0; i < CONSENTS; i++)
+            free((*api)->consents[i].question);
     }
     free(*api);
     *api = NULL;
@@ -197,6 +212,45 @@ static int foresee(struct api *api, struct route_query q, struct why *why)
     return result == X4_ESYNTAX ? API_UNKNOWN : result;
 }
 
+static bool has_consent(struct api *api, const char *question)
+{
+    const int64_t now = monotonic_ms();
+    bool found = false;
+
+    pthread_mutex_lock(&api->consents_lock);
+    for (const struct consent *c = api->consents; !found && c < api->consents + CONSENTS; c++)
+        found = c->question && now < c->until && strcmp(c->question, question) == 0;
+    pthread_mutex_unlock(&api->consents_lock);
+    return found;
+}
+
+/* Takes the question. */
+static void keep_consent(struct api *api, struct consent consent)
+{
+    pthread_mutex_lock(&api->consents_lock);
+    free(api->consents[api->oldest].question);
+    api->consents[api->oldest] = consent;
+    api->oldest = (api->oldest + 1) % CONSENTS;
+    pthread_mutex_unlock(&api->consents_lock);
+}
+
+static int recall_or_foresee(struct api *api, struct route_query q, bool may_recall,
+                             struct why *why)
+{
+    struct consent consent = {.until = monotonic_ms() + CONSENT_MS};
+    int result = API_GOES_ON;
+
+    if (asprintf(&consent.question, "%s\n%s\n%s", q.address, q.originator ? q.originator : "",
+                 q.source ? q.source : "") < 0)
+        return why_no_memory(why);
+    if ((may_recall && has_consent(api, consent.question)) ||
+        (result = foresee(api, q, why)) != API_GOES_ON)
+        free(consent.question);
+    else
+        keep_consent(api, consent);
+    return result;
+}
+
 int api_foresee(struct api *api, const struct api_question *q, struct why *why)
 {
     struct buf to, from;
@@ -208,10 +262,11 @@ int api_foresee(struct api *api, const struct api_question *q, struct why *why)
         (q->originator && (or_address_print(q->originator, OR_TEXT_B, &from) || !buf_cstr(&from))))
         result = why_no_memory(why);
     else
-        result = foresee(api,
-                         (struct route_query){buf_cstr(&to), q->originator ? buf_cstr(&from) : NULL,
-                                              q->connector},
-                         why);
+        result = recall_or_foresee(api,
+                                   (struct route_query){buf_cstr(&to),
+                                                        q->originator ? buf_cstr(&from) : NULL,
+                                                        q->connector},
+                                   q->may_recall, why);
     buf_free(&to);
     buf_free(&from);
     return result;

@@ -16,6 +16,7 @@ struct api_question {
     const struct or_address *recipient;
     const struct or_address *originator; /* NULL: delivery restrictions are not looked at */
     const char *connector;               /* over which the mail comes, or NULL */
+    bool may_recall;                     /* an API_GOES_ON of the last second does for an answer */
 };
 
 enum api_prospect {

@@ -76,11 +76,14 @@ static struct smtp_reply ask_mta(const struct gateway *g, const struct mixer *m,
             return smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
         question.originator = &from.x400.address;
     }
+    /* A busy mail server has often asked just now. It has accepted the mail, so a refusal would
+     * be a bounce just as x400d's report is. */
+    question.may_recall = stage == INBOUND_BACKLOGGED;
     prospect = api_foresee(g->api, &question, &why);
     if (prospect < 0)
         return smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text);
     /* A queued mail may be the repetition of the very one that has filled the mailbox. */
-    if (prospect == API_FULL && (stage == INBOUND_QUEUED || !*reverse_path))
+    if (prospect == API_FULL && (stage != INBOUND_OFFERED || !*reverse_path))
         prospect = API_GOES_ON;
     return reply_for((enum api_prospect)prospect, question.recipient);
 }

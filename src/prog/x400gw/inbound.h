@@ -5,8 +5,11 @@
 #include "prog/x400gw/spool.h"
 #include "smtp/envelope.h"
 
-/* The mail is only being offered to the mail server, or is in its queue. */
-enum inbound_stage { INBOUND_OFFERED, INBOUND_QUEUED };
+enum inbound_stage {
+    INBOUND_OFFERED,    /* the mail is only being offered to the mail server */
+    INBOUND_QUEUED,     /* it is in that server's queue */
+    INBOUND_BACKLOGGED, /* and follows another one over the same connection */
+};
 
 struct smtp_reply inbound_check_sender(const struct gateway *g, const char *reverse_path);
 /* It also refuses a sender whom inbound_check_sender() would. */

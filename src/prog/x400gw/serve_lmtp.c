@@ -20,6 +20,7 @@ struct session {
     struct spool data;
     struct mime_guard *guard;
     struct smtp_reply refusal; /* of the whole transaction; code 0: none */
+    enum inbound_stage stage;
 };
 
 static void tell_refused(const struct session *s, bool permanent, const char *recipient,
@@ -56,9 +57,8 @@ static void on_recipient(struct session *s)
     const struct smtp_envelope *e = smtp_server_envelope(s->server);
     const char *recipient = e->recipients[e->recipient_count - 1].address;
     const struct smtp_reply reply =
-        s->refusal.code
-            ? s->refusal
-            : inbound_check_recipient(s->gateway, e->reverse_path, recipient, INBOUND_QUEUED);
+        s->refusal.code ? s->refusal
+                        : inbound_check_recipient(s->gateway, e->reverse_path, recipient, s->stage);
 
     if (!smtp_reply_positive(&reply) && !smtp_reply_permanent(&reply))
         s->refusal = reply;
@@ -102,6 +102,7 @@ static void on_end(struct session *s)
     for (size_t i = 0; i < count; i++)
         answer(s, e->recipients[i].address, verdicts ? verdicts[i] : s->refusal);
     free(verdicts);
+    s->stage = INBOUND_BACKLOGGED;
     forget_message(s);
 }
 
@@ -153,7 +154,7 @@ static bool step(struct session *s)
 
 void serve_lmtp(const struct gateway *g, int fd)
 {
-    struct session s = {.gateway = g, .fd = fd};
+    struct session s = {.gateway = g, .fd = fd, .stage = INBOUND_QUEUED};
     struct why why;
     struct settings *settings = in_force_get(g, &why);
 
