@@ -6,6 +6,7 @@ import os
 import statistics
 import time
 from collections.abc import Callable
+from typing import NamedTuple
 
 import measure
 import x400
@@ -41,10 +42,19 @@ def offer(size: int) -> bytes:
     return bytes(message)
 
 
-LOADS = {  # the mail, its octets, messages, sessions
-    '5 KB with an attachment': (letter, 5000, 500, 10),
-    '5 KB of text and HTML': (offer, 5000, 500, 10),
-    '10 MB with an attachment': (letter, 10_000_000, 10, 2)}
+class Load(NamedTuple):
+    make: Callable[[int], bytes]
+    octets: int
+    messages: int
+    sessions: int
+    node: dict[str, int] = {}  # further keys of the gateway's node file
+
+
+LOADS = {
+    '5 KB with an attachment': Load(letter, 5000, 500, 10),
+    '5 KB of text and HTML': Load(offer, 5000, 500, 10),
+    'the first, with messages-per-converter: 1': Load(letter, 5000, 500, 10, {'messages-per-converter': 1}),
+    '10 MB with an attachment': Load(letter, 10_000_000, 10, 2)}
 
 
 def processor_seconds(postfix: int, mta: int, gateway: int) -> list[float]:
@@ -54,13 +64,13 @@ def processor_seconds(postfix: int, mta: int, gateway: int) -> list[float]:
             measure.cpu_seconds(gateway) - front]
 
 
-def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[str, dict[str, float]]:
+def one_round(scratch: str, load: Load, messages: int) -> dict[str, dict[str, float]]:
     """For each way, messages per second, and milliseconds of CPU that PARTS take for one. What goes to
     X.400 is forwarded there, and waits in x400d's queue until the way back is measured."""
     from harness import postfix  # it looks for the programs when imported
 
     def source(recipient: str) -> None:
-        postfix.run('/usr/sbin/smtp-source', '-d', '-M', 'source.example', '-s', str(sessions),
+        postfix.run('/usr/sbin/smtp-source', '-d', '-M', 'source.example', '-s', str(load.sessions),
                     '-m', str(messages), '-F', office.home / 'letter', '-f', postfix.CAROL, '-t', recipient,
                     f'{postfix.INSIDE}:{office.postfix.port}')
 
@@ -86,8 +96,9 @@ def one_round(scratch: str, mail: bytes, messages: int, sessions: int) -> dict[s
     with postfix.Office(scratch) as office:
         office.add_remote_host('sink.example')
         office.postfix.configure('message_size_limit = 20000000')
+        office.gateway.configure(load.node)
         office.start(**{'local-domains': ['sink.example']})
-        (office.home / 'letter').write_bytes(mail)
+        (office.home / 'letter').write_bytes(load.make(load.octets))
         ctl, connector = office.mta.ctl, office.place.connector(office.gateway.place)
         ctl('set', office.place.mailbox('ann'), f'deputy={office.x400(SINK)}')
         ctl('connector', 'pause', connector)
@@ -107,14 +118,14 @@ def median(rounds: list[dict[str, dict[str, float]]], way: str, figure: str) -> 
 def bench(arguments: argparse.Namespace, scratch: str, say: Callable[[str], None]) -> tuple[dict, str]:
     os.environ['X400D_BUILD'] = str(arguments.build)
     result, rows, costs = {'machine': measure.machine()}, [], []
-    for name, (make, size, messages, sessions) in LOADS.items():
+    for name, load in LOADS.items():
         if arguments.only not in name:
             continue
         rounds = result[name] = []
         for turn in range(1 if arguments.quick else arguments.rounds):
             say(f'{name}, round {turn + 1}')
-            count = messages // 5 if arguments.quick else messages
-            rounds.append(one_round(scratch, make(size), count, sessions))
+            count = load.messages // 5 if arguments.quick else load.messages
+            rounds.append(one_round(scratch, load, count))
         ratios = [[run[way]['rate'] / run[WAYS[0]]['rate'] for run in rounds] for way in WAYS]
         rows.append([name, *(f'{median(rounds, way, "rate"):.1f}' for way in WAYS),
                      *('{1:.2f} ({0:.2f} to {2:.2f})'.format(*measure.spread(r)) for r in ratios[1:])])
