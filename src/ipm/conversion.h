@@ -6,6 +6,7 @@
 #include "ipm/locate.h"
 #include "ipm/nest.h"
 #include "ipm/part.h"
+#include "text/decoder.h"
 
 /* A message whose body is being walked. */
 struct ipm_level {
@@ -23,9 +24,10 @@ struct ipm_conversion {
     struct ipm_converted *result;
     struct ipm_level level[IPM_NESTING_MAX + 1];
     unsigned depth;
-    unsigned adapted;               /* body parts so far */
-    struct ipm_recoding *text;      /* in progress, or NULL */
-    struct spelling_census *census; /* of its characters */
+    unsigned adapted;                  /* body parts so far */
+    struct ipm_recoding *text;         /* in progress, or NULL */
+    struct spelling_census *census;    /* of its characters */
+    struct ipm_repacking *interchange; /* in progress, or NULL */
 };
 
 static inline int ipm_cannot(struct ipm_converted *result, enum ipm_obstacle obstacle)
@@ -54,9 +56,11 @@ void ipm_types_add_text(struct ipm_types *types, struct ipm_text_form form);
 int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
                    const struct ber_list *sets);
 int ipm_text_step(struct ipm_conversion *c);
-/* text: the octets of the part. X4_ENOTFOUND: they are no interchange. */
-int ipm_convert_interchange(struct ipm_conversion *c, const struct ipm_located *x,
-                            const struct ipm_source *text);
+/* The same with c->interchange. text: the octets of the part; decoder: a new one for them.
+ * X4_ENOTFOUND: they are no interchange. */
+int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
+                          const struct ipm_source *text, const struct text_decoder *decoder);
+int ipm_interchange_step(struct ipm_conversion *c);
 int ipm_file_to_bilateral(struct ipm_conversion *c, const struct ipm_located *x);
 int ipm_bilateral_to_file(struct ipm_conversion *c, const struct ipm_located *x);
 int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);

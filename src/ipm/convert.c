@@ -234,9 +234,18 @@ struct ipm_conversion *ipm_conversion_new(const struct ipm_source *source,
     return c;
 }
 
+static int take_step(struct ipm_conversion *c)
+{
+    if (c->text)
+        return ipm_text_step(c);
+    if (c->interchange)
+        return ipm_interchange_step(c);
+    return c->depth ? next_part(c) : begin(c);
+}
+
 int ipm_conversion_step(struct ipm_conversion *c)
 {
-    int error = c->text ? ipm_text_step(c) : c->depth ? next_part(c) : begin(c);
+    int error = take_step(c);
 
     if (!error)
         error = c->out->error;

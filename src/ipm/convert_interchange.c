@@ -1,14 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An interchange for a peer that does not take its body part. It keeps its octets or does not go:
- * the usual substitute for a missing character, '?', is EDIFACT's release character. */
+ * the usual substitute for a missing character, '?', is EDIFACT's release character.
+ * Like any other text it is read a block at a time, since the MTA's other work waits for a step. */
 #include "ipm/conversion.h"
 
 #include "ipm/filter.h"
 #include "ipm/interchange.h"
-#include "ipm/opening.h"
 
 struct survey {
     bool beyond_ascii, has_switch;
+};
+
+/* The passes over it, in their order. */
+enum pass { READING, REWRITING, SURVEYING };
+
+struct ipm_repacking {
+    enum pass pass;
+    struct ipm_filter filter; /* of the pass; its state is one of the members below */
+    struct ipm_source octets; /* those of the body part; in the last pass, of the interchange */
+    uint64_t at;
+    struct ipm_interchange_head head;
+    bool is_general;
+    struct ipm_decoding decoding;
+    struct ipm_unescaping unescaping;
+    struct ipm_pieces rewritten;
+    struct survey survey;
 };
 
 static size_t survey_block(void *state, struct slice in, bool more, struct buf *out)
@@ -61,32 +77,109 @@ static int open_attachment(struct ipm_conversion *c, uint64_t len, struct ipm_ne
     return X4_OK;
 }
 
-int ipm_convert_interchange(struct ipm_conversion *c, const struct ipm_located *x,
-                            const struct ipm_source *text)
+static int put_part(struct ipm_conversion *c, const struct ipm_repacking *r)
 {
     struct ipm_nest nest = {.out = c->out};
-    struct survey s = {false, false};
-    struct ipm_interchange_head head;
-    struct ipm_opened_part part;
     struct ipm_text_form form;
-    struct ipm_verbatim data;
-    int error = ipm_interchange_head(text, &head);
 
-    if (!error)
-        error = head.is_one ? ipm_open_part(&c->elements, &x->part, &part) : X4_ENOTFOUND;
-    if (!error)
-        error = ipm_interchange(&part, c->arena, &data);
-    if (!error)
-        error = ipm_filter_scan(&(struct ipm_filter){survey_block, &s, 0}, &data.octets);
-    if (error)
-        return error;
-    if (choose_text(&c->target, s, ipm_interchange_set(head.level), &form)) {
+    if (choose_text(&c->target, r->survey, ipm_interchange_set(r->head.level), &form)) {
         ipm_nest_text(&nest, form);
         ipm_types_add_text(&c->result->types, form);
         c->result->extended |= form.form == IPM_AS_GENERAL_TEXT;
-    } else if ((error = open_attachment(c, data.octets.len, &nest)) != X4_OK) {
-        return error;
+    } else {
+        const int error = open_attachment(c, r->octets.len, &nest);
+
+        if (error)
+            return error;
     }
-    ipm_pieces_other(c->out, &data.octets);
+    ipm_pieces_other(c->out, &r->octets);
     return ipm_nest_close(&nest);
+}
+
+/* ---- the passes ------------------------------------------------------------------------------ */
+
+static void begin_pass(struct ipm_repacking *r, enum pass pass, struct ipm_filter filter)
+{
+    r->pass = pass;
+    r->filter = filter;
+    r->at = 0;
+}
+
+static int begin_survey(struct ipm_conversion *c, struct ipm_repacking *r, bool as_sent)
+{
+    const struct ipm_source sent = r->octets;
+
+    begin_pass(r, SURVEYING, (struct ipm_filter){survey_block, &r->survey, 0});
+    if (as_sent)
+        return ipm_source_run(&sent, r->head.lead, sent.len - r->head.lead, c->arena, &r->octets);
+    return ipm_pieces_source(&r->rewritten, &r->octets);
+}
+
+static int end_reading(struct ipm_conversion *c, struct ipm_repacking *r)
+{
+    struct text_decoder *decoder = &r->decoding.decoder;
+    enum ipm_verbatim_way way;
+
+    if (text_decoder_reconsider(decoder)) {
+        begin_pass(r, READING, r->filter);
+        return X4_OK;
+    }
+    way = ipm_verbatim_way(r->head, r->is_general, &decoder->report);
+    if (way == IPM_VERBATIM_AS_SENT)
+        return begin_survey(c, r, true);
+    text_decoder_rewind(decoder);
+    ipm_pieces_init(&r->rewritten, &r->octets, c->arena);
+    begin_pass(r, REWRITING,
+               way == IPM_VERBATIM_DECODED ? r->filter : ipm_unescaping_filter(&r->unescaping));
+    return X4_OK;
+}
+
+int ipm_interchange_step(struct ipm_conversion *c)
+{
+    struct ipm_repacking *r = c->interchange;
+
+    if (r->at < r->octets.len)
+        return ipm_filter_step(&r->filter, &r->octets, &r->at,
+                               r->pass == REWRITING ? &r->rewritten : NULL);
+    if (r->pass == READING)
+        return end_reading(c, r);
+    if (r->pass == REWRITING)
+        return begin_survey(c, r, r->unescaping.changes_set);
+    c->interchange = NULL;
+    return put_part(c, r);
+}
+
+/* A page of teletex may end in the midst of a segment. */
+static int join_pages(struct ipm_conversion *c, const struct ipm_located *x,
+                      struct ipm_repacking *r)
+{
+    struct ipm_pieces octets;
+    int error;
+
+    ipm_pieces_init(&octets, &c->out->source, c->arena);
+    error = ipm_gather_text(&c->elements, *x, false, &octets);
+    if (!error)
+        error = ipm_pieces_source(&octets, &r->octets);
+    return error ? error : ipm_interchange_head(&r->octets, &r->head);
+}
+
+int ipm_interchange_begin(struct ipm_conversion *c, const struct ipm_located *x,
+                          const struct ipm_source *text, const struct text_decoder *decoder)
+{
+    struct ipm_interchange_head head;
+    struct ipm_repacking *r;
+    const int error = ipm_interchange_head(text, &head);
+
+    if (error || !head.is_one)
+        return error ? error : X4_ENOTFOUND;
+    r = arena_alloc(c->arena, sizeof(*r));
+    if (!r)
+        return X4_ENOMEM;
+    *r = (struct ipm_repacking){.octets = *text,
+                                .head = head,
+                                .is_general = x->type == IPM_EXT_GENERAL_TEXT,
+                                .decoding = {.decoder = *decoder}};
+    begin_pass(r, READING, ipm_decoding_filter(&r->decoding));
+    c->interchange = r;
+    return x->type == IPM_EXT_TELETEX ? join_pages(c, x, r) : X4_OK;
 }

@@ -11,6 +11,7 @@ struct recoder {
     struct text_decoder from;
     struct speller to;
 };
+_Static_assert(sizeof(struct recoder) <= IPM_FILTER_STATE_MAX, "a block keeps this state");
 
 struct ipm_recoding {
     struct ipm_source octets; /* of the old text */
@@ -144,11 +145,11 @@ static bool choose_decoder(const struct ipm_target *target, enum ipm_extended ty
         *out = text_decoder_for_set(type == IPM_EXT_TELETEX ? CHARSET_T61 : CHARSET_IA5, NULL);
         return true;
     }
+    *out = text_decoder_for_registrations(sets->items, sets->count, NULL);
     for (size_t i = 0; i < sets->count; i++) {
         if (!ipm_converts_set(target, *BER_ITEM(*sets, int64_t, i)))
             return false;
     }
-    *out = text_decoder_for_registrations(sets->items, sets->count, NULL);
     return true;
 }
 
@@ -157,21 +158,24 @@ int ipm_text_begin(struct ipm_conversion *c, const struct ipm_located *x,
 {
     struct ipm_recoding *t = arena_alloc(c->arena, sizeof(*t));
     struct ipm_pieces octets;
+    bool is_converted;
     int error;
 
     if (!c->census)
         c->census = arena_alloc(c->arena, sizeof(*c->census));
     if (!t || !c->census)
         return X4_ENOMEM;
+    is_converted = choose_decoder(&c->target, x->type, sets, &t->recoder.from);
     ipm_pieces_init(&octets, &c->out->source, c->arena);
     error = ipm_gather_text(&c->elements, *x, true, &octets);
     if (!error)
         error = ipm_pieces_source(&octets, &t->octets);
     if (!error)
-        error = c->target.first_edition ? X4_ENOTFOUND : ipm_convert_interchange(c, x, &t->octets);
+        error = c->target.first_edition ? X4_ENOTFOUND
+                                        : ipm_interchange_begin(c, x, &t->octets, &t->recoder.from);
     if (error != X4_ENOTFOUND)
         return error;
-    if (!choose_decoder(&c->target, x->type, sets, &t->recoder.from))
+    if (!is_converted)
         return ipm_cannot(c->result, IPM_UNKNOWN_SET);
     if (c->target.first_edition)
         text_decoder_take_literally(&t->recoder.from);

@@ -106,14 +106,9 @@ int ipm_filter_source(const struct ipm_filter *filter, const struct ipm_source *
 
 /* ---- decoding -------------------------------------------------------------------------------- */
 
-struct text_filter {
-    struct text_decoder decoder;
-    uint64_t made;
-};
-
 static size_t decode_block(void *state, struct slice in, bool more, struct buf *out)
 {
-    struct text_filter *f = state;
+    struct ipm_decoding *f = state;
 
     text_decoder_feed(&f->decoder, in, more, out);
     if (out->len && memchr(out->p, 0, out->len)) {
@@ -129,11 +124,18 @@ static size_t decode_block(void *state, struct slice in, bool more, struct buf *
     return in.len;
 }
 
+struct ipm_filter ipm_decoding_filter(struct ipm_decoding *state)
+{
+    static_assert(sizeof(*state) <= IPM_FILTER_STATE_MAX, "a block keeps the decoder's state");
+
+    return (struct ipm_filter){decode_block, state, sizeof(*state)};
+}
+
 int ipm_filter_decode(struct text_decoder *decoder, const struct ipm_source *in,
                       struct arena *arena, struct ipm_source *out)
 {
-    struct text_filter f = {.decoder = *decoder};
-    const struct ipm_filter filter = {decode_block, &f, sizeof(f)};
+    struct ipm_decoding f = {.decoder = *decoder};
+    const struct ipm_filter filter = ipm_decoding_filter(&f);
     int error;
 
     do {

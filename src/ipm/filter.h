@@ -27,6 +27,12 @@ int ipm_filter_scan(const struct ipm_filter *filter, const struct ipm_source *in
 int ipm_filter_step(const struct ipm_filter *filter, const struct ipm_source *in, uint64_t *at,
                     struct ipm_pieces *out);
 
-/* A text as UTF-8 without NULs. The decoder is a new one, and has its report afterwards. */
+struct ipm_decoding {
+    struct text_decoder decoder;
+    uint64_t made; /* octets */
+};
+/* The filter that makes UTF-8 without NULs of a text. */
+struct ipm_filter ipm_decoding_filter(struct ipm_decoding *state);
+/* All passes of that. The decoder is a new one, and has its report afterwards. */
 int ipm_filter_decode(struct text_decoder *decoder, const struct ipm_source *in,
                       struct arena *arena, struct ipm_source *out);

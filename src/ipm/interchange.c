@@ -3,7 +3,6 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
-#include "ipm/filter.h"
 
 enum {
     SHIFT_OUT = 0x0e,
@@ -126,15 +125,9 @@ enum charset ipm_interchange_set(uint8_t level)
 
 /* ---- the octets ------------------------------------------------------------------------------ */
 
-struct unescaping {
-    uint8_t upper;      /* the final octet of the designation of the upper half */
-    uint8_t introducer; /* within an escape sequence: its last octet so far */
-    bool begun, shifted, changes_set;
-};
-
 static size_t unescape_block(void *state, struct slice in, bool more, struct buf *out)
 {
-    struct unescaping *u = state;
+    struct ipm_unescaping *u = state;
 
     (void)more;
     for (size_t i = 0; i < in.len; i++) {
@@ -160,26 +153,45 @@ static size_t unescape_block(void *state, struct slice in, bool more, struct buf
     return in.len;
 }
 
+struct ipm_filter ipm_unescaping_filter(struct ipm_unescaping *state)
+{
+    return (struct ipm_filter){unescape_block, state, sizeof(*state)};
+}
+
+/* UNOX says ISO 2022: the escape sequences within it are its own. */
+static bool keeps_escapes(struct ipm_interchange_head head, const struct text_report *reading)
+{
+    return reading->other_set || reading->unknown_set || (head.is_one && head.level == 'X');
+}
+
+enum ipm_verbatim_way ipm_verbatim_way(struct ipm_interchange_head head, bool is_general,
+                                       const struct text_report *reading)
+{
+    /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
+     * for a letter and chose a set for it, which decoding undoes. */
+    if (head.is_one && head.level == 'W' && head.lead && !reading->lost)
+        return IPM_VERBATIM_DECODED;
+    return is_general && !keeps_escapes(head, reading) ? IPM_VERBATIM_UNESCAPED
+                                                       : IPM_VERBATIM_AS_SENT;
+}
+
 static int find_octets(const struct ipm_opened_part *part, struct ipm_interchange_head head,
                        struct arena *arena, struct ipm_verbatim *out)
 {
     const struct ipm_source *sent = &part->undecoded;
     const bool is_general = part->type == IPM_EXT_GENERAL_TEXT;
     const size_t lead = is_general || head.is_one ? head.lead : 0;
-    struct unescaping u = {.upper = 0};
+    const enum ipm_verbatim_way way = ipm_verbatim_way(head, is_general, &part->reading);
+    struct ipm_unescaping u = {.upper = 0};
 
-    *out = (struct ipm_verbatim){.charset = part->reading.charset};
-    /* UNOW says UTF-8. Escape sequences are the work of a user agent that took the interchange
-     * for a letter and chose a set for it, which decoding undoes. */
-    if (head.is_one && head.level == 'W' && head.lead && !part->reading.lost) {
+    if (way == IPM_VERBATIM_DECODED) {
         *out = (struct ipm_verbatim){.octets = part->data, .charset = "utf-8"};
         return X4_OK;
     }
-    /* UNOX says ISO 2022: the escape sequences within it are its own. */
-    out->has_escapes =
-        part->reading.other_set || part->reading.unknown_set || (head.is_one && head.level == 'X');
-    if (is_general && !out->has_escapes) {
-        const struct ipm_filter filter = {unescape_block, &u, sizeof(u)};
+    *out = (struct ipm_verbatim){.charset = part->reading.charset,
+                                 .has_escapes = keeps_escapes(head, &part->reading)};
+    if (way == IPM_VERBATIM_UNESCAPED) {
+        const struct ipm_filter filter = ipm_unescaping_filter(&u);
         const int error = ipm_filter_source(&filter, sent, arena, &out->octets);
 
         if (error || !u.changes_set)

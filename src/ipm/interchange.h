@@ -4,6 +4,7 @@
  * takes its octets from here, and not its characters. */
 #pragma once
 
+#include "ipm/filter.h"
 #include "ipm/open.h"
 
 /* Is the first octet of the text that of an interchange? */
@@ -21,6 +22,23 @@ struct ipm_interchange_head {
 int ipm_interchange_head(const struct ipm_source *text, struct ipm_interchange_head *out);
 /* The set that a level stands for (ISO 9735-1, data element 0001); CHARSET_NONE: no single one. */
 enum charset ipm_interchange_set(uint8_t level);
+
+/* How the octets are got from those of the body part, for callers that work a block at a time. */
+enum ipm_verbatim_way {
+    IPM_VERBATIM_AS_SENT,   /* all behind the lead */
+    IPM_VERBATIM_UNESCAPED, /* by the filter below; but as sent if that finds a change of set */
+    IPM_VERBATIM_DECODED,   /* as UTF-8 */
+};
+enum ipm_verbatim_way ipm_verbatim_way(struct ipm_interchange_head head, bool is_general,
+                                       const struct text_report *reading);
+
+struct ipm_unescaping {
+    uint8_t upper;      /* the final octet of the designation of the upper half */
+    uint8_t introducer; /* within an escape sequence: its last octet so far */
+    bool begun, shifted, changes_set;
+};
+/* The state begins as zeros. */
+struct ipm_filter ipm_unescaping_filter(struct ipm_unescaping *state);
 
 struct ipm_verbatim {
     struct ipm_source octets;

@@ -70,6 +70,65 @@ static void an_interchange_keeps_its_octets_or_does_not_go(void **state)
         S("ISO-8859-1\r\nContent-transfer-encoding: quoted-printable\r\n\r\nUNB+UNOC:3=FC=0A")));
 }
 
+static void an_interchange_loses_only_what_its_body_part_added(void **state)
+{
+    const struct ipm_target target = {ONLY_IA5};
+
+    (void)state;
+    assert_same(text_for(S(GENERAL("\x02\x01\x64", "\x1b\x0c\x1b-AUNB+UNOW\xfc")), target),
+                S("UNB+UNOWü"));
+    assert_same(text_for(S(GENERAL("\x02\x01\x64", "\x1b\x11\x1b-AUNB+UNOC:3\x1b-L\xb0")), target),
+                S("UNB+UNOC:3\x1b-L\xb0"));
+    assert_same(
+        text_for(S(TLV("\xa5", "\x31\0" TLV("\x30", "\x14\x05UNB+U\x14\x06NOC:3\xfc"))), target),
+        S("UNB+UNOC:3\xfc"));
+}
+
+static uint64_t octets_read;
+
+static int read_counted(void *source, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct ipm_source *from = source;
+
+    octets_read += len;
+    return from->read(from->ctx, offset, to, len, got);
+}
+
+static void a_long_interchange_is_converted_in_small_steps(void **state)
+{
+    enum { SEGMENTS = 2 * IPM_BLOCK };
+    const struct slice segment = S("NAD+M\xfcller'");
+    struct ipm_source part, content, counted;
+    struct ipm_conversion *conversion;
+    struct buf text, tlv;
+    int error = X4_EAGAIN;
+
+    (void)state;
+    buf_init(&text, 32 * IPM_BLOCK);
+    buf_init(&tlv, 32 * IPM_BLOCK);
+    buf_text(&text, "\x1b-AUNB+UNOC:3'");
+    for (size_t i = 0; i < SEGMENTS; i++)
+        buf_slice(&text, segment);
+    ber_put_header(&tlv, BER_T_GENERAL, false, text.len);
+    buf_slice(&tlv, buf_view(&text));
+    part = joined(S("\xaf\x80\xa0\x0d\x06\x04\x56\x01\x0b\x0b\xa0\x05\x31\x03\x02\x01\x64"
+                    "\x28\x80\x06\x04\x56\x01\x04\x0b\xa0\x80"),
+                  buf_view(&tlv), 1, S("\0\0\0\0\0\0"));
+    content = message_of(all_of(&part), 1);
+    counted = (struct ipm_source){read_counted, &content, content.len};
+    conversion = ipm_conversion_new(&counted, &(struct ipm_target){ONLY_IA5}, &arena, &result);
+    while (error == X4_EAGAIN) {
+        octets_read = 0;
+        error = ipm_conversion_step(conversion);
+        assert_in_range(octets_read, 0, 4 * IPM_BLOCK);
+    }
+    assert_int_equal(error, X4_OK);
+    assert_int_equal(ipm_pieces_source(&result.content, &counted), X4_OK);
+    assert_same(all_of(&opened(counted).parts->data), slice_from(buf_view(&text), 3));
+    buf_free(&text);
+    buf_free(&tlv);
+}
+
 static struct ipm_opened for_1984(struct ipm_message message)
 {
     const struct ipm_new_part text = {.kind = IPM_PART_TEXT, .data = S("x")};
@@ -145,6 +204,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(old_terms_give_the_old_octets),
         TEST(an_interchange_keeps_its_octets_or_does_not_go),
+        TEST(an_interchange_loses_only_what_its_body_part_added),
+        TEST(a_long_interchange_is_converted_in_small_steps),
         TEST(a_subject_beyond_teletex_comes_along_to_1984),
         TEST(asian_text_is_converted_whole_or_not_at_all),
         TEST(a_shift_in_ia5_does_not_garble_the_rest),
