@@ -52,7 +52,7 @@ enum {
     /* MIME */
     LIMIT_MIME_PARTS = 1000,
     LIMIT_MIME_DEPTH = 20,                /* multiparts and messages within each other */
-    LIMIT_MIME_HEADER = 100 * 1024,       /* of the message or of one part */
+    LIMIT_MIME_HEADER = 100 * 1024,       /* of a line that is read; of a header that is written */
     LIMIT_MIME_HEADERS = 2 * 1024 * 1024, /* all of them together */
 
     /* mail gateway */
