@@ -15,6 +15,9 @@ struct mime_rendition {
     /* The HTML has more: hidden words, a picture that is no part of the mail, another kind of link.
      */
     bool is_partial;
+    /* Its look may say something else: digits of different styles were kept apart, or a font has a
+     * picture in the place of a letter. */
+    bool is_doubtful;
     /* Tags that were read, and their styles as so many tags. They take time and give no text. */
     uint64_t effort;
 };

@@ -55,8 +55,12 @@ static bool needs_gap(const struct html_page *p, uint32_t code)
 
     if (!p->gap || p->blanks || code > 0x7f)
         return false;
-    if (p->gap == HTML_GAP_IN_NUMBER)
+    if (p->gap == HTML_GAP_IN_DOUBT)
         return ascii_is_digit(last) && ascii_is_digit((uint8_t)code);
+    if (p->gap == HTML_GAP_IN_NUMBER) /* also "1." before "20 kg" */
+        return ascii_is_digit((uint8_t)code) &&
+               (ascii_is_digit(last) || ((last == '.' || last == ',') && p->out.len > 1 &&
+                                         ascii_is_digit(p->out.p[p->out.len - 2])));
     return last != ' ' && (ascii_is_digit((uint8_t)code) || ascii_is_alpha((uint8_t)code));
 }
 
@@ -68,6 +72,7 @@ static void put_visible(struct html_page *p, uint32_t code)
     } else if (p->breaks || !p->out.len) {
         begin_line(p);
     } else if (p->space || needs_gap(p, code)) {
+        p->is_doubtful |= !p->space && p->gap == HTML_GAP_IN_DOUBT;
         buf_u8(&p->out, ' ');
     }
     repeat(p, " ", least(p->blanks, HTML_OWED_MAX));

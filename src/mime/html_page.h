@@ -26,8 +26,9 @@ enum html_mark {
     HTML_BACKWARDS,
 };
 
-/* What a blank has to keep from touching the last character. */
-enum html_gap { HTML_NO_GAP, HTML_GAP_IN_NUMBER, HTML_GAP_IN_WORD };
+/* What a blank has to keep from touching the last character. IN_DOUBT: only digits, of which
+ * nobody can tell whether they are one number. */
+enum html_gap { HTML_NO_GAP, HTML_GAP_IN_DOUBT, HTML_GAP_IN_NUMBER, HTML_GAP_IN_WORD };
 
 struct html_page {
     struct buf out;
@@ -53,6 +54,7 @@ struct html_page {
     bool link_has_text;
     size_t link_text; /* where it begins */
     bool has_lost_link;
+    bool is_doubtful;
 };
 
 void html_put_character(struct html_page *p, uint32_t code);

@@ -8,7 +8,7 @@
 enum {
     WORD_MAX = 31,
     CLASSES_MAX = 16, /* of one element */
-    DISPLAY = HTML_UNDISPLAYED | HTML_BLOCK | HTML_INLINE | HTML_BOX,
+    DISPLAY = HTML_UNDISPLAYED | HTML_BLOCK | HTML_INLINE | HTML_BOX | HTML_ARRANGES,
     SHIFT = HTML_RAISED | HTML_LOWERED,
 };
 
@@ -19,6 +19,8 @@ static const struct {
 } meanings[] = {
     {"display", "none", HTML_UNDISPLAYED, DISPLAY},
     {"display", "inline|contents", HTML_INLINE, DISPLAY},
+    {"display", "inline-flex|inline-grid|inline-table", HTML_BOX | HTML_ARRANGES, DISPLAY},
+    {"display", "flex|grid|table|table-row|-*", HTML_BLOCK | HTML_ARRANGES, DISPLAY},
     {"display", "inline-*|table-cell", HTML_BOX, DISPLAY},
     {"display", "*", HTML_BLOCK, DISPLAY},
     {"visibility", "hidden|collapse", HTML_INVISIBLE, HTML_INVISIBLE},
@@ -33,6 +35,7 @@ static const struct {
     {"text-decoration|text-decoration-line", "none", 0, HTML_STRUCK},
     {"vertical-align", "super", HTML_RAISED, SHIFT},
     {"vertical-align", "sub", HTML_LOWERED, SHIFT},
+    {"vertical-align", "baseline", 0, SHIFT},
     {"margin*|padding*|float", "0|none", 0, 0},
     {"margin*|padding*|float", "*", HTML_PADDED, HTML_PADDED},
     {"unicode-bidi", "bidi-override|isolate-override", HTML_OVERRIDE, HTML_OVERRIDE},
@@ -40,6 +43,15 @@ static const struct {
     {"white-space", "pre|pre-*|break-spaces", HTML_KEEPS_BLANKS, HTML_KEEPS_BLANKS},
     {"white-space", "*", 0, HTML_KEEPS_BLANKS},
 };
+
+/* Digits stay one number across these, which editors scatter over a text. Any other property, such
+ * as "position" or "transform", may set them apart. */
+static const char HARMLESS[] =
+    "color|font*|mso-*|background*|line-height|text-align*|text-decoration*|text-transform|"
+    "text-indent|text-autospace|text-size-adjust|letter-spacing|word-*|overflow*|white-space*|"
+    "box-sizing|caret-color|cursor|direction|unicode-bidi|orphans|widows|outline*|list-style*|"
+    "-webkit-text-*|-ms-text-*";
+static const char NO_EFFECT[] = "0|none|normal|inherit|initial|unset|auto|static";
 
 static const struct {
     const char *values;
@@ -106,7 +118,84 @@ static void overrule(struct html_style *style, struct html_style by)
     style->stated |= by.stated;
     if (by.numbering)
         style->numbering = by.numbering;
+    if (by.size) {
+        style->size = by.size;
+        style->is_relative = by.is_relative;
+    }
 }
+
+/* ---- fonts ----------------------------------------------------------------------------------- */
+
+static void declare_size(const char *value, struct html_style *style)
+{
+    const char *unit = value + strspn(value, "0123456789.");
+
+    if (!*value || mime_name_in(value, "inherit|unset|100%|1em"))
+        return;
+    style->size = html_hash(slice_str(value));
+    style->is_relative = mime_name_in(unit, "%|em|ex|smaller|larger");
+}
+
+/* The first of a list counts. In the property "font" other words stand before it. */
+static void declare_family(struct slice families, struct html_style *style)
+{
+    struct slice first = take_until(&families, ",");
+    char room[WORD_MAX + 1];
+    unsigned font = 0;
+    bool begins_name = true;
+
+    while (first.len) {
+        const char *word = as_string(take_until(&first, " \t\r\n'\"!"), room);
+
+        if (!*word)
+            continue;
+        if (begins_name && mime_name_in(word, "symbol|symbolmt"))
+            font = HTML_SYMBOLS;
+        else if (strcmp(word, "wingdings") == 0)
+            font = HTML_WINGDINGS;
+        else if (mime_name_in(word, "wingdings*|webdings|zapfdingbats|dingbats|marlett") ||
+                 (font == HTML_WINGDINGS && ascii_is_digit((uint8_t)*word)))
+            font = HTML_PICTURES;
+        else if (begins_name && mime_name_in(word, "inherit|unset"))
+            return;
+        begins_name = ascii_is_digit((uint8_t)*word); /* "Segoe UI Symbol" has letters */
+    }
+    overrule(style, (struct html_style){.traits = font, .stated = HTML_FONTS});
+}
+
+/* "bold 12pt/14pt Arial" */
+static void declare_font(struct slice values, struct html_style *style)
+{
+    char room[WORD_MAX + 1];
+    struct slice word;
+
+    declare_family(values, style);
+    while ((word = take_word(&values)).len) {
+        const char *value = as_string(take_until(&word, "/"), room);
+        const size_t digits = strspn(value, "0123456789.");
+
+        if (digits && value[digits])
+            declare_size(value, style);
+    }
+}
+
+void html_style_font(struct slice face, struct slice size, struct html_style *style)
+{
+    char room[WORD_MAX + 1];
+
+    if (face.len)
+        declare_family(face, style);
+    declare_size(as_string(size, room), style);
+}
+
+uint64_t html_style_size(const struct html_style *style, uint64_t of_parent)
+{
+    if (!style->size)
+        return of_parent;
+    return style->is_relative ? mime_hash_add(of_parent, 0) ^ style->size : style->size;
+}
+
+/* ---- declarations ---------------------------------------------------------------------------- */
 
 static void declare(const char *property, const char *value, struct html_style *style)
 {
@@ -117,10 +206,13 @@ static void declare(const char *property, const char *value, struct html_style *
         if (strstr(meanings[i].properties, start) &&
             mime_name_in(property, meanings[i].properties) &&
             mime_name_in(value, meanings[i].values)) {
-            overrule(style, (struct html_style){meanings[i].traits, meanings[i].stated, 0});
+            overrule(style, (struct html_style){.traits = meanings[i].traits,
+                                                .stated = meanings[i].stated});
             return;
         }
     }
+    if (!mime_name_in(property, HARMLESS) && !mime_name_in(value, NO_EFFECT))
+        overrule(style, (struct html_style){.traits = HTML_UNUSUAL, .stated = HTML_UNUSUAL});
     if (!mime_name_in(property, "list-style|list-style-type"))
         return;
     for (size_t i = 0; i < sizeof(numberings) / sizeof(*numberings); i++) {
@@ -136,8 +228,15 @@ void html_style_read(struct slice declarations, struct html_style *style)
         char property[WORD_MAX + 1], value[WORD_MAX + 1];
 
         as_string(take_word(&name), property);
-        while ((word = take_word(&values)).len && !slice_eq_nocase(word, SLICE_LIT("important")))
+        if (strcmp(property, "font") == 0)
+            declare_font(values, style);
+        else if (strcmp(property, "font-family") == 0)
+            declare_family(values, style);
+        while ((word = take_word(&values)).len && !slice_eq_nocase(word, SLICE_LIT("important"))) {
             declare(property, as_value(word, value), style);
+            if (strcmp(property, "font-size") == 0)
+                declare_size(as_string(word, value), style);
+        }
     }
 }
 
@@ -153,17 +252,46 @@ static bool is_name(struct slice text)
     return true;
 }
 
-static void add_rule(struct slice selector, struct html_style style, struct html_sheet *sheet)
+/* false: it is not for one tag, class or identifier. */
+static bool add_simple_rule(struct slice selector, struct html_style style,
+                            struct html_sheet *sheet)
 {
     const struct slice whole = take_word(&selector);
     struct slice name = whole;
     const struct slice tag = take_until(&name, ".#");
 
-    if ((tag.len || name.len) && is_name(tag) && is_name(name) && !take_word(&selector).len &&
-        sheet->count < HTML_RULES)
+    if ((!tag.len && !name.len) || !is_name(tag) || !is_name(name) || take_word(&selector).len)
+        return false;
+    if (sheet->count == HTML_RULES)
+        sheet->has_more = true;
+    else
         sheet->rules[sheet->count++] =
             (struct html_rule){tag.len ? html_hash(tag) : 0, name.len ? html_hash(name) : 0,
                                name.len && whole.p[tag.len] == '#', style};
+    return true;
+}
+
+/* It may or may not hold for the elements that it names last: ".cents" of "p > b.cents:hover". */
+static void add_uncertain_rule(struct slice selector, struct html_style style,
+                               struct html_sheet *sheet)
+{
+    const struct html_style unusual = {.traits = HTML_UNUSUAL, .stated = HTML_UNUSUAL};
+    struct slice last = SLICE_NONE, word;
+
+    if (!style.size && !(style.traits & ~(unsigned)HTML_KEEPS_BLANKS))
+        return;
+    while (selector.len) {
+        word = take_until(&selector, " \t\r\n\f>+~");
+        last = word.len ? word : last;
+    }
+    last = take_until(&last, ":[");
+    for (size_t i = last.len; i-- > 0;) {
+        if (last.p[i] == '.' || last.p[i] == '#') {
+            last = slice_from(last, i);
+            break;
+        }
+    }
+    sheet->has_more |= !add_simple_rule(last, unusual, sheet);
 }
 
 /* Behind "{": takes all up to the "}" that belongs to it. */
@@ -190,23 +318,34 @@ static struct slice last_statement(struct slice text)
     return slice_from(text, begin);
 }
 
+static void read_rules(struct slice css, bool is_certain, struct html_sheet *sheet)
+{
+    while (css.len) {
+        struct slice selectors = last_statement(take_until(&css, "{"));
+        const struct slice block = take_block(&css);
+        struct html_style style = {0};
+
+        if (is_certain && slice_find(selectors, SLICE_LIT("@media")))
+            read_rules(block, false, sheet);
+        if (slice_find(selectors, SLICE_LIT("@")))
+            continue;
+        html_style_read(block, &style);
+        while (selectors.len && (style.stated || style.numbering)) {
+            const struct slice selector = take_until(&selectors, ",");
+
+            if (!is_certain || !add_simple_rule(selector, style, sheet))
+                add_uncertain_rule(selector, style, sheet);
+        }
+    }
+}
+
 void html_sheet_read(struct slice css, struct html_sheet *sheet)
 {
     const uint8_t *comment = slice_find(slice_sub(css, 0, WORD_MAX), SLICE_LIT("<!--"));
 
     if (comment)
         css = slice_from(css, (size_t)(comment - css.p) + strlen("<!--"));
-    while (css.len) {
-        struct slice selectors = last_statement(take_until(&css, "{"));
-        const struct slice block = take_block(&css);
-        struct html_style style = {0};
-
-        if (slice_find(selectors, SLICE_LIT("@")))
-            continue;
-        html_style_read(block, &style);
-        while (selectors.len && (style.stated || style.numbering))
-            add_rule(take_until(&selectors, ","), style, sheet);
-    }
+    read_rules(css, true, sheet);
 }
 
 static void apply(const struct html_sheet *sheet, struct html_rule wanted, struct html_style *style)
@@ -222,6 +361,8 @@ void html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice
 {
     struct slice class;
 
+    if (sheet->has_more && (classes.len || id.len))
+        style->traits |= HTML_UNUSUAL;
     apply(sheet, (struct html_rule){.tag = tag}, style);
     for (size_t i = 0; i < CLASSES_MAX && (class = take_word(&classes)).len; i++)
         apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(class)}, style);

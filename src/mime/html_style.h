@@ -21,15 +21,24 @@ enum html_trait {
     HTML_OVERRIDE = 1 << 13,
     HTML_RIGHT_TO_LEFT = 1 << 14,
     HTML_KEEPS_BLANKS = 1 << 15,
+    HTML_ARRANGES = 1 << 16, /* its children stand apart */
+    HTML_UNUSUAL = 1 << 17,  /* it has a property that is not known to be harmless */
+    HTML_SYMBOLS = 1 << 18,  /* its font: see html_font.h */
+    HTML_WINGDINGS = 1 << 19,
+    HTML_PICTURES = 1 << 20,
+    HTML_FONTS = HTML_SYMBOLS | HTML_WINGDINGS | HTML_PICTURES,
 };
 
 struct html_style {
     unsigned traits, stated; /* of the latter it is known whether it has them */
     char numbering;          /* of a list, as the attribute "type" has it, or '*'; 0: not stated */
+    bool is_relative;        /* its size is to that of its parent */
+    uint64_t size;           /* of its letters, as a hash; 0: not stated */
 };
 
-/* Rules for one tag, class or identifier. Others, and those for certain media, are passed over. */
-enum { HTML_RULES = 128 };
+/* Rules for one tag, class or identifier. Of others, and of those for certain media, it is only
+ * noted which elements they may make unusual. */
+enum { HTML_RULES = 256 };
 struct html_sheet {
     struct html_rule {
         uint64_t tag, name; /* hashes; 0: any */
@@ -37,12 +46,17 @@ struct html_sheet {
         struct html_style style;
     } rules[HTML_RULES];
     size_t count;
+    bool has_more;
 };
 
 /* Of a name in any case; never 0. */
 uint64_t html_hash(struct slice name);
 /* "display: none; color: red" overrules what the style has. */
 void html_style_read(struct slice declarations, struct html_style *style);
+/* Likewise the attributes of the tag "font", which may be empty. */
+void html_style_font(struct slice face, struct slice size, struct html_style *style);
+/* The same for two elements only if their letters have the same size. */
+uint64_t html_style_size(const struct html_style *style, uint64_t of_parent);
 void html_sheet_read(struct slice css, struct html_sheet *sheet);
 void html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
                       struct slice id, struct html_style *style);

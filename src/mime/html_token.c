@@ -155,8 +155,9 @@ static void take_value(struct html_reader *r, struct html_value *value)
 static void take_attribute(struct html_reader *r)
 {
     static const char *const names[HTML_ATTRIBUTES] = {
-        "href",     "src",  "alt",   "style",   "class",   "id",      "hidden",  "dir",    "start",
-        "reversed", "type", "value", "checked", "colspan", "rowspan", "charset", "content"};
+        "href",    "src",     "alt",      "style", "class", "id",      "hidden",
+        "dir",     "start",   "reversed", "type",  "value", "checked", "colspan",
+        "rowspan", "charset", "content",  "face",  "size"};
     struct html_value *value = NULL;
     char name[HTML_NAME_MAX + 1];
 

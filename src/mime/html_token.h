@@ -31,6 +31,8 @@ enum html_attribute {
     HTML_ROWSPAN,
     HTML_CHARSET,
     HTML_CONTENT,
+    HTML_FACE,
+    HTML_SIZE,
     HTML_ATTRIBUTES
 };
 enum html_token { HTML_END, HTML_CHARACTER, HTML_OPENING, HTML_CLOSING };

@@ -1,5 +1,6 @@
 lib_mime = static_library('mime',
-  ['enriched.c', 'flowed.c', 'html.c', 'html_charset.c', 'html_entity.c', 'html_page.c',
+  ['calendar.c', 'enriched.c', 'flowed.c', 'html.c', 'html_charset.c', 'html_element.c', 'html_entity.c',
+   'html_font.c', 'html_page.c',
    'html_style.c', 'html_token.c', 'entity.c', 'guard.c', 'smime.c', 'wording.c',
    'write_field.c', 'write_text.c'],
   include_directories: src_inc,

@@ -8,7 +8,12 @@
 
 #include <stdlib.h>
 
-enum { WORDS_MAX = 128 * 1024, LINKS_MAX = 8 * 1024, AHEAD = 16 };
+enum { WORDS_MAX = 128 * 1024, LINKS_MAX = 8 * 1024, AHEAD = 32 };
+
+/* The lowest bits of a word's hash say where it stands. */
+enum { BEGINS_SENTENCE = 1, IS_ASIDE = 2, PLACE_BITS = 2 };
+
+enum { IDEOGRAPHIC_STOP = 0x3002 };
 
 enum kind { BLANK, PUNCTUATION, UNSEEN, LETTER, DIGIT, SYMBOL, UNSPACED };
 
@@ -33,6 +38,10 @@ struct splitter {
     uint64_t link_end;   /* without the punctuation that may follow it */
     enum kind last;
     uint32_t unspaced; /* the last character, if it was of such a script */
+    unsigned place;    /* of the word that has begun */
+    uint32_t closing;  /* the bracket that is awaited in this line; 0: none */
+    bool in_sentence, in_line;
+    bool after_number; /* but for blanks */
 };
 
 static enum kind kind_of(uint32_t code)
@@ -60,10 +69,27 @@ static void put(struct mime_wording *w, struct buf *list, uint64_t hash)
         buf_append(list, &hash, sizeof(hash));
 }
 
+/* A line that begins with a small letter goes on with the sentence, unless it is a bullet. */
+static void begin_word(struct splitter *s, uint32_t code, struct slice rest)
+{
+    const bool is_bullet = !s->in_line && code == 'o' && rest.len && rest.p[0] <= ' ';
+
+    if (!s->in_line && (is_bullet || code < 'a' || code > 'z'))
+        s->in_sentence = false;
+    s->place = (s->in_sentence ? 0 : BEGINS_SENTENCE) | (s->closing || is_bullet ? IS_ASIDE : 0);
+    s->in_sentence |= !(s->place & IS_ASIDE);
+    s->in_line = true;
+}
+
+static void put_word(struct splitter *s, uint64_t hash)
+{
+    put(s->w, &s->w->words, hash << PLACE_BITS | s->place);
+}
+
 static void end_word(struct splitter *s)
 {
     if (s->word)
-        put(s->w, &s->w->words, s->word);
+        put_word(s, s->word);
     if (s->link)
         put(s->w, &s->w->links, s->link_end);
     s->word = s->link = 0;
@@ -111,6 +137,53 @@ static bool is_in_number(const struct splitter *s, uint32_t code, struct slice r
     return s->last == DIGIT ? code != '<' && code != '[' : !s->word && code == '-';
 }
 
+static size_t span_of(struct slice text, const char *wanted)
+{
+    enum { SPAN_MAX = 8 }; /* well within AHEAD */
+    size_t len = 0;
+
+    while (len < text.len && len < SPAN_MAX && text.p[len] && strchr(wanted, text.p[len]))
+        len++;
+    return len;
+}
+
+/* "x <= 5", "6 / 2". Not the marks of a quotation, an address, a rule or a list. */
+static bool is_sign(const struct splitter *s, struct slice sign, struct slice rest)
+{
+    const struct slice next = slice_from(rest, span_of(rest, " "));
+    const bool before_number = next.len && ascii_is_digit(next.p[0]);
+
+    if (sign.p[0] == '*' || sign.p[0] == '/')
+        return s->after_number && before_number;
+    if (sign.len > 2 || (sign.p[0] == '!' && !slice_eq(sign, SLICE_LIT("!="))) ||
+        sign.p[0] == s->closing || (!s->in_line && sign.p[0] != '<' && sign.p[0] != '='))
+        return false;
+    return before_number || !rest.len || rest.p[0] <= ' ' || sign.p[sign.len - 1] != '<';
+}
+
+/* code has been taken from the text. */
+static void take_punctuation(struct splitter *s, uint32_t code, struct slice *text)
+{
+    const bool is_sign_like = code && code < 0x80 && strchr("<>=+!*/", (int)code);
+    const bool may_go_on = is_sign_like && code != '*' && code != '/' && code != s->closing;
+    const size_t more = may_go_on ? span_of(*text, code == '!' ? "=" : "<>=+") : 0;
+    const struct slice sign = slice_make(text->p - 1, more + 1);
+
+    *text = slice_from(*text, more);
+    if (is_sign_like && is_sign(s, sign, *text)) {
+        begin_word(s, code, *text);
+        put_word(s, mime_hash_add(mime_hash_add(MIME_HASH_START, code), more ? sign.p[1] : 0));
+    } else if (code == s->closing) {
+        s->closing = 0;
+    } else if (!s->closing && !more && (code == '[' || code == '<')) {
+        s->closing = code == '[' ? ']' : '>';
+    } else if (!s->closing && (code == '|' || code == IDEOGRAPHIC_STOP ||
+                               ((code == '.' || code == '!' || code == '?') &&
+                                (!text->len || !ascii_is_alpha(text->p[0]))))) {
+        s->in_sentence = false;
+    }
+}
+
 static void take_character(struct splitter *s, struct slice *text)
 {
     const uint32_t code = utf8_next(text);
@@ -123,16 +196,29 @@ static void take_character(struct splitter *s, struct slice *text)
         kind = LETTER;
     s->last = kind;
     if (kind == LETTER || kind == DIGIT) {
+        if (!s->word)
+            begin_word(s, code, *text);
+        s->after_number = kind == DIGIT;
         s->word = mime_hash_add(s->word ? s->word : MIME_HASH_START,
                                 code < 0x80 ? ascii_lower((uint8_t)code) : code);
         s->unspaced = 0;
         return;
     }
     end_word(s);
-    if (kind == SYMBOL || kind == UNSPACED)
-        put(s->w, &s->w->words, code);
+    if (kind == PUNCTUATION)
+        take_punctuation(s, code, text);
+    if (code == '\n') {
+        s->in_line = false;
+        s->closing = 0;
+    }
+    s->after_number &= code == ' ';
+    if (kind == SYMBOL || kind == UNSPACED) {
+        begin_word(s, code, *text);
+        put_word(s, code);
+        s->place &= IS_ASIDE;
+    }
     if (kind == UNSPACED && s->unspaced)
-        put(s->w, &s->w->words, (uint64_t)s->unspaced << 32 | code);
+        put_word(s, (uint64_t)s->unspaced << 32 | code);
     if (kind == UNSPACED)
         s->unspaced = code;
 }
@@ -180,7 +266,52 @@ int mime_wording_add(struct mime_wording *w, const struct ipm_source *text)
 
 static int compare(const void *a, const void *b)
 {
-    return memcmp(a, b, sizeof(uint64_t));
+    uint64_t x, y;
+
+    memcpy(&x, a, sizeof(x));
+    memcpy(&y, b, sizeof(y));
+    return (x >> PLACE_BITS > y >> PLACE_BITS) - (x >> PLACE_BITS < y >> PLACE_BITS);
+}
+
+/* Of the word at this offset. The end is as the beginning of a sentence. */
+static bool stands(const struct buf *words, size_t at, unsigned place)
+{
+    uint64_t word = BEGINS_SENTENCE;
+
+    if (at < words->len)
+        memcpy(&word, words->p + at, sizeof(word));
+    return word & place;
+}
+
+/* In the same order, with only whole sentences and asides between them. Where a sentence turns out
+ * to be another, the search goes on with the next. It gives up before it takes long. */
+static bool has_sentences(const struct buf *known, const struct buf *words)
+{
+    enum { WORD = sizeof(uint64_t), PASSES = 8 };
+    size_t at = 0, found = 0, sentence_at = 0, sentence = 0;
+
+    for (size_t steps = PASSES * (known->len + words->len + WORD) / WORD; steps; steps--) {
+        if (stands(words, found, BEGINS_SENTENCE) && stands(known, at, BEGINS_SENTENCE)) {
+            if (found == words->len)
+                return true;
+            sentence = found;
+            sentence_at = at;
+        }
+        if (at < known->len && found < words->len && !compare(known->p + at, words->p + found)) {
+            found += WORD;
+        } else if (!stands(known, at, IS_ASIDE)) {
+            if (sentence_at == known->len)
+                return false;
+            do
+                sentence_at += WORD;
+            while (!stands(known, sentence_at, BEGINS_SENTENCE));
+            found = sentence;
+            at = sentence_at;
+            continue;
+        }
+        at += WORD;
+    }
+    return false;
 }
 
 /* In the same order, with anything between them. */
@@ -211,7 +342,7 @@ static int count_unknown(const struct buf *list, const struct buf *known, size_t
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
                          struct mime_news *out)
 {
-    const bool in_order = is_within(&text->words, &known->words);
+    const bool in_order = has_sentences(&known->words, &text->words);
     size_t links = 0;
     int error = X4_OK;
 
@@ -220,6 +351,7 @@ int mime_wording_compare(const struct mime_wording *text, const struct mime_word
         error = count_unknown(&text->words, &known->words, &out->words);
     if (!error && !is_within(&text->links, &known->links)) /* they may be listed at the end */
         error = count_unknown(&text->links, &known->links, &links);
+    out->is_reworded = !in_order;
     out->any = text->is_partial || !in_order || links;
     return error;
 }

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The words and link targets of texts, to tell whether one says all that another does. Blanks, ends
  * of lines, punctuation and the case of ASCII letters do not count. A number keeps its sign and its
- * separators. Where a script has no blanks, each two neighbouring characters are a word.
+ * separators, and a sign of arithmetic is a word. Where a script has no blanks, each two
+ * neighbouring characters are a word.
+ *
+ * A sentence is said by another text only if that has no further word in it or at its ends, since
+ * that word may be "not". What stands in brackets, such as "[image: logo]", may come between.
  *
  * Memory is bounded: of a text with too many words, the rest is taken for new. */
 #pragma once
@@ -17,7 +21,8 @@ struct mime_wording {
 /* What a text has beyond another one. */
 struct mime_news {
     size_t words, of_words;
-    bool any; /* also a link, or the same words in another order */
+    bool is_reworded; /* also if it has the same words in other sentences */
+    bool any;         /* or a link, or what has not been read */
 };
 
 void mime_wording_init(struct mime_wording *w);

@@ -145,6 +145,60 @@ static void html_keeps_its_meaning(void **state)
     assert_string_equal(of_html(repeated("<font>", 1000, "1<s>2</s>")), "1[deleted: 2]\r\n");
 }
 
+static void styles_do_not_make_one_number_of_two(void **state)
+{
+    static const char *const apart[] = {
+        "19<span style='position:relative;top:-4px'>99</span>",
+        "19<span style='font-size:60%'>99</span>",
+        "<b style='font:20px/1 Arial'>19</b><b style='font:bold 9px Arial'>99</b>",
+        "<span style='font-size:.8em'>19<span style='font-size:.8em'>99",
+        "19<small>99</small>",
+        "<font size=5>19</font>99",
+        "19<i style='transform:translateY(-4px)'>99</i>",
+        "<i style='border-right:1px solid'>19</i>99",
+        "19<i style='vertical-align:top'>99</i>",
+        "<style>p > i.a.cents:last-child {font-size:9px}</style>19<i class='a cents'>99</i>",
+        "<style>@media screen {.c {float:right}}</style>19<i class=c>99</i>",
+    };
+    static const char *const certain[][2] = {
+        {"<div style='display:flex'><span>3</span><span>20.00</span></div>", "3 20.00"},
+        {"<p style='display:inline-grid'>3<b>20</b>kg", "3 20 kg"},
+        {"<span style='margin-right:1em'>1.</span>20 kg", "1. 20 kg"},
+        {"19.<small>99</small> <small>a</small>b", "19.99 ab"},
+        {"<span lang=DE style='font-size:11pt;font-family:Calibri;mso-x:y'>1</span>"
+         "<span style='font-size:11pt;color:red;border:0'><b>0</b>0</span>",
+         "100"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(apart) / sizeof(*apart); i++) {
+        assert_string_equal(of_html(apart[i]), "19 99\r\n");
+        assert_true(rendition(apart[i]).is_doubtful);
+    }
+    for (size_t i = 0; i < sizeof(certain) / sizeof(*certain); i++) {
+        assert_string_equal(of_html(certain[i][0]), repeated(certain[i][1], 1, "\r\n"));
+        assert_false(rendition(certain[i][0]).is_doubtful);
+    }
+}
+
+static void fonts_of_symbols_are_read_as_they_look(void **state)
+{
+    static const char *const cases[][2] = {
+        {"5 <span style='font-family:Symbol'>m</span>g", "5 µg"},
+        {"<font face='Symbol, serif'>&#179; 18 <b>W</b>&#xf0b1;</font>m", "≥ 18 Ω±m"},
+        {"<style>.s {font:9pt \"Symbol\"}</style><i class=s>£<i style='font:7pt Times'>m", "≤m"},
+        {"<span style='font-family:\"Segoe UI Symbol\",Symbol'>m", "m"},
+        {"<span style='font-family:Wingdings'>J à</span> J", ":-) -> J"},
+        {"<font face='Wingdings 2'>J</font><font face=Webdings>4</font>", "[symbol][symbol]"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        assert_string_equal(of_html(cases[i][0]), repeated(cases[i][1], 1, "\r\n"));
+        assert_int_equal(rendition(cases[i][0]).is_doubtful, cases[i][1][0] == '[');
+    }
+}
+
 static void html_tells_what_it_leaves_out(void **state)
 {
     static const char *const partial[] = {
@@ -180,14 +234,35 @@ static void a_text_says_more_or_not(void **state)
     static const char *const same[][2] = {
         {"It’s 5.50, Ann", "> *IT'S*\r\n> 5.50 [logo] Ann."},
         {"a <http://x/1> b <https://x/2/>", "a [1] b [2]\r\n[2] http://x/2.\r\n[1] (http://x/1)"},
+        {"We pay. We go.", "We pay. We wait for it. We go.\r\n-- \r\nAnn"},
+        {"Ask a@b <mailto:c@d> now", "Ask a@b<mailto:c@d> [cid:image1.png@01D]\r\nnow"},
+        {"* Tea\r\n* Rum", "Offer\r\n=====\r\n  o Tea\r\n  + Rum"},
+        {"> if x > 5 then", ">> if *x* > 5\r\n>> then"},
+        {"Ann a@b wrote", "Ann <a@b> wrote"},
         {"注文です。", "注文\r\n> です"},
     };
     static const char *const other[][2] = {
-        {"1.5", "1 5"},       {"-5", "5"},
-        {"5 €", "5 $"},       {"10^3", "103"},
-        {"pay", "repay"},     {"A 1 B 2", "A 2 B 1"},
-        {"中止", "中野で止"}, {"<http://x/c/77>", "http://x/c/771 77"},
-        {"OK 👎", "OK 👍"},     {"a\ufffd", "a\ufffd"},
+        {"We do accept", "We do not accept"},
+        {"We do accept", "We do\r\nnot\r\naccept"},
+        {"Pay it.", "Never pay it."},
+        {"We accept.", "We accept nothing."},
+        {"x < 5", "x > 5"},
+        {"x<5", "x>5"},
+        {"x > 5", "x >= 5"},
+        {"a = b", "a != b"},
+        {"6 / 2", "6 * 2"},
+        {"at +5", "at 5"},
+        {"< 5", "> 5"},
+        {"1.5", "1 5"},
+        {"-5", "5"},
+        {"5 €", "5 $"},
+        {"10^3", "103"},
+        {"pay", "repay"},
+        {"A 1 B 2", "A 2 B 1"},
+        {"中止", "中野で止"},
+        {"<http://x/c/77>", "http://x/c/771 77"},
+        {"OK 👎", "OK 👍"},
+        {"a\ufffd", "a\ufffd"},
     };
     const char *many = repeated("a ", 140000, "");
 
@@ -271,6 +346,8 @@ int main(void)
         cmocka_unit_test(flowed_paragraphs),
         cmocka_unit_test(flowed_across_blocks),
         cmocka_unit_test(html_keeps_its_meaning),
+        cmocka_unit_test(styles_do_not_make_one_number_of_two),
+        cmocka_unit_test(fonts_of_symbols_are_read_as_they_look),
         cmocka_unit_test(html_tells_what_it_leaves_out),
         cmocka_unit_test(a_text_says_more_or_not),
         cmocka_unit_test(enriched_text_loses_its_commands),

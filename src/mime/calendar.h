@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What an invitation (RFC 5545, 5546) says to a reader who has no calendar program. */
+#pragma once
+
+#include "ipm/pieces.h"
+
+/* Lines that say what, when and where, of the first event; in the arena, and empty if the beginning
+ * of the calendar has none. Both are UTF-8. Errors: those of the arena and of read(). */
+int mime_calendar_summary(const struct ipm_source *calendar, struct arena *arena,
+                          struct slice *out);

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mime/html_font.h"
+
+#include <uchar.h>
+
+enum { UPPER_HALF = 0xa0, PRIVATE_COPY = 0xf000 };
+
+/* Adobe's encoding of Symbol, from 0x20 and from 0xa0; pieces of large brackets follow. Its mu is
+ * the micro sign here, which ISO 8859-1 has. */
+static const char16_t symbol_lower[] = u" !∀#∃%&∋()∗+,-./0123456789:;<=>?"
+                                       u"≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_"
+                                       u"‾αβχδεφγηιϕκλµνοπθρστυϖωξψζ{|}∼";
+static const char16_t symbol_upper[] = u"€ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…⏐⎯↵"
+                                       u"ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓"
+                                       u"◊⟨®©™∑";
+
+/* What Word makes of smileys and arrows as they are typed, its bullets, and boxes to tick. */
+static const struct {
+    const char *places, *text;
+} wingdings[] = {
+    {"J", ":-)"},      {"K", ":-|"},   {"L", ":-("},          {"\xe0", "->"}, {"\xdf", "<-"},
+    {"\xe8", "=>"},    {"\xe7", "<="}, {"lnuv\xa7\xd8", "*"}, {"\xfc", "✓"},  {"\xfb", "✗"},
+    {"oq\xa8", "[ ]"}, {"\xfe", "☑"},  {"x\xfd", "☒"},
+};
+
+/* Its place in such a font, which Windows also has in the private use area. 0: it is a blank, or a
+ * character that another font shows. */
+static uint8_t place_of(uint32_t code)
+{
+    if (code > PRIVATE_COPY + ' ' && code <= PRIVATE_COPY + UINT8_MAX)
+        code -= PRIVATE_COPY;
+    return code > ' ' && code <= UINT8_MAX && code != UPPER_HALF ? (uint8_t)code : 0;
+}
+
+static void put_unknown(struct html_page *p)
+{
+    html_put_words(p, SLICE_LIT("[symbol]"));
+    p->is_doubtful = true;
+}
+
+void html_put_symbol(struct html_page *p, uint32_t code)
+{
+    const size_t place = place_of(code);
+
+    if (!place)
+        html_put_character(p, code);
+    else if (place - ' ' < sizeof(symbol_lower) / sizeof(*symbol_lower) - 1)
+        html_put_character(p, symbol_lower[place - ' ']);
+    else if (place >= UPPER_HALF &&
+             place - UPPER_HALF < sizeof(symbol_upper) / sizeof(*symbol_upper) - 1)
+        html_put_character(p, symbol_upper[place - UPPER_HALF]);
+    else
+        put_unknown(p);
+}
+
+void html_put_picture(struct html_page *p, uint32_t code, bool is_wingdings)
+{
+    const uint8_t place = place_of(code);
+
+    if (!place) {
+        html_put_character(p, code);
+        return;
+    }
+    for (size_t i = 0; is_wingdings && i < sizeof(wingdings) / sizeof(*wingdings); i++) {
+        if (strchr(wingdings[i].places, place)) {
+            html_put_words(p, slice_str(wingdings[i].text));
+            return;
+        }
+    }
+    put_unknown(p);
+}

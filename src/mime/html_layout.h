@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What is known while HTML is laid out as text. Private to html.c and html_element.c. */
+#pragma once
+
+#include "mime/html_page.h"
+#include "mime/html_style.h"
+
+enum {
+    DEPTH_MAX = 128,
+    COLUMNS = 32,
+    COUNTDOWNS = 64,
+};
+
+/* An element whose closing tag may be left out is ended by the next of its rank or a higher one. */
+enum rank { PHRASE, PARAGRAPH, DIVISION, ITEM, LIST, CELL, ROW, TABLE, VOID };
+
+struct layout;
+
+struct element {
+    const char *name;
+    enum rank rank;
+    unsigned breaks;
+    void (*act)(struct layout *l, bool opening);
+    unsigned traits; /* unless a style says otherwise */
+    unsigned marks;  /* as 1 << enum html_mark */
+};
+
+struct open_element {
+    const struct element *element;
+    uint64_t tag;
+    unsigned breaks, marks, children;
+    enum html_gap gap;
+    unsigned traits; /* with the inherited ones */
+    uint64_t size;   /* of its letters: a hash of what has been said about it */
+    bool is_hidden;
+};
+
+/* What only a first reading can tell. */
+struct foresight {
+    bool is_needed;
+    bool has_endless_span; /* a hidden one, which must not swallow the message */
+    long items[COUNTDOWNS];
+};
+
+struct layout {
+    struct html_page page;
+    struct foresight known, found;
+    struct html_sheet sheet;
+    struct html_style style;                 /* of the tag that was read */
+    struct open_element open[DEPTH_MAX + 1]; /* the first is the document */
+    size_t depth;
+    struct html_list {
+        char numbering;
+        long next, step;
+        long *items;
+    } list[HTML_LEVELS + 1]; /* the first is for items outside of any */
+    size_t countdowns;
+    struct {
+        size_t column;
+        unsigned span;
+        bool has_columns; /* some row had text in two cells, so their places matter */
+        unsigned rows_taken[COLUMNS];
+    } table;
+    bool is_partial;
+    uint64_t size;             /* of the last character */
+    struct html_reader reader; /* last, since it need not be zeroed */
+};
+
+static inline struct slice attribute(const struct layout *l, enum html_attribute which)
+{
+    return html_attribute(&l->reader, which);
+}
+
+static inline bool attribute_is(const struct layout *l, enum html_attribute which,
+                                const char *value)
+{
+    return slice_eq_nocase(attribute(l, which), slice_str(value));
+}
+
+/* That of any tag which does nothing to the text. */
+extern const struct element html_other_element;
+const struct element *html_element(const char *name);
