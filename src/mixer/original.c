@@ -9,10 +9,17 @@
 
 enum { BLOCK = 64 * 1024, DIGITS_MAX = 6 };
 
+static const char *const kinds[] = {
+    [MIXER_WAS_BODY] = "body",
+    [MIXER_WAS_ENTITY] = "entity",
+    [MIXER_WAS_INVITATION] = "invitation",
+    [MIXER_WAS_ALTERNATIVE] = "alternative",
+};
+
 const char *mixer_original_write(const struct mixer_original *original, struct arena *arena)
 {
     return arena_printf(arena, MIXER_ORIGINAL_FIELD ": %s; before=%zu; after=%zu; digest=%s",
-                        original->is_entity ? "entity" : "body", original->before, original->after,
+                        kinds[original->kind], original->before, original->after,
                         *original->digest ? original->digest : "none");
 }
 
@@ -35,9 +42,13 @@ static bool take_number(const char **text, const char *name, size_t *out)
 
 bool mixer_original_read(const char *value, struct mixer_original *out)
 {
-    *out = (struct mixer_original){.is_entity = take(&value, "entity")};
-    if ((!out->is_entity && !take(&value, "body")) ||
-        !take_number(&value, "; before=", &out->before) ||
+    *out = (struct mixer_original){.kind = MIXER_WAS_BODY};
+    while (!take(&value, kinds[out->kind])) {
+        if (out->kind == MIXER_WAS_ALTERNATIVE)
+            return false;
+        out->kind++;
+    }
+    if (!take_number(&value, "; before=", &out->before) ||
         !take_number(&value, "; after=", &out->after) || !take(&value, "; digest="))
         return false;
     if (strlen(value) != MIXER_ORIGINAL_DIGEST)

@@ -12,8 +12,16 @@
 #define MIXER_ORIGINAL_FIELD "Content-Original-Of"
 enum { MIXER_ORIGINAL_DIGEST = 26 };
 
+/* What the file was in the mail. */
+enum mixer_original_kind {
+    MIXER_WAS_BODY,        /* the body of a leaf */
+    MIXER_WAS_ENTITY,      /* a header and a body */
+    MIXER_WAS_INVITATION,  /* a calendar, as an alternative to the letter */
+    MIXER_WAS_ALTERNATIVE, /* another form of the letter; it leaves as an attachment */
+};
+
 struct mixer_original {
-    bool is_entity;       /* the file has a header and a body; else it is the body of a leaf */
+    enum mixer_original_kind kind;
     size_t before, after; /* parts of the rendition */
     char digest[MIXER_ORIGINAL_DIGEST + 1];
 };

@@ -4,6 +4,7 @@
 
 #include "ipm/doubts.h"
 #include "mixer/body_types.h"
+#include "mixer/no_text.h"
 #include "mixer/notice/forwarded.h"
 #include "mixer/remarks.h"
 
@@ -43,6 +44,23 @@ static void drop_remarks(struct draft *d, struct ipm_opened *ipm)
     }
 }
 
+static void drop_no_text_line(struct draft *d, struct ipm_opened *ipm)
+{
+    struct slice names[MIXER_NAMED_FILES] = {{0}}, line;
+    uint8_t room[MIME_LINE_MAX];
+
+    if (ipm->part_count < 2 || !draft_text_begins(d, ipm->parts, "[This mail has no text"))
+        return;
+    for (size_t i = 0; i + 1 < ipm->part_count && i < MIXER_NAMED_FILES; i++)
+        names[i] = ipm->parts[i + 1].about.name;
+    line = slice_str(mixer_no_text_line(names, ipm->part_count - 1, d->m->arena));
+    if (draft_ok(d, line.len ? X4_OK : X4_ENOMEM) && line.len == ipm->parts->undecoded.len &&
+        slice_eq(line, draft_read(d, &ipm->parts->undecoded, 0, room, sizeof(room)))) {
+        ipm->parts++;
+        ipm->part_count--;
+    }
+}
+
 bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_message *out)
 {
     int error;
@@ -55,6 +73,7 @@ bool draft_open(struct draft *d, const struct ipm_source *content, struct draft_
         return false;
     take_header_part(d, out);
     drop_remarks(d, &out->ipm);
+    drop_no_text_line(d, &out->ipm);
     carried_add_all(d, &out->fields, out->ipm.extensions.fields);
     carried_add_old_lists(d, &out->fields, &out->ipm.extensions);
     return !d->error;
@@ -95,13 +114,25 @@ static struct slice doubtful_strings(struct draft *d, const struct ipm_opened *i
     return kept;
 }
 
+/* Whatever encloses a body of 8 bits has to say so too (RFC 2045 6.4). type_end: of its
+ * Content-Type, before the line end. */
+static void label_8bit(struct draft *d, size_t type_end)
+{
+    buf_text(&d->value, "\r\nContent-Transfer-Encoding: 8bit");
+    draft_insert(d, type_end);
+}
+
 static void put_body_and_strings(struct draft *d, const struct draft_message *message,
                                  const struct ipm_source *strings)
 {
     const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
+    const size_t type_end = d->text.len - strlen("\r\n");
+    const unsigned eight_bit = d->eight_bit;
 
     draft_next_part(d, multipart);
     put_body(d, message);
+    if (d->eight_bit > eight_bit)
+        label_8bit(d, type_end);
     draft_next_part(d, multipart);
     mime_put_text_part(&d->text, "text/plain", SLICE_LIT(STRINGS_IN_DOUBT "\r\n"));
     draft_next_part(d, multipart);
@@ -154,6 +185,8 @@ static bool is_converted(struct draft *d, int error)
 
 static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
 {
+    const size_t type_end = d->text.len + strlen("Content-Type: message/rfc822");
+    const unsigned eight_bit = d->eight_bit;
     struct draft_message message;
 
     if (!draft_open(d, &part->data, &message))
@@ -170,6 +203,8 @@ static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
     d->depth++;
     draft_message(d, &message);
     d->depth--;
+    if (d->eight_bit > eight_bit)
+        label_8bit(d, type_end);
     return true;
 }
 
@@ -275,7 +310,8 @@ static void put_multipart(struct draft *d, const struct draft_message *message,
 {
     const struct slice parameters = carried_parameters(message);
     const unsigned multipart = draft_begin_multipart(d, subtype, parameters);
-    const size_t type_end = d->text.len - strlen("\r\n");
+    const unsigned eight_bit = d->eight_bit;
+    size_t type_end = d->text.len - strlen("\r\n");
 
     for (size_t i = 0; i < count && !d->error; i++) {
         size_t part_place;
@@ -283,10 +319,55 @@ static void put_multipart(struct draft *d, const struct draft_message *message,
         draft_next_part(d, multipart);
         part_place = d->text.len;
         put_part(d, &parts[i]);
-        if (!parameters.len && add_type_parameter(d, subtype, i, part_place))
+        if (!parameters.len && add_type_parameter(d, subtype, i, part_place)) {
+            const size_t added = d->value.len;
+
             draft_insert(d, type_end);
+            type_end += added;
+        }
     }
     draft_end_multipart(d, multipart);
+    if (d->eight_bit > eight_bit)
+        label_8bit(d, type_end);
+}
+
+/* Where it is among the parts of a body that begins with a letter; 0: there is none. */
+static size_t find_invitation(const struct draft_part *parts, size_t count)
+{
+    const bool is_letter = parts->is_original ? parts->kind == MIXER_WAS_BODY
+                                              : parts->part->about.kind == IPM_PART_TEXT;
+
+    for (size_t i = 1; is_letter && i < count; i++) {
+        if (parts[i].is_original && parts[i].kind == MIXER_WAS_INVITATION)
+            return i;
+    }
+    return 0;
+}
+
+/* Mail programs offer to accept an invitation that is an alternative to the letter (RFC 6047). */
+static void put_with_invitation(struct draft *d, const struct draft_message *message,
+                                const struct draft_part *parts, size_t count)
+{
+    const size_t invitation = find_invitation(parts, count);
+    const struct draft_part pair[] = {parts[0], parts[invitation]};
+    const unsigned eight_bit = d->eight_bit;
+    const unsigned mixed = count > 2 ? draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE) : 0;
+    const size_t type_end = d->text.len - strlen("\r\n");
+
+    if (mixed)
+        draft_next_part(d, mixed);
+    put_multipart(d, message, pair, 2, SLICE_LIT("alternative"));
+    if (!mixed)
+        return;
+    for (size_t i = 1; i < count && !d->error; i++) {
+        if (i != invitation) {
+            draft_next_part(d, mixed);
+            put_part(d, &parts[i]);
+        }
+    }
+    draft_end_multipart(d, mixed);
+    if (d->eight_bit > eight_bit)
+        label_8bit(d, type_end);
 }
 
 static bool is_digest(const struct ipm_opened *ipm)
@@ -321,6 +402,8 @@ static void put_body(struct draft *d, const struct draft_message *message)
                       is_protected(subtype) ? SLICE_LIT("mixed") : subtype);
     else if (count == 1)
         put_part(d, parts);
+    else if (find_invitation(parts, count))
+        put_with_invitation(d, message, parts, count);
     else
         put_multipart(d, message, parts, count, slice_str(is_digest(ipm) ? "digest" : "mixed"));
 }

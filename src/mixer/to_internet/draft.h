@@ -10,14 +10,16 @@
 #include "ipm/mail.h"
 #include "mime/write.h"
 #include "mixer/date.h"
+#include "mixer/original.h"
 #include "mixer/to_internet/message.h"
 
 struct draft_body {
     struct ipm_source source;
     uint64_t from; /* what is before it in the source is left out */
     enum transfer_encoding encoding;
-    bool is_text; /* its line ends become CR LF */
-    size_t place; /* in the draft's text */
+    bool is_text;     /* its line ends become CR LF */
+    bool may_be_8bit; /* it is signed, and so cannot be encoded */
+    size_t place;     /* in the draft's text */
     struct draft_body *next;
 };
 
@@ -42,6 +44,7 @@ struct draft {
     const char *message_id;
     char delimiter[32]; /* what all our boundary lines begin with */
     unsigned parts, multiparts, open_multiparts, depth;
+    unsigned eight_bit; /* bodies that are, which takes 8BITMIME */
 };
 
 /* ---- draft.c --------------------------------------------------------------------------------- */
@@ -148,8 +151,9 @@ void draft_message(struct draft *d, const struct draft_message *message);
 /* original.c */
 struct draft_part {
     const struct ipm_opened_part *part;
-    size_t number;               /* in the body, 1 the first */
-    bool is_original, is_entity; /* see mixer/original.h */
+    size_t number; /* in the body, 1 the first */
+    bool is_original;
+    enum mixer_original_kind kind;
 };
 /* Those of a body, without renditions whose original is there. */
 const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count);

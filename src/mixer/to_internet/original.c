@@ -3,12 +3,12 @@
 #include "mixer/to_internet/draft.h"
 
 #include "mime/entity.h"
-#include "mixer/original.h"
 
 /* false: it cannot be sent as it is, and nothing is written. */
 static bool put_entity(struct draft *d, const struct ipm_opened_part *part)
 {
-    struct draft_body body = {.source = part->data};
+    /* A content that a report returns has no envelope to announce 8 bits. */
+    struct draft_body body = {.source = part->data, .may_be_8bit = d->envelope != NULL};
     struct mime_lines lines = {0};
     struct carried fields;
 
@@ -23,12 +23,14 @@ static bool entity_fits(struct draft *d, const struct ipm_opened_part *part)
 {
     const size_t len = d->text.len, header_place = d->header_place;
     struct draft_body **const last_body = d->last_body;
+    const unsigned eight_bit = d->eight_bit;
     bool fits;
 
     d->header_place = len;
     fits = put_entity(d, part);
     d->text.len = len;
     d->header_place = header_place;
+    d->eight_bit = eight_bit;
     d->last_body = last_body;
     *last_body = NULL;
     return fits;
@@ -62,7 +64,8 @@ static bool claim_holds(struct draft *d, const struct ipm_opened_part *part,
 
     return draft_ok(d, mixer_original_digest(part - claim->before, claim->before, digest)) &&
            draft_ok(d, mixer_original_digest(part + 1, claim->after, digest)) &&
-           strcmp(digest, claim->digest) == 0 && (!claim->is_entity || entity_fits(d, part));
+           strcmp(digest, claim->digest) == 0 &&
+           (claim->kind != MIXER_WAS_ENTITY || entity_fits(d, part));
 }
 
 /* From the end, since the rendition of signed mail has originals of its own. No part is digested
@@ -80,7 +83,7 @@ const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *i
             claim.after < unclaimed - i) {
             unclaimed = i - claim.before;
             part.is_original = claim_holds(d, part.part, &claim);
-            part.is_entity = claim.is_entity;
+            part.kind = claim.kind;
         }
         if (part.is_original) {
             first += claim.after;
@@ -98,9 +101,10 @@ void draft_original(struct draft *d, const struct draft_part *original)
     const struct carried fields = draft_mime_fields(d, original->part);
     const struct slice type = carried_find(&fields, "content-type");
 
-    if (original->is_entity && put_entity(d, original->part))
+    if (original->kind == MIXER_WAS_ENTITY && put_entity(d, original->part))
         return;
-    if (!slice_eq_nocase(slice_sub(type, 0, strlen("text/")), SLICE_LIT("text/"))) {
+    if (original->kind == MIXER_WAS_ALTERNATIVE ||
+        !slice_eq_nocase(slice_sub(type, 0, strlen("text/")), SLICE_LIT("text/"))) {
         draft_attachment(d, original->part, original->number);
         return;
     }

@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "mime/wording.h"
 #include "mime/write.h"
+#include "mixer/no_text.h"
 #include "mixer/to_x400/inbound.h"
 #include "mixer/verbatim.h"
 #include "mts/amend.h"
@@ -114,6 +115,21 @@ static void withdraw_plain(struct body *b, const struct mime_wording *html)
     b->parts.len = a->plain_to = a->plain_from;
 }
 
+/* The line is for the X.400 reader alone, so the file takes its place on the way back. */
+static void add_html_file(struct body *b, const struct mime_entity *leaf, bool has_other_words)
+{
+    const struct inbound_file file = {leaf, inbound_own_name(b->in, "message.html")};
+    const size_t from = b->parts.len;
+    const char *remark = arena_printf(
+        b->in->m->arena, "[The HTML form of this letter %s. It is in the attachment %s.]",
+        has_other_words ? "is worded differently" : "has more, such as links or pictures",
+        file.name);
+
+    if (inbound_ok(b->in, remark ? X4_OK : X4_ENOMEM))
+        inbound_add_remark(b->in, remark, &b->parts);
+    inbound_add_original_as(b->in, file, MIXER_WAS_ALTERNATIVE, from, &b->parts);
+}
+
 /* A text that was not chosen is left out only if all its words and links have been said. HTML that
  * adds little is a file, so that nobody reads the letter twice. */
 static void add_other_text(struct body *b, const struct mime_entity *leaf)
@@ -131,7 +147,7 @@ static void add_other_text(struct body *b, const struct mime_entity *leaf)
         withdraw_plain(b, &wording);
     mime_wording_free(&wording);
     if (news.any && is_html && !adds_much)
-        inbound_add_file(b->in, (struct inbound_file){.leaf = leaf}, &b->parts);
+        add_html_file(b, leaf, news.is_reworded);
     else if (news.any)
         say(b, leaf);
 }
@@ -291,14 +307,15 @@ static void add_leaf(struct body *b, const struct mime_entity *leaf)
 {
     if (b->alternatives && inbound_is_shown(leaf, INBOUND_LETTERS))
         add_alternative_text(b, leaf);
+    else if (b->alternatives && inbound_is_shown(leaf, "text/calendar") && !b->in->without_files)
+        inbound_add_original_as(b->in, (struct inbound_file){.leaf = leaf}, MIXER_WAS_INVITATION,
+                                b->parts.len, &b->parts);
     else if (b->in->without_files && is_large_file(leaf))
         inbound_add_remark(b->in, "[A large file is only in the attached original of this mail.]",
                            &b->parts);
     else
         inbound_add_leaf(b->in, leaf, &b->parts);
 }
-
-/* ---- messages -------------------------------------------------------------------------------- */
 
 /* Must its very octets arrive, or would it mean nothing without its fields? */
 static bool stays_mime(const struct inbound *in, const struct mime_entity *entity)
@@ -311,6 +328,88 @@ static bool stays_mime(const struct inbound *in, const struct mime_entity *entit
         return in->strict;
     return mime_is(entity, "message/external-body");
 }
+
+/* ---- mail without a letter ------------------------------------------------------------------- */
+
+static bool says_nothing(struct inbound *in, const struct mime_entity *leaf)
+{
+    bool is_partial = true, blank = false;
+    struct ipm_source text;
+    struct arena arena;
+
+    if (!inbound_is_shown(leaf, INBOUND_LETTERS) || leaf->epilogue)
+        return false;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    text = inbound_readable(in, leaf, &arena, &is_partial);
+    blank = !in->error && is_blank(in, &text);
+    arena_free(&arena);
+    return blank && !is_partial;
+}
+
+/* The calendar that it is, or has among empty alternatives; else NULL. */
+static const struct mime_entity *bare_invitation(struct inbound *in,
+                                                 const struct mime_entity *entity)
+{
+    const struct mime_entity *found = NULL;
+
+    if (entity->kind != MIME_MULTIPART || !mime_is(entity, "multipart/alternative"))
+        return inbound_is_shown(entity, "text/calendar") ? entity : NULL;
+    for (size_t i = 0; !found && i < entity->part_count; i++) {
+        if (inbound_is_shown(&entity->parts[i], "text/calendar") && !entity->parts[i].epilogue)
+            found = &entity->parts[i];
+    }
+    for (size_t i = 0; found && i < entity->part_count; i++) {
+        if (&entity->parts[i] != found && !says_nothing(in, &entity->parts[i]))
+            return NULL;
+    }
+    return found;
+}
+
+/* Is it nothing but files that people look at? Any other file may be for a program, which expects
+ * it as the only body part: an interchange, XML, a table of values, an archive. */
+static bool has_only_documents(const struct inbound *in, const struct mime_entity *entity)
+{
+    static const char documents[] =
+        "application/pdf|application/x-pdf|application/postscript|application/rtf|text/rtf|"
+        "application/msword|application/vnd.ms-powerpoint|application/vnd.ms-excel|"
+        "application/vnd.openxmlformats-*|application/vnd.oasis.opendocument.*|image/*|audio/*|"
+        "video/*|text/html|text/calendar|text/vcard|text/x-vcard";
+    bool only = !entity->epilogue && !entity->as_text && !stays_mime(in, entity);
+    /* The second part of signed mail is its signature. */
+    const size_t count = mime_is(entity, "multipart/signed") ? 1 : entity->part_count;
+
+    if (entity->kind == MIME_LEAF)
+        return only && !inbound_is_shown(entity, "text/*") &&
+               (mime_is(entity, documents) ||
+                (mime_is(entity, mixer_media_unknown.type) &&
+                 mime_name_in(mixer_media_by_name(slice_str(mime_file_name(entity)))->type,
+                              documents)));
+    only = only && entity->kind == MIME_MULTIPART && entity->part_count;
+    for (size_t i = 0; only && i < count; i++)
+        only = has_only_documents(in, &entity->parts[i]);
+    return only;
+}
+
+/* The line comes first, and can be written only when the files have their names. */
+static void add_documents(struct body *b, const struct mime_entity *entity)
+{
+    struct slice names[MIXER_NAMED_FILES] = {{0}};
+    struct ipm_new_part *parts;
+    size_t count;
+
+    inbound_add_remark(b->in, "", &b->parts);
+    add_entity(b, entity);
+    if (!inbound_ok(b->in, b->parts.error))
+        return;
+    parts = (struct ipm_new_part *)(void *)b->parts.p;
+    count = b->parts.len / sizeof(*parts) - 1;
+    for (size_t i = 0; i < count && i < MIXER_NAMED_FILES; i++)
+        names[i] = slice_str(parts[i + 1].name);
+    parts->data = slice_str(mixer_no_text_line(names, count, b->in->m->arena));
+    inbound_ok(b->in, parts->data.len ? X4_OK : X4_ENOMEM);
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
 
 static struct slice subtype_of(const struct mime_entity *multipart)
 {
@@ -344,7 +443,9 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                       struct ipm_message *out)
 {
     struct body b = {.in = in, .parts = inbound_list()};
+    struct inbound_names names = {.body = entity}, *const outer = in->names;
 
+    in->names = &names;
     if (in->strict && entity->kind == MIME_MULTIPART && !stays_mime(in, entity)) {
         if (!is_a_message || !is_implied(entity))
             name_multipart(in,
@@ -353,11 +454,14 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                            out);
         inbound_list_parameters(in, entity, &out->extensions.fields);
         add_all(&b, entity);
+    } else if (!in->strict && has_only_documents(in, entity)) {
+        add_documents(&b, entity);
     } else {
         add_entity(&b, entity);
     }
     if (is_a_message)
         inbound_add_heading_remarks(in, entity, out, &b.parts);
+    in->names = outer;
     out->parts = inbound_items(in, &b.parts, sizeof(*out->parts), &out->part_count);
 }
 
@@ -410,9 +514,15 @@ static void add_message(struct body *b, const struct mime_entity *entity)
 
 static void add_entity(struct body *b, const struct mime_entity *entity)
 {
+    const struct mime_entity *invitation;
+
     if (b->in->error)
         return;
-    if (stays_mime(b->in, entity))
+    invitation =
+        b->parts.len || b->in->strict || b->alternatives ? NULL : bare_invitation(b->in, entity);
+    if (invitation)
+        inbound_add_invitation(b->in, invitation, &b->parts);
+    else if (stays_mime(b->in, entity))
         inbound_add_harpoon(b->in, entity, &b->parts);
     else if (is_protected(entity) && !b->in->strict)
         add_protected(b, entity);

@@ -10,6 +10,16 @@
 #include "mixer/original.h"
 #include "mixer/to_x400/message.h"
 
+/* The names that the gateway has given to files of one body. */
+enum { INBOUND_OWN_NAMES = 16 };
+struct inbound_names {
+    const struct mime_entity *body;
+    struct {
+        const char *name;
+        unsigned uses;
+    } own[INBOUND_OWN_NAMES];
+};
+
 /* One mail on its way to X.400. */
 struct inbound {
     const struct mixer *m;
@@ -18,10 +28,11 @@ struct inbound {
     bool lost;          /* the name or type of a file */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */
     unsigned made_ids;
-    bool is_protected;  /* within signed mail, whose original comes along as a whole */
-    bool without_files; /* they are in that original, and would not fit in twice */
-    uint64_t rendered;  /* octets of text that HTML has given */
-    uint64_t effort;    /* of all renditions of HTML, also those made only to compare */
+    bool is_protected;           /* within signed mail, whose original comes along as a whole */
+    bool without_files;          /* they are in that original, and would not fit in twice */
+    uint64_t rendered;           /* octets of text that HTML has given */
+    uint64_t effort;             /* of all renditions of HTML, also those made only to compare */
+    struct inbound_names *names; /* of the body that is being made */
     int error;
 };
 
@@ -82,6 +93,11 @@ void inbound_list_file_name(struct inbound *in, const struct mime_entity *enclos
 void inbound_add_heading_remarks(struct inbound *in, const struct mime_entity *message,
                                  const struct ipm_message *heading, struct buf *parts);
 
+/* ---- names.c --------------------------------------------------------------------------------- */
+
+/* "text.txt", or "text-2.txt" if the sender or the gateway has taken that in this body. */
+const char *inbound_own_name(struct inbound *in, const char *wanted);
+
 /* ---- part.c, letter.c: these append to parts, a list of struct ipm_new_part ------------------ */
 
 #define INBOUND_HTML "text/html|text/watch-html|text/x-amp-html"
@@ -108,6 +124,9 @@ void inbound_add_file(struct inbound *in, struct inbound_file file, struct buf *
  * had the length from. */
 void inbound_add_original(struct inbound *in, struct inbound_file file, size_t from, size_t after,
                           struct buf *parts);
+/* The same for any kind of original, behind its rendition. */
+void inbound_add_original_as(struct inbound *in, struct inbound_file file,
+                             enum mixer_original_kind kind, size_t from, struct buf *parts);
 /* Is there room for a text as it came, beside the parts that were found in it? */
 bool inbound_may_repeat(const struct inbound *in, const struct mime_entity *text);
 void inbound_add_leaf(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
@@ -120,6 +139,9 @@ void inbound_add_protected(struct inbound *in, const struct mime_entity *entity,
 struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
                                    struct arena *arena, bool *is_partial);
 void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, struct buf *parts);
+/* A calendar that comes without a letter, behind a text that says what is in it. */
+void inbound_add_invitation(struct inbound *in, const struct mime_entity *calendar,
+                            struct buf *parts);
 /* A line of ASCII from the gateway to the reader. */
 void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts);
 

@@ -1,24 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a mail program would show becomes a text part. If that is not all that was sent, the
  * original comes along as a file (mixer/original.h), and a line tells the reader of any loss. */
+#include "mime/calendar.h"
 #include "mime/enriched.h"
 #include "mime/flowed.h"
 #include "mime/html.h"
 #include "mixer/to_x400/inbound.h"
 #include "mixer/verbatim.h"
 
-#define REPLACED                                                                                   \
-    "[Some characters have been replaced. The exact text is in the attachment text.txt.]"
-#define ELSEWHERE                                                                                  \
-    "[The text needs characters that X.400 lacks here. It is in the attachment text.txt.]"
+#define REPLACED  "[Some characters have been replaced. The exact text is in the attachment %s.]"
+#define ELSEWHERE "[The text needs characters that X.400 lacks here. It is in the attachment %s.]"
 #define DOUBTFUL                                                                                   \
     "[The character set of this text is in doubt. The attachment %s has it as it came.]"
-#define UNSHOWN "[This letter cannot be shown as text. It is in the attachment message.html.]"
+#define UNSHOWN "[This letter cannot be shown as text. It is in the attachment %s.]"
+#define LAID_OUT                                                                                   \
+    "[Numbers or signs may look different in this letter. The attachment %s shows them.]"
+#define CALENDAR "[This mail has no text. The lines above are from the attachment %s.]"
 
 enum { EFFORT_MAX = 4 * MIME_HTML_EFFORT_MAX }; /* for all HTML of a mail */
 
 /* How well a text fits into a body part. */
-enum fit { EXACT, WITH_SUBSTITUTES, UNREADABLE };
+enum fit {
+    EXACT,
+    SAME_MEANING, /* with plain quotes, dashes and the like, which is not worth a remark */
+    WITH_LOSS,
+    UNREADABLE,
+};
 
 struct letter {
     struct inbound *in;
@@ -26,6 +33,8 @@ struct letter {
     struct ipm_source text;
     enum charset set;
     enum fit fit;
+    struct mime_rendition html;
+    const char *original; /* the name of that file; NULL: there is none */
 };
 
 static bool parameter_is(const struct mime_entity *leaf, const char *name, const char *value)
@@ -33,8 +42,8 @@ static bool parameter_is(const struct mime_entity *leaf, const char *name, const
     return slice_eq_nocase(slice_str(mime_label_parameter(&leaf->type, name)), slice_str(value));
 }
 
-struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
-                                   struct arena *arena, bool *is_partial)
+static struct ipm_source readable(struct inbound *in, const struct mime_entity *leaf,
+                                  struct arena *arena, struct mime_rendition *out)
 {
     struct ipm_source text = leaf->text;
     struct mime_rendition html = {.is_partial = false};
@@ -52,8 +61,24 @@ struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity 
     } else if (parameter_is(leaf, "format", "flowed")) {
         inbound_ok(in, mime_unflow(&leaf->text, parameter_is(leaf, "delsp", "yes"), arena, &text));
     }
+    *out = html;
+    return text;
+}
+
+struct ipm_source inbound_readable(struct inbound *in, const struct mime_entity *leaf,
+                                   struct arena *arena, bool *is_partial)
+{
+    struct mime_rendition html;
+    const struct ipm_source text = readable(in, leaf, arena, &html);
+
     *is_partial = html.is_partial;
     return text;
+}
+
+static const char *kept(struct inbound *in, const char *text)
+{
+    inbound_ok(in, text ? X4_OK : X4_ENOMEM);
+    return text ? text : "";
 }
 
 void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
@@ -95,8 +120,10 @@ static void choose_set(struct letter *l)
         sets &= ~(1u << CHARSET_ASCII);
     if (!l->in->error)
         inbound_ok(l->in, ipm_choose_set(&l->text, sets, &l->set, &cost));
-    if (spelling_missing(cost))
-        l->fit = is_worth_reading(cost.lost, l->text.len) ? WITH_SUBSTITUTES : UNREADABLE;
+    if (cost.lost)
+        l->fit = is_worth_reading(cost.lost, l->text.len) ? WITH_LOSS : UNREADABLE;
+    else if (cost.substituted)
+        l->fit = SAME_MEANING;
 }
 
 /* The remark is its last line, since many user agents show one text only. */
@@ -118,27 +145,51 @@ static void add_text(struct letter *l, const char *remark, struct buf *parts)
     inbound_add(l->in, part, &text, parts);
 }
 
-/* Adds the text, and text.txt if the part cannot hold all of it. Where the part would be of no use,
- * the file has its place and the remark follows. */
-static void add_rendition(struct letter *l, const char *remark, bool is_original, struct buf *parts)
+/* NULL: none. exact: the name of the file that has the text in UTF-8. */
+static const char *remark_on(struct letter *l, const char *exact)
+{
+    struct arena *arena = l->in->m->arena;
+    const char *remark = NULL;
+
+    if (text_is_doubtful(&l->leaf->reading))
+        remark = kept(l->in, arena_printf(arena, DOUBTFUL, l->original));
+    else if (l->html.is_partial && !l->text.len)
+        remark = kept(l->in, arena_printf(arena, UNSHOWN, l->original));
+    else if (l->fit == WITH_LOSS)
+        remark = kept(l->in, arena_printf(arena, REPLACED, exact));
+    else if (l->fit == UNREADABLE)
+        remark = kept(l->in, arena_printf(arena, ELSEWHERE, exact));
+    if (l->html.is_doubtful)
+        remark = kept(l->in, arena_printf(arena, "%s%s" LAID_OUT, remark ? remark : "",
+                                          remark ? "\r\n" : "", l->original));
+    return remark;
+}
+
+/* Adds the text, and a file if the part cannot hold all of it. That is text.txt, which our user
+ * agents show, only if the part says less. Where the part would be of no use, the file has its
+ * place and the remark follows. */
+static void add_rendition(struct letter *l, struct buf *parts)
 {
     static const struct mime_attribute utf8 = {"charset", "utf-8"};
     const struct mime_entity leaf = {
         .type = {"text/plain", &utf8, 1}, .disposition = {"attachment"}, .body = l->text};
-    const struct inbound_file file = {.leaf = &leaf, .name = "text.txt"};
+    struct inbound_file file = {.leaf = &leaf};
     const size_t from = parts->len;
+    const char *remark;
 
-    if (l->fit == EXACT) {
-        add_text(l, remark, parts);
+    if (l->fit == EXACT || (l->fit == SAME_MEANING && l->original)) {
+        add_text(l, remark_on(l, ""), parts);
         return;
     }
-    if (l->fit == WITH_SUBSTITUTES)
-        add_text(l, remark ? remark : REPLACED, parts);
-    if (!is_original)
+    file.name = inbound_own_name(l->in, l->fit == SAME_MEANING ? "original.txt" : "text.txt");
+    remark = remark_on(l, file.name);
+    if (l->fit != UNREADABLE)
+        add_text(l, remark, parts);
+    if (l->original)
         inbound_add_file(l->in, file, parts);
-    if (l->fit == UNREADABLE)
-        inbound_add_remark(l->in, remark ? remark : ELSEWHERE, parts);
-    if (is_original)
+    if (l->fit == UNREADABLE && remark)
+        inbound_add_remark(l->in, remark, parts);
+    if (!l->original)
         inbound_add_original(l->in, file, from, l->fit == UNREADABLE, parts);
 }
 
@@ -159,46 +210,38 @@ static enum mixer_verbatim find_data(struct letter *l)
     return is_plain && l->text.len == l->leaf->body.len ? MIXER_PROSE : found;
 }
 
-static const char *original_name(const struct mime_entity *leaf)
+static const char *original_name(const struct mime_entity *leaf, enum mixer_verbatim data)
 {
+    if (data == MIXER_IS_DATA)
+        return "interchange.edi";
     return mime_is(leaf, INBOUND_HTML) ? "message.html" : "original.txt";
 }
 
-static const char *remark_on(struct letter *l, bool is_partial)
-{
-    const char *remark;
-
-    if (!text_is_doubtful(&l->leaf->reading))
-        return is_partial && !l->text.len ? UNSHOWN : NULL;
-    remark = arena_printf(l->in->m->arena, DOUBTFUL, original_name(l->leaf));
-    inbound_ok(l->in, remark ? X4_OK : X4_ENOMEM);
-    return remark;
-}
-
 /* A rendition in memory is left out once the mail has had its share. */
-static bool render(struct letter *l)
+static void render(struct letter *l)
 {
     const bool is_html = mime_is(l->leaf, INBOUND_HTML);
-    bool is_partial = true;
 
+    l->html.is_partial = true;
     if (!is_html || l->in->rendered < INBOUND_RENDERED_MAX)
-        l->text = inbound_readable(l->in, l->leaf, l->in->m->arena, &is_partial);
+        l->text = readable(l->in, l->leaf, l->in->m->arena, &l->html);
     else
         inbound_ok(l->in, ipm_source_borrow(SLICE_LIT(""), l->in->m->arena, &l->text));
     l->in->rendered += is_html ? l->text.len : 0;
-    return is_partial;
 }
 
 void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, struct buf *parts)
 {
     struct letter l = {.in = in, .leaf = leaf};
     struct inbound_file original = {.leaf = leaf};
-    const bool is_partial = render(&l);
-    const enum mixer_verbatim data = find_data(&l);
     const bool is_marked_up = mime_is(leaf, INBOUND_LETTERS) && !mime_is(leaf, "text/plain");
-    const bool needs_original = data || is_marked_up || text_is_doubtful(&leaf->reading);
     const size_t from = parts->len;
+    enum mixer_verbatim data;
+    bool needs_original;
 
+    render(&l);
+    data = find_data(&l);
+    needs_original = data || is_marked_up || text_is_doubtful(&leaf->reading);
     choose_set(&l);
     if (in->error)
         return;
@@ -206,12 +249,35 @@ void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, stru
         inbound_add_file(in, original, parts);
         return;
     }
+    if (needs_original)
+        l.original = original.name = inbound_own_name(in, original_name(leaf, data));
     /* An interchange goes to a program, which must not find it twice. */
     if (data != MIXER_IS_DATA)
-        add_rendition(&l, remark_on(&l, is_partial), !needs_original, parts);
-    original.name = data == MIXER_IS_DATA ? "interchange.edi" : original_name(leaf);
+        add_rendition(&l, parts);
     if (needs_original)
         inbound_add_original(in, original, from, 0, parts);
     if (needs_original && leaf->footer) /* the original, which takes the text's place, lacks it */
         inbound_add_letter(in, leaf->footer, parts);
+}
+
+void inbound_add_invitation(struct inbound *in, const struct mime_entity *calendar,
+                            struct buf *parts)
+{
+    const struct inbound_file file = {.leaf = calendar,
+                                      .name = inbound_own_name(in, "meeting.ics")};
+    const size_t from = parts->len;
+    struct letter l = {.in = in};
+    struct slice summary = SLICE_NONE;
+    const char *remark;
+
+    inbound_ok(in, mime_calendar_summary(&calendar->text, in->m->arena, &summary));
+    remark = summary.len
+                 ? arena_printf(in->m->arena, CALENDAR, file.name)
+                 : arena_printf(in->m->arena, "[This mail has no text, only the calendar %s.]",
+                                file.name);
+    if (inbound_ok(in, ipm_source_borrow(summary, in->m->arena, &l.text)))
+        choose_set(&l);
+    if (!in->error)
+        add_text(&l, kept(in, remark), parts);
+    inbound_add_original(in, file, from, 0, parts);
 }

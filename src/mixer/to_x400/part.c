@@ -53,6 +53,8 @@ static const char *file_name(struct inbound *in, struct inbound_file file, size_
         name = mime_is(leaf, "text/html") ? "message.html" : "text.txt";
     if (file.name)
         name = file.name;
+    else if (name && !mime_file_name(leaf))
+        name = inbound_own_name(in, name);
     name =
         mixer_file_name(slice_str(name ? name : ""), number,
                         mixer_media_by_type(slice_str(leaf->type.value))->extension, in->m->arena);
@@ -332,6 +334,13 @@ void inbound_add_original(struct inbound *in, struct inbound_file file, size_t f
         (struct mixer_original){.before = count_since(parts, from) - after, .after = after}, parts);
 }
 
+void inbound_add_original_as(struct inbound *in, struct inbound_file file,
+                             enum mixer_original_kind kind, size_t from, struct buf *parts)
+{
+    add_original(in, file,
+                 (struct mixer_original){.kind = kind, .before = count_since(parts, from)}, parts);
+}
+
 /* ---- MIME that stays as it is ---------------------------------------------------------------- */
 
 static void put_line(struct ipm_pieces *pieces, const char *line)
@@ -371,7 +380,9 @@ void inbound_add_harpoon(struct inbound *in, const struct mime_entity *entity, s
     const int error = in->error ? in->error : ipm_choose_set(&whole.body, ia5.sets, &set, &cost);
 
     if (error == X4_EINVAL || spelling_missing(cost))
-        inbound_add_file(in, (struct inbound_file){.leaf = &whole, .name = "message.eml"}, parts);
+        inbound_add_original_as(
+            in, (struct inbound_file){.leaf = &whole, .name = inbound_own_name(in, "message.eml")},
+            MIXER_WAS_ENTITY, parts->len, parts);
     else if (inbound_ok(in, error))
         inbound_add(in, ia5, &whole.body, parts);
 }
@@ -383,9 +394,9 @@ void inbound_add_protected(struct inbound *in, const struct mime_entity *entity,
     const struct mime_entity whole = unchanged(in, entity, "From|Sender|Date|Subject");
     const char *name = mime_is(entity, "multipart/signed") ? "signed.eml" : "encrypted.eml";
 
-    add_original(in, (struct inbound_file){.leaf = &whole, .name = name},
-                 (struct mixer_original){.is_entity = true, .before = count_since(parts, from)},
-                 parts);
+    inbound_add_original_as(
+        in, (struct inbound_file){.leaf = &whole, .name = inbound_own_name(in, name)},
+        MIXER_WAS_ENTITY, from, parts);
 }
 
 /* ---- a leaf ---------------------------------------------------------------------------------- */
@@ -463,8 +474,9 @@ static void add_unpacked(struct inbound *in, const struct mime_entity *leaf, str
     if (!leaf->unpacked || !parts->len)
         add_file(in, leaf, parts);
     else if (inbound_is_shown(leaf, "text/plain") && inbound_may_repeat(in, leaf))
-        inbound_add_original(in, (struct inbound_file){.leaf = leaf, .name = "original.txt"}, from,
-                             0, parts);
+        inbound_add_original(
+            in, (struct inbound_file){.leaf = leaf, .name = inbound_own_name(in, "original.txt")},
+            from, 0, parts);
     if (leaf->footer)
         inbound_add_letter(in, leaf->footer, parts);
 }

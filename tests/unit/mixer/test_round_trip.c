@@ -179,6 +179,11 @@ static void a_letter_leaves_as_it_came(void **state)
         TYPED("text/html; charset=utf-8", "<b>注文です</b>"),
         TYPED("text/plain; charset=iso-8859-1", "UNB+UNOC:3+M\xfcller'"),
         TYPED("application/pkcs7-mime; smime-type=enveloped-data; name=smime.p7m", "E"),
+        TYPED("text/plain; charset=utf-8", "It’s “fine”"),
+        TYPED("text/calendar; method=REQUEST", "BEGIN:VEVENT\r\nSUMMARY:Tea\r\n"),
+        TYPED("application/pdf; name=scan.pdf", "P"),
+        SIGNED(TYPED("application/pdf; name=scan.pdf", "P")),
+        SIGNED(TYPED("text/plain; charset=utf-8", "Grüße  \r\nFrom me\r\n.")),
         SIGNED(TYPED("text/html;  charset=utf-8", "&#27880; ")),
         TYPED("multipart/mixed; boundary=b",
               "--b\r\n" SIGNED("\r\na") "\r\n--b\r\n\r\nfooter\r\n--b\r\n" TYPED(
@@ -204,6 +209,57 @@ static void a_letter_leaves_as_it_came(void **state)
         if (mime_is(sent, "multipart/signed"))
             expect_octets(rig_read(rig, &got->encoded), rig_read(rig, &sent->encoded));
     }
+}
+
+#define MULTIPART(subtype, first, second)                                                          \
+    TYPED("multipart/" subtype "; boundary=" subtype,                                              \
+          "--" subtype "\r\n" first "\r\n--" subtype "\r\n" second "\r\n--" subtype "--\r\n")
+
+static const struct mime_entity *there_and_back(struct rig *rig, const char *body)
+{
+    to_x400(rig, PRINTF(PEOPLE "%s", body));
+    return to_internet(rig, rig->apdus->content);
+}
+
+static void only_signed_mail_leaves_with_8_bits(void **state)
+{
+#define GREETING SIGNED(TYPED("text/plain; charset=utf-8", "Grüße"))
+    struct rig *rig = *state;
+    const struct mime_entity *part = there_and_back(
+        rig, MULTIPART("mixed", "\r\nSee", TYPED("message/rfc822", PEOPLE GREETING)));
+
+    assert_true(rig->mails->envelope.eight_bit);
+    expect_field(part, "Content-Transfer-Encoding", "8bit");
+    expect_field(&part->parts[1], "Content-Transfer-Encoding", "8bit");
+    part = part->parts[1].parts;
+    expect_field(part, "Content-Transfer-Encoding", "8bit");
+    assert_string_equal(part->type.value, "multipart/signed");
+    there_and_back(rig, MULTIPART("mixed", "\r\nGrüße", SIGNED("\r\nHello")));
+    assert_false(rig->mails->envelope.eight_bit);
+    rig->settings.keep_signed = true;
+    assert_string_equal(there_and_back(rig, GREETING)->type.value, "multipart/signed");
+}
+
+static void an_invitation_leaves_as_an_alternative(void **state)
+{
+#define INVITATION MULTIPART("alternative", "\r\nCome", TYPED("text/calendar; method=REQUEST", "C"))
+    struct rig *rig = *state;
+
+    expect_round_trip(rig, PEOPLE INVITATION);
+    expect_round_trip(rig, PEOPLE MULTIPART("mixed", INVITATION,
+                                            "Content-Disposition: attachment\r\n" TYPED(
+                                                "application/pdf; name=a.pdf", "P")));
+    expect_field(&there_and_back(rig, INVITATION)->parts[1], "Content-Disposition", NULL);
+}
+
+static void the_remark_on_an_alternative_stays_behind(void **state)
+{
+    struct rig *rig = *state;
+    const struct mime_entity *mail = there_and_back(
+        rig, MULTIPART("alternative", "\r\nWe do not pay", TYPED("text/html", "We do pay")));
+
+    assert_int_equal(mail->part_count, 2);
+    expect_part(rig, &mail->parts[1], "text/html", "message.html", SLICE_LIT("We do pay"));
 }
 
 static void an_edited_rendition_is_not_left_out(void **state)
@@ -260,7 +316,7 @@ static void a_type_that_no_name_tells_comes_back(void **state)
     expect_round_trip(rig, PEOPLE TYPED("multipart/mixed; boundary=b", "--b\r\n\r\nSee")
                                FILE_PART("text/plain", "=Makefile", "YQ==")
                                    FILE_PART("image/vnd.dwg", "=plan.dwg", "YQ==") "\r\n--b--\r\n");
-    expect_text(to_x400(rig, PEOPLE TYPED("image/jpg", "x")).parts->about.name, "part-1.jpg");
+    expect_text(to_x400(rig, PEOPLE TYPED("image/jpg", "x")).parts[1].about.name, "part-2.jpg");
 }
 
 static void a_name_that_may_be_a_path_comes_back_as_written(void **state)
@@ -269,7 +325,7 @@ static void a_name_that_may_be_a_path_comes_back_as_written(void **state)
     PEOPLE "Content-Disposition: attachment; filename=\"" name "\"\r\n" TYPED("image/png", "x")
     struct rig *rig = *state;
 
-    expect_text(to_x400(rig, WITH_NAME("Plan 12\\2026.png")).parts->about.name, "2026.png");
+    expect_text(to_x400(rig, WITH_NAME("Plan 12\\2026.png")).parts[1].about.name, "2026.png");
     expect_round_trip(rig, WITH_NAME("Plan 12\\2026.png"));
     expect_round_trip(rig, WITH_NAME("Plan 12/2026.png"));
     to_x400(rig, WITH_NAME("a/../../b.png"));
@@ -502,6 +558,9 @@ int main(void)
         RIG_TEST(lines_of_any_length_come_back),
         RIG_TEST(a_strict_gateway_keeps_the_structure),
         RIG_TEST(a_letter_leaves_as_it_came),
+        RIG_TEST(only_signed_mail_leaves_with_8_bits),
+        RIG_TEST(an_invitation_leaves_as_an_alternative),
+        RIG_TEST(the_remark_on_an_alternative_stays_behind),
         RIG_TEST(an_edited_rendition_is_not_left_out),
         RIG_TEST(only_the_gateway_says_what_is_an_original),
         RIG_TEST(files_keep_the_parameters_that_they_need),

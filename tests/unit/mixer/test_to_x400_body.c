@@ -25,7 +25,12 @@
     "[The text needs characters that X.400 lacks here. It is in the attachment text.txt.]\r\n"
 #define ENCRYPTED                                                                                  \
     "[This letter is encrypted. A mail program with the key can open the attachment.]\r\n"
-#define QUOTED "Content-Transfer-Encoding: quoted-printable\r\n"
+#define HTML_FORM(how)                                                                             \
+    "ia5-text([The HTML form of this letter " how ". It is in the attachment message.html.]\r\n)"
+#define REWORDED      HTML_FORM("is worded differently")
+#define HAS_MORE      HTML_FORM("has more, such as links or pictures")
+#define NO_TEXT(only) "ia5-text([This mail has no text, only " only ".]\r\n)"
+#define QUOTED        "Content-Transfer-Encoding: quoted-printable\r\n"
 
 #define SIGNED TWO(signed, TEXT("Hi "), LEAF("application/pkcs7-signature", "S"))
 
@@ -78,7 +83,9 @@ static void text_finds_a_character_set(void **state)
     EXPECT(TEXT("Мир"), "general-text(Мир)");
     EXPECT(TEXT("日本語"), "text.txt(日本語) ia5-text(" ELSEWHERE ")");
     EXPECT(TEXT("OK 👍"), "ia5-text(OK ?" REPLACED ") text.txt(OK 👍)");
-    EXPECT(TEXT("“a”–„b“"), "ia5-text(\"a\"-\"b\"" REPLACED ") text.txt(“a”–„b“)");
+    EXPECT(TEXT("“a”–„b“"), "ia5-text(\"a\"-\"b\") original.txt(“a”–„b“)");
+    EXPECT(TEXT("Don’t"), "ia5-text(Don't) original.txt(Don’t)");
+    EXPECT(HTML("Don&rsquo;t"), "ia5-text(Don't\r\n) message.html(Don&rsquo;t)");
     EXPECT(TEXT("Thank you all 🙂"),
            "ia5-text(Thank you all ?" REPLACED ") text.txt(Thank you all 🙂)");
     EXPECT(TEXT("MIME-Version: 1.0"), "general-text(MIME-Version: 1.0)");
@@ -109,7 +116,7 @@ static void files_have_their_attributes(void **state)
         convert(rig, "Content-Description: =?utf-8?q?T=C3=BCr?=\r\n"
                      "Content-Disposition: attachment; modification-date=\"1 Feb 2026 10:00 "
                      "+0100\"; read-date=never\r\n" IMAGE("i@x"))
-            .parts[0]
+            .parts[1]
             .about;
 
     expect_text(file.description, "Tür");
@@ -168,13 +175,13 @@ static void an_alternative_goes_only_if_all_of_it_is_said(void **state)
     EXPECT(TWO(alternative, TEXT("Be early."), HTML(LONGER)),
            "ia5-text(" LONGER "\r\n) message.html(" LONGER ")");
     EXPECT(TWO(alternative, TEXT("Go here"), HTML(LINKED)),
-           "ia5-text(Go here) message.html(" LINKED ")");
+           "ia5-text(Go here) " HAS_MORE " message.html(" LINKED ")");
     EXPECT(TWO(alternative, TEXT("Go here (http://x/7)"), HTML(LINKED)),
            "ia5-text(Go here (http://x/7))");
     EXPECT(TWO(alternative, TEXT("Code 4"), HTML("<img src=http://x/a>")),
-           "ia5-text(Code 4) message.html(<img src=http://x/a>)");
+           "ia5-text(Code 4) " HAS_MORE " message.html(<img src=http://x/a>)");
     EXPECT(TWO(alternative, TEXT("at 100 80"), HTML("at <s>100</s> 80")),
-           "ia5-text(at 100 80) message.html(at <s>100</s> 80)");
+           "ia5-text(at 100 80) " REWORDED " message.html(at <s>100</s> 80)");
     EXPECT(TWO(alternative, TEXT(" "), TEXT("Order 7")), "ia5-text(Order 7)");
     EXPECT(TWO(alternative, TEXT("Yes"), TEXT("Oui")), "ia5-text(Yes) ia5-text(Oui)");
     EXPECT(TWO(alternative, TEXT("a"), LEAF("text/enriched", "<bold>a</bold>")), "ia5-text(a)");
@@ -188,6 +195,76 @@ static void an_alternative_goes_only_if_all_of_it_is_said(void **state)
     for (size_t i = 0; i < 20; i++)
         many = arena_printf(&rig->arena, "%s" NEXT(alternative) TEXT("%zu"), many, i);
     assert_int_equal(convert(rig, many).part_count, 21);
+}
+
+static void an_alternative_that_contradicts_is_kept(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(TWO(alternative, TEXT("We do not accept"), HTML("We do accept")),
+           "ia5-text(We do not accept) " REWORDED " message.html(We do accept)");
+    EXPECT(TWO(alternative, TEXT("x > 5"), HTML("x &lt; 5")),
+           "ia5-text(x > 5) " REWORDED " message.html(x &lt; 5)");
+    EXPECT(TWO(alternative, TEXT("Dose 103 units"), HTML("Dose 10<sup>3</sup> units")),
+           "ia5-text(Dose 103 units) " REWORDED " message.html(Dose 10<sup>3</sup> units)");
+    EXPECT(
+        TWO(alternative, TEXT("We pay"), HTML("We will not ever pay")),
+        "ia5-text(We pay) ia5-text(We will not ever pay\r\n) message.html(We will not ever pay)");
+}
+
+static void a_line_warns_of_numbers_that_depend_on_their_look(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(HTML("$19<small>99"),
+           "ia5-text($19 99\r\n\r\n[Numbers or signs may look different in this letter. The "
+           "attachment message.html shows them.]\r\n) message.html($19<small>99)");
+}
+
+static void our_files_give_way_to_those_of_the_sender(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(TWO(mixed, TEXT("OK 👍"), NAMED("Text.txt", "own")),
+           "ia5-text(OK ?\r\n[Some characters have been replaced. The exact text is in the "
+           "attachment text-2.txt.]\r\n) text-2.txt(OK 👍) Text.txt(own)");
+    EXPECT(TWO(mixed, HTML("a"), HTML("b") NEXT(mixed) NAMED("message-2.html", "c")),
+           "ia5-text(a\r\n) message.html(a) ia5-text(b\r\n) message-3.html(b) message-2.html(c)");
+}
+
+static void documents_get_a_text_and_data_stays_alone(void **state)
+{
+    struct rig *rig = *state;
+
+    EXPECT(NAMED("scan.pdf", "P"), NO_TEXT("the attachment scan.pdf") " scan.pdf(P)");
+    EXPECT(NAMED("Ü.pdf", "P"), NO_TEXT("an attachment") " Ü.pdf(P)");
+    EXPECT(TWO(mixed, IMAGE("i"), NAMED("a.doc", "D")),
+           NO_TEXT("the attachments part-2.gif, a.doc") " part-2.gif(i) a.doc(D)");
+    EXPECT(LEAF("application/edifact", "UNB"), "part-1.edi(UNB)");
+    EXPECT(TWO(mixed, NAMED("a.xml", "X"), NAMED("a.pdf", "P")), "a.xml(X) a.pdf(P)");
+    rig->settings.strict = true;
+    EXPECT(NAMED("scan.pdf", "P"), "scan.pdf(P)");
+}
+
+static void an_invitation_without_a_letter_says_what_when_and_where(void **state)
+{
+#define EVENT                                                                                      \
+    "BEGIN:VCALENDAR\r\nMETHOD:REQUEST\r\nBEGIN:VTIMEZONE\r\nDTSTART:16010101T030000\r\n"          \
+    "END:VTIMEZONE\r\nBEGIN:VEVENT\r\nSUMMARY;LANGUAGE=en:Tea\\, th\r\n en rum\r\n"                \
+    "DTSTART;TZID=Europe/Rome:20270101T100000\r\nDTEND:20270101T103000Z\r\n"                       \
+    "LOCATION;ALTREP=\"http://a\":Room 1\r\nBEGIN:VALARM\r\nSUMMARY:Ring\r\nEND:VALARM\r\n"        \
+    "END:VEVENT\r\nEND:VCALENDAR\r\n"
+    static const char summary[] =
+        "ia5-text(Invitation\r\nWhat: Tea, then rum\r\nStart: 2027-01-01 10:00 Europe/Rome\r\n"
+        "End: 2027-01-01 10:30 UTC\r\nWhere: Room 1\r\n\r\n[This mail has no text. The lines above "
+        "are from the attachment meeting.ics.]\r\n) meeting.ics(" EVENT ")";
+    struct rig *rig = *state;
+
+    EXPECT(LEAF("text/calendar", EVENT), summary);
+    EXPECT(TWO(alternative, TEXT("\r\n"),
+               HTML("<p></p>") NEXT(alternative) LEAF("text/calendar", EVENT)),
+           summary);
+    EXPECT(LEAF("text/calendar", ""), NO_TEXT("the calendar meeting.ics") " meeting.ics()");
 }
 
 static void html_may_name_its_own_character_set(void **state)
@@ -396,6 +473,11 @@ int main(void)
         RIG_TEST(attachments_take_the_form_that_is_set),
         RIG_TEST(one_alternative_is_read_and_no_file_lost),
         RIG_TEST(an_alternative_goes_only_if_all_of_it_is_said),
+        RIG_TEST(an_alternative_that_contradicts_is_kept),
+        RIG_TEST(a_line_warns_of_numbers_that_depend_on_their_look),
+        RIG_TEST(our_files_give_way_to_those_of_the_sender),
+        RIG_TEST(documents_get_a_text_and_data_stays_alone),
+        RIG_TEST(an_invitation_without_a_letter_says_what_when_and_where),
         RIG_TEST(html_may_name_its_own_character_set),
         RIG_TEST(a_doubtful_text_has_its_octets_with_it),
         RIG_TEST(data_keeps_its_octets),

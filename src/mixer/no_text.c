@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mixer/no_text.h"
+
+#define NO_TEXT "[This mail has no text, only "
+
+/* The line is IA5, which every user agent shows and no MTA converts. */
+static bool can_be_named(struct slice name)
+{
+    for (size_t i = 0; i < name.len; i++) {
+        if (name.p[i] < ' ' || name.p[i] > '~')
+            return false;
+    }
+    return name.len > 0;
+}
+
+const char *mixer_no_text_line(const struct slice names[MIXER_NAMED_FILES], size_t count,
+                               struct arena *arena)
+{
+    const char *list = "";
+    size_t named = 0;
+
+    for (; list && named < count && named < MIXER_NAMED_FILES && can_be_named(names[named]);
+         named++)
+        list = arena_printf(arena, "%s%s%.*s", list, named ? ", " : "", SLICE_ARG(names[named]));
+    if (!list)
+        return NULL;
+    if (!named && count == 1)
+        return NO_TEXT "an attachment.]\r\n";
+    if (!named)
+        return arena_printf(arena, NO_TEXT "%zu attachments.]\r\n", count);
+    if (named < count)
+        return arena_printf(arena, NO_TEXT "the attachments %s and %zu more.]\r\n", list,
+                            count - named);
+    return arena_printf(arena, NO_TEXT "the attachment%s %s.]\r\n", count > 1 ? "s" : "", list);
+}
