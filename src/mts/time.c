@@ -138,6 +138,14 @@ static bool is_valid(const struct civil *c)
            c->second <= 59;
 }
 
+/* Old programs put "19" before any two digits. Believing that would expire their mail at once. */
+static bool is_credible(int64_t year, int64_t now_ms)
+{
+    const int64_t last = civil_from_ms(now_ms).year + CENTURY_YEARS_AHEAD;
+
+    return year > last - 100 && year < last + 100;
+}
+
 bool mts_utctime_has_century(struct slice text)
 {
     size_t digits = 0;
@@ -163,7 +171,7 @@ int mts_utctime_parse(struct slice text, int64_t now_ms, int64_t *out)
     t.minute = two_digits(&c);
     t.second = read_seconds(&c);
     offset = read_zone(&c);
-    if (c.error || cursor_left(&c) != 0 || !is_valid(&t))
+    if (c.error || cursor_left(&c) != 0 || !is_valid(&t) || !is_credible(t.year, now_ms))
         return X4_ESYNTAX;
     *out = ((days_from_civil(t.year, t.month, t.day) * 24 + t.hour) * 60 + t.minute - offset) * 60;
     *out = (*out + t.second) * MS_PER_SECOND;
