@@ -68,3 +68,10 @@ int ipm_extended_to_1984(struct ipm_conversion *c, const struct ipm_located *x);
 void ipm_fields_to_1984(struct ipm_conversion *c, struct slice fields);
 /* The tag of the basic body part of this type; that of extended ones if there is none. */
 uint32_t ipm_basic_tag(enum ipm_extended type);
+
+/* ---- first_edition.c ------------------------------------------------------------------------- */
+
+/* Both give UTF-8. part: the TLV of a general text; any error but X4_ENOMEM: it is unreadable. */
+int ipm_first_edition_text(struct slice part, struct arena *arena, struct slice *out);
+/* names: the GraphicStrings of a file's pathname */
+int ipm_first_edition_path(const struct ber_list *names, struct arena *arena, struct slice *out);

@@ -16,7 +16,8 @@ static int put_edited(struct ipm_conversion *c, const struct ipm_element *elemen
                       int (*edit)(struct ipm_edit *e, struct slice in, struct buf *out),
                       struct buf *fields)
 {
-    struct ipm_edit e = {.arena = c->arena, .fields = fields};
+    struct ipm_edit e = {
+        .arena = c->arena, .first_edition = c->target.first_edition, .fields = fields};
     struct slice tlv;
     struct buf edited;
     int error;

@@ -328,7 +328,7 @@ static int drop_extensions(struct ipm_edit *e, const struct ber_tlv *tlv, struct
             !take_fields(e, extension.value))
             e->lost = true;
     }
-    if (slice_present(subject))
+    if (slice_present(subject) && !e->first_edition)
         take_subject(e, subject);
     return X4_OK;
 }
@@ -385,7 +385,10 @@ static int edit_information_types(struct ipm_edit *e, const struct ber_tlv *tlv,
 {
     static const struct rule rules[] = {{BER_CONTEXT(4), drop}, END_OF_RULES};
 
-    return edit_within(e, tlv, rules, out);
+    if (!e->first_edition)
+        return edit_within(e, tlv, rules, out);
+    buf_slice(out, tlv->raw);
+    return out->error;
 }
 
 /* Names that have to be there, and a content type by number: without them no envelope is shown. */

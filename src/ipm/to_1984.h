@@ -12,6 +12,7 @@
 
 struct ipm_edit {
     struct arena *arena;
+    bool first_edition; /* see struct ipm_target */
     bool lost;
     struct buf *fields; /* gets the RFC 822 header fields that a heading carried, a line each */
 };

@@ -136,11 +136,27 @@ static void obey(struct text_decoder *d, struct slice sequence)
     /* Announcers, revisions and sets of control characters change nothing that we keep. */
 }
 
+/* Release 0.2 had one upper half, and whatever did not designate G0, C0 or C1 replaced it. */
+static void obey_literally(struct text_decoder *d, struct slice sequence)
+{
+    const uint8_t target = sequence.p[0], next = sequence.p[1];
+    const uint8_t set_of_96 = target == '-' ? graphic_set_by_final(SET_96, next) : SET_UNKNOWN;
+
+    if (target == '(')
+        d->report.unknown_set |= !strchr("B@u", next);
+    else if (set_of_96 < CHARSET_COUNT || (target == ')' && next == 'v') ||
+             (target == '%' && strchr("@G", next)))
+        obey(d, sequence);
+    else if (target != '!' && target != '"')
+        designate(d, 1, SET_UNKNOWN);
+}
+
 static size_t take_escape(struct decoding *x, struct slice in)
 {
     size_t last = 1;
 
-    in = slice_sub(in, 0, TEXT_LOOKAHEAD);
+    if (!x->decoder->literal)
+        in = slice_sub(in, 0, TEXT_LOOKAHEAD);
     while (last < in.len && in.p[last] >= 0x20 && in.p[last] < 0x30)
         last++;
     if (last == in.len || in.p[last] < 0x30 || in.p[last] >= 0x7f) {
@@ -151,6 +167,8 @@ static size_t take_escape(struct decoding *x, struct slice in)
         obey_control(x, (uint8_t)(in.p[1] + C1_BY_ESCAPE));
     else if (last == 1)
         shift(&x->decoder->at, in.p[1]);
+    else if (x->decoder->literal)
+        obey_literally(x->decoder, slice_sub(in, 1, last));
     else
         obey(x->decoder, slice_sub(in, 1, last));
     return last + 1;

@@ -157,6 +157,23 @@ static void only_terms_of_the_last_release_spell_as_it_did(void **state)
     assert_slice(text_of(b, part_of(b, transfer(b, NULL))), SLICE_LIT("10^3"));
 }
 
+static void default_terms_have_an_edition_too(void **state)
+{
+    enum { DEFAULTS_IN_RELEASE_0_2 = 1 };
+    const struct ipm_message m = {.this_ipm.local = "1", .subject = "Счёт"};
+    struct bench *b = *state;
+    struct mta_out *out;
+    struct buf content;
+
+    assert_true(mta_terms_unpack(DEFAULTS_IN_RELEASE_0_2).first_edition);
+    buf_init(&content, LIMIT_ENVELOPE);
+    assert_int_equal(ipm_compose(&m, &content), X4_OK);
+    bench_submit(b, &to_bob, arena_adopt(&b->arena, &content));
+    out = open_copy(b, &(struct mta_peer){.to_p2 = true});
+    assert_non_null(slice_find(bench_octets(b, out), SLICE_LIT("Subject: =?UTF-8?B?")));
+    mta_out_sent(&out);
+}
+
 static void downgrading_is_among_the_terms(void **state)
 {
     struct bench *b = *state;
@@ -426,6 +443,7 @@ int main(void)
         TEST(a_deferred_message_stays_composed),
         TEST(a_copy_in_doubt_keeps_its_octets),
         TEST(only_terms_of_the_last_release_spell_as_it_did),
+        TEST(default_terms_have_an_edition_too),
         TEST(downgrading_is_among_the_terms),
         TEST(terms_end_with_the_doubt),
         TEST(old_terms_return_nothing),
