@@ -285,7 +285,7 @@ static bool stands(const struct buf *words, size_t at, unsigned place)
 
 /* In the same order, with only whole sentences and asides between them. Where a sentence turns out
  * to be another, the search goes on with the next. It gives up before it takes long. */
-static bool has_sentences(const struct buf *known, const struct buf *words)
+static bool has_sentences(const struct buf *known, const struct buf *words, bool with_asides)
 {
     enum { WORD = sizeof(uint64_t), PASSES = 8 };
     size_t at = 0, found = 0, sentence_at = 0, sentence = 0;
@@ -296,6 +296,10 @@ static bool has_sentences(const struct buf *known, const struct buf *words)
                 return true;
             sentence = found;
             sentence_at = at;
+        }
+        if (!with_asides && stands(words, found, IS_ASIDE)) {
+            found += WORD;
+            continue;
         }
         if (at < known->len && found < words->len && !compare(known->p + at, words->p + found)) {
             found += WORD;
@@ -342,7 +346,7 @@ static int count_unknown(const struct buf *list, const struct buf *known, size_t
 int mime_wording_compare(const struct mime_wording *text, const struct mime_wording *known,
                          struct mime_news *out)
 {
-    const bool in_order = has_sentences(&known->words, &text->words);
+    const bool in_order = has_sentences(&known->words, &text->words, true);
     size_t links = 0;
     int error = X4_OK;
 
@@ -351,7 +355,7 @@ int mime_wording_compare(const struct mime_wording *text, const struct mime_word
         error = count_unknown(&text->words, &known->words, &out->words);
     if (!error && !is_within(&text->links, &known->links)) /* they may be listed at the end */
         error = count_unknown(&text->links, &known->links, &links);
-    out->is_reworded = !in_order;
+    out->is_reworded = !in_order && !has_sentences(&known->words, &text->words, false);
     out->any = text->is_partial || !in_order || links;
     return error;
 }

@@ -21,8 +21,8 @@ struct mime_wording {
 /* What a text has beyond another one. */
 struct mime_news {
     size_t words, of_words;
-    bool is_reworded; /* also if it has the same words in other sentences */
-    bool any;         /* or a link, or what has not been read */
+    bool is_reworded; /* its sentences differ, not only what is in brackets, such as pictures */
+    bool any;         /* also a link, or what has not been read */
 };
 
 void mime_wording_init(struct mime_wording *w);

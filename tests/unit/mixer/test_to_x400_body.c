@@ -203,6 +203,8 @@ static void an_alternative_that_contradicts_is_kept(void **state)
 
     EXPECT(TWO(alternative, TEXT("We do not accept"), HTML("We do accept")),
            "ia5-text(We do not accept) " REWORDED " message.html(We do accept)");
+    EXPECT(TWO(alternative, TEXT("We pay now"), HTML("<img alt=Logo>We pay now")),
+           "ia5-text(We pay now) " HAS_MORE " message.html(<img alt=Logo>We pay now)");
     EXPECT(TWO(alternative, TEXT("x > 5"), HTML("x &lt; 5")),
            "ia5-text(x > 5) " REWORDED " message.html(x &lt; 5)");
     EXPECT(TWO(alternative, TEXT("Dose 103 units"), HTML("Dose 10<sup>3</sup> units")),
