@@ -192,6 +192,7 @@ static int make_prefix(struct mta_work *w, const struct mta_peer *peer, struct m
             !made_here && (peer->trace_withheld || !mts_trace_ends_with(trace, &peer->own->gdi)),
         .add_internal = !made_here,
         .internal = peer->internal_trace,
+        .first_edition = o->terms && mta_terms_unpack(o->terms).first_edition,
         .recipients = w->recipients.index,
         .recipient_count = w->recipients.count,
         .drop_others = drops_others(env ? mta_work_abridged(w) : NULL, peer),

@@ -5,7 +5,7 @@
 
 /* Stores have this layout. 0: the item is a report, or older than terms. */
 enum { KNOWN = 1, DOWNGRADE_SHIFT = 1, DOWNGRADE_MASK = 3, FORMS_SHIFT = 3, SETS_SHIFT = 8 };
-/* Texts and type 2 are made as they are today. Release 0.2 stored its terms without this. */
+/* Copies are made as they are today. Release 0.2 stored its terms without this. */
 enum { SECOND_EDITION = 1 << 30 };
 
 /* Reading a connector's attributes costs too much to do it for each message. */
@@ -29,9 +29,7 @@ uint32_t mta_terms_for(const struct mta_work *w, struct mta_queue *queue)
         return 0;
     if (takes.convert_relayed || w->next_history.composed)
         terms |= takes.refused_forms << FORMS_SHIFT | takes.refused_sets << SETS_SHIFT;
-    if (terms >> FORMS_SHIFT || takes.downgrade != MTA_DOWNGRADE_NEVER)
-        terms |= SECOND_EDITION;
-    return terms;
+    return terms | SECOND_EDITION;
 }
 
 uint32_t mta_terms_of(const struct mta_work *w)

@@ -16,7 +16,7 @@ static bool is_eventful(const struct mts_passage *p)
 static int plain_1984(struct p1_editor *e, struct mts_trace_element *t)
 {
     struct mts_eits *eits = t->info.converted_eits;
-    bool extended = eits && eits->extended.items;
+    bool extended = eits && p1_1984_has_extended(e, eits);
 
     if (!extended && !slice_present(t->info.other_actions.octets))
         return X4_OK;
@@ -221,7 +221,7 @@ static int edit_internal_value(struct p1_editor *e, const struct ber_tlv *value,
  * the next MTA would take us for PP. */
 static int edit_internal_type(struct p1_editor *e, const struct ber_tlv *type, struct buf *out)
 {
-    if (e->relay->internal == P1_INTERNAL_ALL)
+    if (e->relay->internal == P1_INTERNAL_ALL && !e->relay->first_edition)
         return p1_put_standard_type(e, type, out);
     buf_slice(out, type->raw);
     return out->error;

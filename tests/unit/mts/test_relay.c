@@ -348,6 +348,20 @@ static const struct {
     {P1_INTERNAL_NONE, true, MTS_REDIRECTED, ""},
 };
 
+static void the_first_edition_keeps_the_tag_of_pp(void **state)
+{
+    struct fixture *f = *state;
+    struct scene *s = scene(f);
+    const struct slice stored = message(f, internal), explicit = ber_text(&f->arena, "a003020126");
+
+    s->relay.internal = P1_INTERNAL_ALL;
+    assert_int_equal(relay_error(f, s, stored), X4_OK);
+    assert_null(slice_find(buf_view(&f->out), explicit));
+    s->relay.first_edition = true;
+    assert_int_equal(relay_error(f, s, stored), X4_OK);
+    assert_non_null(slice_find(buf_view(&f->out), explicit));
+}
+
 static void internal_trace_leaves_as_the_policy_says(void **state)
 {
     struct fixture *f = *state;
@@ -605,6 +619,7 @@ int main(void)
         TEST(reroutes_are_told),
         TEST(missing_trace_is_repaired),
         TEST(full_trace_is_an_error),
+        TEST(the_first_edition_keeps_the_tag_of_pp),
         TEST(internal_trace_leaves_as_the_policy_says),
         TEST(extension_type_of_1991_stays_as_it_came),
         TEST(internal_trace_of_our_domain_gets_the_type_of_x411),
