@@ -98,9 +98,8 @@ struct mixer_transaction {
     const char *message_id; /* with < > */
 };
 
-/* One transaction after the other: begin, write..., end. The data are lines that end in CRLF,
- * of 7 bits unless the envelope says otherwise; dots are not doubled. complete false: forget this
- * transaction, the outcomes say why. */
+/* One transaction after the other: begin, write..., end. The data are 7-bit lines that end in CRLF;
+ * dots are not doubled. complete false: forget this transaction, the outcomes say why. */
 struct mixer_mail_sink {
     int (*begin)(void *ctx, const struct mixer_transaction *transaction);
     int (*write)(void *ctx, struct slice data);

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """OpenSSL verifies signed mail in the mailbox, and after a deputy has sent it back to the Internet."""
+import email
 import subprocess
 
 import pytest
@@ -23,7 +24,6 @@ def test_a_signature_holds_on_both_sides(crossing, tmp_path):
     openssl('req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes',
             '-subj', f'/emailAddress={SENDER}', '-keyout', 'eve.key', '-out', 'eve.pem')
     x = crossing()
-    x.server.offers.append('8BITMIME')
     x.mta.ctl('set', 'bob', f'deputy={x.x400("zoe")}')
     cases = [(SEVEN_BIT, []), (EIGHT_BIT, []), (SEVEN_BIT, ['-nodetach']),
              (EIGHT_BIT, ['-nodetach', '-stream'])]
@@ -39,5 +39,9 @@ def test_a_signature_holds_on_both_sides(crossing, tmp_path):
         assert verified(saved.read_bytes(), 'DER' if opaque else 'SMIME') == content
 
         back = x.wait_mails(count)[-1].data
-        assert back.isascii() == (content == SEVEN_BIT or bool(opaque))
+        assert back.isascii()
+        if content == EIGHT_BIT and not opaque:
+            attached = email.message_from_bytes(back).get_payload()[-1]
+            assert attached.get_filename() == 'signed.eml'
+            back = attached.get_payload(decode=True)
         assert verified(back) == content

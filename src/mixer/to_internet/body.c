@@ -114,25 +114,13 @@ static struct slice doubtful_strings(struct draft *d, const struct ipm_opened *i
     return kept;
 }
 
-/* Whatever encloses a body of 8 bits has to say so too (RFC 2045 6.4). type_end: of its
- * Content-Type, before the line end. */
-static void label_8bit(struct draft *d, size_t type_end)
-{
-    buf_text(&d->value, "\r\nContent-Transfer-Encoding: 8bit");
-    draft_insert(d, type_end);
-}
-
 static void put_body_and_strings(struct draft *d, const struct draft_message *message,
                                  const struct ipm_source *strings)
 {
     const unsigned multipart = draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE);
-    const size_t type_end = d->text.len - strlen("\r\n");
-    const unsigned eight_bit = d->eight_bit;
 
     draft_next_part(d, multipart);
     put_body(d, message);
-    if (d->eight_bit > eight_bit)
-        label_8bit(d, type_end);
     draft_next_part(d, multipart);
     mime_put_text_part(&d->text, "text/plain", SLICE_LIT(STRINGS_IN_DOUBT "\r\n"));
     draft_next_part(d, multipart);
@@ -185,8 +173,6 @@ static bool is_converted(struct draft *d, int error)
 
 static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
 {
-    const size_t type_end = d->text.len + strlen("Content-Type: message/rfc822");
-    const unsigned eight_bit = d->eight_bit;
     struct draft_message message;
 
     if (!draft_open(d, &part->data, &message))
@@ -203,8 +189,6 @@ static bool put_forwarded(struct draft *d, const struct ipm_opened_part *part)
     d->depth++;
     draft_message(d, &message);
     d->depth--;
-    if (d->eight_bit > eight_bit)
-        label_8bit(d, type_end);
     return true;
 }
 
@@ -226,6 +210,10 @@ static void put_part(struct draft *d, const struct draft_part *planned)
 
     if (!draft_ok(d, ++d->parts > LIMIT_MIME_PARTS ? X4_ELIMIT : X4_OK))
         return;
+    if (planned->is_pointer) {
+        draft_point_to_signed(d, part);
+        return;
+    }
     if (planned->is_original) {
         draft_original(d, planned);
         return;
@@ -310,8 +298,7 @@ static void put_multipart(struct draft *d, const struct draft_message *message,
 {
     const struct slice parameters = carried_parameters(message);
     const unsigned multipart = draft_begin_multipart(d, subtype, parameters);
-    const unsigned eight_bit = d->eight_bit;
-    size_t type_end = d->text.len - strlen("\r\n");
+    const size_t type_end = d->text.len - strlen("\r\n");
 
     for (size_t i = 0; i < count && !d->error; i++) {
         size_t part_place;
@@ -319,16 +306,10 @@ static void put_multipart(struct draft *d, const struct draft_message *message,
         draft_next_part(d, multipart);
         part_place = d->text.len;
         put_part(d, &parts[i]);
-        if (!parameters.len && add_type_parameter(d, subtype, i, part_place)) {
-            const size_t added = d->value.len;
-
+        if (!parameters.len && add_type_parameter(d, subtype, i, part_place))
             draft_insert(d, type_end);
-            type_end += added;
-        }
     }
     draft_end_multipart(d, multipart);
-    if (d->eight_bit > eight_bit)
-        label_8bit(d, type_end);
 }
 
 /* Where it is among the parts of a body that begins with a letter; 0: there is none. */
@@ -350,9 +331,7 @@ static void put_with_invitation(struct draft *d, const struct draft_message *mes
 {
     const size_t invitation = find_invitation(parts, count);
     const struct draft_part pair[] = {parts[0], parts[invitation]};
-    const unsigned eight_bit = d->eight_bit;
     const unsigned mixed = count > 2 ? draft_begin_multipart(d, SLICE_LIT("mixed"), SLICE_NONE) : 0;
-    const size_t type_end = d->text.len - strlen("\r\n");
 
     if (mixed)
         draft_next_part(d, mixed);
@@ -366,8 +345,6 @@ static void put_with_invitation(struct draft *d, const struct draft_message *mes
         }
     }
     draft_end_multipart(d, mixed);
-    if (d->eight_bit > eight_bit)
-        label_8bit(d, type_end);
 }
 
 static bool is_digest(const struct ipm_opened *ipm)

@@ -170,7 +170,6 @@ static struct smtp_envelope envelope_of(struct draft *d, const char *originator)
     const struct ber_list lists = draft_history(d, &e->extensions, MTS_EXT_DL_EXPANSION_HISTORY);
     struct smtp_envelope made = {
         .reverse_path = originator,
-        .eight_bit = d->eight_bit > 0,
         .ret = ber_bit(&e->indicators, MTS_CONTENT_RETURN_REQUEST) ? SMTP_RET_FULL : SMTP_RET_HDRS,
         .has_priority = e->priority == MTS_URGENT || e->priority == MTS_NON_URGENT,
     };

@@ -17,9 +17,8 @@ struct draft_body {
     struct ipm_source source;
     uint64_t from; /* what is before it in the source is left out */
     enum transfer_encoding encoding;
-    bool is_text;     /* its line ends become CR LF */
-    bool may_be_8bit; /* it is signed, and so cannot be encoded */
-    size_t place;     /* in the draft's text */
+    bool is_text; /* its line ends become CR LF */
+    size_t place; /* in the draft's text */
     struct draft_body *next;
 };
 
@@ -44,7 +43,6 @@ struct draft {
     const char *message_id;
     char delimiter[32]; /* what all our boundary lines begin with */
     unsigned parts, multiparts, open_multiparts, depth;
-    unsigned eight_bit; /* bodies that are, which takes 8BITMIME */
 };
 
 /* ---- draft.c --------------------------------------------------------------------------------- */
@@ -153,11 +151,13 @@ struct draft_part {
     const struct ipm_opened_part *part;
     size_t number; /* in the body, 1 the first */
     bool is_original;
+    bool is_pointer; /* not the part, but a line that tells of it */
     enum mixer_original_kind kind;
 };
 /* Those of a body, without renditions whose original is there. */
 const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count);
 void draft_original(struct draft *d, const struct draft_part *original);
+void draft_point_to_signed(struct draft *d, const struct ipm_opened_part *file);
 
 /* text.c */
 bool draft_text_begins(struct draft *d, const struct ipm_opened_part *part, const char *beginning);

@@ -7,8 +7,7 @@
 /* false: it cannot be sent as it is, and nothing is written. */
 static bool put_entity(struct draft *d, const struct ipm_opened_part *part)
 {
-    /* A content that a report returns has no envelope to announce 8 bits. */
-    struct draft_body body = {.source = part->data, .may_be_8bit = d->envelope != NULL};
+    struct draft_body body = {.source = part->data};
     struct mime_lines lines = {0};
     struct carried fields;
 
@@ -23,14 +22,12 @@ static bool entity_fits(struct draft *d, const struct ipm_opened_part *part)
 {
     const size_t len = d->text.len, header_place = d->header_place;
     struct draft_body **const last_body = d->last_body;
-    const unsigned eight_bit = d->eight_bit;
     bool fits;
 
     d->header_place = len;
     fits = put_entity(d, part);
     d->text.len = len;
     d->header_place = header_place;
-    d->eight_bit = eight_bit;
     d->last_body = last_body;
     *last_body = NULL;
     return fits;
@@ -68,12 +65,23 @@ static bool claim_holds(struct draft *d, const struct ipm_opened_part *part,
            (claim->kind != MIXER_WAS_ENTITY || entity_fits(d, part));
 }
 
+static bool is_signed_entity(struct draft *d, const struct ipm_opened_part *file)
+{
+    struct carried fields;
+    const char *type;
+
+    carried_read(d, &file->data, &fields);
+    type = draft_media_type(d, carried_find(&fields, "content-type"));
+    return type && mime_name_in(type, "multipart/signed");
+}
+
 /* From the end, since the rendition of signed mail has originals of its own. No part is digested
  * twice, whatever is claimed. */
 const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *ipm, size_t *count)
 {
-    struct draft_part *parts = draft_array(d, ipm->part_count + 1, sizeof(*parts));
-    size_t first = ipm->part_count, unclaimed = ipm->part_count;
+    const size_t room = 2 * ipm->part_count; /* each may have a pointer */
+    struct draft_part *parts = draft_array(d, room + 1, sizeof(*parts));
+    size_t first = room, unclaimed = ipm->part_count;
 
     for (size_t i = ipm->part_count; parts && i-- > 0;) {
         struct draft_part part = {.part = &ipm->parts[i], .number = i + 1};
@@ -90,9 +98,23 @@ const struct draft_part *draft_parts(struct draft *d, const struct ipm_opened *i
             i = unclaimed;
         }
         parts[--first] = part;
+        if (!part.is_original && part.kind == MIXER_WAS_ENTITY && is_signed_entity(d, part.part))
+            parts[--first] = (struct draft_part){.part = part.part, .is_pointer = true};
     }
-    *count = ipm->part_count - first;
+    *count = room - first;
     return parts ? parts + first : NULL;
+}
+
+/* No mail program sees a signature in the parts before it. */
+void draft_point_to_signed(struct draft *d, const struct ipm_opened_part *file)
+{
+    const struct slice name = file->about.name;
+    const char *line = arena_printf(
+        d->m->arena, "[This mail was signed. Only the attachment %.*s can be verified.]\r\n",
+        SLICE_ARG(mime_is_token(name) ? name : SLICE_LIT("that follows")));
+
+    if (draft_ok(d, line ? X4_OK : X4_ENOMEM))
+        mime_put_text_part(&d->text, "text/plain", slice_str(line));
 }
 
 /* A text had no name, or it would not have been rendered. */

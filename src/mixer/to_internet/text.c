@@ -78,22 +78,17 @@ bool draft_entity(struct draft *d, const struct carried *fields, struct draft_bo
         (encoded && !mime_name_in(encoding, "base64|quoted-printable")))
         return false;
     draft_survey(d, &body, &lines);
-    if ((lines.beyond_ascii && (encoded || !body.may_be_8bit)) || lines.too_long ||
-        lines.has_delimiter)
+    if (lines.beyond_ascii || lines.too_long || lines.has_delimiter)
         return false;
     mime_put_field(&d->text, "Content-Type", type);
     carried_put_part_fields(d, fields);
-    draft_field(d, "Content-Transfer-Encoding",
-                encoded              ? encoding
-                : lines.beyond_ascii ? "8bit"
-                                     : NULL);
+    draft_field(d, "Content-Transfer-Encoding", encoded ? encoding : NULL);
     buf_text(&d->text, "\r\n");
     if (!within_limits(d, slice_from(buf_view(&d->text), before), &body)) {
         d->text.len = before;
         return false;
     }
     body.is_text = true;
-    d->eight_bit += lines.beyond_ascii > 0;
     draft_add_body(d, body);
     if (lines.column && !d->open_multiparts)
         buf_text(&d->text, "\r\n");

@@ -267,7 +267,7 @@ static int write_mail(void *ctx, struct slice data)
     return rig->data.error;
 }
 
-static bool is_in_lines(struct slice data, bool eight_bit)
+static bool is_in_lines(struct slice data)
 {
     size_t column = 0;
 
@@ -275,8 +275,7 @@ static bool is_in_lines(struct slice data, bool eight_bit)
         const uint8_t c = data.p[i];
 
         column = c == '\n' ? 0 : column + 1;
-        if (c == 0 || (c > 127 && !eight_bit) || column > 999 ||
-            (c == '\n') != (i > 0 && data.p[i - 1] == '\r'))
+        if (c == 0 || c > 127 || column > 999 || (c == '\n') != (i > 0 && data.p[i - 1] == '\r'))
             return false;
     }
     return column == 0;
@@ -287,7 +286,7 @@ static int end_mail(void *ctx, bool complete)
     struct rig *rig = ctx;
 
     if (complete) {
-        assert(is_in_lines(buf_view(&rig->data), rig->mails[rig->mail_count].envelope.eight_bit));
+        assert(is_in_lines(buf_view(&rig->data)));
         rig->mails[rig->mail_count++].data = rig_keep(rig, &rig->data);
     }
     return X4_OK;

@@ -183,7 +183,7 @@ static void a_letter_leaves_as_it_came(void **state)
         TYPED("text/calendar; method=REQUEST", "BEGIN:VEVENT\r\nSUMMARY:Tea\r\n"),
         TYPED("application/pdf; name=scan.pdf", "P"),
         SIGNED(TYPED("application/pdf; name=scan.pdf", "P")),
-        SIGNED(TYPED("text/plain; charset=utf-8", "Grüße  \r\nFrom me\r\n.")),
+        SIGNED(TYPED("text/plain", "Regards  \r\nFrom me\r\n.")),
         SIGNED(TYPED("text/html;  charset=utf-8", "&#27880; ")),
         TYPED("multipart/mixed; boundary=b",
               "--b\r\n" SIGNED("\r\na") "\r\n--b\r\n\r\nfooter\r\n--b\r\n" TYPED(
@@ -221,23 +221,22 @@ static const struct mime_entity *there_and_back(struct rig *rig, const char *bod
     return to_internet(rig, rig->apdus->content);
 }
 
-static void only_signed_mail_leaves_with_8_bits(void **state)
+static void mail_signed_with_8_bits_leaves_as_a_file(void **state)
 {
-#define GREETING SIGNED(TYPED("text/plain; charset=utf-8", "Grüße"))
+#define GREETING      SIGNED(TYPED("text/plain; charset=utf-8", "Grüße"))
+#define POINTER(name) "[This mail was signed. Only the attachment " name " can be verified.]\r\n"
     struct rig *rig = *state;
-    const struct mime_entity *part = there_and_back(
-        rig, MULTIPART("mixed", "\r\nSee", TYPED("message/rfc822", PEOPLE GREETING)));
+    const struct mime_entity *mail = there_and_back(rig, GREETING);
+    const struct mime_entity *file = &mail->parts[mail->part_count - 1];
 
-    assert_true(rig->mails->envelope.eight_bit);
-    expect_field(part, "Content-Transfer-Encoding", "8bit");
-    expect_field(&part->parts[1], "Content-Transfer-Encoding", "8bit");
-    part = part->parts[1].parts;
-    expect_field(part, "Content-Transfer-Encoding", "8bit");
-    assert_string_equal(part->type.value, "multipart/signed");
-    there_and_back(rig, MULTIPART("mixed", "\r\nGrüße", SIGNED("\r\nHello")));
-    assert_false(rig->mails->envelope.eight_bit);
+    expect_text(rig_read(rig, &mail->parts[0].text), "Grüße");
+    expect_text(rig_read(rig, &file[-1].text), POINTER("signed.eml"));
+    assert_string_equal(mime_file_name(file), "signed.eml");
+    assert_non_null(slice_find(rig_read(rig, &file->body), SLICE_LIT(GREETING)));
     rig->settings.keep_signed = true;
-    assert_string_equal(there_and_back(rig, GREETING)->type.value, "multipart/signed");
+    mail = there_and_back(rig, GREETING);
+    assert_int_equal(mail->part_count, 2);
+    expect_text(rig_read(rig, &mail->parts[0].text), POINTER("message.eml"));
 }
 
 static void an_invitation_leaves_as_an_alternative(void **state)
@@ -558,7 +557,7 @@ int main(void)
         RIG_TEST(lines_of_any_length_come_back),
         RIG_TEST(a_strict_gateway_keeps_the_structure),
         RIG_TEST(a_letter_leaves_as_it_came),
-        RIG_TEST(only_signed_mail_leaves_with_8_bits),
+        RIG_TEST(mail_signed_with_8_bits_leaves_as_a_file),
         RIG_TEST(an_invitation_leaves_as_an_alternative),
         RIG_TEST(the_remark_on_an_alternative_stays_behind),
         RIG_TEST(an_edited_rendition_is_not_left_out),
