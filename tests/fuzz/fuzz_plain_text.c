@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needs: dep_lib_mime */
-/* words: src/mime/html.c src/mime/html_style.c src/mime/html_token.c */
-/* Any octets as HTML, enriched and flowed text. None fails; HTML gives lines of UTF-8 without
- * controls, and a text says nothing beyond itself. */
+/* words: src/mime/html_element.c src/mime/html_style.c src/mime/calendar.c */
+/* Any octets as HTML, a calendar, enriched and flowed text. None fails; HTML gives lines of UTF-8
+ * without controls, and a text says nothing beyond itself. */
+#include "mime/calendar.h"
 #include "mime/enriched.h"
 #include "mime/flowed.h"
 #include "mime/html.h"
@@ -23,7 +24,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct mime_news news;
     struct arena arena;
 
-    arena_init(&arena, 2 * MIME_HTML_TEXT_MAX + 4 * size);
+    arena_init(&arena, 2 * MIME_HTML_TEXT_MAX + 5 * size);
     if (mime_html_to_text(&source, &arena, &html) || !utf8_valid(html.text))
         abort();
     text = html.text;
@@ -40,6 +41,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     if (mime_unflow(&source, size % 2, &arena, &source) ||
         ipm_source_load(&source, 2 * size + 2, &arena, &text))
+        abort();
+    source = ipm_source_of(&in);
+    if (mime_calendar_summary(&source, &arena, &text))
         abort();
     arena_free(&arena);
     return 0;

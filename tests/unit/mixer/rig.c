@@ -320,15 +320,27 @@ void rig_set_alias(struct rig *rig, const char *internet, const char *x400)
     set_lines(rig, lines, 2);
 }
 
+/* Reading the tables takes as long as a conversion, which a fuzzer would feel. */
+static struct address_map *usual_map(struct rig *rig)
+{
+    static struct address_map *map;
+
+    if (!map) {
+        set_lines(rig, NULL, 0);
+        map = rig->map;
+        rig->map = NULL;
+    }
+    return map;
+}
+
 struct rig *rig_new(void)
 {
     struct rig *rig = calloc(1, sizeof(*rig));
 
     assert(rig);
     arena_init(&rig->arena, ROOM);
-    rig_set_line(rig, ADDRESS_TABLES, NULL);
     rig->settings = (struct mixer_settings){
-        .map = rig->map,
+        .map = usual_map(rig),
         .domain = RIG_DOMAIN,
         .own = {mts_gdi_make("XA", "NetOne", "Acme"), SLICE_LIT("x400gw")},
     };
