@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 enum { TOKEN_MAX = 5 * HTML_VALUE_MAX }; /* octets of text that one token makes */
+enum { RULES_AS_A_TAG = 512 };           /* trying so many takes about as long as reading one */
 
 static void put_edge(struct layout *l, const struct open_element *o, bool opening)
 {
@@ -82,12 +83,15 @@ static void read_style(struct layout *l, const struct open_element *o, unsigned 
     const unsigned own = o->element->traits |
                          (slice_present(attribute(l, HTML_HIDDEN)) ? HTML_UNDISPLAYED : 0) |
                          (attribute_is(l, HTML_DIR, "rtl") ? HTML_RIGHT_TO_LEFT : 0);
+    size_t tried;
 
     l->style = (struct html_style){
         .traits = own | (inherited & (HTML_INVISIBLE | HTML_KEEPS_BLANKS | HTML_FONTS))};
     if (strcmp(l->reader.name, "font") == 0)
         html_style_font(attribute(l, HTML_FACE), attribute(l, HTML_SIZE), &l->style);
-    html_sheet_apply(&l->sheet, o->tag, attribute(l, HTML_CLASS), attribute(l, HTML_ID), &l->style);
+    tried = html_sheet_apply(&l->sheet, o->tag, attribute(l, HTML_CLASS), attribute(l, HTML_ID),
+                             &l->style);
+    l->reader.effort += tried / RULES_AS_A_TAG;
     html_style_read(attribute(l, HTML_STYLE), &l->style);
     /* Blocks get letters of no size to close the gaps between their parts, which set it again. */
     if (o->element->rank != PHRASE)

@@ -356,16 +356,18 @@ static void apply(const struct html_sheet *sheet, struct html_rule wanted, struc
     }
 }
 
-void html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
-                      struct slice id, struct html_style *style)
+size_t html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
+                        struct slice id, struct html_style *style)
 {
     struct slice class;
+    size_t i = 0;
 
     if (sheet->has_more && (classes.len || id.len))
         style->traits |= HTML_UNUSUAL;
     apply(sheet, (struct html_rule){.tag = tag}, style);
-    for (size_t i = 0; i < CLASSES_MAX && (class = take_word(&classes)).len; i++)
+    for (; i < CLASSES_MAX && (class = take_word(&classes)).len; i++)
         apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(class)}, style);
     if (id.len)
         apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(id), .is_id = true}, style);
+    return sheet->count * (1 + i + (id.len > 0));
 }

@@ -58,5 +58,6 @@ void html_style_font(struct slice face, struct slice size, struct html_style *st
 /* The same for two elements only if their letters have the same size. */
 uint64_t html_style_size(const struct html_style *style, uint64_t of_parent);
 void html_sheet_read(struct slice css, struct html_sheet *sheet);
-void html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
-                      struct slice id, struct html_style *style);
+/* Returns how often it went through a rule. */
+size_t html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
+                        struct slice id, struct html_style *style);

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "mixer/no_text.h"
 
-#define NO_TEXT "[This mail has no text, only "
-
 /* The line is IA5, which every user agent shows and no MTA converts. */
 static bool can_be_named(struct slice name)
 {
@@ -25,11 +23,12 @@ const char *mixer_no_text_line(const struct slice names[MIXER_NAMED_FILES], size
     if (!list)
         return NULL;
     if (!named && count == 1)
-        return NO_TEXT "an attachment.]\r\n";
+        return MIXER_NO_TEXT "an attachment.]\r\n";
     if (!named)
-        return arena_printf(arena, NO_TEXT "%zu attachments.]\r\n", count);
+        return arena_printf(arena, MIXER_NO_TEXT "%zu attachments.]\r\n", count);
     if (named < count)
-        return arena_printf(arena, NO_TEXT "the attachments %s and %zu more.]\r\n", list,
+        return arena_printf(arena, MIXER_NO_TEXT "the attachments %s and %zu more.]\r\n", list,
                             count - named);
-    return arena_printf(arena, NO_TEXT "the attachment%s %s.]\r\n", count > 1 ? "s" : "", list);
+    return arena_printf(arena, MIXER_NO_TEXT "the attachment%s %s.]\r\n", count > 1 ? "s" : "",
+                        list);
 }

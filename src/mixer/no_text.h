@@ -7,6 +7,7 @@
 #include "base/arena.h"
 #include "base/slice.h"
 
+#define MIXER_NO_TEXT "[This mail has no text, only " /* how the line begins */
 enum { MIXER_NAMED_FILES = 3 };
 
 /* names: of the first of count files; empty where one has none. With CR LF; NULL: out of memory. */

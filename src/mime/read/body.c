@@ -201,13 +201,25 @@ static const char *label_of(struct mime_reader *r, const struct mime_entity *lea
     return own ? own : label;
 }
 
-/* Blank lines and stray boundaries say nothing. */
-static bool has_words(struct mime_reader *r, const struct ipm_source *text)
+/* Of the multipart, or what looks like that of another one. "--Jane" does not. */
+static bool is_delimiter(const char *line, const char *boundary)
+{
+    if (!g_str_has_prefix(line, "--"))
+        return false;
+    line += strlen("--");
+    if (boundary && g_str_has_prefix(line, boundary) &&
+        !line[strlen(boundary) + strspn(line + strlen(boundary), "-")])
+        return true;
+    return !strpbrk(line, " :@") && (strpbrk(line, "0123456789=_") || g_str_has_suffix(line, "--"));
+}
+
+/* Blank lines and stray delimiters say nothing. */
+static bool has_words(struct mime_reader *r, const struct ipm_source *text, const char *boundary)
 {
     struct mime_lines_in l = {.source = text};
 
     while (mime_next_line(&l)) {
-        const bool is_boundary = mime_line_begins(&l, "--") && !strchr(g_strchomp(l.text), ' ');
+        const bool is_boundary = is_delimiter(g_strchomp(l.text), boundary);
 
         for (const char *c = l.text; *c && !is_boundary; c++) {
             if (g_ascii_isalnum(*c) || (uint8_t)*c >= 0x80)
@@ -218,10 +230,11 @@ static bool has_words(struct mime_reader *r, const struct ipm_source *text)
     return false;
 }
 
-const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets)
+const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets,
+                                                const char *boundary)
 {
     struct mime_entity *text =
-        !r->error && has_words(r, &octets) ? reader_alloc(r, 1, sizeof(*text)) : NULL;
+        !r->error && has_words(r, &octets, boundary) ? reader_alloc(r, 1, sizeof(*text)) : NULL;
 
     if (!text)
         return NULL;
@@ -251,7 +264,7 @@ void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
         measure(body, &leaf->body, NULL);
     if (!r->error && encoding == GMIME_CONTENT_ENCODING_BASE64 && r->decoder->footer)
         *(takes_footer(leaf) ? &leaf->footer : &leaf->epilogue) = mime_reader_afterword(
-            r, mime_reader_run(r, &leaf->encoded, r->decoder->footer, leaf->encoded.len));
+            r, mime_reader_run(r, &leaf->encoded, r->decoder->footer, leaf->encoded.len), NULL);
     if (!mime_is(leaf, "text/*|message/*"))
         return;
     body.is_text = true;

@@ -149,7 +149,8 @@ static void read_epilogue(struct mime_reader *r, GMimeObject *object, struct mim
     struct slice copy;
 
     if (text_trim(octets).len && mime_reader_load(r, &source, &copy))
-        out->epilogue = mime_reader_afterword(r, source);
+        out->epilogue =
+            mime_reader_afterword(r, source, mime_label_parameter(&out->type, "boundary"));
 }
 
 static void read_multipart(struct mime_reader *r, GMimeObject *object,

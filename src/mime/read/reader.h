@@ -93,8 +93,10 @@ struct ipm_source mime_reader_run(struct mime_reader *r, const struct ipm_source
                                   uint64_t from, uint64_t to);
 void mime_reader_body(struct mime_reader *r, GMimeContentEncoding encoding,
                       struct mime_entity *leaf);
-/* An epilogue or a footer, as a plain text; NULL: it has no words. */
-const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets);
+/* An epilogue or a footer, as a plain text; NULL: it has no words. boundary: of the multipart that
+ * it follows, or NULL. */
+const struct mime_entity *mime_reader_afterword(struct mime_reader *r, struct ipm_source octets,
+                                                const char *boundary);
 void mime_decoder_free(struct mime_decoder **decoder);
 
 /* transfer.c. Both decode in place, and return the new length. *len becomes what was taken: if more

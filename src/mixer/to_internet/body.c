@@ -49,7 +49,8 @@ static void drop_no_text_line(struct draft *d, struct ipm_opened *ipm)
     struct slice names[MIXER_NAMED_FILES] = {{0}}, line;
     uint8_t room[MIME_LINE_MAX];
 
-    if (ipm->part_count < 2 || !draft_text_begins(d, ipm->parts, "[This mail has no text"))
+    if (ipm->part_count < 2 || !ipm_was_mail(ipm) ||
+        !draft_text_begins(d, ipm->parts, MIXER_NO_TEXT))
         return;
     for (size_t i = 0; i + 1 < ipm->part_count && i < MIXER_NAMED_FILES; i++)
         names[i] = ipm->parts[i + 1].about.name;

@@ -302,12 +302,19 @@ static void add_protected(struct body *b, const struct mime_entity *entity)
         inbound_add_remark(in, TOO_LARGE, &b->parts);
 }
 
+/* The way back makes it an alternative to the first text, so it must have been that. */
+static bool is_invitation(const struct body *b, const struct mime_entity *leaf)
+{
+    return b->alternatives && b->alternatives->plain_from == 0 && !b->in->without_files &&
+           inbound_is_shown(leaf, "text/calendar");
+}
+
 /* Of a file that is left in the original, the reader is told. */
 static void add_leaf(struct body *b, const struct mime_entity *leaf)
 {
     if (b->alternatives && inbound_is_shown(leaf, INBOUND_LETTERS))
         add_alternative_text(b, leaf);
-    else if (b->alternatives && inbound_is_shown(leaf, "text/calendar") && !b->in->without_files)
+    else if (is_invitation(b, leaf))
         inbound_add_original_as(b->in, (struct inbound_file){.leaf = leaf}, MIXER_WAS_INVITATION,
                                 b->parts.len, &b->parts);
     else if (b->in->without_files && is_large_file(leaf))

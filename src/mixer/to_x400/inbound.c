@@ -54,12 +54,11 @@ static const char *time_text(struct inbound *in, const char *date,
 const char *inbound_utctime(struct inbound *in, const char *date)
 {
     const char *text = time_text(in, date, mixer_utctime);
-    const int64_t arrival_ms = mixer_mail_arrival(in->m, in->mail->message).ms;
     struct mixer_time meant, read;
 
     /* Its readers would take a year that is too far ahead for one of the last century. */
     return mixer_date_read(slice_str(date), &meant) &&
-                   mixer_utctime_read(slice_str(text), arrival_ms, &read) && read.ms == meant.ms
+                   mixer_utctime_read(slice_str(text), in->arrival_ms, &read) && read.ms == meant.ms
                ? text
                : NULL;
 }

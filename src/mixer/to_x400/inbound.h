@@ -24,6 +24,7 @@ struct inbound_names {
 struct inbound {
     const struct mixer *m;
     const struct mixer_mail *mail;
+    int64_t arrival_ms;
     bool strict;        /* by the settings, or because the sender prohibits loss */
     bool lost;          /* the name or type of a file */
     bool has_mime_part; /* an encoded information type that ipm/ does not know */

@@ -5,8 +5,12 @@
 #include "mime/enriched.h"
 #include "mime/flowed.h"
 #include "mime/html.h"
+#include "mixer/no_text.h"
+#include "mixer/remarks.h"
 #include "mixer/to_x400/inbound.h"
 #include "mixer/verbatim.h"
+
+#include <strings.h>
 
 #define REPLACED  "[Some characters have been replaced. The exact text is in the attachment %s.]"
 #define ELSEWHERE "[The text needs characters that X.400 lacks here. It is in the attachment %s.]"
@@ -92,14 +96,19 @@ void inbound_add_remark(struct inbound *in, const char *line, struct buf *parts)
 
 /* ---- the text part --------------------------------------------------------------------------- */
 
-/* As ia5-text, the next gateway would take it for fields (RFC 2157 2.2). */
-static bool looks_like_fields(struct inbound *in, const struct ipm_source *text)
+/* As ia5-text, the next gateway would take it for fields (RFC 2157 2.2), or the way back for a line
+ * of ours, which it leaves out. */
+static bool would_be_mistaken(struct inbound *in, const struct ipm_source *text)
 {
-    char start[sizeof("RFC-822-Headers:")] = "";
+    char start[128] = "";
+    bool found;
 
     inbound_ok(in, ipm_source_read(text, 0, start,
                                    text->len < sizeof(start) ? text->len : sizeof(start) - 1));
-    return mime_name_in(start, "MIME-Version:*|RFC-822-Headers:");
+    found = mime_name_in(start, "MIME-Version:*|RFC-822-Headers:*|" MIXER_NO_TEXT "*");
+    for (enum mixer_remark r = 0; r < MIXER_REMARKS; r++)
+        found |= strncasecmp(start, mixer_remark(r), strlen(mixer_remark(r))) == 0;
+    return found;
 }
 
 /* A long text is worth reading with a character lost in ten octets. A short one is unless most of
@@ -116,7 +125,7 @@ static void choose_set(struct letter *l)
     unsigned sets = l->in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
     struct spelling_cost cost = {0};
 
-    if (!l->in->error && looks_like_fields(l->in, &l->text))
+    if (!l->in->error && would_be_mistaken(l->in, &l->text))
         sets &= ~(1u << CHARSET_ASCII);
     if (!l->in->error)
         inbound_ok(l->in, ipm_choose_set(&l->text, sets, &l->set, &cost));

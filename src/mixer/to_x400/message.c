@@ -2,6 +2,7 @@
 /* Who gets which copy of a mail, and what each RCPT is answered. */
 #include "base/limits.h"
 #include "mixer/addresses.h"
+#include "mixer/date.h"
 #include "mixer/identifier.h"
 #include "mixer/to_x400/inbound.h"
 
@@ -226,7 +227,7 @@ int mixer_message_to_x400(const struct mixer *m, const struct mixer_mail *mail,
     const size_t count = mail->envelope->recipient_count;
     struct smtp_reply refusal;
     struct posting p = {
-        .in = {.m = m, .mail = mail},
+        .in = {.m = m, .mail = mail, .arrival_ms = mixer_mail_arrival(m, mail->message).ms},
         .sink = sink,
         .count = count,
         .addressees = arena_array(m->arena, count, sizeof(*p.addressees)),

@@ -311,6 +311,16 @@ static void html_is_bounded(void **state)
     assert_string_equal(of_html(repeated("<a href=tel:", 1, repeated("1", 9000, ">b"))), "b\r\n");
 }
 
+static void a_long_style_sheet_counts_for_each_class(void **state)
+{
+    const char *rules = repeated(".a{display:block}", 256, "</style>");
+    const char *tags = repeated("<i class='b c d e f g h i'></i>", MIME_HTML_EFFORT_MAX / 4, "z");
+
+    (void)state;
+    assert_string_equal(of_html(arena_printf(&arena, "y<style>%s%s", rules, tags)),
+                        "y\r\n[...]\r\n");
+}
+
 static void flowed_paragraphs(void **state)
 {
     static const char *const cases[][2] = {
@@ -343,6 +353,7 @@ int main(void)
         cmocka_unit_test(html_keeps_its_shape),
         cmocka_unit_test(html_across_windows),
         cmocka_unit_test(html_is_bounded),
+        cmocka_unit_test(a_long_style_sheet_counts_for_each_class),
         cmocka_unit_test(flowed_paragraphs),
         cmocka_unit_test(flowed_across_blocks),
         cmocka_unit_test(html_keeps_its_meaning),

@@ -249,6 +249,9 @@ static void an_invitation_leaves_as_an_alternative(void **state)
                                             "Content-Disposition: attachment\r\n" TYPED(
                                                 "application/pdf; name=a.pdf", "P")));
     expect_field(&there_and_back(rig, INVITATION)->parts[1], "Content-Disposition", NULL);
+    /* It is no alternative to that note, which a mail program would hide. */
+    assert_int_equal(there_and_back(rig, MULTIPART("mixed", "\r\nNote", INVITATION))->part_count,
+                     3);
 }
 
 static void the_remark_on_an_alternative_stays_behind(void **state)
@@ -259,6 +262,17 @@ static void the_remark_on_an_alternative_stays_behind(void **state)
 
     assert_int_equal(mail->part_count, 2);
     expect_part(rig, &mail->parts[1], "text/html", "message.html", SLICE_LIT("We do pay"));
+}
+
+static void words_that_look_like_ours_stay(void **state)
+{
+    struct rig *rig = *state;
+
+    expect_round_trip(rig, PEOPLE "\r\n[The character set of the subject is in doubt.]\r\n");
+    expect_round_trip(
+        rig, PEOPLE MULTIPART(
+                 "mixed", "\r\n[This mail has no text, only the attachment a.pdf.]\r\n",
+                 "Content-Disposition: attachment\r\n" TYPED("application/pdf; name=a.pdf", "P")));
 }
 
 static void an_edited_rendition_is_not_left_out(void **state)
@@ -560,6 +574,7 @@ int main(void)
         RIG_TEST(mail_signed_with_8_bits_leaves_as_a_file),
         RIG_TEST(an_invitation_leaves_as_an_alternative),
         RIG_TEST(the_remark_on_an_alternative_stays_behind),
+        RIG_TEST(words_that_look_like_ours_stay),
         RIG_TEST(an_edited_rendition_is_not_left_out),
         RIG_TEST(only_the_gateway_says_what_is_an_original),
         RIG_TEST(files_keep_the_parameters_that_they_need),

@@ -426,6 +426,10 @@ static void words_behind_a_body_are_a_text(void **state)
     EXPECT(TWO(alternative, TEXT("Hi"), HTML("Hi")) "-- The list --",
            "ia5-text(Hi) ia5-text(-- The list --)");
     EXPECT(BEGIN(mixed) TEXT("Hi") END(mixed) "\r\n.\r\n--other--\r\n", "ia5-text(Hi)");
+    EXPECT(LEAF("multipart/mixed; boundary=\"a b\"", "--a b\r\n\r\nHi\r\n--a b--\r\n--a b--\r\n"),
+           "ia5-text(Hi)");
+    EXPECT(BEGIN(mixed) TEXT("Hi") END(mixed) "--mixed\r\n--=_Part_7\r\n", "ia5-text(Hi)");
+    EXPECT(BEGIN(mixed) TEXT("Hi") END(mixed) "--Jane", "ia5-text(Hi) ia5-text(--Jane)");
     EXPECT(BASE64 NAMED("a", "Q2F0\r\n\r\nThe list."), "a(Cat) ia5-text(The list.)");
     EXPECT(BASE64 HTML("Q2F0\r\n\r\nThe <list>."),
            "ia5-text(Cat\r\n) message.html(Cat) ia5-text(The <list>.)");
