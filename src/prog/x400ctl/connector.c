@@ -287,17 +287,15 @@ static json_t *ping_target(struct ctl *ctl, int *status)
     const char *name = ctl->args.word[0];
     struct answer answer;
     json_t *target = NULL;
-    const char *dn = NULL;
-    struct buf list;
+    const char *dn;
 
     *status = EXIT_DONE;
     if (*name == '/')
         return json_pack("{s:s}", "connector", name);
-    buf_init(&list, PATH_MAX_LEN);
     *status = api(ctl, "GET /v1/objects?class=connector", NULL, &answer);
-    if (find_names(json_object_get(answer.json, "objects"), name, &dn, &list) == 1)
+    dn = only_one_named(json_object_get(answer.json, "objects"), name);
+    if (dn)
         target = json_pack("{s:s}", "connector", dn);
-    buf_free(&list);
     answer_free(&answer);
     return target ? target : json_pack("{s:s}", "host", name);
 }

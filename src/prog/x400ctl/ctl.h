@@ -128,9 +128,8 @@ void path_dn(struct buf *path, const char *dn);
  * any) whose last value it is, "to Paris" or "to-paris", or whose DN ends with it. false after a
  * message with the candidates, *status says which. */
 bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn, int *status);
-/* The same among objects that are at hand, {DN: ...}. How many there are of the strictest meaning
- * that any has; *dn is one of them, list gets them with their classes, one a line. */
-size_t find_names(const json_t *objects, const char *name, const char **dn, struct buf *list);
+/* The same among objects that are at hand, {DN: ...}. NULL: none, or several. */
+const char *only_one_named(const json_t *objects, const char *name);
 bool resolve_connector(struct ctl *ctl, const char *name, struct buf *dn, int *status);
 bool resolve_mailbox(struct ctl *ctl, const char *name, struct buf *dn, int *status);
 /* The path of a mailbox, or of its entry: a number, "first" or "last". false after a message. path

@@ -3,12 +3,15 @@
 #include "prog/x400ctl/ctl.h"
 
 #include "conf/search.h"
+#include "terminal/terminal.h"
 
 #include <string.h>
 
 enum { CANDIDATES = 1000, SHOWN = 8, SHOWN_MAX = 4000 };
 
-size_t find_names(const json_t *objects, const char *name, const char **dn, struct buf *list)
+/* How many objects have the name, in the strictest meaning in which any has. dns: the first ones.
+ */
+static size_t find_names(const json_t *objects, const char *name, const char *dns[SHOWN])
 {
     size_t found = 0;
 
@@ -20,12 +23,30 @@ size_t find_names(const json_t *objects, const char *name, const char **dn, stru
         {
             if (conf_name_fit(key, name) != fit)
                 continue;
-            *dn = key;
-            if (found++ < SHOWN)
-                buf_printf(list, "\n  %-12s  %s", text_member(object, "class"), key);
+            if (found < SHOWN)
+                dns[found] = key;
+            found++;
         }
     }
     return found;
+}
+
+const char *only_one_named(const json_t *objects, const char *name)
+{
+    const char *dns[SHOWN] = {NULL};
+
+    return find_names(objects, name, dns) == 1 ? dns[0] : NULL;
+}
+
+static void list_candidates(const json_t *objects, const char *const dns[SHOWN], size_t found)
+{
+    for (size_t i = 0; i < found && i < SHOWN; i++) {
+        const char *kind = text_member(json_object_get(objects, dns[i]), "class");
+
+        terminal_error("  %-12s  %s", kind ? kind : "?", dns[i]);
+    }
+    if (found > SHOWN)
+        terminal_error("  ...");
 }
 
 /* Asks for the objects that a name may mean, or without a name for the first ones. *objects: {DN:
@@ -81,9 +102,8 @@ static int not_found(struct ctl *ctl, const char *kind, const char *name)
 
 bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn, int *status)
 {
+    const char *dns[SHOWN] = {NULL};
     json_t *objects;
-    struct buf list;
-    const char *match = NULL;
     size_t found;
 
     *status = EXIT_DONE;
@@ -91,18 +111,17 @@ bool resolve(struct ctl *ctl, const char *kind, const char *name, struct buf *dn
         buf_text(dn, name);
         return true;
     }
-    buf_init(&list, SHOWN_MAX);
     *status = look_up(ctl, kind, name, &objects);
-    found = *status == EXIT_DONE ? find_names(objects, name, &match, &list) : 0;
-    if (found == 1)
-        buf_text(dn, match);
-    else if (found > 1)
-        *status = complain(EXIT_REFUSED, "%s is ambiguous; %smore of its name tells which:%s%s",
-                           name, kind ? "" : "--class or ", buf_cstr(&list) ? buf_cstr(&list) : "",
-                           found > SHOWN ? "\n  ..." : "");
-    else if (*status == EXIT_DONE)
+    found = *status == EXIT_DONE ? find_names(objects, name, dns) : 0;
+    if (found == 1) {
+        buf_text(dn, dns[0]);
+    } else if (found > 1) {
+        *status = complain(EXIT_REFUSED, "%s is ambiguous; %smore of its name tells which:", name,
+                           kind ? "" : "--class or ");
+        list_candidates(objects, dns, found);
+    } else if (*status == EXIT_DONE) {
         *status = not_found(ctl, kind, name);
-    buf_free(&list);
+    }
     json_decref(objects);
     return *status == EXIT_DONE;
 }

@@ -517,6 +517,9 @@ static void one_of_the_same_name_can_be_meant(void **state)
                         "x400ctl: london is ambiguous; --class or more of its name tells which:\n"
                         "  site          " SITE "\n"
                         "  mailbox       " SITE "/cn=Recipients/cn=LONDON\n");
+    assert_int_equal(RUN(s, "set", "a\nx400ctl: b", "display-name=x"), 1);
+    assert_string_equal(buf_cstr(&s->err),
+                        "x400ctl: there is no object a?x400ctl: b; x400ctl show lists all\n");
     assert_int_equal(RUN(s, "set", "cn=london", "display-name=a"), 0);
     must_hold(out_of(s), SITE "/cn=Recipients/cn=LONDON (mailbox)\n");
     assert_int_equal(RUN(s, "set", "ou=london", "display-name=b"), 0);
