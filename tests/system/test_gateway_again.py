@@ -106,6 +106,19 @@ def test_inbound_mail_arrives_once_though_recipients_and_settings_change(crossin
     assert counts(x) == [1, 1]
 
 
+@pytest.mark.parametrize('setting, refusal', [('enabled=false', '550 5.2.1'),
+                                              ('accept-from=bob', '550 5.7.1')])
+def test_inbound_mail_that_has_arrived_is_not_refused_when_it_comes_again(crossing, setting, refusal):
+    x = crossing(tapped=True)
+    x.to_mta.at['acknowledgement'] = hang_up
+    assert x.codes(letter('once')) == [LATER] and counts(x) == [1, 0]
+    x.mta.ctl('set', 'ann', setting)
+    assert x.codes(letter('once'), ['nobody', 'ann', 'bob']) == ['550 5.1.1', OK, OK]
+    assert x.codes(letter('new'), ['nobody', 'ann', 'bob']) == ['550 5.1.1', refusal, OK]
+    x.mta.wait_idle()
+    assert counts(x) == [1, 2] and not x.server.mails
+
+
 def test_inbound_mail_that_never_reached_the_mta_gets_the_new_settings(crossing):
     x = crossing(tapped=True)
     x.to_mta.at['call'] = hang_up

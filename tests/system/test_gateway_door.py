@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the gateway says at RCPT: to Postfix's policy requests, and over LMTP."""
+"""Whom the gateway refuses: in answer to Postfix's policy requests, and over LMTP."""
 import contextlib
+import itertools
 import json
 import re
 import socket
@@ -37,6 +38,9 @@ def test_what_the_mta_would_return_is_refused_at_rcpt(crossing, world):
         with contextlib.closing(x.lmtp()) as client:
             client.mail(sender)
             code, text = client.rcpt(x.internet(user))
+            if code == 250 and policy(sender, user) != ok:  # it has to see that this is no repetition
+                assert sender
+                code, text = client.data(letter('is refused'))
         return f'{code} {text[:5].decode()}'
 
     x, ok = crossing({'policy': str(world.directory / 'policy')}), '250 2.1.5'
@@ -64,7 +68,8 @@ def test_what_the_mta_would_return_is_refused_at_rcpt(crossing, world):
     assert len(x.mta.messages('picky')) == len(x.mta.messages('ann')) == 1
 
     assert x.codes(letter('fills it', b'hello\r\n' * 200), ['full']) == ['250 2.0.0']
-    assert [policy(SENDER, 'full'), policy('', 'full'), lmtp(SENDER, 'full')] == ['550 5.2.2', ok, ok]
+    assert [policy(SENDER, 'full'), policy('', 'full'), lmtp(SENDER, 'full')] == \
+        ['550 5.2.2', ok, '550 5.2.2']
 
     for default, wanted in ('bob', ok), ('left', '550 5.2.1'):
         server = {**x.site['objects'][here.server],
@@ -92,9 +97,10 @@ def test_only_further_mails_of_a_connection_rely_on_an_earlier_yes(crossing, wor
     def reply_to(user, sender=SENDER):
         busy.rset()
         busy.mail(sender)
-        return busy.rcpt(x.internet(user))[0]
+        code = busy.rcpt(x.internet(user))[0]
+        return busy.data(letter(next(subjects)))[0] if code == 250 else code
 
-    x = crossing({'policy': str(world.directory / 'policy')})
+    x, subjects = crossing({'policy': str(world.directory / 'policy')}), itertools.count()
     x.mta.ctl('set', 'bob', f'reject-from={x.here.space}; O=MailGate; DDA:RFC-822=zoe(a)example.org')
     with contextlib.closing(x.lmtp()) as busy:
         busy.sendmail(SENDER, [x.internet('ann')], letter('first'))

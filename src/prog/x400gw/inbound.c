@@ -58,12 +58,17 @@ static struct smtp_reply reply_for(enum api_prospect prospect, const struct or_a
     return reply;
 }
 
+static struct inbound_answer at_once(struct smtp_reply reply)
+{
+    return (struct inbound_answer){.reply = reply};
+}
+
 /* The null sender is held neither to restrictions nor to quotas: it gets no bounce, its mail may
  * become a report, which passes both, and a mail server verifies addresses for everybody with it.
  */
-static struct smtp_reply ask_mta(const struct gateway *g, const struct mixer *m,
-                                 const char *reverse_path, struct api_question question,
-                                 enum inbound_stage stage)
+static struct inbound_answer ask_mta(const struct gateway *g, const struct mixer *m,
+                                     const char *reverse_path, struct api_question question,
+                                     enum inbound_stage stage)
 {
     struct address_result from;
     struct why why;
@@ -73,7 +78,7 @@ static struct smtp_reply ask_mta(const struct gateway *g, const struct mixer *m,
         const int error = mixer_address_to_x400(m, reverse_path, ADDRESS_ORIGINATOR, &from);
 
         if (error)
-            return smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+            return at_once(smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error)));
         question.originator = &from.x400.address;
     }
     /* A busy mail server has often asked just now. It has accepted the mail, so a refusal would
@@ -81,20 +86,23 @@ static struct smtp_reply ask_mta(const struct gateway *g, const struct mixer *m,
     question.may_recall = stage == INBOUND_BACKLOGGED;
     prospect = api_foresee(g->api, &question, &why);
     if (prospect < 0)
-        return smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text);
-    /* A queued mail may be the repetition of the very one that has filled the mailbox. */
-    if (prospect == API_FULL && (stage != INBOUND_OFFERED || !*reverse_path))
+        return at_once(
+            smtp_reply_make(451, "4.4.1", "the X.400 MTA is not available: %s", why.text));
+    if (prospect == API_FULL && !*reverse_path)
         prospect = API_GOES_ON;
-    return reply_for((enum api_prospect)prospect, question.recipient);
+    return (struct inbound_answer){reply_for((enum api_prospect)prospect, question.recipient),
+                                   .after_data = stage != INBOUND_OFFERED && *reverse_path &&
+                                                 prospect != API_GOES_ON &&
+                                                 prospect != API_UNKNOWN};
 }
 
 /* An address that leads nowhere by now still takes notices, but only from the null sender: any
  * other mail would be refused after its data, and bounce. */
-struct smtp_reply inbound_check_recipient(const struct gateway *g, const char *reverse_path,
-                                          const char *recipient, enum inbound_stage stage)
+struct inbound_answer inbound_check_recipient(const struct gateway *g, const char *reverse_path,
+                                              const char *recipient, enum inbound_stage stage)
 {
     const struct mixer_memory memory = state_memory(g->state);
-    struct smtp_reply reply;
+    struct inbound_answer answer = {.after_data = false};
     struct or_name name;
     struct arena arena;
     struct mixer m;
@@ -104,23 +112,24 @@ struct smtp_reply inbound_check_recipient(const struct gateway *g, const char *r
     int error;
 
     if (!s)
-        return smtp_reply_make(451, "4.3.5", "%s", why.text);
+        return at_once(smtp_reply_make(451, "4.3.5", "%s", why.text));
     arena_init(&arena, ADDRESS_MEMORY);
     m = (struct mixer){s->mixer, &memory, &arena, wall_ms()};
-    error = mixer_check_recipient(&m, reverse_path, recipient, &name, &reply);
-    if (!error && smtp_reply_positive(&reply) && g->api && !or_address_absent(&name.address))
-        reply = ask_mta(
+    error = mixer_check_recipient(&m, reverse_path, recipient, &name, &answer.reply);
+    if (!error && smtp_reply_positive(&answer.reply) && g->api && !or_address_absent(&name.address))
+        answer = ask_mta(
             g, &m, reverse_path,
             (struct api_question){.recipient = &name.address, .connector = s->connector}, stage);
-    if (!error && smtp_reply_permanent(&reply) && !*reverse_path)
+    if (!error && smtp_reply_permanent(&answer.reply) && !*reverse_path)
         error = mixer_awaits_notices(&m, recipient, &awaits);
     if (error)
-        reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
+        answer.reply = smtp_reply_make(451, "4.3.0", "%s", x4_strerror(error));
     else if (awaits)
-        reply = smtp_reply_make(250, "2.1.5", "ok, for notices about mail from this address");
+        answer.reply =
+            smtp_reply_make(250, "2.1.5", "ok, for notices about mail from this address");
     arena_free(&arena);
     settings_unref(&s);
-    return reply;
+    return answer;
 }
 
 /* ---- the message ----------------------------------------------------------------------------- */
@@ -334,7 +343,7 @@ static int make_new_attempt(struct passage *p)
 }
 
 void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope, struct spool *data,
-                  struct smtp_reply *verdicts)
+                  const struct smtp_reply *refusals, struct smtp_reply *verdicts)
 {
     struct passage p = {g, envelope, data, verdicts, gateway_deadline(g)};
     int error = attempts_open(&p.attempts, g, envelope, data, &p.why);
@@ -343,6 +352,10 @@ void inbound_pass(const struct gateway *g, const struct smtp_envelope *envelope,
         error = each_attempt(&p, recall_attempt);
     if (!error)
         error = each_attempt(&p, repeat_attempt);
+    for (size_t i = 0; !error && refusals && i < envelope->recipient_count; i++) {
+        if (!verdicts[i].code)
+            verdicts[i] = refusals[i];
+    }
     if (!error)
         error = make_new_attempt(&p);
     for (size_t i = 0; i < envelope->recipient_count; i++) {

@@ -19,7 +19,8 @@ struct session {
     struct smtp_server *server;
     struct spool data;
     struct mime_guard *guard;
-    struct smtp_reply refusal; /* of the whole transaction; code 0: none */
+    struct smtp_reply refusal;  /* of the whole transaction; code 0: none */
+    struct smtp_reply *put_off; /* refusals that wait for the data, by recipient; or NULL */
     enum inbound_stage stage;
 };
 
@@ -47,8 +48,26 @@ static void answer(struct session *s, const char *recipient, struct smtp_reply r
 static void on_sender(struct session *s)
 {
     s->refusal.code = 0;
+    free(s->put_off);
+    s->put_off = NULL;
     answer(s, "anybody",
            inbound_check_sender(s->gateway, smtp_server_envelope(s->server)->reverse_path));
+}
+
+static struct smtp_reply reply_to_last_recipient(struct session *s, const struct smtp_envelope *e)
+{
+    const size_t last = e->recipient_count - 1;
+    const struct inbound_answer got =
+        inbound_check_recipient(s->gateway, e->reverse_path, e->recipients[last].address, s->stage);
+
+    if (!got.after_data)
+        return got.reply;
+    if (!s->put_off)
+        s->put_off = calloc(LIMIT_SMTP_RECIPIENTS, sizeof(*s->put_off));
+    if (!s->put_off)
+        return smtp_reply_make(451, "4.3.0", "out of memory");
+    s->put_off[last] = got.reply;
+    return smtp_reply_make(250, "2.1.5", "ok");
 }
 
 /* If one has to wait, all do: an MTA that does not answer is not asked a thousand times. */
@@ -56,9 +75,7 @@ static void on_recipient(struct session *s)
 {
     const struct smtp_envelope *e = smtp_server_envelope(s->server);
     const char *recipient = e->recipients[e->recipient_count - 1].address;
-    const struct smtp_reply reply =
-        s->refusal.code ? s->refusal
-                        : inbound_check_recipient(s->gateway, e->reverse_path, recipient, s->stage);
+    const struct smtp_reply reply = s->refusal.code ? s->refusal : reply_to_last_recipient(s, e);
 
     if (!smtp_reply_positive(&reply) && !smtp_reply_permanent(&reply))
         s->refusal = reply;
@@ -96,7 +113,7 @@ static void on_end(struct session *s)
     struct smtp_reply *verdicts = s->refusal.code ? NULL : calloc(count, sizeof(*verdicts));
 
     if (verdicts)
-        inbound_pass(s->gateway, e, &s->data, verdicts);
+        inbound_pass(s->gateway, e, &s->data, s->put_off, verdicts);
     else if (!s->refusal.code)
         s->refusal = smtp_reply_make(451, "4.3.0", "out of memory");
     for (size_t i = 0; i < count; i++)
@@ -166,6 +183,7 @@ void serve_lmtp(const struct gateway *g, int fd)
     while (s.server && step(&s))
         continue;
     forget_message(&s);
+    free(s.put_off);
     smtp_server_free(&s.server);
     close(fd);
 }

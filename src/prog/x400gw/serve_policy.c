@@ -67,7 +67,8 @@ static struct smtp_reply judge(const struct gateway *g, struct slice request)
     buf_init(&to, LIMIT_SMTP_LINE);
     if (write_path(sender, &from) && write_path(recipient, &to))
         reply = inbound_check_recipient(g, sender.len ? buf_cstr(&from) : "", buf_cstr(&to),
-                                        INBOUND_OFFERED);
+                                        INBOUND_OFFERED)
+                    .reply;
     else if (from.error == X4_ENOMEM || to.error == X4_ENOMEM)
         reply = smtp_reply_make(451, "4.3.0", "out of memory");
     else
