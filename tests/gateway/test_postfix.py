@@ -190,6 +190,17 @@ def test_nobody_is_taken_whom_the_mta_would_refuse(planned):
     assert erin in office.read('ann')
 
 
+def test_an_alias_of_postfix_in_our_domain_needs_no_mailbox(planned):
+    """The entry for the parent domain lets nobody else pass."""
+    planned.postfix.configure(f'virtual_alias_maps = inline:{{ example.com=virtual, abuse@{MAPPED}={DAVE} }}')
+    planned.postfix.configure('-F', '*/inet/chroot = y')
+    office = planned.start()
+    assert rcpt(office, CAROL, f'nobody@{MAPPED}') == '550 5.1.1'
+    with office.postfix.session(OUTSIDE) as client:
+        assert not client.send_message(letter(f'Abuse@{MAPPED}'))
+    assert office.postfix.take('dave', 1)[0]['Subject'] == 'Lunch'
+
+
 def test_each_internet_recipient_is_reported(planned):
     """Delivered; at a host without DSN (Q152928); refused at RCPT; refused later."""
     planned.add_remote_host('old.example')
