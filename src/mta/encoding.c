@@ -202,7 +202,7 @@ static unsigned weight_of(const struct ladder *ladder, enum p1_extensions encodi
 void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
                          struct mta_failed *failed)
 {
-    const bool hung_up = failed->dropped;
+    const bool hung_up = failed->dropped || failed->hung_up;
     struct mta_seen *seen = &item->queue->seen;
     const struct ladder ladder = ladder_for(seen, mta_seen_reads(seen, mta_wall(mta)),
                                             offer->carries, offer->confirms_unread);

@@ -31,8 +31,8 @@ bool mta_encoding_may_go_unread(const struct mta_queue *queue, const struct mta_
 /* The peer has accepted it. */
 void mta_encoding_taken(struct mta *mta, const struct mta_item *item, const struct mta_offer *offer,
                         const char *mts_id);
-/* The peer has refused it, or hung up when it had all of it. Changes when the next attempt is made,
- * and whether this one counts, if that is part of the search for an encoding. */
+/* The peer has refused it, or hung up when all of it was sent. Changes when the next attempt is
+ * made, and whether this one counts, if that is part of the search for an encoding. */
 void mta_encoding_denied(struct mta *mta, struct mta_item *item, const struct mta_offer *offer,
                          struct mta_failed *failed);
 /* The peer has sent the work's object. */

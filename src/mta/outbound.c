@@ -524,7 +524,7 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
         mta_ages_put(&mta->ages, item, item->expires_ms);
     if (f->what == MTA_FAIL_RETRY)
         mta_peer_failed(item, o->form, f, whole);
-    if (f->refused || f->dropped)
+    if (f->refused || f->dropped || f->hung_up)
         mta_encoding_denied(mta, item, &o->offer, &again);
     LOG_EVENT(mta->log, mta_wall(mta), EVENT_TRANSFER_FAILED, EV_STR("mts-id", o->mts_id),
               EV_INT("association", o->association), EV_STR("connector", item->queue->dn),

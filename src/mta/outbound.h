@@ -83,6 +83,7 @@ struct mta_failed {
     const char *text;
     bool refused;   /* RETRY: the peer refused this item; not a broken connection */
     bool dropped;   /* RETRY: the peer ended the association at this item, and may have it */
+    bool hung_up;   /* RETRY: perhaps that, perhaps the line; a hint for the encoding only */
     bool uncounted; /* RETRY: it is no attempt that counts towards max_attempts */
     bool broke;     /* RETRY: the association was lost within the transfer */
     bool early;     /* RETRY: the first ones come sooner than delay_ms, and do not count */

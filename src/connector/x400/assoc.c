@@ -296,7 +296,7 @@ static enum x400_loss loss_by(const struct x400_assoc *a, const struct stack_abo
         return X400_PUT_OFF;
     if (a->abort_why || !ab->by_peer || a->line_failed || ab->reason == RT_ABORT_TEMPORARY_PROBLEM)
         return X400_LOST;
-    return ab->unconfirmed ? X400_DROPPED : X400_LOST;
+    return ab->unconfirmed ? X400_DROPPED : ab->at_end ? X400_HUNG_UP : X400_LOST;
 }
 
 static void aborted(struct x400_assoc *a, const struct stack_abort *ab)

@@ -257,8 +257,10 @@ static int64_t again_after(const struct x400_connector *c, const struct mta_item
 void x400_send_lost(struct x400_assoc *a, enum x400_loss loss, const char *text)
 {
     struct x400_connector *c = a->connector;
-    struct mta_failed failed = {
-        .what = MTA_FAIL_RETRY, .text = text, .dropped = loss == X400_DROPPED};
+    struct mta_failed failed = {.what = MTA_FAIL_RETRY,
+                                .text = text,
+                                .dropped = loss == X400_DROPPED,
+                                .hung_up = loss == X400_HUNG_UP};
     const struct mta_item *item;
 
     if (!a->out)

@@ -12,6 +12,7 @@ enum x400_loss {
     X400_COMPLETED, /* the peer says that it has received the whole object */
     X400_DROPPED,   /* the peer ended the association after it had received everything, without
                        acknowledging it */
+    X400_HUNG_UP,   /* it may have done that, or the line broke: checkpoints were outstanding */
     X400_PUT_OFF,   /* the peer has seen all of it, and wants it later */
 };
 

@@ -103,7 +103,8 @@ struct stack_abort {
     int reason;              /* RTAB reason or the layer's own, -1 none */
     bool transfer_completed; /* RTAB 7: the peer has secured our APDU */
     const char *text;
-    bool unconfirmed; /* we had sent all of it, and every checkpoint was confirmed */
+    bool at_end;      /* we had sent all of it */
+    bool unconfirmed; /* and every checkpoint was confirmed, but not the end */
     bool put_off;     /* we had sent all of it, and the peer said that it cannot take it now */
 };
 

@@ -66,7 +66,8 @@ void rt_tell_aborted(struct rtpm *r, const struct rt_input *in)
     if (a->has_rtab && a->rtab.reason.present)
         to->reason = (int)a->rtab.reason.value;
     to->transfer_completed = sending && a->has_rtab && to->reason == RT_ABORT_TRANSFER_COMPLETED;
-    to->unconfirmed = r->state == RT_ENDING && r->confirmed == r->synced && !to->transfer_completed;
+    to->at_end = r->state == RT_ENDING && !to->transfer_completed;
+    to->unconfirmed = to->at_end && r->confirmed == r->synced;
     r->sink->up(r->sink->ctx, &event);
 }
 
