@@ -105,15 +105,21 @@ static uint64_t size_of(const struct sim_letter *l)
     return (uint64_t)sim_get(l->entry, "size");
 }
 
+/* The power can also fail while a node stops in order. */
+static bool is_unheard(const struct sim_node *node)
+{
+    return node->dying || (node->process && sim_process_is_dead(node->process));
+}
+
 static void answered(void *ctx, int error, json_t *body, const char *text)
 {
     struct submission *s = ctx;
     struct sim_letter *l = s->letter;
 
     list_remove(&s->link);
-    l->state = s->node->dying || error == X4_ELOST ? SIM_UNSURE
-               : error                             ? SIM_REFUSED
-                                                   : SIM_ACCEPTED;
+    l->state = is_unheard(s->node) || error == X4_ELOST ? SIM_UNSURE
+               : error                                  ? SIM_REFUSED
+                                                        : SIM_ACCEPTED;
     if (l->state == SIM_ACCEPTED) {
         l->accepted_ms = sim_node_io(s->node)->ops->wall(sim_node_io(s->node));
         snprintf(l->mts_id, sizeof(l->mts_id), "%s",
