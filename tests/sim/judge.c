@@ -131,6 +131,20 @@ static const struct sim_note *taken_before(const struct case_ *c, const struct s
     return before;
 }
 
+/* A line that is cut before the robot has read any of it looks to the sender like the robot's
+ * hang-up. Four of those count as two denials (docs/internals/connectors.md). */
+static bool seemed_denied_twice(const struct case_ *c, uint64_t id, const struct sim_note *again)
+{
+    unsigned failures = 0;
+
+    SIM_NOTES(n, c->world)
+    {
+        failures += n < again && n->seen == SIM_TRANSFER_FAILED && n->id == id && !n->discarded &&
+                    n->node == again->node && sim_robot_at(c->world, n->peer);
+    }
+    return c->letter->denials > 1 || failures >= 4;
+}
+
 /* An MTA that relays knows an APDU again by its octets, and so does a robot. What it has taken
  * twice therefore differed, and that must have a reason. */
 static bool excuse_repetition(const struct case_ *c, const struct sim_note *first,
@@ -140,7 +154,7 @@ static bool excuse_repetition(const struct case_ *c, const struct sim_note *firs
 
     if (sim_arrivals(c->world, id, again->node) > 1 && sim_has_second_copy(c->world, id))
         return excuse(c, SIM_X_OTHER_OCTETS);
-    if (c->letter->denials > 1 && first->extensions != again->extensions)
+    if (first->extensions != again->extensions && seemed_denied_twice(c, id, again))
         return excuse(c, SIM_X_DENIED_TWICE);
     /* It was given up in doubt, and its originator has sent it once more. Dropping that copy could
      * lose the message. */
