@@ -60,7 +60,7 @@ def test_what_the_mta_would_return_is_refused_at_rcpt(crossing, world):
     closed = ['550 5.7.1', ok, ok]
     for user, wanted in {'left': ['550 5.2.1'] * 3, 'heir': [ok] * 3, 'picky': closed, 'via': closed,
                          'closed': closed, 'shy': [ok, '550 5.7.1', ok], 'lost': ['550 5.1.1'] * 3,
-                         'di': ['550 5.4.6'] * 3, 'alone': ['550 5.2.4'] * 3, 'empty': [ok] * 3,
+                         'di': ['550 5.4.6'] * 3, 'alone': ['550 5.2.4'] * 3, 'empty': ['550 5.2.4'] * 3,
                          'old': [ok] * 3}.items():
         for way in policy, lmtp:
             assert [way(sender, user) for sender in (SENDER, FRIEND, '')] == wanted, (way, user)
@@ -71,7 +71,7 @@ def test_what_the_mta_would_return_is_refused_at_rcpt(crossing, world):
     assert [policy(SENDER, 'full'), policy('', 'full'), lmtp(SENDER, 'full')] == \
         ['550 5.2.2', ok, '550 5.2.2']
 
-    for default, wanted in ('bob', ok), ('left', '550 5.2.1'):
+    for default, wanted in ('bob', ok), ('left', '550 5.2.1'), ('empty', '550 5.2.4'):
         server = {**x.site['objects'][here.server],
                   'default-recipients': [{'space': here.space, 'to': default}]}
         x.mta.ctl('apply', '-', text_input=json.dumps({'objects': {here.server: server}}).encode())

@@ -197,6 +197,31 @@ static enum api_prospect prospect_of(const json_t *answer)
     return API_GOES_ON;
 }
 
+/* x400d takes mail for a list without members and tells only its log, so that is no obstacle to it.
+ * The mail goes on if the list cannot be read, as when it has just been renamed. */
+static bool lacks_members(struct api *api, const json_t *route)
+{
+    const char *list = json_string_value(json_object_get(route, "list"));
+    const json_t *object, *members;
+    json_t *answer = NULL;
+    struct buf target;
+    struct why why;
+    bool lacks;
+
+    if (!list)
+        return false;
+    buf_init(&target, URL_MAX);
+    put_parameter(&target, "/v1/objects/", slice_from(slice_str(list), *list == '/' ? 1 : 0));
+    if (buf_cstr(&target))
+        (void)api_get(api, buf_cstr(&target), &answer, &why);
+    object = json_object_get(answer, "object");
+    members = json_object_get(object, "members");
+    lacks = object && (!members || (json_is_array(members) && !json_array_size(members)));
+    json_decref(answer);
+    buf_free(&target);
+    return lacks;
+}
+
 static int foresee(struct api *api, struct route_query q, struct why *why)
 {
     json_t *answer = NULL, *second = NULL;
@@ -207,6 +232,8 @@ static int foresee(struct api *api, struct route_query q, struct why *why)
         result = get_route(api, (struct route_query){stand_in, q.originator, NULL}, &second, why);
     if (!result)
         result = (int)prospect_of(stand_in ? second : answer);
+    if (result == API_GOES_ON && lacks_members(api, stand_in ? second : answer))
+        result = API_EMPTY_LIST;
     json_decref(answer);
     json_decref(second);
     return result == X4_ESYNTAX ? API_UNKNOWN : result;
