@@ -30,26 +30,29 @@ static const char *mime_type(const struct ipm_part *about)
     return NULL;
 }
 
-/* "text.txt", or "text-2.txt" where that name is taken. */
-static bool is_named_as_letter(struct slice name)
+static bool is_named(struct slice name, const char *stem)
 {
-    size_t end = strlen("text");
+    size_t end = strlen(stem);
 
-    if (slice_eq(slice_sub(name, 0, end + 1), SLICE_LIT("text-"))) {
+    if (end < name.len && name.p[end] == '-') {
         for (end++; end < name.len && ascii_is_digit(name.p[end]);)
             end++;
     }
-    return slice_eq(slice_sub(name, 0, strlen("text")), SLICE_LIT("text")) &&
+    return slice_eq(slice_sub(name, 0, strlen(stem)), slice_str(stem)) &&
            slice_eq(slice_from(name, end), SLICE_LIT(".txt"));
+}
+
+bool ipm_is_text_file(const struct ipm_opened_part *part, const char *stem)
+{
+    const struct slice label = SLICE_LIT("text/plain; charset=utf-8");
+
+    return is_named(part->about.name, stem) &&
+           slice_eq_nocase(slice_sub(slice_str(mime_type(&part->about)), 0, label.len), label);
 }
 
 bool ipm_has_text(const struct ipm_opened_part *part)
 {
-    const struct slice label = SLICE_LIT("text/plain; charset=utf-8");
-
-    return part->about.kind == IPM_PART_TEXT ||
-           (is_named_as_letter(part->about.name) &&
-            slice_eq_nocase(slice_sub(slice_str(mime_type(&part->about)), 0, label.len), label));
+    return part->about.kind == IPM_PART_TEXT || ipm_is_text_file(part, "text");
 }
 
 struct slice ipm_file_charset(const struct ipm_opened_part *part)

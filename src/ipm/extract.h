@@ -6,7 +6,10 @@
 
 /* A TEXT, or the file in which a mail gateway has put a letter that no text part could hold. */
 bool ipm_has_text(const struct ipm_opened_part *part);
-/* The beginning of that text, at most max octets, with a line end between its pages. */
+/* Is it a file in UTF-8 that such a gateway has named "STEM.txt", or "STEM-2.txt" where that name
+ * is taken? */
+bool ipm_is_text_file(const struct ipm_opened_part *part, const char *stem);
+/* The beginning of a text, at most max octets, with a line end between its pages. */
 int ipm_readable_text(const struct ipm_opened_part *part, size_t max, struct arena *arena,
                       struct slice *out);
 

@@ -2,7 +2,11 @@
 #include "ipm/mail.h"
 
 #include "base/ascii.h"
+#include "base/limits.h"
+#include "ipm/extract.h"
+#include "ipm/filter.h"
 #include "ipm/part.h"
+#include "ipm/write.h"
 #include "text/ascii_text.h"
 #include "text/encoded_word.h"
 #include "text/spelling.h"
@@ -292,4 +296,175 @@ struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_m
         passed += mailbox->name.len > 0;
     }
     return ipm_text(person->free_form_name, CHARSET_T61, arena);
+}
+
+/* ---- letters --------------------------------------------------------------------------------- */
+
+enum { COMPARED_MAX = 256 * 1024 }; /* octets of a letter; a longer one is shown in both forms */
+
+/* Marks of direction, but for the overrides, which turn a number around; invisible operators; and
+ * what Apple Mail leaves in the place of an attachment. */
+static bool is_invisible(uint32_t code)
+{
+    return code == 0x200e || code == 0x200f || (code >= 0x202a && code <= 0x202c) ||
+           (code >= 0x2061 && code <= 0x2069) || code == 0xfffc;
+}
+
+/* They choose among the shapes of the characters beside them. */
+static bool is_shaping(uint32_t code)
+{
+    return code == 0x200c || code == 0x200d || (code >= 0xfe00 && code <= 0xfe0d);
+}
+
+static size_t drop_invisible(void *state, struct slice in, bool more, struct buf *out)
+{
+    const bool *keeps_shapes = state;
+    size_t from = 0;
+
+    in = charset_utf8_block(in, more);
+    for (size_t i = 0; i < in.len; i++) {
+        struct slice rest;
+        uint32_t code;
+
+        if (in.p[i] != 0xe2 && in.p[i] != 0xef) /* all of them begin so */
+            continue;
+        rest = slice_from(in, i);
+        code = utf8_next(&rest);
+        if (is_invisible(code) || (!*keeps_shapes && is_shaping(code))) {
+            buf_slice(out, slice_sub(in, from, i - from));
+            from = in.len - rest.len;
+        }
+    }
+    buf_slice(out, slice_from(in, from));
+    return in.len;
+}
+
+/* The filter's state is copied with the source. */
+static int without_invisible(const struct ipm_source *utf8, bool keeps_shapes, struct arena *arena,
+                             struct ipm_source *out)
+{
+    const struct ipm_filter filter = {drop_invisible, &keeps_shapes, sizeof(keeps_shapes)};
+
+    return ipm_filter_source(&filter, utf8, arena, out);
+}
+
+static bool runs_leftwards(enum charset set)
+{
+    return set == CHARSET_8859_6 || set == CHARSET_8859_8;
+}
+
+int ipm_fit_letter(struct ipm_source *utf8, unsigned sets, struct arena *arena, enum charset *set,
+                   struct spelling_cost *cost)
+{
+    struct ipm_source visible;
+    int error = ipm_choose_set(utf8, sets, set, cost);
+
+    if (error || !cost->lost || runs_leftwards(*set))
+        return error;
+    error = without_invisible(utf8, false, arena, &visible);
+    if (error || visible.len == utf8->len)
+        return error;
+    *utf8 = visible;
+    error = ipm_choose_set(utf8, sets, set, cost);
+    cost->substituted++;
+    return error;
+}
+
+/* A line may end in LF in one and in CR LF in the other. */
+static bool has_same_lines(struct slice a, struct slice b)
+{
+    size_t i = 0, k = 0;
+
+    for (; i < a.len && k < b.len; i++, k++) {
+        i += a.p[i] == '\r' && i + 1 < a.len && a.p[i + 1] == '\n';
+        k += b.p[k] == '\r' && k + 1 < b.len && b.p[k + 1] == '\n';
+        if (a.p[i] != b.p[k])
+            return false;
+    }
+    return i == a.len && k == b.len;
+}
+
+/* Appends the text that a gateway makes of a file, in UTF-8. Returns its set; CHARSET_NONE after a
+ * failure. */
+static enum charset put_rendition(const struct ipm_opened_part *file, struct arena *arena,
+                                  struct buf *out)
+{
+    const char *name = arena_str(arena, file->about.name);
+    struct ipm_source visible = file->data;
+    struct speller speller = {.set = CHARSET_NONE};
+    struct spelling_cost cost;
+    struct slice text;
+    struct buf spelt;
+
+    if (!name || ipm_fit_letter(&visible, IPM_SETS_8859, arena, &speller.set, &cost) ||
+        ipm_source_load(&visible, COMPARED_MAX, arena, &text))
+        return CHARSET_NONE;
+    speller.in_iso_2022 = speller.set != CHARSET_ASCII;
+    buf_init(&spelt, SPELLING_GROWTH * text.len + 1);
+    speller_feed(&speller, text, false, &spelt);
+    charset_to_utf8(buf_view(&spelt), speller.set, out);
+    if (cost.lost)
+        buf_printf(out, "\r\n" IPM_REPLACED_REMARK "\r\n", name);
+    if (spelt.error || out->error)
+        speller.set = CHARSET_NONE;
+    buf_free(&spelt);
+    return speller.set;
+}
+
+/* Is part i the text that was made of the next one, a file with this stem? Returns its set if so,
+ * else CHARSET_NONE. */
+static enum charset find_rendition(const struct ipm_opened *message, size_t i, const char *stem)
+{
+    const struct ipm_opened_part *text = &message->parts[i];
+    enum charset set = CHARSET_NONE;
+    struct slice given;
+    struct arena arena;
+    struct buf made;
+
+    if (i + 1 == message->part_count || text->about.kind != IPM_PART_TEXT ||
+        text_is_doubtful(&text->reading) || !ipm_is_text_file(text + 1, stem) ||
+        text[1].data.len > COMPARED_MAX)
+        return CHARSET_NONE;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    buf_init(&made, 2 * COMPARED_MAX);
+    if (!ipm_source_load(&text->data, made.max, &arena, &given))
+        set = put_rendition(text + 1, &arena, &made);
+    if (set != CHARSET_NONE && !has_same_lines(given, buf_view(&made)))
+        set = CHARSET_NONE;
+    buf_free(&made);
+    arena_free(&arena);
+    return set;
+}
+
+/* Release 0.2 gave text.txt no label, and no text in front of it where much would have been lost.
+ */
+static bool is_unlabelled_letter(const struct ipm_opened *message, size_t i)
+{
+    const struct ipm_opened_part *file = &message->parts[i];
+    uint8_t start[1024];
+    const size_t len = file->data.len < sizeof(start) ? (size_t)file->data.len : sizeof(start);
+
+    return file->about.kind == IPM_PART_FILE && !file->about.fields.count &&
+           slice_eq(file->about.name, SLICE_LIT("text.txt")) &&
+           (!i || file[-1].about.kind != IPM_PART_TEXT) && ipm_was_mail(message) &&
+           !ipm_source_read(&file->data, 0, start, len) &&
+           utf8_valid(charset_utf8_block(slice_make(start, len), len < file->data.len));
+}
+
+struct ipm_view ipm_view_part(const struct ipm_opened *message, size_t i, struct arena *arena)
+{
+    const struct ipm_opened_part *part = &message->parts[i];
+    const enum charset set = i ? find_rendition(message, i - 1, "text") : CHARSET_NONE;
+    struct ipm_view view = {*part, ipm_has_text(part) || is_unlabelled_letter(message, i), NULL};
+
+    if (find_rendition(message, i, "text") != CHARSET_NONE) {
+        view.has_text = false;
+        view.note = "the text below, with some characters replaced";
+    } else if (i && find_rendition(message, i - 1, "original") != CHARSET_NONE) {
+        view.note = "the text above, with its typographic signs as they were sent";
+    } else if (set != CHARSET_NONE && !runs_leftwards(set) &&
+               without_invisible(&part->data, true, arena, &view.part.data)) {
+        view.part = *part;
+    }
+    return view;
 }

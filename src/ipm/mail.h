@@ -4,12 +4,13 @@
 #pragma once
 
 #include "ipm/open.h"
+#include "text/spelling.h"
 
 /* The file name that a forwarded mail had, in that mail's field list: a message part has none. */
 #define IPM_FORWARDED_AS_FIELD "Content-Forwarded-As"
 
 /* For ipm_show(): of such a message, the authors are "From:" and the originator is "Sender:", as a
- * mail program has it. */
+ * mail program has it, and its parts are as ipm_view_part() has them. */
 enum { IPM_SHOW_AS_MAIL = 4 };
 
 /* Has it a field list, or an identifier that was made of a Message-ID (RFC 2156 4.7.3.3)? */
@@ -43,3 +44,22 @@ bool ipm_name_stands_for(struct slice free_form_name, const struct ipm_mailbox *
  * on; else the free-form name. Absent: it has none. */
 struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_mailboxes *rest,
                             struct arena *arena);
+
+/* The last line of a text that says less than the file behind it. Mailboxes hold such lines, so the
+ * wording is a stored format. */
+#define IPM_REPLACED_REMARK                                                                        \
+    "[Some characters have been replaced. The exact text is in the attachment %s.]"
+
+/* As ipm_choose_set(), but invisible signs that the set lacks are taken out of the text, which then
+ * needs the arena, and count as substituted. In Arabic and Hebrew they have a meaning, and stay. */
+int ipm_fit_letter(struct ipm_source *utf8, unsigned sets, struct arena *arena, enum charset *set,
+                   struct spelling_cost *cost);
+
+/* A letter may be there twice: as a text with substitutes, and exactly as a file behind it. People
+ * get it once, but only if the text is just what ipm_fit_letter() and its set make of the file. */
+struct ipm_view {
+    struct ipm_opened_part part; /* for ipm_readable_text(); it needs the arena */
+    bool has_text;
+    const char *note; /* what the part is, where its text is left out; or NULL */
+};
+struct ipm_view ipm_view_part(const struct ipm_opened *message, size_t i, struct arena *arena);

@@ -327,7 +327,7 @@ static void put_name_doubts(struct show *s, const struct ipm_opened_part *part)
 
 /* "[2] file-transfer "plan.doc", 1234 octets, changed 2026-11-22 17:01Z" */
 static void show_part_line(struct show *s, const struct ipm_opened_part *opened, size_t number,
-                           struct slice name)
+                           struct slice name, const char *note)
 {
     const struct ipm_part *part = &opened->about;
     const char *warning = ipm_warning(opened, s->arena);
@@ -356,6 +356,8 @@ static void show_part_line(struct show *s, const struct ipm_opened_part *opened,
     }
     if (warning)
         buf_printf(s->out, " (%s)", warning);
+    if (note)
+        buf_printf(s->out, " (%s)", note);
     put_name_doubts(s, opened);
     buf_u8(s->out, '\n');
 }
@@ -389,23 +391,28 @@ static void show_forwarded(struct show *s, const struct ipm_opened_part *part, s
     const char *problem = open_nested(s, &part->data, &nested);
 
     show_part_line(s, part, number,
-                   problem ? SLICE_NONE : ipm_mail_text(&nested, IPM_FORWARDED_AS_FIELD, s->arena));
+                   problem ? SLICE_NONE : ipm_mail_text(&nested, IPM_FORWARDED_AS_FIELD, s->arena),
+                   NULL);
     show_nested(s, &nested, problem, arena_printf(s->arena, "%s%zu.", s->above, number));
 }
 
-static void show_part(struct show *s, const struct ipm_opened_part *part, size_t number)
+static void show_part(struct show *s, const struct ipm_opened *content, size_t number)
 {
+    const struct ipm_opened_part *part = &content->parts[number - 1];
     const enum ipm_part_kind kind = part->about.kind;
+    struct ipm_view view = {*part, ipm_has_text(part), NULL};
 
     if (kind == IPM_PART_MESSAGE || kind == IPM_PART_NOTIFICATION) {
         show_forwarded(s, part, number);
         return;
     }
-    show_part_line(s, part, number, part->about.name);
-    if (ipm_has_text(part) && s->what & IPM_SHOW_TEXT) {
+    if (s->what & IPM_SHOW_AS_MAIL && s->what & IPM_SHOW_TEXT)
+        view = ipm_view_part(content, number - 1, s->arena);
+    show_part_line(s, part, number, part->about.name, view.note);
+    if (view.has_text && s->what & IPM_SHOW_TEXT) {
         struct slice text;
 
-        if (ipm_readable_text(part, SIZE_MAX, s->arena, &text))
+        if (ipm_readable_text(&view.part, SIZE_MAX, s->arena, &text))
             text = SLICE_LIT("(too long to be shown)");
         buf_printf(s->out, "%*s", (int)s->indent, "");
         utf8_put_safe(text, s->indent, s->out);
@@ -474,7 +481,7 @@ static void show_content(struct show *s, const struct ipm_opened *content)
     for (size_t i = 0; i < content->part_count; i++) {
         if (i > 0 || s->what & IPM_SHOW_HEADINGS)
             buf_u8(s->out, '\n');
-        show_part(s, &content->parts[i], i + 1);
+        show_part(s, content, i + 1);
     }
 }
 

@@ -187,11 +187,12 @@ static bool is_forwarded(const struct ipm_opened_part *part)
     return part->about.kind == IPM_PART_MESSAGE || part->about.kind == IPM_PART_NOTIFICATION;
 }
 
-static json_t *part_text_json(struct reader *r, const struct ipm_opened_part *part)
+static json_t *part_text_json(struct reader *r, const struct ipm_view *view)
 {
+    const struct ipm_opened_part *part = &view->part;
     struct slice text = SLICE_NONE;
 
-    if (!ipm_has_text(part))
+    if (!view->has_text)
         return NULL;
     (void)ipm_readable_text(part, r->text_left, &r->arena, &text); /* a failure shortens it */
     r->shortened |= text.len < part->data.len;
@@ -216,18 +217,20 @@ static json_t *forwarded_json(struct reader *r, const struct ipm_opened_part *pa
     return out;
 }
 
-static json_t *part_json(struct reader *r, const struct ipm_opened_part *part, size_t i,
-                         const char *above)
+static json_t *part_json(struct reader *r, const struct ipm_opened *c, size_t i, const char *above)
 {
+    const struct ipm_opened_part *part = &c->parts[i];
+    const struct ipm_view view = ipm_view_part(c, i, &r->arena);
     const char *path = arena_printf(&r->arena, "%s%s%zu", above, *above ? "." : "", i + 1);
     struct ipm_source download;
     json_t *out = NULL;
 
     if (path && ipm_extract(part, IPM_EXTRACT_USUAL, &r->arena, &download) == X4_OK)
-        out = json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*, s:o*}", "path", path, "type",
+        out = json_pack("{s:s, s:s, s:s, s:I, s:o*, s:s*, s:s*, s:o*}", "path", path, "type",
                         part->about.type, "name", ipm_file_name(part, i, &r->arena), "length",
-                        (json_int_t)download.len, "text", part_text_json(r, part), "problem",
-                        ipm_warning(part, &r->arena), "forwarded", forwarded_json(r, part, path));
+                        (json_int_t)download.len, "text", part_text_json(r, &view), "note",
+                        view.note, "problem", ipm_warning(part, &r->arena), "forwarded",
+                        forwarded_json(r, part, path));
     r->shortened |= !out;
     return out;
 }
@@ -253,7 +256,7 @@ static json_t *content_json(struct reader *r, struct slice content, const char *
     r->shortened |= readable.p != content.p;
     parts = json_array();
     for (size_t i = 0; i < c.part_count && take_row(r); i++)
-        json_array_append_new(parts, part_json(r, &c.parts[i], i, path));
+        json_array_append_new(parts, part_json(r, &c, i, path));
     take_names(r, &c,
                c.heading && c.heading->authorizing_users.count && ipm_mail_field(&c, "Sender")
                    ? "Sender"

@@ -41,6 +41,8 @@ declare namespace Console {
     name: string;
     length: number;
     text?: string;
+    /** What it is, if it only repeats a text that is shown. */
+    note?: string;
     forwarded?: Reading;
     /** Why it cannot be read, or not without loss. The download is then as it was sent. */
     problem?: string;

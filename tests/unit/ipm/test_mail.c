@@ -150,11 +150,57 @@ static void forwarded_mail_has_its_name_and_numbers(void **state)
     expect_shown(*state, &m, IPM_SHOW_ALL, "\n    [2.1] ia5-text\n");
 }
 
+static void a_letter_that_is_there_twice_is_shown_once(void **state)
+{
+#define REMARK                                                                                     \
+    "\r\n[Some characters have been replaced. The exact text is in the attachment text.txt.]\r\n"
+    static const char *const label[] = {"Content-Type: text/plain; charset=utf-8"};
+    struct ipm_new_part parts[] = {{.kind = IPM_PART_TEXT, .data = SLICE_LIT("Pay 5 ?" REMARK)},
+                                   {.kind = IPM_PART_FILE,
+                                    .name = "text.txt",
+                                    .data = SLICE_LIT("Pay\ufffc 5 👍"),
+                                    .fields = {label, 1}}};
+    const struct ipm_message m = {.this_ipm.local = "1(a)x", .parts = parts, .part_count = 2};
+    const unsigned for_people = IPM_SHOW_ALL | IPM_SHOW_AS_MAIL;
+    struct fixture *f = *state;
+
+    expect_shown(f, &m, for_people, "(the text below, with some characters replaced)\n\n[2]");
+    expect_shown(f, &m, for_people, "\nPay 5 👍\n");
+    expect_shown(f, &m, IPM_SHOW_ALL, "\nPay 5 ?\n");
+    parts[0].data = SLICE_LIT("Pay 9 ?" REMARK);
+    expect_shown(f, &m, for_people, "\nPay 9 ?\n");
+    parts[0].data = SLICE_LIT("Pay 5 ?" REMARK "No, 9.");
+    expect_shown(f, &m, for_people, "No, 9.");
+
+    parts[0].data = SLICE_LIT("It's");
+    parts[1].name = "original.txt";
+    parts[1].data = SLICE_LIT("It’s");
+    expect_shown(f, &m, for_people, "(the text above, with its typographic signs");
+    parts[1].data = SLICE_LIT("It’s not");
+    expect_shown(f, &m, for_people, "It's");
+    assert_null(slice_find(buf_view(&f->text), SLICE_LIT("above")));
+}
+
+static void a_letter_without_a_label_is_shown(void **state)
+{
+    const struct ipm_new_part file = {
+        .kind = IPM_PART_FILE, .name = "text.txt", .data = SLICE_LIT("日本語")};
+    struct ipm_message m = {.this_ipm.local = "1(a)x", .parts = &file, .part_count = 1};
+    struct fixture *f = *state;
+
+    expect_shown(f, &m, IPM_SHOW_ALL | IPM_SHOW_AS_MAIL, "\n日本語\n");
+    m.this_ipm.local = "1";
+    expect_shown(f, &m, IPM_SHOW_ALL | IPM_SHOW_AS_MAIL, "text.txt");
+    assert_null(slice_find(buf_view(&f->text), SLICE_LIT("日本語")));
+}
+
 int main(void)
 {
 #define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         TEST(lists_are_taken_apart),
+        TEST(a_letter_that_is_there_twice_is_shown_once),
+        TEST(a_letter_without_a_label_is_shown),
         TEST(a_name_keeps_what_can_be_spelt),
         TEST(people_have_their_exact_names),
         TEST(the_author_of_mail_is_from),

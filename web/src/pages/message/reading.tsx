@@ -58,6 +58,7 @@ function Part({ part, source }: { part: Console.BodyPart; source: string }) {
         <small>
           {size(part.length)}, {part.type}
         </small>
+        {part.note && <small>{part.note}</small>}
         {part.problem && <State tone="warn">{part.problem}</State>}
       </div>
     </div>
