@@ -98,6 +98,8 @@ static void read_style(struct layout *l, const struct open_element *o, unsigned 
         l->style.traits &= ~(unsigned)HTML_TINY;
     else if (!(l->style.stated & HTML_TINY))
         l->style.traits |= inherited & HTML_TINY;
+    if (l->style.traits & l->style.lifted) /* some screens may show it */
+        l->style.traits = (l->style.traits & ~l->style.lifted) | HTML_UNUSUAL;
 }
 
 static bool has_all(unsigned traits, unsigned wanted)
@@ -178,7 +180,7 @@ static void open_tag(struct layout *l, const struct element *e, uint64_t tag)
     o->traits = l->style.traits | (parent->traits & HTML_STRUCK);
     o->size = html_style_size(&l->style, parent->size);
     o->is_hidden = parent->is_hidden || (o->traits & (HTML_UNDISPLAYED | HTML_TRANSPARENT)) ||
-                   has_all(o->traits, HTML_FLAT | HTML_CLIPPED);
+                   ((o->traits & (HTML_FLAT | HTML_CAPPED)) && (o->traits & HTML_CLIPPED));
     if (o->is_hidden)
         l->is_partial |= attribute(l, HTML_HREF).len > 0;
     else

@@ -12,8 +12,8 @@ struct mime_rendition {
     /* Each of its lines ends in CR LF. One that comes near a maximum is cut, and ends with a line
      * "[...]". */
     struct slice text;
-    /* The HTML has more: hidden words, a picture that is no part of the mail, another kind of link.
-     */
+    /* The HTML has more: hidden words, a picture that is no part of the mail, another kind of link,
+     * an empty cell that gives the next one its column. */
     bool is_partial;
     /* Its look may say something else: digits of different styles were kept apart, or a font has a
      * picture in the place of a letter. */

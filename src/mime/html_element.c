@@ -71,6 +71,8 @@ static void on_row(struct layout *l, bool opening)
     l->page.row_has_text = false;
     l->page.bars = l->table.span = 0;
     l->table.column = 0;
+    l->table.has_heads |= l->table.filled > 1;
+    l->table.filled = 0;
     for (size_t i = 0; opening && i < COLUMNS; i++)
         l->table.rows_taken[i] -= l->table.rows_taken[i] > 0;
 }
@@ -95,7 +97,11 @@ static void on_cell(struct layout *l, bool opening)
 
     l->page.blanks = 0;
     if (!opening) {
-        l->table.has_columns |= l->page.row_has_text && !l->page.bars && l->table.column > 0;
+        const bool has_text = l->page.row_has_text && !l->page.bars;
+
+        l->table.has_columns |= has_text && l->table.column > 0;
+        l->table.filled += has_text;
+        l->is_partial |= has_text && l->table.follows_gap;
         return;
     }
     while (l->table.column + passed < COLUMNS && l->table.rows_taken[l->table.column + passed])
@@ -107,6 +113,7 @@ static void on_cell(struct layout *l, bool opening)
     /* Tables that only arrange a page begin their rows with empty cells too. */
     if (l->page.row_has_text || l->table.has_columns || strcmp(l->reader.name, "th") == 0)
         l->page.bars += l->page.bars < COLUMNS ? passed : 0;
+    l->table.follows_gap = l->table.has_heads && l->page.bars > (l->page.row_has_text ? 1 : 0);
 }
 
 /* ---- other elements -------------------------------------------------------------------------- */

@@ -59,6 +59,9 @@ struct layout {
         size_t column;
         unsigned span;
         bool has_columns; /* some row had text in two cells, so their places matter */
+        unsigned filled;  /* cells of this row that have text */
+        bool has_heads;   /* an earlier row had several, which may name the columns */
+        bool follows_gap; /* the open cell is behind an empty or a spanned one */
         unsigned rows_taken[COLUMNS];
     } table;
     bool is_partial;

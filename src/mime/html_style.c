@@ -8,6 +8,7 @@
 enum {
     WORD_MAX = 31,
     CLASSES_MAX = 16, /* of one element */
+    NESTING_MAX = 3,  /* of conditions such as "@media" */
     DISPLAY = HTML_UNDISPLAYED | HTML_BLOCK | HTML_INLINE | HTML_BOX | HTML_ARRANGES,
     SHIFT = HTML_RAISED | HTML_LOWERED,
 };
@@ -27,7 +28,13 @@ static const struct {
     {"visibility", "*", 0, HTML_INVISIBLE},
     {"opacity", "0", HTML_TRANSPARENT, HTML_TRANSPARENT},
     {"opacity", "*", 0, HTML_TRANSPARENT},
-    {"max-height|height", "0", HTML_FLAT, HTML_FLAT},
+    {"height", "0", HTML_FLAT, HTML_FLAT},
+    {"height", "auto|inherit|initial|unset", 0, HTML_FLAT},
+    {"height", "*", HTML_UNUSUAL, HTML_FLAT | HTML_UNUSUAL},
+    {"max-height", "0", HTML_CAPPED, HTML_CAPPED},
+    {"max-height", "none|inherit|initial|unset", 0, HTML_CAPPED},
+    {"max-height", "*", HTML_UNUSUAL, HTML_CAPPED | HTML_UNUSUAL},
+    {"overflow", "visible", 0, HTML_CLIPPED},
     {"overflow", "hidden", HTML_CLIPPED, HTML_CLIPPED},
     {"font-size", "0", HTML_TINY, HTML_TINY},
     {"font-size|font", "*", 0, HTML_TINY},
@@ -116,6 +123,7 @@ static void overrule(struct html_style *style, struct html_style by)
 {
     style->traits = (style->traits & ~by.stated) | by.traits;
     style->stated |= by.stated;
+    style->lifted |= by.lifted;
     if (by.numbering)
         style->numbering = by.numbering;
     if (by.size) {
@@ -252,6 +260,11 @@ static bool is_name(struct slice text)
     return true;
 }
 
+static unsigned lifted_by(struct html_style style)
+{
+    return style.stated & ~style.traits & HTML_HIDING;
+}
+
 /* false: it is not for one tag, class or identifier. */
 static bool add_simple_rule(struct slice selector, struct html_style style,
                             struct html_sheet *sheet)
@@ -262,12 +275,16 @@ static bool add_simple_rule(struct slice selector, struct html_style style,
 
     if ((!tag.len && !name.len) || !is_name(tag) || !is_name(name) || take_word(&selector).len)
         return false;
-    if (sheet->count == HTML_RULES)
+    if (tag.len && name.len) /* it outweighs later rules for the class alone */
+        style.lifted |= lifted_by(style);
+    if (sheet->count == HTML_RULES) {
         sheet->has_more = true;
-    else
+        sheet->lifted |= style.lifted | lifted_by(style);
+    } else {
         sheet->rules[sheet->count++] =
             (struct html_rule){tag.len ? html_hash(tag) : 0, name.len ? html_hash(name) : 0,
                                name.len && whole.p[tag.len] == '#', style};
+    }
     return true;
 }
 
@@ -275,10 +292,13 @@ static bool add_simple_rule(struct slice selector, struct html_style style,
 static void add_uncertain_rule(struct slice selector, struct html_style style,
                                struct html_sheet *sheet)
 {
-    const struct html_style unusual = {.traits = HTML_UNUSUAL, .stated = HTML_UNUSUAL};
+    const unsigned unusual =
+        style.size || (style.traits & ~(unsigned)HTML_KEEPS_BLANKS) ? HTML_UNUSUAL : 0;
+    const struct html_style noted = {
+        .traits = unusual, .stated = unusual, .lifted = lifted_by(style)};
     struct slice last = SLICE_NONE, word;
 
-    if (!style.size && !(style.traits & ~(unsigned)HTML_KEEPS_BLANKS))
+    if (!unusual && !noted.lifted)
         return;
     while (selector.len) {
         word = take_until(&selector, " \t\r\n\f>+~");
@@ -291,7 +311,10 @@ static void add_uncertain_rule(struct slice selector, struct html_style style,
             break;
         }
     }
-    sheet->has_more |= !add_simple_rule(last, unusual, sheet);
+    if (!add_simple_rule(last, noted, sheet)) {
+        sheet->has_more |= unusual != 0;
+        sheet->lifted |= noted.lifted;
+    }
 }
 
 /* Behind "{": takes all up to the "}" that belongs to it. */
@@ -318,22 +341,33 @@ static struct slice last_statement(struct slice text)
     return slice_from(text, begin);
 }
 
-static void read_rules(struct slice css, bool is_certain, struct html_sheet *sheet)
+static bool is_condition(struct slice selectors)
+{
+    return slice_find(selectors, SLICE_LIT("@media")) ||
+           slice_find(selectors, SLICE_LIT("@supports")) ||
+           slice_find(selectors, SLICE_LIT("@container")) ||
+           slice_find(selectors, SLICE_LIT("@layer"));
+}
+
+static void read_rules(struct slice css, unsigned conditions, struct html_sheet *sheet)
 {
     while (css.len) {
         struct slice selectors = last_statement(take_until(&css, "{"));
         const struct slice block = take_block(&css);
         struct html_style style = {0};
 
-        if (is_certain && slice_find(selectors, SLICE_LIT("@media")))
-            read_rules(block, false, sheet);
-        if (slice_find(selectors, SLICE_LIT("@")))
+        if (slice_find(selectors, SLICE_LIT("@"))) {
+            if (conditions < NESTING_MAX && is_condition(selectors))
+                read_rules(block, conditions + 1, sheet);
             continue;
+        }
         html_style_read(block, &style);
+        if (slice_find(block, SLICE_LIT("!"))) /* "!important" outweighs the attribute */
+            style.lifted = lifted_by(style);
         while (selectors.len && (style.stated || style.numbering)) {
             const struct slice selector = take_until(&selectors, ",");
 
-            if (!is_certain || !add_simple_rule(selector, style, sheet))
+            if (conditions || !add_simple_rule(selector, style, sheet))
                 add_uncertain_rule(selector, style, sheet);
         }
     }
@@ -345,29 +379,45 @@ void html_sheet_read(struct slice css, struct html_sheet *sheet)
 
     if (comment)
         css = slice_from(css, (size_t)(comment - css.p) + strlen("<!--"));
-    read_rules(css, true, sheet);
+    read_rules(css, 0, sheet);
 }
 
-static void apply(const struct html_sheet *sheet, struct html_rule wanted, struct html_style *style)
+struct selection {
+    uint64_t tag, names[CLASSES_MAX];
+    size_t count;
+    bool is_id;
+};
+
+/* The order of the rules counts, not that of an element's classes. */
+static void apply(const struct html_sheet *sheet, const struct selection *wanted,
+                  struct html_style *style)
 {
     for (const struct html_rule *r = sheet->rules; r < sheet->rules + sheet->count; r++) {
-        if (r->name == wanted.name && r->is_id == wanted.is_id && (!r->tag || r->tag == wanted.tag))
-            overrule(style, r->style);
+        if (r->is_id != wanted->is_id || (r->tag && r->tag != wanted->tag))
+            continue;
+        for (size_t i = 0; i < wanted->count; i++) {
+            if (r->name == wanted->names[i])
+                overrule(style, r->style);
+        }
     }
 }
 
 size_t html_sheet_apply(const struct html_sheet *sheet, uint64_t tag, struct slice classes,
                         struct slice id, struct html_style *style)
 {
+    struct selection wanted = {.tag = tag, .count = 1};
     struct slice class;
-    size_t i = 0;
 
-    if (sheet->has_more && (classes.len || id.len))
-        style->traits |= HTML_UNUSUAL;
-    apply(sheet, (struct html_rule){.tag = tag}, style);
-    for (; i < CLASSES_MAX && (class = take_word(&classes)).len; i++)
-        apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(class)}, style);
+    if (classes.len || id.len) {
+        style->traits |= sheet->has_more ? HTML_UNUSUAL : 0;
+        style->lifted |= sheet->lifted;
+    }
+    apply(sheet, &wanted, style);
+    for (wanted.count = 0; wanted.count < CLASSES_MAX && (class = take_word(&classes)).len;)
+        wanted.names[wanted.count++] = html_hash(class);
+    if (wanted.count)
+        apply(sheet, &wanted, style);
     if (id.len)
-        apply(sheet, (struct html_rule){.tag = tag, .name = html_hash(id), .is_id = true}, style);
-    return sheet->count * (1 + i + (id.len > 0));
+        apply(sheet, &(struct selection){tag, {html_hash(id)}, 1, true}, style);
+    return sheet->count * (1 + wanted.count + (id.len > 0));
 }

@@ -26,18 +26,22 @@ enum html_trait {
     HTML_SYMBOLS = 1 << 18,  /* its font: see html_font.h */
     HTML_WINGDINGS = 1 << 19,
     HTML_PICTURES = 1 << 20,
+    HTML_CAPPED = 1 << 21, /* as HTML_FLAT, by its greatest height */
+    HTML_HIDING = HTML_UNDISPLAYED | HTML_INVISIBLE | HTML_TRANSPARENT | HTML_FLAT | HTML_CAPPED |
+                  HTML_CLIPPED | HTML_TINY,
     HTML_FONTS = HTML_SYMBOLS | HTML_WINGDINGS | HTML_PICTURES,
 };
 
 struct html_style {
     unsigned traits, stated; /* of the latter it is known whether it has them */
+    unsigned lifted;         /* of HTML_HIDING, those that some rule may take away */
     char numbering;          /* of a list, as the attribute "type" has it, or '*'; 0: not stated */
     bool is_relative;        /* its size is to that of its parent */
     uint64_t size;           /* of its letters, as a hash; 0: not stated */
 };
 
 /* Rules for one tag, class or identifier. Of others, and of those for certain media, it is only
- * noted which elements they may make unusual. */
+ * noted which elements they may make unusual, or show. */
 enum { HTML_RULES = 256 };
 struct html_sheet {
     struct html_rule {
@@ -47,6 +51,7 @@ struct html_sheet {
     } rules[HTML_RULES];
     size_t count;
     bool has_more;
+    unsigned lifted; /* by those further rules */
 };
 
 /* Of a name in any case; never 0. */

@@ -10,10 +10,13 @@
 
 enum { WORDS_MAX = 128 * 1024, LINKS_MAX = 8 * 1024, AHEAD = 32 };
 
-/* The lowest bits of a word's hash say where it stands. */
-enum { BEGINS_SENTENCE = 1, IS_ASIDE = 2, PLACE_BITS = 2 };
+/* The lowest bits of a word's hash say where it stands, and which of its letters are capitals. */
+enum { BEGINS_SENTENCE = 1, IS_ASIDE = 2, IN_ANY_CASE = 4, CASE_SHIFT = 3, PLACE_BITS = 19 };
+enum { CASE_BITS = PLACE_BITS - CASE_SHIFT, CASE_MASK = ((1 << CASE_BITS) - 1) << CASE_SHIFT };
 
-enum { IDEOGRAPHIC_STOP = 0x3002 };
+enum { UNIT_MAX = 4 }; /* letters, as in "Mbit" */
+
+enum { IDEOGRAPHIC_STOP = 0x3002, CODE_BITS = 21 };
 
 enum kind { BLANK, PUNCTUATION, UNSEEN, LETTER, DIGIT, SYMBOL, UNSPACED };
 
@@ -29,7 +32,7 @@ static const struct {
     {0x2060, 0x206f, UNSEEN},      {0x20a0, 0x2bff, SYMBOL},   {0x3000, 0x3000, BLANK},
     {0x3001, 0x3002, PUNCTUATION}, {0x2e80, 0xabff, UNSPACED}, {0xfe00, 0xfe0f, UNSEEN},
     {0xfeff, 0xfeff, UNSEEN},      {0xf900, 0xffef, UNSPACED}, {0x1f000, 0x1faff, SYMBOL},
-    {0x20000, 0x3ffff, UNSPACED},
+    {0x20000, 0x3ffff, UNSPACED},  {0x202a, 0x202c, UNSEEN},   {0xfffc, 0xfffc, UNSEEN},
 };
 
 struct splitter {
@@ -40,8 +43,13 @@ struct splitter {
     uint32_t unspaced; /* the last character, if it was of such a script */
     unsigned place;    /* of the word that has begun */
     uint32_t closing;  /* the bracket that is awaited in this line; 0: none */
+    struct letters {
+        unsigned count, capitals; /* the latter has a bit for each */
+        bool has_small, has_digit, follows_number;
+    } letters; /* of that word */
     bool in_sentence, in_line;
-    bool after_number; /* but for blanks */
+    bool in_inner_link; /* as in Outlook's "<a@b<mailto:a@b>>" */
+    bool after_number;  /* but for blanks */
 };
 
 static enum kind kind_of(uint32_t code)
@@ -86,10 +94,32 @@ static void put_word(struct splitter *s, uint64_t hash)
     put(s->w, &s->w->words, hash << PLACE_BITS | s->place);
 }
 
+static void add_letter(struct splitter *s, uint32_t code)
+{
+    const uint32_t small = code < 0x80 ? ascii_lower((uint8_t)code) : code;
+    struct letters *l = &s->letters;
+
+    if (!s->word)
+        *l = (struct letters){.follows_number = s->after_number};
+    l->capitals ^= (unsigned)(small != code) << l->count++ % CASE_BITS;
+    l->has_small |= code >= 'a' && code <= 'z';
+    l->has_digit |= s->last == DIGIT;
+    s->word = mime_hash_add(s->word ? s->word : MIME_HASH_START, small);
+}
+
+static unsigned case_of_word(const struct splitter *s)
+{
+    const struct letters *l = &s->letters;
+    const bool may_be_unit = l->has_digit || (l->follows_number && l->count <= UNIT_MAX);
+
+    return l->capitals << CASE_SHIFT |
+           (s->w->is_of_html || l->has_small || may_be_unit ? 0 : IN_ANY_CASE);
+}
+
 static void end_word(struct splitter *s)
 {
     if (s->word)
-        put_word(s, s->word);
+        put(s->w, &s->w->words, s->word << PLACE_BITS | case_of_word(s) | s->place);
     if (s->link)
         put(s->w, &s->w->links, s->link_end);
     s->word = s->link = 0;
@@ -161,6 +191,47 @@ static bool is_sign(const struct splitter *s, struct slice sign, struct slice re
     return before_number || !rest.len || rest.p[0] <= ' ' || sign.p[sign.len - 1] != '<';
 }
 
+/* Accountants write "(500)" and "($500)" for a loss. */
+static bool begins_amount(struct slice text)
+{
+    const enum kind kind = text.len ? kind_of(utf8_next(&text)) : BLANK;
+
+    return kind == DIGIT || kind == SYMBOL;
+}
+
+/* Gmail breaks a line between "<" and an address. Takes that break, and the marks of a quotation.
+ */
+static bool take_break_before_address(struct slice *text)
+{
+    enum { LOCAL_PART_MAX = 22 }; /* with the break, within AHEAD */
+    const size_t len = span_of(*text, " \r\n>");
+    const struct slice next = slice_sub(*text, len, LOCAL_PART_MAX + 1);
+    size_t at = 0;
+
+    if (!len || !memchr(text->p, '\n', len))
+        return false;
+    while (at < next.len && next.p[at] > ' ' && next.p[at] != '@')
+        at++;
+    if (at == next.len || next.p[at] != '@')
+        return false;
+    *text = slice_from(*text, len);
+    return true;
+}
+
+/* Angle brackets that would otherwise be taken for signs. false: it is none of them. */
+static bool take_address_bracket(struct splitter *s, uint32_t code, struct slice *text)
+{
+    if (code == '>' && s->in_inner_link)
+        s->in_inner_link = false;
+    else if (code == '<' && s->closing && begin_link(s, text))
+        s->in_inner_link = true;
+    else if (code == '<' && !s->closing && take_break_before_address(text))
+        s->closing = '>';
+    else
+        return false;
+    return true;
+}
+
 /* code has been taken from the text. */
 static void take_punctuation(struct splitter *s, uint32_t code, struct slice *text)
 {
@@ -170,6 +241,10 @@ static void take_punctuation(struct splitter *s, uint32_t code, struct slice *te
     const struct slice sign = slice_make(text->p - 1, more + 1);
 
     *text = slice_from(*text, more);
+    if (code == '?' || (code == '(' && begins_amount(*text))) {
+        begin_word(s, code, *text);
+        put_word(s, code);
+    }
     if (is_sign_like && is_sign(s, sign, *text)) {
         begin_word(s, code, *text);
         put_word(s, mime_hash_add(mime_hash_add(MIME_HASH_START, code), more ? sign.p[1] : 0));
@@ -198,27 +273,26 @@ static void take_character(struct splitter *s, struct slice *text)
     if (kind == LETTER || kind == DIGIT) {
         if (!s->word)
             begin_word(s, code, *text);
+        add_letter(s, code);
         s->after_number = kind == DIGIT;
-        s->word = mime_hash_add(s->word ? s->word : MIME_HASH_START,
-                                code < 0x80 ? ascii_lower((uint8_t)code) : code);
         s->unspaced = 0;
         return;
     }
     end_word(s);
-    if (kind == PUNCTUATION)
+    if (kind == PUNCTUATION && !take_address_bracket(s, code, text))
         take_punctuation(s, code, text);
     if (code == '\n') {
-        s->in_line = false;
+        s->in_line = s->in_inner_link = false;
         s->closing = 0;
     }
-    s->after_number &= code == ' ';
+    s->after_number &= kind == BLANK && code != '\n';
     if (kind == SYMBOL || kind == UNSPACED) {
         begin_word(s, code, *text);
         put_word(s, code);
         s->place &= IS_ASIDE;
     }
     if (kind == UNSPACED && s->unspaced)
-        put_word(s, (uint64_t)s->unspaced << 32 | code);
+        put_word(s, (uint64_t)s->unspaced << CODE_BITS | code);
     if (kind == UNSPACED)
         s->unspaced = code;
 }
@@ -242,7 +316,7 @@ static size_t split_block(void *state, struct slice in, bool more, struct buf *o
 
 void mime_wording_init(struct mime_wording *w)
 {
-    w->is_partial = false;
+    w->is_partial = w->is_of_html = false;
     buf_init(&w->words, WORDS_MAX * sizeof(uint64_t));
     buf_init(&w->links, LINKS_MAX * sizeof(uint64_t));
 }
@@ -273,6 +347,15 @@ static int compare(const void *a, const void *b)
     return (x >> PLACE_BITS > y >> PLACE_BITS) - (x >> PLACE_BITS < y >> PLACE_BITS);
 }
 
+static bool is_same_word(const void *a, const void *b)
+{
+    uint64_t x, y;
+
+    memcpy(&x, a, sizeof(x));
+    memcpy(&y, b, sizeof(y));
+    return !((x ^ y) >> PLACE_BITS) && (!((x ^ y) & CASE_MASK) || (x | y) & IN_ANY_CASE);
+}
+
 /* Of the word at this offset. The end is as the beginning of a sentence. */
 static bool stands(const struct buf *words, size_t at, unsigned place)
 {
@@ -301,7 +384,8 @@ static bool has_sentences(const struct buf *known, const struct buf *words, bool
             found += WORD;
             continue;
         }
-        if (at < known->len && found < words->len && !compare(known->p + at, words->p + found)) {
+        if (at < known->len && found < words->len &&
+            is_same_word(known->p + at, words->p + found)) {
             found += WORD;
         } else if (!stands(known, at, IS_ASIDE)) {
             if (sentence_at == known->len)

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The words and link targets of texts, to tell whether one says all that another does. Blanks, ends
- * of lines, punctuation and the case of ASCII letters do not count. A number keeps its sign and its
- * separators, and a sign of arithmetic is a word. Where a script has no blanks, each two
- * neighbouring characters are a word.
+ * of lines and most punctuation do not count. A number keeps its sign and its separators. A sign of
+ * arithmetic, a question mark and a bracket before a number are words. Where a script has no
+ * blanks, each two neighbouring characters are a word.
+ *
+ * Case counts, but a plain text may have a word in capitals, as it does for headings and emphasis.
+ * That does not hold for what may be a unit: "5 MW" is not "5 mW".
  *
  * A sentence is said by another text only if that has no further word in it or at its ends, since
  * that word may be "not". What stands in brackets, such as "[image: logo]", may come between.
@@ -16,6 +19,7 @@
 struct mime_wording {
     struct buf words, links; /* hashes, in their order */
     bool is_partial;         /* the texts have more than that */
+    bool is_of_html;         /* the next text that is added; its capitals are meant as such */
 };
 
 /* What a text has beyond another one. */

@@ -11,8 +11,9 @@
 
 enum {
     COMPARED_MAX = 8, /* texts of one multipart/alternative; further ones are kept unread */
-    BLANK_MAX = 256,  /* octets of a text that may turn out to be empty */
-    NEW_WORDS = 3,    /* so many make HTML worth showing beside a text */
+    BLANK_HTML_MAX = 2048,
+    BLANK_MAX = 256, /* octets of a text that may turn out to be empty */
+    NEW_WORDS = 3,   /* so many make HTML worth showing beside a text */
 };
 
 /* What a multipart/alternative has given so far. */
@@ -28,6 +29,7 @@ struct body {
     struct inbound *in;
     struct buf parts;                  /* of struct ipm_new_part */
     struct alternatives *alternatives; /* NULL: it is within none */
+    bool has_blank_letter;             /* a line that names the files takes its place */
 };
 
 static void add_entity(struct body *b, const struct mime_entity *entity);
@@ -47,6 +49,27 @@ static bool is_blank(struct inbound *in, const struct ipm_source *text)
     return !text->len || (text->len <= BLANK_MAX &&
                           inbound_ok(in, ipm_source_read(text, 0, start, (size_t)text->len)) &&
                           !start[strspn(start, " \t\r\n")]);
+}
+
+static bool says_nothing(struct inbound *in, const struct mime_entity *leaf)
+{
+    bool is_partial = true, blank = false;
+    struct ipm_source text;
+    struct arena arena;
+
+    if (!inbound_is_shown(leaf, INBOUND_LETTERS) || leaf->epilogue)
+        return false;
+    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
+    text = inbound_readable(in, leaf, &arena, &is_partial);
+    blank = !in->error && is_blank(in, &text);
+    arena_free(&arena);
+    return blank && !is_partial;
+}
+
+static bool may_be_blank(const struct mime_entity *leaf)
+{
+    return inbound_is_shown(leaf, INBOUND_LETTERS) && leaf->text.len <= BLANK_HTML_MAX &&
+           !leaf->packed_count && !leaf->footer;
 }
 
 /* Not counting enclosed messages. */
@@ -84,6 +107,7 @@ static void read_wording(struct inbound *in, const struct mime_entity *leaf,
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     text = inbound_readable(in, leaf, &arena, &is_partial);
+    out->is_of_html = mime_is(leaf, INBOUND_HTML);
     if (!in->error && inbound_ok(in, mime_wording_add(out, &text)) && mime_is(leaf, "text/plain"))
         inbound_ok(in, mixer_find_verbatim(&text, &data));
     out->is_partial |= is_partial || data || text_is_doubtful(&leaf->reading);
@@ -312,6 +336,8 @@ static bool is_invitation(const struct body *b, const struct mime_entity *leaf)
 /* Of a file that is left in the original, the reader is told. */
 static void add_leaf(struct body *b, const struct mime_entity *leaf)
 {
+    if (b->has_blank_letter && may_be_blank(leaf) && says_nothing(b->in, leaf))
+        return;
     if (b->alternatives && inbound_is_shown(leaf, INBOUND_LETTERS))
         add_alternative_text(b, leaf);
     else if (is_invitation(b, leaf))
@@ -338,21 +364,6 @@ static bool stays_mime(const struct inbound *in, const struct mime_entity *entit
 
 /* ---- mail without a letter ------------------------------------------------------------------- */
 
-static bool says_nothing(struct inbound *in, const struct mime_entity *leaf)
-{
-    bool is_partial = true, blank = false;
-    struct ipm_source text;
-    struct arena arena;
-
-    if (!inbound_is_shown(leaf, INBOUND_LETTERS) || leaf->epilogue)
-        return false;
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    text = inbound_readable(in, leaf, &arena, &is_partial);
-    blank = !in->error && is_blank(in, &text);
-    arena_free(&arena);
-    return blank && !is_partial;
-}
-
 /* The calendar that it is, or has among empty alternatives; else NULL. */
 static const struct mime_entity *bare_invitation(struct inbound *in,
                                                  const struct mime_entity *entity)
@@ -372,9 +383,22 @@ static const struct mime_entity *bare_invitation(struct inbound *in,
     return found;
 }
 
-/* Is it nothing but files that people look at? Any other file may be for a program, which expects
- * it as the only body part: an interchange, XML, a table of values, an archive. */
-static bool has_only_documents(const struct inbound *in, const struct mime_entity *entity)
+/* Markup is left out only as an alternative. By itself it may arrange the pictures beside it. */
+static bool has_no_words(struct inbound *in, const struct mime_entity *entity, bool is_alternative)
+{
+    bool none = !inbound_is_shown(entity, INBOUND_LETTERS) ||
+                ((is_alternative || mime_is(entity, "text/plain")) && says_nothing(in, entity));
+
+    for (size_t i = 0; none && i < entity->part_count; i++)
+        none = has_no_words(in, &entity->parts[i], mime_is(entity, "multipart/alternative"));
+    return none;
+}
+
+/* Is it nothing but files that people look at, and letters that may be blank? Any other file may be
+ * for a program, which expects it as the only body part: an interchange, XML, a table of values, an
+ * archive. */
+static bool has_only_documents(const struct inbound *in, const struct mime_entity *entity,
+                               bool *has_file)
 {
     static const char documents[] =
         "application/pdf|application/x-pdf|application/postscript|application/rtf|text/rtf|"
@@ -385,6 +409,9 @@ static bool has_only_documents(const struct inbound *in, const struct mime_entit
     /* The second part of signed mail is its signature. */
     const size_t count = mime_is(entity, "multipart/signed") ? 1 : entity->part_count;
 
+    if (entity->kind == MIME_LEAF && may_be_blank(entity))
+        return only;
+    *has_file |= entity->kind == MIME_LEAF;
     if (entity->kind == MIME_LEAF)
         return only && !inbound_is_shown(entity, "text/*") &&
                (mime_is(entity, documents) ||
@@ -393,8 +420,15 @@ static bool has_only_documents(const struct inbound *in, const struct mime_entit
                               documents)));
     only = only && entity->kind == MIME_MULTIPART && entity->part_count;
     for (size_t i = 0; only && i < count; i++)
-        only = has_only_documents(in, &entity->parts[i]);
+        only = has_only_documents(in, &entity->parts[i], has_file);
     return only;
+}
+
+static bool needs_naming_line(struct inbound *in, const struct mime_entity *entity)
+{
+    bool has_file = false;
+
+    return has_only_documents(in, entity, &has_file) && has_file && has_no_words(in, entity, false);
 }
 
 /* The line comes first, and can be written only when the files have their names. */
@@ -405,6 +439,7 @@ static void add_documents(struct body *b, const struct mime_entity *entity)
     size_t count;
 
     inbound_add_remark(b->in, "", &b->parts);
+    b->has_blank_letter = true;
     add_entity(b, entity);
     if (!inbound_ok(b->in, b->parts.error))
         return;
@@ -461,7 +496,7 @@ static void make_body(struct inbound *in, const struct mime_entity *entity, bool
                            out);
         inbound_list_parameters(in, entity, &out->extensions.fields);
         add_all(&b, entity);
-    } else if (!in->strict && has_only_documents(in, entity)) {
+    } else if (!in->strict && needs_naming_line(in, entity)) {
         add_documents(&b, entity);
     } else {
         add_entity(&b, entity);

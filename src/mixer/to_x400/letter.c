@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a mail program would show becomes a text part. If that is not all that was sent, the
  * original comes along as a file (mixer/original.h), and a line tells the reader of any loss. */
+#include "ipm/mail.h"
 #include "mime/calendar.h"
 #include "mime/enriched.h"
 #include "mime/flowed.h"
@@ -12,13 +13,13 @@
 
 #include <strings.h>
 
-#define REPLACED  "[Some characters have been replaced. The exact text is in the attachment %s.]"
 #define ELSEWHERE "[The text needs characters that X.400 lacks here. It is in the attachment %s.]"
 #define DOUBTFUL                                                                                   \
     "[The character set of this text is in doubt. The attachment %s has it as it came.]"
 #define UNSHOWN "[This letter cannot be shown as text. It is in the attachment %s.]"
 #define LAID_OUT                                                                                   \
     "[Numbers or signs may look different in this letter. The attachment %s shows them.]"
+#define VERBATIM "[This text is signed, or has data for programs. Only the attachment %s is exact.]"
 #define CALENDAR "[This mail has no text. The lines above are from the attachment %s.]"
 
 enum { EFFORT_MAX = 4 * MIME_HTML_EFFORT_MAX }; /* for all HTML of a mail */
@@ -35,7 +36,9 @@ struct letter {
     struct inbound *in;
     const struct mime_entity *leaf;
     struct ipm_source text;
+    struct ipm_source visible; /* what the text part is made of */
     enum charset set;
+    enum mixer_verbatim data;
     enum fit fit;
     struct mime_rendition html;
     const char *original; /* the name of that file; NULL: there is none */
@@ -127,8 +130,9 @@ static void choose_set(struct letter *l)
 
     if (!l->in->error && would_be_mistaken(l->in, &l->text))
         sets &= ~(1u << CHARSET_ASCII);
+    l->visible = l->text;
     if (!l->in->error)
-        inbound_ok(l->in, ipm_choose_set(&l->text, sets, &l->set, &cost));
+        inbound_ok(l->in, ipm_fit_letter(&l->visible, sets, l->in->m->arena, &l->set, &cost));
     if (cost.lost)
         l->fit = is_worth_reading(cost.lost, l->text.len) ? WITH_LOSS : UNREADABLE;
     else if (cost.substituted)
@@ -140,13 +144,13 @@ static void add_text(struct letter *l, const char *remark, struct buf *parts)
 {
     const struct ipm_new_part part = {
         .kind = IPM_PART_TEXT, .sets = 1u << l->set, .locking_shift = l->in->strict};
-    struct ipm_source text = l->text;
+    struct ipm_source text = l->visible;
     struct ipm_pieces pieces;
 
     if (remark) {
-        ipm_pieces_init(&pieces, &l->text, l->in->m->arena);
-        ipm_pieces_run(&pieces, 0, l->text.len);
-        ipm_pieces_put(&pieces, slice_str(l->text.len ? "\r\n" : ""));
+        ipm_pieces_init(&pieces, &l->visible, l->in->m->arena);
+        ipm_pieces_run(&pieces, 0, l->visible.len);
+        ipm_pieces_put(&pieces, slice_str(l->visible.len ? "\r\n" : ""));
         ipm_pieces_put(&pieces, slice_str(remark));
         ipm_pieces_put(&pieces, SLICE_LIT("\r\n"));
         inbound_ok(l->in, ipm_pieces_source(&pieces, &text));
@@ -165,9 +169,12 @@ static const char *remark_on(struct letter *l, const char *exact)
     else if (l->html.is_partial && !l->text.len)
         remark = kept(l->in, arena_printf(arena, UNSHOWN, l->original));
     else if (l->fit == WITH_LOSS)
-        remark = kept(l->in, arena_printf(arena, REPLACED, exact));
+        remark = kept(l->in, arena_printf(arena, IPM_REPLACED_REMARK, exact));
     else if (l->fit == UNREADABLE)
         remark = kept(l->in, arena_printf(arena, ELSEWHERE, exact));
+    if (l->data && !text_is_doubtful(&l->leaf->reading))
+        remark = kept(l->in, arena_printf(arena, "%s%s" VERBATIM, remark ? remark : "",
+                                          remark ? "\r\n" : "", l->original));
     if (l->html.is_doubtful)
         remark = kept(l->in, arena_printf(arena, "%s%s" LAID_OUT, remark ? remark : "",
                                           remark ? "\r\n" : "", l->original));
@@ -219,6 +226,26 @@ static enum mixer_verbatim find_data(struct letter *l)
     return is_plain && l->text.len == l->leaf->body.len ? MIXER_PROSE : found;
 }
 
+/* XML names its own character set, and in JSON too a plain quote ends a string. Their line ends do
+ * not matter, so they are spoilt only if a character gets other octets. */
+static bool is_spoilt_markup(struct letter *l)
+{
+    char start[64] = "";
+    size_t len = l->text.len < sizeof(start) ? (size_t)l->text.len : sizeof(start) - 1, signs = 0;
+
+    if (!mime_is(l->leaf, "text/plain") ||
+        (l->fit == EXACT && (l->set == CHARSET_ASCII ||
+                             (l->set == CHARSET_UTF8 && l->text.len == l->leaf->body.len))) ||
+        !inbound_ok(l->in, ipm_source_read(&l->text, 0, start, len)))
+        return false;
+    for (size_t i = 0; i < len; i++) {
+        if (start[i] > ' ' && start[i] <= '~')
+            start[signs++] = start[i];
+    }
+    start[signs] = '\0';
+    return mime_name_in(start, "<?xml*|{\"*|[{\"*");
+}
+
 static const char *original_name(const struct mime_entity *leaf, enum mixer_verbatim data)
 {
     if (data == MIXER_IS_DATA)
@@ -245,13 +272,14 @@ void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, stru
     struct inbound_file original = {.leaf = leaf};
     const bool is_marked_up = mime_is(leaf, INBOUND_LETTERS) && !mime_is(leaf, "text/plain");
     const size_t from = parts->len;
-    enum mixer_verbatim data;
     bool needs_original;
 
     render(&l);
-    data = find_data(&l);
-    needs_original = data || is_marked_up || text_is_doubtful(&leaf->reading);
+    l.data = find_data(&l);
     choose_set(&l);
+    if (!l.data && !in->error && is_spoilt_markup(&l))
+        l.data = MIXER_HAS_DATA;
+    needs_original = l.data || is_marked_up || text_is_doubtful(&leaf->reading);
     if (in->error)
         return;
     if (in->strict && (needs_original || l.fit != EXACT)) {
@@ -259,9 +287,9 @@ void inbound_add_letter(struct inbound *in, const struct mime_entity *leaf, stru
         return;
     }
     if (needs_original)
-        l.original = original.name = inbound_own_name(in, original_name(leaf, data));
+        l.original = original.name = inbound_own_name(in, original_name(leaf, l.data));
     /* An interchange goes to a program, which must not find it twice. */
-    if (data != MIXER_IS_DATA)
+    if (l.data != MIXER_IS_DATA)
         add_rendition(&l, parts);
     if (needs_original)
         inbound_add_original(in, original, from, 0, parts);

@@ -201,14 +201,50 @@ static void fonts_of_symbols_are_read_as_they_look(void **state)
 
 static void html_tells_what_it_leaves_out(void **state)
 {
-    static const char *const partial[] = {
-        "<p hidden>a", "<img src=https://a/b>", "<a href=zoommtg:1>a", "<title>a",
-        "<!-- a",      "<form action=x>"};
+    static const char *const partial[] = {"<p hidden>a",
+                                          "<img src=https://a/b>",
+                                          "<a href=zoommtg:1>a",
+                                          "<title>a",
+                                          "<!-- a",
+                                          "<form action=x>",
+                                          "<table><tr><td>Debit<td>Credit<tr><td><td>500",
+                                          "<table><tr><td>a<td>b<td>c<tr><td>1<td>&nbsp;<td>3"};
 
     (void)state;
     assert_false(rendition("<title>a</title><a href=#b><img src=cid:c></a><p hidden> ").is_partial);
+    assert_false(rendition("<table><tr><td><td>a<td><td>b<tr><td>1<td>2<td><td>").is_partial);
     for (size_t i = 0; i < sizeof(partial) / sizeof(partial[0]); i++)
         assert_true(rendition(partial[i]).is_partial);
+}
+
+static void what_any_rule_may_show_is_rendered(void **state)
+{
+    static const char *const sheets[] = {
+        ".d{display:none} @media(min-width:600px){.d{display:block}}",
+        ".d{display:none} @supports (a:b){@media screen{p{display:block}}}",
+        ".d{display:none} body > .d{display:block}",
+        ".d{display:none} [class~=d]{display:block}",
+        ".d{display:none} .c{display:block}",
+        "p.d{display:block} .d{display:none}",
+        ".d{display:block!important} #i{display:none}",
+        ".d{max-height:0;overflow:hidden} @media x{.d{max-height:none}}",
+        ".d{height:0;overflow:hidden} @media x{.d{height:2em}}",
+        ".d{visibility:hidden;opacity:0} .d:hover{visibility:visible;opacity:1}",
+    };
+    static const char *const hiding[] = {
+        ".d{display:none} @media x{.other{display:block} .d{color:red;opacity:1}}",
+        ".c{display:block} .d{display:none}",
+        ".d{max-height:0;height:auto;overflow:hidden}",
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(sheets) / sizeof(*sheets); i++)
+        assert_string_equal(
+            of_html(arena_printf(&arena, "<style>%s</style><p id=i class='c d'>a", sheets[i])),
+            "a\r\n");
+    for (size_t i = 0; i < sizeof(hiding) / sizeof(*hiding); i++)
+        assert_string_equal(
+            of_html(arena_printf(&arena, "<style>%s</style><p class='d c'>a", hiding[i])), "");
 }
 
 static bool says_more(const char *text, const char *than)
@@ -221,6 +257,7 @@ static bool says_more(const char *text, const char *than)
         const struct ipm_source source = ipm_source_of(&octets[i]);
 
         mime_wording_init(&wordings[i]);
+        wordings[i].is_of_html = i == 0;
         assert_int_equal(mime_wording_add(&wordings[i], &source), X4_OK);
     }
     assert_int_equal(mime_wording_compare(&wordings[0], &wordings[1], &news), X4_OK);
@@ -239,6 +276,11 @@ static void a_text_says_more_or_not(void **state)
         {"* Tea\r\n* Rum", "Offer\r\n=====\r\n  o Tea\r\n  + Rum"},
         {"> if x > 5 then", ">> if *x* > 5\r\n>> then"},
         {"Ann a@b wrote", "Ann <a@b> wrote"},
+        {"From: Ann <a@b.c>", "From: Ann <a@b.c<mailto:a@b.c>>"},
+        {"From: Ann [mailto:a@b.c]", "From: Ann [mailto:a@b.c<mailto:a@b.c>]"},
+        {"Ann <a@b.c> wrote:", "> Ann <\r\n> a@b.c> wrote:"},
+        {"5 Reasons to buy", "5 REASONS TO BUY"},
+        {"See this now", "See \ufffcthis\ufffc now"},
         {"注文です。", "注文\r\n> です"},
     };
     static const char *const other[][2] = {
@@ -253,6 +295,16 @@ static void a_text_says_more_or_not(void **state)
         {"6 / 2", "6 * 2"},
         {"at +5", "at 5"},
         {"< 5", "> 5"},
+        {"5 MW", "5 mW"},
+        {"5 mW", "5 MW"},
+        {"5\u00a0Mbit", "5\u00a0MBIT"},
+        {"5Mb", "5MB"},
+        {"in MB", "in Mb"},
+        {"Result (500)", "Result 500"},
+        {"Result $500", "Result ($500)"},
+        {"We pay 500?", "We pay 500."},
+        {"We pay.", "We pay?"},
+        {"Ann <a@b> pays", "Ann <a@b<mailto:a@b>> never pays"},
         {"1.5", "1 5"},
         {"-5", "5"},
         {"5 €", "5 $"},
@@ -360,6 +412,7 @@ int main(void)
         cmocka_unit_test(styles_do_not_make_one_number_of_two),
         cmocka_unit_test(fonts_of_symbols_are_read_as_they_look),
         cmocka_unit_test(html_tells_what_it_leaves_out),
+        cmocka_unit_test(what_any_rule_may_show_is_rendered),
         cmocka_unit_test(a_text_says_more_or_not),
         cmocka_unit_test(enriched_text_loses_its_commands),
     };

@@ -3,6 +3,7 @@
 #include "inbound.h"
 
 #include "base/limits.h"
+#include "ipm/mail.h"
 #include "mime/html.h"
 
 #define TYPE(type)        "Content-Type: " type "\r\n"
@@ -23,6 +24,9 @@
     "\r\n[Some characters have been replaced. The exact text is in the attachment text.txt.]\r\n"
 #define ELSEWHERE                                                                                  \
     "[The text needs characters that X.400 lacks here. It is in the attachment text.txt.]\r\n"
+#define VERBATIM                                                                                   \
+    "\r\n[This text is signed, or has data for programs. Only the attachment original.txt is "     \
+    "exact.]\r\n"
 #define ENCRYPTED                                                                                  \
     "[This letter is encrypted. A mail program with the key can open the attachment.]\r\n"
 #define HTML_FORM(how)                                                                             \
@@ -88,6 +92,8 @@ static void text_finds_a_character_set(void **state)
     EXPECT(HTML("Don&rsquo;t"), "ia5-text(Don't\r\n) message.html(Don&rsquo;t)");
     EXPECT(TEXT("Thank you all 🙂"),
            "ia5-text(Thank you all ?" REPLACED ") text.txt(Thank you all 🙂)");
+    EXPECT(TEXT("See \ufffc\u200e1"), "ia5-text(See 1) original.txt(See \ufffc\u200e1)");
+    EXPECT(TEXT("OK\ufffc 👍"), "ia5-text(OK ?" REPLACED ") text.txt(OK\ufffc 👍)");
     EXPECT(TEXT("MIME-Version: 1.0"), "general-text(MIME-Version: 1.0)");
     EXPECT(TEXT("\033-L Grüße \016and the rest\017 of it"),
            "general-text(?-L Grüße ?and the rest? of it" REPLACED ") "
@@ -205,6 +211,11 @@ static void an_alternative_that_contradicts_is_kept(void **state)
            "ia5-text(We do not accept) " REWORDED " message.html(We do accept)");
     EXPECT(TWO(alternative, TEXT("We pay now"), HTML("<img alt=Logo>We pay now")),
            "ia5-text(We pay now) " HAS_MORE " message.html(<img alt=Logo>We pay now)");
+    EXPECT(TWO(alternative, TEXT("5 MW"), HTML("5 mW")),
+           "ia5-text(5 MW) " REWORDED " message.html(5 mW)");
+    EXPECT(TWO(alternative, TEXT("in Mb"), HTML("in MB")),
+           "ia5-text(in Mb) " REWORDED " message.html(in MB)");
+    EXPECT(TWO(alternative, TEXT("OFFER"), HTML("<h1>Offer")), "ia5-text(OFFER)");
     EXPECT(TWO(alternative, TEXT("x > 5"), HTML("x &lt; 5")),
            "ia5-text(x > 5) " REWORDED " message.html(x &lt; 5)");
     EXPECT(TWO(alternative, TEXT("Dose 103 units"), HTML("Dose 10<sup>3</sup> units")),
@@ -242,6 +253,13 @@ static void documents_get_a_text_and_data_stays_alone(void **state)
     EXPECT(NAMED("Ü.pdf", "P"), NO_TEXT("an attachment") " Ü.pdf(P)");
     EXPECT(TWO(mixed, IMAGE("i"), NAMED("a.doc", "D")),
            NO_TEXT("the attachments part-2.gif, a.doc") " part-2.gif(i) a.doc(D)");
+    EXPECT(TWO(mixed, TEXT("\r\n"), NAMED("a.pdf", "P")),
+           NO_TEXT("the attachment a.pdf") " a.pdf(P)");
+    EXPECT(TWO(mixed, TWO(alternative, TEXT(""), HTML("<div></div>")), NAMED("a.pdf", "P")),
+           NO_TEXT("the attachment a.pdf") " a.pdf(P)");
+    EXPECT(TWO(mixed, HTML(""), NAMED("a.pdf", "P")), "ia5-text() message.html() a.pdf(P)");
+    EXPECT(TWO(mixed, TEXT("."), NAMED("a.pdf", "P")), "ia5-text(.) a.pdf(P)");
+    EXPECT(TWO(mixed, TEXT(" "), NAMED("a.xml", "X")), "ia5-text( ) a.xml(X)");
     EXPECT(LEAF("application/edifact", "UNB"), "part-1.edi(UNB)");
     EXPECT(TWO(mixed, NAMED("a.xml", "X"), NAMED("a.pdf", "P")), "a.xml(X) a.pdf(P)");
     rig->settings.strict = true;
@@ -267,6 +285,54 @@ static void an_invitation_without_a_letter_says_what_when_and_where(void **state
                HTML("<p></p>") NEXT(alternative) LEAF("text/calendar", EVENT)),
            summary);
     EXPECT(LEAF("text/calendar", ""), NO_TEXT("the calendar meeting.ics") " meeting.ics()");
+}
+
+static void expect_event(struct rig *rig, const char *method, const char *line, const char *wanted)
+{
+    const char *mail = arena_printf(
+        &rig->arena, LEAF("text/calendar", "METHOD:%s\r\nBEGIN:VEVENT\r\n%s\r\nEND:VEVENT\r\n"),
+        method, line);
+
+    expect_within(rig_read(rig, &convert(rig, mail).parts[0].data), wanted);
+}
+
+static void a_calendar_says_its_answer_description_and_repetition(void **state)
+{
+    static const char *const rules[][2] = {
+        {"FREQ=DAILY;INTERVAL=1;COUNT=3", "every day, 3 times"},
+        {"FREQ=WEEKLY;INTERVAL=2;BYDAY=MO,WE;WKST=SU;UNTIL=20270301",
+         "every 2 weeks on Monday, Wednesday, until 2027-03-01"},
+        {"FREQ=YEARLY;BYDAY=-1FR;BYMONTH=5", "every year on the last Friday in May"},
+        {"FREQ=MONTHLY;BYMONTHDAY=15\r\nEXDATE:20270115", "every month on day 15, with exceptions"},
+        {"FREQ=MONTHLY;BYDAY=MO;BYSETPOS=2", "FREQ=MONTHLY;BYDAY=MO;BYSETPOS=2"},
+        {"FREQ=MONTHLY;BYDAY=-2MO", "FREQ=MONTHLY;BYDAY=-2MO"},
+    };
+    struct rig *rig = *state;
+
+    expect_event(rig, "REPLY", "ATTENDEE;PARTSTAT=DECLINED:mailto:c@x\r\nCOMMENT:Ill",
+                 "Answer: declined by c@x\r\nComment: Ill\r\n");
+    expect_event(rig, "REQUEST", "ATTENDEE;PARTSTAT=ACCEPTED:mailto:c@x\r\nDESCRIPTION:a\\nb\\n",
+                 "Invitation\r\nDescription: a\r\n  b\r\n\r\n[");
+    for (size_t i = 0; i < sizeof(rules) / sizeof(*rules); i++)
+        expect_event(rig, "REQUEST", arena_printf(&rig->arena, "RRULE:%s", rules[i][0]),
+                     arena_printf(&rig->arena, "Repeats: %s\r\n", rules[i][1]));
+}
+
+static void our_readers_know_what_we_have_substituted(void **state)
+{
+    static const char *const lossy[] = {TEXT("Grüße 👍\nfrom “us”\r\n"), TEXT("Мир, труд 👍\ufffc"),
+                                        HTML("Thank you &#128077;")};
+    struct rig *rig = *state;
+    struct ipm_opened ipm;
+
+    for (size_t i = 0; i < sizeof(lossy) / sizeof(*lossy); i++) {
+        ipm = convert(rig, lossy[i]);
+        assert_false(ipm_view_part(&ipm, 0, &rig->arena).has_text);
+        assert_true(ipm_view_part(&ipm, 1, &rig->arena).has_text);
+    }
+    ipm = convert(rig, TEXT("It’s 3:14\u202fPM\ufffc"));
+    assert_true(ipm_view_part(&ipm, 0, &rig->arena).has_text);
+    assert_non_null(ipm_view_part(&ipm, 1, &rig->arena).note);
 }
 
 static void html_may_name_its_own_character_set(void **state)
@@ -304,11 +370,16 @@ static void data_keeps_its_octets(void **state)
     EXPECT(LEAF("text/plain", "\r\nUNB+UNOC:3+\xfc'"), "interchange.edi(\r\nUNB+UNOC:3+\xfc')");
     EXPECT(QUOTED LEAF("text/plain", "ISA*00*=0AGS*=0A"), "interchange.edi(ISA*00*\nGS*\n)");
     EXPECT(TEXT("See:\r\nUNB+UNOW:4+ü"),
-           "general-text(See:\r\nUNB+UNOW:4+ü) original.txt(See:\r\nUNB+UNOW:4+ü)");
+           "general-text(See:\r\nUNB+UNOW:4+ü" VERBATIM ") original.txt(See:\r\nUNB+UNOW:4+ü)");
     EXPECT(TEXT("UNBÄNDIG, ISA 00"), "general-text(UNBÄNDIG, ISA 00)");
     EXPECT(TEXT("ISA 95 für alle"), "general-text(ISA 95 für alle)");
     EXPECT(TEXT(PGP "a"), "ia5-text(" PGP "a)");
-    EXPECT(TEXT(PGP "ä"), "general-text(" PGP "ä) original.txt(" PGP "ä)");
+    EXPECT(TEXT(PGP "ä"), "general-text(" PGP "ä" VERBATIM ") original.txt(" PGP "ä)");
+    EXPECT(TEXT(PGP "’"), "ia5-text(" PGP "'" VERBATIM ") original.txt(" PGP "’)");
+    EXPECT(TEXT("<?xml?><a>ü"), "general-text(<?xml?><a>ü" VERBATIM ") original.txt(<?xml?><a>ü)");
+    EXPECT(TEXT("{ \"a\":\"”\"}"),
+           "ia5-text({ \"a\":\"\"\"}" VERBATIM ") original.txt({ \"a\":\"”\"})");
+    EXPECT(TEXT("<?xml?><a>u"), "ia5-text(<?xml?><a>u)");
     rig->settings.strict = true;
     EXPECT(TEXT("UNB+UNOW:4+ü'"), "text.txt(UNB+UNOW:4+ü')");
 }
@@ -475,6 +546,8 @@ int main(void)
         RIG_TEST(text_keeps_its_octets),
         RIG_TEST(text_finds_a_character_set),
         RIG_TEST(each_file_has_its_name),
+        RIG_TEST(a_calendar_says_its_answer_description_and_repetition),
+        RIG_TEST(our_readers_know_what_we_have_substituted),
         RIG_TEST(files_have_their_attributes),
         RIG_TEST(attachments_take_the_form_that_is_set),
         RIG_TEST(one_alternative_is_read_and_no_file_lost),
