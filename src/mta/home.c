@@ -380,6 +380,7 @@ int mta_cluster_start(struct mta *mta)
     c->audit.next_at = c->started_at + MTA_AUDIT_MS;
     store_set_clock(mta->store, lease_clock, mta);
     store_listen(mta->store, &c->listener);
+    (void)mta_seen_load(mta); /* if the database is away, the rows will tell nearly the same */
     arena_init(&arena, LOOK_MEMORY);
     error = store_look_now(mta->store, &arena, &look);
     looked(mta, error ? NULL : &look);

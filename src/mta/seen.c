@@ -80,13 +80,15 @@ static void put_note(struct store_txn *txn, const struct mta_queue *queue, int64
     conf_json_text_free(text);
 }
 
+/* In a cluster the queue's row has the traits, but only its home writes that, and a little later.
+ * What a peer has shown may not be shown again, so that is kept in the note as well. */
 void mta_seen_save(struct mta *mta, struct mta_queue *queue)
 {
-    const int64_t packed = mta_seen_pack(&queue->seen);
+    const int64_t packed = mta->cluster && !queue->seen.shown ? 0 : mta_seen_pack(&queue->seen);
     char key[CONF_DN_MAX + 1];
     struct store_txn *txn;
 
-    if (mta->cluster || packed == queue->seen.stored)
+    if (packed == queue->seen.stored)
         return;
     txn = store_begin(mta->store);
     if (!txn)
@@ -130,7 +132,8 @@ void mta_seen_inherit(struct mta *mta, struct mta_queue *successor, const struct
 
 void mta_seen_forget(struct mta *mta, struct mta_queue *queue)
 {
-    queue->seen = (struct mta_seen){.stored = queue->seen.stored};
+    /* In a cluster another node may have written the note. */
+    queue->seen = (struct mta_seen){.stored = mta->cluster ? -1 : queue->seen.stored};
     mta_seen_save(mta, queue);
     mta_sweep_expect(mta->unread_review);
 }
