@@ -320,9 +320,9 @@ static void used_converters_make_the_octets_of_fresh_ones(void **unused)
 }
 
 /* The allowance is for the heap's fragments. A sanitizer keeps what is freed. */
+#ifdef PLAIN_HEAP
 static void a_converter_does_not_grow(void **unused)
 {
-#ifdef PLAIN_HEAP
     enum { ROUNDS = 40, ALLOWANCE_KIB = 64 };
     const struct converters used = the_two();
     const long before[] = {status_of_process(used.pids[0], "RssAnon:"),
@@ -333,11 +333,9 @@ static void a_converter_does_not_grow(void **unused)
     assert_still(used);
     for (size_t i = 0; i < 2; i++)
         assert_in_range(status_of_process(used.pids[i], "RssAnon:"), 1, before[i] + ALLOWANCE_KIB);
-#else
-    skip();
-#endif
     (void)unused;
 }
+#endif
 
 static void a_used_converter_may_be_killed_while_it_waits_or_works(void **unused)
 {
@@ -368,7 +366,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(used_converters_make_the_octets_of_fresh_ones),
+#ifdef PLAIN_HEAP
         cmocka_unit_test(a_converter_does_not_grow),
+#endif
         cmocka_unit_test(a_used_converter_may_be_killed_while_it_waits_or_works),
         cmocka_unit_test(new_settings_reach_the_next_message),
     };
