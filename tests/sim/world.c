@@ -97,6 +97,7 @@ static void watch_event(struct sim_node *n, const struct event_record *r)
     case EVENT_ASSOCIATION_OPENED: sim_pki_watch(n, sim_event_number(r, "association")); break;
     case EVENT_TLS_FILE_READ:
     case EVENT_TLS_FILE_DOUBTFUL:
+        w->tls_files_read++;
         if (slice_eq(sim_event_text(r, "attribute"), SLICE_LIT("certificate")))
             sim_pki_taken_into_use(n);
         break;
@@ -483,16 +484,24 @@ static void idle(struct sim_world *w)
 static void idle_with_cluster(struct sim_world *w)
 {
     enum { WHILE_MS = 15 * SECOND, UNDER_WAY = WHILE_MS / STORE_LOOK_MS };
+    unsigned files_read;
     int64_t blocks;
 
     run_until(w, sim_now(w) + 2 * PUT_AWAY_MS, sim_is_put_away);
     if (w->has_probed)
         return;
     sim_check_idle(w);
-    blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
-    sim_world_wait(w, WHILE_MS);
-    run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
-    blocks = sim_memory_now().blocks - sim_collect_disk_memory(w) - blocks;
+    /* A certificate that was mended at the end of the faults is read some seconds later. That is
+     * work, so the measurement is repeated, once. */
+    for (int tries = 0; tries < 2; tries++) {
+        files_read = w->tls_files_read;
+        blocks = sim_memory_now().blocks - sim_collect_disk_memory(w);
+        sim_world_wait(w, WHILE_MS);
+        run_until(w, sim_now(w) + PUT_AWAY_MS, sim_is_put_away);
+        blocks = sim_memory_now().blocks - sim_collect_disk_memory(w) - blocks;
+        if (files_read == w->tls_files_read)
+            break;
+    }
     if (!w->has_probed && blocks > UNDER_WAY)
         sim_violated(w, "memory", 0, "%" PRId64 " blocks more in an idle cluster", blocks);
 }

@@ -72,6 +72,7 @@ struct sim_world {
     struct sim_result *result;
     FILE *out; /* of the trace while it runs, or NULL */
     bool healed;
+    unsigned tls_files_read;
     bool has_probed; /* an MTA has queued a probe of its own since the world began to idle */
 };
 
