@@ -329,6 +329,20 @@ static bool has_its_code(const struct case_ *c)
 
 /* What operators have been told to be done is done, if the item was all that there was of it. What
  * is in quarantine has been reported on already. */
+/* A copy that comes after the deletion is taken up again. If its time has run out by then, the MTA
+ * says only that. */
+static bool has_come_again_too_late(const struct case_ *c)
+{
+    SIM_NOTES(n, c->world)
+    {
+        if (is_told(c, n) && n->diagnostic == MTS_MAXIMUM_TIME_EXPIRED &&
+            sim_arrivals(c->world, c->id, n->node) > 1 &&
+            sim_was_offered_twice(c->world, c->letter, n->node))
+            return true;
+    }
+    return false;
+}
+
 static bool is_obeyed(const struct case_ *c)
 {
     const struct sim_fate *f = c->fate;
@@ -341,6 +355,8 @@ static bool is_obeyed(const struct case_ *c)
     if (s->in_doubt)
         return excuse(c, SIM_X_ORDERED_IN_DOUBT);
     if (c->taken_up)
+        return excuse(c, SIM_X_SENT_AGAIN);
+    if (stopped && has_come_again_too_late(c))
         return excuse(c, SIM_X_SENT_AGAIN);
     SIM_NOTES(n, c->world) /* an earlier hop, which had no confirmation, may report on its copy */
     {
