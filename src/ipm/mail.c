@@ -19,6 +19,8 @@ enum {
     NAME_CUT = 63, /* a free-form name that was cut has at least these octets */
     SPELT_MAX = NAME_MAX_OCTETS * SPELLING_GROWTH * UTF8_MAX,
     PASSED_MAX = 4, /* named mailboxes in a row that the heading may lack */
+    /* Octets of an identifier. A peer can ignore the bound of 64, and readers ask for each part. */
+    SEARCHED_MAX = 1024,
 };
 
 /* ---- fields ---------------------------------------------------------------------------------- */
@@ -29,7 +31,8 @@ bool ipm_was_mail(const struct ipm_opened *message)
 
     return message->extensions.fields.count ||
            (id && !id->user &&
-            (slice_find(id->user_relative_identifier, SLICE_LIT("(a)")) ||
+            (slice_find(slice_sub(id->user_relative_identifier, 0, SEARCHED_MAX),
+                        SLICE_LIT("(a)")) ||
              slice_eq(slice_sub(id->user_relative_identifier, 0, 4), SLICE_LIT("x4h."))));
 }
 
@@ -302,12 +305,13 @@ struct slice ipm_exact_name(const struct ipm_or_descriptor *person, struct ipm_m
 
 enum { COMPARED_MAX = 256 * 1024 }; /* octets of a letter; a longer one is shown in both forms */
 
-/* Marks of direction, but for the overrides, which turn a number around; invisible operators; and
- * what Apple Mail leaves in the place of an attachment. */
+/* Marks of direction, invisible operators, and what Apple Mail leaves in the place of an
+ * attachment. The overrides are not among them, since they turn a number around, and neither are
+ * the marks for right to left, behind which "100 500" is displayed as "500 100". */
 static bool is_invisible(uint32_t code)
 {
-    return code == 0x200e || code == 0x200f || (code >= 0x202a && code <= 0x202c) ||
-           (code >= 0x2061 && code <= 0x2069) || code == 0xfffc;
+    return code == 0x200e || code == 0x202a || code == 0x202c ||
+           (code >= 0x2061 && code <= 0x2069 && code != 0x2067) || code == 0xfffc;
 }
 
 /* They choose among the shapes of the characters beside them. */

@@ -308,7 +308,7 @@ static void put_event(const struct event *e, struct buf *out)
     }
     buf_printf(out, "%s%s\r\n", kind, e->count > 1 ? " (the first of several events)" : "");
     for (enum property p = is(e->method, "REPLY") ? ATTENDEE : SUMMARY; p < PROPERTIES; p++) {
-        if (!e->lines[p].value.len)
+        if (!e->lines[p].value.len || is(e->lines[p].value, "\\n")) /* only a line end */
             continue;
         buf_printf(out, "%s: ", properties[p].label);
         if ((p == DTSTART || p == DTEND) && is_time(e->lines[p].value))

@@ -123,16 +123,24 @@ static bool is_worth_reading(uint64_t lost, uint64_t octets)
     return lost * (lost <= FEW ? 4 : 10) <= octets;
 }
 
-static void choose_set(struct letter *l)
+static struct spelling_cost fit_into(struct letter *l, unsigned sets)
 {
-    unsigned sets = l->in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
     struct spelling_cost cost = {0};
 
-    if (!l->in->error && would_be_mistaken(l->in, &l->text))
-        sets &= ~(1u << CHARSET_ASCII);
     l->visible = l->text;
     if (!l->in->error)
         inbound_ok(l->in, ipm_fit_letter(&l->visible, sets, l->in->m->arena, &l->set, &cost));
+    return cost;
+}
+
+static void choose_set(struct letter *l)
+{
+    const unsigned sets = l->in->m->settings->utf8_text ? IPM_SETS_USUAL : IPM_SETS_8859;
+    struct spelling_cost cost = fit_into(l, sets);
+
+    /* How it begins is known only when its invisible signs have gone. */
+    if (!l->in->error && l->set == CHARSET_ASCII && would_be_mistaken(l->in, &l->visible))
+        cost = fit_into(l, sets & ~(1u << CHARSET_ASCII));
     if (cost.lost)
         l->fit = is_worth_reading(cost.lost, l->text.len) ? WITH_LOSS : UNREADABLE;
     else if (cost.substituted)

@@ -194,6 +194,21 @@ static void a_letter_without_a_label_is_shown(void **state)
     assert_null(slice_find(buf_view(&f->text), SLICE_LIT("日本語")));
 }
 
+static void only_the_start_of_an_overlong_identifier_is_searched(void **state)
+{
+    char id[8192] = "";
+    const struct ipm_heading heading = {.this_ipm.user_relative_identifier =
+                                            slice_make(id, sizeof(id))};
+    const struct ipm_opened message = {.heading = &heading};
+
+    (void)state;
+    memset(id, 'x', sizeof(id));
+    memcpy(id + sizeof(id) - strlen("(a)"), "(a)", strlen("(a)"));
+    assert_false(ipm_was_mail(&message));
+    memcpy(id + 100, "(a)", strlen("(a)"));
+    assert_true(ipm_was_mail(&message));
+}
+
 int main(void)
 {
 #define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
@@ -201,6 +216,7 @@ int main(void)
         TEST(lists_are_taken_apart),
         TEST(a_letter_that_is_there_twice_is_shown_once),
         TEST(a_letter_without_a_label_is_shown),
+        TEST(only_the_start_of_an_overlong_identifier_is_searched),
         TEST(a_name_keeps_what_can_be_spelt),
         TEST(people_have_their_exact_names),
         TEST(the_author_of_mail_is_from),

@@ -95,6 +95,8 @@ static void text_finds_a_character_set(void **state)
     EXPECT(TEXT("See \ufffc\u200e1"), "ia5-text(See 1) original.txt(See \ufffc\u200e1)");
     EXPECT(TEXT("OK\ufffc 👍"), "ia5-text(OK ?" REPLACED ") text.txt(OK\ufffc 👍)");
     EXPECT(TEXT("MIME-Version: 1.0"), "general-text(MIME-Version: 1.0)");
+    EXPECT(TEXT("\u200eMIME-Version: 1.0"),
+           "general-text(MIME-Version: 1.0) original.txt(\u200eMIME-Version: 1.0)");
     EXPECT(TEXT("\033-L Grüße \016and the rest\017 of it"),
            "general-text(?-L Grüße ?and the rest? of it" REPLACED ") "
            "text.txt(\033-L Grüße \016and the rest\017 of it)");
@@ -313,9 +315,24 @@ static void a_calendar_says_its_answer_description_and_repetition(void **state)
                  "Answer: declined by c@x\r\nComment: Ill\r\n");
     expect_event(rig, "REQUEST", "ATTENDEE;PARTSTAT=ACCEPTED:mailto:c@x\r\nDESCRIPTION:a\\nb\\n",
                  "Invitation\r\nDescription: a\r\n  b\r\n\r\n[");
+    expect_event(rig, "REQUEST", "SUMMARY:a\r\nDESCRIPTION:\\n", "What: a\r\n\r\n[");
     for (size_t i = 0; i < sizeof(rules) / sizeof(*rules); i++)
         expect_event(rig, "REQUEST", arena_printf(&rig->arena, "RRULE:%s", rules[i][0]),
                      arena_printf(&rig->arena, "Repeats: %s\r\n", rules[i][1]));
+}
+
+/* Each of these is displayed as "Pay 500 100". */
+static void marks_that_reorder_numbers_do_not_go_in_silence(void **state)
+{
+    static const char *const mails[] = {
+        TEXT("Pay \u202b100 500\u202c"),
+        TEXT("Pay \u2067100 500\u2069"),
+        TEXT("Pay \u200f100 500"),
+    };
+    struct rig *rig = *state;
+
+    for (size_t i = 0; i < sizeof(mails) / sizeof(*mails); i++)
+        expect_within(rig_read(rig, &convert(rig, mails[i]).parts[0].data), "100 500" REPLACED);
 }
 
 static void our_readers_know_what_we_have_substituted(void **state)
@@ -547,6 +564,7 @@ int main(void)
         RIG_TEST(text_finds_a_character_set),
         RIG_TEST(each_file_has_its_name),
         RIG_TEST(a_calendar_says_its_answer_description_and_repetition),
+        RIG_TEST(marks_that_reorder_numbers_do_not_go_in_silence),
         RIG_TEST(our_readers_know_what_we_have_substituted),
         RIG_TEST(files_have_their_attributes),
         RIG_TEST(attachments_take_the_form_that_is_set),
