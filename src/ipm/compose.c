@@ -8,10 +8,8 @@
 #include "text/ascii_text.h"
 
 enum {
-    SUBJECT_MAX = 128,          /* ub-subject-field */
-    EXTENDED_SUBJECT_MAX = 256, /* ub-extended-subject-length */
-    OWN_EXTENSIONS = 5,         /* extended-subject, and the members of struct ipm_extensions */
-    DEPTH_MAX = 32,             /* of forwarded messages */
+    OWN_EXTENSIONS = 5, /* extended-subject, and the members of struct ipm_extensions */
+    DEPTH_MAX = 32,     /* of forwarded messages */
     SUPPLEMENTARY_MAX = 256,
     COMMENT_MAX = 256,
     LANGUAGE_MAX = 5,
@@ -100,9 +98,9 @@ static struct slice repeat_subject(struct composer *c, struct slice subject, str
         return SLICE_NONE;
     prefix = slice_sub(subject, 0, subject.len - text.len);
     if (!slice_eq(slice_from(subject, prefix.len), text) || !text_is_ascii(prefix) ||
-        prefix.len + quoted.len > SUBJECT_MAX)
+        prefix.len + quoted.len > IPM_SUBJECT_MAX)
         return SLICE_NONE;
-    buf_init(&octets, SUBJECT_MAX);
+    buf_init(&octets, IPM_SUBJECT_MAX);
     buf_slice(&octets, prefix);
     buf_slice(&octets, quoted);
     return composer_keep(c, &octets);
@@ -122,12 +120,13 @@ static void set_subject(struct composer *c, const struct ipm_message *m, struct 
     h->subject = repeat_subject(c, slice_str(subject), m->quoted_subject);
     if (slice_present(h->subject))
         return;
-    h->subject = composer_text(c, slice_str(subject), CHARSET_T61, SUBJECT_MAX, &lost);
+    h->subject = composer_text(c, slice_str(subject), CHARSET_T61, IPM_SUBJECT_MAX, &lost);
     if (!lost)
         return;
-    buf_init(&characters, EXTENDED_SUBJECT_MAX * 4);
+    buf_init(&characters, IPM_EXTENDED_SUBJECT_MAX * 4);
     wide.encoding.which =
-        charset_utf8_to_wide(slice_str(subject), EXTENDED_SUBJECT_MAX, &characters) == 2 ? 1 : 2;
+        charset_utf8_to_wide(slice_str(subject), IPM_EXTENDED_SUBJECT_MAX, &characters) == 2 ? 1
+                                                                                             : 2;
     wide.encoding.value = composer_keep(c, &characters);
     add_value(c, h, ipm_oid_extended_subject, &wide);
 }

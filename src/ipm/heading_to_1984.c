@@ -12,7 +12,6 @@
 
 enum {
     FREE_FORM_MAX = 64, /* ub-free-form-name */
-    SUBJECT_MAX = 128,  /* ub-subject-field */
     WORD_OCTETS = 39, /* of an encoded word, so that it fits into a line of 76 behind "Subject: " */
     NAMES_MAX = 32,   /* relative names of a directory name that are shown */
 };
@@ -294,9 +293,9 @@ static void take_subject(struct ipm_edit *e, struct slice value)
         ber_decode(&ipm_type_extended_subject, value, e->arena, &wide, NULL, NULL))
         return;
     buf_init(&utf8, wide.encoding.value.len * 2 + 8);
-    buf_init(&spelt, SUBJECT_MAX);
+    buf_init(&spelt, IPM_SUBJECT_MAX);
     charset_wide_to_utf8(wide.encoding.value, wide.encoding.which == 1 ? 2 : 4, &utf8);
-    if (spelling_write(buf_view(&utf8), CHARSET_T61, SUBJECT_MAX, &spelt).lost) {
+    if (spelling_write(buf_view(&utf8), CHARSET_T61, IPM_SUBJECT_MAX, &spelt).lost) {
         buf_text(e->fields, "Comments: The heading lacks characters of the subject. This field has "
                             "all:\r\nSubject:");
         put_encoded_words(buf_view(&utf8), e->fields);

@@ -16,6 +16,11 @@
 
 #include <stdbool.h>
 
+enum {
+    IPM_SUBJECT_MAX = 128,          /* octets; ub-subject-field */
+    IPM_EXTENDED_SUBJECT_MAX = 256, /* characters; ub-extended-subject-length */
+};
+
 /* Built-in content types (X.411): the value for the message's envelope. */
 enum { IPM_CONTENT_P2 = 2, IPM_CONTENT_P22 = 22 };
 

@@ -125,17 +125,16 @@ static json_t *fields_json(const struct reader *r, struct slice content)
 /* For a reply to repeat, in base64. NULL: we would write the same octets for its text anyway. */
 static json_t *subject_octets_json(struct slice subject)
 {
-    enum { SUBJECT_MAX = 128 }; /* ub-subject-field */
-    uint8_t digits[(SUBJECT_MAX + 2) / 3 * 4];
+    uint8_t digits[(IPM_SUBJECT_MAX + 2) / 3 * 4];
     struct buf text, spelt;
     bool same;
 
-    if (!subject.len || subject.len > SUBJECT_MAX)
+    if (!subject.len || subject.len > IPM_SUBJECT_MAX)
         return NULL;
-    buf_init(&text, SUBJECT_MAX * UTF8_MAX);
-    buf_init(&spelt, SUBJECT_MAX);
+    buf_init(&text, IPM_SUBJECT_MAX * UTF8_MAX);
+    buf_init(&spelt, IPM_SUBJECT_MAX);
     charset_to_utf8(subject, CHARSET_T61, &text);
-    (void)spelling_write(buf_view(&text), CHARSET_T61, SUBJECT_MAX, &spelt);
+    (void)spelling_write(buf_view(&text), CHARSET_T61, IPM_SUBJECT_MAX, &spelt);
     same = slice_eq(buf_view(&spelt), subject);
     buf_free(&text);
     buf_free(&spelt);

@@ -6,8 +6,7 @@
 #include "mixer/to_x400/inbound.h"
 
 enum {
-    IDS_MAX = 20,      /* of one field: the newest */
-    SUBJECT_MAX = 256, /* characters; ub-extended-subject-length */
+    IDS_MAX = 20, /* of one field: the newest */
     LANGUAGES_MAX = 16,
 };
 
@@ -186,7 +185,7 @@ static void map_subject(struct heading *h)
     struct slice rest = slice_str(subject);
 
     h->out.subject = rest.len ? subject : NULL;
-    for (size_t i = 0; i < SUBJECT_MAX && rest.len; i++)
+    for (size_t i = 0; i < IPM_EXTENDED_SUBJECT_MAX && rest.len; i++)
         (void)utf8_next(&rest);
     if (rest.len || (subject && strstr(subject, "=?"))) /* which would pass for an encoded word */
         note_cut(h, "Subject");
