@@ -2,8 +2,10 @@
 /* What store.c, shared.c and stream.c have in common. */
 #pragma once
 
-#include "store/prefetch.h"
+#include "store/fetcher.h"
 #include "store/writer.h"
+
+enum { PREFETCH_OCTETS = 1024 * 1024 }; /* of a content at a time */
 
 struct sharing {
     struct store_listener *listeners;
@@ -27,7 +29,7 @@ struct lane {
 struct store {
     struct engine *engine;
     struct lane main, bulk;
-    struct prefetcher prefetcher;
+    struct fetcher fetcher;
     int64_t recent_after; /* ids above this one are recent */
     int64_t recent_next;  /* its next value, */
     size_t recent_octets; /* when so many have been committed since */

@@ -10,13 +10,15 @@ int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, 
 {
     const struct engine_ops *ops = store->engine->ops;
 
-    return ops->scan_objects ? ops->scan_objects(store->engine, after, each, ctx) : X4_EUNSUPP;
+    return ops->scan_objects ? ops->scan_objects(engine_to_read(store), after, each, ctx)
+                             : X4_EUNSUPP;
 }
 
 int store_next_mailbox(struct store *store, struct slice after, struct buf *out)
 {
     const struct engine_ops *ops = store->engine->ops;
-    const int rc = ops->next_mailbox ? ops->next_mailbox(store->engine, after, out) : X4_EUNSUPP;
+    const int rc =
+        ops->next_mailbox ? ops->next_mailbox(engine_to_read(store), after, out) : X4_EUNSUPP;
 
     return rc ? rc : out->error;
 }

@@ -1,24 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "store/prefetch.h"
-
-#include "base/error.h"
+/* Reads items and their objects on another thread. The results are thrown away: the purpose is that
+ * the system has them in memory afterwards. */
 #include "base/limits.h"
 #include "store/ahead.h"
-#include "store/engine.h"
+#include "store/front.h"
 
 #include <stdlib.h>
 
 struct prefetch {
-    struct list link;
+    struct store_fetch fetch;
     struct store_prefetch batch;
 };
-
-static struct prefetch *first_of(struct list *list)
-{
-    return list_empty(list) ? NULL : LIST_ITEM(list->next, struct prefetch, link);
-}
-
-/* ---- the thread ------------------------------------------------------------------------------ */
 
 struct reader {
     struct store *store;
@@ -71,161 +63,51 @@ static bool read_event(void *ctx, const struct store_event *event)
     return --r->batch->events.limit > 0;
 }
 
-/* Called with the lock held, which it releases while it reads. */
-static void read_batch(struct prefetcher *p, struct store *store, uint8_t *octets)
+static int read_batch(struct store *store, void *ctx)
 {
-    struct prefetch *next = LIST_ITEM(p->wanted.next, struct prefetch, link);
-    struct reader r = {store, &next->batch, octets};
-    bool first;
+    struct prefetch *next = ctx;
+    struct reader r = {store, &next->batch, NULL};
 
-    list_remove(&next->link);
-    pthread_mutex_unlock(&p->lock);
-    if (store && next->batch.content) /* may take long, and a lock keeps the log from shrinking */
+    if (!store->read_only) /* the caller's thread would wait all the same */
+        return X4_OK;
+    if (next->batch.content && !(r.octets = malloc(PREFETCH_OCTETS)))
+        return X4_ENOMEM;
+    if (next->batch.content) /* may take long, and a lock keeps the log from shrinking */
         read_pairs(&r);
-    else if (store && next->batch.count)
+    else if (next->batch.count)
         store_read_together(store, read_pairs, &r);
-    if (store && next->batch.deliveries && next->batch.before)
+    if (next->batch.deliveries && next->batch.before)
         (void)store_scan_deliveries_before(store, next->batch.mailbox, next->batch.before,
                                            read_delivery, &r);
-    else if (store && next->batch.deliveries)
+    else if (next->batch.deliveries)
         (void)store_scan_deliveries_after(store, next->batch.mailbox, next->batch.after,
                                           read_delivery, &r);
-    if (store && next->batch.events.limit)
+    if (next->batch.events.limit)
         (void)store_scan_events_of(store, &next->batch.events, read_event, &r);
-    if (store && next->batch.scan)
+    if (next->batch.scan)
         next->batch.scan(store, next->batch.scan_ctx);
-    pthread_mutex_lock(&p->lock);
-    first = list_empty(&p->read);
-    list_push_back(&p->read, &next->link);
-    if (first && p->wake) {
-        pthread_mutex_unlock(&p->lock);
-        p->wake(p->wake_ctx);
-        pthread_mutex_lock(&p->lock);
-    }
-}
-
-/* Without memory or a second store nothing is read ahead, and the caller waits for the disk. */
-static void *thread_main(void *ctx)
-{
-    struct prefetcher *p = ctx;
-    uint8_t *octets = malloc(PREFETCH_OCTETS);
-    struct store *store = NULL;
-    char text[ENGINE_TEXT];
-
-    pthread_mutex_lock(&p->lock);
-    while (!p->stop) {
-        if (list_empty(&p->wanted)) {
-            pthread_cond_wait(&p->work, &p->lock);
-            continue;
-        }
-        if (octets && !store) { /* for each batch, because a database may come back */
-            pthread_mutex_unlock(&p->lock);
-            (void)store_open(&p->params, &store, text, sizeof(text));
-            pthread_mutex_lock(&p->lock);
-        }
-        read_batch(p, store, octets);
-    }
-    pthread_mutex_unlock(&p->lock);
-    store_close(&store);
-    free(octets);
-    return NULL;
-}
-
-/* ---- the caller's side ----------------------------------------------------------------------- */
-
-int prefetcher_open(struct prefetcher *p, const struct store_params *params)
-{
-    *p = (struct prefetcher){.threaded = params->threaded && !params->read_only,
-                             .wake = params->wake,
-                             .wake_ctx = params->wake_ctx};
-    list_init(&p->wanted);
-    list_init(&p->read);
-    pthread_mutex_init(&p->lock, NULL);
-    pthread_cond_init(&p->work, NULL);
-    p->directory = params->directory ? strdup(params->directory) : NULL;
-    p->vfs = params->vfs ? strdup(params->vfs) : NULL;
-    p->params = (struct store_params){.engine = params->engine,
-                                      .directory = p->directory,
-                                      .vfs = p->vfs,
-                                      .files = params->files,
-                                      .read_only = true};
-    if ((params->directory && !p->directory) || (params->vfs && !p->vfs)) {
-        prefetcher_close(p);
-        return X4_ENOMEM;
-    }
+    free(r.octets);
     return X4_OK;
 }
 
-bool prefetcher_add(struct prefetcher *p, const struct store_prefetch *batch)
+static void batch_read(void *ctx, int result)
 {
-    struct prefetch *new = p->closing ? NULL : calloc(1, sizeof(*new));
+    struct prefetch *next = ctx;
 
-    if (new && p->threaded && !p->started)
-        p->started = pthread_create(&p->thread, NULL, thread_main, p) == 0;
-    if (!new || (p->threaded && !p->started)) {
-        free(new);
+    (void)result;
+    if (next->batch.done)
+        next->batch.done(next->batch.ctx);
+    free(next);
+}
+
+bool store_prefetch(struct store *store, const struct store_prefetch *batch)
+{
+    struct prefetch *new = store->fetcher.stopped ? NULL : calloc(1, sizeof(*new));
+
+    if (!new)
         return false;
-    }
     new->batch = *batch;
-    p->pending++;
-    pthread_mutex_lock(&p->lock);
-    list_push_back(p->threaded ? &p->wanted : &p->read, &new->link);
-    pthread_cond_signal(&p->work);
-    pthread_mutex_unlock(&p->lock);
+    new->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_batch, batch_read, new};
+    store_fetch(store, &new->fetch);
     return true;
-}
-
-static struct prefetch *take_read(struct prefetcher *p)
-{
-    struct prefetch *next;
-
-    pthread_mutex_lock(&p->lock);
-    next = first_of(&p->read);
-    if (next)
-        list_remove(&next->link);
-    pthread_mutex_unlock(&p->lock);
-    return next;
-}
-
-unsigned prefetcher_complete(struct prefetcher *p)
-{
-    struct prefetch *next;
-    unsigned n = 0;
-
-    while (p->pending > 0 && (next = take_read(p)) != NULL) {
-        p->pending--;
-        if (next->batch.done)
-            next->batch.done(next->batch.ctx);
-        free(next);
-        n++;
-    }
-    return n;
-}
-
-void prefetcher_stop(struct prefetcher *p)
-{
-    p->closing = true;
-    pthread_mutex_lock(&p->lock);
-    p->stop = true;
-    pthread_cond_signal(&p->work);
-    pthread_mutex_unlock(&p->lock);
-    if (p->started)
-        pthread_join(p->thread, NULL);
-    p->started = false;
-    while (!list_empty(&p->wanted)) {
-        struct prefetch *next = first_of(&p->wanted);
-
-        list_remove(&next->link);
-        list_push_back(&p->read, &next->link);
-    }
-    prefetcher_complete(p);
-}
-
-void prefetcher_close(struct prefetcher *p)
-{
-    prefetcher_stop(p);
-    pthread_cond_destroy(&p->work);
-    pthread_mutex_destroy(&p->lock);
-    free(p->directory);
-    free(p->vfs);
 }

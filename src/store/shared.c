@@ -219,7 +219,7 @@ struct store_place store_place_of(const struct store_queued *queued)
 
 int store_look_now(struct store *store, struct arena *arena, struct store_look *out)
 {
-    return ops_of(store) ? ops_of(store)->look_now(store->engine, arena, out) : X4_EUNSUPP;
+    return ops_of(store) ? ops_of(store)->look_now(engine_to_read(store), arena, out) : X4_EUNSUPP;
 }
 
 void store_will_read(struct store *store, int64_t item_id, int64_t object_id)
@@ -242,28 +242,31 @@ void store_end_portion(struct store *store)
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,
                      void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_queue(store->engine, page, each, ctx) : X4_EUNSUPP;
+    return ops_of(store) ? ops_of(store)->scan_queue(engine_to_read(store), page, each, ctx)
+                         : X4_EUNSUPP;
 }
 
 int store_scan_ids(struct store *store, const int64_t *ids, size_t count, store_queued_fn *each,
                    void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_ids(store->engine, ids, count, each, ctx)
+    return ops_of(store) ? ops_of(store)->scan_ids(engine_to_read(store), ids, count, each, ctx)
                          : X4_EUNSUPP;
 }
 
 int store_scan_lengths(struct store *store, store_length_fn *each, void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_lengths(store->engine, each, ctx) : X4_EUNSUPP;
+    return ops_of(store) ? ops_of(store)->scan_lengths(engine_to_read(store), each, ctx)
+                         : X4_EUNSUPP;
 }
 
 int store_scan_orders(struct store *store, store_order_fn *each, void *ctx)
 {
-    return ops_of(store) ? ops_of(store)->scan_orders(store->engine, each, ctx) : X4_EUNSUPP;
+    return ops_of(store) ? ops_of(store)->scan_orders(engine_to_read(store), each, ctx)
+                         : X4_EUNSUPP;
 }
 
 int store_directory_version(struct store *store, int64_t *out)
 {
     *out = 0;
-    return ops_of(store) ? ops_of(store)->directory_version(store->engine, out) : X4_OK;
+    return ops_of(store) ? ops_of(store)->directory_version(engine_to_read(store), out) : X4_OK;
 }

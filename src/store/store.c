@@ -38,11 +38,11 @@ int store_open(const struct store_params *params, struct store **out, char *text
     if (!rc)
         rc = ops->open(params, &store->engine, why);
     if (!rc) {
-        rc = prefetcher_open(&store->prefetcher, params);
+        rc = fetcher_open(store, params);
         if (!rc) {
             rc = start_writers(store, params);
             if (rc)
-                prefetcher_close(&store->prefetcher);
+                fetcher_close(store);
         }
         if (rc)
             ops->close(&store->engine);
@@ -68,11 +68,14 @@ void store_close(struct store **store)
 
     if (!s)
         return;
-    prefetcher_close(&s->prefetcher);
+    store_stop_fetching(s);
     store_flush(s);
     s->closing = true;
-    while (store_in_hand(s))
+    while (store_in_hand(s) || store_fetches_in_hand(s)) {
+        store_stop_fetching(s);
         store_flush(s);
+    }
+    fetcher_close(s);
     writer_stop(&s->main.writer);
     if (s->bulk.writer.engine)
         writer_stop(&s->bulk.writer);
@@ -194,6 +197,7 @@ void store_write(struct store *store)
 {
     if (store->main.writer.threaded)
         return;
+    fetcher_run(store); /* first, so that results are as much out of date as threads make them */
     write_lane(&store->main);
     write_lane(&store->bulk);
 }
@@ -208,7 +212,7 @@ unsigned store_complete(struct store *store)
     n = complete(store);
     if (store->engine->ops->shared)
         sharing_hear(store);
-    return n + prefetcher_complete(&store->prefetcher);
+    return n + fetcher_complete(store);
 }
 
 unsigned store_dispatch(struct store *store)
@@ -246,7 +250,7 @@ static void ignore_result(void *ctx, int result)
 
 int store_get_object(struct store *store, int64_t id, struct arena *arena, struct store_object *out)
 {
-    return store->engine->ops->get_object(store->engine, id, arena, out);
+    return store->engine->ops->get_object(engine_to_read(store), id, arena, out);
 }
 
 /* Contents are read in order: a read that passes the middle of one MiB asks for the next. */
@@ -255,7 +259,7 @@ static void read_ahead(struct store *store, int64_t object_id, uint64_t offset, 
     const uint64_t ahead = offset + PREFETCH_OCTETS / 2;
     const uint64_t next = (ahead + len) / PREFETCH_OCTETS * PREFETCH_OCTETS;
 
-    if (next > ahead && store->prefetcher.threaded && !store_is_recent(store, object_id))
+    if (next > ahead && store->fetcher.threaded && !store_is_recent(store, object_id))
         (void)store_prefetch(
             store, &(struct store_prefetch){
                        .pairs = {{0, object_id}}, .count = 1, .content = true, .offset = next});
@@ -271,7 +275,7 @@ int store_read_content(struct store *store, int64_t object_id, uint64_t offset, 
         *got = span.got;
         return X4_OK;
     }
-    rc = store->engine->ops->read_content(store->engine, object_id, &span);
+    rc = store->engine->ops->read_content(engine_to_read(store), object_id, &span);
     *got = rc ? 0 : span.got;
     read_ahead(store, object_id, offset, *got);
     return rc;
@@ -280,23 +284,23 @@ int store_read_content(struct store *store, int64_t object_id, uint64_t offset, 
 int store_get_partial(struct store *store, int64_t object_id, struct arena *arena,
                       struct store_partial *out)
 {
-    return store->engine->ops->get_partial(store->engine, object_id, arena, out);
+    return store->engine->ops->get_partial(engine_to_read(store), object_id, arena, out);
 }
 
 int store_read_partial(struct store *store, int64_t object_id, uint32_t seq, void *to, size_t *got)
 {
     *got = 0;
-    return store->engine->ops->read_partial(store->engine, object_id, seq, to, got);
+    return store->engine->ops->read_partial(engine_to_read(store), object_id, seq, to, got);
 }
 
 int store_scan_partials(struct store *store, store_partial_fn *each, void *ctx)
 {
-    return store->engine->ops->scan_partials(store->engine, each, ctx);
+    return store->engine->ops->scan_partials(engine_to_read(store), each, ctx);
 }
 
 int store_get_item(struct store *store, int64_t id, struct arena *arena, struct store_item *out)
 {
-    return store->engine->ops->get_item(store->engine, id, arena, out);
+    return store->engine->ops->get_item(engine_to_read(store), id, arena, out);
 }
 
 void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx)
@@ -310,13 +314,13 @@ void store_read_together(struct store *store, void (*read)(void *ctx), void *ctx
 int store_scan_items(struct store *store,
                      bool (*each)(void *ctx, const struct store_queued *queued), void *ctx)
 {
-    return store->engine->ops->scan_items(store->engine, each, ctx);
+    return store->engine->ops->scan_items(engine_to_read(store), each, ctx);
 }
 
 int store_find_digest(struct store *store, struct slice digest)
 {
     bool there = false;
-    const int error = store->engine->ops->has_digest(store->engine, digest, &there);
+    const int error = store->engine->ops->has_digest(engine_to_read(store), digest, &there);
 
     return error || there ? error : X4_ENOTFOUND;
 }
@@ -338,7 +342,7 @@ int store_scan_deliveries_after(struct store *store, struct slice mailbox, int64
 {
     const struct delivery_range range = {mailbox, .after = after};
 
-    return store->engine->ops->scan_deliveries(store->engine, &range, each, ctx);
+    return store->engine->ops->scan_deliveries(engine_to_read(store), &range, each, ctx);
 }
 
 int store_scan_deliveries_before(struct store *store, struct slice mailbox, int64_t before,
@@ -347,7 +351,7 @@ int store_scan_deliveries_before(struct store *store, struct slice mailbox, int6
 {
     const struct delivery_range range = {mailbox, .before = before};
 
-    return store->engine->ops->scan_deliveries(store->engine, &range, each, ctx);
+    return store->engine->ops->scan_deliveries(engine_to_read(store), &range, each, ctx);
 }
 
 int store_tally_deliveries(struct store *store, struct slice mailbox, struct store_tally *out)
@@ -363,7 +367,7 @@ int store_tally_deliveries(struct store *store, struct slice mailbox, struct sto
 int store_tally_step(struct store *store, struct slice mailbox, struct store_tally *tally)
 {
     const int64_t before = tally->entries;
-    const int rc = store->engine->ops->tally_deliveries(store->engine, mailbox, tally);
+    const int rc = store->engine->ops->tally_deliveries(engine_to_read(store), mailbox, tally);
 
     tally->complete = rc || tally->entries - before < STORE_TALLY_STEP;
     return rc;
@@ -372,7 +376,7 @@ int store_tally_step(struct store *store, struct slice mailbox, struct store_tal
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
                        struct store_delivery *out)
 {
-    return store->engine->ops->get_delivery(store->engine, id, arena, out);
+    return store->engine->ops->get_delivery(engine_to_read(store), id, arena, out);
 }
 
 struct slice store_local_id(struct slice mts_id)
@@ -391,13 +395,14 @@ int store_scan_track(struct store *store, struct slice mts_id,
 int store_scan_track_after(struct store *store, struct slice mts_id, int64_t after,
                            bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
-    return store->engine->ops->scan_track(store->engine, store_local_id(mts_id), after, each, ctx);
+    return store->engine->ops->scan_track(engine_to_read(store), store_local_id(mts_id), after,
+                                          each, ctx);
 }
 
 int store_scan_track_before(struct store *store, int64_t before,
                             bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
-    return store->engine->ops->scan_track_before(store->engine, before, each, ctx);
+    return store->engine->ops->scan_track_before(engine_to_read(store), before, each, ctx);
 }
 
 static bool take_one(void *ctx, const struct store_track *track)
@@ -436,7 +441,7 @@ int store_scan_events(struct store *store, int64_t after, unsigned limit,
 int store_scan_events_of(struct store *store, const struct store_event_filter *filter,
                          bool (*each)(void *ctx, const struct store_event *event), void *ctx)
 {
-    return store->engine->ops->scan_events(store->engine, filter, each, ctx);
+    return store->engine->ops->scan_events(engine_to_read(store), filter, each, ctx);
 }
 
 int store_scan_notes(struct store *store, const struct store_note_range *range,
@@ -446,13 +451,13 @@ int store_scan_notes(struct store *store, const struct store_note_range *range,
 
     if (!slice_present(closed.last))
         closed.last = SLICE_LIT("\xf4\x8f\xbf\xbf"); /* U+10FFFF sorts after any text */
-    return store->engine->ops->scan_notes(store->engine, &closed, each, ctx);
+    return store->engine->ops->scan_notes(engine_to_read(store), &closed, each, ctx);
 }
 
 int store_scan_entries(struct store *store,
                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
 {
-    return store->engine->ops->scan_entries(store->engine, each, ctx);
+    return store->engine->ops->scan_entries(engine_to_read(store), each, ctx);
 }
 
 bool store_is_recent(const struct store *store, int64_t object_id)
@@ -460,16 +465,6 @@ bool store_is_recent(const struct store *store, int64_t object_id)
     if (store->engine->ops->shared && object_id > store->last_id)
         return false; /* of a node that was started later */
     return object_id > store->recent_after;
-}
-
-bool store_prefetch(struct store *store, const struct store_prefetch *batch)
-{
-    return prefetcher_add(&store->prefetcher, batch);
-}
-
-void store_stop_prefetch(struct store *store)
-{
-    prefetcher_stop(&store->prefetcher);
 }
 
 const char *store_trouble(struct store *store, int *error)
@@ -495,5 +490,5 @@ int store_check(struct store *store, char *text, size_t size)
 {
     if (size)
         text[0] = 0;
-    return store->engine->ops->check(store->engine, text, size);
+    return store->engine->ops->check(engine_to_read(store), text, size);
 }

@@ -5,8 +5,10 @@
  * Writing: changes are collected in a transaction and committed together with all other pending
  * transactions (group commit), so one flush serves many associations. With params.threaded the
  * commits run on the store's own thread, and store_dispatch() calls `done` on the caller's thread;
- * otherwise store_dispatch() does everything itself (simulator, tools). Reading is synchronous, on
- * the caller's thread and over a read-only connection; it sees what has been committed.
+ * otherwise store_dispatch() does everything itself (simulator, tools).
+ *
+ * Reading: the functions wait for the disk or the database, and see what has been committed. So an
+ * event loop calls them only through store/fetch.h, on another thread.
  *
  * Durability: when done() reports X4_OK, the transaction survives a crash of the process and of the
  * machine. After X4_EFULL or X4_EIO nothing of it is stored.
@@ -20,6 +22,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct engine;
 struct store;
 struct store_files;
 struct store_txn;
@@ -48,6 +51,10 @@ struct store_params {
      * (the simulator uses few, so that it happens often) */
     int checkpoint_pages;
     int64_t now_ms; /* wall clock at opening, 0: ask the system (simulator: virtual time) */
+    /* Set by the store itself for its reading threads (store/fetch.h): the engine that they read
+     * for, which outlives them, and which of them this is. */
+    struct engine *parent;
+    int lane;
 };
 
 /* Opens and locks the store, and deletes contents that belong to neither an object nor a
@@ -366,8 +373,6 @@ struct store_prefetch {
 };
 /* False: it will not be done, for lack of memory or because the store is being closed. */
 bool store_prefetch(struct store *store, const struct store_prefetch *batch);
-/* Calls done() of all batches now, and accepts no more. */
-void store_stop_prefetch(struct store *store);
 
 /* ---- backups --------------------------------------------------------------------------------- */
 

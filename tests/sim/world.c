@@ -9,6 +9,7 @@
 #include "mta/perhaps_unread.h"
 #include "operate.h"
 
+#include "store/fetch.h"
 #include "zone.h"
 
 #include <inttypes.h>
@@ -178,19 +179,10 @@ void sim_world_crash(struct sim_world *w, int node, bool power, int64_t down_ms)
     p->start_at = sim_now(w) + (down_ms > 0 ? down_ms : RESTART_MS);
 }
 
-static bool is_reading(const struct mta *mta)
-{
-    for (struct mta_queue *q = mta_next_queue(mta, NULL); q; q = mta_next_queue(mta, q)) {
-        if (q->reading)
-            return true;
-    }
-    return mta->batch_reading;
-}
-
 static bool has_work(const struct sim_node *n)
 {
     return (n->member ? sim_member_has_work(n->member) : store_pending(n->store) > 0) ||
-           is_reading(n->mta);
+           store_fetches_in_hand(n->store) > 0;
 }
 
 /* A store has its turn when something waits for it: first the commits, later the completions; in

@@ -8,6 +8,7 @@
 #include "confine/privileges.h"
 #include "prog/x400d/places.h"
 #include "prog/x400d/site.h"
+#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <errno.h>
@@ -284,7 +285,7 @@ static void take_apart(struct daemon *d)
     if (d->cluster)
         cluster_stop(d->cluster);
     if (d->store)
-        store_stop_prefetch(d->store); /* requests that wait for it need all parts */
+        store_stop_fetching(d->store); /* requests that wait for it need all parts */
     if (d->mta)
         mta_decide_all(d->mta);
     if (d->mta && d->stopping)
@@ -447,8 +448,10 @@ int daemon_run(struct daemon *d)
 #endif
         tell_state(d);
         admin_ready(d);
+        store_set_serving(d->store, true);
         if (!d->storage.fenced)
             io_uv_run(d->io);
+        store_set_serving(d->store, false);
         error = d->storage.fenced && !d->stopping ? X4_EFENCED : X4_OK;
     }
     take_apart(d);

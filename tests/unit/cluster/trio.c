@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "trio.h"
 
+#include "store/fetch.h"
+
 #include "../admin/http.h"
 #include "network.h"
 
@@ -117,7 +119,7 @@ void trio_stop(int node)
     if (!n->mta)
         return;
     cluster_stop(n->cluster);
-    store_stop_prefetch(n->store);
+    store_stop_fetching(n->store);
     store_flush(n->store);
     x400_free(&n->x400);
     control_set_admin(n->control, NULL);

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The threads behind store/fetch.h. Each reads through a store of its own, which is opened
+ * read-only for its first fetch. */
+#pragma once
+
+#include "store/fetch.h"
+
+#include <pthread.h>
+
+struct fetch_thread {
+    struct fetcher *fetcher;
+    enum store_fetch_lane lane;
+    bool started;
+    pthread_t id;
+    pthread_cond_t work;
+    struct list wanted; /* struct store_fetch, guarded by the fetcher's lock */
+};
+
+struct fetcher {
+    struct store_params params; /* of the threads' stores */
+    char *directory;
+    char *vfs;
+    bool threaded; /* false: store_write() does the reading, with the store itself */
+    void (*wake)(void *ctx);
+    void *wake_ctx;
+    unsigned in_hand;
+    bool serving; /* see store_set_serving() */
+    bool reading; /* not threaded: the read() of a fetch is running */
+    struct fetch_thread threads[STORE_FETCH_LANES];
+    pthread_mutex_t lock; /* guards the following members */
+    struct list ended;    /* struct store_fetch with results */
+    bool stopped;
+};
+
+/* X4_ENOMEM. */
+int fetcher_open(struct store *store, const struct store_params *params);
+void fetcher_close(struct store *store); /* stops, and frees */
+/* Not threaded: runs read() of the fetches that wait. */
+void fetcher_run(struct store *store);
+/* Calls done() of the fetches that have ended. Returns how many. */
+unsigned fetcher_complete(struct store *store);
+/* The engine, for a function that is about to read from it. */
+struct engine *engine_to_read(const struct store *store);
