@@ -41,6 +41,8 @@ struct store_fetch {
 void store_fetch(struct store *store, struct store_fetch *fetch);
 /* Fetches whose done() has not been called. */
 unsigned store_fetches_in_hand(const struct store *store);
+/* Not threaded: the part of store_write() that runs read() of the fetches that wait. */
+void store_run_fetches(struct store *store);
 /* Waits for the reads that are running, and calls done() of all fetches. From then on every fetch
  * ends with X4_ESTATE. */
 void store_stop_fetching(struct store *store);

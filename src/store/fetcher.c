@@ -125,7 +125,7 @@ unsigned store_fetches_in_hand(const struct store *store)
     return store->fetcher.in_hand;
 }
 
-void fetcher_run(struct store *store)
+void store_run_fetches(struct store *store)
 {
     struct fetcher *f = &store->fetcher;
     struct store_fetch *fetch;

@@ -35,8 +35,6 @@ struct fetcher {
 /* X4_ENOMEM. */
 int fetcher_open(struct store *store, const struct store_params *params);
 void fetcher_close(struct store *store); /* stops, and frees */
-/* Not threaded: runs read() of the fetches that wait. */
-void fetcher_run(struct store *store);
 /* Calls done() of the fetches that have ended. Returns how many. */
 unsigned fetcher_complete(struct store *store);
 /* The engine, for a function that is about to read from it. */

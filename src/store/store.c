@@ -197,7 +197,7 @@ void store_write(struct store *store)
 {
     if (store->main.writer.threaded)
         return;
-    fetcher_run(store); /* first, so that results are as much out of date as threads make them */
+    store_run_fetches(store); /* first, so that results are as much out of date as threads make them */
     write_lane(&store->main);
     write_lane(&store->bulk);
 }

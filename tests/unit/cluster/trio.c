@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "trio.h"
 
-#include "store/fetch.h"
-
 #include "../admin/http.h"
 #include "network.h"
+#include "store/fetch.h"
 
 #include <poll.h>
 #include <setjmp.h>
@@ -183,6 +182,8 @@ static void settle(void)
         bool busy = sim_step(net);
 
         for (struct node *n = nodes; n < nodes + NODES; n++) {
+            if (n->store && n->is_slow) /* only its commits are */
+                store_run_fetches(n->store);
             if (n->store)
                 busy |= (n->is_slow ? store_complete(n->store) : store_dispatch(n->store)) > 0;
             if (n->admin &&

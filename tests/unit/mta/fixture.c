@@ -8,6 +8,7 @@
 #include "memory_store/shared.h"
 #include "mta/offers.h"
 #include "p1/p1_in.h"
+#include "store/fetch.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -119,6 +120,15 @@ static bool fire_due(struct virtual_io *vio)
 bool bench_step(struct bench *b)
 {
     return store_dispatch(b->store) || fire_due(b->vio);
+}
+
+unsigned bench_finish_fetches(struct bench *b)
+{
+    unsigned ended = store_dispatch(b->store);
+
+    while (store_fetches_in_hand(b->store))
+        ended += store_dispatch(b->store);
+    return ended;
 }
 
 void bench_settle(struct bench *b)

@@ -49,6 +49,8 @@ void bench_free(struct bench **b);
 /* The same for cmocka: *state is a bench. */
 int bench_setup(void **state);
 int bench_teardown(void **state);
+/* Lets only the store work, until no fetch is left. Returns how many fetches and commits ended. */
+unsigned bench_finish_fetches(struct bench *b);
 /* Lets the store commit and timers fire until nothing is left to do now. */
 void bench_settle(struct bench *b);
 /* One of these. False: there was none. */

@@ -230,7 +230,7 @@ static void a_long_text_is_examined_in_portions(void **state)
 
     bench_change(b, TO_PARIS, TELETEX);
     begin_long(b);
-    assert_true(store_dispatch(b->store) >= 3);
+    assert_true(bench_finish_fetches(b) >= 3);
     part = part_of(b, transfer(b, NULL));
     assert_string_equal(part->about.type, "teletex");
     assert_slice(text_of(b, part), lines(b, LONG));

@@ -296,7 +296,7 @@ static void digest_is_made_in_portions(void **state)
     break_after(&t, MIB);
     assert_int_equal(resume(&t, "a", MIB), X4_OK);
     send_rest(&t);
-    assert_true(store_dispatch(t.b->store) > 2 * MIB);
+    assert_true(bench_finish_fetches(t.b) > 2 * MIB);
     bench_settle(t.b);
     assert_arrived_whole(&t);
 }
