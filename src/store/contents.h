@@ -116,8 +116,8 @@ static inline bool contents_are_due(const struct contents *c)
 {
     return c->unsynced >= CONTENTS_UNSYNCED_MAX;
 }
-/* The transaction is durable, or rolled back. readings: a number that changes whenever the reader
- * begins or ends a read. reading: one is in progress. */
+/* The transaction is durable, or rolled back. readings: a number that changes whenever the last
+ * of all reads ends. reading: one is in progress. */
 void contents_commit(struct contents *c, uint64_t readings, bool reading);
 void contents_rollback(struct contents *c);
 /* Truncates the file if at least so many blocks at its end are free. */

@@ -411,6 +411,8 @@ static int engine_open(const struct store_params *params, struct engine **out, c
         rc = open_reader(e, text);
     if (rc)
         engine_close(out);
+    else if (params->parent || !params->read_only)
+        e->reader.readers = &(params->parent ? sqlite_of(params->parent) : e)->readers;
     return rc;
 }
 
@@ -491,9 +493,9 @@ static int engine_commit(struct engine *engine)
         if (e->backup)
             log_hold(e);
         e->contents.held = atomic_load(&e->hold) == BACKUP_HELD;
-        const uint64_t readings = e->reader.readings;
+        const uint64_t readers = e->readers.state;
 
-        contents_commit(&e->contents, readings, readings % 2 == 1);
+        contents_commit(&e->contents, readers / READERS_IDLE_ONCE, readers % READERS_IDLE_ONCE > 0);
         e->adopted = false;
     }
     return rc;

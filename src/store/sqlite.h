@@ -13,8 +13,9 @@
 #include "store/wal_audit.h"
 
 struct engine_sqlite {
-    struct engine base; /* first */
-    struct conn reader; /* on the caller's thread */
+    struct engine base;     /* first */
+    struct conn reader;     /* on the caller's thread */
+    struct readers readers; /* it, and those of the reading threads */
     char *path;
     char *vfs;           /* may be NULL */
     struct log_vfs *log; /* the writer's, in front of that */

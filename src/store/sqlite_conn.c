@@ -163,13 +163,22 @@ void conn_close(struct conn *c)
 
 /* ---- executions ------------------------------------------------------------------------------ */
 
+static void end_reading(struct readers *readers)
+{
+    uint_fast64_t seen = readers->state;
+
+    while (!atomic_compare_exchange_weak(
+        &readers->state, &seen, seen - 1 + (seen % READERS_IDLE_ONCE == 1 ? READERS_IDLE_ONCE : 0)))
+        ;
+}
+
 struct query query_begin(struct conn *c, enum sql_id id)
 {
     struct query q = {.conn = c, .id = id, .stmt = c->cached[id]};
 
     c->cached[id] = NULL;
-    if (c->running++ == 0)
-        c->readings++;
+    if (c->running++ == 0 && c->readers)
+        c->readers->state++;
     if (!q.stmt && sqlite3_prepare_v3(c->db, sql_text[id], -1, SQLITE_PREPARE_PERSISTENT, &q.stmt,
                                       NULL) != SQLITE_OK)
         q.error = conn_error(c);
@@ -244,8 +253,8 @@ int query_end(struct query *q)
     else
         c->cached[q->id] = q->stmt;
     q->stmt = NULL;
-    if (--c->running == 0)
-        c->readings++;
+    if (--c->running == 0 && c->readers)
+        end_reading(c->readers);
     return q->error;
 }
 

@@ -11,13 +11,20 @@
 /* Other processes (tools) hold locks only for moments, so this is more than enough. */
 enum { CONN_BUSY_MS = 10000 };
 
+/* Tells the writer whether one of the connections that read, on whatever thread, may still see what
+ * a commit has deleted. The low bits count those that are executing a statement, and the others the
+ * moments at which none was. */
+struct readers {
+    atomic_uint_fast64_t state;
+};
+enum { READERS_IDLE_ONCE = 256 };
+
 struct conn {
     sqlite3 *db;
     sqlite3_stmt *cached[SQL_COUNT]; /* prepared, idle */
     char text[ENGINE_TEXT];          /* the last error in words */
     unsigned running;                /* executions */
-    atomic_uint_fast64_t readings;   /* odd while a statement is running; changes when the first
-                                        begins and the last ends */
+    struct readers *readers;         /* NULL: it is not counted among any */
 };
 
 /* flags: SQLITE_OPEN_...; setup: pragmas. vfs may be NULL. On failure the connection is closed. */

@@ -148,7 +148,7 @@ int sqlite_read_content(struct engine *engine, int64_t object_id, struct content
             failed = X4_EDAMAGED;
     }
     rc = query_end(&q);
-    if (!rc && in_file && e->lock.file < 0)
+    if (!rc && in_file && !e->reader.readers)
         rc = check_still_there(&e->reader, object_id);
     return rc ? rc : failed;
 }

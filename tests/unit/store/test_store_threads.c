@@ -2,6 +2,8 @@
 /* The store with its own thread: grouping, order, reading meanwhile, and bounded memory. */
 #include "fixture.h"
 
+#include "store/fetch.h"
+
 #include <semaphore.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -147,6 +149,63 @@ static void scan_does_not_wait_for_commits_nor_commits_for_a_scan(void **state)
 }
 
 /* The log must not grow with what has passed through it. */
+enum { LATE_OBJECT = 900000 };
+
+struct late_read {
+    struct store *reader;
+    sem_t begun, replaced;
+    uint8_t octets[2 * LIMIT_CHUNK];
+    int read, ended;
+};
+
+static bool read_when_replaced(void *ctx, const struct store_queued *queued)
+{
+    struct late_read *r = ctx;
+    size_t got;
+
+    if (queued->object.id != LATE_OBJECT)
+        return true;
+    sem_post(&r->begun);
+    sem_wait(&r->replaced);
+    r->read = store_read_content(r->reader, LATE_OBJECT, 0, r->octets, sizeof(r->octets), &got);
+    return false;
+}
+
+static int scan_and_read(struct store *reader, void *ctx)
+{
+    ((struct late_read *)ctx)->reader = reader;
+    return store_scan_items(reader, read_when_replaced, ctx);
+}
+
+static void note_fetched(void *ctx, int result)
+{
+    assert_int_equal(result, X4_OK);
+    ((struct late_read *)ctx)->ended++;
+}
+
+/* The scan still sees the message that has been deleted, so its blocks must not go to another. */
+static void blocks_are_not_reused_while_a_fetch_may_read_them(void **state)
+{
+    static uint8_t expected[2 * LIMIT_CHUNK], other[LIMIT_CHUNK];
+    static struct late_read r;
+    struct fixture *f = *state;
+    struct store_fetch fetch = {STORE_FETCH_ADMIN, scan_and_read, note_fetched, &r};
+
+    sem_init(&r.begun, 0, 0);
+    sem_init(&r.replaced, 0, 0);
+    put_large(f, LATE_OBJECT, LATE_OBJECT, sizeof(expected));
+    store_fetch(f->store, &fetch);
+    sem_wait(&r.begun);
+    COMMIT_OK(f, store_delete_item(txn, LATE_OBJECT, LATE_OBJECT));
+    for (uint32_t seq = 0; seq < 4; seq++)
+        COMMIT_OK(f, store_put_chunk(txn, LATE_OBJECT + 1, seq, slice_make(other, sizeof(other))));
+    sem_post(&r.replaced);
+    wait_for(f, &r.ended, 1);
+    fill_pattern(expected, sizeof(expected), 0);
+    assert_int_equal(r.read, X4_OK);
+    assert_memory_equal(r.octets, expected, sizeof(expected));
+}
+
 static void log_stays_bounded(void **state)
 {
     static uint8_t octets[LIMIT_CHUNK];
@@ -218,6 +277,7 @@ int main(void)
         CASE(transactions_end_in_their_order),
         CASE(readers_see_whole_transactions_only),
         CASE(scan_does_not_wait_for_commits_nor_commits_for_a_scan),
+        CASE(blocks_are_not_reused_while_a_fetch_may_read_them),
         CASE(log_stays_bounded),
         CASE(large_content_streams_in_bounded_memory),
     };
