@@ -3,6 +3,7 @@
  * client reads. */
 #include "admin/admin_internal.h"
 #include "base/error.h"
+#include "base/json.h"
 
 #include <stdlib.h>
 
@@ -196,7 +197,7 @@ struct event_list {
 static bool print_event(void *ctx, const struct admin_event *event)
 {
     struct event_list *l = ctx;
-    json_t *json = json_loadb((const char *)event->json.p, event->json.len, 0, NULL);
+    json_t *json = x4_json_parse(event->json);
 
     if (json && json_object_set_new(json, "seq", json_integer(event->seq)) == 0) {
         buf_text(l->out, l->any ? "," : "");

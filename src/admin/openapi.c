@@ -2,6 +2,8 @@
 /* The OpenAPI 3 document and /v1/schema, from the tables. */
 #include "admin/admin_internal.h"
 
+#include "base/json.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -147,7 +149,7 @@ static json_t *attribute_schema(const struct conf_attribute *a)
     add_bounds(schema, a);
     json_object_set_new(schema, "description", json_string(a->doc));
     if (a->def)
-        json_object_set_new(schema, "default", json_loads(a->def, JSON_DECODE_ANY, NULL));
+        json_object_set_new(schema, "default", x4_json_parse(slice_str(a->def)));
     if (*a->unit)
         json_object_set_new(schema, "x-unit", json_string(a->unit));
     if (a->flags & CONF_INHERIT)
@@ -312,7 +314,7 @@ static void add_route(json_t *paths, const struct route *route, const json_t *sh
 json_t *admin_openapi(const char *version)
 {
     json_t *paths = json_object(), *schemas = class_schemas();
-    json_t *types = json_loads(admin_schemas, 0, NULL);
+    json_t *types = x4_json_parse(slice_str(admin_schemas));
     size_t count;
     const struct route *routes = admin_routes(&count);
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "api/body.h"
 
+#include "base/json.h"
+
 #include <stdio.h>
 
 /* What jansson takes, in octets, and what a text may cost. A list of six-digit numbers, the densest
@@ -32,7 +34,7 @@ static size_t size_of_tree(struct slice text)
 json_t *api_body_parse(struct slice text, json_error_t *error)
 {
     if (size_of_tree(text) <= ALWAYS + TIMES * text.len)
-        return json_loadb((const char *)text.p, text.len, JSON_REJECT_DUPLICATES, error);
+        return x4_json_parse_request(text, error);
     if (error) {
         *error = (json_error_t){.line = 1};
         snprintf(error->text, sizeof(error->text), "too many values for %zu octets", text.len);

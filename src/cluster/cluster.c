@@ -5,6 +5,7 @@
 
 #include "admin/inner.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "cluster/post.h"
 #include "cluster/rules.h"
 #include "control/queue.h"
@@ -286,8 +287,7 @@ static void merge(void *ctx)
     unsigned worst = 0;
 
     for (const struct part *p = r->parts; p < r->parts + r->count; p++) {
-        json_t *answer = json_loadb((const char *)p->letter.answer.p, p->letter.answer.len,
-                                    JSON_ALLOW_NUL, NULL);
+        json_t *answer = x4_json_parse(buf_view(&p->letter.answer));
         json_t *body = json_array_get(answer, 2);
         const unsigned status = (unsigned)json_integer_value(json_array_get(answer, 0));
 
@@ -344,7 +344,7 @@ static void begin_second_round(struct inquiry *q)
 {
     json_int_t found;
 
-    q->first = json_loads(q->round.text, JSON_ALLOW_NUL, NULL);
+    q->first = x4_json_parse(slice_str(q->round.text));
     if (!q->first) {
         fail(q, X4_ENOMEM, "out of memory");
     } else if (cluster_count_differs(q->request, q->first, &found)) {

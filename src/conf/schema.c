@@ -2,6 +2,7 @@
 /* The schema table. Defaults and limits are those of the Exchange MTA where it had them. */
 #include "conf/schema.h"
 
+#include "base/json.h"
 #include "base/limits.h"
 
 enum {
@@ -586,7 +587,7 @@ json_t *conf_class_defaults(const struct conf_class *class_)
         const struct conf_attribute *a = &class_->attributes[i];
 
         if (a->def)
-            json_object_set_new(all, a->name, json_loads(a->def, JSON_DECODE_ANY, NULL));
+            json_object_set_new(all, a->name, x4_json_parse(slice_str(a->def)));
     }
     return all;
 }

@@ -2,6 +2,7 @@
 #include "ua/form.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "base/limits.h"
 #include "text/transfer.h"
 #include "ua/text.h"
@@ -200,7 +201,7 @@ json_t *ua_form_split(struct slice body, struct slice *octets)
     const size_t len = end ? (size_t)(end - body.p) : 0;
 
     *octets = slice_from(body, len + 1);
-    return json_loadb((const char *)body.p, len, JSON_REJECT_DUPLICATES, NULL);
+    return x4_json_parse_request(slice_sub(body, 0, len), NULL);
 }
 
 bool ua_form_read(struct ua_form *f)

@@ -6,6 +6,8 @@
 #include "prog/x400-admin/syntax.h"
 #include "prog/x400-admin/tls.h"
 
+#include "base/json.h"
+
 #include <curl/curl.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -334,7 +336,7 @@ json_t *call_read_json(struct call *call)
     while ((got = call_read(call, block, sizeof(block))) > 0 && !text.error)
         buf_append(&text, block, (size_t)got);
     if (got == 0 && !text.error)
-        json = json_loadb((const char *)buf_view(&text).p, text.len, JSON_ALLOW_NUL, NULL);
+        json = x4_json_parse(buf_view(&text));
     buf_free(&text);
     return json;
 }

@@ -5,6 +5,8 @@
 #include "prog/x400-admin/console.h"
 #include "prog/x400-admin/feed.h"
 
+#include "base/json.h"
+
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -33,7 +35,7 @@ static bool may_pass(struct follower *f)
 
 static void pass_event(struct follower *f, const char *data)
 {
-    json_t *event = json_loads(data, JSON_ALLOW_NUL, NULL);
+    json_t *event = x4_json_parse(slice_str(data));
     char *text;
 
     json_object_set_new(event, "seq", json_integer(f->seq));

@@ -2,6 +2,7 @@
 #include "prog/x400-admin/state.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "prog/x400-admin/audit.h"
 #include "prog/x400-admin/secret.h"
 #include "prog/x400-admin/sessions.h"
@@ -45,7 +46,7 @@ static const char *path_of(const struct console *c, char path[PATH_MAX])
  * that one which fits no integer does not make the file look damaged. */
 static bool is_foreign(const char *path, char why[WHY_MAX])
 {
-    json_t *all = json_load_file(path, JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, NULL);
+    json_t *all = x4_json_parse_file(path, true);
     const json_t *member = json_object_get(all, "version");
     const double number = member ? json_number_value(member) : 1;
     const int version = number >= 1 && number <= INT_MAX && number == (int)number ? (int)number : 0;
@@ -74,10 +75,9 @@ int state_check(const struct console *c)
 void state_load(struct console *c)
 {
     char path[PATH_MAX];
-    json_error_t error;
-    json_t *all = json_load_file(path_of(c, path), 0, &error);
+    json_t *all = x4_json_parse_file(path_of(c, path), false);
 
-    if (!all && access(path, F_OK) == 0)
+    if (!json_is_object(all) && access(path, F_OK) == 0)
         AUDIT(c, EVENT_CONSOLE_FILE, EV_STR("file", path),
               EV_STR("detail", "it is unreadable or damaged; everybody signs in anew"));
     accounts_set(c->accounts, json_incref(json_object_get(all, "accounts")),

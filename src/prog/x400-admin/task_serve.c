@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "confine/sandbox.h"
 #include "ua/form.h"
 #include "ua/reading.h"
@@ -47,7 +48,7 @@ static json_t *tree_json(const struct task *task, struct slice in)
 
 static json_t *subjects_json(struct slice in)
 {
-    json_t *heads = json_loadb((const char *)in.p, in.len, 0, NULL), *head;
+    json_t *heads = x4_json_parse(in), *head;
     struct buf octets;
     const char *id;
 

@@ -2,6 +2,7 @@
 /* Requests to the daemon over its control socket. */
 #include "prog/x400ctl/ctl.h"
 
+#include "base/json.h"
 #include "terminal/terminal.h"
 
 #include <errno.h>
@@ -130,6 +131,20 @@ static int judge(const struct ctl *ctl, CURLcode code, const struct answer *answ
     return EXIT_DONE;
 }
 
+static bool is_json(const struct ctl *ctl)
+{
+    static const char json[] = "application/json";
+    const char *type = NULL;
+
+    curl_easy_getinfo(ctl->curl, CURLINFO_CONTENT_TYPE, &type);
+    return type && strncmp(type, json, strlen(json)) == 0;
+}
+
+static int unreadable(void)
+{
+    return complain(EXIT_REFUSED, "the answer of x400d cannot be read, so nothing is shown of it");
+}
+
 /* curl keeps copies of what it is given here. A URL that is too long is told by the transfer. */
 static void prepare(struct ctl *ctl, const char *method, const char *path)
 {
@@ -246,7 +261,11 @@ int api(struct ctl *ctl, const char *request, const struct upload *upload, struc
         terminal_command(stderr, "\r\033[K");
     curl_easy_getinfo(ctl->curl, CURLINFO_RESPONSE_CODE, &answer->status);
     curl_slist_free_all(headers);
-    answer->json = json_loadb((const char *)buf_view(&answer->body).p, answer->body.len, 0, NULL);
+    if (!is_json(ctl))
+        return judge(ctl, code, answer);
+    answer->json = x4_json_parse(buf_view(&answer->body));
+    if (code == CURLE_OK && answer->status < 400 && !answer->json)
+        return unreadable();
     return judge(ctl, code, answer);
 }
 
@@ -276,7 +295,7 @@ int api_download(struct ctl *ctl, const char *path, FILE *to)
 
     buf_init(&d.error, LINE_MAX_LEN);
     code = get(ctl, path, take_octets, &d, &answer);
-    answer.json = json_loadb((const char *)buf_view(&d.error).p, d.error.len, 0, NULL);
+    answer.json = x4_json_parse(buf_view(&d.error));
     if (code == CURLE_WRITE_ERROR && answer.status < 400)
         status = complain(EXIT_REFUSED, "the output cannot be written");
     else
@@ -291,6 +310,7 @@ struct following {
     int64_t seq;
     bool (*each)(void *ctx, int64_t seq, const json_t *event);
     void *ctx;
+    bool is_unreadable;
 };
 
 /* One line of the stream; false: enough. */
@@ -303,8 +323,9 @@ static bool take_line(struct following *f, const char *line)
         f->seq = strtoll(line + 4, NULL, 10);
     if (strncmp(line, "data: ", 6) != 0)
         return true;
-    event = json_loads(line + 6, 0, NULL);
-    more = !event || f->each(f->ctx, f->seq, event);
+    event = x4_json_parse(slice_str(line + 6));
+    f->is_unreadable = !event;
+    more = event && f->each(f->ctx, f->seq, event);
     json_decref(event);
     return more;
 }
@@ -318,7 +339,8 @@ static size_t take_stream(char *data, size_t size, size_t count, void *ctx)
             buf_u8(&f->line, (unsigned char)data[i]);
             continue;
         }
-        if (buf_cstr(&f->line) && !take_line(f, buf_cstr(&f->line)))
+        f->is_unreadable = !buf_cstr(&f->line);
+        if (f->is_unreadable || !take_line(f, buf_cstr(&f->line)))
             return 0;
         buf_reset(&f->line);
     }
@@ -335,6 +357,8 @@ int api_follow(struct ctl *ctl, const char *path,
     buf_init(&f.line, LINE_MAX_LEN);
     code = get(ctl, path, take_stream, &f, &answer);
     buf_free(&f.line);
+    if (f.is_unreadable)
+        return unreadable();
     return code == CURLE_WRITE_ERROR ? EXIT_DONE : judge(ctl, code, &answer);
 }
 

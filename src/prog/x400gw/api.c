@@ -2,6 +2,7 @@
 #include "prog/x400gw/api.h"
 
 #include "base/ascii.h"
+#include "base/json.h"
 
 #include <curl/curl.h>
 #include <dlfcn.h>
@@ -136,7 +137,7 @@ int api_get(struct api *api, const char *target, json_t **answer, struct why *wh
 
     buf_init(&body, CONF_FILE_MAX);
     error = fetch(api, target, &body, why);
-    *answer = error ? NULL : json_loadb((const char *)body.p, body.len, 0, NULL);
+    *answer = error ? NULL : x4_json_parse(buf_view(&body));
     buf_free(&body);
     return error || *answer ? error : why_set(why, X4_ENET, "the answer of x400d is no JSON");
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "prog/x400gw/arrival.h"
 
+#include "base/json.h"
 #include "mixer/identifier.h"
 #include "prog/x400gw/api.h"
 #include "prog/x400gw/frame.h"
@@ -25,7 +26,7 @@ static struct settings *settings_of(const struct search *s, struct arena *arena)
     struct slice text;
 
     if (state_get(s->gateway->state, STATE_VERSIONS, s->attempt->version, arena, &text) == X4_OK)
-        extract = json_loadb((const char *)text.p, text.len, 0, NULL);
+        extract = x4_json_parse(text);
     if (extract)
         settings_make(extract, &settings, s->why);
     json_decref(extract);

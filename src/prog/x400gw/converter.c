@@ -3,6 +3,7 @@
  * stay for the next: all that is made for it hangs on struct converter. */
 #include "prog/x400gw/converter.h"
 
+#include "base/json.h"
 #include "mime/read/read.h"
 #include "p1/p1_whole.h"
 #include "prog/x400gw/frame.h"
@@ -63,7 +64,7 @@ static struct settings *take_settings(int fd, enum frame_kind kind)
 
     buf_init(&text, FRAME_MAX);
     if (frame_read(fd, &text) == kind)
-        extract = json_loadb((const char *)text.p, text.len, 0, NULL);
+        extract = x4_json_parse(buf_view(&text));
     if (extract)
         settings_make(extract, &made, &why);
     json_decref(extract);

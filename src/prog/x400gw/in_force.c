@@ -5,6 +5,8 @@
 #include "prog/x400gw/convert.h"
 #include "prog/x400gw/state.h"
 
+#include "base/json.h"
+
 #include <pthread.h>
 #include <stdlib.h>
 
@@ -79,7 +81,7 @@ static void recall(const struct gateway *g)
 
     arena_init(&arena, CONF_FILE_MAX);
     if (state_get(g->state, STATE_SETTINGS, SLICE_NONE, &arena, &text) == X4_OK)
-        extract = json_loadb((const char *)text.p, text.len, 0, NULL);
+        extract = x4_json_parse(text);
     if (extract && settings_add_node(g, extract) == X4_OK)
         adopt(g, extract, "the last run", &why);
     json_decref(extract);

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The one place where JSON is parsed (tools/check-layers sees to that), so that all programs agree
+ * on what can be read. Each function returns NULL for a text that cannot; a caller must take that
+ * for an error, never for an empty list. */
+#pragma once
+
+#include "base/slice.h"
+
+#include <jansson.h>
+
+/* Texts in our own records and answers may have come from a peer, and hold any character. */
+#define X4_JSON_OURS (JSON_ALLOW_NUL | JSON_DECODE_ANY)
+
+/* What one of our programs has written: a stored record, an answer of the API. */
+static inline json_t *x4_json_parse(struct slice text)
+{
+    return json_loadb(text.p ? (const char *)text.p : "", text.len, X4_JSON_OURS, NULL);
+}
+
+/* The same for a file. as_reals: integers are read as reals, so that none is too large. */
+static inline json_t *x4_json_parse_file(const char *path, bool as_reals)
+{
+    return json_load_file(path, X4_JSON_OURS | (as_reals ? JSON_DECODE_INT_AS_REAL : 0), NULL);
+}
+
+/* What a client asks for: an object or an array. A NUL or a repeated member is refused, because
+ * two readers could understand it differently. error may be NULL. */
+static inline json_t *x4_json_parse_request(struct slice text, json_error_t *error)
+{
+    return json_loadb(text.p ? (const char *)text.p : "", text.len, JSON_REJECT_DUPLICATES, error);
+}
