@@ -31,7 +31,8 @@ void admin_reply_json_status(struct admin_reply *reply, unsigned status, json_t 
 void admin_reply_error(struct admin_reply *reply, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Finish with octets that are read piece by piece: read() gives up to len octets from offset, *got
- * 0 only at the end. done() releases ctx, whatever happens. */
+ * 0 only at the end. After X4_EAGAIN nothing is called until admin_reply_resume(). done() releases
+ * ctx, whatever happens. */
 struct admin_stream {
     const char *content_type;
     uint64_t length;

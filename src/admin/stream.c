@@ -60,6 +60,7 @@ uint64_t admin_reply_range(const struct admin_reply *reply, uint64_t length, uin
 struct sending {
     struct admin_stream stream;
     struct range range;
+    struct admin_reply *reply;
 };
 
 static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
@@ -67,8 +68,16 @@ static ssize_t read_stream(void *ctx, uint64_t position, char *to, size_t max)
     const struct sending *s = ctx;
     const uint64_t offset = s->range.start + position, left = s->range.end - offset;
     size_t got = 0;
+    int error = X4_EBUSY;
 
-    if (s->stream.read(s->stream.ctx, offset, to, left < max ? (size_t)left : max, &got) || !got)
+    if (!s->reply->admin->stopping) /* nobody would resume the connection any more */
+        error = s->stream.read(s->stream.ctx, offset, to, left < max ? (size_t)left : max, &got);
+    if (error == X4_EAGAIN) {
+        s->reply->suspended = true;
+        MHD_suspend_connection(s->reply->connection);
+        return 0;
+    }
+    if (error || !got)
         return MHD_CONTENT_READER_END_WITH_ERROR; /* before its end: the client must see it */
     return (ssize_t)got;
 }
@@ -104,7 +113,7 @@ void admin_reply_stream(struct admin_reply *reply, const struct admin_stream *st
     struct MHD_Response *response = NULL;
 
     if (s && range.start < range.end) {
-        *s = (struct sending){*stream, range};
+        *s = (struct sending){*stream, range, reply};
         response = MHD_create_response_from_callback(range.end - range.start, ADMIN_STREAM_BLOCK,
                                                      read_stream, s, end_stream);
     }

@@ -51,6 +51,8 @@ int64_t control_read_id(const json_t *text);
 /* The whole envelope of a message or probe, or a report, for queue_show and mailbox_entry. NULL:
  * it cannot be read. */
 json_t *control_object_json(struct control *c, int64_t object_id);
+/* The same of an object that has been read; on any thread. X4_EDAMAGED, X4_ENOMEM. */
+int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json);
 /* Appends an element of a list; *any: one has been printed. Takes the reference. */
 void control_print(json_t *element, bool *any, struct buf *out);
 /* Ends the list with which an answer began, and the answer with these further members. */

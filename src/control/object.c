@@ -338,11 +338,37 @@ static json_t *quarantined_json(const struct store_object *object, struct arena 
     return out;
 }
 
+int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json)
+{
+    struct mts_apdu apdu;
+    struct arena arena;
+    json_t *out = NULL;
+    int error = X4_OK;
+
+    arena_init(&arena, CONTROL_ARENA);
+    if (object->kind == STORE_QUARANTINE)
+        out = quarantined_json(object, &arena, now_ms);
+    else if (!(error = mts_apdu_decode(object->envelope, &arena, &apdu, NULL)))
+        out = mts_apdu_envelope(&apdu) ? message_json(mts_apdu_envelope(&apdu), &arena, now_ms)
+                                       : report_json(&apdu.report, now_ms);
+    if (out && object->kind != STORE_QUARANTINE)
+        put_lists(out, &apdu, &arena, now_ms);
+    if (out) {
+        json_object_set_new(out, "mts-id", control_text(object->mts_id));
+        json_object_set_new(out, "kind", json_string(mta_kind_name(object->kind)));
+        json_object_set_new(out, "arrival-ms", json_integer((json_int_t)object->arrival_ms));
+        json_object_set_new(out, "content-length", json_integer((json_int_t)object->content_len));
+        json_object_set_new(out, "source", control_text(object->source));
+        json_object_set_new(out, "from", control_text(object->source)); /* name in release 0.1.0 */
+    }
+    arena_free(&arena);
+    *json = out;
+    return error ? mta_damage_of_decoding(error) : out ? X4_OK : X4_ENOMEM;
+}
+
 json_t *control_object_json(struct control *c, int64_t object_id)
 {
-    int64_t now = mta_wall(control_mta(c));
     struct store_object object;
-    struct mts_apdu apdu;
     struct arena arena;
     json_t *out = NULL;
     int error;
@@ -351,25 +377,10 @@ json_t *control_object_json(struct control *c, int64_t object_id)
     error = store_get_object(control_store(c), object_id, &arena, &object);
     if (!error) {
         c->envelopes += object.envelope.len;
-        if (object.kind == STORE_QUARANTINE)
-            out = quarantined_json(&object, &arena, now);
-        else if (!(error = mts_apdu_decode(object.envelope, &arena, &apdu, NULL)))
-            out = mts_apdu_envelope(&apdu) ? message_json(mts_apdu_envelope(&apdu), &arena, now)
-                                           : report_json(&apdu.report, now);
-        error = mta_damage_of_decoding(error);
+        error = control_object_describe(&object, mta_wall(control_mta(c)), &out);
     }
     if (error == X4_EDAMAGED)
         mta_damage_found(control_mta(c), object_id, "its envelope is not shown");
-    if (out && object.kind != STORE_QUARANTINE)
-        put_lists(out, &apdu, &arena, now);
-    if (out) {
-        json_object_set_new(out, "mts-id", control_text(object.mts_id));
-        json_object_set_new(out, "kind", json_string(mta_kind_name(object.kind)));
-        json_object_set_new(out, "arrival-ms", json_integer((json_int_t)object.arrival_ms));
-        json_object_set_new(out, "content-length", json_integer((json_int_t)object.content_len));
-        json_object_set_new(out, "source", control_text(object.source));
-        json_object_set_new(out, "from", control_text(object.source)); /* name in release 0.1.0 */
-    }
     arena_free(&arena);
     return out;
 }

@@ -49,12 +49,41 @@ void admin_reply_json_status(struct admin_reply *r, unsigned status, json_t *bod
     json_decref(body);
 }
 
+static int read_collected(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct slice part = slice_sub(buf_view(ctx), (size_t)offset, len);
+
+    if (part.len)
+        memcpy(to, part.p, part.len);
+    *got = part.len;
+    return X4_OK;
+}
+
+static void collect_octets(struct admin_reply *r)
+{
+    uint8_t piece[4096];
+    size_t got;
+    int error;
+
+    while (!(error = r->octets.read(r->octets.ctx, r->collected.len, piece, sizeof(piece), &got)) &&
+           got)
+        buf_append(&r->collected, piece, got);
+    if (error == X4_EAGAIN)
+        return;
+    r->octets.done(r->octets.ctx);
+    if (r->stream)
+        r->stream(r->ctx, &(struct admin_stream){.length = r->octets.length,
+                                                 .read = read_collected,
+                                                 .ctx = &r->collected});
+    buf_free(&r->collected);
+    free(r);
+}
+
 void admin_reply_stream(struct admin_reply *r, const struct admin_stream *stream)
 {
-    if (r->stream)
-        r->stream(r->ctx, stream);
-    stream->done(stream->ctx);
-    free(r);
+    r->octets = *stream;
+    buf_init(&r->collected, SIZE_MAX / 2);
+    collect_octets(r);
 }
 
 uint64_t admin_reply_range(const struct admin_reply *r, uint64_t length, uint64_t *end)
@@ -64,19 +93,33 @@ uint64_t admin_reply_range(const struct admin_reply *r, uint64_t length, uint64_
     return 0;
 }
 
-/* All of it at once: a text that is no JSON nobody asks for here. */
+/* A text that is no JSON nobody asks for here. */
+static void collect_pieces(struct admin_reply *r)
+{
+    struct buf *text = &r->collected;
+    json_t *body;
+    int error;
+
+    for (size_t len = text->len; r->pieces.more(r->pieces.ctx, text) && !text->error;
+         len = text->len) {
+        if (text->len == len)
+            return;
+    }
+    r->pieces.done(r->pieces.ctx);
+    error = text->error;
+    body = error ? NULL : json_loadb((const char *)buf_view(text).p, text->len, 0, NULL);
+    buf_free(text);
+    if (error)
+        admin_reply_error(r, error, "the answer is broken off");
+    else
+        admin_reply_json(r, body);
+}
+
 void admin_reply_pieces(struct admin_reply *r, const struct admin_pieces *pieces)
 {
-    struct buf text;
-    json_t *body;
-
-    buf_init(&text, SIZE_MAX / 2);
-    while (pieces->more(pieces->ctx, &text) && !text.error)
-        ;
-    pieces->done(pieces->ctx);
-    body = json_loadb((const char *)buf_view(&text).p, text.len, 0, NULL);
-    buf_free(&text);
-    admin_reply_json(r, body);
+    r->pieces = *pieces;
+    buf_init(&r->collected, SIZE_MAX / 2);
+    collect_pieces(r);
 }
 
 const char *admin_reply_key(const struct admin_reply *reply)
@@ -99,7 +142,11 @@ const char *admin_reply_user(const struct admin_reply *r)
 
 void admin_reply_resume(struct admin_reply *r)
 {
-    if (r->resume)
+    if (r->pieces.more)
+        collect_pieces(r);
+    else if (r->octets.read)
+        collect_octets(r);
+    else if (r->resume)
         r->resume(r->ctx);
 }
 

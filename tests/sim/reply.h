@@ -12,6 +12,11 @@ struct admin_reply {
     void (*resume)(void *ctx);                                    /* may be NULL */
     void (*stream)(void *ctx, const struct admin_stream *stream); /* may be NULL */
     void *ctx;
+
+    /* An answer in pieces or of octets is collected whole before its maker sees it. */
+    struct admin_pieces pieces;
+    struct admin_stream octets;
+    struct buf collected;
 };
 
 struct admin_reply *sim_reply_new(const struct admin_reply *from);

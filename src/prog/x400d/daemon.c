@@ -278,6 +278,7 @@ static void say_stopped(struct daemon *d)
     if (d->control)
         control_set_admin(d->control, NULL);
     store_flush(d->store);
+    store_stop_fetching(d->store); /* ends the requests that have gone on to read after a commit */
 }
 
 static void take_apart(struct daemon *d)
