@@ -43,6 +43,8 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
 {
     static const char *const words[DATABASE_CONDITIONS] = {
         [DATABASE_UNREACHABLE] = "cannot connect",
+        [DATABASE_WRONG_SERVER] = "leads to a wrong server",
+        [DATABASE_POOLED] = "cannot be used through this pooler",
         [DATABASE_FORGETFUL] = "has lost commits",
         [DATABASE_LOCKED] = "commits wait",
         [DATABASE_AWAITS_STANDBY] = "commits wait for its standby",
@@ -53,6 +55,7 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
         [DATABASE_UNSAFE] = "may lose accepted mail when it fails",
         [DATABASE_OLD_SNAPSHOT] = "grows because of an old snapshot",
         [DATABASE_UNKEPT] = "reclaiming space or upgrading fails",
+        [DATABASE_WARNS] = "warns",
     };
 
     for (enum database_condition i = from; i < to; i++) {

@@ -502,15 +502,24 @@ EVENT(DATABASE_AWAITS_STANDBY, 20603, WARNING, RESOURCE,
       "Bring the standby back, or let the database go on without it.")
 EVENT(DATABASE_UNSAFE, 20604, WARNING, RESOURCE,
       "{store} may lose accepted mail when it fails: {detail}",
-      "Set fsync and synchronous_standby_names in the server.")
+      "Set fsync, full_page_writes and synchronous_standby_names in the server.")
 EVENT(DATABASE_OLD_SNAPSHOT, 20605, WARNING, RESOURCE,
       "{store} grows because a snapshot is over a minute old: {detail}",
-      "End that transaction. Make dumps on a standby without hot_standby_feedback.")
+      "End that transaction, or drop that slot. Make dumps on a standby without hot_standby_feedback.")
 EVENT(DATABASE_UNKEPT, 20606, WARNING, RESOURCE,
       "reclaiming space or upgrading fails in {store}: {detail}",
       "See the server's log; x400d goes on trying.")
+EVENT(DATABASE_WRONG_SERVER, 20607, ERROR, RESOURCE,
+      "{store} leads to a wrong server: {detail}",
+      "Stop the old primary, and let a proxy or floating address lead to the primary only.")
+EVENT(DATABASE_WARNS, 20608, WARNING, RESOURCE,
+      "{store} warns: {detail}",
+      "See the server's log, and show it to the database's administrator. Mail goes on for now.")
 EVENT(DATABASE_RECOVERED, 20609, INFO, RESOURCE,
       "{store} {detail}, after {seconds} s", "")
+EVENT(DATABASE_POOLED, 20610, ERROR, RESOURCE,
+      "{store} cannot be used through this pooler: {detail}",
+      "Give x400d session pooling, or the server's own address; it goes on trying.")
 EVENT(NODE_GONE, 20620, WARNING, X400,
       "node {name} is gone; the others take over its queues ({count})",
       "Mail goes on. Look at that machine and its way to the database.")

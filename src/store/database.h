@@ -8,6 +8,8 @@
 /* What can be wrong with a database for a while. */
 enum database_condition {
     DATABASE_UNREACHABLE,
+    DATABASE_WRONG_SERVER, /* not that of the writer */
+    DATABASE_POOLED,       /* by transactions */
     DATABASE_FORGETFUL,
     DATABASE_LOCKED,
     DATABASE_AWAITS_STANDBY,
@@ -19,6 +21,7 @@ enum database_condition {
     DATABASE_UNSAFE,
     DATABASE_OLD_SNAPSHOT,
     DATABASE_UNKEPT,
+    DATABASE_WARNS,
     DATABASE_CONDITIONS
 };
 
@@ -32,8 +35,10 @@ bool store_tells_of(const struct store *store, int error);
 struct database_params {
     int64_t limit;       /* octets that it may take; 0: any */
     bool must_be_unused; /* opening fails with X4_EBUSY if a node is connected */
-    /* May be NULL. Called by store_dispatch() when a condition begins, and with text NULL when it
-     * has ended. */
+    /* Opening for reading also fails if the role or a pooler would keep a node from starting. */
+    bool must_allow_start;
+    /* May be NULL. Called by store_dispatch() when a condition begins or has a further cause, and
+     * with text NULL when it has ended. */
     void (*condition)(void *ctx, enum database_condition condition, const char *text);
     void *ctx;
 };

@@ -236,6 +236,8 @@ struct engine_shared_ops {
     void (*hear)(struct engine *engine, const struct store_listener *to);
     int (*look_now)(struct engine *engine, struct arena *arena, struct store_look *out);
     void (*set_upkeep)(struct engine *engine, bool ours);
+    /* May be NULL. From now on no read waits long for a silent server, on any thread. */
+    void (*stop_reading)(struct engine *engine);
     void (*will_read)(struct engine *engine, int64_t item_id, int64_t object_id); /* or NULL */
     /* Or NULL. Replaces the last portion. */
     void (*set_portion)(struct engine *engine, const int64_t *item_ids, size_t count);

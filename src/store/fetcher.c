@@ -168,9 +168,12 @@ unsigned fetcher_complete(struct store *store)
 
 void store_stop_fetching(struct store *store)
 {
+    const struct engine_shared_ops *shared = store->engine->ops->shared;
     struct fetcher *f = &store->fetcher;
     struct store_fetch *fetch;
 
+    if (shared && shared->stop_reading)
+        shared->stop_reading(store->engine);
     pthread_mutex_lock(&f->lock);
     f->stopped = true;
     pthread_mutex_unlock(&f->lock);

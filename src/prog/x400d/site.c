@@ -8,6 +8,7 @@
 #include "prog/x400d/database_files.h"
 #include "prog/x400d/occupied.h"
 #include "prog/x400d/places.h"
+#include "store/database.h"
 #include "store/shared.h"
 #include "store/wal_audit.h"
 
@@ -261,8 +262,11 @@ static bool has_damaged_log(const struct daemon *d)
 /* The directory of a store that may be in use. X4_ENOTFOUND: no store, or nothing in it. */
 static int look_into_store(struct daemon *d, struct directory **out)
 {
-    const struct store_params params = {
-        .engine = d->storage.engine, .directory = conf_str(&d->node, "store"), .read_only = true};
+    const struct store_params params = {.engine = d->storage.engine,
+                                        .directory = conf_str(&d->node, "store"),
+                                        .database =
+                                            &(struct database_params){.must_allow_start = true},
+                                        .read_only = true};
     struct store *store;
     int error;
 
@@ -407,8 +411,7 @@ int daemon_test(struct daemon *d)
         database_files_test(d);
     error = look_into_store(d, &present);
     if (d->storage.engine != &engine_sqlite && (!error || error == X4_ENOTFOUND))
-        printf("%s: not checked: the right to write, and whether node-name is free\n",
-               d->storage.name);
+        printf("%s: not checked: whether node-name is free\n", d->storage.name);
     if (error)
         return test_without_store(d, error);
     error = test_server(d, present);

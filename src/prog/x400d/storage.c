@@ -75,6 +75,8 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
         const char *end;
     } conditions[DATABASE_CONDITIONS] = {
         [DATABASE_UNREACHABLE] = {EVENT_DATABASE_UNREACHABLE, "is connected again"},
+        [DATABASE_WRONG_SERVER] = {EVENT_DATABASE_WRONG_SERVER, "leads to one server again"},
+        [DATABASE_POOLED] = {EVENT_DATABASE_POOLED, "keeps its sessions again"},
         [DATABASE_FORGETFUL] = {EVENT_DATABASE_FORGETFUL, ""},
         [DATABASE_LOCKED] = {EVENT_DATABASE_LOCKED, "is no longer locked"},
         [DATABASE_AWAITS_STANDBY] = {EVENT_DATABASE_AWAITS_STANDBY,
@@ -86,6 +88,7 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
         [DATABASE_UNSAFE] = {EVENT_DATABASE_UNSAFE, "has safe settings again"},
         [DATABASE_OLD_SNAPSHOT] = {EVENT_DATABASE_OLD_SNAPSHOT, "is rid of the old snapshot"},
         [DATABASE_UNKEPT] = {EVENT_DATABASE_UNKEPT, "is kept up again"},
+        [DATABASE_WARNS] = {EVENT_DATABASE_WARNS, "no longer warns"},
     };
     struct daemon *d = ctx;
     struct storage *s = &d->storage;

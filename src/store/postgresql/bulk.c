@@ -82,7 +82,7 @@ static int settle_line(struct engine *engine, bool *committed)
                        BEAT)};
     struct pg_bulk *b = bulk_of(engine);
     int64_t beat;
-    int rc = b->line.conn ? X4_OK : pg_connect(b->owner, PG_BULK, &b->line, NULL);
+    int rc = pg_connect(&b->line);
 
     if (rc)
         return rc;

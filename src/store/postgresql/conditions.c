@@ -10,9 +10,8 @@ enum { SLOW_MS = 500 };
 
 /* These show only now and then, so they last for at least this time after each sign. */
 static const int lingering_ms[DATABASE_CONDITIONS] = {
-    [DATABASE_FULL] = 1000,
-    [DATABASE_UNFIT] = 1000,
-    [DATABASE_FAILING] = 10 * 1000,
+    [DATABASE_FULL] = 1000,      [DATABASE_UNFIT] = 1000,           [DATABASE_WRONG_SERVER] = 2000,
+    [DATABASE_POOLED] = 5000,    [DATABASE_WARNS] = 10 * 60 * 1000, [DATABASE_FAILING] = 10 * 1000,
     [DATABASE_SLOW] = 10 * 1000,
 };
 
@@ -23,8 +22,7 @@ static bool is_mere_effect(const struct pg_exchange *x, enum database_condition 
            (x->conditions[DATABASE_SLOW].holds || x->conditions[DATABASE_AWAITS_STANDBY].holds);
 }
 
-/* The lock is held. */
-static void note(struct engine_pg *e, enum database_condition condition, const char *text)
+void pg_note(struct engine_pg *e, enum database_condition condition, const char *text)
 {
     struct pg_condition *c = &e->exchange.conditions[condition];
     const bool held = c->holds;
@@ -43,13 +41,13 @@ static void note(struct engine_pg *e, enum database_condition condition, const c
 void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text)
 {
     pthread_mutex_lock(&e->exchange.lock);
-    note(e, condition, text);
+    pg_note(e, condition, text);
     pthread_mutex_unlock(&e->exchange.lock);
 }
 
 bool pg_condition(struct engine *engine, enum database_condition condition, char *text, size_t size)
 {
-    struct pg_exchange *x = &pg_of(engine)->exchange;
+    struct pg_exchange *x = &pg_of(engine)->node->exchange;
     bool holds;
 
     pthread_mutex_lock(&x->lock);
@@ -63,13 +61,16 @@ bool pg_condition(struct engine *engine, enum database_condition condition, char
 void pg_pass_conditions(struct engine_pg *e)
 {
     for (enum database_condition c = 0; c < DATABASE_CONDITIONS && e->params.condition; c++) {
-        char text[ENGINE_TEXT];
-        const bool holds = pg_condition(&e->base, c, text, sizeof(text));
+        struct pg_condition *now = &e->exchange.conditions[c];
+        struct pg_condition was;
 
-        if (holds == e->exchange.conditions[c].told)
-            continue;
-        e->exchange.conditions[c].told = holds;
-        e->params.condition(e->params.ctx, c, holds ? text : NULL);
+        pthread_mutex_lock(&e->exchange.lock);
+        was = *now;
+        now->told = now->holds;
+        now->has_news = false;
+        pthread_mutex_unlock(&e->exchange.lock);
+        if (was.holds != was.told || (was.holds && was.has_news))
+            e->params.condition(e->params.ctx, c, was.holds ? was.text : NULL);
     }
 }
 
@@ -85,7 +86,7 @@ static void note_wait(struct engine_pg *e, int64_t *slow_ms, const char *what, i
     snprintf(text, sizeof(text), "%s take %d ms or more", what, waited_ms);
     pthread_mutex_lock(&e->exchange.lock);
     if (*slow_ms && pg_now_ms() - *slow_ms < lingering_ms[DATABASE_SLOW])
-        note(e, DATABASE_SLOW, text);
+        pg_note(e, DATABASE_SLOW, text);
     *slow_ms = pg_now_ms();
     pthread_mutex_unlock(&e->exchange.lock);
 }
@@ -96,35 +97,63 @@ void pg_note_turn(struct engine_pg *e, int waited_ms)
               waited_ms);
 }
 
-static void observe(void *engine, const struct pg_line *line, int result)
+/* A warning that comes again often has other numbers. */
+static uint64_t kind_of_warning(const char *text)
+{
+    char words[ENGINE_TEXT];
+    size_t len = 0;
+
+    for (; *text; text++) {
+        if (*text < '0' || *text > '9')
+            words[len++] = *text;
+    }
+    return pg_hash(0, slice_make(words, len));
+}
+
+/* Each kind is told once for as long as the server goes on warning. */
+static void note_warning(struct engine_pg *e, const char *text)
+{
+    struct pg_exchange *x = &e->exchange;
+    struct pg_condition *c = &x->conditions[DATABASE_WARNS];
+    const uint64_t kind = kind_of_warning(text);
+    size_t at = 0;
+
+    pthread_mutex_lock(&x->lock);
+    if (!c->holds)
+        x->warning_count = 0;
+    while (at < x->warning_count && x->warnings[at] != kind)
+        at++;
+    if (!c->has_news || !c->holds) { /* else it would replace one that has not been told yet */
+        if (at == x->warning_count && at < PG_WARNINGS) {
+            x->warnings[x->warning_count++] = kind;
+            c->has_news = true;
+            pg_wake_caller(e);
+        }
+        pg_note(e, DATABASE_WARNS, text);
+    }
+    pthread_mutex_unlock(&x->lock);
+}
+
+void pg_observe(void *engine, const struct pg_line *line, int result)
 {
     struct engine_pg *e = engine;
 
+    if (*line->warning)
+        note_warning(e, line->warning);
     if (!e->base.epoch) /* joining expects some errors, and returns the others */
         return;
     if (result == X4_EFULL)
         pg_set_condition(e, DATABASE_FULL, line->text);
-    else if (line == &e->keeper.line) /* see DATABASE_UNKEPT */
+    else if (line->lost_session)
+        pg_set_condition(e, DATABASE_POOLED, line->text);
+    else if (line->role == PG_KEEPER) /* see DATABASE_UNKEPT */
         return;
     else if (line->unfit)
         pg_set_condition(e, DATABASE_UNFIT, line->text);
     else if (result == X4_EIO)
         pg_set_condition(e, DATABASE_FAILING, line->text);
-    else if (line == &e->writer.line && result == X4_OK)
+    else if (line->role == PG_WRITER && result == X4_OK)
         note_wait(e, &e->exchange.slow_commit_ms, "commits", line->waited_ms);
-    else if (line == &e->reader.line && e->reader.hurried)
+    else if (line->role == PG_FIRST_LANE + STORE_FETCH_MAIL) /* the others may take their time */
         note_wait(e, &e->exchange.slow_read_ms, "reads", line->waited_ms);
-}
-
-void pg_note_opening(struct engine_pg *e, enum pg_role role, struct pg_line *line)
-{
-    line->observe = observe;
-    line->observer = e;
-    if (role == PG_KEEPER) /* mail goes on without it */
-        return;
-    pthread_mutex_lock(&e->exchange.lock);
-    e->unreachable = line->conn ? e->unreachable & ~(1U << role) : e->unreachable | 1U << role;
-    if (!line->conn || !e->unreachable)
-        note(e, DATABASE_UNREACHABLE, line->conn ? NULL : line->text);
-    pthread_mutex_unlock(&e->exchange.lock);
 }

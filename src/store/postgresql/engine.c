@@ -8,7 +8,11 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-enum { WATCHER_PATIENCE_MS = 3000, KEEPER_PATIENCE_MS = 60 * 60 * 1000 };
+enum {
+    WATCHER_PATIENCE_MS = 3000,
+    KEEPER_PATIENCE_MS = 60 * 60 * 1000,
+    READER_STOPPING_MS = 1000,
+};
 
 /* ---- for all threads ------------------------------------------------------------------------- */
 
@@ -16,19 +20,6 @@ void pg_wake_caller(const struct engine_pg *e)
 {
     if (e->wake)
         e->wake(e->wake_ctx);
-}
-
-int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
-               const struct pg_line *beside)
-{
-    static const char *const roles[] = {"writer", "reader", "watcher", "keeper", "bulk"};
-    char name[64];
-    int rc;
-
-    snprintf(name, sizeof(name), "x400d %s %.40s", roles[role], e->name);
-    rc = pg_open(line, e->address, name, beside);
-    pg_note_opening(e, role, line);
-    return rc;
 }
 
 void pg_ring(const struct pg_thread *thread)
@@ -73,7 +64,7 @@ static void engine_close(struct engine **engine)
 {
     struct engine_pg *e = pg_of(*engine);
 
-    if (e->base.epoch)
+    if (e->base.epoch && !e->read_only)
         pg_leave(e);
     e->stop = true;
     end_thread(&e->watcher);
@@ -81,7 +72,6 @@ static void engine_close(struct engine **engine)
     pg_close(&e->writer.line);
     pg_close(&e->bulk.line);
     pg_close(&e->reader.line);
-    pg_close(&e->exchange.spare);
     pg_close_windows(&e->reader, INT64_MAX);
     pg_drop_copies(&e->reader, INT64_MAX);
     pg_group_clear(&e->writer.group);
@@ -99,9 +89,40 @@ static void engine_close(struct engine **engine)
     *engine = NULL;
 }
 
+static void init_lines(struct engine_pg *e, const struct store_params *params)
+{
+    pg_assign(e->node, params->parent ? (enum pg_role)(PG_FIRST_LANE + params->lane) : PG_READER,
+              &e->reader.line);
+    pg_assign(e, PG_WRITER, &e->writer.line);
+    pg_assign(e, PG_BULK, &e->bulk.line);
+    pg_assign(e, PG_WATCHER, &e->watcher.line);
+    pg_assign(e, PG_KEEPER, &e->keeper.line);
+    e->writer.line.patience_ms = e->reader.line.patience_ms = PG_PATIENCE_MS;
+    e->watcher.line.patience_ms = WATCHER_PATIENCE_MS;
+    e->keeper.line.patience_ms = KEEPER_PATIENCE_MS;
+    e->watcher.line.stop = e->keeper.line.stop = &e->stop;
+    e->reader.line.stop = &e->node->stop_reading;
+    e->reader.line.stopping_ms = READER_STOPPING_MS;
+}
+
+static int name_site(struct engine_pg *e)
+{
+    struct pg_address split;
+    const int rc = pg_split_address(e->address, &split);
+
+    if (strcmp(split.schema, PG_DEFAULT_SCHEMA) == 0)
+        snprintf(e->site, sizeof(e->site), "x400d");
+    else
+        snprintf(e->site, sizeof(e->site), "x400d/%s", split.schema);
+    free(split.uri);
+    return rc;
+}
+
 static void init(struct engine_pg *e, const struct store_params *params)
 {
     e->base.ops = database_postgresql.engine;
+    e->node = params->parent ? pg_of(params->parent) : e;
+    e->base.epoch = e->node->base.epoch;
     e->address = strdup(params->directory);
     e->name = strdup(params->owner ? params->owner : "");
     e->read_only = params->read_only;
@@ -110,10 +131,7 @@ static void init(struct engine_pg *e, const struct store_params *params)
     e->wake_ctx = params->wake_ctx;
     if (params->database)
         e->params = *params->database;
-    e->writer.line.patience_ms = e->reader.line.patience_ms = PG_PATIENCE_MS;
-    e->watcher.line.patience_ms = WATCHER_PATIENCE_MS;
-    e->keeper.line.patience_ms = KEEPER_PATIENCE_MS;
-    e->watcher.line.stop = e->keeper.line.stop = &e->stop;
+    init_lines(e, params);
     e->watcher.bell = e->keeper.bell = -1;
     pg_group_clear(&e->writer.group);
     e->writer.group.summer = summer_new();
@@ -137,22 +155,52 @@ static int check_unused(struct pg_line *line)
 {
     static const struct pg_statement count = {
         "", "SELECT COUNT(*) FROM pg_stat_activity WHERE datname = current_database()"
-            " AND application_name ~ '^x400d (writer|watcher) '"};
+            " AND application_name ~ ('^' || " PG_SITE " || ' (writer|watcher) ')"};
     int64_t lines;
     const int rc = pg_run_int(line, &count, NULL, &lines);
 
     return rc || !lines ? rc : pg_fail(line, X4_EBUSY, "a node is using this database");
 }
 
+/* Tables are made, and rolled back. A pooler that shares sessions shows it when a second
+ * connection has used ours. version: of the tables, or 0. */
+static int rehearse_start(struct engine_pg *e, struct pg_line *line, int64_t version)
+{
+    static const struct pg_statement allowed = {
+        "", "SELECT LEAST(NULLIF(rolconnlimit, -1), NULLIF(datconnlimit, -1), 1000)"
+            " FROM pg_roles, pg_database"
+            " WHERE rolname = session_user AND NOT rolsuper AND datname = current_database()"};
+    const int needed = PG_ROLES - 1; /* while it serves */
+    int64_t connections;
+    int rc = pg_run_int(line, &allowed, NULL, &connections);
+
+    if (!rc && connections && connections < needed) {
+        snprintf(line->text, sizeof(line->text),
+                 "the CONNECTION LIMIT of the role or the database is %d; each node needs %d",
+                 (int)connections, needed);
+        return X4_EDENIED;
+    }
+    if (!rc && line->behind_pooler && pg_connect(&e->keeper.line))
+        return pg_fail(line, X4_ELOST, e->keeper.line.text);
+    if (!rc)
+        rc = pg_check_health(e, line);
+    return rc || version ? rc : pg_rehearse_tables(line, &pg_schema);
+}
+
 static int open_for_reading(struct engine_pg *e, char *text)
 {
     struct pg_line *line = &e->reader.line;
-    int rc = pg_connect(e, PG_READER, line, NULL);
-    int64_t version;
+    int64_t version = 0;
+    int rc = pg_connect(line);
+    int trouble;
 
     if (!rc && e->params.must_be_unused)
         rc = check_unused(line);
-    return told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
+    rc = told(rc ? rc : pg_check_schema(line, &pg_schema, &version), line, text);
+    if (!e->params.must_allow_start || (rc && rc != X4_ENOTFOUND))
+        return rc;
+    trouble = told(rehearse_start(e, line, version), line, text);
+    return trouble ? trouble : rc;
 }
 
 /* Silence and a lock may be mere effects. */
@@ -162,7 +210,7 @@ static int join(struct engine_pg *e, char *text)
     const int rc = told(pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
     char cause[ENGINE_TEXT / 2];
 
-    if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e) == X4_OK &&
+    if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.line) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
         snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);
     return rc;
@@ -173,14 +221,15 @@ static int open_for_writing(struct engine_pg *e, char *text)
 {
     struct pg_line *watcher = &e->watcher.line;
     struct pg_line *writer = &e->writer.line;
-    int rc = told(pg_listen(e), watcher, text);
+    int rc = told(pg_connect(writer), writer, text);
 
     if (!rc)
-        rc = told(pg_check_health(e), watcher, text);
+        rc = told(pg_listen(e), watcher, text);
     if (!rc)
-        rc = told(pg_connect(e, PG_READER, &e->reader.line, watcher), &e->reader.line, text);
+        rc = told(pg_check_health(e, watcher), watcher, text);
     if (!rc)
-        rc = told(pg_connect(e, PG_WRITER, writer, watcher), writer, text);
+        rc = told(pg_connect(&e->reader.line), &e->reader.line, text);
+    e->reader.used_ms = pg_now_ms();
     if (!rc)
         rc = join(e, text);
     if (!rc && !(start_thread(e, &e->watcher, pg_watch) && start_thread(e, &e->keeper, pg_keep)))
@@ -202,9 +251,9 @@ static int engine_open(const struct store_params *params, struct engine **out, c
     init(e, params);
     *out = &e->base;
     if (!e->address || !e->name || !e->writer.group.summer || !e->bulk.group.summer ||
-        !e->reader.summer)
+        !e->reader.summer || name_site(e))
         rc = X4_ENOMEM;
-    else
+    else if (!params->parent) /* a reading thread connects when it reads */
         rc = e->read_only ? open_for_reading(e, text) : open_for_writing(e, text);
     if (rc)
         engine_close(out);
@@ -227,7 +276,12 @@ static const char *engine_text(const struct engine *engine)
 
 static int64_t used_space(struct engine *engine)
 {
-    return pg_of(engine)->size - pg_of(engine)->reusable;
+    return pg_of(engine)->node->size - pg_of(engine)->node->reusable;
+}
+
+static void stop_reading(struct engine *engine)
+{
+    pg_of(engine)->stop_reading = true;
 }
 
 static void set_upkeep(struct engine *engine, bool ours)
@@ -243,6 +297,7 @@ static const struct engine_shared_ops shared_ops = {
     .hear = pg_hear,
     .look_now = pg_look_now,
     .set_upkeep = set_upkeep,
+    .stop_reading = stop_reading,
     .will_read = pg_will_read,
     .set_portion = pg_set_portion,
     .scan_queue = pg_scan_queue,

@@ -20,9 +20,10 @@ int pg_end_stalled(struct pg_line *line)
     static const struct pg_statement end = {
         "", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
             " WHERE datname = current_database() AND usename = current_user"
-            " AND application_name LIKE 'x400d %' AND state_change < now() - INTERVAL '200 ms'"
+            " AND starts_with(application_name, " PG_SITE " || ' ')"
+            " AND state_change < now() - INTERVAL '200 ms'"
             " AND (wait_event = 'ClientRead' AND xact_start IS NOT NULL"
-            "  OR wait_event = 'ClientWrite' AND application_name NOT LIKE 'x400d reader %')"};
+            "  OR wait_event = 'ClientWrite' AND application_name !~ '^[^ ]+ reader ')"};
 
     return pg_run(line, &end, NULL, NULL);
 }
@@ -37,7 +38,7 @@ static bool is_tight(const struct engine_pg *e)
 /* The last tenth is for sending what is there, and for VACUUM, which needs room to make room. */
 int64_t pg_free_space(struct engine *engine)
 {
-    const struct engine_pg *e = pg_of(engine);
+    const struct engine_pg *e = pg_of(engine)->node;
     const int64_t limit = e->params.limit;
     const int64_t left = limit - limit / 10 - e->size + e->reusable;
 
@@ -141,7 +142,7 @@ static int vacuum(struct engine_pg *e)
 {
     static const struct pg_statement due = {
         "i", "SELECT string_agg(oid::regclass::TEXT, ', ') FROM pg_class"
-             " WHERE relnamespace = 'x400'::regnamespace AND relkind = 'r'"
+             " WHERE relnamespace = " PG_NAMESPACE " AND relkind = 'r'"
              " AND pg_stat_get_dead_tuples(oid) + pg_stat_get_dead_tuples(reltoastrelid) > $1"
              " + (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid)) / 10"};
     enum { DEAD_ROWS = 10000, DEAD_ROWS_TIGHT = 200 };
@@ -168,9 +169,10 @@ static int open_line(struct engine_pg *e)
 {
     struct pg_line *line = &e->keeper.line;
 
+    pg_close_if_astray(line);
     if (line->conn)
         return X4_OK;
-    if (pg_connect(e, PG_KEEPER, line, NULL))
+    if (pg_connect(line))
         return X4_ELOST;
     pg_send_once(line, "SET synchronous_commit = off");
     return pg_commit(line, NULL);

@@ -3,31 +3,15 @@
 
 #include <assert.h>
 #include <endian.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1, POLL_MS = 100 };
+enum { OID_BYTEA_ARRAY = 1001, OID_BIGINT_ARRAY = 1016, BINARY = 1 };
 
-/* Queues go from empty to long within seconds, so a plan must not depend on statistics: it is made
- * once, and goes by indexes. Parameters hold mail and passwords, which stay out of the server's
- * errors. The server notices a dead node as soon as we notice a dead server. */
-static const char setup[] =
-    "SELECT set_config(name, value, FALSE) FROM (VALUES ('search_path', 'x400'),"
-    " ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'), ('enable_seqscan', 'off'),"
-    " ('enable_bitmapscan', 'off'), ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'),"
-    " ('enable_material', 'off'), ('enable_sort', 'off'), ('max_parallel_workers_per_gather', '0'),"
-    " ('default_transaction_isolation', 'read committed'), ('client_min_messages', 'warning'),"
-    " ('log_parameter_max_length_on_error', '0'), ('lock_timeout', '200ms'),"
-    " ('statement_timeout', '0'), ('idle_session_timeout', '0'),"
-    " ('idle_in_transaction_session_timeout', '10s'), ('client_connection_check_interval', '1s'),"
-    " ('tcp_keepalives_idle', '2'), ('tcp_keepalives_interval', '1'), ('tcp_keepalives_count', "
-    "'3'),"
-    " ('synchronous_commit', CASE current_setting('synchronous_commit')"
-    "  WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END)) AS settings (name, value)";
+/* A setting that does not exist. Errors quote its name, in any language. */
+#define OTHER_SESSION PG_SESSION_SETTING "_of_another_connection"
 
 /* By the beginning of the SQLSTATE. Any other is X4_EIO. Without the right tables nothing is
  * given up: all waits, as for a server that is away. */
@@ -82,11 +66,17 @@ static void keep_text(struct pg_line *line, const char *text)
     }
 }
 
-static int lose(struct pg_line *line, const char *why)
+int pg_lose(struct pg_line *line, const char *why)
 {
     keep_text(line, why ? why : PQerrorMessage(line->conn));
     pg_close(line);
     return X4_ELOST;
+}
+
+/* The server does not know a statement that we have prepared, or check_session() has failed. */
+static bool shows_other_session(const char *state, const char *message)
+{
+    return strcmp(state, "26000") == 0 || (message && strstr(message, OTHER_SESSION));
 }
 
 /* Only a plain ERROR says that nothing was committed. Its detail is left out: it quotes rows. */
@@ -99,6 +89,12 @@ static int error_of(struct pg_line *line, const PGresult *result)
     keep_text(line, message ? message : PQresultErrorMessage(result));
     if (!state || !severity || strcmp(severity, "ERROR") != 0)
         return X4_ELOST;
+    if (shows_other_session(state, message)) {
+        line->lost_session = true;
+        keep_text(line, "a pooler in transaction mode shares sessions among connections;"
+                        " set pool_mode = session, or connect to the server itself");
+        return X4_ELOST;
+    }
     if (strncmp(state, PG_REFUSAL, strlen(PG_REFUSAL)) == 0) {
         const long number = strtol(state + strlen(PG_REFUSAL), NULL, 10);
 
@@ -113,132 +109,52 @@ static int error_of(struct pg_line *line, const PGresult *result)
     return X4_EIO;
 }
 
-static void on_notice(void *ctx, const PGresult *notice)
+static bool has_field(const PGresult *notice, int field, const char *value)
+{
+    const char *found = PQresultErrorField(notice, field);
+
+    return found && strcmp(found, value) == 0;
+}
+
+/* Most warnings have the same SQLSTATE, and words in the server's language, so they are told apart
+ * by where they come from. One that does not say so may be the dangerous one. Two are our own
+ * doing: VACUUM has skipped a locked table, or a process that was to be ended has gone already. */
+void pg_take_notice(void *ctx, const PGresult *notice)
 {
     struct pg_line *line = ctx;
-    const char *state = PQresultErrorField(notice, PG_DIAG_SQLSTATE);
+    const char *message = PQresultErrorField(notice, PG_DIAG_MESSAGE_PRIMARY);
 
-    line->warned |= state && strcmp(state, "01000") == 0;
+    if (has_field(notice, PG_DIAG_SOURCE_FILE, "syncrep.c") ||
+        (has_field(notice, PG_DIAG_SQLSTATE, "01000") &&
+         !PQresultErrorField(notice, PG_DIAG_SOURCE_FILE)))
+        line->warned = true;
+    else if (message && has_field(notice, PG_DIAG_SEVERITY_NONLOCALIZED, "WARNING") &&
+             !has_field(notice, PG_DIAG_SQLSTATE, "55P03") &&
+             !has_field(notice, PG_DIAG_SOURCE_FILE, "signalfuncs.c"))
+        snprintf(line->warning, sizeof(line->warning), "%s", message);
 }
 
-/* ---- opening --------------------------------------------------------------------------------- */
-
-static const char *option(const PQconninfoOption *options, const char *keyword)
-{
-    for (; options->keyword; options++)
-        if (options->val && strcmp(options->keyword, keyword) == 0)
-            return options->val;
-    return "";
-}
-
-/* With an unescaped '/' or '@' in a password, parts of it would count as host or database, and be
- * shown. libpq's complaints quote the address, so they are not passed on. */
-int pg_describe(const char *address, char *text, size_t size)
-{
-    PQconninfoOption *options = PQconninfoParse(address, NULL);
-    const char *slashes = strstr(address, "//");
-    const char *at = strrchr(address, '@');
-    const bool good = options && slashes && (!at || at == strpbrk(slashes + 2, "@/?"));
-
-    if (good)
-        snprintf(text, size, "postgresql://%s/%s",
-                 *option(options, "host") == '/' ? "" : option(options, "host"),
-                 option(options, "dbname"));
-    else
-        snprintf(text, size,
-                 "must be like postgresql://USER@HOST:PORT,HOST:PORT/DATABASE?NAME=VALUE,"
-                 " with parameters of libpq, and %%XX for any of @ / ? & %% in a value");
-    PQconninfoFree(options);
-    return good ? X4_OK : X4_ECONFIG;
-}
-
-void pg_parameter(const char *address, const char *keyword, char *text, size_t size)
-{
-    PQconninfoOption *options = PQconninfoParse(address, NULL);
-    const char *value = NULL;
-
-    for (const PQconninfoOption *o = options; o && o->keyword; o++) {
-        if (strcmp(o->keyword, keyword) == 0)
-            value = o->val || !o->envvar ? o->val : getenv(o->envvar);
-    }
-    snprintf(text, size, "%s", value ? value : "");
-    PQconninfoFree(options);
-}
-
-/* libpq gives a dead host 2 s at least, before it tries the next; TCP can be told to give it less.
- */
-#define CONNECTING_MS 900
-#define QUOTED(text)  #text
-#define TEXT_OF(name) QUOTED(name)
-
-static void relax_timeout(int socket)
-{
-    const int connected_ms = 3000;
-    int ms = 0;
-    socklen_t len = sizeof(ms);
-
-    if (getsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, &len) == 0 && ms == CONNECTING_MS)
-        (void)setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &connected_ms,
-                         sizeof(connected_ms));
-}
-
-/* An empty value would not replace the address's list. */
-static const char *port_of(const struct pg_line *line)
-{
-    const char *port = PQport(line->conn);
-
-    return port && *port ? port : "5432";
-}
-
-int pg_open(struct pg_line *line, const char *address, const char *name,
-            const struct pg_line *beside)
-{
-    /* The address may override what comes before it. Kerberos asks the kernel's keyring. */
-    const char *const options[][2] = {
-        {"connect_timeout", "2"},
-        {"tcp_user_timeout", TEXT_OF(CONNECTING_MS)},
-        {"keepalives_idle", "1"},
-        {"keepalives_interval", "1"},
-        {"gssencmode", "disable"},
-        {"dbname", address},
-        {"target_session_attrs", "read-write"},
-        {"client_encoding", "SQL_ASCII"}, /* no conversion, so none can be missing */
-        {"application_name", name},
-        {"host", beside ? PQhost(beside->conn) : NULL},
-        {"hostaddr", beside ? PQhostaddr(beside->conn) : NULL},
-        {"port", beside ? port_of(beside) : NULL},
-        {NULL, NULL},
-    };
-    enum { COUNT = sizeof(options) / sizeof(options[0]) };
-    const char *keywords[COUNT];
-    const char *values[COUNT];
-
-    for (size_t i = 0; i < COUNT; i++) {
-        keywords[i] = options[i][0];
-        values[i] = options[i][1];
-    }
-    pg_close(line);
-    line->conn = PQconnectdbParams(keywords, values, true);
-    if (PQstatus(line->conn) != CONNECTION_OK && PQconnectionNeedsPassword(line->conn))
-        return lose(line, "the server wants a password: passfile must have a line for it,"
-                          " belong to the user of x400d, and have mode 0600");
-    if (PQstatus(line->conn) != CONNECTION_OK || PQsetnonblocking(line->conn, true) ||
-        !PQenterPipelineMode(line->conn))
-        return lose(line, NULL);
-    if (PQserverVersion(line->conn) < 150000)
-        return lose(line, "the server is older than PostgreSQL 15");
-    relax_timeout(PQsocket(line->conn));
-    pg_send_once(line, setup);
-    if (pg_commit(line, NULL))
-        pg_close(line);
-    return line->conn ? X4_OK : X4_ELOST;
-}
+/* ---- closing --------------------------------------------------------------------------------- */
 
 void pg_close(struct pg_line *line)
 {
     PQfinish(line->conn);
     line->conn = NULL;
     line->sent = line->answered = line->prepared_count = 0;
+    line->server.identity = 0;
+    line->behind_pooler = false;
+}
+
+void pg_close_if_astray(struct pg_line *line)
+{
+    if (line->wanted_identity && line->server.identity &&
+        line->server.identity != *line->wanted_identity)
+        pg_lose(line, "the node has gone to another server");
+}
+
+bool pg_is_stopped(const struct pg_line *line, int silent_ms)
+{
+    return line->stop && *line->stop && silent_ms >= line->stopping_ms;
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -248,7 +164,30 @@ static void count_command(struct pg_line *line, int accepted)
     if (accepted)
         line->sent++;
     else if (line->conn)
-        lose(line, NULL);
+        pg_lose(line, NULL);
+}
+
+/* Commits are durable, and go to our schema, only by the settings of our own session. Prepared
+ * statements do not prove that it is ours, because some poolers carry them along. */
+static void check_session(struct pg_line *line)
+{
+    char sql[256];
+
+    snprintf(sql, sizeof(sql),
+             "SELECT current_setting(CASE current_setting('" PG_SESSION_SETTING "', TRUE)"
+             " WHEN '%s' THEN '" PG_SESSION_SETTING "' ELSE '" OTHER_SESSION "' END)",
+             line->session);
+    count_command(line, PQsendQueryParams(line->conn, sql, 0, NULL, NULL, NULL, NULL, BINARY));
+}
+
+/* VACUUM has to be alone in its transaction, and does no harm in any session. */
+static void begin_statement(struct pg_line *line, const char *sql)
+{
+    if (line->sent != line->answered)
+        return;
+    pg_close_if_astray(line);
+    if (line->behind_pooler && strncmp(sql, "VACUUM", strlen("VACUUM")) != 0)
+        check_session(line);
 }
 
 static Oid oid_of(char type)
@@ -270,7 +209,7 @@ static void prepare(struct pg_line *line, const struct pg_statement *statement, 
 
     while (at < line->prepared_count && line->prepared[at].statement != statement)
         at++;
-    snprintf(name, size, "s%u", at);
+    snprintf(name, size, "x%s_%u", line->session, at);
     if (at < line->prepared_count)
         return;
     assert(at < PG_PREPARED_MAX);
@@ -289,9 +228,10 @@ void pg_send(struct pg_line *line, const struct pg_statement *statement,
     const char *octets[PG_VALUES_MAX] = {NULL};
     int lengths[PG_VALUES_MAX] = {0};
     int formats[PG_VALUES_MAX] = {0};
-    char name[16];
+    char name[32];
     int n = 0;
 
+    begin_statement(line, statement->sql);
     if (!line->conn)
         return;
     for (; values && statement->types[n]; n++) {
@@ -311,6 +251,7 @@ void pg_send(struct pg_line *line, const struct pg_statement *statement,
 
 void pg_send_once(struct pg_line *line, const char *sql)
 {
+    begin_statement(line, sql);
     count_command(line, PQsendQueryParams(line->conn, sql, 0, NULL, NULL, NULL, NULL, BINARY));
 }
 
@@ -318,7 +259,7 @@ void pg_send_once(struct pg_line *line, const char *sql)
 
 int pg_receive(struct pg_line *line)
 {
-    return PQconsumeInput(line->conn) ? X4_OK : lose(line, NULL);
+    return PQconsumeInput(line->conn) ? X4_OK : pg_lose(line, NULL);
 }
 
 /* Silence is counted in polls, so that a pause of our own is not blamed on the server. */
@@ -329,14 +270,16 @@ static int await_result(struct pg_line *line)
         struct pollfd fd = {PQsocket(line->conn), unsent ? POLLIN | POLLOUT : POLLIN, 0};
 
         if (unsent < 0 || PQstatus(line->conn) != CONNECTION_OK)
-            return lose(line, NULL);
+            return pg_lose(line, NULL);
         if (!PQisBusy(line->conn))
             return X4_OK;
-        if (silent_ms >= line->patience_ms || (line->stop && *line->stop))
-            return lose(line, "the server does not answer");
-        silent_ms = poll(&fd, 1, POLL_MS) > 0 ? 0 : silent_ms + POLL_MS;
-        line->waited_ms += silent_ms ? POLL_MS : 0;
-        if (pg_receive(line))
+        if (silent_ms >= line->patience_ms || pg_is_stopped(line, silent_ms))
+            return pg_lose(line, "the server does not answer");
+        silent_ms = poll(&fd, 1, PG_POLL_MS) > 0 ? 0 : silent_ms + PG_POLL_MS;
+        line->waited_ms += silent_ms ? PG_POLL_MS : 0;
+        if (silent_ms)
+            pg_close_if_astray(line);
+        if (!line->conn || pg_receive(line))
             return X4_ELOST;
     }
 }
@@ -354,11 +297,10 @@ int pg_commit(struct pg_line *line, PGresult **rows)
     PGresult *last = NULL;
     int rc = X4_OK;
 
-    line->warned = line->unfit = false;
+    line->warned = line->unfit = line->lost_session = false;
     line->waited_ms = 0;
-    PQsetNoticeReceiver(line->conn, on_notice, line);
     if (line->conn && !PQpipelineSync(line->conn))
-        lose(line, NULL);
+        pg_lose(line, NULL);
     while (line->conn && await_result(line) == X4_OK) {
         PGresult *result = PQgetResult(line->conn);
 
@@ -382,6 +324,7 @@ int pg_commit(struct pg_line *line, PGresult **rows)
     rc = line->conn ? rc : X4_ELOST;
     if (line->observe)
         line->observe(line->observer, line, rc);
+    line->warning[0] = '\0';
     if (rows)
         *rows = rc ? NULL : last;
     if (rc || !rows)

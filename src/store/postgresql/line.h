@@ -5,6 +5,7 @@
 #pragma once
 
 #include "store/engine.h"
+#include "store/postgresql/address.h"
 
 #include <libpq-fe.h>
 #include <stdatomic.h>
@@ -13,12 +14,16 @@ enum {
     PG_VALUES_MAX = 10,
     PG_PREPARED_MAX = 96,
     PG_PATIENCE_MS = 10 * 1000,
+    PG_POLL_MS = 100,
     PG_OID_BYTEA = 17,
     PG_OID_BIGINT = 20,
 };
 
 /* The SQLSTATE by which a statement refuses: this class, and the negated enum x4_error. */
 #define PG_REFUSAL "X4"
+
+/* Holds pg_line.session in the server. */
+#define PG_SESSION_SETTING "x400.session"
 
 struct pg_statement {
     const char *types; /* of the parameters: i BIGINT, b BYTEA; I, B: arrays of them */
@@ -31,18 +36,39 @@ union pg_value {
 };
 #define PG_VALUES(...) ((const union pg_value[PG_VALUES_MAX]){__VA_ARGS__})
 
+/* The way to one server. */
+struct pg_server {
+    char host[256];
+    char address[64]; /* numeric; empty for a socket in the file system */
+    char port[16];
+    /* When it was started. Names and addresses may lead to several servers, and a standby has the
+     * system identifier of its primary. */
+    int64_t identity;
+};
+
 struct pg_line {
     PGconn *conn;            /* NULL: closed */
     int patience_ms;         /* for silence of the server */
-    const atomic_bool *stop; /* ends any waiting; may be NULL */
+    const atomic_bool *stop; /* may be NULL; once it is set, the patience is stopping_ms */
+    int stopping_ms;
+    /* May be NULL. The connection is closed rather than used while its server has another. */
+    const _Atomic int64_t *wanted_identity;
     uint64_t sent, answered; /* commands */
+    /* of the last opening that succeeded */
+    struct pg_server server;
+    char schema[PG_SCHEMA_NAME_MAX + 1];
+    char session[17]; /* random */
+    bool behind_pooler;
     /* of the last pg_commit() */
-    bool warned;   /* the server has sent a warning */
-    bool unfit;    /* it has not got what a statement needs */
-    int waited_ms; /* at least */
+    bool warned;               /* that it has given up waiting for the standby */
+    bool unfit;                /* it has not got what a statement needs */
+    bool lost_session;         /* a pooler has given the transaction another session */
+    int waited_ms;             /* at least */
+    char warning[ENGINE_TEXT]; /* any other, or empty; only for observe() */
     /* May be NULL. Called at the end of each pg_commit(). */
     void (*observe)(void *observer, const struct pg_line *line, int result);
     void *observer;
+    int role; /* the observer's own */
     struct {
         const struct pg_statement *statement;
         uint64_t command;
@@ -53,13 +79,18 @@ struct pg_line {
 
 int64_t pg_now_ms(void); /* monotonic */
 
-/* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
-int pg_describe(const char *address, char *text, size_t size);
-void pg_parameter(const char *address, const char *keyword, char *text, size_t size);
-/* name: for pg_stat_activity. beside: NULL, or an open line whose server is taken. X4_ELOST. */
+/* Connects to a server that takes writes: the only one, or if that is NULL one of the address, with
+ * line->server first. name: for pg_stat_activity. X4_ELOST: the text has each server's refusal. */
 int pg_open(struct pg_line *line, const char *address, const char *name,
-            const struct pg_line *beside);
+            const struct pg_server *only);
 void pg_close(struct pg_line *line);
+/* Closes it, and returns X4_ELOST. why NULL: libpq knows. */
+int pg_lose(struct pg_line *line, const char *why);
+/* Closes it if its server is not the wanted one. */
+void pg_close_if_astray(struct pg_line *line);
+/* Is it time to stop waiting for a server that has been silent for so long? */
+bool pg_is_stopped(const struct pg_line *line, int silent_ms);
+void pg_take_notice(void *line, const PGresult *notice); /* for libpq */
 
 /* Failures of these two show in pg_commit(). The statement must be static. */
 void pg_send(struct pg_line *line, const struct pg_statement *statement,

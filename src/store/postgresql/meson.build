@@ -6,11 +6,12 @@ dep_lib_database = declare_dependency(
     c_args: [version_arg, '-DMODULE_DIRECTORY="@0@"'.format(module_directory)]),
   dependencies: dependency('dl'))
 
+connection_sources = ['address.c', 'connect.c', 'follow.c', 'health.c']
 lib_postgresql = static_library('postgresql',
   ['ahead.c', 'blame.c', 'bulk.c', 'conditions.c',
    'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'read.c', 'read_content.c',
    'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],
-  c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
+  connection_sources, c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
 dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,
   dependencies: [dep_lib_store, dep_pq])
 module_postgresql = shared_module('x400d-postgresql', name_prefix: '',

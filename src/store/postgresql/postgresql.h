@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parts of the engine for PostgreSQL (docs/internals/postgresql.md). Each has a line of its
- * own, and a thread: the store's two writers, its caller, and two of the engine. */
+ * own, and a thread: the store's two writers, its caller, and two of the engine. Each reading
+ * thread of the store has a further engine, of which only the reader is used. */
 #pragma once
 
 #include "store/ahead.h"
 #include "store/database.h"
+#include "store/fetch.h"
 #include "store/postgresql/group.h"
 #include "store/postgresql/schema.h"
 #include "store/postgresql/sums.h"
@@ -15,9 +17,29 @@ extern const struct database_module database_postgresql __attribute__((visibilit
 
 enum {
     PG_NEWS_MAX = 64 * 1024 * sizeof(struct store_news), /* more become STORE_NEWS_MISSED */
+    PG_NAME_MAX = 63,                                    /* of any name in the server */
+    PG_WARNINGS = 8,                                     /* different ones that are told */
     PG_WINDOWS = 32,
     PG_COPIES = 1021, /* primes, because ids come in strides */
     PG_TOUCHED = 8191,
+};
+
+/* What a connection is for. */
+enum pg_role {
+    PG_WRITER,
+    PG_READER, /* the caller's own, for the start and the stop */
+    PG_WATCHER,
+    PG_KEEPER,
+    PG_BULK,
+    PG_FIRST_LANE, /* those of store/fetch.h */
+    PG_ROLES = PG_FIRST_LANE + STORE_FETCH_LANES
+};
+
+/* Attempts to open a connection that have failed in a row. */
+struct pg_failure {
+    int64_t first_ms, last_ms; /* 0: none */
+    bool wrong_server;
+    char text[ENGINE_TEXT];
 };
 
 struct pg_writer {
@@ -67,7 +89,8 @@ struct pg_copy {
 struct pg_reader {
     struct pg_line line;
     struct summer *summer;
-    bool hurried; /* an event loop runs on this thread, and must not wait */
+    int64_t used_ms;
+    bool given_up; /* the store is being closed, and the server is silent */
     struct pg_window windows[PG_WINDOWS];
     struct pg_copy copies[PG_COPIES];
     int64_t used;      /* copies, since the last were fetched */
@@ -88,7 +111,8 @@ struct pg_thread {
 
 struct pg_condition {
     bool holds;
-    bool told; /* the caller's own */
+    bool told;
+    bool has_news; /* it is to be told again */
     int64_t seen_ms;
     char text[ENGINE_TEXT];
 };
@@ -98,16 +122,21 @@ struct pg_exchange {
     pthread_mutex_t lock;
     struct buf to_tell, heard; /* struct store_news */
     bool looked;
-    PGresult *look;       /* NULL: no answer */
-    struct pg_line spare; /* the reader's next */
+    PGresult *look;          /* NULL: no answer */
+    struct pg_server server; /* the writer's */
+    struct pg_failure failures[PG_ROLES];
+    uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
+    size_t warning_count;
     struct pg_condition conditions[DATABASE_CONDITIONS];
     int64_t slow_commit_ms, slow_read_ms; /* when the last one ended */
 };
 
 struct engine_pg {
     struct engine base;
+    struct engine_pg *node; /* the engine that this one reads for, or else itself */
     char *address;
     char *name;
+    char site[PG_SCHEMA_NAME_MAX + 8]; /* see PG_SITE */
     bool read_only;
     bool threaded;
     struct database_params params;
@@ -121,12 +150,12 @@ struct engine_pg {
     struct pg_exchange exchange;
     struct {
         _Atomic int64_t xmin, since_ms;
-    } oldest_snapshot; /* the watcher's */
-    atomic_bool stop;
+    } oldest_snapshot;        /* the watcher's */
+    _Atomic int64_t identity; /* of exchange.server */
+    atomic_bool stop, stop_reading;
     atomic_bool upkeep; /* is this node's */
-    atomic_bool wants_look, wants_spare;
-    atomic_uint unreachable;        /* a bit for each line that cannot be opened */
-    _Atomic int64_t size, reusable; /* octets of the database's files, and free ones in them */
+    atomic_bool wants_look;
+    _Atomic int64_t size, reusable; /* octets of our files, and free ones in them */
 };
 
 static inline struct engine_pg *pg_of(struct engine *engine)
@@ -135,24 +164,30 @@ static inline struct engine_pg *pg_of(struct engine *engine)
 }
 
 /* ---- engine.c ---- */
-enum pg_role { PG_WRITER, PG_READER, PG_WATCHER, PG_KEEPER, PG_BULK };
-/* As pg_open(), and keeps DATABASE_UNREACHABLE. */
-int pg_connect(struct engine_pg *e, enum pg_role role, struct pg_line *line,
-               const struct pg_line *beside);
 void pg_wake_caller(const struct engine_pg *e);
 void pg_ring(const struct pg_thread *thread);
 /* Until its bell rings, its line has something, or that time has passed. */
 void pg_sleep(struct pg_thread *thread, int ms);
 
+/* ---- follow.c ---- */
+/* Gives a line its role, once; from then on its failures become conditions. */
+void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line);
+/* Opens it unless it is open: the writer's at any server, the others at the writer's. X4_ELOST. */
+int pg_connect(struct pg_line *line);
+bool pg_writer_is_away(struct engine_pg *e);
+/* Makes conditions of the failures of pg_connect(), or ends them. */
+void pg_review_failures(struct engine_pg *e);
+
 /* ---- conditions.c ---- */
 /* text NULL: there is no sign of it. */
 void pg_set_condition(struct engine_pg *e, enum database_condition condition, const char *text);
+/* The same while the lock of the exchange is held. */
+void pg_note(struct engine_pg *e, enum database_condition condition, const char *text);
 bool pg_condition(struct engine *engine, enum database_condition condition, char *text,
                   size_t size);
 void pg_note_turn(struct engine_pg *e, int waited_ms); /* a commit has waited for other nodes */
 void pg_pass_conditions(struct engine_pg *e);
-/* After pg_open(), whatever its result. From then on the line's failures become conditions. */
-void pg_note_opening(struct engine_pg *e, enum pg_role role, struct pg_line *line);
+void pg_observe(void *engine, const struct pg_line *line, int result); /* see pg_line */
 
 /* ---- write.c ---- */
 int pg_begin(struct engine *engine);
@@ -187,9 +222,12 @@ void pg_drop_copies(struct pg_reader *reader, int64_t before_ms);
 /* For the writer: the group under way changes the object, or one of its items. */
 void pg_touch(struct pg_writer *w, int64_t object_id);
 
+/* ---- health.c ---- */
+int pg_check_health(struct engine_pg *e, struct pg_line *line);
+void pg_review_conditions(struct engine_pg *e);
+
 /* ---- watcher.c ---- */
 int pg_listen(struct engine_pg *e);
-int pg_check_health(struct engine_pg *e);
 void *pg_watch(void *engine);
 void pg_tell(struct engine_pg *e, const struct buf *news);
 void pg_ask_look(struct engine *engine);

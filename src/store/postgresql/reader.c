@@ -2,49 +2,41 @@
 #include "store/postgresql/reader.h"
 
 enum {
-    /* An event loop that waits so long still hands over its next beat within the lease. */
-    HURRIED_MS = STORE_LEASE_MS - STORE_BEAT_MS - STORE_LOOK_MS,
     /* Many callers want only the first rows. */
     FIRST_PAGE = 4,
     PAGE_GROWTH = 8,
 };
 
-static void take_spare(struct engine_pg *e)
+/* At the stop, silence ends all reading. */
+static bool gives_up(struct pg_reader *r)
 {
-    struct pg_exchange *x = &e->exchange;
-
-    pthread_mutex_lock(&x->lock);
-    if (x->spare.conn) {
-        pg_close(&e->reader.line);
-        e->reader.line = x->spare;
-        x->spare.conn = NULL;
-    }
-    pthread_mutex_unlock(&x->lock);
+    r->given_up = r->given_up || pg_is_stopped(&r->line, r->line.waited_ms);
+    return r->given_up;
 }
 
-/* Connecting may take seconds, so the watcher does it for an event loop, whose reads fail at once
- * until then. */
+/* That a connection was closed while it was idle shows only when it is used. While the writer finds
+ * no server, no time is spent on following it. */
 int pg_read(struct engine *engine, const struct pg_statement *statement,
             const union pg_value *values, PGresult **rows)
 {
     struct engine_pg *e = pg_of(engine);
-    struct pg_reader *r = &e->reader;
-    bool was_open;
+    struct pg_line *line = &e->reader.line;
     int rc;
 
-    take_spare(e);
-    was_open = r->line.conn;
-    r->line.patience_ms = r->hurried ? HURRIED_MS : PG_PATIENCE_MS;
-    rc = pg_run(&r->line, statement, values, rows);
-    if (rc == X4_ELOST && !r->hurried && pg_connect(e, PG_READER, &r->line, NULL) == X4_OK)
-        rc = pg_run(&r->line, statement, values, rows);
+    line->waited_ms = 0;
+    rc = line->conn ? pg_run(line, statement, values, rows) : X4_ELOST;
+    if (rc == X4_ELOST && !gives_up(&e->reader) && !pg_writer_is_away(e->node)) {
+        rc = pg_connect(line);
+        if (!rc)
+            rc = pg_run(line, statement, values, rows);
+        if (rc == X4_ELOST)
+            (void)gives_up(&e->reader);
+    }
+    e->reader.used_ms = pg_now_ms();
     if (rc != X4_ELOST && rc != X4_ETIMEOUT)
         return rc;
-    if (was_open && !e->read_only) {
-        pg_close(&r->line);
-        e->wants_spare = true;
-        pg_ring(&e->watcher);
-    }
+    if (rows)
+        *rows = NULL;
     return X4_EAGAIN;
 }
 

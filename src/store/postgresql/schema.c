@@ -18,7 +18,9 @@
  * Mail is not compressed: most of it is gone within a second. Where an index repeats a key, it has
  * "id + 0": while a table is empty, the planner would take either index for the other, for good. */
 static const char *const version_1[] = {
-    "CREATE SCHEMA IF NOT EXISTS x400",
+    /* IF NOT EXISTS would need the right to create one, even if it exists. */
+    "DO $$BEGIN IF " PG_NAMESPACE " IS NULL"
+    " THEN EXECUTE format('CREATE SCHEMA %I', " PG_SCHEMA_NAME "); END IF; END$$",
     "CREATE TABLE meta (name TEXT PRIMARY KEY, value" INT ")",
     "INSERT INTO meta VALUES ('schema', 0), ('epoch', 0), ('directory', 0)",
     "CREATE FUNCTION refuse(code INTEGER, why TEXT, id BIGINT) RETURNS BOOLEAN LANGUAGE plpgsql AS"
@@ -113,7 +115,8 @@ static int check_tables(struct pg_line *line, const struct pg_schema *schema, in
         list_tables(schema->steps[i], &names);
     rc = names.error ? names.error : pg_run(line, &find, PG_VALUES({.b = buf_view(&names)}), &rows);
     if (PQntuples(rows)) {
-        snprintf(line->text, sizeof(line->text), "table x400.%s", PQgetvalue(rows, 0, 0));
+        snprintf(line->text, sizeof(line->text), "table %s.%s", line->schema,
+                 PQgetvalue(rows, 0, 0));
         rc = X4_EUNSUPP;
     }
     PQclear(rows);
@@ -123,7 +126,8 @@ static int check_tables(struct pg_line *line, const struct pg_schema *schema, in
 
 int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
 {
-    static const struct pg_statement exists = {"", "SELECT to_regclass('x400.meta') IS NOT NULL"};
+    static const struct pg_statement exists = {"", "SELECT to_regclass(" PG_SCHEMA_NAME
+                                                   " || '.meta') IS NOT NULL"};
     static const struct pg_statement get = {"", VERSION};
     int rc = pg_run_int(line, &exists, NULL, version);
 
@@ -157,21 +161,34 @@ static void send_step(struct pg_line *line, const char *const *step)
 }
 
 /* Of nodes that start together all but one fail, and find the tables then. */
-static int create(struct pg_line *line, const struct pg_schema *schema)
+static int create(struct pg_line *line, const struct pg_schema *schema, bool for_good)
 {
     char why[ENGINE_TEXT];
     int64_t version;
     int rc;
 
+    if (!for_good)
+        pg_send_once(line, "BEGIN");
     await_turn(line);
     for (int i = 0; i < schema->version; i++)
         send_step(line, schema->steps[i]);
+    if (!for_good)
+        pg_send_once(line, "ROLLBACK");
     rc = pg_commit(line, NULL);
     memcpy(why, line->text, sizeof(why));
+    if (rc && !for_good) {
+        pg_send_once(line, "ROLLBACK");
+        (void)pg_commit(line, NULL);
+    }
     if (!rc || pg_check_schema(line, schema, &version) == X4_OK)
         return X4_OK;
     snprintf(line->text, sizeof(line->text), "the tables cannot be made: %.200s", why);
     return rc;
+}
+
+int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema)
+{
+    return create(line, schema, false);
 }
 
 /* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids. */
@@ -188,7 +205,7 @@ int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *na
     int rc = pg_check_schema(line, schema, &version);
 
     if (rc == X4_ENOTFOUND)
-        rc = create(line, schema);
+        rc = create(line, schema, true);
     if (rc)
         return rc;
     await_turn(line);

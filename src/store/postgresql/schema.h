@@ -16,9 +16,18 @@
 #define PG_EFENCED   "-24"
 #define PG_ESTALE    "-25"
 
+/* Sites share a database by having a schema each; ours is the whole search path. */
+#define PG_SCHEMA_NAME "current_setting('search_path')"
+#define PG_NAMESPACE   "to_regnamespace(" PG_SCHEMA_NAME ")"
+/* The first word in the names of a site's connections, and its channel for notifications: "x400d"
+ * for the default schema, else "x400d/SCHEMA". */
+#define PG_SITE "split_part(current_setting('application_name'), ' ', 1)"
+
 /* Takes a lock of that name until the end of the transaction. Only later statements see what its
- * last holder has done. */
-#define PG_TURN(name) "SELECT pg_advisory_xact_lock(400, hashtext(" name "))"
+ * last holder has done. For the default schema it is the lock that version 0.2.0 takes. */
+#define PG_TURN(name)                                                                              \
+    "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
+    " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
 
 /* Columns; items repeat some of their objects'. */
 #define PG_REPEATED "kind, priority, arrival_ms, content_len, mts_id, source"
@@ -41,5 +50,7 @@ extern const struct pg_schema pg_schema;
 int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version);
 /* Makes the tables if there are none, and adds a row for this start of the node. */
 int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch);
+/* Finds out whether the tables could be made, and leaves none. */
+int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema);
 /* Takes the next step, if there is one and all living nodes know it. */
 int pg_upgrade(struct pg_line *line, const struct pg_schema *schema);

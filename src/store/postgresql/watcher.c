@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The thread that looks, listens, tells the news, and opens lines for the reader. News go in
+/* The thread that looks, listens, tells the news, and has the health checked. News go in
  * transactions of their own, because the server lets commits with a NOTIFY through one by one. */
 #include "store/postgresql/reader.h"
 
@@ -10,7 +10,7 @@
 enum {
     RETRY_MS = 200,
     HEALTH_MS = 1000,
-    OLD_SNAPSHOT_MS = 60 * 1000,
+    IDLE_READER_MS = 1000,
     UNUSED_MS = 10 * 1000, /* of what was read ahead */
     PAYLOAD_MAX = 7900,
     ONE_NEWS_MAX = 64, /* of its text */
@@ -60,8 +60,8 @@ void pg_tell(struct engine_pg *e, const struct buf *news)
 /* A payload is hexadecimal numbers: the teller's epoch, then kind, id and about of each. */
 static void send_news(struct engine_pg *e)
 {
-    static const struct pg_statement notify = {"b",
-                                               "SELECT pg_notify('x400d', encode($1, 'escape'))"};
+    static const struct pg_statement notify = {"b", "SELECT pg_notify(" PG_SITE
+                                                    ", encode($1, 'escape'))"};
     struct buf list = take_news(e, &e->exchange.to_tell);
     size_t count;
     const struct store_news *news = news_of(&list, &count);
@@ -116,123 +116,60 @@ static void receive_news(struct engine_pg *e)
     }
 }
 
-/* ---- the server's health --------------------------------------------------------------------- */
-
-/* The age of another user's transaction is hidden from us, but not that its horizon stands still.
- */
-static void watch_snapshot(struct engine_pg *e, struct pg_row *row)
-{
-    const int64_t xmin = pg_int(row);
-    const int64_t now = pg_now_ms();
-    char text[ENGINE_TEXT];
-
-    if (xmin == 0 || xmin != e->oldest_snapshot.xmin)
-        e->oldest_snapshot.since_ms = now;
-    e->oldest_snapshot.xmin = xmin;
-    snprintf(text, sizeof(text), "server process %" PRId64, pg_int(row));
-    pg_set_condition(e, DATABASE_OLD_SNAPSHOT,
-                     now - e->oldest_snapshot.since_ms > OLD_SNAPSHOT_MS ? text : NULL);
-}
-
-int pg_check_health(struct engine_pg *e)
-{
-    static const struct pg_statement health = {
-        "i",
-        "WITH a AS (SELECT * FROM pg_stat_activity"
-        "  WHERE usesysid IS NOT NULL AND COALESCE(datname = current_database(), TRUE))"
-        " SELECT CASE WHEN $1 > 0 THEN pg_database_size(current_database()) END,"
-        " NULLIF(concat_ws('; ', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' END,"
-        "  (SELECT 'none of its standbys is synchronous: ' || string_agg(application_name, ', ')"
-        "   FROM pg_stat_replication WHERE standbys = '' AND application_name <> 'pg_basebackup')"
-        " ), ''),"
-        " (SELECT 'synchronous_standby_names is ' || standbys FROM a"
-        "  WHERE wait_event = 'SyncRep' AND query_start < now() - INTERVAL '2 s' LIMIT 1), oldest.*"
-        " FROM current_setting('synchronous_standby_names') standbys LEFT JOIN"
-        " (SELECT backend_xmin::TEXT::BIGINT, pid FROM a WHERE backend_xmin IS NOT NULL"
-        "  AND application_name NOT LIKE 'x400d %' ORDER BY age(backend_xmin) DESC LIMIT 1) oldest"
-        " ON TRUE"};
-    PGresult *rows;
-    const int rc = pg_run(&e->watcher.line, &health, PG_VALUES({e->params.limit}), &rows);
-    struct pg_row row = {.rows = rows};
-
-    if (rc)
-        return rc;
-    e->size = pg_int(&row);
-    /* libpq ends each value with a NUL */
-    pg_set_condition(e, DATABASE_UNSAFE, (const char *)pg_octets(&row).p);
-    pg_set_condition(e, DATABASE_AWAITS_STANDBY, (const char *)pg_octets(&row).p);
-    watch_snapshot(e, &row);
-    PQclear(rows);
-    return X4_OK;
-}
-
-/* Only a server that answers can have got better. */
-static void review_conditions(struct engine_pg *e)
-{
-    int64_t version;
-    int rc = pg_check_health(e);
-
-    if (rc)
-        return;
-    pg_set_condition(e, DATABASE_SLOW, NULL);
-    pg_set_condition(e, DATABASE_FAILING, NULL);
-    rc = pg_check_schema(&e->watcher.line, &pg_schema, &version);
-    if (rc == X4_ENOTFOUND)
-        pg_set_condition(e, DATABASE_UNFIT, "the tables are gone");
-    else if (rc == X4_OK || rc == X4_EUNSUPP)
-        pg_set_condition(e, DATABASE_UNFIT, rc ? e->watcher.line.text : NULL);
-}
-
 /* ---- the thread ------------------------------------------------------------------------------ */
 
 int pg_listen(struct engine_pg *e)
 {
     struct pg_line *line = &e->watcher.line;
+    char listen[sizeof(e->site) + 16];
 
-    if (pg_connect(e, PG_WATCHER, line, NULL))
+    if (pg_connect(line))
         return X4_ELOST;
+    snprintf(listen, sizeof(listen), "LISTEN \"%s\"", e->site);
     pg_send_once(line, "SET synchronous_commit = off");
-    pg_send_once(line, "LISTEN x400d");
+    pg_send_once(line, listen);
     if (pg_commit(line, NULL))
         pg_close(line);
     return line->conn ? X4_OK : X4_ELOST;
 }
 
-static void open_spare(struct engine_pg *e)
+static void listen_again(struct engine_pg *e)
 {
-    struct pg_line line = {.patience_ms = e->watcher.line.patience_ms, .stop = &e->stop};
-
-    if (pg_connect(e, PG_READER, &line, &e->watcher.line))
+    if (pg_listen(e))
         return;
-    pthread_mutex_lock(&e->exchange.lock);
-    e->wants_spare = false;
-    pg_close(&e->exchange.spare);
-    e->exchange.spare = line;
-    pthread_mutex_unlock(&e->exchange.lock);
+    put_news(e, &e->exchange.heard, &missed, sizeof(missed));
+    pg_wake_caller(e);
 }
 
-/* The reader's line has probably gone the same way as ours, and is needed for what was missed. */
-static void mend_lines(struct engine_pg *e)
+/* A node without a row has been taken for dead, which its writer will find. */
+static bool lacks_heartbeat(const struct engine_pg *e, const PGresult *rows, int64_t beat)
 {
-    const bool was_lost = !e->watcher.line.conn;
+    struct store_look seen;
+    struct arena arena;
+    bool lacks = false;
 
-    if (was_lost && pg_listen(e))
-        return;
-    if (was_lost || e->wants_spare) {
-        e->wants_spare = true;
-        open_spare(e);
+    arena_init(&arena, LOOK_OCTETS_MAX);
+    if (pg_look_of(rows, &arena, &seen) == X4_OK) {
+        for (size_t i = 0; i < seen.node_count; i++)
+            lacks |= seen.nodes[i].epoch == e->base.epoch && seen.nodes[i].beat < beat;
     }
-    if (was_lost) {
-        put_news(e, &e->exchange.heard, &missed, sizeof(missed));
-        pg_wake_caller(e);
-    }
+    arena_free(&arena);
+    return lacks;
 }
 
 static void look(struct engine_pg *e)
 {
+    const int64_t beat = e->writer.beat;
     PGresult *rows;
 
-    (void)pg_run(&e->watcher.line, &pg_look, PG_VALUES({e->base.epoch}), &rows);
+    if (pg_run(&e->watcher.line, &pg_look, PG_VALUES({e->base.epoch}), &rows) == X4_OK &&
+        lacks_heartbeat(e, rows, beat)) {
+        pg_set_condition(e, DATABASE_WRONG_SERVER,
+                         "the server that answers lacks this node's last heartbeat");
+        pg_close(&e->watcher.line);
+        PQclear(rows);
+        rows = NULL;
+    }
     pthread_mutex_lock(&e->exchange.lock);
     e->exchange.looked = true;
     e->exchange.look = rows;
@@ -261,12 +198,13 @@ void *pg_watch(void *engine)
         /* A look that was asked for while the line was lost must not count as answered. */
         if (atomic_exchange(&e->wants_look, false))
             look(e);
-        if ((!e->watcher.line.conn || e->wants_spare) && is_due(&mended_ms, RETRY_MS))
-            mend_lines(e);
+        pg_close_if_astray(&e->watcher.line);
+        if (!e->watcher.line.conn && is_due(&mended_ms, RETRY_MS))
+            listen_again(e);
         if (e->watcher.line.conn)
             send_news(e);
         if (is_due(&checked_ms, HEALTH_MS))
-            review_conditions(e);
+            pg_review_conditions(e);
         receive_news(e);
         pg_sleep(&e->watcher, RETRY_MS);
     }
@@ -275,12 +213,14 @@ void *pg_watch(void *engine)
 
 /* ---- the caller's side ----------------------------------------------------------------------- */
 
-/* Looks begin when the start, which may wait for its reads, is over. */
+/* Looks begin when the start is over. From then on the caller fetches, and needs no connection of
+ * its own until it stops. */
 void pg_ask_look(struct engine *engine)
 {
     struct engine_pg *e = pg_of(engine);
 
-    e->reader.hurried = e->threaded;
+    if (e->threaded && pg_now_ms() - e->reader.used_ms > IDLE_READER_MS)
+        pg_close(&e->reader.line);
     pg_close_windows(&e->reader, pg_now_ms() - UNUSED_MS);
     pg_drop_copies(&e->reader, pg_now_ms() - UNUSED_MS);
     e->wants_look = true;

@@ -298,7 +298,8 @@ int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
 {
     const int rc = pg_run_int(line, statement, values, out);
 
-    return !rc && line->warned ? pg_fail(line, X4_ELOST, "the server has warned of a commit") : rc;
+    return !rc && line->warned ? pg_fail(line, X4_ELOST, "the wait for the standby was cancelled")
+                               : rc;
 }
 
 #define FENCE(change, condition)                                                                   \
@@ -345,8 +346,10 @@ static bool only_nodes_lock(struct pg_line *line)
     static const struct pg_statement ask = {
         "i", "SELECT NOT EXISTS (SELECT FROM pg_locks LEFT JOIN pg_stat_activity USING (pid)"
              " WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+             " AND (relation IS NULL OR relation IN"
+             "  (SELECT oid FROM pg_class WHERE relnamespace = " PG_NAMESPACE "))"
              " AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock')"
-             " AND (pid IS NULL OR usename IS NOT NULL AND (application_name NOT LIKE 'x400d %'"
+             " AND (pid IS NULL OR usename IS NOT NULL AND (application_name NOT LIKE 'x400d%'"
              "  OR xact_start < now() - $1 * INTERVAL '1 ms')))"};
     int64_t only;
 
@@ -413,7 +416,7 @@ int pg_settle_line(struct engine *engine, bool *committed)
     struct engine_pg *e = pg_of(engine);
     struct pg_writer *w = &e->writer;
     int64_t beat = 0;
-    int rc = w->line.conn ? X4_OK : pg_connect(e, PG_WRITER, &w->line, NULL);
+    int rc = pg_connect(&w->line);
 
     w->session++;
     if (!rc)

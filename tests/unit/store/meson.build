@@ -23,6 +23,8 @@ endforeach
 on_server = [executable('test_store_postgresql', 'test_store_postgresql.c',
   dependencies: [dep_store_test])]
 on_server += executable('test_store_bulk', 'test_store_bulk.c', dependencies: [dep_store_test])
+on_server += executable('test_store_connections', 'test_store_connections.c',
+  dependencies: [dep_store_test])
 foreach name : ['content', 'sums', 'queue', 'tables', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach

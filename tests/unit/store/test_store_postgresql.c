@@ -8,7 +8,6 @@
 #include "store/deliver.h"
 #include "store/front.h"
 
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -169,22 +168,6 @@ static void lost_commits_end_the_node(void **state)
     end_all_lines();
     assert_int_equal(put_message(a, 2, 2, "text"), X4_EFENCED);
     AWAIT(begun[DATABASE_FORGETFUL]);
-}
-
-static void an_event_loop_does_not_wait_for_a_silent_server(void **state)
-{
-    const pid_t backend = PQbackendPID(engine_of(a)->reader.line.conn);
-    const int64_t began = pg_now_ms();
-    int rc;
-
-    (void)state;
-    store_ask_look(a->store);
-    assert_true(backend > 0 && kill(backend, SIGSTOP) == 0);
-    rc = store_find_digest(a->store, SLICE_LIT("d"));
-    kill(backend, SIGCONT);
-    assert_int_equal(rc, X4_EAGAIN);
-    assert_in_range(pg_now_ms() - began, 0, PG_PATIENCE_MS / 2);
-    AWAIT(store_find_digest(a->store, SLICE_LIT("d")) == X4_ENOTFOUND);
 }
 
 /* ---- locks ----------------------------------------------------------------------------------- */
@@ -424,7 +407,10 @@ static void space_comes_back_although_the_files_stay_long(void **state)
     assert_true(store_free_space(a->store) == INT64_MAX);
     put_large(a, 1, 1, 6 * MIB);
     put_large(a, 2, 2, 2 * LIMIT_CHUNK);
-    database.limit = server_sql("SELECT pg_database_size(current_database())") / 92 * 100;
+    database.limit = server_sql("SELECT SUM(pg_total_relation_size(oid)) + 8 * 1024 * 1024"
+                                " FROM pg_class WHERE relkind = 'r'"
+                                " AND relnamespace = 'x400'::regnamespace") /
+                     92 * 100;
     fixture_reopen(a);
     assert_int_equal(store_free_space(a->store), 0);
     COMMIT_OK(a, store_end_item(txn, 1, 1));
@@ -504,32 +490,6 @@ static void the_schema_advances_when_all_nodes_know_it(void **state)
     server_sql("DROP SCHEMA x400 CASCADE");
 }
 
-static void the_second_host_is_tried(void **state)
-{
-    (void)state;
-    a->params.directory = arena_printf(&a->arena, "%s&host=/nowhere,%s&port=,", server_address(),
-                                       PQhost(engine_of(a)->reader.line.conn));
-    assert_int_equal(join_b(), X4_OK);
-}
-
-static void no_address_shows_its_password(void **state)
-{
-    static const char *const wrong[] = {
-        "postgresql://u:se/cret@db/x",          "postgresql://u:se@cret@db/x",
-        "postgresql://u:se%cret@db/x",          "postgresql://u:secret@[db/x",
-        "postgresql://db/x?password=se&cret=1", "postgresql://db?password=se@cret"};
-    char text[ENGINE_TEXT];
-
-    (void)state;
-    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
-        assert_int_equal(pg_describe(wrong[i], text, sizeof(text)), X4_ECONFIG);
-        assert_null(strstr(text, "cret"));
-    }
-    assert_int_equal(pg_describe("postgres://u:s@db1:5,db2/x?password=s", text, sizeof(text)),
-                     X4_OK);
-    assert_string_equal(text, "postgresql://db1,db2/x");
-}
-
 static void create(struct store_params *params)
 {
     server_new_store(params);
@@ -548,7 +508,6 @@ int main(int argc, char **argv)
         ON_SERVER(a_commit_in_doubt_is_stored_once),
         ON_SERVER(a_read_only_database_is_waited_for),
         ON_SERVER(lost_commits_end_the_node),
-        ON_SERVER(an_event_loop_does_not_wait_for_a_silent_server),
         ON_SERVER(a_foreign_lock_is_waited_for_with_signs_of_life),
         ON_SERVER(waiting_for_the_commits_of_others_is_told_as_slow),
         ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
@@ -561,8 +520,6 @@ int main(int argc, char **argv)
         ON_SERVER(a_shared_content_stays_for_its_other_object),
         ON_SERVER(plans_made_for_empty_tables_suit_full_ones),
         ON_SERVER(the_schema_advances_when_all_nodes_know_it),
-        ON_SERVER(the_second_host_is_tried),
-        cmocka_unit_test(no_address_shows_its_password),
     };
 
     if (!server_address()) {

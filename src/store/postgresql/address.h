@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The address of a database: a connection URI of libpq, with one more parameter, "schema". */
+#pragma once
+
+#include <libpq-fe.h>
+#include <stddef.h>
+
+/* The name also has to fit into those of connections and of the channel, which have 63 octets. */
+enum { PG_SCHEMA_NAME_MAX = 24 };
+#define PG_DEFAULT_SCHEMA "x400"
+
+struct pg_address {
+    char *uri; /* what libpq gets; for free() */
+    char schema[PG_SCHEMA_NAME_MAX + 1];
+};
+
+/* X4_ECONFIG: the schema has no proper name. X4_ENOMEM. uri is NULL after an error. */
+int pg_split_address(const char *address, struct pg_address *out);
+/* Writes the address without its secrets, or what is wrong with it (X4_ECONFIG). */
+int pg_describe(const char *address, char *text, size_t size);
+void pg_parameter(const char *address, const char *keyword, char *text, size_t size);
+/* "" if it has no value. */
+const char *pg_option(const PQconninfoOption *options, const char *keyword);

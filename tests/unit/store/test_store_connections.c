@@ -1,0 +1,499 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The connections of the engine for PostgreSQL, and what it finds out about the server. Runs under
+ * ./with-postgresql; an argument selects cases by a pattern. What takes a second server or a pooler
+ * is in tests/cluster/test_connections.py. */
+#include "fixture.h"
+#include "server.h"
+#include "store/front.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { MIB = 1024 * 1024, PENDING = 1 };
+
+static struct fixture nodes[2];
+static struct fixture *const a = &nodes[0], *const b = &nodes[1];
+static struct database_params database;
+static PGconn *superuser;
+/* at a */
+static unsigned begun[DATABASE_CONDITIONS], ended[DATABASE_CONDITIONS];
+static char told[DATABASE_CONDITIONS][ENGINE_TEXT];
+
+#define AWAIT(condition)                                                                           \
+    for (const int64_t end = pg_now_ms() + 60 * 1000; !(condition); store_dispatch(a->store)) {    \
+        if (pg_now_ms() > end)                                                                     \
+            fail_msg("never: %s", #condition);                                                     \
+        usleep(10 * 1000);                                                                         \
+    }
+#define TEXT(...) arena_printf(&a->arena, __VA_ARGS__)
+
+static struct engine_pg *engine_of(const struct fixture *f)
+{
+    return pg_of(f->store->engine);
+}
+
+static void assert_has(const char *text, const char *words)
+{
+    if (!strstr(text, words))
+        fail_msg("\"%s\" lacks \"%s\"", text, words);
+}
+
+static PGconn *connect_as_superuser(const char *more)
+{
+    PGconn *conn = PQconnectdb(TEXT("%s&user=postgres%s", server_address(), more));
+
+    assert_int_equal(PQstatus(conn), CONNECTION_OK);
+    return conn;
+}
+
+static void run_on(PGconn *conn, const char *sql)
+{
+    PGresult *result = PQexec(conn, sql);
+
+    if (PQresultStatus(result) == PGRES_FATAL_ERROR)
+        fail_msg("%s: %s", sql, PQerrorMessage(conn));
+    PQclear(result);
+}
+
+static void on_condition(void *ctx, enum database_condition condition, const char *text)
+{
+    (void)ctx;
+    (text ? begun : ended)[condition]++;
+    if (text)
+        snprintf(told[condition], ENGINE_TEXT, "%s", text);
+}
+
+/* more: parameters for the address. With options it only reads. */
+static int open_b(const char *more, const struct database_params *options)
+{
+    store_close(&b->store);
+    b->params = (struct store_params){
+        a->params.engine, TEXT("%s%s", server_address(), more), "b", .database = options,
+        .threaded = true, .read_only = options != NULL};
+    return store_open(&b->params, &b->store, b->text, sizeof(b->text));
+}
+
+static int setup(void **state)
+{
+    (void)state;
+    memset(begun, 0, sizeof(begun));
+    memset(ended, 0, sizeof(ended));
+    database = (struct database_params){.condition = on_condition};
+    a->params = (struct store_params){.owner = "a", .database = &database, .threaded = true};
+    arena_init(&a->arena, 64 * MIB);
+    arena_init(&b->arena, MIB);
+    superuser = connect_as_superuser("");
+    server_new_store(&a->params);
+    fixture_reopen(a);
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    server_sql("ROLLBACK");
+    store_close(&a->store);
+    store_close(&b->store);
+    PQfinish(superuser);
+    arena_free(&a->arena);
+    arena_free(&b->arena);
+    return 0;
+}
+
+static int look_for_digest(struct store *reader, void *ctx)
+{
+    (void)ctx;
+    return store_find_digest(reader, SLICE_LIT("d"));
+}
+
+static void keep_result(void *ctx, int result)
+{
+    *(int *)ctx = result;
+}
+
+/* X4_ENOTFOUND: the server has answered. */
+static int fetch_on(enum store_fetch_lane lane)
+{
+    int result = PENDING;
+    struct store_fetch fetch = {lane, look_for_digest, keep_result, &result};
+
+    store_fetch(a->store, &fetch);
+    AWAIT(result != PENDING);
+    return result;
+}
+
+static int64_t backend_of(const char *name)
+{
+    return server_sql(TEXT("SELECT pid FROM pg_stat_activity WHERE application_name = '%s'", name));
+}
+
+/* As the watcher does each second, but now. */
+static bool shows(enum database_condition condition, char *text)
+{
+    struct pg_line *line = &engine_of(a)->reader.line;
+
+    assert_int_equal(pg_connect(line), X4_OK);
+    assert_int_equal(pg_check_health(engine_of(a), line), X4_OK);
+    return store_has_condition(a->store, condition, text, ENGINE_TEXT);
+}
+
+/* ---- healing and following ------------------------------------------------------------------- */
+
+static void connections_that_were_closed_while_idle_heal_unnoticed(void **state)
+{
+    (void)state;
+    for (int round = 1; round <= 2; round++) {
+        for (enum store_fetch_lane lane = 0; lane < STORE_FETCH_LANES; lane++)
+            assert_int_equal(fetch_on(lane), X4_ENOTFOUND);
+        put_large(a, round, round, 2 * LIMIT_CHUNK);
+        assert_true(backend_of("x400d reader mail a") && backend_of("x400d reader content a") &&
+                    backend_of("x400d reader admin a"));
+        server_sql("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity"
+                   " WHERE application_name LIKE 'x400d %'");
+    }
+    store_dispatch(a->store);
+    for (enum database_condition c = 0; c < DATABASE_FIRST_WARNING; c++)
+        assert_int_equal(begun[c], 0);
+}
+
+static void the_caller_keeps_no_connection_while_it_serves(void **state)
+{
+    (void)state;
+    assert_true(backend_of("x400d reader a"));
+    AWAIT((store_ask_look(a->store), !backend_of("x400d reader a")));
+    assert_int_equal(store_find_digest(a->store, SLICE_LIT("d")), X4_ENOTFOUND);
+}
+
+static void a_reading_thread_that_cannot_connect_is_told(void **state)
+{
+    (void)state;
+    run_on(superuser, "ALTER USER mta CONNECTION LIMIT 1");
+    AWAIT(fetch_on(STORE_FETCH_ADMIN) == X4_EAGAIN && begun[DATABASE_UNREACHABLE]);
+    run_on(superuser, "ALTER USER mta CONNECTION LIMIT -1");
+    assert_has(told[DATABASE_UNREACHABLE], "too many connections");
+    assert_int_equal(fetch_on(STORE_FETCH_ADMIN), X4_ENOTFOUND);
+    AWAIT(ended[DATABASE_UNREACHABLE]);
+    assert_int_equal(begun[DATABASE_UNREACHABLE], 1);
+}
+
+static atomic_bool is_reading;
+
+static int read_on_and_on(struct store *reader, void *ctx)
+{
+    int rc = X4_OK;
+
+    is_reading = true;
+    for (int i = 0; i < 20; i++)
+        rc = look_for_digest(reader, ctx);
+    return rc;
+}
+
+static void stopping_does_not_wait_for_a_silent_server(void **state)
+{
+    int result = PENDING;
+    struct store_fetch fetch = {STORE_FETCH_MAIL, read_on_and_on, keep_result, &result};
+    pid_t backend;
+
+    (void)state;
+    fetch_on(STORE_FETCH_MAIL);
+    backend = (pid_t)backend_of("x400d reader mail a");
+    assert_true(backend > 0 && kill(backend, SIGSTOP) == 0);
+    store_fetch(a->store, &fetch);
+    AWAIT(is_reading);
+    store_stop_fetching(a->store);
+    kill(backend, SIGCONT);
+    assert_int_equal(result, X4_EAGAIN); /* with patience, another connection would have answered */
+}
+
+static void count_look(void *ctx, const struct store_look *look)
+{
+    ((unsigned *)ctx)[look != NULL]++;
+}
+
+static void a_poll_without_our_heartbeat_is_no_answer(void **state)
+{
+    static unsigned looks[2]; /* not answered, answered */
+    static struct store_listener listener = {.looked = count_look, .ctx = looks};
+
+    (void)state;
+    store_listen(a->store, &listener);
+    assert_int_equal(put_message(a, 1, 1, "text"), X4_OK);
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    AWAIT((store_ask_look(a->store), begun[DATABASE_WRONG_SERVER]));
+    assert_has(told[DATABASE_WRONG_SERVER], "heartbeat");
+    assert_int_equal(looks[true], 0);
+    server_sql("UPDATE nodes SET beat = beat + 1");
+    AWAIT((store_ask_look(a->store), looks[true]));
+}
+
+/* ---- the address ----------------------------------------------------------------------------- */
+
+static void each_host_is_tried_and_each_refusal_named(void **state)
+{
+    const char *home = PQhost(superuser);
+
+    (void)state;
+    assert_int_equal(open_b(TEXT("&host=/nowhere,%s&port=,", home), NULL), X4_OK);
+    assert_int_equal(open_b(TEXT("&user=nobody&host=%s,%s&port=5432,7", home, home), NULL),
+                     X4_ELOST);
+    assert_has(b->text, ": FATAL:  role \"nobody\" does not exist; ");
+    assert_has(b->text, " port 7: No such file");
+}
+
+static void hosts_may_come_from_a_service_file(void **state)
+{
+    const char *path = TEXT("%s/services", PQhost(superuser));
+    struct pg_line line = {.patience_ms = PG_PATIENCE_MS};
+    FILE *file = fopen(path, "w");
+
+    (void)state;
+    assert_non_null(file);
+    fprintf(file, "[mail]\nuser=mta\nhost=/nowhere,%s\n", PQhost(superuser));
+    fclose(file);
+    store_close(&a->store); /* its threads read the environment */
+    setenv("PGSERVICEFILE", path, true);
+    assert_int_equal(pg_open(&line, "postgresql:///postgres?service=mail", "test", NULL), X4_OK);
+    assert_string_equal(line.server.host, PQhost(superuser));
+    assert_int_equal(pg_open(&line, "postgresql:///postgres?service=typo", "test", NULL), X4_ELOST);
+    assert_has(line.text, "typo");
+    unsetenv("PGSERVICEFILE");
+}
+
+static void no_address_shows_its_password(void **state)
+{
+    static const char *const wrong[] = {
+        "postgresql://u:se/cret@db/x",          "postgresql://u:se@cret@db/x",
+        "postgresql://u:se%cret@db/x",          "postgresql://u:secret@[db/x",
+        "postgresql://db/x?password=se&cret=1", "postgresql://db?password=se@cret"};
+    char text[ENGINE_TEXT];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+        assert_int_equal(pg_describe(wrong[i], text, sizeof(text)), X4_ECONFIG);
+        assert_null(strstr(text, "cret"));
+    }
+    assert_int_equal(pg_describe("postgres://u:s@db1:5,db2/x?password=s", text, sizeof(text)),
+                     X4_OK);
+    assert_string_equal(text, "postgresql://db1,db2/x");
+}
+
+static void the_address_may_name_a_schema(void **state)
+{
+    static const char *const right[] = {"schema=s_2", "schema=s_2&port=5", "port=5&schema=s_2",
+                                        "user=u&schema=s_2&port=5"};
+    static const char *const wrong[] = {"",    "Mail", "2s",         "pg_mail",
+                                        "a,b", "a%22", "a&schema=b", "a234567890123456789012345"};
+    char address[128], text[ENGINE_TEXT];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(right) / sizeof(right[0]); i++) {
+        snprintf(address, sizeof(address), "postgresql://db/x?%s", right[i]);
+        assert_int_equal(pg_describe(address, text, sizeof(text)), X4_OK);
+        assert_string_equal(text, "postgresql://db/x?schema=s_2");
+        pg_parameter(address, "port", text, sizeof(text));
+        assert_true(i == 0 || strcmp(text, "5") == 0);
+    }
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+        snprintf(address, sizeof(address), "postgresql://db/x?schema=%s", wrong[i]);
+        assert_int_equal(pg_describe(address, text, sizeof(text)), X4_ECONFIG);
+    }
+}
+
+/* ---- schemas and rights ---------------------------------------------------------------------- */
+
+static void a_role_needs_only_its_schema_and_a_test_knows_that(void **state)
+{
+    const struct database_params test = {.must_allow_start = true};
+    const char *tenant = "&user=tenant&schema=order";
+
+    (void)state;
+    run_on(superuser, "CREATE USER tenant");
+    assert_int_equal(open_b(tenant, &test), X4_ELOST);
+    assert_has(b->text, "permission denied for database");
+    run_on(superuser, "CREATE SCHEMA \"order\"; GRANT USAGE ON SCHEMA \"order\" TO tenant");
+    assert_int_equal(open_b(tenant, &test), X4_ELOST);
+    assert_has(b->text, "permission denied for schema order");
+    run_on(superuser,
+           "ALTER SCHEMA \"order\" OWNER TO tenant; ALTER USER tenant CONNECTION LIMIT 6");
+    assert_int_equal(open_b(tenant, &test), X4_EDENIED);
+    assert_has(b->text, "is 6; each node needs 7");
+    run_on(superuser, "ALTER USER tenant CONNECTION LIMIT -1");
+    for (int i = 0; i < 2; i++) /* it leaves no tables */
+        assert_int_equal(open_b(tenant, &test), X4_ENOTFOUND);
+    assert_int_equal(open_b(tenant, NULL), X4_OK);
+    assert_int_equal(put_message(b, 1, 1, "text"), X4_OK);
+    assert_int_equal(open_b(tenant, &test), X4_OK);
+    assert_int_equal(count_items(b), 1);
+    assert_int_equal(count_items(a), 0);
+}
+
+static void note_news(void *ctx, const struct store_news *news, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        *(int64_t *)ctx |= news[i].id;
+}
+
+static void sites_in_one_database_do_not_meet(void **state)
+{
+    static int64_t heard;
+    static struct store_listener listener = {.heard = note_news, .ctx = &heard};
+    const struct database_params unused = {.must_be_unused = true};
+    PGnotify *notification = NULL;
+
+    (void)state;
+    store_listen(a->store, &listener);
+    server_sql("BEGIN; SELECT pg_advisory_xact_lock(400, hashtext('schema'))"); /* as 0.2.0 does */
+    assert_int_equal(open_b("&schema=second", NULL), X4_OK);
+    server_sql("COMMIT");
+    run_on(superuser, "LISTEN \"x400d/second\"");
+    COMMIT_OK(b, store_tell(txn, STORE_NEWS_ITEM, 1, 0));
+    AWAIT(PQconsumeInput(superuser) && (notification = PQnotifies(superuser)) != NULL);
+    PQfreemem(notification);
+    server_sql("NOTIFY x400d, '7fff 1 2 0'");
+    AWAIT(heard);
+    assert_int_equal(heard, 2);
+    AWAIT(open_b("&schema=second", &unused) == X4_OK);
+    assert_int_equal(open_b("", &unused), X4_EBUSY);
+}
+
+static void the_limit_is_for_our_tables(void **state)
+{
+    int64_t before;
+
+    (void)state;
+    database.limit = 1000 * MIB;
+    fixture_reopen(a);
+    before = store_free_space(a->store);
+    server_sql(
+        "CREATE TABLE public.other AS SELECT repeat('x', 1024) FROM generate_series(1, 4096)");
+    fixture_reopen(a);
+    server_sql("DROP TABLE public.other");
+    assert_true(store_free_space(a->store) > before - MIB);
+}
+
+/* ---- warnings and health --------------------------------------------------------------------- */
+
+static void commit_track(const char *action)
+{
+    COMMIT_OK(a, store_put_track(txn, &(struct store_track){.action = slice_str(action)}));
+    store_dispatch(a->store);
+}
+
+static void a_warning_is_told_once_and_stops_nothing(void **state)
+{
+    (void)state;
+    server_sql("CREATE FUNCTION warn() RETURNS TRIGGER LANGUAGE plpgsql AS $$BEGIN"
+               " RAISE WARNING '% %', encode(NEW.action, 'escape'), NEW.id; RETURN NEW; END$$;"
+               "CREATE TRIGGER warn BEFORE INSERT ON track FOR EACH ROW EXECUTE FUNCTION warn()");
+    for (int i = 0; i < 3; i++)
+        commit_track("mind the gap");
+    assert_int_equal(begun[DATABASE_WARNS], 1);
+    assert_has(told[DATABASE_WARNS], "mind the gap ");
+    commit_track("canceling wait for synchronous replication");
+    commit_track("mind the gap");
+    server_sql("DROP FUNCTION warn CASCADE");
+    assert_int_equal(begun[DATABASE_WARNS], 2);
+    assert_has(told[DATABASE_WARNS], "canceling");
+    assert_int_equal(engine_of(a)->writer.session, 0);
+}
+
+static void set(const char *name, const char *value)
+{
+    run_on(superuser, TEXT("ALTER SYSTEM SET %s = %s", name, value));
+    run_on(superuser, "SELECT pg_reload_conf()");
+}
+
+static void a_cancelled_wait_for_the_standby_is_no_success(void **state)
+{
+    const char *cancel = "SELECT pg_cancel_backend(pid)::INT FROM pg_stat_activity"
+                         " WHERE wait_event = 'SyncRep' AND application_name = 'x400d writer a'";
+    int result = X4_OK;
+
+    (void)state;
+    set("synchronous_standby_names", "absent");
+    do { /* until the setting is in force */
+        struct store_txn *txn = store_begin(a->store);
+
+        result = PENDING;
+        store_commit(&txn, keep_result, &result);
+        AWAIT(result != PENDING || server_sql(cancel));
+    } while (result != PENDING);
+    AWAIT(server_sql(cancel)); /* it waits again */
+    assert_int_equal(result, PENDING);
+    set("synchronous_standby_names", "DEFAULT");
+    AWAIT(result == X4_OK);
+    assert_int_equal(begun[DATABASE_WARNS], 0);
+}
+
+static void unsafe_is_what_can_lose_mail(void **state)
+{
+    PGconn *takers[] = {
+        connect_as_superuser("&replication=true&application_name=pg_receivewal"),
+        connect_as_superuser("&replication=database&application_name=subscriber"),
+        connect_as_superuser("&replication=true&application_name=db2"),
+    };
+    char text[ENGINE_TEXT];
+
+    (void)state;
+    set("full_page_writes", "off");
+    AWAIT(shows(DATABASE_UNSAFE, text) && strstr(text, "full_page_writes is off"));
+    set("full_page_writes", "DEFAULT");
+    for (size_t i = 0; i < sizeof(takers) / sizeof(takers[0]); i++)
+        PQfinish(takers[i]);
+    assert_has(text, "synchronous: ");
+    assert_string_equal(strstr(text, "synchronous: "), "synchronous: db2");
+}
+
+static bool holds_back(const char *holder)
+{
+    char text[ENGINE_TEXT];
+
+    engine_of(a)->oldest_snapshot.since_ms -= 60 * 1000;
+    return shows(DATABASE_OLD_SNAPSHOT, text) && strcmp(text, holder) == 0;
+}
+
+static void writing_and_prepared_transactions_hold_back_vacuum(void **state)
+{
+    PGconn *elsewhere = connect_as_superuser("&dbname=template1");
+
+    (void)state;
+    run_on(elsewhere, "BEGIN; SELECT pg_current_xact_id()");
+    AWAIT(holds_back(TEXT("server process %d", PQbackendPID(elsewhere))));
+    run_on(elsewhere, "PREPARE TRANSACTION 'forgotten'");
+    AWAIT(holds_back("prepared transaction forgotten"));
+    run_on(elsewhere, "ROLLBACK PREPARED 'forgotten'");
+    PQfinish(elsewhere);
+}
+
+#define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(int argc, char **argv)
+{
+    static const struct CMUnitTest tests[] = {
+        ON_SERVER(connections_that_were_closed_while_idle_heal_unnoticed),
+        ON_SERVER(the_caller_keeps_no_connection_while_it_serves),
+        ON_SERVER(a_reading_thread_that_cannot_connect_is_told),
+        ON_SERVER(stopping_does_not_wait_for_a_silent_server),
+        ON_SERVER(a_poll_without_our_heartbeat_is_no_answer),
+        ON_SERVER(each_host_is_tried_and_each_refusal_named),
+        ON_SERVER(hosts_may_come_from_a_service_file),
+        cmocka_unit_test(no_address_shows_its_password),
+        cmocka_unit_test(the_address_may_name_a_schema),
+        ON_SERVER(a_role_needs_only_its_schema_and_a_test_knows_that),
+        ON_SERVER(sites_in_one_database_do_not_meet),
+        ON_SERVER(the_limit_is_for_our_tables),
+        ON_SERVER(a_warning_is_told_once_and_stops_nothing),
+        ON_SERVER(a_cancelled_wait_for_the_standby_is_no_success),
+        ON_SERVER(unsafe_is_what_can_lose_mail),
+        ON_SERVER(writing_and_prepared_transactions_hold_back_vacuum),
+    };
+
+    if (!server_address()) {
+        fputs("run it with tests/unit/store/with-postgresql\n", stderr);
+        return 1;
+    }
+    cmocka_set_test_filter(argc > 1 ? argv[1] : "*");
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
