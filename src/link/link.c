@@ -84,7 +84,7 @@ static bool end_with_tls(struct link *l)
 
 static void pause_or_read(struct link *l)
 {
-    const bool paused = l->held || l->unheard;
+    const bool paused = l->held || l->unheard || l->deferring;
 
     if (paused != l->paused && l->conn)
         l->io->ops->pause(l->conn, paused);
@@ -94,6 +94,14 @@ static void pause_or_read(struct link *l)
 void link_hold(struct link *l, bool held)
 {
     l->held = held;
+    pause_or_read(l);
+}
+
+void link_defer_events(struct link *l, bool deferring)
+{
+    if (l->deferring && !deferring)
+        link_wake(l);
+    l->deferring = deferring;
     pause_or_read(l);
 }
 
@@ -123,7 +131,7 @@ static bool is_last(enum stack_event_type type)
 
 static bool next_event(struct link *l, struct stack_event *event)
 {
-    if (!l->stack || l->over)
+    if (!l->stack || l->over || l->deferring)
         return false;
     /* Sending the output may make room for the next segment. */
     return stack_next(l->stack, event) || (send_octets(l) && stack_next(l->stack, event));
@@ -157,6 +165,8 @@ static void work(struct link *l)
             l->over = is_last(event.type);
             l->user->event(l->ctx, &event);
         }
+        if (l->deferring) /* further input makes the stack copy what it has borrowed */
+            stack_input(l->stack, SLICE_LIT(""), now(l));
         if (l->stack)
             look_at_reader(l);
         if (!l->over)

@@ -44,6 +44,7 @@ struct link {
     bool blocked;         /* TCP has enough for now */
     bool unheard;         /* the peer does not read, so we do not read from it */
     bool held;            /* the user has stopped reading */
+    bool deferring;       /* the user takes no events for now */
     bool ungreeted;       /* accepted, and nothing has come yet */
     bool paused;
     bool due; /* work must be done once more */
@@ -76,6 +77,9 @@ void link_free(struct link *l);
 
 /* Stops reading from the peer, or resumes. */
 void link_hold(struct link *l, bool held);
+/* Keeps the stack's further events back, and stops reading, while the user waits for something that
+ * it needs to handle them. That includes the last event, so the wait must have an end. */
+void link_defer_events(struct link *l, bool deferring);
 /* From now on output goes to the kernel before other connections are served. */
 void link_no_collecting(struct link *l);
 /* The peer is waiting for our reply: TCP need not send a separate acknowledgement. */

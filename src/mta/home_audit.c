@@ -37,7 +37,7 @@ static void begin(struct mta *mta, struct mta_audit *audit)
     const struct store_prefetch batch = {
         .scan = count, .scan_ctx = audit, .done = counted, .ctx = mta};
 
-    (void)mta_in_read_kept(mta); /* for mta_kept_trim() */
+    mta_in_survey_kept(mta, NULL); /* for mta_kept_trim() */
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         q->tenure.ceiling = q->count + q->tenure.undeleted;
     buf_reset(&audit->lengths);

@@ -63,6 +63,7 @@ struct mta_in_keeping {
      * changed the octets and must send them anew; X4_ESTATE, it has resumed it elsewhere; or an
      * error of the store. Never called from inside a function here, nor after *in is consumed. */
     void (*secured)(void *ctx, uint32_t checkpoint, int result);
+    mta_done_fn *resumed; /* see mta_in_resume() */
     void *ctx;
 };
 
@@ -80,7 +81,8 @@ void mta_in_suspend(struct mta_in **in);
 /* Instead of mta_in_keep(): the new reception goes on after a checkpoint of the one called old,
  * which need not have been suspended. Its first key, old and how->key name it. Octets that we
  * have already are compared; mta_in_end() reports X4_EINVAL if the parts do not fit together.
- * After an error, drop the reception:
+ * X4_OK: what is kept is being fetched. Put nothing until how->resumed() has got the result, which
+ * it does not if the reception is dropped before. After an error of either, drop the reception:
  *   X4_EEXIST     the APDU was completed and accepted
  *   X4_EBUSY      it is being stored, or cannot be read now: the peer should ask again later
  *   X4_ENOTFOUND  no such reception; X4_EINVAL: no such checkpoint; X4_EIO, X4_ENOMEM */
@@ -88,9 +90,20 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
                   const struct mta_in_keeping *how);
 /* Octets of the APDU that the peer has sent, including those before it resumed. */
 uint64_t mta_in_offset(const struct mta_in *in);
-/* On a shared store, before mta_in_resume() and mta_in_scan_kept(): reads what the other nodes
- * keep. Errors of the store. */
-int mta_in_read_kept(struct mta *mta);
+
+/* The caller fills the first two members, sets the rest to zeros, and keeps the struct until done()
+ * is called or the wait is cancelled. */
+struct mta_survey_wait {
+    mta_done_fn *done; /* X4_OK; X4_EBUSY: the store cannot be read now; X4_EIO, X4_ENOMEM */
+    void *ctx;
+    struct list link;
+};
+/* Only on a shared store, before mta_in_resume() and mta_in_scan_kept(): fetches what the other
+ * nodes keep by now. Never calls back from inside. wait may be NULL. */
+void mta_in_survey_kept(struct mta *mta, struct mta_survey_wait *wait);
+bool mta_survey_is_awaited(const struct mta_survey_wait *wait);
+void mta_survey_cancel(struct mta_survey_wait *wait);
+
 /* Connector (DN) and note of the kept receptions, complete or not, with this connection in a key
  * (absent: all), newest first, until each() returns false. */
 void mta_in_scan_kept(const struct mta *mta, struct slice connection,

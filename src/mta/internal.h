@@ -96,6 +96,7 @@ struct mta {
     struct list deciding;           /* new objects that are being decided upon in portions */
     struct list concluding;         /* the same for items, see conclude.c */
     struct list kept;               /* receptions that can be resumed, newest first */
+    struct mta_survey *survey;      /* of those that other nodes keep */
     bool hurried;                   /* the MTA stops: no more portions */
     uint32_t route_changes;         /* events that may have given queued items another route */
     struct mta_table items;

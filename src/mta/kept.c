@@ -417,6 +417,8 @@ void mta_kept_saved(struct mta *mta, int64_t id)
 
     if (!k)
         return;
+    if (k->former_id)
+        mta_survey_repeat(mta->survey);
     k->saved = true;
     k->former_id = 0;
 }
@@ -428,22 +430,20 @@ struct survey {
 };
 
 /* One of ours that is not listed is being dropped. */
-static bool note_partial(void *ctx, const struct store_partial *partial)
+static void note_partial(struct survey *s, const struct store_partial *partial)
 {
-    struct survey *s = ctx;
     struct mta_kept *k = find_own(s->mta, partial->object_id);
 
     if (k)
         k->missing = false;
     if (k || store_epoch_of(partial->object_id) == s->mta->cluster->epoch)
-        return true;
+        return;
     if (enlist(s->mta, partial, &k) == X4_ENOMEM)
         s->error = X4_ENOMEM;
     if (k) {
         list_remove(&k->link);
         list_push_front(s->last_own, &k->link);
     }
-    return !s->error;
 }
 
 static void forget_taken(struct mta *mta)
@@ -452,7 +452,7 @@ static void forget_taken(struct mta *mta)
     {
         struct mta_kept *k = kept_at(it);
 
-        if (!k->missing)
+        if (!k->missing || k->ending)
             continue;
         if (k->owner)
             mta_resumable_leave(k->owner);
@@ -461,25 +461,32 @@ static void forget_taken(struct mta *mta)
     }
 }
 
-int mta_in_read_kept(struct mta *mta)
+/* The survey may run before the commits that are under way, so it need not find their partials. */
+void mta_kept_begin_survey(struct mta *mta)
 {
-    struct survey s = {.mta = mta};
-    int error;
-
-    if (!mta->cluster)
-        return X4_OK;
-    LIST_EACH_SAFE(it, &mta->kept)
+    LIST_EACH(it, &mta->kept)
     {
         struct mta_kept *k = kept_at(it);
 
         k->missing = k->saved && !k->ending;
+    }
+}
+
+int mta_kept_end_survey(struct mta *mta, const struct store_partial *partials, size_t count)
+{
+    struct survey s = {.mta = mta};
+
+    LIST_EACH_SAFE(it, &mta->kept)
+    {
+        struct mta_kept *k = kept_at(it);
+
         if (mta_kept_is_foreign(mta, k))
             mta_kept_free(&k);
     }
     s.last_own = mta->kept.prev;
-    error = store_scan_partials(mta->store, note_partial, &s);
-    if (error || s.error)
-        return error ? mta_read_result(mta, error) : s.error;
-    forget_taken(mta);
-    return X4_OK;
+    for (size_t i = 0; i < count && !s.error; i++)
+        note_partial(&s, &partials[i]);
+    if (!s.error)
+        forget_taken(mta);
+    return s.error;
 }

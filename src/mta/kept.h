@@ -50,10 +50,11 @@ struct mta_kept {
     uint32_t chunks;
     struct mta_in *owner; /* which is receiving it, or NULL */
     bool ending;          /* until mta_kept_ended() */
+    unsigned resumptions; /* since it was listed */
     /* On a shared store: */
     bool saved;        /* the commit that makes or takes its partial has ended; */
     int64_t former_id; /* until then it may have this id */
-    bool missing;      /* during mta_in_read_kept() */
+    bool missing;      /* the survey in hand has to find it */
     struct mta_kept_state state;
     struct buf encoded; /* the state, whose slices point here */
 };
@@ -90,3 +91,15 @@ void mta_kept_saved(struct mta *mta, int64_t id);
 bool mta_kept_is_foreign(const struct mta *mta, const struct mta_kept *kept);
 /* Is it ours, in a shared store, and has the commit that takes or ends it not come back yet? */
 bool mta_kept_awaits_commit(const struct mta *mta, const struct mta_kept *kept);
+/* A survey of a shared store is handed over, */
+void mta_kept_begin_survey(struct mta *mta);
+/* and has found these partials. X4_OK, X4_ENOMEM. */
+int mta_kept_end_survey(struct mta *mta, const struct store_partial *partials, size_t count);
+
+/* ---- kept_survey.c --------------------------------------------------------------------------- */
+
+/* NULL: out of memory. */
+struct mta_survey *mta_survey_new(struct mta *mta);
+void mta_survey_free(struct mta_survey **survey);
+/* A partial has been taken from another node, and the survey in hand may show it under both ids. */
+void mta_survey_repeat(struct mta_survey *survey);

@@ -12,7 +12,7 @@ lib_mta = static_library('mta',
    'home.c', 'home_audit.c', 'home_items.c', 'home_moves.c', 'home_nodes.c', 'home_rows.c',
    'pending.c', 'room.c', 'offers.c', 'breakers.c', 'failed_opens.c',
    'envelopes.c', 'next_hops.c',
-   'kept.c', 'replay.c', 'resume.c',
+   'kept.c', 'kept_survey.c', 'replay.c', 'resume.c', 'resumption.c',
    'operator.c', 'foresee.c', 'housekeeping.c', 'track.c', 'work.c'],
   include_directories: src_inc,
   dependencies: [dep_lib_log, dep_lib_p1, dep_lib_ipm, dep_lib_store, dep_lib_route, dep_lib_conf, dep_lib_io, dep_jansson, dep_crypto])

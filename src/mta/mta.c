@@ -52,6 +52,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->archive_expiry = mta_sweep_new(mta, &mta_archive_expiry);
     mta->unread_review = mta_sweep_new(mta, &mta_unread_review);
     mta->receipts = mta_receipts_new(mta);
+    mta->survey = mta_survey_new(mta);
     mta_ages_init(&mta->ages, mta_wall(mta));
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping && mta->batch &&
         mta_table_init(&mta->items) == X4_OK &&
@@ -60,7 +61,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
     if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->unread_review ||
-        !mta->receipts) {
+        !mta->receipts || !mta->survey) {
         mta_free(&mta);
         return X4_ENOMEM;
     }
@@ -79,6 +80,7 @@ void mta_free(struct mta **handle)
     mta_in_free_deciding(mta);
     mta_free_concluding(mta);
     mta_kept_free_all(mta);
+    mta_survey_free(&mta->survey);
     while (!list_empty(&mta->failed)) {
         struct list *first = mta->failed.next;
 

@@ -50,7 +50,8 @@ void mta_in_step_done(void *in, int result);
 /* Passes the octets on, like mta_in_put(). False: it is not resumable. */
 bool mta_resumable_put(struct mta_in *in, struct slice octets);
 size_t mta_resumable_memory(const struct mta_in *in);
-/* Has the peer sent more checkpoints than its window since the saving began that is under way? */
+/* Has the peer sent more checkpoints than its window since the saving began that is under way, or
+ * repeated much that is not compared yet? */
 bool mta_resumable_is_overrun(const struct mta_in *in);
 /* May the store have chunks or a partial? */
 bool mta_in_is_in_store(const struct mta_in *in);

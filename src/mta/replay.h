@@ -1,27 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads an APDU back from its partial, octet for octet as it was received. A splitter says whether
- * the next octets come from the content or from the frame. */
+ * the next octets come from the content or from the frame. Content is read and used on a reading
+ * thread, so that only a result comes back. */
 #pragma once
 
+#include "mta/digest.h"
+#include "mta/mta.h"
 #include "p1/p1_in.h"
-#include "store/store.h"
 
-struct mta_replay {
-    struct p1_in split; /* has taken all that was read or skipped */
-    struct store *store;
-    int64_t id;
-    int64_t next_id; /* to which the partial is being moved, or 0 */
-    const struct buf *frame;
-    uint32_t seq; /* of the chunk, */
-    size_t got;   /* which has so many octets */
-    uint8_t chunk[LIMIT_CHUNK];
-};
+struct mta_replay;
 
-/* Borrows the frame. NULL: out of memory. */
-struct mta_replay *mta_replay_new(struct store *store, int64_t id, const struct buf *frame);
+/* Copies the frame. done() gets the results of the two fetches below; until then, neither the
+ * replay nor the digest may be touched. Errors: X4_EIO, X4_ENOMEM; X4_EAGAIN: the store cannot be
+ * read now; X4_ESTALE: another node has taken the partial. NULL: out of memory. */
+struct mta_replay *mta_replay_new(struct store *store, int64_t id, struct slice frame,
+                                  mta_done_fn *done, void *ctx);
 void mta_replay_free(struct mta_replay **replay);
-/* From 1 to most octets, valid until the next call. X4_EIO: there are none. Of a shared store also
- * X4_EAGAIN, and X4_ESTALE: another node has taken the partial. */
-int mta_replay_next(struct mta_replay *replay, uint64_t most, struct slice *out, bool *is_content);
-/* Moves on to this offset without reading the content. */
+/* At any time. */
+size_t mta_replay_memory(const struct mta_replay *replay);
+/* The partial is being moved to this id. */
+void mta_replay_follow(struct mta_replay *replay, int64_t next_id);
+/* Moves on to this offset without reading the content. X4_EIO, X4_ENOMEM. */
 int mta_replay_skip(struct mta_replay *replay, uint64_t offset);
+/* Gives away the splitter, which has taken all that was skipped, and starts over. */
+struct p1_in mta_replay_rewind(struct mta_replay *replay);
+
+/* Fetches: are these the next octets? X4_EINVAL: they differ. Takes them over, and leaves *octets
+ * empty. */
+void mta_replay_compare(struct mta_replay *replay, struct buf *octets);
+/* Fetches: puts the next octets into the digest, up to this offset. */
+void mta_replay_digest(struct mta_replay *replay, struct mta_digest *digest, uint64_t end);

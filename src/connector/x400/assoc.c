@@ -57,6 +57,7 @@ void x400_assoc_free(struct x400_assoc *a)
     x400_reception_lost(a);
     x400_collect_lost(a, "it ended");
     x400_receive_dropped(a);
+    x400_postponed_free(a);
     x400_slot_release(a);
     if (a->claim) {
         *a->claim = NULL;
@@ -408,7 +409,8 @@ void x400_assoc_room_changed(struct x400_assoc *a)
 /* Stops reading while the disk cannot keep up, or while the peer does not read itself. */
 static void throttle(struct x400_assoc *a)
 {
-    const bool paused = a->line.unheard || (a->in && mta_in_congested(a->in));
+    const bool paused =
+        a->line.unheard || a->resuming.fetching || (a->in && mta_in_congested(a->in));
 
     if (a->paused && !paused && a->in)
         x400_receive_allow(a); /* the time that the peer waited for us does not count */
@@ -435,7 +437,7 @@ static int64_t next_look(const struct x400_assoc *a)
     if (a->slot && x400_queue_awaited_until(a) < at)
         at = x400_queue_awaited_until(a);
     return (a->owes_checkpoint || a->paused || a->put_off ||
-            (a->slot && a->state == X400_OPENING)) &&
+            ((a->slot || a->postponed) && a->state == X400_OPENING)) &&
                    poll < at
                ? poll
                : at;
@@ -446,6 +448,8 @@ static int64_t look(void *ctx)
     struct x400_assoc *a = ctx;
     int64_t for_sending, for_others;
 
+    if (a->postponed)
+        x400_postponed_poll(a);
     if (a->slot)
         x400_slot_poll(a);
     if (a->put_off)
@@ -505,6 +509,8 @@ void x400_assoc_finish(struct x400_assoc *a)
 void x400_assoc_abort(struct x400_assoc *a, int rtab_reason, const char *why)
 {
     a->abort_why = why;
+    x400_postponed_free(a);
+    x400_reception_stop_fetching(a);
     stack_abort(a->stack, rtab_reason, x400_now(a->x));
     link_wake(&a->line);
 }

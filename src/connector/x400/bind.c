@@ -398,8 +398,10 @@ static void recover(struct x400_assoc *a, const struct stack_open *open,
     const struct x400_connector *barred;
     struct tls_verdict verdict;
     struct x400_connector *c;
-    const int error = x400_recover_identify(a, e, open->recover, &c);
+    const int error = x400_recover_identify(a, e, open, &c);
 
+    if (error == X4_EBUSY)
+        return;
     if (error == X4_EAGAIN) { /* after any other refusal the peer would send all anew */
         if (x400_call_may_tell(a))
             tell_busy(a, c, error);
@@ -440,6 +442,7 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
         .two_way = open->two_way_alternate,
     };
     struct judgement j = {.connector = NULL};
+    int spent = X4_OK;
 
     if (open->recover) {
         recover(a, open, &e);
@@ -447,7 +450,9 @@ static void identify(struct x400_assoc *a, const struct stack_open *open,
     }
     buf_init(&j.candidates, LIMIT_EVENT_TEXT);
     judge(a, &e, &j);
-    if (j.proof.signer && !x400_strong_spend(a->x, &j.proof)) {
+    if (j.proof.signer && x400_await_token(a, open, j.proof.digest, &spent)) {
+        tls_bundle_free(&j.proof.signer);
+    } else if (j.proof.signer && !x400_strong_spent(&j.proof, spent)) {
         refuse_proof(a, j.connector, &j.proof);
     } else if (j.connector) {
         const struct x400_caller caller = {

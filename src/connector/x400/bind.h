@@ -30,7 +30,8 @@ bool x400_make_room(struct x400 *x, const struct x400_connector *c);
 /* OPENED: is it the MTA that we wanted? */
 void x400_opened(struct x400_assoc *a, const struct stack_open *open);
 /* Checks the bind result: without a text if it is from the expected MTA. Texts may lie in space or
- * in proof, whose check is NULL unless strong credentials were judged. */
+ * in proof, whose check is NULL unless strong credentials were judged. If the proof has a signer,
+ * its token is still to be spent. */
 struct x400_failure x400_result_problem(struct x400 *x, const struct x400_profile *p,
                                         struct slice bind, struct buf *space,
                                         struct x400_proof *proof);

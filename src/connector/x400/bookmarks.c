@@ -8,6 +8,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/json.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,6 +19,7 @@ enum {
     EVERY_MS = 100, /* a transfer that is over sooner costs no commit */
     KEPT_MS = 24 * 3600 * 1000,
     KEY = 17,
+    AGAIN_MS = 200, /* after a fetch that the store has not answered */
 };
 
 static struct slice key_of(int64_t item, char space[KEY])
@@ -189,26 +191,85 @@ int64_t x400_bookmark_look(struct x400_assoc *a)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static bool restore(void *connector, const struct store_note *note)
+static int64_t tenure_of(const struct x400_connector *c)
 {
-    json_t *json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
-    struct x400_break b;
-
-    if (json && read_break(connector, json, &b))
-        x400_break_restore(connector, &b);
-    json_decref(json);
-    return true;
+    return c->queue->tenure.moves + 1;
 }
 
-void x400_bookmarks_read(struct x400_connector *c)
+static bool needs_bookmarks(const struct x400_connector *c)
+{
+    return c->recovery.bookmarks_read != tenure_of(c) && !c->removed &&
+           mta_may_send(c->x->mta, c->queue);
+}
+
+/* If its queue has moved since the fetch began, another home may have written newer ones. */
+static bool is_served_by_fetch(const struct x400_connector *c)
+{
+    return needs_bookmarks(c) && c->recovery.bookmarks_asked == tenure_of(c);
+}
+
+static void restore(struct x400 *x, const struct store_note *note)
+{
+    json_t *json = x4_json_parse(note->json);
+    const char *dn = json_string_value(json_object_get(json, "connector"));
+    struct x400_connector *c = dn ? x400_find(x, dn) : NULL;
+    struct x400_break b;
+
+    if (c && is_served_by_fetch(c) && read_break(c, json, &b))
+        x400_break_restore(c, &b);
+    json_decref(json);
+}
+
+/* After an error other than silence the transfers start anew. */
+static void fetched(void *ctx, int result, struct store_notes notes)
+{
+    struct x400 *x = ctx;
+
+    for (size_t i = 0; i < notes.count; i++)
+        restore(x, &notes.note[i]);
+    if (result == X4_EAGAIN)
+        x->bookmarks.not_before = x400_now(x) + AGAIN_MS;
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        if (c->recovery.bookmarks_read != tenure_of(c))
+            x400_connector_kick(c);
+        if (result != X4_EAGAIN && is_served_by_fetch(c))
+            c->recovery.bookmarks_read = tenure_of(c);
+    }
+    LIST_EACH(it, &x->associations)
+    {
+        struct x400_assoc *a = LIST_ITEM(it, struct x400_assoc, link);
+
+        if (a->postponed)
+            link_wake(&a->line);
+    }
+}
+
+static void fetch(struct x400 *x)
 {
     const struct store_note_range all = {.topic = TOPIC};
-    const int64_t tenure = c->queue->tenure.moves + 1;
-    int error;
 
-    if (c->recovery.bookmarks_read == tenure || !mta_may_send(c->x->mta, c->queue))
-        return;
-    error = store_scan_notes(mta_store(c->x->mta), &all, restore, c);
-    if (error != X4_EAGAIN) /* after any other error the transfers start anew */
-        c->recovery.bookmarks_read = tenure;
+    LIST_EACH(it, &x->connectors)
+    {
+        struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
+
+        c->recovery.bookmarks_asked = needs_bookmarks(c) ? tenure_of(c) : 0;
+    }
+    if (store_fetch_notes(mta_store(x->mta), &all, fetched, x, &x->bookmarks.fetch))
+        fetched(x, X4_ENOMEM, (struct store_notes){.count = 0});
+}
+
+bool x400_await_bookmarks(struct x400_connector *c)
+{
+    struct x400 *x = c->x;
+
+    if (!needs_bookmarks(c))
+        return false;
+    if (x400_now(x) < x->bookmarks.not_before)
+        x->io->ops->timer_set(c->timer, x->bookmarks.not_before - x400_now(x));
+    else if (!x->bookmarks.fetch)
+        fetch(x);
+    return needs_bookmarks(c);
 }

@@ -32,7 +32,7 @@ void x400_calls_configure(struct x400 *x, bool at_start)
 
     guard_set_limits(x->guard, &limits);
     if (at_start)
-        x400_blocks_read(x);
+        x400_blocks_load(x);
     else
         x400_blocks_end(x);
 }

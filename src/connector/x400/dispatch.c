@@ -405,6 +405,8 @@ void x400_dispatch(void *ctx)
     }
     if (c->x->node.shared)
         x400_follow_address(c);
+    if (x400_await_bookmarks(c))
+        return;
     if (c->recovery.calls_due)
         call_to_recover(c);
     if (!x400_sendable(c)) {

@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "connector/x400/bind.h"
+#include "connector/x400/blocks.h"
 #include "connector/x400/collect.h"
 #include "connector/x400/failure.h"
 #include "connector/x400/guard.h"
@@ -11,6 +12,7 @@
 #include "connector/x400/node.h"
 #include "connector/x400/overtaking.h"
 #include "connector/x400/pause.h"
+#include "connector/x400/postpone.h"
 #include "connector/x400/profile.h"
 #include "connector/x400/recovery.h"
 #include "connector/x400/schedule.h"
@@ -100,10 +102,11 @@ struct x400_assoc {
     struct list in_connector; /* of connector, when known */
     struct x400 *x;
     struct x400_connector *connector;
-    struct x400_stack *called;  /* responder: the stack that was called */
-    struct guard_ticket ticket; /* responder */
-    struct x400_slot *slot;     /* responder on a shared store */
-    struct x400_assoc **claim;  /* initiator there: no transfer yet, see open.c */
+    struct x400_stack *called;        /* responder: the stack that was called */
+    struct guard_ticket ticket;       /* responder */
+    struct x400_slot *slot;           /* responder on a shared store */
+    struct x400_assoc **claim;        /* initiator there: no transfer yet, see open.c */
+    struct x400_postponed *postponed; /* its open, while that waits for the store */
     struct link line;
     struct stack *stack;       /* of line */
     struct tls_bundle *signer; /* of its strong bind, or NULL */
@@ -181,6 +184,7 @@ struct x400 {
     unsigned joined_count;      /* those that belong to a connector */
     uint32_t last_number;
     struct guard *guard;
+    struct x400_blocks blocks;
     struct x400_replay *replay;
     uint64_t memory;           /* of all stacks, octets */
     int64_t memory_told_until; /* monotonic */
@@ -196,6 +200,9 @@ struct x400 {
     struct list files;             /* of certificates: trust.c */
     struct io_timer *files_timer, *review_timer;
     struct x400_node node;
+    struct x400_bookmark_reading bookmarks;
+    bool
+        starting; /* the first x400_configure(), before the event loop: it reads the store itself */
     bool draining;
     struct io_timer *drain_timer;
     int64_t drain_until; /* monotonic */

@@ -1,7 +1,7 @@
 lib_connector_x400 = static_library('connector_x400',
   ['assoc.c', 'bind.c', 'calls.c', 'dispatch.c', 'backoff.c', 'failure.c', 'guard.c', 'hosts.c', 'identify.c', 'listen.c', 'names.c', 'next_hop.c', 'timeouts.c', 'ping.c', 'profile.c', 'receive_limit.c', 'schedule.c', 'transfer.c',
    'bookmarks.c', 'breaks.c', 'recover.c', 'resume_in.c', 'resume_out.c',
-   'open.c', 'replay.c', 'review.c', 'secure.c', 'strong.c', 'trust.c', 'trust_source.c',
+   'open.c', 'postpone.c', 'replay.c', 'review.c', 'secure.c', 'strong.c', 'trust.c', 'trust_source.c',
    'blocks.c', 'revocation_notes.c', 'overtaking.c',
    'node.c', 'slots.c', 'sources.c',
    'collect.c', 'pause.c', 'turn.c', 'view.c', 'x400.c'],

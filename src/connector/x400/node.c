@@ -144,11 +144,6 @@ static void changed(void *ctx)
 
 /* ---- looks and news -------------------------------------------------------------------------- */
 
-static void read_pauses(struct x400 *x)
-{
-    x->node.pauses_stale = x400_load_pauses(x) != X4_OK;
-}
-
 static void read_lists(struct x400 *x)
 {
     x->node.list_news++;
@@ -183,12 +178,12 @@ static void looked(void *ctx, const struct store_look *look)
     x400_sources_look(x);
     if (!look)
         return;
-    if (x->node.pauses_stale || x->node.membership != membership(look))
-        read_pauses(x);
-    if (x->node.blocks_stale || x->node.membership != membership(look))
-        x400_blocks_read(x);
-    if (x->node.membership != membership(look))
+    if (x->node.membership != membership(look)) {
+        x->node.pauses_stale = x->blocks.stale = true;
         read_lists(x);
+    }
+    x400_refresh_pauses(x);
+    x400_blocks_refresh(x);
     x->node.membership = membership(look);
     if (x400_now(x) < x->node.round_at || !mta_has_lease(x->mta))
         return;
@@ -212,8 +207,9 @@ static void hear_of_peer(struct x400 *x, const struct store_news *news)
     }
 }
 
-static void heard(void *x, const struct store_news *news, size_t count)
+static void heard(void *ctx, const struct store_news *news, size_t count)
 {
+    struct x400 *x = ctx;
     bool notes = false, lists = false;
 
     for (size_t i = 0; i < count; i++) {
@@ -223,8 +219,10 @@ static void heard(void *x, const struct store_news *news, size_t count)
         if (news[i].kind == STORE_NEWS_CROWDED || news[i].kind == STORE_NEWS_CALLED)
             hear_of_peer(x, &news[i]);
     }
-    if (notes)
-        read_pauses(x);
+    if (notes) {
+        x->node.pauses_stale = true;
+        x400_refresh_pauses(x);
+    }
     if (lists)
         read_lists(x);
 }
@@ -251,6 +249,7 @@ void x400_node_free(struct x400 *x)
         return;
     if (x->node.shared)
         store_unlisten(mta_store(x->mta), &x->node.listener);
+    store_cancel_note_fetch(&x->node.pause_fetch);
     mta_node_observe(x->mta, NULL, NULL);
     x->io->ops->timer_free(&x->node.timer);
     buf_free(&x->node.addresses);

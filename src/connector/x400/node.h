@@ -6,6 +6,7 @@
 #include "mta/home.h"
 #include "osi/stack/stack.h"
 #include "p1/p1_bind.h"
+#include "store/note_fetch.h"
 
 struct x400;
 struct x400_assoc;
@@ -20,8 +21,8 @@ struct x400_node {
     int64_t state_since;
     int64_t round_at;     /* of what is done once a second */
     struct buf addresses; /* that we can call from, each followed by a space */
-    bool pauses_read;     /* since the start */
-    bool pauses_stale, blocks_stale;
+    bool pauses_stale;    /* the store may have newer ones than the last fetch finds */
+    struct store_note_fetch *pause_fetch;
     unsigned list_news; /* counts when notes of revocation lists may have changed */
     uint64_t membership;
 };

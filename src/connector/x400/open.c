@@ -99,7 +99,7 @@ static struct x400_failure wrong_name(struct slice name, struct buf *space)
 static struct x400_failure strong_problem(struct x400 *x, const struct x400_profile *p,
                                           const struct p1_bind *got, struct x400_proof *proof)
 {
-    if (x400_strong_verify(x, p, got, proof) && x400_strong_spend(x, proof))
+    if (x400_strong_verify(x, p, got, proof))
         return (struct x400_failure){.text = NULL};
     return x400_failure_of_proof(proof);
 }
@@ -202,10 +202,20 @@ void x400_opened(struct x400_assoc *a, const struct stack_open *open)
     struct x400_failure problem = {.text = NULL};
     struct x400_proof proof = {.check = NULL};
     struct buf space;
+    int spent = X4_OK;
 
     buf_init(&space, LIMIT_EVENT_TEXT);
     if (!open->recover || a->connector->profile.strong) /* it may have become so meanwhile */
         problem = x400_result_problem(a->x, &a->connector->profile, open->bind, &space, &proof);
+    if (proof.signer && x400_await_token(a, open, proof.digest, &spent)) {
+        tls_bundle_free(&proof.signer);
+        buf_free(&space);
+        return;
+    }
+    if (proof.signer && !x400_strong_spent(&proof, spent)) {
+        problem = x400_failure_of_proof(&proof);
+        problem.permanent = true;
+    }
     a->signer = proof.signer;
     if (problem.text) {
         reject(a, &proof, problem);

@@ -8,6 +8,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "mta/former_holder.h"
 
 #include <stdlib.h>
@@ -16,6 +17,11 @@
 #define MOVED "{\"moved\":true}"
 
 enum { MOVED_MS = 3600 * 1000 };
+
+struct x400_pause_move {
+    char from[CONF_DN_MAX + 1];
+    struct store_note_fetch *fetch; /* of its note */
+};
 
 bool x400_is_paused(const struct x400_connector *c)
 {
@@ -50,6 +56,7 @@ static void adopt(struct x400 *x, const char *dn, json_t *pause)
         .json = json_incref(pause),
         .until_ms = end_of(pause),
         .urgent_passes = json_is_true(json_object_get(pause, "urgent-passes")),
+        .move = c->pause.move,
     };
     x400_connector_kick(c);
 }
@@ -73,16 +80,37 @@ static struct store_txn *write_note(struct x400 *x, const char *dn, const json_t
     return txn;
 }
 
+static void mark_as_moved(struct x400 *x, struct store_txn *txn, const char *from)
+{
+    char key[CONF_DN_MAX + 1];
+
+    store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(from), key),
+                                             x400_wall(x) + MOVED_MS, SLICE_LIT(MOVED)});
+}
+
 static void move_note(struct x400 *x, const char *from, const struct x400_connector *to)
 {
     struct store_txn *txn = write_note(x, to->dn, to->pause.json);
-    char key[CONF_DN_MAX + 1];
 
     if (!txn)
         return;
-    store_put_note(txn, &(struct store_note){TOPIC, conf_dn_key(slice_str(from), key),
-                                             x400_wall(x) + MOVED_MS, SLICE_LIT(MOVED)});
+    mark_as_moved(x, txn, from);
     store_commit(&txn, NULL, NULL);
+}
+
+static void end_move(struct x400_pause *pause)
+{
+    if (pause->move)
+        store_cancel_note_fetch(&pause->move->fetch);
+    free(pause->move);
+    pause->move = NULL;
+}
+
+void x400_pause_free(struct x400_pause *pause)
+{
+    end_move(pause);
+    json_decref(pause->json);
+    free(pause->former);
 }
 
 static bool is_moved(const struct store_note *note)
@@ -104,13 +132,13 @@ static void confirm_successors(struct x400 *x, const char *dn)
 
 struct loading {
     struct x400 *x;
-    json_t *orphans; /* pauses by the DN of a connector that is not here */
+    json_t *orphans; /* pauses by the DN of a connector that is not here; may be NULL */
 };
 
 static bool load(void *ctx, const struct store_note *note)
 {
     struct loading *l = ctx;
-    json_t *pause = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    json_t *pause = x4_json_parse(note->json);
     char dn[CONF_DN_MAX + 1];
     struct x400_connector *c;
 
@@ -156,31 +184,67 @@ static int finish_moves(struct x400 *x, json_t *orphans)
     return X4_OK;
 }
 
-int x400_load_pauses(struct x400 *x)
+static void mark_all_stale(struct x400 *x)
 {
-    struct loading l = {.x = x, .orphans = x->node.pauses_read ? NULL : json_object()};
-    int error;
-
     LIST_EACH(it, &x->connectors)
     {
         LIST_ITEM(it, struct x400_connector, link)->pause.stale = true;
     }
-    error =
-        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, &l);
-    if (!error || error == X4_ENOTFOUND)
-        error = finish_moves(x, l.orphans);
-    json_decref(l.orphans);
-    if (error)
-        return error;
-    x->node.pauses_read = true;
+}
+
+/* Those without a note have been ended at another node. */
+static void end_stale(struct x400 *x)
+{
     LIST_EACH(it, &x->connectors)
     {
         const struct x400_connector *c = LIST_ITEM(it, struct x400_connector, link);
 
-        if (c->pause.json && c->pause.stale && !c->removed) /* ended at another node */
+        if (c->pause.json && c->pause.stale && !c->removed)
             adopt(x, c->dn, NULL);
     }
-    return X4_OK;
+}
+
+int x400_load_pauses(struct x400 *x)
+{
+    struct loading l = {.x = x, .orphans = json_object()};
+    int error =
+        store_scan_notes(mta_store(x->mta), &(struct store_note_range){.topic = TOPIC}, load, &l);
+
+    if (!error || error == X4_ENOTFOUND)
+        error = finish_moves(x, l.orphans);
+    json_decref(l.orphans);
+    return error;
+}
+
+static void refreshed(void *ctx, int result, struct store_notes notes)
+{
+    struct loading l = {.x = ctx, .orphans = NULL};
+
+    if (result) {
+        l.x->node.pauses_stale = true;
+        return;
+    }
+    mark_all_stale(l.x);
+    for (size_t i = 0; i < notes.count; i++)
+        load(&l, &notes.note[i]);
+    end_stale(l.x);
+    x400_refresh_pauses(l.x);
+}
+
+void x400_refresh_pauses(struct x400 *x)
+{
+    const struct store_note_range all = {.topic = TOPIC};
+    struct x400_node *n = &x->node;
+
+    if (n->pauses_stale && !n->pause_fetch)
+        n->pauses_stale =
+            store_fetch_notes(mta_store(x->mta), &all, refreshed, x, &n->pause_fetch) != X4_OK;
+}
+
+void x400_doubt_pauses(struct x400 *x)
+{
+    store_cancel_note_fetch(&x->node.pause_fetch);
+    x->node.pauses_stale = true;
 }
 
 struct pending {
@@ -196,7 +260,7 @@ static void committed(void *ctx, int result)
 
     if (result == X4_OK) {
         adopt(p->x, p->dn, p->pause);
-        p->x->node.pauses_stale = true; /* another node may have been later */
+        x400_doubt_pauses(p->x); /* also because another node may have been later */
     }
     p->done.fn(p->done.ctx, result);
     json_decref(p->pause);
@@ -205,10 +269,11 @@ static void committed(void *ctx, int result)
 
 int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done done)
 {
+    struct x400_connector *c = x400_find(x, dn);
     struct pending *p;
     struct store_txn *txn;
 
-    if (!x400_find(x, dn))
+    if (!c)
         return X4_ENOTFOUND;
     p = malloc(sizeof(*p));
     txn = p ? write_note(x, dn, pause) : NULL;
@@ -216,36 +281,58 @@ int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done do
         free(p);
         return X4_ENOMEM;
     }
+    if (c->pause.move) /* it would come after this commit, and undo it */
+        mark_as_moved(x, txn, c->pause.move->from);
+    end_move(&c->pause);
     *p = (struct pending){.x = x, .pause = json_incref(pause), .done = done};
     conf_dn_key(slice_str(dn), p->dn);
     store_commit(&txn, committed, p);
     return X4_OK;
 }
 
-static bool see_if_moved(void *moved, const struct store_note *note)
+/* A node that follows late must not bring back a pause that has been ended under the new name. */
+static void move_unless_moved(void *ctx, int result, struct store_notes notes)
 {
-    *(bool *)moved = is_moved(note);
-    return false;
+    struct x400_connector *successor = ctx;
+
+    (void)result; /* in doubt the pause holds */
+    if (!notes.count || !is_moved(&notes.note[0]))
+        move_note(successor->x, successor->pause.move->from, successor);
+    end_move(&successor->pause);
 }
 
-/* A node that follows late must not bring back a pause that has been ended under the new name. */
+/* False: out of memory. */
+static bool begin_move(struct x400_connector *successor, const char *from)
+{
+    struct x400_pause_move *move = calloc(1, sizeof(*move));
+    struct store_note_range range = {.topic = TOPIC};
+
+    end_move(&successor->pause);
+    if (!move)
+        return false;
+    range.first = range.last = conf_dn_key(slice_str(from), move->from);
+    if (store_fetch_notes(mta_store(successor->x->mta), &range, move_unless_moved, successor,
+                          &move->fetch)) {
+        free(move);
+        return false;
+    }
+    successor->pause.move = move;
+    return true;
+}
+
 void x400_inherit_pause(struct x400_connector *successor, struct x400_connector *c)
 {
-    char space[CONF_DN_MAX + 1];
-    const struct slice key = conf_dn_key(slice_str(c->dn), space);
-    bool moved = false;
+    /* If it is renamed twice in a moment, its note still has the first name. */
+    const char *from = c->pause.move ? c->pause.move->from : c->dn;
 
     if (!x400_is_paused(c))
         return;
-    inherit(successor, c->dn, c->pause.json);
+    inherit(successor, from, c->pause.json);
     c->pause.is_inherited = true;
-    if (c->x->node.shared)
-        (void)store_scan_notes(
-            mta_store(c->x->mta),
-            &(struct store_note_range){.topic = TOPIC, .first = key, .last = key}, see_if_moved,
-            &moved);
-    if (!moved)
-        move_note(c->x, c->dn, successor);
+    if (!conf_dn_equal(from, successor->dn) && !(c->x->node.shared && begin_move(successor, from)))
+        move_note(c->x, from, successor);
+    if (c->pause.move)
+        store_cancel_note_fetch(&c->pause.move->fetch);
 }
 
 void x400_forget_pause(struct x400_connector *c)
@@ -253,6 +340,9 @@ void x400_forget_pause(struct x400_connector *c)
     struct store_txn *txn =
         c->pause.json && !c->pause.is_inherited ? write_note(c->x, c->dn, NULL) : NULL;
 
+    if (txn && c->pause.move)
+        mark_as_moved(c->x, txn, c->pause.move->from);
+    end_move(&c->pause);
     if (txn)
         store_commit(&txn, NULL, NULL);
 }

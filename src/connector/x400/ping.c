@@ -3,6 +3,7 @@
  * association, and returns what both sides sent. The association is not one of the connector's, so
  * limits, retry timers and queues are not affected. */
 #include "connector/x400/internal.h"
+#include "connector/x400/replay.h"
 
 #include "base/error.h"
 
@@ -32,8 +33,9 @@ struct x400_ping {
     unsigned next_host;         /* of profile */
     char unresolved[PING_TEXT]; /* why the last name has no address */
     struct link line;
-    int64_t began, deadline; /* monotonic */
-    char failed[PING_TEXT];  /* the addresses that did not answer, and why */
+    struct x400_spending spending; /* of the responder's token */
+    int64_t began, deadline;       /* monotonic */
+    char failed[PING_TEXT];        /* the addresses that did not answer, and why */
     char peer[IO_ADDR_TEXT], local[IO_ADDR_TEXT];
     json_t *tag; /* of the request, or NULL */
     json_t *steps;
@@ -73,6 +75,7 @@ static void finish(struct x400_ping *p)
     LOG_EVENT(p->x->log, x400_wall(p->x), EVENT_PING, EV_STR("connector", p->profile.object->dn),
               EV_STR("peer", peer), EV_STR("detail", p->ok ? "opened and closed" : why));
     p->x->io->ops->resolve_end(&p->lookup);
+    x400_cancel_spending(&p->spending);
     link_free(&p->line);
     list_remove(&p->link);
     directory_unref(&p->directory);
@@ -100,6 +103,43 @@ static json_t *open_json(const struct stack_open *o)
                      (int)o->session_version, "tpdu-size", (int)o->tpdu_size);
 }
 
+static void pass(struct x400_ping *p, const char *text)
+{
+    step(p, "MTA", NULL, text);
+    p->ok = true;
+}
+
+static void token_spent(void *ctx, int result)
+{
+    struct x400_ping *p = ctx;
+    struct x400_proof proof = {.signer = NULL};
+    struct x400_failure problem;
+
+    link_defer_events(&p->line, false);
+    if (p->over)
+        return;
+    if (x400_strong_spent(&proof, result)) {
+        pass(p, "name, certificate and signed token are as expected");
+    } else {
+        problem = x400_failure_of_proof(&proof);
+        problem.permanent = true;
+        refuse_ping(p, problem);
+    }
+    stack_close(p->line.stack, x400_now(p->x));
+}
+
+static void spend_token(struct x400_ping *p, const uint8_t digest[TLS_DIGEST])
+{
+    int error;
+
+    p->spending = (struct x400_spending){.done = token_spent, .ctx = p};
+    error = x400_spend_token(&p->x->replay, p->x->mta, digest, &p->spending);
+    if (error)
+        token_spent(p, error);
+    else
+        link_defer_events(&p->line, true);
+}
+
 static void opened(struct x400_ping *p, const struct stack_open *open)
 {
     struct x400_failure problem;
@@ -110,17 +150,16 @@ static void opened(struct x400_ping *p, const struct stack_open *open)
     step(p, "association", open_json(open), "opened");
     buf_init(&space, LIMIT_EVENT_TEXT);
     problem = x400_result_problem(p->x, &p->profile, open->bind, &space, &proof);
-    if (problem.text) {
+    if (problem.text)
         refuse_ping(p, problem);
-    } else {
-        step(p, "MTA", NULL,
-             proof.signer ? "name, certificate and signed token are as expected"
-                          : "name and password are as expected");
-        p->ok = true;
-    }
+    else if (!proof.signer)
+        pass(p, "name and password are as expected");
+    if (proof.signer)
+        spend_token(p, proof.digest);
+    else
+        stack_close(p->line.stack, x400_now(p->x));
     buf_free(&space);
     tls_bundle_free(&proof.signer);
-    stack_close(p->line.stack, x400_now(p->x));
 }
 
 static bool check_called(void *ctx, const struct tls_bundle *shown, struct tls_verdict *verdict)

@@ -63,7 +63,6 @@ void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening)
     struct x400_connector *c = a->connector;
     uint8_t stamp[MTA_DIGEST];
 
-    x400_bookmarks_read(c);
     opening->window = x400_window_for(c, NULL);
     if (list_empty(&c->recovery.breaks) ||
         !make_stamp(a, &c->profile, c->profile.mode, opening->two_way, stamp))
@@ -158,7 +157,6 @@ static bool had_connection(struct x400_assoc *a, struct x400_connector *c,
     if (!make_stamp(a, &c->profile, e->mode, e->two_way, stamp))
         return false;
     was_alive = end_old(c, lost, stamp);
-    x400_bookmarks_read(c);
     b = break_on(c, lost, stamp);
     a->resuming.item = b ? b->item : 0;
     if (b)
@@ -204,19 +202,22 @@ const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
 }
 
 int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
-                          const struct rt_connection *lost, struct x400_connector **out)
+                          const struct stack_open *open, struct x400_connector **out)
 {
-    bool has_read = false;
+    int error;
 
     LIST_EACH(it, &a->x->connectors)
     {
         *out = LIST_ITEM(it, struct x400_connector, link);
         if (!is_candidate(a, *out, e))
             continue;
-        if (!has_read && mta_in_read_kept(a->x->mta))
+        if (x400_await_survey(a, open, &error))
+            return X4_EBUSY;
+        if (error)
             return X4_EAGAIN;
-        has_read = true;
-        if (had_connection(a, *out, e, lost))
+        if (x400_await_bookmarks(*out))
+            return x400_postpone(a, open) ? X4_EBUSY : X4_EAGAIN;
+        if (had_connection(a, *out, e, open->recover))
             return X4_OK;
     }
     LIST_EACH(it, &a->x->connectors)
@@ -235,8 +236,6 @@ static void check_identifier(struct x400_assoc *a)
     struct x400_assoc *other = namesake(a->connector, a, id);
     uint8_t space[RT_CONNECTION_KEY];
 
-    if (a->connector->profile.resumes)
-        (void)mta_in_read_kept(a->x->mta); /* a resumption looks for namesakes again */
     if (other)
         other->resuming.ambiguous = true;
     if (other || rt_connection_key(id, space).len == 0 ||

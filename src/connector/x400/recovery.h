@@ -4,6 +4,8 @@
 #pragma once
 
 #include "connector/x400/identify.h"
+#include "mta/inbound.h"
+#include "store/note_fetch.h"
 
 struct x400_assoc;
 struct x400_connector;
@@ -31,17 +33,24 @@ enum x400_request { X400_RECOVER, X400_RESUME, X400_REQUESTS };
 
 /* Of a connector. */
 struct x400_recovery {
-    struct list breaks;     /* oldest first */
-    unsigned calls_due;     /* whatever is in the queue */
-    unsigned guesses;       /* recovers of unknown connections since the peer's last bind */
-    int64_t bookmarks_read; /* 1 + the moves of the queue then; 0: never */
-    unsigned window;        /* for our calls after breaks without progress; 0: the connector's */
-    int64_t window_until;   /* monotonic: the last such break is remembered so long */
+    struct list breaks;      /* oldest first */
+    unsigned calls_due;      /* whatever is in the queue */
+    unsigned guesses;        /* recovers of unknown connections since the peer's last bind */
+    int64_t bookmarks_read;  /* 1 + the moves of the queue then; 0: never */
+    int64_t bookmarks_asked; /* the same, when the last fetch began */
+    unsigned window;         /* for our calls after breaks without progress; 0: the connector's */
+    int64_t window_until;    /* monotonic: the last such break is remembered so long */
     struct x400_experience {
         bool granted;       /* the last time */
         unsigned refusals;  /* in a row */
         int64_t not_before; /* monotonic */
     } experience[X400_REQUESTS];
+};
+
+/* One fetch serves all connectors. */
+struct x400_bookmark_reading {
+    struct store_note_fetch *fetch;
+    int64_t not_before; /* monotonic: the store has not answered */
 };
 
 /* Of an association. */
@@ -55,6 +64,9 @@ struct x400_resuming {
     bool keeps;    /* the reception can be resumed */
     bool advanced; /* we have confirmed a checkpoint of it that is kept */
     bool resumed;
+    bool fetching;       /* what the peer resumes; the association's events wait for that */
+    struct rt_point old; /* what it has called that */
+    struct mta_survey_wait survey;
     uint64_t bookmark;   /* the offset that the store has been given; 0: none */
     int64_t bookmark_at; /* monotonic: no further one before */
 };
@@ -104,8 +116,9 @@ void x400_bookmark_begin(struct x400_assoc *a);
 int64_t x400_bookmark_look(struct x400_assoc *a);
 void x400_bookmark_put(struct x400_connector *c, const struct x400_break *b);
 void x400_bookmark_delete(struct x400_connector *c, int64_t item);
-/* Makes breaks of what an earlier run or home has stored, unless that has been done. */
-void x400_bookmarks_read(struct x400_connector *c);
+/* Makes breaks of what an earlier run or home has stored, unless that has been done. True: they are
+ * still to come, so it must neither call nor send; it is kicked then. */
+bool x400_await_bookmarks(struct x400_connector *c);
 
 /* ---- associations (recover.c) ---------------------------------------------------------------- */
 
@@ -115,9 +128,10 @@ void x400_user_reference(const char *mta_name, char out[LIMIT_SESSION_REF]);
 void x400_recover_plan(struct x400_assoc *a, struct x400_opening *opening);
 void x400_recover_failed(struct x400_assoc *a, const struct stack_refusal *refusal);
 /* Finds the connector whose association the caller may recover, and ends that association if it
- * still looks alive. X4_ENOTFOUND; X4_EAGAIN: it may be *out, but the store cannot be read. */
+ * still looks alive. X4_ENOTFOUND; X4_EAGAIN: it may be *out, but the store cannot be read;
+ * X4_EBUSY: the open has been postponed. */
 int x400_recover_identify(struct x400_assoc *a, const struct x400_evidence *e,
-                          const struct rt_connection *lost, struct x400_connector **out);
+                          const struct stack_open *open, struct x400_connector **out);
 /* The connector whose caller this might be, if only TLS keeps it from being looked for; or NULL. */
 const struct x400_connector *x400_recover_barred(const struct x400_assoc *a,
                                                  const struct x400_evidence *e,
@@ -145,6 +159,8 @@ bool x400_resume_lost(struct x400_assoc *a, const struct stack_abort *abort, con
 
 /* Makes the new a->in resumable, and continues old unless that is NULL; may drop it. */
 void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old);
+/* Drops a->in if it still waits for what it is to continue, and lets the events go on. */
+void x400_reception_stop_fetching(struct x400_assoc *a);
 /* The peer is to send the resumed APDU anew, or (X4_EEXIST) not at all. */
 void x400_reception_refuse(struct x400_assoc *a, int error);
 /* The association is over: keeps what can be resumed. */

@@ -110,49 +110,107 @@ static void secured(void *ctx, uint32_t checkpoint, int result)
     link_wake(&a->line);
 }
 
-static int resume(struct x400_assoc *a, const struct rt_point *old,
-                  const struct mta_in_keeping *how)
+static void end_fetching(struct x400_assoc *a)
 {
+    a->resuming.fetching = false;
+    mta_survey_cancel(&a->resuming.survey);
+    link_defer_events(&a->line, false);
+}
+
+void x400_reception_stop_fetching(struct x400_assoc *a)
+{
+    if (!a->resuming.fetching)
+        return;
+    end_fetching(a);
+    mta_in_drop(&a->in);
+}
+
+static void resumed(void *ctx, int result)
+{
+    struct x400_assoc *a = ctx;
+
+    end_fetching(a);
+    if (result)
+        x400_reception_refuse(a, result);
+}
+
+/* What struct mta_in_keeping points to. */
+struct names {
+    uint8_t connection[KEY], note[NOTE];
+    uint64_t unnamed; /* longer than any activity identifier */
+};
+
+static struct mta_in_keeping keeping(struct x400_assoc *a, struct names *names)
+{
+    struct mta_in_keeping how = {
+        .key = {key_of(a->mode, stack_connection(a->stack), names->connection),
+                rt_reference_octets(stack_activity(a->stack))},
+        .note = note_of(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, a->mode,
+                        stack_origin(a->stack), names->note),
+        .window = a->window,
+        .secured = secured,
+        .resumed = resumed,
+        .ctx = a,
+    };
+
+    names->unnamed = a->number;
+    if (a->resuming.ambiguous) /* kept only to bar its namesake, also after a restart */
+        how.key.activity = slice_make(&names->unnamed, sizeof(names->unnamed));
+    return how;
+}
+
+static int resume(struct x400_assoc *a)
+{
+    const struct rt_point *old = &a->resuming.old;
+    struct names names;
+    const struct mta_in_keeping how = keeping(a, &names);
     uint8_t space[KEY];
     const struct mta_in_key key = {key_of(a->mode, &old->connection, space),
                                    rt_reference_octets(&old->activity)};
-    const int error = a->resuming.keeps ? mta_in_read_kept(a->x->mta) : X4_EUNSUPP;
 
-    if (error)
-        return error;
     if ((a->resuming.ambiguous &&
          rt_connection_equal(&old->connection, stack_connection(a->stack))) ||
         x400_reception_is_kept(a->connector, a->mode, &old->connection, ambiguous))
         return X4_EPROTO;
-    return mta_in_resume(a->in, &key, old->serial, how);
+    return mta_in_resume(a->in, &key, old->serial, &how);
+}
+
+static void surveyed(void *a, int result)
+{
+    const int error = result ? result : resume(a);
+
+    if (error)
+        resumed(a, error);
+}
+
+/* The peer sends on without waiting for an answer, so its octets are held back. */
+static void fetch_old(struct x400_assoc *a, const struct rt_point *old)
+{
+    a->resuming.old = *old;
+    a->resuming.fetching = true;
+    a->resuming.survey = (struct mta_survey_wait){.done = surveyed, .ctx = a};
+    link_defer_events(&a->line, true);
+    if (a->x->node.shared)
+        mta_in_survey_kept(a->x->mta, &a->resuming.survey);
+    else
+        surveyed(a, X4_OK);
 }
 
 void x400_reception_begin(struct x400_assoc *a, const struct rt_point *old)
 {
-    const uint64_t unnamed = a->number; /* longer than any activity identifier */
-    uint8_t space[KEY], note[NOTE];
-    struct mta_in_keeping how = {
-        .key = {key_of(a->mode, stack_connection(a->stack), space),
-                rt_reference_octets(stack_activity(a->stack))},
-        .note = note_of(a->resuming.ambiguous ? ambiguous : a->resuming.stamp, a->mode,
-                        stack_origin(a->stack), note),
-        .window = a->window,
-        .secured = secured,
-        .ctx = a,
-    };
-    int error = X4_OK;
-
     a->resuming.keeps = a->connector->profile.resumes;
     a->resuming.resumed = old != NULL;
     a->resuming.advanced = false;
-    if (a->resuming.ambiguous) /* kept only to bar its namesake, also after a restart */
-        how.key.activity = slice_make(&unnamed, sizeof(unnamed));
-    if (old)
-        error = resume(a, old, &how);
-    else if (a->resuming.keeps)
+    if (old && !a->resuming.keeps) {
+        x400_reception_refuse(a, X4_EUNSUPP);
+    } else if (old) {
+        fetch_old(a, old);
+    } else if (a->resuming.keeps) {
+        struct names names;
+        const struct mta_in_keeping how = keeping(a, &names);
+
         mta_in_keep(a->in, &how);
-    if (error)
-        x400_reception_refuse(a, error);
+    }
 }
 
 /* Only the initiator can recover, also when the responder was sending. */
@@ -165,6 +223,7 @@ void x400_reception_lost(struct x400_assoc *a)
 
     if (a->in && a->checkpoint && !a->abort_why && !(a->resuming.resumed && a->resuming.advanced))
         x400_window_narrow(a);
+    x400_reception_stop_fetching(a);
     if (a->in)
         mta_in_suspend(&a->in);
     if (!b)

@@ -87,7 +87,6 @@ int x400_resume_or_start(struct x400_assoc *a)
     const char *why;
     int error;
 
-    x400_bookmarks_read(a->connector);
     b = own_break(a);
     why = b ? obstacle(a, b) : NULL;
     a->resuming.resumed = b && !why;

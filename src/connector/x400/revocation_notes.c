@@ -4,6 +4,7 @@
 #include "connector/x400/revocation_notes.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "connector/x400/internal.h"
 #include "mta/digest.h"
 #include "tls/kept_lists.h"
@@ -64,34 +65,63 @@ static bool recall_one(void *ctx, const struct store_note *note)
     buf_slice(&r->found, note->key);
     if (is_known(r->notes, note->key))
         return true;
-    json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    json = x4_json_parse(note->json);
     if (json && !json_unpack(json, FORMAT, "whole", &whole, "heads", &heads))
         tls_lists_read(&r->notes->recalled, slice_str(whole), slice_str(heads));
     json_decref(json);
     return true;
 }
 
+static void end_recall(struct recall *r, int error)
+{
+    struct list_notes *n = r->notes;
+
+    n->is_read = !error || error == X4_ENOTFOUND;
+    buf_free(n->is_read ? &n->known : &r->found);
+    if (n->is_read)
+        n->known = r->found;
+}
+
+static void fetched(void *ctx, int result, struct store_notes notes)
+{
+    struct list_notes *n = ctx;
+    struct recall r = {.notes = n};
+
+    buf_init(&r.found, KNOWN_MAX);
+    for (size_t i = 0; i < notes.count; i++)
+        recall_one(&r, &notes.note[i]);
+    end_recall(&r, result);
+    if (!result && (n->recalled || n->is_due || n->news != n->x->node.list_news))
+        n->x->io->ops->timer_set(n->x->files_timer, 0);
+}
+
+static void read_notes(struct list_notes *n, const char *prefix)
+{
+    struct store *store = mta_store(n->x->mta);
+    struct store_note_range range = {.topic = TOPIC, .first = slice_str(prefix)};
+    struct recall r = {.notes = n};
+    char last[LIST_NOTES_KEY];
+
+    snprintf(last, sizeof(last), "%.*sz", HALF, prefix);
+    range.last = slice_str(last);
+    n->news = n->x->node.list_news;
+    n->is_read = false;
+    if (n->x->starting) {
+        buf_init(&r.found, KNOWN_MAX);
+        end_recall(&r, store_scan_notes(store, &range, recall_one, &r));
+    } else {
+        (void)store_fetch_notes(store, &range, fetched, n, &n->fetch); /* or at the next call */
+    }
+}
+
 bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path)
 {
-    char first[LIST_NOTES_KEY], last[LIST_NOTES_KEY];
-    struct recall r = {.notes = n};
-    int error;
+    const bool are_current = n->is_read && n->news == x->node.list_news;
+    char prefix[LIST_NOTES_KEY];
 
-    if ((n->is_read && n->news == x->node.list_news) || n->commit ||
-        !put_digest(slice_str(path), first))
-        return false;
-    snprintf(last, sizeof(last), "%.*sz", HALF, first);
-    buf_init(&r.found, KNOWN_MAX);
-    error =
-        store_scan_notes(mta_store(x->mta),
-                         &(struct store_note_range){
-                             .topic = TOPIC, .first = slice_str(first), .last = slice_str(last)},
-                         recall_one, &r);
-    n->is_read = !error || error == X4_ENOTFOUND;
-    n->news = x->node.list_news;
-    buf_free(n->is_read ? &n->known : &r.found);
-    if (n->is_read)
-        n->known = r.found;
+    n->x = x;
+    if (!are_current && !n->commit && !n->fetch && put_digest(slice_str(path), prefix))
+        read_notes(n, prefix);
     return n->recalled != NULL;
 }
 
@@ -200,6 +230,7 @@ void list_notes_free(struct list_notes *n)
 {
     if (n->commit)
         n->commit->notes = NULL;
+    store_cancel_note_fetch(&n->fetch);
     tls_bundle_free(&n->recalled);
     buf_free(&n->known);
 }

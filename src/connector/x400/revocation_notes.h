@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/buf.h"
+#include "store/note_fetch.h"
 #include "tls/certificate.h"
 
 struct x400;
@@ -16,6 +17,8 @@ enum {
 /* Of one file. Begins as all zeros. */
 struct list_notes {
     struct tls_bundle *recalled; /* for the next trial, or NULL */
+    struct x400 *x;
+    struct store_note_fetch *fetch; /* in hand, or NULL */
     bool is_read;
     unsigned news;              /* x400_node.list_news when they were read */
     struct buf known;           /* the keys of those that were read or written */
@@ -24,7 +27,8 @@ struct list_notes {
     struct list_commit *commit; /* in progress, or NULL */
 };
 
-/* Reads them if they may have changed. True: there is something new in recalled. */
+/* True: there is something new in recalled. If they may have changed they are fetched, and the
+ * files looked at again afterwards; at the start they are read at once. */
 bool list_notes_recall(struct x400 *x, struct list_notes *n, const char *path);
 /* A trial has taken recalled into account. */
 void list_notes_tried(struct list_notes *n);

@@ -23,6 +23,7 @@ struct x400_slot {
     bool last_try;
     struct x400_caller caller;
     uint8_t token[TLS_DIGEST];
+    struct mta_survey_wait survey;
 };
 
 static void call_ended(void *ctx, int result)
@@ -54,6 +55,17 @@ static void answered(void *ctx, int result)
     link_wake(&s->a->line);
 }
 
+/* Without the survey the bind goes on: a resumption looks for namesakes again. */
+static void surveyed(void *ctx, int result)
+{
+    struct x400_slot *s = ctx;
+
+    (void)result;
+    link_wake(&s->a->line);
+}
+
+/* The survey runs beside the commit. It shows whether the peer has used this connection identifier
+ * at another node (x400_recover_opened()). */
 static void ask(struct x400_slot *s)
 {
     const struct x400_connector *c = s->a->connector;
@@ -74,6 +86,8 @@ static void ask(struct x400_slot *s)
     if (s->caller.token)
         x400_claim_token(txn, c->x->mta, s->token);
     store_commit(&txn, answered, s);
+    if (c->profile.resumes && !mta_survey_is_awaited(&s->survey))
+        mta_in_survey_kept(c->x->mta, &s->survey);
 }
 
 void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
@@ -86,6 +100,7 @@ void x400_slot_ask(struct x400_assoc *a, const struct x400_caller *caller)
     }
     a->slot = s;
     s->a = a;
+    s->survey = (struct mta_survey_wait){.done = surveyed, .ctx = s};
     s->since = x400_now(a->x);
     s->id = store_new_id(mta_store(a->x->mta));
     s->caller.kind = caller->kind;
@@ -108,6 +123,7 @@ void x400_slot_release(struct x400_assoc *a)
     if (!s)
         return;
     a->slot = NULL;
+    mta_survey_cancel(&s->survey);
     if (s->result == X4_OK)
         end_call(a->x, s->id);
     if (s->step == SLOT_ASKED)
@@ -138,7 +154,7 @@ void x400_slot_poll(struct x400_assoc *a)
     } else if (s->step == SLOT_ANSWERED && s->result == X4_EBUSY &&
                (s->tries == 1 || !s->last_try)) {
         ask_again_later(s);
-    } else if (s->step == SLOT_ANSWERED) {
+    } else if (s->step == SLOT_ANSWERED && (s->result || !mta_survey_is_awaited(&s->survey))) {
         s->step = SLOT_DONE;
         x400_answer_bind(a, &s->caller, s->result);
         link_wake(&a->line);

@@ -51,7 +51,7 @@ static int bar_reflection(struct x400 *x, const struct tls_bundle *own, struct s
 {
     uint8_t digest[TLS_DIGEST];
 
-    return tls_signed_digest(own, der, digest) ? x400_spend_token(&x->replay, x->mta, digest)
+    return tls_signed_digest(own, der, digest) ? x400_spend_own_token(&x->replay, x->mta, digest)
                                                : X4_ENOMEM;
 }
 
@@ -253,11 +253,6 @@ bool x400_strong_verify(struct x400 *x, const struct x400_profile *p, const stru
     proof->signer = t.signer;
     arena_free(&t.arena);
     return passed;
-}
-
-bool x400_strong_spend(struct x400 *x, struct x400_proof *proof)
-{
-    return x400_strong_spent(proof, x400_spend_token(&x->replay, x->mta, proof->digest));
 }
 
 bool x400_strong_spent(struct x400_proof *proof, int error)

@@ -27,11 +27,10 @@ int x400_strong_sign(struct x400 *x, const struct x400_profile *p, bool with_cer
 struct x400_failure x400_failure_to_bind(const struct x400_profile *p, int error);
 
 /* Has the connector's peer signed this bind, for us and now? That counts only after
- * x400_strong_spend(), which fails for a token that was used before. */
+ * x400_spend_token(), which fails for a token that was used before. */
 bool x400_strong_verify(struct x400 *x, const struct x400_profile *p, const struct p1_bind *bind,
                         struct x400_proof *proof);
-bool x400_strong_spend(struct x400 *x, struct x400_proof *proof);
-/* Its second half, also for the result of x400_claim_token(). */
+/* Completes the proof with the result of that, or of x400_claim_token(). False: it fails. */
 bool x400_strong_spent(struct x400_proof *proof, int error);
 /* Borrows the text. */
 struct x400_failure x400_failure_of_proof(const struct x400_proof *proof);

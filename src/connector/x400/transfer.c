@@ -99,7 +99,8 @@ void x400_send_next(struct x400_assoc *a)
     int others = 0;
 
     if (!a->connector || a->connector->removed || !a->connector->profile.enabled ||
-        !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)))
+        !x400_sendable(a->connector) || (a->initiator && x400_off_hours(a->connector)) ||
+        x400_await_bookmarks(a->connector))
         return;
     while (x400_assoc_can_send(a) && x400_trust_holds(a) && !x400_peer_comes_first(a) &&
            others < OTHERS_AT_ONCE && (item = take(a, &in_turn)) != NULL) {

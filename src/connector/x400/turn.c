@@ -76,9 +76,9 @@ void x400_pass_turn(struct x400_assoc *a)
         return;
     if (!a->initiator && (a->connector->queue->coming || x400_queue_awaited_until(a) != INT64_MAX))
         return; /* keep it: messages for the peer are about to enter the queue */
-    if (a->connector->queue->offers.clearing && own_priority(a) != INT64_MAX &&
-        !x400_peer_comes_first(a))
-        return; /* our next message only waits for a commit */
+    if ((a->connector->queue->offers.clearing || x400_await_bookmarks(a->connector)) &&
+        own_priority(a) != INT64_MAX && !x400_peer_comes_first(a))
+        return; /* our next message only waits for the store */
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)
         return;
     a->peer_wants_turn = false;

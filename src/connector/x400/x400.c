@@ -2,6 +2,7 @@
 /* Creates, changes and removes stacks and connectors as the directory says, and shuts them down. */
 #include "connector/x400/internal.h"
 #include "connector/x400/next_hop.h"
+#include "connector/x400/replay.h"
 
 #include "base/error.h"
 #include "mta/former_holder.h"
@@ -209,8 +210,7 @@ static void connector_free(struct x400_connector *c)
     list_remove(&c->link);
     x400_breaks_free(c);
     json_decref(c->failure);
-    json_decref(c->pause.json);
-    free(c->pause.former);
+    x400_pause_free(&c->pause);
     json_decref(c->collect.failure);
     free(c->dn);
     free(c);
@@ -380,6 +380,7 @@ void x400_configure(struct x400 *x)
     const bool at_start = !before;
     struct following f = {.x = x, .before = before, .all = at_start};
 
+    x->starting = at_start;
     x->followed = directory_ref(mta_directory(x->mta));
     if (before) {
         directory_diff(before, x->followed, follow_change, &f);
@@ -395,8 +396,9 @@ void x400_configure(struct x400 *x)
         x400_trust_configure(x);
     if (x->node.shared) {
         x400_sources_look(x);
-        x->node.pauses_stale = true;
+        x400_doubt_pauses(x);
     }
+    x->starting = false;
 }
 
 /* ---- steering -------------------------------------------------------------------------------- */
@@ -525,8 +527,10 @@ void x400_free(struct x400 **handle)
         x->io->ops->timer_free(&x->room_timer);
     x400_trust_free(x);
     x400_node_free(x);
+    x400_blocks_free(&x->blocks);
     guard_free(&x->guard);
-    free(x->replay);
+    x400_replay_free(&x->replay);
+    store_cancel_note_fetch(&x->bookmarks.fetch);
     if (x->followed)
         directory_unref(&x->followed);
     free(x->ahead.octets);

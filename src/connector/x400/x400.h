@@ -84,7 +84,8 @@ int x400_collect_now(struct x400 *x, const char *dn);
 /* pause: a Pause of the API, borrowed; NULL resumes. It takes effect when it is durable, and then
  * done is called. X4_ENOTFOUND, X4_ENOMEM: it is not. */
 int x400_pause(struct x400 *x, const char *dn, json_t *pause, struct mta_done done);
-/* Reads the pauses from the store, after the first x400_configure(). */
+/* Reads the pauses from the store, after the first x400_configure() and before the event loop runs.
+ */
 int x400_load_pauses(struct x400 *x);
 
 typedef void x400_answer_fn(void *ctx, json_t *result);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What peers see of three nodes over one store: limits, outages, draining. */
+#include "store/fetch.h"
 #include "trio.h"
 
 #include "base/error.h"
@@ -211,8 +212,10 @@ static void no_last_octet_without_a_lease(void **state)
     run_for_octets(t, 500 * 1000);
     sim_set_time(t->net, sim_time(t->net) + STORE_LEASE_MS);
     /* LONDON reads, but its commits do not end */
-    while (store_dispatch(t->paris.store) || store_complete(t->node[0].store) || sim_step(t->net))
-        ;
+    do {
+        store_run_fetches(t->node[0].store);
+    } while (store_complete(t->node[0].store) || store_dispatch(t->paris.store) ||
+             sim_step(t->net));
     assert_true(sim_octets(t->net) > book.octets - LIMIT_CHUNK);
     assert_int_equal(site_messages(&t->paris), 0);
     trio_advance(t, 200);

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "memory_store/shared.h"
 #include "mta/internal.h"
+#include "store/fetch.h"
 
 #include <setjmp.h>
 #include <stdio.h>
@@ -21,6 +22,8 @@ struct transfer {
     struct mta_in *in;
     uint32_t sent, confirmed;
     int result;
+    bool fetched;
+    int fetch_result;
 };
 
 static struct transfer transfer_of(struct bench *b, size_t len)
@@ -69,10 +72,40 @@ static void secured(void *ctx, uint32_t checkpoint, int result)
         t->confirmed = checkpoint;
 }
 
+static void note_result(void *ctx, int result)
+{
+    struct transfer *t = ctx;
+
+    t->fetched = true;
+    t->fetch_result = result;
+}
+
+/* Commits that are under way stay so. */
+static int await_fetch(struct transfer *t)
+{
+    for (t->fetched = false; !t->fetched;) {
+        assert_int_not_equal(store_fetches_in_hand(t->b->store), 0);
+        store_run_fetches(t->b->store);
+        store_complete(t->b->store);
+    }
+    return t->fetch_result;
+}
+
+static int survey(struct transfer *t)
+{
+    struct mta_survey_wait wait = {.done = note_result, .ctx = t};
+
+    mta_in_survey_kept(t->b->mta, &wait);
+    return await_fetch(t);
+}
+
 static struct mta_in_keeping called(struct transfer *t, const char *name)
 {
-    return (struct mta_in_keeping){
-        .key = {slice_str(name), SLICE_LIT("1")}, .window = WINDOW, .secured = secured, .ctx = t};
+    return (struct mta_in_keeping){.key = {slice_str(name), SLICE_LIT("1")},
+                                   .window = WINDOW,
+                                   .secured = secured,
+                                   .resumed = note_result,
+                                   .ctx = t};
 }
 
 static void start(struct transfer *t, const char *name)
@@ -98,6 +131,8 @@ static int resume_over(struct transfer *t, const char *connector, const char *ol
     t->in = bench_begin(t->b, connector, SLICE_LIT(""));
     t->sent = checkpoint;
     error = mta_in_resume(t->in, &key, checkpoint, &how);
+    if (!error)
+        error = await_fetch(t);
     if (error)
         mta_in_drop(&t->in);
     else
@@ -496,21 +531,85 @@ static void one_that_ends_is_no_namesake_of_its_continuation(void **state)
     mta_in_put(t.in, slice_from(t.apdu, t.sent * t.step));
     bench_end(first, &t.in);
     t.b = second;
-    assert_int_equal(mta_in_read_kept(second->mta), X4_OK);
+    assert_int_equal(survey(&t), X4_OK);
     assert_int_equal(resume(&t, "a", WINDOW / 2), X4_OK);
     break_after(&t, WINDOW);
     t.b = first;
-    assert_int_equal(mta_in_read_kept(first->mta), X4_OK);
+    assert_int_equal(survey(&t), X4_OK);
     assert_int_equal(resume(&t, "a", WINDOW), X4_EBUSY);
     memory_set_faults(db, store_epoch(first->store), 0);
     bench_settle(first);
-    assert_int_equal(mta_in_read_kept(first->mta), X4_OK);
+    assert_int_equal(survey(&t), X4_OK);
     assert_int_equal(resume(&t, "a", WINDOW), X4_OK);
     mta_in_drop(&t.in);
     bench_settle(first);
     bench_free(&first);
     bench_free(&second);
     memory_database_free(&db);
+}
+
+/* Hands the fetch over, and no more. */
+static void begin_to_resume(struct transfer *t, const char *name, uint32_t checkpoint)
+{
+    const struct mta_in_key key = called(t, "a").key;
+    const struct mta_in_keeping how = called(t, name);
+
+    t->in = bench_begin(t->b, TO_PARIS, SLICE_LIT(""));
+    t->sent = checkpoint;
+    t->fetched = false;
+    assert_int_equal(mta_in_resume(t->in, &key, checkpoint, &how), X4_OK);
+}
+
+static void of_resumptions_that_are_fetched_together_the_first_living_one_goes_on(void **state)
+{
+    struct transfer gone = long_transfer(*state), first = gone, second = gone;
+
+    start(&gone, "a");
+    break_after(&gone, 5);
+    begin_to_resume(&gone, "b", 5);
+    begin_to_resume(&first, "c", 5);
+    begin_to_resume(&second, "d", 5);
+    mta_in_suspend(&gone.in);
+    assert_int_equal(await_fetch(&second), X4_EBUSY);
+    mta_in_drop(&second.in);
+    assert_false(gone.fetched);
+    assert_int_equal(first.fetch_result, X4_OK);
+    assert_int_equal(finish(&first), X4_OK);
+}
+
+static void one_that_ends_during_the_fetch_is_not_taken_up(void **state)
+{
+    struct transfer old = long_transfer(*state), again = old;
+
+    start(&old, "a");
+    send_until(&old, WINDOW / 2);
+    bench_settle(old.b);
+    begin_to_resume(&again, "b", WINDOW / 2);
+    send_rest(&old);
+    bench_settle(old.b);
+    assert_int_equal(old.b->result, X4_OK);
+    assert_int_equal(again.fetch_result, X4_EBUSY);
+    mta_in_drop(&again.in);
+    assert_int_equal(resume(&again, "a", WINDOW / 2), X4_EEXIST);
+}
+
+static void what_is_repeated_is_neither_confirmed_nor_piled_up_before_it_is_compared(void **state)
+{
+    struct transfer t = transfer_of(*state, (size_t)STEPS * LIMIT_CHUNK);
+
+    t.step = LIMIT_CHUNK;
+    start(&t, "a");
+    break_after(&t, STEPS);
+    assert_int_equal(resume(&t, "a", 1), X4_OK);
+    bench_settle(t.b);
+    t.confirmed = 0;
+    send_until(&t, STEPS);
+    assert_true(mta_in_congested(t.in));
+    assert_int_equal(store_in_hand(t.b->store), 0);
+    bench_settle(t.b);
+    assert_int_equal(t.confirmed, STEPS);
+    assert_false(mta_in_congested(t.in));
+    assert_int_equal(finish(&t), X4_OK);
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
@@ -528,6 +627,9 @@ int main(void)
         CASE(completed_one_is_remembered),
         CASE(unsaved_one_is_not_taken_for_its_completed_namesake),
         CASE(digest_is_made_in_portions),
+        CASE(of_resumptions_that_are_fetched_together_the_first_living_one_goes_on),
+        CASE(one_that_ends_during_the_fetch_is_not_taken_up),
+        CASE(what_is_repeated_is_neither_confirmed_nor_piled_up_before_it_is_compared),
         CASE(what_we_never_had_is_refused),
         CASE(changed_octet_is_refused),
         CASE(going_on_at_another_place_is_refused),

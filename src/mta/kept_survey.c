@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Fetches the partials of a shared store, so that the list of kept receptions has those of the
+ * other nodes too. One fetch serves all who were waiting when it began. */
+#include "mta/internal.h"
+
+#include "base/error.h"
+#include "store/fetch.h"
+
+#include <stdlib.h>
+
+enum { SURVEY_MEMORY = 256 * 1024 * 1024 };
+
+struct mta_survey {
+    struct mta *mta; /* NULL: it is gone, and the fetch in hand frees this */
+    struct store_fetch fetch;
+    bool in_hand;
+    bool outdated;
+    struct list served, waiting; /* by the fetch in hand, and for the next one */
+    /* The reading thread's: */
+    struct arena states;
+    struct buf partials; /* an array of struct store_partial */
+    bool lacks_memory;
+};
+
+static bool keep_partial(void *ctx, const struct store_partial *partial)
+{
+    struct mta_survey *s = ctx;
+    const struct store_partial kept = {.object_id = partial->object_id,
+                                       .chunks = partial->chunks,
+                                       .state = arena_dup(&s->states, partial->state)};
+
+    buf_append(&s->partials, &kept, sizeof(kept));
+    s->lacks_memory = s->partials.error || kept.state.len != partial->state.len;
+    return !s->lacks_memory;
+}
+
+static int read_partials(struct store *reader, void *ctx)
+{
+    struct mta_survey *s = ctx;
+    const int error = store_scan_partials(reader, keep_partial, s);
+
+    return s->lacks_memory ? X4_ENOMEM : error;
+}
+
+static struct mta_survey_wait *first_of(const struct list *waits)
+{
+    return list_empty(waits) ? NULL : LIST_ITEM(waits->next, struct mta_survey_wait, link);
+}
+
+static void begin(struct mta_survey *s)
+{
+    struct mta_survey_wait *wait;
+
+    while ((wait = first_of(&s->waiting)) != NULL) {
+        list_remove(&wait->link);
+        list_push_back(&s->served, &wait->link);
+    }
+    arena_init(&s->states, SURVEY_MEMORY);
+    buf_init(&s->partials, SURVEY_MEMORY);
+    s->in_hand = true;
+    s->outdated = s->lacks_memory = false;
+    mta_kept_begin_survey(s->mta);
+    store_fetch(s->mta->store, &s->fetch);
+}
+
+static void tell_served(struct mta_survey *s, int result)
+{
+    struct mta_survey_wait *wait;
+
+    result = result == X4_ESTATE ? X4_EBUSY : mta_read_result(s->mta, result);
+    while ((wait = first_of(&s->served)) != NULL) {
+        mta_survey_cancel(wait);
+        wait->done(wait->ctx, result);
+    }
+}
+
+static void fetched(void *ctx, int result)
+{
+    struct mta_survey *s = ctx;
+    const bool repeats = s->outdated && !result;
+
+    if (s->mta && !result && !repeats)
+        result = mta_kept_end_survey(s->mta, (const void *)s->partials.p,
+                                     s->partials.len / sizeof(struct store_partial));
+    arena_free(&s->states);
+    buf_free(&s->partials);
+    if (!s->mta) {
+        free(s);
+        return;
+    }
+    if (!repeats)
+        tell_served(s, result);
+    s->in_hand = false;
+    if (repeats || !list_empty(&s->waiting))
+        begin(s);
+}
+
+void mta_in_survey_kept(struct mta *mta, struct mta_survey_wait *wait)
+{
+    if (wait)
+        list_push_back(&mta->survey->waiting, &wait->link);
+    if (!mta->survey->in_hand)
+        begin(mta->survey);
+}
+
+bool mta_survey_is_awaited(const struct mta_survey_wait *wait)
+{
+    return wait->link.next != NULL;
+}
+
+void mta_survey_cancel(struct mta_survey_wait *wait)
+{
+    if (mta_survey_is_awaited(wait))
+        list_remove(&wait->link);
+    wait->link = (struct list){NULL, NULL};
+}
+
+void mta_survey_repeat(struct mta_survey *survey)
+{
+    survey->outdated = true;
+}
+
+struct mta_survey *mta_survey_new(struct mta *mta)
+{
+    struct mta_survey *s = malloc(sizeof(*s));
+
+    if (!s)
+        return NULL;
+    *s = (struct mta_survey){
+        .mta = mta,
+        .fetch = {.lane = STORE_FETCH_MAIL, .read = read_partials, .done = fetched, .ctx = s},
+    };
+    list_init(&s->served);
+    list_init(&s->waiting);
+    return s;
+}
+
+void mta_survey_free(struct mta_survey **survey)
+{
+    if (*survey && (*survey)->in_hand)
+        (*survey)->mta = NULL;
+    else
+        free(*survey);
+    *survey = NULL;
+}

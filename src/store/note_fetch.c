@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "store/note_fetch.h"
+
+#include "base/buf.h"
+#include "base/error.h"
+#include "store/fetch.h"
+
+#include <stdlib.h>
+
+enum { NOTES_MEMORY = 1024 * 1024 * 1024 };
+
+struct store_note_fetch {
+    struct store_fetch fetch;
+    store_note_fetch_fn *done;
+    void *ctx;
+    struct store_note_fetch **handle; /* NULL: it is cancelled */
+    /* The reading thread's while the fetch is in hand: */
+    struct store_note_range range;
+    struct arena texts;
+    struct buf notes; /* an array of struct store_note */
+    bool lacks_memory;
+};
+
+static struct slice copy(struct store_note_fetch *f, struct slice text)
+{
+    const struct slice kept = text.len ? arena_dup(&f->texts, text) : SLICE_LIT("");
+
+    f->lacks_memory |= !slice_present(kept);
+    return slice_present(text) ? kept : SLICE_NONE;
+}
+
+static bool keep_note(void *ctx, const struct store_note *note)
+{
+    struct store_note_fetch *f = ctx;
+    const struct store_note kept = {f->range.topic, copy(f, note->key), note->until_ms,
+                                    copy(f, note->json)};
+
+    buf_append(&f->notes, &kept, sizeof(kept));
+    f->lacks_memory |= f->notes.error != X4_OK;
+    return !f->lacks_memory;
+}
+
+static int read_notes(struct store *reader, void *ctx)
+{
+    struct store_note_fetch *f = ctx;
+    const int error = store_scan_notes(reader, &f->range, keep_note, f);
+
+    if (f->lacks_memory)
+        return X4_ENOMEM;
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static void fetch_free(struct store_note_fetch *f)
+{
+    arena_free(&f->texts);
+    buf_free(&f->notes);
+    free(f);
+}
+
+static void hand_over(void *ctx, int result)
+{
+    struct store_note_fetch *f = ctx;
+    const struct store_notes notes = {(const void *)f->notes.p,
+                                      result ? 0 : f->notes.len / sizeof(struct store_note)};
+
+    if (f->handle) {
+        *f->handle = NULL;
+        f->done(f->ctx, result, notes);
+    }
+    fetch_free(f);
+}
+
+int store_fetch_notes(struct store *store, const struct store_note_range *range,
+                      store_note_fetch_fn *done, void *ctx, struct store_note_fetch **handle)
+{
+    struct store_note_fetch *f = malloc(sizeof(*f));
+
+    if (!f)
+        return X4_ENOMEM;
+    *f = (struct store_note_fetch){
+        .fetch = {.lane = STORE_FETCH_MAIL, .read = read_notes, .done = hand_over, .ctx = f},
+        .done = done,
+        .ctx = ctx,
+        .handle = handle,
+    };
+    arena_init(&f->texts, NOTES_MEMORY);
+    buf_init(&f->notes, NOTES_MEMORY);
+    f->range.topic = copy(f, range->topic);
+    f->range.first = copy(f, range->first);
+    f->range.last = copy(f, range->last);
+    f->range.backward = range->backward;
+    if (f->lacks_memory) {
+        fetch_free(f);
+        return X4_ENOMEM;
+    }
+    *handle = f;
+    store_fetch(store, &f->fetch);
+    return X4_OK;
+}
+
+void store_cancel_note_fetch(struct store_note_fetch **handle)
+{
+    if (*handle)
+        (*handle)->handle = NULL;
+    *handle = NULL;
+}
