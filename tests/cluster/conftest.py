@@ -22,10 +22,16 @@ def form(request):
         assert not [figure.tell(values) for figure, values in figures if not figure.holds(values)]
 
 
+def has_database(item):
+    return {'template', 'either'} & set(item.fixturenames)
+
+
 def pytest_collection_modifyitems(items):
-    for item in items:
-        if {'template', 'either'} & set(item.fixturenames):
-            item.add_marker(pytest.mark.needs('postgresql'))
+    for item in filter(has_database, items):
+        item.add_marker(pytest.mark.needs('postgresql'))
+    if Form.distance_ms:  # the others have no database, or take too long to run twice
+        items[:] = [item for item in items if has_database(item)
+                    and 'passive' not in item.name and item.path.name != 'test_patroni.py']
 
 
 def pytest_terminal_summary(terminalreporter):

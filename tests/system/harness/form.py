@@ -22,6 +22,7 @@ class Figure(collections.namedtuple('Figure', 'what bound worst')):
 
 class Form:
     full = os.environ.get('X400D_FULL') == '1'
+    distance_ms = int(os.environ.get('X400D_FAR', '0'))  # the round trip to the database
 
     def __init__(self):
         self.figures = collections.defaultdict(list)

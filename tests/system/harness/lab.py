@@ -294,7 +294,12 @@ class Active(Lab):
 
     def with_store(self, template, prefix=()):
         self.template = template
-        self.database = self.server('db1', prefix)
+        return self.with_database(self.server('db1', prefix))
+
+    def with_database(self, database):
+        self.database = database
+        if self.form.distance_ms:
+            self.network.move_away(['db1', 'db2'], self.form.distance_ms)
         self.passfile = self.directory / 'pgpass'
         self.passfile.touch(0o600)
         self.set_password(postgresql.PASSWORD)

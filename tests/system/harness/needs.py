@@ -52,6 +52,7 @@ NEEDS = {
     'pacemaker': Need('Pacemaker', lambda: installed('corosync', 'pacemakerd', 'crm_mon', 'crm', 'modprobe',
                                                      'mkfs.ext4', 'losetup', 'fuser')),
     'keepalived': Need('keepalived', lambda: installed('keepalived')),
+    'patroni': Need('Patroni and etcd', lambda: installed('patroni', 'etcd')),
     'systemd': Need('systemd and logrotate', lambda: installed('systemd-analyze', 'logrotate')),
     'libsystemd': Need('a build with libsystemd', lambda: b'libsystemd.so' in X400D.read_bytes()),
     'man': Need('man', lambda: installed('man')),

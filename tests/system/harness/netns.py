@@ -6,6 +6,9 @@ import itertools
 import os
 import socket
 import subprocess
+import sys
+
+from . import line
 
 _count = itertools.count()
 _libc = ctypes.CDLL(None, use_errno=True)
@@ -29,6 +32,7 @@ class Network:
         self.prefix = f'x4-{os.getpid()}-{next(_count)}'
         self.hosts = hosts
         self.made = []
+        self.relay = None
         try:
             self.build(hosts)
         except BaseException:
@@ -63,7 +67,29 @@ class Network:
             ip('-n', self.namespace(host), 'link', 'set', 'eth0', 'up')
             ip('-n', self.namespace(host), 'addr', 'add', f'{address}/24', 'dev', 'eth0')
 
+    def move_away(self, hosts, round_trip_ms):
+        """These hosts get a switch of their own, at the far end of a line with that round trip."""
+        switch = self.namespace('switch')
+        ip('-n', switch, 'link', 'add', 'br1', 'up', 'type', 'bridge', 'forward_delay', '0', 'stp_state', '0')
+        for host in hosts:
+            ip('-n', switch, 'link', 'set', f'v-{host}', 'master', 'br1')
+        for bridge in 'br0', 'br1':
+            ip('-n', switch, 'link', 'add', f'{bridge}-port', 'type', 'veth',
+               'peer', 'name', f'{bridge}-line')
+            ip('-n', switch, 'link', 'set', f'{bridge}-port', 'master', bridge, 'up')
+            ip('-n', switch, 'link', 'set', f'{bridge}-line', 'up')
+            with self.inside('switch'):
+                line.plain(f'{bridge}-port')
+        self.relay = subprocess.Popen(
+            [*self.on('switch'), sys.executable, line.__file__, 'br0-line', 'br1-line',
+             '--delay', str(round_trip_ms / 2), '--rate', '1000000'], stdout=subprocess.PIPE)
+        assert self.relay.stdout.readline() == b'ready\n'
+
     def close(self):
+        if self.relay:
+            self.relay.terminate()
+            self.relay.communicate()
+            self.relay = None
         for namespace in reversed(self.made):
             subprocess.run(['ip', 'netns', 'del', namespace], capture_output=True, check=False)
         self.made = []
