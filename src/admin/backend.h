@@ -140,6 +140,7 @@ struct admin_difference {
     json_t *changes;   /* the part that was read last; NULL at the end */
     int64_t next, end; /* the backend's */
 };
+typedef void admin_difference_fn(void *ctx, int error, const char *why);
 
 struct admin_change {
     struct directory *before, *after;
@@ -213,8 +214,10 @@ struct admin_backend {
      * that would be left without a way. X4_EBUSY when before is no longer in force. What is needed
      * beyond the call is to be referenced; prepared is taken over. */
     void (*change)(void *ctx, const struct admin_change *change, struct admin_reply *reply);
-    /* Replaces difference->changes by the next part. An error comes with text. May be NULL. */
-    int (*difference)(void *ctx, struct admin_difference *difference, char *text, size_t size);
+    /* Replaces difference->changes by the next part, and calls done, inside the call or later.
+     * Until then the difference is the backend's. May be NULL. */
+    void (*difference)(void *ctx, struct admin_difference *difference, admin_difference_fn *done,
+                       void *done_ctx);
 
     /* A list of objects with CONNECTOR_COLUMNS (api/lists.h); dn NULL: all, else one object. */
     void (*connectors)(void *ctx, const char *dn, struct admin_reply *reply);

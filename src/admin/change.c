@@ -7,6 +7,7 @@
 #include "conf/history.h"
 #include "text/utf8.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { COMMENT_MAX = 500 }; /* characters */
@@ -230,8 +231,7 @@ void admin_apply(struct request *request)
     start_change(request, NULL, NULL);
 }
 
-/* ---- a revert: the loop reads the revision part by part, the thread makes a document of it ----
- */
+/* ---- a revert: the backend reads the revision in parts, the thread makes a document of them -- */
 
 static int apply_document(const struct directory *from, const char *dn, const json_t *json,
                           struct directory **out, struct conf_errors *errors)
@@ -251,20 +251,32 @@ static void revert_part(void *ctx)
                                        json_object_get(p->json, "objects"), p->change.not_reverted);
 }
 
-static void read_part(void *ctx)
+static void read_part(void *ctx);
+
+static void part_read(void *ctx, int error, const char *why)
 {
     struct proposal *p = ctx;
     struct admin *admin = p->request->reply.admin;
 
-    if (!p->result && !admin->stopping)
-        p->result = admin->params.backend->difference(admin->params.backend_ctx, &p->reverted,
-                                                      p->why, sizeof(p->why));
-    if (p->result || admin->stopping)
+    p->result = error;
+    snprintf(p->why, sizeof(p->why), "%s", why);
+    if (error || admin->stopping)
         hand_over(p);
     else if (p->reverted.changes)
         aside_do(admin->aside, revert_part, read_part, p);
     else
         aside_do(admin->aside, work_out_change, hand_over, p);
+}
+
+static void read_part(void *ctx)
+{
+    struct proposal *p = ctx;
+    const struct admin *admin = p->request->reply.admin;
+
+    if (p->result || admin->stopping)
+        hand_over(p);
+    else
+        admin->params.backend->difference(admin->params.backend_ctx, &p->reverted, part_read, p);
 }
 
 void admin_revert(struct request *request)

@@ -2,9 +2,13 @@
 /* Accounts, as x400-admin needs them to sign people in. What changes in daily use is in notes of
  * the store: they follow a cluster as the directory does, but make no revisions. */
 #include "base/error.h"
+#include "base/json.h"
+#include "control/fetch.h"
 #include "control/internal.h"
 
-enum { NOTE_MAX = 1024 };
+#include <stdlib.h>
+
+enum { NOTE_MAX = 1024, ACCOUNTS_AT_ONCE = 64 };
 
 static bool is_preferences(json_t *object)
 {
@@ -34,33 +38,46 @@ static const struct note_kind {
     {NULL, NULL, NULL},
 };
 
+struct listing {
+    struct store_fetch fetch;
+    struct admin_reply *reply;
+    struct directory *directory;
+    json_t *notes; /* {DN: {topic: value}} */
+    const struct conf_object *last;
+    bool begun, any;
+};
+
 static bool take_note(void *ctx, const struct store_note *note)
 {
-    *(json_t **)ctx = json_loadb((const char *)note->json.p, note->json.len, JSON_DECODE_ANY, NULL);
-    return false;
+    const struct listing *l = ctx;
+    const char *dn = (const char *)note->key.p;
+    json_t *value = x4_json_parse(note->json);
+
+    if (!json_object_getn(l->notes, dn, note->key.len))
+        json_object_setn_new(l->notes, dn, note->key.len, json_object());
+    json_object_setn_new(json_object_getn(l->notes, dn, note->key.len), (const char *)note->topic.p,
+                         note->topic.len, value);
+    return true;
 }
 
-static void add_notes(struct control *c, const char *dn, json_t *account)
+static int read_notes(struct store *reader, void *ctx)
 {
-    for (const struct note_kind *k = kinds; k->name; k++) {
-        const struct store_note_range range = {
-            .topic = slice_str(k->name), .first = slice_str(dn), .last = slice_str(dn)};
-        json_t *value = NULL;
+    int error = X4_OK;
 
-        /* A store that fails must not lock out those who come to look at it. */
-        (void)store_scan_notes(control_store(c), &range, take_note, (void *)&value);
-        if (value)
-            json_object_set_new(account, k->name, value);
-    }
+    for (const struct note_kind *k = kinds; k->name && !control_is_unanswered(error); k++)
+        error = store_scan_notes(reader, &(struct store_note_range){.topic = slice_str(k->name)},
+                                 take_note, ctx);
+    return error;
 }
 
-static json_t *account_json(struct control *c, const struct conf_object *o)
+static json_t *account_json(const struct listing *l, const struct conf_object *o)
 {
     json_t *account = json_deep_copy(o->json);
     json_t *defaults = conf_class_defaults(o->class_);
+    json_t *notes = json_object_get(l->notes, o->dn);
 
-    add_notes(c, o->dn, account);
-    if (json_object_update_missing(account, defaults) ||
+    if ((notes && json_object_update(account, notes)) ||
+        json_object_update_missing(account, defaults) ||
         json_object_set_new(account, "account", json_string(o->dn)) ||
         json_object_set_new(account, "name", json_string(conf_dn_leaf(o->dn)))) {
         json_decref(account);
@@ -70,10 +87,57 @@ static json_t *account_json(struct control *c, const struct conf_object *o)
     return account;
 }
 
+static bool print_accounts(void *ctx, struct buf *out)
+{
+    struct listing *l = ctx;
+
+    buf_text(out, l->begun ? " " : "[");
+    l->begun = true;
+    for (int i = 0; i < ACCOUNTS_AT_ONCE; i++) {
+        l->last = directory_next(l->directory, CONF_ACCOUNT, l->last);
+        if (!l->last) {
+            buf_u8(out, ']');
+            return false;
+        }
+        control_print(account_json(l, l->last), &l->any, out);
+    }
+    return true;
+}
+
+static void listing_free(void *ctx)
+{
+    struct listing *l = ctx;
+
+    directory_unref(&l->directory);
+    json_decref(l->notes);
+    free(l);
+}
+
+/* A store that fails must not lock out those who come to look at it. So this is not a
+ * control_fetch(), which would end the request. */
+static void answer(void *ctx, int result)
+{
+    struct listing *l = ctx;
+
+    (void)result;
+    admin_reply_pieces(l->reply,
+                       &(struct admin_pieces){"application/json", print_accounts, listing_free, l});
+}
+
 void control_accounts(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
+    struct listing *l = malloc(sizeof(*l));
+
     (void)query;
-    control_list_objects(ctx, CONF_ACCOUNT, account_json, reply);
+    if (!l) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *l = (struct listing){.fetch = {STORE_FETCH_ADMIN, read_notes, answer, l},
+                          .reply = reply,
+                          .directory = directory_ref(mta_directory(control_mta(ctx))),
+                          .notes = json_object()};
+    store_fetch(control_store(ctx), &l->fetch);
 }
 
 /* False after an error reply. */

@@ -5,9 +5,12 @@
 #include "control/attention.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "conf/console.h"
 #include "control/internal.h"
+#include "control/usage.h"
 #include "mta/home.h"
+#include "store/fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -33,6 +36,9 @@ struct matter {
     int64_t since_ms, solved_ms;
     int64_t forget_at; /* monotonic; unless it is found again */
     json_t *note;      /* {id, owner, comment}, or NULL */
+    /* Of several nodes: the look since which its note is still to be read; or 0. */
+    unsigned unread_since;
+    bool untold; /* it is logged as new, unless it has a note */
     char id[];
 };
 
@@ -43,6 +49,7 @@ struct attention {
     struct arena arenas[2]; /* texts of the last look, and of the next one */
     json_t *consoles;       /* their observations, each with a monotonic "until" */
     unsigned looks;
+    struct list fetches; /* of notes */
     size_t count;
     struct matter *by_id[MATTERS_MAX];
     const struct matter *by_rank[MATTERS_MAX];
@@ -141,21 +148,40 @@ void control_observe(void *ctx, const struct admin_query *query, struct admin_re
 
 /* ---- looking --------------------------------------------------------------------------------- */
 
+static void adopt_note(struct matter *m, const json_t *stored)
+{
+    m->note = json_incref(json_object_get(stored, "note"));
+    m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
+}
+
+static const char *id_in(const json_t *stored)
+{
+    return noted(json_object_get(stored, "note"), "id", NULL);
+}
+
 static bool load_note(void *ctx, const struct store_note *row)
 {
     struct attention *a = ctx;
-    json_t *stored = json_loadb((const char *)row->json.p, row->json.len, 0, NULL);
-    json_t *note = json_object_get(stored, "note");
-    const char *id = noted(note, "id", NULL);
-    struct matter *m = id ? find_or_add(a, id) : NULL;
+    json_t *stored = x4_json_parse(row->json);
+    struct matter *m = id_in(stored) ? find_or_add(a, id_in(stored)) : NULL;
 
     if (m && !m->note) {
-        m->note = json_incref(note);
-        m->since_ms = json_integer_value(json_object_get(stored, "since-ms"));
+        adopt_note(m, stored);
         m->forget_at = a->io->ops->now(a->io) + RETURN_MS;
     }
     json_decref(stored);
     return true;
+}
+
+static void tell_new(const struct attention *a, struct matter *m)
+{
+    struct mta *mta = a->c->p.mta;
+
+    if (m->untold)
+        LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION,
+                  EV_STR("level", levels[m->finding.level]), EV_STR("matter", m->finding.headline),
+                  EV_STR("detail", m->finding.text));
+    m->untold = false;
 }
 
 static void found(void *ctx, const struct finding *f)
@@ -171,18 +197,14 @@ static void found(void *ctx, const struct finding *f)
     m = find_or_add(a, id);
     if (!m || m->found)
         return;
-    if (!m->since_ms && a->c->roster)
-        store_scan_notes(mta_store(mta),
-                         &(struct store_note_range){TOPIC, slice_str(id), slice_str(id)}, load_note,
-                         a);
     if (!m->since_ms) {
         m->since_ms = f->since_ms ? f->since_ms : mta_wall(mta);
-        if (!f->event)
-            LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ATTENTION,
-                      EV_STR("level", levels[f->level]), EV_STR("matter", f->headline),
-                      EV_STR("detail", f->text));
+        m->unread_since = a->c->roster ? a->looks : 0;
+        m->untold = !f->event;
     }
     m->finding = *f;
+    if (!m->unread_since)
+        tell_new(a, m);
     if (own)
         m->finding.text =
             arena_printf(&a->arenas[a->looks % 2], "On %s: %s", a->c->p.node, f->text);
@@ -241,9 +263,8 @@ static void forget(struct attention *a, struct matter *m)
     free(m);
 }
 
-static void look(void *ctx)
+static void look(struct attention *a)
 {
-    struct attention *a = ctx;
     struct arena *old = &a->arenas[a->looks++ % 2];
     struct arena *arena = &a->arenas[a->looks % 2];
     size_t kept = 0;
@@ -315,14 +336,11 @@ static json_t *rest_json(const struct matter *first, size_t count)
                      "count", (json_int_t)count, "alarm", false, "offers");
 }
 
-void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+static void reply_list(struct attention *a, struct admin_reply *reply)
 {
-    struct attention *a = ((struct control *)ctx)->attention;
     json_t *list = json_array();
     size_t count = 0;
 
-    (void)query;
-    look(a);
     for (size_t i = 0; i < a->count; i++) {
         if (a->by_id[i]->finding.text)
             a->by_rank[count++] = a->by_id[i];
@@ -333,6 +351,104 @@ void control_attention(void *ctx, const struct admin_query *query, struct admin_
     if (count > LISTED_MAX)
         json_array_append_new(list, rest_json(a->by_rank[LISTED_MAX], count - LISTED_MAX));
     admin_reply_json(reply, list);
+}
+
+/* ---- notes that another node may have left --------------------------------------------------- */
+
+struct note_fetch {
+    struct store_fetch fetch;
+    struct list link;
+    struct attention *a;       /* NULL: it has been freed */
+    struct admin_reply *reply; /* waits for the list; or NULL */
+    unsigned look;             /* the last one before it */
+    json_t *by_id;
+};
+
+static bool take_note(void *by_id, const struct store_note *row)
+{
+    json_t *stored = x4_json_parse(row->json);
+
+    if (id_in(stored))
+        json_object_set(by_id, id_in(stored), stored);
+    json_decref(stored);
+    return true;
+}
+
+static int read_notes(struct store *reader, void *ctx)
+{
+    const struct note_fetch *f = ctx;
+
+    return store_scan_notes(reader, &(struct store_note_range){.topic = TOPIC}, take_note,
+                            f->by_id);
+}
+
+/* After a failure the next look tries again. The list is given all the same: it is most needed when
+ * the store is in trouble. */
+static void notes_fetched(void *ctx, int result)
+{
+    struct note_fetch *f = ctx;
+
+    for (size_t i = 0; f->a && i < f->a->count; i++) {
+        struct matter *m = f->a->by_id[i];
+        const json_t *stored = json_object_get(f->by_id, m->id);
+
+        if (!m->unread_since || m->unread_since > f->look)
+            continue;
+        if (stored && !m->note)
+            adopt_note(m, stored);
+        m->untold &= !stored;
+        tell_new(f->a, m);
+        if (!result)
+            m->unread_since = 0;
+    }
+    if (f->reply && f->a)
+        reply_list(f->a, f->reply);
+    else if (f->reply)
+        admin_reply_error(f->reply, X4_EBUSY, "the MTA is stopping");
+    list_remove(&f->link);
+    json_decref(f->by_id);
+    free(f);
+}
+
+/* False: there is no need, or no memory. */
+static bool fetch_notes(struct attention *a, struct admin_reply *reply)
+{
+    struct note_fetch *f;
+    bool needed = false;
+
+    for (size_t i = 0; i < a->count; i++)
+        needed |= a->by_id[i]->unread_since != 0;
+    f = needed && (reply || list_empty(&a->fetches)) ? malloc(sizeof(*f)) : NULL;
+    if (!f)
+        return false;
+    *f = (struct note_fetch){.fetch = {STORE_FETCH_ADMIN, read_notes, notes_fetched, f},
+                             .a = a,
+                             .reply = reply,
+                             .look = a->looks,
+                             .by_id = json_object()};
+    list_push_back(&a->fetches, &f->link);
+    store_fetch(control_store(a->c), &f->fetch);
+    return true;
+}
+
+static void look_unasked(void *ctx)
+{
+    struct attention *a = ctx;
+
+    look(a);
+    fetch_notes(a, NULL);
+    usage_keep_fresh(a->c->usage);
+}
+
+void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)
+{
+    struct attention *a = ((struct control *)ctx)->attention;
+    const bool may_wait = mta_node_state(a->c->p.mta) < MTA_NODE_FROZEN;
+
+    (void)query;
+    look(a);
+    if (!fetch_notes(a, may_wait ? reply : NULL) || !may_wait)
+        reply_list(a, reply);
 }
 
 /* ---- owners and comments --------------------------------------------------------------------- */
@@ -406,11 +522,12 @@ struct attention *attention_new(struct control *c)
         return NULL;
     a->c = c;
     a->io = mta_io(c->p.mta);
-    a->timer = a->io->ops->timer_new(a->io, look, a);
+    a->timer = a->io->ops->timer_new(a->io, look_unasked, a);
     if (!a->timer) {
         free(a);
         return NULL;
     }
+    list_init(&a->fetches);
     a->consoles = json_array();
     arena_init(&a->arenas[0], CONTROL_ARENA);
     arena_init(&a->arenas[1], CONTROL_ARENA);
@@ -431,6 +548,11 @@ void attention_free(struct attention **handle)
     for (size_t i = 0; i < a->count; i++) {
         json_decref(a->by_id[i]->note);
         free(a->by_id[i]);
+    }
+    LIST_EACH_SAFE(it, &a->fetches)
+    {
+        LIST_ITEM(it, struct note_fetch, link)->a = NULL;
+        list_remove(it);
     }
     json_decref(a->consoles);
     arena_free(&a->arenas[0]);

@@ -5,6 +5,7 @@
 
 #include "control/alerts.h"
 #include "control/census.h"
+#include "control/dead_letters.h"
 #include "control/internal.h"
 #include "control/overdue.h"
 #include "control/queue.h"
@@ -121,13 +122,13 @@ static bool in_quarantine(const struct subject *s, struct finding *f)
 
 static bool dead_letters(const struct subject *s, struct finding *f)
 {
-    f->count = census_dead_letters(s->c->census);
+    f->count = dead_letters_count(s->c->dead_letters);
     if (!f->count)
         return false;
     f->object = TEXT("%s", conf_str(mta_server(s->c->p.mta), "dead-letter-mailbox"));
     f->headline = "There are dead letters";
-    f->text = TEXT("%zu%s dead letter%s", f->count,
-                   f->count == CENSUS_DEAD_LETTERS_MAX ? " or more" : "", plural(f->count));
+    f->text = TEXT("%zu%s dead letter%s", f->count, f->count == DEAD_LETTERS_MAX ? " or more" : "",
+                   plural(f->count));
     offer(f, "mailbox", NULL);
     return true;
 }

@@ -3,6 +3,7 @@
 #include "control/internal.h"
 
 #include "base/error.h"
+#include "control/fetch.h"
 
 #include <stdlib.h>
 
@@ -12,17 +13,26 @@ struct backup {
     struct store_backup *files;
 };
 
-static int read_backup(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
+/* The backup has its own files, and needs only the thread. */
+static int read_backup(struct store *reader, void *ctx, uint64_t offset, uint8_t *to, size_t len)
 {
     const struct backup *b = ctx;
 
-    return store_backup_read(b->files, offset, to, len, got);
+    (void)reader;
+    for (size_t at = 0, got; at < len; at += got) {
+        const int error = store_backup_read(b->files, offset + at, to + at, len - at, &got);
+
+        if (error || !got)
+            return error ? error : X4_EIO;
+    }
+    return X4_OK;
 }
 
-static void end_backup(void *ctx)
+static void end_backup(void *ctx, int error)
 {
     struct backup *b = ctx;
 
+    (void)error; /* the client sees that the archive is too short */
     store_backup_end(&b->files);
     free(b);
 }
@@ -30,22 +40,22 @@ static void end_backup(void *ctx)
 static void send_backup(void *ctx, int result)
 {
     struct backup *b = ctx;
-    const struct admin_stream stream = {.content_type = "application/x-tar",
-                                        .length = result ? 0 : store_backup_size(b->files),
-                                        .read = read_backup,
-                                        .done = end_backup,
-                                        .ctx = b};
+    const struct control_octets tar = {.content_type = "application/x-tar",
+                                       .length = result ? 0 : store_backup_size(b->files),
+                                       .read = read_backup,
+                                       .end = end_backup,
+                                       .ctx = b};
 
     if (result) {
         admin_reply_error(b->reply, result, "%s",
                           result == X4_EBUSY ? "another backup is being made"
                                              : x4_strerror(result));
-        end_backup(b);
+        end_backup(b, result);
         return;
     }
     LOG_EVENT(mta_log(b->c->p.mta), mta_wall(b->c->p.mta), EVENT_BACKUP_READ,
-              EV_STR("user", admin_reply_user(b->reply)), EV_INT("octets", (int64_t)stream.length));
-    admin_reply_stream(b->reply, &stream);
+              EV_STR("user", admin_reply_user(b->reply)), EV_INT("octets", (int64_t)tar.length));
+    control_reply_octets(b->c, b->reply, &tar);
 }
 
 static void begin_backup(struct control *c, struct admin_reply *reply)

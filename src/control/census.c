@@ -11,7 +11,6 @@ enum {
     STEPS_AT_ONCE = 32, /* of mta_walk_step(): about as many items, */
     PACE_MS = 80,       /* this often */
     LAST_PART = 10,     /* an item in the last tenth of its lifetime is expiring */
-    DEAD_LETTERS_MS = 3000,
 };
 
 struct census {
@@ -22,8 +21,6 @@ struct census {
     int64_t began_ms, ended_ms;
     int64_t held_ms; /* age from which a held item counts; 0: none */
     struct mta_census total;
-    size_t dead_letters;
-    int64_t dead_letters_until; /* monotonic */
 };
 
 static const char *const limits[MTA_RANKS] = {"late-urgent", "late-normal", "late-non-urgent"};
@@ -161,30 +158,6 @@ int64_t census_time(const struct census *c)
 const struct mta_census *census_total(const struct census *c)
 {
     return &c->total;
-}
-
-static bool count_dead_letter(void *ctx, const struct store_delivery *delivery)
-{
-    struct census *c = ctx;
-
-    (void)delivery;
-    return ++c->dead_letters < CENSUS_DEAD_LETTERS_MAX;
-}
-
-size_t census_dead_letters(struct census *c)
-{
-    struct io *io = mta_io(c->mta);
-    const struct conf_object *mailbox =
-        directory_follow(mta_directory(c->mta), mta_server(c->mta), "dead-letter-mailbox");
-
-    if (!mailbox)
-        return 0;
-    if (io->ops->now(io) >= c->dead_letters_until) {
-        c->dead_letters_until = io->ops->now(io) + DEAD_LETTERS_MS;
-        c->dead_letters = 0;
-        store_scan_deliveries(mta_store(c->mta), slice_str(mailbox->dn), count_dead_letter, c);
-    }
-    return c->dead_letters;
 }
 
 json_t *census_json(const struct mta_census *n)

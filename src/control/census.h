@@ -17,9 +17,5 @@ int64_t census_time(const struct census *census);
 /* Of all queues together. */
 const struct mta_census *census_total(const struct census *census);
 
-enum { CENSUS_DEAD_LETTERS_MAX = 100 };
-/* Entries of the dead-letter mailbox, as of a few seconds ago. */
-size_t census_dead_letters(struct census *census);
-
 /* A ByPriority of the API. */
 json_t *census_json(const struct mta_census *counts);

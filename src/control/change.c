@@ -6,6 +6,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/change_routes.h"
+#include "control/dead_letters.h"
+#include "control/fetch.h"
 #include "control/namesakes.h"
 #include "control/reload.h"
 #include "control/remains.h"
@@ -15,6 +17,7 @@
 #include "mta/home.h"
 #include "mta/identifiers.h"
 #include "store/deliver.h"
+#include "store/inspect.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -118,11 +121,14 @@ struct change {
     struct prepared *prepared;
     bool dry_run;
     bool committing;
-    int64_t wait_until; /* for other nodes, once it is in force here; monotonic */
-    json_t *changes;    /* removed objects come first */
-    json_t *warnings;   /* texts */
-    json_t *stranded;   /* names of removed connectors that have a queue */
-    size_t looked_at;   /* of the changes */
+    bool counting, abandoned; /* mailboxes, by a fetch; and meanwhile the MTA has begun to stop */
+    int64_t wait_until;       /* for other nodes, once it is in force here; monotonic */
+    json_t *changes;          /* removed objects come first */
+    json_t *warnings;         /* texts */
+    json_t *stranded;         /* names of removed connectors that have a queue */
+    size_t looked_at;         /* of the changes */
+    size_t mailboxes;         /* removed ones whose entries are still to be counted */
+    struct store_mailbox_tally tallies[STORE_TALLIES_MAX];
     struct route_survey *survey;
     json_t *queued;       /* its result */
     json_t *not_reverted; /* of a revert */
@@ -356,6 +362,7 @@ static void change_done(void *ctx, int result)
         store_recount_mailboxes(control_store(ch->c));
     tell_stranded(ch);
     put_in_force(ch);
+    dead_letters_recount(ch->c->dead_letters);
     tell_applied(ch);
     if (ch->c->roster)
         control_set_version(ch->c, ch->c->version + 1);
@@ -379,16 +386,59 @@ static void look_at_connector(struct change *ch, const char *dn)
                                            mta_queue_length(q) == 1 ? "message" : "messages"));
 }
 
-static void look_at_mailbox(struct change *ch, const char *dn)
-{
-    struct store_tally tally = {.entries = 0};
+static void look_on(void *ctx);
+static void count_entries(struct change *ch);
 
-    store_tally_deliveries(control_store(ch->c), slice_str(dn), &tally);
-    if (tally.entries)
-        json_array_append_new(
-            ch->warnings,
-            json_sprintf("%s: %lld %s will be left behind: see x400ctl remains list", dn,
-                         (long long)tally.entries, tally.entries == 1 ? "entry" : "entries"));
+/* The numbers are only for the warnings. Mail that arrives before the commit is safe all the same,
+ * because the transaction moves whatever the mailbox has then (remains.h). So a damaged mailbox,
+ * which cannot be counted, can be removed too. */
+static int read_tallies(struct store *reader, void *ctx)
+{
+    struct change *ch = ctx;
+    const int error = store_tally_steps(reader, ch->tallies, ch->mailboxes);
+
+    for (size_t i = 0; error && i < ch->mailboxes; i++)
+        ch->tallies[i].tally.complete = true;
+    return control_is_unanswered(error) ? error : X4_OK;
+}
+
+static void warn_of_entries(void *ctx)
+{
+    struct change *ch = ctx;
+
+    ch->counting = false;
+    if (ch->abandoned) {
+        refuse_change(ch, X4_EBUSY);
+        return;
+    }
+    for (size_t i = 0; i < ch->mailboxes; i++) {
+        if (!ch->tallies[i].tally.complete) {
+            count_entries(ch);
+            return;
+        }
+    }
+    for (const struct store_mailbox_tally *t = ch->tallies; t < ch->tallies + ch->mailboxes; t++) {
+        if (t->tally.entries)
+            json_array_append_new(
+                ch->warnings,
+                json_sprintf("%.*s: %lld %s will be left behind: see x400ctl remains list",
+                             SLICE_ARG(t->mailbox), (long long)t->tally.entries,
+                             t->tally.entries == 1 ? "entry" : "entries"));
+    }
+    ch->mailboxes = 0;
+    look_on(ch);
+}
+
+static void drop_change(void *ch)
+{
+    change_free(ch);
+}
+
+static void count_entries(struct change *ch)
+{
+    ch->counting = true;
+    control_fetch(ch->c, ch->reply,
+                  &(struct control_read){read_tallies, warn_of_entries, drop_change, ch});
 }
 
 /* No reason to refuse the change: the file may be installed afterwards. */
@@ -427,7 +477,7 @@ static bool look_at_next(struct change *ch)
     if (strcmp(class_name, conf_class(CONF_CONNECTOR)->name) == 0)
         look_at_connector(ch, dn);
     else if (strcmp(class_name, conf_class(CONF_MAILBOX)->name) == 0)
-        look_at_mailbox(ch, dn);
+        ch->tallies[ch->mailboxes++] = (struct store_mailbox_tally){slice_str(dn)};
     ch->looked_at++;
     return true;
 }
@@ -451,8 +501,12 @@ static void look_on(void *ctx)
         return;
     }
     for (unsigned n = 0; n < LOOKS_AT_ONCE; n++) {
-        if (look_at_next(ch))
+        if (ch->mailboxes < STORE_TALLIES_MAX && look_at_next(ch))
             continue;
+        if (ch->mailboxes) {
+            count_entries(ch);
+            return;
+        }
         ch->committing = !ch->dry_run;
         if (ch->committing)
             store_commit(&ch->prepared->txn, change_done, ch);
@@ -469,6 +523,8 @@ void control_end_change(struct control *c)
 {
     if (c->changing && c->changing->wait_until)
         answer(c->changing);
+    else if (c->changing && c->changing->counting)
+        c->changing->abandoned = true;
     else if (c->changing && !c->changing->committing)
         refuse_change(c->changing, X4_EBUSY);
 }

@@ -5,7 +5,8 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "control/mailbox.h"
+#include "control/fetch.h"
+#include "control/lookup.h"
 #include "control/remains.h"
 #include "control/usage.h"
 #include "mta/archive.h"
@@ -16,7 +17,8 @@
 /* Work is measured in octets read. */
 enum {
     WORK_OF_AN_OBJECT = 8 * 1024,
-    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK, /* the queue shares that thread */
+    WORK_OF_A_PORTION = 16 * LIMIT_CHUNK,            /* other requests share that thread */
+    WORK_OF_A_REMOTE_OBJECT = WORK_OF_A_PORTION / 4, /* round trips to a database */
     PORTIONS = 64, /* of one answer, which still ends only between two objects */
 };
 
@@ -25,6 +27,7 @@ struct check {
     struct admin_reply *reply;
     int64_t entry; /* of the archive; 0: all objects are checked */
     unsigned portions;
+    uint64_t work_of_an_object;
     json_int_t damaged;
 
     int64_t object_id; /* that is being checked, or was last */
@@ -42,7 +45,7 @@ static int begin_object(struct check *k, struct store *store, uint64_t *work)
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = store_get_object(store, k->object_id, &arena, &object);
     arena_free(&arena);
-    *work += WORK_OF_AN_OBJECT + (error ? 0 : object.envelope.len);
+    *work += k->work_of_an_object + (error ? 0 : object.envelope.len);
     k->offset = 0;
     k->content_len = error || object.kind == STORE_PROBE ? 0 : object.content_len;
     return error;
@@ -68,14 +71,16 @@ static void fail(struct check *k, int error)
     free(k);
 }
 
-/* That fails when the MTA stops, which so waits for one portion at most. */
-static void read_portion(struct check *k, store_scan_fn *scan, void (*done)(void *ctx))
+/* Damage and absence are what the check is looking for. */
+static int failure_of(const struct check *k)
 {
-    const struct store_prefetch batch = {.scan = scan, .scan_ctx = k, .done = done, .ctx = k};
+    return k->result == X4_EDAMAGED || k->result == X4_ENOTFOUND ? X4_OK : k->result;
+}
 
-    k->result = X4_EBUSY;
-    if (!store_prefetch(control_store(k->c), &batch))
-        fail(k, X4_EBUSY);
+static void read_portion(struct check *k, int (*read)(struct store *reader, void *ctx),
+                         void (*done)(void *ctx))
+{
+    control_fetch(k->c, k->reply, &(struct control_read){read, done, free, k});
 }
 
 static struct check *check_new(struct control *c, struct admin_reply *reply, int64_t object_id)
@@ -83,7 +88,11 @@ static struct check *check_new(struct control *c, struct admin_reply *reply, int
     struct check *k = malloc(sizeof(*k));
 
     if (k)
-        *k = (struct check){.c = c, .reply = reply, .object_id = object_id};
+        *k = (struct check){.c = c,
+                            .reply = reply,
+                            .object_id = object_id,
+                            .work_of_an_object =
+                                c->roster ? WORK_OF_A_REMOTE_OBJECT : WORK_OF_AN_OBJECT};
     else
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
     return k;
@@ -105,7 +114,7 @@ static int find_next(struct check *k, struct store *store)
     return !error && k->object_id == last ? X4_ENOTFOUND : error;
 }
 
-static void check_objects(struct store *store, void *ctx)
+static int check_objects(struct store *store, void *ctx)
 {
     struct check *k = ctx;
     uint64_t work = 0;
@@ -113,11 +122,12 @@ static void check_objects(struct store *store, void *ctx)
     do {
         k->result = k->within ? X4_OK : find_next(k, store);
         if (k->result)
-            return;
+            break;
         k->result = check_further(k, store, &work);
         if (k->result == X4_ENOTFOUND) /* it has just been deleted */
             k->result = X4_OK;
     } while (!k->result && work < WORK_OF_A_PORTION && (k->within || k->portions < PORTIONS));
+    return failure_of(k);
 }
 
 static void objects_checked(void *ctx)
@@ -128,9 +138,6 @@ static void objects_checked(void *ctx)
     if (k->result == X4_EDAMAGED) {
         k->damaged++;
         mta_damage_found(control_mta(k->c), k->object_id, "a check has found it");
-    } else if (k->result && !is_last) {
-        fail(k, k->result);
-        return;
     }
     if (!is_last && (++k->portions < PORTIONS || k->within)) {
         read_portion(k, check_objects, objects_checked);
@@ -167,25 +174,26 @@ static void deleted(void *ctx, int result)
     free(k);
 }
 
-static void check_entry(struct store *store, void *ctx)
+static int check_entry(struct store *store, void *ctx)
 {
     struct check *k = ctx;
     uint64_t work = 0;
 
     k->result = check_further(k, store, &work);
+    return failure_of(k);
 }
 
 static void entry_checked(void *ctx)
 {
     struct check *k = ctx;
-    const bool is_damaged = k->result == X4_EDAMAGED || k->result == X4_ENOTFOUND;
+    const bool is_damaged = k->result != X4_OK;
     struct store_txn *txn = is_damaged ? store_begin(control_store(k->c)) : NULL;
 
     if (txn) {
         store_delete_delivery(txn, k->entry, k->object_id);
         store_commit(&txn, deleted, k);
-    } else if (k->result) {
-        fail(k, is_damaged ? X4_ENOMEM : k->result);
+    } else if (is_damaged) {
+        fail(k, X4_ENOMEM);
     } else if (k->within) {
         read_portion(k, check_entry, entry_checked);
     } else {
@@ -196,26 +204,20 @@ static void entry_checked(void *ctx)
     }
 }
 
-static void delete_entry(const struct control_request *q)
+static void delete_entry(struct lookup *q)
 {
-    struct store_delivery row;
-    struct check *k = NULL;
-    struct arena arena;
+    struct check *k = check_new(q->c, q->reply, q->object_id);
 
-    arena_init(&arena, CONTROL_ARENA);
-    if (control_find_entry(q, &arena, &row) == X4_OK)
-        k = check_new(q->c, q->reply, row.object_id);
-    arena_free(&arena);
-    if (k) {
-        k->entry = q->id;
-        read_portion(k, check_entry, entry_checked);
-    }
+    if (!k)
+        return;
+    k->entry = q->id;
+    read_portion(k, check_entry, entry_checked);
 }
 
 void control_archive_delete(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    control_when_read(&(struct control_request){ctx, reply, delete_entry, query->id,
-                                                .dn = MTA_ARCHIVE, .read = -1});
+    control_look_up(&(struct lookup){ctx, reply, delete_entry, query->id, MTA_ARCHIVE,
+                                     .change = LOOKUP_DELETE});
 }
 
 /* ---- for x400d --check ----------------------------------------------------------------------- */

@@ -6,6 +6,7 @@
 #include "control/alerts.h"
 #include "control/attention.h"
 #include "control/census.h"
+#include "control/dead_letters.h"
 #include "control/overdue.h"
 #include "control/queue_texts.h"
 #include "control/reload.h"
@@ -157,7 +158,9 @@ struct control *control_new(const struct control_params *params)
     }
     c->census = census_new(params->mta);
     c->usage = usage_new(params->mta);
-    if (!c->census || !c->usage || (store_is_shared(control_store(c)) && !join(c)))
+    c->dead_letters = dead_letters_new(params->mta);
+    if (!c->census || !c->usage || !c->dead_letters ||
+        (store_is_shared(control_store(c)) && !join(c)))
         control_free(&c);
     return c;
 }
@@ -167,6 +170,8 @@ int control_watch(struct control *c)
     c->attention = attention_new(c);
     c->series = series_new(c);
     census_refresh(c->census);
+    usage_keep_fresh(c->usage);
+    dead_letters_recount(c->dead_letters);
     if (c->roster)
         roster_publish(c->roster);
     return c->attention && c->series ? x400_load_pauses(c->p.x400) : X4_ENOMEM;
@@ -199,6 +204,7 @@ void control_free(struct control **handle)
     reload_free(&c->reload);
     census_free(&c->census);
     usage_free(&c->usage);
+    dead_letters_free(&c->dead_letters);
     queue_texts_forget(c);
     free(c);
 }

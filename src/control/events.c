@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "control/alerts.h"
+#include "control/dead_letters.h"
 
 enum { EVENT_DELAY_MS = 100 };
 
@@ -14,6 +15,7 @@ static void events_kept(void *ctx, int result)
     if (c->admin && result == X4_OK)
         admin_events_changed(c->admin);
     control_alerts_follow(c);
+    dead_letters_follow(c->dead_letters); /* each of them leaves an event */
 }
 
 void control_flush_events(void *ctx)

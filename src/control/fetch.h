@@ -7,6 +7,7 @@
  * and leaves a finding like "there is no such row" in its context. */
 #pragma once
 
+#include "base/error.h"
 #include "control/control.h"
 #include "store/fetch.h"
 
@@ -48,3 +49,8 @@ void control_reply_octets(struct control *c, struct admin_reply *reply,
 
 /* Finishes a reply with the error of a fetch. */
 void control_reply_unread(struct admin_reply *reply, int error);
+/* Errors that say nothing about what is stored, unlike X4_ENOTFOUND and those of damage. */
+static inline bool control_is_unanswered(int error)
+{
+    return error == X4_EAGAIN || error == X4_ENOMEM;
+}

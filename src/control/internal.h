@@ -18,6 +18,7 @@ struct control {
     struct control_params p;
     struct census *census;
     struct usage *usage;
+    struct dead_letters *dead_letters;
     struct attention *attention; /* these two from control_watch() on */
     struct series *series;
     struct roster *roster; /* these three only with a shared store */
@@ -123,7 +124,8 @@ void control_audit_accounts(const struct mta *mta, const json_t *diff, const cha
 void control_status(void *ctx, struct admin_reply *reply);
 void control_metrics(void *ctx, struct admin_metrics *out);
 int control_prepare(void *ctx, struct admin_change *change, char *text, size_t size);
-int control_difference(void *ctx, struct admin_difference *d, char *text, size_t size);
+void control_difference(void *ctx, struct admin_difference *d, admin_difference_fn *done,
+                        void *done_ctx);
 void control_change(void *ctx, const struct admin_change *order, struct admin_reply *reply);
 void control_queue(void *ctx, const struct admin_queue_filter *filter, struct admin_reply *reply);
 void control_queue_show(void *ctx, int64_t item, struct admin_reply *reply);

@@ -3,6 +3,8 @@
 
 #include "admin/idempotency.h"
 #include "base/error.h"
+#include "base/json.h"
+#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -23,6 +25,18 @@ struct once {
     struct admin_reply *reply;
     json_t *note; /* of this request */
     char name[NAME_SIZE];
+    struct mta_in *in;      /* until it is handed to the MTA */
+    bool is_submitted;      /* it has been */
+    unsigned attempts;      /* to commit it */
+    bool was_under_way;     /* another request with this key, when this one came */
+    bool ended;             /* the MTA has finished with it, or never gets it: */
+    int result;             /* with this, */
+    char why[CONTROL_TEXT]; /* and these words, or none */
+
+    json_t *first; /* the note of the first request, once it has been found */
+    struct store_fetch fetch;
+    void (*then)(struct once *o, int error); /* of the fetch in hand; or NULL */
+    json_t *found;                           /* by that fetch */
 };
 
 /* Of note and claim. Keys belong to a user. */
@@ -32,40 +46,55 @@ static const char *name_of(const struct admin_reply *reply, char name[NAME_SIZE]
     return name;
 }
 
-static bool parse_note(void *out, const struct store_note *note)
+/* ---- looking the key up ---------------------------------------------------------------------- */
+
+static bool parse_note(void *once, const struct store_note *note)
 {
-    *(json_t **)out = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    struct once *o = once;
+
+    o->found = x4_json_parse(note->json);
     return false;
 }
 
-/* Results as of once_check(); *first is the caller's. */
-static int look_up(struct control *c, const char *name, json_t **first)
+static int read_note(struct store *reader, void *once)
 {
-    const struct store_note_range range = {SLICE_LIT(TOPIC), slice_str(name), slice_str(name),
+    struct once *o = once;
+    const struct store_note_range range = {SLICE_LIT(TOPIC), slice_str(o->name), slice_str(o->name),
                                            false};
     int error;
 
-    *first = json_null();
-    error = store_scan_notes(control_store(c), &range, parse_note, first);
-    if (!json_is_null(*first))
-        return *first ? X4_EEXIST : X4_ENOMEM;
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    o->found = json_null();
+    error = store_scan_notes(reader, &range, parse_note, o);
+    return o->found ? error : X4_ENOMEM;
 }
 
-int once_check(struct control *c, const struct admin_reply *reply)
+static void note_fetched(void *once, int result)
 {
-    char name[NAME_SIZE];
-    json_t *first = NULL;
-    const int result = admin_reply_key(reply) ? look_up(c, name_of(reply, name), &first) : X4_OK;
+    struct once *o = once;
+    void (*const then)(struct once * o, int error) = o->then;
 
-    json_decref(first);
-    return result;
+    json_decref(o->first);
+    o->first = json_is_null(o->found) ? NULL : o->found;
+    o->found = NULL;
+    o->then = NULL;
+    then(o, result == X4_ESTATE ? X4_EBUSY : result);
 }
+
+static void look_up(struct once *o, void (*then)(struct once *o, int error))
+{
+    o->then = then;
+    o->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_note, note_fetched, o};
+    store_fetch(control_store(o->c), &o->fetch);
+}
+
+/* ---- answering ------------------------------------------------------------------------------- */
 
 /* Frees o. */
 static void answer(struct once *o, const json_t *first, int error)
 {
-    if (error)
+    if (error && *o->why)
+        admin_reply_error(o->reply, error, "%s", o->why);
+    else if (error)
         admin_reply_error(o->reply, error, "%s; repeat the request with the same Idempotency-Key",
                           x4_strerror(error));
     else if (!json_equal(json_object_get(first, "digest"), json_object_get(o->note, "digest")))
@@ -74,18 +103,23 @@ static void answer(struct once *o, const json_t *first, int error)
     else
         admin_reply_json(o->reply, json_pack("{s:O}", "mts-id", json_object_get(first, "mts-id")));
     list_remove(&o->link);
+    mta_in_drop(&o->in);
     json_decref(o->note);
+    json_decref(o->first);
     free(o);
 }
 
-static void answer_as_first(void *once, int result)
+static void answer_as_first(struct once *o, int error)
 {
-    struct once *o = once;
-    json_t *first = NULL;
-    const bool found = result == X4_OK && look_up(o->c, o->name, &first) == X4_EEXIST;
+    answer(o, o->first, error || !o->first ? X4_EBUSY : X4_OK);
+}
 
-    answer(o, first, found ? X4_OK : X4_EBUSY);
-    json_decref(first);
+static void secured(void *once, int result)
+{
+    if (result)
+        answer(once, NULL, X4_EBUSY);
+    else
+        look_up(once, answer_as_first);
 }
 
 /* What was only read may be lost when the database fails over. A commit of our own takes it to the
@@ -95,35 +129,70 @@ static void repeat(struct once *o)
     struct store *store = control_store(o->c);
     struct store_txn *txn = store_is_shared(store) ? store_begin(store) : NULL;
 
+    *o->why = '\0';
+    mta_in_drop(&o->in);
     if (txn)
-        store_commit(&txn, answer_as_first, o);
+        store_commit(&txn, secured, o);
     else
         answer_as_first(o, store_is_shared(store) ? X4_ENOMEM : X4_OK);
+}
+
+/* Of a request that has failed. A repetition needs neither room nor an envelope that is still
+ * valid. */
+static void repeat_or_refuse(struct once *o, int error)
+{
+    if (o->first) {
+        repeat(o);
+    } else if (error && o->result != X4_ELOST) { /* it is unknown whether it was sent before */
+        *o->why = '\0';
+        answer(o, NULL, error);
+    } else {
+        answer(o, NULL, o->result);
+    }
+}
+
+/* ---- submitting ------------------------------------------------------------------------------ */
+
+/* Goes on when the MTA has finished and no fetch is in hand. */
+static void conclude(struct once *o, int error)
+{
+    (void)error; /* a failure is followed by another look */
+    if (!o->ended || o->then)
+        return;
+    if (o->result)
+        look_up(o, repeat_or_refuse);
+    else
+        answer(o, o->note, X4_OK);
 }
 
 static void ended(void *once, int result)
 {
     struct once *o = once;
 
-    if (result && once_check(o->c, o->reply) == X4_EEXIST)
-        repeat(o);
-    else
-        answer(o, o->note, result);
+    o->ended = true;
+    o->result = result;
+    conclude(o, X4_OK);
 }
 
+/* The MTA tries again when it has lost any claim. If that is the one on the key, the note of the
+ * winner is found meanwhile, and ends the attempts. */
 static int record(void *once, struct store_txn *txn)
 {
-    const struct once *o = once;
+    struct once *o = once;
     const int64_t until_ms = mta_wall(control_mta(o->c)) + KEEP_MS;
     char text[NOTE_MAX];
     const size_t len = json_dumpb(o->note, text, sizeof(text), JSON_COMPACT);
 
     if (len == 0 || len > sizeof(text))
         return X4_ENOMEM;
+    if (o->first)
+        return X4_EEXIST;
+    if (o->attempts++ && !o->then)
+        look_up(o, conclude);
     store_claim_digest(txn, slice_str(o->name), until_ms);
     store_put_note(txn, &(struct store_note){SLICE_LIT(TOPIC), slice_str(o->name),
                                              until_ms + GRACE_MS, slice_make(text, len)});
-    return once_check(o->c, o->reply);
+    return X4_OK;
 }
 
 /* Repetitions must not pile up behind a store that is slow. */
@@ -131,33 +200,66 @@ static bool is_under_way(const struct once *o)
 {
     LIST_EACH(it, &o->c->keyed)
     {
-        if (it != &o->link && strcmp(LIST_ITEM(it, struct once, link)->name, o->name) == 0)
+        const struct once *other = LIST_ITEM(it, struct once, link);
+
+        if (other != o && other->is_submitted && strcmp(other->name, o->name) == 0)
             return true;
     }
     return false;
 }
 
-void once_end(struct control *c, struct mta_in **in, struct admin_reply *reply)
+static void submit_or_repeat(struct once *o, int error)
 {
-    struct once *o = malloc(sizeof(*o));
-
-    if (!o) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
-        return;
-    }
-    *o = (struct once){.c = c, .reply = reply};
-    name_of(reply, o->name);
-    list_push_back(&c->keyed, &o->link);
-    o->note = json_pack("{s:I, s:s*}", "digest", (json_int_t)admin_reply_digest(reply), "mts-id",
-                        *in ? mta_in_mts_id(*in) : NULL);
-    if (!o->note) {
-        answer(o, NULL, X4_ENOMEM);
-    } else if (!*in) {
+    if (o->first) {
         repeat(o);
-    } else if (is_under_way(o)) {
+    } else if (error) {
+        answer(o, NULL, error);
+    } else if (o->was_under_way || is_under_way(o)) {
         answer(o, NULL, X4_EBUSY);
     } else {
-        mta_in_record(*in, record, o);
-        mta_in_end(in, ended, o);
+        o->is_submitted = true;
+        mta_in_record(o->in, record, o);
+        mta_in_end(&o->in, ended, o);
     }
+}
+
+/* NULL after an error reply. */
+static struct once *once_new(struct control *c, struct admin_reply *reply, const char *mts_id)
+{
+    struct once *o = malloc(sizeof(*o));
+    json_t *note =
+        json_pack("{s:I, s:s*}", "digest", (json_int_t)admin_reply_digest(reply), "mts-id", mts_id);
+
+    if (!o || !note) {
+        free(o);
+        json_decref(note);
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    *o = (struct once){.c = c, .reply = reply, .note = note};
+    name_of(reply, o->name);
+    list_push_back(&c->keyed, &o->link);
+    return o;
+}
+
+void once_submit(struct control *c, struct mta_in **in, struct admin_reply *reply)
+{
+    struct once *o = once_new(c, reply, mta_in_mts_id(*in));
+
+    if (!o)
+        return;
+    o->in = *in;
+    *in = NULL;
+    o->was_under_way = is_under_way(o);
+    look_up(o, submit_or_repeat);
+}
+
+void once_refuse(struct control *c, int error, const char *why, struct admin_reply *reply)
+{
+    struct once *o = once_new(c, reply, NULL);
+
+    if (!o)
+        return;
+    snprintf(o->why, sizeof(o->why), "%s", why);
+    ended(o, error);
 }

@@ -6,9 +6,7 @@
 #include "control/internal.h"
 #include "mta/inbound.h"
 
-/* Has this request's key been used? Then it needs neither room nor an envelope that is still valid.
- * X4_EEXIST if so; X4_OK; errors of the store. */
-int once_check(struct control *c, const struct admin_reply *reply);
-/* Ends a submission that has a key, and replies. *in is NULL after X4_EEXIST; if it is not
- * consumed, the caller drops it. */
-void once_end(struct control *c, struct mta_in **in, struct admin_reply *reply);
+/* Ends a submission that has a key, and replies. If *in is not consumed, the caller drops it. */
+void once_submit(struct control *c, struct mta_in **in, struct admin_reply *reply);
+/* The same for one that cannot be accepted: it gets this error only if its key is new. */
+void once_refuse(struct control *c, int error, const char *why, struct admin_reply *reply);

@@ -2,9 +2,13 @@
 #include "control/prune.h"
 
 #include "base/error.h"
+#include "control/fetch.h"
+#include "control/remains.h"
 #include "control/usage.h"
 #include "mta/archive.h"
+#include "store/shared.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -16,17 +20,22 @@ struct pruning {
     int64_t before_ms;
     bool dry_run;
     char *shelf;
-    int64_t after;   /* the last row that is settled */
-    int64_t removed; /* up to that */
-    unsigned rows;   /* that were looked at */
+    char user[CONTROL_TEXT]; /* for the event, which may outlive the reply */
+    int64_t after;           /* the last row that is settled */
+    int64_t removed;         /* up to that */
+    unsigned rows;           /* that were looked at */
     unsigned portion;
     bool more;
     int64_t next; /* then the first row that was not looked at */
 
     /* of the portion */
-    struct store_txn *txn;
+    int64_t now_ms;
+    int64_t directory; /* its version, after the rows were read */
     int64_t last;
     unsigned seen, removals;
+    struct {
+        int64_t id, object_id;
+    } removal[PORTION];
 };
 
 static void tell(const struct pruning *p)
@@ -37,30 +46,35 @@ static void tell(const struct pruning *p)
 
     if (strcmp(p->shelf, MTA_ARCHIVE) != 0) {
         LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_REMAINS_DELETED,
-                  EV_STR("user", admin_reply_user(p->reply)), EV_INT("count", p->removed),
-                  EV_STR("from", p->shelf));
+                  EV_STR("user", p->user), EV_INT("count", p->removed), EV_STR("from", p->shelf));
         return;
     }
     if (gmtime_r(&seconds, &tm))
         strftime(before, sizeof(before), "%Y-%m-%dT%H:%M:%SZ", &tm);
     LOG_EVENT(mta_log(control_mta(p->c)), mta_wall(control_mta(p->c)), EVENT_ARCHIVE_PRUNED,
-              EV_STR("user", admin_reply_user(p->reply)), EV_INT("count", p->removed),
-              EV_STR("before", before));
+              EV_STR("user", p->user), EV_INT("count", p->removed), EV_STR("before", before));
 }
 
-static void finish(struct pruning *p, int error)
+static void end(void *ctx)
 {
+    struct pruning *p = ctx;
+
     if (p->removed && !p->dry_run) {
         tell(p);
         usage_outdate(p->c->usage);
     }
+    free(p->shelf);
+    free(p);
+}
+
+static void finish(struct pruning *p, int error)
+{
     if (error)
         admin_reply_error(p->reply, error, "%s", x4_strerror(error));
     else
         admin_reply_json(p->reply, json_pack("{s:I, s:o}", "removed", (json_int_t)p->removed,
                                              "next", p->more ? control_id(p->next) : json_null()));
-    free(p->shelf);
-    free(p);
+    end(p);
 }
 
 /* A row from the future is of a clock that was ahead: older ones may follow. */
@@ -73,10 +87,9 @@ static bool take_row(void *ctx, const struct store_delivery *row)
     if (p->more)
         return false;
     if (row->delivered_ms < p->before_ms) {
-        if (!p->dry_run)
-            store_delete_delivery(p->txn, row->id, row->object_id);
-        p->removals++;
-    } else if (row->delivered_ms <= mta_wall(control_mta(p->c))) {
+        p->removal[p->removals].id = row->id;
+        p->removal[p->removals++].object_id = row->object_id;
+    } else if (row->delivered_ms <= p->now_ms) {
         return false;
     }
     p->last = row->id;
@@ -84,7 +97,7 @@ static bool take_row(void *ctx, const struct store_delivery *row)
     return true;
 }
 
-static void read_ahead(struct pruning *p);
+static void fetch_portion(struct pruning *p);
 
 /* Deleted pages are overwritten, by way of the log: on a full disk only a few may fit at a time. */
 static void committed(void *ctx, int result)
@@ -93,7 +106,7 @@ static void committed(void *ctx, int result)
 
     if (result == X4_EFULL && p->portion > 1) {
         p->portion /= 2;
-        read_ahead(p);
+        fetch_portion(p);
         return;
     }
     if (!result) {
@@ -102,41 +115,51 @@ static void committed(void *ctx, int result)
         p->rows += p->seen;
     }
     if (!result && p->more && p->rows < ROWS_OF_A_REQUEST)
-        read_ahead(p);
+        fetch_portion(p);
     else
         finish(p, result);
 }
 
-static void take_portion(void *ctx)
+static int read_portion(struct store *reader, void *ctx)
 {
     struct pruning *p = ctx;
-    struct store *store = control_store(p->c);
-    int error = X4_ENOMEM;
+    const int error =
+        store_scan_deliveries_after(reader, slice_str(p->shelf), p->after, take_row, p);
 
-    p->seen = p->removals = 0;
-    p->more = false;
-    p->txn = store_begin(store);
-    if (p->txn)
-        error = store_scan_deliveries_after(store, slice_str(p->shelf), p->after, take_row, p);
-    if (!error && p->removals && !p->dry_run) {
-        store_commit(&p->txn, committed, p);
-        return;
-    }
-    store_abandon(&p->txn);
-    committed(p, error);
+    return error || *p->shelf != '/' ? error : store_directory_version(reader, &p->directory);
 }
 
-/* That fails when the MTA stops, which so waits for one portion at most. */
-static void read_ahead(struct pruning *p)
+/* Remains may lie under a DN. If a mailbox of that name has been made meanwhile, the rows may be
+ * its mail. */
+static void remove_portion(void *ctx)
 {
-    const struct store_prefetch batch = {.mailbox = slice_str(p->shelf),
-                                         .after = p->after,
-                                         .deliveries = p->portion,
-                                         .done = take_portion,
-                                         .ctx = p};
+    struct pruning *p = ctx;
+    struct store_txn *txn;
 
-    if (!store_prefetch(control_store(p->c), &batch))
-        finish(p, X4_EBUSY);
+    if (*p->shelf == '/' && !remains_are_under(p->c, p->shelf, p->directory)) {
+        finish(p, X4_ESTALE);
+        return;
+    }
+    if (!p->removals || p->dry_run) {
+        committed(p, X4_OK);
+        return;
+    }
+    txn = store_begin(control_store(p->c));
+    if (!txn) {
+        finish(p, X4_ENOMEM);
+        return;
+    }
+    for (unsigned i = 0; i < p->removals; i++)
+        store_delete_delivery(txn, p->removal[i].id, p->removal[i].object_id);
+    store_commit(&txn, committed, p);
+}
+
+static void fetch_portion(struct pruning *p)
+{
+    p->seen = p->removals = 0;
+    p->more = false;
+    p->now_ms = mta_wall(control_mta(p->c));
+    control_fetch(p->c, p->reply, &(struct control_read){read_portion, remove_portion, end, p});
 }
 
 void control_prune(struct control *c, const struct control_pruning *order,
@@ -157,7 +180,8 @@ void control_prune(struct control *c, const struct control_pruning *order,
                           .dry_run = order->dry_run,
                           .after = order->after,
                           .portion = PORTION};
-    read_ahead(p);
+    snprintf(p->user, sizeof(p->user), "%s", admin_reply_user(reply));
+    fetch_portion(p);
 }
 
 void control_archive_prune(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Removes the old rows of a shelf, oldest first, in portions that are read ahead. */
+/* Removes the old rows of a shelf, oldest first, a portion at a time. */
 #pragma once
 
 #include "control/internal.h"

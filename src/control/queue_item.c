@@ -3,6 +3,7 @@
 #include "control/queue.h"
 
 #include "base/error.h"
+#include "control/lookup.h"
 #include "control/roster.h"
 #include "mta/damage.h"
 
@@ -178,36 +179,26 @@ static void put_columns(struct shown *q, json_t *out)
     json_decref(connector);
 }
 
-static void show_item(const struct control_request *r)
+static void show_item(struct lookup *q)
 {
-    const struct mta_item *item = mta_find_item(control_mta(r->c), r->id);
-    struct store_item row = {.id = 0};
-    struct shown shown = {.c = r->c, .item = item, .row = &row};
-    struct arena arena;
+    const struct mta_item *item = mta_find_item(control_mta(q->c), q->id);
     json_t *body;
 
     if (!item) {
-        admin_reply_error(r->reply, X4_ENOTFOUND, "no item %lld in the queue", (long long)r->id);
+        lookup_reply_not_found(q);
         return;
     }
-    body = control_object_json(r->c, item->object_id);
-    if (!body && !control_store_answers(r->c)) {
-        admin_reply_error(r->reply, X4_EBUSY, "the store cannot be read");
-        return;
-    }
-    if (!body)
-        body = json_pack("{s:s}", "problem", "the envelope cannot be read");
-    arena_init(&arena, CONTROL_ARENA);
-    store_get_item(control_store(r->c), r->id, &arena, &row);
-    shown.envelope = body;
-    put_columns(&shown, body);
-    arena_free(&arena);
-    admin_reply_json(r->reply, body);
+    if (q->object_error == X4_EDAMAGED)
+        mta_damage_found(control_mta(q->c), q->object_id, "its envelope is not shown");
+    body = q->description ? json_incref(q->description)
+                          : json_pack("{s:s}", "problem", "the envelope cannot be read");
+    put_columns(&(struct shown){q->c, item, &q->item, body}, body);
+    admin_reply_json(q->reply, body);
 }
 
 void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
 {
-    control_when_read(&(struct control_request){ctx, reply, show_item, .id = id});
+    control_look_up(&(struct lookup){ctx, reply, show_item, id, NULL, LOOKUP_DESCRIPTION});
 }
 
 json_t *control_item_json(struct control *c, const struct mta_item *item)

@@ -2,8 +2,11 @@
 #include "control/revision.h"
 
 #include "base/error.h"
+#include "base/json.h"
+#include "store/fetch.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 enum {
     REVISIONS_KEPT = 1000,
@@ -12,6 +15,9 @@ enum {
     PARTS_OF_ONE =
         PARTS_KEPT / 2, /* a larger difference is not kept: it would push out all others */
     KEY_SIZE = 24,
+    WINDOW_NOTES = 64,
+    WINDOW_OCTETS = 8 * PART_SIZE,
+    WORK_OF_A_READ = REVISION_PORTION / 4,
 };
 #define KEPT_MS (INT64_C(400) * 24 * 3600 * 1000)
 
@@ -163,48 +169,131 @@ struct found {
     int error;
 };
 
-static bool take_note(void *ctx, const struct store_note *note)
-{
-    struct found *f = ctx;
+/* In a window, each note's text follows one of these. */
+struct note_head {
+    int64_t number;
+    size_t len;
+};
 
-    f->json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
-    f->octets = note->json.len;
-    f->error = f->json ? X4_OK : X4_EIO;
+struct filling {
+    struct revision_window *window;
+    bool backward;
+    unsigned count;
+};
+
+static bool keep_note(void *ctx, const struct store_note *note)
+{
+    struct filling *f = ctx;
+    struct revision_window *w = f->window;
+    struct note_head head = {.len = note->json.len};
+    char key[KEY_SIZE];
+
+    snprintf(key, sizeof(key), "%.*s", SLICE_ARG(note->key));
+    head.number = strtoll(key, NULL, 10);
+    buf_append(&w->notes, &head, sizeof(head));
+    buf_slice(&w->notes, note->json);
+    if (++f->count < WINDOW_NOTES && w->notes.len < WINDOW_OCTETS)
+        return true;
+    *(f->backward ? &w->low : &w->high) = head.number;
     return false;
 }
 
-static struct found newest_note(struct store *store, const char *topic, int64_t least, int64_t most)
+static void window_init(struct revision_window *w)
+{
+    *w = (struct revision_window){.low = 0, .high = -1};
+    buf_init(&w->notes, CONTROL_ARENA);
+}
+
+/* Makes the window begin at that number, unless it has it. */
+static int aim(struct revision_reader *r, struct revision_window *w, int64_t number, bool backward)
 {
     char first[KEY_SIZE], last[KEY_SIZE];
-    const struct store_note_range range = {.topic = slice_str(topic),
-                                           .first = key_of(least, first),
-                                           .last = key_of(most, last),
-                                           .backward = true};
-    struct found f = {.error = X4_ENOTFOUND};
-    const int error = store_scan_notes(store, &range, take_note, &f);
+    struct store_note_range range = {.topic = slice_str(w == &r->parts ? PARTS : RECORDS),
+                                     .backward = backward};
+    int error;
 
-    if (error && !f.json)
-        f.error = error;
-    return f;
+    if (w->low <= number && number <= w->high)
+        return X4_OK;
+    buf_reset(&w->notes);
+    w->low = backward ? 0 : number;
+    w->high = backward ? number : INT64_MAX;
+    range.first = key_of(w->low, first);
+    range.last = key_of(w->high, last);
+    error = store_scan_notes(r->store, &range, keep_note, &(struct filling){w, backward});
+    r->work += WORK_OF_A_READ;
+    if (error || w->notes.error)
+        w->high = -1;
+    return error ? error : w->notes.error;
+}
+
+static struct found parsed(struct slice text)
+{
+    json_t *json = x4_json_parse(text);
+
+    return (struct found){json, text.len, json ? X4_OK : X4_EIO};
+}
+
+/* The note with the highest number from least to most. */
+static struct found newest_in(const struct revision_window *w, int64_t least, int64_t most)
+{
+    struct slice rest = buf_view(&w->notes), best = SLICE_NONE;
+    struct note_head head;
+
+    while (rest.len) {
+        memcpy(&head, rest.p, sizeof(head));
+        rest = slice_from(rest, sizeof(head));
+        if (least <= head.number && head.number <= most) {
+            least = head.number;
+            best = slice_sub(rest, 0, head.len);
+        }
+        rest = slice_from(rest, head.len);
+    }
+    return slice_present(best) ? parsed(best) : (struct found){.error = X4_ENOTFOUND};
+}
+
+static bool take_head(void *ctx, const struct store_note *note)
+{
+    *(struct found *)ctx = parsed(note->json);
+    return false;
 }
 
 int revision_read_head(struct store *store, struct revision_head *head)
 {
-    const struct found f = newest_note(store, HEAD, 0, 0);
+    struct found f = {.json = NULL};
+    const int error = store_scan_notes(store, &(struct store_note_range){.topic = slice_str(HEAD)},
+                                       take_head, &f);
 
     head->revision = f.json ? number_in(f.json, "revision") : 1;
     head->part = f.json ? number_in(f.json, "part") : 1;
     json_decref(f.json);
-    return f.error == X4_ENOTFOUND ? X4_OK : f.error;
+    return error ? error : f.error;
 }
 
-int revision_find(struct control *c, int64_t newest, json_t **record,
+void revision_reader_init(struct revision_reader *r, const struct control *c, bool backward)
+{
+    *r = (struct revision_reader){
+        .backward = backward,
+        .head = {directory_revision(mta_directory(control_mta(c))), c->revision_part}};
+    window_init(&r->records);
+    window_init(&r->parts);
+}
+
+void revision_reader_free(struct revision_reader *r)
+{
+    buf_free(&r->records.notes);
+    buf_free(&r->parts.notes);
+}
+
+int revision_find(struct revision_reader *r, int64_t revision, json_t **record,
                   struct admin_difference *difference)
 {
-    const struct found f = newest_note(control_store(c), RECORDS, 0, newest);
+    const int error = revision < 0 ? X4_ENOTFOUND : aim(r, &r->records, revision, r->backward);
+    const struct found f = error ? (struct found){.error = error}
+                                 : newest_in(&r->records, r->backward ? 0 : revision, revision);
     const int64_t first = number_in(f.json, "first"), end = number_in(f.json, "end");
-    const bool kept = first < end && first >= c->revision_part - PARTS_KEPT;
+    const bool kept = first < end && first >= r->head.part - PARTS_KEPT;
 
+    r->work += f.octets;
     *record = f.json;
     json_decref(difference->changes);
     *difference = (struct admin_difference){
@@ -215,26 +304,46 @@ int revision_find(struct control *c, int64_t newest, json_t **record,
     return f.error;
 }
 
-int revision_read_part(struct control *c, struct admin_difference *d)
+/* After the first part of a revision come its others, or else those of the older revisions. */
+int revision_read_part(struct revision_reader *r, struct admin_difference *d)
 {
     struct found f = {.json = NULL};
 
     if (d->next < d->end) {
-        f = newest_note(control_store(c), PARTS, d->next, d->next);
+        f.error = aim(r, &r->parts, d->next, r->backward && !d->changes);
+        if (!f.error)
+            f = newest_in(&r->parts, d->next, d->next);
         d->next += numbers_used(f.octets);
     }
+    r->work += f.octets;
     json_decref(d->changes);
     d->changes = f.json;
     return f.error;
 }
 
-void revision_explain(struct control *c, int64_t revision, int error, char *text, size_t size)
+int revision_read_difference(struct revision_reader *r, struct admin_difference *d)
+{
+    int error = X4_OK;
+
+    if (!d->end) {
+        json_t *record;
+
+        error = revision_find(r, d->revision, &record, d);
+        json_decref(record);
+        if (!error && d->next == d->end)
+            error = X4_ENOTFOUND;
+    }
+    return error ? error : revision_read_part(r, d);
+}
+
+void revision_explain(const struct revision_reader *r, int64_t revision, int error, char *text,
+                      size_t size)
 {
     const long long n = revision;
 
     if (error != X4_ENOTFOUND)
         snprintf(text, size, "revision %lld cannot be read: %s", n, x4_strerror(error));
-    else if (n < 1 || n > directory_revision(mta_directory(control_mta(c))))
+    else if (n < 1 || n > r->head.revision)
         snprintf(text, size, "there is no revision %lld", n);
     else if (n == 1)
         snprintf(text, size, "revision 1 is the first configuration, not a change");
@@ -243,22 +352,65 @@ void revision_explain(struct control *c, int64_t revision, int error, char *text
                  n);
 }
 
-int control_difference(void *ctx, struct admin_difference *d, char *text, size_t size)
+/* ---- for a revert ---------------------------------------------------------------------------- */
+
+struct reverting {
+    struct store_fetch fetch;
+    struct revision_reader reader;
+    struct admin_difference *difference;
+    int64_t revision;
+    admin_difference_fn *done;
+    void *ctx;
+};
+
+/* Gives all parts of one window as one. */
+static int read_parts(struct store *store, void *ctx)
 {
-    const int64_t revision = d->revision;
-    int error = X4_OK;
+    struct reverting *v = ctx;
+    struct admin_difference *d = v->difference;
+    json_t *all;
+    int error;
 
-    if (!d->end) {
-        json_t *record;
-
-        error = revision_find(ctx, revision, &record, d);
-        json_decref(record);
-        if (!error && (d->revision != revision || d->next == d->end))
-            error = X4_ENOTFOUND;
+    v->reader.store = store;
+    error = revision_read_difference(&v->reader, d);
+    all = json_incref(d->changes);
+    while (!error && all && d->next < d->end && d->next <= v->reader.parts.high) {
+        error = revision_read_part(&v->reader, d);
+        if (!error && json_array_extend(all, d->changes))
+            error = X4_ENOMEM;
     }
-    if (!error)
-        error = revision_read_part(ctx, d);
-    if (error)
-        revision_explain(ctx, revision, error, text, size);
+    json_decref(d->changes);
+    d->changes = all;
     return error;
+}
+
+static void parts_fetched(void *ctx, int result)
+{
+    struct reverting *v = ctx;
+    const int error = result == X4_ESTATE ? X4_EBUSY : result;
+    char why[CONTROL_TEXT] = "";
+
+    if (error)
+        revision_explain(&v->reader, v->revision, error, why, sizeof(why));
+    v->done(v->ctx, error, why);
+    revision_reader_free(&v->reader);
+    free(v);
+}
+
+void control_difference(void *ctx, struct admin_difference *d, admin_difference_fn *done,
+                        void *done_ctx)
+{
+    struct reverting *v = malloc(sizeof(*v));
+
+    if (!v) {
+        done(done_ctx, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *v = (struct reverting){.fetch = {STORE_FETCH_ADMIN, read_parts, parts_fetched, v},
+                            .difference = d,
+                            .revision = d->revision,
+                            .done = done,
+                            .ctx = done_ctx};
+    revision_reader_init(&v->reader, ctx, false);
+    store_fetch(control_store(ctx), &v->fetch);
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Lists, shows and compares revisions. Each piece of an answer reads one part of a difference. */
+/* Lists, shows and compares revisions. The reading thread makes the text of an answer, in steps of
+ * one part of a difference; the event loop passes it on. */
 #include "control/revision.h"
 
 #include "base/error.h"
 #include "conf/history.h"
+#include "control/fetch.h"
 
 #include <stdlib.h>
 
@@ -11,7 +13,12 @@ enum { LISTED = 50, CHANGES_LISTED = 3, OBJECTS_COMPARED = 2000, PRINTED_AT_ONCE
 
 struct reader {
     struct control *c;
-    struct admin_query query; /* only its params */
+    struct admin_reply *reply;
+    struct revision_reader revisions;
+    bool (*step)(struct reader *r, struct buf *out); /* false: that was the last one */
+    struct buf text;                                 /* of the portion */
+    bool more;
+    struct admin_query query; /* only its params and id */
     json_t *record;           /* of the revision that is being read */
     struct admin_difference difference;
     int64_t left;   /* revisions or changes that may still be printed */
@@ -28,36 +35,53 @@ static void reader_free(void *ctx)
     json_decref(r->record);
     json_decref(r->difference.changes);
     json_decref(r->sum);
+    revision_reader_free(&r->revisions);
+    buf_free(&r->text);
     free(r);
 }
 
 /* NULL after an error reply. */
-static struct reader *reader_new(struct control *c, const struct admin_query *query,
+static struct reader *reader_new(struct control *c, const struct admin_query *query, bool backward,
                                  struct admin_reply *reply)
 {
-    struct reader *r = calloc(1, sizeof(*r));
+    struct reader *r = malloc(sizeof(*r));
 
-    if (r)
-        *r = (struct reader){.c = c, .query.params = json_incref(query->params)};
-    else
+    if (!r) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return NULL;
+    }
+    *r = (struct reader){.c = c, .reply = reply, .query.params = json_deep_copy(query->params)};
+    revision_reader_init(&r->revisions, c, backward);
+    buf_init(&r->text, CONTROL_ARENA);
     return r;
 }
 
-static void reply_in_pieces(struct reader *r, bool (*more)(void *ctx, struct buf *out),
-                            struct admin_reply *reply)
+static int read_portion(struct store *store, void *ctx)
 {
-    admin_reply_pieces(reply, &(struct admin_pieces){"application/json", more, reader_free, r});
+    struct reader *r = ctx;
+
+    r->revisions.store = store;
+    r->revisions.work = 0;
+    buf_reset(&r->text);
+    do
+        r->more = r->step(r, &r->text);
+    while (r->more && !r->text.error && r->revisions.work + r->text.len < REVISION_PORTION);
+    return r->text.error;
 }
 
-static void reply_unreadable(struct reader *r, int64_t revision, int error,
-                             struct admin_reply *reply)
+static bool print_portion(void *ctx, struct buf *out)
 {
-    char text[CONTROL_TEXT];
+    const struct reader *r = ctx;
 
-    revision_explain(r->c, revision, error, text, sizeof(text));
-    admin_reply_error(reply, error, "%s", text);
-    reader_free(r);
+    buf_slice(out, buf_view(&r->text));
+    return r->more;
+}
+
+static void reply_in_steps(struct reader *r, bool (*step)(struct reader *r, struct buf *out))
+{
+    r->step = step;
+    control_reply_in_portions(
+        r->c, r->reply, &(struct control_portions){read_portion, print_portion, reader_free, r});
 }
 
 static const char *text_in(const json_t *json, const char *name)
@@ -97,7 +121,7 @@ static json_t *first_changes(const json_t *part, const char *dn)
 static bool list_revision(struct reader *r, struct buf *out)
 {
     const char *dn = admin_query_text(&r->query, "object");
-    const int error = revision_read_part(r->c, &r->difference);
+    const int error = revision_read_part(&r->revisions, &r->difference);
 
     if (error && error != X4_ENOTFOUND)
         out->error = error;
@@ -110,13 +134,12 @@ static bool list_revision(struct reader *r, struct buf *out)
     return true;
 }
 
-static bool list_more(void *ctx, struct buf *out)
+static bool list_more(struct reader *r, struct buf *out)
 {
-    struct reader *r = ctx;
     const int error =
-        r->record ? X4_OK : revision_find(r->c, r->before - 1, &r->record, &r->difference);
+        r->record ? X4_OK : revision_find(&r->revisions, r->before - 1, &r->record, &r->difference);
 
-    buf_text(out, r->begun ? " " : "{\"items\":[");
+    buf_text(out, r->begun ? "" : "{\"items\":[");
     r->begun = true;
     if (error == X4_ENOTFOUND)
         buf_text(out, "],\"next\":null}");
@@ -136,26 +159,25 @@ static bool list_more(void *ctx, struct buf *out)
 
 void control_revisions(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct reader *r = reader_new(ctx, query, reply);
+    struct reader *r = reader_new(ctx, query, true, reply);
 
     if (!r)
         return;
     r->left = admin_query_int(query, "limit", LISTED);
     r->before = admin_query_int(query, "cursor", INT64_MAX);
-    reply_in_pieces(r, list_more, reply);
+    reply_in_steps(r, list_more);
 }
 
 /* ---- one revision ---------------------------------------------------------------------------- */
 
-static bool show_more(void *ctx, struct buf *out)
+static bool show_more(struct reader *r, struct buf *out)
 {
-    struct reader *r = ctx;
-    const int error = revision_read_part(r->c, &r->difference);
+    const int error = revision_read_part(&r->revisions, &r->difference);
     const json_t *part = r->difference.changes;
 
     if (error)
         out->error = error;
-    buf_text(out, r->begun ? " " : "{\"changes\":[");
+    buf_text(out, r->begun ? "" : "{\"changes\":[");
     r->begun = true;
     for (size_t i = 0; i < json_array_size(part) && r->left; i++, r->left--)
         control_print(json_incref(json_array_get(part, i)), &r->any, out);
@@ -165,19 +187,39 @@ static bool show_more(void *ctx, struct buf *out)
     return false;
 }
 
+static int find_shown(struct store *store, void *ctx)
+{
+    struct reader *r = ctx;
+    int error;
+
+    r->revisions.store = store;
+    error = revision_find(&r->revisions, r->query.id, &r->record, &r->difference);
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static void show_if_found(void *ctx)
+{
+    struct reader *r = ctx;
+    char text[CONTROL_TEXT];
+
+    if (r->record) {
+        reply_in_steps(r, show_more);
+        return;
+    }
+    revision_explain(&r->revisions, r->query.id, X4_ENOTFOUND, text, sizeof(text));
+    admin_reply_error(r->reply, X4_ENOTFOUND, "%s", text);
+    reader_free(r);
+}
+
 void control_revision(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    struct reader *r = reader_new(ctx, query, reply);
-    int error;
+    struct reader *r = reader_new(ctx, query, false, reply);
 
     if (!r)
         return;
     r->left = admin_query_int(query, "limit", INT64_MAX);
-    error = revision_find(ctx, query->id, &r->record, &r->difference);
-    if (error || r->difference.revision != query->id)
-        reply_unreadable(r, query->id, error ? error : X4_ENOTFOUND, reply);
-    else
-        reply_in_pieces(r, show_more, reply);
+    r->query.id = query->id;
+    control_fetch(ctx, reply, &(struct control_read){find_shown, show_if_found, reader_free, r});
 }
 
 /* ---- two revisions --------------------------------------------------------------------------- */
@@ -185,8 +227,7 @@ void control_revision(void *ctx, const struct admin_query *query, struct admin_r
 static int add_part(struct reader *r)
 {
     struct admin_difference *d = &r->difference;
-    char text[CONTROL_TEXT];
-    int error = control_difference(r->c, d, text, sizeof(text));
+    int error = revision_read_difference(&r->revisions, d);
 
     for (size_t i = 0; !error && i < json_array_size(d->changes); i++) {
         const int added = conf_change_add(r->sum, json_array_get(d->changes, i), OBJECTS_COMPARED);
@@ -207,14 +248,13 @@ static int add_part(struct reader *r)
     return error;
 }
 
-static bool compare_more(void *ctx, struct buf *out)
+static bool compare_more(struct reader *r, struct buf *out)
 {
-    struct reader *r = ctx;
     const int error = r->left ? add_part(r) : X4_OK;
 
     if (error)
         out->error = error;
-    buf_text(out, r->begun ? " " : "{\"changes\":[");
+    buf_text(out, r->begun ? "" : "{\"changes\":[");
     r->begun = true;
     for (int n = 0; !r->left && n < PRINTED_AT_ONCE; n++) {
         void *first = json_object_iter(r->sum);
@@ -247,11 +287,11 @@ void control_revisions_compare(void *ctx, const struct admin_query *query,
         admin_reply_error(reply, X4_EINVAL, "from: must be the earlier of the two revisions");
         return;
     }
-    r = reader_new(ctx, query, reply);
+    r = reader_new(ctx, query, false, reply);
     if (!r)
         return;
     r->sum = json_object();
     r->left = to - from;
     r->difference.revision = from + 1;
-    reply_in_pieces(r, compare_more, reply);
+    reply_in_steps(r, compare_more);
 }

@@ -353,29 +353,9 @@ void series_each_open(struct series *s, int scale, const char *dn, series_block_
     }
 }
 
-static bool note_found(void *ctx, const struct store_note *note)
+int64_t series_started_ms(const struct series *s)
 {
-    (void)note;
-    *(bool *)ctx = true;
-    return false;
-}
-
-bool series_remembers(struct series *s, const char *dn, int64_t from_s)
-{
-    char first[SERIES_KEY], last[SERIES_KEY];
-    struct store_note_range range = {.topic = SERIES_TOPIC};
-    bool earlier = false;
-
-    if (s->c->roster)
-        return false;
-    if (from_s * SECOND_MS >= s->started_ms)
-        return true;
-    series_key(SERIES_MINUTES, dn, from_s / HOUR_S, 0, first);
-    series_key(SERIES_MINUTES, dn, s->started_ms / SECOND_MS / HOUR_S, s->started_ms - 1, last);
-    range.first = slice_str(first);
-    range.last = slice_str(last);
-    store_scan_notes(mta_store(s->mta), &range, note_found, &earlier);
-    return !earlier;
+    return s->started_ms;
 }
 
 struct series *series_new(struct control *c)

@@ -71,5 +71,5 @@ void series_free(struct series **series);
 typedef void series_block_fn(void *ctx, const struct series_block *block);
 void series_each_open(struct series *series, int scale, const char *dn, series_block_fn *each,
                       void *ctx);
-/* False: SERIES_RECENT lacks what an earlier run may have recorded since then. */
-bool series_remembers(struct series *series, const char *dn, int64_t from_s);
+/* From when on SERIES_RECENT has been recorded. */
+int64_t series_started_ms(const struct series *series);

@@ -3,6 +3,8 @@
 #include "control/series.h"
 
 #include "base/error.h"
+#include "base/json.h"
+#include "control/fetch.h"
 #include "control/internal.h"
 #include "control/namesakes.h"
 
@@ -10,17 +12,22 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { SECOND_MS = 1000, PERIOD_S = 6 * 3600, POINTS = 300, BLOCKS_AT_ONCE = 2, SLACK_S = 2 };
+enum {
+    SECOND_MS = 1000,
+    PERIOD_S = 6 * 3600,
+    POINTS = 300,
+    BLOCKS_AT_ONCE = 100,
+    HOUR_S = 3600,
+    SLACK_S = 2
+};
 #define VALUE_MAX (INT64_C(1) << 44) /* more can only be damage, and might overflow */
 
 struct period {
     int scale;
     int64_t from_s, step_s, points, now_s;
-    int64_t held_s; /* when the name last changed hands: nothing older is in memory */
 };
 
 struct reading {
-    struct store *store;
     json_t *history; /* of the name of the connector; NULL: the whole MTA */
     struct period period;
     unsigned kinds; /* bits, by index in series_kinds */
@@ -49,9 +56,7 @@ static int64_t number_at(const json_t *list, size_t at)
 static bool add_note(void *ctx, const struct store_note *note)
 {
     struct reading *r = ctx;
-    json_t *rows = slice_eq(note->key, slice_str(r->open))
-                       ? NULL
-                       : json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    json_t *rows = slice_eq(note->key, slice_str(r->open)) ? NULL : x4_json_parse(note->json);
     int64_t block, opened_ms;
     char *end;
 
@@ -125,21 +130,22 @@ static void print_kinds(const struct reading *r, bool levels, struct buf *out)
     }
 }
 
-static bool read_more(void *ctx, struct buf *out)
+static int read_more(struct store *reader, void *ctx)
 {
     struct reading *r = ctx;
     char first[sizeof(r->next)];
     struct store_note_range range = {.topic = SERIES_TOPIC, .last = slice_str(r->last)};
-    int error;
 
     memcpy(first, r->next, sizeof(first));
     range.first = slice_str(first);
     r->left = BLOCKS_AT_ONCE;
-    error =
-        r->period.scale == SERIES_RECENT ? X4_OK : store_scan_notes(r->store, &range, add_note, r);
-    buf_text(out, " ");
-    if (error && error != X4_ENOTFOUND)
-        out->error = error;
+    return r->period.scale == SERIES_RECENT ? X4_OK : store_scan_notes(reader, &range, add_note, r);
+}
+
+static bool print_when_read(void *ctx, struct buf *out)
+{
+    const struct reading *r = ctx;
+
     if (r->left == 0)
         return true;
     buf_printf(
@@ -167,36 +173,76 @@ static bool scale_fits(int scale, int coarser, int64_t age_s, int64_t step_s)
     return age_s <= series_scales[scale].kept_s && step_s <= series_scales[coarser].row_s / 2;
 }
 
-/* Steps begin at multiples of their length, so a plot keeps its shape while it moves on. False: no
- * part of the period is kept. */
-static bool choose_period(struct control *c, const char *dn, const struct admin_query *query,
-                          struct period *p)
-{
-    const struct series_scale *hours = &series_scales[SERIES_HOURS];
-    const int64_t now_ms = mta_wall(c->p.mta);
-    const int64_t wanted_to = admin_query_int(query, "to", now_ms);
-    const int64_t to = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
-    const int64_t steps = admin_query_int(query, "points", POINTS) - 1;
-    int64_t from = admin_query_int(query, "from", (to - PERIOD_S) * SECOND_MS) / SECOND_MS;
-    int64_t least_s;
+/* A request, until its scale has been chosen. */
+struct question {
+    struct control *c;
+    struct admin_reply *reply;
+    unsigned kinds;
+    int64_t from_s, to_s, now_s, least_step_s;
+    int64_t started_ms;
+    bool in_memory;  /* SERIES_RECENT may have all of the period */
+    json_t *history; /* as in struct reading */
+    char dn[];
+};
 
-    p->now_s = now_ms / SECOND_MS;
-    if (from < p->now_s - hours->kept_s)
-        from = p->now_s - hours->kept_s;
-    if (from < 0 || from >= to)
+/* False: no part of the period is kept. */
+static bool read_period(const struct admin_query *query, struct question *q)
+{
+    const int64_t kept_s = series_scales[SERIES_HOURS].kept_s;
+    const int64_t now_ms = mta_wall(q->c->p.mta);
+    const int64_t wanted_to = admin_query_int(query, "to", now_ms);
+    const int64_t steps = admin_query_int(query, "points", POINTS) - 1;
+
+    q->now_s = now_ms / SECOND_MS;
+    q->to_s = (wanted_to < now_ms ? wanted_to : now_ms) / SECOND_MS;
+    q->from_s = admin_query_int(query, "from", (q->to_s - PERIOD_S) * SECOND_MS) / SECOND_MS;
+    if (q->from_s < q->now_s - kept_s)
+        q->from_s = q->now_s - kept_s;
+    if (q->from_s < 0 || q->from_s >= q->to_s)
         return false;
-    least_s = (to - from - 1) / steps + 1;
-    if (scale_fits(SERIES_RECENT, SERIES_MINUTES, p->now_s - from, least_s) && from > p->held_s &&
-        series_remembers(c->series, dn, from))
-        p->scale = SERIES_RECENT;
-    else if (scale_fits(SERIES_MINUTES, SERIES_HOURS, p->now_s - from, least_s))
-        p->scale = SERIES_MINUTES;
-    else
-        p->scale = SERIES_HOURS;
-    p->step_s = round_step(&series_scales[p->scale], least_s);
-    p->from_s = from - from % p->step_s;
-    p->points = (to - p->from_s) / p->step_s + 1;
+    q->least_step_s = (q->to_s - q->from_s - 1) / steps + 1;
+    q->in_memory = !q->c->roster &&
+                   scale_fits(SERIES_RECENT, SERIES_MINUTES, q->now_s - q->from_s, q->least_step_s);
     return true;
+}
+
+static bool note_earlier_run(void *ctx, const struct store_note *note)
+{
+    (void)note;
+    ((struct question *)ctx)->in_memory = false;
+    return false;
+}
+
+/* Memory lacks what an earlier run, or an earlier connector of that name, has recorded. */
+static int read_past(struct store *reader, void *ctx)
+{
+    struct question *q = ctx;
+    const int error = *q->dn ? namesakes_read(reader, q->dn, &q->history) : X4_OK;
+    char first[SERIES_KEY], last[SERIES_KEY];
+
+    q->in_memory &= q->from_s > namesakes_last_ms(q->history) / SECOND_MS;
+    if (error || !q->in_memory || q->from_s * SECOND_MS >= q->started_ms)
+        return error;
+    series_key(SERIES_MINUTES, q->dn, q->from_s / HOUR_S, 0, first);
+    series_key(SERIES_MINUTES, q->dn, q->started_ms / SECOND_MS / HOUR_S, q->started_ms - 1, last);
+    return store_scan_notes(
+        reader, &(struct store_note_range){SERIES_TOPIC, slice_str(first), slice_str(last)},
+        note_earlier_run, q);
+}
+
+/* Steps begin at multiples of their length, so a plot keeps its shape while it moves on. */
+static struct period choose_period(const struct question *q)
+{
+    struct period p = {.scale = SERIES_HOURS, .now_s = q->now_s};
+
+    if (q->in_memory)
+        p.scale = SERIES_RECENT;
+    else if (scale_fits(SERIES_MINUTES, SERIES_HOURS, q->now_s - q->from_s, q->least_step_s))
+        p.scale = SERIES_MINUTES;
+    p.step_s = round_step(&series_scales[p.scale], q->least_step_s);
+    p.from_s = q->from_s - q->from_s % p.step_s;
+    p.points = (q->to_s - p.from_s) / p.step_s + 1;
+    return p;
 }
 
 /* 0: a name is not known. */
@@ -244,41 +290,65 @@ static void begin(struct control *c, const char *dn, struct reading *r)
     const struct series_scale *scale = &series_scales[p->scale];
     const int64_t block_s = scale->rows * scale->row_s;
 
-    r->store = control_store(c);
     series_key(p->scale, dn, p->from_s / block_s, 0, r->next);
     series_key(p->scale, dn, (p->from_s + p->points * p->step_s) / block_s + 1, 0, r->last);
     series_each_open(c->series, p->scale, dn, add_open, r);
+}
+
+static void question_free(void *ctx)
+{
+    struct question *q = ctx;
+
+    json_decref(q->history);
+    free(q);
+}
+
+static void answer(void *ctx)
+{
+    struct question *q = ctx;
+    const struct period period = choose_period(q);
+    struct reading *r = calloc(1, sizeof(*r) + (size_t)period.points * sizeof(*r->point));
+
+    if (r) {
+        r->period = period;
+        r->kinds = q->kinds;
+        r->history = json_incref(q->history);
+        begin(q->c, q->dn, r);
+        control_reply_in_portions(
+            q->c, q->reply, &(struct control_portions){read_more, print_when_read, end_reading, r});
+    } else {
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    }
+    question_free(q);
 }
 
 void control_series(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
     struct control *c = ctx;
     const char *dn = admin_query_text(query, "connector");
-    const unsigned kinds = choose_kinds(admin_query_text(query, "of"), !dn);
-    json_t *history = NULL;
-    const int error = dn && *dn == '/' ? namesakes_read(control_store(c), dn, &history) : X4_OK;
-    struct period period = {.held_s = namesakes_last_ms(history) / SECOND_MS};
-    struct reading *r;
+    const size_t dn_len = dn ? strlen(dn) : 0;
+    struct question *q = calloc(1, sizeof(*q) + dn_len + 1);
 
+    if (!q) {
+        admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    q->c = c;
+    q->reply = reply;
+    q->kinds = choose_kinds(admin_query_text(query, "of"), !dn);
+    q->started_ms = series_started_ms(c->series);
+    memcpy(q->dn, dn ? dn : "", dn_len);
     if (dn && (*dn != '/' || !mta_find_queue(c->p.mta, dn))) {
         admin_reply_error(reply, X4_ENOTFOUND, "%s: no such connector of this server", dn);
-    } else if (error) {
-        admin_reply_error(reply, error, "the store cannot be read");
-    } else if (!kinds) {
+    } else if (!q->kinds) {
         admin_reply_error(reply, X4_EINVAL,
                           "of: there are received, sent, associations and queued; of the whole MTA "
                           "also submitted, delivered, non-delivered and disk-free");
-    } else if (!choose_period(c, dn ? dn : "", query, &period)) {
+    } else if (!read_period(query, q)) {
         admin_reply_error(reply, X4_EINVAL, "from: must be before to, within the last 400 days");
-    } else if (!(r = calloc(1, sizeof(*r) + (size_t)period.points * sizeof(*r->point)))) {
-        admin_reply_error(reply, X4_ENOMEM, "out of memory");
     } else {
-        r->period = period;
-        r->kinds = kinds;
-        r->history = json_incref(history);
-        begin(c, dn ? dn : "", r);
-        admin_reply_pieces(reply,
-                           &(struct admin_pieces){"application/json", read_more, end_reading, r});
+        control_fetch(c, reply, &(struct control_read){read_past, answer, question_free, q});
+        return;
     }
-    json_decref(history);
+    question_free(q);
 }

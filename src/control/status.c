@@ -4,6 +4,7 @@
 #include "control/internal.h"
 
 #include "control/census.h"
+#include "control/dead_letters.h"
 #include "control/roster.h"
 #include "control/usage.h"
 #include "mta/damage.h"
@@ -227,7 +228,7 @@ void control_status(void *ctx, struct admin_reply *reply)
     if (census_time(c->census))
         json_object_set_new(body, "counted-ms", json_integer(census_time(c->census)));
     json_object_set_new(body, "dead-letters",
-                        json_integer((json_int_t)census_dead_letters(c->census)));
+                        json_integer((json_int_t)dead_letters_count(c->dead_letters)));
     json_object_set_new(body, "unacknowledged", control_unacknowledged(c));
     if (c->roster)
         control_add_other_nodes(c, body);

@@ -24,7 +24,6 @@ struct submission {
     struct io_timer *timer; /* reads the next portion, or checks the disk again */
     struct admin_reply *reply;
     bool composed;
-    bool is_repeated;    /* its key is known: only its digest matters */
     bool is_long;        /* read in portions */
     struct slice stored; /* the encoded envelope, when it is complete */
     struct buf early;    /* content that came before the envelope was complete */
@@ -91,10 +90,12 @@ static void end_without_key(struct submission *s)
 /* Submits the object, or replies with the error. Frees s. */
 static void end(struct submission *s)
 {
-    if (s->error)
+    if (s->error && admin_reply_key(s->reply))
+        once_refuse(s->c, s->error, s->why, s->reply);
+    else if (s->error)
         admin_reply_error(s->reply, s->error, "%s", s->why);
     else if (admin_reply_key(s->reply))
-        once_end(s->c, &s->in, s->reply);
+        once_submit(s->c, &s->in, s->reply);
     else
         end_without_key(s);
     submission_free(s);
@@ -125,14 +126,13 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
                                            const json_t *json, struct admin_reply *reply)
 {
     struct submission *s;
-    int error;
+    int error = X4_OK;
 
     if (mta_is_inquiry(c->p.mta)) {
         admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
         return NULL;
     }
     s = calloc(1, sizeof(*s));
-    error = once_check(c, reply);
     if (!s) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
         return NULL;
@@ -140,9 +140,6 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
     *s = (struct submission){.c = c, .io = mta_io(c->p.mta), .reply = reply};
     list_push_back(&c->submissions, &s->link);
     buf_init(&s->early, LIMIT_ENVELOPE);
-    s->is_repeated = error == X4_EEXIST;
-    if (s->is_repeated)
-        return s;
     s->is_long = json_array_size(json_object_get(json, "recipients")) > CONTROL_NAMES_AT_ONCE;
     s->composed = json_is_true(json_object_get(json, "composed"));
     s->envelope = control_envelope_new(c, kind, json);
@@ -161,6 +158,8 @@ static struct submission *begin_submission(struct control *c, enum mts_kind kind
         return s;
     }
     fail_submission(s, error);
+    if (admin_reply_key(reply)) /* it may be a repetition, which the digest of all of it tells */
+        return s;
     admin_reply_error(reply, error, "%s", s->why);
     submission_free(s);
     return NULL;
@@ -190,7 +189,7 @@ int control_submit_data(void *ctx, void *submission, struct slice octets)
     struct submission *s = submission;
 
     (void)ctx;
-    if (s->error || s->is_repeated)
+    if (s->error)
         return X4_OK; /* reported at the end */
     if (s->envelope && !s->early.len) {
         buf_slice(&s->early, octets);

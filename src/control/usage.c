@@ -6,6 +6,7 @@
 #include "mta/archive.h"
 #include "mta/home.h"
 #include "mta/perhaps_unread.h"
+#include "store/fetch.h"
 #include "store/inspect.h"
 #include "store/shared.h"
 
@@ -35,8 +36,6 @@ struct count {
     int64_t all_objects; /* octets */
     int64_t after;       /* the last object so far */
     unsigned portions, in_portion;
-    bool portion_ran;
-    int error;
 };
 
 struct usage {
@@ -46,6 +45,7 @@ struct usage {
     int64_t began_ms, rests_until; /* monotonic */
     bool outdated;
     bool counting; /* then the other thread has the following */
+    struct store_fetch fetch;
     struct count running;
 };
 
@@ -76,80 +76,71 @@ static bool count_object(void *ctx, const struct store_kept *kept)
     return ++n->in_portion < PORTION;
 }
 
-static void count_portion(struct store *store, void *ctx)
+static int count_portion(struct store *reader, void *ctx)
 {
-    struct count *n = ctx;
+    struct count *n = &((struct usage *)ctx)->running;
 
     n->in_portion = 0;
     n->portions++;
-    n->portion_ran = true;
-    n->error = store_scan_objects(store, n->after, count_object, n);
+    return store_scan_objects(reader, n->after, count_object, n);
 }
 
-static void end_count(struct usage *u)
+static bool is_cheap(const struct usage *u, const struct count *n)
 {
-    struct store *store = mta_store(u->mta);
-    const int64_t records = store_used_space(store) - u->running.all_objects;
-    const int64_t rest_ms = u->running.portions == 1 && !store_is_shared(store)
+    return n->portions <= 1 && !store_is_shared(mta_store(u->mta));
+}
+
+static void end_count(struct usage *u, int error)
+{
+    const int64_t records = store_used_space(mta_store(u->mta)) - u->running.all_objects;
+    const int64_t rest_ms = is_cheap(u, &u->running)
                                 ? REST_FEW_MS
                                 : REST_MANY_MS + REST_FACTOR * (now_of(u) - u->began_ms);
 
     u->counting = false;
     u->rests_until = now_of(u) + rest_ms;
-    if (u->running.error)
+    if (error)
         return;
     u->last = u->running;
     u->last.octets[RECORDS] = records > 0 ? records : 0;
     u->counted_ms = mta_wall(u->mta);
 }
 
-static void portion_done(void *ctx);
-
-static void go_on(struct usage *u)
-{
-    struct count *n = &u->running;
-    const struct store_prefetch batch = {
-        .scan = count_portion, .scan_ctx = n, .done = portion_done, .ctx = u};
-
-    if (n->error || (n->portions && n->in_portion < PORTION)) {
-        end_count(u);
-        return;
-    }
-    n->portion_ran = false;
-    u->counting = store_prefetch(mta_store(u->mta), &batch);
-}
-
-static void portion_done(void *ctx)
+static void portion_counted(void *ctx, int result)
 {
     struct usage *u = ctx;
 
-    if (!u->mta) {
+    if (!u->mta)
         free(u);
-        return;
-    }
-    if (!u->running.portion_ran) /* that thread has no store; nobody waits for these figures */
-        u->running.error = X4_EAGAIN;
-    go_on(u);
+    else if (result || u->running.in_portion < PORTION)
+        end_count(u, result);
+    else
+        store_fetch(mta_store(u->mta), &u->fetch);
 }
 
 void usage_refresh(struct usage *u)
 {
-    struct store *store = mta_store(u->mta);
-
-    if (u->counting || (now_of(u) < u->rests_until && !u->outdated))
+    if (u->counting || (now_of(u) < u->rests_until && !u->outdated) ||
+        mta_node_state(u->mta) > MTA_NODE_DRAINING)
         return;
     u->outdated = false;
+    u->counting = true;
     u->began_ms = now_of(u);
     u->running = (struct count){.after = 0};
-    if (u->last.portions <= 1 && !store_is_shared(store))
-        count_portion(store, &u->running);
-    if (u->running.portions || mta_node_state(u->mta) <= MTA_NODE_DRAINING)
-        go_on(u);
+    u->fetch = (struct store_fetch){STORE_FETCH_ADMIN, count_portion, portion_counted, u};
+    store_fetch(mta_store(u->mta), &u->fetch);
+}
+
+void usage_keep_fresh(struct usage *u)
+{
+    if (is_cheap(u, &u->last))
+        usage_refresh(u);
 }
 
 void usage_outdate(struct usage *u)
 {
     u->outdated = true;
+    usage_keep_fresh(u);
 }
 
 static json_int_t mib_of(int64_t octets)

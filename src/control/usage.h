@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What fills the store. A few objects are counted at once. Many are counted by the thread that
- * reads ahead, when somebody has asked and for at most a hundredth of the time; the figures are
- * then older. */
+/* What fills the store. A reading thread counts it when somebody has asked, who gets the figures of
+ * the count before. Many objects are counted for at most a hundredth of the time. */
 #pragma once
 
 #include "mta/mta.h"
@@ -10,9 +9,11 @@ struct usage;
 
 struct usage *usage_new(struct mta *mta); /* NULL: out of memory */
 void usage_free(struct usage **usage);
-/* Counts, or begins to, unless the figures are new enough. */
+/* Begins to count, unless the figures are new enough. */
 void usage_refresh(struct usage *usage);
-/* Much has been removed: they are not. */
+/* The same while nobody asks, if the objects are few. */
+void usage_keep_fresh(struct usage *usage);
+/* Much has been removed, so the figures are too old. */
 void usage_outdate(struct usage *usage);
 /* Adds "used" and "counting" to the disk of a Status. */
 void usage_describe(const struct usage *usage, json_t *disk);

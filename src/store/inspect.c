@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "store/front.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
@@ -21,6 +22,44 @@ int store_next_mailbox(struct store *store, struct slice after, struct buf *out)
         ops->next_mailbox ? ops->next_mailbox(engine_to_read(store), after, out) : X4_EUNSUPP;
 
     return rc ? rc : out->error;
+}
+
+int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
+                         store_name_fn *each, void *ctx)
+{
+    struct buf names[2];
+    int rc = X4_OK;
+
+    if (store->engine->ops->scan_mailboxes)
+        return store->engine->ops->scan_mailboxes(engine_to_read(store), after, limit, each, ctx);
+    buf_init(&names[0], LIMIT_ORADDR_TEXT);
+    buf_init(&names[1], LIMIT_ORADDR_TEXT);
+    for (unsigned i = 0; i < limit && !rc; i++) {
+        struct buf *name = &names[i % 2];
+
+        buf_reset(name);
+        rc = store_next_mailbox(store, after, name);
+        after = buf_view(name);
+        if (!rc)
+            each(ctx, after);
+    }
+    buf_free(&names[0]);
+    buf_free(&names[1]);
+    return rc == X4_ENOTFOUND ? X4_OK : rc;
+}
+
+int store_tally_steps(struct store *store, struct store_mailbox_tally *tallies, size_t count)
+{
+    int rc = X4_OK;
+
+    assert(count <= STORE_TALLIES_MAX);
+    if (store->engine->ops->tally_steps)
+        return store->engine->ops->tally_steps(engine_to_read(store), tallies, count);
+    for (size_t i = 0; i < count && !rc; i++) {
+        if (!tallies[i].tally.complete)
+            rc = store_tally_step(store, tallies[i].mailbox, &tallies[i].tally);
+    }
+    return rc;
 }
 
 int64_t store_used_space(struct store *store)

@@ -19,6 +19,17 @@ int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, 
 /* Appends the name of the first mailbox after that one that has deliveries. X4_ENOTFOUND,
  * X4_EUNSUPP. */
 int store_next_mailbox(struct store *store, struct slice after, struct buf *out);
+/* The same for up to limit names, in one round trip to a database. */
+typedef void store_name_fn(void *ctx, struct slice name);
+int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
+                         store_name_fn *each, void *ctx);
+/* store_tally_step() for each of these that is not complete yet, in one round trip too. */
+struct store_mailbox_tally {
+    struct slice mailbox;
+    struct store_tally tally;
+};
+enum { STORE_TALLIES_MAX = 64 };
+int store_tally_steps(struct store *store, struct store_mailbox_tally *tallies, size_t count);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 

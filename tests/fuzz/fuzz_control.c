@@ -81,6 +81,12 @@ static void settle(struct desk *d)
         ;
 }
 
+static void await_answers(struct desk *d)
+{
+    while (store_fetches_in_hand(d->site.store))
+        store_dispatch(d->site.store);
+}
+
 static void wait_seconds(struct desk *d, int64_t seconds)
 {
     const int64_t until = sim_time(d->net) + seconds * SECOND;
@@ -99,6 +105,7 @@ static void wait_seconds(struct desk *d, int64_t seconds)
 static void track(struct desk *d, const char *mts_id)
 {
     control_backend.track(d->control, mts_id, ask(d));
+    await_answers(d);
 }
 
 static void check_accepted(struct desk *d)
@@ -323,12 +330,14 @@ static void show_all(struct desk *d)
     size_t i;
 
     control_backend.queue(d->control, &all, ask(d));
+    await_answers(d);
     require(d->body != NULL, "the queue can be listed");
     list = json_incref(d->body);
     json_array_foreach(json_object_get(list, "items"), i, item)
     {
         control_backend.queue_show(d->control, json_integer_value(json_object_get(item, "item")),
                                    ask(d));
+        await_answers(d);
         require(d->body != NULL, "what is queued can be shown");
     }
     json_decref(list);

@@ -266,8 +266,10 @@ static void keep_body(void *ctx, int error, json_t *body, const char *text)
 
 static json_t *take_body(struct collecting *c)
 {
-    json_t *body = c->body;
+    json_t *body;
 
+    sim_node_await_fetches(c->node);
+    body = c->body;
     c->body = NULL;
     return body;
 }

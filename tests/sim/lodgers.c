@@ -179,6 +179,7 @@ static void collect_remains(struct sim_world *w, struct sim_node *n)
 
     control_remains(n->control, NULL,
                     sim_reply_new(&(struct admin_reply){.done = keep_body, .ctx = &all}));
+    sim_node_await_fetches(n);
     json_array_foreach(all, i, remains)
     {
         const int64_t id = strtoll(json_string_value(json_object_get(remains, "id")), NULL, 10);

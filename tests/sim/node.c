@@ -130,6 +130,8 @@ static int make_parts(struct sim_node *n)
 /* In the order of the daemon. */
 static void take_apart(struct sim_node *n)
 {
+    if (n->store)
+        store_stop_fetching(n->store);
     if (n->mta)
         mta_decide_all(n->mta);
     if (n->store)

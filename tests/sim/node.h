@@ -11,6 +11,7 @@
 #include "plan.h"
 #include "reply.h"
 #include "site.h"
+#include "store/fetch.h"
 
 #define SIM_BASE        "/o=S/ou=S"
 #define SIM_CONNECTIONS SIM_BASE "/cn=Configuration/cn=Connections/cn="
@@ -65,3 +66,10 @@ int sim_node_start(struct sim_node *node);
 void sim_node_stop(struct sim_node *node);
 /* The process is gone as it is. power: so is the machine, and what was not on the platter. */
 void sim_node_crash(struct sim_node *node, bool power);
+
+/* For a judge who has asked the API: lets the reads happen that its answer waits for. */
+static inline void sim_node_await_fetches(const struct sim_node *node)
+{
+    while (store_fetches_in_hand(node->store))
+        store_dispatch(node->store);
+}

@@ -135,7 +135,7 @@ declare namespace Api {
         'records-mib'?: Integer;
         'counted-ms': Instant;
       };
-      /** A large store is being counted in the background: ask again. */
+      /** The store is being counted in the background: ask again. */
       counting?: true;
     };
     /** Octets that wait to be written. */

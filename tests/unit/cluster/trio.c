@@ -123,6 +123,7 @@ void trio_stop(int node)
     x400_free(&n->x400);
     control_set_admin(n->control, NULL);
     store_flush(n->store);
+    store_stop_fetching(n->store);
     admin_free(&n->admin);
     store_close(&n->store);
     log_free(&n->log);

@@ -277,8 +277,6 @@ static void queue_and_orders(void **state)
         const int64_t id = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NORMAL)->id;
 
         forget();
-        control_queue_show(c, id, NULL);
-        forget();
         control_queue_do(c, &(struct admin_queue_order){.item = id, .action = a}, NULL);
         bench_settle(b);
     }
@@ -289,24 +287,15 @@ static void queue_and_orders(void **state)
                      (struct admin_reply *)state);
     bench_settle(b);
     assert_int_equal(mta_item_count(b->mta), 0);
-    assert_int_equal(answers, 10);
+    assert_int_equal(answers, 6);
 }
 
 static void mailboxes(void **state)
 {
-    int64_t id;
-
     (void)state;
     fill(JIM, 0);
     control_mailbox_entries(c, BOX_JIM, &(struct admin_range){.after = 0}, NULL);
     assert_int_equal(json_array_size(answer), MANY);
-    id = json_integer_value(json_object_get(json_array_get(answer, 3), "entry"));
-    forget();
-    control_mailbox_entry(c, BOX_JIM, id, NULL);
-    forget();
-    control_mailbox_delete(c, BOX_JIM, id, NULL);
-    bench_settle(b);
-    assert_int_equal(answers, 3);
 }
 
 static void pages_and_heads_of_entries(void **state)

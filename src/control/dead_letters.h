@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* How many entries the dead-letter mailbox has. The number is kept in memory, so that the status
+ * needs no store. */
+#pragma once
+
+#include "mta/mta.h"
+
+enum { DEAD_LETTERS_MAX = 100 }; /* more are not counted */
+
+struct dead_letters;
+
+struct dead_letters *dead_letters_new(struct mta *mta); /* NULL: out of memory */
+void dead_letters_free(struct dead_letters **letters);
+/* The last count. If that is some seconds old, a new one begins. */
+size_t dead_letters_count(struct dead_letters *letters);
+/* The mailbox has changed, or may be another one now. */
+void dead_letters_recount(struct dead_letters *letters);
+/* The same, if this node has put letters there since the last count. */
+void dead_letters_follow(struct dead_letters *letters);
