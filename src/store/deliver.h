@@ -5,8 +5,8 @@
 
 #include "store/store.h"
 
-/* Its id is above all that the mailbox has ever had. If quota is not 0, store_mailbox_is_full() has
- * denied; a shared store fails with X4_EEXIST if another transaction has taken the last place. */
+/* Its id is above all that the mailbox has ever had. Unless quota is 0, the transaction fails with
+ * X4_EEXIST if the mailbox has so many entries already. */
 void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota);
 /* Right after store_deliver(): its id is that one's plus 1, which is how it can refer to it. */
 void store_attach(struct store_txn *txn, const struct store_delivery *delivery);

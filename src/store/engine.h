@@ -9,6 +9,7 @@
 #include "base/list.h"
 #include "store/database.h"
 #include "store/inspect.h"
+#include "store/lookup.h"
 #include "store/shared.h"
 
 enum {
@@ -32,6 +33,7 @@ enum op_kind {
     OP_SET_READ,
     OP_MOVE_DELIVERIES,
     OP_PUT_DIGEST,
+    OP_EXPECT_ABSENT,
     OP_PUT_TRACK,
     OP_PUT_EVENT,
     OP_PUT_ENTRY,
@@ -44,7 +46,7 @@ enum op_kind {
     OP_TELL,         /* news */
     OP_SET_ITEM,     /* item */
     OP_END_ITEM,     /* gone */
-    OP_ADD_DELIVERY, /* addition; for other engines it becomes OP_PUT_DELIVERY */
+    OP_ADD_DELIVERY, /* addition; other engines get it too, with its id filled in */
     OP_EXPECT,       /* number */
     OP_SET_NODE,     /* node.state */
     OP_TAKE_NODE,    /* node: epoch, session, beat */
@@ -127,6 +129,7 @@ struct op {
         struct op_read flag;
         struct op_move move;
         struct op_digest digest;
+        struct store_digests digests;
         struct store_track track;
         struct store_event event;
         struct store_entry entry; /* OP_DELETE_ENTRY: dn only */
@@ -263,6 +266,9 @@ struct engine_ops {
      * makes the storage consistent, see recover(). -- */
     int (*begin)(struct engine *engine);
     int (*apply)(struct engine *engine, const struct op *op);
+    /* May be NULL. X4_EEXIST if apply() would now refuse the operation with that; writes nothing.
+     */
+    int (*test)(struct engine *engine, const struct op *op);
     /* Called for every operation after all have been applied, for checks that are only possible
      * then: does anything refer to the object, is its content complete? */
     int (*settle)(struct engine *engine, const struct op *op);
@@ -310,6 +316,11 @@ struct engine_ops {
                       bool (*each)(void *ctx, const struct store_note *note), void *ctx);
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
+    /* As in lookup.h; each may be NULL. */
+    int (*find_digests)(struct engine *engine, struct store_digests digests, bool *stored);
+    int (*count_deliveries)(struct engine *engine, struct store_count *counts, size_t count);
+    int (*find_notes)(struct engine *engine, const struct store_note_range *ranges, size_t count,
+                      store_found_fn *found, void *ctx);
     /* As in inspect.h; each may be NULL. */
     int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,

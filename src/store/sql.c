@@ -285,6 +285,8 @@ const char *const sql_text[SQL_COUNT] = {
         " WHERE mailbox = $1 AND seen = 0 AND id > $2 AND id <= newest), newest"
         " FROM (SELECT COUNT(*) AS entries, COALESCE(MAX(id), $2) AS newest FROM (SELECT id"
         " FROM deliveries WHERE mailbox = $1 AND id > $2 ORDER BY id LIMIT $3) AS ids) AS portion",
+    [SQL_COUNT_DELIVERIES] =
+        "SELECT COUNT(*) FROM (SELECT 1 FROM deliveries WHERE mailbox = $1 LIMIT $2) AS some",
     [SQL_GET_DELIVERY] = DELIVERIES_WITH(MAILBOX_CONFIRMED) " WHERE id = $1",
     [SQL_SCAN_TRACK] = "SELECT id, time_ms, mts_id, action, detail FROM track"
                        " WHERE " LOCAL_ID " = $1 AND id > $2 ORDER BY id",

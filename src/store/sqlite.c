@@ -332,6 +332,7 @@ static void engine_close(struct engine **engine)
     contents_close(&e->contents);
     log_vfs_free(&e->log);
     lock_release(&e->lock);
+    quota_forget(&e->quotas);
     summer_free(&e->summer);
     free(e->chunk);
     free(e->path);
@@ -497,6 +498,7 @@ static int engine_commit(struct engine *engine)
 
         contents_commit(&e->contents, readers / READERS_IDLE_ONCE, readers % READERS_IDLE_ONCE > 0);
         e->adopted = false;
+        quota_end_transaction(&e->quotas, true);
     }
     return rc;
 }
@@ -507,6 +509,7 @@ static void engine_rollback(struct engine *engine)
 
     conn_rollback(&e->writer);
     contents_rollback(&e->contents);
+    quota_end_transaction(&e->quotas, false);
     e->numbers_known = false;
     e->adopted = false;
     e->backup = NULL;
@@ -562,6 +565,7 @@ const struct engine_ops engine_sqlite = {
     .close = engine_close,
     .begin = engine_begin,
     .apply = sqlite_apply,
+    .test = sqlite_test,
     .settle = sqlite_settle,
     .commit = engine_commit,
     .rollback = engine_rollback,

@@ -12,6 +12,12 @@
 #include "store/sqlite_conn.h"
 #include "store/wal_audit.h"
 
+/* See sqlite_quota.c. */
+struct quotas {
+    void *fills;  /* a tree of the mailboxes that have been counted */
+    bool counted; /* one has been in this transaction */
+};
+
 struct engine_sqlite {
     struct engine base;     /* first */
     struct conn reader;     /* on the caller's thread */
@@ -38,6 +44,7 @@ struct engine_sqlite {
     bool adopted;  /* the transaction has assigned blocks to objects or partials */
     bool expiring; /* the last part of the expiry was full: there may be more */
     struct op_expire expire;
+    struct quotas quotas;
     bool indexes_wrong;    /* an operation has failed over them: the next begin rebuilds them */
     bool may_have_orphans; /* since then: objects to which only a damaged row referred */
     int wal_pages;         /* length of the write-ahead log at the last commit */
@@ -74,6 +81,13 @@ int references_note_failure(struct engine_sqlite *e, const struct op *op, int er
 int references_rebuild(struct engine_sqlite *e);
 /* After an item or delivery of this object has been deleted. */
 int references_settle_delete(struct engine_sqlite *e, int64_t object_id);
+
+/* ---- sqlite_quota.c: how full mailboxes are */
+/* X4_EEXIST: the mailbox has no place for it. */
+int quota_check(struct engine_sqlite *e, const struct op_addition *addition);
+void quota_note_delivery(struct quotas *quotas, struct slice mailbox);
+void quota_forget(struct quotas *quotas);
+void quota_end_transaction(struct quotas *quotas, bool stored);
 
 /* ---- sqlite_log.c: the write-ahead log */
 /* Before SQLite opens the log: deals with damage to what was durable. */
@@ -122,6 +136,7 @@ void room_count(struct engine_sqlite *e);
 
 /* ---- sqlite_write.c: */
 int sqlite_apply(struct engine *engine, const struct op *op);
+int sqlite_test(struct engine *engine, const struct op *op);
 int sqlite_settle(struct engine *engine, const struct op *op);
 /* Deletes some of the rows that e->expire selects; sets e->expiring if there may be more. */
 int sqlite_expire_portion(struct engine_sqlite *e);

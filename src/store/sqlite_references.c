@@ -12,6 +12,7 @@ int references_note_failure(struct engine_sqlite *e, const struct op *op, int er
     case OP_PUT_ITEM:
     case OP_DELETE_ITEM:
     case OP_PUT_DELIVERY:
+    case OP_ADD_DELIVERY:
     case OP_DELETE_DELIVERY:
     case OP_SET_READ:
     case OP_MOVE_DELIVERIES: e->indexes_wrong = true; return X4_EDAMAGED;

@@ -84,6 +84,7 @@ static int put_delivery(struct engine_sqlite *e, const struct op *op)
     struct query q = query_begin(&e->writer, SQL_PUT_DELIVERY);
     int rc;
 
+    quota_note_delivery(&e->quotas, delivery->mailbox);
     query_int(&q, delivery->id);
     query_text(&q, delivery->mailbox);
     query_int(&q, delivery->delivered_ms);
@@ -95,6 +96,13 @@ static int put_delivery(struct engine_sqlite *e, const struct op *op)
         rc = conn_refuse(&e->writer, X4_ENOTFOUND,
                          "delivery of an object that is not there:", delivery->object_id);
     return rc;
+}
+
+static int add_delivery(struct engine_sqlite *e, const struct op *op)
+{
+    const int rc = quota_check(e, &op->u.addition);
+
+    return rc ? rc : put_delivery(e, op);
 }
 
 static int delete_delivery(struct engine_sqlite *e, const struct op *op)
@@ -115,6 +123,7 @@ static int move_deliveries(struct engine_sqlite *e, const struct op *op)
 {
     struct query q = query_begin(&e->writer, SQL_MOVE_DELIVERIES);
 
+    quota_forget(&e->quotas);
     query_text(&q, op->u.move.to);
     query_text(&q, op->u.move.from);
     return query_run(&q);
@@ -134,6 +143,27 @@ static int put_digest(struct engine_sqlite *e, const struct op *op)
     if (!rc && digest->claim && conn_changes(&e->writer) == 0)
         rc = conn_refuse(&e->writer, X4_EEXIST, "duplicate; digest known, new one until",
                          digest->until_ms);
+    return rc;
+}
+
+static int check_absent(struct conn *c, struct slice digest)
+{
+    struct query q = query_begin(c, SQL_HAS_DIGEST);
+    bool is_stored;
+    int rc;
+
+    query_blob(&q, digest);
+    is_stored = query_row(&q);
+    rc = query_end(&q);
+    return rc || !is_stored ? rc : conn_refuse(c, X4_EEXIST, "duplicate; digests known:", 1);
+}
+
+static int expect_absent(struct engine_sqlite *e, const struct op *op)
+{
+    int rc = X4_OK;
+
+    for (size_t n = 0; n < store_digests_count(op->u.digests) && !rc; n++)
+        rc = check_absent(&e->writer, store_digests_at(op->u.digests, n));
     return rc;
 }
 
@@ -265,6 +295,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_SET_READ] = set_read,
     [OP_MOVE_DELIVERIES] = move_deliveries,
     [OP_PUT_DIGEST] = put_digest,
+    [OP_EXPECT_ABSENT] = expect_absent,
     [OP_PUT_TRACK] = put_track,
     [OP_PUT_EVENT] = put_event,
     [OP_PUT_ENTRY] = put_entry,
@@ -273,6 +304,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_DELETE_NOTE] = delete_note,
     [OP_EXPIRE] = expire,
     [OP_BACKUP] = begin_backup,
+    [OP_ADD_DELIVERY] = add_delivery,
 };
 
 int sqlite_apply(struct engine *engine, const struct op *op)
@@ -284,6 +316,19 @@ int sqlite_apply(struct engine *engine, const struct op *op)
     e->secret |= op->kind == OP_PUT_ENTRY || op->kind == OP_DELETE_ENTRY;
     e->full |= rc == X4_EFULL;
     return rc ? references_note_failure(e, op, rc) : X4_OK;
+}
+
+int sqlite_test(struct engine *engine, const struct op *op)
+{
+    struct engine_sqlite *e = sqlite_of(engine);
+
+    switch (op->kind) {
+    case OP_PUT_DIGEST:
+        return op->u.digest.claim ? check_absent(&e->writer, op->u.digest.digest) : X4_OK;
+    case OP_EXPECT_ABSENT: return expect_absent(e, op);
+    case OP_ADD_DELIVERY: return quota_check(e, &op->u.addition);
+    default: return X4_OK;
+    }
 }
 
 int sqlite_settle(struct engine *engine, const struct op *op)

@@ -118,10 +118,8 @@ static struct lane *lane_of(const struct store_txn *txn)
 static void number_deliveries(struct store_txn *txn)
 {
     for (struct op *op = txn->first_addition; op; op = op->next) {
-        if (op->kind != OP_ADD_DELIVERY)
-            continue;
-        op->kind = OP_PUT_DELIVERY;
-        op->u.delivery.id = store_new_id(txn->store);
+        if (op->kind == OP_ADD_DELIVERY)
+            op->u.addition.row.id = store_new_id(txn->store);
     }
 }
 
@@ -197,7 +195,8 @@ void store_write(struct store *store)
 {
     if (store->main.writer.threaded)
         return;
-    store_run_fetches(store); /* first, so that results are as much out of date as threads make them */
+    store_run_fetches(
+        store); /* first, so that results are as much out of date as threads make them */
     write_lane(&store->main);
     write_lane(&store->bulk);
 }

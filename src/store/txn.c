@@ -265,6 +265,19 @@ void store_claim_digest(struct store_txn *txn, struct slice digest, int64_t unti
     add_digest(txn, &(struct op_digest){.digest = digest, .until_ms = until_ms, .claim = true});
 }
 
+void store_expect_absent(struct store_txn *txn, struct store_digests digests)
+{
+    struct op *op = digests.octets.len ? new_op(txn, OP_EXPECT_ABSENT) : NULL;
+
+    if (!op || !check_key(txn, store_digests_at(digests, 0)))
+        return;
+    op->u.digests = (struct store_digests){arena_dup(&txn->arena, digests.octets), digests.size};
+    if (slice_present(op->u.digests.octets))
+        add(txn, op);
+    else
+        fail_txn(txn, X4_ENOMEM);
+}
+
 void store_put_track(struct store_txn *txn, const struct store_track *track)
 {
     if (check_key(txn, track->mts_id))

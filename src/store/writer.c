@@ -39,6 +39,19 @@ static int apply_txn(struct engine *engine, const struct store_txn *txn)
     return rc;
 }
 
+/* Up to the first operation that could free a digest or a place for those after it. */
+static bool is_refused(struct engine *engine, const struct store_txn *txn)
+{
+    for (const struct op *op = txn->first; op; op = op->next) {
+        if (op->kind == OP_EXPIRE || op->kind == OP_DELETE_DELIVERY ||
+            op->kind == OP_MOVE_DELIVERIES)
+            break;
+        if (engine->ops->test(engine, op) == X4_EEXIST)
+            return true;
+    }
+    return false;
+}
+
 static void note_trouble(struct writer *w, int rc)
 {
     const bool is_disk = rc == X4_EIO || rc == X4_EFULL || rc == X4_EREADONLY;
@@ -58,8 +71,13 @@ static int commit_range(struct writer *w, struct list *from, const struct list *
     int rc = engine->ops->begin(engine);
     const bool begun = !rc;
 
-    for (struct list *link = from; link != to && !rc; link = link->next)
-        rc = apply_txn(engine, txn_of(link));
+    for (struct list *link = from; link != to && !rc; link = link->next) {
+        struct store_txn *txn = txn_of(link);
+
+        txn->blamed = w->testing && is_refused(engine, txn);
+        if (!txn->blamed)
+            rc = apply_txn(engine, txn);
+    }
     if (!rc)
         rc = engine->ops->commit(engine);
     note_trouble(w, rc);
@@ -149,7 +167,7 @@ static bool fail_blamed(struct writer *w, const struct list *to, int error)
     const struct engine_shared_ops *shared = w->engine->ops->shared;
     bool found = false;
 
-    if (shared->blame)
+    if (shared && shared->blame)
         shared->blame(w->engine, error, w->rest, to);
     for (struct list *link = w->rest; link != to; link = link->next) {
         if (!txn_of(link)->blamed || txn_of(link)->result)
@@ -161,11 +179,15 @@ static bool fail_blamed(struct writer *w, const struct list *to, int error)
     return found;
 }
 
-/* So many have failed together. A shared store looks for the cause by halves, because hundreds of
- * single commits would hold up all mail. */
+/* So many have failed together. Hundreds of single commits would hold up all mail, as when a peer
+ * repeats its messages after a crash. So they are tested, or a shared store looks for the cause by
+ * halves. */
 static void narrow(struct writer *w, const struct list *to, unsigned count, int error)
 {
-    if (!w->engine->ops->shared) {
+    if (error == X4_EEXIST && w->engine->ops->test && !w->testing) {
+        w->testing = true;
+    } else if (!w->engine->ops->shared) {
+        w->testing = false;
         w->stride = 1;
     } else if (fail_blamed(w, to, error)) {
         w->suspects = 0;
@@ -209,6 +231,8 @@ static void execute_stride(struct writer *w, struct list *group)
     } else {
         if (rc)
             fail_range(w, w->rest, to, rc);
+        else if (w->testing)
+            fail_blamed(w, to, X4_EEXIST);
         advance(w, to, count, rc);
     }
 }
@@ -248,6 +272,7 @@ static void execute_group(struct writer *w, struct list *group)
         w->rest = group->next;
         w->stride = GROUP_TXNS_MAX;
         w->suspects = 0;
+        w->testing = false;
     }
     do {
         if (w->beating != WRITER_NO_BEAT) {

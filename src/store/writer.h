@@ -37,6 +37,7 @@ struct writer {
     struct list *rest; /* its first transaction without an outcome; NULL: it has not begun */
     unsigned stride;   /* so many from there on are executed together */
     unsigned suspects; /* among so many from there on, one fails; 0: not known */
+    bool testing;      /* one has met a claim: each is tested before it is applied */
     bool lost;         /* the fate of that commit is unknown */
     bool loss_told;
     int64_t beating; /* the beat_asked that is being committed; it stays while the line is lost */

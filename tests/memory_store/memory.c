@@ -179,6 +179,22 @@ static int put_delivery(struct engine_memory *e, const struct op *op)
     return rc;
 }
 
+static int add_delivery(struct engine_memory *e, const struct op *op)
+{
+    const struct op_addition *a = &op->u.addition;
+    struct kv_entry at = {.value = NULL};
+    struct memory_key prefix;
+    int64_t entries = 0;
+
+    memory_key_table(&prefix, 'M');
+    memory_key_text(&prefix, a->row.mailbox);
+    while (entries < a->quota && memory_next(e, &prefix, &at))
+        entries++;
+    if (a->quota && entries == a->quota)
+        return memory_refuse(e, X4_EEXIST, "a mailbox has reached its quota of", a->quota);
+    return put_delivery(e, op);
+}
+
 static int delete_delivery(struct engine_memory *e, const struct op *op)
 {
     const struct store_delivery *delivery = memory_get(e, 'V', op->u.gone.id);
@@ -238,6 +254,19 @@ static int put_digest(struct engine_memory *e, const struct op *op)
         return memory_refuse(e, X4_EEXIST, "duplicate; digest known, new one until",
                              digest->until_ms);
     return memory_set(e, &key, &record_digest, digest);
+}
+
+static int expect_absent(struct engine_memory *e, const struct op *op)
+{
+    for (size_t n = 0; n < store_digests_count(op->u.digests); n++) {
+        struct memory_key key;
+
+        memory_key_table(&key, 'D');
+        memory_key_octets(&key, store_digests_at(op->u.digests, n));
+        if (kv_get(e->kv, memory_key(&key)))
+            return memory_refuse(e, X4_EEXIST, "duplicate; digests known:", 1);
+    }
+    return X4_OK;
 }
 
 static int put_track(struct engine_memory *e, const struct op *op)
@@ -395,6 +424,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_SET_READ] = set_read,
     [OP_MOVE_DELIVERIES] = move_deliveries,
     [OP_PUT_DIGEST] = put_digest,
+    [OP_EXPECT_ABSENT] = expect_absent,
     [OP_PUT_TRACK] = put_track,
     [OP_PUT_EVENT] = put_event,
     [OP_PUT_ENTRY] = put_entry,
@@ -403,6 +433,7 @@ static operation *const operations[OP_COUNT] = {
     [OP_DELETE_NOTE] = delete_note,
     [OP_EXPIRE] = expire,
     [OP_BACKUP] = backup,
+    [OP_ADD_DELIVERY] = add_delivery,
 };
 
 static int engine_apply(struct engine *engine, const struct op *op)

@@ -41,32 +41,16 @@ static int expect(struct engine_memory *e, int64_t self, const struct op *op)
 
 /* ---- mailboxes ------------------------------------------------------------------------------- */
 
-static bool is_full(struct engine_memory *e, const struct op_addition *a)
-{
-    struct kv_entry at = {.value = NULL};
-    struct memory_key prefix;
-    int64_t entries = 0;
-
-    memory_key_table(&prefix, 'M');
-    memory_key_text(&prefix, a->row.mailbox);
-    while (entries < a->quota && memory_next(e, &prefix, &at))
-        entries++;
-    return a->quota && entries == a->quota;
-}
-
 static int add_delivery(struct engine_memory *e, int64_t self, const struct op *op)
 {
     const int64_t *last = memory_get(e, 'd', 0);
-    struct op put = {.kind = OP_PUT_DELIVERY, .u.delivery = op->u.addition.row};
+    struct op numbered = *op;
     int rc;
 
     (void)self;
-    if (is_full(e, &op->u.addition))
-        return memory_refuse(e, X4_EEXIST, "a mailbox has reached its quota of",
-                             op->u.addition.quota);
-    put.u.delivery.id = last ? *last + 1 : INT64_C(1) << 62;
-    rc = memory_set_id(e, memory_key_of('d', 0), put.u.delivery.id);
-    return rc ? rc : engine_memory.apply(&e->base, &put);
+    numbered.u.addition.row.id = last ? *last + 1 : INT64_C(1) << 62;
+    rc = memory_set_id(e, memory_key_of('d', 0), numbered.u.addition.row.id);
+    return rc ? rc : engine_memory.apply(&e->base, &numbered);
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */

@@ -41,6 +41,9 @@ static void list_claims(struct list *from, const struct list *to, struct buf *di
                 return;
             if (op->kind == OP_PUT_DIGEST && op->u.digest.claim)
                 add_claim(digests, (struct claim){op->u.digest.digest, 0, txn});
+            for (size_t n = 0;
+                 op->kind == OP_EXPECT_ABSENT && n < store_digests_count(op->u.digests); n++)
+                add_claim(digests, (struct claim){store_digests_at(op->u.digests, n), 0, txn});
             if (op->kind == OP_ADD_DELIVERY && a->how == ADD_DELIVERED)
                 add_claim(places, (struct claim){a->row.mailbox, a->quota, txn});
         }

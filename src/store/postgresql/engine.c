@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opening and closing, what the threads have in common, and the tables of functions. */
+#include "store/postgresql/lookup.h"
 #include "store/postgresql/reader.h"
 
 #include <poll.h>
@@ -336,6 +337,9 @@ static const struct engine_ops ops = {
     .scan_events = pg_scan_events,
     .scan_entries = pg_scan_entries,
     .scan_notes = pg_scan_notes,
+    .find_digests = pg_find_digests,
+    .count_deliveries = pg_count_deliveries,
+    .find_notes = pg_find_notes,
     .check = pg_check,
     .next_mailbox = pg_next_mailbox,
     .scan_mailboxes = pg_scan_mailboxes,

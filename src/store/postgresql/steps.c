@@ -188,6 +188,10 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
         " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms"}},
     [STEP_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"}},
+    /* It also sees what later transactions of its round write, and then fails once for nothing. */
+    [STEP_EXPECT_ABSENT] = {"", {"B",
+        "SELECT" PG_UNLESS("COUNT(*) > 0", PG_EEXIST, "duplicate; digests known:", "COUNT(*)")
+        "FROM digests WHERE digest = ANY ($1)"}},
     [STEP_TURN] = {NULL, {"b", PG_TURN("encode($1, 'hex')")}},
     [STEP_NUMBER_EVENTS] = {NULL, {"",
         "WITH n AS (DELETE FROM events_new"

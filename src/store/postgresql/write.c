@@ -232,6 +232,10 @@ int pg_apply(struct engine *engine, const struct op *op)
         ADD(w, op->u.digest.claim ? STEP_CLAIM_DIGESTS : STEP_PUT_DIGESTS,
             {.b = op->u.digest.digest}, {op->u.digest.until_ms});
         break;
+    case OP_EXPECT_ABSENT:
+        for (size_t i = 0; i < store_digests_count(op->u.digests); i++)
+            ADD(w, STEP_EXPECT_ABSENT, {.b = store_digests_at(op->u.digests, i)});
+        break;
     case OP_PUT_TRACK:
         ADD(w, STEP_PUT_TRACK, {t->time_ms}, {.b = t->mts_id}, {.b = t->action}, {.b = t->detail});
         break;

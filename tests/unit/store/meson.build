@@ -10,7 +10,7 @@ store_tests = {}
 threaded_tests = []
 foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
-                'store_prefetch', 'store_shared', 'store_sums']
+                'store_prefetch', 'store_shared', 'store_sums', 'store_lookup']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
     dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
   has_threads = name in ['store_threads', 'store_writer', 'store_prefetch']
@@ -25,7 +25,7 @@ on_server = [executable('test_store_postgresql', 'test_store_postgresql.c',
 on_server += executable('test_store_bulk', 'test_store_bulk.c', dependencies: [dep_store_test])
 on_server += executable('test_store_connections', 'test_store_connections.c',
   dependencies: [dep_store_test])
-foreach name : ['content', 'sums', 'queue', 'tables', 'txn', 'model', 'kill']
+foreach name : ['content', 'sums', 'queue', 'tables', 'lookup', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach
 test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'postgresql',
