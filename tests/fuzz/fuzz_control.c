@@ -10,6 +10,7 @@
 #include "../unit/connector/pair.h"
 #include "base/error.h"
 #include "control/internal.h"
+#include "store/fetch.h"
 
 #include <stdio.h>
 #include <stdlib.h>
