@@ -55,11 +55,8 @@ bool control_commits_wait(const struct control *c)
 
     if (mta_node_state(c->p.mta) < MTA_NODE_FROZEN)
         return false;
-    for (enum database_condition i = 0; i < DATABASE_FIRST_WARNING; i++) {
-        if (store_has_condition(control_store(c), i, NULL, 0))
-            return true;
-    }
-    return lease != INT64_MIN && lease < io->ops->now(io) - PATIENCE_MS;
+    return store_has_problem(control_store(c)) ||
+           (lease != INT64_MIN && lease < io->ops->now(io) - PATIENCE_MS);
 }
 
 bool roster_is_silent(const struct control *c, const struct roster_node *node)

@@ -559,7 +559,7 @@ EVENT(NODE_ORDERED, 20652, INFO, CONFIG, "node {node} was told to {action} by {u
 EVENT(DECIDED_ANEW, 20670, INFO, X400,
       "{mts-id}: what was just logged of it has not taken effect; it is processed again", "")
 EVENT(DATABASE_SLOW, 20680, WARNING, RESOURCE,
-      "{store} is slow, and binds may be refused: {detail}",
+      "{store} is slow, and so is mail: {detail}",
       "Check the load and the disks of the server and its standby, and the network.")
 EVENT(DATABASE_UNFIT, 20681, ERROR, RESOURCE,
       "{store} has the wrong schema: {detail}",

@@ -12,6 +12,9 @@ enum { MTA_BLIND_MS = 10 * 1000 };
 struct mta_member {
     int64_t epoch, session, beat;
     int64_t seen_at, lived_at, still_since; /* monotonic */
+    int64_t moved_at;                       /* when its beat was last seen to move, */
+    int64_t our_beat;                       /* and ours at that time */
+    bool is_slow; /* a takeover has found it committing, and its beats are far apart since */
     bool takes_queues;
     size_t queues;
     struct slice addresses; /* valid during a look */
@@ -30,8 +33,10 @@ struct mta_cluster {
     struct store_listener listener;
     struct io_timer *tick;
     int64_t epoch;
-    int64_t started_at, frozen_at, answered_at;
+    int64_t started_at, answered_at;
+    int64_t unserved_since; /* while it is frozen */
     bool frozen_told;
+    bool in_touch; /* the last poll came in time, and has shown that this node counts as alive */
     uint64_t looks;
     int64_t blind_ms; /* in which commits have worked, but looks or reads have not */
     bool look_again;  /* the look under way may be too old */
@@ -73,6 +78,8 @@ void mta_tell_observer(struct mta *mta);
 /* unbroken: the store has served us ever since the last look. X4_ENOMEM. */
 int mta_members_look(struct mta *mta, const struct store_look *look, bool unbroken);
 struct mta_member *mta_member(const struct mta *mta, int64_t epoch); /* or NULL */
+/* NULL: this node has been taken for dead. */
+const struct store_node *mta_own_row(const struct mta *mta, const struct store_look *look);
 bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch);
 
 /* ---- home_rows.c: what nodes tell each other ------------------------------------------------- */

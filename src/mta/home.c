@@ -15,6 +15,7 @@ enum {
     SKEW_WRONG_MS = 5000,
     SKEW_RIGHT_MS = 4000, /* from wrong back to ready */
     GAP_MS = 1000, /* between two answers, after which the store counts as having been away */
+    SLOW_MS = 4 * STORE_SLOW_COMMIT_MS, /* without a lease, while nodes take turns at a lock */
     PAGE = 1000,
     TEXT_MAX = 1024 * 1024,
     HEARD_MAX = 1024 * 1024,
@@ -114,13 +115,39 @@ static bool is_blind(const struct mta_cluster *c)
     return c->blind_ms >= MTA_BLIND_MS;
 }
 
+/* The lease has lapsed, but all that is known of the store says that a commit merely takes long.
+ * Then only last octets wait; all else that the node does is fenced. */
+static bool awaits_slow_commit(const struct mta *mta)
+{
+    const struct mta_cluster *c = mta->cluster;
+    const int64_t now = mta_now(mta);
+
+    return mta->state < MTA_NODE_FROZEN && c->in_touch && now < c->answered_at + GAP_MS &&
+           store_lease(mta->store) > now - SLOW_MS && !store_has_problem(mta->store);
+}
+
+static bool commits_work(const struct mta *mta)
+{
+    return mta_has_lease(mta) || awaits_slow_commit(mta);
+}
+
+/* For how long the store is known not to have served us. */
+static int64_t unserved_ms(const struct mta *mta)
+{
+    const int64_t lease = store_lease(mta->store);
+
+    if (is_blind(mta->cluster))
+        return MTA_BLIND_MS;
+    return STORE_LEASE_MS + (lease == INT64_MIN ? 0 : mta_now(mta) - lease);
+}
+
 static enum mta_node_state present_state(const struct mta *mta)
 {
     const struct mta_cluster *c = mta->cluster;
 
     if (c && c->fenced)
         return MTA_NODE_FENCED;
-    if (c && (!mta_has_lease(mta) || is_blind(c)) && mta_now(mta) >= c->started_at + STORE_LEASE_MS)
+    if (c && (!commits_work(mta) || is_blind(c)) && mta_now(mta) >= c->started_at + STORE_LEASE_MS)
         return MTA_NODE_FROZEN;
     if (c &&
         llabs(c->skew_ms) > (mta->state == MTA_NODE_WRONG_CLOCK ? SKEW_RIGHT_MS : SKEW_WRONG_MS))
@@ -138,8 +165,7 @@ static void tell_frozen(struct mta *mta)
     c->frozen_told = store_has_condition(mta->store, DATABASE_UNREACHABLE, NULL, 0) ||
                      !store_has_condition(mta->store, DATABASE_SLOW, NULL, 0);
     if (c->frozen_told)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN,
-                  EV_INT("ms", is_blind(c) ? MTA_BLIND_MS : STORE_LEASE_MS));
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FROZEN, EV_INT("ms", unserved_ms(mta)));
 }
 
 static void tell_state(struct mta *mta)
@@ -149,9 +175,8 @@ static void tell_state(struct mta *mta)
     if (mta->state == MTA_NODE_FENCED)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_FENCED, EV_INT("epoch", c->epoch));
     else if (c->frozen_told)
-        LOG_EVENT(
-            mta->log, mta_wall(mta), EVENT_NODE_THAWED,
-            EV_INT("seconds", (mta_now(mta) - c->frozen_at + STORE_LEASE_MS) / MTA_SECOND_MS));
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_NODE_THAWED,
+                  EV_INT("seconds", (mta_now(mta) - c->unserved_since) / MTA_SECOND_MS));
     c->frozen_told = false;
     if (mta->state == MTA_NODE_WRONG_CLOCK)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_CLOCK_WRONG, EV_INT("ms", c->skew_ms));
@@ -164,7 +189,8 @@ static void review_state(struct mta *mta)
     mta->state = present_state(mta);
     if (mta->cluster && mta->state != before) {
         tell_state(mta);
-        mta->cluster->frozen_at = mta_now(mta);
+        if (mta->state == MTA_NODE_FROZEN)
+            mta->cluster->unserved_since = mta_now(mta) - unserved_ms(mta);
     }
     tell_frozen(mta);
     if (mta->state != before)
@@ -234,6 +260,7 @@ static void use_look(struct mta *mta, const struct store_look *look)
 
     c->answered_at += gap;
     c->looks++;
+    c->in_touch = gap < GAP_MS && mta_own_row(mta, look) != NULL;
     if (gap < GAP_MS)
         compare_clocks(mta, look->clock_ms, gap);
     review_state(mta);
@@ -241,7 +268,7 @@ static void use_look(struct mta *mta, const struct store_look *look)
     if (mta_members_look(mta, look, unbroken))
         return;
     mta_rows_read(mta, look);
-    mta_audit_look(mta, unbroken);
+    mta_audit_look(mta, unbroken && mta_has_lease(mta));
     if (mta->state == MTA_NODE_FROZEN)
         return;
     /* A database that is quite full cannot even delete, so this does not wait for housekeeping. */
@@ -332,7 +359,7 @@ static void tick(void *ctx)
     if (mta->cluster->fenced || mta->hurried)
         return;
     mta->io->ops->timer_set(mta->cluster->tick, STORE_LOOK_MS);
-    if (mta_has_lease(mta))
+    if (commits_work(mta))
         mta->cluster->blind_ms += STORE_LOOK_MS;
     if (!is_blind(mta->cluster))
         store_beat(mta->store);

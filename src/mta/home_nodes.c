@@ -24,6 +24,15 @@ struct mta_member *mta_member(const struct mta *mta, int64_t epoch)
     return NULL;
 }
 
+const struct store_node *mta_own_row(const struct mta *mta, const struct store_look *look)
+{
+    for (size_t i = 0; i < look->node_count; i++) {
+        if (look->nodes[i].epoch == mta->cluster->epoch && !look->nodes[i].dead)
+            return &look->nodes[i];
+    }
+    return NULL;
+}
+
 bool mta_epoch_is_dead(const struct mta *mta, int64_t epoch)
 {
     return epoch <= mta->cluster->newest_epoch && !mta_member(mta, epoch);
@@ -48,10 +57,17 @@ bool mta_all_nodes_lived_at(const struct mta *mta, int64_t time)
     return true;
 }
 
+static void count_silence_from(struct mta_member *m, int64_t time)
+{
+    if (m->still_since < time)
+        m->still_since = time;
+}
+
 /* ---- taking ---------------------------------------------------------------------------------- */
 
 struct taking {
     struct mta *mta;
+    int64_t epoch;
     size_t queues;
     char name[NAME_MAX_LEN];
 };
@@ -59,7 +75,12 @@ struct taking {
 static void taken(void *ctx, int result)
 {
     struct taking *t = ctx;
+    struct mta_member *m = mta_member(t->mta, t->epoch);
 
+    if (result == X4_EBUSY && m) { /* each further attempt would hold up our own commits */
+        m->is_slow = true;
+        count_silence_from(m, mta_now(t->mta));
+    }
     if (result == X4_OK)
         LOG_EVENT(t->mta->log, mta_wall(t->mta), EVENT_NODE_GONE, EV_STR("name", t->name),
                   EV_INT("count", t->queues));
@@ -79,6 +100,7 @@ static void take(struct mta *mta, const struct store_look *look, const struct st
         return;
     }
     t->mta = mta;
+    t->epoch = node->epoch;
     snprintf(t->name, sizeof(t->name), "%.*s", (int)node->name.len, (const char *)node->name.p);
     for (size_t i = 0; i < look->queue_count; i++)
         t->queues += look->queues[i].home == node->epoch;
@@ -118,7 +140,18 @@ static void forget_one(struct mta *mta, const struct store_look *look)
 
 /* ---- watching -------------------------------------------------------------------------------- */
 
-static struct mta_member watch(const struct mta *mta, const struct store_node *node, bool unbroken)
+/* While our own commits are slow, so are probably its. We wait until we have made more of them
+ * than it takes for every node to have its turn at a lock. */
+static bool may_be_as_slow_as_we(const struct mta *mta, const struct mta_member *m,
+                                 int64_t our_beat)
+{
+    const bool has_lapsed = store_lease(mta->store) != INT64_MIN && !mta_has_lease(mta);
+
+    return has_lapsed && our_beat - m->our_beat <= (int64_t)mta->cluster->member_count;
+}
+
+static struct mta_member watch(const struct mta *mta, const struct store_node *node,
+                               int64_t our_beat, bool unbroken)
 {
     assert(mta->cluster);
     const struct mta_member *before = mta_member(mta, node->epoch);
@@ -128,16 +161,23 @@ static struct mta_member watch(const struct mta *mta, const struct store_node *n
                            .beat = node->beat,
                            .still_since = now,
                            .seen_at = now,
+                           .moved_at = now,
+                           .our_beat = our_beat,
                            .addresses = node->state.addresses};
 
     if (before && before->beat == m.beat && before->session == m.session) {
         m.still_since = before->still_since;
         m.lived_at = before->lived_at;
+        m.moved_at = before->moved_at;
+        m.our_beat = before->our_beat;
+        m.is_slow = before->is_slow;
     } else if (before) {
         m.lived_at = before->seen_at;
+        m.is_slow = before->is_slow && now - before->moved_at >= STORE_LEASE_MS;
+        m.still_since += m.is_slow ? STORE_SLOW_COMMIT_MS : 0;
     }
-    if (!unbroken)
-        m.still_since = now + RECONNECT_MS;
+    if (!unbroken || may_be_as_slow_as_we(mta, &m, our_beat))
+        count_silence_from(&m, now + RECONNECT_MS);
     m.takes_queues = mta_node_state_of(node->state.flags) == MTA_NODE_READY &&
                      now - m.still_since < STORE_LEASE_MS;
     if (m.epoch == mta->cluster->epoch) {
@@ -152,6 +192,8 @@ int mta_members_look(struct mta *mta, const struct store_look *look, bool unbrok
     struct mta_cluster *c = mta->cluster;
     struct mta_member *members = calloc(look->node_count + 1, sizeof(*members));
     const int64_t newest = look->node_count ? look->nodes[look->node_count - 1].epoch : 0;
+    const struct store_node *own = mta_own_row(mta, look);
+    const int64_t our_beat = own ? own->beat : 0;
     size_t count = 0, survivors = 0;
 
     if (!members)
@@ -162,7 +204,7 @@ int mta_members_look(struct mta *mta, const struct store_look *look, bool unbrok
         if (node->dead)
             continue;
         survivors += mta_member(mta, node->epoch) != NULL;
-        members[count] = watch(mta, node, unbroken);
+        members[count] = watch(mta, node, our_beat, unbroken);
         if (node->epoch != c->epoch && c->answered_at - members[count].still_since >=
                                            (node->state.flags ? STORE_DEAD_MS : STARTING_MS))
             take(mta, look, node);

@@ -113,6 +113,7 @@ static void cleared(void *ctx, int result)
     struct mta_item *item = mta_find_item(c->mta, c->item);
 
     c->queue->offers.clearing--;
+    c->queue->offers.cleared_at = c->mta->io->ops->now(c->mta->io);
     c->queue->coming--;
     if (item && item->uncleared) {
         item->uncleared = false;
@@ -220,12 +221,19 @@ void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
     q->offers.has_cleared = q->offers.clearing > 0;
 }
 
+/* Not if it only waits for slow commits: clearing its items again would take another. */
+static bool stands_still(const struct mta *mta, const struct mta_queue *q)
+{
+    return pace(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
+           mta->io->ops->now(mta->io) >= q->offers.cleared_at + MTA_SECOND_MS;
+}
+
 void mta_offers_review(struct mta *mta, struct mta_queue *q)
 {
     if (q->offers.cannot_clear) {
         q->offers.cannot_clear = false;
         mta_kick(q);
-    } else if (pace(mta, q) == 0 && !q->coming) {
+    } else if (stands_still(mta, q)) {
         mta_offers_withdraw(mta, q);
     }
 }

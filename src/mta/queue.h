@@ -128,12 +128,13 @@ struct mta_breakers {
 
 /* See offers.c. */
 struct mta_offers {
-    int64_t second;    /* monotonic */
-    unsigned sent[2];  /* items in that second, and in the one before */
-    unsigned takes;    /* of items for sending */
-    unsigned clearing; /* commits under way */
-    bool has_cleared;  /* ready items may be cleared that nobody was offered */
-    bool cannot_clear; /* a commit has failed since the last housekeeping */
+    int64_t second;     /* monotonic */
+    unsigned sent[2];   /* items in that second, and in the one before */
+    unsigned takes;     /* of items for sending */
+    unsigned clearing;  /* commits under way */
+    bool has_cleared;   /* ready items may be cleared that nobody was offered */
+    bool cannot_clear;  /* a commit has failed since the last housekeeping */
+    int64_t cleared_at; /* monotonic: when the last commit that cleared an item ended */
 };
 
 /* What only a look at every item can tell. control/census.c counts it. */

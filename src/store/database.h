@@ -28,6 +28,8 @@ enum database_condition {
 /* Any store: whether that holds now. If so, text has the details, unless it is NULL. */
 bool store_has_condition(struct store *store, enum database_condition condition, char *text,
                          size_t size);
+/* Any store: whether one of the conditions holds that are more than a warning. */
+bool store_has_problem(struct store *store);
 /* Any store: whether a commit that fails so is told as a condition, and needs no event of its own.
  */
 bool store_tells_of(const struct store *store, int error);

@@ -145,6 +145,11 @@ struct op {
     } u;
 };
 
+/* The two numbers in a node's row by which the others see that it lives. */
+struct heartbeat {
+    int64_t session, beat;
+};
+
 struct store_txn {
     struct list link; /* writer's queue, then the list of ended ones */
     struct arena arena;
@@ -153,12 +158,13 @@ struct store_txn {
     struct op **last;
     struct op *first_addition;
     struct fill_change *fill_changes;
-    uint64_t number;   /* in the order of store_commit(), within its lane */
-    int64_t handed_ms; /* shared: when, for the lease */
-    int result;        /* while it is built: the first error of adding an operation */
-    bool lazy;         /* no caller waits for it */
-    bool bulk;         /* see bulk.h */
-    bool blamed;       /* see blame() */
+    uint64_t number;            /* in the order of store_commit(), within its lane */
+    int64_t handed_ms;          /* shared: when, for the lease */
+    struct heartbeat heartbeat; /* shared: as its commit has left the node's row */
+    int result;                 /* while it is built: the first error of adding an operation */
+    bool lazy;                  /* no caller waits for it */
+    bool bulk;                  /* see bulk.h */
+    bool blamed;                /* see blame() */
     void (*done)(void *ctx, int result);
     void *ctx;
 };
@@ -211,6 +217,7 @@ struct engine {
     bool awaited;  /* transactions wait during upkeep: postpone what can be postponed */
     int64_t epoch; /* ids of this opening start at epoch << 32; larger than any epoch before */
     struct store_cut cut;
+    struct heartbeat heartbeat; /* shared: as the last group that is stored has left the row */
 };
 
 /* What a shared engine has besides, see shared.h.

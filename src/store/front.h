@@ -7,11 +7,21 @@
 
 enum { PREFETCH_OCTETS = 1024 * 1024 }; /* of a content at a time */
 
+/* A poll that was asked for at this time has shown our own row so. */
+struct sighting {
+    struct heartbeat heartbeat;
+    int64_t asked_ms;
+};
+
 struct sharing {
     struct store_listener *listeners;
     int64_t (*now)(void *ctx);
     void *now_ctx;
     int64_t lease;
+    /* The latest, and the last one that differed from it: a poll can show a commit before its
+     * completion has run. */
+    struct sighting sightings[2];
+    int64_t poll_asked_ms;
     bool looking;
     bool beating; /* an empty transaction is in hand */
     bool fenced;

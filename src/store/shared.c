@@ -62,6 +62,15 @@ bool store_has_condition(struct store *store, enum database_condition condition,
     return has_conditions(store) && ops_of(store)->condition(store->engine, condition, text, size);
 }
 
+bool store_has_problem(struct store *store)
+{
+    for (enum database_condition i = 0; i < DATABASE_FIRST_WARNING; i++) {
+        if (store_has_condition(store, i, NULL, 0))
+            return true;
+    }
+    return false;
+}
+
 bool store_tells_of(const struct store *store, int error)
 {
     return has_conditions(store) && (error == X4_ELOST || error == X4_EFULL || error == X4_EIO);
@@ -95,17 +104,34 @@ void store_unlisten(struct store *store, struct store_listener *listener)
 
 void store_ask_look(struct store *store)
 {
-    if (!ops_of(store) || store->sharing.looking)
+    struct sharing *s = &store->sharing;
+
+    if (!ops_of(store) || s->looking)
         return;
-    store->sharing.looking = true;
+    s->looking = true;
+    s->poll_asked_ms = s->now ? s->now(s->now_ctx) : WRITER_NO_BEAT;
     ops_of(store)->ask_look(store->engine);
+}
+
+static void note_own_row(struct sharing *s, const struct store_node *row)
+{
+    const struct heartbeat *last = &s->sightings[0].heartbeat;
+
+    if (last->session != row->session || last->beat != row->beat)
+        s->sightings[1] = s->sightings[0];
+    s->sightings[0] = (struct sighting){{row->session, row->beat}, s->poll_asked_ms};
 }
 
 static void looked(void *ctx, const struct store_look *look)
 {
-    struct sharing *s = ctx;
+    struct store *store = ctx;
+    struct sharing *s = &store->sharing;
 
     s->looking = false;
+    for (size_t i = 0; look && i < look->node_count; i++) {
+        if (look->nodes[i].epoch == store_epoch(store))
+            note_own_row(s, &look->nodes[i]);
+    }
     for (const struct store_listener *l = s->listeners; l; l = l->next) {
         if (l->looked)
             l->looked(l->ctx, look);
@@ -114,9 +140,9 @@ static void looked(void *ctx, const struct store_look *look)
 
 static void heard(void *ctx, const struct store_news *news, size_t count)
 {
-    const struct sharing *s = ctx;
+    const struct store *store = ctx;
 
-    for (const struct store_listener *l = s->listeners; l; l = l->next) {
+    for (const struct store_listener *l = store->sharing.listeners; l; l = l->next) {
         if (l->heard)
             l->heard(l->ctx, news, count);
     }
@@ -124,7 +150,7 @@ static void heard(void *ctx, const struct store_news *news, size_t count)
 
 void sharing_hear(struct store *store)
 {
-    const struct store_listener all = {.looked = looked, .heard = heard, .ctx = &store->sharing};
+    const struct store_listener all = {.looked = looked, .heard = heard, .ctx = store};
 
     ops_of(store)->hear(store->engine, &all);
 }
@@ -164,13 +190,29 @@ static void renew_lease(struct sharing *s, int64_t from_ms)
         s->lease = from_ms + STORE_LEASE_MS;
 }
 
-/* The beat has moved at some time after the handing over; the completion may be much later. */
+/* The latest moment at which no other node can have seen the beat of this transaction yet. That is
+ * its handing over, or a later poll that still showed an earlier beat; never its completion, which
+ * may come at any time afterwards. The session proves that the poll went to the writer's server. */
+static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn)
+{
+    int64_t until_ms = txn->handed_ms;
+
+    for (size_t i = 0; i < sizeof(s->sightings) / sizeof(s->sightings[0]); i++) {
+        const struct sighting *seen = &s->sightings[i];
+
+        if (seen->heartbeat.session == txn->heartbeat.session &&
+            seen->heartbeat.beat < txn->heartbeat.beat && seen->asked_ms > until_ms)
+            until_ms = seen->asked_ms;
+    }
+    return until_ms;
+}
+
 void sharing_ended(struct store *store, const struct store_txn *txn)
 {
     struct sharing *s = &store->sharing;
 
-    if (txn->result == X4_OK)
-        renew_lease(s, txn->handed_ms);
+    if (txn->result == X4_OK && txn->handed_ms != WRITER_NO_BEAT)
+        renew_lease(s, unseen_until(s, txn));
     if (txn->result != X4_EFENCED || s->fenced)
         return;
     s->fenced = true;

@@ -21,8 +21,9 @@
 enum {
     STORE_LOOK_MS = 200,
     STORE_BEAT_MS = 400,
-    STORE_LEASE_MS = 1200, /* from handing over a transaction that succeeded */
-    STORE_DEAD_MS = 1600,  /* in which a beat stood still although looks were answered */
+    STORE_LEASE_MS = 1200,       /* from a moment before a successful commit showed to anybody */
+    STORE_DEAD_MS = 1600,        /* in which a beat stood still although looks were answered */
+    STORE_SLOW_COMMIT_MS = 5000, /* commits that take up to this are slow, but no trouble */
 };
 
 bool store_is_shared(const struct store *store); /* any store */

@@ -58,6 +58,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     store->fault = params->fault;
     store->fault_ctx = params->fault_ctx;
     store->sharing.lease = INT64_MIN;
+    store->sharing.sightings[0].asked_ms = store->sharing.sightings[1].asked_ms = WRITER_NO_BEAT;
     *out = store;
     return X4_OK;
 }

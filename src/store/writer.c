@@ -233,6 +233,8 @@ static void execute_stride(struct writer *w, struct list *group)
             fail_range(w, w->rest, to, rc);
         else if (w->testing)
             fail_blamed(w, to, X4_EEXIST);
+        for (struct list *link = w->rest; link != to && !rc; link = link->next)
+            txn_of(link)->heartbeat = w->engine->heartbeat;
         advance(w, to, count, rc);
     }
 }

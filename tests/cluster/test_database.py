@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A database that is full, slow, read-only, of another schema or encoding, or behind a wrong password."""
+import concurrent.futures
 import contextlib
 import http.client
 import os
@@ -15,7 +16,7 @@ from harness.disk import MIB, Disk
 from harness.form import Form
 from harness.lab import FENCED, FROZEN, GONE, HOSTS, NO_ANSWER, TEMPORARY, Active
 from harness.mta import wait_for
-from harness.traffic import BUSY
+from harness.traffic import BUSY, LOCAL_ID, Mailbox, pattern
 
 NO_ROOM, REFUSED_FOR_NOW, FULL, FAILS, CANNOT_START = 9411, 20024, 20052, 20054, 20059
 UNREACHABLE, LOCKED, AWAITS_STANDBY, UNSAFE, OLD_SNAPSHOT = 20600, 20602, 20603, 20604, 20605
@@ -149,6 +150,40 @@ def test_node_starts_on_a_slow_database(cold):
         cold.spawn(node)
         wait_told(cold, SLOW, 'take', 'WARNING')
     cold.wait_ready()
+
+
+def held_at_commit(lab, seconds):
+    """Each commit keeps its locks for so long, as while it waits for a standby."""
+    return altered(
+        lab, f'CREATE FUNCTION public.ail() RETURNS TRIGGER LANGUAGE plpgsql'
+        f' AS $$BEGIN PERFORM pg_sleep({seconds}); RETURN NULL; END$$;'
+        'CREATE CONSTRAINT TRIGGER ail AFTER UPDATE OF beat ON x400.nodes INITIALLY DEFERRED'
+        ' FOR EACH ROW EXECUTE FUNCTION ail()', 'DROP FUNCTION ail CASCADE')
+
+
+def one_held_before_its_fence(lab, seconds):
+    """Its row is not locked meanwhile, and the other nodes are quick."""
+    return triggered(lab, 'UPDATE OF beat ON x400.nodes', f'PERFORM pg_sleep({seconds})'
+                     f" WHERE current_setting('application_name') = 'x400d writer {lab.nodes[0].name}'")
+
+
+@pytest.mark.parametrize('slowness', [held_at_commit, one_held_before_its_fence])
+def test_slow_commits_refuse_no_bind_and_end_no_node(lab, form, slowness):
+    """All nodes deliver to one mailbox, so they take turns at its lock."""
+    def send(number):
+        with lab.call(lab.addresses_of(lab.nodes[number])[0], timeout=120) as client:
+            client.transfer(message.replace(LOCAL_ID % 0, LOCAL_ID % number))
+            client.release()
+
+    to, numbers = (lab.place.user('ann'), lab.peers[0].place.user('ann')), range(len(lab.nodes))
+    message = pattern(lab.caller.user('carol'), to, 800)
+    here, there = Mailbox(lab.nodes), Mailbox([lab.peers[0]])
+    with slowness(lab, form.pick(1.8, 5)), concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(send, numbers))
+        wait_for(lambda: len(there.numbers()) == len(numbers), 'the mail is passed on', 120, 0.1)
+    lab.wait_idle()
+    assert here.numbers() == there.numbers() == dict.fromkeys(numbers, 1)
+    assert not lab.events(GONE, FENCED, LOCKED, AWAITS_STANDBY)
 
 
 @LONG

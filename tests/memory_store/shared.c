@@ -89,8 +89,10 @@ static void tell(const struct member *from, const struct store_news *news)
 static void confirm(struct member *m)
 {
     struct op op;
+    const struct store_node *row = memory_get(m->db->tables, 'n', m->base.epoch);
 
     m->beat++;
+    m->base.heartbeat = (struct heartbeat){row ? row->session : 0, m->beat};
     for (size_t i = 0; op_at(m, i, &op); i++) {
         if (op.kind == OP_TELL)
             tell(m, &op.u.news);

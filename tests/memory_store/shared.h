@@ -39,8 +39,9 @@ enum memory_fault {
     MEMORY_CUT_BEFORE = 1 << 4, /* it is not stored */
     MEMORY_CUT_AFTER = 1 << 5,  /* it is stored, but neither answer nor news get out */
 
-    MEMORY_SLOW_BULK = 1 << 6, /* the transactions of store/bulk.h are held back */
-    MEMORY_NO_READS = 1 << 7,  /* they fail; commits and looks work */
+    MEMORY_SLOW_BULK = 1 << 6,  /* the transactions of store/bulk.h are held back */
+    MEMORY_NO_READS = 1 << 7,   /* they fail; commits and looks work */
+    MEMORY_COMMITTING = 1 << 8, /* a slow commit has its row locked: a takeover fails as busy */
 };
 void memory_set_faults(struct memory_database *db, int64_t epoch, unsigned faults);
 unsigned memory_faults(struct memory_database *db, int64_t epoch);

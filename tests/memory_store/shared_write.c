@@ -303,6 +303,8 @@ int member_apply(struct engine *engine, const struct op *op)
     buf_append(&m->ops, op, sizeof(*op));
     if (m->ops.error || op->kind == OP_TELL)
         return m->ops.error;
+    if (op->kind == OP_TAKE_NODE && memory_faults(m->db, op->u.node.epoch) & MEMORY_COMMITTING)
+        return with_text(m, memory_refuse(e, X4_EBUSY, "it is committing: node", op->u.node.epoch));
     return with_text(m, operations[op->kind] ? operations[op->kind](e, engine->epoch, op)
                                              : engine_memory.apply(&e->base, op));
 }

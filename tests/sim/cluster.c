@@ -3,6 +3,7 @@
 
 #include "base/error.h"
 #include "mta/cluster.h"
+#include "store/fetch.h"
 #include "world.h"
 
 #include <stdlib.h>
@@ -29,6 +30,7 @@ static const struct {
     [SIM_LATE_NEWS] = {"late-news", .faults = MEMORY_LATE_NEWS},
     [SIM_LATE_LOOKS] = {"late-looks", MEMORY_LATE_LOOKS, .blinds = true},
     [SIM_SLOW_BULK] = {"slow-bulk", MEMORY_SLOW_BULK, .is_made_up_for = true},
+    [SIM_SLOW_COMMITS] = {"slow-commits"},
     [SIM_DRAINED] = {"drain", .is_made_up_for = true},
 };
 
@@ -48,6 +50,8 @@ static unsigned faults_of(const struct sim_member *m)
 
     for (int i = 0; i < SIM_AILMENTS; i++)
         faults |= m->until[i] ? ailments[i].faults : 0;
+    if (m->commit_ends_at && !m->until[SIM_PAUSED] && !(faults & MEMORY_OFFLINE))
+        faults |= MEMORY_COMMITTING;
     return faults;
 }
 
@@ -69,8 +73,10 @@ static bool silences(struct sim_member *m, int ailment, int64_t ms)
 {
     if (ailments[ailment].blinds)
         return (m->blind_ms += ms + STORE_LEASE_MS) >= MTA_BLIND_MS;
-    /* a member that was silent cannot make up for it while the store is down */
-    return ailments[ailment].silences || (ailment == SIM_STORE_DOWN && sim_member_was_silent(m));
+    /* a member that was silent, or loses a slow commit, cannot make up for it while the store is
+     * down */
+    return ailments[ailment].silences ||
+           (ailment == SIM_STORE_DOWN && (sim_member_was_silent(m) || m->commit_ends_at));
 }
 
 static void afflict(struct sim_member *m, int ailment, int64_t ms)
@@ -97,6 +103,19 @@ void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e)
     for (int i = 0; i < SIM_AILMENTS; i++) {
         if (member_of(w, e) && strcmp(e->kind->name, ailments[i].kind) == 0)
             afflict(member_of(w, e), i, sim_get(e, "ms"));
+    }
+}
+
+/* The last slow commit may end later, and the others expect one more after it. */
+void sim_cluster_slow(struct sim_world *w, const struct sim_entry *e)
+{
+    for (struct sim_member *m = w->cluster.member; m < w->cluster.member + w->cluster.members;
+         m++) {
+        if (!sim_get(e, "all") && m != member_of(w, e))
+            continue;
+        m->slow_ms = sim_get(e, "each");
+        afflict(m, SIM_SLOW_COMMITS, sim_get(e, "ms"));
+        disturb(w, m->until[SIM_SLOW_COMMITS] + m->slow_ms + STORE_SLOW_COMMIT_MS);
     }
 }
 
@@ -179,7 +198,7 @@ int sim_member_open(struct sim_node *n, struct store_params *params, char *text,
     int error;
 
     m->snap = NULL;
-    m->until[SIM_PAUSED] = m->until[SIM_DRAINED] = 0;
+    m->until[SIM_PAUSED] = m->until[SIM_DRAINED] = m->commit_ends_at = 0;
     m->fenced = m->taken = m->draining = false;
     params->engine = memory_database_engine(n->world->cluster.db);
     params->wake = wake;
@@ -196,18 +215,45 @@ int sim_member_open(struct sim_node *n, struct store_params *params, char *text,
 
 void sim_member_dies(struct sim_node *n)
 {
-    n->member->until[SIM_PAUSED] = 0;
+    n->member->until[SIM_PAUSED] = n->member->commit_ends_at = 0;
     sim_host_pause(sim_node_io(n), false);
     memory_set_faults(n->world->cluster.db, store_epoch(n->store), MEMORY_OFFLINE);
     disturb(n->world, sim_now(n->world));
 }
 
-bool sim_member_has_work(const struct sim_member *m)
+static bool has_commits(const struct sim_member *m)
 {
     const struct store *store = m->node->store;
     const bool busy = m->until[SIM_SLOW_BULK] ? store_pending(store) > 0 : store_in_hand(store) > 0;
 
-    return m->woken || (busy && !(faults_of(m) & MEMORY_OFFLINE));
+    return busy && !(faults_of(m) & MEMORY_OFFLINE);
+}
+
+static bool awaits_commit(const struct sim_member *m)
+{
+    return sim_now(m->node->world) < m->commit_ends_at;
+}
+
+bool sim_member_has_work(const struct sim_member *m)
+{
+    return m->woken || (has_commits(m) && !awaits_commit(m));
+}
+
+void sim_member_write(struct sim_member *m)
+{
+    if (m->until[SIM_SLOW_COMMITS] && !m->commit_ends_at && has_commits(m)) {
+        m->commit_ends_at = sim_now(m->node->world) + m->slow_ms;
+        put_in_effect(m);
+    }
+    if (awaits_commit(m)) {
+        store_run_fetches(m->node->store);
+        return;
+    }
+    if (m->commit_ends_at) {
+        m->commit_ends_at = 0;
+        put_in_effect(m);
+    }
+    store_write(m->node->store);
 }
 
 bool sim_member_was_silent(const struct sim_member *m)
@@ -416,6 +462,8 @@ int64_t sim_cluster_next(const struct sim_world *w)
     int64_t next = c->members ? c->round_at : INT64_MAX;
 
     for (const struct sim_member *m = c->member; m < c->member + c->members; m++) {
+        if (awaits_commit(m) && m->commit_ends_at < next)
+            next = m->commit_ends_at;
         for (int i = 0; i < SIM_AILMENTS; i++) {
             if (m->until[i] && m->until[i] < next)
                 next = m->until[i];

@@ -17,6 +17,7 @@ enum sim_ailment {
     SIM_LATE_NEWS,
     SIM_LATE_LOOKS,
     SIM_SLOW_BULK,
+    SIM_SLOW_COMMITS,
     SIM_DRAINED,
     SIM_AILMENTS
 };
@@ -32,6 +33,8 @@ struct sim_member {
     bool taken;                /* for dead, which it may not know yet */
     int64_t silent_until;      /* the end of what last kept it alone from beating */
     int64_t blind_ms;          /* for which faults have kept it from looking */
+    int64_t slow_ms;           /* that each of its slow commits takes */
+    int64_t commit_ends_at;    /* of the one that is under way; else 0 */
     bool running, ready;       /* at the last round */
     int64_t ready_at;          /* when it last was */
     struct sim_member *holder; /* of its address */
@@ -92,11 +95,14 @@ void sim_cluster_any_host(struct sim_world *w, int node, char text[IO_ADDR_TEXT]
 int sim_member_open(struct sim_node *n, struct store_params *params, char *text, size_t size);
 void sim_member_dies(struct sim_node *n);
 bool sim_member_has_work(const struct sim_member *m);
+/* As store_write(), but a slow commit is held back until its time is over. */
+void sim_member_write(struct sim_member *m);
 /* Has a fault of its own just kept it from beating? */
 bool sim_member_was_silent(const struct sim_member *m);
 
 /* Entries. */
 void sim_cluster_fault(struct sim_world *w, const struct sim_entry *e);
+void sim_cluster_slow(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_doze(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_wander(struct sim_world *w, const struct sim_entry *e);
 void sim_cluster_snap(struct sim_world *w, const struct sim_entry *e);

@@ -6,7 +6,7 @@ enum {
     STREAM = 20620,       /* of random numbers */
     FIRST_SEED = 1000000, /* lower ones keep the plans that they have always had */
     ONE_IN = 20,
-    COMMIT_MS = 100, /* with a much slower store no lease lasts */
+    COMMIT_MS = 100, /* beyond that it is a fault, slow-commits */
     SECOND = 1000,
     KIB = 1024,
 };
@@ -150,6 +150,22 @@ static void add_incident(struct making *m, const struct sim_choice *choice, int6
     }
 }
 
+/* Letters come all the while. Now and then another fault meets it, which may be of the same member.
+ */
+static void add_slow_commits(struct making *m, const struct sim_choice *choice, int64_t at)
+{
+    const int64_t ms = between(m, SECOND, 30 * SECOND);
+    struct sim_entry *e = add(m, at, "slow-commits");
+
+    *sim_arg(e, "ms") = ms;
+    *sim_arg(e, "each") = between(m, 300, STORE_SLOW_COMMIT_MS);
+    *sim_arg(e, "all") = sim_rng_percent(&m->rng, 50);
+    for (int64_t n = between(m, 2, 5); n; n--)
+        add_letter(m, at + between(m, 0, ms));
+    if (sim_rng_percent(&m->rng, 40))
+        add_incident(m, choice, at + between(m, 0, ms));
+}
+
 /* Each virtual second of a cluster costs as much as a small letter does. */
 static void shorten(struct sim_entry *e, int64_t span)
 {
@@ -183,4 +199,6 @@ void sim_cluster_generate(struct sim_plan *plan, const struct sim_choice *choice
     *sim_arg(e, "page") = between(&m, 0, 2);
     for (int64_t n = between(&m, 2, 8); n; n--)
         add_incident(&m, choice, between(&m, 0, span + 20 * SECOND));
+    if (sim_rng_percent(&m.rng, 40) && sim_is_chosen(choice, sim_kind_find("slow-commits")->fault))
+        add_slow_commits(&m, choice, between(&m, 0, span + 20 * SECOND));
 }

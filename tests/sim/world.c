@@ -185,6 +185,14 @@ static bool has_work(const struct sim_node *n)
            store_fetches_in_hand(n->store) > 0;
 }
 
+static void write_store(struct sim_node *n)
+{
+    if (n->member)
+        sim_member_write(n->member);
+    else
+        store_write(n->store);
+}
+
 /* A store has its turn when something waits for it: first the commits, later the completions; in
  * between the rest of the world goes on. */
 static bool step_store(struct sim_world *w, unsigned i)
@@ -208,7 +216,7 @@ static bool step_store(struct sim_world *w, unsigned i)
         store_complete(n->store);
         return true;
     }
-    store_write(n->store);
+    write_store(n);
     if (sim_process_is_dead(n->process)) {
         sim_world_crash(w, (int)i, true, p->down_ms);
         return true;
@@ -227,7 +235,8 @@ static bool step_idle_store(struct sim_world *w, unsigned i)
 
     if (!sim_is_awake(n) || w->place[i].turn != SIM_TURN_NONE)
         return false;
-    did = store_dispatch(n->store) > 0;
+    write_store(n);
+    did = store_complete(n->store) > 0;
     if (sim_process_is_dead(n->process))
         sim_world_crash(w, (int)i, true, w->place[i].down_ms);
     return did;

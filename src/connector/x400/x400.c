@@ -454,7 +454,8 @@ static void give_up_transfers(struct x400 *x)
 
 static bool has_queues_to_give(const struct x400 *x)
 {
-    return !mta_node_has_given_all(x->mta) && mta_has_lease(x->mta) && x400_now(x) < x->drain_until;
+    return !mta_node_has_given_all(x->mta) && mta_node_state(x->mta) < MTA_NODE_FROZEN &&
+           x400_now(x) < x->drain_until;
 }
 
 static void drain_step(void *ctx)

@@ -83,7 +83,8 @@ static bool blame_claims(struct pg_line *line, const struct pg_statement *find,
     return found;
 }
 
-/* Each further attempt would wait for the lock again. */
+/* Each further attempt would wait for the lock again. And a takeover is mostly stale because
+ * commits are slow, when looking for it by halves takes longest. One that was not is repeated. */
 static void blame_takeovers(struct list *from, const struct list *to)
 {
     for (struct list *link = from; link != to; link = link->next) {
@@ -99,7 +100,7 @@ void pg_blame(struct engine *engine, int error, struct list *from, const struct 
     struct pg_writer *w = &pg_of(engine)->writer;
     struct buf digests, places;
 
-    if (error == X4_EBUSY && w->locked_ms)
+    if ((error == X4_EBUSY && w->locked_ms) || error == X4_ESTALE)
         blame_takeovers(from, to);
     if (error != X4_EEXIST)
         return;

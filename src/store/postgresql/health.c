@@ -25,7 +25,7 @@ enum {
 
 #define AWAITED_STANDBY                                                                            \
     "(SELECT 'synchronous_standby_names is ' || standbys FROM a WHERE datname = current_database()"\
-    " AND wait_event = 'SyncRep' AND query_start < now() - INTERVAL '2 s' LIMIT 1)"
+    " AND wait_event = 'SyncRep' AND query_start < now() - INTERVAL '6 s' LIMIT 1)"
 
 /* What keeps dead rows from being removed. A transaction that has written does so from any
  * database, and is named before the snapshots that it holds back. That of a VACUUM does not count. */

@@ -13,6 +13,7 @@
 #define PG_ENOTFOUND "-12"
 #define PG_EEXIST    "-13"
 #define PG_EBUSY     "-16"
+#define PG_ETIMEOUT  "-19"
 #define PG_EFENCED   "-24"
 #define PG_ESTALE    "-25"
 
@@ -28,6 +29,12 @@
 #define PG_TURN(name)                                                                              \
     "SELECT pg_advisory_xact_lock(CASE " PG_SCHEMA_NAME " WHEN '" PG_DEFAULT_SCHEMA "' THEN 400"   \
     " ELSE hashtext(" PG_SCHEMA_NAME ") END, hashtext(" name "))"
+
+/* Of a row of pg_stat_activity: another backend in this database runs a statement, and needs
+ * nothing from its client for that. */
+#define PG_IS_AT_WORK                                                                              \
+    " datname = current_database() AND pid <> pg_backend_pid() AND state = 'active'"               \
+    " AND wait_event_type IS DISTINCT FROM 'Client'"
 
 /* Columns; items repeat some of their objects'. */
 #define PG_REPEATED "kind, priority, arrival_ms, content_len, mts_id, source"

@@ -211,6 +211,15 @@ const struct pg_step pg_steps[STEP_COUNT] = {
                 "directory", "$1")}},
     [STEP_SET_NODE] = {NULL, {"iiibb",
         "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1"}},
+    /* A slow statement ahead of its fence counts like the lock on its row. The connection is known
+     * by the node's name, which a later start would have too. */
+    [STEP_SPARE_NODE] = {NULL, {"ii",
+        "SELECT" PG_UNLESS("TRUE", PG_ETIMEOUT, "it is committing: node", "epoch")
+        "FROM nodes n WHERE epoch = $1 AND dead = 0"
+        " AND NOT EXISTS (SELECT FROM nodes WHERE epoch > $1 AND name = n.name)"
+        " AND EXISTS (SELECT FROM pg_stat_activity WHERE" PG_IS_AT_WORK
+        "  AND application_name = left(" PG_SITE " || ' writer ' || left(encode(n.name, 'escape'), 40), 63)"
+        "  AND query_start > now() - $2 * INTERVAL '1 ms')"}},
     [STEP_TAKE_NODE] = {NULL, {"iii",
         AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND session = $2 AND beat = $3 AND dead = 0",
                 "node", "$1")}},

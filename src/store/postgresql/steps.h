@@ -54,6 +54,7 @@ enum pg_step_id {
     STEP_EXPIRE,
     STEP_EXPECT,
     STEP_SET_NODE,
+    STEP_SPARE_NODE,
     STEP_TAKE_NODE,
     STEP_SHUT_BULK,
     STEP_BURY_NODE,

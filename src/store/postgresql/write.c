@@ -5,7 +5,15 @@
 
 #include <stdio.h>
 
-enum { NUMBERING_MS = 100, LEAVING_MS = 2000, LOCKED_MS = 2000 };
+enum {
+    NUMBERING_MS = 100,
+    LEAVING_MS = 2000,
+    LOCKED_MS = 2000,
+    TURN_MS =
+        STORE_SLOW_COMMIT_MS + 1000, /* for which a lock of another node's commit is awaited */
+    TURNS_PATIENCE_MS = 8 * TURN_MS, /* all other nodes may be ahead of us */
+    STUCK_MS = TURN_MS + 2000, /* of a node's statement; a missing standby has been told by then */
+};
 
 #define ADD_TO(group, step, ...) pg_group_add(group, step, PG_VALUES(__VA_ARGS__))
 #define ADD(w, step, ...)        ADD_TO(&(w)->group, step, __VA_ARGS__)
@@ -181,6 +189,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
         break;
     case OP_TAKE_NODE:
         w->takes_node = true;
+        ADD(w, STEP_SPARE_NODE, {n->epoch}, {TURN_MS});
         ADD(w, STEP_TAKE_NODE, {n->epoch}, {n->session}, {n->beat});
         ADD(w, STEP_SHUT_BULK, {n->epoch});
         ADD(w, STEP_BURY_NODE, {n->epoch});
@@ -322,6 +331,7 @@ static int run_group(struct pg_writer *w, int64_t epoch)
 static void note_stored(struct engine_pg *e)
 {
     e->writer.beat++;
+    e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.beat};
     e->writer.expiring |= e->writer.expires;
     pg_tell(e, &e->writer.news);
 }
@@ -344,7 +354,7 @@ int pg_forgotten(struct engine_pg *e, struct pg_line *line)
     return pg_fail(line, X4_EFENCED, "the database has lost commits");
 }
 
-/* Are all locks that can stop a writer those of nodes' transactions younger than LOCKED_MS? */
+/* Are all locks that can stop a writer those of nodes that get on, or await their turn? */
 static bool only_nodes_lock(struct pg_line *line)
 {
     static const struct pg_statement ask = {
@@ -354,10 +364,11 @@ static bool only_nodes_lock(struct pg_line *line)
              "  (SELECT oid FROM pg_class WHERE relnamespace = " PG_NAMESPACE "))"
              " AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock')"
              " AND (pid IS NULL OR usename IS NOT NULL AND (application_name NOT LIKE 'x400d%'"
-             "  OR xact_start < now() - $1 * INTERVAL '1 ms')))"};
+             "  OR query_start < now() - $1 * INTERVAL '1 ms'"
+             "  AND wait_event_type IS DISTINCT FROM 'Lock')))"};
     int64_t only;
 
-    return !pg_run_int(line, &ask, PG_VALUES({LOCKED_MS}), &only) && only;
+    return !pg_run_int(line, &ask, PG_VALUES({STUCK_MS}), &only) && only;
 }
 
 /* Nodes that take turns at a mailbox are slow: there is no session that an operator should end. */
@@ -383,6 +394,39 @@ static void note_lock(struct engine_pg *e, bool in_the_way, int64_t began_ms)
                      stays && !w->takes_turns ? "another session holds a lock" : NULL);
 }
 
+/* Is the server at work on a commit of another node, which therefore ends whatever that node does?
+ */
+static bool another_node_commits(struct pg_line *line)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE" PG_IS_AT_WORK
+            " AND starts_with(application_name, " PG_SITE " || ' ')"
+            " AND split_part(application_name, ' ', 2) IN ('writer', 'bulk')"
+            " AND wait_event_type IS DISTINCT FROM 'Lock')"};
+    int64_t commits;
+
+    return !pg_run_int(line, &ask, NULL, &commits) && commits;
+}
+
+/* Keeps its place in the server's queue for a lock, since a node that came back every 200 ms might
+ * never find it free. It locks its own row first, so that no takeover succeeds meanwhile. */
+static int run_group_in_turn(struct pg_writer *w, int64_t epoch)
+{
+    static const struct pg_statement await = {"i",
+                                              "SELECT set_config('lock_timeout', $1::TEXT, TRUE)"};
+    static const struct pg_statement lock = {
+        "i", "SELECT FROM nodes WHERE epoch = $1 FOR NO KEY UPDATE"};
+    const int patience_ms = w->line.patience_ms;
+    int rc;
+
+    pg_send(&w->line, &await, PG_VALUES({TURN_MS}));
+    pg_send(&w->line, &lock, PG_VALUES({epoch}));
+    w->line.patience_ms = TURNS_PATIENCE_MS;
+    rc = run_group(w, epoch);
+    w->line.patience_ms = patience_ms;
+    return rc;
+}
+
 /* A lock that stays counts as a lost line: the group waits, and settling shows the other nodes that
  * this one lives. */
 int pg_commit_group(struct engine *engine)
@@ -396,7 +440,11 @@ int pg_commit_group(struct engine *engine)
     rc = run_group(w, engine->epoch);
     if (rc == X4_ETIMEOUT) {
         (void)pg_end_stalled(&w->line);
-        rc = run_group(w, engine->epoch);
+        note_lock(e, true, began_ms);
+        if (w->takes_turns && !w->takes_node && another_node_commits(&w->line))
+            rc = run_group_in_turn(w, engine->epoch);
+        else
+            rc = run_group(w, engine->epoch);
     }
     note_lock(e, rc == X4_ETIMEOUT, began_ms);
     if (rc == X4_ETIMEOUT)

@@ -55,6 +55,69 @@ static void a_dead_home_is_replaced_after_its_lease(void **state)
     trio_free(&t);
 }
 
+/* Mail goes both ways, and PARIS calls the first node. */
+static void exchange_slowly(int64_t commit_ms, unsigned slow_nodes)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    for (int i = 0; i < NODES; i++) {
+        t->commit_ms[i] = slow_nodes >> i & 1 ? commit_ms : 0;
+        site_send(&t->node[i], &letter);
+    }
+    site_send(&t->paris, &letter);
+    trio_advance(t, 8 * commit_ms + 2000);
+    assert_int_equal(site_messages(&t->paris), NODES);
+    assert_int_equal(mta_counters(t->paris.mta)->sent, 1);
+    memset(t->commit_ms, 0, sizeof(t->commit_ms));
+    trio_advance(t, 2 * STORE_SLOW_COMMIT_MS);
+    assert_int_equal(trio_events(t, EVENT_NODE_FROZEN) + trio_events(t, EVENT_NODE_GONE), 0);
+    trio_kill(t, 0); /* and all is as quick as before */
+    trio_advance(t, STORE_DEAD_MS + STORE_LOOK_MS);
+    assert_int_equal(trio_events(t, EVENT_NODE_GONE), 1);
+    trio_free(&t);
+}
+
+static void slow_commits_make_mail_slow_and_end_no_node(void **state)
+{
+    static const int64_t commit_ms[] = {700, 2000, STORE_SLOW_COMMIT_MS};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(commit_ms) / sizeof(commit_ms[0]); i++) {
+        exchange_slowly(commit_ms[i], 07);
+        exchange_slowly(commit_ms[i], 01);
+        exchange_slowly(commit_ms[i], 06);
+    }
+}
+
+static void a_dead_home_is_replaced_while_commits_are_slow(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    for (int i = 0; i < NODES; i++)
+        t->commit_ms[i] = STORE_SLOW_COMMIT_MS;
+    trio_advance(t, 2 * STORE_SLOW_COMMIT_MS);
+    trio_kill(t, 0);
+    trio_advance(t, 10 * STORE_SLOW_COMMIT_MS);
+    assert_int_equal(trio_events(t, EVENT_NODE_GONE), 1);
+    assert_true(trio_home(t) > 0);
+    trio_free(&t);
+}
+
+static void a_commit_that_does_not_end_freezes_the_node(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+
+    (void)state;
+    t->commit_ms[0] = 60 * 1000;
+    trio_advance(t, 2000);
+    assert_false(mta_has_lease(t->node[0].mta));
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_READY);
+    trio_advance(t, 20 * 1000);
+    assert_int_equal(mta_node_state(t->node[0].mta), MTA_NODE_FROZEN);
+    trio_free(&t);
+}
+
 static void a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt(void **state)
 {
     struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
@@ -425,6 +488,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_accept_and_the_home_sends),
         cmocka_unit_test(a_dead_home_is_replaced_after_its_lease),
+        cmocka_unit_test(slow_commits_make_mail_slow_and_end_no_node),
+        cmocka_unit_test(a_dead_home_is_replaced_while_commits_are_slow),
+        cmocka_unit_test(a_commit_that_does_not_end_freezes_the_node),
         cmocka_unit_test(a_long_queue_moves_whole_and_nothing_unoffered_comes_into_doubt),
         cmocka_unit_test(a_node_dies_between_commit_and_news),
         cmocka_unit_test(the_home_does_not_hear),

@@ -2,6 +2,7 @@
 #include "trio.h"
 
 #include "base/error.h"
+#include "store/fetch.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -56,12 +57,37 @@ void trio_free(struct trio **trio)
     *trio = NULL;
 }
 
+static void lock_row(struct trio *t, int node, int64_t until)
+{
+    const unsigned others =
+        memory_faults(t->db, store_epoch(t->node[node].store)) & ~(unsigned)MEMORY_COMMITTING;
+
+    t->commit_ends_at[node] = until;
+    trio_fault(t, node, others | (until ? MEMORY_COMMITTING : 0));
+}
+
+/* Polls and fetches go on while a slow commit is under way. */
+static unsigned dispatch(struct trio *t, int node)
+{
+    struct store *store = t->node[node].store;
+
+    if (t->commit_ms[node] && !t->commit_ends_at[node] && store_in_hand(store))
+        lock_row(t, node, sim_time(t->net) + t->commit_ms[node]);
+    if (sim_time(t->net) < t->commit_ends_at[node]) {
+        store_run_fetches(store);
+        return store_complete(store);
+    }
+    if (t->commit_ends_at[node])
+        lock_row(t, node, 0);
+    return store_dispatch(store);
+}
+
 bool trio_step(struct trio *t)
 {
     unsigned done = store_dispatch(t->paris.store);
 
     for (int i = 0; i < 2 * NODES; i++) /* twice: looks and news are not counted */
-        done += t->node[i % NODES].store ? store_dispatch(t->node[i % NODES].store) : 0;
+        done += t->node[i % NODES].store ? dispatch(t, i % NODES) : 0;
     return done || sim_step(t->net);
 }
 

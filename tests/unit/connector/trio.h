@@ -17,6 +17,8 @@ struct trio {
     struct sim_net *net;
     struct memory_database *db;
     struct site node[NODES], paris;
+    int64_t commit_ms[NODES];      /* for a test to set: so long each commit of that node takes */
+    int64_t commit_ends_at[NODES]; /* of the one that is under way; else 0 */
 };
 
 /* With these attributes of the connectors; the queue is at the first node. */

@@ -222,6 +222,35 @@ static void the_lease_counts_from_the_handing_over(void **state)
     assert_int_equal(store_lease(b->store), now_ms + STORE_LEASE_MS);
 }
 
+static void poll_at(int64_t time_ms)
+{
+    now_ms = time_ms;
+    told = (struct seen){.count = 0};
+    store_ask_look(b->store);
+    await_told(1, "nodes=2 ");
+}
+
+/* A transaction that was handed over long ago. */
+static void commit_late(void)
+{
+    now_ms = 1000;
+    COMMIT_OK(b, (void)txn);
+}
+
+static void the_lease_counts_from_the_last_poll_that_lacked_the_commit(void **state)
+{
+    (void)state;
+    poll_at(5000);
+    assert_true(store_lease(b->store) == INT64_MIN);
+    commit_late();
+    assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
+    poll_at(9000);
+    COMMIT_FAILS(b, X4_ENOTFOUND, store_end_item(txn, 1, 2));
+    assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
+    commit_late();
+    assert_int_equal(store_lease(b->store), 9000 + STORE_LEASE_MS);
+}
+
 static void others_hear_of_what_was_committed(void **state)
 {
     (void)state;
@@ -492,6 +521,7 @@ int run_shared_cases(const struct shared_engine *with)
         SHARED(a_partial_that_has_advanced_is_not_taken_as_it_was),
         SHARED(a_partial_is_taken_from_a_node_that_goes_on_writing),
         SHARED(the_lease_counts_from_the_handing_over),
+        SHARED(the_lease_counts_from_the_last_poll_that_lacked_the_commit),
         SHARED(others_hear_of_what_was_committed),
         SHARED(a_queue_moves_only_as_it_was_seen),
         SHARED(only_the_first_decision_counts),

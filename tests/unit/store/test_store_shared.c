@@ -186,6 +186,32 @@ static void a_run_of_failures_does_not_cost_the_lease(void **state)
     destroy();
 }
 
+/* The commit is stored at once, and its completion comes when others may long have seen it. */
+static void a_poll_that_shows_the_commit_does_not_prolong_the_lease(void **state)
+{
+    struct fixture f;
+    struct store_txn *txn;
+
+    (void)state;
+    db = memory_database_new();
+    fixture_open(&f, memory_database_engine(db), false);
+    slow = (struct slow_engine){.now = 1000};
+    store_set_clock(f.store, slow_clock, NULL);
+    txn = store_begin(f.store);
+    store_commit(&txn, NULL, NULL);
+    slow.now = 3000;
+    store_ask_look(f.store);
+    sharing_hear(f.store);
+    store_write(f.store);
+    slow.now = 9000;
+    store_ask_look(f.store);
+    sharing_hear(f.store);
+    store_complete(f.store);
+    assert_int_equal(store_lease(f.store), 3000 + STORE_LEASE_MS);
+    fixture_close(&f);
+    destroy();
+}
+
 static void a_store_of_one_node_needs_no_lease(void **state)
 {
     struct fixture f;
@@ -208,6 +234,7 @@ int main(void)
         cmocka_unit_test(a_commit_whose_line_breaks_is_stored_once),
         cmocka_unit_test(a_line_that_was_given_up_stays_so),
         cmocka_unit_test(a_run_of_failures_does_not_cost_the_lease),
+        cmocka_unit_test(a_poll_that_shows_the_commit_does_not_prolong_the_lease),
         cmocka_unit_test(a_store_of_one_node_needs_no_lease),
     };
     int failed = run_shared_cases(&(struct shared_engine){"memory", create, destroy});
