@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "ipm/convert.h"
 #include "mta/terms.h"
+#include "store/fetch.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -14,9 +15,12 @@ enum {
 };
 
 struct mta_content {
+    unsigned users; /* its owner, and a fetch or streams */
     struct arena arena;
     struct mta *mta;
     int64_t object_id;
+    struct mta_envelope *in_memory; /* has the stored content, which is short; or NULL */
+    struct store_fetch fetch;
     struct ipm_target target;
     struct slice types;
     const char *summary;
@@ -32,7 +36,7 @@ struct mta_content {
     uint64_t summed;
     uint8_t checksum[MTA_CHECKSUM];
     struct store *store; /* of the thread that is reading */
-    int unreadable;      /* 0, X4_EDAMAGED, or X4_EIO for all else */
+    int unreadable;      /* the error of the last read that has failed */
     int result;          /* of the last step */
 };
 
@@ -41,12 +45,15 @@ struct mta_content {
 static int read_stored(void *ctx, uint64_t offset, void *to, size_t len, size_t *got)
 {
     struct mta_content *c = ctx;
-    const int error = store_read_content(c->store, c->object_id, offset, to, len, got);
+    int error;
 
+    if (c->in_memory) {
+        *got = mta_envelope_read_content(c->in_memory, offset, to, len);
+        return X4_OK;
+    }
+    error = store_read_content(c->store, c->object_id, offset, to, len, got);
     if (error)
-        c->unreadable = error == X4_EDAMAGED ? error : X4_EIO;
-    if (error && c->store == c->mta->store)
-        (void)mta_read_result(c->mta, error);
+        c->unreadable = error;
     return error ? X4_EIO : X4_OK;
 }
 
@@ -77,49 +84,57 @@ static void take_step(struct mta_content *c)
     }
 }
 
-/* A read that fails must never pass for a property of the content. */
-static void take_steps(struct store *store, void *ctx)
+/* On the reading thread. */
+static int take_steps(struct store *reader, void *ctx)
 {
     struct mta_content *c = ctx;
 
-    c->store = store;
+    c->store = reader;
     for (int i = 0; i < STEPS_AT_ONCE && c->result == X4_EAGAIN; i++)
         take_step(c);
-    if (c->unreadable)
-        c->result = c->unreadable;
+    return c->unreadable;
 }
 
-static void portion_done(void *ctx);
+static void release(void *ctx)
+{
+    struct mta_content *c = ctx;
+
+    if (--c->users > 0)
+        return;
+    mta_envelope_release(&c->in_memory);
+    mta_digest_free(&c->digest);
+    arena_free(&c->arena);
+    free(c);
+}
+
+static void portion_done(void *ctx, int result);
 
 static void ask_for_portion(struct mta_content *c)
 {
-    const struct store_prefetch batch = {
-        .scan = take_steps, .scan_ctx = c, .done = portion_done, .ctx = c};
-
-    c->store = NULL;
-    c->busy = store_prefetch(c->mta->store, &batch);
-    c->queue->coming += c->busy;
-    if (!c->busy)
-        c->result = X4_ENOMEM;
+    c->users++;
+    c->busy = true;
+    c->queue->coming++;
+    c->fetch = (struct store_fetch){STORE_FETCH_CONTENT, take_steps, portion_done, c};
+    store_fetch(c->mta->store, &c->fetch);
 }
 
-static void portion_done(void *ctx)
+/* A read that fails must never pass for a property of the content. */
+static void portion_done(void *ctx, int result)
 {
     struct mta_content *c = ctx;
 
     c->busy = false;
-    if (!c->queue) {
-        mta_content_free(&c);
-        return;
+    if (c->queue) {
+        c->queue->coming--;
+        result = mta_read_result(c->mta, result);
+        if (result)
+            c->result = result == X4_EDAMAGED || result == X4_EBUSY ? result : X4_EIO;
+        if (c->result == X4_EAGAIN)
+            ask_for_portion(c);
+        else
+            mta_kick(c->queue);
     }
-    c->queue->coming--;
-    if (!c->store) /* there is no such thread */
-        take_steps(c->mta->store, c);
-    c->store = c->mta->store;
-    if (c->result == X4_EAGAIN)
-        ask_for_portion(c);
-    if (!c->busy)
-        mta_kick(c->queue);
+    release(c);
 }
 
 /* A probe has no content, and an encrypted one cannot be read: the envelope has to tell. */
@@ -144,8 +159,8 @@ static void examine(struct mta_content *c, const struct mta_work *w)
     }
     c->conversion = ipm_conversion_new(&source, &c->target, &c->arena, &c->made);
     c->result = c->conversion ? X4_EAGAIN : X4_ENOMEM;
-    if (w->content_len <= LIMIT_CHUNK)
-        take_steps(c->mta->store, c);
+    while (c->in_memory && c->result == X4_EAGAIN)
+        take_step(c);
     if (c->result == X4_EAGAIN)
         ask_for_portion(c);
 }
@@ -158,7 +173,10 @@ static struct mta_content *content_new(const struct mta_work *w, const struct ip
     if (!c)
         return NULL;
     arena_init(&c->arena, LIMIT_ENVELOPE_ARENA);
+    c->users = 1;
     c->mta = w->mta;
+    if (slice_present(w->rows->envelope->object->content))
+        c->in_memory = mta_envelope_use(w->rows->envelope);
     c->queue = w->replaced->queue;
     c->object_id = w->object_id;
     c->target = *target;
@@ -175,14 +193,10 @@ void mta_content_free(struct mta_content **content)
     if (!c)
         return;
     mta_content_free(&c->other);
-    if (c->busy) {
+    if (c->busy)
         c->queue->coming--;
-        c->queue = NULL;
-    } else {
-        mta_digest_free(&c->digest);
-        arena_free(&c->arena);
-        free(c);
-    }
+    c->queue = NULL;
+    release(c);
 }
 
 bool mta_content_is_busy(const struct mta_content *c)
@@ -299,7 +313,8 @@ static int judge(struct mta_content *c, const struct mts_envelope *env, struct m
 {
     const struct refusal *refusal;
 
-    if (c->result == X4_ENOMEM || c->result == X4_EIO || c->result == X4_EDAMAGED)
+    if (c->result == X4_ENOMEM || c->result == X4_EIO || c->result == X4_EBUSY ||
+        c->result == X4_EDAMAGED)
         return c->result;
     refusal = find_refusal(c, env);
     if (!refusal)
@@ -363,15 +378,44 @@ uint64_t mta_content_len(const struct mta_content *c)
     return c->sealed ? c->made.content.source.len : c->made.content.len;
 }
 
+bool mta_content_is_as_stored(const struct mta_content *c)
+{
+    return c->sealed;
+}
+
+bool mta_content_is_in_memory(const struct mta_content *c)
+{
+    return c->in_memory;
+}
+
 int mta_content_read(const struct mta_content *c, uint64_t offset, void *to, size_t len,
                      size_t *got)
 {
+    return ipm_pieces_read(&c->made.content, offset, to, len, got);
+}
+
+/* On the reading thread, which so does the converting too. */
+static int read_window(struct store *reader, void *ctx, uint64_t offset, struct buf *to)
+{
+    struct mta_content *c = ctx;
+    const size_t len = to->max;
+    uint8_t *octets = buf_grow(to, len);
     int error;
 
-    if (c->sealed)
-        return store_read_content(c->mta->store, c->object_id, offset, to, len, got);
-    error = ipm_pieces_read(&c->made.content, offset, to, len, got);
-    return error && c->unreadable == X4_EDAMAGED ? X4_EDAMAGED : error;
+    c->store = reader;
+    c->unreadable = X4_OK;
+    error = octets ? ipm_pieces_read(&c->made.content, offset, octets, len, &to->len) : X4_ENOMEM;
+    return c->unreadable ? c->unreadable : error;
+}
+
+struct store_stream *mta_content_stream(struct mta_content *c, void (*fetched)(void *ctx),
+                                        void *ctx)
+{
+    const struct store_stream_source source = {c->made.content.len, read_window, release, c};
+    struct store_stream *stream = store_stream_of(c->mta->store, &source, fetched, ctx);
+
+    c->users += stream != NULL;
+    return stream;
 }
 
 struct slice mta_content_checksum(const struct mta_content *c)

@@ -2,6 +2,8 @@
 #include "mta/envelopes.h"
 
 #include "mta/work.h"
+#include "store/content.h"
+#include "store/record.h"
 
 #include <stdlib.h>
 
@@ -10,19 +12,26 @@ enum {
     KEPT_OCTETS = LIMIT_ENVELOPE_ARENA, /* of all but the newest */
 };
 
-struct mta_envelope {
-    struct list link;
-    unsigned users; /* works, and the list while it is in it */
-    int64_t used_ms;
-    struct arena arena;
-    int64_t object_id;
-    enum store_kind kind;
-    const char *source;
-    int64_t arrival_ms;
-    uint64_t content_len;
-    struct slice stored;
-    struct mts_apdu apdu;
-};
+struct mta_envelope *mta_envelope_new(const struct store_object *object)
+{
+    struct mta_envelope *e = calloc(1, sizeof(*e));
+
+    if (!e)
+        return NULL;
+    e->users = 1;
+    list_init(&e->link);
+    e->object = record_clone(&record_object, object);
+    if (!e->object)
+        mta_envelope_release(&e);
+    return e;
+}
+
+struct mta_envelope *mta_envelope_use(struct mta_envelope *e)
+{
+    if (e)
+        e->users++;
+    return e;
+}
 
 void mta_envelope_release(struct mta_envelope **envelope)
 {
@@ -32,7 +41,42 @@ void mta_envelope_release(struct mta_envelope **envelope)
     if (!e || --e->users > 0)
         return;
     arena_free(&e->arena);
+    store_content_release(&e->content);
+    free(e->object);
     free(e);
+}
+
+size_t mta_envelope_count_once(struct mta_envelope *e)
+{
+    const bool was_counted = e->is_counted;
+
+    e->is_counted = true;
+    return was_counted ? 0 : sizeof(*e) + e->object->envelope.len + e->object->content.len;
+}
+
+bool mta_envelope_has_content(const struct mta_envelope *e)
+{
+    return e->content || slice_present(e->object->content);
+}
+
+size_t mta_envelope_read_content(const struct mta_envelope *e, uint64_t offset, void *to,
+                                 size_t len)
+{
+    struct slice part;
+
+    if (e->content)
+        return store_content_read(e->content, offset, to, len);
+    part = slice_sub(e->object->content, (size_t)offset, len);
+    if (part.len)
+        memcpy(to, part.p, part.len);
+    return part.len;
+}
+
+/* ---- those that are kept decoded ------------------------------------------------------------- */
+
+static size_t size_of(const struct mta_envelope *e)
+{
+    return e->arena.used + e->object->envelope.len;
 }
 
 static struct mta_envelope *oldest(const struct mta_envelopes *all)
@@ -44,7 +88,7 @@ static void forget_oldest(struct mta_envelopes *all)
 {
     struct mta_envelope *e = oldest(all);
 
-    all->octets -= e->arena.used;
+    all->octets -= size_of(e);
     list_remove(&e->link);
     mta_envelope_release(&e);
 }
@@ -55,60 +99,59 @@ void mta_envelopes_forget(struct mta_envelopes *all, int64_t since_ms)
         forget_oldest(all);
 }
 
-static void use(struct mta_envelopes *all, struct mta_envelope *e, struct mta_work *w)
-{
-    e->users++;
-    e->used_ms = w->mta->io->ops->now(w->mta->io);
-    list_push_front(&all->kept, &e->link);
-    w->shared = e;
-}
-
-bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_work *w)
+struct mta_envelope *mta_envelopes_find(const struct mta_envelopes *all, int64_t object_id)
 {
     LIST_EACH(it, &all->kept)
     {
         struct mta_envelope *e = LIST_ITEM(it, struct mta_envelope, link);
 
-        if (e->object_id != w->object_id)
-            continue;
-        list_remove(&e->link);
-        use(all, e, w);
-        w->object_exists = true;
-        w->kind = e->kind;
-        w->source = e->source;
-        w->arrival_ms = e->arrival_ms;
-        w->content_len = e->content_len;
-        w->stored = e->stored;
-        w->apdu = e->apdu;
-        w->mta->batch_octets += e->stored.len;
-        return true;
+        if (e->object->id == object_id)
+            return e;
     }
-    return false;
+    return NULL;
+}
+
+static void put_first(struct mta_envelopes *all, struct mta_envelope *e, const struct mta *mta)
+{
+    e->used_ms = mta->io->ops->now(mta->io);
+    list_remove(&e->link);
+    list_push_front(&all->kept, &e->link);
+}
+
+bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *e, struct mta_work *w)
+{
+    struct mta_envelope *kept = mta_envelopes_find(all, w->object_id);
+
+    if (kept) {
+        put_first(all, kept, w->mta);
+        e = kept;
+    }
+    w->shared = mta_envelope_use(e);
+    w->object_exists = true;
+    w->kind = e->object->kind;
+    w->arrival_ms = e->object->arrival_ms;
+    w->content_len = e->object->content_len;
+    w->stored = e->object->envelope;
+    w->mta->batch_octets += w->stored.len;
+    if (e->is_decoded)
+        w->apdu = e->apdu;
+    return e->is_decoded;
 }
 
 void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *w)
 {
     const bool has_recipients = w->kind == STORE_MESSAGE || w->kind == STORE_PROBE;
     const size_t count = has_recipients ? mta_work_envelope(w)->recipients.count : 0;
-    struct mta_envelope *e;
+    struct mta_envelope *e = w->shared;
 
     if (count < MANY_RECIPIENTS || w->recipients.count > count / 2)
         return;
-    e = malloc(sizeof(*e));
-    if (!e) /* it is only slower */
-        return;
-    *e = (struct mta_envelope){.users = 1,
-                               .arena = w->memory,
-                               .object_id = w->object_id,
-                               .kind = w->kind,
-                               .source = w->source,
-                               .arrival_ms = w->arrival_ms,
-                               .content_len = w->content_len,
-                               .stored = w->stored,
-                               .apdu = w->apdu};
+    e->is_decoded = true;
+    e->apdu = w->apdu;
+    e->arena = w->memory;
     arena_init(&w->memory, MTA_ARENA); /* what it had is the envelope's now */
     while (all->octets > KEPT_OCTETS)
         forget_oldest(all);
-    all->octets += e->arena.used;
-    use(all, e, w);
+    all->octets += size_of(e);
+    put_first(all, mta_envelope_use(e), w->mta);
 }

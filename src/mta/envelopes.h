@@ -1,29 +1,55 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decoded envelopes that several items share. A message to thousands of recipients behind hundreds
- * of connectors has an item for each connector, and to read and decode all recipients for each item
- * would cost their product. A queued message never changes, so its envelope is kept for the next.
- */
+/* The object of queued items in memory, which they share. A message to thousands of recipients
+ * behind hundreds of connectors has an item for each connector, and to read and decode all
+ * recipients for each item would cost their product. A queued message never changes, so such an
+ * envelope is kept decoded for the next. */
 #pragma once
 
 #include "base/list.h"
+#include "mts/report.h"
+#include "store/store.h"
 
-#include <stdbool.h>
-#include <stdint.h>
-
-struct mta_envelope;
 struct mta_work;
+struct store_content;
+
+struct mta_envelope {
+    unsigned users;                /* rows, works, and the list while it is in it */
+    struct store_object *object;   /* a short content may be present */
+    struct store_content *content; /* a long one that has just been received, or NULL */
+    bool is_counted;
+    /* if it is or was in the list: */
+    struct list link;
+    int64_t used_ms;
+    bool is_decoded;
+    struct arena arena;
+    struct mts_apdu apdu;
+};
 
 struct mta_envelopes {
     struct list kept; /* the one that was used last comes first */
     size_t octets;
 };
 
-/* Gives a new work its object, read and decoded. False: it is not kept. */
-bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_work *work);
-/* Keeps the envelope of a work that has just been loaded, if its item has only a part of many
+/* A copy with one user; on any thread. NULL: out of memory. */
+struct mta_envelope *mta_envelope_new(const struct store_object *object);
+/* Becomes a further user. envelope may be NULL, and so may *envelope. With its last user it goes.
+ */
+struct mta_envelope *mta_envelope_use(struct mta_envelope *envelope);
+void mta_envelope_release(struct mta_envelope **envelope);
+/* Its octets for the first who asks, then 0. */
+size_t mta_envelope_count_once(struct mta_envelope *envelope);
+/* Is all of the content in memory? Then it can be read; the result is less than len at its end. */
+bool mta_envelope_has_content(const struct mta_envelope *envelope);
+size_t mta_envelope_read_content(const struct mta_envelope *envelope, uint64_t offset, void *to,
+                                 size_t len);
+
+/* NULL: it is not kept. */
+struct mta_envelope *mta_envelopes_find(const struct mta_envelopes *all, int64_t object_id);
+/* Gives a new work its object: the one that is kept, or else this one. True: it is decoded. */
+bool mta_envelopes_lend(struct mta_envelopes *all, struct mta_envelope *envelope,
+                        struct mta_work *work);
+/* Keeps the envelope of a work that has just decoded it, if its item has only a part of many
  * recipients. */
 void mta_envelopes_offer(struct mta_envelopes *all, struct mta_work *work);
 /* Forgets those that nobody has asked for since this time (monotonic). Works keep theirs. */
 void mta_envelopes_forget(struct mta_envelopes *all, int64_t since_ms);
-/* *envelope may be NULL. With its last user it goes. */
-void mta_envelope_release(struct mta_envelope **envelope);

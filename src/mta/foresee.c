@@ -4,6 +4,8 @@
 #include "base/error.h"
 #include "mta/work.h"
 
+#include <stdlib.h>
+
 bool mta_item_is_routed(const struct mta *mta, const struct mta_item *item)
 {
     return item->queue != mta->deferred && item->queue != mta->quarantine &&
@@ -75,20 +77,23 @@ static int foresee(struct mta *mta, struct mta_item *item, struct mta_foresight 
 static int foresee_stored(struct mta *mta, int64_t id, struct mta_foresight *foresight)
 {
     struct mta_item item = {.id = id};
-    struct store_item row;
-    struct arena arena;
-    const char *dn;
-    int error;
+    struct mta_rows *rows;
+    char *dn = NULL;
+    int error = mta_rows_find(mta, id, &rows);
 
-    arena_init(&arena, MTA_ARENA);
-    error = store_get_item(mta->store, id, &arena, &row);
-    if (!error && (dn = arena_str(&arena, row.queue)) != NULL) {
-        item.object_id = row.object_id;
+    if (!error)
+        error = rows->error;
+    if (!error && (dn = slice_strdup(rows->row->queue)) == NULL)
+        error = X4_ENOMEM;
+    if (!error) {
+        item.rows = rows;
+        item.object_id = rows->row->object_id;
         item.queue = mta_find_queue(mta, dn);
     }
-    arena_free(&arena);
     if (item.queue)
-        return foresee(mta, &item, foresight);
+        error = foresee(mta, &item, foresight);
+    free(dn);
+    mta_rows_release(&rows);
     return error == X4_ENOTFOUND ? X4_OK : error;
 }
 

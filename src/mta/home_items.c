@@ -289,8 +289,7 @@ void mta_items_committed(struct mta *mta, struct list *items)
             mta_items_heard(mta, item->id);
         item->queue->tenure.needs_row = true;
         list_remove(it);
-        mta_content_free(&item->content);
-        free(item);
+        mta_item_free(item);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "mta/offers.h"
 #include "mta/perhaps_unread.h"
 #include "mta/receipt.h"
+#include "mta/supply.h"
 #include "mta/sweep.h"
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
@@ -125,7 +126,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 /* It is then run again by what it waits for. */
 static bool batch_waits(const struct mta *mta)
 {
-    return mta->batch_reading || !list_empty(&mta->concluding) || mta_is_halted(mta);
+    return mta->batch_request || !list_empty(&mta->concluding) || mta_is_halted(mta);
 }
 
 bool mta_batch_is_full(const struct mta *mta)
@@ -236,15 +237,18 @@ void mta_housekeeping(void *ctx)
     mta->period = period;
     tell_failed(mta);
     mta_retry_deletes(mta);
+    mta_damage_review(mta);
     mta_unread_review_if_due(mta);
     if (mta->loop_cache.second != now / MTA_SECOND_MS)
         mta_loop_cache_free(&mta->loop_cache);
     mta_envelopes_forget(&mta->envelopes, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
+    mta_at_hand_trim(mta, mta->io->ops->now(mta->io) - MTA_HOUSEKEEPING_MS);
     mta_check_room(mta);
     LIST_EACH(it, &mta->queues)
     {
         struct mta_queue *q = LIST_ITEM(it, struct mta_queue, link);
 
+        mta_supply_review(q);
         mta_offers_review(mta, q);
         if (mta_queue_wake(q, now))
             mta_kick(q);

@@ -12,6 +12,7 @@
 #include "base/limits.h"
 #include "p1/p1_in.h"
 #include "store/bulk.h"
+#include "store/content.h"
 
 #include <stdlib.h>
 
@@ -25,6 +26,7 @@ static void in_free(struct mta_in *in)
     mta_resumable_free(in);
     p1_in_free(&in->split);
     buf_free(&in->chunk);
+    store_content_release(&in->in_memory);
     buf_free(&in->envelope);
     mta_digest_free(&in->digest);
     mta_work_free(&in->work);
@@ -59,7 +61,8 @@ static void put_chunk(struct mta_in *in)
         in->error = X4_ENOMEM;
         return;
     }
-    store_give_chunk(txn, in->object_id, in->chunks++, &in->chunk);
+    mta_give_chunk(in->mta, txn, (struct mta_chunk){in->object_id, in->chunks++, &in->chunk},
+                   &in->in_memory);
     buf_reserve(&in->chunk, LIMIT_CHUNK); /* room for the next one */
     in->outstanding++;
     store_commit(&txn, mta_in_step_done, in);
@@ -225,6 +228,7 @@ static void put_object(struct mta_in *in, struct mta_work *w)
     if (in->pending->kept)
         store_delete_partial(w->txn, in->object_id);
     if (in->chunks) {
+        w->chunks = in->in_memory;
         if (may_decide_again(in))
             store_put_chunk(w->txn, in->object_id, in->chunks, buf_view(&in->chunk));
         else

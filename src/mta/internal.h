@@ -15,6 +15,7 @@
 #include "mta/mta.h"
 #include "mta/next_hop.h"
 #include "mta/outbound.h"
+#include "mta/rows.h"
 #include "route/route.h"
 
 enum {
@@ -101,11 +102,11 @@ struct mta {
     uint32_t route_changes;         /* events that may have given queued items another route */
     struct mta_table items;
     struct mta_ages ages;
-    struct io_timer *batch; /* runs the next batch */
-    unsigned batch_waits;   /* delays of the next batch */
-    size_t batch_octets;    /* of envelopes read in this batch */
-    bool batch_reading;     /* the next batch waits for its items to be read */
-    uint32_t period;        /* from 1; what was read in an earlier one may have left the memory */
+    struct io_timer *batch;            /* runs the next batch */
+    unsigned batch_waits;              /* delays of the next batch */
+    size_t batch_octets;               /* of envelopes read in this batch */
+    struct mta_request *batch_request; /* for the items of the next batch */
+    uint32_t period; /* from 1; what was read in an earlier one may have left the memory */
     struct io_timer *housekeeping;
     int64_t housekeeping_at; /* wall clock time of the next run, 0: not set */
     bool no_room;            /* the disk is nearly full */
@@ -116,6 +117,7 @@ struct mta {
     struct mta_counters counters;
     struct mta_loop_cache loop_cache; /* recent transfers inside the domain */
     struct mta_envelopes envelopes;
+    struct mta_at_hand at_hand;
     struct mta_lines lines;
     struct mta_cluster *cluster; /* NULL: the store is not shared */
     enum mta_node_state state;
@@ -200,7 +202,7 @@ void mta_housekeeping_by(struct mta *mta, int64_t wall_ms);
  * time has come, and those whose connector was removed. More batches follow by themselves, and
  * after a crash too. */
 void mta_run_batch(void *mta);
-/* Must the batch wait until this item has been read? It then runs again by itself. expired: the
+/* Must the batch wait until this item is at hand? It then runs again by itself. expired: the
  * item comes from mta_ages_next(), not from the ready items of its queue. */
 bool mta_batch_must_wait(struct mta *mta, struct mta_item *item, bool expired);
 /* Has this batch read so much that others must have their turn, or does it wait for items? */

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "ber/define.h"
 #include "mta/offers.h"
+#include "store/record.h"
 
 #include <limits.h>
 
@@ -236,13 +237,25 @@ int64_t mta_recipients_restore(struct slice octets, struct mta_item *item)
     return from_ms;
 }
 
-int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
+static int copy_row(const struct mta_rows *rows, const struct mta_item *item, struct arena *arena,
+                    struct store_item *out)
+{
+    if (rows->error)
+        return rows->error;
+    if (rows->row->object_id != item->object_id)
+        return X4_EDAMAGED;
+    return record_copy(&record_item, arena, rows->row, out);
+}
+
+int mta_item_read(struct mta *mta, struct mta_item *item, struct arena *arena,
                   struct store_item *row, struct mta_recipients *recipients)
 {
-    int error = mta_read_result(mta, store_get_item(mta->store, item->id, arena, row));
+    struct mta_rows *rows;
+    int error = mta_rows_get(mta, item, &rows);
 
-    if (!error && row->object_id != item->object_id)
-        error = X4_EDAMAGED;
+    if (!error)
+        error = copy_row(rows, item, arena, row);
+    mta_rows_release(&rows);
     if (!error)
         error = mta_damage_of_decoding(mta_recipients_read(row->recipients, arena, recipients));
     if (error)
@@ -266,8 +279,11 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
     struct mta_recipients recipients;
     struct store_item row;
     struct arena arena;
-    int error;
+    struct mta_rows *rows;
+    int error = mta_rows_get(mta, item, &rows);
 
+    if (error)
+        return error;
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
     error = mta_item_read(mta, item, &arena, &row, &recipients);
     if (!error) {
@@ -286,8 +302,12 @@ int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_sta
         row.attempts = item->attempts;
         row.next_ms = item->next_ms;
         store_set_item(*txn, &row);
-        item->rewritten = true;
+        error = mta_rows_change(rows, &row);
+        if (error)
+            store_abandon(txn);
+        item->rewritten |= !error;
     }
     arena_free(&arena);
+    mta_rows_release(&rows);
     return error;
 }

@@ -41,6 +41,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta_lines_init(&mta->lines);
     list_init(&mta->concluding);
     list_init(&mta->envelopes.kept);
+    mta_at_hand_init(&mta->at_hand);
     list_init(&mta->kept);
     list_init(&mta->parked);
     list_init(&mta->failed);
@@ -93,6 +94,7 @@ void mta_free(struct mta **handle)
     mta_sweep_free(&mta->unread_review);
     mta_receipts_free(&mta->receipts);
     mta_loop_cache_free(&mta->loop_cache);
+    mta_at_hand_free(mta);
     mta_envelopes_forget(&mta->envelopes, INT64_MAX);
     mta_queues_free(mta);
     mta_table_free(&mta->items);
@@ -261,11 +263,10 @@ void mta_item_drop(struct mta *mta, struct mta_item **item)
     struct mta_queue *queue = (*item)->queue;
     const bool held_up_others = mta_content_is_busy((*item)->content);
 
-    mta_content_free(&(*item)->content);
     list_remove(&(*item)->by_age);
     mta_queue_remove(*item);
     mta_table_remove(&mta->items, *item);
-    free(*item);
+    mta_item_free(*item);
     *item = NULL;
     if (held_up_others)
         mta_kick(queue);

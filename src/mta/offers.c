@@ -10,6 +10,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "mta/at_hand.h"
 #include "mta/cluster.h"
 #include "mta/work.h"
 
@@ -28,8 +29,7 @@ static int64_t this_second(const struct mta *mta)
     return mta->io->ops->now(mta->io) / MTA_SECOND_MS;
 }
 
-/* Items that the queue sends in a second at present. */
-static unsigned pace(const struct mta *mta, const struct mta_queue *q)
+unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
 {
     const struct mta_offers *o = &q->offers;
     const int64_t age = this_second(mta) - o->second;
@@ -65,7 +65,7 @@ static bool sends_at_once(const struct mta *mta, const struct mta_queue *q)
         return mta_queue_length(q) < SHORT_ELSEWHERE;
     if (q->ops && q->ops->lines && q->ops->lines(q->ctx) == MTA_NO_LINE)
         return false;
-    return q->ready_count + !list_empty(&q->taken) <= pace(mta, q);
+    return q->ready_count + !list_empty(&q->taken) <= mta_offers_pace(mta, q);
 }
 
 int64_t mta_offer_first_form(const struct mta *mta, const struct mta_queue *q)
@@ -87,23 +87,40 @@ struct clearing {
     int64_t item;
 };
 
-/* The store refuses to change an item that is gone (see store_set_item()), and also one whose
- * object is missing. */
-static void end_unclearable(struct mta *mta, struct mta_item *item)
+static void found_unclearable(void *ctx, int result, size_t count)
 {
-    struct store_item row;
-    struct arena arena;
-    int error;
+    struct clearing *c = ctx;
+    struct mta_item *item = mta_find_item(c->mta, c->item);
 
-    arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    error = store_get_item(mta->store, item->id, &arena, &row);
-    arena_free(&arena);
-    if (error == X4_ENOTFOUND) {
-        mta_item_drop(mta, &item);
-        return;
+    (void)count;
+    c->queue->coming--;
+    if (item && item->uncleared) {
+        item->uncleared = false;
+        if (result) {
+            c->queue->offers.cannot_clear = true;
+        } else if (item->rows->error == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) {
+            mta_item_drop(c->mta, &item);
+        } else if (item->place != MTA_PLACE_TAKEN) {
+            mta_queue_move(item, MTA_PLACE_TAKEN);
+            mta_damage_set_aside(c->mta, item, item->rows->error ? item->rows->error : X4_EDAMAGED);
+        }
     }
-    mta_queue_move(item, MTA_PLACE_TAKEN);
-    mta_damage_set_aside(mta, item, error ? mta_read_result(mta, error) : X4_EDAMAGED);
+    mta_kick(c->queue);
+    free(c);
+}
+
+/* The store refuses to change an item that is gone (see store_set_item()), and also one whose
+ * object is missing. Only its rows can tell which it is. True: they take c over. */
+static bool examine_unclearable(struct clearing *c, struct mta_item *item)
+{
+    const struct mta_wanted wanted = {&item->id, 1, .done = found_unclearable, .ctx = c};
+
+    mta_item_forget_rows(item);
+    if (mta_request_items(c->mta, &wanted, NULL))
+        return false;
+    item->uncleared = true;
+    c->queue->coming++;
+    return true;
 }
 
 /* A store that is full is emptied only by sending, so then the item goes all the same. */
@@ -118,9 +135,10 @@ static void cleared(void *ctx, int result)
     if (item && item->uncleared) {
         item->uncleared = false;
         item->unoffered = result != X4_OK && result != X4_EFULL;
-        if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN) {
-            end_unclearable(c->mta, item);
-        } else if (item->unoffered && !c->queue->offers.cannot_clear) {
+        if (result == X4_ENOTFOUND && item->place != MTA_PLACE_TAKEN &&
+            examine_unclearable(c, item))
+            return;
+        if (item->unoffered && !c->queue->offers.cannot_clear) {
             c->queue->offers.cannot_clear = true;
             if (result != X4_EFENCED)
                 mta_tell_not_stored(c->mta, result);
@@ -155,10 +173,10 @@ static int clear(struct mta *mta, struct mta_item *item)
 
 static void clear_behind(struct mta *mta, struct mta_item *item)
 {
-    const unsigned most = pace(mta, item->queue);
+    const unsigned most = mta_offers_pace(mta, item->queue);
 
     for (unsigned n = 0; n < most && n < AHEAD && (item = mta_queue_after(item)) != NULL; n++) {
-        if (item->unoffered && clear(mta, item))
+        if (item->unoffered && (!mta_item_is_at_hand(item) || clear(mta, item)))
             return;
     }
 }
@@ -182,8 +200,7 @@ bool mta_offer_is_cleared(struct mta *mta, struct mta_item *item)
     }
     mta_queue_move(item, MTA_PLACE_TAKEN);
     mta_damage_set_aside(mta, item, error);
-    if (!mta->stalled)
-        mta_kick(q);
+    mta_kick(q);
     return false;
 }
 
@@ -196,35 +213,66 @@ static bool may_withdraw(const struct mta_item *item)
            !item->form;
 }
 
-/* Nobody waits for these commits: a later one that clears the item again comes after them. */
-void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
+/* Nobody waits for this commit: a later one that clears the item again comes after it. */
+static bool withdraw(struct mta *mta, struct mta_item *item)
+{
+    struct store_txn *txn;
+
+    item->unoffered = true;
+    if (rewrite(mta, item, &txn)) {
+        item->unoffered = false;
+        return false;
+    }
+    store_commit(&txn, NULL, NULL);
+    return true;
+}
+
+static void came_for_withdrawal(void *ctx, int result, size_t count);
+
+/* What is not at hand is requested, or else left for the next time. */
+static void withdraw_some(struct mta *mta, struct mta_queue *q, bool may_request)
 {
     struct mta_item *item = mta_queue_first(q, MTA_RANK_NON_URGENT);
+    int64_t ids[WITHDRAW_ROWS];
+    struct mta_wanted missing = {.ids = ids, .done = came_for_withdrawal, .ctx = q};
     unsigned rows = 0;
 
     if (!q->offers.has_cleared || *q->dn != '/' || !mta_may_send(mta, q))
         return;
     for (unsigned n = 0; item && n < WITHDRAW_LOOKS; n++, item = mta_queue_after(item)) {
-        struct store_txn *txn;
-
         if (!may_withdraw(item))
             continue;
         if (rows++ == WITHDRAW_ROWS)
+            break;
+        if (!mta_item_is_at_hand(item))
+            ids[missing.count++] = item->id;
+        else if (!withdraw(mta, item))
             return;
-        item->unoffered = true;
-        if (rewrite(mta, item, &txn)) {
-            item->unoffered = false;
-            return;
-        }
-        store_commit(&txn, NULL, NULL);
     }
-    q->offers.has_cleared = q->offers.clearing > 0;
+    q->offers.has_cleared = q->offers.clearing > 0 || missing.count || rows > WITHDRAW_ROWS;
+    q->supply.mta = mta;
+    if (missing.count && may_request && !q->offers.withdrawal)
+        (void)mta_request_items(mta, &missing, &q->offers.withdrawal);
+}
+
+static void came_for_withdrawal(void *ctx, int result, size_t count)
+{
+    struct mta_queue *q = ctx;
+
+    (void)count;
+    if (!result)
+        withdraw_some(q->supply.mta, q, false);
+}
+
+void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
+{
+    withdraw_some(mta, q, true);
 }
 
 /* Not if it only waits for slow commits: clearing its items again would take another. */
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
-    return pace(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
+    return mta_offers_pace(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
            mta->io->ops->now(mta->io) >= q->offers.cleared_at + MTA_SECOND_MS;
 }
 

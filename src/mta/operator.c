@@ -9,6 +9,8 @@
 #include "mta/resend.h"
 #include "mta/terms.h"
 
+#include <stdlib.h>
+
 static int find_movable(struct mta *mta, int64_t id, struct mta_item **item)
 {
     *item = mta_find_item(mta, id);
@@ -21,16 +23,14 @@ static int find_movable(struct mta *mta, int64_t id, struct mta_item **item)
 static void track_order(struct mta *mta, struct store_txn *txn, const struct mta_item *item,
                         enum store_item_state state, const char *user)
 {
-    struct store_object object;
-    struct arena arena;
-    char *mts_id;
+    const struct mta_envelope *e =
+        item->rows && !item->rows->object_error ? item->rows->envelope : NULL;
+    char *mts_id = user && e && e->object->mts_id.len ? slice_strdup(e->object->mts_id) : NULL;
 
-    arena_init(&arena, MTA_ARENA);
-    if (user && store_get_object(mta->store, item->object_id, &arena, &object) == X4_OK &&
-        object.mts_id.len && (mts_id = arena_str(&arena, object.mts_id)) != NULL)
+    if (mts_id)
         mta_track(mta, txn, mts_id, state == STORE_HELD ? "held" : "released",
                   json_pack("{s:s, s:s}", "user", user, "connector", item->queue->dn));
-    arena_free(&arena);
+    free(mts_id);
 }
 
 static int save_state(struct mta *mta, struct mta_item *item, enum store_item_state state,
@@ -61,6 +61,7 @@ int mta_hold_for(struct mta *mta, int64_t id, const char *reason, struct mta_don
     if (error)
         return error;
     mta_queue_move(item, MTA_PLACE_HELD);
+    mta_item_end_lingering(item);
     return X4_OK;
 }
 
@@ -80,7 +81,7 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
 
 /* A held item stays in the queue of a removed connector. A new connector of that name takes over
  * the queue, but may lead to quite another MTA. */
-static int check_outlived(struct mta *mta, const struct mta_item *item, bool *has_outlived)
+static int check_outlived(struct mta *mta, struct mta_item *item, bool *has_outlived)
 {
     struct mta_recipients recipients;
     struct store_item row;
@@ -154,20 +155,25 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
 
 int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
 {
-    struct mta_item *item, wanted;
+    struct mta_item *item;
+    uint8_t former_rank;
+    bool was_ranked;
     struct store_txn *txn;
     int error = find_movable(mta, id, &item);
 
     if (error)
         return error;
-    wanted = *item; /* the item stays as it is after an error */
-    wanted.rank = (uint8_t)rank;
-    wanted.ranked = true;
-    error = mta_item_rewrite(mta, &wanted, mta_item_stored_state(item), NULL, &txn);
-    if (error)
+    former_rank = item->rank;
+    was_ranked = item->ranked;
+    item->rank = (uint8_t)rank; /* for the row only: its place in the queue depends on the rank */
+    item->ranked = true;
+    error = mta_item_rewrite(mta, item, mta_item_stored_state(item), NULL, &txn);
+    item->rank = former_rank;
+    if (error) {
+        item->ranked = was_ranked;
         return error;
+    }
     store_commit(&txn, done.fn, done.ctx);
-    item->ranked = item->rewritten = true;
     mta_queue_set_rank(item, rank);
     mta_kick(item->queue);
     return X4_OK;
@@ -223,12 +229,13 @@ int mta_delete(struct mta *mta, int64_t id, struct mta_done done)
 
     if (error)
         return error;
-    if (mta_work_load(mta, item, &w) == X4_OK) {
+    error = mta_work_load(mta, item, &w);
+    if (!error) {
         mta_work_note_deleted(w);
         if (w->kind != STORE_QUARANTINE)
             mta_track_order(w, "deleted", done.user);
-    } else if (mta->stalled) {
-        return X4_EBUSY;
+    } else if (error == X4_EBUSY) {
+        return error;
     } else { /* an unreadable object can be deleted too */
         w = mta_work_new(mta, item->object_id);
     }

@@ -10,20 +10,25 @@
 
 #include "base/error.h"
 #include "base/limits.h"
-#include "store/ahead.h"
+#include "store/stream.h"
 
 #include <stdlib.h>
 
 struct mta_out {
     struct mta *mta;
     struct mta_item *item;
+    struct mta_rows *rows; /* keep it at hand for whatever follows a failure */
     char *mts_id;
     char *originator, *to;         /* for the log */
     json_t *recipients;            /* for tracking */
     struct buf prefix;             /* the APDU up to the content */
     struct mta_content *converted; /* NULL: as stored */
     uint64_t content_len;
-    uint64_t read_to; /* octets that the connector has read */
+    struct store_stream *stream; /* of a content that is not in memory */
+    void (*fetched)(void *ctx);
+    void *fetched_ctx;
+    int64_t rest_until; /* monotonic: the store has not answered */
+    uint64_t read_to;   /* octets that the connector has read */
     uint32_t association;
     struct mta_offer offer;
     struct buf unread_label; /* empty: the peer will read the copy, or say that it cannot */
@@ -32,121 +37,6 @@ struct mta_out {
     bool damaged; /* a read has found that */
     int priority;
 };
-
-int mta_work_read_object(struct mta_work *w)
-{
-    struct mta *mta = w->mta;
-    struct store_object object;
-    const int error =
-        mta_read_result(mta, store_get_object(mta->store, w->object_id, w->arena, &object));
-
-    w->object_exists = true;
-    if (error)
-        return error;
-    mta->batch_octets += object.envelope.len;
-    w->stored = object.envelope;
-    w->arrival_ms = object.arrival_ms;
-    w->content_len = object.content_len;
-    w->kind = object.kind;
-    w->source = arena_str(w->arena, object.source);
-    return w->source ? X4_OK : X4_ENOMEM;
-}
-
-/* Items of older versions have no seal, and an index must not lead out of the envelope. */
-static bool has_its_recipients(const struct mta_work *w)
-{
-    if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
-        return true;
-    for (size_t i = 0; i < w->recipients.count; i++) {
-        if (w->recipients.index[i] >= mta_work_envelope(w)->recipients.count)
-            return false;
-    }
-    return true;
-}
-
-static int read_item(struct mta_work *w)
-{
-    struct mta *mta = w->mta;
-    const bool is_lent = mta_envelopes_lend(&mta->envelopes, w);
-    struct store_item row;
-    int error = X4_OK;
-
-    if (!is_lent) {
-        store_will_read(mta->store, w->replaced->id, w->object_id);
-        error = mta_work_read_object(w);
-    }
-    if (!error)
-        error = mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients);
-    else if (error == X4_ENOTFOUND && !store_get_item(mta->store, w->replaced->id, w->arena, &row))
-        error = X4_EDAMAGED;
-    w->next_history = w->recipients.history;
-    if (error || w->kind == STORE_QUARANTINE)
-        return error;
-    if (is_lent)
-        return mta_work_set_mts_id(w);
-    error = mta_damage_of_decoding(mta_work_decode(w, NULL));
-    if (!error)
-        mta_envelopes_offer(&mta->envelopes, w);
-    return error;
-}
-
-/* Loads the object and the recipients of an item. X4_EDAMAGED, without an event: the object is
- * missing, or its envelope is not what was stored. */
-int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
-{
-    struct mta_work *w = mta_work_new(mta, item->object_id);
-    int error;
-
-    if (!w)
-        return X4_ENOMEM;
-    w->replaced = item;
-    error = read_item(w);
-    if (!error && !has_its_recipients(w))
-        error = X4_EDAMAGED;
-    if (error && error != X4_EDAMAGED && !mta->stalled)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
-                  EV_STR("where", "reading a queued item"), EV_INT("item", item->id),
-                  EV_STR("detail", x4_strerror(error)));
-    if (error)
-        mta_work_free(&w);
-    *out = w;
-    return error;
-}
-
-/* All recipients of an item fail. */
-static void return_work(struct mta_work *w, int64_t reason, int64_t diagnostic, const char *text)
-{
-    if (w->kind == STORE_MESSAGE || w->kind == STORE_PROBE) {
-        for (size_t i = 0; i < w->recipients.count; i++)
-            mta_work_fail(w, w->recipients.index[i], reason, diagnostic, text);
-    } else if (mta_work_may_give_up(w, 0, false)) {
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("detail", text)); /* no report on a report: I4 */
-        mta_work_dead_letter(w, 0, text);
-    }
-}
-
-int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
-                    struct mta_done done)
-{
-    struct mta_work *w;
-    int error = mta_work_load(mta, item, &w);
-
-    if (item->place != MTA_PLACE_TAKEN)
-        mta_queue_move(item, MTA_PLACE_TAKEN);
-    if (error) {
-        mta_damage_set_aside(mta, item, error);
-        return error;
-    }
-    if (why->expired)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_EXPIRED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("connector", item->queue->dn));
-    w->is_ordered_back = why->ordered;
-    mta_track_order(w, "returned", done.user);
-    mta_work_keep_arrival(w);
-    return_work(w, why->reason, why->diagnostic, why->text);
-    return mta_work_conclude(&w, done);
-}
 
 /* ---- making the copy ------------------------------------------------------------------------- */
 
@@ -214,7 +104,9 @@ static void out_free(struct mta_out **out)
         return;
     buf_free(&(*out)->prefix);
     buf_free(&(*out)->unread_label);
+    store_stream_free(&(*out)->stream);
     mta_content_free(&(*out)->converted);
+    mta_rows_release(&(*out)->rows);
     free((*out)->mts_id);
     free((*out)->originator);
     free((*out)->to);
@@ -233,6 +125,8 @@ static struct mta_out *out_new(struct mta_work *w, const struct mta_peer *peer,
         return NULL;
     o->mta = w->mta;
     o->item = w->replaced;
+    o->rows = mta_rows_use(w->rows);
+    o->mta->at_hand.sent_at = o->mta->io->ops->now(o->mta->io);
     o->association = peer->association;
     o->form = mta_peer_form(peer);
     o->offer = mta_peer_offer(peer, w);
@@ -345,11 +239,56 @@ uint64_t mta_out_len(const struct mta_out *o)
     return o->prefix.len + o->content_len;
 }
 
-static int read_content(const struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
+void mta_out_watch(struct mta_out *o, void (*fetched)(void *ctx), void *ctx)
 {
-    if (o->converted)
-        return mta_content_read(o->converted, offset, to, len, got);
-    return store_read_content(o->mta->store, o->item->object_id, offset, to, len, got);
+    o->fetched = fetched;
+    o->fetched_ctx = ctx;
+}
+
+static void window_came(void *ctx)
+{
+    const struct mta_out *o = ctx;
+
+    if (o->fetched)
+        o->fetched(o->fetched_ctx);
+}
+
+/* A transfer outlasts a store that is away, and so does the octet that it has reached. */
+static int read_stream(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    struct mta *mta = o->mta;
+    const int64_t now = mta->io->ops->now(mta->io);
+    int error;
+
+    if (!o->stream && o->converted && !mta_content_is_as_stored(o->converted))
+        o->stream = mta_content_stream(o->converted, window_came, o);
+    else if (!o->stream)
+        o->stream =
+            store_stream_new(mta->store, o->item->object_id, o->content_len, window_came, o);
+    if (!o->stream)
+        return X4_ENOMEM;
+    if (now < o->rest_until)
+        return X4_EAGAIN;
+    error = store_stream_read(o->stream, offset, to, len, got);
+    if (error != X4_ETIMEOUT && (error != X4_ENOTFOUND || mta_has_lease(mta)))
+        return error;
+    (void)mta_read_result(mta, X4_EAGAIN);
+    o->rest_until = now + MTA_SECOND_MS / 4;
+    return X4_EAGAIN;
+}
+
+static int read_content(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const struct mta_envelope *e = o->rows->envelope;
+
+    if (o->converted && !mta_content_is_as_stored(o->converted)) {
+        if (mta_content_is_in_memory(o->converted))
+            return mta_content_read(o->converted, offset, to, len, got);
+    } else if (mta_envelope_has_content(e)) {
+        *got = mta_envelope_read_content(e, offset, to, len);
+        return X4_OK;
+    }
+    return read_stream(o, offset, to, len, got);
 }
 
 int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_t *got)
@@ -358,6 +297,7 @@ int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_
     size_t more = 0;
     int error = X4_OK;
 
+    *got = 0;
     if (offset < o->prefix.len) {
         struct slice part = slice_sub(buf_view(&o->prefix), (size_t)offset, len);
 
@@ -368,10 +308,12 @@ int mta_out_read(struct mta_out *o, uint64_t offset, void *to, size_t len, size_
     if (head < len && offset - o->prefix.len < o->content_len)
         error = read_content(o, offset - o->prefix.len, (uint8_t *)to + head, len - head, &more);
     o->damaged |= error == X4_EDAMAGED;
+    if (error)
+        return error;
     *got = head + more;
     if (offset + more > o->read_to)
         o->read_to = offset + more;
-    return mta_read_result(o->mta, error);
+    return X4_OK;
 }
 
 struct mta_item *mta_out_item(const struct mta_out *o)
@@ -505,7 +447,7 @@ static void review_doubt(struct mta_item *item, bool refused)
     item->in_doubt = !refused || item->refused_in_doubt;
 }
 
-void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
+static void end_in_failure(struct mta_out **out, const struct mta_failed *f)
 {
     struct mta_out *o = *out;
     struct mta_item *item = o->item;
@@ -542,4 +484,16 @@ void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
         break;
     case MTA_FAIL_RETURN: mta_item_return(mta, item, f, MTA_NO_CALLBACK); break;
     }
+}
+
+void mta_out_failed(struct mta_out **out, const struct mta_failed *f)
+{
+    struct mta_rows *rows = mta_rows_use((*out)->rows);
+
+    if (f->uncounted || f->what == MTA_FAIL_ABANDON) /* it goes again soon */
+        mta_item_linger((*out)->item);
+    else
+        mta_item_end_lingering((*out)->item);
+    end_in_failure(out, f);
+    mta_rows_release(&rows);
 }

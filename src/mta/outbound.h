@@ -34,14 +34,16 @@ struct mta_peer {
     uint32_t association; /* for the log */
 };
 
-/* Takes the item of mta_out_next(). NULL: there is none, or it has to be read from the disk,
+/* Takes the item of mta_out_next(). NULL: there is none, or it has to be fetched,
  * converted or cleared (see offers.c) first; then the queue is kicked afterwards. */
 struct mta_item *mta_out_take(struct mta *mta, struct mta_queue *queue, enum mta_rank worst);
 /* The same for a ready item that the connector has chosen, of the rank of that one; or NULL. */
 struct mta_item *mta_out_take_chosen(struct mta *mta, struct mta_item *item);
-/* Does the next item wait to be converted or cleared? */
+/* For a connector that takes a cleared item by itself. False: the queue is kicked when it is. */
+bool mta_out_has_at_hand(struct mta *mta, struct mta_item *item);
+/* Does the next item wait to be fetched, converted or cleared? */
 bool mta_out_is_preparing(const struct mta_queue *queue);
-/* Has the store failed to clear it? Then nothing goes until the queue is kicked again. */
+/* Has the store failed to read or clear it? Then nothing goes until the queue is kicked again. */
 bool mta_out_is_blocked(const struct mta *mta, const struct mta_queue *queue, enum mta_rank worst);
 
 struct mta_out;
@@ -57,7 +59,11 @@ enum mta_out_outcome {
 enum mta_out_outcome mta_out_open(struct mta *mta, struct mta_item *item,
                                   const struct mta_peer *peer, struct mta_out **out);
 uint64_t mta_out_len(const struct mta_out *out);
-/* After X4_EDAMAGED, mta_out_failed() holds the item. */
+/* Who is told when octets of the content have come. */
+void mta_out_watch(struct mta_out *out, void (*fetched)(void *ctx), void *ctx);
+/* As store_stream_read(), but X4_EAGAIN is for a store that has not answered too: then fetched()
+ * is not called, and a later read asks again. After X4_EDAMAGED, mta_out_failed() holds the item.
+ */
 int mta_out_read(struct mta_out *out, uint64_t offset, void *to, size_t len, size_t *got);
 struct mta_item *mta_out_item(const struct mta_out *out);
 /* By the envelope, whatever place an operator has given the item. */

@@ -190,6 +190,7 @@ void mta_work_commit_as(struct mta_work **work, struct mta_pending *p)
 {
     struct mta_work *w = *work;
 
+    mta_work_keep_rows(w);
     p->mta = w->mta;
     p->replaced = w->replaced;
     p->is_resend = w->is_resend;

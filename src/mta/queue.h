@@ -27,13 +27,12 @@ enum mta_place {
     MTA_PLACE_TAKEN
 };
 
-/* Why an item is read ahead, see prefetch.c. */
-enum mta_purpose { MTA_FOR_SENDING, MTA_FOR_BATCH, MTA_PURPOSES };
-
 enum { MTA_ENCODINGS = 4 }; /* of enum p1_extensions */
 
 struct mta_content;
 struct mta_queue;
+struct mta_request;
+struct mta_rows;
 
 struct mta_item {
     struct list in_place; /* ready, waiting, held or taken list of its queue */
@@ -41,6 +40,7 @@ struct mta_item {
     struct list by_age;   /* of struct mta_ages */
     struct mta_queue *queue;
     struct mta_content *content; /* being made for its next copy, see content.h; mostly NULL */
+    struct mta_rows *rows;       /* see rows.h; mostly NULL */
     int64_t id;
     int64_t object_id;
     int64_t arrival_ms;
@@ -72,7 +72,6 @@ struct mta_item {
     uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see encoding.c */
     bool hung_up;                   /* the peer has, over one of them */
     uint8_t waits;                  /* how often it could not be offered again, see unfit.c */
-    uint32_t fetched[MTA_PURPOSES]; /* mta.period when it was read ahead; 0: it was not */
     uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
 };
 
@@ -128,13 +127,22 @@ struct mta_breakers {
 
 /* See offers.c. */
 struct mta_offers {
-    int64_t second;     /* monotonic */
-    unsigned sent[2];   /* items in that second, and in the one before */
-    unsigned takes;     /* of items for sending */
-    unsigned clearing;  /* commits under way */
-    bool has_cleared;   /* ready items may be cleared that nobody was offered */
-    bool cannot_clear;  /* a commit has failed since the last housekeeping */
-    int64_t cleared_at; /* monotonic: when the last commit that cleared an item ended */
+    int64_t second;                 /* monotonic */
+    unsigned sent[2];               /* items in that second, and in the one before */
+    unsigned takes;                 /* of items for sending */
+    unsigned clearing;              /* commits under way */
+    struct mta_request *withdrawal; /* for items whose clearing is taken back */
+    bool has_cleared;               /* ready items may be cleared that nobody was offered */
+    bool cannot_clear;              /* a commit has failed since the last housekeeping */
+    int64_t cleared_at;             /* monotonic: when the last commit that cleared an item ended */
+};
+
+/* See supply.c. */
+struct mta_supply {
+    struct mta *mta;
+    struct mta_request *request; /* for the next items */
+    unsigned takes;
+    bool has_failed; /* since the last housekeeping */
 };
 
 /* What only a look at every item can tell. control/census.c counts it. */
@@ -167,7 +175,7 @@ struct mta_queue {
     struct mta_breakers breakers;
     struct mta_offers offers;
     unsigned coming; /* commits and reads after which more items can be sent */
-    bool reading;    /* the next items are being read from the disk, see mta_out_take() */
+    struct mta_supply supply;
     size_t waiting_count;
     size_t held_count;
     uint64_t octets;        /* contents of all items */

@@ -29,9 +29,10 @@ struct mta_in {
     unsigned decisions;                                      /* that have begun */
     struct mta_counters counted;                             /* by one that may not be the last */
     int64_t object_id;
-    struct buf chunk;     /* content that the store does not have yet */
-    uint32_t chunks;      /* given to the store */
-    unsigned outstanding; /* transactions and reads that have not ended */
+    struct store_content *in_memory; /* the chunks so far, see mta_give_chunk(); or NULL */
+    struct buf chunk;                /* content that the store does not have yet */
+    uint32_t chunks;                 /* given to the store */
+    unsigned outstanding;            /* transactions and reads that have not ended */
     uint64_t content_len;
     uint64_t room_until; /* content_len at which the free space is looked at again */
     int error;           /* first failure of a chunk */

@@ -133,8 +133,10 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
         return ITEM_NOT_READ;
     if (mta_item_reroute(mta, item, last_resort, why.text))
         return ITEM_LEFT;
-    if (!give_up)
+    if (!give_up) {
+        mta_item_end_lingering(item);
         return ITEM_STAYS;
+    }
     mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
     return ITEM_LEFT;
 }

@@ -39,14 +39,20 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     return w;
 }
 
+void mta_item_free(struct mta_item *item)
+{
+    mta_content_free(&item->content);
+    mta_item_forget_rows(item);
+    free(item);
+}
+
 void mta_free_items(struct list *items)
 {
     while (!list_empty(items)) {
         struct mta_item *item = LIST_ITEM(items->next, struct mta_item, in_place);
 
         list_remove(&item->in_place);
-        mta_content_free(&item->content);
-        free(item);
+        mta_item_free(item);
     }
 }
 
@@ -62,6 +68,7 @@ void mta_work_free(struct mta_work **work)
     mta_free_items(&w->items);
     free(w->mts_id);
     mta_envelope_release(&w->shared);
+    mta_rows_release(&w->rows);
     arena_free(w->arena);
     free(w);
     *work = NULL;

@@ -65,11 +65,12 @@ struct slice mta_recipients_write(struct arena *arena, const struct mta_recipien
 /* Gives an item that is being loaded the form and rank of its history. Returns the time from which
  * failed opens count for it. */
 int64_t mta_recipients_restore(struct slice octets, struct mta_item *item);
-/* Reads an item's row. The rank is that in memory: the order may not be in the store yet. */
-int mta_item_read(struct mta *mta, const struct mta_item *item, struct arena *arena,
+/* The row of an item at hand. The rank is that in memory: the order may not be in the store yet. */
+int mta_item_read(struct mta *mta, struct mta_item *item, struct arena *arena,
                   struct store_item *row, struct mta_recipients *recipients);
-/* Begins a transaction that writes the row as the item is in memory, but in this state. Without a
- * reason, the row keeps its own as long as it keeps its state. */
+/* Begins a transaction that writes the row as the item is in memory, but in this state; it must be
+ * the next to be committed. Without a reason, the row keeps its own as long as it keeps its state.
+ */
 int mta_item_rewrite(struct mta *mta, struct mta_item *item, enum store_item_state state,
                      const char *reason, struct store_txn **txn);
 
@@ -103,12 +104,14 @@ struct mta_work {
     int64_t arrival_ms;
     struct slice stored; /* the envelope's octets */
     struct mts_apdu apdu;
-    struct mta_envelope *shared; /* owns both, if other works use them too; or NULL */
+    struct mta_envelope *shared; /* of a queued object: owns the octets, and perhaps both */
     uint64_t content_len;
-    uint8_t digest[MTA_DIGEST]; /* of the APDU and its source */
+    struct store_content *chunks; /* borrowed: all but the last of a new content, or NULL */
+    uint8_t digest[MTA_DIGEST];   /* of the APDU and its source */
 
     /* the item that is being processed, if there is one */
     struct mta_item *replaced;
+    struct mta_rows *rows; /* keep it at hand; NULL: it was not loaded */
     struct mta_recipients recipients;
     bool has_arrived;     /* at the next hop, which has never confirmed it */
     bool is_ordered_back; /* an operator returns it */
@@ -175,11 +178,12 @@ struct mta_work {
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
-/* Frees new items that are in no queue. */
+/* Frees items that are in no queue. */
+void mta_item_free(struct mta_item *item);
 void mta_free_items(struct list *items);
 /* Reads the object of a new work from the store, without decoding it. */
 int mta_work_read_object(struct mta_work *work);
-/* Loads the object of an item, to process the item again. */
+/* Loads the object of an item that is at hand (at_hand.h), to process the item again. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 
 /* Decodes work->stored. X4_OK; X4_ELIMIT: larger than LIMIT_ENVELOPE_ARENA; or the decoder's error,

@@ -9,6 +9,7 @@
 #include "base/list.h"
 #include "store/database.h"
 #include "store/inspect.h"
+#include "store/items.h"
 #include "store/lookup.h"
 #include "store/shared.h"
 
@@ -158,13 +159,14 @@ struct store_txn {
     struct op **last;
     struct op *first_addition;
     struct fill_change *fill_changes;
-    uint64_t number;            /* in the order of store_commit(), within its lane */
-    int64_t handed_ms;          /* shared: when, for the lease */
-    struct heartbeat heartbeat; /* shared: as its commit has left the node's row */
-    int result;                 /* while it is built: the first error of adding an operation */
-    bool lazy;                  /* no caller waits for it */
-    bool bulk;                  /* see bulk.h */
-    bool blamed;                /* see blame() */
+    struct store_content *content; /* has the octets of a chunk, see content.h; or NULL */
+    uint64_t number;               /* in the order of store_commit(), within its lane */
+    int64_t handed_ms;             /* shared: when, for the lease */
+    struct heartbeat heartbeat;    /* shared: as its commit has left the node's row */
+    int result;                    /* while it is built: the first error of adding an operation */
+    bool lazy;                     /* no caller waits for it */
+    bool bulk;                     /* see bulk.h */
+    bool blamed;                   /* see blame() */
     void (*done)(void *ctx, int result);
     void *ctx;
 };
@@ -248,7 +250,6 @@ struct engine_shared_ops {
     void (*set_upkeep)(struct engine *engine, bool ours);
     /* May be NULL. From now on no read waits long for a silent server, on any thread. */
     void (*stop_reading)(struct engine *engine);
-    void (*will_read)(struct engine *engine, int64_t item_id, int64_t object_id); /* or NULL */
     /* Or NULL. Replaces the last portion. */
     void (*set_portion)(struct engine *engine, const int64_t *item_ids, size_t count);
     int (*scan_queue)(struct engine *engine, const struct store_page *page, store_queued_fn *each,
@@ -299,6 +300,8 @@ struct engine_ops {
                         size_t *got);
     int (*scan_partials)(struct engine *engine, store_partial_fn *each, void *ctx);
     int (*get_item)(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
+    /* As in items.h. NULL: lookups are cheap, and it is done with them. */
+    int (*read_items)(struct engine *engine, const struct store_item_query *query);
     void (*read_together)(struct engine *engine, void (*read)(void *ctx), void *ctx); /* or NULL */
     int (*scan_items)(struct engine *engine,
                       bool (*each)(void *ctx, const struct store_queued *queued), void *ctx);

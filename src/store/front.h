@@ -25,7 +25,6 @@ struct sharing {
     bool looking;
     bool beating; /* an empty transaction is in hand */
     bool fenced;
-    struct store_stream *stream; /* has been entered */
 };
 
 /* Transactions that end in their order. */
@@ -52,6 +51,8 @@ struct store {
     void *fault_ctx;
     struct writer_fault trouble; /* as last returned */
     struct sharing sharing;
+    struct list streams;
+    size_t stream_octets; /* of all their windows */
 };
 
 /* For a shared store: a transaction is handed over; its completion is about to run. */
@@ -59,5 +60,5 @@ void sharing_handed(struct store *store, struct store_txn *txn);
 void sharing_ended(struct store *store, const struct store_txn *txn);
 /* Passes looks and news on to the listeners. */
 void sharing_hear(struct store *store);
-/* False: the stream does not have all of it. */
-bool stream_read(struct store_stream *stream, int64_t object_id, struct content_span *span);
+/* Streams may outlive the store. */
+void streams_close(struct store *store);

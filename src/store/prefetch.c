@@ -28,8 +28,6 @@ static void read_one(const struct reader *r, int64_t item_id, int64_t object_id)
     size_t got;
 
     arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-    if (item_id)
-        store_will_read(r->store, item_id, object_id);
     if (r->batch->offset == 0)
         (void)store_get_object(r->store, object_id, &arena, &object);
     if (item_id)

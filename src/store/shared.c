@@ -264,12 +264,6 @@ int store_look_now(struct store *store, struct arena *arena, struct store_look *
     return ops_of(store) ? ops_of(store)->look_now(engine_to_read(store), arena, out) : X4_EUNSUPP;
 }
 
-void store_will_read(struct store *store, int64_t item_id, int64_t object_id)
-{
-    if (ops_of(store) && ops_of(store)->will_read)
-        ops_of(store)->will_read(store->engine, item_id, object_id);
-}
-
 void store_begin_portion(struct store *store, const int64_t *item_ids, size_t count)
 {
     if (ops_of(store) && ops_of(store)->set_portion)

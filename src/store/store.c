@@ -53,6 +53,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
         return rc;
     }
     list_init(&store->ended);
+    list_init(&store->streams);
     store->last_id = store->recent_after = store->recent_next = store->engine->epoch << 32;
     store->read_only = params->read_only;
     store->fault = params->fault;
@@ -77,6 +78,7 @@ void store_close(struct store **store)
         store_flush(s);
     }
     fetcher_close(s);
+    streams_close(s);
     writer_stop(&s->main.writer);
     if (s->bulk.writer.engine)
         writer_stop(&s->bulk.writer);
@@ -253,31 +255,13 @@ int store_get_object(struct store *store, int64_t id, struct arena *arena, struc
     return store->engine->ops->get_object(engine_to_read(store), id, arena, out);
 }
 
-/* Contents are read in order: a read that passes the middle of one MiB asks for the next. */
-static void read_ahead(struct store *store, int64_t object_id, uint64_t offset, size_t len)
-{
-    const uint64_t ahead = offset + PREFETCH_OCTETS / 2;
-    const uint64_t next = (ahead + len) / PREFETCH_OCTETS * PREFETCH_OCTETS;
-
-    if (next > ahead && store->fetcher.threaded && !store_is_recent(store, object_id))
-        (void)store_prefetch(
-            store, &(struct store_prefetch){
-                       .pairs = {{0, object_id}}, .count = 1, .content = true, .offset = next});
-}
-
 int store_read_content(struct store *store, int64_t object_id, uint64_t offset, void *to,
                        size_t len, size_t *got)
 {
     struct content_span span = {.offset = offset, .to = to, .len = len};
-    int rc;
+    const int rc = store->engine->ops->read_content(engine_to_read(store), object_id, &span);
 
-    if (store->sharing.stream && stream_read(store->sharing.stream, object_id, &span)) {
-        *got = span.got;
-        return X4_OK;
-    }
-    rc = store->engine->ops->read_content(engine_to_read(store), object_id, &span);
     *got = rc ? 0 : span.got;
-    read_ahead(store, object_id, offset, *got);
     return rc;
 }
 

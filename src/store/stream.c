@@ -1,42 +1,84 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A stream has two windows of its content: the one where the last read ended, and the next. */
+/* A stream has up to two windows: the one that is being read, and the next. Large windows save
+ * round trips, but a thousand transfers cannot all have them. */
+#include "store/stream.h"
+
 #include "base/limits.h"
-#include "store/bulk.h"
 #include "store/front.h"
 
 #include <stdlib.h>
 
-enum { WINDOWS = 2 };
+enum {
+    WINDOWS = 2,
+    LARGE_WINDOW = 4 * LIMIT_CHUNK,
+    /* When all streams together have so much, a window is one chunk, and is fetched on demand. */
+    AMPLE_OCTETS = 16 * 1024 * 1024,
+};
 
 struct window {
+    struct store_fetch fetch;
     struct store_stream *stream;
-    uint64_t offset; /* UINT64_MAX: unused */
-    bool busy;       /* then the following are the other thread's */
-    uint8_t *octets;
-    size_t len; /* 0: that read has failed; the reader's own will say why */
+    uint64_t offset;
+    size_t len; /* 0: unused */
+    bool busy;  /* then the reading thread has the octets */
+    struct buf octets;
+    int error;
 };
 
 struct store_stream {
-    struct store *store; /* NULL: to be freed when no window is busy */
+    struct list link;    /* of store.streams */
+    struct store *store; /* NULL: it is closed */
+    struct store_stream_source source;
     int64_t object_id;
-    uint64_t content_len;
-    uint64_t position;
-    void (*fetched)(void *ctx);
+    void (*fetched)(void *ctx); /* NULL: to be freed when no window is busy */
     void *ctx;
     struct window windows[WINDOWS];
 };
 
+struct store_stream *store_stream_of(struct store *store, const struct store_stream_source *source,
+                                     void (*fetched)(void *ctx), void *ctx)
+{
+    struct store_stream *s = malloc(sizeof(*s));
+
+    if (!s)
+        return NULL;
+    *s = (struct store_stream){.store = store, .source = *source, .fetched = fetched, .ctx = ctx};
+    list_push_back(&store->streams, &s->link);
+    for (int i = 0; i < WINDOWS; i++)
+        s->windows[i].stream = s;
+    return s;
+}
+
+static int read_content(struct store *reader, void *ctx, uint64_t offset, struct buf *to)
+{
+    const struct store_stream *s = ctx;
+    const size_t len = to->max;
+    uint8_t *octets = buf_grow(to, len);
+
+    return octets ? store_read_content(reader, s->object_id, offset, octets, len, &to->len)
+                  : X4_ENOMEM;
+}
+
 struct store_stream *store_stream_new(struct store *store, int64_t object_id, uint64_t content_len,
                                       void (*fetched)(void *ctx), void *ctx)
 {
-    struct store_stream *s;
+    const struct store_stream_source source = {.len = content_len, .read = read_content};
+    struct store_stream *s = store_stream_of(store, &source, fetched, ctx);
 
-    if (content_len <= LIMIT_CHUNK || !store_is_shared(store) || !(s = malloc(sizeof(*s))))
-        return NULL;
-    *s = (struct store_stream){store, object_id, content_len, .fetched = fetched, .ctx = ctx};
-    for (int i = 0; i < WINDOWS; i++)
-        s->windows[i] = (struct window){s, UINT64_MAX};
+    if (s) {
+        s->source.ctx = s;
+        s->object_id = object_id;
+    }
     return s;
+}
+
+static void close_window(struct window *w)
+{
+    if (w->stream->store)
+        w->stream->store->stream_octets -= w->len;
+    buf_free(&w->octets);
+    w->len = 0;
+    w->error = X4_OK;
 }
 
 void store_stream_free(struct store_stream **stream)
@@ -46,97 +88,141 @@ void store_stream_free(struct store_stream **stream)
     if (!s)
         return;
     *stream = NULL;
-    s->store = NULL;
-    for (int i = 0; i < WINDOWS; i++)
+    s->fetched = NULL;
+    for (int i = 0; i < WINDOWS; i++) {
         if (s->windows[i].busy)
             return;
+    }
     for (int i = 0; i < WINDOWS; i++)
-        free(s->windows[i].octets);
+        close_window(&s->windows[i]);
+    list_remove(&s->link);
+    if (s->source.release)
+        s->source.release(s->source.ctx);
     free(s);
 }
 
-/* On the other thread. */
-static void fill(struct store *store, void *ctx)
+void streams_close(struct store *store)
 {
-    struct window *w = ctx;
+    while (!list_empty(&store->streams)) {
+        struct store_stream *s = LIST_ITEM(store->streams.next, struct store_stream, link);
 
-    if (!w->octets)
-        w->octets = malloc(STORE_STREAM_WINDOW);
-    if (w->octets)
-        (void)store_read_content(store, w->stream->object_id, w->offset, w->octets,
-                                 STORE_STREAM_WINDOW, &w->len);
+        list_remove(&s->link);
+        s->store = NULL;
+    }
 }
 
-static void filled(void *ctx)
+/* ---- windows --------------------------------------------------------------------------------- */
+
+static int fill(struct store *reader, void *ctx)
+{
+    struct window *w = ctx;
+    const struct store_stream_source *source = &w->stream->source;
+    const int error = source->read(reader, source->ctx, w->offset, &w->octets);
+
+    return error || w->octets.len == w->len ? error : X4_EDAMAGED;
+}
+
+static void filled(void *ctx, int result)
 {
     struct window *w = ctx;
     struct store_stream *s = w->stream;
 
     w->busy = false;
-    if (s->store)
+    w->error = result == X4_EAGAIN ? X4_ETIMEOUT : result;
+    if (s->fetched)
         s->fetched(s->ctx);
     else
         store_stream_free(&s);
 }
 
-static struct window *window_for(struct store_stream *s, uint64_t at)
+static struct window *window_with(struct store_stream *s, uint64_t at)
 {
-    return &s->windows[at / STORE_STREAM_WINDOW % WINDOWS];
-}
-
-static void aim(struct window *w, uint64_t offset)
-{
-    const struct store_prefetch batch = {.scan = fill, .scan_ctx = w, .done = filled, .ctx = w};
-
-    w->offset = offset;
-    w->len = 0;
-    w->busy = store_prefetch(w->stream->store, &batch);
-}
-
-bool store_stream_enter(struct store_stream *s, size_t len)
-{
-    bool ready = true;
-    uint64_t offset;
-
-    if (!s)
-        return true;
-    offset = s->position - s->position % STORE_STREAM_WINDOW;
-    for (int i = 0; i < WINDOWS && offset < s->content_len; i++, offset += STORE_STREAM_WINDOW) {
-        struct window *w = window_for(s, offset);
-
-        if (!w->busy && w->offset != offset)
-            aim(w, offset);
-        if (w->busy && offset < s->position + len)
-            ready = false;
+    for (struct window *w = s->windows; w < s->windows + WINDOWS; w++) {
+        if (at >= w->offset && at - w->offset < w->len)
+            return w;
     }
-    s->store->sharing.stream = ready ? s : NULL;
-    return ready;
+    return NULL;
 }
 
-void store_stream_leave(struct store_stream *s)
+static bool has_ample_room(const struct store_stream *s)
 {
-    if (s)
-        s->store->sharing.stream = NULL;
+    return s->store->stream_octets < AMPLE_OCTETS;
 }
 
-bool stream_read(struct store_stream *s, int64_t object_id, struct content_span *span)
+/* The window with that octet, which is fetched unless it is there. It takes the place of any but
+ * the one to keep. NULL: none is free yet. */
+static struct window *open_window(struct store_stream *s, uint64_t at, const struct window *keep)
 {
-    size_t got = 0;
+    struct window *w = window_with(s, at);
+    size_t most;
 
-    if (object_id != s->object_id)
-        return false;
-    s->position = span->offset + span->len;
-    while (got < span->len && span->offset + got < s->content_len) {
-        const uint64_t at = span->offset + got;
-        const struct window *w = window_for(s, at);
-        struct slice part;
+    if (w)
+        return w;
+    for (w = s->windows; w < s->windows + WINDOWS && (w == keep || w->busy); w++)
+        ;
+    if (w == s->windows + WINDOWS)
+        return NULL;
+    close_window(w);
+    most = has_ample_room(s) ? LARGE_WINDOW : LIMIT_CHUNK;
+    w->offset = at - at % LIMIT_CHUNK;
+    w->len = s->source.len - w->offset < most ? (size_t)(s->source.len - w->offset) : most;
+    w->busy = true;
+    buf_init(&w->octets, w->len);
+    s->store->stream_octets += w->len;
+    w->fetch = (struct store_fetch){STORE_FETCH_CONTENT, fill, filled, w};
+    store_fetch(s->store, &w->fetch);
+    return w;
+}
 
-        if (w->busy || at < w->offset || at - w->offset >= w->len)
-            return false;
-        part = slice_sub(slice_make(w->octets, w->len), (size_t)(at - w->offset), span->len - got);
-        memcpy(span->to + got, part.p, part.len);
-        got += part.len;
+/* X4_OK: it has its octets. */
+static int state_of(struct window *w)
+{
+    const int error = !w || w->busy ? X4_EAGAIN : w->error;
+
+    if (error && error != X4_EAGAIN)
+        close_window(w);
+    return error;
+}
+
+static size_t copy_from(const struct window *w, uint64_t at, uint8_t *to, size_t len)
+{
+    const struct slice part = slice_sub(buf_view(&w->octets), (size_t)(at - w->offset), len);
+
+    memcpy(to, part.p, part.len);
+    return part.len;
+}
+
+int store_stream_read(struct store_stream *s, uint64_t offset, void *to, size_t len, size_t *got)
+{
+    const size_t least = len < LIMIT_CHUNK ? len : LIMIT_CHUNK;
+    struct window *first, *second = NULL;
+    bool needs_second;
+    uint64_t end;
+    int error;
+
+    *got = 0;
+    if (offset >= s->source.len || len == 0)
+        return X4_OK;
+    if (!s->store)
+        return X4_ESTATE;
+    first = open_window(s, offset, NULL);
+    if (!first)
+        return X4_EAGAIN;
+    end = first->offset + first->len;
+    needs_second = end < s->source.len && end - offset < least;
+    if (needs_second || (end < s->source.len && has_ample_room(s)))
+        second = open_window(s, end, first);
+    for (struct window *w = s->windows; w < s->windows + WINDOWS; w++) {
+        if (!w->busy && w->offset < first->offset)
+            close_window(w);
     }
-    span->got = got;
-    return true;
+    error = state_of(first);
+    if (!error && needs_second)
+        error = state_of(second);
+    if (error)
+        return error;
+    *got = copy_from(first, offset, to, len);
+    if (*got < len && second && !second->busy && !second->error)
+        *got += copy_from(second, end, (uint8_t *)to + *got, len - *got);
+    return X4_OK;
 }

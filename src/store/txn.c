@@ -2,11 +2,13 @@
 /* Building a transaction: operations and their octets are copied into its arena. If one is invalid,
  * the error becomes the result of the commit. */
 #include "base/limits.h"
+#include "store/content.h"
 #include "store/deliver.h"
 #include "store/engine.h"
 #include "store/fill.h"
 #include "store/record.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 struct store_txn *store_begin(struct store *store)
@@ -32,6 +34,7 @@ void store_abandon(struct store_txn **txn)
     if (!*txn)
         return;
     fill_settle(*txn, false);
+    store_content_release(&(*txn)->content);
     arena_free(&(*txn)->arena);
     free(*txn);
     *txn = NULL;
@@ -138,6 +141,20 @@ void store_give_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq, st
         add(txn, op);
     else
         fail_txn(txn, X4_ENOMEM);
+}
+
+void store_lend_chunk(struct store_txn *txn, int64_t object_id, uint32_t seq,
+                      struct store_content *content)
+{
+    struct op *op = check_id(txn, object_id) ? new_op(txn, OP_PUT_CHUNK) : NULL;
+
+    if (!op)
+        return;
+    assert(!txn->content);
+    txn->content = store_content_use(content);
+    op->u.chunk = (struct op_chunk){object_id, seq, store_content_chunk(content, seq)};
+    txn->arena.used += op->u.chunk.data.len; /* they count as pending all the same */
+    add(txn, op);
 }
 
 void store_drop_chunks(struct store_txn *txn, int64_t object_id)

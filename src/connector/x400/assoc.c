@@ -3,7 +3,6 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
-#include "store/bulk.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -63,7 +62,6 @@ void x400_assoc_free(struct x400_assoc *a)
         *a->claim = NULL;
         x400_connector_hung_up(c); /* or a peer that hangs up at once is called without pause */
     }
-    store_stream_free(&a->stream);
     link_free(&a->line);
     tls_bundle_free(&a->signer);
     list_remove(&a->link);

@@ -5,6 +5,7 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
+#include "mta/at_hand.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -278,12 +279,12 @@ static void collect(struct x400_connector *c)
     x400_connector_call(c);
 }
 
-/* An association is free for the next item, which only waits for a commit. */
+/* An association is free for the next item, which only waits for a commit or a fetch. */
 static bool waits_for_store(const struct x400_connector *c)
 {
     const struct mta_item *next = mta_queue_first(c->queue, MTA_RANK_NON_URGENT);
 
-    return next && next->uncleared;
+    return next && (next->uncleared || (c->queue->supply.request && !mta_item_is_at_hand(next)));
 }
 
 static void open_more(struct x400_connector *c)

@@ -136,7 +136,6 @@ struct x400_assoc {
     struct x400_resuming resuming;
     /* sending */
     struct mta_out *out;
-    struct store_stream *stream; /* of its content; mostly NULL */
     uint64_t out_offset;
     int64_t out_deadline; /* monotonic */
     int64_t out_limit_ms;
@@ -144,6 +143,7 @@ struct x400_assoc {
     int64_t out_since;   /* monotonic */
     bool out_in_turn;    /* it has overtaken nothing */
     size_t put_off;      /* octets that the stack has asked for, and that wait for the store */
+    int64_t put_off_at;  /* when they were last tried */
     /* receiving */
     struct mta_in *in;
     struct mta_pending *pending; /* waits for the disk before the ACTIVITY END ACK */

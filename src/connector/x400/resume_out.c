@@ -62,6 +62,10 @@ struct mta_item *x400_resume_take(struct x400_assoc *a)
     if (!item || item->place != MTA_PLACE_READY || item->unoffered || item->uncleared ||
         !is_next(a, item) || x400_is_one_too_many(a->connector, item))
         return NULL;
+    if (!mta_out_has_at_hand(a->x->mta, item)) {
+        a->resuming.item = item->id; /* nothing else goes first */
+        return NULL;
+    }
     mta_queue_move(item, MTA_PLACE_TAKEN);
     return item;
 }

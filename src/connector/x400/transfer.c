@@ -3,7 +3,6 @@
 #include "connector/x400/internal.h"
 
 #include "base/error.h"
-#include "store/bulk.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -49,23 +48,12 @@ static void fetched(void *ctx)
         link_wake(&a->line);
 }
 
-static void open_stream(struct x400_assoc *a)
-{
-    const struct mta_item *item = mta_out_item(a->out);
-
-    store_stream_free(&a->stream);
-    if (item->kind != STORE_PROBE)
-        a->stream =
-            store_stream_new(mta_store(a->x->mta), item->object_id, item->content_len, fetched, a);
-}
-
 static void begin_transfer(struct x400_assoc *a, bool in_turn)
 {
     int error;
 
     x400_overtaking_begin(a, in_turn);
-    if (a->x->node.shared)
-        open_stream(a);
+    mta_out_watch(a->out, fetched, a);
     a->out_offset = 0;
     a->put_off = 0;
     if (a->x->ahead.of == a)
@@ -83,7 +71,7 @@ static struct mta_item *take(struct x400_assoc *a, bool *in_turn)
     struct mta_item *item = x400_resume_take(a);
 
     *in_turn = true;
-    if (item)
+    if (item || a->resuming.item)
         return item;
     item = x400_next_item(a->connector, x400_worst_rank(a));
     *in_turn = item == mta_out_next(a->x->mta, a->connector->queue, x400_worst_rank(a));
@@ -123,15 +111,12 @@ static int read_ahead(struct x400_assoc *a, size_t want)
     const size_t len = most < X400_AHEAD ? most : X400_AHEAD;
     int error;
 
-    if (!store_stream_enter(a->stream, len))
-        return X4_EAGAIN;
     error = mta_out_read(a->out, a->out_offset, ahead->octets, len, &ahead->len);
-    store_stream_leave(a->stream);
     ahead->offset = a->out_offset;
     ahead->of = error || ahead->len == 0 ? NULL : a;
     if (ahead->of)
         return X4_OK;
-    return mta_is_stalled(a->x->mta) ? X4_EAGAIN : X4_EIO;
+    return error == X4_EAGAIN ? error : X4_EIO;
 }
 
 static bool is_there(const struct x400_assoc *a)
@@ -149,6 +134,7 @@ void x400_send_segment(struct x400_assoc *a, size_t want)
     struct slice octets;
 
     a->put_off = 0;
+    a->put_off_at = x400_now(a->x);
     if (error == X4_EAGAIN) {
         a->put_off = want;
         return;
@@ -179,11 +165,7 @@ void x400_send_poll(struct x400_assoc *a)
         a->put_off = 0;
         return;
     }
-    if (mta_is_stalled(a->x->mta) || !mta_has_lease(a->x->mta)) {
-        a->out_deadline = x400_now(a->x) + a->out_limit_ms; /* it is not the peer that is slow */
-        if (mta_is_stalled(a->x->mta) || a->out_offset + want >= mta_out_len(a->out))
-            return;
-    }
+    a->out_deadline += x400_now(a->x) - a->put_off_at; /* it is not the peer that is slow */
     x400_send_segment(a, want);
     if (!a->put_off)
         link_wake(&a->line);
@@ -205,7 +187,6 @@ int64_t x400_send_look(struct x400_assoc *a)
 
 void x400_send_done(struct x400_assoc *a)
 {
-    store_stream_free(&a->stream);
     if (a->out) {
         x400_overtaking_end(a, false);
         x400_resume_sent(a);

@@ -74,7 +74,6 @@ static void engine_close(struct engine **engine)
     pg_close(&e->bulk.line);
     pg_close(&e->reader.line);
     pg_close_windows(&e->reader, INT64_MAX);
-    pg_drop_copies(&e->reader, INT64_MAX);
     pg_group_clear(&e->writer.group);
     summer_free(&e->writer.group.summer);
     summer_free(&e->bulk.group.summer);
@@ -299,7 +298,6 @@ static const struct engine_shared_ops shared_ops = {
     .look_now = pg_look_now,
     .set_upkeep = set_upkeep,
     .stop_reading = stop_reading,
-    .will_read = pg_will_read,
     .set_portion = pg_set_portion,
     .scan_queue = pg_scan_queue,
     .scan_ids = pg_scan_ids,
@@ -327,6 +325,7 @@ static const struct engine_ops ops = {
     .read_partial = pg_read_partial,
     .scan_partials = pg_scan_partials,
     .get_item = pg_get_item,
+    .read_items = pg_read_items,
     .scan_items = pg_scan_items,
     .has_digest = pg_has_digest,
     .scan_deliveries = pg_scan_deliveries,

@@ -20,8 +20,6 @@ enum {
     PG_NAME_MAX = 63,                                    /* of any name in the server */
     PG_WARNINGS = 8,                                     /* different ones that are told */
     PG_WINDOWS = 32,
-    PG_COPIES = 1021, /* primes, because ids come in strides */
-    PG_TOUCHED = 8191,
 };
 
 /* What a connection is for. */
@@ -45,8 +43,7 @@ struct pg_failure {
 struct pg_writer {
     struct pg_line line;
     int64_t session;
-    _Atomic int64_t beat;                /* of the last group that is known to be stored */
-    _Atomic int64_t touched[PG_TOUCHED]; /* by object: the beat of its last change */
+    _Atomic int64_t beat; /* of the last group that is known to be stored */
     int64_t numbered_ms;
     int64_t locked_ms; /* since when a lock is in the way; 0: none is */
     bool takes_turns;  /* all that time, only commits of other nodes had locks */
@@ -78,23 +75,12 @@ struct pg_window {
     struct slice octets;
 };
 
-/* An item and its object, with the content if that is short. */
-struct pg_copy {
-    struct store_item *item; /* NULL: it is free */
-    struct store_object *object;
-    int64_t beat; /* the writer's, before it was read */
-    int64_t read_ms;
-};
-
 struct pg_reader {
     struct pg_line line;
     struct summer *summer;
     int64_t used_ms;
     bool given_up; /* the store is being closed, and the server is silent */
     struct pg_window windows[PG_WINDOWS];
-    struct pg_copy copies[PG_COPIES];
-    int64_t used;      /* copies, since the last were fetched */
-    int64_t announced; /* the object of store_will_read(), until its item is read */
     struct {
         PGresult *rows; /* holds the octets */
         struct store_queued queued[STORE_PORTION_MAX];
@@ -211,16 +197,9 @@ void pg_blame(struct engine *engine, int error, struct list *from, const struct 
 struct engine *pg_bulk(struct engine *engine);
 
 /* ---- ahead.c ---- */
-void pg_will_read(struct engine *engine, int64_t item_id, int64_t object_id);
 void pg_set_portion(struct engine *engine, const int64_t *item_ids, size_t count);
 /* By the id of either; the other is 0. NULL: it is not in the portion. */
 const struct store_queued *pg_in_portion(struct engine *engine, int64_t item_id, int64_t object_id);
-/* NULL: there is none that is up to date. */
-struct pg_copy *pg_find_copy(struct engine_pg *e, int64_t object_id);
-void pg_drop_copy(struct pg_reader *reader, int64_t object_id);
-void pg_drop_copies(struct pg_reader *reader, int64_t before_ms);
-/* For the writer: the group under way changes the object, or one of its items. */
-void pg_touch(struct pg_writer *w, int64_t object_id);
 
 /* ---- health.c ---- */
 int pg_check_health(struct engine_pg *e, struct pg_line *line);

@@ -35,25 +35,15 @@ static struct store_object object_of(struct pg_row *row, int64_t id)
     return o;
 }
 
-static const struct pg_copy *announced_copy(struct engine *engine)
-{
-    return pg_find_copy(pg_of(engine), pg_of(engine)->reader.announced);
-}
-
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out)
 {
     static const struct pg_scan get = {{"i", "SELECT " PG_REPEATED ", envelope," PG_SUMS(
                                                  "$1", "1", "8") " FROM objects WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
-    const struct pg_copy *copy = announced_copy(engine);
     const struct store_queued *fetched = pg_in_portion(engine, 0, id);
 
     if (fetched) {
         c.error = record_copy(&record_object, arena, &fetched->object, out);
-    } else if (copy && copy->object->id == id) {
-        *out = *copy->object;
-        out->content = SLICE_NONE;
-        c.error = record_copy(&record_object, arena, out, out);
     } else if (pg_find(&c)) {
         *out = object_of(&c.row, id);
         out->envelope = pg_octets(&c.row);
@@ -84,14 +74,10 @@ int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct s
 {
     static const struct pg_scan get = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
-    const struct pg_copy *copy = announced_copy(engine);
     const struct store_queued *fetched = pg_in_portion(engine, id, 0);
 
-    pg_of(engine)->reader.announced = 0;
     if (fetched) {
         c.error = record_copy(&record_item, arena, &fetched->item, out);
-    } else if (copy && copy->item->id == id) {
-        c.error = record_copy(&record_item, arena, copy->item, out);
     } else if (pg_find(&c)) {
         *out = item_of(&c.row);
         c.error = record_copy(&record_item, arena, out, out);
@@ -112,7 +98,6 @@ static int give_queued(struct pg_cursor c, store_queued_fn *each, void *ctx)
     for (bool go_on = true; go_on && pg_next(&c);) {
         const struct store_queued queued = pg_queued_of(&c.row);
 
-        pg_drop_copy(&pg_of(c.engine)->reader, queued.object.id);
         go_on = each(ctx, &queued);
     }
     return pg_end(&c);

@@ -102,7 +102,7 @@ static size_t give(struct content_span *span, struct slice octets, uint64_t from
 }
 
 /* A read from the front always asks, and so finds out whether the object is still there. */
-static int read_windows(struct engine *engine, int64_t object_id, struct content_span *span)
+int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
 {
     for (;;) {
         const uint64_t at = span->offset + span->got;
@@ -124,16 +124,6 @@ static int read_windows(struct engine *engine, int64_t object_id, struct content
         if (done)
             return X4_OK;
     }
-}
-
-int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span)
-{
-    const struct pg_copy *copy = pg_find_copy(pg_of(engine), object_id);
-
-    if (!copy || !slice_present(copy->object->content))
-        return read_windows(engine, object_id, span);
-    give(span, copy->object->content, span->offset);
-    return X4_OK;
 }
 
 /* ---- partials -------------------------------------------------------------------------------- */

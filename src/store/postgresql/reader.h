@@ -41,7 +41,7 @@ int pg_id_array(struct buf *out, const int64_t *ids, size_t count);
 /* Takes the columns PG_QUEUED. */
 struct store_queued pg_queued_of(struct pg_row *row);
 
-/* ---- the engine's functions: read.c, read_content.c ---- */
+/* ---- the engine's functions: read.c, read_content.c, read_items.c ---- */
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);
 int pg_read_content(struct engine *engine, int64_t object_id, struct content_span *span);
 /* Frees those that were last used before that time. */
@@ -51,6 +51,7 @@ int pg_get_partial(struct engine *engine, int64_t object_id, struct arena *arena
 int pg_read_partial(struct engine *engine, int64_t object_id, uint32_t seq, void *to, size_t *got);
 int pg_scan_partials(struct engine *engine, store_partial_fn *each, void *ctx);
 int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct store_item *out);
+int pg_read_items(struct engine *engine, const struct store_item_query *query);
 int pg_scan_items(struct engine *engine, store_queued_fn *each, void *ctx);
 int pg_scan_queue(struct engine *engine, const struct store_page *page, store_queued_fn *each,
                   void *ctx);

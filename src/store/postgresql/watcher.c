@@ -222,7 +222,6 @@ void pg_ask_look(struct engine *engine)
     if (e->threaded && pg_now_ms() - e->reader.used_ms > IDLE_READER_MS)
         pg_close(&e->reader.line);
     pg_close_windows(&e->reader, pg_now_ms() - UNUSED_MS);
-    pg_drop_copies(&e->reader, pg_now_ms() - UNUSED_MS);
     e->wants_look = true;
     pg_ring(&e->watcher);
 }

@@ -28,7 +28,6 @@ int pg_fail(struct pg_line *line, int error, const char *text)
 
 static void lock_object(struct pg_writer *w, int64_t id)
 {
-    pg_touch(w, id);
     if (id != w->made)
         ADD(w, STEP_LOCK_OBJECTS, {id});
 }

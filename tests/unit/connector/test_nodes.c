@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What peers see of three nodes over one store: limits, outages, draining. */
-#include "store/fetch.h"
 #include "trio.h"
 
 #include "base/error.h"
 #include "base/limits.h"
 #include "mta/inbound.h"
 #include "mta/outbound.h"
+#include "mta/rows.h"
 #include "store/bulk.h"
+#include "store/fetch.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -65,7 +66,11 @@ static void receive(struct trio *t, int node, int *secured)
     assert_int_equal(mta_out_open(t->paris.mta, mta_find_item(t->paris.mta, id), &peer, &out),
                      MTA_OUT_READY);
     for (uint64_t at = 0; at < mta_out_len(out); at += got) {
-        assert_int_equal(mta_out_read(out, at, octets, sizeof(octets), &got), X4_OK);
+        int error;
+
+        while ((error = mta_out_read(out, at, octets, sizeof(octets), &got)) == X4_EAGAIN)
+            assert_true(store_dispatch(t->paris.store));
+        assert_int_equal(error, X4_OK);
         mta_in_put(in, slice_make(octets, got));
     }
     mta_out_failed(&out, &(struct mta_failed){.what = MTA_FAIL_ABANDON, .text = "-"});
@@ -156,6 +161,7 @@ static void an_item_that_cannot_be_read_is_not_delayed(void **state)
     (void)state;
     site_send(&t->node[0], &letter);
     store_dispatch(t->node[0].store);
+    mta_item_forget_rows(mta_queue_first(trio_queue(t, 0), MTA_RANK_NON_URGENT));
     trio_fault(t, 0, MEMORY_OFFLINE);
     trio_advance(t, 400);
     assert_int_equal(site_messages(&t->paris), 0);

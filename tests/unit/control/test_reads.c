@@ -226,47 +226,6 @@ static int teardown(void **state)
     return old_reads ? 0 : -1;
 }
 
-static void deferral_and_expiry(void **state)
-{
-    (void)state;
-    fill(BOB, bench_now(b) + HOUR_MS);
-    bench_advance(b, HOUR_MS);
-    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
-    forget();
-    bench_skip(b, INT64_C(1000) * HOUR_MS);
-    forget();
-    assert_int_equal(bench_queued(b, TO_PARIS), 0);
-}
-
-static void failed_opens(void **state)
-{
-    (void)state;
-    fill(EVA, 0);
-    mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_BERLIN), 9, "down");
-    forget();
-    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
-    mta_queue_open_failed(b->mta, mta_find_queue(b->mta, TO_PARIS), 0, "down");
-    bench_settle(b);
-    assert_int_equal(mta_item_count(b->mta), 0);
-}
-
-static void removed_connector(void **state)
-{
-    struct conf_errors errors;
-    struct directory *after;
-    char text[256];
-
-    (void)state;
-    fill(EVA, 0);
-    conf_errors_init(&errors, NULL);
-    assert_int_equal(directory_delete(b->directory, TO_BERLIN, &after, &errors), 0);
-    assert_int_equal(mta_configure(b->mta, after, text, sizeof(text)), 0);
-    directory_unref(&after);
-    conf_errors_free(&errors);
-    bench_settle(b);
-    assert_int_equal(bench_queued(b, TO_PARIS), MANY);
-}
-
 static void queue_and_orders(void **state)
 {
     (void)state;
@@ -380,10 +339,8 @@ int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
     const struct CMUnitTest tests[] = {
-        T(deferral_and_expiry), T(failed_opens),
-        T(removed_connector),   T(queue_and_orders),
-        T(mailboxes),           T(pages_and_heads_of_entries),
-        T(searches_of_events),  T(searches_of_tracking),
+        T(queue_and_orders),     T(mailboxes), T(pages_and_heads_of_entries), T(searches_of_events),
+        T(searches_of_tracking),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

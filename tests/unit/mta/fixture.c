@@ -6,7 +6,9 @@
 #include "connector/x400/next_hop.h"
 #include "memory_store/engine.h"
 #include "memory_store/shared.h"
+#include "mta/at_hand.h"
 #include "mta/offers.h"
+#include "mta/rows.h"
 #include "p1/p1_in.h"
 #include "store/fetch.h"
 
@@ -521,6 +523,24 @@ size_t bench_queued(const struct bench *b, const char *connector)
     return q ? q->count : 0;
 }
 
+static void let_linger(void *mta, int result, size_t count)
+{
+    assert(result == X4_OK);
+    mta_request_let_linger(mta, count);
+}
+
+void bench_have_at_hand(struct bench *b, const char *connector)
+{
+    struct mta_item *item = mta_queue_first(mta_find_queue(b->mta, connector), MTA_RANK_NON_URGENT);
+    int64_t ids[MTA_REQUEST_MAX];
+    struct mta_wanted wanted = {.ids = ids, .done = let_linger, .ctx = b->mta};
+
+    for (; item && wanted.count < MTA_REQUEST_MAX; item = mta_queue_after(item))
+        ids[wanted.count++] = item->id;
+    if (mta_request_items(b->mta, &wanted, NULL) == X4_OK)
+        bench_finish_fetches(b);
+}
+
 struct mta_out *bench_open(struct bench *b, const char *connector, const struct mta_peer *peer)
 {
     struct mta_peer whole = *peer;
@@ -549,6 +569,8 @@ struct slice bench_octets(struct bench *b, struct mta_out *out)
         size_t got;
         int error = mta_out_read(out, at, octets + at, 777, &got);
 
+        if (error == X4_EAGAIN && bench_finish_fetches(b))
+            continue;
         assert(!error && got);
         at += got;
     }

@@ -7,11 +7,12 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
                      '-Wl,--wrap=mts_apdu_decode,--wrap=conf_dn_compare',
                      '-Wl,--wrap=conf_has_sender,--wrap=route_explain',
                      '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace'],
+           'at_hand': '-Wl,--wrap=store_read_items',
            'orphans': '-Wl,--wrap=store_get_item',
            'races': '-Wl,--wrap=store_find_digest'}
-foreach name : ['circles', 'convert', 'dead_letters', 'dedup', 'digest', 'expand',
+foreach name : ['at_hand', 'circles', 'convert', 'dead_letters', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
-                'order', 'orphans', 'peers', 'portions', 'prefetch', 'quarantine', 'races', 'receipt',
+                'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'retention', 'track']
   test(name == 'mta' ? name : 'mta-' + name.replace('_', '-'),
     executable('test_' + name, 'test_' + name + '.c',

@@ -751,6 +751,7 @@ static void what_has_many_recipients_is_a_portion(void **state)
     assert_int_equal(bench_queued(b, TO_BERLIN), FEW);
     bench_skip(b, MONTH_MS);
     for (uint64_t i = 1; i <= FEW; i++) {
+        bench_have_at_hand(b, TO_BERLIN);
         mta_run_batch(b->mta);
         assert_int_equal(mta_counters(b->mta)->expired, i);
         store_dispatch(b->store);

@@ -5,7 +5,9 @@
 #include "server.h"
 #include "store/bulk.h"
 #include "store/deliver.h"
+#include "store/fetch.h"
 #include "store/front.h"
+#include "store/stream.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -13,7 +15,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-enum { PENDING = 1, ARENA_MAX = 1024 * 1024, MANY = 400, LONG = 5 * STORE_STREAM_WINDOW + 7 };
+enum { PENDING = 1, ARENA_MAX = 1024 * 1024, MANY = 400, LONG = 20 * LIMIT_CHUNK + 7 };
 
 static struct fixture node;
 static struct fixture *const f = &node;
@@ -140,15 +142,17 @@ static void count_call(void *ctx)
     ++*(int *)ctx;
 }
 
+enum { PIECE_MAX = 4 * LIMIT_CHUNK };
+
 static size_t read_piece(struct store_stream *stream, uint64_t offset, size_t len)
 {
-    static uint8_t octets[STORE_STREAM_WINDOW], expected[STORE_STREAM_WINDOW];
-    size_t got;
+    static uint8_t octets[PIECE_MAX], expected[PIECE_MAX];
+    size_t got = 0;
+    int rc = X4_OK;
 
-    AWAIT(store_stream_enter(stream, len));
-    assert_int_equal(store_read_content(f->store, 1, offset, octets, len, &got), X4_OK);
-    store_stream_leave(stream);
-    assert_int_equal(got, LONG - offset < len ? LONG - offset : len);
+    AWAIT((rc = store_stream_read(stream, offset, octets, len, &got)) != X4_EAGAIN);
+    assert_int_equal(rc, X4_OK);
+    assert_true(got == len || got >= LIMIT_CHUNK || offset + got == LONG);
     fill_pattern(expected, got, offset);
     assert_memory_equal(octets, expected, got);
     return got;
@@ -159,31 +163,35 @@ static void a_stream_spares_the_caller_all_round_trips(void **state)
     int calls = 0;
     struct store_stream *stream = store_stream_new(f->store, 1, LONG, count_call, &calls);
     const uint64_t commands = e->reader.line.sent;
+    uint8_t octet;
+    size_t got;
 
     (void)state;
     put_large(f, 1, 1, LONG);
     for (uint64_t at = 0, n = 0; at < LONG; n++)
-        at += read_piece(stream, at, n % 3 ? 30001 : STORE_STREAM_WINDOW);
-    assert_int_equal(e->reader.line.sent, commands);
+        at += read_piece(stream, at, n % 3 ? 30001 : PIECE_MAX);
     assert_int_equal(calls, 6);
+    assert_int_equal(store_stream_read(stream, 5, &octet, 1, &got), X4_EAGAIN);
     read_piece(stream, 5, 100); /* it follows a jump */
-    assert_false(store_stream_enter(stream, 1));
+    assert_int_equal(e->reader.line.sent, commands);
+    AWAIT(store_fetches_in_hand(f->store) == 0);
+    assert_int_equal(store_stream_read(stream, LONG - 1, &octet, 1, &got), X4_EAGAIN);
+    calls = 0;
     store_stream_free(&stream);
     store_close(&f->store);
-    assert_int_equal(calls, 6);
+    assert_int_equal(calls, 0);
 }
 
 static void a_stream_hides_no_error(void **state)
 {
-    int calls = 0;
+    int calls = 0, rc = X4_OK;
     struct store_stream *stream = store_stream_new(f->store, 1, LONG, count_call, &calls);
     uint8_t octet;
     size_t got;
 
     (void)state;
-    AWAIT(store_stream_enter(stream, 1));
-    assert_int_equal(store_read_content(f->store, 1, 0, &octet, 1, &got), X4_ENOTFOUND);
-    store_stream_leave(stream);
+    AWAIT((rc = store_stream_read(stream, 0, &octet, 1, &got)) != X4_EAGAIN);
+    assert_int_equal(rc, X4_ENOTFOUND);
     store_close(&f->store);
     store_stream_free(&stream);
 }

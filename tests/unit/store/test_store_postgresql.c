@@ -284,19 +284,16 @@ static void an_object_goes_when_two_end_its_items_at_once(void **state)
 
 /* ---- cost ------------------------------------------------------------------------------------ */
 
-static struct store_item read_own(int64_t id)
+static void read_own(int64_t id)
 {
     struct store_object object;
     struct store_item item;
 
-    store_will_read(a->store, id, id);
     assert_int_equal(store_get_object(a->store, id, &a->arena, &object), X4_OK);
     assert_int_equal(object.arrival_ms, make_object(a, id, NULL).arrival_ms);
-    assert_false(slice_present(object.content));
     assert_int_equal(store_get_item(a->store, id, &a->arena, &item), X4_OK);
     assert_int_equal(item.id, id);
     assert_content(a, id, "text");
-    return item;
 }
 
 static bool skip_queued(void *ctx, const struct store_queued *queued)
@@ -304,28 +301,10 @@ static bool skip_queued(void *ctx, const struct store_queued *queued)
     return ctx || queued;
 }
 
-static void a_queue_is_read_ahead_but_never_out_of_date(void **state)
+static void skip_rows(void *ctx, const struct store_item_rows *rows)
 {
-    struct store_item item = make_item(2, 2);
-    uint64_t commands;
-
-    (void)state;
-    assert_int_equal(join_b(), X4_OK);
-    COMMIT_OK(a, put_messages(txn, 1, 100));
-    read_own(1);
-    item.attempts = 1;
-    COMMIT_OK(a, store_set_item(txn, &item));
-    assert_int_equal(read_own(2).attempts, 1);
-    item.attempts = 2; /* the queue has been away, and is loaded again */
-    COMMIT_OK(b, store_set_item(txn, &item));
-    assert_int_equal(store_get_item(a->store, 2, &a->arena, &item), X4_OK);
-    assert_int_equal(item.attempts, 2);
-    store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
-    assert_int_equal(read_own(2).attempts, 2);
-    commands = engine_of(a)->reader.line.sent;
-    for (int64_t id = 3; id <= 100; id++)
-        read_own(id);
-    assert_in_range(engine_of(a)->reader.line.sent - commands, 1, 10);
+    (void)ctx;
+    (void)rows;
 }
 
 static void a_portion_is_one_round_trip_and_is_not_kept(void **state)
@@ -374,7 +353,11 @@ static void use_message(int64_t id)
     store_tally_deliveries(a->store, delivery.mailbox, &tally);
     COMMIT_OK(a, store_delete_delivery(txn, tally.last, id));
     COMMIT_OK(a, store_put_delivery(txn, &delivery); store_end_item(txn, id, id));
-    store_will_read(a->store, item.id, id);
+    assert_int_equal(store_read_items(a->store,
+                                      &(struct store_item_query){
+                                          &(struct store_item_wish){item.id, STORE_PART_CONTENT}, 1,
+                                          1, skip_rows}),
+                     X4_OK);
     store_begin_portion(a->store, &item.id, 1);
     store_end_portion(a->store);
     store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
@@ -513,7 +496,6 @@ int main(int argc, char **argv)
         ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
         ON_SERVER(a_node_that_stalls_in_a_delivery_loses_the_mailbox),
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
-        ON_SERVER(a_queue_is_read_ahead_but_never_out_of_date),
         ON_SERVER(a_portion_is_one_round_trip_and_is_not_kept),
         ON_SERVER(space_comes_back_although_the_files_stay_long),
         ON_SERVER(an_old_snapshot_is_told_once),

@@ -172,28 +172,48 @@ static void damaged_chunks_are_found(void **state)
     server_sql("DROP TABLE whole");
 }
 
+struct found_items {
+    struct store_item_rows rows[5]; /* of their slices, only the lengths are valid */
+    size_t count;
+};
+
+static void note_rows(void *ctx, const struct store_item_rows *rows)
+{
+    struct found_items *found = ctx;
+
+    found->rows[found->count++] = *rows;
+}
+
 static void damage_is_not_read_ahead_as_good(void **state)
 {
+    static const struct store_item_wish wishes[] = {{3, STORE_PART_CONTENT},
+                                                    {77, STORE_PART_CONTENT},
+                                                    {1, STORE_PART_CONTENT},
+                                                    {2, STORE_PART_CONTENT},
+                                                    {3, STORE_PART_ITEM}};
     struct fixture *f = *state;
+    struct found_items found = {.count = 0};
+    struct store_item_query query = {wishes, 5, LIMIT_CHUNK, note_rows, &found};
+    const struct store_item_rows *rows = found.rows;
+    uint64_t before;
 
     for (int64_t id = 1; id <= 3; id++)
         put(f, id, STORE_MESSAGE, "to bob", "pay 100");
-    server_sql("UPDATE objects SET " FLIP("envelope") " WHERE id = 1;"
-                                                      "UPDATE objects SET " FLIP(
-                                                          "content") " WHERE id = 2");
-    for (int64_t id = 1; id <= 3; id++) {
-        const uint64_t before = pg_of(f->store->engine)->reader.line.sent;
-
-        store_will_read(f->store, id, id);
-        assert_int_equal(get_object(f, id), id == 1 ? X4_EDAMAGED : X4_OK);
-        assert_int_equal(store_check_content(f->store, id, 0, 7), id == 2 ? X4_EDAMAGED : X4_OK);
-        if (id == 3) /* that one came with the one before, sums and all */
-            assert_int_equal(pg_of(f->store->engine)->reader.line.sent, before);
-    }
-    store_begin_portion(f->store, (const int64_t[]){1, 2}, 2);
-    assert_int_equal(get_object(f, 1), X4_EDAMAGED);
-    assert_int_equal(get_object(f, 2), X4_OK);
-    store_end_portion(f->store);
+    server_sql("UPDATE objects SET " FLIP("envelope") " WHERE id = 1");
+    server_sql("UPDATE objects SET " FLIP("content") " WHERE id = 2");
+    assert_int_equal(store_read_items(f->store, &query), X4_OK);
+    assert_int_equal(found.count, 5);
+    assert_true(rows[0].item.id == 3 && !rows[0].object_error && rows[0].object.content.len == 7);
+    assert_int_equal(rows[1].item_error, X4_ENOTFOUND);
+    assert_true(!rows[2].item_error && rows[2].object_error == X4_EDAMAGED);
+    assert_true(!rows[3].object_error && rows[3].object.content.len == 0);
+    assert_true(!rows[4].item_error && rows[4].object.envelope.len == 0);
+    found.count = 0;
+    query.octets = 1;
+    before = pg_of(f->store->engine)->reader.line.sent;
+    assert_int_equal(store_read_items(f->store, &query), X4_OK);
+    assert_int_equal(found.count, 1);
+    assert_int_equal(pg_of(f->store->engine)->reader.line.sent, before + 1);
 }
 
 static void a_reception_has_sums_unless_an_older_node_went_on_with_it(void **state)

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a work of a queued item, and returns items to their originators. */
+#include "mta/resend.h"
+#include "mta/track.h"
+
+#include "base/error.h"
+
+int mta_work_read_object(struct mta_work *w)
+{
+    struct mta *mta = w->mta;
+    struct store_object object;
+    const int error =
+        mta_read_result(mta, store_get_object(mta->store, w->object_id, w->arena, &object));
+
+    w->object_exists = true;
+    if (error)
+        return error;
+    mta->batch_octets += object.envelope.len;
+    w->stored = object.envelope;
+    w->arrival_ms = object.arrival_ms;
+    w->content_len = object.content_len;
+    w->kind = object.kind;
+    w->source = arena_str(w->arena, object.source);
+    return w->source ? X4_OK : X4_ENOMEM;
+}
+
+/* Items of older versions have no seal, and an index must not lead out of the envelope. */
+static bool has_its_recipients(const struct mta_work *w)
+{
+    if (w->kind != STORE_MESSAGE && w->kind != STORE_PROBE)
+        return true;
+    for (size_t i = 0; i < w->recipients.count; i++) {
+        if (w->recipients.index[i] >= mta_work_envelope(w)->recipients.count)
+            return false;
+    }
+    return true;
+}
+
+static int read_item(struct mta_work *w)
+{
+    struct mta *mta = w->mta;
+    struct store_item row;
+    bool is_decoded;
+    int error = mta_rows_get(mta, w->replaced, &w->rows);
+
+    if (error || (error = mta_rows_error(w->rows)))
+        return error;
+    is_decoded = mta_envelopes_lend(&mta->envelopes, w->rows->envelope, w);
+    w->source = arena_str(w->arena, w->shared->object->source);
+    error = w->source ? mta_item_read(mta, w->replaced, w->arena, &row, &w->recipients) : X4_ENOMEM;
+    w->next_history = w->recipients.history;
+    if (error || w->kind == STORE_QUARANTINE)
+        return error;
+    if (is_decoded)
+        return mta_work_set_mts_id(w);
+    error = mta_damage_of_decoding(mta_work_decode(w, NULL));
+    if (!error)
+        mta_envelopes_offer(&mta->envelopes, w);
+    return error;
+}
+
+/* Loads the object and the recipients of an item. X4_EDAMAGED, without an event: the object is
+ * missing, or its envelope is not what was stored. */
+int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
+{
+    struct mta_work *w = mta_work_new(mta, item->object_id);
+    int error;
+
+    if (!w)
+        return X4_ENOMEM;
+    w->replaced = item;
+    error = read_item(w);
+    if (!error && !has_its_recipients(w))
+        error = X4_EDAMAGED;
+    if (error && error != X4_EDAMAGED && error != X4_EBUSY)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
+                  EV_STR("where", "reading a queued item"), EV_INT("item", item->id),
+                  EV_STR("detail", x4_strerror(error)));
+    if (error)
+        mta_work_free(&w);
+    *out = w;
+    return error;
+}
+
+/* All recipients of an item fail. */
+static void return_work(struct mta_work *w, int64_t reason, int64_t diagnostic, const char *text)
+{
+    if (w->kind == STORE_MESSAGE || w->kind == STORE_PROBE) {
+        for (size_t i = 0; i < w->recipients.count; i++)
+            mta_work_fail(w, w->recipients.index[i], reason, diagnostic, text);
+    } else if (mta_work_may_give_up(w, 0, false)) {
+        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
+                  EV_STR("detail", text)); /* no report on a report: I4 */
+        mta_work_dead_letter(w, 0, text);
+    }
+}
+
+int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
+                    struct mta_done done)
+{
+    struct mta_work *w;
+    int error = mta_work_load(mta, item, &w);
+
+    if (item->place != MTA_PLACE_TAKEN)
+        mta_queue_move(item, MTA_PLACE_TAKEN);
+    if (error) {
+        mta_damage_set_aside(mta, item, error);
+        return error;
+    }
+    if (why->expired)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_EXPIRED, EV_STR("mts-id", w->mts_id),
+                  EV_STR("connector", item->queue->dn));
+    w->is_ordered_back = why->ordered;
+    mta_track_order(w, "returned", done.user);
+    mta_work_keep_arrival(w);
+    return_work(w, why->reason, why->diagnostic, why->text);
+    return mta_work_conclude(&w, done);
+}

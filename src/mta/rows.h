@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The rows of items in memory (see at_hand.h). They stay as long as they have users: a request, a
+ * work, a transfer, a change that is not yet committed, or the list of those that linger.
+ *
+ * Only the home changes an item, and only when it has the rows. These then stay until the commit
+ * has ended. So no fetch overlaps a change, and what is at hand is never older than the store. */
+#pragma once
+
+#include "base/list.h"
+#include "store/items.h"
+
+struct mta;
+struct mta_envelope;
+struct mta_item;
+struct mta_work;
+struct store_content;
+
+struct mta_rows {
+    struct mta *mta;
+    unsigned users;
+    int64_t id, object_id; /* the second is 0 for an item of another node */
+    struct mta_item *item; /* whose rows they are; NULL: none in memory, or no longer */
+    enum store_item_part part;
+    bool has_come; /* else it is a placeholder, and the following are empty */
+    int error;     /* of reading the item's row */
+    struct store_item *row;
+    int object_error;
+    struct mta_envelope *envelope; /* also after X4_EDAMAGED */
+    size_t octets;                 /* that count as theirs */
+    struct list wanted;            /* of mta_at_hand */
+    struct list lingering;
+    int64_t lingers_since; /* monotonic */
+    struct list changing;
+    uint64_t commit; /* of the last change */
+};
+
+struct mta_at_hand {
+    struct list requests;
+    struct list wanted;             /* placeholders that wait for the next fetch */
+    struct mta_row_fetch *fetch;    /* only one is under way, so the next serves all who wait */
+    struct mta_request *calling;    /* its done() is running */
+    struct list lingering;          /* rows that will be needed soon, oldest first */
+    struct list changing;           /* in the order of their commits */
+    size_t octets;                  /* of all rows */
+    struct mta_rows *read_directly; /* by the last mta_item_rows() */
+    size_t content_octets;          /* of the long contents in memory */
+    int64_t sent_at;                /* monotonic: when a transfer began last; 0: never */
+};
+
+/* ---- rows.c ---------------------------------------------------------------------------------- */
+
+void mta_at_hand_init(struct mta_at_hand *all);
+/* After all other users have gone. */
+void mta_at_hand_free(struct mta *mta);
+/* Lets go of what was changed and is committed, or has lingered since that time (monotonic). */
+void mta_at_hand_trim(struct mta *mta, int64_t since_ms);
+/* Then only what is needed at once is fetched, and nothing new is kept. */
+bool mta_at_hand_is_full(const struct mta *mta);
+
+/* A placeholder with one user. item may be NULL. NULL: out of memory. */
+struct mta_rows *mta_rows_new(struct mta *mta, int64_t id, struct mta_item *item);
+/* Takes row over, which is from record_clone(), and becomes a user of the envelope. */
+void mta_rows_fill(struct mta_rows *rows, struct store_item *row, struct mta_envelope *envelope);
+/* Becomes a user of the rows of an item, which should be at hand. X4_EBUSY, X4_ENOMEM, X4_EIO. */
+int mta_rows_get(struct mta *mta, struct mta_item *item, struct mta_rows **out);
+/* The same by id, for an item that need not be in memory. */
+int mta_rows_find(struct mta *mta, int64_t id, struct mta_rows **out);
+/* Becomes a further user. rows may be NULL, and so may *rows below. */
+struct mta_rows *mta_rows_use(struct mta_rows *rows);
+void mta_rows_release(struct mta_rows **rows);
+/* X4_OK, or what keeps the item from being loaded: X4_ENOTFOUND, X4_EDAMAGED, X4_EIO. */
+int mta_rows_error(const struct mta_rows *rows);
+/* Does this error of reading the item's row count as no answer? A node that wakes from a pause
+ * misses what the next home has sent. */
+bool mta_rows_are_doubtful(const struct mta_rows *rows, int error);
+/* The next commit writes this row. X4_ENOMEM. */
+int mta_rows_change(struct mta_rows *rows, const struct store_item *row);
+
+/* What the item has at hand stays for some seconds without another user, or no longer does. */
+void mta_item_linger(struct mta_item *item);
+void mta_item_end_lingering(struct mta_item *item);
+/* The item is no longer at hand, whoever uses its rows. */
+void mta_item_forget_rows(struct mta_item *item);
+
+/* ---- at_hand.c ------------------------------------------------------------------------------- */
+
+/* Of the request whose done() is running; NULL: it has none with this id. */
+struct mta_rows *mta_rows_of_request(const struct mta *mta, int64_t id);
+/* Lets the first so many items of that request linger. */
+void mta_request_let_linger(struct mta *mta, size_t count);
+void mta_requests_free(struct mta *mta);
+
+/* ---- fresh.c --------------------------------------------------------------------------------- */
+
+struct mta_chunk {
+    int64_t object_id;
+    uint32_t seq;
+    struct buf *data;
+};
+
+/* The work is about to be committed. Its items that will be sent soon get their rows from the
+ * transaction, so that nothing is read for them. */
+void mta_work_keep_rows(struct mta_work *work);
+/* As store_give_chunk(). While mail is being sent, and as far as there is room, the chunks of a
+ * content also stay in *kept, which begins as NULL and is the caller's to release. */
+void mta_give_chunk(struct mta *mta, struct store_txn *txn, struct mta_chunk chunk,
+                    struct store_content **kept);

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A long content for the event loop: it is fetched in windows, ahead of one who reads it from front
+ * to end. A reader who jumps waits for one fetch. */
+#pragma once
+
+#include "store/store.h"
+
+struct store_stream;
+
+/* fetched() is called by store_dispatch() whenever a window has come or failed, and may free the
+ * stream. Nothing is fetched before the first read. NULL: out of memory. */
+struct store_stream *store_stream_new(struct store *store, int64_t object_id, uint64_t content_len,
+                                      void (*fetched)(void *ctx), void *ctx);
+
+/* Octets that are made from what the store has, such as a converted content. */
+struct store_stream_source {
+    uint64_t len;
+    /* Fills the empty buffer up to its maximum, or fails as store_read_content() does. Runs as the
+     * read() of a fetch, and never twice at a time. */
+    int (*read)(struct store *reader, void *ctx, uint64_t offset, struct buf *to);
+    void (*release)(void *ctx); /* when the stream is freed, and no read runs any more */
+    void *ctx;
+};
+/* After NULL, nothing is released. */
+struct store_stream *store_stream_of(struct store *store, const struct store_stream_source *source,
+                                     void (*fetched)(void *ctx), void *ctx);
+
+/* At any time, also after the store is closed. *stream may be NULL. */
+void store_stream_free(struct store_stream **stream);
+
+/* Gives up to len octets. *got is less only at the end, or if it is at least LIMIT_CHUNK.
+ *   X4_EAGAIN    they are under way: read again after fetched()
+ *   X4_ETIMEOUT  the store has not answered
+ * and the other errors of store_read_content(). After each of those, the next read asks anew. */
+int store_stream_read(struct store_stream *stream, uint64_t offset, void *to, size_t len,
+                      size_t *got);
