@@ -2,6 +2,7 @@
 #include "control/lookup.h"
 
 #include "base/error.h"
+#include "connector/mailbox/mailbox.h"
 #include "control/fetch.h"
 #include "mta/archive.h"
 
@@ -10,6 +11,7 @@
 struct looking {
     struct lookup q;
     struct arena arena;
+    struct mta_mail mail;
     int64_t now_ms;
     bool is_shared;
     bool found;
@@ -33,6 +35,14 @@ void lookup_reply_not_found(const struct lookup *q)
 bool lookup_is_void(const struct store_delivery *entry)
 {
     return entry->object_id < 0;
+}
+
+struct mta_entry lookup_entry(const struct lookup *q)
+{
+    const struct store_delivery *d = &q->entry;
+
+    return (struct mta_entry){d->id, d->object_id, q->dn,
+                              lookup_is_void(d) ? -1 : mailbox_recipient_of(d->envelope)};
 }
 
 /* ---- on the reading thread ------------------------------------------------------------------- */
@@ -77,12 +87,24 @@ static int see_if_gone(struct store *reader, struct looking *l)
     return control_is_unanswered(error) ? error : X4_OK;
 }
 
+static int read_receipt(struct store *reader, struct looking *l)
+{
+    struct lookup *q = &l->q;
+    size_t count = 1;
+
+    q->receipt = (struct mta_receipt_facts){lookup_entry(q), &l->mail};
+    return q->change == LOOKUP_DELETE ? mta_receipt_read_notes(reader, &q->receipt, 1, &l->arena)
+                                      : mta_receipt_read(reader, &q->receipt, &count, &l->arena);
+}
+
 static int read_subject(struct store *reader, void *ctx)
 {
     struct looking *l = ctx;
     struct lookup *q = &l->q;
-    const int error = q->dn ? read_entry(reader, l) : read_item(reader, l);
+    int error = q->dn ? read_entry(reader, l) : read_item(reader, l);
 
+    if (!error && l->found && q->with_receipt)
+        error = read_receipt(reader, l);
     if (error || !l->found || q->depth == LOOKUP_ROW)
         return error;
     q->object_error = store_get_object(reader, q->object_id, &l->arena, &q->object);
@@ -100,6 +122,7 @@ static void looking_free(void *ctx)
     struct looking *l = ctx;
 
     json_decref(l->q.description);
+    mta_mail_clear(&l->mail);
     arena_free(&l->arena);
     free(l);
 }

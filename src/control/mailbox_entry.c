@@ -24,23 +24,14 @@ static void hide_others(json_t *whole, int64_t recipient)
         json_object_del(whole, "recipients");
 }
 
-static struct mta_entry entry_of(const struct lookup *q)
-{
-    const struct store_delivery *d = &q->entry;
-
-    return (struct mta_entry){d->id, d->object_id, q->dn,
-                              lookup_is_void(d) ? -1 : mailbox_recipient_of(d->envelope)};
-}
-
 /* ---- showing --------------------------------------------------------------------------------- */
 
 /* Nobody need confirm what a rule is about to. */
 static void show_receipt(const struct lookup *q, json_t *out)
 {
-    const struct mta_entry entry = entry_of(q);
     json_t *state;
 
-    if (mta_receipt_state(control_mta(q->c), &entry, &state) || !state)
+    if (mta_receipt_state(control_mta(q->c), &q->receipt, &state) || !state)
         return;
     if (!q->entry.read && !json_object_get(state, "automatic") &&
         mta_receipt_has_rule(control_mta(q->c), q->dn, MTA_ENTRY_READ))
@@ -75,18 +66,19 @@ static void show_entry(struct lookup *q)
 
 void control_mailbox_entry(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, show_entry, id, dn, LOOKUP_DESCRIPTION});
+    control_look_up(
+        &(struct lookup){ctx, reply, show_entry, id, dn, LOOKUP_DESCRIPTION, .with_receipt = true});
 }
 
 /* ---- confirming ------------------------------------------------------------------------------ */
 
 static void confirm(struct lookup *q)
 {
-    const struct mta_entry entry = entry_of(q);
     json_t *state = json_object();
     struct control_wait *w = control_wait_new(q->reply, state);
     const struct mta_done done = {control_wait_done, w, admin_reply_user(q->reply)};
-    const int error = w ? mta_receipt_confirm(control_mta(q->c), &entry, done, state) : X4_ENOMEM;
+    const int error =
+        w ? mta_receipt_confirm(control_mta(q->c), &q->receipt, done, state) : X4_ENOMEM;
 
     if (!error)
         return;
@@ -102,20 +94,21 @@ void control_entry_receipt(void *ctx, const struct admin_query *query, struct ad
     if (dn && mta_is_inquiry(control_mta(ctx)))
         admin_reply_error(reply, X4_ESTATE, "x400d was started for an inquiry, and takes no mail");
     else if (dn)
-        control_look_up(&(struct lookup){ctx, reply, confirm, query->id, dn});
+        control_look_up(&(struct lookup){ctx, reply, confirm, query->id, dn, .with_receipt = true});
 }
 
 /* ---- marking and deleting -------------------------------------------------------------------- */
 
 static void put_change(const struct lookup *q, struct store_txn *txn)
 {
-    const struct mta_entry entry = entry_of(q);
+    const struct mta_entry entry = lookup_entry(q);
     struct mta *mta = control_mta(q->c);
     int error = X4_OK;
 
     if (q->change == LOOKUP_DELETE) {
         error = mta_receipt_note(mta, txn, &entry,
                                  q->entry.read ? MTA_ENTRY_DELETED : MTA_ENTRY_DELETED_UNREAD);
+        mta_receipt_forget(mta, txn, &q->receipt);
         store_delete_delivery(txn, q->id, q->object_id);
     } else {
         if (q->change == LOOKUP_MARK_READ && !q->entry.read)
@@ -167,7 +160,8 @@ static void change_entry(struct lookup *q)
 
 void control_mailbox_delete(void *ctx, const char *dn, int64_t id, struct admin_reply *reply)
 {
-    control_look_up(&(struct lookup){ctx, reply, change_entry, id, dn, .change = LOOKUP_DELETE});
+    control_look_up(&(struct lookup){ctx, reply, change_entry, id, dn, .change = LOOKUP_DELETE,
+                                     .with_receipt = true});
 }
 
 void control_mailbox_mark(void *ctx, const char *dn, int64_t id, bool read,

@@ -28,11 +28,10 @@ int mta_archive_delivery(struct mta *mta, const struct mta_delivery *d, const ch
                                 "recipient", (json_int_t)d->recipient));
 }
 
-static enum mta_swept expire(struct mta *mta, const struct store_delivery *row, size_t *octets)
+static enum mta_swept expire(struct mta *mta, const struct mta_portion *portion, size_t n)
 {
-    const int64_t age = mta_wall(mta) - row->delivered_ms;
+    const int64_t age = mta_wall(mta) - portion->rows[n].delivered_ms;
 
-    *octets += row->envelope.len;
     if (age < 0) /* of a clock that was ahead: older rows may follow */
         return MTA_SWEPT_KEEP;
     return age > mta->settings->archive_ms ? MTA_SWEPT_REMOVE : MTA_SWEPT_END;

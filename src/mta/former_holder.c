@@ -5,7 +5,9 @@
 #include "mta/former_holder.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "mta/work.h"
+#include "store/lookup.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -361,4 +363,140 @@ struct mta_former_holder mta_work_former_holder(struct mta_work *w, bool is_in_u
     if (error)
         w->error = error;
     return then.is_noted || is_in_use ? then : last;
+}
+
+/* ---- for fetches ----------------------------------------------------------------------------- */
+
+/* The first note of each of several names, from a time on. */
+struct search {
+    struct arena *arena;
+    struct store_note_range *ranges;
+    struct slice *notes;
+    size_t *owners; /* which question each range belongs to */
+    size_t count;
+    int error;
+};
+
+static struct search search_of(struct arena *arena, size_t most)
+{
+    struct search s = {.arena = arena,
+                       .ranges = arena_array(arena, most, sizeof(*s.ranges)),
+                       .notes = arena_array(arena, most, sizeof(*s.notes)),
+                       .owners = arena_array(arena, most, sizeof(*s.owners))};
+
+    s.error = s.ranges && s.notes && s.owners ? X4_OK : X4_ENOMEM;
+    return s;
+}
+
+static void search_add(struct search *s, const struct name *name, int64_t time_ms, size_t owner)
+{
+    char *keys = s->error ? NULL : arena_array(s->arena, 2, KEY_SIZE);
+
+    if (!keys) {
+        s->error = X4_ENOMEM;
+        return;
+    }
+    s->ranges[s->count] = (struct store_note_range){
+        TOPIC, key_of(name, time_ms, keys), key_of(name, INT64_MAX, keys + KEY_SIZE), false};
+    s->notes[s->count] = SLICE_NONE;
+    s->owners[s->count++] = owner;
+}
+
+static void search_add_dn(struct search *s, const char *dn, int64_t time_ms, size_t owner)
+{
+    struct name name;
+
+    if (name_of_dn(dn, &name))
+        s->error = X4_ENOMEM;
+    else
+        search_add(s, &name, time_ms, owner);
+}
+
+static void search_found(void *search, size_t n, struct slice json)
+{
+    struct search *s = search;
+
+    s->notes[n] = arena_dup(s->arena, json);
+    if (!slice_present(s->notes[n]))
+        s->error = X4_ENOMEM;
+}
+
+static int search_run(struct search *s, struct store *reader)
+{
+    const int error = s->error || !s->count
+                          ? X4_OK
+                          : store_find_notes(reader, s->ranges, s->count, search_found, s);
+
+    return error ? error : s->error;
+}
+
+int mta_read_removal(struct store *reader, const char *dn, int64_t since_ms, struct arena *arena,
+                     struct slice *note)
+{
+    struct search s = search_of(arena, 1);
+    int error;
+
+    search_add_dn(&s, dn, since_ms, 0);
+    error = search_run(&s, reader);
+    *note = error ? SLICE_NONE : s.notes[0];
+    return error;
+}
+
+int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn)
+{
+    json_t *peer = slice_present(note) ? x4_json_parse(note) : NULL;
+    const char *successor = connector_to(mta->settings, peer);
+    const int error = slice_present(note) && !peer ? X4_ENOMEM : X4_OK;
+
+    json_decref(peer);
+    if (successor)
+        *dn = successor;
+    return error;
+}
+
+/* The note is our own, so only memory can be lacking. */
+static void take_holder(struct slice note, struct mta_holder_query *queries, size_t n,
+                        struct search *removals)
+{
+    json_t *holder = x4_json_parse(note);
+    json_int_t until_ms = 0;
+    const char *dn;
+
+    if (json_unpack(holder, "{s:s, s:I}", "dn", &dn, "until-ms", &until_ms) == 0)
+        queries[n].dn = arena_str(removals->arena, slice_str(dn));
+    if (queries[n].dn)
+        search_add_dn(removals, queries[n].dn, until_ms, n);
+    else
+        removals->error = X4_ENOMEM;
+    json_decref(holder);
+}
+
+int mta_read_former_holders(struct store *reader, struct mta_holder_query *queries, size_t count,
+                            struct arena *arena)
+{
+    struct search holders = search_of(arena, count), removals = search_of(arena, count);
+    int error;
+
+    for (size_t n = 0; n < count; n++) {
+        struct name name;
+
+        queries[n].dn = NULL;
+        error = name_of_address(queries[n].address, &name);
+        if (!error)
+            search_add(&holders, &name, queries[n].time_ms, n);
+        else if (error == X4_ENOMEM) /* nobody has had an address that is too long for a key */
+            return error;
+    }
+    error = search_run(&holders, reader);
+    for (size_t i = 0; !error && i < holders.count; i++) {
+        if (slice_present(holders.notes[i]))
+            take_holder(holders.notes[i], queries, holders.owners[i], &removals);
+    }
+    if (!error)
+        error = search_run(&removals, reader);
+    for (size_t i = 0; !error && i < removals.count; i++) {
+        if (slice_present(removals.notes[i]))
+            queries[removals.owners[i]].dn = NULL;
+    }
+    return error;
 }

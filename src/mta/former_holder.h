@@ -43,3 +43,20 @@ int mta_former_holder_at(struct mta *mta, const struct or_address *address, int6
  * nobody, it is the last holder, unless the address is in use: here, or behind a route. An error is
  * the work's. */
 struct mta_former_holder mta_work_former_holder(struct mta_work *work, bool is_in_use);
+
+/* ---- for fetches ----------------------------------------------------------------------------- */
+
+/* mta_follow_rename() in two halves. The first is for a reading thread; *note is absent if no
+ * connector of that name has been removed since. The second yields X4_OK or X4_ENOMEM. */
+int mta_read_removal(struct store *reader, const char *dn, int64_t since_ms, struct arena *arena,
+                     struct slice *note);
+int mta_follow_removal(const struct mta *mta, struct slice note, const char **dn);
+
+struct mta_holder_query {
+    const struct or_address *address;
+    int64_t time_ms;
+    const char *dn; /* who had it then and has lost it since, unless that was removed; or NULL */
+};
+/* For a reading thread. It takes at most two round trips. */
+int mta_read_former_holders(struct store *reader, struct mta_holder_query *queries, size_t count,
+                            struct arena *arena);

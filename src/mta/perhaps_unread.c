@@ -23,6 +23,13 @@ struct label {
     struct slice recipients; /* as an item has them */
 };
 
+/* Of a row. Most rows are judged without them. */
+struct facts {
+    int error; /* of reading the object */
+    struct store_object object;
+    struct slice removal; /* of its connector, see mta_read_removal() */
+};
+
 static const char *name_of_peer(const struct mta_next_hop *hop)
 {
     return hop->mta_name ? hop->mta_name : "";
@@ -108,12 +115,20 @@ static void claim_row(struct mta_work *w, int64_t row)
     store_claim_digest(w->txn, slice_str(key), mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
-static int read_copy(struct mta_work *w, struct slice recipients)
+static int load_copy(struct mta_work *w, const struct facts *facts, struct slice recipients)
 {
-    int error = mta_work_read_object(w);
+    const struct store_object *object = &facts->object;
+    int error = mta_read_result(w->mta, facts->error);
 
-    if (!error)
-        error = mta_damage_of_decoding(mta_work_decode(w, NULL));
+    if (error)
+        return error;
+    w->object_exists = true;
+    w->stored = object->envelope;
+    w->arrival_ms = object->arrival_ms;
+    w->content_len = object->content_len;
+    w->kind = object->kind;
+    w->source = arena_str(w->arena, object->source);
+    error = w->source ? mta_damage_of_decoding(mta_work_decode(w, NULL)) : X4_ENOMEM;
     if (!error)
         error = mta_damage_of_decoding(mta_recipients_read(recipients, w->arena, &w->recipients));
     return error;
@@ -180,15 +195,18 @@ static enum mta_swept judge_failure(struct mta *mta, const struct store_delivery
 typedef void queue_fn(struct mta_work *copy, const struct store_delivery *row,
                       struct mta_queue *queue);
 
-/* Reads the copy of a row, and commits what the function makes of it. */
+/* Loads the copy of a row, and commits what the function makes of it. */
 static enum mta_swept queue_from(struct mta *mta, const struct store_delivery *row,
-                                 const struct label *label, queue_fn *fill)
+                                 const struct label *label, const struct facts *facts,
+                                 queue_fn *fill)
 {
-    struct mta_queue *queue = mta_queue_of(mta, label->connector);
+    struct mta_queue *queue = facts ? mta_queue_of(mta, label->connector) : NULL;
     struct mta_pending *pending = queue ? calloc(1, sizeof(*pending)) : NULL;
     struct mta_work *w = pending ? mta_work_new(mta, row->object_id) : NULL;
-    int error = w ? read_copy(w, label->recipients) : X4_ENOMEM;
+    int error = w ? load_copy(w, facts, label->recipients) : X4_ENOMEM;
 
+    if (!facts)
+        return MTA_SWEPT_UNREAD;
     if (!error) {
         fill(w, row, queue);
         error = w->error;
@@ -216,7 +234,7 @@ static enum mta_reads known_of(const struct mta *mta, const struct mta_next_hop 
 
 /* All that PP sends shows its encoding, so a peer that has sent anything is not probed. */
 static enum mta_swept keep_waiting(struct mta *mta, const struct store_delivery *row,
-                                   const struct label *label)
+                                   const struct label *label, const struct facts *facts)
 {
     const struct mta_queue *queue = mta_find_queue(mta, label->connector);
     const int64_t age_ms = mta_wall(mta) - row->delivered_ms;
@@ -224,32 +242,63 @@ static enum mta_swept keep_waiting(struct mta *mta, const struct store_delivery 
     if (!queue || queue->seen.heard || mta->io->ops->now(mta->io) < queue->seen.next_probe_at)
         return MTA_SWEPT_KEEP;
     if (age_ms < 0 || age_ms >= PROBE_AFTER_MS) /* the clock may have been set back */
-        return queue_from(mta, row, label, queue_probe);
+        return queue_from(mta, row, label, facts, queue_probe);
     review_in(mta, PROBE_AFTER_MS - age_ms);
     return MTA_SWEPT_KEEP;
 }
 
 /* A copy that most likely has arrived must not keep new mail out, so a full disk ends the wait. */
-static enum mta_swept review(struct mta *mta, const struct store_delivery *row, size_t *octets)
+static enum mta_swept review(struct mta *mta, const struct mta_portion *portion, size_t n)
 {
+    const struct store_delivery *row = &portion->rows[n];
+    const struct facts *facts = portion->facts ? (const struct facts *)portion->facts + n : NULL;
     struct mta_next_hop hop;
     struct label label;
 
-    *octets += row->envelope.len;
     if (!read_label(row->envelope, &label))
         return MTA_SWEPT_REMOVE;
-    if (mta_follow_rename(mta, &label.connector, row->delivered_ms))
-        return MTA_SWEPT_FAILED;
+    if (!directory_find(mta_directory(mta), label.connector)) {
+        if (!facts)
+            return MTA_SWEPT_UNREAD;
+        if (mta_follow_removal(mta, facts->removal, &label.connector))
+            return MTA_SWEPT_FAILED;
+    }
     if (!mta_describe_next_hop(mta, label.connector, &hop) ||
         strcmp(name_of_peer(&hop), label.peer) != 0)
         return MTA_SWEPT_REMOVE;
     switch (known_of(mta, &hop)) {
-    case MTA_READS_EXPLICIT: return queue_from(mta, row, &label, queue_again);
+    case MTA_READS_EXPLICIT: return queue_from(mta, row, &label, facts, queue_again);
     case MTA_READS_UNKNOWN:
-        return is_old(mta, row) || mta->no_room ? MTA_SWEPT_REMOVE : keep_waiting(mta, row, &label);
+        return is_old(mta, row) || mta->no_room ? MTA_SWEPT_REMOVE
+                                                : keep_waiting(mta, row, &label, facts);
     default: return MTA_SWEPT_REMOVE;
     }
 }
 
+static int read_facts(struct store *reader, struct mta_portion *p)
+{
+    struct facts *facts = arena_array(&p->arena, p->count, sizeof(*facts));
+    int error = facts ? X4_OK : X4_ENOMEM;
+    size_t n = 0;
+
+    for (size_t octets = 0; !error && n < p->count && octets < MTA_BATCH_OCTETS; n++) {
+        const struct store_delivery *row = &p->rows[n];
+        struct facts *f = &facts[n];
+        struct label label;
+
+        *f = (struct facts){.removal = SLICE_NONE};
+        f->error = store_get_object(reader, row->object_id, &p->arena, &f->object);
+        octets += f->object.envelope.len;
+        if (f->error == X4_EAGAIN)
+            error = f->error;
+        else if (read_label(row->envelope, &label))
+            error = mta_read_removal(reader, label.connector, row->delivered_ms, &p->arena,
+                                     &f->removal);
+    }
+    p->facts = facts;
+    p->count = n;
+    return error;
+}
+
 const struct mta_sweep_ops mta_unread_review = {
-    .shelf = MTA_PERHAPS_UNREAD, .portion = MTA_BATCH, .each = review};
+    .shelf = MTA_PERHAPS_UNREAD, .portion = MTA_BATCH, .read = read_facts, .each = review};

@@ -2,28 +2,28 @@
 #include "mta/receipt.h"
 
 #include "base/error.h"
-#include "ipm/notify.h"
-#include "mta/former_holder.h"
-#include "mta/mail.h"
+#include "base/json.h"
+#include "mta/internal.h"
 #include "mta/sweep.h"
 #include "mta/track.h"
+#include "store/fetch.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 
-#define TOPIC SLICE_LIT("receipt") /* of notes: the notification that was sent, by entry */
 /* A note outlives its entry, because a rule may still be waiting on the shelf. */
 #define AFTERLIFE_MS (INT64_C(60) * 24 * 3600 * 1000)
 
-enum { KEY_MAX = 24, NOTE_MAX = 1024 };
+enum { NOTE_MAX = 1024, CHECKED_AT_ONCE = 8 };
 
 struct mta_receipts {
+    struct mta *mta;
     struct mta_sweep *sweep;
-    struct mta_mail swept; /* the last message of this pass */
     struct list sendings;
+    struct check *check; /* in hand, or NULL */
 };
 
-/* A notification whose transaction has not ended, so that its note cannot be read yet. */
+/* A notification whose note a fetch may miss: from its submission until its check, which follows
+ * all fetches that began before its commit had ended. */
 struct sending {
     struct list link;
     struct mta *mta;
@@ -31,16 +31,29 @@ struct sending {
     int64_t shelved; /* as in struct order */
     char *subject;   /* MTS identifier */
     json_t *note;
+    bool is_committed;
     bool lasting; /* its note has no end, because the entry was there */
     bool deleted; /* the entry, meanwhile */
     json_t *told; /* for tracking and the event */
     struct mta_done done;
 };
 
+/* A deletion and a notification that are committed side by side have not seen each other. So the
+ * entries are looked for once more. */
+struct check {
+    struct store_fetch fetch;
+    struct mta_receipts *receipts; /* NULL: they are gone */
+    size_t count;
+    struct {
+        struct sending *sending; /* not for the reading thread */
+        int64_t entry;           /* 0: it was gone before */
+        bool is_gone;
+    } of[CHECKED_AT_ONCE];
+};
+
 struct order {
     struct mta *mta;
-    struct mta_entry entry;
-    struct mta_mail *mail;
+    const struct mta_receipt_facts *facts;
     struct ipm_notice notice;
     int64_t shelved; /* its row on the shelf; 0: by hand */
     struct mta_done done;
@@ -54,55 +67,23 @@ static const char *text_of(const json_t *object, const char *name)
 
 /* ---- what was sent --------------------------------------------------------------------------- */
 
-static struct slice key_of(int64_t entry, char key[KEY_MAX])
+static void put_note(struct store_txn *txn, int64_t entry, struct slice note, int64_t until_ms)
 {
-    snprintf(key, KEY_MAX, "%019" PRId64, entry);
-    return slice_str(key);
+    char key[MTA_RECEIPT_KEY];
+
+    store_put_note(
+        txn, &(struct store_note){MTA_RECEIPT_TOPIC, mta_receipt_key(entry, key), until_ms, note});
 }
 
-static bool parse_note(void *out, const struct store_note *note)
+static int put_note_of(struct store_txn *txn, const struct sending *s, int64_t until_ms)
 {
-    *(json_t **)out = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
-    return false;
-}
-
-/* *out: NULL if nothing was sent. */
-static int read_note(struct mta *mta, int64_t entry, json_t **out)
-{
-    char room[KEY_MAX];
-    const struct slice key = key_of(entry, room);
-    json_t *note = json_null();
-    int error = store_scan_notes(mta->store, &(struct store_note_range){TOPIC, key, key, false},
-                                 parse_note, &note);
-
-    *out = json_is_null(note) ? NULL : note;
-    if (!note)
-        return X4_ENOMEM;
-    return error == X4_ENOTFOUND ? X4_OK : error;
-}
-
-static int put_note(struct store_txn *txn, int64_t entry, const json_t *note, int64_t until_ms)
-{
-    char key[KEY_MAX], text[NOTE_MAX];
-    const size_t len = json_dumpb(note, text, sizeof(text), JSON_COMPACT);
+    char text[NOTE_MAX];
+    const size_t len = json_dumpb(s->note, text, sizeof(text), JSON_COMPACT);
 
     if (len == 0 || len > sizeof(text))
         return X4_ENOMEM;
-    store_put_note(
-        txn, &(struct store_note){TOPIC, key_of(entry, key), until_ms, slice_make(text, len)});
+    put_note(txn, s->entry, slice_make(text, len), until_ms);
     return X4_OK;
-}
-
-/* Of an entry that is deleted. */
-static int let_note_expire(struct mta *mta, struct store_txn *txn, int64_t entry)
-{
-    json_t *note;
-    int error = read_note(mta, entry, &note);
-
-    if (note)
-        error = put_note(txn, entry, note, mta_wall(mta) + AFTERLIFE_MS);
-    json_decref(note);
-    return error;
 }
 
 static struct sending *sending_of(struct mta *mta, int64_t entry)
@@ -115,86 +96,60 @@ static struct sending *sending_of(struct mta *mta, int64_t entry)
     return NULL;
 }
 
-static int check_unsent(struct mta *mta, int64_t entry)
+static int check_unsent(struct mta *mta, const struct mta_receipt_facts *facts)
 {
-    json_t *note;
-    int error;
+    const struct sending *s = sending_of(mta, facts->entry.id);
 
-    if (sending_of(mta, entry))
+    if (s && !s->is_committed)
         return X4_EBUSY;
-    error = read_note(mta, entry, &note);
-    if (note)
-        error = X4_EEXIST;
-    json_decref(note);
-    return error;
+    return s || slice_present(facts->note) ? X4_EEXIST : X4_OK;
+}
+
+void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
+                        const struct mta_receipt_facts *facts)
+{
+    struct sending *s = sending_of(mta, facts->entry.id);
+
+    if (s)
+        s->deleted = true;
+    if (slice_present(facts->note))
+        put_note(txn, facts->entry.id, facts->note, mta_wall(mta) + AFTERLIFE_MS);
 }
 
 /* ---- what is requested ----------------------------------------------------------------------- */
 
-/* The heading names the recipient that the originator wrote down: the first list, or the one before
- * the first redirection (X.420 8.1.3). */
-static int find_specifier(struct order *o, const struct mts_recipient *r)
-{
-    const struct mts_envelope *env = &o->mail->apdu.message.envelope;
-    const struct or_name *names[] = {NULL, NULL, &r->name};
-    struct ber_list lists, hops;
-    struct arena arena;
-    int expanded, redirected, error;
-
-    arena_init(&arena, MTA_ARENA);
-    expanded = mts_extension_get(&env->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &arena, &lists);
-    redirected = mts_extension_get(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &hops);
-    if (expanded == X4_OK && lists.count)
-        names[0] = &BER_ITEM(lists, struct mts_dl_expansion, 0)->name;
-    if (redirected == X4_OK && hops.count)
-        names[1] = &BER_ITEM(hops, struct mts_redirection, 0)->intended.name;
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && !o->notice.specifier; i++) {
-        if (names[i])
-            o->notice.specifier = ipm_find_recipient(o->mail->ipm.heading, &names[i]->address);
-    }
-    error = expanded == X4_ENOMEM || redirected == X4_ENOMEM ? arena_error(&arena) : X4_OK;
-    arena_free(&arena);
-    return error;
-}
-
 /* Is the entry in the mailbox that has the address, or had it then? A dead letter is not. */
-static int has_reached(struct order *o, const struct or_address *address, bool *reached)
+static int has_reached(const struct order *o, bool *reached)
 {
+    const struct mta_receipt_facts *f = o->facts;
     const struct mta_local *local = &o->mta->local;
-    struct mta_former_holder former = {.object = NULL};
     const void *mailbox;
-    int error = local->find(local->ctx, address, &mailbox);
+    const int error = local->find(local->ctx, &f->recipient->name.address, &mailbox);
 
-    *reached = !error && mailbox && conf_dn_equal(local->dn(local->ctx, mailbox), o->entry.mailbox);
-    if (!error && !*reached)
-        error = mta_former_holder_at(o->mta, address, o->mail->object.arrival_ms, &o->mail->arena,
-                                     &former);
-    *reached |= former.object && conf_dn_equal(former.object->dn, o->entry.mailbox);
+    *reached = !error && mailbox && conf_dn_equal(local->dn(local->ctx, mailbox), f->entry.mailbox);
+    *reached |= f->former_holder && conf_dn_equal(f->former_holder, f->entry.mailbox) &&
+                directory_find(mta_directory(o->mta), f->former_holder);
     return error;
 }
 
 /* Fills in the notice; it has no specifier if the message asks nothing of this mailbox. */
-static int read_request(struct order *o, size_t *octets)
+static int find_request(struct order *o)
 {
-    const struct mts_envelope *env = &o->mail->apdu.message.envelope;
-    const struct mts_recipient *r;
-    bool reached;
-    int error = mta_mail_read(o->mail, o->mta->store, o->entry.object_id, octets);
+    const struct mta_receipt_facts *f = o->facts;
+    bool reached = false;
+    int error = f->error;
 
-    if (error == X4_EDAMAGED || (!error && o->mail->damaged)) {
-        mta_damage_found(o->mta, o->entry.object_id, "it is not shown, and gets no receipt");
-        return X4_EDAMAGED;
-    }
-    if (error || !o->mail->ipm.heading || (uint64_t)o->entry.recipient >= env->recipients.count)
-        return error;
-    r = BER_ITEM(env->recipients, struct mts_recipient, (size_t)o->entry.recipient);
-    error = has_reached(o, &r->name.address, &reached);
+    if (error == X4_EDAMAGED)
+        mta_damage_found(o->mta, f->entry.object_id, "it is not shown, and gets no receipt");
+    if (!error && f->specifier)
+        error = has_reached(o, &reached);
     if (error || !reached)
         return error;
-    o->notice.message = &o->mail->ipm;
-    o->notice.recipient = &r->name;
-    o->notice.converted = mts_converted_eits(&env->trace);
-    return find_specifier(o, r);
+    o->notice.message = &f->mail->ipm;
+    o->notice.recipient = &f->recipient->name;
+    o->notice.converted = mts_converted_eits(&f->mail->apdu.message.envelope.trace);
+    o->notice.specifier = f->specifier;
+    return X4_OK;
 }
 
 static bool is_requested(const struct order *o, unsigned request)
@@ -202,55 +157,43 @@ static bool is_requested(const struct order *o, unsigned request)
     return ipm_requests_of(o->notice.specifier) & request;
 }
 
-int mta_receipt_state(struct mta *mta, const struct mta_entry *entry, json_t **out)
+int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, json_t **out)
 {
-    struct mta_mail mail = {.head_len = 0};
-    struct order o = {.mta = mta, .entry = *entry, .mail = &mail};
-    size_t octets = 0;
-    int error = read_note(mta, entry->id, out);
+    struct order o = {.mta = mta, .facts = facts};
+    int error;
 
-    if (!error && !*out)
-        error = read_request(&o, &octets);
-    if (!error && is_requested(&o, IPM_REQUEST_RN))
-        *out = json_pack("{s:s}", "state", "requested");
-    mta_mail_clear(&mail);
+    if (slice_present(facts->note)) {
+        *out = x4_json_parse(facts->note);
+        return *out ? X4_OK : X4_ENOMEM;
+    }
+    error = find_request(&o);
+    *out = is_requested(&o, IPM_REQUEST_RN) ? json_pack("{s:s}", "state", "requested") : NULL;
     return error;
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
-/* The message goes back if that is requested and it has not been converted (X.420 8.2.4). */
-static int write_content(struct order *o, struct buf *out)
+static int write_content(const struct order *o, struct buf *out)
 {
-    const uint64_t len = o->mail->object.content_len;
+    const struct mta_receipt_facts *f = o->facts;
     struct ipm_notice notice = o->notice;
-    uint8_t *octets = NULL;
     struct ber_tlv ipm;
-    size_t got;
-    int error = X4_OK;
 
-    if (notice.kind == IPM_NOTIFY_NON_RECEIPT && is_requested(o, IPM_REQUEST_IPM_RETURN) &&
-        !notice.converted && len <= o->mta->settings->return_max && len <= MTA_HEADING_MAX) {
-        octets = malloc(len);
-        error = octets ? store_read_content(o->mta->store, o->entry.object_id, 0, octets, len, &got)
-                       : X4_ENOMEM;
-        if (!error && ber_single(slice_make(octets, got), &ipm) == X4_OK)
-            notice.returned = ipm.raw;
-        if (error == X4_EDAMAGED) {
-            mta_damage_found(o->mta, o->entry.object_id, "the notification lacks its content");
-            error = X4_OK;
-        }
-    }
-    if (!error)
-        error = ipm_notify(&notice, out);
-    free(octets);
-    return error;
+    if (f->mail->object.content_len > o->mta->settings->return_max)
+        return ipm_notify(&notice, out);
+    if (f->content_error == X4_EDAMAGED)
+        mta_damage_found(o->mta, f->entry.object_id, "the notification lacks its content");
+    else if (f->content_error)
+        return f->content_error;
+    else if (f->content.len && ber_single(f->content, &ipm) == X4_OK)
+        notice.returned = ipm.raw;
+    return ipm_notify(&notice, out);
 }
 
 /* It has the priority and content type of its subject, and wants neither report nor conversion. */
 static int write_envelope(const struct order *o, struct buf *out)
 {
-    const struct mts_envelope *env = &o->mail->apdu.message.envelope;
+    const struct mts_envelope *env = &o->facts->mail->apdu.message.envelope;
     struct mts_submission s = {
         .kind = MTS_MESSAGE,
         .own = mta_identity(o->mta),
@@ -266,7 +209,7 @@ static int write_envelope(const struct order *o, struct buf *out)
         .deferred_ms = MTS_NO_TIME,
         .latest_ms = MTS_NO_TIME,
     };
-    int error = mta_new_identifier(o->mta, &o->mail->arena, &s.identifier);
+    int error = mta_new_identifier(o->mta, &o->facts->mail->arena, &s.identifier);
 
     return error ? error : mts_submit(&s, out);
 }
@@ -280,28 +223,77 @@ static void sending_free(struct sending *s)
     free(s);
 }
 
-static bool is_gone(struct mta *mta, int64_t entry)
+static int read_entries(struct store *reader, void *ctx)
 {
-    struct store_delivery row;
-    struct arena arena;
-    int error;
+    struct check *c = ctx;
+    int error = X4_OK;
 
-    arena_init(&arena, MTA_ARENA);
-    error = store_get_delivery(mta->store, entry, &arena, &row);
-    arena_free(&arena);
-    return error == X4_ENOTFOUND;
+    for (size_t i = 0; !error && i < c->count; i++) {
+        if (c->of[i].entry)
+            error = mta_entry_is_gone(reader, c->of[i].entry, &c->of[i].is_gone);
+    }
+    return error;
 }
 
-/* A deletion and a notification that are committed side by side have not seen each other. */
-static void look_for_deletion(const struct sending *s)
+static void let_note_expire(const struct sending *s)
 {
-    struct store_txn *txn =
-        s->deleted || is_gone(s->mta, s->entry) ? store_begin(s->mta->store) : NULL;
+    struct store_txn *txn = store_begin(s->mta->store);
 
-    if (txn && let_note_expire(s->mta, txn, s->entry) == X4_OK)
+    if (txn && put_note_of(txn, s, mta_wall(s->mta) + AFTERLIFE_MS) == X4_OK)
         store_commit(&txn, NULL, NULL);
     else
         store_abandon(&txn);
+}
+
+static void check_next(struct mta_receipts *r);
+
+static void checked(void *ctx, int result)
+{
+    struct check *c = ctx;
+    struct mta_receipts *r = c->receipts;
+
+    (void)result; /* in doubt the note stays */
+    for (size_t i = 0; r && i < c->count; i++) {
+        struct sending *s = c->of[i].sending;
+
+        if (s->lasting && (s->deleted || c->of[i].is_gone))
+            let_note_expire(s);
+        sending_free(s);
+    }
+    free(c);
+    if (!r)
+        return;
+    r->check = NULL;
+    check_next(r);
+}
+
+/* Without memory they wait for the next one that is sent. */
+static void check_next(struct mta_receipts *r)
+{
+    struct check *c = r->check ? NULL : calloc(1, sizeof(*c));
+
+    if (!c)
+        return;
+    LIST_EACH(it, &r->sendings)
+    {
+        struct sending *s = LIST_ITEM(it, struct sending, link);
+
+        if (!s->is_committed)
+            continue;
+        c->of[c->count].sending = s;
+        c->of[c->count].entry = s->lasting ? s->entry : 0;
+        if (++c->count == CHECKED_AT_ONCE)
+            break;
+    }
+    if (!c->count) {
+        free(c);
+        return;
+    }
+    c->fetch = (struct store_fetch){
+        .lane = STORE_FETCH_ADMIN, .read = read_entries, .done = checked, .ctx = c};
+    c->receipts = r;
+    r->check = c;
+    store_fetch(r->mta->store, &c->fetch);
 }
 
 static void sent(void *ctx, int result)
@@ -315,9 +307,11 @@ static void sent(void *ctx, int result)
                   EV_STR("kind", text_of(s->told, "kind")),
                   EV_STR("notification", text_of(s->told, "notification")),
                   EV_STR("user", text_of(s->told, "user")));
-    if (result == X4_OK && s->lasting)
-        look_for_deletion(s);
-    sending_free(s);
+    s->is_committed = result == X4_OK;
+    if (s->is_committed)
+        check_next(s->mta->receipts);
+    else
+        sending_free(s);
     done.fn(done.ctx, result);
 }
 
@@ -327,35 +321,32 @@ static int record(void *sending, struct store_txn *txn)
 {
     const struct sending *s = sending;
     const int64_t until_ms = mta_wall(s->mta) + AFTERLIFE_MS;
-    char key[KEY_MAX];
+    char key[MTA_RECEIPT_KEY];
 
-    if (s->mta->cluster) {
-        if (store_has_digest(s->mta->store, key_of(s->entry, key)))
-            return X4_EEXIST;
-        store_claim_digest(txn, slice_str(key), until_ms);
-    }
+    if (s->mta->cluster)
+        store_claim_digest(txn, mta_receipt_key(s->entry, key), until_ms);
     mta_track(s->mta, txn, s->subject, "notified", json_incref(s->told));
     if (s->shelved)
         store_delete_delivery(txn, s->shelved, s->object_id);
-    return put_note(txn, s->entry, s->note, s->lasting ? INT64_MAX : until_ms);
+    return put_note_of(txn, s, s->lasting ? INT64_MAX : until_ms);
 }
 
 /* False: out of memory. */
 static bool describe(struct sending *s, const struct order *o, const char *mts_id)
 {
-    const char *subject = arena_str(&o->mail->arena, o->mail->object.mts_id);
+    const char *subject = arena_str(&o->facts->mail->arena, o->facts->mail->object.mts_id);
 
-    s->object_id = o->entry.object_id;
+    s->object_id = o->facts->entry.object_id;
     s->shelved = o->shelved;
-    s->lasting = !is_gone(o->mta, o->entry.id);
+    s->lasting = !o->facts->is_gone;
     s->subject = subject ? strdup(subject) : NULL;
     s->note =
         json_pack("{s:s, s:I, s:s, s:b}", "state", "sent", "sent-ms", (json_int_t)mta_wall(o->mta),
                   "mts-id", mts_id, "automatic", o->notice.automatic);
-    s->told =
-        json_pack("{s:s, s:s, s:s, s:o*}", "kind",
-                  o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
-                  o->entry.mailbox, "notification", mts_id, "user", json_string(o->done.user));
+    s->told = json_pack("{s:s, s:s, s:s, s:o*}", "kind",
+                        o->notice.kind == IPM_NOTIFY_RECEIPT ? "receipt" : "non-receipt", "mailbox",
+                        o->facts->entry.mailbox, "notification", mts_id, "user",
+                        json_string(o->done.user));
     json_object_update(o->state, s->note);
     return s->subject && s->note && s->told;
 }
@@ -367,7 +358,7 @@ static int submit(const struct order *o, struct slice envelope, struct slice con
 
     if (!s)
         return X4_ENOMEM;
-    *s = (struct sending){.mta = o->mta, .entry = o->entry.id, .done = o->done};
+    *s = (struct sending){.mta = o->mta, .entry = o->facts->entry.id, .done = o->done};
     list_push_back(&o->mta->receipts->sendings, &s->link);
     in = mta_submit(o->mta, envelope);
     if (!in || !describe(s, o, mta_in_mts_id(in))) {
@@ -383,18 +374,18 @@ static int submit(const struct order *o, struct slice envelope, struct slice con
     return X4_OK;
 }
 
-static int notify(struct order *o, size_t *octets)
+static int notify(struct order *o)
 {
     struct buf envelope, content;
-    int error = check_unsent(o->mta, o->entry.id);
+    int error = check_unsent(o->mta, o->facts);
 
     if (!error)
-        error = read_request(o, octets);
+        error = find_request(o);
     if (error)
         return error;
     if (!is_requested(o, o->notice.kind == IPM_NOTIFY_RECEIPT ? IPM_REQUEST_RN : IPM_REQUEST_NRN))
         return X4_ESTATE;
-    if (or_address_absent(&o->mail->apdu.message.envelope.originator.address))
+    if (or_address_absent(&o->facts->mail->apdu.message.envelope.originator.address))
         return X4_EMISSING;
     if (!mta_has_room(o->mta))
         return X4_EFULL;
@@ -405,7 +396,6 @@ static int notify(struct order *o, size_t *octets)
         error = write_content(o, &content);
     if (!error)
         error = submit(o, buf_view(&envelope), buf_view(&content));
-    *octets += content.len;
     buf_free(&envelope);
     buf_free(&content);
     return error;
@@ -422,21 +412,14 @@ const char *mta_receipt_why(int error)
     }
 }
 
-int mta_receipt_confirm(struct mta *mta, const struct mta_entry *entry, struct mta_done done,
-                        json_t *out)
+int mta_receipt_confirm(struct mta *mta, const struct mta_receipt_facts *facts,
+                        struct mta_done done, json_t *out)
 {
-    struct mta_mail mail = {.head_len = 0};
-    struct order o = {.mta = mta,
-                      .entry = *entry,
-                      .mail = &mail,
-                      .notice = {.kind = IPM_NOTIFY_RECEIPT, .time_ms = mta_wall(mta)},
-                      .done = done,
-                      .state = out};
-    size_t octets = 0;
-    int error = notify(&o, &octets);
-
-    mta_mail_clear(&mail);
-    return error;
+    return notify(&(struct order){.mta = mta,
+                                  .facts = facts,
+                                  .notice = {.kind = IPM_NOTIFY_RECEIPT, .time_ms = mta_wall(mta)},
+                                  .done = done,
+                                  .state = out});
 }
 
 /* ---- rules ----------------------------------------------------------------------------------- */
@@ -459,14 +442,10 @@ int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_en
                      enum mta_entry_change change)
 {
     const bool deleted = change == MTA_ENTRY_DELETED || change == MTA_ENTRY_DELETED_UNREAD;
-    struct sending *under_way = deleted ? sending_of(mta, entry->id) : NULL;
-    const int error = deleted ? let_note_expire(mta, txn, entry->id) : X4_OK;
     json_t *label;
 
-    if (under_way)
-        under_way->deleted = true;
-    if (error || entry->recipient < 0 || !mta_receipt_has_rule(mta, entry->mailbox, change))
-        return error;
+    if (entry->recipient < 0 || !mta_receipt_has_rule(mta, entry->mailbox, change))
+        return X4_OK;
     mta_sweep_expect(mta->receipts->sweep);
     store_tell(txn, STORE_NEWS_RECEIPT, 0, 0);
     label =
@@ -490,51 +469,42 @@ static enum mta_swept judge(const struct order *o, int error)
     case X4_ENOMEM: return MTA_SWEPT_FAILED;
     default:
         LOG_EVENT(o->mta->log, mta_wall(o->mta), EVENT_RECEIPT_FAILED,
-                  EV_SLICE("mts-id", o->mail->object.mts_id), EV_STR("mailbox", o->entry.mailbox),
+                  EV_SLICE("mts-id", o->facts->mail->object.mts_id),
+                  EV_STR("mailbox", o->facts->entry.mailbox),
                   EV_STR("detail", mta_receipt_why(error)));
         return MTA_SWEPT_REMOVE;
     }
 }
 
-static enum mta_swept apply_rule(struct mta *mta, const struct store_delivery *row, size_t *octets)
+static enum mta_swept apply_rule(struct mta *mta, const struct mta_portion *portion, size_t n)
 {
-    json_t *label = mta_shelf_label(row);
-    const int64_t entry = json_integer_value(json_object_get(label, "entry"));
-    const bool discarded = json_is_true(json_object_get(label, "discarded"));
-    struct order o = {
+    const struct mta_receipt_facts *facts = portion->facts;
+    struct order o;
+
+    if (!facts)
+        return MTA_SWEPT_UNREAD;
+    o = (struct order){
         .mta = mta,
-        .entry = {.id = entry ? entry : row->id - 1, /* see store_attach() */
-                  .object_id = row->object_id,
-                  .mailbox = text_of(label, "mailbox"),
-                  .recipient = json_integer_value(json_object_get(label, "recipient"))},
-        .mail = &mta->receipts->swept,
-        .notice = {.kind = discarded ? IPM_NOTIFY_NON_RECEIPT : IPM_NOTIFY_RECEIPT,
-                   .time_ms = row->delivered_ms,
+        .facts = &facts[n],
+        .notice = {.kind = facts[n].for_non_receipt ? IPM_NOTIFY_NON_RECEIPT : IPM_NOTIFY_RECEIPT,
+                   .time_ms = portion->rows[n].delivered_ms,
                    .automatic = true},
-        .shelved = row->id,
+        .shelved = portion->rows[n].id,
         .done = {.fn = mta_sweep_done, .ctx = mta->receipts->sweep},
     };
-    const enum mta_swept swept = judge(&o, o.entry.mailbox ? notify(&o, octets) : X4_ENOMEM);
-
-    if (o.notice.message) /* its recipients were searched, even if it was decoded before */
-        *octets += o.notice.message->heading->raw.len;
-    json_decref(label);
-    return swept;
-}
-
-static void end_pass(struct mta *mta)
-{
-    mta_mail_clear(&mta->receipts->swept);
+    return judge(&o, facts[n].entry.mailbox ? notify(&o) : X4_ENOMEM);
 }
 
 struct mta_receipts *mta_receipts_new(struct mta *mta)
 {
-    static const struct mta_sweep_ops rules = {MTA_RECEIPTS, 2 * MTA_BATCH, .content = true,
-                                               .each = apply_rule, .end = end_pass};
+    static const struct mta_sweep_ops rules = {MTA_RECEIPTS, MTA_RECEIPT_PORTION,
+                                               .read = mta_receipt_read_shelf, .each = apply_rule,
+                                               .free_kept = mta_receipt_free_kept};
     struct mta_receipts *r = calloc(1, sizeof(*r));
 
     if (!r)
         return NULL;
+    r->mta = mta;
     list_init(&r->sendings);
     r->sweep = mta_sweep_new(mta, &rules);
     if (!r->sweep)
@@ -553,7 +523,8 @@ void mta_receipts_free(struct mta_receipts **receipts)
     {
         sending_free(LIST_ITEM(it, struct sending, link));
     }
-    mta_mail_clear(&r->swept);
+    if (r->check)
+        r->check->receipts = NULL;
     mta_sweep_free(&r->sweep);
     free(r);
 }

@@ -4,14 +4,9 @@
 #pragma once
 
 #include "mta/mta.h"
+#include "mta/receipt_facts.h"
 
 #define MTA_RECEIPTS "(receipts)" /* a shelf: entries to which a rule has to be applied */
-
-struct mta_entry {
-    int64_t id, object_id;
-    const char *mailbox; /* DN */
-    int64_t recipient;   /* index in the envelope; negative: it is a report */
-};
 
 enum mta_entry_change {
     MTA_ENTRY_DELIVERED,
@@ -25,12 +20,16 @@ bool mta_receipt_has_rule(const struct mta *mta, const char *dn, enum mta_entry_
  * not be committed. MTA_ENTRY_DELIVERED comes right after store_deliver(), with the id 0. */
 int mta_receipt_note(struct mta *mta, struct store_txn *txn, const struct mta_entry *entry,
                      enum mta_entry_change change);
+/* Also in the transaction that deletes an entry: lets its note expire. The facts
+ * here and below are those that a fetch has just handed over. */
+void mta_receipt_forget(struct mta *mta, struct store_txn *txn,
+                        const struct mta_receipt_facts *facts);
 /* *out: a Receipt of the API; NULL: none is requested, and none was sent. */
-int mta_receipt_state(struct mta *mta, const struct mta_entry *entry, json_t **out);
+int mta_receipt_state(struct mta *mta, const struct mta_receipt_facts *facts, json_t **out);
 /* Confirms by hand. done is called when that is durable; out, an object, gets the state.
  * X4_ESTATE: no receipt is requested; X4_EEXIST: it has been sent; X4_EBUSY: it is being sent. */
-int mta_receipt_confirm(struct mta *mta, const struct mta_entry *entry, struct mta_done done,
-                        json_t *out);
+int mta_receipt_confirm(struct mta *mta, const struct mta_receipt_facts *facts,
+                        struct mta_done done, json_t *out);
 /* An error of that, for people. */
 const char *mta_receipt_why(int error);
 

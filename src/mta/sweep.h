@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A shelf is a mailbox of the MTA's own, whose name is no DN: its deliveries keep objects in the
  * store, and no user can reach them. A sweep goes through one in the background, oldest first, in
- * portions that are read ahead. */
+ * portions that are fetched. */
 #pragma once
 
 #include "mta/mta.h"
@@ -20,16 +20,26 @@ enum mta_swept {
     MTA_SWEPT_KEEP,
     MTA_SWEPT_BUSY,   /* mta_sweep_done() will be called for it */
     MTA_SWEPT_FAILED, /* it needs another pass, later */
+    MTA_SWEPT_UNREAD, /* it needs facts: the next portion begins with it, and has them */
     MTA_SWEPT_END,    /* of this pass */
+};
+
+struct mta_portion {
+    struct arena arena;
+    struct store_delivery *rows;
+    size_t count;
+    void *facts; /* what read() has found out; NULL: it has not run */
+    void *kept;  /* by read(), for later portions of the pass */
 };
 
 struct mta_sweep_ops {
     const char *shelf;
     unsigned portion; /* rows */
-    bool content;     /* is read ahead too */
-    /* Adds what it has decoded to *octets, which may end the portion. */
-    enum mta_swept (*each)(struct mta *mta, const struct store_delivery *row, size_t *octets);
-    void (*end)(struct mta *mta); /* of a pass; may be NULL */
+    /* On the reading thread, if each() has asked for it. It lowers the count, but not to 0, when it
+     * has read MTA_BATCH_OCTETS. */
+    int (*read)(struct store *reader, struct mta_portion *portion);
+    enum mta_swept (*each)(struct mta *mta, const struct mta_portion *portion, size_t n);
+    void (*free_kept)(void *kept); /* at the end of a pass */
 };
 
 struct mta_sweep;

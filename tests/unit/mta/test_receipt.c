@@ -56,19 +56,42 @@ static void succeeded(void *ctx, int result)
     assert_int_equal(result, 0);
 }
 
+/* What a fetch would hand over now. */
+static struct mta_receipt_facts facts_of(struct bench *b, const struct mta_entry *entry)
+{
+    struct mta_receipt_facts facts = {*entry, arena_alloc(&b->arena, sizeof(struct mta_mail))};
+    size_t count = 1;
+
+    assert_int_equal(mta_receipt_read(b->store, &facts, &count, &b->arena), 0);
+    return facts;
+}
+
+static int confirm_by(struct bench *b, struct mta_receipt_facts facts, struct mta_done done)
+{
+    const int error = mta_receipt_confirm(b->mta, &facts, done, NULL);
+
+    mta_mail_clear(facts.mail);
+    return error;
+}
+
 static void confirm(struct bench *b, const struct mta_entry *entry)
 {
-    assert_int_equal(mta_receipt_confirm(b->mta, entry, (struct mta_done){.fn = succeeded}, NULL),
-                     0);
+    assert_int_equal(confirm_by(b, facts_of(b, entry), (struct mta_done){.fn = succeeded}), 0);
+}
+
+static void discard_by(struct bench *b, struct mta_receipt_facts facts)
+{
+    struct store_txn *txn = store_begin(b->store);
+
+    mta_receipt_forget(b->mta, txn, &facts);
+    store_delete_delivery(txn, facts.entry.id, facts.entry.object_id);
+    store_commit(&txn, succeeded, NULL);
+    mta_mail_clear(facts.mail);
 }
 
 static void discard(struct bench *b, const struct mta_entry *entry)
 {
-    struct store_txn *txn = store_begin(b->store);
-
-    assert_int_equal(mta_receipt_note(b->mta, txn, entry, MTA_ENTRY_DELETED), 0);
-    store_delete_delivery(txn, entry->id, entry->object_id);
-    store_commit(&txn, succeeded, NULL);
+    discard_by(b, facts_of(b, entry));
 }
 
 static bool count_note(void *count, const struct store_note *note)
@@ -123,6 +146,20 @@ static void confirmed_while_the_deletion_is_committed(void **state)
     assert_int_equal(notes_after_a_year(*state), 0);
 }
 
+static void what_was_fetched_before_a_receipt_is_committed_does_no_harm(void **state)
+{
+    struct bench *b = *state;
+    const struct mta_entry entry = deliver(b);
+    const struct mta_receipt_facts to_confirm = facts_of(b, &entry);
+    const struct mta_receipt_facts to_discard = facts_of(b, &entry);
+
+    confirm(b, &entry);
+    store_flush(b->store);
+    assert_int_equal(confirm_by(b, to_confirm, (struct mta_done){.fn = succeeded}), X4_EEXIST);
+    discard_by(b, to_discard);
+    assert_int_equal(notes_after_a_year(b), 0);
+}
+
 static void note_result(void *to, int result)
 {
     *(int *)to = result;
@@ -137,9 +174,8 @@ static void confirmed_at_two_nodes_at_once(void **state)
 
     (void)state;
     confirm(a, &entry);
-    assert_int_equal(mta_receipt_confirm(b->mta, &entry,
-                                         (struct mta_done){.fn = note_result, .ctx = &late}, NULL),
-                     0);
+    assert_int_equal(
+        confirm_by(b, facts_of(b, &entry), (struct mta_done){.fn = note_result, .ctx = &late}), 0);
     bench_settle(a);
     bench_settle(b);
     assert_int_equal(late, X4_EBUSY);
@@ -180,6 +216,7 @@ int main(void)
         TEST(the_note_stays_with_its_entry),
         TEST(deleted_while_the_receipt_is_committed),
         TEST(confirmed_while_the_deletion_is_committed),
+        TEST(what_was_fetched_before_a_receipt_is_committed_does_no_harm),
         cmocka_unit_test(confirmed_at_two_nodes_at_once),
         cmocka_unit_test(one_node_applies_the_rules_for_all),
     };

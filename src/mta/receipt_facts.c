@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "mta/receipt_facts.h"
+
+#include "base/error.h"
+#include "mta/former_holder.h"
+#include "mta/internal.h"
+#include "store/lookup.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* ---- what was sent --------------------------------------------------------------------------- */
+
+struct slice mta_receipt_key(int64_t entry, char key[MTA_RECEIPT_KEY])
+{
+    snprintf(key, MTA_RECEIPT_KEY, "%019" PRId64, entry);
+    return slice_str(key);
+}
+
+struct note_search {
+    struct mta_receipt_facts *facts;
+    struct arena *arena;
+    int error;
+};
+
+static void keep_note(void *ctx, size_t n, struct slice json)
+{
+    struct note_search *s = ctx;
+
+    s->facts[n].note = arena_dup(s->arena, json);
+    if (!slice_present(s->facts[n].note))
+        s->error = X4_ENOMEM;
+}
+
+int mta_receipt_read_notes(struct store *reader, struct mta_receipt_facts *facts, size_t count,
+                           struct arena *arena)
+{
+    struct store_note_range *ranges = arena_array(arena, count, sizeof(*ranges));
+    char *keys = arena_array(arena, count, MTA_RECEIPT_KEY);
+    struct note_search s = {facts, arena, X4_OK};
+    int error;
+
+    if (!ranges || !keys)
+        return X4_ENOMEM;
+    for (size_t n = 0; n < count; n++) {
+        const struct slice key = mta_receipt_key(facts[n].entry.id, keys + n * MTA_RECEIPT_KEY);
+
+        ranges[n] = (struct store_note_range){MTA_RECEIPT_TOPIC, key, key, false};
+    }
+    error = store_find_notes(reader, ranges, count, keep_note, &s);
+    return error ? error : s.error;
+}
+
+int mta_entry_is_gone(struct store *reader, int64_t entry, bool *is_gone)
+{
+    struct store_delivery row;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, MTA_ARENA);
+    error = store_get_delivery(reader, entry, &arena, &row);
+    arena_free(&arena);
+    *is_gone = error == X4_ENOTFOUND;
+    return error == X4_EAGAIN ? error : X4_OK;
+}
+
+/* ---- what is requested ----------------------------------------------------------------------- */
+
+/* The heading names the recipient that the originator wrote down: the first list, or the one before
+ * the first redirection (X.420 8.1.3). */
+static int find_specifier(struct mta_receipt_facts *f, const struct mts_recipient *r)
+{
+    const struct mts_envelope *env = &f->mail->apdu.message.envelope;
+    const struct or_name *names[] = {NULL, NULL, &r->name};
+    struct ber_list lists, hops;
+    struct arena arena;
+    int expanded, redirected, error;
+
+    arena_init(&arena, MTA_ARENA);
+    expanded = mts_extension_get(&env->extensions, MTS_EXT_DL_EXPANSION_HISTORY, &arena, &lists);
+    redirected = mts_extension_get(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &arena, &hops);
+    if (expanded == X4_OK && lists.count)
+        names[0] = &BER_ITEM(lists, struct mts_dl_expansion, 0)->name;
+    if (redirected == X4_OK && hops.count)
+        names[1] = &BER_ITEM(hops, struct mts_redirection, 0)->intended.name;
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && !f->specifier; i++) {
+        if (names[i])
+            f->specifier = ipm_find_recipient(f->mail->ipm.heading, &names[i]->address);
+    }
+    error = expanded == X4_ENOMEM || redirected == X4_ENOMEM ? arena_error(&arena) : X4_OK;
+    arena_free(&arena);
+    return error;
+}
+
+static int read_request(struct store *reader, struct mta_receipt_facts *f, size_t *octets)
+{
+    const struct mts_envelope *env = &f->mail->apdu.message.envelope;
+    const int error = mta_mail_read(f->mail, reader, f->entry.object_id, octets);
+
+    if (error || f->mail->damaged)
+        return error ? error : X4_EDAMAGED;
+    if (!f->mail->ipm.heading || (uint64_t)f->entry.recipient >= env->recipients.count)
+        return X4_OK;
+    /* Its recipients are searched, even if it was decoded before. */
+    *octets += f->mail->ipm.heading->raw.len;
+    f->recipient = BER_ITEM(env->recipients, struct mts_recipient, (size_t)f->entry.recipient);
+    return find_specifier(f, f->recipient);
+}
+
+/* The message goes back if that is requested and it has not been converted (X.420 8.2.4). */
+static int read_returned(struct store *reader, struct mta_receipt_facts *f, struct arena *arena)
+{
+    const uint64_t len = f->mail->object.content_len;
+    uint8_t *octets;
+
+    if (!f->for_non_receipt || !(ipm_requests_of(f->specifier) & IPM_REQUEST_IPM_RETURN) ||
+        mts_converted_eits(&f->mail->apdu.message.envelope.trace) || len > MTA_HEADING_MAX)
+        return X4_OK;
+    octets = arena_alloc(arena, len);
+    f->content = slice_make(octets, 0);
+    return octets ? store_read_content(reader, f->entry.object_id, 0, octets, len, &f->content.len)
+                  : X4_ENOMEM;
+}
+
+static bool is_asked(const struct mta_receipt_facts *f)
+{
+    return !f->error && ipm_requests_of(f->specifier);
+}
+
+/* A store that does not answer ends the whole read; other errors concern only this entry. */
+static int read_one(struct store *reader, struct mta_receipt_facts *f, struct arena *arena,
+                    size_t *octets)
+{
+    if (slice_present(f->note))
+        return X4_OK;
+    f->error = read_request(reader, f, octets);
+    if (!is_asked(f))
+        return f->error == X4_EAGAIN ? X4_EAGAIN : X4_OK;
+    f->content_error = read_returned(reader, f, arena);
+    *octets += f->content.len;
+    if (f->content_error == X4_EAGAIN)
+        return X4_EAGAIN;
+    return mta_entry_is_gone(reader, f->entry.id, &f->is_gone);
+}
+
+static int read_former_holders(struct store *reader, struct mta_receipt_facts *facts, size_t count,
+                               struct arena *arena)
+{
+    struct mta_holder_query *queries = arena_array(arena, count, sizeof(*queries));
+    size_t asked = 0;
+    int error;
+
+    if (!queries)
+        return X4_ENOMEM;
+    for (const struct mta_receipt_facts *f = facts; f < facts + count; f++) {
+        if (is_asked(f))
+            queries[asked++] = (struct mta_holder_query){.address = &f->recipient->name.address,
+                                                         .time_ms = f->mail->object.arrival_ms};
+    }
+    error = asked ? mta_read_former_holders(reader, queries, asked, arena) : X4_OK;
+    for (struct mta_receipt_facts *f = facts; !error && f < facts + count; f++) {
+        if (is_asked(f))
+            f->former_holder = queries++->dn;
+    }
+    return error;
+}
+
+int mta_receipt_read(struct store *reader, struct mta_receipt_facts *facts, size_t *count,
+                     struct arena *arena)
+{
+    int error = mta_receipt_read_notes(reader, facts, *count, arena);
+    size_t n = 0;
+
+    for (size_t octets = 0; !error && n < *count && octets < MTA_BATCH_OCTETS; n++)
+        error = read_one(reader, &facts[n], arena, &octets);
+    *count = n;
+    return error ? error : read_former_holders(reader, facts, n, arena);
+}
+
+/* ---- the shelf ------------------------------------------------------------------------------- */
+
+/* Those of a portion. The members of a list have the same one, which is decoded only once. */
+struct mails {
+    struct mta_mail mail[MTA_RECEIPT_PORTION];
+};
+
+void mta_receipt_free_kept(void *kept)
+{
+    struct mails *mails = kept;
+
+    for (size_t i = 0; i < MTA_RECEIPT_PORTION; i++)
+        mta_mail_clear(&mails->mail[i]);
+    free(mails);
+}
+
+/* Clears all but the one that the next portion begins with, and returns its place. */
+static size_t keep_only(struct mails *mails, int64_t object_id)
+{
+    size_t place = 0;
+
+    for (size_t i = 0; i < MTA_RECEIPT_PORTION; i++) {
+        if (mails->mail[i].object.id == object_id)
+            place = i;
+        else
+            mta_mail_clear(&mails->mail[i]);
+    }
+    return place;
+}
+
+static struct mta_receipt_facts facts_of(const struct store_delivery *row, struct arena *arena)
+{
+    json_t *label = mta_shelf_label(row);
+    const int64_t entry = json_integer_value(json_object_get(label, "entry"));
+    const char *mailbox = json_string_value(json_object_get(label, "mailbox"));
+    const struct mta_receipt_facts facts = {
+        .entry = {.id = entry ? entry : row->id - 1, /* see store_attach() */
+                  .object_id = row->object_id,
+                  .mailbox = mailbox ? arena_str(arena, slice_str(mailbox)) : NULL,
+                  .recipient = json_integer_value(json_object_get(label, "recipient"))},
+        .for_non_receipt = json_is_true(json_object_get(label, "discarded")),
+    };
+
+    json_decref(label);
+    return facts;
+}
+
+int mta_receipt_read_shelf(struct store *reader, struct mta_portion *p)
+{
+    struct mta_receipt_facts *facts = arena_array(&p->arena, p->count, sizeof(*facts));
+    struct mails *mails = p->kept ? p->kept : calloc(1, sizeof(*mails));
+    size_t place;
+
+    p->kept = mails;
+    if (!facts || !mails)
+        return X4_ENOMEM;
+    place = keep_only(mails, p->rows[0].object_id);
+    for (size_t n = 0; n < p->count; n++) {
+        if (n && p->rows[n].object_id != p->rows[n - 1].object_id)
+            place = (place + 1) % MTA_RECEIPT_PORTION;
+        facts[n] = facts_of(&p->rows[n], &p->arena);
+        facts[n].mail = &mails->mail[place];
+    }
+    p->facts = facts;
+    return mta_receipt_read(reader, facts, &p->count, &p->arena);
+}
