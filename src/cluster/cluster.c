@@ -460,9 +460,9 @@ static void inquire(struct cluster *cl, json_t *request, struct admin_reply *rep
 /* A database that is locked, or waits for its standby, can still be read. */
 static bool is_hopeless(const struct cluster *cl, const char *method, const char *route)
 {
-    return is_cut_off(cl) && cluster_needs_store(method, route) &&
+    return cluster_needs_store(method, route) &&
            ((strcmp(method, "GET") != 0 && control_commits_wait(cl->control)) ||
-            !control_store_answers(cl->control));
+            (is_cut_off(cl) && mta_is_stalled(cl->mta)));
 }
 
 static bool divert(void *ctx, const char *method, const char *route, struct admin_reply *reply)

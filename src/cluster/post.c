@@ -6,6 +6,8 @@
 #include "cluster/merge.h"
 #include "control/roster.h"
 #include "mta/home.h"
+#include "store/fetch.h"
+#include "store/record.h"
 #include "store/shared.h"
 
 #include <inttypes.h>
@@ -18,6 +20,7 @@ enum {
     VALID_MS = 15000,
     KEPT_MS = 15000, /* an answer that no order asks for */
     SERVED_MAX = 1024,
+    FETCH_OCTETS = 16 * 1024 * 1024, /* after which further orders are left for the next fetch */
 };
 
 struct post {
@@ -31,6 +34,15 @@ struct post {
     struct list served;
     size_t served_count;
     bool stopped;
+
+    struct store_fetch fetch; /* of the orders; what follows it is the reading thread's meanwhile */
+    struct arena arena;
+    struct buf orders; /* struct store_order */
+    bool is_cut_short;
+
+    bool fetching;
+    bool fetch_again;  /* there is news that the fetch may have missed */
+    bool has_answered; /* since it was handed over: it may show an order as open that is not */
 };
 
 /* A request that is being stored or handled. */
@@ -247,6 +259,7 @@ static void slice_stored(void *ctx, int result)
     struct errand *e = ctx;
 
     e->busy = false;
+    e->post->has_answered = true;
     if (result == X4_OK && is_at_last_slice(e))
         forget(e);
     else if (result == X4_OK)
@@ -340,44 +353,101 @@ static void serve(struct post *p, const struct store_order *order)
 
 /* ---- the orders in the store ----------------------------------------------------------------- */
 
-static bool take_order(void *ctx, const struct store_order *order)
+static bool keep_order(void *ctx, const struct store_order *order)
 {
     struct post *p = ctx;
-    struct letter *l = find_letter(p, order->id);
+    struct store_order copy;
 
-    if (!slice_present(order->answer)) {
-        serve(p, order);
-        return true;
-    }
-    delete_order(p, order->id);
-    if (l)
-        take_slice(p, l, order->answer);
-    return true;
+    p->is_cut_short =
+        p->arena.used > FETCH_OCTETS || record_copy(&record_order, &p->arena, order, &copy);
+    if (!p->is_cut_short)
+        buf_append(&p->orders, &copy, sizeof(copy));
+    return !p->is_cut_short;
 }
 
-/* After a failure, the next look is the next attempt. */
-static void read_orders(void *ctx)
+static int read_orders(struct store *reader, void *ctx)
 {
     struct post *p = ctx;
-    const int64_t began = now_of(p);
+    const int error = store_scan_orders(reader, keep_order, p);
 
-    if (store_scan_orders(mta_store(p->mta), take_order, p))
-        return;
+    return error ? error : p->orders.error;
+}
+
+/* An order that we have just answered would be carried out again, so the next fetch decides. */
+static void take_order(struct post *p, const struct store_order *order)
+{
+    struct letter *l = find_letter(p, order->id);
+
+    if (slice_present(order->answer)) {
+        delete_order(p, order->id);
+        if (l)
+            take_slice(p, l, order->answer);
+    } else if (p->has_answered) {
+        p->fetch_again = true;
+    } else {
+        serve(p, order);
+    }
+}
+
+/* All orders for us have just been seen. */
+static void forget_unwanted(struct post *p)
+{
+    const int64_t now = now_of(p);
+
     LIST_EACH_SAFE(it, &p->served)
     {
         struct errand *e = LIST_ITEM(it, struct errand, link);
 
-        if (!e->busy && e->asked_at < began - KEPT_MS)
+        if (!e->busy && e->asked_at < now - KEPT_MS)
             forget(e);
     }
 }
 
+static void fetch_soon(const struct post *p)
+{
+    mta_io(p->mta)->ops->timer_set(p->timer, 0);
+}
+
+/* After a failure, the next look is the next attempt. */
+static void orders_read(void *ctx, int result)
+{
+    struct post *p = ctx;
+    const struct store_order *orders = (const void *)p->orders.p;
+    const bool usable = !result && !p->stopped;
+
+    for (size_t i = 0; usable && i < p->orders.len / sizeof(*orders); i++)
+        take_order(p, &orders[i]);
+    if (usable && !p->has_answered && !p->is_cut_short)
+        forget_unwanted(p);
+    arena_free(&p->arena);
+    buf_free(&p->orders);
+    p->fetching = false;
+    if (usable && p->fetch_again)
+        fetch_soon(p);
+}
+
+static void fetch_orders(void *ctx)
+{
+    struct post *p = ctx;
+
+    p->fetch_again = p->fetching;
+    if (p->fetching)
+        return;
+    p->fetching = true;
+    p->has_answered = p->is_cut_short = false;
+    arena_init(&p->arena, FETCH_OCTETS + ANSWER_MAX);
+    buf_init(&p->orders, ANSWER_MAX);
+    store_fetch(mta_store(p->mta), &p->fetch);
+}
+
 static void looked(void *ctx, const struct store_look *look)
 {
-    const struct post *p = ctx;
+    struct post *p = ctx;
 
-    if (look && (look->has_orders || p->served_count))
-        mta_io(p->mta)->ops->timer_set(p->timer, 0);
+    if (look && look->has_orders)
+        fetch_soon(p);
+    else if (look)
+        forget_unwanted(p);
 }
 
 static void heard(void *ctx, const struct store_news *news, size_t count)
@@ -386,7 +456,7 @@ static void heard(void *ctx, const struct store_news *news, size_t count)
 
     for (size_t i = 0; i < count; i++) {
         if (news[i].kind == STORE_NEWS_ORDER && news[i].about == store_epoch(mta_store(p->mta)))
-            mta_io(p->mta)->ops->timer_set(p->timer, 0);
+            fetch_soon(p);
     }
 }
 
@@ -403,11 +473,12 @@ struct post *post_new(struct mta *mta, struct control *control, struct admin *ad
                        admin,
                        accepts,
                        {.looked = looked, .heard = heard, .ctx = p},
-                       .timer = io->ops->timer_new(io, read_orders, p)};
+                       .timer = io->ops->timer_new(io, fetch_orders, p)};
     if (!p->timer) {
         free(p);
         return NULL;
     }
+    p->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_orders, orders_read, p};
     list_init(&p->letters);
     list_init(&p->served);
     store_listen(mta_store(mta), &p->listener);

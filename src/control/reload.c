@@ -4,6 +4,7 @@
 #include "admin/inner.h"
 #include "base/error.h"
 #include "mta/home.h"
+#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -12,13 +13,13 @@
 struct reload {
     struct control *c;
     struct io_timer *timer; /* because the store also calls back while the MTA is taken apart */
-    enum { IDLE, WANTED, READING, PREPARING } state;
+    enum { IDLE, READING, PREPARING } state;
     bool with_api;
     int64_t refused;               /* a version that this node cannot use, */
     char trouble[CONF_ERROR_TEXT]; /* and why */
 
     /* The threads', while they work. */
-    bool read;
+    struct store_fetch fetch;
     int error;
     char why[CONF_ERROR_TEXT];
     struct stored_directory stored;
@@ -32,19 +33,19 @@ void control_set_version(struct control *c, int64_t version)
     mta_node_set_directory(c->p.mta, version);
 }
 
-static void go_on_soon(void *ctx)
-{
-    const struct reload *r = ctx;
-
-    mta_io(r->c->p.mta)->ops->timer_set(r->timer, 0);
-}
-
-static void read_directory(struct store *store, void *ctx)
+static int read_directory(struct store *reader, void *ctx)
 {
     struct reload *r = ctx;
 
-    r->error = control_read_directory(store, &r->stored);
-    r->read = true;
+    return control_read_directory(reader, &r->stored);
+}
+
+static void directory_read(void *ctx, int result)
+{
+    struct reload *r = ctx;
+
+    r->error = result;
+    mta_io(r->c->p.mta)->ops->timer_set(r->timer, 0);
 }
 
 static void prepare(void *ctx)
@@ -129,18 +130,7 @@ static void conclude(void *ctx)
 static void step(void *ctx)
 {
     struct reload *r = ctx;
-    const struct store_prefetch batch = {
-        .scan = read_directory, .scan_ctx = r, .done = go_on_soon, .ctx = r};
 
-    if (r->state == WANTED) {
-        r->state = READING;
-        r->read = false;
-        *r->why = '\0';
-        if (store_prefetch(control_store(r->c), &batch))
-            return;
-    }
-    if (!r->read)
-        read_directory(control_store(r->c), r);
     r->state = PREPARING;
     r->with_api = r->c->admin != NULL;
     if (!r->error && r->with_api && admin_work_alone(r->c->admin, prepare, conclude, r))
@@ -154,8 +144,10 @@ void reload_follow(struct reload *r, int64_t version)
 {
     if (r->state != IDLE || version <= r->c->version || version <= r->refused)
         return;
-    r->state = WANTED;
-    go_on_soon(r);
+    r->state = READING;
+    *r->why = '\0';
+    r->fetch = (struct store_fetch){STORE_FETCH_ADMIN, read_directory, directory_read, r};
+    store_fetch(control_store(r->c), &r->fetch);
 }
 
 void reload_start(struct reload *r)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "mta/internal.h"
+#include "store/fetch.h"
 
 /* A node that can commit but not read for so long stops beating, so that others get its queues. */
 enum { MTA_BLIND_MS = 10 * 1000 };
@@ -23,8 +24,8 @@ struct mta_member {
 struct mta_audit {
     enum { MTA_AUDIT_IDLE, MTA_AUDIT_COUNTING, MTA_AUDIT_WAITING } step;
     int64_t next_at;
-    struct buf lengths; /* each an int64_t and a DN with its NUL */
-    bool counted;
+    struct store_fetch fetch;
+    struct buf lengths; /* each an int64_t and a DN with its NUL; the fetch's while it counts */
 };
 
 /* Times are monotonic. */
@@ -40,6 +41,10 @@ struct mta_cluster {
     uint64_t looks;
     int64_t blind_ms; /* in which commits have worked, but looks or reads have not */
     bool look_again;  /* the look under way may be too old */
+    bool poll_failed; /* the last one */
+    bool probing;
+    struct store_fetch probe; /* finds out whether reads are answered again */
+    int64_t newest_directory; /* the highest version that the store has shown */
     bool fenced;
     int64_t skew_ms;
     int64_t wall_lead_ms; /* of the wall clock over the monotonic one, when that was measured */
@@ -58,9 +63,12 @@ struct mta_cluster {
 
     struct mta_queue *upkeep;
     struct io_timer *reader;
-    unsigned page;              /* items that it reads at a time; the simulator uses few */
-    struct buf heard;           /* ids of items still to be read */
-    struct mta_table unsettled; /* items that a commit of ours is adding or deleting */
+    unsigned page;                     /* items that it reads at a time; the simulator uses few */
+    struct buf heard;                  /* ids of items still to be read */
+    bool wants_directory;              /* its version is to be read with them */
+    int64_t gather_until;              /* before which they are not fetched, unless they are many */
+    struct mta_item_fetch *item_fetch; /* NULL: none is under way */
+    struct mta_table unsettled;        /* items that a commit of ours is adding or deleting */
     struct mta_audit audit;
 };
 
@@ -72,6 +80,8 @@ void mta_cluster_free(struct mta *mta);
 int64_t mta_now(const struct mta *mta);
 void mta_look_soon(struct mta *mta);
 void mta_tell_observer(struct mta *mta);
+/* The store has shown this version of the directory. */
+void mta_note_directory(struct mta *mta, int64_t version);
 
 /* ---- home_nodes.c: the others ---------------------------------------------------------------- */
 
@@ -108,10 +118,6 @@ void mta_moves_wanted(struct mta *mta, struct mta_queue *queue, int64_t by);
 void mta_queue_adopt(struct mta *mta, struct mta_queue *queue);
 /* Its items leave the memory. Returns the latest arrival of one in doubt, or 0. */
 int64_t mta_queue_let_go(struct mta *mta, struct mta_queue *queue);
-/* News may have been lost. */
-void mta_items_read_again(struct mta *mta);
-void mta_items_heard(struct mta *mta, int64_t id);
-void mta_items_read(void *mta);
 /* New items are about to be committed; and that has ended. Those that are not for our memory are
  * then removed from the list. */
 void mta_items_committing(struct mta *mta, struct store_txn *txn, struct list *items);
@@ -119,6 +125,18 @@ void mta_items_committed(struct mta *mta, struct list *items);
 /* Stands for an item that was sent until its deletion is durable. NULL: there is no need. */
 struct mta_item *mta_ghost_new(struct mta *mta, const struct mta_item *item);
 void mta_ghost_free(struct mta *mta, struct mta_item **ghost);
+
+/* ---- home_fetch.c: reading them -------------------------------------------------------------- */
+
+void mta_items_read_queue(struct mta *mta, struct mta_queue *queue);
+/* News may have been lost. */
+void mta_items_read_again(struct mta *mta);
+void mta_items_heard(struct mta *mta, const struct mta_queue *queue, int64_t id);
+void mta_items_read(void *mta);
+/* What makes the rows of a fetch out of date: an item or its ghost leaves the memory (on any
+ * store); a queue comes or goes. */
+void mta_items_note_departure(struct mta *mta, int64_t id);
+void mta_items_note_move(struct mta *mta);
 
 /* ---- home_audit.c ---------------------------------------------------------------------------- */
 

@@ -145,9 +145,9 @@ static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t 
 }
 
 /* A note outlasts its connector, which must not get a queue again for that. */
-static bool load_note(void *mta, const struct store_note *note)
+void mta_failed_opens_inherit(struct mta *mta, struct slice note)
 {
-    json_t *json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    json_t *json = json_loadb((const char *)note.p, note.len, 0, NULL);
     const char *dn = json_string_value(json_object_get(json, "connector"));
     struct mta_queue *q =
         dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;
@@ -155,17 +155,35 @@ static bool load_note(void *mta, const struct store_note *note)
     if (q)
         read_opens(&q->failed_opens, json_object_get(json, "opens"), mta_wall(mta));
     json_decref(json);
+}
+
+static bool load_note(void *mta, const struct store_note *note)
+{
+    mta_failed_opens_inherit(mta, note->json);
     return true;
 }
 
-int mta_failed_opens_load(struct mta *mta, const struct mta_queue *q)
+int mta_failed_opens_load(struct mta *mta)
+{
+    const struct store_note_range range = {.topic = TOPIC};
+    const int error = store_scan_notes(mta->store, &range, load_note, mta);
+
+    return error == X4_ENOTFOUND ? X4_OK : error;
+}
+
+static bool copy_note(void *copy, const struct store_note *note)
+{
+    buf_slice(copy, note->json);
+    return false;
+}
+
+int mta_failed_opens_read(struct store *reader, const char *dn, struct buf *note)
 {
     struct store_note_range range = {.topic = TOPIC};
     char key[CONF_DN_MAX + 1];
     int error;
 
-    if (q)
-        range.first = range.last = conf_dn_key(slice_str(q->dn), key);
-    error = store_scan_notes(mta->store, &range, load_note, mta);
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    range.first = range.last = conf_dn_key(slice_str(dn), key);
+    error = store_scan_notes(reader, &range, copy_note, note);
+    return error && error != X4_ENOTFOUND ? error : note->error;
 }

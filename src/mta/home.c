@@ -213,12 +213,16 @@ bool mta_does_upkeep(const struct mta *mta)
     return !mta->inquiry && (!mta->cluster || mta_is_home(mta->cluster->upkeep));
 }
 
+void mta_note_directory(struct mta *mta, int64_t version)
+{
+    if (mta->cluster->newest_directory < version)
+        mta->cluster->newest_directory = version;
+}
+
 bool mta_directory_is_current(struct mta *mta)
 {
-    int64_t version;
-
-    return !mta->cluster || (store_directory_version(mta->store, &version) == X4_OK &&
-                             version <= mta->cluster->directory);
+    return !mta->cluster ||
+           (!mta->stalled && mta->cluster->newest_directory <= mta->cluster->directory);
 }
 
 /* ---- clocks ---------------------------------------------------------------------------------- */
@@ -260,6 +264,7 @@ static void use_look(struct mta *mta, const struct store_look *look)
 
     c->answered_at += gap;
     c->looks++;
+    mta_note_directory(mta, look->directory);
     c->in_touch = gap < GAP_MS && mta_own_row(mta, look) != NULL;
     if (gap < GAP_MS)
         compare_clocks(mta, look->clock_ms, gap);
@@ -278,32 +283,70 @@ static void use_look(struct mta *mta, const struct store_look *look)
     mta_moves_look(mta);
 }
 
-/* Reads need not take the same line as looks. */
-static bool can_read(struct mta *mta)
+/* A lane that mail depends on and whose last fetch had no answer; STORE_FETCH_LANES: none. */
+static enum store_fetch_lane silent_lane(const struct mta *mta)
+{
+    if (!store_lane_answers(mta->store, STORE_FETCH_MAIL))
+        return STORE_FETCH_MAIL;
+    return store_lane_answers(mta->store, STORE_FETCH_CONTENT) ? STORE_FETCH_LANES
+                                                               : STORE_FETCH_CONTENT;
+}
+
+static int read_anything(struct store *reader, void *ctx)
 {
     int64_t version;
 
-    return store_directory_version(mta->store, &version) != X4_EAGAIN;
+    (void)ctx;
+    return store_directory_version(reader, &version);
+}
+
+static void probed(void *ctx, int result)
+{
+    struct mta *mta = ctx;
+    const bool was_stalled = mta->stalled;
+
+    mta->cluster->probing = false;
+    if (result == X4_EAGAIN || result == X4_ESTATE || mta->hurried || mta->cluster->poll_failed ||
+        silent_lane(mta) != STORE_FETCH_LANES)
+        return;
+    mta->stalled = false;
+    mta->cluster->blind_ms = 0;
+    if (was_stalled)
+        go_on(mta);
+}
+
+/* A poll was answered, but fetches have connections of their own. */
+static void review_reads(struct mta *mta)
+{
+    struct mta_cluster *c = mta->cluster;
+    const enum store_fetch_lane lane = silent_lane(mta);
+
+    if (!mta->stalled && lane == STORE_FETCH_LANES) {
+        c->blind_ms = 0;
+    } else if (!c->probing) {
+        c->probing = true;
+        c->probe = (struct store_fetch){lane == STORE_FETCH_LANES ? STORE_FETCH_MAIL : lane,
+                                        read_anything, probed, mta};
+        store_fetch(mta->store, &c->probe);
+    }
 }
 
 static void looked(void *ctx, const struct store_look *look)
 {
     struct mta *mta = ctx;
-    const bool again = mta->cluster->look_again, was_stalled = mta->stalled;
+    const bool again = mta->cluster->look_again;
 
     if (mta->hurried || mta->cluster->fenced)
         return;
     mta->cluster->look_again = false;
-    mta->stalled = !look || (was_stalled && !can_read(mta));
-    if (!mta->stalled)
-        mta->cluster->blind_ms = 0;
+    mta->cluster->poll_failed = !look;
     if (!look) {
+        mta->stalled = true;
         mta->cluster->answered_at = mta_now(mta) - GAP_MS;
         return;
     }
+    review_reads(mta);
     use_look(mta, look);
-    if (was_stalled && !mta->stalled)
-        go_on(mta);
     if (again)
         mta->io->ops->timer_set(mta->cluster->tick, 0);
 }
@@ -323,7 +366,7 @@ static void hear_of_queue(struct mta *mta, const struct store_news *news)
         else if (news->kind == STORE_NEWS_WANTED)
             mta_moves_wanted(mta, q, news->id);
         else if (mta_is_home(q)) /* rule 5: also while it is being read */
-            mta_items_heard(mta, news->id);
+            mta_items_heard(mta, q, news->id);
     }
 }
 
@@ -334,6 +377,7 @@ static void heard(void *ctx, const struct store_news *news, size_t count)
     for (size_t i = 0; i < count && !mta->hurried; i++) {
         switch (news[i].kind) {
         case STORE_NEWS_MISSED: mta_items_read_again(mta); break; /* rule 4 */
+        case STORE_NEWS_DIRECTORY: mta_note_directory(mta, news[i].id); break;
         case STORE_NEWS_HOMES: mta_look_soon(mta); break;
         case STORE_NEWS_RECEIPT: mta_receipts_expect(mta->receipts); break;
         case STORE_NEWS_ITEM:

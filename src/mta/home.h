@@ -35,7 +35,8 @@ size_t mta_queue_length(const struct mta_queue *queue);
 int64_t mta_queue_home(const struct mta_queue *queue);
 /* Does this node do what only one may do? It is then the home of "(upkeep)". */
 bool mta_does_upkeep(const struct mta *mta);
-/* Has no other node changed the directory since ours was read? */
+/* Is ours the newest directory that we know of? That covers every item in memory whose queue had no
+ * connector when it was read. */
 bool mta_directory_is_current(struct mta *mta);
 /* Gives a queue to the node with this epoch, as soon as none of its items is in use. X4_ESTATE: it
  * is not ours; X4_ENOTFOUND: that node cannot take it. */

@@ -15,35 +15,34 @@ static bool note_length(void *lengths, struct slice queue, int64_t items)
     return true;
 }
 
-static void count(struct store *store, void *ctx)
+static int count(struct store *reader, void *ctx)
 {
-    struct mta_audit *audit = ctx;
+    struct buf *lengths = &((struct mta *)ctx)->cluster->audit.lengths;
+    const int error = store_scan_lengths(reader, note_length, lengths);
 
-    if (store_scan_lengths(store, note_length, &audit->lengths) || audit->lengths.error)
-        buf_reset(&audit->lengths);
-    audit->counted = true;
+    return error ? error : lengths->error;
 }
 
-static void counted(void *ctx)
+static void counted(void *ctx, int result)
 {
     struct mta *mta = ctx;
+    struct mta_audit *audit = &mta->cluster->audit;
 
-    mta->cluster->audit.step = MTA_AUDIT_WAITING;
-    mta->cluster->audit.next_at = mta_now(mta) + NEWS_WAIT_MS;
+    if (result)
+        buf_reset(&audit->lengths);
+    audit->step = MTA_AUDIT_WAITING;
+    audit->next_at = mta_now(mta) + NEWS_WAIT_MS;
 }
 
 static void begin(struct mta *mta, struct mta_audit *audit)
 {
-    const struct store_prefetch batch = {
-        .scan = count, .scan_ctx = audit, .done = counted, .ctx = mta};
-
     mta_in_survey_kept(mta, NULL); /* for mta_kept_trim() */
     for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;)
         q->tenure.ceiling = q->count + q->tenure.undeleted;
     buf_reset(&audit->lengths);
-    audit->counted = false;
-    if (store_prefetch(mta->store, &batch))
-        audit->step = MTA_AUDIT_COUNTING;
+    audit->step = MTA_AUDIT_COUNTING;
+    audit->fetch = (struct store_fetch){STORE_FETCH_ADMIN, count, counted, mta};
+    store_fetch(mta->store, &audit->fetch);
 }
 
 static void compare(struct mta *mta, const char *dn, size_t items)
@@ -82,12 +81,8 @@ void mta_audit_look(struct mta *mta, bool unbroken)
         audit->next_at = mta->cluster->answered_at + NEWS_WAIT_MS;
     if (audit->step == MTA_AUDIT_COUNTING || mta->cluster->answered_at < audit->next_at)
         return;
-    if (audit->step == MTA_AUDIT_IDLE) {
+    if (audit->step == MTA_AUDIT_IDLE)
         begin(mta, audit);
-    } else if (audit->counted) {
+    else
         finish(mta, audit);
-    } else { /* the store has no other thread */
-        count(mta->store, audit);
-        counted(mta);
-    }
 }

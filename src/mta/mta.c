@@ -207,7 +207,7 @@ static int load_all(struct mta *mta)
         mta_queue_note_limit(mta, q);
     error = mta_seen_load(mta);
     if (!error)
-        error = mta_failed_opens_load(mta, NULL);
+        error = mta_failed_opens_load(mta);
     if (!error)
         error = store_scan_items(mta->store, load_item, mta);
     return error && error != X4_ENOTFOUND ? error : mta_kept_load(mta);
@@ -266,6 +266,7 @@ void mta_item_drop(struct mta *mta, struct mta_item **item)
     list_remove(&(*item)->by_age);
     mta_queue_remove(*item);
     mta_table_remove(&mta->items, *item);
+    mta_items_note_departure(mta, (*item)->id);
     mta_item_free(*item);
     *item = NULL;
     if (held_up_others)

@@ -125,6 +125,11 @@ unsigned store_fetches_in_hand(const struct store *store)
     return store->fetcher.in_hand;
 }
 
+bool store_lane_answers(const struct store *store, enum store_fetch_lane lane)
+{
+    return !store->fetcher.unanswered[lane];
+}
+
 void store_run_fetches(struct store *store)
 {
     struct fetcher *f = &store->fetcher;
@@ -158,6 +163,7 @@ unsigned fetcher_complete(struct store *store)
 
     while (n < most && (fetch = take_ended(f)) != NULL) {
         f->in_hand--;
+        f->unanswered[fetch->lane] = fetch->result == X4_EAGAIN;
         n++;
         fetch->done(fetch->ctx, fetch->result);
     }

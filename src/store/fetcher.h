@@ -24,8 +24,9 @@ struct fetcher {
     void (*wake)(void *ctx);
     void *wake_ctx;
     unsigned in_hand;
-    bool serving; /* see store_set_serving() */
-    bool reading; /* not threaded: the read() of a fetch is running */
+    bool unanswered[STORE_FETCH_LANES]; /* was the last fetch whose done() has been called */
+    bool serving;                       /* see store_set_serving() */
+    bool reading;                       /* not threaded: the read() of a fetch is running */
     struct fetch_thread threads[STORE_FETCH_LANES];
     pthread_mutex_t lock; /* guards the following members */
     struct list ended;    /* struct store_fetch with results */

@@ -501,6 +501,23 @@ static void test_a_view_without_any_answer_is_asked_for_again(void **state)
     assert_false(next_answer_is_cut);
 }
 
+static void test_an_order_that_is_answered_during_a_fetch_is_carried_out_once(void **state)
+{
+    int request;
+
+    (void)state;
+    nodes[1].is_slow = true;
+    request = trio_begin(0, "POST /v1/node/drain?node=ex1", NULL);
+    trio_advance(10);
+    assert_int_equal(mta_node_state(nodes[1].mta), MTA_NODE_DRAINING);
+    mta_node_drain(nodes[1].mta, false);
+    store_complete(nodes[1].store); /* the poll for that still shows the order as open */
+    trio_run_timers();
+    nodes[1].is_slow = false;
+    trio_finish(request, 200);
+    assert_int_equal(mta_node_state(nodes[1].mta), MTA_NODE_READY);
+}
+
 static void test_changes_are_refused_while_commits_hang(void **state)
 {
     (void)state;
@@ -698,6 +715,7 @@ int main(void)
         CASE(test_a_wrong_clock_makes_no_order_late),
         CASE(test_the_refusal_of_one_node_is_told),
         CASE(test_a_view_without_any_answer_is_asked_for_again),
+        CASE(test_an_order_that_is_answered_during_a_fetch_is_carried_out_once),
         CASE(test_changes_are_refused_while_commits_hang),
         CASE(test_a_report_stays_overdue_through_an_outage),
         CASE(test_a_job_outlasts_an_outage),

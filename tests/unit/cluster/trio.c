@@ -197,6 +197,12 @@ static void settle(void)
     }
 }
 
+void trio_run_timers(void)
+{
+    while (sim_step(net))
+        ;
+}
+
 int64_t trio_time(void)
 {
     return sim_time(net);

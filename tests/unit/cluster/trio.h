@@ -30,6 +30,7 @@ int trio_end(void **state);
 void trio_stop(int node);
 void trio_fault(int node, unsigned faults);
 void trio_advance(int64_t ms);
+void trio_run_timers(void); /* those that are due, and nothing of the stores */
 int64_t trio_time(void);
 
 /* Texts and answers live until trio_end(). In a body, ' stands for ". */

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "mta/cluster.h"
+#include "store/front.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -394,6 +395,13 @@ static struct trio *with_first_of_pages(unsigned pages)
     return t;
 }
 
+/* Its rows are on their way to the event loop. */
+static void run_fetch(struct trio *t, int node)
+{
+    mta_items_read(t->node[node].mta);
+    store_run_fetches(t->node[node].store);
+}
+
 static void a_queue_is_read_to_its_end_however_often_news_are_lost(void **state)
 {
     struct trio *t = with_first_of_pages(20);
@@ -402,9 +410,122 @@ static void a_queue_is_read_to_its_end_however_often_news_are_lost(void **state)
     for (int i = 0; i < 100; i++) {
         if (i % 5 == 0)
             mta_items_read_again(t->node[1].mta);
-        mta_items_read(t->node[1].mta);
+        run_fetch(t, 1);
+        store_complete(t->node[1].store);
     }
     assert_int_equal(site_queued(&t->node[1]), 20);
+    trio_free(&t);
+}
+
+/* The node reads the connector's queue again, and the rows are held back. */
+static struct store_fetch *hold_page(struct trio *t, int node)
+{
+    struct store_fetch *fetch;
+
+    mta_items_read_queue(t->node[node].mta, trio_queue(t, node));
+    run_fetch(t, node);
+    fetch = LIST_ITEM(t->node[node].store->fetcher.ended.prev, struct store_fetch, link);
+    list_remove(&fetch->link);
+    return fetch;
+}
+
+static void release_page(struct trio *t, int node, struct store_fetch *fetch)
+{
+    list_push_back(&t->node[node].store->fetcher.ended, &fetch->link);
+    store_complete(t->node[node].store);
+}
+
+static struct trio *with_a_letter_that_waits(void)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+
+    site_send(&t->node[0], &letter);
+    trio_advance(t, 0);
+    return t;
+}
+
+static void an_item_that_was_sent_during_a_fetch_stays_gone(void **state)
+{
+    struct trio *t = with_a_letter_that_waits();
+    struct store_fetch *page = hold_page(t, 0);
+
+    (void)state;
+    site_change(&t->node[0], "{\"schedule\": \"always\"}");
+    trio_advance(t, 1000);
+    assert_int_equal(site_messages(&t->paris), 1);
+    release_page(t, 0, page);
+    assert_int_equal(site_queued(&t->node[0]), 0);
+    trio_advance(t, 1000);
+    assert_int_equal(mta_counters(t->node[0].mta)->sent, 1);
+    trio_free(&t);
+}
+
+static void an_item_that_another_home_sent_during_a_fetch_stays_gone(void **state)
+{
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+    struct store_fetch *page;
+
+    (void)state;
+    trio_fault(t, 0, MEMORY_LATE_NEWS); /* so the item is never in its memory */
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    page = hold_page(t, 0);
+    site_change(&t->node[1], "{\"schedule\": \"always\"}");
+    trio_give(t, 1);
+    trio_advance(t, 1000);
+    assert_int_equal(site_messages(&t->paris), 1);
+    trio_give(t, 0);
+    trio_advance(t, 1000);
+    assert_true(mta_is_home(trio_queue(t, 0)));
+    release_page(t, 0, page);
+    assert_int_equal(site_queued(&t->node[0]), 0);
+    trio_advance(t, 0);
+    assert_true(mta_queue_is_loaded(trio_queue(t, 0)));
+    trio_free(&t);
+}
+
+static void assert_found_after_fetch(unsigned fault)
+{
+    struct trio *t = with_a_letter_that_waits();
+    struct store_fetch *page = hold_page(t, 0);
+
+    trio_fault(t, 0, fault);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    trio_fault(t, 0, 0);
+    trio_advance(t, 0);
+    release_page(t, 0, page);
+    trio_advance(t, STORE_LOOK_MS);
+    assert_int_equal(site_queued(&t->node[0]), 2);
+    trio_free(&t);
+}
+
+static void news_that_come_or_are_lost_during_a_fetch_count(void **state)
+{
+    (void)state;
+    assert_found_after_fetch(0);
+    assert_found_after_fetch(MEMORY_DEAF);
+}
+
+static void under_load_many_items_share_a_fetch(void **state)
+{
+    enum { LETTERS = 200 };
+    struct trio *t = trio_of(WAITS, CALLS(VIRTUAL));
+    unsigned fetches = 0;
+
+    (void)state;
+    for (int i = 0; i < LETTERS; i++) {
+        const size_t before = site_queued(&t->node[0]);
+
+        site_send(&t->node[1], &letter);
+        trio_advance(t, 1);
+        fetches += site_queued(&t->node[0]) > before;
+    }
+    assert_in_range(fetches, 1, LETTERS / 5);
+    trio_advance(t, 20);
+    site_send(&t->node[1], &letter);
+    trio_advance(t, 0);
+    assert_int_equal(site_queued(&t->node[0]), LETTERS + 1);
     trio_free(&t);
 }
 
@@ -426,8 +547,9 @@ static void a_page_that_takes_long_is_cut_short(void **state)
     slow_net = t->net;
     slow.update_now = take_a_while;
     t->node[1].mta->cluster->page = 1000;
+    run_fetch(t, 1);
     t->node[1].io->ops = &slow;
-    mta_items_read(t->node[1].mta);
+    store_complete(t->node[1].store);
     t->node[1].io->ops = usual;
     assert_in_range(site_queued(&t->node[1]), 2, 10);
     trio_advance(t, 0);
@@ -507,6 +629,10 @@ int main(void)
         cmocka_unit_test(a_home_that_can_commit_but_not_read_is_replaced),
         cmocka_unit_test(a_queue_that_cannot_be_read_is_told_and_holds_up_no_other),
         cmocka_unit_test(a_queue_is_read_to_its_end_however_often_news_are_lost),
+        cmocka_unit_test(an_item_that_was_sent_during_a_fetch_stays_gone),
+        cmocka_unit_test(an_item_that_another_home_sent_during_a_fetch_stays_gone),
+        cmocka_unit_test(news_that_come_or_are_lost_during_a_fetch_count),
+        cmocka_unit_test(under_load_many_items_share_a_fetch),
         cmocka_unit_test(a_page_that_takes_long_is_cut_short),
         cmocka_unit_test(a_node_without_descriptors_keeps_its_addresses),
         cmocka_unit_test(lack_of_room_is_heeded_at_the_next_look),

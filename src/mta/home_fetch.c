@@ -1,0 +1,437 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the items of this node's queues into memory: queues page by page, and by id those that
+ * other nodes have told of. One fetch is under way at a time, so what is told meanwhile shares the
+ * next. Others only add items, so a row never changes an item that is in memory. But a row may be
+ * out of date when it arrives, and is then not used:
+ * - if a commit of ours is adding or deleting the item;
+ * - if the item has left the memory since the fetch was handed over, perhaps by being sent;
+ * - if a queue has come or gone since then, which another home may have served. */
+#include "mta/cluster.h"
+
+#include "base/error.h"
+#include "mta/receipt.h"
+#include "store/record.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum {
+    IDS_AT_ONCE = 256,
+    PAGE_MS = 100, /* sorting into a long list of waiting items must not cost the lease */
+    PAGE_OCTETS = 8 * 1024 * 1024,
+    ROWS_OCTETS_MAX = 256 * 1024 * 1024,
+    DEPARTED_OCTETS_MAX = 1024 * 1024,
+    AFTER_ERROR_MS = 5000,
+    /* A fetch costs the server more than its rows do. So after a burst of them, ids are gathered
+     * for a moment; a lone message never waits. */
+    BURST = 16,
+    GATHER_MS = 10,
+};
+
+/* What one scan has found. */
+struct rows {
+    struct arena arena;
+    struct buf list; /* struct store_queued */
+    size_t most;
+    bool more; /* the scan was cut short */
+    int error;
+};
+
+struct mta_item_fetch {
+    struct store_fetch fetch;
+
+    /* The reading thread's. */
+    struct store_page page; /* limit 0: none is wanted */
+    char dn[CONF_DN_MAX + 1];
+    int64_t ids[IDS_AT_ONCE];
+    size_t id_count;
+    bool with_failed_opens, with_directory;
+    struct buf failed_opens;
+    struct rows of_page, of_ids;
+    int64_t directory;
+
+    /* The event loop's. */
+    struct mta *mta;
+    struct mta_queue *queue; /* of the page, or NULL */
+    struct buf departed;     /* ids of the items that have left the memory meanwhile */
+    bool outdated;
+};
+
+/* ---- what is to be read ---------------------------------------------------------------------- */
+
+static void read_soon(struct mta *mta)
+{
+    mta->io->ops->timer_set(mta->cluster->reader, 0);
+}
+
+void mta_items_read_queue(struct mta *mta, struct mta_queue *q)
+{
+    q->tenure.reading = true;
+    q->tenure.reads_again = false;
+    q->tenure.read_to = (struct store_place){.id = 0};
+    read_soon(mta);
+}
+
+/* A reading that has begun is finished first, or a long queue might never be read to its end. */
+void mta_items_read_again(struct mta *mta)
+{
+    const struct mta_item_fetch *f = mta->cluster->item_fetch;
+
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
+        if (q->tenure.reading)
+            q->tenure.reads_again = q->tenure.read_to.id != 0 || (f && f->queue == q);
+        else if (mta_is_home(q))
+            mta_items_read_queue(mta, q);
+    }
+    mta_receipts_expect(mta->receipts);
+}
+
+/* Its items would be routed anew, which is wrong if they were made under a newer directory. */
+static bool lacks_connector(const struct mta_queue *q)
+{
+    return *q->dn == '/' && !q->ops;
+}
+
+static void want_id(struct mta *mta, int64_t id)
+{
+    struct buf *heard = &mta->cluster->heard;
+
+    buf_append(heard, &id, sizeof(id));
+    if (heard->error) {
+        buf_reset(heard);
+        mta_items_read_again(mta);
+    }
+    read_soon(mta);
+}
+
+void mta_items_heard(struct mta *mta, const struct mta_queue *q, int64_t id)
+{
+    mta->cluster->wants_directory |= lacks_connector(q);
+    want_id(mta, id);
+}
+
+/* ---- what happens meanwhile ------------------------------------------------------------------ */
+
+void mta_items_note_departure(struct mta *mta, int64_t id)
+{
+    struct mta_item_fetch *f = mta->cluster ? mta->cluster->item_fetch : NULL;
+
+    if (f && !f->outdated) {
+        buf_append(&f->departed, &id, sizeof(id));
+        f->outdated = f->departed.error != X4_OK;
+    }
+}
+
+void mta_items_note_move(struct mta *mta)
+{
+    if (mta->cluster->item_fetch)
+        mta->cluster->item_fetch->outdated = true;
+}
+
+/* ---- on the reading thread ------------------------------------------------------------------- */
+
+static size_t count_of(const struct rows *rows)
+{
+    return rows->list.len / sizeof(struct store_queued);
+}
+
+static bool keep_row(void *ctx, const struct store_queued *row)
+{
+    struct rows *rows = ctx;
+    struct store_queued copy;
+
+    rows->error = record_copy(&record_item, &rows->arena, &row->item, &copy.item);
+    if (!rows->error)
+        rows->error = record_copy(&record_object, &rows->arena, &row->object, &copy.object);
+    if (!rows->error) {
+        buf_append(&rows->list, &copy, sizeof(copy));
+        rows->error = rows->list.error;
+    }
+    rows->more = rows->most && (count_of(rows) == rows->most || rows->arena.used > PAGE_OCTETS);
+    return !rows->error && !rows->more;
+}
+
+static void end_scan(struct rows *rows, int result)
+{
+    if (result && result != X4_ENOTFOUND)
+        rows->error = result;
+}
+
+/* The directory's version comes last, so that it is at least that of any item. */
+static int read_items(struct store *reader, void *ctx)
+{
+    struct mta_item_fetch *f = ctx;
+
+    if (f->id_count)
+        end_scan(&f->of_ids, store_scan_ids(reader, f->ids, f->id_count, keep_row, &f->of_ids));
+    if (f->of_ids.error == X4_EAGAIN)
+        return X4_EAGAIN;
+    if (f->with_failed_opens)
+        f->of_page.error = mta_failed_opens_read(reader, f->dn, &f->failed_opens);
+    if (f->page.limit && !f->of_page.error)
+        end_scan(&f->of_page, store_scan_queue(reader, &f->page, keep_row, &f->of_page));
+    if (f->of_page.error == X4_EAGAIN)
+        return X4_EAGAIN;
+    return f->with_directory ? store_directory_version(reader, &f->directory) : X4_OK;
+}
+
+/* ---- using the rows -------------------------------------------------------------------------- */
+
+static int compare_ids(const void *a, const void *b)
+{
+    const int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+    return (x > y) - (x < y);
+}
+
+static bool has_departed(const struct mta_item_fetch *f, int64_t id)
+{
+    return f->departed.len &&
+           bsearch(&id, f->departed.p, f->departed.len / sizeof(id), sizeof(id), compare_ids);
+}
+
+/* By an earlier home. That may have had our own items, which are read after their completion. */
+static bool may_have_been_sent(const struct mta *mta, const struct mta_item *item)
+{
+    return item->arrival_ms <= item->queue->tenure.doubt_until_ms &&
+           (!mta_queue_is_loaded(item->queue) || store_epoch_of(item->id) == mta->cluster->epoch);
+}
+
+static int admit(const struct mta_item_fetch *f, struct mta_queue *q,
+                 const struct store_queued *row)
+{
+    struct mta *mta = f->mta;
+    struct mta_item *item;
+
+    if (mta_find_item(mta, row->item.id) || mta_table_find(&mta->cluster->unsettled, row->item.id))
+        return X4_OK;
+    if (has_departed(f, row->item.id) || (lacks_connector(q) && !f->with_directory)) {
+        mta_items_heard(mta, q, row->item.id); /* the next fetch settles it */
+        return X4_OK;
+    }
+    item = mta_item_load(mta, q, row);
+    if (!item)
+        return X4_ENOMEM;
+    if (!may_have_been_sent(mta, item))
+        item->in_doubt = false;
+    if (item->place == MTA_PLACE_WAITING)
+        mta_housekeeping_by(mta, item->next_ms);
+    return X4_OK;
+}
+
+static struct mta_queue *own_queue(const struct mta *mta, struct slice dn)
+{
+    char text[CONF_DN_MAX + 1];
+    struct mta_queue *q;
+
+    snprintf(text, sizeof(text), "%.*s", SLICE_ARG(dn));
+    q = mta_find_queue(mta, text);
+    return q && mta_is_home(q) && slice_eq(slice_str(q->dn), dn) ? q : NULL;
+}
+
+static void use_ids(const struct mta_item_fetch *f)
+{
+    const struct store_queued *rows = (const void *)f->of_ids.list.p;
+    int error = f->of_ids.error;
+
+    for (size_t i = 0; i < count_of(&f->of_ids) && !error; i++) {
+        struct mta_queue *q = own_queue(f->mta, rows[i].item.queue);
+
+        if (!q)
+            continue;
+        error = admit(f, q, &rows[i]);
+        mta_kick(q);
+    }
+    if (error) /* which finds out whose it is */
+        mta_items_read_again(f->mta);
+}
+
+static void end_reading(struct mta *mta, struct mta_queue *q)
+{
+    q->tenure.reading = false;
+    if (q->tenure.reads_again)
+        mta_items_read_queue(mta, q);
+    if (q->tenure.holding != MTA_LOADING)
+        return;
+    q->tenure.holding = MTA_OURS;
+    LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_ADOPTED, EV_STR("queue", q->dn),
+              EV_INT("count", q->count));
+    mta_tell_observer(mta);
+}
+
+/* Rows before an error count, so that a damaged one holds up only those behind it. */
+static void use_page(const struct mta_item_fetch *f)
+{
+    const struct store_queued *rows = (const void *)f->of_page.list.p;
+    const size_t count = count_of(&f->of_page);
+    struct mta *mta = f->mta;
+    struct mta_queue *q = f->queue;
+    const int64_t until = mta_now(mta) + PAGE_MS;
+    size_t used = 0;
+    int error = X4_OK;
+
+    if (f->failed_opens.len)
+        mta_failed_opens_inherit(mta, buf_view(&f->failed_opens));
+    while (used < count && (error = admit(f, q, &rows[used])) == X4_OK) {
+        q->tenure.read_to = store_place_of(&rows[used++]);
+        if (mta_now(mta) > until)
+            break;
+    }
+    if (used == count)
+        error = f->of_page.error;
+    if (error && !q->tenure.read_at)
+        LOG_EVENT(mta->log, mta_wall(mta), EVENT_QUEUE_UNREADABLE, EV_STR("queue", q->dn),
+                  EV_STR("detail", x4_strerror(error)));
+    q->tenure.read_at = error ? mta_now(mta) + AFTER_ERROR_MS : 0;
+    if (!error && used == count && !f->of_page.more)
+        end_reading(mta, q);
+    mta_kick(q);
+}
+
+static void rows_free(struct rows *rows)
+{
+    arena_free(&rows->arena);
+    buf_free(&rows->list);
+}
+
+/* After a failure of the whole fetch the MTA stalls, and the end of that is the next attempt. */
+static void fetched(void *ctx, int result)
+{
+    struct mta_item_fetch *f = ctx;
+    struct mta *mta = f->mta;
+
+    mta->cluster->item_fetch = NULL;
+    if (result || f->outdated || mta->hurried || mta->cluster->fenced) {
+        mta->stalled |= result != X4_OK;
+        mta->cluster->wants_directory |= f->with_directory;
+        for (size_t i = 0; i < f->id_count; i++)
+            want_id(mta, f->ids[i]);
+    } else {
+        if (f->departed.len)
+            qsort(f->departed.p, f->departed.len / sizeof(int64_t), sizeof(int64_t), compare_ids);
+        mta_note_directory(mta, f->directory);
+        if (f->queue)
+            use_page(f);
+        use_ids(f);
+    }
+    rows_free(&f->of_page);
+    rows_free(&f->of_ids);
+    buf_free(&f->failed_opens);
+    buf_free(&f->departed);
+    free(f);
+    read_soon(mta);
+}
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+static void rows_init(struct rows *rows)
+{
+    arena_init(&rows->arena, ROWS_OCTETS_MAX);
+    buf_init(&rows->list, ROWS_OCTETS_MAX);
+}
+
+/* What earlier homes have counted is read before the first item. */
+static void ask_for_page(struct mta_item_fetch *f, struct mta_queue *q)
+{
+    snprintf(f->dn, sizeof(f->dn), "%s", q->dn);
+    f->queue = q;
+    f->page = (struct store_page){slice_str(f->dn), q->tenure.read_to, f->mta->cluster->page};
+    f->of_page.most = f->page.limit;
+    f->with_failed_opens =
+        q->tenure.holding == MTA_LOADING && !q->tenure.read_to.id && *q->dn == '/';
+    f->with_directory |= lacks_connector(q);
+}
+
+static void ask_for_ids(struct mta_item_fetch *f, struct buf *heard)
+{
+    const size_t len = heard->len < sizeof(f->ids) ? heard->len : sizeof(f->ids);
+
+    memcpy(f->ids, heard->p, len);
+    f->id_count = len / sizeof(f->ids[0]);
+    heard->len -= len;
+    memmove(heard->p, heard->p + len, heard->len);
+}
+
+/* False: out of memory. */
+static bool fetch_items(struct mta *mta, struct mta_queue *q)
+{
+    struct mta_cluster *c = mta->cluster;
+    struct mta_item_fetch *f = calloc(1, sizeof(*f));
+
+    if (!f)
+        return false;
+    f->fetch = (struct store_fetch){STORE_FETCH_MAIL, read_items, fetched, f};
+    f->mta = mta;
+    f->with_directory = c->wants_directory;
+    rows_init(&f->of_page);
+    rows_init(&f->of_ids);
+    buf_init(&f->failed_opens, PAGE_OCTETS);
+    buf_init(&f->departed, DEPARTED_OCTETS_MAX);
+    if (q)
+        ask_for_page(f, q);
+    if (c->heard.len)
+        ask_for_ids(f, &c->heard);
+    c->wants_directory = c->wants_directory && c->heard.len;
+    c->item_fetch = f;
+    store_fetch(mta->store, &f->fetch);
+    return true;
+}
+
+/* Fewest items in memory first, so that a long queue does not hold up the others. */
+static bool is_read_before(const struct mta_queue *a, const struct mta_queue *b)
+{
+    return a->tenure.read_at != b->tenure.read_at ? a->tenure.read_at < b->tenure.read_at
+                                                  : a->count < b->count;
+}
+
+static struct mta_queue *next_to_read(const struct mta *mta)
+{
+    struct mta_queue *next = NULL;
+
+    for (struct mta_queue *q = NULL; (q = mta_next_queue(mta, q)) != NULL;) {
+        if (q->tenure.reading && (!next || is_read_before(q, next)))
+            next = q;
+    }
+    return next;
+}
+
+/* When the ids that were told are to be fetched; INT64_MAX: there are none. */
+static int64_t ids_due_at(const struct mta_cluster *c, int64_t now)
+{
+    if (!c->heard.len)
+        return INT64_MAX;
+    return c->heard.len >= IDS_AT_ONCE * sizeof(int64_t) ? now : c->gather_until;
+}
+
+/* Each fetch uses up GATHER_MS, of which a burst's worth can be saved. */
+static void count_fetch(struct mta_cluster *c, int64_t now)
+{
+    const int64_t earliest = now - BURST * GATHER_MS;
+
+    if (c->gather_until <= now)
+        c->gather_until = (c->gather_until > earliest ? c->gather_until : earliest) + GATHER_MS;
+}
+
+/* The end of a fetch or of a stall calls it again. */
+void mta_items_read(void *ctx)
+{
+    struct mta *mta = ctx;
+    struct mta_cluster *c = mta->cluster;
+    const int64_t now = mta_now(mta);
+    struct mta_queue *q;
+    int64_t page_at, due_at;
+
+    if (c->item_fetch || mta->stalled || mta->hurried || c->fenced)
+        return;
+    q = next_to_read(mta);
+    page_at = q ? q->tenure.read_at : INT64_MAX;
+    due_at = page_at < ids_due_at(c, now) ? page_at : ids_due_at(c, now);
+    if (due_at == INT64_MAX)
+        return;
+    if (due_at > now)
+        mta->io->ops->timer_set(c->reader, due_at - now);
+    else if (!fetch_items(mta, page_at <= now ? q : NULL))
+        mta->io->ops->timer_set(c->reader, STORE_LOOK_MS);
+    else if (page_at > now)
+        count_fetch(c, now);
+}
