@@ -5,25 +5,6 @@
 
 #include "base/error.h"
 
-int mta_work_read_object(struct mta_work *w)
-{
-    struct mta *mta = w->mta;
-    struct store_object object;
-    const int error =
-        mta_read_result(mta, store_get_object(mta->store, w->object_id, w->arena, &object));
-
-    w->object_exists = true;
-    if (error)
-        return error;
-    mta->batch_octets += object.envelope.len;
-    w->stored = object.envelope;
-    w->arrival_ms = object.arrival_ms;
-    w->content_len = object.content_len;
-    w->kind = object.kind;
-    w->source = arena_str(w->arena, object.source);
-    return w->source ? X4_OK : X4_ENOMEM;
-}
-
 /* Items of older versions have no seal, and an index must not lead out of the envelope. */
 static bool has_its_recipients(const struct mta_work *w)
 {

@@ -181,8 +181,6 @@ void mta_work_free(struct mta_work **work);
 /* Frees items that are in no queue. */
 void mta_item_free(struct mta_item *item);
 void mta_free_items(struct list *items);
-/* Reads the object of a new work from the store, without decoding it. */
-int mta_work_read_object(struct mta_work *work);
 /* Loads the object of an item that is at hand (at_hand.h), to process the item again. */
 int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out);
 

@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "connector/x400/internal.h"
 #include "mta/inbound.h"
 #include "mta/outbound.h"
 #include "mta/rows.h"
@@ -424,6 +425,79 @@ static void a_pause_follows_a_rename_on_all_nodes(void **state)
     trio_free(&t);
 }
 
+static bool is_paused(const struct site *s)
+{
+    return x400_is_paused(x400_find(s->x400, s->connector));
+}
+
+static void what_was_fetched_before_undoes_neither_a_pause_nor_its_end(void **state)
+{
+    struct trio *t = trio_of("", CALLS(VIRTUAL));
+    struct site *s = &t->node[1];
+    json_t *pause = json_object();
+    int durable = 0;
+    const struct mta_done done = {.fn = count_success, .ctx = &durable};
+
+    (void)state;
+    s->x400->node.pauses_stale = true;
+    x400_refresh_pauses(s->x400);
+    x400_pause(s->x400, s->connector, pause, done);
+    json_decref(pause);
+    store_dispatch(s->store);
+    assert_int_equal(durable, 1);
+    assert_true(is_paused(s));
+    trio_advance(t, 1000);
+    rename_connector(s); /* fetches the old note, to move it */
+    store_run_fetches(s->store);
+    x400_pause(s->x400, s->connector, NULL, done);
+    store_complete(s->store);
+    trio_advance(t, 1000);
+    assert_int_equal(durable, 2);
+    assert_false(is_paused(s));
+    trio_free(&t);
+}
+
+static struct x400_assoc *fetching_at(const struct site *s)
+{
+    LIST_EACH(it, &s->x400->associations)
+    {
+        if (LIST_ITEM(it, struct x400_assoc, link)->resuming.fetching)
+            return LIST_ITEM(it, struct x400_assoc, link);
+    }
+    return NULL;
+}
+
+static void a_peer_is_held_back_while_what_it_resumes_is_fetched(void **state)
+{
+    struct trio *t = trio_of("", CALLS("10.0.1.1"));
+    struct site *s = &t->node[0];
+    struct x400_assoc *a;
+    uint64_t received;
+
+    (void)state;
+    site_send(&t->paris, &book);
+    run_for_octets(t, 2500 * 1000);
+    x400_assoc_cut(LIST_ITEM(s->x400->associations.next, struct x400_assoc, link), "a test");
+    for (int ms = 0; (a = fetching_at(s)) == NULL;) {
+        if (!trio_step(t)) {
+            assert_true(++ms < 60 * 1000);
+            sim_set_time(t->net, sim_time(t->net) + 1);
+        }
+    }
+    received = a->line.received;
+    while (store_dispatch(t->paris.store) || sim_step(t->net))
+        ;
+    assert_int_equal(a->line.received, received);
+    x400_assoc_abort(a, RT_ABORT_TEMPORARY_PROBLEM, "a test"); /* it is gone before the answer */
+    while (sim_step(t->net))
+        ;
+    assert_true(list_empty(&s->x400->associations));
+    trio_advance(t, 60 * 1000);
+    assert_int_equal(site_events(s, EVENT_RECEPTION_RESUMED), 1);
+    assert_int_equal(site_messages(s), 1);
+    trio_free(&t);
+}
+
 static void a_reception_goes_round_the_living_nodes(void **state)
 {
     struct trio *t = trio_of("", CALLS(VIRTUAL) ", window-size: 4");
@@ -515,6 +589,8 @@ int main(void)
         cmocka_unit_test(a_wrong_clock_expires_nothing),
         cmocka_unit_test(a_pause_holds_on_all_nodes),
         cmocka_unit_test(a_pause_follows_a_rename_on_all_nodes),
+        cmocka_unit_test(what_was_fetched_before_undoes_neither_a_pause_nor_its_end),
+        cmocka_unit_test(a_peer_is_held_back_while_what_it_resumes_is_fetched),
         cmocka_unit_test(a_reception_goes_round_the_living_nodes),
         cmocka_unit_test(a_resumed_reception_outlasts_a_read_without_an_answer),
         cmocka_unit_test(a_resumption_that_never_arrived_is_tried_again),
