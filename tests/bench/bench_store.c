@@ -11,6 +11,7 @@
  * the disk: with one at a time and no grouping it could be at most 0.5, or 1 when lazy. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "server_cpu.h"
 #include "store/postgresql/postgresql.h"
 
 #include <fcntl.h>
@@ -63,32 +64,6 @@ static void die(const char *what, int rc)
 {
     fprintf(stderr, "bench_store: %s: %s\n", what, x4_strerror(rc));
     exit(1);
-}
-
-/* Of the processes that the database server has at present. */
-static double server_seconds(void)
-{
-    const char *server = getenv("X400_TEST_SERVER");
-    char path[128];
-    double seconds = 0;
-    FILE *children;
-    int pid;
-
-    if (!server)
-        return 0;
-    snprintf(path, sizeof(path), "/proc/%s/task/%s/children", server, server);
-    children = fopen(path, "r");
-    if (!children)
-        die(path, X4_EIO);
-    while (fscanf(children, "%d", &pid) == 1) {
-        struct timespec t;
-        clockid_t clock;
-
-        if (clock_getcpuclockid(pid, &clock) == 0 && clock_gettime(clock, &t) == 0)
-            seconds += (double)t.tv_sec + (double)t.tv_nsec / 1e9;
-    }
-    fclose(children);
-    return seconds;
 }
 
 static double cpu_seconds(const struct bench *b)
