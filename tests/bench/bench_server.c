@@ -9,9 +9,9 @@
  * through store.h. Long contents are also read once, because no node keeps them in memory. */
 #include "base/error.h"
 #include "base/limits.h"
+#include "server_cpu.h"
 #include "store/bulk.h"
 #include "store/postgresql/postgresql.h"
-#include "server_cpu.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -28,9 +28,9 @@ struct load {
 struct bench {
     PGconn *plain;
     struct store *store;
-    uint8_t *octets;    /* LONG, which cannot be compressed */
-    int64_t count;      /* of the plain messages so far */
-    int64_t *in_store;  /* ids of the last group's objects; each item has the next */
+    uint8_t *octets;   /* LONG, which cannot be compressed */
+    int64_t count;     /* of the plain messages so far */
+    int64_t *in_store; /* ids of the last group's objects; each item has the next */
 };
 
 static void die(const char *what, const char *why)
@@ -59,7 +59,8 @@ static const char plain_tables[] =
 static const char plain_group[] =
     "WITH n AS (SELECT generate_series($1::BIGINT, $1 + $2::BIGINT - 1) AS id),"
     " m AS (INSERT INTO mail SELECT id, $3::BYTEA FROM n),"
-    " d AS (INSERT INTO digests SELECT int8send(hashint8extended(id, 1)) || int8send(id), id FROM n),"
+    " d AS (INSERT INTO digests SELECT int8send(hashint8extended(id, 1)) || int8send(id), id FROM "
+    "n),"
     " t AS (INSERT INTO track SELECT 2 * id + i, int8send(id), '" DETAIL "'"
     "  FROM n, (VALUES (0), (1)) two (i)),"
     " g AS (DELETE FROM mail WHERE id >= $1 - $2 AND id < $1)"
@@ -205,7 +206,8 @@ static void await_keeper(struct bench *b)
         expect(b->plain, PQexec(b->plain, "SELECT pg_sleep(0.2)"));
 }
 
-/* Prints microseconds of the server's CPU and octets of its log for a message; returns the first. */
+/* Prints microseconds of the server's CPU and octets of its log for a message; returns the first.
+ */
 static double measure(struct bench *b, const struct load *load,
                       void (*commit)(struct bench *b, const struct load *load))
 {

@@ -25,7 +25,7 @@ static int apply(struct engine *engine, const struct op *op)
 {
     struct pg_bulk *b = bulk_of(engine);
 
-    if (!pg_add_reception(&b->group, engine->epoch, op))
+    if (!pg_add_reception(b->owner, &b->group, op))
         return pg_fail(&b->line, X4_EUNSUPP, NULL);
     return X4_OK;
 }
@@ -55,9 +55,10 @@ static int run(struct pg_bulk *b, const struct pg_statement *fence, int64_t *bea
 static int commit(struct engine *engine)
 {
     static const struct pg_statement fence = {
-        "ii", PG_FENCE("UPDATE meta SET value = value + 1 WHERE name = " PG_BULK_ROW " AND " SESSION
-                       " = $2 AND EXISTS (SELECT" LIVING ")",
-                       BEAT)};
+        "ii",
+        PG_FENCE("UPDATE meta SET value = value + 1 WHERE ctid = (SELECT ctid FROM meta" PG_NEWEST(
+                     "name", PG_BULK_ROW) ") AND " SESSION " = $2 AND " PG_IS_ALIVE("$1"),
+                 BEAT)};
     struct pg_bulk *b = bulk_of(engine);
     int64_t beat;
     int rc;

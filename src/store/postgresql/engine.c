@@ -207,9 +207,12 @@ static int open_for_reading(struct engine_pg *e, char *text)
 static int join(struct engine_pg *e, char *text)
 {
     struct pg_line *line = &e->writer.line;
-    const int rc = told(pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
+    int rc = told(pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
     char cause[ENGINE_TEXT / 2];
 
+    if (!rc)
+        rc = told(pg_repair_sequences(line, &e->writer.least_count), line, text);
+    e->writer.knows_server = !rc;
     if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.line) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))
         snprintf(text, ENGINE_TEXT, "commits wait for the database's standby: %s", cause);

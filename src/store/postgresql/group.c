@@ -9,7 +9,7 @@ enum { KEYS_MAX = 2, OCTETS_MAX = 4 * TXN_OCTETS_MAX };
 struct row {
     uint64_t place;
     size_t order;
-    union pg_value values[PG_VALUES_MAX];
+    size_t at; /* its first value */
 };
 
 /* ---- collecting ------------------------------------------------------------------------------ */
@@ -24,6 +24,8 @@ void pg_group_clear(struct pg_group *group)
 {
     buf_free(&group->rows);
     buf_init(&group->rows, OCTETS_MAX);
+    buf_free(&group->values);
+    buf_init(&group->values, OCTETS_MAX);
     next_round(group);
 }
 
@@ -47,7 +49,7 @@ static uint64_t key_of(char letter, const union pg_value *value)
 {
     const int kind = tolower(letter);
 
-    return pg_hash(kind, strchr("oid", kind) ? slice_make(&value->i, sizeof(value->i)) : value->b);
+    return pg_hash(kind, strchr("oids", kind) ? slice_make(&value->i, sizeof(value->i)) : value->b);
 }
 
 /* The key's mark, or a free one, which is of an earlier round. */
@@ -89,12 +91,26 @@ static uint64_t find_place(struct pg_group *group, enum pg_step_id step,
     return place;
 }
 
-void pg_group_add(struct pg_group *group, enum pg_step_id step, const union pg_value *values)
+static union pg_value *values_of(const struct pg_group *group)
 {
-    struct row row = {.place = find_place(group, step, values), .order = group->rows.len};
+    return (void *)group->values.p;
+}
 
-    memcpy(row.values, values, sizeof(row.values));
+size_t pg_group_add(struct pg_group *group, enum pg_step_id step, const union pg_value *values)
+{
+    const struct row row = {.place = find_place(group, step, values),
+                            .order = group->rows.len,
+                            .at = group->values.len / sizeof(*values)};
+
     buf_append(&group->rows, &row, sizeof(row));
+    buf_append(&group->values, values, strlen(pg_steps[step].statement.types) * sizeof(*values));
+    return row.at;
+}
+
+void pg_group_amend(struct pg_group *group, size_t at, const union pg_value *values, size_t count)
+{
+    if (!group->values.error)
+        memcpy(values_of(group) + at, values, count * sizeof(*values));
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -110,7 +126,7 @@ static int by_place(const void *left, const void *right)
 }
 
 static int send_arrays(struct pg_line *line, const struct pg_statement *statement,
-                       const struct row *rows, size_t count)
+                       const union pg_value *values, const struct row *rows, size_t count)
 {
     const size_t columns = strlen(statement->types);
     union pg_value arrays[PG_VALUES_MAX] = {{0}};
@@ -122,7 +138,7 @@ static int send_arrays(struct pg_line *line, const struct pg_statement *statemen
     for (size_t c = 0; c < columns; c++) {
         pg_array_begin(&all, statement->types[c], count);
         for (size_t r = 0; r < count; r++)
-            pg_array_add(&all, statement->types[c], rows[r].values[c]);
+            pg_array_add(&all, statement->types[c], values[rows[r].at + c]);
         ends[c + 1] = all.len;
     }
     for (size_t c = 0; c < columns; c++)
@@ -139,20 +155,23 @@ int pg_group_send(struct pg_group *group, struct pg_line *line)
 {
     struct row *rows = (void *)group->rows.p;
     const size_t count = group->rows.len / sizeof(*rows);
-    int rc = group->rows.error;
+    const union pg_value *values = values_of(group);
+    int rc = group->rows.error ? group->rows.error : group->values.error;
 
     if (count)
         qsort(rows, count, sizeof(*rows), by_place);
     for (size_t first = 0, end = 1; first < count && !rc; first = end++) {
-        const struct pg_statement *statement = &pg_steps[rows[first].place % STEP_COUNT].statement;
+        const struct pg_step *step = &pg_steps[rows[first].place % STEP_COUNT];
+        const struct pg_statement *statement = &step->statement;
+        const size_t most = step->rows_max ? step->rows_max : count;
 
         if (!isupper(statement->types[0])) {
-            pg_send(line, statement, rows[first].values);
+            pg_send(line, statement, &values[rows[first].at]);
             continue;
         }
-        while (end < count && rows[end].place == rows[first].place)
+        while (end < count && end - first < most && rows[end].place == rows[first].place)
             end++;
-        rc = send_arrays(line, statement, &rows[first], end - first);
+        rc = send_arrays(line, statement, values, &rows[first], end - first);
     }
     return rc;
 }

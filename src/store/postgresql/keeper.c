@@ -84,25 +84,25 @@ static void try_for_room(struct engine_pg *e)
 }
 
 /* A content that no object has cannot get one again. */
-static int remove_doomed(struct engine_pg *e, int64_t *more)
+static int remove_doomed(struct engine_pg *e, struct pg_lookback *lookback, int64_t *more)
 {
-    static const struct pg_statement remove = {
-        "i",
-        "WITH d AS (SELECT id, content FROM doomed ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED),"
+    /* clang-format off */
+    static const struct pg_statement remove = {"ii",
+        "WITH d AS (SELECT id, content FROM doomed WHERE id > " PG_LAST_TAKEN("x400.removed") " - $2"
+        "  ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED),"
         " c AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT ctid FROM chunks"
         "  WHERE content = (SELECT content FROM d) LIMIT $1)) AND NOT EXISTS"
         "  (SELECT FROM objects WHERE chunked = (SELECT content FROM d)) RETURNING 1),"
-        " s AS (DELETE FROM notes WHERE" PG_ARE_CHUNK_SUMS_OF(
-            "(SELECT content FROM d)") "),"
-                                       " done AS (DELETE FROM doomed"
-                                       "  WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM "
-                                       "c) < $1)"
-                                       " SELECT COUNT(*) FROM d"};
+        " s AS (DELETE FROM notes WHERE" PG_ARE_CHUNK_SUMS_OF("(SELECT content FROM d)") "),"
+        " done AS (DELETE FROM doomed WHERE id = (SELECT id FROM d) AND (SELECT COUNT(*) FROM c) < $1)"
+        " SELECT 1, " PG_SET_TAKEN("x400.removed", "id") " FROM d"};
+    /* clang-format on */
     const int64_t until = pg_now_ms() + ROUND_MS;
     int rc;
 
     do
-        rc = pg_run_int(&e->keeper.line, &remove, PG_VALUES({DOOMED_PORTION}), more);
+        rc = pg_run_int(&e->keeper.line, &remove,
+                        PG_VALUES({DOOMED_PORTION}, {pg_lookback(lookback, pg_now_ms())}), more);
     while (*more && pg_now_ms() < until);
     return rc;
 }
@@ -137,11 +137,16 @@ static int sweep_sums(struct engine_pg *e, struct sums_sweep *sweep)
 }
 
 /* Autovacuum comes once a minute, by when a queue has turned over many times. Rows of long values
- * count too. Truncating locks a table, so it is done only when space is short. */
-static int vacuum(struct engine_pg *e)
+ * count too. Truncating locks a table, so it is done only when space is short. While the oldest
+ * snapshot is the same as at the last run, another would read all dead rows and remove none. */
+static int vacuum(struct engine_pg *e, int64_t *last_horizon)
 {
     static const struct pg_statement due = {
-        "i", "SELECT string_agg(oid::regclass::TEXT, ', ') FROM pg_class"
+        "i", "SELECT string_agg(oid::regclass::TEXT, ', '), (SELECT xid::TEXT::BIGINT FROM"
+             "  (SELECT backend_xmin FROM pg_stat_activity"
+             "   WHERE COALESCE(datname = current_database(), TRUE)"
+             "   UNION ALL SELECT xmin FROM pg_replication_slots) held (xid)"
+             "  WHERE xid IS NOT NULL ORDER BY age(xid) DESC LIMIT 1) FROM pg_class"
              " WHERE relnamespace = " PG_NAMESPACE " AND relkind = 'r'"
              " AND pg_stat_get_dead_tuples(oid) + pg_stat_get_dead_tuples(reltoastrelid) > $1"
              " + (pg_stat_get_live_tuples(oid) + pg_stat_get_live_tuples(reltoastrelid)) / 10"};
@@ -150,14 +155,17 @@ static int vacuum(struct engine_pg *e)
     const bool tight = is_tight(e) || pg_condition(&e->base, DATABASE_FULL, NULL, 0);
     PGresult *rows;
     int rc = pg_run(line, &due, PG_VALUES({tight ? DEAD_ROWS_TIGHT : DEAD_ROWS}), &rows);
-    const struct slice tables = pg_octets(&(struct pg_row){.rows = rows});
+    struct pg_row row = {.rows = rows};
+    const struct slice tables = pg_octets(&row);
+    const int64_t horizon = pg_int(&row);
     char sql[1024];
 
-    if (tables.len) {
+    if (tables.len && horizon != *last_horizon) {
         snprintf(sql, sizeof(sql), "VACUUM (SKIP_LOCKED, TRUNCATE %d) %.*s", tight,
                  SLICE_ARG(tables));
         pg_send_once(line, sql);
         rc = pg_commit(line, NULL);
+        *last_horizon = rc ? 0 : horizon;
     }
     PQclear(rows);
     return rc;
@@ -178,14 +186,25 @@ static int open_line(struct engine_pg *e)
     return pg_commit(line, NULL);
 }
 
-static int keep_up(struct engine_pg *e, struct sums_sweep *sweep, int64_t *more)
+/* What a round leaves for the next. */
+struct progress {
+    struct pg_lookback doomed;
+    struct sums_sweep sweep;
+    int64_t vacuum_horizon;
+};
+
+static int keep_up(struct engine_pg *e, struct progress *progress, int64_t *more)
 {
-    int rc = remove_doomed(e, more);
+    int rc = remove_doomed(e, &progress->doomed, more);
 
     if (!rc)
-        rc = sweep_sums(e, sweep);
+        rc = pg_repair_sequences(&e->keeper.line, NULL);
     if (!rc)
-        rc = vacuum(e);
+        rc = sweep_sums(e, &progress->sweep);
+    if (!rc)
+        rc = vacuum(e, &progress->vacuum_horizon);
+    if (!rc)
+        rc = pg_widen_key_of_nodes(&e->keeper.line);
     return rc ? rc : pg_upgrade(&e->keeper.line, &pg_schema);
 }
 
@@ -201,7 +220,7 @@ static bool has_told_cause(struct engine_pg *e)
 void *pg_keep(void *engine)
 {
     struct engine_pg *e = engine;
-    struct sums_sweep sweep = {.after = 0};
+    struct progress progress = {.vacuum_horizon = 0};
     int64_t measure_ms = 0;
     int64_t more = false;
     unsigned failures = 0;
@@ -221,7 +240,7 @@ void *pg_keep(void *engine)
         if (!tight)
             e->reusable = 0;
         if (!rc && ours)
-            rc = keep_up(e, &sweep, &more);
+            rc = keep_up(e, &progress, &more);
         failures = rc && !has_told_cause(e) ? failures + 1 : 0;
         if (!rc || failures == FAILURES_TOLD)
             pg_set_condition(e, DATABASE_UNKEPT, rc ? e->keeper.line.text : NULL);

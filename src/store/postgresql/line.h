@@ -11,7 +11,7 @@
 #include <stdatomic.h>
 
 enum {
-    PG_VALUES_MAX = 10,
+    PG_VALUES_MAX = 20,
     PG_PREPARED_MAX = 96,
     PG_PATIENCE_MS = 10 * 1000,
     PG_POLL_MS = 100,

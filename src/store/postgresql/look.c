@@ -6,15 +6,26 @@
 enum kind { NODE, QUEUE, CALL, WHOLE };
 enum { TEXTS = 3 };
 
-const struct pg_statement pg_look = {
-    "i", "(SELECT 0, name, json, addresses, epoch, session, beat, dead, speaks, directory, flags"
-         "  FROM nodes ORDER BY epoch)"
-         " UNION ALL (SELECT 1, dn, json, '', id, home, moves, activation, open_retry, length, 0"
-         "  FROM queues ORDER BY dn)"
-         " UNION ALL (SELECT 2, queue, '', '', id, 0, 0, 0, 0, 0, 0 FROM calls ORDER BY id)"
-         " UNION ALL SELECT 3, '', '', '', value,"
-         "  (EXTRACT(EPOCH FROM clock_timestamp()) * 1000)::BIGINT, (SELECT MAX(seq) FROM events),"
-         "  (SELECT COUNT(*)" PG_OUR_ORDERS "), 0, 0, 0 FROM meta WHERE name = 'directory'"};
+/* clang-format off */
+
+/* It hops from key to key, the last first, and so meets no dead versions (see versions.h). */
+#define NEWEST_QUEUE(condition) " FROM queues WHERE " condition " ORDER BY dn DESC LIMIT 1"
+
+const struct pg_statement pg_look = {"i",
+    "WITH RECURSIVE n AS ((SELECT *" PG_NEWEST_NODE("TRUE") ")"
+    "  UNION ALL SELECT next.* FROM n, LATERAL (SELECT *" PG_NEWEST_NODE("epoch < n.epoch") ") next),"
+    " q AS ((SELECT *" NEWEST_QUEUE("TRUE") ")"
+    "  UNION ALL SELECT next.* FROM q, LATERAL (SELECT *" NEWEST_QUEUE("dn < q.dn") ") next)"
+    " (SELECT 0, name, json, addresses, epoch, " PG_SESSION ", beat, dead, speaks, directory, flags"
+    "  FROM n ORDER BY epoch)"
+    " UNION ALL (SELECT 1, dn, json, '', id, home, moves, activation, open_retry, length, 0"
+    "  FROM q ORDER BY dn)"
+    " UNION ALL (SELECT 2, queue, '', '', id, 0, 0, 0, 0, 0, 0 FROM calls ORDER BY id)"
+    " UNION ALL SELECT 3, '', '', '', value,"
+    "  (EXTRACT(EPOCH FROM clock_timestamp()) * 1000)::BIGINT, (SELECT MAX(seq) FROM events),"
+    "  (SELECT COUNT(*)" PG_OUR_ORDERS "), 0, 0, 0 FROM meta WHERE name = 'directory'"};
+
+/* clang-format on */
 
 static struct store_node node_of(struct pg_row *row, const struct slice *texts)
 {

@@ -49,12 +49,22 @@ struct pg_writer {
     bool takes_turns;  /* all that time, only commits of other nodes had locks */
     union pg_value expire[PG_VALUES_MAX];
     bool expiring;
+    struct pg_lookback unnumbered;
+    int64_t highest_item; /* of this epoch, that any operation has named */
+    int64_t least_count;  /* for the counters of deliveries */
+    bool knows_server;    /* it has been checked since the connection was made */
     /* of the group under way */
     struct pg_group group;
     struct buf news;
     int64_t counter; /* of its latest delivery */
     int64_t made;    /* its latest new object, which needs no lock */
     bool has_events, takes_node, expires;
+    struct { /* of the transaction under way */
+        bool begun;
+        bool only_deletes_item; /* and changes no other item, delivery or object */
+        bool has_bare_object;   /* "made" is its own, and has got no item yet */
+        size_t object_at;       /* the values of that one's row */
+    } txn;
 };
 
 struct pg_bulk {
@@ -71,8 +81,8 @@ struct pg_window {
     int64_t used_ms;
     uint64_t offset;
     uint64_t content_len;
-    PGresult *rows; /* holds the octets; NULL: it is free */
-    struct slice octets;
+    PGresult *rows; /* a row for each chunk; NULL: it is free */
+    size_t len;     /* of those that are sound */
 };
 
 struct pg_reader {
@@ -139,7 +149,8 @@ struct engine_pg {
     } oldest_snapshot;        /* the watcher's */
     _Atomic int64_t identity; /* of exchange.server */
     atomic_bool stop, stop_reading;
-    atomic_bool upkeep; /* is this node's */
+    _Atomic uint32_t contents_drawn; /* by both writers */
+    atomic_bool upkeep;              /* is this node's */
     atomic_bool wants_look;
     _Atomic int64_t size, reusable; /* octets of our files, and free ones in them */
 };
@@ -185,12 +196,19 @@ int pg_settle_line(struct engine *engine, bool *committed);
 int pg_expire_more(struct engine *engine, bool *more);
 void pg_leave(struct engine_pg *e);
 /* For both lines that write. False: it concerns neither a chunk nor a partial. */
-bool pg_add_reception(struct pg_group *group, int64_t epoch, const struct op *op);
+bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op);
 int pg_fail(struct pg_line *line, int error, const char *text); /* text may be NULL */
 int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out);
 int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error);
 int pg_forgotten(struct engine_pg *e, struct pg_line *line);
+
+/* ---- sequences.c ---- */
+/* Raises each sequence that is behind its table. least_count may be NULL; else it gets the highest
+ * value that a counter of deliveries is known to have had. */
+int pg_repair_sequences(struct pg_line *line, int64_t *least_count);
+/* Was the connection's last X4_EEXIST due to a sequence, and not to what the transaction says? */
+bool pg_drew_used_number(const struct pg_line *line);
 
 /* ---- blame.c, bulk.c ---- */
 void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to);

@@ -25,7 +25,7 @@ void pg_close_windows(struct pg_reader *reader, int64_t before_ms)
 
 static bool shows(const struct pg_window *w, int64_t object_id, uint64_t at)
 {
-    return w->object_id == object_id && at >= w->offset && at - w->offset < w->octets.len;
+    return w->object_id == object_id && at >= w->offset && at - w->offset < w->len;
 }
 
 /* The one that has that octet, or else the one that was unused for longest. */
@@ -42,35 +42,44 @@ static struct pg_window *choose_window(struct pg_reader *reader, int64_t object_
     return oldest;
 }
 
-/* Those of the chunks that come before the first one that does not fit its sum. */
-static struct slice good_part(struct summer *summer, struct slice chunks, struct slice sums)
-{
-    size_t good = 0;
+enum { SEQ_COLUMN = 2 };
 
-    while (good < chunks.len &&
-           sum_fits(summer, slice_sub(chunks, good, LIMIT_CHUNK), sum_at(sums, good / LIMIT_CHUNK)))
-        good += LIMIT_CHUNK;
-    return slice_sub(chunks, 0, good);
+static struct slice chunk_of(const struct pg_window *w, size_t nth)
+{
+    return pg_octets(&(struct pg_row){w->rows, (int)nth, SEQ_COLUMN + 1});
 }
 
-/* Who reads a little of the front often wants no more. A gap between chunks or a wrong length is
- * damage that shows without sums too, and yields nothing. */
+/* The length of the chunks that come before the first one that is damaged. A gap or a wrong length
+ * shows without sums too. */
+static size_t sound_part(struct summer *summer, const struct pg_window *w, struct slice sums)
+{
+    size_t len = 0;
+
+    for (int i = 0; i < PQntuples(w->rows) && w->offset + len < w->content_len; i++) {
+        const int64_t seq = pg_int(&(struct pg_row){w->rows, i, SEQ_COLUMN});
+        const uint64_t at = w->offset + len, left = w->content_len - at;
+        const struct slice chunk = chunk_of(w, (size_t)i);
+
+        if ((uint64_t)seq != at / LIMIT_CHUNK ||
+            chunk.len != (left < LIMIT_CHUNK ? left : LIMIT_CHUNK) ||
+            !sum_fits(summer, chunk, sum_at(sums, (uint64_t)i)))
+            break;
+        len += chunk.len;
+    }
+    return len;
+}
+
+/* Who reads a little of the front often wants no more. A short content counts as chunk 0. */
 static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, uint64_t at,
                  size_t len)
 {
-    static const struct pg_statement get = {
-        "iiii",
-        "SELECT content_len," PG_SUMS(
-            "$1", "9 + 8 * $2::INTEGER",
-            "8 * $3::INTEGER") ","
-                               " CASE WHEN length(o.content) = content_len THEN o.content ELSE"
-                               " (SELECT string_agg(data, '' ORDER BY seq)"
-                               " FROM chunks c WHERE c.content = chunked AND seq >= $2 AND seq < "
-                               "$2 + $3"
-                               " HAVING COUNT(*) = MAX(seq) - $2 + 1"
-                               " AND bool_and(length(data) = LEAST($4, content_len - seq * $4))) "
-                               "END"
-                               " FROM objects o WHERE id = $1"};
+    /* clang-format off */
+    static const struct pg_statement get = {"iii",
+        "SELECT content_len, sums, COALESCE(seq, 0), COALESCE(data, content)"
+        " FROM (SELECT content_len, content, chunked," PG_SUMS("$1", "9 + 8 * $2::INTEGER", "8 * $3::INTEGER")
+        "  AS sums FROM objects WHERE id = $1 OFFSET 0) o LEFT JOIN LATERAL (SELECT seq, data FROM chunks c"
+        "  WHERE c.content = chunked AND seq >= $2 AND seq < $2 + $3 ORDER BY seq OFFSET 0) k ON TRUE"};
+    /* clang-format on */
     const int64_t first = at / LIMIT_CHUNK < CHUNKS_MAX ? (int64_t)(at / LIMIT_CHUNK) : CHUNKS_MAX;
     const int count = first || len > LIMIT_CHUNK ? WINDOW_CHUNKS : 1;
     struct pg_row row = {.row = 0};
@@ -78,7 +87,7 @@ static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, 
     int rc;
 
     close_window(w);
-    rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {count}, {LIMIT_CHUNK}), &w->rows);
+    rc = pg_read(engine, &get, PG_VALUES({object_id}, {first}, {count}), &w->rows);
     if (rc || PQntuples(w->rows) == 0)
         return rc ? rc : X4_ENOTFOUND;
     row.rows = w->rows;
@@ -86,7 +95,7 @@ static int fetch(struct engine *engine, struct pg_window *w, int64_t object_id, 
     w->offset = at - at % LIMIT_CHUNK;
     w->content_len = (uint64_t)pg_int(&row);
     sums = pg_octets(&row);
-    w->octets = good_part(pg_of(engine)->reader.summer, pg_octets(&row), sums);
+    w->len = sound_part(pg_of(engine)->reader.summer, w, sums);
     return X4_OK;
 }
 
@@ -114,9 +123,9 @@ int pg_read_content(struct engine *engine, int64_t object_id, struct content_spa
 
         if (rc || at >= w->content_len || span->len == 0)
             return rc;
-        len = give(span, w->octets, at - w->offset);
-        if (len == 0)
+        if (!shows(w, object_id, at))
             return X4_EDAMAGED;
+        len = give(span, chunk_of(w, (at - w->offset) / LIMIT_CHUNK), at % LIMIT_CHUNK);
         w->used_ms = pg_now_ms();
         done = span->got == span->len || at + len == w->content_len;
         if (!shows(w, object_id, at + len))

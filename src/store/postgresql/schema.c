@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "store/postgresql/schema.h"
 
+#include "store/postgresql/copied.h"
+
 #include <stdio.h>
 
 #define INT    " BIGINT NOT NULL"
@@ -63,9 +65,9 @@ static const char *const version_1[] = {
     "CREATE TABLE notes (topic" OCTETS ", name" OCTETS ", until_ms" INT ", json" OCTETS
     ", PRIMARY KEY (topic, name))",
     "CREATE INDEX notes_by_time ON notes (until_ms)",
-    "CREATE TABLE nodes (epoch" KEY ", session" ZERO ", beat" ZERO ", dead" ZERO ", speaks" INT
+    "CREATE TABLE nodes (epoch" INT ", session" ZERO ", beat" ZERO ", dead" ZERO ", speaks" INT
     ", directory" ZERO ", flags" ZERO ", name" OCTETS ", addresses" EMPTY ", json" EMPTY
-    ") WITH (fillfactor = 20)",
+    ", PRIMARY KEY (epoch, session)) WITH (fillfactor = 20)",
     "CREATE TABLE queues (dn BYTEA PRIMARY KEY, id" INT ", home" ZERO ", moves" ZERO
     ", activation" ZERO ", open_retry" ZERO ", length" ZERO ", json" EMPTY
     ") WITH (fillfactor = 50)",
@@ -83,67 +85,130 @@ const struct pg_schema pg_schema = {1, (const char *const *const[]){version_1}};
 #define ALL_KNOW_NEXT                                                                              \
     "(" VERSION " = $1 AND NOT EXISTS (SELECT FROM nodes WHERE dead = 0 AND speaks <= $1))"
 
-static void list_tables(const char *const *step, struct buf *names)
+/* Appends the names that follow these words at the beginning of a statement. */
+static void list_created(const struct pg_schema *schema, int64_t version, const char *words,
+                         struct buf *names)
 {
-    static const char create[] = "CREATE TABLE ";
+    for (int i = 0; i < version; i++) {
+        for (const char *const *sql = schema->steps[i]; *sql; sql++) {
+            const char *name = *sql + strlen(words);
 
-    for (; *step; step++) {
-        if (strncmp(*step, create, strlen(create)) == 0) {
-            const char *name = *step + strlen(create);
-
-            buf_printf(names, "%s%.*s", names->len ? " " : "", (int)strcspn(name, " "), name);
+            if (strncmp(*sql, words, strlen(words)) == 0)
+                buf_printf(names, "%s%.*s", names->len ? " " : "", (int)strcspn(name, " ("), name);
         }
     }
 }
 
-/* A restore may have broken off, or have been made by another user. */
-static int check_tables(struct pg_line *line, const struct pg_schema *schema, int64_t version)
+/* A restore may have broken off, or have been made by another user. It makes keys and indexes last,
+ * and without a key a duplicate would not be noticed. */
+static int check_parts(struct pg_line *line, const struct pg_schema *schema, int64_t version)
 {
-    static const struct pg_statement find = {
-        "b", "SELECT name || CASE WHEN found IS NULL THEN ' is missing'"
-             "  ELSE ' denies ' || use || ' to ' || current_user END"
-             " FROM string_to_table(encode($1, 'escape'), ' ') name, to_regclass(name) found,"
-             "  unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) use"
-             " WHERE has_table_privilege(found, use) IS NOT TRUE LIMIT 1"};
-    enum { NAMES_MAX = 4096 };
+    /* clang-format off */
+#define NAMES(list) "string_to_table(encode(" list ", 'escape'), ' ') name"
+    static const struct pg_statement find = {"bbb",
+        "SELECT 'table', name || CASE WHEN found IS NULL THEN ' is missing'"
+        "  ELSE ' denies ' || use || ' to ' || current_user END"
+        " FROM " NAMES("$1") ", to_regclass(name) found, unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) use"
+        " WHERE has_table_privilege(found, use) IS NOT TRUE"
+        " UNION ALL SELECT 'table', name || ' has no primary key' FROM " NAMES("$1") " WHERE NOT EXISTS"
+        "  (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisprimary AND indisvalid OFFSET 0)"
+        " UNION ALL SELECT 'table', name || ' has no identity column'"
+        "  FROM unnest(ARRAY['loose', 'doomed', 'track', 'events_new']) name WHERE NOT EXISTS"
+        "  (SELECT FROM pg_attribute WHERE attrelid = to_regclass(name) AND attidentity <> '' OFFSET 0)"
+        " UNION ALL SELECT 'index', name || ' is missing or invalid' FROM " NAMES("$2") " WHERE NOT EXISTS"
+        "  (SELECT FROM pg_index WHERE indexrelid = to_regclass(name) AND indisvalid OFFSET 0)"
+        " UNION ALL SELECT 'function', name || ' is missing, or denied to ' || current_user FROM " NAMES("$3")
+        "  WHERE has_function_privilege(to_regproc(name), 'EXECUTE') IS NOT TRUE LIMIT 1"};
+    /* clang-format on */
+    static const char *const kinds[] = {"CREATE TABLE ", "CREATE INDEX ", "CREATE FUNCTION "};
+    enum { KINDS = sizeof(kinds) / sizeof(kinds[0]), NAMES_MAX = 4096 };
+    union pg_value lists[PG_VALUES_MAX] = {{0}};
+    struct buf names[KINDS];
     PGresult *rows = NULL;
-    struct buf names;
-    int rc;
+    int rc = X4_OK;
 
-    buf_init(&names, NAMES_MAX);
-    for (int i = 0; i < version; i++)
-        list_tables(schema->steps[i], &names);
-    rc = names.error ? names.error : pg_run(line, &find, PG_VALUES({.b = buf_view(&names)}), &rows);
+    for (int i = 0; i < KINDS; i++) {
+        buf_init(&names[i], NAMES_MAX);
+        list_created(schema, version, kinds[i], &names[i]);
+        lists[i].b = buf_view(&names[i]);
+        rc = rc ? rc : names[i].error;
+    }
+    if (!rc)
+        rc = pg_run(line, &find, lists, &rows);
     if (PQntuples(rows)) {
-        snprintf(line->text, sizeof(line->text), "table %s.%s", line->schema,
-                 PQgetvalue(rows, 0, 0));
+        snprintf(line->text, sizeof(line->text), "%s %s.%s", PQgetvalue(rows, 0, 0), line->schema,
+                 PQgetvalue(rows, 0, 1));
         rc = X4_EUNSUPP;
     }
     PQclear(rows);
-    buf_free(&names);
+    for (int i = 0; i < KINDS; i++)
+        buf_free(&names[i]);
     return rc;
+}
+
+/* As pg_check_schema(), once meta is known to exist. */
+static int check_tables(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
+{
+    static const struct pg_statement get = {
+        "", "SELECT " VERSION ", " PG_IS_COPIED ", (SELECT COUNT(*) FROM meta"
+            " WHERE name IN ('schema', 'epoch', 'directory')) = 3"};
+    PGresult *rows;
+    int rc = pg_run(line, &get, NULL, &rows);
+    struct pg_row row = {.rows = rows};
+    bool is_copied, has_rows;
+
+    *version = pg_int(&row);
+    is_copied = pg_int(&row);
+    has_rows = pg_int(&row);
+    PQclear(rows);
+    if (rc)
+        return rc;
+    if (!has_rows) {
+        snprintf(line->text, sizeof(line->text), "the copy is incomplete: table %s.meta lacks rows",
+                 line->schema);
+        return X4_EUNSUPP;
+    }
+    if (*version <= 0 || *version > schema->version) {
+        snprintf(line->text, sizeof(line->text),
+                 "the database has schema %lld, this program knows %d", (long long)*version,
+                 schema->version);
+        return X4_EUNSUPP;
+    }
+    rc = check_parts(line, schema, *version);
+    return rc || !is_copied ? rc : pg_check_copy(line);
 }
 
 int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version)
 {
-    static const struct pg_statement exists = {"", "SELECT to_regclass(" PG_SCHEMA_NAME
-                                                   " || '.meta') IS NOT NULL"};
-    static const struct pg_statement get = {"", VERSION};
-    int rc = pg_run_int(line, &exists, NULL, version);
+    enum { NOTHING, ONLY_OTHERS, META };
+    static const struct pg_statement exists = {
+        "", "SELECT CASE WHEN to_regclass(" PG_SCHEMA_NAME " || '.meta') IS NOT NULL THEN 2"
+            " WHEN to_regclass(" PG_SCHEMA_NAME " || '.events_new') IS NOT NULL THEN 1 ELSE 0 END"};
+    int64_t found;
+    const int rc = pg_run_int(line, &exists, NULL, &found);
 
-    if (!rc && !*version) {
-        snprintf(line->text, sizeof(line->text), "no MTA has used this database yet");
-        return X4_ENOTFOUND;
-    }
-    if (!rc)
-        rc = pg_run_int(line, &get, NULL, version);
+    *version = 0;
+    if (rc || found == META)
+        return rc ? rc : check_tables(line, schema, version);
+    if (found == ONLY_OTHERS)
+        return check_parts(line, schema, 1);
+    snprintf(line->text, sizeof(line->text), "no MTA has used this database yet");
+    return X4_ENOTFOUND;
+}
+
+int pg_adopt_copy(struct pg_line *line, const struct pg_schema *schema)
+{
+    static const struct pg_statement ask = {"", "SELECT " PG_IS_COPIED};
+    int64_t is_copied, version;
+    int rc = pg_run_int(line, &ask, NULL, &is_copied);
+
+    if (rc || !is_copied)
+        return rc;
+    rc = pg_check_schema(line, schema, &version);
     if (rc)
         return rc;
-    if (*version > 0 && *version <= schema->version)
-        return check_tables(line, schema, *version);
-    snprintf(line->text, sizeof(line->text), "the database has schema %lld, this program knows %d",
-             (long long)*version, schema->version);
-    return X4_EUNSUPP;
+    pg_send_once(line, PG_MARK_ORIGINAL);
+    return pg_commit(line, NULL);
 }
 
 /* Nobody joins while the schema changes. */
@@ -191,16 +256,25 @@ int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema)
     return create(line, schema, false);
 }
 
-/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids. */
+/* clang-format off */
+#define AFTER_IDS(table, id)                                                                       \
+    "(SELECT (MAX(" id ") >> 32) + 1 FROM " table " WHERE " id " < 2000000000::BIGINT << 32)"
+/* clang-format on */
+
+/* An epoch is at least the seconds since 2020, so that a restored database does not reuse ids; and
+ * above those in use, whatever clock and counter say. */
 int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch)
 {
-    static const struct pg_statement join = {
-        "bi", "WITH e AS (UPDATE meta SET value = GREATEST(value + 1,"
-              "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000)"
-              " WHERE name = 'epoch' RETURNING value)"
-              " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING "
-              "epoch," PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema",
-                                 VERSION)};
+    /* clang-format off */
+    static const struct pg_statement join = {"bi",
+        "WITH e AS (UPDATE meta SET value = GREATEST(value + 1,"
+        "  (EXTRACT(EPOCH FROM now())::BIGINT - 1577836800) % 2000000000,"
+        "  (SELECT MAX(epoch) + 1 FROM nodes), " AFTER_IDS("objects", "id") "," AFTER_IDS("items", "id") ","
+        AFTER_IDS("partials", "object_id") "," AFTER_IDS("chunks", "content") ")"
+        "  WHERE name = 'epoch' RETURNING value), m AS (" PG_MARK_ORIGINAL ")"
+        " INSERT INTO nodes (epoch, name, speaks) SELECT value, $1, $2 FROM e RETURNING epoch,"
+        PG_UNLESS(VERSION " > $2", PG_EUNSUPP, "the database has just got schema", VERSION)};
+    /* clang-format on */
     int64_t version;
     int rc = pg_check_schema(line, schema, &version);
 
@@ -250,4 +324,24 @@ int pg_upgrade(struct pg_line *line, const struct pg_schema *schema)
             break;
     }
     return rc == X4_ESTALE ? X4_OK : rc;
+}
+
+/* All versions can use either key, so this is no step, and closes no way back. It hardly waits for
+ * its lock, because the writers would queue behind it. */
+int pg_widen_key_of_nodes(struct pg_line *line)
+{
+    static const struct pg_statement ask = {
+        "", "SELECT EXISTS (SELECT FROM pg_index, pg_class WHERE indrelid = 'nodes'::regclass"
+            " AND indexrelid = to_regclass('nodes_pkey') AND indnkeyatts = 1"
+            " AND pg_class.oid = indrelid AND pg_has_role(relowner, 'USAGE'))"};
+    int64_t is_narrow;
+    int rc = pg_run_int(line, &ask, NULL, &is_narrow);
+
+    if (rc || !is_narrow)
+        return rc;
+    pg_send_once(line, "SELECT set_config('lock_timeout', '20ms', TRUE)");
+    pg_send_once(line,
+                 "ALTER TABLE nodes DROP CONSTRAINT nodes_pkey, ADD PRIMARY KEY (epoch, session)");
+    rc = pg_commit(line, NULL);
+    return rc == X4_ETIMEOUT ? X4_OK : rc;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "store/postgresql/line.h"
+#include "store/postgresql/versions.h"
 
 /* An expression that is true, or else fails the transaction with one of the errors below. Results
  * come only after the commit, so a statement has to prove itself. */
@@ -55,9 +56,14 @@ extern const struct pg_schema pg_schema;
 
 /* X4_ENOTFOUND: there are no tables. X4_EUNSUPP: they are of a later version, or incomplete. */
 int pg_check_schema(struct pg_line *line, const struct pg_schema *schema, int64_t *version);
+/* Checks tables that have been copied (copied.h), and marks them as the original if they are whole.
+ */
+int pg_adopt_copy(struct pg_line *line, const struct pg_schema *schema);
 /* Makes the tables if there are none, and adds a row for this start of the node. */
 int pg_join(struct pg_line *line, const struct pg_schema *schema, const char *name, int64_t *epoch);
 /* Finds out whether the tables could be made, and leaves none. */
 int pg_rehearse_tables(struct pg_line *line, const struct pg_schema *schema);
 /* Takes the next step, if there is one and all living nodes know it. */
 int pg_upgrade(struct pg_line *line, const struct pg_schema *schema);
+/* Gives tables that version 0.2.0 has made the key that versions.h describes, if it can. */
+int pg_widen_key_of_nodes(struct pg_line *line);

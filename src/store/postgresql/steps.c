@@ -4,7 +4,12 @@
 #include "store/postgresql/schema.h"
 #include "store/postgresql/sums.h"
 
-/* OFFSET 0 keeps a subquery from becoming a join, which might read a whole table. */
+/* OFFSET 0 keeps a subquery from becoming a join, which might read a whole table. The frequent
+ * steps call unnest() in the list of columns, because in FROM it first copies each array into a
+ * table. */
+
+/* The server copies an array several times, which gets dear once it outgrows the caches. */
+enum { CHUNKS_AT_ONCE = 4 };
 
 /* clang-format off */
 
@@ -30,37 +35,66 @@
 #define AS_SEEN(update, what, id)                                                                  \
     "WITH hit AS (" update " RETURNING 1) SELECT"                                                  \
     PG_UNLESS("COUNT(*) = 0", PG_ESTALE, "changed meanwhile: " what, id) "FROM hit"
+/* Each portion of an expiry ($5: it is not the first) goes on at the key where the one before ended. */
+#define EXPIRED_TO(n)                                                                              \
+    "(SELECT COALESCE((CASE WHEN $5 > 0 THEN current_setting('x400.expired') END::BIGINT[])[" n "],"\
+    " -9223372036854775807))"
+#define LAST_KEY(gone) "(SELECT COALESCE(MAX(key), 9223372036854775807) FROM " gone ")"
 /* The newest stays, so that the numbers continue after it. */
-#define EXPIRE_OLDEST(table, key, before)                                                          \
+#define EXPIRE_OLDEST(n, table, key, before)                                                       \
     "(DELETE FROM " table " WHERE time_ms < " before " AND " key " = ANY (ARRAY(SELECT " key       \
-    " FROM " table " WHERE " key " < (SELECT MAX(" key ") FROM " table ") ORDER BY 1 LIMIT $4))"   \
-    " RETURNING 1)"
-#define EXPIRE_DUE(table)                                                                          \
+    " FROM " table " WHERE " key " >= " EXPIRED_TO(n) " AND " key " < (SELECT MAX(" key ") FROM " table ")" \
+    " ORDER BY 1 LIMIT $4)) RETURNING " key " AS key)"
+#define EXPIRE_DUE(n, table)                                                                       \
     "(DELETE FROM " table " WHERE ctid = ANY (ARRAY(SELECT ctid FROM " table                       \
-    " WHERE until_ms < $3 ORDER BY until_ms LIMIT $4 FOR UPDATE SKIP LOCKED)) RETURNING 1)"
+    " WHERE until_ms >= " EXPIRED_TO(n) " AND until_ms < $3 ORDER BY until_ms LIMIT $4"            \
+    " FOR UPDATE SKIP LOCKED)) RETURNING until_ms AS key)"
+/* Columns of objects, as STEP_NEW_OBJECTS has them. */
+#define NEW_REPEATED "unnest($2), unnest($3), unnest($4), unnest($5), unnest($6), unnest($7)"
+#define NEW_SUMS(id, envelope, content)                                                            \
+    "INSERT INTO notes SELECT " PG_SUMS_TOPIC ", " PG_SUMS_NAME(id) ", 9223372036854775807,"       \
+    " int8send(" envelope ") || COALESCE(int8send(NULLIF(" content ", 0)), '')"
+#define CONTENT_OF(object_id) "(SELECT content FROM l WHERE l.object_id = " object_id ")"
+#define IS_UNUSED(items)                                                                           \
+    " AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id" items " OFFSET 0)"                 \
+    " AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id OFFSET 0)"
 
 const struct pg_step pg_steps[STEP_COUNT] = {
     /* Else two nodes that end the last two references at once would each leave the object. */
     [STEP_LOCK_OBJECTS] = {"", {"I",
         "SELECT COUNT(*) FROM (SELECT FROM objects WHERE id = ANY ($1) ORDER BY id FOR UPDATE) o"}},
-    /* A counter keeps up with the clock, so that a restored database does not reuse ids. */
+    /* The conflict locks a row that another node has just made. */
     [STEP_LOCK_COUNTERS] = {"", {"I",
-        "INSERT INTO meta SELECT DISTINCT " COUNTER ", (LEAST(EXTRACT(EPOCH FROM now()), 4e9) * 512000)::BIGINT"
-        " FROM unnest($1) counter ORDER BY 1"
-        " ON CONFLICT (name) DO UPDATE SET value = GREATEST(meta.value, excluded.value)"}},
+        "INSERT INTO meta SELECT wanted, 0 FROM"
+        " (SELECT DISTINCT " COUNTER " AS wanted FROM unnest($1) counter ORDER BY 1 OFFSET 0) c"
+        " WHERE (SELECT 1 FROM meta" PG_NEWEST("name", "wanted") " FOR NO KEY UPDATE) IS NULL"
+        " ON CONFLICT (name) DO UPDATE SET value = 0 WHERE FALSE"}},
 
     /* ---- receptions ---- */
     [STEP_DELETE_PARTIAL] = {"o", {"ii",
         "WITH p AS (DELETE FROM partials WHERE object_id = $1),"
         " f AS (DELETE FROM frames WHERE object_id = $1), s AS " DROP_TAIL_SUM
         " UPDATE loose SET node = $2 WHERE object_id = $1"}},
-    [STEP_PUT_CHUNK] = {"o", {"iibii",
-        "WITH l AS (INSERT INTO loose (object_id, node) VALUES ($1, $4)"
-        "  ON CONFLICT (object_id) DO UPDATE SET node = $4 RETURNING content),"
-        " s AS " PG_PUT_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME("content", "$2"), "$5", " FROM l")
-        " INSERT INTO chunks SELECT content, $2, $3 FROM l WHERE"
-        NO_SECOND("(SELECT chunked FROM objects WHERE id = $1) IS NOT NULL OR $2 < " KEPT("$1"), "$1")
-        "ON CONFLICT (content, seq) DO UPDATE SET data = $3"}},
+    /* $4: an unused number, for a content that has none yet. A reception may put its own chunks again,
+     * but never touches a content that an object or another reception has. */
+    [STEP_PUT_CHUNKS] = {"oS", {"IIBII",
+        "WITH n AS (SELECT unnest($1) AS object_id, unnest($2) AS seq, unnest($4) AS unused, unnest($5) AS sum),"
+        " l AS (INSERT INTO loose OVERRIDING SYSTEM VALUE"
+        "  SELECT object_id, MIN(unused), MIN(unused) >> 32 FROM n GROUP BY object_id HAVING"
+        NO_SECOND("(SELECT chunked FROM objects WHERE id = object_id) IS NOT NULL"
+                  " OR MIN(seq) < " KEPT("n.object_id"), "object_id")
+        "  ON CONFLICT (object_id) DO UPDATE SET node = excluded.node RETURNING object_id, content,"
+        PG_UNLESS("EXISTS (SELECT FROM objects WHERE chunked = loose.content OFFSET 0) OR content = ANY ($4)"
+                  " AND EXISTS (SELECT FROM chunks WHERE content = loose.content OFFSET 0)",
+                  PG_EMISSING, "another message has that number: content", "content") "),"
+        " k AS MATERIALIZED (SELECT " CONTENT_OF("n.object_id") ", seq, sum FROM n),"
+        " s AS " PG_PUT_RECEIVED_SUM(PG_CHUNK_TOPIC, PG_CHUNK_NAME("content", "seq"), "sum", " FROM k") ","
+        " d AS (DELETE FROM chunks WHERE ctid = ANY (ARRAY(SELECT"
+        "  (SELECT ctid FROM chunks WHERE content = k.content AND seq = k.seq) FROM k)) RETURNING 1)"
+        " INSERT INTO chunks SELECT " CONTENT_OF("c.object_id") ", seq, data"
+        " FROM (SELECT unnest($1) AS object_id, unnest($2) AS seq, unnest($3) AS data) c"
+        " WHERE (SELECT COUNT(*) FROM d) >= 0"}, /* so that the deletion comes first */
+        .rows_max = CHUNKS_AT_ONCE},
     /* Apart, so that each sees what was committed while the one before waited for its lock. */
     [STEP_MOVE_CHUNKS] = {"oo", {"iii", "UPDATE loose SET object_id = $2, node = $3 WHERE object_id = $1"}},
     [STEP_MOVE_PARTIAL] = {"oo", {"iib",
@@ -83,22 +117,23 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         " INSERT INTO doomed (content) TABLE l"}},
 
     /* ---- objects ---- */
-    [STEP_NEW_OBJECTS] = {"O", {"IIIIIBBBB",
-        "INSERT INTO objects (id, " PG_REPEATED ", envelope, content)"
-        " SELECT * FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9)"}},
-    [STEP_PUT_OBJECT] = {"o", {"iiiiibbb",
+    /* Those with a short content, each with its sums and its first item. */
+    [STEP_NEW_OBJECTS] = {"O", {"IIIIIBBBB" "II" "IIIIIBBB",
+        "WITH o AS (INSERT INTO objects (id, " PG_REPEATED ", envelope, content)"
+        "  SELECT unnest($1), " NEW_REPEATED ", unnest($8), unnest($9)),"
+        " s AS (" NEW_SUMS("id", "envelope", "content")
+        "  FROM (SELECT unnest($1), unnest($10), unnest($11)) n (id, envelope, content)),"
+        " i AS (INSERT INTO items SELECT *, " RANK("priority") " FROM (SELECT unnest($12), unnest($1), unnest($13),"
+        "  unnest($14), unnest($15), unnest($16), unnest($17), unnest($18), unnest($19), " NEW_REPEATED ")"
+        "  n (" PG_QUEUED ") WHERE id > 0)"
+        " SELECT" COMPLETE_UNLESS("TRUE", "object_id") "FROM loose WHERE object_id = ANY ($1)"}},
+    [STEP_PUT_OBJECT] = {"o", {"iiiiibbbi",
         "WITH i AS (UPDATE items SET (" PG_REPEATED ", rank) = ($2, $3, $4, $5, $6, $7, " RANK("$3") ")"
-        "  WHERE object_id = $1)"
+        "  WHERE object_id = $1),"
+        " s AS (" NEW_SUMS("$1", "$9", "0::BIGINT")
+        "  ON CONFLICT (topic, name) DO UPDATE SET json = overlay(notes.json PLACING excluded.json FROM 1))"
         " INSERT INTO objects (id, " PG_REPEATED ", envelope) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"
         " ON CONFLICT (id) DO UPDATE SET (" PG_REPEATED ", envelope) = ($2, $3, $4, $5, $6, $7, $8)"}},
-    [STEP_PUT_SUMS] = {"O", {"III",
-        "INSERT INTO notes SELECT " PG_SUMS_TOPIC ", " PG_SUMS_NAME("id") ", 9223372036854775807,"
-        " int8send(envelope) || COALESCE(int8send(NULLIF(content, 0)), '')"
-        " FROM unnest($1, $2, $3) n (id, envelope, content)"
-        " ON CONFLICT (topic, name) DO UPDATE SET json = overlay(notes.json PLACING excluded.json FROM 1)"}},
-    [STEP_NO_CHUNKS] = {"o", {"I",
-        "SELECT" COMPLETE_UNLESS("EXISTS (SELECT FROM objects WHERE id = object_id OFFSET 0)", "object_id")
-        "FROM loose WHERE object_id = ANY ($1)"}},
     /* As content_is_complete(). */
     [STEP_ADOPT] = {"o", {"ii",
         "WITH o AS (SELECT kind, content_len, length(content) AS inside, chunked_len"
@@ -124,17 +159,28 @@ const struct pg_step pg_steps[STEP_COUNT] = {
                             "content shared with what is not there: object", "$2") ","
         NO_SECOND("(TABLE t) > 0 OR EXISTS (SELECT FROM loose WHERE object_id = $2)", "$2")}},
     [STEP_REAP] = {"o", {"I",
-        "WITH g AS (DELETE FROM objects o WHERE id = ANY ($1)"
-        "  AND NOT EXISTS (SELECT FROM items WHERE object_id = o.id OFFSET 0)"
-        "  AND NOT EXISTS (SELECT FROM deliveries WHERE object_id = o.id OFFSET 0)"
+        "WITH g AS (DELETE FROM objects o WHERE id = ANY ($1)" IS_UNUSED("")
         "  RETURNING id, chunked, content IS NULL AS outside),"
         " s AS " PG_DELETE_SUMS(" FROM g") ","
         " l AS (DELETE FROM loose WHERE object_id = ANY (ARRAY(SELECT id FROM g WHERE outside))"
         "  AND " KEPT("loose.object_id") " = 0 RETURNING content)"
         " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL UNION ALL TABLE l"}},
+    /* For a transaction that does nothing else to any object, as when a message has been sent. */
+    [STEP_DELETE_AND_REAP] = {"io", {"II",
+        "WITH i AS (DELETE FROM items WHERE id = ANY ($1)),"
+        " g AS (DELETE FROM objects o WHERE id = ANY ($2)" IS_UNUSED(" AND id <> ALL ($1)") " RETURNING id, chunked),"
+        " s AS " PG_DELETE_SUMS(" FROM g")
+        " INSERT INTO doomed (content) SELECT chunked FROM g WHERE chunked IS NOT NULL"}},
 
     /* ---- items and deliveries ---- */
-    [STEP_FIND_ITEMS] = {"Io", {"I", ALL_OF("SELECT FROM items WHERE id = ANY ($1)")}},
+    [STEP_SET_ITEMS] = {"Io", {"IIIIIIBBB", ALL_OF(
+        "UPDATE items SET (" PG_QUEUED ", rank) = (SELECT n.id, n.object_id, n.state, n.attempts, n.next_ms,"
+        "  n.expires_ms, n.queue, n.recipients, n.reason, " PG_REPEATED ", " RANK("priority")
+        "  FROM objects WHERE id = n.object_id)"
+        " FROM (SELECT unnest($1), unnest($2), unnest($3), unnest($4), unnest($5), unnest($6), unnest($7),"
+        "  unnest($8), unnest($9)) n (" PG_ITEM ")"
+        " WHERE items.ctid = (SELECT ctid FROM items WHERE id = n.id"
+        "  AND EXISTS (SELECT FROM objects WHERE id = n.object_id)) RETURNING 1")}},
     [STEP_END_ITEMS] = {"Io", {"I", ALL_OF("DELETE FROM items WHERE id = ANY ($1) RETURNING 1")}},
     [STEP_DELETE_ITEMS] = {"io", {"I", "DELETE FROM items WHERE id = ANY ($1)"}},
     [STEP_PUT_ITEMS] = {"Io", {"IIIIIIBBB",
@@ -152,17 +198,21 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "INSERT INTO deliveries SELECT * FROM unnest($1, $2, $3, $4, $5, $6) n (id, object_id) WHERE" HAS_OBJECT
         "ON CONFLICT (id) DO UPDATE SET object_id = excluded.object_id, mailbox = excluded.mailbox,"
         " delivered_ms = excluded.delivered_ms, seen = excluded.seen, envelope = excluded.envelope"}},
-    /* All parts see counters and mailboxes as they were before. room: how many entries a mailbox
-     * may have had, if each new one is to be within its quota. */
-    [STEP_ADD_DELIVERIES] = {"o", {"IBIIBIII",
+    /* All parts see mailboxes as they were before. room: how many entries a mailbox may have had, if
+     * each new one is to be within its quota. A counter keeps up with the clock, so that a restored
+     * database does not reuse ids, and with $9, which is what the stored ids have reached. */
+    [STEP_ADD_DELIVERIES] = {"o", {"IBIIBIIII",
         "WITH n AS (SELECT *, COUNT(NULLIF(attached, 1)) OVER (PARTITION BY counter ORDER BY place) AS nth,"
         "  quota - ROW_NUMBER() OVER (PARTITION BY mailbox ORDER BY place) AS room"
         "  FROM unnest($1, $2, $3, $4, $5, $6, $7, $8) WITH ORDINALITY"
         "  u (object_id, mailbox, delivered_ms, seen, envelope, counter, attached, quota, place)),"
-        " l AS (INSERT INTO meta SELECT " COUNTER ", MAX(nth) FROM n GROUP BY counter"
-        "  ON CONFLICT (name) DO UPDATE SET value = meta.value + excluded.value),"
-        " d AS (INSERT INTO deliveries"
-        "  SELECT ((SELECT value FROM meta WHERE name = " COUNTER ") + nth) * 4096 + counter * 2 + attached,"
+        " c AS MATERIALIZED (SELECT counter, MAX(nth) AS drawn,"
+        "  (SELECT ctid FROM meta" PG_NEWEST("name", COUNTER) ") AS at FROM n GROUP BY counter),"
+        " l AS (UPDATE meta SET value = drawn + GREATEST(value, ($9)[1],"
+        "   (LEAST(EXTRACT(EPOCH FROM now()), 4e9) * 512000)::BIGINT)"
+        "  FROM c WHERE ctid = at RETURNING counter, value - drawn AS before),"
+        " d AS (INSERT INTO deliveries SELECT (((SELECT jsonb_object_agg(counter, before) FROM l)"
+        "   ->> counter::TEXT)::BIGINT + nth) * 4096 + counter * 2 + attached,"
         "  object_id, mailbox, delivered_ms, seen, envelope FROM n WHERE" HAS_OBJECT ")"
         " SELECT" PG_UNLESS("MIN(room) < (SELECT COUNT(*) FROM deliveries WHERE mailbox = n.mailbox)",
                             PG_EEXIST, "a mailbox has reached its quota of", "MIN(quota)")
@@ -173,9 +223,9 @@ const struct pg_step pg_steps[STEP_COUNT] = {
 
     /* ---- tracking, events, directory, digests ---- */
     [STEP_PUT_TRACK] = {"", {"IBBB",
-        "INSERT INTO track (time_ms, mts_id, action, detail) SELECT * FROM unnest($1, $2, $3, $4)"}},
+        "INSERT INTO track (time_ms, mts_id, action, detail) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
     [STEP_PUT_EVENTS] = {"", {"IIIB",
-        "INSERT INTO events_new (time_ms, number, severity, json) SELECT * FROM unnest($1, $2, $3, $4)"}},
+        "INSERT INTO events_new (time_ms, number, severity, json) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
     [STEP_PUT_ENTRIES] = {"E", {"BBB",
         "INSERT INTO entries SELECT * FROM unnest($1, $2, $3)"
         " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name, json = excluded.json"}},
@@ -187,30 +237,33 @@ const struct pg_step pg_steps[STEP_COUNT] = {
     [STEP_PUT_DIGESTS] = {"G", {"BI",
         "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"
         " ON CONFLICT (digest) DO UPDATE SET until_ms = excluded.until_ms"}},
-    [STEP_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT * FROM unnest($1, $2) ORDER BY 1"}},
+    [STEP_CLAIM_DIGESTS] = {"g", {"BI", "INSERT INTO digests SELECT unnest($1), unnest($2) ORDER BY 1"}},
     /* It also sees what later transactions of its round write, and then fails once for nothing. */
     [STEP_EXPECT_ABSENT] = {"", {"B",
         "SELECT" PG_UNLESS("COUNT(*) > 0", PG_EEXIST, "duplicate; digests known:", "COUNT(*)")
         "FROM digests WHERE digest = ANY ($1)"}},
     [STEP_TURN] = {NULL, {"b", PG_TURN("encode($1, 'hex')")}},
-    [STEP_NUMBER_EVENTS] = {NULL, {"",
-        "WITH n AS (DELETE FROM events_new"
-        "  WHERE id = ANY (ARRAY(SELECT id FROM events_new ORDER BY id LIMIT 20000)) RETURNING *)"
-        " INSERT INTO events SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
-        " + ROW_NUMBER() OVER (ORDER BY id), time_ms, number, severity, json FROM n"}},
+    /* $1: from pg_lookback(). */
+    [STEP_NUMBER_EVENTS] = {NULL, {"i",
+        "WITH n AS (DELETE FROM events_new WHERE id = ANY (ARRAY(SELECT id FROM events_new"
+        "  WHERE id > " PG_LAST_TAKEN("x400.numbered") " - $1 ORDER BY id LIMIT 20000)) RETURNING *),"
+        " e AS (INSERT INTO events SELECT (SELECT COALESCE(MAX(seq), 0) FROM events)"
+        "  + ROW_NUMBER() OVER (ORDER BY id), time_ms, number, severity, json FROM n)"
+        " SELECT " PG_SET_TAKEN("x400.numbered", "MAX(id)") " FROM n HAVING COUNT(*) > 0"}},
     /* The session remembers whether there may be more. */
-    [STEP_EXPIRE] = {NULL, {"iiii",
-        "WITH t AS " EXPIRE_OLDEST("track", "id", "$1") ", e AS " EXPIRE_OLDEST("events", "seq", "$2") ","
-        " d AS " EXPIRE_DUE("digests") ", n AS " EXPIRE_DUE("notes")
-        " SELECT set_config('x400.expiring', (COUNT(*) >= $4)::TEXT, FALSE)"
+    [STEP_EXPIRE] = {NULL, {"iiiii",
+        "WITH t AS " EXPIRE_OLDEST("1", "track", "id", "$1") ", e AS " EXPIRE_OLDEST("2", "events", "seq", "$2") ","
+        " d AS " EXPIRE_DUE("3", "digests") ", n AS " EXPIRE_DUE("4", "notes")
+        " SELECT set_config('x400.expiring', (COUNT(*) >= $4)::TEXT, FALSE), set_config('x400.expired',"
+        "  ARRAY[" LAST_KEY("t") "," LAST_KEY("e") "," LAST_KEY("d") "," LAST_KEY("n") "]::TEXT, FALSE)"
         " FROM (TABLE t UNION ALL TABLE e UNION ALL TABLE d UNION ALL TABLE n) gone"}},
 
     /* ---- between the nodes ---- */
     [STEP_EXPECT] = {NULL, {"i",
         AS_SEEN("UPDATE meta SET value = value + 1 WHERE name = 'directory' AND value = $1",
                 "directory", "$1")}},
-    [STEP_SET_NODE] = {NULL, {"iiibb",
-        "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1"}},
+    [STEP_SET_NODE] = {NULL, {"iiibbi",
+        "UPDATE nodes SET directory = $2, flags = $3, addresses = $4, json = $5 WHERE epoch = $1 AND session = $6"}},
     /* A slow statement ahead of its fence counts like the lock on its row. The connection is known
      * by the node's name, which a later start would have too. */
     [STEP_SPARE_NODE] = {NULL, {"ii",
@@ -221,7 +274,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "  AND application_name = left(" PG_SITE " || ' writer ' || left(encode(n.name, 'escape'), 40), 63)"
         "  AND query_start > now() - $2 * INTERVAL '1 ms')"}},
     [STEP_TAKE_NODE] = {NULL, {"iii",
-        AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND session = $2 AND beat = $3 AND dead = 0",
+        AS_SEEN("UPDATE nodes SET dead = 1 WHERE epoch = $1 AND " PG_SESSION " = $2 AND beat = $3 AND dead = 0",
                 "node", "$1")}},
     /* Waits for chunks that are being committed, so that the next step sees them. */
     [STEP_SHUT_BULK] = {NULL, {"i", "DELETE FROM meta WHERE name = " PG_BULK_ROW}},
@@ -240,7 +293,7 @@ const struct pg_step pg_steps[STEP_COUNT] = {
                 "queue", "$2")}},
     [STEP_SET_QUEUE] = {NULL, {"biiiib",
         "UPDATE queues SET activation = $3, open_retry = $4, length = $5, json = $6"
-        " WHERE dn = $1 AND home = $2"}},
+        " WHERE ctid = (SELECT ctid FROM queues" PG_NEWEST("dn", "$1") ") AND home = $2"}},
     [STEP_DROP_QUEUE] = {NULL, {"bi",
         "DELETE FROM queues WHERE dn = $1 AND home = $2"
         " AND NOT EXISTS (SELECT FROM items WHERE queue = $1)"}},

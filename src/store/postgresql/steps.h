@@ -17,7 +17,7 @@ enum pg_step_id {
     STEP_LOCK_OBJECTS,
     STEP_LOCK_COUNTERS,
     STEP_DELETE_PARTIAL,
-    STEP_PUT_CHUNK,
+    STEP_PUT_CHUNKS,
     STEP_MOVE_CHUNKS,
     STEP_MOVE_PARTIAL,
     STEP_MOVE_FRAME,
@@ -26,8 +26,7 @@ enum pg_step_id {
     STEP_DROP_CHUNKS,
     STEP_NEW_OBJECTS,
     STEP_PUT_OBJECT,
-    STEP_PUT_SUMS,
-    STEP_FIND_ITEMS,
+    STEP_SET_ITEMS,
     STEP_END_ITEMS,
     STEP_PUT_ITEMS,
     STEP_PUT_DELIVERIES,
@@ -36,10 +35,10 @@ enum pg_step_id {
     STEP_SET_READ,
     STEP_DELETE_DELIVERIES,
     STEP_MOVE_DELIVERIES,
-    STEP_NO_CHUNKS,
     STEP_ADOPT,
     STEP_SHARE,
     STEP_REAP,
+    STEP_DELETE_AND_REAP,
     STEP_PUT_TRACK,
     STEP_PUT_EVENTS,
     STEP_PUT_ENTRIES,
@@ -71,11 +70,15 @@ enum pg_step_id {
     STEP_COUNT
 };
 
+/* The values of STEP_NEW_OBJECTS end with those of an item, whose id is 0 if there is none. */
+enum { PG_NEW_ITEM_AT = 11, PG_NEW_ITEM_VALUES = 8 };
+
 struct pg_step {
-    /* What each of the first values names: o object, i item, d delivery, g digest, e entry, n note.
-     * Rows that name the same keep their order; with a capital they also get separate statements.
-     * NULL: it keeps its order with all rows. */
+    /* What each of the first values names: o object, i item, d delivery, g digest, e entry, n note,
+     * s seq of a chunk. Rows that name the same keep their order; with a capital they also get
+     * separate statements. NULL: it keeps its order with all rows. */
     const char *keys;
     struct pg_statement statement; /* if it takes arrays, it serves many rows at once */
+    size_t rows_max;               /* for one statement; 0: any number */
 };
 extern const struct pg_step pg_steps[STEP_COUNT];

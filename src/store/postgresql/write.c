@@ -39,16 +39,23 @@ static int64_t sum_value(const struct pg_group *group, struct slice octets)
 
 static void put_object(struct pg_writer *w, const struct store_object *o)
 {
-    const bool is_new = slice_present(o->content);
+    const int64_t sum = (int64_t)sum_of_envelope(w->group.summer, o);
 
-    if (is_new)
+    w->txn.has_bare_object = slice_present(o->content);
+    if (w->txn.has_bare_object) {
         w->made = o->id;
-    lock_object(w, o->id);
-    ADD(w, is_new ? STEP_NEW_OBJECTS : STEP_PUT_OBJECT, {o->id}, {o->kind}, {o->priority},
-        {o->arrival_ms}, {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source},
-        {.b = o->envelope}, {.b = o->content});
-    ADD(w, STEP_PUT_SUMS, {o->id}, {(int64_t)sum_of_envelope(w->group.summer, o)},
-        {sum_value(&w->group, o->content)});
+        lock_object(w, o->id);
+        w->txn.object_at =
+            ADD(w, STEP_NEW_OBJECTS, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
+                {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
+                {.b = o->content}, {sum}, {sum_value(&w->group, o->content)}, {0}, {0}, {0}, {0},
+                {0}, {.b = SLICE_NONE}, {.b = SLICE_NONE}, {.b = SLICE_NONE});
+    } else {
+        lock_object(w, o->id);
+        ADD(w, STEP_PUT_OBJECT, {o->id}, {o->kind}, {o->priority}, {o->arrival_ms},
+            {(int64_t)o->content_len}, {.b = o->mts_id}, {.b = o->source}, {.b = o->envelope},
+            {sum});
+    }
 }
 
 static void move_partial(struct pg_group *group, int64_t epoch, const struct store_partial *p)
@@ -62,15 +69,23 @@ static void move_partial(struct pg_group *group, int64_t epoch, const struct sto
         ADD_TO(group, STEP_MOVE_FRAME, {from}, {to});
 }
 
-bool pg_add_reception(struct pg_group *group, int64_t epoch, const struct op *op)
+/* Not the id of its object: a reception that another node takes over gets a new id and keeps its
+ * content, while the first node may still put chunks under the old one. */
+static int64_t unused_content(struct engine_pg *e)
 {
+    return e->base.epoch << 32 | ++e->contents_drawn;
+}
+
+bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op)
+{
+    const int64_t epoch = e->base.epoch;
     const struct op_chunk *c = &op->u.chunk;
     const struct store_partial *p = &op->u.partial;
 
     switch (op->kind) {
     case OP_PUT_CHUNK:
-        ADD_TO(group, STEP_PUT_CHUNK, {c->object_id}, {c->seq}, {.b = c->data}, {epoch},
-               {sum_value(group, c->data)});
+        ADD_TO(group, STEP_PUT_CHUNKS, {c->object_id}, {c->seq}, {.b = c->data},
+               {unused_content(e)}, {sum_value(group, c->data)});
         break;
     case OP_DROP_CHUNKS: ADD_TO(group, STEP_DROP_CHUNKS, {c->object_id}); break;
     case OP_PUT_PARTIAL:
@@ -99,13 +114,35 @@ static void share_content(struct pg_writer *w, const struct op_share *share)
     ADD(w, STEP_SHARE, {share->from}, {share->to});
 }
 
-static void put_item(struct pg_writer *w, const struct store_item *i, bool must_exist)
+/* Only this node makes ids of its epoch, so one that it has never named cannot be in the table. A
+ * transaction that is run again has named its ids before, and takes the longer way. */
+static bool name_item(struct pg_writer *w, int64_t epoch, int64_t id)
+{
+    const bool is_new = store_epoch_of(id) == epoch && id > w->highest_item;
+
+    if (is_new)
+        w->highest_item = id;
+    return is_new;
+}
+
+static void add_item(struct pg_writer *w, enum pg_step_id step, const struct store_item *i)
 {
     lock_object(w, i->object_id);
-    if (must_exist)
-        ADD(w, STEP_FIND_ITEMS, {i->id}, {i->object_id});
-    ADD(w, STEP_PUT_ITEMS, {i->id}, {i->object_id}, {i->state}, {i->attempts}, {i->next_ms},
-        {i->expires_ms}, {.b = i->queue}, {.b = i->recipients}, {.b = i->reason});
+    ADD(w, step, {i->id}, {i->object_id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
+        {.b = i->queue}, {.b = i->recipients}, {.b = i->reason});
+}
+
+static void put_item(struct pg_writer *w, int64_t epoch, const struct store_item *i)
+{
+    if (!name_item(w, epoch, i->id) || !w->txn.has_bare_object || i->object_id != w->made) {
+        add_item(w, STEP_PUT_ITEMS, i);
+        return;
+    }
+    w->txn.has_bare_object = false;
+    pg_group_amend(&w->group, w->txn.object_at + PG_NEW_ITEM_AT,
+                   PG_VALUES({i->id}, {i->state}, {i->attempts}, {i->next_ms}, {i->expires_ms},
+                             {.b = i->queue}, {.b = i->recipients}, {.b = i->reason}),
+                   PG_NEW_ITEM_VALUES);
 }
 
 static void put_delivery(struct pg_writer *w, const struct store_delivery *d)
@@ -129,13 +166,43 @@ static void add_delivery(struct pg_writer *w, int64_t epoch, const struct op_add
     lock_object(w, d->object_id);
     ADD(w, STEP_LOCK_COUNTERS, {w->counter});
     ADD(w, STEP_ADD_DELIVERIES, {d->object_id}, {.b = d->mailbox}, {d->delivered_ms}, {d->read},
-        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota});
+        {.b = d->envelope}, {w->counter}, {a->how == ADD_ATTACHED}, {a->quota}, {w->least_count});
 }
 
 static void end_reference(struct pg_writer *w, enum pg_step_id step, const struct op_delete *gone)
 {
     lock_object(w, gone->object_id);
     ADD(w, step, {gone->id}, {gone->object_id});
+}
+
+static void delete_item(struct pg_writer *w, int64_t epoch, const struct op *op)
+{
+    const enum pg_step_id step = op->kind == OP_END_ITEM    ? STEP_END_ITEMS
+                                 : w->txn.only_deletes_item ? STEP_DELETE_AND_REAP
+                                                            : STEP_DELETE_ITEMS;
+
+    (void)name_item(w, epoch, op->u.gone.id);
+    end_reference(w, step, &op->u.gone);
+}
+
+/* Of a transaction, from its first operation on. */
+static bool only_deletes_item(const struct op *op)
+{
+    unsigned deleted = 0;
+
+    for (; op; op = op->next) {
+        switch (op->kind) {
+        case OP_DELETE_ITEM: deleted++; break;
+        case OP_PUT_DIGEST:
+        case OP_PUT_TRACK:
+        case OP_PUT_EVENT:
+        case OP_PUT_NOTE:
+        case OP_DELETE_NOTE:
+        case OP_TELL: break;
+        default: return false;
+        }
+    }
+    return deleted == 1;
 }
 
 static void put_event(struct pg_writer *w, const struct store_event *event)
@@ -155,19 +222,19 @@ static void number_events(struct engine_pg *e)
         return;
     w->numbered_ms = now;
     ADD(w, STEP_TURN, {.b = SLICE_LIT("events")});
-    ADD(w, STEP_NUMBER_EVENTS, {0});
+    ADD(w, STEP_NUMBER_EVENTS, {pg_lookback(&w->unnumbered, now)});
 }
 
 static void expire(struct engine_pg *e, const struct op_expire *x)
 {
     struct pg_writer *w = &e->writer;
-    const union pg_value *values =
-        PG_VALUES({x->track_before_ms}, {x->events_before_ms}, {x->now_ms}, {EXPIRE_PORTION});
+    const union pg_value *further = PG_VALUES({x->track_before_ms}, {x->events_before_ms},
+                                              {x->now_ms}, {EXPIRE_PORTION}, {true});
 
     number_events(e);
     w->expires = true;
-    memcpy(w->expire, values, sizeof(w->expire));
-    pg_group_add(&w->group, STEP_EXPIRE, values);
+    memcpy(w->expire, further, sizeof(w->expire));
+    ADD(w, STEP_EXPIRE, further[0], further[1], further[2], further[3], {false});
 }
 
 static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
@@ -178,13 +245,17 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 
     switch (op->kind) {
     case OP_TELL: buf_append(&w->news, &op->u.news, sizeof(op->u.news)); break;
-    case OP_SET_ITEM: put_item(w, &op->u.item, true); break;
-    case OP_END_ITEM: end_reference(w, STEP_END_ITEMS, &op->u.gone); break;
+    case OP_SET_ITEM:
+        (void)name_item(w, epoch, op->u.item.id);
+        add_item(w, STEP_SET_ITEMS, &op->u.item);
+        break;
+    case OP_END_ITEM: delete_item(w, epoch, op); break;
     case OP_ADD_DELIVERY: add_delivery(w, epoch, &op->u.addition); break;
     case OP_EXPECT: ADD(w, STEP_EXPECT, {op->u.number}); break;
     case OP_SET_NODE:
         ADD(w, STEP_SET_NODE, {epoch}, {n->state.directory}, {n->state.flags},
-            {.b = n->state.addresses}, {.b = n->state.json});
+            {.b = n->state.addresses}, {.b = n->state.json},
+            {pg_session_column(w->session, w->beat)});
         break;
     case OP_TAKE_NODE:
         w->takes_node = true;
@@ -223,13 +294,16 @@ int pg_apply(struct engine *engine, const struct op *op)
     const struct store_entry *entry = &op->u.entry;
     const struct store_note *n = &op->u.note;
 
-    if (pg_add_reception(&w->group, engine->epoch, op))
+    if (!w->txn.begun)
+        w->txn.only_deletes_item = only_deletes_item(op);
+    w->txn.begun = true;
+    if (pg_add_reception(pg_of(engine), &w->group, op))
         return X4_OK;
     switch (op->kind) {
     case OP_PUT_OBJECT: put_object(w, &op->u.object); break;
     case OP_SHARE_CONTENT: share_content(w, &op->u.share); break;
-    case OP_PUT_ITEM: put_item(w, &op->u.item, false); break;
-    case OP_DELETE_ITEM: end_reference(w, STEP_DELETE_ITEMS, &op->u.gone); break;
+    case OP_PUT_ITEM: put_item(w, engine->epoch, &op->u.item); break;
+    case OP_DELETE_ITEM: delete_item(w, engine->epoch, op); break;
     case OP_PUT_DELIVERY: put_delivery(w, &op->u.delivery); break;
     case OP_DELETE_DELIVERY: end_reference(w, STEP_DELETE_DELIVERIES, &op->u.gone); break;
     case OP_SET_READ: ADD(w, STEP_SET_READ, {op->u.flag.id}, {op->u.flag.read}); break;
@@ -267,11 +341,12 @@ int pg_settle(struct engine *engine, const struct op *op)
 {
     struct pg_writer *w = &pg_of(engine)->writer;
 
+    w->txn.begun = w->txn.has_bare_object = false;
+    if (w->txn.only_deletes_item)
+        return X4_OK;
     switch (op->kind) {
     case OP_PUT_OBJECT:
-        if (slice_present(op->u.object.content))
-            ADD(w, STEP_NO_CHUNKS, {op->u.object.id});
-        else
+        if (!slice_present(op->u.object.content))
             adopt(w, op->u.object.id);
         break;
     case OP_PUT_CHUNK:
@@ -295,6 +370,7 @@ int pg_begin(struct engine *engine)
 
     buf_reset(&w->news);
     w->made = 0;
+    w->txn.begun = w->txn.has_bare_object = false;
     w->has_events = w->takes_node = w->expires = false;
     return pg_of(engine)->read_only ? X4_EDENIED : X4_OK;
 }
@@ -319,12 +395,29 @@ int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
 
 static int run_group(struct pg_writer *w, int64_t epoch)
 {
-    static const struct pg_statement fence = {"iii", FENCE("beat = $3", "session = $2")};
+    static const struct pg_statement fence = {"iiii",
+                                              FENCE("beat = $3, session = $4", "session = $2")};
+    const union pg_value *values =
+        PG_VALUES({epoch}, {pg_session_column(w->session, w->beat)}, {w->beat + 1},
+                  {pg_session_column(w->session, w->beat + 1)});
     int64_t beat;
 
     if (pg_group_send(&w->group, &w->line))
         return pg_fail(&w->line, X4_ENOMEM, NULL);
-    return pg_run_durably(&w->line, &fence, PG_VALUES({epoch}, {w->session}, {w->beat + 1}), &beat);
+    return pg_run_durably(&w->line, &fence, values, &beat);
+}
+
+/* Somebody has set a sequence back. The caller must not take that for a duplicate. */
+static int run_group_repaired(struct pg_writer *w, int64_t epoch)
+{
+    int rc = pg_repair_sequences(&w->line, NULL);
+
+    if (!rc)
+        rc = run_group(w, epoch);
+    if (rc != X4_EEXIST || !pg_drew_used_number(&w->line))
+        return rc;
+    return pg_fail(&w->line, X4_EIO,
+                   "a sequence is behind its table, and this role may not set it");
 }
 
 static void note_stored(struct engine_pg *e)
@@ -338,7 +431,7 @@ static void note_stored(struct engine_pg *e)
 /* The group has failed before its fence, perhaps because of what a successor has done. */
 int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error)
 {
-    static const struct pg_statement lives = {"i", "SELECT dead = 0 FROM nodes WHERE epoch = $1"};
+    static const struct pg_statement lives = {"i", "SELECT " PG_IS_ALIVE("$1")};
     int64_t alive;
 
     if (pg_run_int(line, &lives, PG_VALUES({epoch}), &alive) || alive)
@@ -414,12 +507,12 @@ static int run_group_in_turn(struct pg_writer *w, int64_t epoch)
     static const struct pg_statement await = {"i",
                                               "SELECT set_config('lock_timeout', $1::TEXT, TRUE)"};
     static const struct pg_statement lock = {
-        "i", "SELECT FROM nodes WHERE epoch = $1 FOR NO KEY UPDATE"};
+        "ii", "SELECT FROM nodes WHERE epoch = $1 AND session = $2 FOR NO KEY UPDATE"};
     const int patience_ms = w->line.patience_ms;
     int rc;
 
     pg_send(&w->line, &await, PG_VALUES({TURN_MS}));
-    pg_send(&w->line, &lock, PG_VALUES({epoch}));
+    pg_send(&w->line, &lock, PG_VALUES({epoch}, {pg_session_column(w->session, w->beat)}));
     w->line.patience_ms = TURNS_PATIENCE_MS;
     rc = run_group(w, epoch);
     w->line.patience_ms = patience_ms;
@@ -437,6 +530,8 @@ int pg_commit_group(struct engine *engine)
 
     number_events(e);
     rc = run_group(w, engine->epoch);
+    if (rc == X4_EEXIST && pg_drew_used_number(&w->line))
+        rc = run_group_repaired(w, engine->epoch);
     if (rc == X4_ETIMEOUT) {
         (void)pg_end_stalled(&w->line);
         note_lock(e, true, began_ms);
@@ -458,16 +553,38 @@ int pg_commit_group(struct engine *engine)
     return X4_OK;
 }
 
+/* A new connection may lead to a logical replica, which has no sequences of ours and perhaps not
+ * all rows. Nothing is written into one that is incomplete. */
+static int connect_writer(struct engine_pg *e)
+{
+    struct pg_writer *w = &e->writer;
+    int rc;
+
+    pg_close_if_astray(&w->line);
+    if (w->line.conn && w->knows_server)
+        return X4_OK;
+    rc = pg_connect(&w->line);
+    if (!rc)
+        rc = pg_adopt_copy(&w->line, &pg_schema);
+    if (rc == X4_EUNSUPP)
+        pg_set_condition(e, DATABASE_UNFIT, w->line.text);
+    if (!rc)
+        rc = pg_repair_sequences(&w->line, &w->least_count);
+    w->knows_server = !rc;
+    return rc;
+}
+
 /* The update waits for a commit that is still going on, one that has not begun fails by its old
  * session, and its own commit takes all earlier ones to the standby. We choose the session, so that
  * an attempt that arrives after a later one changes nothing. */
 int pg_settle_line(struct engine *engine, bool *committed)
 {
-    static const struct pg_statement settle = {"ii", FENCE("session = $2", "session < $2")};
+    static const struct pg_statement settle = {
+        "ii", FENCE("session = session - " PG_SESSION " + $2", PG_SESSION " < $2")};
     struct engine_pg *e = pg_of(engine);
     struct pg_writer *w = &e->writer;
     int64_t beat = 0;
-    int rc = pg_connect(&w->line);
+    int rc = connect_writer(e);
 
     w->session++;
     if (!rc)

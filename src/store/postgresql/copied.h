@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tables that a dump or logical replication has filled may lack rows. A row of meta tells such a
+ * copy from the original: it holds the id of the transaction that wrote it, and in a copy another
+ * transaction has. So damage within the original, which is held message by message, stops no start.
+ */
+#pragma once
+
+#include "store/postgresql/line.h"
+
+/* Have the rows been copied since a node last marked them, or has none ever done so? */
+#define PG_IS_COPIED                                                                               \
+    "NOT EXISTS (SELECT FROM meta WHERE name = 'original' AND value = xmin::TEXT::BIGINT)"
+#define PG_MARK_ORIGINAL                                                                           \
+    "INSERT INTO meta VALUES ('original', pg_current_xact_id()::TEXT::BIGINT % 4294967296)"        \
+    " ON CONFLICT (name) DO UPDATE SET value = excluded.value"
+
+/* Looks at the oldest and the newest mail. X4_EUNSUPP: the text says which table lacks rows. */
+int pg_check_copy(struct pg_line *line);

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Ways past the dead versions of rows. While any session keeps a snapshot open, the server removes
+ * none of them, and an ordinary search reads them all before it finds the living one. */
+#pragma once
+
+#include <stdint.h>
+
+/* clang-format off */
+
+/* ---- rows that are updated again and again ---- */
+
+/* Ends a search for the row that has that key. An index has an entry for each page with versions of
+ * the row, in the order of the pages, and a table whose pages cannot be cleaned grows at its end:
+ * so a scan backward meets the living version first. With "=" the planner would drop the order. */
+#define PG_NEWEST(column, key) " WHERE " column " BETWEEN " key " AND " key " ORDER BY " column " DESC LIMIT 1"
+
+/* Whenever a row moves to another page, the server proves that its key is unique, and for that reads
+ * all pages that it has been on. A node's row is wide and changes with each commit, so its key
+ * changes too: it includes the column "session", whose high half counts laps of 64 beats. Nodes of
+ * version 0.2.0 only compare that column with what they have seen before. */
+#define PG_SESSION "(session & 4294967295)"
+static inline int64_t pg_session_column(int64_t session, int64_t beat)
+{
+    return (beat / 64) << 32 | session;
+}
+#define PG_NEWEST_NODE(condition) " FROM nodes WHERE " condition " ORDER BY epoch DESC, session DESC LIMIT 1"
+#define PG_IS_ALIVE(epoch)        "(SELECT dead = 0" PG_NEWEST_NODE("epoch = " epoch) ")"
+
+/* clang-format on */
+
+/* ---- tables that are emptied in the order of their ids ---- */
+
+/* A search begins shortly before the id that was taken last. But ids are drawn before their
+ * commits, so a row may appear further back: now and then the search begins earlier, seldom at the
+ * start. */
+struct pg_lookback {
+    int64_t far_ms, whole_ms; /* when these are due */
+};
+/* How many ids to go back this time. */
+int64_t pg_lookback(struct pg_lookback *lookback, int64_t now_ms);
+
+/* The session remembers that id in a setting, which a failed transaction leaves as it was. */
+#define PG_LAST_TAKEN(setting)                                                                     \
+    "COALESCE(NULLIF(current_setting('" setting "', TRUE), '')::BIGINT, 0)"
+#define PG_SET_TAKEN(setting, id) "set_config('" setting "', " id "::TEXT, FALSE)"
