@@ -25,6 +25,9 @@ on_server = [executable('test_store_postgresql', 'test_store_postgresql.c',
 on_server += executable('test_store_bulk', 'test_store_bulk.c', dependencies: [dep_store_test])
 on_server += executable('test_store_connections', 'test_store_connections.c',
   dependencies: [dep_store_test])
+foreach name : ['test_store_numbers', 'test_store_cost']
+  on_server += executable(name, name + '.c', dependencies: [dep_store_test])
+endforeach
 foreach name : ['content', 'sums', 'queue', 'tables', 'lookup', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach

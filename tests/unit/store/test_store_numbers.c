@@ -1,0 +1,329 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* PostgreSQL after an upgrade, a restore or an operator's repair: sequences and counters are wrong,
+ * or parts are missing. Runs under ./with-postgresql. */
+#include "fixture.h"
+#include "server.h"
+#include "store/deliver.h"
+#include "store/front.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+enum { ARENA_MAX = 1024 * 1024, LONG = 2 * LIMIT_CHUNK + 7 };
+
+static struct fixture node;
+static struct fixture *const f = &node;
+
+static struct engine_pg *engine(void)
+{
+    return pg_of(f->store->engine);
+}
+
+static int setup(void **state)
+{
+    (void)state;
+    f->params = (struct store_params){.owner = "a", .threaded = true};
+    arena_init(&f->arena, ARENA_MAX);
+    server_new_store(&f->params);
+    fixture_reopen(f);
+    return 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    store_close(&f->store);
+    arena_free(&f->arena);
+    return 0;
+}
+
+static void reset_sequences(void)
+{
+    server_sql("SELECT setval(oid, 1, FALSE) FROM pg_class"
+               " WHERE relnamespace = 'x400'::regnamespace AND relkind = 'S'");
+}
+
+static void reconnect(void)
+{
+    server_sql("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity"
+               " WHERE application_name LIKE 'x400d writer %'");
+    COMMIT_OK(f, (void)txn);
+}
+
+static void assert_pattern(int64_t id)
+{
+    static uint8_t expected[LONG], got[LONG];
+    size_t len;
+
+    fill_pattern(expected, LONG, 0);
+    assert_int_equal(store_read_content(f->store, id, 0, got, LONG, &len), X4_OK);
+    assert_int_equal(len, LONG);
+    assert_memory_equal(got, expected, LONG);
+}
+
+/* ---- contents -------------------------------------------------------------------------------- */
+
+static void no_content_is_overwritten(void **state)
+{
+    (void)state;
+    put_large(f, 1, 1, LONG);
+    reset_sequences();
+    COMMIT_OK(f, store_put_chunk(txn, 2, 0, SLICE_LIT("another")));
+    assert_pattern(1);
+
+    /* A node of version 0.2.0 has drawn its number for a reception that we go on with. */
+    server_sql("INSERT INTO loose OVERRIDING SYSTEM VALUE SELECT 3, chunked, 0 FROM objects");
+    COMMIT_FAILS(f, X4_EMISSING, store_put_chunk(txn, 3, 0, SLICE_LIT("another")));
+    /* Our own counter draws those of the object, and of the reception. */
+    server_sql("DELETE FROM loose WHERE object_id = 3");
+    engine()->contents_drawn = 0;
+    COMMIT_FAILS(f, X4_EMISSING, store_put_chunk(txn, 4, 0, SLICE_LIT("another")));
+    engine()->contents_drawn = (uint32_t)server_sql("SELECT content - 1 FROM loose");
+    COMMIT_FAILS(f, X4_EMISSING, store_put_chunk(txn, 4, 0, SLICE_LIT("a third")));
+    assert_pattern(1);
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM chunks WHERE data = 'another'"), 1);
+}
+
+static void a_reception_that_was_taken_over_is_safe_from_its_first_node(void **state)
+{
+    static uint8_t chunk[LIMIT_CHUNK] = {1};
+    size_t len;
+
+    (void)state;
+    COMMIT_OK(f, store_put_chunk(txn, 1, 0, slice_make(chunk, sizeof(chunk)));
+              store_put_partial(txn, &(struct store_partial){1, .chunks = 1}));
+    COMMIT_OK(f, store_put_partial(txn, &(struct store_partial){2, .chunks = 1, .former_id = 1}));
+    COMMIT_OK(f, store_put_chunk(txn, 1, 0, SLICE_LIT("late")));
+    assert_int_equal(store_read_partial(f->store, 2, 0, chunk, &len), X4_OK);
+    assert_int_equal(len, LIMIT_CHUNK);
+}
+
+static void assert_old_node_draws_an_unused_number(void)
+{
+    assert_in_range(server_sql("SELECT nextval(pg_get_serial_sequence('loose', 'content'))"), 8,
+                    UINT32_MAX);
+}
+
+static void the_sequence_of_an_older_node_is_kept_clear(void **state)
+{
+    (void)state;
+    put_large(f, 1, 1, LONG);
+    server_sql("UPDATE objects SET chunked = 7; UPDATE chunks SET content = 7");
+    put_large(f, 2, 2, LONG);
+    reset_sequences();
+    fixture_reopen(f);
+    assert_old_node_draws_an_unused_number();
+    reset_sequences();
+    reconnect();
+    assert_old_node_draws_an_unused_number();
+    server_sql(
+        "SELECT setval(pg_get_serial_sequence('loose', 'content'), MAX(content)) FROM chunks");
+    reconnect();
+    assert_old_node_draws_an_unused_number();
+}
+
+/* ---- other numbers --------------------------------------------------------------------------- */
+
+static void draw_from_all_sequences(int64_t time_ms)
+{
+    COMMIT_OK(f, store_put_track(txn, &(struct store_track){.time_ms = time_ms});
+              store_put_event(txn, &(struct store_event){.time_ms = time_ms});
+              store_put_chunk(txn, time_ms, 0, SLICE_LIT("x")); store_drop_chunks(txn, time_ms));
+}
+
+static void records_keep_their_order_whatever_the_sequences_say(void **state)
+{
+    (void)state;
+    store_set_upkeep(f->store, false);
+    draw_from_all_sequences(1);
+    reset_sequences(); /* under a running node */
+    draw_from_all_sequences(2);
+    server_sql("DELETE FROM track WHERE id = 1"); /* expired, so that no key objects */
+    reset_sequences();
+    reconnect();
+    draw_from_all_sequences(3);
+    reset_sequences();
+    fixture_reopen(f);
+    store_set_upkeep(f->store, false);
+    draw_from_all_sequences(4);
+    assert_int_equal(server_sql("SELECT string_agg(time_ms::TEXT, '' ORDER BY id) FROM track"),
+                     234);
+    assert_int_equal(server_sql("SELECT string_agg(time_ms::TEXT, '' ORDER BY id) FROM events_new"),
+                     1234);
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM doomed"), 4);
+}
+
+/* As if they had been made while the clock was some years ahead, and meta were of an older dump. */
+static void ids_go_on_above_those_in_use(void **state)
+{
+    const int64_t epoch = store_epoch(f->store) + 100 * 1000 * 1000;
+    const struct store_delivery row = {0, epoch << 32 | 1, SLICE_LIT("box")};
+    int64_t entry;
+
+    (void)state;
+    assert_int_equal(put_message(f, row.object_id, 1, "text"), X4_OK);
+    COMMIT_OK(f, store_deliver(txn, &row, 0));
+    entry = server_sql("UPDATE deliveries SET id = id + id / 40960 * 4096 RETURNING id");
+    fixture_reopen(f);
+    assert_true(store_epoch(f->store) > epoch);
+    COMMIT_OK(f, store_deliver(txn, &row, 0));
+    assert_int_equal(server_sql("SELECT MIN(id) FROM deliveries"), entry);
+}
+
+/* ---- missing parts --------------------------------------------------------------------------- */
+
+static int look(void)
+{
+    const struct store_params params = {f->params.engine, f->params.directory, .read_only = true};
+    struct store *store = NULL;
+    const int rc = store_open(&params, &store, f->text, sizeof(f->text));
+
+    store_close(&store);
+    return rc;
+}
+
+static void assert_refused(const char *why)
+{
+    assert_int_equal(look(), X4_EUNSUPP);
+    if (!strstr(f->text, why))
+        fail_msg("'%s' lacks '%s'", f->text, why);
+    assert_int_equal(store_open(&f->params, &f->store, f->text, sizeof(f->text)), X4_EUNSUPP);
+}
+
+static void a_missing_part_is_named(void **state)
+{
+    static const char *const cases[][3] = {
+        {"ALTER FUNCTION refuse RENAME TO gone", "ALTER FUNCTION gone RENAME TO refuse",
+         "function x400.refuse is missing"},
+        {"DROP INDEX items_by_object", "CREATE INDEX items_by_object ON items (object_id)",
+         "index x400.items_by_object is missing"},
+        {"ALTER TABLE digests DROP CONSTRAINT digests_pkey",
+         "ALTER TABLE digests ADD PRIMARY KEY (digest)", "table x400.digests has no primary key"},
+        {"ALTER TABLE track ALTER id DROP IDENTITY",
+         "ALTER TABLE track ALTER id ADD GENERATED ALWAYS AS IDENTITY",
+         "table x400.track has no identity column"},
+        {"ALTER TABLE meta RENAME TO gone", "ALTER TABLE gone RENAME TO meta",
+         "table x400.meta is missing"},
+        {"UPDATE meta SET name = 'gone' WHERE name = 'epoch'",
+         "UPDATE meta SET name = 'epoch' WHERE name = 'gone'", "table x400.meta lacks rows"},
+    };
+
+    (void)state;
+    store_close(&f->store);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        server_sql(cases[i][0]);
+        assert_refused(cases[i][2]);
+        server_sql(cases[i][1]);
+        assert_int_equal(look(), X4_OK);
+    }
+}
+
+#define COPY_MARK "UPDATE meta SET value = value WHERE name = 'original'"
+
+static void fill_tables(void)
+{
+    for (int64_t id = 1; id <= 4; id++)
+        put_large(f, id, id, LONG);
+    COMMIT_OK(f, store_deliver(txn, &(struct store_delivery){0, 4, SLICE_LIT("box")}, 0);
+              store_delete_item(txn, 4, 4); store_expect(txn, 0);
+              store_put_entry(txn, &(struct store_entry){SLICE_LIT("/o=Acme")}));
+}
+
+static void a_copy_that_lacks_rows_is_refused(void **state)
+{
+    static const char *const cases[][3] = {
+        {"objects", "TRUE", "x400.objects lacks 3 of the 3 rows"},
+        {"objects", "id = 4", "x400.objects lacks 1 of the 1 rows"},
+        {"items", "id = 2", "x400.items or deliveries lacks 1 of the 4 rows"},
+        {"deliveries", "TRUE", "x400.items or deliveries lacks"},
+        {"chunks", "TRUE", "x400.chunks lacks 4 of the 4 rows"},
+        {"chunks", "seq = 2", "x400.chunks lacks"},
+        {"entries", "TRUE", "x400.entries lacks"},
+    };
+
+    (void)state;
+    fill_tables();
+    store_close(&f->store);
+    server_sql(COPY_MARK);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        server_sql(arena_printf(&f->arena,
+                                "CREATE TEMPORARY TABLE gone AS SELECT * FROM %s WHERE %s;"
+                                "DELETE FROM %s WHERE %s",
+                                cases[i][0], cases[i][1], cases[i][0], cases[i][1]));
+        assert_refused(cases[i][2]);
+        server_sql(
+            arena_printf(&f->arena, "INSERT INTO %s TABLE gone; DROP TABLE gone", cases[i][0]));
+        assert_int_equal(look(), X4_OK);
+    }
+}
+
+static void damage_in_the_original_and_an_accepted_loss_stop_no_start(void **state)
+{
+    (void)state;
+    fill_tables();
+    store_close(&f->store);
+    server_sql("DELETE FROM objects WHERE id = 1");
+    assert_int_equal(look(), X4_OK);
+    server_sql(COPY_MARK);
+    assert_refused("the copy is incomplete");
+    server_sql("UPDATE meta SET value = -1 WHERE name = 'original'");
+    assert_int_equal(look(), X4_OK);
+    server_sql("DELETE FROM meta WHERE name = 'original'"); /* as version 0.2.0 has left it */
+    assert_int_equal(look(), X4_OK);
+    server_sql("DELETE FROM chunks");
+    assert_refused("x400.chunks lacks");
+}
+
+static void keep_result(void *ctx, int result)
+{
+    *(int *)ctx = result;
+}
+
+static void a_running_node_writes_nothing_into_an_incomplete_copy(void **state)
+{
+    enum { PENDING = 1 };
+    struct store_txn *txn;
+    int result = PENDING;
+
+    (void)state;
+    fill_tables();
+    server_sql("CREATE TEMPORARY TABLE gone AS TABLE chunks; DELETE FROM chunks;" COPY_MARK);
+    server_sql("SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity"
+               " WHERE application_name LIKE 'x400d writer %'");
+    txn = store_begin(f->store);
+    store_put_track(txn, &(struct store_track){.time_ms = 1});
+    store_commit(&txn, keep_result, &result);
+    for (const int64_t end = pg_now_ms() + 60 * 1000;
+         !store_has_condition(f->store, DATABASE_UNFIT, f->text, sizeof(f->text));
+         usleep(10 * 1000))
+        assert_true(pg_now_ms() < end);
+    assert_non_null(strstr(f->text, "x400.chunks lacks"));
+    assert_int_equal(server_sql("SELECT COUNT(*) FROM track"), 0);
+    server_sql("INSERT INTO chunks TABLE gone; DROP TABLE gone");
+    store_flush(f->store);
+    assert_int_equal(result, X4_OK);
+}
+
+#define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(int argc, char **argv)
+{
+    static const struct CMUnitTest tests[] = {
+        ON_SERVER(no_content_is_overwritten),
+        ON_SERVER(a_reception_that_was_taken_over_is_safe_from_its_first_node),
+        ON_SERVER(the_sequence_of_an_older_node_is_kept_clear),
+        ON_SERVER(records_keep_their_order_whatever_the_sequences_say),
+        ON_SERVER(ids_go_on_above_those_in_use),
+        ON_SERVER(a_missing_part_is_named),
+        ON_SERVER(a_copy_that_lacks_rows_is_refused),
+        ON_SERVER(damage_in_the_original_and_an_accepted_loss_stop_no_start),
+        ON_SERVER(a_running_node_writes_nothing_into_an_incomplete_copy),
+    };
+
+    if (!server_address()) {
+        fputs("run it with tests/unit/store/with-postgresql\n", stderr);
+        return 1;
+    }
+    cmocka_set_test_filter(argc > 1 ? argv[1] : "*");
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
