@@ -75,7 +75,8 @@ static double expect(PGconn *conn, PGresult *result)
 
     if (status != PGRES_COMMAND_OK && status != PGRES_TUPLES_OK)
         die("plain", PQerrorMessage(conn));
-    value = PQntuples(result) && !PQbinaryTuples(result) ? atof(PQgetvalue(result, 0, 0)) : 0;
+    value =
+        PQntuples(result) && !PQbinaryTuples(result) ? strtod(PQgetvalue(result, 0, 0), NULL) : 0;
     PQclear(result);
     return value;
 }
@@ -257,12 +258,21 @@ static void open_both(struct bench *b, const char *address)
     expect(b->plain, PQprepare(b->plain, "read", plain_read, 0, NULL));
 }
 
+/* -1: it is none. */
+static int number_of(const char *text)
+{
+    char *end;
+    const long number = strtol(text, &end, 10);
+
+    return *end || number < 0 || number > INT32_MAX ? -1 : (int)number;
+}
+
 int main(int argc, char **argv)
 {
     static uint8_t octets[LONG + ENVELOPE];
     const char *address = getenv("X400_TEST_DATABASE");
-    const int messages = argc > 1 ? atoi(argv[1]) : 10000;
-    const int group = argc > 2 ? atoi(argv[2]) : 0;
+    const int messages = argc > 1 ? number_of(argv[1]) : 10000;
+    const int group = argc > 2 ? number_of(argv[2]) : 0;
     struct bench b = {.octets = octets};
     unsigned seed = 1;
 

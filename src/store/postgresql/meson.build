@@ -12,7 +12,7 @@ lib_postgresql = static_library('postgresql',
    'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'lookup.c', 'read.c', 'read_content.c',
    'read_items.c', 'read_mailboxes.c',
    'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],
-  ['copied.c', 'sequences.c', 'versions.c'],
+  ['copied.c', 'operations.c', 'sequences.c', 'versions.c'],
   connection_sources, c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])
 dep_lib_postgresql = declare_dependency(link_with: lib_postgresql,
   dependencies: [dep_lib_store, dep_pq])

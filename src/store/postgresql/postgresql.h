@@ -17,8 +17,10 @@ extern const struct database_module database_postgresql __attribute__((visibilit
 
 enum {
     PG_NEWS_MAX = 64 * 1024 * sizeof(struct store_news), /* more become STORE_NEWS_MISSED */
-    PG_NAME_MAX = 63,                                    /* of any name in the server */
-    PG_WARNINGS = 8,                                     /* different ones that are told */
+    /* for which a lock of another node's commit is awaited */
+    PG_TURN_MS = STORE_SLOW_COMMIT_MS + 1000,
+    PG_NAME_MAX = 63, /* of any name in the server */
+    PG_WARNINGS = 8,  /* different ones that are told */
     PG_WINDOWS = 32,
 };
 
@@ -186,17 +188,20 @@ void pg_note_turn(struct engine_pg *e, int waited_ms); /* a commit has waited fo
 void pg_pass_conditions(struct engine_pg *e);
 void pg_observe(void *engine, const struct pg_line *line, int result); /* see pg_line */
 
-/* ---- write.c ---- */
-int pg_begin(struct engine *engine);
+/* ---- operations.c ---- */
 int pg_apply(struct engine *engine, const struct op *op);
 int pg_settle(struct engine *engine, const struct op *op);
+/* For both lines that write. False: it concerns neither a chunk nor a partial. */
+bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op);
+void pg_number_events(struct engine_pg *e); /* with the group under way, if that is due */
+
+/* ---- write.c ---- */
+int pg_begin(struct engine *engine);
 int pg_commit_group(struct engine *engine);
 void pg_rollback(struct engine *engine);
 int pg_settle_line(struct engine *engine, bool *committed);
 int pg_expire_more(struct engine *engine, bool *more);
 void pg_leave(struct engine_pg *e);
-/* For both lines that write. False: it concerns neither a chunk nor a partial. */
-bool pg_add_reception(struct engine_pg *e, struct pg_group *group, const struct op *op);
 int pg_fail(struct pg_line *line, int error, const char *text); /* text may be NULL */
 int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out);
