@@ -10,6 +10,7 @@
 #include "cluster/rules.h"
 #include "control/queue.h"
 #include "control/roster.h"
+#include "mta/at_hand.h"
 #include "mta/home.h"
 #include "store/shared.h"
 
@@ -45,7 +46,8 @@ struct part {
 struct round {
     json_t *request;
     const struct rule *rule;
-    struct part *parts; /* NULL: it has not begun */
+    struct mta_request *item; /* while it is fetched, to find its home */
+    struct part *parts;       /* NULL: it has not begun */
     size_t count;
     bool at_home; /* the item was in the store when its home was asked */
 
@@ -99,6 +101,7 @@ static void end_round(struct inquiry *q)
         post_recall(q->cl->post, &r->parts[i].letter);
         buf_free(&r->parts[i].letter.answer);
     }
+    mta_request_cancel(&r->item);
     free(r->parts);
     json_decref(r->request);
     conf_json_text_free(r->text);
@@ -182,16 +185,15 @@ static int64_t home_of(const struct mta_queue *queue)
     return queue ? mta_queue_home(queue) : 0;
 }
 
+/* The item is at hand, wherever its home is. */
 static const char *ask_item_home(struct inquiry *q)
 {
     const struct mta_queue *queue;
-    const int error =
+    const bool exists =
         control_find_queue_of(q->cl->control, cluster_number(q->request, "id"), &queue);
-    const int64_t home = error ? own_epoch(q->cl) : home_of(queue);
+    const int64_t home = exists ? home_of(queue) : own_epoch(q->cl);
 
-    q->round.at_home = !error;
-    if (error && error != X4_ENOTFOUND)
-        return NO_STORE;
+    q->round.at_home = exists;
     return home ? ask(q, home) : MOVING;
 }
 
@@ -228,20 +230,17 @@ static const char *choose_nodes(struct inquiry *q)
     }
 }
 
-static void begin_round(struct inquiry *q)
+static void send_round(struct inquiry *q)
 {
     struct cluster *cl = q->cl;
     struct round *r = &q->round;
     const char *why;
 
-    r->request = q->first ? cluster_second_request(q->request, q->first)
-                          : cluster_first_request(q->request, q->job_id);
     r->parts = calloc(roster_view(cl->control)->node_count + 1, sizeof(*r->parts));
-    if (!r->request || !r->parts) {
+    if (!r->parts) {
         fail(q, X4_ENOMEM, "out of memory");
         return;
     }
-    r->rule = cluster_rule_of(r->request);
     why = choose_nodes(q);
     if (why) {
         repeat(q, why);
@@ -252,6 +251,30 @@ static void begin_round(struct inquiry *q)
     for (size_t i = 0; i < r->count; i++)
         post_send(cl->post, &r->parts[i].letter, r->request);
     continue_in(q, TICK_MS);
+}
+
+static void item_fetched(void *ctx, int result, size_t count)
+{
+    (void)count;
+    if (result)
+        repeat(ctx, NO_STORE);
+    else
+        send_round(ctx);
+}
+
+static void begin_round(struct inquiry *q)
+{
+    struct round *r = &q->round;
+    const int64_t item = cluster_number(q->request, "id");
+    const struct mta_wanted wanted = {.ids = &item, .count = 1, .done = item_fetched, .ctx = q};
+
+    r->request = q->first ? cluster_second_request(q->request, q->first)
+                          : cluster_first_request(q->request, q->job_id);
+    r->rule = r->request ? cluster_rule_of(r->request) : NULL;
+    if (r->rule && r->rule->audience != TO_ITEM_HOME)
+        send_round(q);
+    else if (!r->rule || mta_request_items(q->cl->mta, &wanted, &r->item))
+        fail(q, X4_ENOMEM, "out of memory");
 }
 
 /* ---- what they have said --------------------------------------------------------------------- */
@@ -430,7 +453,7 @@ static void step(void *ctx)
         q->online_age = age_of(q);
     if (q->round.parts)
         await_answers(q);
-    else
+    else if (!q->round.item)
         begin_round(q);
 }
 

@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/json.h"
 #include "conf/console.h"
+#include "control/dead_letters.h"
 #include "control/internal.h"
 #include "control/usage.h"
 #include "mta/home.h"
@@ -437,7 +438,9 @@ static void look_unasked(void *ctx)
 
     look(a);
     fetch_notes(a, NULL);
+    /* The status answers from memory, and its first reader should not get old figures. */
     usage_keep_fresh(a->c->usage);
+    dead_letters_count(a->c->dead_letters);
 }
 
 void control_attention(void *ctx, const struct admin_query *query, struct admin_reply *reply)

@@ -2,16 +2,21 @@
 #include "control/change_routes.h"
 
 #include "base/error.h"
+#include "control/fetch.h"
+#include "mta/at_hand.h"
 #include "mta/foresee.h"
 #include "mta/home.h"
 #include "store/shared.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum {
     EXAMINED = 20000, /* other changes wait meanwhile */
     ROUTES_SHOWN = 100,
     SAMPLE = 5,
+    PAGE = 1000,
+    ITEMS_AT_ONCE = 128,
 };
 
 struct route_survey {
@@ -21,12 +26,14 @@ struct route_survey {
     int64_t *ids;
     size_t count, total; /* of ids; of all routed items */
     bool searching;
-    const struct mta_queue *other; /* the next queue to look for in the store, */
-    struct store_place after;      /* from here */
-    size_t of_other;               /* ids so far */
-    size_t at, fetched;            /* of ids: examined, read from the disk */
-    bool reading;
-    struct io_timer *timer; /* NULL: it was freed while reading */
+    json_t *others;              /* DNs of the queues that have another home */
+    size_t other;                /* the next of the queues to look for in the store, */
+    struct store_place after;    /* from here */
+    size_t of_other;             /* ids so far */
+    size_t at;                   /* of ids: examined */
+    struct mta_request *portion; /* the next of them, while they are fetched */
+    struct page *page;           /* of the other queue, while it is fetched */
+    struct io_timer *timer;
     json_t *result;
     bool failed; /* out of memory */
 };
@@ -56,35 +63,96 @@ static void collect(void *ctx, const struct mta_item *item)
         s->ids[s->count++] = item->id;
 }
 
-static bool collect_stored(void *ctx, const struct store_queued *queued)
+static void go_on(const struct route_survey *s)
 {
-    struct route_survey *s = ctx;
-
-    s->after = store_place_of(queued);
-    s->ids[s->count++] = queued->item.id;
-    s->of_other++;
-    return s->count < EXAMINED;
+    mta_io(control_mta(s->c))->ops->timer_set(s->timer, 0);
 }
 
-/* One page of a queue that has another home. */
-static void collect_other(struct route_survey *s)
-{
-    enum { PAGE = 1000 };
-    const struct store_page page = {slice_str(s->other->dn), s->after, PAGE};
-    const bool wanted = *s->other->dn == '/' && !mta_queue_is_loaded(s->other);
-    const size_t before = s->count, told = wanted ? mta_queue_length(s->other) : 0;
-    bool cut_short = s->count == EXAMINED;
+/* ---- queues that have another home ----------------------------------------------------------- */
 
-    if (wanted && !cut_short)
-        cut_short =
-            store_scan_queue(control_store(s->c), &page, collect_stored, s) || s->count == EXAMINED;
-    if (!cut_short && s->count - before == PAGE)
-        return;
+static json_t *other_queues(const struct control *c)
+{
+    json_t *names = json_array();
+
+    for (const struct mta_queue *q = c->roster ? mta_next_queue(control_mta(c), NULL) : NULL; q;
+         q = mta_next_queue(control_mta(c), q)) {
+        if (*q->dn == '/' && !mta_queue_is_loaded(q))
+            json_array_append_new(names, json_string(q->dn));
+    }
+    return names;
+}
+
+struct page {
+    struct store_fetch fetch;
+    struct route_survey *survey; /* NULL: it has been freed */
+    char dn[CONF_DN_MAX + 1];
+    struct store_place after;
+    int64_t ids[PAGE];
+    size_t count;
+};
+
+static bool collect_stored(void *ctx, const struct store_queued *queued)
+{
+    struct page *p = ctx;
+
+    p->after = store_place_of(queued);
+    p->ids[p->count++] = queued->item.id;
+    return p->count < PAGE;
+}
+
+static int read_page(struct store *reader, void *ctx)
+{
+    struct page *p = ctx;
+
+    return store_scan_queue(reader, &(struct store_page){slice_str(p->dn), p->after, PAGE},
+                            collect_stored, p);
+}
+
+/* What was cut short counts as not examined, by the length that its home has told. */
+static void end_other(struct route_survey *s, bool cut_short)
+{
+    const struct mta_queue *q =
+        mta_find_queue(control_mta(s->c), json_string_value(json_array_get(s->others, s->other++)));
+    const size_t told = q ? mta_queue_length(q) : 0;
+
     s->total += cut_short && told > s->of_other ? told : s->of_other;
-    s->other = mta_next_queue(control_mta(s->c), s->other);
     s->after = (struct store_place){.id = 0};
     s->of_other = 0;
 }
+
+static void page_fetched(void *ctx, int result)
+{
+    struct page *p = ctx;
+    struct route_survey *s = p->survey;
+
+    if (s) {
+        for (size_t i = 0; i < p->count && s->count < EXAMINED; i++)
+            s->ids[s->count++] = p->ids[i];
+        s->of_other += p->count;
+        s->after = p->after;
+        s->page = NULL;
+        if (result || p->count < PAGE)
+            end_other(s, result != X4_OK);
+        go_on(s);
+    }
+    free(p);
+}
+
+static void collect_other(struct route_survey *s)
+{
+    struct page *p = s->count < EXAMINED ? malloc(sizeof(*p)) : NULL;
+
+    if (!p) {
+        end_other(s, true);
+        return;
+    }
+    *p = (struct page){{STORE_FETCH_ADMIN, read_page, page_fetched, p}, s, .after = s->after};
+    snprintf(p->dn, sizeof(p->dn), "%s", json_string_value(json_array_get(s->others, s->other)));
+    s->page = p;
+    store_fetch(control_store(s->c), &p->fetch);
+}
+
+/* ---- the survey ------------------------------------------------------------------------------ */
 
 struct route_survey *route_survey_new(struct control *c, struct mta_settings *settings)
 {
@@ -94,10 +162,10 @@ struct route_survey *route_survey_new(struct control *c, struct mta_settings *se
         return NULL;
     *s = (struct route_survey){
         .c = c, .settings = settings, .walk = {.each = collect, .ctx = s}, .searching = true};
-    s->other = c->roster ? mta_next_queue(control_mta(c), NULL) : NULL;
+    s->others = other_queues(c);
     s->ids = calloc(EXAMINED, sizeof(*s->ids));
     s->result = json_pack("{s:i, s:i, s:[]}", "count", 0, "not-examined", 0, "routes");
-    if (!s->result || !s->ids)
+    if (!s->result || !s->ids || !s->others)
         route_survey_free(&s);
     return s;
 }
@@ -109,23 +177,13 @@ void route_survey_free(struct route_survey **survey)
     *survey = NULL;
     if (!s)
         return;
-    s->timer = NULL;
-    if (s->reading)
-        return; /* items_read() comes here again */
+    if (s->page)
+        s->page->survey = NULL;
+    mta_request_cancel(&s->portion);
+    json_decref(s->others);
     free(s->ids);
     json_decref(s->result);
     free(s);
-}
-
-static void items_read(void *ctx)
-{
-    struct route_survey *s = ctx;
-
-    s->reading = false;
-    if (s->timer)
-        mta_io(control_mta(s->c))->ops->timer_set(s->timer, 0);
-    else
-        route_survey_free(&s);
 }
 
 static void count_up(json_t *object, const char *name, size_t by)
@@ -179,23 +237,32 @@ static void note_change(void *ctx, const struct mta_route_change *change)
                                         "recipient", control_address(change->recipient)));
 }
 
-static void examine_some(struct route_survey *s)
+/* If the store does not answer, the rest is not examined: other changes wait for this one. */
+static void examine_portion(void *ctx, int result, size_t count)
 {
+    struct route_survey *s = ctx;
     struct mta_foresight foresight = {.settings = s->settings, .changed = note_change, .ctx = s};
-    const size_t left = s->count - s->at;
 
-    if (s->at == s->fetched) {
-        struct store_prefetch batch = {.done = items_read, .ctx = s};
-
-        s->fetched += control_portion(s->c, left);
-        s->reading = control_prefetch(s->c, &batch, s->ids + s->at, s->fetched - s->at);
+    if (result) {
+        count_up(s->result, "not-examined", s->count - s->at);
+        s->at = s->count;
     }
-    store_begin_portion(control_store(s->c), s->ids + s->at, s->fetched - s->at);
-    while (!s->reading && s->at < s->fetched && foresight.octets < CONTROL_PORTION) {
+    for (; count > 0 && foresight.octets < CONTROL_PORTION; count--) {
         if (mta_foresee(control_mta(s->c), s->ids[s->at++], &foresight))
             count_up(s->result, "not-examined", 1);
     }
-    store_end_portion(control_store(s->c));
+    go_on(s);
+}
+
+static void fetch_portion(struct route_survey *s)
+{
+    const size_t left = s->count - s->at;
+    const struct mta_wanted wanted = {.ids = s->ids + s->at,
+                                      .count = left < ITEMS_AT_ONCE ? left : ITEMS_AT_ONCE,
+                                      .done = examine_portion,
+                                      .ctx = s};
+
+    s->failed |= mta_request_items(control_mta(s->c), &wanted, &s->portion) != X4_OK;
 }
 
 int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **result)
@@ -204,15 +271,15 @@ int route_survey_step(struct route_survey *s, struct io_timer *timer, json_t **r
     s->timer = timer;
     if (s->searching) {
         s->searching = mta_walk_step(control_mta(s->c), &s->walk);
-    } else if (s->other) {
+    } else if (s->other < json_array_size(s->others)) {
         collect_other(s);
     } else if (s->at < s->count) {
-        examine_some(s);
+        fetch_portion(s);
     } else {
         count_up(s->result, "not-examined", s->total - s->count);
         *result = s->result;
     }
-    if (!*result && !s->reading)
-        mta_io(control_mta(s->c))->ops->timer_set(timer, 0);
+    if (!*result && !s->page && !s->portion)
+        go_on(s);
     return s->failed ? X4_ENOMEM : X4_OK;
 }

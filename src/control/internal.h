@@ -72,19 +72,6 @@ void control_resume(void *reply); /* a done() for answers in pieces */
 /* For answers in pieces. True: scan() is reading ahead, wait until the reply is resumed. */
 bool control_scan_ahead(struct control *c, store_scan_fn *scan, void *ctx,
                         struct admin_reply *reply);
-/* A request about one item, or one entry of a mailbox. */
-struct control_request {
-    struct control *c;
-    struct admin_reply *reply;
-    void (*run)(const struct control_request *request);
-    int64_t id;
-    const char *dn; /* of the mailbox; NULL: id is an item */
-    bool content;   /* is needed too */
-    int read;       /* 1 marks the entry as read, 0 as unread, -1 deletes it */
-    struct admin_queue_order order;
-};
-/* Runs the request as soon as what it reads is in memory. */
-void control_when_read(const struct control_request *request);
 /* The MTA stops: finishes what is in progress, and drops the rest. */
 void control_end_orders(struct control *c);
 void control_end_submissions(struct control *c);

@@ -7,6 +7,8 @@
 #include "control/queue.h"
 
 #include "base/error.h"
+#include "control/fetch.h"
+#include "mta/at_hand.h"
 #include "mta/hold.h"
 #include "mta/home.h"
 
@@ -15,9 +17,11 @@
 
 enum {
     JOBS_MAX = 32,
-    PENDING_MAX = 4 * 1024 * 1024,              /* pause while more octets wait for the disk */
-    SHARED_WAITING_MAX = 2 * STORE_PORTION_MAX, /* commits; the node's beat waits behind them */
+    PENDING_MAX = 4 * 1024 * 1024, /* pause while more octets wait for the disk */
+    ITEMS_AT_ONCE = 64,
+    SHARED_WAITING_MAX = 2 * ITEMS_AT_ONCE, /* commits; the node's beat waits behind them */
     BEHIND_MS = 20,
+    UNANSWERED_MS = 200,
     KEPT_MS = 5 * 60 * 1000, /* a selection, or a job that has ended */
 };
 
@@ -74,6 +78,7 @@ void job_drop(struct job *job)
 {
     if (job->timer)
         mta_io(control_mta(job->c))->ops->timer_free(&job->timer);
+    mta_request_cancel(&job->portion);
     list_remove(&job->link);
     job->dropped = true;
     if (job->waiting)
@@ -111,7 +116,6 @@ static void on_read(void *ctx)
 {
     struct job *job = ctx;
 
-    job->reading = false;
     resume(job);
 }
 
@@ -238,7 +242,7 @@ static bool has_moved(const struct job *job, int64_t id)
 {
     const struct mta_queue *queue;
 
-    return job->c->roster && control_find_queue_of(job->c, id, &queue) == X4_OK &&
+    return job->c->roster && control_find_queue_of(job->c, id, &queue) &&
            !(queue && mta_queue_is_loaded(queue));
 }
 
@@ -290,32 +294,58 @@ static bool treat(struct job *job, struct job_item *entry)
     return !error;
 }
 
-static void treat_portion(struct job *job)
+static size_t envelope_octets(const struct job *job, int64_t id)
 {
-    struct store_prefetch batch = {.done = on_read, .ctx = job};
-    const struct mta *mta = control_mta(job->c);
-    int64_t ids[STORE_PORTION_MAX] = {0};
-    size_t count = 0;
+    struct store_queued rows;
 
-    for (; count < control_portion(job->c, job->count - job->at); count++)
-        ids[count] = items_of(job)[job->at + count].id;
-    job->reading = job->fetched = !job->fetched && control_prefetch(job->c, &batch, ids, count);
-    job->waiting += job->reading;
-    if (job->reading)
-        return;
-    job->c->envelopes = 0;
-    store_begin_portion(control_store(job->c), ids, count);
-    for (size_t i = 0; i < count && job->c->envelopes < CONTROL_PORTION && !mta_is_stalled(mta);
-         i++) {
+    return mta_item_rows(control_mta(job->c), id, &rows) ? 0 : rows.object.envelope.len;
+}
+
+static void treat_portion(struct job *job, size_t count)
+{
+    const struct mta *mta = control_mta(job->c);
+
+    for (size_t octets = 0; count > 0 && octets < CONTROL_PORTION && !mta_is_stalled(mta);
+         count--) {
+        struct job_item *entry = &items_of(job)[job->at];
         bool begun;
 
+        octets += envelope_octets(job, entry->id);
         job->waiting++;
-        begun = treat(job, &items_of(job)[job->at]);
+        begun = treat(job, entry);
         job->waiting -= !begun;
         job->at += begun || !mta_is_stalled(mta);
     }
-    store_end_portion(control_store(job->c));
+}
+
+/* The job outlasts a store that is away. At a stop, control_end_orders() ends it. */
+static void portion_fetched(void *ctx, int result, size_t count)
+{
+    struct job *job = ctx;
+
+    if (result == X4_ESTATE)
+        return;
+    if (control_is_unanswered(result)) {
+        continue_in(job, UNANSWERED_MS);
+        return;
+    }
+    if (result) { /* the next attempt begins after this item, so the job comes to an end */
+        count_refusal(job, "it cannot be read");
+        job->at++;
+    }
+    treat_portion(job, count);
     continue_in(job, 0);
+}
+
+static void fetch_portion(struct job *job)
+{
+    int64_t ids[ITEMS_AT_ONCE] = {0};
+    struct mta_wanted wanted = {.ids = ids, .done = portion_fetched, .ctx = job};
+
+    for (; wanted.count < ITEMS_AT_ONCE && job->at + wanted.count < job->count; wanted.count++)
+        ids[wanted.count] = items_of(job)[job->at + wanted.count].id;
+    if (mta_request_items(control_mta(job->c), &wanted, &job->portion))
+        continue_in(job, UNANSWERED_MS);
 }
 
 static void end_pass(struct job *job)
@@ -340,14 +370,14 @@ static bool is_store_behind(const struct job *job)
 
 static void pass_on(struct job *job)
 {
-    if (job->reading || (job->at == job->count && job->waiting))
+    if (job->portion || (job->at == job->count && job->waiting))
         return;
     if (job->at == job->count)
         end_pass(job);
     else if (is_store_behind(job))
         continue_in(job, BEHIND_MS);
     else
-        treat_portion(job);
+        fetch_portion(job);
 }
 
 static void end_delay(struct job *job)
@@ -383,7 +413,7 @@ bool job_stop(struct job *job)
 {
     if (job->state < JOB_HOLDING || job->state > JOB_RUNNING)
         return false;
-    job->fetched = false;
+    mta_request_cancel(&job->portion);
     enter(job, JOB_UNDOING);
     if (!job->delay_ms)
         job->at = job->count; /* nothing was held */

@@ -2,8 +2,6 @@
 /* Requests wait until another thread has read what they need from the disk. */
 #include "control/internal.h"
 
-#include <stdlib.h>
-
 /* With a database it is round trips that take the time. So portions are larger, and are fetched by
  * store_begin_portion() alone: another thread's reads would only add to them. */
 size_t control_portion(const struct control *c, size_t left)
@@ -42,33 +40,4 @@ bool control_scan_ahead(struct control *c, store_scan_fn *scan, void *ctx,
         .scan = scan, .scan_ctx = ctx, .done = control_resume, .ctx = reply};
 
     return control_prefetch(c, &batch, NULL, 0);
-}
-
-static void run_request(void *ctx)
-{
-    struct control_request *request = ctx;
-
-    request->run(request);
-    free(request);
-}
-
-void control_when_read(const struct control_request *request)
-{
-    const size_t dn_size = request->dn ? strlen(request->dn) + 1 : 0;
-    struct control_request *copy = malloc(sizeof(*copy) + dn_size);
-    struct store_prefetch batch = {.content = request->content, .done = run_request, .ctx = copy};
-
-    if (!copy) {
-        request->run(request);
-        return;
-    }
-    *copy = *request;
-    if (request->dn) {
-        copy->dn = memcpy(copy + 1, request->dn, dn_size);
-        batch.mailbox = slice_str(copy->dn);
-        batch.after = request->id - 1;
-        batch.deliveries = 1;
-    }
-    if (!control_prefetch(request->c, &batch, &request->id, request->dn ? 0 : 1))
-        run_request(copy);
 }

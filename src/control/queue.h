@@ -59,15 +59,16 @@ const char *control_rank_name(enum mta_rank rank);
 
 /* ---- queue_item.c ---------------------------------------------------------------------------- */
 
-/* By the store, so also for an item of another home. *out NULL: this node knows no such queue. */
-int control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out);
+/* For an item at hand (mta/at_hand.h), also of another home. False: it is gone. *out NULL: this
+ * node knows no such queue. */
+bool control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out);
 /* A row of the list. NULL: it cannot be read. */
 json_t *control_item_json(struct control *c, const struct mta_item *item);
 
 /* ---- queue_order.c --------------------------------------------------------------------------- */
 
-/* Carries out an order about one item, in the name of done.user. Calls done later, unless it
- * returns an error. */
+/* Carries out an order about one item that is at hand (mta/at_hand.h), in the name of done.user.
+ * Calls done later, unless it returns an error. */
 int control_order(struct control *c, const struct admin_queue_order *order, struct mta_done done);
 /* The error that it would return, as far as that is known without reading the item. */
 int control_order_obstacle(const struct control *c, const struct admin_queue_order *order,
@@ -112,9 +113,9 @@ struct job {
 
     struct io_timer *timer;
     size_t at, done, failed;
-    size_t waiting;        /* orders and reads that wait for the disk */
-    bool reading, fetched; /* the next portion */
-    bool dropped;          /* to be freed when nothing waits */
+    size_t waiting;              /* orders and reads that wait for the disk */
+    struct mta_request *portion; /* the next items, while they are fetched */
+    bool dropped;                /* to be freed when nothing waits */
 };
 
 /* NULL after an error reply. */

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "control/lookup.h"
 #include "control/roster.h"
+#include "mta/at_hand.h"
 #include "mta/damage.h"
 
 #include <stdio.h>
@@ -219,17 +220,15 @@ json_t *control_item_json(struct control *c, const struct mta_item *item)
     return out;
 }
 
-int control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out)
+bool control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out)
 {
-    struct store_item row;
-    struct arena arena;
-    const char *dn;
-    int error;
+    struct store_queued rows;
+    char dn[CONF_DN_MAX + 1];
 
-    arena_init(&arena, CONTROL_ARENA);
-    error = store_get_item(control_store(c), item, &arena, &row);
-    dn = error ? NULL : arena_str(&arena, row.queue);
-    *out = dn ? mta_find_queue(control_mta(c), dn) : NULL;
-    arena_free(&arena);
-    return error;
+    *out = NULL;
+    if (mta_item_rows(control_mta(c), item, &rows) && !rows.item.queue.len)
+        return false;
+    snprintf(dn, sizeof(dn), "%.*s", SLICE_ARG(rows.item.queue));
+    *out = mta_find_queue(control_mta(c), dn);
+    return true;
 }

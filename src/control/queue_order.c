@@ -4,6 +4,8 @@
 
 #include "api/refusals.h"
 #include "base/error.h"
+#include "control/fetch.h"
+#include "mta/at_hand.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,7 +18,7 @@ struct ordered {
     void *ctx;
     struct admin_queue_order order;
     struct arena arena;
-    struct store_object object;
+    const char *mts_id;
     const char *connector; /* NULL: there is no such item */
     struct mta_correspondents people;
     char user[CONTROL_TEXT];
@@ -25,13 +27,16 @@ struct ordered {
 static void find_subject(struct ordered *o)
 {
     const struct mta_item *item = mta_find_item(control_mta(o->c), o->order.item);
+    struct store_queued rows;
+    int error;
 
     if (!item)
         return;
     o->connector = arena_str(&o->arena, slice_str(item->queue->dn));
-    if (store_get_object(control_store(o->c), item->object_id, &o->arena, &o->object))
+    error = mta_item_rows(control_mta(o->c), item->id, &rows);
+    o->mts_id = arena_str(&o->arena, rows.object.mts_id);
+    if (error)
         return;
-    o->c->envelopes += o->object.envelope.len;
     o->people = mta_item_correspondents(control_mta(o->c), o->order.item, &o->arena);
 }
 
@@ -71,10 +76,9 @@ static void tell(const struct ordered *o)
     const struct mta *mta = control_mta(o->c);
     bool returned = order->action == ADMIN_QUEUE_RETURN;
 
-    LOG_EVENT(mta_log(mta), mta_wall(mta), events[order->action],
-              EV_SLICE("mts-id", o->object.mts_id), EV_STR("originator", o->people.originator),
-              EV_STR("to", o->people.recipients), EV_STR("connector", o->connector),
-              EV_STR("user", o->user),
+    LOG_EVENT(mta_log(mta), mta_wall(mta), events[order->action], EV_STR("mts-id", o->mts_id),
+              EV_STR("originator", o->people.originator), EV_STR("to", o->people.recipients),
+              EV_STR("connector", o->connector), EV_STR("user", o->user),
               EV_STR("priority", order->action == ADMIN_QUEUE_PRIORITY
                                      ? control_rank_name((enum mta_rank)order->rank)
                                      : NULL),
@@ -168,7 +172,14 @@ int control_order(struct control *c, const struct admin_queue_order *order, stru
     return error;
 }
 
-static void order_one(const struct control_request *r)
+/* A request that waits until its item is at hand. */
+struct single_order {
+    struct control *c;
+    struct admin_reply *reply;
+    struct admin_queue_order order;
+};
+
+static void order_one(const struct single_order *r)
 {
     const struct admin_queue_order *order = &r->order;
     struct admin_reply *reply = r->reply;
@@ -186,6 +197,34 @@ static void order_one(const struct control_request *r)
     admin_reply_error(
         reply, error == X4_EAGAIN || error == X4_ESYNTAX || error == X4_EDENIED ? X4_ESTATE : error,
         "item %lld: %s", (long long)order->item, control_order_refusal(order, error));
+}
+
+static void item_at_hand(void *ctx, int result, size_t count)
+{
+    struct single_order *r = ctx;
+
+    (void)count;
+    if (result)
+        control_reply_unread(r->reply, result);
+    else
+        order_one(r);
+    free(r);
+}
+
+static void fetch_and_order(struct control *c, const struct admin_queue_order *order,
+                            struct admin_reply *reply)
+{
+    struct single_order *r = malloc(sizeof(*r));
+    const struct mta_wanted wanted = {
+        .ids = &order->item, .count = 1, .done = item_at_hand, .ctx = r};
+
+    if (!r) {
+        control_reply_unread(reply, X4_ENOMEM);
+        return;
+    }
+    *r = (struct single_order){c, reply, *order};
+    if (mta_request_items(control_mta(c), &wanted, NULL))
+        item_at_hand(r, X4_ENOMEM, 0);
 }
 
 /* Accepts only codes that X.411 defines, because the originator has to understand them. */
@@ -209,8 +248,7 @@ void control_queue_do(void *ctx, const struct admin_queue_order *order, struct a
     if (!control_order_check_codes(order, reply))
         return;
     if (order->item)
-        control_when_read(
-            &(struct control_request){ctx, reply, order_one, order->item, .order = *order});
+        fetch_and_order(ctx, order, reply);
     else if ((job = job_new(ctx, order, reply)))
         job_select(job, NULL);
 }

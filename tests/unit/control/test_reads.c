@@ -226,29 +226,6 @@ static int teardown(void **state)
     return old_reads ? 0 : -1;
 }
 
-static void queue_and_orders(void **state)
-{
-    (void)state;
-    fill(BOB, 0);
-    control_queue(c, &(struct admin_queue_filter){.limit = MANY}, NULL);
-    assert_int_equal(json_array_size(json_object_get(answer, "items")), MANY);
-    for (enum admin_queue_action a = ADMIN_QUEUE_HOLD; a <= ADMIN_QUEUE_RETURN; a++) {
-        const int64_t id = mta_queue_first(mta_find_queue(b->mta, TO_PARIS), MTA_RANK_NORMAL)->id;
-
-        forget();
-        control_queue_do(c, &(struct admin_queue_order){.item = id, .action = a}, NULL);
-        bench_settle(b);
-    }
-    bench_receive(b, TO_PARIS,
-                  bench_malformed(b, &(struct letter){.originator = BOB, .recipients = {ANN}}));
-    forget();
-    control_queue_do(c, &(struct admin_queue_order){.action = ADMIN_QUEUE_DELETE},
-                     (struct admin_reply *)state);
-    bench_settle(b);
-    assert_int_equal(mta_item_count(b->mta), 0);
-    assert_int_equal(answers, 6);
-}
-
 static void mailboxes(void **state)
 {
     (void)state;
@@ -339,7 +316,9 @@ int main(void)
 {
 #define T(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
     const struct CMUnitTest tests[] = {
-        T(queue_and_orders),     T(mailboxes), T(pages_and_heads_of_entries), T(searches_of_events),
+        T(mailboxes),
+        T(pages_and_heads_of_entries),
+        T(searches_of_events),
         T(searches_of_tracking),
     };
 
