@@ -347,6 +347,33 @@ json_t *control_unacknowledged(struct control *c)
                      counts[SEVERITY_WARNING]);
 }
 
+const char *control_alert_refusal(const struct control_alert *alert)
+{
+    switch (alert->entry->number) {
+    case EVENT_BAD_CREDENTIALS: return "remote-mta-password";
+    case EVENT_UNKNOWN_MTA: return "remote-mta-name";
+    case EVENT_WRONG_DIALOGUE_MODE: return "two-way-alternate";
+    case EVENT_NO_CONNECTOR: return "remote-hosts";
+    case EVENT_TLS_CALLER_REFUSED: return "tls";
+    case EVENT_STRONG_REFUSED: return "authentication";
+    case EVENT_WRONG_TSELECTOR:
+    case EVENT_WRONG_SELECTOR:
+    case EVENT_SOURCE_BLOCKED: return "";
+    default: return NULL;
+    }
+}
+
+int64_t control_count_alerts(const struct control *c, enum event_number number)
+{
+    int64_t count = 0;
+
+    for (size_t i = 0; c->alerts && i < c->alerts->count; i++) {
+        if (c->alerts->groups[i]->entry->number == (int)number)
+            count += c->alerts->groups[i]->shown.count;
+    }
+    return count;
+}
+
 void control_alerts_free(struct control *c)
 {
     for (size_t i = 0; c->alerts && i < c->alerts->count; i++)

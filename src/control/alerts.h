@@ -21,6 +21,7 @@ void control_each_alert(struct control *c,
                         void (*each)(void *ctx, const struct control_alert *alert), void *ctx);
 /* {errors, warnings}: the events of all alerts. */
 json_t *control_unacknowledged(struct control *c);
+int64_t control_count_alerts(const struct control *c, enum event_number number); /* its events */
 
 /* Events have been stored. */
 void control_alerts_follow(struct control *c);
@@ -31,3 +32,5 @@ enum { ALERT_NEWS = 1 }; /* store_news.about of such a STORE_NEWS_NOTE */
 void control_alerts_doubt(struct control *c);
 void control_alerts_review(struct control *c);
 void control_alerts_free(struct control *c);
+/* The attribute to check, of the connector that nearly fitted; "": none; NULL: it is no refusal. */
+const char *control_alert_refusal(const struct control_alert *alert);

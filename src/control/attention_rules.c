@@ -407,23 +407,6 @@ static bool held_long(const struct subject *s, struct finding *f)
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-/* The attribute to check, of the connector that nearly fitted; "": none; NULL: it is no refusal. */
-static const char *refused_for(const struct control_alert *alert)
-{
-    switch (alert->entry->number) {
-    case EVENT_BAD_CREDENTIALS: return "remote-mta-password";
-    case EVENT_UNKNOWN_MTA: return "remote-mta-name";
-    case EVENT_WRONG_DIALOGUE_MODE: return "two-way-alternate";
-    case EVENT_NO_CONNECTOR: return "remote-hosts";
-    case EVENT_TLS_CALLER_REFUSED: return "tls";
-    case EVENT_STRONG_REFUSED: return "authentication";
-    case EVENT_WRONG_TSELECTOR:
-    case EVENT_WRONG_SELECTOR:
-    case EVENT_SOURCE_BLOCKED: return "";
-    default: return NULL;
-    }
-}
-
 static void describe_alert(const struct subject *s, struct finding *f)
 {
     const struct control_alert *a = s->alert;
@@ -462,7 +445,7 @@ static const char *missing_host(const struct subject *s, const char *connector)
 
 static bool peer_refused(const struct subject *s, struct finding *f)
 {
-    const char *field = refused_for(s->alert);
+    const char *field = control_alert_refusal(s->alert);
     const char *host;
 
     if (!field)
@@ -477,9 +460,18 @@ static bool peer_refused(const struct subject *s, struct finding *f)
     return true;
 }
 
+static bool commits_lost(const struct subject *s, struct finding *f)
+{
+    if (s->alert->entry->number != EVENT_DATABASE_FORGETFUL)
+        return false;
+    describe_alert(s, f);
+    f->headline = "Accepted mail may be lost";
+    return true;
+}
+
 static bool not_acknowledged(const struct subject *s, struct finding *f)
 {
-    if (refused_for(s->alert))
+    if (control_alert_refusal(s->alert) || s->alert->entry->number == EVENT_DATABASE_FORGETFUL)
         return false;
     describe_alert(s, f);
     f->headline = "Events are not acknowledged";
@@ -509,6 +501,7 @@ static const struct rule {
 } rules[] = {
     {"store", EACH_PROBLEM, ATTENTION_STOPPED, true, store_refuses},
     {"listener", EACH_PROBLEM, ATTENTION_STOPPED, true, does_not_listen},
+    {"lost-commits", EACH_ALERT, ATTENTION_STOPPED, true, commits_lost},
     {"cannot-open", EACH_QUEUE, ATTENTION_STOPPED, true, cannot_open},
     {"cannot-collect", EACH_CONNECTOR, ATTENTION_STOPPED, true, cannot_collect},
     {"late-urgent", EACH_QUEUE, ATTENTION_LATE, true, urgent_late},

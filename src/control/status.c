@@ -57,6 +57,7 @@ static void add_conditions(const struct control *c, json_t *list, enum database_
         [DATABASE_OLD_SNAPSHOT] = "grows because of an old snapshot",
         [DATABASE_UNKEPT] = "reclaiming space or upgrading fails",
         [DATABASE_WARNS] = "warns",
+        [DATABASE_HAS_FORGOTTEN] = "has lost commits",
     };
 
     for (enum database_condition i = from; i < to; i++) {
@@ -115,12 +116,26 @@ static void add_store_problems(const struct control *c, json_t *list)
                 "has messages that are damaged or missing: see event 20101, and x400d --check"));
 }
 
+/* No repair ends this, only somebody who has seen to it. */
+static void add_lost_commits(const struct control *c, json_t *list)
+{
+    const int64_t count = control_count_alerts(c, EVENT_DATABASE_FORGETFUL);
+
+    if (count)
+        add_problem(
+            c, list, "content",
+            json_sprintf("has lost commits, and accepted mail may be gone: events %d say when"
+                         " (%lld not acknowledged)",
+                         EVENT_DATABASE_FORGETFUL, (long long)count));
+}
+
 json_t *control_problems(const struct control *c)
 {
     json_t *list = json_array();
 
     control_add_node_problems(c, list);
     add_store_problems(c, list);
+    add_lost_commits(c, list);
     x400_add_problems(c->p.x400, list);
     return list;
 }
@@ -279,6 +294,11 @@ static void problem_metrics(const struct control *c, struct admin_metrics *out)
     admin_metric(out, ADMIN_GAUGE, "x400d_problems", "Problems, as in the status");
     admin_metric_value(out, NULL, NULL, (double)json_array_size(list));
     json_decref(list);
+    if (!c->roster)
+        return;
+    admin_metric(out, ADMIN_GAUGE, "x400d_lost_commit_alarms",
+                 "Events about commits that the database has lost, not acknowledged yet");
+    admin_metric_value(out, NULL, NULL, (double)control_count_alerts(c, EVENT_DATABASE_FORGETFUL));
 }
 
 void control_metrics(void *ctx, struct admin_metrics *out)

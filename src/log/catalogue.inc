@@ -493,7 +493,8 @@ EVENT(DATABASE_UNREACHABLE, 20600, ERROR, RESOURCE,
       "Check the database, the network and the password; x400d goes on trying.")
 EVENT(DATABASE_FORGETFUL, 20601, ERROR, INTERNAL,
       "{store} has lost commits, and accepted mail may be gone: {detail}",
-      "Promote only synchronous standbys. Find the messages in the logs; this node starts again.")
+      "Find the messages of that time in the nodes' logs, have them sent again, then acknowledge this. "
+      "Promote only synchronous standbys.")
 EVENT(DATABASE_LOCKED, 20602, WARNING, RESOURCE,
       "commits to {store} wait: {detail}",
       "Find the session in pg_locks, and end it.")

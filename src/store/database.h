@@ -22,6 +22,7 @@ enum database_condition {
     DATABASE_OLD_SNAPSHOT,
     DATABASE_UNKEPT,
     DATABASE_WARNS,
+    DATABASE_HAS_FORGOTTEN, /* some node found it FORGETFUL, and no stored event says so yet */
     DATABASE_CONDITIONS
 };
 
@@ -37,6 +38,9 @@ bool store_tells_of(const struct store *store, int error);
 struct database_params {
     int64_t limit;       /* octets that it may take; 0: any */
     bool must_be_unused; /* opening fails with X4_EBUSY if a node is connected */
+    /* May be NULL. A file by which the next start finds out whether commits were lost; it exists.
+     * The name is needed only while opening. */
+    const char *history;
     /* Opening for reading also fails if the role or a pooler would keep a node from starting. */
     bool must_allow_start;
     /* May be NULL. Called by store_dispatch() when a condition begins or has a further cause, and

@@ -5,8 +5,13 @@
 #include "store/wal_audit.h"
 #include "tls/export.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 static int64_t wall(const struct daemon *d)
 {
@@ -77,7 +82,7 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
         [DATABASE_UNREACHABLE] = {EVENT_DATABASE_UNREACHABLE, "is connected again"},
         [DATABASE_WRONG_SERVER] = {EVENT_DATABASE_WRONG_SERVER, "leads to one server again"},
         [DATABASE_POOLED] = {EVENT_DATABASE_POOLED, "keeps its sessions again"},
-        [DATABASE_FORGETFUL] = {EVENT_DATABASE_FORGETFUL, ""},
+        [DATABASE_FORGETFUL] = {EVENT_DATABASE_FORGETFUL, NULL},
         [DATABASE_LOCKED] = {EVENT_DATABASE_LOCKED, "is no longer locked"},
         [DATABASE_AWAITS_STANDBY] = {EVENT_DATABASE_AWAITS_STANDBY,
                                      "waits for no standby any more"},
@@ -89,6 +94,7 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
         [DATABASE_OLD_SNAPSHOT] = {EVENT_DATABASE_OLD_SNAPSHOT, "is rid of the old snapshot"},
         [DATABASE_UNKEPT] = {EVENT_DATABASE_UNKEPT, "is kept up again"},
         [DATABASE_WARNS] = {EVENT_DATABASE_WARNS, "no longer warns"},
+        [DATABASE_HAS_FORGOTTEN] = {EVENT_DATABASE_FORGETFUL, NULL},
     };
     struct daemon *d = ctx;
     struct storage *s = &d->storage;
@@ -97,7 +103,7 @@ static void on_condition(void *ctx, enum database_condition condition, const cha
     if (text)
         LOG_EVENT(d->log, wall(d), conditions[condition].event, EV_STR("store", s->name),
                   EV_STR("detail", text));
-    else
+    else if (conditions[condition].end)
         LOG_EVENT(d->log, wall(d), EVENT_DATABASE_RECOVERED, EV_STR("store", s->name),
                   EV_STR("detail", conditions[condition].end),
                   EV_INT("seconds", (now - s->since_ms[condition] + 500) / 1000));
@@ -163,11 +169,33 @@ static int test_for_inquiry(struct daemon *d)
     return error;
 }
 
+/* With a database the node file names no directory, but the service manager does. NULL: there is no
+ * such file. */
+static const char *make_history(struct daemon *d, char path[PATH_MAX])
+{
+    const char *directories = getenv("STATE_DIRECTORY");
+    int fd;
+
+    if (!directories || d->inquiry || d->storage.engine == &engine_sqlite)
+        return NULL;
+    snprintf(path, PATH_MAX, "%.*s/commits", (int)strcspn(directories, ":"), directories);
+    fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+    if (fd < 0) {
+        LOG_EVENT(d->log, wall(d), EVENT_LESS_PROTECTED, EV_STR("measure", path),
+                  EV_STR("detail", strerror(errno)));
+        return NULL;
+    }
+    close(fd);
+    return path;
+}
+
 int storage_open(struct daemon *d)
 {
     struct storage *s = &d->storage;
+    char history[PATH_MAX];
     const struct database_params database = {
         .limit = conf_int(&d->node, "database-limit") * 1024 * 1024,
+        .history = make_history(d, history),
         .condition = on_condition,
         .ctx = d,
     };

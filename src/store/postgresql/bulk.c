@@ -92,7 +92,7 @@ static int settle_line(struct engine *engine, bool *committed)
     if (rc)
         return rc;
     if (beat < b->beat)
-        return pg_forgotten(b->owner, &b->line);
+        return pg_end_node(b->owner, &b->line, true);
     *committed = beat > b->beat;
     b->beat = beat;
     return X4_OK;

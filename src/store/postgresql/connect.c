@@ -90,17 +90,12 @@ static PGconn *start(const struct opening *o, const struct pg_server *server)
     return PQconnectStartParams(keywords, values, true);
 }
 
-/* libpq begins each of its complaints with the server, which refuse() names more briefly. */
 static int lose_with_complaint(struct pg_line *line)
 {
-    static const char end_of_server[] = " failed: ";
-    const char *text = PQerrorMessage(line->conn);
-    const char *at = memmem(text, strcspn(text, "\n"), end_of_server, strlen(end_of_server));
-
     if (PQconnectionNeedsPassword(line->conn))
         return pg_lose(line, "the server wants a password: passfile must have a line for it,"
                              " belong to the user of x400d, and have mode 0600");
-    return pg_lose(line, at ? at + strlen(end_of_server) : text);
+    return pg_lose(line, NULL);
 }
 
 static int await_connection(const struct opening *o)

@@ -70,6 +70,7 @@ static void engine_close(struct engine **engine)
     e->stop = true;
     end_thread(&e->watcher);
     end_thread(&e->keeper);
+    pg_close_history(e);
     pg_close(&e->writer.line);
     pg_close(&e->bulk.line);
     pg_close(&e->reader.line);
@@ -132,7 +133,7 @@ static void init(struct engine_pg *e, const struct store_params *params)
     if (params->database)
         e->params = *params->database;
     init_lines(e, params);
-    e->watcher.bell = e->keeper.bell = -1;
+    e->watcher.bell = e->keeper.bell = e->history_file.fd = -1;
     pg_group_clear(&e->writer.group);
     e->writer.group.summer = summer_new();
     e->bulk.group.summer = summer_new();
@@ -207,11 +208,14 @@ static int open_for_reading(struct engine_pg *e, char *text)
 static int join(struct engine_pg *e, char *text)
 {
     struct pg_line *line = &e->writer.line;
-    int rc = told(pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
     char cause[ENGINE_TEXT / 2];
+    int rc = pg_check_last_start(e, line);
 
-    if (!rc)
+    rc = told(rc ? rc : pg_join(line, &pg_schema, e->name, &e->base.epoch), line, text);
+    if (!rc) {
+        pg_save_history(e);
         rc = told(pg_repair_sequences(line, &e->writer.least_count), line, text);
+    }
     e->writer.knows_server = !rc;
     if ((rc == X4_ELOST || rc == X4_ETIMEOUT) && pg_check_health(e, &e->watcher.line) == X4_OK &&
         pg_condition(&e->base, DATABASE_AWAITS_STANDBY, cause, sizeof(cause)))

@@ -23,7 +23,7 @@ void pg_assign(struct engine_pg *e, enum pg_role role, struct pg_line *line)
     line->observe = pg_observe;
     line->observer = e;
     line->role = (int)role;
-    line->wanted_identity = chooses(e, role) ? NULL : &e->identity;
+    line->wanted_identity = chooses(e, line->role) ? NULL : &e->identity;
 }
 
 /* ---- failures -------------------------------------------------------------------------------- */

@@ -115,4 +115,6 @@ void pg_review_conditions(struct engine_pg *e)
         pg_set_condition(e, DATABASE_UNFIT, "the tables are gone");
     else if (rc == X4_OK || rc == X4_EUNSUPP)
         pg_set_condition(e, DATABASE_UNFIT, rc ? line->text : NULL);
+    if (!rc)
+        pg_review_losses(e, line);
 }

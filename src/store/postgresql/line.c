@@ -46,18 +46,20 @@ int64_t pg_now_ms(void)
 
 /* ---- errors ---------------------------------------------------------------------------------- */
 
-/* libpq writes a line for each attempt, often the same, and indented hints. */
+/* libpq writes a line for each attempt, often the same, and indented hints. It begins with the
+ * server, which pg_open() names more briefly. */
 static void keep_text(struct pg_line *line, const char *text)
 {
-    static const char opening[] = "connection to ";
+    static const char opening[] = "connection to ", closing[] = " failed: ";
     size_t len = 0;
 
     line->text[0] = 0;
     while (*text && len < sizeof(line->text)) {
-        size_t n;
+        size_t n = strcspn(text, "\n");
+        const char *end = memmem(text, n, closing, strlen(closing));
 
-        if (strncmp(text, opening, strlen(opening)) == 0)
-            text += strlen(opening);
+        if (end && strncmp(text, opening, strlen(opening)) == 0)
+            text = end + strlen(closing);
         n = strcspn(text, "\n");
         if (*text != '\t' && !memmem(line->text, len, text, n))
             len += (size_t)snprintf(line->text + len, sizeof(line->text) - len, "%s%.*s",

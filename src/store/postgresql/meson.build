@@ -6,7 +6,7 @@ dep_lib_database = declare_dependency(
     c_args: [version_arg, '-DMODULE_DIRECTORY="@0@"'.format(module_directory)]),
   dependencies: dependency('dl'))
 
-connection_sources = ['address.c', 'connect.c', 'follow.c', 'health.c']
+connection_sources = ['address.c', 'connect.c', 'follow.c', 'health.c', 'loss.c']
 lib_postgresql = static_library('postgresql',
   ['ahead.c', 'blame.c', 'bulk.c', 'conditions.c',
    'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'lookup.c', 'read.c', 'read_content.c',

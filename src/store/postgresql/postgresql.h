@@ -8,6 +8,7 @@
 #include "store/database.h"
 #include "store/fetch.h"
 #include "store/postgresql/group.h"
+#include "store/postgresql/loss.h"
 #include "store/postgresql/schema.h"
 #include "store/postgresql/sums.h"
 
@@ -125,6 +126,7 @@ struct pg_exchange {
     struct pg_failure failures[PG_ROLES];
     uint64_t warnings[PG_WARNINGS]; /* hashes of those that were told */
     size_t warning_count;
+    struct pg_history history;
     struct pg_condition conditions[DATABASE_CONDITIONS];
     int64_t slow_commit_ms, slow_read_ms; /* when the last one ended */
 };
@@ -148,7 +150,12 @@ struct engine_pg {
     struct pg_exchange exchange;
     struct {
         _Atomic int64_t xmin, since_ms;
-    } oldest_snapshot;        /* the watcher's */
+    } oldest_snapshot; /* the watcher's */
+    struct {
+        int fd;
+        int64_t saved_ms;
+        uint64_t seal; /* of what is in it */
+    } history_file;
     _Atomic int64_t identity; /* of exchange.server */
     atomic_bool stop, stop_reading;
     _Atomic uint32_t contents_drawn; /* by both writers */
@@ -206,7 +213,6 @@ int pg_fail(struct pg_line *line, int error, const char *text); /* text may be N
 int pg_run_durably(struct pg_line *line, const struct pg_statement *statement,
                    const union pg_value *values, int64_t *out);
 int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error);
-int pg_forgotten(struct engine_pg *e, struct pg_line *line);
 
 /* ---- sequences.c ---- */
 /* Raises each sequence that is behind its table. least_count may be NULL; else it gets the highest

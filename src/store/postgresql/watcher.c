@@ -206,6 +206,7 @@ void *pg_watch(void *engine)
         if (is_due(&checked_ms, HEALTH_MS))
             pg_review_conditions(e);
         receive_news(e);
+        pg_save_history(e);
         pg_sleep(&e->watcher, RETRY_MS);
     }
     return NULL;

@@ -93,13 +93,6 @@ int pg_unless_fenced(struct pg_line *line, int64_t epoch, int error)
     return pg_fail(line, X4_EFENCED, NULL);
 }
 
-/* What this node has in memory is no longer true. */
-int pg_forgotten(struct engine_pg *e, struct pg_line *line)
-{
-    pg_set_condition(e, DATABASE_FORGETFUL, "it was restored, or a standby that lagged took over");
-    return pg_fail(line, X4_EFENCED, "the database has lost commits");
-}
-
 /* Are all locks that can stop a writer those of nodes that get on, or await their turn? */
 static bool only_nodes_lock(struct pg_line *line)
 {
@@ -245,8 +238,8 @@ int pg_settle_line(struct engine *engine, bool *committed)
         rc = pg_run_durably(&w->line, &settle, PG_VALUES({engine->epoch}, {w->session}), &beat);
     if (rc == X4_ETIMEOUT)
         (void)pg_end_stalled(&w->line);
-    if (!rc && beat < w->beat)
-        rc = pg_forgotten(e, &w->line);
+    if (rc == X4_EFENCED || (!rc && beat < w->beat))
+        rc = pg_end_node(e, &w->line, !rc);
     *committed = !rc && beat > w->beat;
     if (*committed)
         note_stored(e);

@@ -48,6 +48,7 @@ NEEDS = {
     'root': Need('root', is_root),
     'namespaces': Need('root, and namespaces', lambda: is_root() and may_make_hosts() and may_mount()),
     'postgresql': Need('root, and the PostgreSQL server', lambda: is_root() and postgresql.BIN),
+    'pgbouncer': Need('PgBouncer', lambda: installed('pgbouncer')),
     'postfix': Need('root, and Postfix', lambda: is_root() and postfix.MASTER.exists()),
     'pacemaker': Need('Pacemaker', lambda: installed('corosync', 'pacemakerd', 'crm_mon', 'crm', 'modprobe',
                                                      'mkfs.ext4', 'losetup', 'fuser')),

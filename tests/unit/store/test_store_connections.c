@@ -6,6 +6,7 @@
 #include "server.h"
 #include "store/front.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -427,6 +428,23 @@ static void a_cancelled_wait_for_the_standby_is_no_success(void **state)
     assert_int_equal(begun[DATABASE_WARNS], 0);
 }
 
+/* The server says which it has: transaction_timeout came with version 17. */
+static void time_limits_of_the_role_do_not_apply(void **state)
+{
+    static const struct pg_statement limited = {
+        "", "SELECT COUNT(*) FROM pg_settings WHERE name ~ '_timeout$' AND source = 'user'"};
+    int64_t count;
+
+    (void)state;
+    run_on(superuser, "DO $$DECLARE n TEXT; BEGIN FOR n IN SELECT name FROM pg_settings"
+                      " WHERE name ~ '^(statement|lock|transaction|idle_.*session)_timeout$' LOOP"
+                      " EXECUTE format('ALTER USER mta SET %I = 99000', n); END LOOP; END$$");
+    fixture_reopen(a);
+    run_on(superuser, "ALTER USER mta RESET ALL");
+    assert_int_equal(pg_run_int(&engine_of(a)->reader.line, &limited, NULL, &count), X4_OK);
+    assert_int_equal(count, 0);
+}
+
 static void unsafe_is_what_can_lose_mail(void **state)
 {
     PGconn *takers[] = {
@@ -467,6 +485,127 @@ static void writing_and_prepared_transactions_hold_back_vacuum(void **state)
     PQfinish(elsewhere);
 }
 
+/* A standby with hot_standby_feedback has told its horizon, and has gone. */
+static void so_does_a_replication_slot(void **state)
+{
+    PGconn *standby = connect_as_superuser("&replication=true");
+    const int64_t lsn = server_sql("SELECT pg_current_wal_flush_lsn() - '0/0'");
+    struct buf feedback;
+
+    (void)state;
+    buf_init(&feedback, 64);
+    buf_u8(&feedback, 'h');
+    for (int field = 0; field < 6;
+         field++) /* two of time, xmin and its epoch, the same for catalogs */
+        buf_be32(&feedback, field == 2 ? (uint32_t)server_sql("SELECT pg_current_xact_id()") : 0);
+    run_on(standby, "CREATE_REPLICATION_SLOT gone PHYSICAL");
+    run_on(standby,
+           TEXT("START_REPLICATION SLOT gone %X/%X", (unsigned)(lsn >> 32), (unsigned)lsn));
+    assert_true(PQputCopyData(standby, (const char *)feedback.p, (int)feedback.len) == 1);
+    assert_int_equal(PQflush(standby), 0);
+    buf_free(&feedback);
+    AWAIT(server_sql("SELECT COUNT(xmin) FROM pg_replication_slots"));
+    PQfinish(standby);
+    AWAIT(server_sql("SELECT COUNT(*) FROM pg_replication_slots WHERE NOT active"));
+    AWAIT(holds_back("replication slot gone"));
+    run_on(superuser, "SELECT pg_drop_replication_slot('gone')");
+}
+
+/* ---- lost commits ---------------------------------------------------------------------------- */
+
+static int64_t count_losses(void)
+{
+    return server_sql("SELECT COUNT(*) FROM notes WHERE topic = 'lost-commits'");
+}
+
+static void end_writer(void)
+{
+    server_sql(TEXT("SELECT pg_terminate_backend(%d, 30000)", (int)backend_of("x400d writer a")));
+}
+
+static void a_loss_is_told_until_its_event_is_stored(void **state)
+{
+    (void)state;
+    commit_track("lost");
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    end_writer();
+    COMMIT_FAILS(a, X4_EFENCED, (void)txn);
+    fixture_reopen(a);
+    store_set_upkeep(a->store, true);
+    AWAIT(begun[DATABASE_HAS_FORGOTTEN]);
+    assert_has(told[DATABASE_HAS_FORGOTTEN], "what node a stored from 20");
+    assert_string_equal(told[DATABASE_HAS_FORGOTTEN], told[DATABASE_FORGETFUL]);
+    fixture_reopen(a); /* it has ended before it could store the event */
+    store_set_upkeep(a->store, true);
+    AWAIT(begun[DATABASE_HAS_FORGOTTEN] == 2);
+    COMMIT_OK(
+        a, store_put_event(txn, &(struct store_event){
+                                    .severity = 3, .json = slice_str(told[DATABASE_FORGETFUL])}));
+    AWAIT(ended[DATABASE_HAS_FORGOTTEN]);
+}
+
+static void a_missing_row_is_a_loss_only_if_it_never_got_there(void **state)
+{
+    (void)state;
+    server_sql("DELETE FROM nodes"); /* as when it has been dead for long */
+    end_writer();
+    COMMIT_FAILS(a, X4_EFENCED, (void)txn);
+    assert_int_equal(count_losses(), 0);
+    fixture_reopen(a);
+    COMMIT_OK(a, store_put_track(txn, &(struct store_track){.time_ms = 1000000000000}));
+    server_sql("DELETE FROM nodes; UPDATE meta SET value = value - 1 WHERE name = 'epoch'");
+    end_writer();
+    COMMIT_FAILS(a, X4_EFENCED, (void)txn);
+    assert_int_equal(count_losses(), 1);
+    AWAIT(begun[DATABASE_FORGETFUL]);
+    assert_has(told[DATABASE_FORGETFUL], "from 2001-09-09T01:46:40Z to ");
+}
+
+static void the_next_start_finds_what_was_lost_meanwhile(void **state)
+{
+    (void)state;
+    database.history = TEXT("%s/commits", PQhost(superuser));
+    close(creat(database.history, 0600));
+    for (int i = 0; i < 3; i++) {
+        fixture_reopen(a);
+        commit_track("kept");
+    }
+    assert_int_equal(count_losses(), 0);
+    store_close(&a->store);
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    fixture_reopen(a);
+    assert_int_equal(count_losses(), 1);
+    commit_track("in another database");
+    store_close(&a->store);
+    server_sql("UPDATE nodes SET beat = beat - 1");
+    a->params.directory = TEXT("%s&port=5432", server_address());
+    fixture_reopen(a);
+    assert_int_equal(count_losses(), 1);
+}
+
+static void the_history_stays_fine_near_its_end(void **state)
+{
+    enum { BEATS = 100000 };
+    struct engine_pg *e = calloc(1, sizeof(*e));
+    const struct pg_sample *s;
+
+    (void)state;
+    assert_non_null(e);
+    pthread_mutex_init(&e->exchange.lock, NULL);
+    e->history_file.fd = -1;
+    for (int beat = 0; beat <= BEATS; beat++) {
+        e->writer.beat = beat;
+        e->history_file.saved_ms = 0;
+        pg_save_history(e);
+    }
+    s = e->exchange.history.samples;
+    assert_true(s[0].beat == 0 && s[PG_SAMPLES - 1].beat == BEATS);
+    for (int i = 1; i < PG_SAMPLES; i++) /* a span comes out at most twice as long as it is */
+        assert_in_range(s[i].beat - s[i - 1].beat, 1, 1 + BEATS - s[i].beat);
+    pthread_mutex_destroy(&e->exchange.lock);
+    free(e);
+}
+
 #define ON_SERVER(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(int argc, char **argv)
@@ -486,8 +625,14 @@ int main(int argc, char **argv)
         ON_SERVER(the_limit_is_for_our_tables),
         ON_SERVER(a_warning_is_told_once_and_stops_nothing),
         ON_SERVER(a_cancelled_wait_for_the_standby_is_no_success),
+        ON_SERVER(time_limits_of_the_role_do_not_apply),
         ON_SERVER(unsafe_is_what_can_lose_mail),
         ON_SERVER(writing_and_prepared_transactions_hold_back_vacuum),
+        ON_SERVER(so_does_a_replication_slot),
+        ON_SERVER(a_loss_is_told_until_its_event_is_stored),
+        ON_SERVER(a_missing_row_is_a_loss_only_if_it_never_got_there),
+        ON_SERVER(the_next_start_finds_what_was_lost_meanwhile),
+        cmocka_unit_test(the_history_stays_fine_near_its_end),
     };
 
     if (!server_address()) {
