@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The status of the MTA: figures and problems. */
 #include "control/alerts.h"
+#include "control/fetch.h"
 #include "control/internal.h"
 
 #include "control/census.h"
@@ -14,6 +15,7 @@
 #include "store/wal_audit.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 
 enum { SECOND_MS = 1000, MIB = 1024 * 1024 };
@@ -217,9 +219,8 @@ json_t *control_counts(const struct control *c)
     return body;
 }
 
-void control_status(void *ctx, struct admin_reply *reply)
+static void reply_status(struct control *c, struct admin_reply *reply)
 {
-    struct control *c = ctx;
     struct mta *mta = c->p.mta;
     json_t *body;
 
@@ -249,6 +250,44 @@ void control_status(void *ctx, struct admin_reply *reply)
         control_add_other_nodes(c, body);
     add_machine(c, body);
     admin_reply_json(reply, body);
+}
+
+/* Who has just deleted the last damaged message expects the problem to be gone. */
+struct status_request {
+    struct control *c;
+    struct admin_reply *reply;
+    struct mta_damage_review review;
+};
+
+/* Without an answer, the problem stays as it is. */
+static int review_damage(struct store *reader, void *ctx)
+{
+    (void)mta_damage_read(reader, &((struct status_request *)ctx)->review);
+    return X4_OK;
+}
+
+static void reply_after_review(void *ctx)
+{
+    struct status_request *r = ctx;
+
+    mta_damage_end_review(r->c->p.mta, &r->review);
+    reply_status(r->c, r->reply);
+    free(r);
+}
+
+void control_status(void *ctx, struct admin_reply *reply)
+{
+    struct control *c = ctx;
+    const bool needs_review = mta_damage_remains(c->p.mta) && !mta_is_stalled(c->p.mta);
+    struct status_request *r = needs_review ? malloc(sizeof(*r)) : NULL;
+
+    if (!r) {
+        reply_status(c, reply);
+        return;
+    }
+    *r = (struct status_request){c, reply};
+    mta_damage_begin_review(c->p.mta, &r->review);
+    control_fetch(c, reply, &(struct control_read){review_damage, reply_after_review, free, r});
 }
 
 /* x400d does not run without the lock of a store of its own, so whoever answers has had it since
