@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The status of the MTA: figures and problems. */
 #include "control/alerts.h"
-#include "control/fetch.h"
 #include "control/internal.h"
 
 #include "control/census.h"
@@ -12,6 +11,7 @@
 #include "mta/home.h"
 #include "store/bulk.h"
 #include "store/database.h"
+#include "store/fetch.h"
 #include "store/wal_audit.h"
 
 #include <stdio.h>
@@ -254,40 +254,44 @@ static void reply_status(struct control *c, struct admin_reply *reply)
 
 /* Who has just deleted the last damaged message expects the problem to be gone. */
 struct status_request {
+    struct store_fetch fetch;
     struct control *c;
     struct admin_reply *reply;
     struct mta_damage_review review;
 };
 
-/* Without an answer, the problem stays as it is. */
 static int review_damage(struct store *reader, void *ctx)
 {
-    (void)mta_damage_read(reader, &((struct status_request *)ctx)->review);
-    return X4_OK;
+    return mta_damage_read(reader, &((struct status_request *)ctx)->review);
 }
 
-static void reply_after_review(void *ctx)
+static void reply_after_review(void *ctx, int result)
 {
     struct status_request *r = ctx;
 
+    (void)result; /* without an answer, the problem stays as it is */
     mta_damage_end_review(r->c->p.mta, &r->review);
     reply_status(r->c, r->reply);
     free(r);
 }
 
+/* The status never waits for a database, which may be away: there the review serves the next one.
+ */
 void control_status(void *ctx, struct admin_reply *reply)
 {
     struct control *c = ctx;
-    const bool needs_review = mta_damage_remains(c->p.mta) && !mta_is_stalled(c->p.mta);
-    struct status_request *r = needs_review ? malloc(sizeof(*r)) : NULL;
+    const bool waits = mta_damage_remains(c->p.mta) && !c->roster;
+    struct status_request *r = waits ? malloc(sizeof(*r)) : NULL;
 
     if (!r) {
+        mta_damage_review(c->p.mta);
         reply_status(c, reply);
         return;
     }
-    *r = (struct status_request){c, reply};
+    *r = (struct status_request){
+        {STORE_FETCH_ADMIN, review_damage, reply_after_review, r}, c, reply};
     mta_damage_begin_review(c->p.mta, &r->review);
-    control_fetch(c, reply, &(struct control_read){review_damage, reply_after_review, free, r});
+    store_fetch(control_store(c), &r->fetch);
 }
 
 /* x400d does not run without the lock of a store of its own, so whoever answers has had it since
