@@ -13,12 +13,14 @@
 #include "mta/at_hand.h"
 #include "mta/cluster.h"
 #include "mta/work.h"
+#include "store/database.h"
 
 #include <stdlib.h>
 
 enum {
     AHEAD = 128, /* items behind the next one that are cleared at most */
     TAKES_PER_PORTION = 32,
+    SLOW_PACE = 64,
     SHORT_ELSEWHERE = 1000, /* items at another node, whose pace is not known here */
     WITHDRAW_ROWS = 128,    /* at once, */
     WITHDRAW_LOOKS = 16384, /* among so many ready items */
@@ -29,7 +31,7 @@ static int64_t this_second(const struct mta *mta)
     return mta->io->ops->now(mta->io) / MTA_SECOND_MS;
 }
 
-unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
+static unsigned sent_lately(const struct mta *mta, const struct mta_queue *q)
 {
     const struct mta_offers *o = &q->offers;
     const int64_t age = this_second(mta) - o->second;
@@ -37,6 +39,16 @@ unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
     if (age > 1)
         return 0;
     return age == 0 && o->sent[1] > o->sent[0] ? o->sent[1] : o->sent[0];
+}
+
+/* While commits are slow, a queue sends only as much as was cleared for it. So its past says
+ * nothing, and would keep it at one item for each commit. */
+unsigned mta_offers_pace(const struct mta *mta, const struct mta_queue *q)
+{
+    const unsigned sent = sent_lately(mta, q);
+
+    return sent < SLOW_PACE && store_has_condition(mta->store, DATABASE_SLOW, NULL, 0) ? SLOW_PACE
+                                                                                       : sent;
 }
 
 void mta_offers_count_sent(const struct mta *mta, struct mta_queue *q)
@@ -272,7 +284,7 @@ void mta_offers_withdraw(struct mta *mta, struct mta_queue *q)
 /* Not if it only waits for slow commits: clearing its items again would take another. */
 static bool stands_still(const struct mta *mta, const struct mta_queue *q)
 {
-    return mta_offers_pace(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
+    return sent_lately(mta, q) == 0 && !q->coming && mta_has_lease(mta) &&
            mta->io->ops->now(mta->io) >= q->offers.cleared_at + MTA_SECOND_MS;
 }
 

@@ -186,6 +186,17 @@ def test_slow_commits_refuse_no_bind_and_end_no_node(lab, form, slowness):
     assert not lab.events(GONE, FENCED, LOCKED, AWAITS_STANDBY)
 
 
+def test_a_backlog_does_not_take_a_slow_commit_for_each_message(lab):
+    lab.ask('connector', 'pause', 'to peer1')
+    assert lab.flood(lab.peers[0].place, 60).wait() == 0
+    with held_at_commit(lab, 1.1):
+        wait_for(lambda: all(node.events(SLOW) for node in lab.nodes), 'it is slow', every=0.1)
+        lab.ask('connector', 'resume', 'to peer1')
+        before = int(lab.database.sql('SELECT MAX(beat) FROM x400.nodes'))
+        wait_for(lambda: len(lab.peers[0].messages('bob')) == 60, 'all has arrived', 120, 0.2)
+        assert int(lab.database.sql('SELECT MAX(beat) FROM x400.nodes')) - before < 20
+
+
 @LONG
 def test_slow_commits_are_told_once(lab, form):
     traffic = lab.traffic()
