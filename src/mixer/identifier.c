@@ -11,97 +11,28 @@
 #include "base/limits.h"
 #include "mime/entity.h"
 #include "mixer/address/address.h"
+#include "mixer/address/message_id.h"
 #include "mixer/rows.h"
 #include "oraddr/charset.h"
 
-#define HASHED "x4h."
-
 enum {
-    LOCAL_MAX = 64,   /* X.420 ub-local-ipm-identifier */
-    ID_MAX = 975,     /* behind "Original-Message-ID: " it fills a line */
-    ENVID_MAX = 100,  /* RFC 3461 5.4 */
-    LONG_DIGEST = 52, /* all of SHA-256 */
-    SHORT_DIGEST = 30,
+    ENVID_MAX = 100,   /* RFC 3461 5.4 */
     THREAD_MAX = 2048, /* octets of the newest references, which are kept with the first */
 };
 
-static bool all_are(struct slice text, bool (*is)(uint8_t))
-{
-    for (size_t i = 0; i < text.len; i++) {
-        if (!is(text.p[i]))
-            return false;
-    }
-    return true;
-}
-
-static bool is_id_character(uint8_t c)
-{
-    return c >= ' ' && c <= '~' && c != '<' && c != '>';
-}
-
-static bool is_writable(struct slice id)
-{
-    return id.len > 0 && id.len <= ID_MAX && all_are(id, is_id_character);
-}
-
-static bool is_local_identifier(struct slice text)
-{
-    return text.len <= LOCAL_MAX && all_are(text, ascii_is_printablestring);
-}
-
-static struct slice without_brackets(struct slice id)
-{
-    return id.len >= 2 && id.p[0] == '<' && id.p[id.len - 1] == '>' ? slice_sub(id, 1, id.len - 2)
-                                                                    : id;
-}
-
-static bool ends_in_mhs(struct slice id)
-{
-    return id.len > 4 && slice_eq_nocase(slice_from(id, id.len - 4), SLICE_LIT("@MHS"));
-}
-
-/* Wider than RFC 5322, as mail is. */
-static bool is_internet_born(struct slice id)
-{
-    return is_writable(id) && id.len > 2 && memchr(id.p + 1, '@', id.len - 2) &&
-           !memchr(id.p, ' ', id.len) && !ends_in_mhs(id);
-}
-
-static bool is_hashed(struct slice local)
-{
-    return local.len == strlen(HASHED) + LONG_DIGEST &&
-           slice_eq(slice_sub(local, 0, strlen(HASHED)), SLICE_LIT(HASHED));
-}
-
 bool mixer_id_is_hashed(const struct ipm_id *id)
 {
-    return is_hashed(slice_str(id->local));
+    return message_id_is_hashed(slice_str(id->local));
 }
 
-/* RFC 2156 4.7.3.2, but RFC 5322 3.6.4 has no quotes any more. */
 static int spell_x400_born(const struct mixer *m, const struct ipm_identifier *id,
                            struct slice *out)
 {
-    const struct or_address *user =
-        id->user && !or_address_absent(&id->user->address) ? &id->user->address : NULL;
-    char digest[SHORT_DIGEST + 1] = "";
     struct buf text;
     int error, kept;
 
     buf_init(&text, LIMIT_ENVELOPE);
-    buf_slice(&text, id->user_relative_identifier);
-    buf_u8(&text, '*');
-    error = user ? address_print_std(user, false, &text) : X4_OK;
-    if (!error && is_local_identifier(id->user_relative_identifier) && text.len + 4 <= ID_MAX &&
-        address_is_dot_atom(buf_view(&text))) {
-        buf_text(&text, "@MHS");
-    } else if (error != X4_ENOMEM && text.error != X4_ENOMEM) {
-        if (user && error)
-            buf_slice(&text, user->raw);
-        error = address_digest(buf_view(&text), SHORT_DIGEST, digest);
-        buf_reset(&text);
-        buf_printf(&text, "x4i.%s@%s", digest, m->settings->domain);
-    }
+    error = message_id_spell(id->user_relative_identifier, id->user, m->settings->domain, &text);
     kept = mixer_keep(m, &text, out);
     return error ? error : kept;
 }
@@ -138,20 +69,12 @@ static int remember_first(const struct mixer *m, enum mixer_row kind, struct sli
 /* RFC 2156 4.7.3.3. Errors but X4_ENOMEM: it is not of that form. */
 static int read_x400_born(const struct mixer *m, struct slice id, struct ipm_identifier *out)
 {
-    struct slice left = slice_sub(id, 0, id.len - 4), user;
-    size_t star = 0;
+    struct slice user;
     int error;
 
-    if (!ends_in_mhs(id) || !is_writable(id))
+    *out = (struct ipm_identifier){.user = NULL};
+    if (!message_id_split(id, &out->user_relative_identifier, &user))
         return X4_ESYNTAX;
-    if (left.len > 2 && left.p[0] == '"' && left.p[left.len - 1] == '"')
-        left = slice_sub(left, 1, left.len - 2);
-    while (star < left.len && left.p[star] != '*')
-        star++;
-    *out = (struct ipm_identifier){.user_relative_identifier = slice_sub(left, 0, star)};
-    if (star == left.len || !is_local_identifier(out->user_relative_identifier))
-        return X4_ESYNTAX;
-    user = slice_from(left, star + 1);
     if (user.len == 0)
         return X4_OK;
     out->user = arena_alloc(m->arena, sizeof(*out->user));
@@ -183,16 +106,11 @@ static int x400_born_to_x400(const struct mixer *m, struct slice id, struct slic
 
 static int internet_born_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out)
 {
-    char hashed[sizeof(HASHED) + LONG_DIGEST] = HASHED;
-    struct slice local = SLICE_NONE;
-    int error = is_internet_born(id) ? or_ascii_escape(id, m->arena, &local) : X4_OK;
+    struct slice local;
+    int error = message_id_to_local(id, m->arena, &local);
 
-    if (!error && (local.len == 0 || local.len > LOCAL_MAX)) {
-        error = address_digest(id, LONG_DIGEST, hashed + strlen(HASHED));
-        local = slice_str(hashed);
-        if (!error && is_writable(id))
-            error = mixer_remember(m, MIXER_ROW_MESSAGE_ID, local, id);
-    }
+    if (!error && message_id_is_hashed(local) && message_id_is_writable(id))
+        error = mixer_remember(m, MIXER_ROW_MESSAGE_ID, local, id);
     if (error)
         return error;
     *out = (struct ipm_id){.local = arena_str(m->arena, local)};
@@ -205,7 +123,7 @@ int mixer_id_to_x400(const struct mixer *m, struct slice id, struct ipm_id *out)
     struct slice tlv;
     int error;
 
-    id = without_brackets(id);
+    id = message_id_without_brackets(id);
     error = mixer_recall(m, MIXER_ROW_IPM_ID, id, &tlv);
     if (!error && !slice_present(tlv))
         error = x400_born_to_x400(m, id, &tlv);
@@ -241,16 +159,17 @@ static int internet_born_to_internet(const struct mixer *m, const struct ipm_ide
     struct slice text, again;
     int error;
 
-    if (is_hashed(local))
+    if (message_id_is_hashed(local))
         return mixer_recall(m, MIXER_ROW_MESSAGE_ID, local, out);
     error = or_printable_to_ascii(local, m->arena, &text);
-    if (error || !is_internet_born(text))
+    if (error || !message_id_is_internet_born(text))
         return error;
     error = or_ascii_escape(text, m->arena, &again);
     if (error || (!slice_eq(again, local) && memchr(text.p, '(', text.len)))
         return error; /* brackets that are no escape */
     *out = text;
-    return slice_eq(again, local) && local.len <= LOCAL_MAX ? X4_OK : remember_tlv(m, id, text);
+    return slice_eq(again, local) && local.len <= MESSAGE_ID_LOCAL_MAX ? X4_OK
+                                                                       : remember_tlv(m, id, text);
 }
 
 static int x400_born_to_internet(const struct mixer *m, const struct ipm_identifier *id,
@@ -263,7 +182,7 @@ static int x400_born_to_internet(const struct mixer *m, const struct ipm_identif
         error = mixer_recall(m, MIXER_ROW_MESSAGE_ID, ours, out);
     if (error)
         return error;
-    if (!is_writable(*out))
+    if (!message_id_is_writable(*out))
         *out = ours;
     return remember_tlv(m, id, *out);
 }
@@ -273,7 +192,7 @@ int mixer_id_to_internet(const struct mixer *m, const struct ipm_identifier *id,
     struct slice text = SLICE_NONE;
     int error = id->user ? X4_OK : internet_born_to_internet(m, id, &text);
 
-    if (!error && !is_writable(text))
+    if (!error && !message_id_is_writable(text))
         error = x400_born_to_internet(m, id, &text);
     if (error)
         return error;
@@ -290,36 +209,38 @@ int mixer_note_thread(const struct mixer *m, struct slice id, struct slice refer
 
     buf_init(&kept, LIMIT_MIXER_IDENTIFIER);
     for (struct slice each; slice_present(each = mime_next_id(&references));) {
-        if (is_writable(each) && (!kept.len || references.len < THREAD_MAX))
+        if (message_id_is_writable(each) && (!kept.len || references.len < THREAD_MAX))
             buf_printf(&kept, " <%.*s>", SLICE_ARG(each));
     }
     error = kept.error;
     if (!error && kept.len)
-        error = remember_first(m, MIXER_ROW_THREAD, without_brackets(id), buf_view(&kept));
+        error =
+            remember_first(m, MIXER_ROW_THREAD, message_id_without_brackets(id), buf_view(&kept));
     buf_free(&kept);
     return error;
 }
 
 int mixer_find_thread(const struct mixer *m, struct slice id, struct slice *references)
 {
-    return mixer_recall(m, MIXER_ROW_THREAD, without_brackets(id), references);
+    return mixer_recall(m, MIXER_ROW_THREAD, message_id_without_brackets(id), references);
 }
 
 /* ---- made here ------------------------------------------------------------------------------- */
 
-static int make_digest(struct slice seed, unsigned number, char out[SHORT_DIGEST + 1])
+static int make_digest(struct slice seed, unsigned number, char out[MESSAGE_ID_SHORT_DIGEST + 1])
 {
-    char both[4 + LONG_DIGEST + 1] = {(char)(number >> 24), (char)(number >> 16),
-                                      (char)(number >> 8), (char)number};
-    const int error = address_digest(seed, LONG_DIGEST, both + 4);
+    char both[4 + MESSAGE_ID_LONG_DIGEST + 1] = {(char)(number >> 24), (char)(number >> 16),
+                                                 (char)(number >> 8), (char)number};
+    const int error = address_digest(seed, MESSAGE_ID_LONG_DIGEST, both + 4);
 
-    return error ? error : address_digest(slice_make(both, sizeof(both)), SHORT_DIGEST, out);
+    return error ? error
+                 : address_digest(slice_make(both, sizeof(both)), MESSAGE_ID_SHORT_DIGEST, out);
 }
 
 int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned number,
                           const char **out)
 {
-    char digest[SHORT_DIGEST + 1];
+    char digest[MESSAGE_ID_SHORT_DIGEST + 1];
     const int error = make_digest(seed, number, digest);
 
     *out = error ? NULL : arena_printf(m->arena, "<%s@%s>", digest, m->settings->domain);
@@ -329,10 +250,10 @@ int mixer_made_message_id(const struct mixer *m, struct slice seed, unsigned num
 int mixer_made_mts_id(const struct mixer *m, struct slice seed, unsigned number,
                       struct mts_identifier *out)
 {
-    char *digest = arena_alloc(m->arena, SHORT_DIGEST + 1);
+    char *digest = arena_alloc(m->arena, MESSAGE_ID_SHORT_DIGEST + 1);
 
     *out = (struct mts_identifier){.gdi = m->settings->own.gdi,
-                                   .local = slice_make(digest, SHORT_DIGEST)};
+                                   .local = slice_make(digest, MESSAGE_ID_SHORT_DIGEST)};
     return digest ? make_digest(seed, number, digest) : X4_ENOMEM;
 }
 
@@ -342,12 +263,12 @@ static bool fits_envid(struct slice text)
 
     for (size_t i = 0; i < text.len; i++)
         len += strchr(" +=", text.p[i]) ? 3 : 1; /* as xtext */
-    return len <= ENVID_MAX && is_writable(text);
+    return len <= ENVID_MAX && message_id_is_writable(text);
 }
 
 int mixer_envelope_id(const struct mixer *m, const struct mts_identifier *id, const char **out)
 {
-    char digest[SHORT_DIGEST + 1] = "";
+    char digest[MESSAGE_ID_SHORT_DIGEST + 1] = "";
     struct slice chosen;
     struct buf text;
     int error = X4_OK;
@@ -357,7 +278,7 @@ int mixer_envelope_id(const struct mixer *m, const struct mts_identifier *id, co
     mts_identifier_print(id, &text);
     chosen = !text.error && fits_envid(buf_view(&text)) ? buf_view(&text) : id->local;
     if (!fits_envid(chosen)) {
-        error = address_digest(id->local, SHORT_DIGEST, digest);
+        error = address_digest(id->local, MESSAGE_ID_SHORT_DIGEST, digest);
         chosen = slice_str(digest);
     }
     *out = error || text.error == X4_ENOMEM ? NULL : arena_str(m->arena, chosen);
