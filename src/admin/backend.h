@@ -59,6 +59,8 @@ struct admin_pieces {
 void admin_reply_pieces(struct admin_reply *reply, const struct admin_pieces *pieces);
 /* Who asks, for the event log: "root", "uid 1000", "ann". Lives as long as the reply. */
 const char *admin_reply_user(const struct admin_reply *reply);
+/* What that user may do: enum api_right. */
+unsigned admin_reply_rights(const struct admin_reply *reply);
 /* The upload that submit_data() answered with X4_EAGAIN may go on. Optional: without it the data is
  * offered again every few milliseconds. */
 void admin_reply_resume(struct admin_reply *reply);
@@ -163,6 +165,12 @@ struct admin_event_filter {
 struct admin_event {
     int64_t seq;
     struct slice json; /* one JSON object */
+};
+
+struct admin_event_reader {
+    bool (*each)(void *ctx, const struct admin_event *event); /* false: no more */
+    void (*done)(void *ctx, int error);
+    void *ctx;
 };
 
 /* The request for a CALL of api/routes.inc; valid during the call. */
@@ -278,10 +286,12 @@ struct admin_backend {
      * before, null at the end}, newest first */
     void (*track_search)(void *ctx, const struct admin_track_filter *filter,
                          struct admin_reply *reply);
-    /* Stored events of at least that severity with seq > after, oldest first, at most limit; after
-     * 0: the newest limit. Each returning false ends it. enum x4_error. */
-    int (*events)(void *ctx, const struct admin_event_filter *filter,
-                  bool (*each)(void *each_ctx, const struct admin_event *event), void *each_ctx);
+    /* A list of the stored events of at least that severity with seq > after, oldest first, at most
+     * limit; after 0: the newest limit. */
+    void (*events)(void *ctx, const struct admin_event_filter *filter, struct admin_reply *reply);
+    /* For a follower: passes the next few events with seq > after to each(), with after -1 the
+     * newest one, and then calls done(). Both happen on the loop, within the call or later. */
+    void (*next_events)(void *ctx, int64_t after, const struct admin_event_reader *reader);
 
     /* A test bind. params: {connector: DN} or {host, port}. Finishes with a Ping. */
     void (*ping)(void *ctx, const json_t *params, struct admin_reply *reply);

@@ -3,11 +3,10 @@
  * client reads. */
 #include "admin/admin_internal.h"
 #include "base/error.h"
-#include "base/json.h"
 
 #include <stdlib.h>
 
-enum { OBJECTS_AT_ONCE = 64, EVENTS_AT_ONCE = 100, EVENTS_DEFAULT = 100, EVENTS_MAX = 10000 };
+enum { OBJECTS_AT_ONCE = 64, EVENTS_DEFAULT = 100, EVENTS_MAX = 10000 };
 
 /* ---- objects --------------------------------------------------------------------------------- */
 
@@ -186,81 +185,12 @@ void admin_export(struct request *request)
 
 /* ---- events ---------------------------------------------------------------------------------- */
 
-struct event_list {
-    const struct admin_params *params;
-    struct admin_event_filter filter; /* of what is still to come */
-    unsigned portion;
-    bool begun, any;
-    struct buf *out;
-};
-
-static bool print_event(void *ctx, const struct admin_event *event)
-{
-    struct event_list *l = ctx;
-    json_t *json = x4_json_parse(event->json);
-
-    if (json && json_object_set_new(json, "seq", json_integer(event->seq)) == 0) {
-        buf_text(l->out, l->any ? "," : "");
-        print_text(json_dumps(json, JSON_COMPACT), 0, l->out);
-        l->any = true;
-    }
-    json_decref(json);
-    l->filter.after = event->seq;
-    l->filter.limit--;
-    l->portion--;
-    return true;
-}
-
-static bool print_events(void *ctx, struct buf *out)
-{
-    struct event_list *l = ctx;
-    struct admin_event_filter now = l->filter;
-    int error = X4_OK;
-
-    if (!l->begun)
-        buf_u8(out, '[');
-    l->begun = true;
-    l->out = out;
-    l->portion = now.limit < EVENTS_AT_ONCE ? now.limit : EVENTS_AT_ONCE;
-    now.limit = l->portion;
-    if (now.limit)
-        error = l->params->backend->events(l->params->backend_ctx, &now, print_event, l);
-    if (error)
-        out->error = error; /* the client must not take it for the end */
-    if (l->portion == 0 && l->filter.limit > 0)
-        return true;
-    buf_u8(out, ']');
-    return false;
-}
-
-static bool note_first(void *ctx, const struct admin_event *event)
-{
-    *(int64_t *)ctx = event->seq;
-    return false;
-}
-
-static int begin_events(struct event_list *l, const struct admin_event_filter *filter)
-{
-    int64_t first = 0;
-    int error = X4_OK;
-
-    l->filter = *filter;
-    if (filter->after == 0) { /* the newest ones: where do they begin? */
-        error = l->params->backend->events(l->params->backend_ctx, filter, note_first, &first);
-        l->filter.after = first > 1 ? first - 1 : -1; /* 0 would ask for the newest again */
-        if (first == 0)
-            l->filter.limit = 0;
-    }
-    return error;
-}
-
 void admin_get_events(struct request *request)
 {
     const char *severity = request_param(request, "severity");
     int64_t limit = EVENTS_DEFAULT;
     struct admin_event_filter filter = {.least = severity ? event_severity_parse(severity) : 0};
-    struct event_list *l;
-    int error;
+    const struct admin_params *params = &request->reply.admin->params;
 
     if (!request_int(request, "after", &filter.after, 0, INT64_MAX) ||
         !request_int(request, "limit", &limit, 1, EVENTS_MAX))
@@ -272,16 +202,5 @@ void admin_get_events(struct request *request)
         return;
     }
     filter.limit = (unsigned)limit;
-    l = calloc(1, sizeof(*l));
-    if (l)
-        l->params = &request->reply.admin->params;
-    error = l ? begin_events(l, &filter) : X4_ENOMEM;
-    if (error) {
-        free(l);
-        admin_reply_error(&request->reply, error, "the events cannot be read: %s",
-                          x4_strerror(error));
-        return;
-    }
-    admin_reply_pieces(&request->reply,
-                       &(struct admin_pieces){"application/json", print_events, free, l});
+    params->backend->events(params->backend_ctx, &filter, &request->reply);
 }

@@ -227,3 +227,8 @@ const char *admin_reply_user(const struct admin_reply *reply)
 {
     return reply->user;
 }
+
+unsigned admin_reply_rights(const struct admin_reply *reply)
+{
+    return reply->rights;
+}

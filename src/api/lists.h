@@ -45,7 +45,7 @@
  *   words        "a|b": the values there are; NULL: any
  *   index        in admin_queue_filter.value
  *
- * A further criterion is a field of the filter, in control/queue_search.c. */
+ * A further criterion is a field of the filter, in control/search/queue.c. */
 #define QUEUE_FILTERS(X)                                                                           \
     X("connector", "CONNECTOR", NULL, "only items of the connector with this name",                \
       QUEUE_BY_CONNECTOR)                                                                          \

@@ -182,6 +182,9 @@ static const struct conf_attribute server_attributes[] = {
       "message after days",
       .group = "Records"),
     A("tracking-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long tracking records are kept"),
+    A("track-subjects", BOOL, 0, 0, "true", "", LIVE, 0,
+      "Keep subject and Message-ID in tracking records, where those who may read contents can "
+      "search for them"),
     A("event-retention", INT, 1, 3650, "30", "d", LIVE, 0, "How long events are kept in the store"),
     A("keep-message-events", BOOL, 0, 0, "false", "", LIVE, 0,
       "Also keep the events of each message in the store; they are always in the log, and tracking "

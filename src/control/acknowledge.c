@@ -49,12 +49,15 @@ static bool read_event(struct act_order *o, const json_t *element)
 {
     const json_int_t seq = json_integer_value(element);
     char group[EVENT_GROUP_MAX];
-    json_t *row = event_row_at(o->c, seq, group);
+    json_t *row = NULL;
+    const int error = event_row_read(control_store(o->c), seq, mta_wall(o->c->p.mta), group, &row);
     const char *severity = json_string_value(json_object_get(row, "severity"));
     const bool grave = severity && event_severity_parse(severity) >= SEVERITY_WARNING;
 
     if (!json_is_integer(element))
         refuse(o, "events: must be integers, the seq of each");
+    else if (error)
+        admin_reply_error(o->reply, error, "the store cannot be read");
     else if (!row)
         admin_reply_error(o->reply, X4_ENOTFOUND, "the store has no event #%lld", seq);
     else if (!grave)

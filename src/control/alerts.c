@@ -140,8 +140,9 @@ static bool count_event(void *ctx, const struct store_event *event)
 
 static void read_words(struct control *c, struct group *g)
 {
-    json_t *row = event_row_at(c, g->shown.last_seq, NULL);
+    json_t *row;
 
+    (void)event_row_read(control_store(c), g->shown.last_seq, mta_wall(c->p.mta), NULL, &row);
     json_decref(g->words);
     g->words = json_pack("{s:O, s:s*, s:s*, s:s*, s:O*}", "text", json_object_get(row, "text"),
                          "connector", event_row_field(row, "connector"), "peer",

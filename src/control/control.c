@@ -8,10 +8,10 @@
 #include "control/census.h"
 #include "control/dead_letters.h"
 #include "control/overdue.h"
-#include "control/queue_texts.h"
 #include "control/reload.h"
 #include "control/revision.h"
 #include "control/roster.h"
+#include "control/search/queue_texts.h"
 #include "control/series.h"
 #include "control/usage.h"
 #include "store/shared.h"
@@ -205,7 +205,7 @@ void control_free(struct control **handle)
     census_free(&c->census);
     usage_free(&c->usage);
     dead_letters_free(&c->dead_letters);
-    queue_texts_forget(c);
+    queue_cache_forget(c);
     free(c);
 }
 
@@ -248,6 +248,7 @@ const struct admin_backend control_backend = {
     .track = control_track,
     .track_search = control_track_search,
     .events = control_events,
+    .next_events = control_next_events,
     .ping = control_ping,
     .ping_draft = control_ping_draft,
     .metrics = control_metrics,

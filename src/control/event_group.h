@@ -34,5 +34,19 @@ struct event_mark {
 };
 struct event_mark event_group_mark(struct store *store, const char *group);
 bool event_mark_covers(const struct event_mark *mark, const struct store_event *event);
-/* The note that acknowledged the event; NULL: none has. */
-json_t *event_acknowledgement(struct store *store, const struct store_event *event);
+
+/* The notes about some events, which are read together. Begin with zeros. */
+struct event_notes {
+    bool for_rows; /* also which note has acknowledged each event */
+    json_t *by_group, *by_seq;
+};
+/* The functions below then answer for these events. Their results are borrowed; NULL: none. */
+int event_notes_read(struct event_notes *notes, struct store *store,
+                     const struct store_event *const *events, size_t count);
+json_t *event_notes_latest(const struct event_notes *notes, const struct store_event *event,
+                           enum event_note kind);
+struct event_mark event_notes_mark(const struct event_notes *notes,
+                                   const struct store_event *event);
+json_t *event_notes_acknowledgement(const struct event_notes *notes,
+                                    const struct store_event *event);
+void event_notes_clear(struct event_notes *notes);

@@ -5,6 +5,9 @@
 #include "base/error.h"
 #include "control/alerts.h"
 #include "control/dead_letters.h"
+#include "store/fetch.h"
+
+#include <stdlib.h>
 
 enum { EVENT_DELAY_MS = 100 };
 
@@ -79,27 +82,57 @@ void control_event(void *ctx, const struct event_record *record)
         store_put_event(c->events, &event);
 }
 
-struct relay {
-    bool (*each)(void *ctx, const struct admin_event *event);
-    void *ctx;
-    unsigned left;
+/* ---- for followers --------------------------------------------------------------------------- */
+
+enum { EVENTS_AT_ONCE = 100 };
+
+struct next_events {
+    struct store_fetch fetch;
+    struct admin_event_reader reader;
+    struct store_event_filter range;
+    struct arena arena;
+    struct admin_event events[EVENTS_AT_ONCE];
+    size_t count;
 };
 
-static bool relay_event(void *ctx, const struct store_event *event)
+static bool keep_event(void *ctx, const struct store_event *event)
 {
-    struct relay *r = ctx;
-    const struct admin_event out = {.seq = event->seq, .json = event->json};
+    struct next_events *n = ctx;
 
-    return r->each(r->ctx, &out) && --r->left > 0;
+    n->events[n->count] = (struct admin_event){event->seq, arena_dup(&n->arena, event->json)};
+    return slice_present(n->events[n->count].json) && ++n->count < n->range.limit;
 }
 
-int control_events(void *ctx, const struct admin_event_filter *filter,
-                   bool (*each)(void *each_ctx, const struct admin_event *event), void *each_ctx)
+static int read_events(struct store *reader, void *ctx)
 {
-    const struct store_event_filter wanted = {
-        .after = filter->after, .limit = filter->limit, .least = filter->least};
-    struct relay r = {each, each_ctx, filter->limit};
-    int error = store_scan_events_of(control_store(ctx), &wanted, relay_event, &r);
+    struct next_events *n = ctx;
 
-    return error == X4_ENOTFOUND ? X4_OK : error;
+    return store_scan_events_of(reader, &n->range, keep_event, n);
+}
+
+static void pass_events(void *ctx, int result)
+{
+    struct next_events *n = ctx;
+
+    for (size_t i = 0; i < n->count && n->reader.each(n->reader.ctx, &n->events[i]); i++)
+        ;
+    n->reader.done(n->reader.ctx, result);
+    arena_free(&n->arena);
+    free(n);
+}
+
+void control_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader)
+{
+    struct next_events *n = malloc(sizeof(*n));
+
+    if (!n) {
+        reader->done(reader->ctx, X4_ENOMEM);
+        return;
+    }
+    *n = (struct next_events){
+        .fetch = {STORE_FETCH_ADMIN, read_events, pass_events, n},
+        .reader = *reader,
+        .range = {.after = after < 0 ? 0 : after, .limit = after < 0 ? 1 : EVENTS_AT_ONCE}};
+    arena_init(&n->arena, CONTROL_ARENA);
+    store_fetch(control_store(ctx), &n->fetch);
 }

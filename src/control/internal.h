@@ -3,13 +3,11 @@
 #pragma once
 
 #include "control/control.h"
-#include "store/ahead.h"
 
 enum {
     CONTROL_ARENA = 128 * 1024 * 1024, /* of one request: a decoded envelope */
     CONTROL_TEXT = 512,
-    CONTROL_AT_ONCE = STORE_PREFETCH_MAX / 2, /* items or entries in one portion */
-    CONTROL_PORTION = 64 * 1024,              /* octets of envelopes read in one portion */
+    CONTROL_PORTION = 64 * 1024, /* octets of envelopes read in one portion */
 };
 
 enum { CONTROL_NAMES_AT_ONCE = 512 }; /* recipients read in one portion */
@@ -35,7 +33,6 @@ struct control {
     struct list orders;      /* orders about many items, in progress */
     int64_t revision_part;   /* see struct revision_head */
     struct change *changing; /* change of the directory in progress; or NULL */
-    size_t envelopes;        /* octets of envelopes read in the present portion */
 };
 
 struct mta *control_mta(const struct control *c);
@@ -49,10 +46,7 @@ json_t *control_content_type_text(const struct mts_content_type *type);
 /* A number of 64 bits as text, which JavaScript does not round; and back, 0 if it is none. */
 json_t *control_id(int64_t id);
 int64_t control_read_id(const json_t *text);
-/* The whole envelope of a message or probe, or a report, for queue_show and mailbox_entry. NULL:
- * it cannot be read. */
-json_t *control_object_json(struct control *c, int64_t object_id);
-/* The same of an object that has been read; on any thread. X4_EDAMAGED, X4_ENOMEM. */
+/* The whole envelope of a message or probe, or a report; on any thread. X4_EDAMAGED, X4_ENOMEM. */
 int control_object_describe(const struct store_object *object, int64_t now_ms, json_t **json);
 /* Appends an element of a list; *any: one has been printed. Takes the reference. */
 void control_print(json_t *element, bool *any, struct buf *out);
@@ -62,16 +56,6 @@ void control_print_rest(const json_t *members, struct buf *out);
 typedef json_t *control_element_fn(struct control *c, const struct conf_object *object);
 void control_list_objects(struct control *c, enum conf_class_id id, control_element_fn *element,
                           struct admin_reply *reply);
-/* Of so many items that are left, those of the next portion: at most STORE_PORTION_MAX. */
-size_t control_portion(const struct control *c, size_t left);
-/* Adds those of one portion of items to the batch that are not recent. True: it is being read, wait
- * for its done(). */
-bool control_prefetch(struct control *c, struct store_prefetch *batch, const int64_t *items,
-                      size_t count);
-void control_resume(void *reply); /* a done() for answers in pieces */
-/* For answers in pieces. True: scan() is reading ahead, wait until the reply is resumed. */
-bool control_scan_ahead(struct control *c, store_scan_fn *scan, void *ctx,
-                        struct admin_reply *reply);
 /* The MTA stops: finishes what is in progress, and drops the rest. */
 void control_end_orders(struct control *c);
 void control_end_submissions(struct control *c);
@@ -142,5 +126,5 @@ void control_backup(void *ctx, struct admin_reply *reply);
 void control_track(void *ctx, const char *mts_id, struct admin_reply *reply);
 void control_track_search(void *ctx, const struct admin_track_filter *filter,
                           struct admin_reply *reply);
-int control_events(void *ctx, const struct admin_event_filter *filter,
-                   bool (*each)(void *each_ctx, const struct admin_event *event), void *each_ctx);
+void control_events(void *ctx, const struct admin_event_filter *filter, struct admin_reply *reply);
+void control_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader);

@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "control/fetch.h"
+#include "control/search/queue.h"
 #include "mta/at_hand.h"
 #include "mta/hold.h"
 #include "mta/home.h"
@@ -81,9 +82,12 @@ void job_drop(struct job *job)
     mta_request_cancel(&job->portion);
     list_remove(&job->link);
     job->dropped = true;
+    if (job->search)
+        search_abandon(job->search);
+    job->search = NULL;
     if (job->waiting)
         return;
-    control_search_end(&job->search);
+    free(job->filter);
     buf_free(&job->items);
     json_decref(job->request);
     json_decref(job->by_connector);
@@ -110,13 +114,6 @@ static bool resume(struct job *job)
     }
     continue_in(job, 0);
     return true;
-}
-
-static void on_read(void *ctx)
-{
-    struct job *job = ctx;
-
-    resume(job);
 }
 
 /* ---- selecting ------------------------------------------------------------------------------- */
@@ -159,15 +156,19 @@ static void end_selection(struct job *job)
         job_run(job);
 }
 
-static void select_on(struct job *job)
+static void search_ended(void *ctx, int error)
 {
-    switch (control_search_step(&job->search, on_read, job)) {
-    case CONTROL_GOES_ON: continue_in(job, 0); break;
-    case CONTROL_WAITS: job->waiting++; break;
-    case CONTROL_DONE: end_selection(job); break;
-    case CONTROL_NO_STORE: abandon(job, X4_EBUSY, "the store cannot be read"); break;
-    case CONTROL_NO_MEMORY: abandon(job, X4_ENOMEM, "out of memory"); break;
+    struct job *job = ctx;
+
+    if (job->order.filter.value[QUEUE_BY_FILTER])
+        job->filter = strdup(search_filter_in_public(job->search));
+    job->search = NULL;
+    if (!error) {
+        end_selection(job);
+        return;
     }
+    control_reply_unread(job->reply, error);
+    job_drop(job);
 }
 
 static void select_named(struct job *job, const json_t *ids)
@@ -202,10 +203,10 @@ void job_select(struct job *job, const json_t *ids)
         select_named(job, ids);
         return;
     }
-    job->search = (struct control_search){job->c, select_item, job};
-    if (control_search_begin(&job->search, &job->order.filter, job->reply))
-        continue_in(job, 0);
-    else
+    job->search =
+        queue_select(job->c, &job->order.filter,
+                     &(struct queue_selector){select_item, search_ended, job}, job->reply);
+    if (!job->search)
         job_drop(job);
 }
 
@@ -388,9 +389,9 @@ static void end_delay(struct job *job)
 static void on_timer(void *ctx)
 {
     static void (*const steps[])(struct job *) = {
-        [JOB_SELECTING] = select_on, [JOB_SELECTED] = job_drop, [JOB_HOLDING] = pass_on,
-        [JOB_WAITING] = end_delay,   [JOB_RUNNING] = pass_on,   [JOB_UNDOING] = pass_on,
-        [JOB_DONE] = job_drop,       [JOB_STOPPED] = job_drop,
+        [JOB_SELECTED] = job_drop, [JOB_HOLDING] = pass_on, [JOB_WAITING] = end_delay,
+        [JOB_RUNNING] = pass_on,   [JOB_UNDOING] = pass_on, [JOB_DONE] = job_drop,
+        [JOB_STOPPED] = job_drop,
     };
     struct job *job = ctx;
 
@@ -404,7 +405,7 @@ void job_run(struct job *job)
     if (job->count || !job->c->roster)
         LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_ORDER_GIVEN, EV_STR("user", job->user),
                   EV_STR("action", job_action_name(job->order.action)), EV_INT("count", job->count),
-                  EV_STR("filter", job->search.value[QUEUE_BY_FILTER]),
+                  EV_STR("filter", job->filter),
                   EV_STR("comment", json_string_value(json_object_get(job->request, "comment"))));
     enter(job, job->delay_ms ? JOB_HOLDING : JOB_RUNNING);
 }

@@ -58,7 +58,7 @@ static void show_entry(struct lookup *q)
     tell_damage(q);
     control_entry_put_times(out, &q->entry);
     show_receipt(q, out);
-    control_entry_hide_results(q->c, out, q->dn);
+    control_entry_hide_results(out, control_is_dead_letter_mailbox(q->c, q->dn));
     if (recipient != MAILBOX_NO_RECIPIENT)
         hide_others(out, recipient);
     admin_reply_json(q->reply, out);

@@ -5,6 +5,7 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "store/batch.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -64,6 +65,45 @@ int namesakes_read(struct store *store, const char *dn, json_t **history)
     *history = error ? NULL : r.history;
     if (error)
         json_decref(r.history);
+    return error;
+}
+
+static void take_note_of(void *ctx, size_t index, const struct store_note *note)
+{
+    take_note((struct reading *)ctx + index, note);
+}
+
+int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
+                        json_t *histories)
+{
+    struct store_notes_wanted wanted = {.most = INT64_MAX};
+    struct store_note_range *ranges;
+    struct reading *readings;
+    struct arena arena;
+    int error;
+
+    arena_init(&arena, CONTROL_ARENA);
+    wanted.ranges = ranges = arena_array(&arena, count, sizeof(*ranges));
+    readings = arena_array(&arena, count, sizeof(*readings));
+    error = ranges && readings ? X4_OK : X4_ENOMEM;
+    for (size_t i = 0; i < count && !error; i++) {
+        char *keys;
+
+        if (json_object_get(histories, dns[i]))
+            continue;
+        keys = arena_array(&arena, 2, KEY_MAX);
+        if (!keys || json_object_set_new(histories, dns[i], json_array())) {
+            error = X4_ENOMEM;
+            break;
+        }
+        ranges[wanted.count] = (struct store_note_range){TOPIC, key_of(dns[i], 0, keys),
+                                                         key_of(dns[i], INT64_MAX, keys + KEY_MAX)};
+        readings[wanted.count++] =
+            (struct reading){json_object_get(histories, dns[i]), strlen(keys)};
+    }
+    if (!error)
+        error = store_scan_note_ranges(store, &wanted, take_note_of, readings);
+    arena_free(&arena);
     return error;
 }
 

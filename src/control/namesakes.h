@@ -12,6 +12,9 @@ void namesakes_note(struct store_txn *txn, const struct admin_change *change, co
 
 /* The history of a name, for the functions below; the caller owns it. On any thread. */
 int namesakes_read(struct store *store, const char *dn, json_t **history);
+/* Adds those of these names that are missing to an object of histories by DN, in one read. */
+int namesakes_read_many(struct store *store, const char *const *dns, size_t count,
+                        json_t *histories);
 /* The revision that has removed the object that had the name at that time; 0: it still has it. */
 int64_t namesakes_removal(const json_t *history, int64_t time_ms);
 /* When the name last changed hands; 0: never. */

@@ -365,22 +365,3 @@ int control_object_describe(const struct store_object *object, int64_t now_ms, j
     *json = out;
     return error ? mta_damage_of_decoding(error) : out ? X4_OK : X4_ENOMEM;
 }
-
-json_t *control_object_json(struct control *c, int64_t object_id)
-{
-    struct store_object object;
-    struct arena arena;
-    json_t *out = NULL;
-    int error;
-
-    arena_init(&arena, CONTROL_ARENA);
-    error = store_get_object(control_store(c), object_id, &arena, &object);
-    if (!error) {
-        c->envelopes += object.envelope.len;
-        error = control_object_describe(&object, mta_wall(control_mta(c)), &out);
-    }
-    if (error == X4_EDAMAGED)
-        mta_damage_found(control_mta(c), object_id, "its envelope is not shown");
-    arena_free(&arena);
-    return out;
-}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Texts and addresses, as the API shows them. */
-#include "control/internal.h"
+#include "control/queue.h"
 
 #include "base/error.h"
 #include "base/limits.h"
@@ -43,4 +43,22 @@ json_t *control_address(const struct or_address *address)
     out = json_string(buf_cstr(&text) ? buf_cstr(&text) : "?");
     buf_free(&text);
     return out;
+}
+
+const char *control_place_name(enum mta_place place)
+{
+    static const char *const states[] = {[MTA_PLACE_NONE] = "ready",
+                                         [MTA_PLACE_READY] = "ready",
+                                         [MTA_PLACE_WAITING] = "deferred",
+                                         [MTA_PLACE_HELD] = "held",
+                                         [MTA_PLACE_TAKEN] = "sending"};
+
+    return states[place];
+}
+
+const char *control_rank_name(enum mta_rank rank)
+{
+    static const char *const names[] = {"urgent", "normal", "non-urgent"};
+
+    return names[rank];
 }

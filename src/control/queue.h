@@ -1,56 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files about the queue share: searching, showing and ordering items. */
+/* What the files about the queue share: showing and ordering items. */
 #pragma once
 
-#include "control/filter.h"
 #include "control/internal.h"
 
-/* ---- queue_search.c -------------------------------------------------------------------------- */
-
-/* Searches the queue in steps, between which other events are handled. Items that come or go
- * meanwhile may be found or not. */
-struct control_search {
-    struct control *c;
-    void (*found)(void *ctx, const struct mta_item *item);
-    void *ctx;
-    size_t by_place[MTA_PLACE_TAKEN + 1]; /* matching items, whatever state is wanted */
-
-    struct arena arena;
-    const char *value[QUEUE_FILTER_COUNT]; /* NULL: any */
-    const struct filter *filter;
-    int64_t now_ms;
-    struct mta_walk walk;
-    bool walked;
-    bool unanswered;                    /* by a shared store: an item could not be judged */
-    size_t tests;                       /* of addresses, in this step */
-    struct buf unread;                  /* id_heap of the items that have to be read */
-    int64_t portion[STORE_PORTION_MAX]; /* the next of them, which are read ahead together */
-    size_t portion_at, portion_count;
-
-    /* The item that is being tested. With many recipients, that takes several steps. */
-    struct queue_texts *texts;
-    struct arena item_arena;
-    struct control_scan {
-        const struct filter_value *values; /* identify the term */
-        size_t next;                       /* recipient */
-        bool found;
-    } scans[FILTER_VALUES_MAX];
-    size_t scan_count;
-};
-enum control_step {
-    CONTROL_GOES_ON,
-    CONTROL_WAITS,
-    CONTROL_DONE,
-    CONTROL_NO_MEMORY,
-    CONTROL_NO_STORE
-};
-
-/* Set c, found and ctx first. False after an error reply; it must be ended in either case. */
-bool control_search_begin(struct control_search *s, const struct admin_queue_filter *filter,
-                          struct admin_reply *reply);
-/* CONTROL_WAITS: the next step is due when read(ctx) is called. */
-enum control_step control_search_step(struct control_search *s, void (*read)(void *ctx), void *ctx);
-void control_search_end(struct control_search *s);
+/* ---- queue.c --------------------------------------------------------------------------------- */
 
 /* "ready", "held", "deferred", "sending" */
 const char *control_place_name(enum mta_place place);
@@ -62,8 +16,9 @@ const char *control_rank_name(enum mta_rank rank);
 /* For an item at hand (mta/at_hand.h), also of another home. False: it is gone. *out NULL: this
  * node knows no such queue. */
 bool control_find_queue_of(const struct control *c, int64_t item, const struct mta_queue **out);
-/* A row of the list. NULL: it cannot be read. */
-json_t *control_item_json(struct control *c, const struct mta_item *item);
+/* A row of the list. envelope: from control_object_describe(); NULL if it is damaged. */
+json_t *control_item_json(struct control *c, const struct mta_item *item,
+                          const struct store_item *row, const json_t *envelope);
 
 /* ---- queue_order.c --------------------------------------------------------------------------- */
 
@@ -104,8 +59,9 @@ struct job {
 
     struct admin_reply *reply;         /* not answered yet, or NULL */
     void (*selected)(struct job *job); /* answers; NULL: it runs at once, and answers at its end */
-    struct control_search search;
-    struct buf items; /* struct job_item */
+    struct search *search;             /* while it selects by a filter */
+    char *filter;                      /* as the event shows it; may be NULL */
+    struct buf items;                  /* struct job_item */
     size_t count;
     json_t *by_connector, *by_priority; /* {name: count} of the selection */
     json_t *skipped, *refused;          /* {why: count} when selected; when carried out */

@@ -86,7 +86,7 @@ struct shown {
     struct control *c;
     const struct mta_item *item;
     const struct store_item *row;
-    const json_t *envelope; /* control_object_json(); NULL: it cannot be read */
+    const json_t *envelope; /* control_object_describe(); NULL: it cannot be read */
     bool listed;            /* false: shown alone, with its envelope */
     struct waiting waits;
 };
@@ -202,21 +202,12 @@ void control_queue_show(void *ctx, int64_t id, struct admin_reply *reply)
     control_look_up(&(struct lookup){ctx, reply, show_item, id, NULL, LOOKUP_DESCRIPTION});
 }
 
-json_t *control_item_json(struct control *c, const struct mta_item *item)
+json_t *control_item_json(struct control *c, const struct mta_item *item,
+                          const struct store_item *row, const json_t *envelope)
 {
-    struct store_item row;
-    struct arena arena;
-    json_t *out = NULL;
+    json_t *out = json_object();
 
-    arena_init(&arena, CONTROL_ARENA);
-    if (store_get_item(control_store(c), item->id, &arena, &row) == X4_OK) {
-        json_t *envelope = control_object_json(c, item->object_id);
-
-        out = envelope || control_store_answers(c) ? json_object() : NULL;
-        put_columns(&(struct shown){c, item, &row, envelope, .listed = true}, out);
-        json_decref(envelope);
-    }
-    arena_free(&arena);
+    put_columns(&(struct shown){c, item, row, envelope, .listed = true}, out);
     return out;
 }
 

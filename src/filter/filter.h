@@ -21,11 +21,19 @@ enum filter_type {
     FILTER_UNTIL, /* an instant before */
 };
 
+/* Fields that look into the contents of messages are only for those who may read them. */
+enum filter_reach {
+    FILTER_OPEN,
+    FILTER_CONTENTS,
+    FILTER_CONTENTS_BY_NAME, /* a word without a field is not looked for there */
+};
+
 struct filter_field {
     const char *name; /* NULL ends a table */
     enum filter_type type;
     const char *words; /* FILTER_WORD: "a|b" */
     const char *doc;
+    enum filter_reach reach;
 };
 
 struct filter_error {
@@ -46,6 +54,9 @@ struct filter_term;
 /* The filter lies in the arena. X4_ESYNTAX with error; X4_ENOMEM. */
 int filter_parse(const struct filter_source *source, struct arena *arena, const struct filter **out,
                  struct filter_error *error);
+
+/* Appends the term field:"value", behind a blank unless it is the first. */
+void filter_put_term(const char *field, struct slice value, struct buf *out);
 
 /* Whether the row's value of a field (its index in the table) satisfies the term: pass the value to
  * filter_text() or filter_number(), or each of several until one does. No value: false. */

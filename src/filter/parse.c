@@ -177,6 +177,7 @@ static int read_value(struct parser *p, struct filter_term *term)
         !filter_read_quantity(field->type, text, p->source->now_ms, &value->number))
         return refuse_term(p, "%s must be %s", field->name, types[field->type].expected);
     value->text = arena_dup(p->arena, slice_str(text));
+    value->index = p->values - 1;
     value->next = term->values;
     term->values = value;
     return slice_present(value->text) ? X4_OK : X4_ENOMEM;
@@ -200,6 +201,7 @@ static int read_term(struct parser *p, struct filter *filter)
         p->at++;
         error = read_value(p, term);
     }
+    term->typed = slice_make(p->term, (size_t)(p->at - p->term));
     while (*place && (*place)->field <= term->field)
         place = &(*place)->next;
     term->next = *place;
@@ -229,4 +231,15 @@ int filter_parse(const struct filter_source *source, struct arena *arena, const 
     }
     *out = filter;
     return X4_OK;
+}
+
+void filter_put_term(const char *field, struct slice value, struct buf *out)
+{
+    buf_printf(out, "%s%s:\"", out->len ? " " : "", field);
+    for (size_t i = 0; i < value.len; i++) {
+        if (value.p[i] == '"' || value.p[i] == '\\')
+            buf_u8(out, '\\');
+        buf_u8(out, value.p[i]);
+    }
+    buf_u8(out, '"');
 }

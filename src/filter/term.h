@@ -12,6 +12,7 @@ struct filter_value {
     const struct filter_value *next;
     struct slice text;
     int64_t number;
+    unsigned index; /* among all values of the filter */
 };
 
 struct filter_term {
@@ -21,6 +22,7 @@ struct filter_term {
     bool whole;        /* texts: a part is not enough */
     unsigned relation; /* numbers: how the row's value may compare with the term's */
     const struct filter_value *values;
+    struct slice typed; /* its place in the text */
 };
 
 struct filter {

@@ -340,6 +340,8 @@ EVENT(CONTENT_READ, 20210, INFO, SECURITY,
       "{mts-id}: {user} is reading its {part} in {where}", "")
 EVENT(HEADS_READ, 20211, INFO, SECURITY,
       "{user} is reading the beginnings of entries in {mailbox}, as for a list of subjects (entries: {count})", "")
+EVENT(SUBJECTS_SEARCHED, 20212, INFO, SECURITY,
+      "{user} is searching tracking with its subjects and Message-IDs", "")
 EVENT(LIST_EXPANDED, 20300, INFO, X400,
       "{mts-id}: message from {originator} goes to {recipients} of the {members} members of {list}", "")
 EVENT(LIST_REFUSED, 20301, WARNING, X400,

@@ -27,6 +27,7 @@ static void in_free(struct mta_in *in)
     p1_in_free(&in->split);
     buf_free(&in->chunk);
     store_content_release(&in->in_memory);
+    buf_free(&in->excerpt);
     buf_free(&in->envelope);
     mta_digest_free(&in->digest);
     mta_work_free(&in->work);
@@ -61,6 +62,8 @@ static void put_chunk(struct mta_in *in)
         in->error = X4_ENOMEM;
         return;
     }
+    if (in->chunks == 0)
+        mta_track_keep_excerpt(&in->excerpt, buf_view(&in->chunk));
     mta_give_chunk(in->mta, txn, (struct mta_chunk){in->object_id, in->chunks++, &in->chunk},
                    &in->in_memory);
     buf_reserve(&in->chunk, LIMIT_CHUNK); /* room for the next one */
@@ -298,7 +301,7 @@ static int salvage(struct mta_in *in, struct mta_work *w, const struct ber_error
     w->apdu = apdu;
     w->kind = (enum store_kind)mts_apdu_kind(&w->apdu);
     w->kept = true;
-    mta_track_arrival(w, NULL);
+    mta_track_arrival(w, NULL, SLICE_NONE);
     mta_peer_seen(w, in->queue); /* or it might not be able to read the report */
     report_violation(w);
     return X4_OK;
@@ -334,7 +337,7 @@ static void tell_mismatch(const struct mta_work *w)
 static void take_over(struct mta_in *in, struct mta_work *w)
 {
     put_object(in, w);
-    mta_track_arrival(w, in->user);
+    mta_track_arrival(w, in->user, buf_view(in->chunks ? &in->excerpt : &in->chunk));
     tell(in, w);
     if (!in->submission) {
         tell_mismatch(w);

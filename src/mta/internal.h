@@ -59,6 +59,7 @@ struct mta_settings {
     int64_t duplicate_ms;     /* how long digests are kept */
     int64_t track_ms, events_ms;
     bool keep_message_events;
+    bool track_subjects;
     bool has_lists;
     bool archive;
     int64_t archive_ms;

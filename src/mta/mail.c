@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "ipm/notify.h"
 #include "mta/internal.h"
+#include "store/record.h"
 
 enum { FIRST_READ = 4096, GROWTH = 16 };
 
@@ -23,11 +24,13 @@ static bool is_interpersonal(const struct mta_mail *m)
            (type->built_in == IPM_CONTENT_P2 || type->built_in == IPM_CONTENT_P22);
 }
 
-static int read_heading(struct mta_mail *m, struct store *store)
+/* head: its first octets if they are at hand. */
+static int read_heading(struct mta_mail *m, struct store *store, struct slice head)
 {
-    int error = X4_EAGAIN;
+    int error = head.len ? ipm_open_beginning(head, &m->arena, &m->ipm) : X4_EAGAIN;
 
-    for (size_t len = FIRST_READ;
+    m->head_len = head.len;
+    for (size_t len = head.len ? head.len * GROWTH : FIRST_READ;
          error == X4_EAGAIN && len <= MTA_HEADING_MAX && m->head_len < m->object.content_len;
          len *= GROWTH) {
         struct slice beginning;
@@ -56,8 +59,26 @@ int mta_mail_read(struct mta_mail *m, struct store *store, int64_t object_id, si
         error =
             mta_damage_of_decoding(mts_apdu_decode(m->object.envelope, &m->arena, &m->apdu, NULL));
     if (!error && is_interpersonal(m))
-        error = read_heading(m, store);
+        error = read_heading(m, store, SLICE_NONE);
     *octets += m->object.envelope.len + m->head_len;
+    if (error)
+        mta_mail_clear(m);
+    return error;
+}
+
+int mta_mail_take(struct mta_mail *m, struct store *store, const struct store_row *row)
+{
+    int error;
+
+    mta_mail_clear(m);
+    arena_init(&m->arena, MTA_ARENA);
+    error = record_copy(&record_object, &m->arena, &row->object, &m->object);
+    if (!error)
+        error =
+            mta_damage_of_decoding(mts_apdu_decode(m->object.envelope, &m->arena, &m->apdu, NULL));
+    m->damaged = row->head_is_damaged && is_interpersonal(m);
+    if (!error && !m->damaged && is_interpersonal(m))
+        error = read_heading(m, store, arena_dup(&m->arena, row->head));
     if (error)
         mta_mail_clear(m);
     return error;

@@ -4,7 +4,7 @@
 
 #include "ipm/open.h"
 #include "mts/envelope.h"
-#include "store/store.h"
+#include "store/batch.h"
 
 enum { MTA_HEADING_MAX = 1024 * 1024 }; /* so much of a content is read ahead */
 
@@ -22,4 +22,7 @@ struct mta_mail {
  * octets that it decodes to *octets. Errors: those of the store; X4_EDAMAGED is
  * about the envelope. */
 int mta_mail_read(struct mta_mail *mail, struct store *store, int64_t object_id, size_t *octets);
+/* The same for an object that has been read with its head. It reads only if the heading is longer.
+ */
+int mta_mail_take(struct mta_mail *mail, struct store *store, const struct store_row *row);
 void mta_mail_clear(struct mta_mail *mail);

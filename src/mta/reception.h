@@ -31,6 +31,7 @@ struct mta_in {
     int64_t object_id;
     struct store_content *in_memory; /* the chunks so far, see mta_give_chunk(); or NULL */
     struct buf chunk;                /* content that the store does not have yet */
+    struct buf excerpt;              /* of the first chunk once that has gone, for tracking */
     uint32_t chunks;                 /* given to the store */
     unsigned outstanding;            /* transactions and reads that have not ended */
     uint64_t content_len;

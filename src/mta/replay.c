@@ -2,6 +2,7 @@
 #include "mta/replay.h"
 
 #include "base/error.h"
+#include "ipm/excerpt.h"
 #include "store/fetch.h"
 #include "store/shared.h"
 
@@ -27,6 +28,8 @@ struct mta_replay {
     uint32_t seq;       /* of the chunk, */
     size_t got;         /* which has so many octets */
     uint8_t chunk[LIMIT_CHUNK];
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    size_t excerpt_len;
 };
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -37,6 +40,8 @@ static int read_chunk(struct mta_replay *r, uint32_t seq)
 
     if (error == X4_ENOTFOUND && r->next_id)
         error = store_read_partial(r->reader, r->next_id, seq, r->chunk, &r->got);
+    if (!error && seq == 0)
+        r->excerpt_len = ipm_excerpt(slice_make(r->chunk, r->got), r->excerpt);
     if (error == X4_ENOTFOUND && r->is_shared)
         return X4_ESTALE;
     return !error || error == X4_ENOMEM || error == X4_EAGAIN ? error : X4_EIO;
@@ -153,6 +158,11 @@ void mta_replay_digest(struct mta_replay *replay, struct mta_digest *digest, uin
     replay->digest = digest;
     replay->end = end;
     store_fetch(replay->store, &replay->fetch);
+}
+
+struct slice mta_replay_excerpt(const struct mta_replay *replay)
+{
+    return slice_make(replay->excerpt, replay->excerpt_len);
 }
 
 void mta_replay_follow(struct mta_replay *replay, int64_t next_id)

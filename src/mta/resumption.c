@@ -5,6 +5,7 @@
 #include "mta/resumable.h"
 
 #include "base/error.h"
+#include "mta/track.h"
 #include "store/fetch.h"
 
 #include <stdlib.h>
@@ -255,8 +256,12 @@ int mta_in_resume(struct mta_in *in, const struct mta_in_key *old, uint32_t chec
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
-static void digested(void *in, int result)
+static void digested(void *ctx, int result)
 {
+    struct mta_in *in = ctx;
+
+    if (!result && !in->error)
+        mta_track_keep_excerpt(&in->excerpt, mta_replay_excerpt(in->resumable->replay));
     mta_resumable_fail(in, result);
     mta_in_step_done(in, X4_OK);
 }

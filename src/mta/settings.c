@@ -75,6 +75,7 @@ static void make_limits(struct mta_settings *s)
     s->events_ms = conf_int(o, "event-retention") * DAY_MS;
     s->archive = conf_bool(o, "archive");
     s->archive_ms = conf_int(o, "archive-retention") * DAY_MS;
+    s->track_subjects = conf_bool(o, "track-subjects");
     s->keep_message_events = conf_bool(o, "keep-message-events");
     s->ages.by_priority_ms[MTS_URGENT] = conf_int(o, "message-timeout-urgent") * MINUTE_MS;
     s->ages.by_priority_ms[MTS_NORMAL] = conf_int(o, "message-timeout-normal") * MINUTE_MS;

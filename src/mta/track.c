@@ -5,6 +5,11 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "ipm/excerpt.h"
+#include "ipm/notify.h"
+#include "text/transfer.h"
+
+#include <stdlib.h>
 
 enum {
     MALFORMED_DEPTH = 8,
@@ -126,20 +131,73 @@ struct mta_correspondents mta_item_correspondents(struct mta *mta, int64_t id, s
 
 /* ---- records --------------------------------------------------------------------------------- */
 
-void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
-               json_t *detail)
+/* The excerpt of a content goes in front of the detail, as a first member "kind". Every arrival has
+ * a member of that name, and of two a parser of JSON keeps the last. So nothing that shows a
+ * detail can show the excerpt, not even a node of release 0.2.0 that shares the database. */
+#define EXCERPT_OPENING "{\"kind\":\"="
+
+/* For free(). */
+static char *put_in_front(struct slice excerpt, const char *detail)
+{
+    const size_t rest = strlen(detail);
+    size_t len = strlen(EXCERPT_OPENING);
+    char *text = malloc(len + (excerpt.len + 2) / 3 * 4 + 2 + rest);
+
+    if (!text)
+        return NULL;
+    memcpy(text, EXCERPT_OPENING, len + 1);
+    len += base64_write(excerpt, (uint8_t *)text + len);
+    text[len++] = '"';
+    text[len++] = ',';
+    memcpy(text + len, detail + 1, rest);
+    return text;
+}
+
+void mta_track_keep_excerpt(struct buf *kept, struct slice beginning)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+
+    buf_free(kept);
+    buf_init(kept, sizeof(excerpt));
+    buf_append(kept, excerpt, ipm_excerpt(beginning, excerpt));
+}
+
+size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX])
+{
+    const struct slice opening = SLICE_LIT(EXCERPT_OPENING);
+    const struct slice digits = slice_sub(detail, opening.len, (size_t)IPM_EXCERPT_MAX / 3 * 4);
+    const uint8_t *end = slice_find(digits, SLICE_LIT("\""));
+
+    if (!end || !slice_eq(slice_sub(detail, 0, opening.len), opening))
+        return 0;
+    return base64_read(&(struct base64_reader){.bits = 0},
+                       slice_sub(digits, 0, (size_t)(end - digits.p)), to);
+}
+
+static void put_record(struct mta *mta, struct store_txn *txn, const struct mta_tracked *t,
+                       json_t *detail)
 {
     char *text = detail ? json_dumps(detail, JSON_COMPACT) : NULL;
+    char *extended = text && t->excerpt.len ? put_in_front(t->excerpt, text) : NULL;
     const struct store_track track = {
         .time_ms = mta_wall(mta),
-        .mts_id = slice_str(mts_id ? mts_id : ""),
-        .action = slice_str(action),
-        .detail = slice_str(text ? text : "{}"),
+        .mts_id = slice_str(t->mts_id ? t->mts_id : ""),
+        .action = slice_str(t->action),
+        .detail = slice_str(extended ? extended
+                            : text   ? text
+                                     : "{}"),
     };
 
     store_put_track(txn, &track);
+    free(extended);
     conf_json_text_free(text);
     json_decref(detail);
+}
+
+void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
+               json_t *detail)
+{
+    put_record(mta, txn, &(struct mta_tracked){.mts_id = mts_id, .action = action}, detail);
 }
 
 void mta_work_track(struct mta_work *w, const char *action, json_t *detail)
@@ -165,6 +223,7 @@ void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct m
                           json_t *detail)
 {
     const size_t count = json_array_size(t->recipients);
+    const struct mta_tracked further = {.mts_id = t->mts_id, .action = t->action};
 
     for (size_t from = 0; from == 0 || from < count; from += MTA_TRACKED_NAMES) {
         json_t *record = json_copy(detail);
@@ -175,7 +234,7 @@ void mta_track_recipients(struct mta *mta, struct store_txn *txn, const struct m
         json_object_set_new(record, "recipients", names);
         if (t->reports)
             add_report_requests(record, t->reports, from);
-        mta_track(mta, txn, t->mts_id, t->action, record);
+        put_record(mta, txn, from ? &further : t, record);
     }
     json_decref(detail);
 }
@@ -196,12 +255,13 @@ static json_t *list_report_requests(struct mta_work *w, const struct mts_envelop
 
 /* Tracks the recipients of a work. Takes ownership of detail and reports. */
 static void track_with_recipients(struct mta_work *w, const char *action, json_t *detail,
-                                  json_t *reports)
+                                  json_t *reports, struct slice excerpt)
 {
     const struct mta_tracked t = {.mts_id = w->mts_id,
                                   .action = action,
                                   .recipients = mta_work_list_recipients(w),
-                                  .reports = reports};
+                                  .reports = reports,
+                                  .excerpt = excerpt};
 
     mta_track_recipients(w->mta, w->txn, &t, detail);
     json_decref(t.recipients);
@@ -292,8 +352,17 @@ static json_t *describe(const struct mta_work *w, json_t *detail)
 
 /* ---- what happens ---------------------------------------------------------------------------- */
 
-void mta_track_arrival(struct mta_work *w, const char *user)
+static bool keeps_subject(const struct mta_work *w, const struct mts_envelope *env)
 {
+    return w->mta->settings->track_subjects && w->kind == STORE_MESSAGE && env &&
+           env->content_type.which == MTS_CONTENT_BUILT_IN &&
+           (env->content_type.built_in == IPM_CONTENT_P2 ||
+            env->content_type.built_in == IPM_CONTENT_P22);
+}
+
+void mta_track_arrival(struct mta_work *w, const char *user, struct slice beginning)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
     const bool submitted = *w->source == '\0';
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     json_t *detail =
@@ -306,8 +375,10 @@ void mta_track_arrival(struct mta_work *w, const char *user)
     if (env && env->content_identifier.len)
         json_object_set_new(detail, "content-id", peer_text(env->content_identifier));
     /* The report on a relayed message may take another way back, so none is awaited. */
-    track_with_recipients(w, submitted ? "submitted" : "transfer-in", describe(w, detail),
-                          env && submitted ? list_report_requests(w, env) : NULL);
+    track_with_recipients(
+        w, submitted ? "submitted" : "transfer-in", describe(w, detail),
+        env && submitted ? list_report_requests(w, env) : NULL,
+        slice_make(excerpt, keeps_subject(w, env) ? ipm_excerpt(beginning, excerpt) : 0));
     if (w->kind == STORE_REPORT)
         track_results(w);
 }
@@ -378,5 +449,5 @@ void mta_track_order(struct mta_work *w, const char *action, const char *user)
     if (user && w->mts_id)
         track_with_recipients(
             w, action, json_pack("{s:s, s:s}", "user", user, "connector", w->replaced->queue->dn),
-            NULL);
+            NULL, SLICE_NONE);
 }

@@ -2,6 +2,7 @@
 /* Tracking records, and addresses as text for events. */
 #pragma once
 
+#include "ipm/excerpt.h"
 #include "mta/work.h"
 
 /* Addresses as text, in the arena. A report has "MTS" as originator, and its destination as
@@ -16,8 +17,14 @@ json_t *mta_work_list_recipients(struct mta_work *work);
 void mta_track(struct mta *mta, struct store_txn *txn, const char *mts_id, const char *action,
                json_t *detail);
 void mta_work_track(struct mta_work *work, const char *action, json_t *detail);
-/* The object was received, or submitted by this user of the API. */
-void mta_track_arrival(struct mta_work *work, const char *user);
+/* The object was received, or submitted by this user of the API. Subject and this-IPM are taken
+ * from the beginning of its content, which may be absent. */
+void mta_track_arrival(struct mta_work *work, const char *user, struct slice beginning);
+/* Keeps what that needs of the beginning of a long content, or of an excerpt of it. */
+void mta_track_keep_excerpt(struct buf *kept, struct slice beginning);
+/* What the detail of an arrival has of the content; 0: nothing. It is only for those who may
+ * read contents. */
+size_t mta_track_excerpt(struct slice detail, uint8_t to[IPM_EXCERPT_MAX]);
 void mta_track_report_made(struct mta_work *report);
 void mta_track_delivered(struct mta_work *work, uint32_t recipient, const char *mailbox);
 /* A list has made these recipients. arena: for the time of the call. */
@@ -28,8 +35,9 @@ void mta_track_failed(struct mta_work *work, const struct mts_outcome *outcome);
 void mta_track_order(struct mta_work *work, const char *action, const char *user);
 struct mta_tracked {
     const char *mts_id, *action;
-    json_t *recipients; /* of strings */
-    json_t *reports;    /* for each, whether a delivery report was requested; may be NULL */
+    json_t *recipients;   /* of strings */
+    json_t *reports;      /* for each, whether a delivery report was requested; may be NULL */
+    struct slice excerpt; /* of an arrival, for its first record */
 };
 /* The same without a work. Writes as many records as the recipients need. Takes ownership of
  * detail. */

@@ -324,6 +324,7 @@ struct engine_ops {
     /* range->last is present. */
     int (*scan_notes)(struct engine *engine, const struct store_note_range *range,
                       bool (*each)(void *ctx, const struct store_note *note), void *ctx);
+    const struct engine_batch_ops *batch; /* see batch.h; may be NULL */
     int (*check)(struct engine *engine, char *text, size_t size);
     int64_t (*free_space)(struct engine *engine); /* octets, INT64_MAX: not limited */
     /* As in lookup.h; each may be NULL. */

@@ -389,31 +389,6 @@ int store_scan_track_before(struct store *store, int64_t before,
     return store->engine->ops->scan_track_before(engine_to_read(store), before, each, ctx);
 }
 
-static bool take_one(void *ctx, const struct store_track *track)
-{
-    *(struct store_track *)ctx = *track;
-    return false;
-}
-
-/* Numbers grow with time, unless the clock is set back. */
-int64_t store_first_track_since(struct store *store, int64_t time_ms)
-{
-    int64_t before = 0;        /* no record up to here is of that time or later */
-    int64_t since = INT64_MAX; /* no record from here on is before it */
-
-    while (before + 1 < since) {
-        const int64_t middle = before + (since - before) / 2;
-        struct store_track last = {.number = 0};
-
-        if (store_scan_track_before(store, middle + 1, take_one, &last) == X4_OK &&
-            last.number > before && last.time_ms >= time_ms)
-            since = last.number;
-        else
-            before = middle;
-    }
-    return since;
-}
-
 int store_scan_events(struct store *store, int64_t after, unsigned limit,
                       bool (*each)(void *ctx, const struct store_event *event), void *ctx)
 {

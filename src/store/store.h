@@ -314,8 +314,6 @@ int store_scan_track_after(struct store *store, struct slice mts_id, int64_t aft
 /* Records of all messages with number < before, newest first. */
 int store_scan_track_before(struct store *store, int64_t before,
                             bool (*each)(void *ctx, const struct store_track *track), void *ctx);
-/* The number that separates records from before that time (below it) from later ones. */
-int64_t store_first_track_since(struct store *store, int64_t time_ms);
 /* Events with seq > after, oldest first; with after 0 the newest limit events. */
 int store_scan_events(struct store *store, int64_t after, unsigned limit,
                       bool (*each)(void *ctx, const struct store_event *event), void *ctx);

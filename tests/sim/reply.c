@@ -3,6 +3,7 @@
 
 #include "admin/idempotency.h"
 #include "admin/inner.h"
+#include "api/rights.h"
 #include "base/error.h"
 
 #include <stdio.h>
@@ -138,6 +139,11 @@ const char *admin_reply_user(const struct admin_reply *r)
 {
     (void)r;
     return "simulator";
+}
+
+unsigned admin_reply_rights(const struct admin_reply *r)
+{
+    return API_EVERYTHING & ~r->withheld;
 }
 
 void admin_reply_resume(struct admin_reply *r)

@@ -12,6 +12,7 @@ struct admin_reply {
     void (*resume)(void *ctx);                                    /* may be NULL */
     void (*stream)(void *ctx, const struct admin_stream *stream); /* may be NULL */
     void *ctx;
+    unsigned withheld; /* rights that who asks does not have */
 
     /* An answer in pieces or of octets is collected whole before its maker sees it. */
     struct admin_pieces pieces;

@@ -65,7 +65,8 @@ def test_entries_by_filter(world):
     cases = {'read:no': [lost, urgent], 'kind:report': [lost], 'priority:urgent': [urgent],
              'size>2K': [urgent], 'outcome:not-delivered': [lost], 'outcome:delivered': [],
              'from:"S=ann; O=Test"': [urgent, plain], 'nobody': [lost],
-             f'id="{lost}"': [lost], 'since:-1h': [lost, urgent, plain], 'until:-1h': []}
+             f'id="{lost}"': [lost], 'since:-1h': [lost, urgent, plain], 'until:-1h': [],
+             'subject:*': [], 'message-id:*': []}
     for text, wanted in cases.items():
         found = mta.ctl('mailbox', 'list', 'bob', '--filter', text)
         assert [e.get('subject-mts-id', e['mts-id']) for e in found] == wanted, text
@@ -80,16 +81,16 @@ def test_a_long_search_goes_on_with_its_cursor(world):
     mta.stop()
     with contextlib.closing(sqlite3.connect(next(mta.store.glob('*.db')))) as db, db:
         db.executemany('INSERT INTO deliveries SELECT ?, object_id, mailbox, delivered_ms, ?, envelope'
-                       ' FROM deliveries LIMIT 1', [(n, n > 1) for n in range(1, 6000)])
+                       ' FROM deliveries LIMIT 1', [(n, n > 1) for n in range(1, 280000)])
     mta.start()
     assert [len(page) for page in pages(mta, f'{box(mta)}/entries', filter='read:no')] == [1, 1]
-    for params, total in (({}, 6000), ({'filter': 'read:no'}, 2),
-                          ({'filter': 'read:yes', 'cursor': 9}, 5998)):
+    for params, total in (({}, 280000), ({'filter': 'read:no'}, 2),
+                          ({'filter': 'read:yes', 'cursor': 9}, 279998)):
         page = Api(mta).get(f'{box(mta)}/entries', total='true', limit=1, **params)
         assert (len(page['items']), page['total']) == (1, total)
     assert len(mta.ctl('mailbox', 'list', 'bob', '--limit', '1001')) == 1001
     for listed in (mta.ctl('mailbox', 'list'), mta.ctl('mailbox', 'list', '--limit', '2')):
-        assert [(m['entries'], m['unread']) for m in listed] == [(0, 0), (6000, 2)]
+        assert [(m['entries'], m['unread']) for m in listed] == [(0, 0), (280000, 2)]
 
 
 def test_pages_of_mailboxes(world):

@@ -67,10 +67,11 @@ def test_each_field_of_the_filter_selects(scene):
     sent = scene.mta.send(ann, [scene.berne.user('eva'), scene.berne.user('udo')], 'big', 'x' * 5000,
                           '--priority', 'urgent', '--content-id', 'INVOICE')
     scene.order('hold', filter='eva')
-    scene.mta.restart()  # so that envelopes are read ahead
+    scene.mta.restart()  # so that envelopes come from the disk
     one = ['state:held', 'priority:urgent', 'size>4k', 'connector:berne', 'reason:operator', 'from:ann',
-           'to:udo', f'id="{sent}"', 'content-id:invoice', 'expires<6d', '-to:bob', 'udo']
-    every = ['kind:message', 'age<1h', 'attempts:0', 'to:bob,eva']
+           'to:udo', f'id="{sent}"', 'content-id:invoice', 'expires<6d', '-to:bob', 'udo',
+           'subject:big']
+    every = ['kind:message', 'age<1h', 'attempts:0', 'to:bob,eva', 'message-id:*']
     assert {text: scene.count(text) for text in one} == dict.fromkeys(one, 1)
     assert [(scene.count(text), scene.count(f'-{text}')) for text in every] == [(41, 0)] * len(every)
     for field in scene.api.get('/v1/queue/fields'):

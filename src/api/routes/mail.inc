@@ -61,7 +61,7 @@ CALL(GET, "/v1/mailboxes/search", VIEW, NONE, JSON, mailbox_search,
 CALL(GET, "/v1/mailboxes/fields", VIEW, NONE, JSON, mailbox_fields,
      "The fields of a filter of mailboxes", NO_PARAMS)
 CALL(GET, "/v1/mailboxes{dn}/entries", CONTENTS, NONE, JSON, entry_search,
-     "A page of entries, for which at most 5,000 are examined",
+     "A page of entries; it may end early, so go on while next is not null",
      {"filter", "string", "see /v1/mailboxes/entries/fields"},
      {"sort", "string", "-delivered (default: newest first) or delivered"},
      {"total", "boolean", "also count all that match"},

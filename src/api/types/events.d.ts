@@ -147,6 +147,10 @@ declare namespace Api {
     source?: Dn;
     /** Who submitted it. */
     user?: string;
+    /** These two only if the filter looks at them, which takes the right to read contents. */
+    subject?: string;
+    /** The local part of this-IPM. */
+    ipm?: string;
     recipients: TrackedRecipient[];
     /** Beyond the 1000 that a search lists. */
     'more-recipients'?: Integer;

@@ -253,6 +253,36 @@ static bool help(const struct args *args, const struct command *command)
     return true;
 }
 
+/* Where a command has a filter, --subject and --message-id are terms of it. False after a message.
+ */
+static bool join_filter(struct args *args)
+{
+    static const char *const fields[] = {"subject", "message-id"};
+    const struct option_spec *spec =
+        find_option(args->command->option, COMMAND_OPTIONS, "filter", strlen("filter"));
+    struct buf text;
+    bool fits;
+
+    if (!spec || (!args_option(args, fields[0]) && !args_option(args, fields[1])))
+        return true;
+    buf_init(&text, sizeof(args->filter) - 1);
+    buf_slice(&text, slice_str(args_option(args, "filter")));
+    for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+        if (args_option(args, fields[i]))
+            filter_put_term(fields[i], slice_str(args_option(args, fields[i])), &text);
+    }
+    fits = !text.error && args->option_count < ARGS_MAX;
+    if (fits) {
+        snprintf(args->filter, sizeof(args->filter), "%.*s", SLICE_ARG(buf_view(&text)));
+        args->option[args->option_count].spec = spec;
+        args->option[args->option_count++].value = args->filter;
+    } else {
+        complain(0, "the filter is too long");
+    }
+    buf_free(&text);
+    return fits;
+}
+
 bool args_parse(struct ctl *ctl, int argc, char **argv)
 {
     struct args *args = &ctl->args;
@@ -276,7 +306,7 @@ bool args_parse(struct ctl *ctl, int argc, char **argv)
     if (!command)
         return no_command(args);
     args->command = command;
-    return check_words(args, command, used);
+    return check_words(args, command, used) && join_filter(args);
 }
 
 const char *args_option(const struct args *args, const char *name)

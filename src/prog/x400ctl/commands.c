@@ -28,6 +28,12 @@
         "force", NULL, (doc), NULL                                                                 \
     }
 #define FILTER(name, placeholder, words, doc, fits) {name, placeholder, doc, words},
+/* See join_filter() in args.c. */
+#define OF_CONTENTS                                                                                \
+    {"subject", "TEXT", "only if the subject contains this; as subject: in the filter", NULL},     \
+    {                                                                                              \
+        "message-id", "ID", "only this Message-ID or this-IPM; as message-id: in the filter", NULL \
+    }
 #define SOME_ITEMS                                                                                 \
     QUEUE_FILTERS(FILTER)                                                                          \
     DRY_RUN, {"comment", "TEXT", "why, for the event log", NULL},                                  \
@@ -193,7 +199,8 @@ const struct command commands[] = {
      cmd_queue_list,
      "List messages, probes and reports in the queue",
      "x400ctl queue list --connector to-paris --state held",
-     {QUEUE_FILTERS(FILTER){"limit", "N", "show at most N items (100)", NULL},
+     {QUEUE_FILTERS(FILTER) OF_CONTENTS,
+      {"limit", "N", "show at most N items (100)", NULL},
       {"sort", "KEY", "number (default), priority, age, size or expires",
        "number|priority|age|size|expires"}}},
     {"queue show", "ITEM", 1, 1, cmd_queue_show, "One item with its envelope",
@@ -349,6 +356,7 @@ const struct command commands[] = {
      "Mailboxes, or entries of one",
      "x400ctl mailbox list ann --filter read:no",
      {{"filter", "FILTER", "only those that match; entries newest first", NULL},
+      OF_CONTENTS,
       {"sort", "KEY", "mailboxes by name, entries or unread; entries by delivered",
        "name|entries|unread|delivered"},
       {"limit", "N", "show at most N; of entries the newest", NULL}}},
@@ -416,6 +424,7 @@ const struct command commands[] = {
      "Search what local users have sent and received",
      "x400ctl archive list --filter 'mailbox:ann since:-7d subject:invoice'",
      {{"filter", "FILTER", "only entries that match", NULL},
+      OF_CONTENTS,
       {"limit", "N", "show at most N, the newest (100)", NULL}}},
     {"archive export",
      "[NUMBER]",
@@ -450,6 +459,7 @@ const struct command commands[] = {
       {"until", "WHEN", "before that time", NULL},
       {"filter", "FILTER", "only messages that match, as in 'from:ann outcome:not-delivered'",
        NULL},
+      OF_CONTENTS,
       {"limit", "N", "show at most N messages, the newest (100)", NULL}}},
     /* These two come before "events", which would be found first. */
     {"events ack",
@@ -475,6 +485,7 @@ const struct command commands[] = {
      {{"follow", NULL, "keep running and show new events", NULL},
       {"filter", "FILTER", "only events that match, as in 'acked:no connector:paris since:-12h'",
        NULL},
+      OF_CONTENTS,
       {"groups", NULL, "count them by number and connector", NULL},
       {"limit", "N", "show at most N stored events (100)", NULL},
       {"after", "N", "show only events stored after number N", NULL},

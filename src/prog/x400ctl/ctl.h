@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/buf.h"
+#include "filter/filter.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -42,6 +43,7 @@ struct args {
     size_t option_count;
     char *word[ARGS_MAX]; /* what is not an option, as it stands in argv */
     size_t word_count;
+    char filter[2 * FILTER_TEXT_MAX]; /* that options spell */
 };
 
 struct ctl {

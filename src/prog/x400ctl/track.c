@@ -162,8 +162,12 @@ static void show_messages(const json_t *json)
     struct table table;
     size_t i, j;
     json_t *m, *r;
+    bool has_subjects = false;
 
-    table_begin(&table, "=TIME|FROM|TO|=OUTCOME|+DETAIL|=MTS-ID");
+    json_array_foreach(json_object_get(json, "messages"), i, m) has_subjects |=
+        text_member(m, "subject") != NULL;
+    table_begin(&table, has_subjects ? "=TIME|FROM|TO|=OUTCOME|+SUBJECT|+DETAIL|=MTS-ID"
+                                     : "=TIME|FROM|TO|=OUTCOME|+DETAIL|=MTS-ID");
     json_array_foreach(json_object_get(json, "messages"), i, m)
     {
         json_array_foreach(json_object_get(m, "recipients"), j, r)
@@ -172,6 +176,8 @@ static void show_messages(const json_t *json)
             table_add_member(&table, m, "originator");
             table_add_member(&table, r, "address");
             table_add_member(&table, r, "outcome");
+            if (has_subjects)
+                table_add_member(&table, m, "subject");
             table_add_leaf(&table, r, "detail");
             table_add_mts_id(&table, m, "mts-id");
         }
@@ -265,21 +271,39 @@ static int track_people(struct ctl *ctl)
     return status;
 }
 
-static int track_filtered(struct ctl *ctl)
+/* The other options, as further terms of the filter. False after a message. */
+static bool put_terms(const struct args *args, struct buf *filter)
 {
-    static const char *const terms[] = {"from", "to", "since", "until"};
+    static const char *const people[] = {"from", "to"}, *const times[] = {"since", "until"};
+
+    buf_text(filter, args_option(args, "filter"));
+    for (size_t i = 0; i < 2; i++) {
+        const char *who = args_option(args, people[i]), *when = args_option(args, times[i]);
+        char text[32];
+        struct tm tm;
+        int64_t ms;
+
+        if (who && *who)
+            filter_put_term(people[i], slice_str(who), filter);
+        if (!when)
+            continue;
+        if (!past_time(times[i], when, &ms))
+            return false;
+        strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%S", gmtime_r(&(time_t){ms / SECOND_MS}, &tm));
+        filter_put_term(times[i], slice_str(text), filter);
+    }
+    return buf_cstr(filter) || complain(0, "the filter is too long");
+}
+
+static int list_filtered(struct ctl *ctl, const char *filter)
+{
     struct search wanted = {.path = "/v1/track/search",
-                            .filter = args_option(&ctl->args, "filter"),
+                            .filter = filter,
                             .limit = (size_t)args_int(&ctl->args, "limit", LIMIT) + 1};
     json_t *messages, *found;
     bool more;
     int status;
 
-    for (size_t i = 0; i < sizeof(terms) / sizeof(terms[0]); i++) {
-        if (args_option(&ctl->args, terms[i]))
-            return complain(EXIT_USAGE, "--%s: with --filter, write %s:... in the filter", terms[i],
-                            terms[i]);
-    }
     status = search_all(ctl, &wanted, &messages);
     more = json_array_size(messages) == wanted.limit && json_array_remove(messages, 0) == 0;
     found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
@@ -294,9 +318,21 @@ static int track_filtered(struct ctl *ctl)
     return status;
 }
 
+static int track_filtered(struct ctl *ctl)
+{
+    struct buf filter;
+    int status;
+
+    buf_init(&filter, PATH_MAX_LEN);
+    status = put_terms(&ctl->args, &filter) ? list_filtered(ctl, buf_cstr(&filter)) : EXIT_USAGE;
+    buf_free(&filter);
+    return status;
+}
+
 int cmd_track(struct ctl *ctl)
 {
-    static const char *const searching[] = {"from", "to", "since", "until", "limit", "filter"};
+    static const char *const searching[] = {"from",  "to",      "since",      "until",
+                                            "limit", "subject", "message-id", "filter"};
     const struct args *args = &ctl->args;
 
     if (args->word_count == 0)

@@ -338,6 +338,7 @@ static const struct engine_ops ops = {
     .scan_deliveries = pg_scan_deliveries,
     .tally_deliveries = pg_tally_deliveries,
     .get_delivery = pg_get_delivery,
+    .batch = &pg_batch_ops,
     .scan_track = pg_scan_track,
     .scan_track_before = pg_scan_track_before,
     .scan_events = pg_scan_events,

@@ -8,9 +8,6 @@
 
 enum { PAGE = 1000, PAGE_OF_LARGE = 128 };
 
-#define DELIVERY "object_id, mailbox, delivered_ms, seen, envelope, id"
-#define TRACK    "time_ms, mts_id, action, detail, id"
-
 static int read_int(struct engine *engine, const struct pg_scan *scan, const union pg_value *values,
                     int64_t *out)
 {
@@ -22,7 +19,7 @@ static int read_int(struct engine *engine, const struct pg_scan *scan, const uni
 
 /* ---- objects and items ----------------------------------------------------------------------- */
 
-static struct store_object object_of(struct pg_row *row, int64_t id)
+struct store_object pg_object_of(struct pg_row *row, int64_t id)
 {
     struct store_object o = {.id = id};
 
@@ -45,7 +42,7 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
     if (fetched) {
         c.error = record_copy(&record_object, arena, &fetched->object, out);
     } else if (pg_find(&c)) {
-        *out = object_of(&c.row, id);
+        *out = pg_object_of(&c.row, id);
         out->envelope = pg_octets(&c.row);
         c.error = record_copy(&record_object, arena, out, out);
         if (!c.error &&
@@ -55,7 +52,7 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
     return pg_end(&c);
 }
 
-static struct store_item item_of(struct pg_row *row)
+struct store_item pg_item_of(struct pg_row *row)
 {
     struct store_item item = {.id = pg_int(row)};
 
@@ -79,7 +76,7 @@ int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct s
     if (fetched) {
         c.error = record_copy(&record_item, arena, &fetched->item, out);
     } else if (pg_find(&c)) {
-        *out = item_of(&c.row);
+        *out = pg_item_of(&c.row);
         c.error = record_copy(&record_item, arena, out, out);
     }
     return pg_end(&c);
@@ -87,9 +84,9 @@ int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct s
 
 struct store_queued pg_queued_of(struct pg_row *row)
 {
-    struct store_queued queued = {.item = item_of(row)};
+    struct store_queued queued = {.item = pg_item_of(row)};
 
-    queued.object = object_of(row, queued.item.object_id);
+    queued.object = pg_object_of(row, queued.item.object_id);
     return queued;
 }
 
@@ -171,7 +168,7 @@ int pg_scan_lengths(struct engine *engine, store_length_fn *each, void *ctx)
 
 /* ---- deliveries ------------------------------------------------------------------------------ */
 
-static struct store_delivery delivery_of(struct pg_row *row)
+struct store_delivery pg_delivery_of(struct pg_row *row)
 {
     struct store_delivery d = {.object_id = pg_int(row)};
 
@@ -186,11 +183,12 @@ static struct store_delivery delivery_of(struct pg_row *row)
 int pg_get_delivery(struct engine *engine, int64_t id, struct arena *arena,
                     struct store_delivery *out)
 {
-    static const struct pg_scan get = {{"i", "SELECT " DELIVERY " FROM deliveries WHERE id = $1"}};
+    static const struct pg_scan get = {
+        {"i", "SELECT " PG_DELIVERY " FROM deliveries WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
 
     if (pg_find(&c)) {
-        *out = delivery_of(&c.row);
+        *out = pg_delivery_of(&c.row);
         c.error = record_copy(&record_delivery, arena, out, out);
     }
     return pg_end(&c);
@@ -204,14 +202,14 @@ int pg_scan_deliveries(struct engine *engine, const struct delivery_range *range
                        bool (*each)(void *ctx, const struct store_delivery *delivery), void *ctx)
 {
     static const struct pg_scan scans[] = {
-        {{"iib", "SELECT " DELIVERY IN_MAILBOX(">", "ASC")}, 1, PAGE_OF_LARGE},
-        {{"iib", "SELECT " DELIVERY IN_MAILBOX("<", "DESC")}, 1, PAGE_OF_LARGE}};
+        {{"iib", "SELECT " PG_DELIVERY IN_MAILBOX(">", "ASC")}, 1, PAGE_OF_LARGE, true},
+        {{"iib", "SELECT " PG_DELIVERY IN_MAILBOX("<", "DESC")}, 1, PAGE_OF_LARGE, true}};
     const int64_t from = range->before ? range->before : range->after;
     struct pg_cursor c =
         pg_cursor(engine, &scans[range->before != 0], PG_VALUES({from}, {.b = range->mailbox}));
 
     for (bool go_on = true; go_on && pg_next(&c);) {
-        const struct store_delivery delivery = delivery_of(&c.row);
+        const struct store_delivery delivery = pg_delivery_of(&c.row);
 
         go_on = each(ctx, &delivery);
     }
@@ -245,16 +243,23 @@ int pg_has_digest(struct engine *engine, struct slice digest, bool *out)
     return pg_end(&c);
 }
 
+struct store_track pg_track_of(struct pg_row *row)
+{
+    struct store_track track = {.time_ms = pg_int(row)};
+
+    track.mts_id = pg_octets(row);
+    track.action = pg_octets(row);
+    track.detail = pg_octets(row);
+    track.number = pg_int(row);
+    return track;
+}
+
 static int give_track(struct pg_cursor c, bool (*each)(void *ctx, const struct store_track *track),
                       void *ctx)
 {
     for (bool go_on = true; go_on && pg_next(&c);) {
-        struct store_track track = {.time_ms = pg_int(&c.row)};
+        const struct store_track track = pg_track_of(&c.row);
 
-        track.mts_id = pg_octets(&c.row);
-        track.action = pg_octets(&c.row);
-        track.detail = pg_octets(&c.row);
-        track.number = pg_int(&c.row);
         go_on = each(ctx, &track);
     }
     return pg_end(&c);
@@ -263,7 +268,7 @@ static int give_track(struct pg_cursor c, bool (*each)(void *ctx, const struct s
 int pg_scan_track(struct engine *engine, struct slice local_id, int64_t after,
                   bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
-    static const struct pg_scan scan = {{"iib", "SELECT " TRACK " FROM track WHERE " PG_LOCAL_ID
+    static const struct pg_scan scan = {{"iib", "SELECT " PG_TRACK " FROM track WHERE " PG_LOCAL_ID
                                                 " = $3 AND id + 0 > $2 ORDER BY id + 0 LIMIT $1"},
                                         1,
                                         PAGE};
@@ -275,7 +280,10 @@ int pg_scan_track_before(struct engine *engine, int64_t before,
                          bool (*each)(void *ctx, const struct store_track *track), void *ctx)
 {
     static const struct pg_scan scan = {
-        {"ii", "SELECT " TRACK " FROM track WHERE id < $2 ORDER BY id DESC LIMIT $1"}, 1, PAGE};
+        {"ii", "SELECT " PG_TRACK " FROM track WHERE id < $2 ORDER BY id DESC LIMIT $1"},
+        1,
+        PAGE,
+        true};
 
     return give_track(pg_cursor(engine, &scan, PG_VALUES({before})), each, ctx);
 }
@@ -289,10 +297,10 @@ int pg_scan_events(struct engine *engine, const struct store_event_filter *range
     enum { AFTER, BEFORE, LAST, WAYS };
     static const struct pg_scan scans[2][WAYS] = {
         {{{"ii", EVENTS "seq > $2 ORDER BY seq LIMIT $1"}, 1, PAGE},
-         {{"ii", EVENTS "seq < $2 ORDER BY seq DESC LIMIT $1"}, 1, PAGE},
+         {{"ii", EVENTS "seq < $2 ORDER BY seq DESC LIMIT $1"}, 1, PAGE, true},
          {{"i", "SELECT * FROM (" EVENTS "TRUE ORDER BY seq DESC LIMIT $1) newest ORDER BY seq"}}},
         {{{"iii", EVENTS GRAVE " AND seq + 0 > $2 ORDER BY seq + 0 LIMIT $1"}, 1, PAGE},
-         {{"iii", EVENTS GRAVE " AND seq + 0 < $2 ORDER BY seq + 0 DESC LIMIT $1"}, 1, PAGE},
+         {{"iii", EVENTS GRAVE " AND seq + 0 < $2 ORDER BY seq + 0 DESC LIMIT $1"}, 1, PAGE, true},
          {{"ii", "SELECT * FROM (" EVENTS "severity >= 2 AND severity >= $2"
                  " ORDER BY seq + 0 DESC LIMIT $1) newest ORDER BY seq"}}}};
     const int way = range->before ? BEFORE : range->after == 0 && range->limit > 0 ? LAST : AFTER;

@@ -45,6 +45,8 @@ struct pg_cursor pg_cursor(struct engine *engine, const struct pg_scan *scan,
 {
     struct pg_cursor c = {.engine = engine, .scan = scan, .values = {{FIRST_PAGE}}};
 
+    if (scan->is_long)
+        c.values[0].i = scan->page_max;
     if (values)
         memcpy(&c.values[scan->keys > 0], values, sizeof(c.values) - sizeof(c.values[0]));
     return c;

@@ -16,6 +16,7 @@ struct pg_scan {
     struct pg_statement statement;
     int keys;     /* 0: no pages */
     int page_max; /* rows */
+    bool is_long; /* callers want many rows, so that even the first page is full */
 };
 
 struct pg_cursor {
@@ -40,6 +41,13 @@ bool pg_find(struct pg_cursor *c);
 int pg_id_array(struct buf *out, const int64_t *ids, size_t count);
 /* Takes the columns PG_QUEUED. */
 struct store_queued pg_queued_of(struct pg_row *row);
+/* Likewise PG_ITEM, PG_REPEATED, PG_DELIVERY and PG_TRACK. */
+struct store_item pg_item_of(struct pg_row *row);
+struct store_object pg_object_of(struct pg_row *row, int64_t id);
+struct store_delivery pg_delivery_of(struct pg_row *row);
+struct store_track pg_track_of(struct pg_row *row);
+
+extern const struct engine_batch_ops pg_batch_ops; /* read_batch.c */
 
 /* ---- the engine's functions: read.c, read_content.c, read_items.c ---- */
 int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct store_object *out);

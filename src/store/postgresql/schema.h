@@ -41,6 +41,8 @@
 #define PG_REPEATED "kind, priority, arrival_ms, content_len, mts_id, source"
 #define PG_ITEM     "id, object_id, state, attempts, next_ms, expires_ms, queue, recipients, reason"
 #define PG_QUEUED   PG_ITEM ", " PG_REPEATED
+#define PG_DELIVERY "object_id, mailbox, delivered_ms, seen, envelope, id"
+#define PG_TRACK    "time_ms, mts_id, action, detail, id"
 /* See store_local_id(). */
 #define PG_LOCAL_ID "substr(mts_id, position(';'::BYTEA IN mts_id) + 1)"
 /* See store_scan_orders(); $1 is the epoch. */

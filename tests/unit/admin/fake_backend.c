@@ -472,7 +472,7 @@ static void fake_track_search(void *ctx, const struct admin_track_filter *f,
 }
 
 /* All of them are warnings. */
-static int fake_events(void *ctx, const struct admin_event_filter *filter,
+static int scan_events(void *ctx, const struct admin_event_filter *filter,
                        bool (*each)(void *each_ctx, const struct admin_event *event),
                        void *each_ctx)
 {
@@ -496,6 +496,34 @@ static int fake_events(void *ctx, const struct admin_event_filter *filter,
             break;
     }
     return X4_OK;
+}
+
+static bool list_event(void *list, const struct admin_event *event)
+{
+    json_t *row = json_loadb((const char *)event->json.p, event->json.len, 0, NULL);
+
+    json_object_set_new(row, "seq", json_integer(event->seq));
+    return json_array_append_new(list, row) == 0;
+}
+
+static void fake_events(void *ctx, const struct admin_event_filter *filter,
+                        struct admin_reply *reply)
+{
+    json_t *list = json_array();
+    const int error = scan_events(ctx, filter, list_event, list);
+
+    if (error)
+        admin_reply_error(reply, error, "the events cannot be read: %s", x4_strerror(error));
+    else
+        admin_reply_json(reply, json_incref(list));
+    json_decref(list);
+}
+
+static void fake_next_events(void *ctx, int64_t after, const struct admin_event_reader *reader)
+{
+    const struct admin_event_filter filter = {after < 0 ? 0 : after, after < 0 ? 1 : 100};
+
+    reader->done(reader->ctx, scan_events(ctx, &filter, reader->each, reader->ctx));
 }
 
 static void fake_ping(void *ctx, const json_t *params, struct admin_reply *reply)
@@ -555,6 +583,7 @@ const struct admin_backend fake_backend = {
     .track = fake_track,
     .track_search = fake_track_search,
     .events = fake_events,
+    .next_events = fake_next_events,
     .ping = fake_ping,
     .metrics = fake_metrics,
 };

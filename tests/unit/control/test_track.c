@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracking of a message to as many recipients as one can have: the MTA does nothing else while it
- * answers. */
+/* The route /v1/track: a message to as many recipients as one can have, and pages. */
 #include "control/internal.h"
 
-#include "fixture.h"
+#include "ask.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -15,20 +14,7 @@
 
 enum { RECIPIENTS = 30000, IN_ONE_RECORD = 100, SECONDS_MAX = 3 };
 
-/* ---- the linker puts these in the place of the API's ------------------------------------------
- */
-
 static json_t *answer;
-
-void __wrap_admin_reply_json(struct admin_reply *reply, json_t *body);
-
-void __wrap_admin_reply_json(struct admin_reply *reply, json_t *body)
-{
-    (void)reply;
-    answer = body;
-}
-
-/* ---- records --------------------------------------------------------------------------------- */
 
 static void put_records(struct bench *b, const char *action)
 {
@@ -67,7 +53,8 @@ static void all_recipients_are_told_of_at_once(void **state)
     put_records(b, "transfer-in");
     put_records(b, "transfer-out");
     began = clock();
-    control_track_search(c, &filter, NULL);
+    control_track_search(c, &filter, ask(0));
+    answer = ask_await(b);
     assert_in_range((clock() - began) / CLOCKS_PER_SEC, 0, SECONDS_MAX);
     assert_int_equal(json_array_size(json_object_get(answer, "messages")), 1);
     recipients =
@@ -76,7 +63,6 @@ static void all_recipients_are_told_of_at_once(void **state)
     for (size_t i = 0; i < RECIPIENTS; i++)
         assert_string_equal(
             json_string_value(json_object_get(json_array_get(recipients, i), "outcome")), "sent");
-    json_decref(answer);
     control_free(&c);
 }
 
@@ -99,13 +85,15 @@ static void put_arrival(struct bench *b, const char *mts_id, int64_t time_ms, co
 
 /* The identifiers of an answer, "3 2 ", each with the number of its recipients when it has more
  * than one: "3 2(2) ". */
-static const char *search(struct control *c, const struct admin_track_filter *filter, int64_t *next)
+static const char *search(struct bench *b, struct control *c,
+                          const struct admin_track_filter *filter, int64_t *next)
 {
     static char text[256];
     size_t i;
     json_t *m;
 
-    control_track_search(c, filter, NULL);
+    control_track_search(c, filter, ask(0));
+    answer = ask_await(b);
     *text = '\0';
     json_array_foreach(json_object_get(answer, "messages"), i, m)
     {
@@ -117,7 +105,6 @@ static const char *search(struct control *c, const struct admin_track_filter *fi
                  recipients);
     }
     *next = json_integer_value(json_object_get(answer, "next"));
-    json_decref(answer);
     return text;
 }
 
@@ -136,15 +123,15 @@ static void the_newest_are_told_of_first_and_each_once(void **state)
     put_arrival(b, "[/C=FR/;2]", 40, "/S=Eva/C=DE/"); /* another copy, for somebody else */
     put_arrival(b, "[/C=FR/;4]", 49, "/S=Bob/C=FR/");
     put_arrival(b, "[/C=FR/;5]", 50, "/S=Bob/C=FR/");
-    assert_string_equal(search(c, &filter, &next), "4 3 ");
+    assert_string_equal(search(b, c, &filter, &next), "4 3 ");
     filter.before = next;
-    assert_string_equal(search(c, &filter, &next), "2(2) 1 ");
+    assert_string_equal(search(b, c, &filter, &next), "2(2) 1 ");
     assert_int_equal(next, 0);
     filter.before = 0;
     filter.recipient = "S=Eva; C=DE";
-    assert_string_equal(search(c, &filter, &next), "2(2) ");
+    assert_string_equal(search(b, c, &filter, &next), "2(2) ");
     filter.since_ms = 21; /* it came earlier, and for Eva later */
-    assert_string_equal(search(c, &filter, &next), "2(2) ");
+    assert_string_equal(search(b, c, &filter, &next), "2(2) ");
     control_free(&c);
 }
 

@@ -10,7 +10,7 @@ store_tests = {}
 threaded_tests = []
 foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
-                'store_prefetch', 'store_shared', 'store_sums', 'store_lookup']
+                'store_prefetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
     dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
   has_threads = name in ['store_threads', 'store_writer', 'store_prefetch']
@@ -28,7 +28,7 @@ on_server += executable('test_store_connections', 'test_store_connections.c',
 foreach name : ['test_store_numbers', 'test_store_cost']
   on_server += executable(name, name + '.c', dependencies: [dep_store_test])
 endforeach
-foreach name : ['content', 'sums', 'queue', 'tables', 'lookup', 'txn', 'model', 'kill']
+foreach name : ['content', 'sums', 'queue', 'tables', 'lookup', 'batch', 'txn', 'model', 'kill']
   on_server += store_tests['store_' + name]
 endforeach
 test('store-postgresql', find_program('with-postgresql'), args: on_server, suite: 'postgresql',

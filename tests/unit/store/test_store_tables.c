@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The contract of store.h on digests, tracking, events and directory, over every engine. */
 #include "fixture.h"
+#include "store/batch.h"
 
 /* ---- digests, tracking, events, directory ---------------------------------------------------- */
 
@@ -79,21 +80,29 @@ static void tracking_is_found_by_the_local_part_of_an_identifier(void **state)
     assert_string_equal(seen.text, "10:transfer-in:{} 20:transfer-in:{} ");
 }
 
+static int64_t first_since(struct store *store, int64_t time_ms)
+{
+    int64_t number;
+
+    assert_int_equal(store_find_track_since(store, time_ms, &number), X4_OK);
+    return number;
+}
+
 static void tracking_is_read_back_from_a_number_or_a_time(void **state)
 {
     static const int64_t since[][2] = {{0, 1}, {10, 1}, {11, 2}, {30, 3}, {31, 4}, {41, INT64_MAX}};
     struct fixture *f = *state;
     struct seen seen = {.stop_after = 0};
 
-    assert_int_equal(store_first_track_since(f->store, 0), INT64_MAX);
+    assert_int_equal(first_since(f->store, 0), INT64_MAX);
     for (int n = 1; n <= 4; n++)
         put_track(f, "m", 10 * n, "transfer-in");
     assert_int_equal(store_scan_track_before(f->store, 3, see_track, &seen), X4_OK);
     assert_string_equal(seen.text, "20:transfer-in:{} 10:transfer-in:{} ");
     for (size_t i = 0; i < sizeof(since) / sizeof(since[0]); i++)
-        assert_int_equal(store_first_track_since(f->store, since[i][0]), since[i][1]);
+        assert_int_equal(first_since(f->store, since[i][0]), since[i][1]);
     COMMIT_OK(f, store_expire(txn, 25, 0, 0));
-    assert_int_equal(store_first_track_since(f->store, 20), 3);
+    assert_int_equal(first_since(f->store, 20), 3);
     seen.text[0] = 0;
     assert_int_equal(store_scan_track_before(f->store, INT64_MAX, see_track, &seen), X4_OK);
     assert_string_equal(seen.text, "40:transfer-in:{} 30:transfer-in:{} ");

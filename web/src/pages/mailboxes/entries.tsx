@@ -167,7 +167,7 @@ export function Entries({
       title={`None of ${count(box.entries)} match`}
       action={q && <Button onClick={() => setParams({ q: null })}>Show all</Button>}
     >
-      The filter looks at envelopes, not at subjects or texts.
+      The filter looks at envelopes, subjects and Message-IDs, not at texts.
     </Empty>
   ) : (
     <Empty

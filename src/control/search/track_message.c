@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "control/track_message.h"
+#include "control/search/track_message.h"
 
 #include "base/error.h"
-#include "base/limits.h"
+#include "base/json.h"
 #include "control/internal.h"
 #include "mta/redirect.h"
 
-#include <stdlib.h>
-
-enum { PARSED_PER_WORK = 16 /* octets */, COST_OF_LOOKUP = 20, SECOND_MS = 1000 };
+enum { SECOND_MS = 1000 };
 
 /* ---- records --------------------------------------------------------------------------------- */
 
@@ -22,38 +20,6 @@ bool track_requests_report(const struct store_track *record)
 {
     return slice_eq(record->action, SLICE_LIT("submitted")) &&
            slice_find(record->detail, SLICE_LIT("\"report-requests\":"));
-}
-
-bool track_read_id(const char *text, struct arena *arena, struct mts_identifier *out,
-                   struct admin_reply *reply)
-{
-    const char *copy = arena_str(arena, slice_str(text));
-    const int error = copy ? mts_identifier_read(slice_str(copy), arena, out) : X4_ENOMEM;
-
-    if (error)
-        admin_reply_error(reply, error,
-                          "mts-id: '%.200s' is not an MTS identifier such as [/PRMD=ACME/ADMD= "
-                          "/C=GB/;EX1.1], c=GB;a= ;p=ACME;l=EX1.1 or EX1.1",
-                          text);
-    return !error;
-}
-
-bool track_is_of(const struct mts_identifier *wanted, struct slice mts_id)
-{
-    struct mts_identifier id;
-    struct arena arena;
-    bool is;
-
-    arena_init(&arena, LIMIT_ORADDR_TEXT * 2);
-    is = mts_identifier_parse(mts_id, &arena, &id) == X4_OK && mts_identifier_matches(wanted, &id);
-    arena_free(&arena);
-    return is;
-}
-
-json_t *track_detail(const struct store_track *record, int *work)
-{
-    *work += (int)(record->detail.len / PARSED_PER_WORK);
-    return json_loadb((const char *)record->detail.p, record->detail.len, 0, NULL);
 }
 
 /* ---- outcomes -------------------------------------------------------------------------------- */
@@ -229,7 +195,7 @@ static void add_arrival(struct track_message *m, const struct store_track *t, co
 }
 
 /* The time runs from the transfer: a message that is still here is late itself, or deferred. */
-static void find_overdue(struct track_message *m)
+void track_message_finish(struct track_message *m, const struct conf_object *server, int64_t now_ms)
 {
     const char *priority = text_in(m->json, "priority");
     const char *limit = strcmp(priority, "urgent") == 0       ? "report-overdue-urgent"
@@ -247,8 +213,8 @@ static void find_overdue(struct track_message *m)
         if (rank > RANK_SENT || !json_object_get(r, "report-requested"))
             continue;
         m->awaits_report = true;
-        due_ms += conf_int(mta_server(m->c->p.mta), limit) * SECOND_MS;
-        if (rank < RANK_SENT || due_ms > mta_wall(m->c->p.mta))
+        due_ms += conf_int(server, limit) * SECOND_MS;
+        if (rank < RANK_SENT || due_ms > now_ms)
             continue;
         json_object_set_new(r, "overdue-ms", json_integer(due_ms));
         if (!m->overdue_ms || due_ms < m->overdue_ms)
@@ -256,74 +222,32 @@ static void find_overdue(struct track_message *m)
     }
 }
 
-/* ---- reading --------------------------------------------------------------------------------- */
-
-struct portion {
-    struct track_message *m;
-    int work;
-    bool interrupted;
-};
-
-static bool add_record(void *ctx, const struct store_track *t)
+void track_message_add(struct track_message *m, const struct store_track *t)
 {
-    struct portion *p = ctx;
-    struct track_message *m = p->m;
     const struct meaning *meaning = meaning_of(t->action);
+    json_t *detail = meaning || track_is_arrival(t) ? x4_json_parse(t->detail) : NULL;
 
-    if ((meaning || track_is_arrival(t)) && slice_eq(t->mts_id, slice_str(m->mts_id))) {
-        json_t *detail;
-
-        if (m->watch && !m->watch(m->ctx, t))
-            return false;
-        detail = track_detail(t, &p->work);
-        if (meaning)
-            add_outcome(m, meaning, t, detail);
-        else
-            add_arrival(m, t, detail);
-        json_decref(detail);
-    }
-    m->after = t->number;
-    p->interrupted = ++p->work >= TRACK_PORTION;
-    return !p->interrupted;
+    if (meaning)
+        add_outcome(m, meaning, t, detail);
+    else if (track_is_arrival(t))
+        add_arrival(m, t, detail);
+    json_decref(detail);
 }
 
-bool track_pass(void *left, const struct store_track *record)
-{
-    (void)record;
-    return --*(int *)left > 0;
-}
-
-void track_message_begin(struct track_message *m, struct control *c, struct slice mts_id)
+int track_message_begin(struct track_message *m, struct slice mts_id)
 {
     *m = (struct track_message){
-        .c = c,
-        .mts_id = slice_strdup(mts_id),
         .json = json_pack("{s:o, s:s, s:[]}", "mts-id", control_text(mts_id), "priority", "normal",
                           "recipients"),
         .by_address = json_object(),
     };
     m->recipients = json_object_get(m->json, "recipients");
-    if (!m->mts_id || !m->json || !m->by_address)
-        m->error = X4_ENOMEM;
-}
-
-bool track_message_read(struct track_message *m, int *work)
-{
-    struct portion p = {.m = m, .work = *work + COST_OF_LOOKUP};
-
-    if (!m->error)
-        m->error = store_scan_track_after(control_store(m->c), slice_str(m->mts_id), m->after,
-                                          add_record, &p);
-    *work = p.work;
-    if (!p.interrupted)
-        find_overdue(m);
-    return !p.interrupted;
+    return m->json && m->by_address ? X4_OK : X4_ENOMEM;
 }
 
 void track_message_end(struct track_message *m)
 {
-    free(m->mts_id);
     json_decref(m->json);
     json_decref(m->by_address);
-    *m = (struct track_message){.c = NULL};
+    *m = (struct track_message){.json = NULL};
 }

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A page of a list whose rows do not come in the wanted order. Of all rows that are added, it keeps
+ * the first ones from a cursor on, and one more, which begins the next page. A cursor is a place in
+ * the order, so rows that come or go between two pages do not shift the others. */
+#pragma once
+
+#include "base/arena.h"
+#include "store/store.h"
+
+/* Places are compared member by member. */
+struct rank {
+    int64_t key;
+    const char *name, *dn; /* both may be NULL, then in all places */
+    int64_t id;
+    bool reversed; /* the same in all places */
+};
+
+struct ranked {
+    struct rank rank;
+    const void *row;
+    struct store_tally tally; /* of a mailbox */
+};
+
+struct ranking {
+    const struct rank *from; /* NULL: the beginning */
+    size_t limit, count;
+    bool has_more; /* best[limit] is the first row after the page */
+    struct ranked *best;
+};
+
+/* X4_ENOMEM. */
+int ranking_init(struct ranking *r, size_t limit, struct arena *arena);
+void ranking_add(struct ranking *r, const struct ranked *row);
+/* Afterwards the first count of best are the page. */
+void ranking_finish(struct ranking *r);

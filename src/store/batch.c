@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each function asks the engine, or else is made of single reads. */
+#include "store/batch.h"
+
+#include "base/limits.h"
+#include "store/front.h"
+
+#include <stdlib.h>
+
+static const struct engine_batch_ops *batch_ops(const struct store *store)
+{
+    return store->engine->ops->batch;
+}
+
+/* ---- items or deliveries, with their objects ------------------------------------------------- */
+
+struct row_reading {
+    struct store *store;
+    const struct store_rows_wanted *wanted;
+    store_row_fn *each;
+    void *ctx;
+    struct arena arena;
+    uint8_t *chunk; /* NULL: no heads are wanted */
+    int error;
+};
+
+static int read_head(struct row_reading *r, struct store_row *row)
+{
+    int rc;
+
+    if (!r->chunk || row->object.kind == STORE_PROBE)
+        return X4_OK;
+    row->head = slice_make(r->chunk, 0);
+    rc = store_read_content(r->store, row->object.id, 0, r->chunk, LIMIT_CHUNK, &row->head.len);
+    row->head_is_damaged = rc == X4_EDAMAGED;
+    if (rc == X4_ENOTFOUND) /* it has been deleted since its row was read */
+        row->error = rc;
+    return rc == X4_EDAMAGED || rc == X4_ENOTFOUND ? X4_OK : rc;
+}
+
+static int read_row(struct row_reading *r, struct store_row *row)
+{
+    const int64_t id = r->wanted->ids[row->index];
+    const bool is_item = r->wanted->table == STORE_OF_ITEMS;
+    int rc = is_item ? store_get_item(r->store, id, &r->arena, &row->item)
+                     : store_get_delivery(r->store, id, &r->arena, &row->delivery);
+
+    row->error = rc;
+    if (rc)
+        return rc == X4_ENOTFOUND ? X4_OK : rc;
+    rc = store_get_object(r->store, is_item ? row->item.object_id : row->delivery.object_id,
+                          &r->arena, &row->object);
+    row->error = rc == X4_ENOTFOUND ? X4_EMISSING : rc;
+    if (rc == X4_ENOTFOUND)
+        return X4_OK;
+    return rc && rc != X4_EDAMAGED ? rc : read_head(r, row);
+}
+
+static void read_rows(void *ctx)
+{
+    struct row_reading *r = ctx;
+    bool go_on = true;
+
+    for (size_t i = 0; go_on && i < r->wanted->count; i++) {
+        struct store_row row = {.index = i};
+
+        arena_reset(&r->arena);
+        r->error = read_row(r, &row);
+        go_on = !r->error && r->each(r->ctx, &row);
+    }
+}
+
+int store_get_rows(struct store *store, const struct store_rows_wanted *wanted, store_row_fn *each,
+                   void *ctx)
+{
+    struct row_reading r = {.store = store, .wanted = wanted, .each = each, .ctx = ctx};
+
+    if (wanted->count == 0)
+        return X4_OK;
+    if (batch_ops(store))
+        return batch_ops(store)->get_rows(engine_to_read(store), wanted, each, ctx);
+    if (wanted->heads && !(r.chunk = malloc(LIMIT_CHUNK)))
+        return X4_ENOMEM;
+    arena_init(&r.arena, TXN_OCTETS_MAX);
+    store_read_together(store, read_rows, &r);
+    arena_free(&r.arena);
+    free(r.chunk);
+    return r.error;
+}
+
+/* ---- tracking -------------------------------------------------------------------------------- */
+
+struct track_reading {
+    store_tracks_fn *each;
+    void *ctx;
+    size_t index;
+    bool go_on;
+};
+
+static bool pass_track(void *ctx, const struct store_track *track)
+{
+    struct track_reading *r = ctx;
+
+    r->go_on = r->each(r->ctx, r->index, track);
+    return r->go_on;
+}
+
+int store_scan_tracks(struct store *store, const struct store_tracks_wanted *wanted,
+                      store_tracks_fn *each, void *ctx)
+{
+    struct track_reading r = {.each = each, .ctx = ctx, .go_on = true};
+    int rc = X4_OK;
+
+    if (batch_ops(store) && wanted->count)
+        return batch_ops(store)->scan_tracks(engine_to_read(store), wanted, each, ctx);
+    for (; !rc && r.go_on && r.index < wanted->count; r.index++)
+        rc = store_scan_track_after(store, wanted->mts_ids[r.index], r.index ? 0 : wanted->after,
+                                    pass_track, &r);
+    return rc;
+}
+
+static bool take_one(void *ctx, const struct store_track *track)
+{
+    *(struct store_track *)ctx = *track;
+    return false;
+}
+
+int store_find_track_since(struct store *store, int64_t time_ms, int64_t *number)
+{
+    int64_t before = 0; /* no record up to here is of that time or later */
+    int rc = X4_OK;
+
+    *number = INT64_MAX; /* no record from here on is before it */
+    if (time_ms == INT64_MAX)
+        return X4_OK;
+    if (batch_ops(store))
+        return batch_ops(store)->find_track_since(engine_to_read(store), time_ms, number);
+    while (!rc && before + 1 < *number) {
+        const int64_t middle = before + (*number - before) / 2;
+        struct store_track last = {.number = 0};
+
+        rc = store_scan_track_before(store, middle + 1, take_one, &last);
+        if (last.number > before && last.time_ms >= time_ms)
+            *number = last.number;
+        else
+            before = middle;
+    }
+    return rc;
+}
+
+/* ---- mailboxes ------------------------------------------------------------------------------- */
+
+int store_tally_mailboxes(struct store *store, const struct store_tallies_wanted *wanted)
+{
+    int64_t counted = 0;
+    int rc = X4_OK;
+
+    if (batch_ops(store) && wanted->count)
+        return batch_ops(store)->tally_mailboxes(engine_to_read(store), wanted);
+    for (size_t i = 0; !rc && i < wanted->count && counted < wanted->most;) {
+        struct store_tally *tally = &wanted->tallies[i];
+        const int64_t before = tally->entries;
+
+        rc = store_tally_step(store, wanted->mailboxes[i], tally);
+        counted += tally->entries - before;
+        i += tally->complete;
+    }
+    return rc;
+}
+
+/* ---- notes ----------------------------------------------------------------------------------- */
+
+struct note_reading {
+    store_notes_fn *each;
+    void *ctx;
+    size_t index;
+    int64_t left;
+};
+
+static bool pass_note(void *ctx, const struct store_note *note)
+{
+    struct note_reading *r = ctx;
+
+    r->each(r->ctx, r->index, note);
+    return --r->left > 0;
+}
+
+int store_scan_note_ranges(struct store *store, const struct store_notes_wanted *wanted,
+                           store_notes_fn *each, void *ctx)
+{
+    int rc = X4_OK;
+
+    if (batch_ops(store) && wanted->count)
+        return batch_ops(store)->scan_note_ranges(engine_to_read(store), wanted, each, ctx);
+    for (size_t i = 0; !rc && i < wanted->count; i++)
+        rc = store_scan_notes(store, &wanted->ranges[i], pass_note,
+                              &(struct note_reading){each, ctx, i, wanted->most});
+    return rc;
+}

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The contract of batch.h, over every engine. */
+#include "fixture.h"
+
+#include "base/limits.h"
+#include "store/batch.h"
+
+#include <stdio.h>
+
+#define BOX(name) SLICE_LIT("/cn=" name)
+
+struct told {
+    char text[256];
+    size_t count, stop_after;
+};
+
+__attribute__((format(printf, 2, 3))) static bool say(struct told *t, const char *format, ...)
+{
+    const size_t len = strlen(t->text);
+    va_list args;
+
+    va_start(args, format);
+    vsnprintf(t->text + len, sizeof(t->text) - len, format, args);
+    va_end(args);
+    return ++t->count != t->stop_after;
+}
+
+static bool say_row(void *ctx, const struct store_row *row)
+{
+    if (row->error)
+        return say(ctx, "%zu:%s ", row->index, row->error == X4_ENOTFOUND ? "gone" : "?");
+    return say(ctx, "%zu:%lld,%zu%s ", row->index, (long long)row->object.id, row->head.len,
+               row->head_is_damaged ? "?" : "");
+}
+
+static void rows_come_in_the_order_of_the_request(void **state)
+{
+    enum { REPEATS = 100 }; /* more heads than a database sends at once */
+    static const uint8_t chunk[LIMIT_CHUNK];
+    const struct store_object big = {.id = 5,
+                                     .envelope = SLICE_LIT("e"),
+                                     .mts_id = SLICE_LIT("m"),
+                                     .content_len = LIMIT_CHUNK + 1};
+    const struct store_delivery entry = {6, 5, BOX("a")};
+    struct fixture *f = *state;
+    int64_t ids[REPEATS] = {4, 9, 2};
+    struct told told = {.count = 0};
+
+    assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
+    assert_int_equal(put_message(f, 3, 4, "yz"), X4_OK);
+    COMMIT_OK(f, store_put_chunk(txn, 5, 0, slice_make(chunk, sizeof(chunk)));
+              store_put_chunk(txn, 5, 1, SLICE_LIT("z")); store_put_object(txn, &big);
+              store_put_delivery(txn, &entry));
+    assert_int_equal(store_get_rows(f->store,
+                                    &(struct store_rows_wanted){STORE_OF_ITEMS, ids, 3, true},
+                                    say_row, &told),
+                     X4_OK);
+    assert_string_equal(told.text, "0:3,2 1:gone 2:1,1 ");
+    for (size_t i = 0; i < REPEATS; i++)
+        ids[i] = entry.id;
+    told = (struct told){.stop_after = REPEATS - 1};
+    assert_int_equal(
+        store_get_rows(f->store,
+                       &(struct store_rows_wanted){STORE_OF_DELIVERIES, ids, REPEATS, true},
+                       say_row, &told),
+        X4_OK);
+    assert_memory_equal(told.text, "0:5,65536 1:5,65536 ", 20);
+    assert_int_equal(told.count, REPEATS - 1);
+}
+
+struct tracked {
+    size_t count[3];
+    size_t index;
+    int64_t number;
+};
+
+static bool count_track(void *ctx, size_t index, const struct store_track *track)
+{
+    struct tracked *t = ctx;
+
+    assert_true(index > t->index || (index == t->index && track->number > t->number));
+    t->index = index;
+    t->number = track->number;
+    t->count[index]++;
+    return true;
+}
+
+static void put_tracks(struct store_txn *txn, int count)
+{
+    for (int i = 0; i < count; i++)
+        store_put_track(txn, &(struct store_track){.time_ms = i,
+                                                   .mts_id = slice_str(i % 2 ? "[x;b]" : "[x;a]"),
+                                                   .action = SLICE_LIT("held"),
+                                                   .detail = SLICE_LIT("{}")});
+}
+
+static void tracks_come_by_identifier_over_several_pages(void **state)
+{
+    const struct slice ids[] = {SLICE_LIT("[;b]"), SLICE_LIT("[x;c]"), SLICE_LIT("[y;a]")};
+    struct fixture *f = *state;
+    struct tracked t = {.index = 0};
+
+    COMMIT_OK(f, put_tracks(txn, 2400));
+    assert_int_equal(
+        store_scan_tracks(f->store, &(struct store_tracks_wanted){ids, 3, 200}, count_track, &t),
+        0);
+    assert_true(t.count[0] == 1100 && t.count[1] == 0 && t.count[2] == 1200);
+}
+
+static void put_entries(struct store_txn *txn)
+{
+    for (int i = 0; i < 9; i++)
+        store_put_delivery(
+            txn, &(struct store_delivery){10 + i, 1, i < 7 ? BOX("a") : BOX("c"), .read = i % 2});
+}
+
+static void mailboxes_are_counted_in_steps_of_any_size(void **state)
+{
+    const struct slice names[] = {BOX("c"), BOX("b"), BOX("a"), BOX("d")};
+    struct fixture *f = *state;
+
+    assert_int_equal(put_message(f, 1, 2, "x"), X4_OK);
+    COMMIT_OK(f, put_entries(txn));
+    for (int64_t most = 1; most <= 10; most++) {
+        struct store_tally t[4] = {{0}};
+
+        for (size_t at = 0; at < 4; at += t[at].complete) {
+            const struct store_tallies_wanted rest = {names + at, t + at, 4 - at, most};
+
+            if (!t[at].complete)
+                assert_int_equal(store_tally_mailboxes(f->store, &rest), X4_OK);
+        }
+        assert_true(t[0].entries == 2 && t[0].unread == 1 && t[0].last == 18);
+        assert_true(t[2].entries == 7 && t[2].unread == 4 && t[2].last == 16);
+        assert_true(t[1].entries == 0 && t[3].entries == 0);
+    }
+}
+
+static void say_note(void *ctx, size_t index, const struct store_note *note)
+{
+    say(ctx, "%zu:%.*s ", index, SLICE_ARG(note->key));
+}
+
+static void put_notes(struct store_txn *txn)
+{
+    for (const char *key = "abcd"; *key; key++)
+        store_put_note(txn, &(struct store_note){SLICE_LIT("t"), slice_make(key, 1), INT64_MAX,
+                                                 SLICE_LIT("{}")});
+}
+
+static void notes_come_from_either_end_of_each_range(void **state)
+{
+    const struct store_note_range ranges[] = {
+        {SLICE_LIT("t"), SLICE_LIT("a"), SLICE_LIT("d"), true},
+        {SLICE_LIT("u"), SLICE_LIT("a"), SLICE_LIT("d")},
+        {SLICE_LIT("t"), SLICE_LIT("b"), SLICE_LIT("z")}};
+    struct fixture *f = *state;
+    struct told told = {.count = 0};
+
+    COMMIT_OK(f, put_notes(txn));
+    assert_int_equal(store_scan_note_ranges(f->store, &(struct store_notes_wanted){ranges, 3, 2},
+                                            say_note, &told),
+                     X4_OK);
+    assert_string_equal(told.text, "0:d 0:c 2:b 2:c ");
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        CASE(rows_come_in_the_order_of_the_request),
+        CASE(tracks_come_by_identifier_over_several_pages),
+        CASE(mailboxes_are_counted_in_steps_of_any_size),
+        CASE(notes_come_from_either_end_of_each_range),
+    };
+
+    return RUN_EVERYWHERE(tests);
+}
