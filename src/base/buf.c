@@ -93,9 +93,8 @@ void buf_text(struct buf *b, const char *s)
 
 void buf_u8(struct buf *b, unsigned v)
 {
-    uint8_t octet = (uint8_t)v;
-
-    buf_append(b, &octet, 1);
+    if ((!b->error && b->len < b->cap && b->len < b->max) || buf_reserve(b, 1))
+        b->p[b->len++] = (uint8_t)v;
 }
 
 void buf_be16(struct buf *b, unsigned v)
@@ -111,23 +110,31 @@ void buf_be32(struct buf *b, uint32_t v)
     buf_be16(b, v & 0xffff);
 }
 
+/* A text is formatted a second time only if the buffer has to grow for it. */
 void buf_printf(struct buf *b, const char *format, ...)
 {
     va_list args;
-    va_list again;
+    size_t room;
     int len;
 
+    if (!buf_reserve(b, 1))
+        return;
+    room = b->cap - b->len;
     va_start(args, format);
-    va_copy(again, args);
-    len = vsnprintf(NULL, 0, format, args);
+    len = vsnprintf((char *)b->p + b->len, room, format, args);
     va_end(args);
     if (len < 0) {
-        b->error = b->error ? b->error : X4_EINVAL;
-    } else if (buf_reserve(b, (size_t)len + 1)) {
-        vsnprintf((char *)b->p + b->len, (size_t)len + 1, format, again);
-        b->len += (size_t)len;
+        b->error = X4_EINVAL;
+        return;
     }
-    va_end(again);
+    if (!buf_reserve(b, (size_t)len + 1))
+        return;
+    if ((size_t)len >= room) {
+        va_start(args, format);
+        vsnprintf((char *)b->p + b->len, (size_t)len + 1, format, args);
+        va_end(args);
+    }
+    b->len += (size_t)len;
 }
 
 void buf_hex(struct buf *b, struct slice s)

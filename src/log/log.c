@@ -176,8 +176,9 @@ static void text_sink(void *ctx, const struct event_record *record)
 
     buf_init(&line, LOG_LINE_MAX);
     log_print_time(&line, record->wall_ms);
-    buf_printf(&line, " %s %d %s: %s", event_severity_name(record->entry->severity),
-               record->entry->number, event_category_name(record->entry->category), record->text);
+    buf_printf(&line, " %s %d %s: ", event_severity_name(record->entry->severity),
+               record->entry->number, event_category_name(record->entry->category));
+    buf_text(&line, record->text);
     buf_u8(&line, '\n');
     hand_over(sink, &line);
     buf_free(&line);

@@ -27,7 +27,9 @@ static void print_domain(const char *key, const struct or_domain_name *name, str
 {
     if (name->which == 0)
         return;
-    buf_printf(out, "/%s=", key);
+    buf_u8(out, '/');
+    buf_text(out, key);
+    buf_u8(out, '=');
     print_value(name->value, out);
 }
 

@@ -367,14 +367,19 @@ int or_attributes_print(const struct or_attributes *in, enum or_text_form form, 
 {
     const enum or_attr *order = form == OR_TEXT_A ? order_a : order_b;
     struct printer p = {.in = in, .out = out, .std = form == OR_TEXT_STD};
+    bool present[OR_ATTR_COUNT] = {false};
 
     arena_init(&p.arena, LIMIT_ENVELOPE_ARENA);
+    for (size_t i = 0; i < in->count; i++)
+        present[in->items[i].attr] = true;
     for (int attr = 0; attr < OR_ATTR_COUNT && !p.error; attr++) {
-        if (!is_ordered((enum or_attr)attr))
+        if (present[attr] && !is_ordered((enum or_attr)attr))
             put_attr(&p, form, (enum or_attr)attr);
     }
-    for (size_t i = 0; i < ORDERED && !p.error; i++)
-        put_attr(&p, form, order[i]);
+    for (size_t i = 0; i < ORDERED && !p.error; i++) {
+        if (present[order[i]])
+            put_attr(&p, form, order[i]);
+    }
     if (form != OR_TEXT_A && p.any)
         buf_text(out, "/");
     arena_free(&p.arena);

@@ -90,7 +90,9 @@ static int64_t reader_timeout_ms(const struct x400_assoc *a)
 
 static int64_t reader_until(const struct x400_assoc *a)
 {
-    return after(a->line.unread_since, reader_timeout_ms(a));
+    if (a->line.unread_since == INT64_MAX) /* mostly, and the timeout is costly to look up */
+        return INT64_MAX;
+    return a->line.unread_since + reader_timeout_ms(a);
 }
 
 static void does_not_read(struct x400_assoc *a)

@@ -207,6 +207,24 @@ static void buf_collects(void **state)
     buf_free(&b);
 }
 
+static void buf_prints_across_the_end_of_its_room(void **state)
+{
+    (void)state;
+    for (int width = BUF_MIN - 4; width <= BUF_MIN + 2; width++) {
+        struct buf b;
+
+        buf_init(&b, 2 * BUF_MIN);
+        buf_u8(&b, 'a');
+        buf_printf(&b, "%*s", width, "z");
+        assert_int_equal(b.len, 1 + width);
+        assert_true(b.p[0] == 'a' && b.p[1] == ' ' && b.p[width] == 'z');
+        buf_printf(&b, "%*s", 2 * BUF_MIN, "");
+        assert_int_equal(b.error, X4_ELIMIT);
+        assert_int_equal(b.len, 1 + width);
+        buf_free(&b);
+    }
+}
+
 static void buf_error_is_sticky(void **state)
 {
     struct buf b;
@@ -296,6 +314,7 @@ int main(void)
         cmocka_unit_test(arena_joins_what_comes_in_pieces),
         cmocka_unit_test(arena_prints),
         cmocka_unit_test(buf_collects),
+        cmocka_unit_test(buf_prints_across_the_end_of_its_room),
         cmocka_unit_test(buf_error_is_sticky),
         cmocka_unit_test(buf_refuses_sizes_that_overflow),
         cmocka_unit_test(buf_consumes_from_the_front),
