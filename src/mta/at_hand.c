@@ -202,9 +202,12 @@ static void add_place(struct mta_row_fetch *f, struct mta_rows *rows)
 static void install(struct place *p, bool has_own_object)
 {
     const struct place *owner = p->shares_with ? p->shares_with : p;
+    const bool owner_has_another =
+        owner->envelope && owner->envelope->object->id != p->rows->object_id;
 
-    if (!has_own_object && !p->envelope && owner->item_error && !p->item_error)
-        return; /* the object was not read, so the next fetch does that */
+    if (!has_own_object && !p->envelope && !p->item_error &&
+        (owner->item_error || owner_has_another))
+        return; /* its object was not read, so the next fetch does that */
     p->rows->error = p->item_error;
     p->rows->object_error = !has_own_object && p->envelope ? X4_OK : owner->object_error;
     mta_rows_fill(p->rows, p->row, p->envelope ? p->envelope : owner->envelope);
@@ -310,7 +313,10 @@ void mta_requests_free(struct mta *mta)
     }
     if (!f)
         return;
-    for (size_t i = 0; i < f->count; i++)
+    for (size_t i = 0; i < f->count; i++) {
         mta_rows_release(&f->places[i].rows);
+        if (f->wishes[i].part == STORE_PART_ITEM) /* else it is the reading thread's */
+            mta_envelope_release(&f->places[i].envelope);
+    }
     f->mta = NULL;
 }

@@ -313,8 +313,7 @@ static int judge(struct mta_content *c, const struct mts_envelope *env, struct m
 {
     const struct refusal *refusal;
 
-    if (c->result == X4_ENOMEM || c->result == X4_EIO || c->result == X4_EBUSY ||
-        c->result == X4_EDAMAGED)
+    if (c->result == X4_ENOMEM || c->result == X4_EIO || c->result == X4_EDAMAGED)
         return c->result;
     refusal = find_refusal(c, env);
     if (!refusal)
@@ -356,6 +355,8 @@ int mta_content_open(struct mta_work *w, const struct mta_peer *peer, struct mta
     while (*kept && ((*kept)->target.basic_only != target.basic_only ||
                      (*kept)->may_come_back != peer->same_domain))
         kept = &(*kept)->other;
+    if (*kept && !(*kept)->busy && (*kept)->result == X4_EBUSY) /* the store did not answer then */
+        mta_content_free(kept);
     if (!*kept)
         *kept = content_new(w, &target, peer->same_domain);
     if (!*kept || (*kept)->busy)
