@@ -330,8 +330,6 @@ struct engine_ops {
     /* As in lookup.h; each may be NULL. */
     int (*find_digests)(struct engine *engine, struct store_digests digests, bool *stored);
     int (*count_deliveries)(struct engine *engine, struct store_count *counts, size_t count);
-    int (*find_notes)(struct engine *engine, const struct store_note_range *ranges, size_t count,
-                      store_found_fn *found, void *ctx);
     /* As in inspect.h; each may be NULL. */
     int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,

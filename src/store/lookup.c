@@ -3,6 +3,7 @@
  */
 #include "store/lookup.h"
 
+#include "store/batch.h"
 #include "store/front.h"
 
 int store_find_digests(struct store *store, struct store_digests digests, bool *stored)
@@ -38,26 +39,18 @@ int store_count_deliveries(struct store *store, struct store_count *counts, size
 struct finder {
     store_found_fn *found;
     void *ctx;
-    size_t n;
 };
 
-static bool give_first(void *finder, const struct store_note *note)
+static void give_first(void *finder, size_t n, const struct store_note *note)
 {
     const struct finder *f = finder;
 
-    f->found(f->ctx, f->n, note->json);
-    return false;
+    f->found(f->ctx, n, note->json);
 }
 
 int store_find_notes(struct store *store, const struct store_note_range *ranges, size_t count,
                      store_found_fn *found, void *ctx)
 {
-    struct engine *engine = engine_to_read(store);
-    int rc = X4_OK;
-
-    if (count && engine->ops->find_notes)
-        return engine->ops->find_notes(engine, ranges, count, found, ctx);
-    for (size_t n = 0; n < count && !rc; n++)
-        rc = store_scan_notes(store, &ranges[n], give_first, &(struct finder){found, ctx, n});
-    return rc;
+    return store_scan_note_ranges(store, &(struct store_notes_wanted){ranges, count, 1}, give_first,
+                                  &(struct finder){found, ctx});
 }

@@ -346,7 +346,6 @@ static const struct engine_ops ops = {
     .scan_notes = pg_scan_notes,
     .find_digests = pg_find_digests,
     .count_deliveries = pg_count_deliveries,
-    .find_notes = pg_find_notes,
     .check = pg_check,
     .next_mailbox = pg_next_mailbox,
     .scan_mailboxes = pg_scan_mailboxes,

@@ -92,26 +92,3 @@ int pg_count_deliveries(struct engine *engine, struct store_count *counts, size_
         counts[n].entries = pg_int(&q.cursor.row);
     return end_questions(&q);
 }
-
-#define FIRST_NOTE(direction, order)                                                               \
-    "(SELECT json FROM notes WHERE backward = " direction " AND topic = subject"                   \
-    " AND name BETWEEN low AND high ORDER BY name " order " LIMIT 1)"
-
-int pg_find_notes(struct engine *engine, const struct store_note_range *ranges, size_t count,
-                  store_found_fn *found, void *ctx)
-{
-    static const struct pg_scan find = {
-        {"BBBI", "SELECT n - 1, json FROM unnest($1, $2, $3, $4) WITH ORDINALITY"
-                 " q (subject, low, high, backward, n),"
-                 " LATERAL (" FIRST_NOTE("0", "ASC") " UNION ALL " FIRST_NOTE("1", "DESC") ") f"}};
-    struct questions q;
-
-    begin_questions(&q, &find, count);
-    for (const struct store_note_range *r = ranges; r < ranges + count; r++)
-        add_question(&q,
-                     PG_VALUES({.b = r->topic}, {.b = r->first}, {.b = r->last}, {r->backward}));
-    ask(engine, &q);
-    for (size_t n; next_answer(&q, &n);)
-        found(ctx, n, pg_octets(&q.cursor.row));
-    return end_questions(&q);
-}

@@ -6,5 +6,3 @@
 
 int pg_find_digests(struct engine *engine, struct store_digests digests, bool *stored);
 int pg_count_deliveries(struct engine *engine, struct store_count *counts, size_t count);
-int pg_find_notes(struct engine *engine, const struct store_note_range *ranges, size_t count,
-                  store_found_fn *found, void *ctx);
