@@ -2,6 +2,6 @@ foreach name : ['api', 'mail']
   test('cluster-' + name,
     executable('test_cluster_' + name, 'test_' + name + '.c', 'trio.c', '../admin/http.c',
       dependencies: [dep_lib_cluster, dep_pair, dep_cmocka],
-      link_args: ['-Wl,--wrap=store_answer_order', '-Wl,--wrap=' + (name == 'mail' ? 'mta_mail_read' : 'admin_perform')]),
+      link_args: ['-Wl,--wrap=store_answer_order', '-Wl,--wrap=' + (name == 'mail' ? 'store_get_rows' : 'admin_perform')]),
     suite: 'unit', timeout: 120)
 endforeach

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One set of mailboxes: nothing is missed or doubled, whichever nodes a client uses. */
 #include "cluster/merge.h"
-#include "mta/mail.h"
+#include "store/batch.h"
 #include "trio.h"
 
 #include <setjmp.h>
@@ -215,17 +215,21 @@ static void test_a_rule_goes_on_when_the_database_is_back(void **state)
 
 static bool next_is_gone;
 
-int real_read(struct mta_mail *mail, struct store *store, int64_t id,
-              size_t *octets) __asm__("__real_mta_mail_read");
-int late_read(struct mta_mail *mail, struct store *store, int64_t id,
-              size_t *octets) __asm__("__wrap_mta_mail_read");
+__typeof__(store_get_rows) __real_store_get_rows, __wrap_store_get_rows;
 
-int late_read(struct mta_mail *mail, struct store *store, int64_t id, size_t *octets)
+int __wrap_store_get_rows(struct store *store, const struct store_rows_wanted *wanted,
+                          store_row_fn *each, void *ctx)
 {
-    if (next_is_gone)
-        id = INT64_MAX;
+    struct store_rows_wanted late = *wanted;
+    int64_t ids[4];
+
+    if (next_is_gone) {
+        assert_int_equal(wanted->count, 4);
+        late.ids = memcpy(ids, wanted->ids, sizeof(ids));
+        ids[0] = INT64_MAX;
+    }
     next_is_gone = false;
-    return real_read(mail, store, id, octets);
+    return __real_store_get_rows(store, &late, each, ctx);
 }
 
 static void test_a_search_skips_what_expires_meanwhile(void **state)

@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "memory_store/shared.h"
 #include "mta/internal.h"
+#include "mta/track.h"
 #include "store/fetch.h"
 
 #include <setjmp.h>
@@ -270,6 +271,29 @@ static void limp(struct transfer *t)
     }
     assert_int_equal(finish(t), X4_OK);
     assert_arrived_whole(t);
+}
+
+static bool note_excerpt(void *found, const struct store_track *record)
+{
+    uint8_t excerpt[IPM_EXCERPT_MAX];
+    const size_t len = mta_track_excerpt(record->detail, excerpt);
+
+    *(bool *)found |= slice_find(slice_make(excerpt, len), SLICE_LIT("Lunch")) != NULL;
+    return true;
+}
+
+static void the_subject_is_tracked_though_it_came_before_a_restart(void **state)
+{
+    const struct slice heading =
+        SLICE_LIT("\xa0\x80\x31\x0e\x6b\x03\x13\x01x\xa8\x07\x14\x05Lunch");
+    struct transfer t = long_transfer(*state);
+    bool found = false;
+
+    t.apdu = bench_changed(
+        t.b, t.apdu, slice_sub(t.apdu, t.apdu.len - (size_t)STEPS * STEP, heading.len), heading);
+    limp(&t);
+    assert_int_equal(store_scan_track_before(t.b->store, INT64_MAX, note_excerpt, &found), X4_OK);
+    assert_true(found);
 }
 
 static void restart_after_every_checkpoint(void **state)
@@ -622,6 +646,7 @@ int main(void)
         CASE(half_a_window_is_confirmed_when_it_is_durable),
         CASE(a_peer_that_overruns_the_window_waits_for_the_disk),
         CASE(restart_after_every_checkpoint),
+        CASE(the_subject_is_tracked_though_it_came_before_a_restart),
         CASE(restart_after_every_octet),
         CASE(old_association_is_still_there),
         CASE(completed_one_is_remembered),

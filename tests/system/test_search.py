@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The search as x400ctl offers it. What it finds in each source is in tests/unit/control/test_search.c."""
+import json
+
+import pytest
+
+from harness.gateway import DOMAIN, gateway_address, gateway_dn
+
+SUBJECTS_SEARCHED, ARCHIVE_SEARCHED = 20212, 20400
+
+pytestmark = pytest.mark.unrecorded('only the API is used')
+
+
+@pytest.fixture
+def mta(world):
+    mta = world.single()
+    mta.ctl('set', mta.place.server, 'archive=true')
+    return mta
+
+
+def tracked(mta, *options):
+    return [m['mts-id'] for m in mta.ctl('track', *options)['messages']]
+
+
+def test_options_are_terms_of_the_filter(mta):
+    ann, bob = mta.place.user('ann'), mta.place.user('bob')
+    wanted = mta.send(ann, [bob], 'Say "cheese", please')
+    mta.send(bob, [ann], 'Say "cheese" again')
+    mta.send(ann, [bob], 'other')
+    assert len(tracked(mta, '--subject', '"CHEESE"')) == 2
+    assert tracked(mta, '--subject', 'cheese', '--from', 'ann', '--since', '-1h') == [wanted]
+    assert 'Say "cheese", please' in mta.run('track', '--subject', 'please')[1]
+    [found] = mta.ctl('track', '--subject', 'please')['messages']
+    assert tracked(mta, '--message-id', f'{found["ipm"]} of {ann}') == [wanted]
+    assert [e['mts-id'] for e in mta.ctl('mailbox', 'list', 'bob', '--message-id', found['ipm'])] == [wanted]
+    assert len(mta.ctl('archive', 'list', '--subject', 'cheese', '--filter', 'direction:sent')) == 2
+    mta.wait_event(SUBJECTS_SEARCHED)
+    assert 'direction:sent subject:(withheld)' in mta.wait_event(ARCHIVE_SEARCHED)[0]['text']
+    mta.ctl('queue', 'delete', '--filter', 'subject:cheese')
+    assert 'cheese' not in str(mta.events()).lower()
+
+
+def test_an_internet_address_finds_what_the_gateway_maps_it_to(mta):
+    gateway = gateway_dn(mta.place)
+    objects = {gateway: {'domain': DOMAIN, 'or-address': gateway_address(mta.place)},
+               f'{gateway}/cn=Mappings/cn=m': {'domain': 'example.net',
+                                               'or-prefix': f'{mta.place.space}; O=Test'}}
+    mta.ctl('apply', '-', text_input=json.dumps({'objects': objects}).encode())
+    sent = [mta.send(mta.place.user('ann'), [mta.place.user(name)]) for name in ('bob', 'ann')]
+    assert tracked(mta, '--to', 'Bob@example.net') == sent[:1]
+    assert [m['name'] for m in mta.ctl('mailbox', 'list', '--filter', 'bob@example.net')] == ['bob']
+    assert mta.ctl('mailbox', 'list', '--filter', 'bob@example.com') == []
