@@ -162,7 +162,7 @@ struct store_txn {
     struct store_content *content; /* has the octets of a chunk, see content.h; or NULL */
     uint64_t number;               /* in the order of store_commit(), within its lane */
     int64_t handed_ms;             /* shared: when, for the lease */
-    struct heartbeat heartbeat;    /* shared: as its commit has left the node's row */
+    struct heartbeat heartbeat;    /* shared: as its commit has found the node's row */
     int result;                    /* while it is built: the first error of adding an operation */
     bool lazy;                     /* no caller waits for it */
     bool bulk;                     /* see bulk.h */
@@ -219,7 +219,7 @@ struct engine {
     bool awaited;  /* transactions wait during upkeep: postpone what can be postponed */
     int64_t epoch; /* ids of this opening start at epoch << 32; larger than any epoch before */
     struct store_cut cut;
-    struct heartbeat heartbeat; /* shared: as the last group that is stored has left the row */
+    struct heartbeat heartbeat; /* shared: as the last group that is stored has found the row */
 };
 
 /* What a shared engine has besides, see shared.h.

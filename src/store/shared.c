@@ -191,8 +191,9 @@ static void renew_lease(struct sharing *s, int64_t from_ms)
 }
 
 /* The latest moment at which no other node can have seen the beat of this transaction yet. That is
- * its handing over, or a later poll that still showed an earlier beat; never its completion, which
- * may come at any time afterwards. The session proves that the poll went to the writer's server. */
+ * its handing over, or a later poll that still showed the row as it found it; never its completion,
+ * which may come at any time afterwards. The session proves that the poll went to the writer's
+ * server. */
 static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn)
 {
     int64_t until_ms = txn->handed_ms;
@@ -201,7 +202,7 @@ static int64_t unseen_until(const struct sharing *s, const struct store_txn *txn
         const struct sighting *seen = &s->sightings[i];
 
         if (seen->heartbeat.session == txn->heartbeat.session &&
-            seen->heartbeat.beat < txn->heartbeat.beat && seen->asked_ms > until_ms)
+            seen->heartbeat.beat == txn->heartbeat.beat && seen->asked_ms > until_ms)
             until_ms = seen->asked_ms;
     }
     return until_ms;

@@ -91,8 +91,8 @@ static void confirm(struct member *m)
     struct op op;
     const struct store_node *row = memory_get(m->db->tables, 'n', m->base.epoch);
 
-    m->beat++;
     m->base.heartbeat = (struct heartbeat){row ? row->session : 0, m->beat};
+    m->beat++;
     for (size_t i = 0; op_at(m, i, &op); i++) {
         if (op.kind == OP_TELL)
             tell(m, &op.u.news);
@@ -413,6 +413,16 @@ void memory_database_damage(struct memory_database *db, const char *queue)
 void memory_database_hook(struct memory_database *db, const struct memory_hooks *hooks)
 {
     db->hooks = *hooks;
+}
+
+int64_t memory_database_directory(struct memory_database *db)
+{
+    int64_t version;
+
+    lock(db);
+    version = member_directory(db->tables);
+    unlock(db, X4_OK);
+    return version;
 }
 
 int64_t memory_database_home(struct memory_database *db, struct slice queue)

@@ -26,6 +26,7 @@ struct memory_hooks {
 void memory_database_hook(struct memory_database *db, const struct memory_hooks *hooks);
 /* store_scan_queue() of this one yields X4_EIO; NULL: no more. Borrows it. */
 void memory_database_damage(struct memory_database *db, const char *queue);
+int64_t memory_database_directory(struct memory_database *db); /* its version */
 /* The living home of a queue, or 0. */
 int64_t memory_database_home(struct memory_database *db, struct slice queue);
 

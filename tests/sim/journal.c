@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "journal.h"
 
-#include "mta/internal.h"
+#include "mta/cluster.h"
 #include "mts/report.h"
 #include "world.h"
 
@@ -118,7 +118,8 @@ static void describe_node(const struct sim_node *n, struct sim_note *note)
     note->size_limit = INT64_MAX;
     if (!n->mta || !n->x400) /* it is starting */
         return;
-    note->lags = note->seen == SIM_GIVEN_UP && !mta_directory_is_current(n->mta);
+    note->lags = note->seen == SIM_GIVEN_UP && n->member &&
+                 n->mta->cluster->directory < memory_database_directory(n->world->cluster.db);
     lower_limit(note, mta_server(n->mta));
     while ((o = directory_next(mta_directory(n->mta), CONF_CONNECTOR, o))) {
         note->ia5_only |= conf_count(o, "body-parts") == 1;

@@ -76,8 +76,8 @@ static int run_group_repaired(struct pg_writer *w, int64_t epoch)
 
 static void note_stored(struct engine_pg *e)
 {
-    e->writer.beat++;
     e->base.heartbeat = (struct heartbeat){e->writer.session, e->writer.beat};
+    e->writer.beat++;
     e->writer.expiring |= e->writer.expires;
     pg_tell(e, &e->writer.news);
 }

@@ -248,7 +248,12 @@ static void the_lease_counts_from_the_last_poll_that_lacked_the_commit(void **st
     COMMIT_FAILS(b, X4_ENOTFOUND, store_end_item(txn, 1, 2));
     assert_int_equal(store_lease(b->store), 5000 + STORE_LEASE_MS);
     commit_late();
-    assert_int_equal(store_lease(b->store), 9000 + STORE_LEASE_MS);
+    for (int64_t at = 9000; at < 9100;
+         at++) { /* an engine may count laps of beats in the session */
+        assert_int_equal(store_lease(b->store), at + STORE_LEASE_MS);
+        poll_at(at + 1);
+        commit_late();
+    }
 }
 
 static void others_hear_of_what_was_committed(void **state)
