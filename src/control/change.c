@@ -358,8 +358,6 @@ static void change_done(void *ctx, int result)
         return;
     }
     ch->c->revision_part = ch->prepared->revision_part;
-    if (ch->prepared->count[DIRECTORY_ADDED])
-        store_recount_mailboxes(control_store(ch->c));
     tell_stranded(ch);
     put_in_force(ch);
     dead_letters_recount(ch->c->dead_letters);

@@ -29,10 +29,14 @@ struct level {
     const struct conf_object *list; /* NULL: the question itself */
     struct mts_envelope envelope;   /* as far as restrictions read it */
     size_t depth, next;
+    size_t asked; /* the quotas of the members up to here are known */
 };
 
 struct walk {
     struct mta *mta;
+    struct admin_reply *reply;   /* NULL: it has ended while we waited */
+    struct mta_answers answers;  /* for one portion of members */
+    bool is_waiting, has_waited; /* for these */
     struct directory *directory; /* a snapshot of the lists */
     struct arena arena;
     struct mta_party asked;
@@ -94,7 +98,7 @@ static struct row route(struct walk *w, const struct level *at, const struct or_
     if (w->chosen_at != at)
         w->choices = (struct mta_choices){.arena = &w->portion};
     w->chosen_at = at;
-    w->error = mta_route_follow(w->mta, q, arena, &f);
+    w->error = mta_route_follow(&w->answers, q, arena, &f);
     if (w->error)
         return (struct row){.outcome = FAILS};
     if (e->no_route)
@@ -143,6 +147,75 @@ static void print_row(struct walk *w, struct level *at, const struct mta_party *
                   &w->any, out);
 }
 
+/* ---- quotas ---------------------------------------------------------------------------------- */
+
+static void walk_free(struct walk *w)
+{
+    mta_answers_free(&w->answers);
+    json_decref(w->served);
+    arena_free(&w->arena);
+    directory_unref(&w->directory);
+    free(w);
+}
+
+static void fetched(void *walk, int error)
+{
+    struct walk *w = walk;
+
+    w->error = error;
+    w->is_waiting = false;
+    if (w->reply)
+        admin_reply_resume(w->reply);
+    else
+        walk_free(w);
+}
+
+static void ask_about(struct walk *w, const struct level *at, const struct mta_party *party,
+                      struct arena *arena)
+{
+    const struct conf_object *o = party->object;
+
+    if (o && o->class_->id == CONF_MAILBOX && (conf_int(o, "quota") || conf_str(o, "deputy")))
+        (void)route(w, at, &party->name.address, arena);
+}
+
+/* A row cannot be taken back, so the next portion of members is first routed on trial, to learn
+ * which mailboxes have to be counted. False: that is being done. */
+static bool knows_quotas(struct walk *w, struct level *at)
+{
+    const size_t count = at->list ? conf_count(at->list, "members") : 1;
+    const size_t end =
+        count - at->next < MTA_MEMBERS_AT_ONCE ? count : at->next + MTA_MEMBERS_AT_ONCE;
+
+    if (at->next < at->asked)
+        return true;
+    if (!w->has_waited) {
+        mta_answers_free(&w->answers);
+        mta_answers_init(&w->answers, w->mta);
+    }
+    mta_answers_begin(&w->answers);
+    for (size_t n = at->next; n < end && !w->error; n++) {
+        struct mta_party party = w->asked;
+        struct arena arena;
+
+        arena_init(&arena, CONTROL_ARENA);
+        if (at->list)
+            w->error = mta_party_read(w->directory, at->list, conf_item(at->list, "members", n),
+                                      &arena, &party);
+        if (!w->error)
+            ask_about(w, at, &party, &arena);
+        arena_free(&arena);
+    }
+    w->is_waiting = w->has_waited = !w->error && mta_answers_are_incomplete(&w->answers);
+    if (w->is_waiting)
+        mta_answers_fetch(&w->answers, fetched, w);
+    else
+        at->asked = end;
+    return !w->is_waiting && !w->error;
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
 static void print_member(struct walk *w, struct arena *arena, struct buf *out)
 {
     struct level *at = w->current ? w->current : LIST_ITEM(w->levels.next, struct level, link);
@@ -153,6 +226,8 @@ static void print_member(struct walk *w, struct arena *arena, struct buf *out)
         list_remove(&at->link);
         return;
     }
+    if (!knows_quotas(w, at))
+        return;
     w->error = mta_party_read(w->directory, at->list, conf_item(at->list, "members", at->next++),
                               arena, &member);
     if (!w->error)
@@ -165,12 +240,19 @@ static bool print_some(void *ctx, struct buf *out)
 {
     struct walk *w = ctx;
 
-    buf_text(out, w->top.next ? " " : "{\"items\":[");
+    if (w->is_waiting)
+        return true;
     arena_init(&w->portion, CONTROL_ARENA);
     w->chosen_at = NULL;
-    if (w->top.next++ == 0)
+    if (w->top.next) {
+        buf_text(out, " ");
+    } else if (!w->error && knows_quotas(w, &w->top)) {
+        buf_text(out, "{\"items\":[");
+        w->top.next++;
         print_row(w, &w->top, &w->asked, &w->arena, out);
-    for (int n = 0; n < ROWS_AT_ONCE && !w->error && !list_empty(&w->levels); n++) {
+    }
+    for (int n = 0; n < ROWS_AT_ONCE && !w->error && !w->is_waiting && !list_empty(&w->levels);
+         n++) {
         struct arena arena;
 
         arena_init(&arena, CONTROL_ARENA);
@@ -180,7 +262,7 @@ static bool print_some(void *ctx, struct buf *out)
     arena_free(&w->portion);
     if (w->error)
         out->error = w->error;
-    else if (!list_empty(&w->levels))
+    else if (w->is_waiting || !list_empty(&w->levels))
         return true;
     buf_text(out, "],\"totals\":{");
     for (int i = 0; i < OUTCOMES; i++)
@@ -189,14 +271,13 @@ static bool print_some(void *ctx, struct buf *out)
     return false;
 }
 
-static void walk_free(void *ctx)
+static void end_walk(void *walk)
 {
-    struct walk *w = ctx;
+    struct walk *w = walk;
 
-    json_decref(w->served);
-    arena_free(&w->arena);
-    directory_unref(&w->directory);
-    free(w);
+    w->reply = NULL;
+    if (!w->is_waiting)
+        walk_free(w);
 }
 
 static int read_name(struct walk *w, const char *what, const char *text, struct or_name *name,
@@ -243,11 +324,13 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
         return;
     }
     *w = (struct walk){.mta = control_mta(ctx),
+                       .reply = reply,
                        .directory = directory_ref(mta_directory(control_mta(ctx))),
                        .size = (uint64_t)admin_query_int(query, "size", 0),
                        .rows_left = admin_query_int(query, "limit", INT64_MAX),
                        .only_failing = admin_query_flag(query, "failing"),
                        .served = json_object()};
+    mta_answers_init(&w->answers, w->mta);
     list_init(&w->levels);
     arena_init(&w->arena, CONTROL_ARENA);
     buf_init(&why, LIMIT_EVENT_TEXT);
@@ -257,7 +340,7 @@ void control_expansion(void *ctx, const struct admin_query *query, struct admin_
         walk_free(w);
     } else {
         admin_reply_pieces(reply,
-                           &(struct admin_pieces){"application/json", print_some, walk_free, w});
+                           &(struct admin_pieces){"application/json", print_some, end_walk, w});
     }
     buf_free(&why);
 }

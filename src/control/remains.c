@@ -261,7 +261,6 @@ static void given(void *ctx, int result)
     if (result) {
         admin_reply_error(f->reply, result, "%s", x4_strerror(result));
     } else {
-        store_recount_mailboxes(mta_store(mta));
         dead_letters_recount(f->c->dead_letters);
         LOG_EVENT(mta_log(mta), mta_wall(mta), EVENT_REMAINS_GIVEN,
                   EV_STR("user", admin_reply_user(f->reply)), EV_STR("from", f->shelf),

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Where a message to an address would go, and why. */
+#include "control/fetch.h"
 #include "control/internal.h"
 
 #include "base/error.h"
 #include "base/limits.h"
 #include "mta/follow.h"
+
+#include <stdlib.h>
 
 static json_t *explained_json(const struct mta_route_explained *e)
 {
@@ -62,29 +65,82 @@ static bool is_connector(struct mta *mta, const char *dn)
     return o && o->class_->id == CONF_CONNECTOR;
 }
 
+/* It waits for the store if a mailbox on the way has a quota. */
+struct inquiry {
+    struct admin_reply *reply;
+    struct arena arena;
+    const char *address;
+    struct or_address parsed;
+    struct mts_envelope sent_as;
+    struct mta_route_question question;
+    struct mta_answers answers;
+};
+
+static void inquiry_free(struct inquiry *q)
+{
+    mta_answers_free(&q->answers);
+    arena_free(&q->arena);
+    free(q);
+}
+
+static void answer(void *inquiry, int error)
+{
+    struct inquiry *q = inquiry;
+    struct mta_route_followed followed;
+
+    mta_answers_begin(&q->answers);
+    if (error) {
+        control_reply_unread(q->reply, error == X4_EBUSY ? X4_EAGAIN : error);
+    } else if (mta_route_follow(&q->answers, q->question, &q->arena, &followed)) {
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    } else if (mta_answers_are_incomplete(&q->answers)) {
+        mta_answers_fetch(&q->answers, answer, q);
+        return;
+    } else {
+        admin_reply_json(q->reply, answer_json(q->address, &q->parsed, &followed));
+    }
+    inquiry_free(q);
+}
+
+/* False: the reply has been finished. */
+static bool read_query(struct inquiry *q, const struct admin_route_query *query, struct buf *why)
+{
+    const struct slice originator = arena_dup(&q->arena, slice_str(query->originator));
+    const char *source = query->source ? arena_str(&q->arena, slice_str(query->source)) : NULL;
+
+    q->address = arena_str(&q->arena, slice_str(query->address));
+    q->question = (struct mta_route_question){&q->parsed, source, (uint64_t)query->size,
+                                              query->originator ? &q->sent_as : NULL};
+    if (!q->address || (query->originator && !slice_present(originator)) ||
+        (query->source && !source))
+        admin_reply_error(q->reply, X4_ENOMEM, "out of memory");
+    else if (or_address_check(slice_str(q->address), &q->arena, &q->parsed, why))
+        admin_reply_error(q->reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(why)));
+    else if (query->originator && or_name_check(originator, &q->arena, &q->sent_as.originator, why))
+        admin_reply_error(q->reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(why)));
+    else if (source && !is_connector(q->answers.mta, source))
+        admin_reply_error(q->reply, X4_ENOTFOUND, "source: there is no connector %s", source);
+    else
+        return true;
+    return false;
+}
+
 void control_route(void *ctx, const struct admin_route_query *query, struct admin_reply *reply)
 {
-    struct or_address parsed;
-    struct mts_envelope sent_as = {.priority = MTS_NORMAL};
-    const struct mta_route_question question = {&parsed, query->source, (uint64_t)query->size,
-                                                query->originator ? &sent_as : NULL};
-    struct mta_route_followed followed;
-    struct arena arena;
+    struct inquiry *q = malloc(sizeof(*q));
     struct buf why;
 
-    arena_init(&arena, CONTROL_ARENA);
-    buf_init(&why, LIMIT_EVENT_TEXT);
-    if (or_address_check(slice_str(query->address), &arena, &parsed, &why))
-        admin_reply_error(reply, X4_ESYNTAX, "%.*s", SLICE_ARG(buf_view(&why)));
-    else if (query->originator &&
-             or_name_check(slice_str(query->originator), &arena, &sent_as.originator, &why))
-        admin_reply_error(reply, X4_ESYNTAX, "originator: %.*s", SLICE_ARG(buf_view(&why)));
-    else if (query->source && !is_connector(control_mta(ctx), query->source))
-        admin_reply_error(reply, X4_ENOTFOUND, "source: there is no connector %s", query->source);
-    else if (mta_route_follow(control_mta(ctx), question, &arena, &followed))
+    if (!q) {
         admin_reply_error(reply, X4_ENOMEM, "out of memory");
+        return;
+    }
+    *q = (struct inquiry){.reply = reply, .sent_as.priority = MTS_NORMAL};
+    arena_init(&q->arena, CONTROL_ARENA);
+    mta_answers_init(&q->answers, control_mta(ctx));
+    buf_init(&why, LIMIT_EVENT_TEXT);
+    if (read_query(q, query, &why))
+        answer(q, X4_OK);
     else
-        admin_reply_json(reply, answer_json(query->address, &parsed, &followed));
+        inquiry_free(q);
     buf_free(&why);
-    arena_free(&arena);
 }

@@ -46,12 +46,13 @@ static struct mark content_mark(struct mta_work *w, const char *word, const char
 
 static bool is_set(struct mta_work *w, struct mark mark)
 {
-    return mta_work_finds(w, mark.key);
+    return mta_answers_has_mark(mta_work_answers(w), mark.key);
 }
 
 static void set(struct mta_work *w, struct mark mark)
 {
-    mta_work_mark(w, mark.key, mta_wall(w->mta) + mark.memory_ms);
+    mta_answers_use(mta_work_answers(w), mark.key, MTA_DIGEST_PUT,
+                    mta_wall(w->mta) + mark.memory_ms);
 }
 
 static struct mark nth(struct mark counter, unsigned n)
@@ -60,11 +61,14 @@ static struct mark nth(struct mark counter, unsigned n)
     return counter;
 }
 
-/* The marks are set in order, so the first free one is found by halving. Most counters are 0. */
+/* The marks are set in order, so the first free one is found by halving. Most counters are 0. Of
+ * the others all marks are asked for, or each step would take a round of the decision. */
 static unsigned value_of(struct mta_work *w, struct mark counter, unsigned limit)
 {
     unsigned low = 0, high = limit;
 
+    for (unsigned n = limit && is_set(w, nth(counter, 0)) ? 1 : limit; n < limit; n++)
+        (void)is_set(w, nth(counter, n));
     while (low < high) {
         const unsigned n = low ? (low + high) / 2 : 0;
 
@@ -227,9 +231,9 @@ bool mta_circle_ends(struct mta_work *w, uint32_t recipient)
         return false;
     }
     w->root->counters->loops++;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CIRCLE_ENDED, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", w->source), EV_STR("originator", mta_work_originator(w)),
-              EV_STR("to", mta_work_recipient(w, recipient)));
+    MTA_WORK_EVENT(w, EVENT_CIRCLE_ENDED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
     return true;
 }
 
@@ -274,9 +278,9 @@ bool mta_circle_withholds_report(struct mta_work *w, uint32_t recipient)
                       mta_work_recipient(w, recipient));
     if (count(w, counter, is_made_of_ours(root) ? REPORTS_ON_OURS : REPORTS))
         return false;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_WITHHELD, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", root->source), EV_STR("originator", mta_work_originator(w)),
-              EV_STR("to", mta_work_recipient(w, recipient)));
+    MTA_WORK_EVENT(w, EVENT_REPORT_WITHHELD, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", root->source), EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
     mta_work_dead_letter(w, recipient, "its list has been told of this failure several times");
     return true;
 }

@@ -6,7 +6,7 @@
 
 #include <openssl/evp.h>
 
-enum { NUMBER_OCTETS = 8, SET_MIN = 8 };
+enum { NUMBER_OCTETS = 8 };
 
 bool mta_work_hash(struct mta_work *w, const struct buf *text, uint8_t out[MTA_DIGEST])
 {
@@ -353,65 +353,17 @@ static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
     return has_timed_key(w, *claim) || has_first_key(w, claim);
 }
 
-/* ---- those of one transaction: a peer may name a recipient twice in one APDU ----------------- */
-
-/* The slot of a key, used or free. */
-static const uint8_t **slot(const struct mta_work *root, const uint8_t key[MTA_DIGEST])
-{
-    const size_t mask = root->claimed_room - 1;
-    size_t at;
-
-    memcpy(&at, key, sizeof(at));
-    for (at &= mask; root->claimed[at]; at = (at + 1) & mask) {
-        if (memcmp(root->claimed[at], key, MTA_DIGEST) == 0)
-            break;
-    }
-    return &root->claimed[at];
-}
-
-static bool make_room(struct mta_work *root)
-{
-    const size_t old_room = root->claimed_room, room = old_room ? old_room * 4 : SET_MIN;
-    const uint8_t **old = root->claimed, **slots;
-
-    if (root->claimed_count < old_room / 2)
-        return true;
-    slots = arena_array(root->arena, room, sizeof(*slots));
-    if (!slots)
-        return false;
-    root->claimed = slots;
-    root->claimed_room = room;
-    for (size_t i = 0; i < old_room; i++) {
-        if (old[i])
-            *slot(root, old[i]) = old[i];
-    }
-    return true;
-}
-
-static void remember(struct mta_work *w, const uint8_t key[MTA_DIGEST])
-{
-    const uint8_t *kept = arena_dup(w->root->arena, slice_make(key, MTA_DIGEST)).p;
-
-    if (!kept || !make_room(w->root)) {
-        w->error = X4_ENOMEM;
-        return;
-    }
-    *slot(w->root, key) = kept;
-    w->root->claimed_count++;
-}
+/* ---- in the store, and in this decision: a peer may name a recipient twice in one APDU --------
+ */
 
 bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
 {
-    const int result = store_find_digest(w->mta->store, slice_make(digest, MTA_DIGEST));
-
-    if (result && result != X4_ENOTFOUND && !w->error)
-        w->error = mta_read_result(w->mta, result);
-    return result == X4_OK;
+    return mta_answers_has_digest(mta_work_answers(w), digest);
 }
 
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 {
-    return (w->root->claimed && *slot(w->root, key)) || mta_work_finds(w, key);
+    return mta_answers_is_used(mta_work_answers(w), key) || mta_work_finds(w, key);
 }
 
 bool mta_claim_exists(struct mta_work *w, const struct mta_claim *claim)
@@ -435,51 +387,37 @@ bool mta_claim_is_noted(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
 
     make_key(w, claim, key);
-    return w->root->claimed && *slot(w->root, key);
+    return mta_answers_is_used(mta_work_answers(w), key);
 }
 
 bool mta_work_claim_briefly(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
 {
-    if (w->root->claimed && *slot(w->root, key))
-        return true;
-    if (!w->root->is_hasty && mta_work_finds(w, key))
+    if (mta_work_finds(w, key))
         return false;
-    remember(w, key);
-    store_claim_digest(w->txn, slice_make(key, MTA_DIGEST), until_ms);
+    mta_answers_use(mta_work_answers(w), key, MTA_DIGEST_CLAIMED, until_ms);
     return true;
 }
 
-void mta_work_mark(struct mta_work *w, const uint8_t key[MTA_DIGEST], int64_t until_ms)
+static bool use_key(struct mta_work *w, const uint8_t key[MTA_DIGEST], enum mta_digest_use use)
 {
-    if (w->root->claimed && *slot(w->root, key))
-        return;
-    remember(w, key);
-    store_put_digest(w->txn, slice_make(key, MTA_DIGEST), until_ms);
-}
-
-static bool add_key(struct mta_work *w, const struct mta_claim *claim)
-{
-    uint8_t key[MTA_DIGEST] = {0};
-
-    make_key(w, claim, key);
-    if (is_known(w, key))
-        return false;
-    remember(w, key);
-    store_claim_digest(w->txn, slice_make(key, MTA_DIGEST),
-                       mta_wall(w->mta) + w->mta->settings->duplicate_ms);
-    return true;
+    return mta_answers_use(mta_work_answers(w), key, use,
+                           mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
 bool mta_claim_add(struct mta_work *w, const struct mta_claim *claim)
 {
-    return !has_former_key(w, claim) && add_key(w, claim);
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    return !has_former_key(w, claim) && !is_known(w, key) && use_key(w, key, MTA_DIGEST_CLAIMED);
 }
 
-/* The work has looked for the former keys already. */
 void mta_claim_insist(struct mta_work *w, const struct mta_claim *claim)
 {
-    if (!add_key(w, claim) && mta_claim_note(w, claim) && !w->error)
-        w->error = w->mta->cluster ? X4_EEXIST : X4_EIO;
+    uint8_t key[MTA_DIGEST] = {0};
+
+    make_key(w, claim, key);
+    use_key(w, key, MTA_DIGEST_CLAIMED);
 }
 
 bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)
@@ -487,8 +425,5 @@ bool mta_claim_note(struct mta_work *w, const struct mta_claim *claim)
     uint8_t key[MTA_DIGEST] = {0};
 
     make_key(w, claim, key);
-    if (w->root->claimed && *slot(w->root, key))
-        return false;
-    remember(w, key);
-    return true;
+    return use_key(w, key, MTA_DIGEST_NOTED);
 }

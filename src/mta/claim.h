@@ -64,15 +64,12 @@ bool mta_claim_add(struct mta_work *work, const struct mta_claim *claim);
 /* The same for this transaction only: nothing is stored. */
 bool mta_claim_note(struct mta_work *work, const struct mta_claim *claim);
 
-/* Adds a claim on whose absence the work has acted. If the store has got it meanwhile, the work
- * fails: among several nodes with X4_EEXIST, as if it had lost the claim at the commit. */
+/* Adds a claim that the work has looked for, and on whose absence it has acted. */
 void mta_claim_insist(struct mta_work *work, const struct mta_claim *claim);
 
-/* Claims a digest until then. False: another transaction has; a hasty work does not ask. */
+/* Claims a digest until then. False: another transaction has. */
 bool mta_work_claim_briefly(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
-/* Stores a digest until then, whether another transaction has or not. */
-void mta_work_mark(struct mta_work *work, const uint8_t key[MTA_DIGEST], int64_t until_ms);
-/* Is the digest in the store? A read that fails is the work's error. */
+/* Is the digest in the store, as far as the decision knows (answers.h)? */
 bool mta_work_finds(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);
 /* SHA-256; a failure is the work's error. */
 bool mta_work_hash(struct mta_work *work, const struct buf *text, uint8_t out[MTA_DIGEST]);

@@ -10,6 +10,7 @@ void mta_work_dead_letter(struct mta_work *w, uint32_t recipient, const char *de
     const void *mailbox = dn ? local->find_dn(local->ctx, dn) : NULL;
     const struct mta_delivery d = {
         .txn = w->txn,
+        .answers = mta_work_answers(w),
         .object_id = w->object_id,
         .apdu = &w->apdu,
         .recipient = recipient,
@@ -30,7 +31,7 @@ void mta_work_dead_letter(struct mta_work *w, uint32_t recipient, const char *de
     mta_work_track(
         w, "dead-letter",
         json_pack("{s:s, s:s}", "mailbox", local->dn(local->ctx, mailbox), "why", detail));
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DEAD_LETTER, EV_STR("mts-id", w->mts_id),
-              EV_STR("kind", mta_kind_name(w->kind)),
-              EV_STR("mailbox", local->dn(local->ctx, mailbox)), EV_STR("detail", detail));
+    MTA_WORK_EVENT(w, EVENT_DEAD_LETTER, EV_STR("mts-id", w->mts_id),
+                   EV_STR("kind", mta_kind_name(w->kind)),
+                   EV_STR("mailbox", local->dn(local->ctx, mailbox)), EV_STR("detail", detail));
 }

@@ -62,9 +62,9 @@ static bool demands_too_much(struct mta_work *w, const struct ber_list *extensio
         return false;
     buf_init(&name, LIMIT_EVENT_TEXT);
     mts_extension_print_id(ext, &name);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_CRITICAL_UNSUPPORTED,
-              EV_STR("mts-id", w->mts_id), EV_SLICE("extension", buf_view(&name)),
-              EV_STR("function", role == MTS_ROLE_DELIVERY ? "delivery" : "transfer"));
+    MTA_WORK_EVENT(w, EVENT_CRITICAL_UNSUPPORTED, EV_STR("mts-id", w->mts_id),
+                   EV_SLICE("extension", buf_view(&name)),
+                   EV_STR("function", role == MTS_ROLE_DELIVERY ? "delivery" : "transfer"));
     buf_free(&name);
     return true;
 }
@@ -159,10 +159,9 @@ static enum mts_loop loop_of(struct mta_work *w, const struct ber_list *trace,
     if (loop == MTS_LOOP_NONE)
         return loop;
     w->root->counters->loops++;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta),
-              loop == MTS_LOOP_TRACE_FULL ? EVENT_TRACE_TOO_LONG : EVENT_LOOP_DETECTED,
-              EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
-              EV_STR("detail", mts_loop_text(loop)));
+    MTA_WORK_EVENT(w, loop == MTS_LOOP_TRACE_FULL ? EVENT_TRACE_TOO_LONG : EVENT_LOOP_DETECTED,
+                   EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
+                   EV_STR("detail", mts_loop_text(loop)));
     return loop;
 }
 
@@ -211,18 +210,19 @@ static void delivered(struct mta_work *w, uint32_t i, const struct mta_verdict *
     mta_work_note_stood_in(w, i);
     mta_work_outcome(w, &outcome);
     if (w->kind == STORE_PROBE) {
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
-                  EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", dn),
-                  EV_STR("to", mta_work_recipient(w, i)));
+        MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
+                       EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", dn),
+                       EV_STR("to", mta_work_recipient(w, i)));
         return;
     }
     mta_work_note_copy(w, i, dn, false);
     w->deliveries++;
     w->root->counters->delivered++;
     mta_track_delivered(w, i, dn);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id),
-              EV_STR("mailbox", dn), EV_INT("recipient", mta_work_recipient_number(w, i)),
-              EV_STR("originator", mta_work_originator(w)), EV_STR("to", mta_work_recipient(w, i)));
+    MTA_WORK_EVENT(w, EVENT_MAILBOX_DELIVERED, EV_STR("mts-id", w->mts_id), EV_STR("mailbox", dn),
+                   EV_INT("recipient", mta_work_recipient_number(w, i)),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, i)));
 }
 
 /* Lists may lead to one mailbox in several ways. */
@@ -253,6 +253,7 @@ static void deliver(struct mta_work *w, uint32_t i, const void *mailbox)
     const struct mta_local *local = &w->mta->local;
     const struct mta_delivery d = {
         .txn = w->txn,
+        .answers = mta_work_answers(w),
         .object_id = w->object_id,
         .apdu = &w->apdu,
         .recipient = i,
@@ -288,7 +289,8 @@ static void to_mailbox(struct mta_work *w, uint32_t i, const void *mailbox)
     const struct mta_local *local = &w->mta->local;
     const char *dn = local->dn(local->ctx, mailbox);
     struct mta_verdict v;
-    const int error = local->screen(local->ctx, mailbox, mta_work_abridged(w), &v);
+    const int error =
+        local->screen(local->ctx, mailbox, mta_work_abridged(w), mta_work_answers(w), &v);
 
     if (error)
         w->error = error;
@@ -324,10 +326,10 @@ static void no_way(struct mta_work *w, uint32_t i, enum mta_no_route why)
                              ? "no such mailbox here, and share-address-space is false"
                              : r->text;
 
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
-              EV_INT("recipient", mta_work_recipient_number(w, i)),
-              EV_STR("to", mta_work_recipient(w, i)), EV_STR("originator", mta_work_originator(w)),
-              EV_STR("detail", detail));
+    MTA_WORK_EVENT(w, EVENT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
+                   EV_INT("recipient", mta_work_recipient_number(w, i)),
+                   EV_STR("to", mta_work_recipient(w, i)),
+                   EV_STR("originator", mta_work_originator(w)), EV_STR("detail", detail));
     mta_work_fail(w, i, r->reason, r->diagnostic, r->text);
 }
 
@@ -338,8 +340,8 @@ void mta_work_fail_loop(struct mta_work *w, uint32_t recipient)
         "anything in it that shows that";
 
     w->root->counters->loops++;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_LOOP_DETECTED, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", w->source), EV_STR("detail", why));
+    MTA_WORK_EVENT(w, EVENT_LOOP_DETECTED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_STR("detail", why));
     if (w->kind == STORE_REPORT)
         mta_report_drop(w, why, true);
     else
@@ -352,10 +354,10 @@ static void refuse_malformed(struct mta_work *w, uint32_t i)
     const struct mts_recipient *r = recipient(w, i);
     char *why = arena_printf(w->arena, "the recipient cannot be read, %s is malformed", r->unread);
 
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_MALFORMED_RECIPIENT, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", w->source), EV_INT("recipient", r->number),
-              EV_STR("originator", mta_work_originator(w)), EV_STR("to", mta_work_recipient(w, i)),
-              EV_STR("detail", r->unread));
+    MTA_WORK_EVENT(w, EVENT_MALFORMED_RECIPIENT, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source), EV_INT("recipient", r->number),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", r->unread));
     mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, MTS_PROTOCOL_VIOLATION, why);
 }
 
@@ -369,7 +371,8 @@ static const void *mailbox_for_receipt(struct mta_work *w, const struct mts_reci
 
     if (w->kind == STORE_MESSAGE && recipient_count(w) == 1 && !mta_work_expansions(w).count &&
         !mts_report_rule(&r->indicators)->user_failure)
-        error = mta_former_holder_at(w->mta, &r->name.address, MTS_NO_TIME, w->arena, &holder);
+        error = mta_former_holder_at(mta_work_answers(w), &r->name.address, MTS_NO_TIME, w->arena,
+                                     &holder);
     if (error)
         w->error = error;
     return holder.object ? local->find_dn(local->ctx, holder.object->dn) : NULL;
@@ -449,8 +452,7 @@ static bool is_deferred(struct mta_work *w)
     for (size_t i = 0; w->resent_for && i < all.count; i++)
         mta_work_log_resend(w, all.index[i]);
     mts_time_print_iso(until, text);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DEFERRED_STARTED, EV_STR("mts-id", w->mts_id),
-              EV_STR("until", text));
+    MTA_WORK_EVENT(w, EVENT_DEFERRED_STARTED, EV_STR("mts-id", w->mts_id), EV_STR("until", text));
     return true;
 }
 

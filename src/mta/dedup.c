@@ -31,8 +31,8 @@ static bool add_claim(struct mta_work *w, uint32_t recipient, enum mta_fact fact
 static bool log_duplicate(struct mta_work *w)
 {
     w->root->counters->duplicates++;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DUPLICATE_DROPPED, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", w->source));
+    MTA_WORK_EVENT(w, EVENT_DUPLICATE_DROPPED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", w->source));
     return false;
 }
 
@@ -143,8 +143,8 @@ void mta_work_note_copy(struct mta_work *w, uint32_t recipient, const char *dn, 
 
 bool mta_work_spare_copy(struct mta_work *w, uint32_t recipient, const char *dn)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),
-              EV_STR("to", mta_work_recipient(w, recipient)));
+    MTA_WORK_EVENT(w, EVENT_ALREADY_SERVED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("to", mta_work_recipient(w, recipient)));
     mta_work_track(
         w, "already-served",
         json_pack("{s:s, s:s}", "address", mta_work_recipient(w, recipient), "object", dn));
@@ -222,8 +222,8 @@ bool mta_work_has_arrived(struct mta_work *w)
     for (size_t i = 0; i < w->recipients.count && !w->has_arrived; i++)
         w->has_arrived = was_reported(w, w->recipients.index[i]);
     if (w->has_arrived)
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_ARRIVED_UNCONFIRMED,
-                  EV_STR("mts-id", w->mts_id), EV_STR("connector", w->replaced->queue->dn));
+        MTA_WORK_EVENT(w, EVENT_ARRIVED_UNCONFIRMED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("connector", w->replaced->queue->dn));
     else if (mta_line_length(&w->mta->lines, &w->apdu))
         w->error = X4_EBUSY;
     return w->has_arrived || w->error;

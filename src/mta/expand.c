@@ -39,9 +39,9 @@ static bool is_redirected(const struct mta_work *w, size_t i)
 static void refuse(struct mta_work *w, uint32_t i, const struct conf_object *list,
                    int64_t diagnostic, const char *why)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_LIST_REFUSED, EV_STR("mts-id", w->mts_id),
-              EV_STR("originator", mta_work_originator(w)), EV_STR("list", list->dn),
-              EV_STR("detail", why));
+    MTA_WORK_EVENT(w, EVENT_LIST_REFUSED, EV_STR("mts-id", w->mts_id),
+                   EV_STR("originator", mta_work_originator(w)), EV_STR("list", list->dn),
+                   EV_STR("detail", why));
     mta_work_fail(w, i, MTS_UNABLE_TO_TRANSFER, diagnostic,
                   diagnostic == MTS_NO_DL_SUBMIT_PERMISSION ? "the sender may not use this list"
                                                             : why);
@@ -64,8 +64,8 @@ static void succeed(struct mta_work *w, uint32_t i, bool reported)
 
 static void log_loop(struct mta_work *w, const struct conf_object *list, const char *to)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_LIST_LOOP, EV_STR("mts-id", w->mts_id),
-              EV_STR("list", list->dn), EV_STR("to", to));
+    MTA_WORK_EVENT(w, EVENT_LIST_LOOP, EV_STR("mts-id", w->mts_id), EV_STR("list", list->dn),
+                   EV_STR("to", to));
 }
 
 /* ---- which members get a copy ---------------------------------------------------------------- */
@@ -244,10 +244,9 @@ static void fail(struct mta_work *w, const struct expansion *x, int error)
 
 static void finish(struct mta_work *w, const struct expansion *x)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), x->next ? EVENT_LIST_EXPANDED : EVENT_LIST_EMPTY,
-              EV_STR("mts-id", w->mts_id), EV_STR("originator", mta_work_originator(w)),
-              EV_STR("list", x->list->dn), EV_INT("recipients", x->served),
-              EV_INT("members", x->next));
+    MTA_WORK_EVENT(w, x->next ? EVENT_LIST_EXPANDED : EVENT_LIST_EMPTY, EV_STR("mts-id", w->mts_id),
+                   EV_STR("originator", mta_work_originator(w)), EV_STR("list", x->list->dn),
+                   EV_INT("recipients", x->served), EV_INT("members", x->next));
     succeed(w, x->recipient, mta_list_policy(x->list).own_delivery || !x->served);
 }
 
@@ -379,9 +378,9 @@ static void end_second_visit(struct mta_work *w, uint32_t i, const struct conf_o
 /* R5.5: for the list itself. */
 static void answer_probe(struct mta_work *w, uint32_t i, const struct conf_object *list)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
-              EV_INT("recipient", mta_work_recipient_number(w, i)), EV_STR("mailbox", list->dn),
-              EV_STR("to", mta_work_recipient(w, i)));
+    MTA_WORK_EVENT(w, EVENT_PROBE_ANSWERED, EV_STR("mts-id", w->mts_id),
+                   EV_INT("recipient", mta_work_recipient_number(w, i)),
+                   EV_STR("mailbox", list->dn), EV_STR("to", mta_work_recipient(w, i)));
     succeed(w, i, true);
 }
 

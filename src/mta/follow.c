@@ -67,9 +67,10 @@ static int record_redirection(struct mta *mta, struct mta_route_question *q, str
     return mts_extension_set(&r->extensions, MTS_EXT_REDIRECTION_HISTORY, &history, arena);
 }
 
-static int follow(struct mta *mta, struct mta_route_question q, struct arena *arena,
+static int follow(struct mta_answers *answers, struct mta_route_question q, struct arena *arena,
                   struct mta_route_followed *out)
 {
+    struct mta *mta = answers->mta;
     const struct mta_local *local = &mta->local;
     struct mta_route_explained *route = &out->route;
     struct mta_verdict v = {.delivered = true};
@@ -86,8 +87,8 @@ static int follow(struct mta *mta, struct mta_route_question q, struct arena *ar
     if (!error && route->no_route)
         out->obstacle = MTA_OBSTACLE_RESTRICTED;
     if (!error && route->mailbox)
-        error =
-            local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as, &v);
+        error = local->screen(local->ctx, local->find_dn(local->ctx, route->mailbox), q.sent_as,
+                              answers, &v);
     if (error || v.delivered)
         return error;
     if (!v.deputy || out->count == MTA_REDIRECTIONS || has_passed(out, route->mailbox)) {
@@ -104,14 +105,14 @@ static int follow(struct mta *mta, struct mta_route_question q, struct arena *ar
     if (q.from) /* it may go back now */
         q.choices = NULL;
     q.from = NULL;
-    return error ? error : follow(mta, q, arena, out);
+    return error ? error : follow(answers, q, arena, out);
 }
 
-int mta_route_follow(struct mta *mta, struct mta_route_question question, struct arena *arena,
-                     struct mta_route_followed *out)
+int mta_route_follow(struct mta_answers *answers, struct mta_route_question question,
+                     struct arena *arena, struct mta_route_followed *out)
 {
     out->count = 0;
     out->default_recipient = NULL;
     out->obstacle = MTA_NO_OBSTACLE;
-    return follow(mta, question, arena, out);
+    return follow(answers, question, arena, out);
 }

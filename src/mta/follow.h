@@ -2,6 +2,7 @@
 /* Where a message would go, with the redirections on its way. */
 #pragma once
 
+#include "mta/answers.h"
 #include "mta/redirect.h"
 
 /* Why mail for a known address would be returned. */
@@ -25,5 +26,6 @@ struct mta_route_followed {
     const char *default_recipient;    /* without a route: if the originator allows it; or NULL */
     enum mta_obstacle obstacle;
 };
-int mta_route_follow(struct mta *mta, struct mta_route_question question, struct arena *arena,
-                     struct mta_route_followed *out);
+/* The result is final unless it leaves the answers incomplete: quotas need the store. */
+int mta_route_follow(struct mta_answers *answers, struct mta_route_question question,
+                     struct arena *arena, struct mta_route_followed *out);

@@ -60,27 +60,25 @@ static void put(struct store_txn *txn, const struct name *name, int64_t now_ms, 
                                              now_ms + MTA_FORMER_MS, slice_str(json)});
 }
 
-static bool parse(void *out, const struct store_note *note)
-{
-    *(json_t **)out = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
-    return false;
-}
-
-/* The first note from that time on, or for MTS_NO_TIME the last of all. *out: NULL if there is
- * none. */
-static int get(struct mta *mta, const struct name *name, int64_t time_ms, json_t **out)
+/* Its first note is the first from that time on, or for MTS_NO_TIME the last of all. */
+static struct store_note_range range_of(const struct name *name, int64_t time_ms,
+                                        char keys[2 * KEY_SIZE])
 {
     const bool is_last = time_ms == MTS_NO_TIME;
-    char first[KEY_SIZE], last[KEY_SIZE];
-    const struct store_note_range range = {TOPIC, key_of(name, is_last ? 0 : time_ms, first),
-                                           key_of(name, INT64_MAX, last), is_last};
-    json_t *note = json_null();
-    const int error = store_scan_notes(mta->store, &range, parse, &note);
 
-    *out = json_is_null(note) ? NULL : note;
-    if (!note)
-        return X4_ENOMEM;
-    return error == X4_ENOTFOUND ? X4_OK : mta_read_result(mta, error);
+    return (struct store_note_range){TOPIC, key_of(name, is_last ? 0 : time_ms, keys),
+                                     key_of(name, INT64_MAX, keys + KEY_SIZE), is_last};
+}
+
+/* *out: NULL if there is no note. */
+static int get(struct mta_answers *answers, const struct name *name, int64_t time_ms, json_t **out)
+{
+    char keys[2 * KEY_SIZE];
+    const struct store_note_range range = range_of(name, time_ms, keys);
+    const struct slice note = mta_answers_note(answers, &range);
+
+    *out = slice_present(note) ? x4_json_parse(note) : NULL;
+    return slice_present(note) && !*out ? X4_ENOMEM : answers->error;
 }
 
 /* ---- a change of the directory --------------------------------------------------------------- */
@@ -190,14 +188,14 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
 
 /* ---- finding it ------------------------------------------------------------------------------ */
 
-int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, bool *out)
+int mta_was_removed_since(struct mta_answers *answers, const char *dn, int64_t since_ms, bool *out)
 {
     json_t *removal = NULL;
     struct name name;
     int error = name_of_dn(dn, &name);
 
     if (!error)
-        error = get(mta, &name, since_ms, &removal);
+        error = get(answers, &name, since_ms, &removal);
     *out = removal != NULL;
     json_decref(removal);
     return error;
@@ -229,34 +227,35 @@ static const char *connector_to(const struct mta_settings *s, const json_t *peer
     return NULL;
 }
 
-int mta_follow_rename(struct mta *mta, const char **dn, int64_t since_ms)
+int mta_follow_rename(struct mta_answers *answers, const char **dn, int64_t since_ms)
 {
     json_t *peer = NULL;
     struct name name;
     const char *successor;
     int error;
 
-    if (directory_find(mta_directory(mta), *dn))
+    if (directory_find(mta_directory(answers->mta), *dn))
         return X4_OK;
     error = name_of_dn(*dn, &name);
     if (!error)
-        error = get(mta, &name, since_ms, &peer);
-    successor = connector_to(mta->settings, peer);
+        error = get(answers, &name, since_ms, &peer);
+    successor = connector_to(answers->mta->settings, peer);
     json_decref(peer);
     if (successor)
         *dn = successor;
     return error;
 }
 
-/* The DN is copied, because a work may outlast the directory. */
+/* The DN is copied, because a work may outlast the directory. An object that is just arriving has
+ * no past in which its connector was renamed. A mere preview does not ask the store. */
 const char *mta_work_way_back(struct mta_work *w)
 {
     const char *dn = w->source;
     int error;
 
-    if (w->way_back || !*dn)
+    if (w->way_back || !*dn || !w->object_exists || !w->root->decision)
         return w->way_back ? w->way_back : dn;
-    error = mta_follow_rename(w->mta, &dn, w->arrival_ms);
+    error = mta_follow_rename(mta_work_answers(w), &dn, w->arrival_ms);
     w->way_back = dn == w->source ? dn : arena_str(w->arena, slice_str(dn));
     if (error || !w->way_back)
         w->error = error ? error : X4_ENOMEM;
@@ -264,13 +263,13 @@ const char *mta_work_way_back(struct mta_work *w)
 }
 
 /* The object of today, unless it has been removed since then and this is its namesake. */
-static int find_object(struct mta *mta, const char *dn, int64_t since_ms,
+static int find_object(struct mta_answers *answers, const char *dn, int64_t since_ms,
                        const struct conf_object **out)
 {
     bool was_removed;
-    const int error = mta_was_removed_since(mta, dn, since_ms, &was_removed);
+    const int error = mta_was_removed_since(answers, dn, since_ms, &was_removed);
 
-    *out = error || was_removed ? NULL : directory_find(mta_directory(mta), dn);
+    *out = error || was_removed ? NULL : directory_find(mta_directory(answers->mta), dn);
     return error;
 }
 
@@ -289,8 +288,8 @@ static int read_list(const json_t *list, const char *dn, struct arena *arena,
     return out->dn && (out->owner || !owner) ? X4_OK : X4_ENOMEM;
 }
 
-int mta_former_holder_at(struct mta *mta, const struct or_address *address, int64_t time_ms,
-                         struct arena *arena, struct mta_former_holder *out)
+int mta_former_holder_at(struct mta_answers *answers, const struct or_address *address,
+                         int64_t time_ms, struct arena *arena, struct mta_former_holder *out)
 {
     json_t *note = NULL, *list = NULL;
     json_int_t until_ms;
@@ -301,51 +300,34 @@ int mta_former_holder_at(struct mta *mta, const struct or_address *address, int6
     *out = (struct mta_former_holder){.object = NULL};
     if (error) /* nobody has had an address that is too long for a key */
         return error == X4_ENOMEM ? error : X4_OK;
-    error = get(mta, &name, time_ms, &note);
+    error = get(answers, &name, time_ms, &note);
     if (!note)
         return error;
     out->is_noted = true;
     /* It is our own, so only memory can be lacking. */
     error = json_unpack(note, "{s:s, s:I, s?o}", "dn", &dn, "until-ms", &until_ms, "list", &list)
                 ? X4_ENOMEM
-                : find_object(mta, dn, until_ms, &out->object);
+                : find_object(answers, dn, until_ms, &out->object);
     if (!error && list && out->object)
-        out->list = mta_reporting_list_of(mta_directory(mta), out->object);
+        out->list = mta_reporting_list_of(mta_directory(answers->mta), out->object);
     else if (!error && list)
         error = read_list(list, dn, arena, &out->list);
     json_decref(note);
     return error;
 }
 
-struct arrival {
-    struct slice mts_id;
-    int64_t time_ms;
-};
-
-static bool note_arrival(void *ctx, const struct store_track *record)
-{
-    struct arrival *a = ctx;
-
-    if (slice_eq(record->mts_id, a->mts_id))
-        a->time_ms = record->time_ms;
-    return a->time_ms == MTS_NO_TIME;
-}
-
 /* MTS_NO_TIME: tracking has forgotten the report's subject, or that is arriving right now. */
 static int find_arrival(struct mta_work *w, int64_t *time_ms)
 {
-    struct arrival arrival = {.time_ms = MTS_NO_TIME};
     struct buf id;
     int error;
 
     buf_init(&id, LIMIT_ORADDR_TEXT);
     mts_identifier_print(&w->apdu.report.content.subject, &id);
-    arrival.mts_id = buf_view(&id);
-    error = id.error ? id.error
-                     : store_scan_track(w->mta->store, arrival.mts_id, note_arrival, &arrival);
+    error = id.error;
+    *time_ms = error ? MTS_NO_TIME : mta_answers_first_track(mta_work_answers(w), buf_view(&id));
     buf_free(&id);
-    *time_ms = arrival.time_ms;
-    return error == X4_ENOTFOUND || error == X4_ELIMIT ? X4_OK : mta_read_result(w->mta, error);
+    return error == X4_ELIMIT ? X4_OK : error;
 }
 
 /* Nearly always the first look finds no note, and is the only one. */
@@ -354,12 +336,12 @@ struct mta_former_holder mta_work_former_holder(struct mta_work *w, bool is_in_u
     const struct or_address *address = &w->apdu.report.envelope.destination.address;
     struct mta_former_holder last, then = {.is_noted = false};
     int64_t time_ms = MTS_NO_TIME;
-    int error = mta_former_holder_at(w->mta, address, MTS_NO_TIME, w->arena, &last);
+    int error = mta_former_holder_at(mta_work_answers(w), address, MTS_NO_TIME, w->arena, &last);
 
     if (!error && last.is_noted)
         error = find_arrival(w, &time_ms);
     if (!error && time_ms != MTS_NO_TIME)
-        error = mta_former_holder_at(w->mta, address, time_ms, w->arena, &then);
+        error = mta_former_holder_at(mta_work_answers(w), address, time_ms, w->arena, &then);
     if (error)
         w->error = error;
     return then.is_noted || is_in_use ? then : last;
@@ -396,8 +378,7 @@ static void search_add(struct search *s, const struct name *name, int64_t time_m
         s->error = X4_ENOMEM;
         return;
     }
-    s->ranges[s->count] = (struct store_note_range){
-        TOPIC, key_of(name, time_ms, keys), key_of(name, INT64_MAX, keys + KEY_SIZE), false};
+    s->ranges[s->count] = range_of(name, time_ms, keys);
     s->notes[s->count] = SLICE_NONE;
     s->owners[s->count++] = owner;
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reports and receipts come back to the address under which a message has left, perhaps days later.
  * By then the mailbox or list may have another address, or be gone. So a change of the directory
- * notes who has had each address that it takes away. */
+ * notes who has had each address that it takes away. These notes are in the store: a result holds
+ * only if it leaves the answers complete. */
 #pragma once
 
+#include "mta/answers.h"
 #include "mta/lists.h"
 
 /* How long a former address or name is kept: longer than a message and its report can be under way
@@ -16,13 +18,13 @@ void mta_former_holder_note(struct store_txn *txn, const struct directory *direc
                             int64_t now_ms);
 
 /* Was a mailbox, list or connector of this name removed at that time or later? If there is one now,
- * it is a namesake. X4_OK, or an error of reading the store. */
-int mta_was_removed_since(struct mta *mta, const char *dn, int64_t since_ms, bool *out);
+ * it is a namesake. X4_OK, X4_ENOMEM. */
+int mta_was_removed_since(struct mta_answers *answers, const char *dn, int64_t since_ms, bool *out);
 
 /* To rename a connector is to remove it and to add another. So if the one that *dn named at that
  * time is gone, *dn becomes the directory's DN of one that leads to the same MTA, if there is any.
- * X4_OK, or an error of reading the store. */
-int mta_follow_rename(struct mta *mta, const char **dn, int64_t since_ms);
+ * X4_OK, X4_ENOMEM. */
+int mta_follow_rename(struct mta_answers *answers, const char **dn, int64_t since_ms);
 /* The test for that, where both connectors are at hand. */
 bool mta_leads_to_same_peer(const struct conf_object *a, const struct conf_object *b);
 /* mta_follow_rename() for the connector that the work's object came from; "": none. An error is
@@ -36,9 +38,9 @@ struct mta_former_holder {
 };
 
 /* Who had the address at that time, and has lost it since. MTS_NO_TIME: who has lost it last. All
- * zeros: nobody. Texts are in the arena. X4_OK, or an error of reading the store. */
-int mta_former_holder_at(struct mta *mta, const struct or_address *address, int64_t time_ms,
-                         struct arena *arena, struct mta_former_holder *out);
+ * zeros: nobody. Texts are in the arena. X4_OK, X4_ENOMEM. */
+int mta_former_holder_at(struct mta_answers *answers, const struct or_address *address,
+                         int64_t time_ms, struct arena *arena, struct mta_former_holder *out);
 /* The same for the destination of a report, at the time when its subject was here. If that tells
  * nobody, it is the last holder, unless the address is in use: here, or behind a route. An error is
  * the work's. */

@@ -107,7 +107,6 @@ static void go_on(struct mta *mta)
         return;
     mta->io->ops->timer_set(mta->batch, 0);
     mta->io->ops->timer_set(mta->cluster->reader, 0);
-    mta_in_unpark(mta);
 }
 
 static bool is_blind(const struct mta_cluster *c)

@@ -126,7 +126,7 @@ static size_t leave_what_fails(struct mta *mta, size_t most)
 /* It is then run again by what it waits for. */
 static bool batch_waits(const struct mta *mta)
 {
-    return mta->batch_request || !list_empty(&mta->concluding) || mta_is_halted(mta);
+    return mta->batch_request || mta_is_concluding(mta) || mta_is_halted(mta);
 }
 
 bool mta_batch_is_full(const struct mta *mta)

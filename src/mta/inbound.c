@@ -16,8 +16,6 @@
 
 #include <stdlib.h>
 
-enum { DECISIONS_MAX = 8 }; /* upon one reception, on a shared store */
-
 static void in_free(struct mta_in *in)
 {
     list_remove(&in->link);
@@ -31,6 +29,7 @@ static void in_free(struct mta_in *in)
     buf_free(&in->envelope);
     mta_digest_free(&in->digest);
     mta_work_free(&in->work);
+    mta_decision_free(&in->decision);
     free(in->source);
     free(in->user);
     free(in->pending);
@@ -92,14 +91,36 @@ static void take_content(void *ctx, struct slice octets)
 
 /* ---- the life of a mta_in -------------------------------------------------------------------- */
 
+static void decide_again(void *ctx, int error)
+{
+    struct mta_in *in = ctx;
+
+    in->error = error;
+    mta_in_finish(in);
+}
+
+static void drop(void *in)
+{
+    in_free(in);
+}
+
+/* Its pending work lives on. */
+static void end(void *in)
+{
+    ((struct mta_in *)in)->pending = NULL;
+    in_free(in);
+}
+
 static struct mta_in *in_new(struct mta *mta, const char *source)
 {
+    static const struct mta_decision_ops ops = {decide_again, end, drop};
     struct mta_in *in = calloc(1, sizeof(*in));
 
     if (!in)
         return NULL;
     list_init(&in->link);
     in->mta = mta;
+    mta_decision_init(&in->decision, mta, &ops, in);
     in->object_id = store_new_id(mta->store);
     in->from_other_md = true;
     p1_in_init(&in->split, take_content, in);
@@ -136,11 +157,10 @@ struct mta_in *mta_submit(struct mta *mta, struct slice stored)
         return NULL;
     in->submission = true;
     buf_init(&in->envelope, LIMIT_ENVELOPE);
-    if (mta->cluster)
-        buf_slice(&in->envelope, stored);
+    buf_slice(&in->envelope, stored);
     in->work = mta_work_new(mta, in->object_id);
     if (in->work && !in->envelope.error) {
-        in->work->stored = arena_dup(in->work->arena, stored);
+        in->work->stored = buf_view(&in->envelope);
         if (mta_work_decode(in->work, NULL) == X4_OK)
             return in;
     }
@@ -217,25 +237,15 @@ void mta_in_drop(struct mta_in **handle)
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
-/* On a shared store a read may get no answer, and another node may be quicker with a claim. Neither
- * is a reason to refuse the object. */
-static bool may_decide_again(const struct mta_in *in)
-{
-    return in->mta->cluster && !in->error && in->decisions < DECISIONS_MAX;
-}
-
 /* Writes the object. Short contents are part of it, of long ones the last chunk is still to be
- * written. */
+ * written. It is copied, since a further round would need it again. */
 static void put_object(struct mta_in *in, struct mta_work *w)
 {
     if (in->pending->kept)
         store_delete_partial(w->txn, in->object_id);
     if (in->chunks) {
         w->chunks = in->in_memory;
-        if (may_decide_again(in))
-            store_put_chunk(w->txn, in->object_id, in->chunks, buf_view(&in->chunk));
-        else
-            store_give_chunk(w->txn, in->object_id, in->chunks, &in->chunk);
+        store_put_chunk(w->txn, in->object_id, in->chunks, buf_view(&in->chunk));
         mta_work_put_object(w, SLICE_NONE);
     } else {
         mta_work_put_object(w, buf_view(&in->chunk));
@@ -259,17 +269,15 @@ static int quarantine(struct mta_in *in, struct mta_work *w, const char *why, ui
     /* a later version may decode it, see quarantine.c */
     w->stored = arena_dup(w->arena, in->framing ? p1_in_head(&in->split) : in->framed.stored);
     w->root->counters->quarantined++;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_APDU_SYNTAX,
-              EV_STR("mts-id", w->mts_id ? w->mts_id : "-"), EV_STR("connector", w->source),
-              EV_INT("offset", at), EV_STR("detail", why));
+    MTA_WORK_EVENT(w, EVENT_APDU_SYNTAX, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
+                   EV_STR("connector", w->source), EV_INT("offset", at), EV_STR("detail", why));
     put_object(in, w);
     item = mta_work_item(w, w->mta->quarantine, recipients);
     if (!item)
         return X4_ENOMEM;
     mta_work_put_item(w, item, recipients, why);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_QUARANTINED,
-              EV_STR("mts-id", w->mts_id ? w->mts_id : "-"), EV_STR("connector", w->source),
-              EV_INT("item", item->id), EV_STR("detail", why));
+    MTA_WORK_EVENT(w, EVENT_QUARANTINED, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
+                   EV_STR("connector", w->source), EV_INT("item", item->id), EV_STR("detail", why));
     return X4_OK;
 }
 
@@ -312,14 +320,13 @@ static void tell(const struct mta_in *in, struct mta_work *w)
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
     const size_t recipients = env ? env->recipients.count : w->apdu.report.content.recipients.count;
 
-    LOG_EVENT(w->mta->log, mta_wall(w->mta),
-              in->submission ? EVENT_SUBMITTED : EVENT_MESSAGE_RECEIVED,
-              EV_STR("mts-id", w->mts_id), EV_STR("kind", mta_kind_name(w->kind)),
-              EV_STR("originator", mta_work_originator(w)), EV_STR("to", mta_work_recipients(w)),
-              EV_STR("user", in->user), EV_STR("connector", w->source),
-              EV_INT("association", in->association),
-              EV_STR("priority", mta_priority_name(mta_work_priority(w))),
-              EV_INT("recipients", recipients), EV_INT("content-length", w->content_len));
+    MTA_WORK_EVENT(w, in->submission ? EVENT_SUBMITTED : EVENT_MESSAGE_RECEIVED,
+                   EV_STR("mts-id", w->mts_id), EV_STR("kind", mta_kind_name(w->kind)),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipients(w)), EV_STR("user", in->user),
+                   EV_STR("connector", w->source), EV_INT("association", in->association),
+                   EV_STR("priority", mta_priority_name(mta_work_priority(w))),
+                   EV_INT("recipients", recipients), EV_INT("content-length", w->content_len));
 }
 
 /* Only an event (R1.8), because systems that submit for others do this legitimately. */
@@ -330,8 +337,8 @@ static void tell_mismatch(const struct mta_work *w)
 
     if (!mts_trace_begins_with(env ? &env->trace : &report->trace,
                                env ? &env->identifier.gdi : &report->identifier.gdi))
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_TRACE_MISMATCH, EV_STR("mts-id", w->mts_id),
-                  EV_STR("connector", w->source));
+        MTA_WORK_EVENT(w, EVENT_TRACE_MISMATCH, EV_STR("mts-id", w->mts_id),
+                       EV_STR("connector", w->source));
 }
 
 static void take_over(struct mta_in *in, struct mta_work *w)
@@ -349,6 +356,7 @@ static void take_over(struct mta_in *in, struct mta_work *w)
 /* Reduces the work to dropping the object. */
 static int drop_duplicate(struct mta_in *in, struct mta_work *w)
 {
+    mta_answers_forget_uses(mta_work_answers(w));
     store_abandon(&w->txn);
     w->txn = store_begin(in->mta->store);
     if (!w->txn)
@@ -358,8 +366,8 @@ static int drop_duplicate(struct mta_in *in, struct mta_work *w)
     if (w->resent_for) /* there was an event for each recipient */
         return X4_OK;
     w->root->counters->duplicates++;
-    LOG_EVENT(in->mta->log, mta_wall(in->mta), EVENT_DUPLICATE_DROPPED,
-              EV_STR("mts-id", w->mts_id ? w->mts_id : "-"), EV_STR("connector", w->source));
+    MTA_WORK_EVENT(w, EVENT_DUPLICATE_DROPPED, EV_STR("mts-id", w->mts_id ? w->mts_id : "-"),
+                   EV_STR("connector", w->source));
     return X4_OK;
 }
 
@@ -372,7 +380,7 @@ static int decide_received(struct mta_in *in, struct mta_work *w)
         return error;
     if (error)
         return quarantine(in, w, x4_strerror(error), in->framed.error_at);
-    if (mta_work_is_repeated(w, in->apdu_digest, !in->decoding.code, may_decide_again(in)) &&
+    if (mta_work_is_repeated(w, in->apdu_digest, !in->decoding.code) &&
         !mta_work_accept_resend(w, in->apdu_digest))
         return w->error ? w->error : drop_duplicate(in, w);
     if (w->error)
@@ -416,57 +424,17 @@ static int take_checksum(struct mta_in *in, struct mta_work *w)
     return slice_present(w->next_history.checksum) ? X4_OK : X4_ENOMEM;
 }
 
-/* What an earlier decision has logged cannot be taken back, and counters must never fall. */
-static void forget_decision(struct mta_in *in, struct mta_work *w)
-{
-    if (in->taken)
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DECIDED_ANEW, EV_STR("mts-id", w->mts_id));
-    in->taken = false;
-    in->counted = (struct mta_counters){.received = 0};
-    if (may_decide_again(in))
-        w->counters = &in->counted;
-}
-
 static int begin_decision(struct mta_in *in, struct mta_work *w)
 {
     w->source = in->source;
     w->from_other_md = in->from_other_md;
     w->arrival_ms = mta_wall(in->mta);
     w->content_len = in->content_len;
-    w->is_hasty = in->decisions++ == 0;
-    forget_decision(in, w);
-    if ((w->is_hasty && end_digests(in)) || take_checksum(in, w))
+    in->taken = false;
+    mta_decision_begin(&in->decision, w);
+    if ((in->decision.rounds == 1 && end_digests(in)) || take_checksum(in, w))
         return X4_ENOMEM;
     return in->submission ? decide_submitted(in, w) : decide_received(in, w);
-}
-
-bool mta_in_retry(struct mta_in *in, int result)
-{
-    if (result == X4_EEXIST && !in->mta->hurried) {
-        mta_in_finish(in);
-        return true;
-    }
-    if (result == X4_OK)
-        mta_add_counted(&in->mta->counters, &in->counted);
-    in->pending = NULL;
-    in_free(in);
-    return false;
-}
-
-/* A client of the API is told at once. */
-static bool must_park(const struct mta_in *in)
-{
-    return in->mta->stalled && !in->submission && may_decide_again(in) && !in->mta->hurried;
-}
-
-void mta_in_unpark(struct mta *mta)
-{
-    while (!list_empty(&mta->parked) && (!mta->stalled || mta->hurried)) {
-        struct mta_in *in = LIST_ITEM(mta->parked.next, struct mta_in, link);
-
-        list_remove(&in->link);
-        mta_in_finish(in);
-    }
 }
 
 static void commit(struct mta_in *in, int error)
@@ -481,28 +449,20 @@ static void commit(struct mta_in *in, int error)
     if (!error)
         error = w->error;
     list_remove(&in->link);
-    if (error) {
-        error = mta_read_result(in->mta, error);
+    if (!in->error && mta_answers_are_incomplete(&in->decision.answers)) {
         mta_work_free(&w);
-        if (error == X4_EBUSY && must_park(in)) {
-            list_push_back(&in->mta->parked, &in->link);
+        if (mta_decision_revise(&in->decision, false))
             return;
-        }
-        if (error == X4_EEXIST && in->taken && may_decide_again(in)) { /* mta_claim_insist() */
-            mta_in_finish(in);
-            return;
-        }
-        mta_pending_fail(in->pending, error); /* mta_in_end() never calls back itself */
-    } else if (may_decide_again(in)) {
-        in->pending->again = in;
-        mta_work_commit_as(&w, in->pending);
-        return;
-    } else {
-        mta_resumable_accept(in, w->txn);
-        mta_work_commit_as(&w, in->pending);
+        error = X4_EBUSY;
     }
-    in->pending = NULL;
-    in_free(in);
+    if (error) {
+        mta_work_free(&w);
+        mta_pending_fail(in->pending, error); /* mta_in_end() never calls back itself */
+        end(in);
+        return;
+    }
+    mta_resumable_accept(in, w->txn);
+    mta_work_commit_as(&w, in->pending);
 }
 
 /* An object may have 32767 recipients. */
@@ -565,7 +525,8 @@ void mta_in_finish(struct mta_in *in)
 void mta_decide_all(struct mta *mta)
 {
     mta->hurried = true;
-    mta_in_unpark(mta);
+    mta_fetches_hurry(mta->fetches);
+    mta_log_confirmed_events(mta);
     mta_conclude_all(mta);
     while (!list_empty(&mta->deciding))
         decide_on(LIST_ITEM(mta->deciding.next, struct mta_in, link));
@@ -574,8 +535,6 @@ void mta_decide_all(struct mta *mta)
 void mta_in_free_deciding(struct mta *mta)
 {
     mta_lines_clear(&mta->lines, in_free);
-    while (!list_empty(&mta->parked))
-        in_free(LIST_ITEM(mta->parked.next, struct mta_in, link));
     while (!list_empty(&mta->deciding))
         in_free(LIST_ITEM(mta->deciding.next, struct mta_in, link));
 }

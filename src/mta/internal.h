@@ -97,6 +97,9 @@ struct mta {
     struct list failed;             /* pending works that failed; their callbacks are due */
     struct list deciding;           /* new objects that are being decided upon in portions */
     struct list concluding;         /* the same for items, see conclude.c */
+    unsigned awaiting_answers;      /* works on items that wait for a fetch */
+    struct mta_fetches *fetches;    /* see answers.h */
+    struct list confirmed_events;   /* see decision.c */
     struct list kept;               /* receptions that can be resumed, newest first */
     struct mta_survey *survey;      /* of those that other nodes keep */
     bool hurried;                   /* the MTA stops: no more portions */
@@ -123,8 +126,7 @@ struct mta {
     struct mta_cluster *cluster; /* NULL: the store is not shared */
     enum mta_node_state state;
     bool draining;
-    bool stalled;       /* a read got no answer, and no look has had one since */
-    struct list parked; /* receptions that wait for that */
+    bool stalled; /* a read got no answer, and no look has had one since */
     void (*changed)(void *ctx);
     void *changed_ctx;
 };
@@ -155,10 +157,9 @@ void mta_queue_note_limit(const struct mta *mta, struct mta_queue *queue);
 void mta_item_drop(struct mta *mta, struct mta_item **item);
 /* Decides upon a reception that has ended, or lets it wait in line. */
 void mta_in_finish(struct mta_in *in);
-/* The commit of a reception has ended. True: it has lost a claim, and is decided upon again. */
-bool mta_in_retry(struct mta_in *in, int result);
-void mta_in_unpark(struct mta *mta);
 void mta_in_free_deciding(struct mta *mta);
+/* Must batches wait for works on items? They are run again by these. */
+bool mta_is_concluding(const struct mta *mta);
 void mta_conclude_all(struct mta *mta);
 void mta_free_concluding(struct mta *mta);
 /* Tells the queue's connector that there is something to send. */
@@ -185,8 +186,11 @@ int mta_item_release(struct mta *mta, struct mta_item *item, struct mta_done don
 
 /* Moves those recipients of an item to other connectors that have a working route; the others stay.
  * The traces of the copies record the attempt (R2.14). why: what is wrong with this connector.
- * False: nothing was moved. An item in doubt is only moved as the last resort. */
-bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort, const char *why);
+ * False: nothing was moved. An item in doubt is only moved as the last resort. If it shows only
+ * later that nothing can be moved, the item is put back, or with or_return returned for that
+ * reason. */
+bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                      const struct mta_failed *why, bool or_return);
 /* After a failed open: tries other routes for at most so many items. Returns how many it tried. */
 size_t mta_queue_reroute(struct mta *mta, struct mta_queue *queue, size_t most);
 /* Routes one item anew. */

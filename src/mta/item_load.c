@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a work of a queued item, and returns items to their originators. */
-#include "mta/resend.h"
-#include "mta/track.h"
+/* Makes a work of a queued item. */
+#include "mta/work.h"
 
 #include "base/error.h"
 
@@ -61,39 +60,4 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
         mta_work_free(&w);
     *out = w;
     return error;
-}
-
-/* All recipients of an item fail. */
-static void return_work(struct mta_work *w, int64_t reason, int64_t diagnostic, const char *text)
-{
-    if (w->kind == STORE_MESSAGE || w->kind == STORE_PROBE) {
-        for (size_t i = 0; i < w->recipients.count; i++)
-            mta_work_fail(w, w->recipients.index[i], reason, diagnostic, text);
-    } else if (mta_work_may_give_up(w, 0, false)) {
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("detail", text)); /* no report on a report: I4 */
-        mta_work_dead_letter(w, 0, text);
-    }
-}
-
-int mta_item_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
-                    struct mta_done done)
-{
-    struct mta_work *w;
-    int error = mta_work_load(mta, item, &w);
-
-    if (item->place != MTA_PLACE_TAKEN)
-        mta_queue_move(item, MTA_PLACE_TAKEN);
-    if (error) {
-        mta_damage_set_aside(mta, item, error);
-        return error;
-    }
-    if (why->expired)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_MESSAGE_EXPIRED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("connector", item->queue->dn));
-    w->is_ordered_back = why->ordered;
-    mta_track_order(w, "returned", done.user);
-    mta_work_keep_arrival(w);
-    return_work(w, why->reason, why->diagnostic, why->text);
-    return mta_work_conclude(&w, done);
 }

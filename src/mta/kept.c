@@ -305,7 +305,7 @@ static bool is_idle(const struct mta_kept *k)
     return !k->owner && !k->ending;
 }
 
-void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept, struct store_txn *txn)
+void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept)
 {
     const struct slice connection = kept->state.keys[MTA_KEY_LAST].connection;
 
@@ -317,7 +317,13 @@ void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept, struct
             slice_eq(k->state.keys[MTA_KEY_LAST].connection, connection) &&
             slice_eq(k->state.note, kept->state.note) &&
             slice_eq(k->state.connector, kept->state.connector)) {
+            /* Not with the reception, whose first transaction may be given up. */
+            struct store_txn *txn = store_begin(mta->store);
+
+            if (!txn)
+                return;
             store_delete_partial(txn, k->id);
+            store_commit(&txn, NULL, NULL);
             mta_kept_free(&k);
             return;
         }

@@ -78,7 +78,7 @@ void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_
 struct mta_kept *mta_kept_find(const struct mta *mta, const char *connector,
                                const struct mta_in_key *key, const struct mta_kept *except);
 /* This one is ending, so the peer has our acknowledgement of the one before on its connection. */
-void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept, struct store_txn *txn);
+void mta_kept_drop_previous(struct mta *mta, const struct mta_kept *kept);
 /* The transaction that was to accept the APDU has ended. */
 void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result);
 /* Gives up what exceeds the limits, and more if the disk lacks octets. Returns how many it frees.

@@ -123,13 +123,14 @@ static void log_failures(struct mta_work *w, const struct mta_reporting_list *li
     buf_init(&member, LIMIT_ORADDR_TEXT);
     mts_identifier_print(&failed->subject, &subject);
     or_address_print(&first->actual.address, OR_TEXT_B, &member);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_LIST_MEMBER_FAILED,
-              EV_SLICE("mts-id", buf_view(&subject)), EV_SLICE("to", buf_view(&member)),
-              EV_STR("list", list->dn), EV_STR("reason", mts_reason_text(why->reason)),
-              EV_STR("diagnostic",
-                     why->diagnostic.present ? mts_diagnostic_text(why->diagnostic.value) : NULL),
-              EV_INT("recipients", failed->recipients.count),
-              EV_STR("told", told[policy.failures][policy.owner_failures]));
+    MTA_WORK_EVENT(w, EVENT_LIST_MEMBER_FAILED, EV_SLICE("mts-id", buf_view(&subject)),
+                   EV_SLICE("to", buf_view(&member)), EV_STR("list", list->dn),
+                   EV_STR("reason", mts_reason_text(why->reason)),
+                   EV_STR("diagnostic", why->diagnostic.present
+                                            ? mts_diagnostic_text(why->diagnostic.value)
+                                            : NULL),
+                   EV_INT("recipients", failed->recipients.count),
+                   EV_STR("told", told[policy.failures][policy.owner_failures]));
     buf_free(&subject);
     buf_free(&member);
 }

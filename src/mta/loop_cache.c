@@ -67,6 +67,12 @@ int mta_loop_cache_add(struct mta_loop_cache *r, int64_t second, const uint8_t p
     return X4_OK;
 }
 
+bool mta_loop_cache_has(const struct mta_loop_cache *r, int64_t second,
+                        const uint8_t passage[MTA_DIGEST])
+{
+    return r->entry && second == r->second && slot(r, passage)->passed;
+}
+
 void mta_loop_cache_remove(struct mta_loop_cache *r, const uint8_t apdu[MTA_DIGEST])
 {
     for (size_t i = 0; i < r->room; i++) {

@@ -22,6 +22,9 @@ struct mta_loop_cache {
  * APDU has made the same transfer in this second; X4_ENOMEM. */
 int mta_loop_cache_add(struct mta_loop_cache *recent, int64_t second,
                        const uint8_t passage[MTA_DIGEST], const uint8_t apdu[MTA_DIGEST]);
+/* Has any APDU made this transfer in this second? */
+bool mta_loop_cache_has(const struct mta_loop_cache *recent, int64_t second,
+                        const uint8_t passage[MTA_DIGEST]);
 /* The APDU was not transferred after all. */
 void mta_loop_cache_remove(struct mta_loop_cache *recent, const uint8_t apdu[MTA_DIGEST]);
 

@@ -151,6 +151,7 @@ static int64_t this_second(const struct mta_work *w)
 static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int64_t second,
                                 const uint8_t sender[MTA_DIGEST])
 {
+    struct mta_decision *d = w->root->decision;
     uint8_t key[MTA_DIGEST] = {0};
     int error;
 
@@ -159,6 +160,11 @@ static bool was_just_sent_there(struct mta_work *w, const struct passage *p, int
         for (size_t i = 0; i < sizeof(second); i++)
             key[i] ^= (uint8_t)(second >> 8 * i);
         return !mta_work_claim_briefly(w, key, (second + 2) * MTA_SECOND_MS);
+    }
+    /* What a duplicate finds there is the original's, and stays when this round is given up. */
+    if (!mta_loop_cache_has(&w->mta->loop_cache, second, key) && !d->is_in_loop_cache) {
+        d->is_in_loop_cache = true;
+        memcpy(d->sender, sender, MTA_DIGEST);
     }
     error = mta_loop_cache_add(&w->mta->loop_cache, second, key, sender);
     if (error == X4_ENOMEM)

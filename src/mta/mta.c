@@ -43,7 +43,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     list_init(&mta->envelopes.kept);
     mta_at_hand_init(&mta->at_hand);
     list_init(&mta->kept);
-    list_init(&mta->parked);
+    list_init(&mta->confirmed_events);
     list_init(&mta->failed);
     list_init(&mta->unfinished_deletes);
     mta->store_name = strdup(params->store_name);
@@ -54,6 +54,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->unread_review = mta_sweep_new(mta, &mta_unread_review);
     mta->receipts = mta_receipts_new(mta);
     mta->survey = mta_survey_new(mta);
+    mta->fetches = mta_fetches_new(mta);
     mta_ages_init(&mta->ages, mta_wall(mta));
     if (mta_queues_init(mta) == X4_OK && mta->store_name && mta->housekeeping && mta->batch &&
         mta_table_init(&mta->items) == X4_OK &&
@@ -62,7 +63,7 @@ int mta_new(const struct mta_params *params, struct mta **out)
         mta->quarantine = mta_queue_of(mta, QUARANTINE_QUEUE);
     }
     if (!mta->deferred || !mta->quarantine || !mta->archive_expiry || !mta->unread_review ||
-        !mta->receipts || !mta->survey) {
+        !mta->receipts || !mta->survey || !mta->fetches) {
         mta_free(&mta);
         return X4_ENOMEM;
     }
@@ -80,6 +81,8 @@ void mta_free(struct mta **handle)
         return;
     mta_in_free_deciding(mta);
     mta_free_concluding(mta);
+    mta_fetches_free(&mta->fetches);
+    mta_free_confirmed_events(mta);
     mta_kept_free_all(mta);
     mta_survey_free(&mta->survey);
     while (!list_empty(&mta->failed)) {

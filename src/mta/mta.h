@@ -16,10 +16,12 @@
 #include "store/store.h"
 
 struct mta;
+struct mta_answers;
 
 /* The delivery of an object to one local recipient. */
 struct mta_delivery {
-    struct store_txn *txn; /* for what must become durable with it */
+    struct store_txn *txn;       /* for what must become durable with it */
+    struct mta_answers *answers; /* of the decision, see answers.h */
     int64_t object_id;
     const struct mts_apdu *apdu;
     uint32_t recipient; /* index; of a report: 0 */
@@ -48,7 +50,7 @@ struct mta_local {
     const void *(*find_dn)(void *ctx, const char *dn);
     /* Would it take a message or probe now? envelope NULL: the sender is not looked at. */
     int (*screen)(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
-                  struct mta_verdict *verdict);
+                  struct mta_answers *answers, struct mta_verdict *verdict);
     void (*deliver)(void *ctx, const void *mailbox, const struct mta_delivery *delivery,
                     struct mta_verdict *verdict);
     /* Does any mailbox have the same domain, organization and units? X4_OK, X4_ENOMEM. */

@@ -406,7 +406,7 @@ static void give_up(struct mta *mta, struct mta_item *item, const char *text)
         .text = text,
     };
 
-    if (!mta_item_reroute(mta, item, true, text))
+    if (!mta_item_reroute(mta, item, true, &why, true))
         mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
 }
 

@@ -45,6 +45,32 @@ static int load(struct mta *mta, struct mta_item *item, struct mta_work **out, b
     return error == X4_ENOMEM ? error : X4_OK;
 }
 
+struct order {
+    const char *user;
+    struct mta_failed why; /* of a return */
+};
+
+static int carry_out(struct mta_work **w, mta_decide_fn *decide, struct order order,
+                     struct mta_done done)
+{
+    order.user = mta_work_keep_text(*w, done.user);
+    order.why.text = mta_work_keep_text(*w, order.why.text);
+    mta_work_decide(*w, decide, &order, sizeof(order));
+    return mta_work_conclude(w, done);
+}
+
+static bool decide_release(struct mta_work *w, const void *order)
+{
+    if (!mta_work_check_content(w))
+        return true;
+    w->from_other_md = false; /* the trace decides, see decide.c */
+    w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(w->mta)};
+    mta_work_put_object(w, SLICE_NONE);
+    mta_track_order(w, "released", ((const struct order *)order)->user);
+    w->step = mta_decide;
+    return true;
+}
+
 int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_done done)
 {
     struct mta_work *w;
@@ -58,13 +84,20 @@ int mta_quarantine_release(struct mta *mta, struct mta_item *item, struct mta_do
         mta_work_free(&w);
         return error == X4_ENOMEM ? error : X4_ESYNTAX;
     }
-    if (!mta_work_check_content(w) && w->error)
-        return mta_work_replace(&w, done);
-    w->from_other_md = false; /* the trace decides, see decide.c */
-    w->next_history.released_ms = (struct ber_optint){.present = true, .value = mta_wall(mta)};
-    mta_work_put_object(w, SLICE_NONE);
-    mta_track_order(w, "released", done.user);
-    return mta_work_conclude_by(&w, mta_decide, done);
+    return carry_out(&w, decide_release, (struct order){.user = NULL}, done);
+}
+
+static bool decide_return(struct mta_work *w, const void *order)
+{
+    const struct order *o = order;
+
+    for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
+        if (mta_work_is_responsible(w, i))
+            mta_work_fail(w, i, o->why.reason, o->why.diagnostic, o->why.text);
+    }
+    mta_work_report(w);
+    mta_track_order(w, "returned", o->user);
+    return true;
 }
 
 int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct mta_failed *why,
@@ -84,11 +117,5 @@ int mta_quarantine_return(struct mta *mta, struct mta_item *item, const struct m
     w->kept = w->is_ordered_back = true;
     if (!whole)
         w->content_len = 0; /* the content is incomplete */
-    for (uint32_t i = 0; i < mta_work_envelope(w)->recipients.count; i++) {
-        if (mta_work_is_responsible(w, i))
-            mta_work_fail(w, i, why->reason, why->diagnostic, why->text);
-    }
-    mta_work_report(w);
-    mta_track_order(w, "returned", done.user);
-    return mta_work_replace(&w, done);
+    return carry_out(&w, decide_return, (struct order){.why = *why}, done);
 }

@@ -72,7 +72,8 @@ struct mta_item {
     uint8_t strikes[MTA_ENCODINGS]; /* against each encoding of its extensions, see encoding.c */
     bool hung_up;                   /* the peer has, over one of them */
     uint8_t waits;                  /* how often it could not be offered again, see unfit.c */
-    uint32_t no_route; /* mta.route_changes when no other route was found; 0: not tried */
+    uint32_t claimed_copy; /* tag of the converted copy whose transfer has its claims; 0: none */
+    uint32_t no_route;     /* mta.route_changes when no other route was found; 0: not tried */
 };
 
 /* A peer that had the copy would have recognized it by then. */

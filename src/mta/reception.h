@@ -6,14 +6,14 @@
 #include "p1/p1_in.h"
 
 struct mta_in {
-    struct list link;       /* of mta.deciding or mta.parked, or by itself */
+    struct list link;       /* of mta.deciding, or by itself */
     struct io_timer *timer; /* for the next portion of a decision; NULL: it was one */
     struct mta *mta;
     char *source; /* DN; "" = submitted here */
     bool from_other_md;
     bool submission;
     bool composed;
-    struct buf envelope;   /* of a submission that may be decided upon again */
+    struct buf envelope;   /* of a submission */
     mta_record_fn *record; /* or NULL */
     void *record_ctx;
     char *user;              /* user who submits it, or NULL */
@@ -26,8 +26,7 @@ struct mta_in {
     struct ber_error decoding;  /* of its envelope */
     struct mta_digest *digest;
     uint8_t apdu_digest[MTA_DIGEST], checksum[MTA_CHECKSUM]; /* its results */
-    unsigned decisions;                                      /* that have begun */
-    struct mta_counters counted;                             /* by one that may not be the last */
+    struct mta_decision decision;
     int64_t object_id;
     struct store_content *in_memory; /* the chunks so far, see mta_give_chunk(); or NULL */
     struct buf chunk;                /* content that the store does not have yet */

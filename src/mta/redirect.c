@@ -171,10 +171,10 @@ static void tell(struct mta_work *w, const struct redirection *r, enum result re
 
     buf_init(&to, LIMIT_EVENT_TEXT);
     or_address_print(&r->to.address, OR_TEXT_B, &to);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta),
-              result == LOOPS ? EVENT_REDIRECTION_LOOP : EVENT_REDIRECTED,
-              EV_STR("mts-id", w->mts_id), EV_INT("recipient", number), EV_STR("intended", from),
-              EV_SLICE("to", buf_view(&to)), EV_STR("detail", r->why));
+    MTA_WORK_EVENT(w, result == LOOPS ? EVENT_REDIRECTION_LOOP : EVENT_REDIRECTED,
+                   EV_STR("mts-id", w->mts_id), EV_INT("recipient", number),
+                   EV_STR("intended", from), EV_SLICE("to", buf_view(&to)),
+                   EV_STR("detail", r->why));
     if (result == REDIRECTED)
         mta_work_track(w, "redirected",
                        json_pack("{s:s, s:I, s:s*, s:s*}", "address", from, "recipient",
@@ -382,9 +382,9 @@ void mta_work_turn_away(struct mta_work *w, uint32_t i, const struct mta_verdict
     const struct ber_list *extensions = &mta_work_abridged(w)->extensions;
 
     if (v->detail)
-        LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_SENDER_REFUSED, EV_STR("mts-id", w->mts_id),
-                  EV_STR("originator", mta_work_originator(w)),
-                  EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", v->detail));
+        MTA_WORK_EVENT(w, EVENT_SENDER_REFUSED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("originator", mta_work_originator(w)),
+                       EV_STR("to", mta_work_recipient(w, i)), EV_STR("detail", v->detail));
     if (!v->deputy)
         mta_work_fail(w, i, v->reason, v->diagnostic, v->text);
     else if (mts_extension_enum(extensions, MTS_EXT_RECIPIENT_REASSIGNMENT_PROHIBITED))

@@ -63,14 +63,13 @@ static bool make_timeless_digest(struct mta_work *w, uint8_t out[MTA_DIGEST])
 
 void mta_work_claim_apdu(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
 {
-    store_claim_digest(w->txn, slice_make(digest, MTA_DIGEST),
-                       w->arrival_ms + w->mta->settings->duplicate_ms);
+    mta_answers_use(mta_work_answers(w), digest, MTA_DIGEST_CLAIMED,
+                    w->arrival_ms + w->mta->settings->duplicate_ms);
 }
 
 /* 0.2.0 knows an APDU only by its octets, and may be running on another node. So in a cluster these
- * are claimed too, which at the first decision also saves the round trip of looking for them. */
-bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded,
-                          bool may_retry)
+ * are claimed too. */
+bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], bool decoded)
 {
     if (!decoded || !make_timeless_digest(w, w->digest)) {
         memcpy(w->digest, exact, MTA_DIGEST);
@@ -78,7 +77,7 @@ bool mta_work_is_repeated(struct mta_work *w, const uint8_t exact[MTA_DIGEST], b
     }
     if (mta_work_finds(w, w->digest))
         return true;
-    if (!(w->is_hasty && may_retry) && mta_work_finds(w, exact)) {
+    if (mta_work_finds(w, exact)) {
         memcpy(w->digest, exact, MTA_DIGEST);
         return true;
     }

@@ -5,10 +5,8 @@
 
 #include "mta/work.h"
 
-/* Gives the work its digest, and says whether that APDU was accepted before, durably. One that is
- * still being committed is found by the claim: acknowledging it here could lose it.
- * exact: the digest of its octets. may_retry: a claim that fails leads to another decision. */
-bool mta_work_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded,
-                          bool may_retry);
+/* Gives the work its digest, and says whether that APDU is known to have been accepted, durably. If
+ * not, the claim finds it. exact: the digest of its octets. */
+bool mta_work_is_repeated(struct mta_work *work, const uint8_t exact[MTA_DIGEST], bool decoded);
 /* For duplicate-memory, in the work's transaction. */
 void mta_work_claim_apdu(struct mta_work *work, const uint8_t digest[MTA_DIGEST]);

@@ -23,9 +23,9 @@ void mta_report_drop(struct mta_work *w, const char *why, bool looped)
     buf_init(&to, LIMIT_ORADDR_TEXT);
     mts_identifier_print(&report->content.subject, &subject);
     or_address_print(&report->envelope.destination.address, OR_TEXT_B, &to);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
-              EV_SLICE("subject-mts-id", buf_view(&subject)),
-              EV_SLICE("destination", buf_view(&to)), EV_STR("detail", why));
+    MTA_WORK_EVENT(w, EVENT_REPORT_UNROUTABLE, EV_STR("mts-id", w->mts_id),
+                   EV_SLICE("subject-mts-id", buf_view(&subject)),
+                   EV_SLICE("destination", buf_view(&to)), EV_STR("detail", why));
     buf_free(&subject);
     buf_free(&to);
     mta_work_track(w, "report-discarded", json_pack("{s:s}", "why", why));
@@ -34,8 +34,7 @@ void mta_report_drop(struct mta_work *w, const char *why, bool looped)
 
 static void absorb(struct mta_work *w, const char *why)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id),
-              EV_STR("detail", why));
+    MTA_WORK_EVENT(w, EVENT_REPORT_DROPPED, EV_STR("mts-id", w->mts_id), EV_STR("detail", why));
     mta_work_track(w, "report-absorbed", NULL);
 }
 
@@ -46,6 +45,7 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
     const struct mta_local *local = &w->mta->local;
     const struct mta_delivery d = {
         .txn = w->txn,
+        .answers = mta_work_answers(w),
         .object_id = w->object_id,
         .apdu = &w->apdu,
         .content_len = w->content_len,
@@ -70,9 +70,9 @@ static bool to_originator(struct mta_work *w, const void *mailbox)
                    json_pack("{s:s}", "mailbox", local->dn(local->ctx, mailbox)));
     buf_init(&subject, LIMIT_ORADDR_TEXT);
     mts_identifier_print(&w->apdu.report.content.subject, &subject);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DELIVERY_REPORTED, EV_STR("mts-id", w->mts_id),
-              EV_SLICE("subject-mts-id", buf_view(&subject)),
-              EV_STR("mailbox", local->dn(local->ctx, mailbox)));
+    MTA_WORK_EVENT(w, EVENT_DELIVERY_REPORTED, EV_STR("mts-id", w->mts_id),
+                   EV_SLICE("subject-mts-id", buf_view(&subject)),
+                   EV_STR("mailbox", local->dn(local->ctx, mailbox)));
     buf_free(&subject);
     return true;
 }
@@ -151,8 +151,8 @@ static void dead_letter_subject(struct mta_work *w)
 /* The report cannot be made. If memory is short, the work must not be committed. */
 static void cannot_report(struct mta_work *w, int error)
 {
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_INTERNAL_ERROR, EV_STR("mts-id", w->mts_id),
-              EV_STR("where", "making a report"), EV_STR("detail", x4_strerror(error)));
+    MTA_WORK_EVENT(w, EVENT_INTERNAL_ERROR, EV_STR("mts-id", w->mts_id),
+                   EV_STR("where", "making a report"), EV_STR("detail", x4_strerror(error)));
     if (error == X4_ENOMEM)
         w->error = error;
     else
@@ -190,20 +190,20 @@ static void tell(struct mta_work *subject, const struct mts_report_params *p,
             first[outcome->delivered] = outcome;
     }
     if (first[false])
-        LOG_EVENT(subject->mta->log, mta_wall(subject->mta), EVENT_NON_DELIVERY,
-                  EV_STR("mts-id", subject->mts_id), EV_STR("report-mts-id", report->mts_id),
-                  EV_STR("originator", mta_work_originator(subject)),
-                  EV_STR("to", mta_work_recipient(subject, (uint32_t)first[false]->recipient)),
-                  EV_INT("recipients", count[false]),
-                  EV_STR("reason", mts_reason_text(first[false]->reason)),
-                  EV_STR("diagnostic", mts_diagnostic_text(first[false]->diagnostic)),
-                  EV_STR("detail", first[false]->supplementary));
+        MTA_WORK_EVENT(subject, EVENT_NON_DELIVERY, EV_STR("mts-id", subject->mts_id),
+                       EV_STR("report-mts-id", report->mts_id),
+                       EV_STR("originator", mta_work_originator(subject)),
+                       EV_STR("to", mta_work_recipient(subject, (uint32_t)first[false]->recipient)),
+                       EV_INT("recipients", count[false]),
+                       EV_STR("reason", mts_reason_text(first[false]->reason)),
+                       EV_STR("diagnostic", mts_diagnostic_text(first[false]->diagnostic)),
+                       EV_STR("detail", first[false]->supplementary));
     if (first[true])
-        LOG_EVENT(subject->mta->log, mta_wall(subject->mta), EVENT_DELIVERY_REPORT_MADE,
-                  EV_STR("mts-id", subject->mts_id), EV_STR("report-mts-id", report->mts_id),
-                  EV_STR("originator", mta_work_originator(subject)),
-                  EV_STR("to", mta_work_recipient(subject, (uint32_t)first[true]->recipient)),
-                  EV_INT("recipients", count[true]));
+        MTA_WORK_EVENT(subject, EVENT_DELIVERY_REPORT_MADE, EV_STR("mts-id", subject->mts_id),
+                       EV_STR("report-mts-id", report->mts_id),
+                       EV_STR("originator", mta_work_originator(subject)),
+                       EV_STR("to", mta_work_recipient(subject, (uint32_t)first[true]->recipient)),
+                       EV_INT("recipients", count[true]));
 }
 
 static int begin_report(struct mta_work *subject, struct mts_report_params *p,
@@ -223,7 +223,7 @@ static int begin_report(struct mta_work *subject, struct mts_report_params *p,
 static bool can_return_content(const struct mta_work *w)
 {
     if (!w->object_exists ||
-        store_check_content(w->mta->store, w->object_id, 0, w->content_len) != X4_EDAMAGED)
+        mta_answers_check_content(mta_work_answers(w), w->object_id, w->content_len) != X4_EDAMAGED)
         return true;
     mta_damage_found(w->mta, w->object_id, "the report goes without its content");
     return false;

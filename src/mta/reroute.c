@@ -72,23 +72,44 @@ static bool may_reroute(const struct mta *mta, const struct mta_item *item, bool
            item->no_route != mta->route_changes;
 }
 
-bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort, const char *why)
+struct rerouting {
+    struct mta_failed why;
+    bool or_return;
+};
+
+/* In the first round the caller returns what cannot be moved. */
+static bool decide_rerouting(struct mta_work *w, const void *order)
 {
+    const struct rerouting *r = order;
+
+    if (!mta_work_has_arrived(w) && w->recipients.history.reroutes < MTA_REROUTES && reroute(w)) {
+        MTA_WORK_EVENT(w, EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
+                       EV_STR("connector", w->replaced->queue->dn), EV_STR("detail", r->why.text));
+        return true;
+    }
+    if (!w->error && !mta_answers_are_incomplete(mta_work_answers(w)))
+        w->replaced->no_route = w->mta->route_changes;
+    if (!r->or_return || w->decision->rounds == 1)
+        return false;
+    w->group_count = w->group_room = 0; /* nobody is kept */
+    mta_work_return(w, &r->why, NULL);
+    return true;
+}
+
+bool mta_item_reroute(struct mta *mta, struct mta_item *item, bool last_resort,
+                      const struct mta_failed *why, bool or_return)
+{
+    struct rerouting order = {*why, or_return};
     struct mta_work *w;
 
-    if (!may_reroute(mta, item, last_resort))
+    if (!may_reroute(mta, item, last_resort) || mta_work_load(mta, item, &w))
         return false;
-    if (mta_work_load(mta, item, &w))
-        return false;
-    if (mta_work_has_arrived(w) || w->recipients.history.reroutes >= MTA_REROUTES || !reroute(w)) {
-        if (!w->error)
-            item->no_route = mta->route_changes;
+    order.why.text = mta_work_keep_text(w, why->text);
+    if (!mta_work_decide(w, decide_rerouting, &order, sizeof(order)) || w->error) {
         mta_work_free(&w);
         return false;
     }
-    LOG_EVENT(mta->log, mta_wall(mta), EVENT_REROUTED, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", item->queue->dn), EV_STR("detail", why));
-    mta_work_replace(&w, MTA_NO_CALLBACK);
+    mta_work_conclude(&w, MTA_NO_CALLBACK);
     return true;
 }
 
@@ -131,7 +152,7 @@ static enum outcome after_open_failed(struct mta *mta, struct mta_item *item)
 
     if ((give_up || may_reroute(mta, item, last_resort)) && mta_batch_must_wait(mta, item, false))
         return ITEM_NOT_READ;
-    if (mta_item_reroute(mta, item, last_resort, why.text))
+    if (mta_item_reroute(mta, item, last_resort, &why, give_up))
         return ITEM_LEFT;
     if (!give_up) {
         mta_item_end_lingering(item);
@@ -212,23 +233,30 @@ void mta_queue_end_open_retry(struct mta_queue *q)
 
 /* ---- the connector is gone, or a deferred object's time has come ----------------------------- */
 
-static void decide_again(struct mta_work *w)
+struct release {
+    struct ber_optint ms; /* absent: in time */
+    const char *user;
+};
+
+static bool decide_again(struct mta_work *w, const void *order)
 {
-    w->is_redecided = true;
+    const struct release *release = order;
+
+    if (!mta_work_check_content(w))
+        return true;
+    mta_track_order(w, "released", release->user);
+    if (release->ms.present)
+        w->next_history.released_ms = release->ms;
+    else if (w->replaced->queue == w->mta->deferred)
+        MTA_WORK_EVENT(w, EVENT_DEFERRED_EXPIRED, EV_STR("mts-id", w->mts_id));
     if (w->kind == STORE_REPORT) {
         mta_decide_report(w);
-        return;
+        return true;
     }
     for (size_t i = 0; i < w->recipients.count; i++)
         mta_decide_recipient(w, w->recipients.index[i]);
     mta_work_queue(w);
-}
-
-static bool decide_and_report(struct mta_work *w)
-{
-    if (!w->is_redecided)
-        decide_again(w);
-    return mta_work_report_some(w);
+    return true;
 }
 
 /* The item must be taken. */
@@ -242,15 +270,8 @@ static int redecide(struct mta *mta, struct mta_item *item, const struct ber_opt
         mta_damage_set_aside(mta, item, error);
         return error;
     }
-    mta_track_order(w, "released", done.user);
-    if (released->present)
-        w->next_history.released_ms = *released;
-    else if (item->queue == mta->deferred)
-        LOG_EVENT(mta->log, mta_wall(mta), EVENT_DEFERRED_EXPIRED, EV_STR("mts-id", w->mts_id));
-    if (!mta_work_check_content(w))
-        return w->error ? mta_work_replace(&w, done)
-                        : mta_work_conclude_by(&w, decide_and_report, done);
-    decide_again(w);
+    mta_work_decide(w, decide_again, &(struct release){*released, mta_work_keep_text(w, done.user)},
+                    sizeof(struct release));
     return mta_work_conclude(&w, done);
 }
 

@@ -10,6 +10,7 @@
 #include "mta/repetition.h"
 
 #include "base/error.h"
+#include "base/json.h"
 
 #include <stdio.h>
 
@@ -39,6 +40,16 @@ static bool make_next(struct mta_work *w, const uint8_t digest[MTA_DIGEST],
     return make_digest(w, "sent again", slice_make(digest, MTA_DIGEST), next);
 }
 
+/* Asks for those after it, so that they do not each take a round of the decision. */
+static void ask_for_later(struct mta_work *w, const uint8_t digest[MTA_DIGEST], int64_t count)
+{
+    uint8_t next[MTA_DIGEST];
+
+    memcpy(next, digest, sizeof(next));
+    for (; count > 0 && make_next(w, next, next); count--)
+        (void)mta_work_finds(w, next);
+}
+
 /* Finds the last accepted resend. False: there were too many. twin: NULL, or the digest from which
  * a node of 0.2.0 would count; it becomes that of the next resend. */
 static bool find_last_resend(struct mta_work *w, uint8_t *twin)
@@ -49,8 +60,12 @@ static bool find_last_resend(struct mta_work *w, uint8_t *twin)
          w->next_history.resend_count++) {
         if (!make_next(w, w->digest, next) || (twin && !make_next(w, twin, twin)))
             return false;
-        if (!mta_work_finds(w, next) && !(twin && mta_work_finds(w, twin)))
+        if (!mta_work_finds(w, next) && !(twin && mta_work_finds(w, twin))) {
+            ask_for_later(w, next, w->next_history.resend_count);
+            if (twin)
+                ask_for_later(w, twin, w->next_history.resend_count);
             return true;
+        }
         memcpy(w->digest, next, sizeof(next));
     }
     return false;
@@ -92,23 +107,16 @@ static bool find_unreceived(struct mta_work *w)
     return any;
 }
 
-static bool take_arrival(void *history, const struct store_note *note)
-{
-    json_t *ms = json_loadb((const char *)note->json.p, note->json.len, JSON_DECODE_ANY, NULL);
-
-    ((struct mta_history *)history)->first_arrival_ms = json_integer_value(ms);
-    json_decref(ms);
-    return false;
-}
-
 static void find_first_arrival(struct mta_work *w)
 {
     const struct slice id = slice_str(w->mts_id);
-    const struct store_note_range range = {.topic = ARRIVALS, .first = id, .last = id};
-    const int result = store_scan_notes(w->mta->store, &range, take_arrival, &w->next_history);
+    const struct slice note =
+        mta_answers_note(mta_work_answers(w),
+                         &(struct store_note_range){.topic = ARRIVALS, .first = id, .last = id});
+    json_t *ms = note.len ? x4_json_parse(note) : NULL;
 
-    if (result && result != X4_ENOTFOUND && !w->error)
-        w->error = mta_read_result(w->mta, result);
+    w->next_history.first_arrival_ms = json_integer_value(ms);
+    json_decref(ms);
 }
 
 int64_t mta_work_first_arrival(const struct mta_work *w)
@@ -173,10 +181,8 @@ void mta_work_log_resend(struct mta_work *w, uint32_t recipient)
 {
     const struct mts_envelope *env = mts_apdu_envelope(&w->apdu);
 
-    w->is_resend = true;
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_SENT_AGAIN, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", w->source),
-              EV_INT("recipient", env ? mta_work_recipient_number(w, recipient) : 0));
+    MTA_WORK_EVENT(w, EVENT_SENT_AGAIN, EV_STR("mts-id", w->mts_id), EV_STR("connector", w->source),
+                   EV_INT("recipient", env ? mta_work_recipient_number(w, recipient) : 0));
 }
 
 /* ---- an operator deletes it ------------------------------------------------------------------ */
@@ -187,8 +193,8 @@ static void note_deleted_unread(struct mta_work *w)
 
     if (slice_present(w->recipients.history.apdu) &&
         make_digest(w, "deleted", w->recipients.history.apdu, digest))
-        store_claim_digest(w->txn, slice_make(digest, sizeof(digest)),
-                           mta_wall(w->mta) + w->mta->settings->duplicate_ms);
+        mta_answers_use(mta_work_answers(w), digest, MTA_DIGEST_PUT,
+                        mta_wall(w->mta) + w->mta->settings->duplicate_ms);
 }
 
 void mta_work_note_deleted(struct mta_work *w)

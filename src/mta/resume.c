@@ -344,7 +344,7 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
         return; /* the peer would send it again, and the digest tell */
     k->id = store_new_id(in->mta->store);
     k->chunks = 0;
-    mta_kept_drop_previous(in->mta, k, txn);
+    mta_kept_drop_previous(in->mta, k);
     store_put_partial(txn,
                       &(struct store_partial){.object_id = k->id, .state = buf_view(&k->encoded)});
 }

@@ -17,6 +17,7 @@ struct search {
     struct mta_work *w;
     const struct conf_object *lists[MTA_MEMBERS_AT_ONCE]; /* the team, and those that it leads to */
     size_t count;
+    size_t returned; /* members whose copies are known to have come back */
 };
 
 static struct mta_claim led_back(const struct conf_object *team, const char *member)
@@ -70,6 +71,9 @@ static void number_return(struct mta_work *w, const struct conf_object *team)
     do
         claim.number++;
     while (!mta_claim_add(w, &claim) && claim.number <= MTA_MEMBERS_AT_ONCE);
+    /* Asks for as many again, or each earlier return would take a round of the decision. */
+    for (const int64_t last = 2 * (claim.number - 1); claim.number++ < last;)
+        (void)mta_claim_is_stored(w, &claim);
 }
 
 /* The member is the name with which the redirections began. If it is in a list of another MTA,
@@ -127,7 +131,7 @@ static enum taker follow_mailbox(struct search *s, const struct mta_party *membe
     /* The message may have filled it. */
     if (mta_claim_exists(w, &(struct mta_claim){.fact = MTA_FACT_SERVED, .party = member->key}))
         return HERE;
-    error = mta_route_follow(w->mta, question, arena, &f);
+    error = mta_route_follow(mta_work_answers(w), question, arena, &f);
     if (error) {
         w->error = error;
         return NOBODY;
@@ -156,28 +160,39 @@ static enum taker judge_member(struct search *s, const struct conf_object *list,
     if (mta_party_is_list(&member))
         return visit_later(s, member.object);
     back = led_back(s->lists[0], member.key);
-    if (mta_claim_exists(w, &back))
+    if (mta_claim_exists(w, &back)) {
+        s->returned++;
         return NOBODY;
+    }
     return member.object ? follow_mailbox(s, &member, arena)
                          : judge_elsewhere(w, &member.name.address);
 }
 
-/* Reads one portion of members at most. If all of these lead back, that is reported. */
+/* Reads one portion of members at most. If all of these lead back, that is reported. Behind the
+ * first taker it looks at as many more as have come back, whose answers the next round of the
+ * decision may need: else it would take a round for each. */
 static enum taker find_taker(struct mta_work *w, const struct conf_object *team)
 {
     struct search s = {.w = w, .lists = {team}, .count = 1};
     enum taker taker = NOBODY;
-    size_t read = 0;
+    size_t read = 0, most = MTA_MEMBERS_AT_ONCE;
 
-    for (size_t i = 0; i < s.count && taker == NOBODY; i++) {
+    for (size_t i = 0; i < s.count && read < most; i++) {
         const size_t members = conf_count(s.lists[i], "members");
 
-        for (size_t n = 0; n < members && taker == NOBODY && read++ < MTA_MEMBERS_AT_ONCE; n++) {
+        for (size_t n = 0; n < members && read < most; n++) {
             struct arena arena;
+            enum taker member;
 
             arena_init(&arena, LIMIT_ENVELOPE_ARENA);
-            taker = judge_member(&s, s.lists[i], n, &arena);
+            member = judge_member(&s, s.lists[i], n, &arena);
             arena_free(&arena);
+            read++;
+            if (taker != NOBODY || member == NOBODY)
+                continue;
+            taker = member;
+            if (read + s.returned < most)
+                most = read + s.returned;
         }
     }
     return taker;

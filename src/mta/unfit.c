@@ -13,6 +13,7 @@ enum { DOUBT_WAITS = 6 }; /* of MTA_DOUBT_MS together */
 struct unfit {
     bool *recipient; /* by index in work->recipients */
     bool any;
+    bool waits; /* see must_wait() */
     struct mta_failed failed;
 };
 
@@ -117,9 +118,22 @@ static int wait_in_doubt(struct mta_work *w, const bool *unfit)
     item->waits = (uint8_t)(w->replaced->waits + 1);
     item->next_ms = mta_wall(w->mta) + MTA_DOUBT_MS / DOUBT_WAITS;
     mta_work_put_item(w, item, octets, "it has no 1984 form, and the peer may have it already");
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),
-              EV_STR("connector", item->queue->dn));
+    MTA_WORK_EVENT(w, EVENT_WAITS_IN_DOUBT, EV_STR("mts-id", w->mts_id),
+                   EV_STR("connector", item->queue->dn));
     return X4_OK;
+}
+
+static bool decide_unfit(struct mta_work *w, const void *order)
+{
+    const struct unfit *unfit = order;
+
+    if (mta_work_has_arrived(w))
+        return true;
+    if (!unfit->waits)
+        mta_work_reroute_unfit(w, unfit->recipient, &unfit->failed);
+    else if (wait_in_doubt(w, unfit->recipient))
+        w->error = X4_ENOMEM;
+    return true;
 }
 
 /* Finds recipients that this peer cannot take, and decides anew about them: then *decided is true,
@@ -128,8 +142,6 @@ static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
                       struct mta_content **converted, bool *decided)
 {
     int error = X4_OK;
-    bool waits;
-
     struct unfit unfit = {
         .recipient = arena_array(w->arena, w->recipients.count + 1, sizeof(*unfit.recipient))};
 
@@ -138,14 +150,15 @@ static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
     if (w->kind == STORE_REPORT)
         return X4_OK;
     find_too_long(w, peer, &unfit);
-    waits = !unfit.any && must_wait(w->replaced, peer);
+    unfit.waits = !unfit.any && must_wait(w->replaced, peer);
     if (!unfit.any && peer->to_1984)
         find_without_1984_form(w, &unfit);
     if (!unfit.any) {
         error = mta_content_open(w, peer, &unfit.failed, converted);
         if (error != X4_EUNSUPP)
             return error;
-        if (mta_terms_are_old(w) && !(waits && w->replaced->form)) { /* they never made a copy */
+        if (mta_terms_are_old(w) &&
+            !(unfit.waits && w->replaced->form)) { /* they never made a copy */
             mta_terms_renew(w);
             *decided = true;
             return X4_OK;
@@ -154,12 +167,8 @@ static int find_unfit(struct mta_work *w, const struct mta_peer *peer,
         for (size_t i = 0; i < w->recipients.count; i++)
             unfit.recipient[i] = true;
     }
-    *decided = true;
-    if (mta_work_has_arrived(w))
-        return X4_OK;
-    if (waits)
-        return wait_in_doubt(w, unfit.recipient);
-    mta_work_reroute_unfit(w, unfit.recipient, &unfit.failed);
+    unfit.failed.text = mta_work_keep_text(w, unfit.failed.text);
+    *decided = mta_work_decide(w, decide_unfit, &unfit, sizeof(unfit));
     return X4_OK;
 }
 
@@ -169,24 +178,21 @@ static bool hides_visits(const struct mta_peer *peer)
     return peer->same_domain && (peer->to_1984 || peer->internal_trace == P1_INTERNAL_NONE);
 }
 
-/* A transfer needs a claim now, durable before the first octet is sent, if its content is
- * converted, or if the item was routed while the connector sent the trace and this association does
- * not: the peer has opened it in another mode, or the configuration has changed. A loop may be
- * found then. False: nothing has to be stored. */
-static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, struct slice checksum)
+struct transfer {
+    struct mta_route here;
+    bool is_unclaimed;     /* the item was routed while the connector sent the trace */
+    struct slice checksum; /* of a converted content */
+    uint32_t tag;          /* of that copy on this route; 0: it is not converted */
+};
+
+static bool decide_passages(struct mta_work *w, const void *order)
 {
-    const struct mta_route here = {.queue = w->replaced->queue,
-                                   .trace =
-                                       hides_visits(peer) ? MTA_TRACE_HIDDEN : MTA_TRACE_INTERNAL,
-                                   .to_1984 = peer->to_1984};
+    const struct transfer *t = order;
     const bool is_report = w->kind == STORE_REPORT;
     const size_t count = is_report ? 1 : w->recipients.count;
-    bool needed = hides_visits(peer) && w->recipients.history.passage != MTA_PASSAGE_CLAIMED;
-    bool *loops;
+    bool *loops = arena_array(w->arena, count + 1, sizeof(*loops));
+    bool needed = t->is_unclaimed;
 
-    if (!needed && !slice_present(checksum))
-        return false;
-    loops = arena_array(w->arena, count + 1, sizeof(*loops));
     if (!loops) {
         w->error = X4_ENOMEM;
         return true;
@@ -194,25 +200,61 @@ static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, stru
     for (size_t i = 0; i < count; i++) {
         const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
         const enum mta_copy_passage passage =
-            mta_work_is_looping(w, recipient, &here)
+            mta_work_is_looping(w, recipient, &t->here)
                 ? MTA_COPY_LOOPS
-                : mta_work_pass_converted(w, recipient, &here, checksum);
+                : mta_work_pass_converted(w, recipient, &t->here, t->checksum);
 
         loops[i] = passage == MTA_COPY_LOOPS;
         needed |= passage != MTA_COPY_MAY_GO;
     }
-    if (!needed)
-        return w->error != X4_OK;
+    if (!needed) {
+        w->replaced->claimed_copy = w->error ? 0 : t->tag;
+        return false;
+    }
     for (size_t i = 0; i < count; i++) {
         const uint32_t recipient = is_report ? 0 : w->recipients.index[i];
 
         if (loops[i])
             mta_work_fail_loop(w, recipient);
         else
-            mta_work_route(w, &here, recipient);
+            mta_work_route(w, &t->here, recipient);
     }
     mta_work_queue(w);
+    LIST_EACH(it, &w->items)
+    {
+        struct mta_item *item = LIST_ITEM(it, struct mta_item, in_place);
+
+        if (item->object_id == w->object_id)
+            item->claimed_copy = t->tag;
+    }
     return true;
+}
+
+/* A transfer needs a claim now, durable before the first octet is sent, if its content is
+ * converted, or if the item was routed while the connector sent the trace and this association does
+ * not: the peer has opened it in another mode, or the configuration has changed. A loop may be
+ * found then. False: nothing has to be stored.
+ *
+ * Only the store knows that a converted copy has its claims. So the item keeps that answer, or its
+ * next transfer would be put off for the same question. */
+static bool claim_passages(struct mta_work *w, const struct mta_peer *peer, struct slice checksum)
+{
+    const bool hides = hides_visits(peer);
+    struct transfer t = {
+        .here = {.queue = w->replaced->queue,
+                 .trace = hides ? MTA_TRACE_HIDDEN : MTA_TRACE_INTERNAL,
+                 .to_1984 = peer->to_1984},
+        .is_unclaimed = hides && w->recipients.history.passage != MTA_PASSAGE_CLAIMED,
+    };
+
+    if (slice_present(checksum))
+        t.tag = (uint32_t)mta_hash(checksum) << 2 | (hides ? 3u : 1u);
+    if (!t.is_unclaimed && (!t.tag || t.tag == w->replaced->claimed_copy))
+        return false;
+    t.checksum = arena_dup(w->arena, checksum);
+    if (t.tag && !slice_present(t.checksum))
+        w->error = X4_ENOMEM;
+    return mta_work_decide(w, decide_passages, &t, sizeof(t));
 }
 
 /* The item that takes the place of this one need not examine the content again. */

@@ -39,6 +39,12 @@ struct mta_work *mta_work_new(struct mta *mta, int64_t object_id)
     return w;
 }
 
+struct mta_answers *mta_work_answers(const struct mta_work *w)
+{
+    assert(w->root->decision);
+    return &w->root->decision->answers;
+}
+
 void mta_item_free(struct mta_item *item)
 {
     mta_content_free(&item->content);
@@ -69,7 +75,8 @@ void mta_work_free(struct mta_work **work)
     free(w->mts_id);
     mta_envelope_release(&w->shared);
     mta_rows_release(&w->rows);
-    arena_free(w->arena);
+    mta_conclusion_free(&w->conclusion);
+    arena_free(&w->memory);
     free(w);
     *work = NULL;
 }
@@ -209,13 +216,13 @@ void mta_work_give_up(struct mta_work *w, const struct mts_outcome *failure)
     mta_work_end_redirections(w, recipient);
     w->root->counters->non_delivered++;
     mta_track_failed(w, failure);
-    LOG_EVENT(w->mta->log, mta_wall(w->mta), EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
-              EV_INT("recipient", mta_work_recipient_number(w, recipient)),
-              EV_STR("originator", mta_work_originator(w)),
-              EV_STR("to", mta_work_recipient(w, recipient)),
-              EV_STR("reason", mts_reason_text(failure->reason)),
-              EV_STR("diagnostic", mts_diagnostic_text(failure->diagnostic)),
-              EV_STR("detail", failure->supplementary));
+    MTA_WORK_EVENT(w, EVENT_DELIVERY_FAILED, EV_STR("mts-id", w->mts_id),
+                   EV_INT("recipient", mta_work_recipient_number(w, recipient)),
+                   EV_STR("originator", mta_work_originator(w)),
+                   EV_STR("to", mta_work_recipient(w, recipient)),
+                   EV_STR("reason", mts_reason_text(failure->reason)),
+                   EV_STR("diagnostic", mts_diagnostic_text(failure->diagnostic)),
+                   EV_STR("detail", failure->supplementary));
 }
 
 /* Where the queue's group is, or would be. */

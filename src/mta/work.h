@@ -4,6 +4,7 @@
  * in one store transaction, and takes effect when that is durable. */
 #pragma once
 
+#include "mta/decision.h"
 #include "mta/digest.h"
 #include "mta/internal.h"
 #include "mta/routes.h"
@@ -85,6 +86,7 @@ struct mta_group {
     bool claimed; /* their transfer has a claim */
 };
 
+struct mta_conclusion;
 struct mta_handed_on;
 struct mta_refusal;
 struct mta_redirected;
@@ -113,10 +115,10 @@ struct mta_work {
     struct mta_item *replaced;
     struct mta_rows *rows; /* keep it at hand; NULL: it was not loaded */
     struct mta_recipients recipients;
-    bool has_arrived;     /* at the next hop, which has never confirmed it */
-    bool is_ordered_back; /* an operator returns it */
-    uint64_t unchecked;   /* octets at the end of the content, see mta_work_check_content() */
-    bool is_redecided;
+    bool has_arrived;                    /* at the next hop, which has never confirmed it */
+    bool is_ordered_back;                /* an operator returns it */
+    struct mta_conclusion *conclusion;   /* see mta_work_decide(); or NULL */
+    bool (*step)(struct mta_work *work); /* likewise */
 
     /* the results */
     struct mts_outcome *outcomes;
@@ -138,8 +140,9 @@ struct mta_work {
     int error;                       /* the first one; then the work must not be committed */
 
     /* derived objects (derive.h) */
-    struct mta_work *root;         /* owns the transaction and its claims; may be this work */
-    struct mta_counters *counters; /* of the root: the MTA's, unless it may be decided anew */
+    struct mta_work *root;         /* owns the transaction; may be this work */
+    struct mta_decision *decision; /* of the root; NULL: nothing is asked of the store */
+    struct mta_counters *counters; /* of the root: those of its decision, or else the MTA's */
     struct list tasks;
     unsigned lists_passed;    /* by a report, in this transaction */
     size_t derived_octets;    /* of the root: all envelopes of further messages */
@@ -148,19 +151,13 @@ struct mta_work {
 
     const struct mta_handed_on *handed_on; /* of a further message, see restrict.h; or NULL */
 
-    bool is_hasty; /* a claim that fails leads to another decision, see loops.c */
-
     /* copies that are accepted again (resend.c) */
-    bool is_resend;
     const bool *resent_for; /* by recipient; NULL: for all, or no resend */
 
     /* caches: made when first needed */
     char *mts_id;
     const char *originator;
-    const char **names;      /* of recipients */
-    const uint8_t **claimed; /* claims of this transaction, see claim.h */
-    size_t claimed_room;     /* a power of two */
-    size_t claimed_count;
+    const char **names;        /* of recipients */
     uint8_t lists[MTA_DIGEST]; /* see mta_work_lists() */
     bool has_lists;
     struct ber_list expansions; /* see mta_work_expansions() */
@@ -178,6 +175,8 @@ struct mta_work {
 
 struct mta_work *mta_work_new(struct mta *mta, int64_t object_id);
 void mta_work_free(struct mta_work **work);
+/* What the decision upon the work knows of the store. */
+struct mta_answers *mta_work_answers(const struct mta_work *work);
 /* Frees items that are in no queue. */
 void mta_item_free(struct mta_item *item);
 void mta_free_items(struct list *items);
@@ -241,38 +240,45 @@ struct mta_pending {
     struct mta *mta;
     struct list items;
     struct mta_item *replaced;
-    int64_t received;      /* object whose content is in the store already; 0: none */
-    struct mta_kept *kept; /* its reception, if that could have been resumed */
-    struct mta_in *again;  /* on a shared store: the reception, to be decided upon once more */
+    int64_t received;              /* object whose content is in the store already; 0: none */
+    struct mta_kept *kept;         /* its reception, if that could have been resumed */
+    struct mta_decision *decision; /* is revised if the commit objects; or NULL */
     struct mta_ticket ticket;
     int result; /* X4_OK, or an error found before the commit */
-    bool is_resend;
-    uint8_t digest[MTA_DIGEST];
     mta_done_fn *done;
     void *ctx;
 };
 /* Commits the transaction. When it is durable, the new items enter their queues and done is called.
  * Consumes *work, and pending (calloc), which must have done and ctx. */
 void mta_work_commit_as(struct mta_work **work, struct mta_pending *pending);
-/* The same for the work on an item, which is deleted with it, or tried again later if the commit
- * fails. X4_ENOMEM, X4_EBUSY, X4_EIO: done will not be called. */
-int mta_work_replace(struct mta_work **work, struct mta_done done);
-/* The same after its tasks and reports, which are done in portions. */
-int mta_work_conclude(struct mta_work **work, struct mta_done done);
-/* Adds those counters that a decision can change. */
-void mta_add_counted(struct mta_counters *sum, const struct mta_counters *c);
-/* The same after step has returned true. */
-int mta_work_conclude_by(struct mta_work **work, bool (*step)(struct mta_work *work),
-                         struct mta_done done);
-/* A delivery does not read the content, and yet reports success. So an item is checked before it is
- * decided upon again. False: work->error is set, or the content is long, and mta_work_conclude_by()
- * checks the rest before its first step. mta_work_replace() holds what is damaged. */
-bool mta_work_check_content(struct mta_work *work);
+/* The same, but leaves the work, without its transaction and new items. */
+void mta_work_hand_over(struct mta_work *work, struct mta_pending *pending);
 void mta_pending_committed(void *pending, int result);
 /* Ends a pending work with an error. Its callback comes later, never from inside. */
 void mta_pending_fail(struct mta_pending *pending, int error);
 /* Deletes the content of a reception that failed. */
 void mta_drop_chunks(struct mta *mta, int64_t object_id);
+
+/* ---- the work on an item (conclude.c) -------------------------------------------------------- */
+
+/* One round of a decision upon an item. It may leave the rest to work->step, which is called until
+ * it returns true. False: the item is to stay as it is; that must not rest on a digest being
+ * absent, since no commit checks it. */
+typedef bool mta_decide_fn(struct mta_work *work, const void *order);
+/* Runs the first round on a work that has changed nothing yet. The order is copied for further
+ * rounds, so what it points to must live as long as the work. False: the item stays, and the work
+ * is as it was. Otherwise conclude it. */
+bool mta_work_decide(struct mta_work *work, mta_decide_fn *decide, const void *order, size_t size);
+/* For an order: a copy in the work's arena. text may be NULL. */
+const char *mta_work_keep_text(struct mta_work *work, const char *text);
+/* Does the tasks and reports, and commits. The item is deleted with that, or tried again later if
+ * it fails. done gets the outcome of the last round; X4_EEXIST: the item has stayed after all. If
+ * an error is returned, done will not be called. */
+int mta_work_conclude(struct mta_work **work, struct mta_done done);
+/* A delivery does not read the content, and yet reports success. So an item is checked before it is
+ * decided upon again. False: this round is over. What is damaged will be held. */
+bool mta_work_check_content(struct mta_work *work);
+void mta_conclusion_free(struct mta_conclusion **conclusion);
 
 /* ---- decisions (decide.c) -------------------------------------------------------------------- */
 
@@ -290,6 +296,8 @@ void mta_work_fail_loop(struct mta_work *work, uint32_t recipient);
 
 /* ---- rerouting (reroute.c) ------------------------------------------------------------------- */
 
+/* All recipients of the item fail. user: the operator who has ordered it, or NULL. */
+void mta_work_return(struct mta_work *work, const struct mta_failed *why, const char *user);
 /* Recipients with cannot[i] can never use this connector: they get another route, or fail with this
  * error. The others stay. */
 void mta_work_reroute_unfit(struct mta_work *work, const bool *cannot,
@@ -307,8 +315,7 @@ void mta_work_dead_letter(struct mta_work *work, uint32_t recipient, const char 
 
 /* ---- duplicates (dedup.c) -------------------------------------------------------------------- */
 
-/* May the recipient be delivered to? Not when it was before. If two transactions claim the same at
- * the same moment, which line.h makes rare, the second ends with X4_EBUSY. */
+/* May the recipient be delivered to? Not when it was before. */
 bool mta_work_may_deliver(struct mta_work *work, uint32_t recipient);
 void mta_work_note_delivered(struct mta_work *work, uint32_t recipient);
 /* Has the mailbox or list with this DN got the message already, under any number? */

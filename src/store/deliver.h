@@ -13,7 +13,5 @@ void store_attach(struct store_txn *txn, const struct store_delivery *delivery);
 /* Ids follow the time, but nodes do not wait for each other to commit them in order. */
 void store_shelve(struct store_txn *txn, const struct store_delivery *delivery);
 
-/* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. Call
- * store_recount_mailboxes() when the transaction has ended. */
+/* Gives all deliveries of a mailbox to another. They keep their ids, and no quota applies. */
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to);
-void store_recount_mailboxes(struct store *store);

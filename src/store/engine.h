@@ -158,7 +158,6 @@ struct store_txn {
     struct op *first;
     struct op **last;
     struct op *first_addition;
-    struct fill_change *fill_changes;
     struct store_content *content; /* has the octets of a chunk, see content.h; or NULL */
     uint64_t number;               /* in the order of store_commit(), within its lane */
     int64_t handed_ms;             /* shared: when, for the lease */

@@ -44,7 +44,6 @@ struct store {
     size_t recent_octets; /* when so many have been committed since */
     struct list ended;    /* struct store_txn whose completion has not run */
     int64_t last_id;
-    void *fills;
     bool read_only;
     bool closing;
     void (*fault)(void *ctx, int error, const char *text);

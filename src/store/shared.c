@@ -4,7 +4,6 @@
 
 #include "store/ahead.h"
 #include "store/bulk.h"
-#include "store/fill.h"
 #include "store/front.h"
 
 static const struct engine_shared_ops *ops_of(const struct store *store)
@@ -181,7 +180,6 @@ void sharing_handed(struct store *store, struct store_txn *txn)
     txn->handed_ms = s->now && !txn->bulk ? s->now(s->now_ctx) : WRITER_NO_BEAT;
     if (s->fenced || is_out_of_ids(store))
         txn->result = X4_EFENCED;
-    fill_settle(txn, false);
 }
 
 static void renew_lease(struct sharing *s, int64_t from_ms)

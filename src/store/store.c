@@ -3,7 +3,6 @@
  * engine. */
 #include "store/store.h"
 
-#include "store/fill.h"
 #include "store/front.h"
 
 #include <stdio.h>
@@ -82,7 +81,6 @@ void store_close(struct store **store)
     writer_stop(&s->main.writer);
     if (s->bulk.writer.engine)
         writer_stop(&s->bulk.writer);
-    fill_close(s);
     s->engine->ops->close(&s->engine);
     free(s);
     *store = NULL;
@@ -93,11 +91,6 @@ void store_close(struct store **store)
 int64_t store_new_id(struct store *store)
 {
     return store->read_only ? 0 : ++store->last_id;
-}
-
-void **store_fills(struct store *store)
-{
-    return &store->fills;
 }
 
 size_t store_pending(const struct store *store)
@@ -177,7 +170,6 @@ static unsigned complete(struct store *store)
         list_remove(&txn->link);
         lane_of(txn)->pending -= txn->arena.used;
         lane_of(txn)->completed = txn->number;
-        fill_settle(txn, txn->result == X4_OK);
         if (store->engine->ops->shared)
             sharing_ended(store, txn);
         if (txn->done)

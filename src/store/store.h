@@ -297,8 +297,6 @@ int store_tally_deliveries(struct store *store, struct slice mailbox, struct sto
 /* The same in steps of about a millisecond: begin with zeros, repeat until it is complete. */
 enum { STORE_TALLY_STEP = 4096 };
 int store_tally_step(struct store *store, struct slice mailbox, struct store_tally *tally);
-/* Has it so many deliveries, with those of open transactions? Mostly answered from memory. */
-int store_mailbox_is_full(struct store *store, struct slice mailbox, int64_t quota, bool *full);
 int store_get_delivery(struct store *store, int64_t id, struct arena *arena,
                        struct store_delivery *out);
 /* The part after the first ';' of an MTS identifier in text form, "EX1.1]"; the whole text if there

@@ -5,7 +5,6 @@
 #include "store/content.h"
 #include "store/deliver.h"
 #include "store/engine.h"
-#include "store/fill.h"
 #include "store/record.h"
 
 #include <assert.h>
@@ -33,7 +32,6 @@ void store_abandon(struct store_txn **txn)
 {
     if (!*txn)
         return;
-    fill_settle(*txn, false);
     store_content_release(&(*txn)->content);
     arena_free(&(*txn)->arena);
     free(*txn);
@@ -198,8 +196,6 @@ void store_put_delivery(struct store_txn *txn, const struct store_delivery *deli
 {
     if (check_id(txn, delivery->id) && check_key(txn, delivery->mailbox))
         add_record(txn, OP_PUT_DELIVERY, &record_delivery, delivery);
-    if (!txn->result)
-        fill_note_put(txn, delivery->mailbox);
 }
 
 static void add_delivery(struct store_txn *txn, const struct op_addition *addition)
@@ -215,8 +211,6 @@ static void add_delivery(struct store_txn *txn, const struct op_addition *additi
 void store_deliver(struct store_txn *txn, const struct store_delivery *delivery, int64_t quota)
 {
     add_delivery(txn, &(struct op_addition){*delivery, ADD_DELIVERED, quota});
-    if (!txn->result)
-        fill_note_put(txn, delivery->mailbox);
 }
 
 void store_attach(struct store_txn *txn, const struct store_delivery *delivery)
@@ -247,7 +241,6 @@ void store_delete_item(struct store_txn *txn, int64_t item_id, int64_t object_id
 void store_delete_delivery(struct store_txn *txn, int64_t id, int64_t object_id)
 {
     add_delete(txn, OP_DELETE_DELIVERY, id, object_id);
-    fill_note_delete(txn, id);
 }
 
 void store_move_deliveries(struct store_txn *txn, struct slice from, struct slice to)

@@ -2,6 +2,7 @@
 #include "cluster.h"
 
 #include "base/error.h"
+#include "in_doubt.h"
 #include "mta/cluster.h"
 #include "store/fetch.h"
 #include "world.h"
@@ -188,6 +189,7 @@ static void fenced(void *ctx)
 {
     struct sim_member *m = ctx;
 
+    sim_log_commits_in_doubt(m->node->mta);
     m->fenced = m->node->dying = true;
     sim_journal_interruption(m->node);
 }

@@ -14,6 +14,8 @@ sim_wrapped = []
 foreach name : ['malloc', 'calloc', 'realloc', 'reallocarray', 'free', 'strdup', 'asprintf']
   sim_wrapped += '-Wl,--wrap=' + name
 endforeach
+sim_sources += 'in_doubt.c'
+sim_wrapped += '-Wl,--wrap=mta_answers_write,--wrap=mta_decision_revise,--wrap=mta_decision_free'
 sim_sources += 'chance.c'
 sim_wrapped += '-Wl,--wrap=getrandom'
 # gcc's own copying of a disk's blocks is much slower than the C library's.

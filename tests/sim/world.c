@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "cause.h"
 #include "chance.h"
+#include "in_doubt.h"
 #include "memory.h"
 #include "mta/internal.h"
 #include "mta/perhaps_unread.h"
@@ -85,6 +86,14 @@ void sim_violated(struct sim_world *w, const char *invariant, unsigned serial, c
 
 /* ---- what the MTAs say ----------------------------------------------------------------------- */
 
+/* A read that has failed in a fetch is told when that completes. */
+static int64_t told_since(const struct sim_world *w, const struct sim_node *n)
+{
+    const struct sim_place *p = &w->place[n->index];
+
+    return p->completed_at == sim_now(w) ? p->completed_since : sim_now(w);
+}
+
 static void watch_event(struct sim_node *n, const struct event_record *r)
 {
     struct sim_world *w = n->world;
@@ -105,7 +114,7 @@ static void watch_event(struct sim_node *n, const struct event_record *r)
     case EVENT_CONTENT_DAMAGED: sim_damage_told(n); break;
     case EVENT_INTERNAL_ERROR:
         if (!slice_find(sim_event_text(r, "detail"), slice_str(x4_strerror(X4_EIO))) ||
-            !sim_excuse_disk(n, sim_now(w)))
+            !sim_excuse_disk(n, told_since(w, n)))
             sim_violated(w, "no-internal-error", 0, "%s", r->text);
         break;
     default: break;
@@ -169,6 +178,7 @@ void sim_world_crash(struct sim_world *w, int node, bool power, int64_t down_ms)
     struct sim_place *p = &w->place[node];
 
     if (n->running) {
+        sim_log_commits_in_doubt(n->mta);
         sim_say(w, n, power ? "power fails" : "killed");
         w->result->crashes += !w->healed;
         n->dying = true;
@@ -213,9 +223,12 @@ static bool step_store(struct sim_world *w, unsigned i)
         p->turn = SIM_TURN_NONE;
         if (n->member)
             n->member->woken = false;
+        p->completed_at = sim_now(w);
+        p->completed_since = p->worked_at;
         store_complete(n->store);
         return true;
     }
+    p->worked_at = sim_now(w);
     write_store(n);
     if (sim_process_is_dead(n->process)) {
         sim_world_crash(w, (int)i, true, p->down_ms);
@@ -399,6 +412,7 @@ static void end(struct sim_world *w)
         struct sim_node *n = &w->node[i];
 
         if (n->running) {
+            sim_log_commits_in_doubt(n->mta);
             n->dying = true;
             sim_ledger_dying(w, n);
             sim_node_crash(n, false);

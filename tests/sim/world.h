@@ -42,7 +42,9 @@ struct sim_place {
     int64_t start_at;   /* -1: it runs, or is not to */
     enum sim_turn turn; /* what its store does next */
     int64_t turn_at;
-    bool power; /* how it dies when its disk has been cut */
+    int64_t worked_at;                     /* when its store last wrote and fetched in a turn */
+    int64_t completed_at, completed_since; /* of the last turn that has ended, and its worked_at */
+    bool power;                            /* how it dies when its disk has been cut */
     int64_t down_ms;
     int64_t restore_at;     /* -1: it is as its site says, or is not to be yet */
     uint64_t disk_faults;   /* calls that have failed, up to the last step */

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "connector/mailbox/screen.h"
+#include "mta/answers.h"
 #include "mta/archive.h"
 #include "mta/receipt.h"
 #include "store/deliver.h"
@@ -71,11 +72,10 @@ static int is_near(void *ctx, const struct or_address *address, bool *near)
 }
 
 static int screen(void *ctx, const void *mailbox, const struct mts_envelope *envelope,
-                  struct mta_verdict *verdict)
+                  struct mta_answers *answers, struct mta_verdict *verdict)
 {
-    const struct mailboxes *m = ctx;
-
-    return mailbox_screen(m->mta, mailbox, envelope, verdict);
+    (void)ctx;
+    return mailbox_screen(answers, mailbox, envelope, verdict);
 }
 
 static const char *dn_of(void *ctx, const void *mailbox)
@@ -99,8 +99,11 @@ static void put_entry(struct mta *mta, const struct mta_delivery *d, const struc
 {
     const struct mta_entry entry = {0, row->object_id, o->dn, mailbox_recipient_of(row->envelope)};
     const bool is_limited = entry.recipient != MAILBOX_NO_RECIPIENT && !d->no_limits;
+    const int64_t quota = conf_int(o, "quota");
 
-    store_deliver(d->txn, row, is_limited ? conf_int(o, "quota") : 0);
+    store_deliver(d->txn, row, is_limited ? quota : 0);
+    if (quota)
+        mta_answers_add_entry(d->answers, o->dn, is_limited);
     if (mta_receipt_note(mta, d->txn, &entry, MTA_ENTRY_DELIVERED) ||
         mta_archive_delivery(mta, d, o->dn))
         store_fail(d->txn, X4_ENOMEM);

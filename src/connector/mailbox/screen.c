@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "connector/mailbox/screen.h"
 
+#include "mta/answers.h"
 #include "mta/restrict.h"
 
 enum condition { AWAY, FULL, DISABLED, CONDITIONS }; /* as the values of deputy-when */
@@ -14,19 +15,19 @@ static bool is_away(const struct conf_object *o, int64_t now_ms)
 }
 
 /* Sets the verdict if a condition holds; one for which there is a deputy comes first. */
-static int test_conditions(struct mta *mta, const struct conf_object *o, struct mta_verdict *v)
+static void test_conditions(struct mta_answers *answers, const struct conf_object *o,
+                            struct mta_verdict *v)
 {
     static const char *const texts[CONDITIONS] = {[AWAY] = "the recipient is away",
                                                   [FULL] = "the mailbox is full",
                                                   [DISABLED] = "the mailbox is disabled"};
+    struct mta *mta = answers->mta;
     const char *deputy = conf_str(o, "deputy");
     const unsigned when = deputy ? conf_flags(o, "deputy-when") : 0;
     const int64_t quota = conf_int(o, "quota");
-    bool holds[CONDITIONS] = {[AWAY] = (when & 1u << AWAY) && is_away(o, mta_wall(mta)),
-                              [DISABLED] = !conf_bool(o, "enabled")};
-    const int error =
-        quota ? store_mailbox_is_full(mta_store(mta), slice_str(o->dn), quota, &holds[FULL])
-              : X4_OK;
+    const bool holds[CONDITIONS] = {[AWAY] = (when & 1u << AWAY) && is_away(o, mta_wall(mta)),
+                                    [FULL] = quota && mta_answers_is_full(answers, o->dn, quota),
+                                    [DISABLED] = !conf_bool(o, "enabled")};
 
     for (int c = DISABLED; c >= AWAY && !v->deputy; c--) {
         const bool deputizes = when & 1u << c;
@@ -39,18 +40,19 @@ static int test_conditions(struct mta *mta, const struct conf_object *o, struct 
                 .deputy = deputizes ? conf_party_address(mta_directory(mta), o, deputy) : NULL,
             };
     }
-    return error;
 }
 
-int mailbox_screen(struct mta *mta, const struct conf_object *o,
+int mailbox_screen(struct mta_answers *answers, const struct conf_object *o,
                    const struct mts_envelope *envelope, struct mta_verdict *v)
 {
     const enum mta_permission permission =
-        envelope ? mta_permission(mta, o, envelope) : MTA_PERMITTED;
+        envelope ? mta_permission(answers->mta, o, envelope) : MTA_PERMITTED;
 
     *v = (struct mta_verdict){.delivered = true};
-    if (permission == MTA_PERMITTED)
-        return test_conditions(mta, o, v);
+    if (permission == MTA_PERMITTED) {
+        test_conditions(answers, o, v);
+        return answers->error;
+    }
     *v = (struct mta_verdict){.reason = MTS_RESTRICTED_DELIVERY,
                               .diagnostic = MTS_NO_DIAGNOSTIC,
                               .text = "the recipient does not accept messages from this sender",

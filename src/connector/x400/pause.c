@@ -162,6 +162,23 @@ static void inherit(struct x400_connector *successor, const char *dn, json_t *pa
     successor->pause.former = strdup(dn);
 }
 
+/* Before the event loop runs. */
+static int follow_rename(struct mta *mta, const char **dn)
+{
+    struct slice removal;
+    struct arena arena;
+    int error;
+
+    if (directory_find(mta_directory(mta), *dn))
+        return X4_OK;
+    arena_init(&arena, LIMIT_ENVELOPE);
+    error = mta_read_removal(mta_store(mta), *dn, MTS_NO_TIME, &arena, &removal);
+    if (!error)
+        error = mta_follow_removal(mta, removal, dn);
+    arena_free(&arena);
+    return error;
+}
+
 /* The last run may have ended between a rename and the move of the note. */
 static int finish_moves(struct x400 *x, json_t *orphans)
 {
@@ -171,7 +188,7 @@ static int finish_moves(struct x400 *x, json_t *orphans)
     json_object_foreach(orphans, dn, pause)
     {
         const char *renamed = dn;
-        const int error = mta_follow_rename(x->mta, &renamed, MTS_NO_TIME);
+        const int error = follow_rename(x->mta, &renamed);
         struct x400_connector *successor = x400_find(x, renamed);
 
         if (error)

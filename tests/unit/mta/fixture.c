@@ -320,6 +320,8 @@ void bench_restart(struct bench *b)
 
 void bench_crash(struct bench *b)
 {
+    while (store_pending(b->store) || store_fetches_in_hand(b->store))
+        store_dispatch(b->store);
     store_flush(b->store);
     mailboxes_free(&b->mailboxes);
     mta_free(&b->mta);

@@ -6,11 +6,13 @@ wrapped = {'resume': '-Wl,--wrap=store_free_space', 'hidden_loops': '-Wl,--wrap=
            'large': ['-Wl,--wrap=ber_single,--wrap=mta_queue_activation',
                      '-Wl,--wrap=mts_apdu_decode,--wrap=conf_dn_compare',
                      '-Wl,--wrap=conf_has_sender,--wrap=route_explain',
-                     '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace'],
+                     '-Wl,--wrap=mts_loop_check,--wrap=mts_internal_trace',
+                     '-Wl,--wrap=mta_track_failed'],
+           'expand': '-Wl,--wrap=mta_track_failed',
            'at_hand': '-Wl,--wrap=store_read_items',
            'orphans': '-Wl,--wrap=store_get_item',
-           'races': '-Wl,--wrap=store_find_digest'}
-foreach name : ['at_hand', 'circles', 'convert', 'dead_letters', 'dedup', 'digest', 'expand',
+           'decision': '-Wl,--wrap=store_find_digests,--wrap=store_fetch,--wrap=store_commit'}
+foreach name : ['at_hand', 'circles', 'convert', 'dead_letters', 'decision', 'dedup', 'digest', 'expand',
                 'hidden_loops', 'large', 'loop_cache', 'loops', 'mta',
                 'order', 'orphans', 'peers', 'portions', 'quarantine', 'races', 'receipt',
                 'recipients', 'reroute', 'resend', 'resume', 'retention', 'track']

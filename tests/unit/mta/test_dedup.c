@@ -398,7 +398,7 @@ static void more_at_once_than_may_wait(void **state)
 
         bench_end(b, &in);
     }
-    assert_int_equal(mta_counters(b->mta)->received, 3);
+    assert_int_equal(mta_line_length(&b->mta->lines, bench_decode(b, apdu)), MTA_LINE_LENGTH);
     bench_settle(b);
     assert_int_equal(b->completions, MTA_LINE_LENGTH + 2);
     assert_int_equal(bench_entries(b, BOX_JIM), 1);
@@ -488,9 +488,12 @@ static void claims_keep_no_history(void **state)
     struct bench *b = *state;
     const struct ber_list extensions = bench_redirected_from(b, EVA, 512);
     struct mta_work *w = mta_work_new(b->mta, 1);
+    struct mta_decision decision;
     struct mta_claim claim;
     size_t used;
 
+    mta_decision_init(&decision, b->mta, NULL, NULL);
+    mta_decision_begin(&decision, w);
     w->stored = bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {JIM}}, CONTENT);
     assert_int_equal(mta_work_decode(w, NULL), X4_OK);
     claim = mta_claim_for(w, 0, MTA_FACT_DELIVERED);
@@ -499,6 +502,7 @@ static void claims_keep_no_history(void **state)
     assert_false(mta_claim_exists(w, &claim));
     assert_int_equal(w->arena->used, used);
     mta_work_free(&w);
+    mta_decision_free(&decision);
 }
 
 static void a_report_passes_again_for_another_list(void **state)
@@ -511,13 +515,18 @@ static void a_report_passes_again_for_another_list(void **state)
 
     for (uint8_t i = 0; i < 3; i++) {
         struct mta_work *w = mta_work_new(b->mta, 1);
+        struct mta_decision decision;
 
+        mta_decision_init(&decision, b->mta, NULL, NULL);
+        mta_decision_begin(&decision, w);
         w->stored = report;
         w->digest[0] = i;
         assert_int_equal(mta_work_decode(w, NULL), X4_OK);
         w->apdu.report.envelope.destination = bench_name(b, to[i]);
         assert_int_equal(mta_work_is_looping(w, 0, &route), i == 2);
+        mta_decision_confirm(&decision);
         mta_work_free(&w);
+        mta_decision_free(&decision);
     }
 }
 

@@ -19,11 +19,25 @@
 enum { MANY = 10000, SOME = 3 * MTA_MEMBERS_AT_ONCE, HOUR_MS = 3600 * 1000 };
 enum { EXPANDED = 20300 };
 
+/* Counters wait for the commit, so this shows how far a decision has come. */
+static uint64_t failures;
+
+struct mta_work;
+void __real_mta_track_failed(struct mta_work *w, const struct mts_outcome *failure);
+void __wrap_mta_track_failed(struct mta_work *w, const struct mts_outcome *failure);
+
+void __wrap_mta_track_failed(struct mta_work *w, const struct mts_outcome *failure)
+{
+    failures++;
+    __real_mta_track_failed(w, failure);
+}
+
 /* Every other one is in Berlin, the rest are unknown here; Jim is first and last. */
 static void make_list(struct bench *b, int members)
 {
     struct buf text;
 
+    failures = 0;
     buf_init(&text, (size_t)MANY * 100);
     buf_text(&text, "{\"addresses\": [\"" ALL "\"], \"members\": [\"jim\", ");
     for (int i = 0; i < members; i++)
@@ -53,14 +67,14 @@ static void settle_in_portions(struct bench *b)
     uint64_t before = 0;
 
     do {
-        assert_true(mta_counters(b->mta)->non_delivered - before <= MTA_MEMBERS_AT_ONCE / 2);
-        before = mta_counters(b->mta)->non_delivered;
+        assert_true(failures - before <= MTA_MEMBERS_AT_ONCE / 2);
+        before = failures;
     } while (bench_step(b));
 }
 
 static void step_into_it(struct bench *b)
 {
-    while (mta_counters(b->mta)->non_delivered == 0)
+    while (failures == 0)
         assert_true(bench_step(b));
     assert_int_equal(bench_entries(b, BOX_JIM), 0);
 }
@@ -92,19 +106,26 @@ static void a_deferred_message_and_a_crash(void **state)
     assert_int_equal(bench_receive(b, TO_PARIS, to_all(b, bench_now(b) + HOUR_MS)), X4_OK);
     bench_skip(b, HOUR_MS + 1000);
     step_into_it(b);
-    assert_true(mta_counters(b->mta)->non_delivered < SOME / 2);
+    assert_true(failures < SOME / 2);
     bench_crash(b);
     bench_advance(b, 10 * 1000);
     assert_served(b, SOME);
 }
 
+/* A round keeps to the list with which it has begun. This one asks for notes, to route the reports
+ * on the members, so the next round finds the list empty. */
 static void the_list_changes_meanwhile(void **state)
 {
-    make_list(*state, SOME);
-    arrive(*state, to_all(*state, 0));
-    step_into_it(*state);
-    bench_change(*state, LIST_ALL, "{\"members\": []}");
-    assert_served(*state, SOME);
+    struct bench *b = *state;
+
+    make_list(b, SOME);
+    arrive(b, to_all(b, 0));
+    step_into_it(b);
+    bench_change(b, LIST_ALL, "{\"members\": []}");
+    assert_int_equal(failures, SOME / 2);
+    assert_true(b->completions == 1 && b->result == X4_OK);
+    assert_int_equal(mta_counters(b->mta)->non_delivered, 0);
+    assert_int_equal(bench_queued(b, TO_BERLIN) + bench_entries(b, BOX_JIM), 0);
 }
 
 static void a_deputy_that_is_the_list(void **state)

@@ -758,6 +758,18 @@ static void what_has_many_recipients_is_a_portion(void **state)
     }
 }
 
+/* Counters wait for the commit, so this shows how far a decision has come. */
+static uint64_t failures;
+
+void __real_mta_track_failed(struct mta_work *w, const struct mts_outcome *failure);
+void __wrap_mta_track_failed(struct mta_work *w, const struct mts_outcome *failure);
+
+void __wrap_mta_track_failed(struct mta_work *w, const struct mts_outcome *failure)
+{
+    failures++;
+    __real_mta_track_failed(w, failure);
+}
+
 /* Others have their turn while one object is decided upon, and it is one transaction all the same.
  */
 static void what_has_many_recipients_is_decided_in_portions(void **state)
@@ -767,8 +779,9 @@ static void what_has_many_recipients_is_decided_in_portions(void **state)
     struct mta_in *in = bench_begin(b, TO_PARIS, bench_encoded(b, &ber_type_mts_apdu, apdu));
     const uint64_t *failed = &mta_counters(b->mta)->non_delivered;
 
+    failures = 0;
     bench_end(b, &in);
-    assert_int_equal(*failed, MTA_RECIPIENTS_AT_ONCE);
+    assert_int_equal(failures, MTA_RECIPIENTS_AT_ONCE);
     store_dispatch(b->store);
     assert_int_equal(bench_queued(b, TO_PARIS), 0);
     bench_settle(b);

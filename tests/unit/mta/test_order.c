@@ -48,6 +48,7 @@ static void released_items_have_their_old_places(void **state)
         assert_int_equal(mta_hold(b->mta, ids[i * STRIDE % MANY], nobody), 0);
     for (size_t i = 0; i < MANY / 2; i++)
         assert_int_equal(mta_release(b->mta, ids[i * STRIDE % MANY], false, nobody), 0);
+    bench_finish_fetches(b);
     assert_order(b, ids, MANY);
 }
 
@@ -74,6 +75,7 @@ static void a_refused_item_goes_behind_those_that_wait(void **state)
     mta_queue_move(item, MTA_PLACE_READY);
     assert_int_equal(mta_hold(b->mta, ids[2], nobody), 0);
     assert_int_equal(mta_undo_hold(b->mta, ids[2], nobody), 0);
+    bench_finish_fetches(b);
     assert_order(b, (int64_t[]){ids[1], ids[2], ids[0]}, 3);
 }
 

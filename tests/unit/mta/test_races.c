@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Two nodes decide upon copies of one message, and one commits between two reads of the other. */
+/* Two nodes decide upon copies of one message, and one goes on between two steps of the other. */
 #include "fixture.h"
 #include "lists.h"
 
@@ -13,62 +13,54 @@
 #include <cmocka.h>
 #include <openssl/evp.h>
 
-static struct bench *rival;
-static int reads_left; /* until it commits */
-static int read_error; /* of the next read */
-
-int __real_store_find_digest(struct store *store, struct slice digest);
-int __wrap_store_find_digest(struct store *store, struct slice digest);
-
-int __wrap_store_find_digest(struct store *store, struct slice digest)
+/* The second node takes so many steps before the first takes any. False: it needs fewer. */
+static bool receive_beside(struct bench *first, struct bench *second, struct slice apdu, int steps)
 {
-    const int error = read_error;
+    struct mta_in *in = bench_begin(second, TO_BERLIN, apdu);
 
-    read_error = X4_OK;
-    if (error)
-        return error;
-    if (rival && --reads_left == 0)
-        store_write(rival->store);
-    return __real_store_find_digest(store, digest);
+    bench_end(second, &in);
+    while (steps > 0 && bench_step(second))
+        steps--;
+    for (bool goes_on = true; goes_on;) {
+        goes_on = bench_step(first);
+        goes_on |= bench_step(second);
+    }
+    assert_int_equal(first->result, X4_OK);
+    assert_int_equal(second->result, X4_OK);
+    return steps == 0;
 }
 
-/* False: there are fewer reads. */
-static bool race(const char *to, int read)
+static bool race(const char *to, int steps)
 {
     struct memory_database *db = memory_database_new();
     struct bench *a = bench_join(db), *b = bench_join(db);
     const struct slice apdu =
         bench_foreign(a, &(struct letter){.originator = BOB, .recipients = {to}}, SLICE_LIT("x"));
     struct mta_in *in;
+    bool has_raced;
 
     bench_change(a, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"ann\"]}");
     bench_change(b, LIST_ALL, "{\"addresses\": [\"" ALL "\"], \"members\": [\"ann\"]}");
     in = bench_begin(a, TO_PARIS, apdu);
     bench_end(a, &in);
-    rival = a;
-    reads_left = read;
-    assert_int_equal(bench_receive(b, TO_BERLIN, apdu), X4_OK);
-    rival = NULL;
-    bench_settle(a);
-    assert_int_equal(a->result, X4_OK);
+    has_raced = receive_beside(a, b, apdu, steps);
     assert_int_equal(bench_entries(b, BOX_ANN), 1);
-    if (bench_has_event(a, 20031) && bench_has_event(b, 20031)) /* "delivered": one revokes it */
-        assert_true(bench_has_event(a, 20670) != bench_has_event(b, 20670));
+    assert_true(bench_has_event(a, 20031) != bench_has_event(b, 20031)); /* "delivered" */
     assert_int_equal(mta_counters(a->mta)->delivered + mta_counters(b->mta)->delivered, 1);
     bench_free(&a);
     bench_free(&b);
     memory_database_free(&db);
-    return reads_left <= 0;
+    return has_raced;
 }
 
 static void both_are_accepted_and_one_is_delivered(void **state)
 {
-    int read = 1;
+    int steps = 0;
 
     (void)state;
-    while (race(ALL, read))
-        race(ANN, read++);
-    assert_true(read > 4);
+    while (race(ALL, steps))
+        race(ANN, steps++);
+    assert_true(steps > 1);
 }
 
 /* The copy of a member, whose deputy is the list. */
@@ -84,7 +76,7 @@ static struct slice led_back(struct bench *b, struct slice apdu, const char *mem
     return bench_encoded(b, &ber_type_mts_apdu, copy);
 }
 
-static bool race_back(int read)
+static bool race_back(int steps)
 {
     static const char team[] =
         "{\"addresses\": [\"" ALL "\"], \"members\": [\"" BOB "\", \"" EVA "\"]}";
@@ -93,32 +85,28 @@ static bool race_back(int read)
     const struct slice apdu =
         bench_foreign(a, &(struct letter){.originator = BOB, .recipients = {ALL}}, SLICE_LIT("x"));
     struct mta_in *in;
+    bool has_raced;
 
     bench_change(a, LIST_ALL, team);
     bench_change(b, LIST_ALL, team);
     in = bench_begin(a, TO_PARIS, led_back(a, apdu, BOB));
     bench_end(a, &in);
-    rival = a;
-    reads_left = read;
-    assert_int_equal(bench_receive(b, TO_BERLIN, led_back(b, apdu, EVA)), X4_OK);
-    rival = NULL;
-    bench_settle(a);
-    assert_int_equal(a->result, X4_OK);
+    has_raced = receive_beside(a, b, led_back(b, apdu, EVA), steps);
     assert_int_equal(mta_counters(a->mta)->non_delivered + mta_counters(b->mta)->non_delivered, 1);
     bench_free(&a);
     bench_free(&b);
     memory_database_free(&db);
-    return reads_left <= 0;
+    return has_raced;
 }
 
 static void a_team_that_leads_back_to_two_nodes_is_reported(void **state)
 {
-    int read = 1;
+    int steps = 0;
 
     (void)state;
-    while (race_back(read))
-        read++;
-    assert_true(read > 4);
+    while (race_back(steps))
+        steps++;
+    assert_true(steps > 1);
 }
 
 /* Of an APDU that ends with its content: the digest of its octets, which is all that 0.2.0 has. */
@@ -193,20 +181,6 @@ static void and_each_others_resends(void **state)
     }
 }
 
-static void a_digest_that_cannot_be_read_is_not_taken_for_new(void **state)
-{
-    struct bench *b = bench_new("");
-    const struct slice apdu =
-        bench_foreign(b, &(struct letter){.originator = BOB, .recipients = {EVA}}, SLICE_LIT("x"));
-
-    (void)state;
-    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_OK);
-    read_error = X4_EIO;
-    assert_int_equal(bench_receive(b, TO_PARIS, apdu), X4_EIO);
-    assert_int_equal(mta_counters(b->mta)->received, 1);
-    bench_free(&b);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -214,7 +188,6 @@ int main(void)
         cmocka_unit_test(a_team_that_leads_back_to_two_nodes_is_reported),
         cmocka_unit_test(nodes_of_two_releases_know_each_others_apdus),
         cmocka_unit_test(and_each_others_resends),
-        cmocka_unit_test(a_digest_that_cannot_be_read_is_not_taken_for_new),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

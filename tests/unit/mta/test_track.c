@@ -77,6 +77,7 @@ static void orders_are_told_with_their_user(void **state)
 
     assert_int_equal(mta_hold(b->mta, item, eve), X4_OK);
     assert_int_equal(mta_release(b->mta, item, false, eve), X4_OK);
+    bench_finish_fetches(b);
     assert_int_equal(mta_return(b->mta, item, MTS_TRANSFER_FAILURE, MTS_CONGESTION, eve), X4_OK);
     bench_settle(b);
     assert_story(

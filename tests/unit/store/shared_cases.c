@@ -303,13 +303,11 @@ static void only_the_first_decision_counts(void **state)
     const struct store_item item = make_item(2, 1);
     struct store_object object;
     int64_t version;
-    bool full;
 
     (void)state;
     assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
-    assert_true(store_mailbox_is_full(b->store, delivery.mailbox, 1, &full) == X4_OK && !full);
     COMMIT_OK(a, store_put_delivery(txn, &delivery));
-    assert_true(store_mailbox_is_full(b->store, delivery.mailbox, 1, &full) == X4_OK && full);
+    COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &delivery, 1));
     COMMIT_OK(b, store_set_item(txn, &item));
     COMMIT_OK(b, store_end_item(txn, 2, 1));
     COMMIT_FAILS(a, X4_ENOTFOUND, store_end_item(txn, 2, 1));
@@ -365,19 +363,15 @@ static void deliveries_are_numbered_in_the_order_of_commits(void **state)
 static void a_quota_holds_over_all_nodes(void **state)
 {
     struct store_txn *first = store_begin(a->store);
-    bool full;
 
     (void)state;
     assert_int_equal(put_message(a, 1, 2, "x"), X4_OK);
-    assert_true(store_mailbox_is_full(a->store, letter.mailbox, 2, &full) == X4_OK && !full);
     store_deliver(first, &letter, 2);
     store_commit(&first, NULL, NULL);
     for (int ms = 0; !tally_of(letter.mailbox).entries; ms++, poll(NULL, 0, 1)) {
         assert_true(ms < PATIENCE_MS);
         store_write(a->store);
     }
-    /* Stored but not completed, it counts once. */
-    assert_true(store_mailbox_is_full(a->store, letter.mailbox, 2, &full) == X4_OK && !full);
     COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, 2); store_deliver(txn, &letter, 2));
     COMMIT_FAILS(b, X4_EEXIST, store_deliver(txn, &letter, 0); store_deliver(txn, &letter, 2));
     COMMIT_OK(b, store_deliver(txn, &letter, 2); store_deliver(txn, &letter, 0));
