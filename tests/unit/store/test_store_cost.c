@@ -35,6 +35,7 @@ static int setup(void **state)
     arena_init(&f->arena, ARENA_MAX);
     server_new_store(&f->params);
     fixture_reopen(f);
+    store_set_upkeep(f->store, false);
     e = pg_of(f->store->engine);
     last_item = 0;
     return 0;
