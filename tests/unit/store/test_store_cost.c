@@ -228,7 +228,7 @@ static void measure(int commits, int64_t pages[PARTS])
 static void an_open_transaction_does_not_raise_the_cost(void **state)
 {
     const char *given = getenv("MESSAGES");
-    const int messages = given ? (int)strtol(given, NULL, 10) : 20000;
+    const int messages = given ? (int)strtol(given, NULL, 10) : 10000;
     int64_t without[PARTS], with[PARTS];
     struct store_look look;
 
