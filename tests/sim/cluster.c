@@ -364,6 +364,18 @@ static void wander(struct sim_world *w, struct sim_member *m)
         afflict(m, SIM_SLOW_BULK, c->wander_ms);
 }
 
+/* As soon as the last one has arrived. */
+static void put_off_next_page(struct sim_member *m)
+{
+    const struct mta_cluster *c = m->has_read && m->node->running ? m->node->mta->cluster : NULL;
+
+    if (c && c->item_fetch)
+        return;
+    if (c)
+        sim_node_io(m->node)->ops->timer_set(c->reader, PAGE_MS);
+    m->has_read = false;
+}
+
 static bool step_member(struct sim_world *w, struct sim_member *m)
 {
     if (m->fenced && m->node->running) {
@@ -371,9 +383,7 @@ static bool step_member(struct sim_world *w, struct sim_member *m)
         sim_world_crash(w, (int)m->node->index, false, RESTART_MS);
         return true;
     }
-    if (m->has_read && m->node->running)
-        sim_node_io(m->node)->ops->timer_set(m->node->mta->cluster->reader, PAGE_MS);
-    m->has_read = false;
+    put_off_next_page(m);
     if (w->cluster.wanders > 0 && !w->healed && sim_is_awake(m->node) &&
         has_confirmed_part(m->node))
         wander(w, m);
