@@ -212,6 +212,8 @@ static void install(struct place *p, bool has_own_object)
     p->rows->object_error = !has_own_object && p->envelope ? X4_OK : owner->object_error;
     mta_rows_fill(p->rows, p->row, p->envelope ? p->envelope : owner->envelope);
     p->row = NULL;
+    if (mta_rows_error(p->rows) == X4_EIO)
+        mta_rows_tell_failure(p->rows);
 }
 
 static int doubt_missing(const struct mta_row_fetch *f)
@@ -244,6 +246,8 @@ static void fetched(void *ctx, int result)
         result = doubt_missing(f);
     for (size_t i = 0; mta && !result && i < f->found; i++)
         install(&f->places[i], f->wishes[i].part != STORE_PART_ITEM);
+    if (mta && result == X4_EIO && f->count)
+        mta_rows_tell_failure(f->places[0].rows);
     fetch_free(f);
     if (!mta)
         return;

@@ -52,7 +52,7 @@ int mta_work_load(struct mta *mta, struct mta_item *item, struct mta_work **out)
     error = read_item(w);
     if (!error && !has_its_recipients(w))
         error = X4_EDAMAGED;
-    if (error && error != X4_EDAMAGED && error != X4_EBUSY)
+    if (error && error != X4_EDAMAGED && error != X4_EBUSY && error != X4_EIO)
         LOG_EVENT(mta->log, mta_wall(mta), EVENT_INTERNAL_ERROR,
                   EV_STR("where", "reading a queued item"), EV_INT("item", item->id),
                   EV_STR("detail", x4_strerror(error)));

@@ -172,6 +172,13 @@ bool mta_rows_are_doubtful(const struct mta_rows *rows, int error)
     return error == X4_ENOTFOUND && rows->item && !mta_has_lease(rows->mta);
 }
 
+void mta_rows_tell_failure(const struct mta_rows *rows)
+{
+    LOG_EVENT(rows->mta->log, mta_wall(rows->mta), EVENT_INTERNAL_ERROR,
+              EV_STR("where", "reading a queued item"), EV_INT("item", rows->id),
+              EV_STR("detail", x4_strerror(X4_EIO)));
+}
+
 static void fill_directly(void *ctx, const struct store_item_rows *found)
 {
     struct mta_rows *rows = ctx;
@@ -195,6 +202,8 @@ static int read_directly(struct mta *mta, int64_t id, struct mta_item *item, str
     if (!*out)
         return X4_ENOMEM;
     error = store_read_items(mta->store, &query);
+    if ((error ? error : mta_rows_error(*out)) == X4_EIO)
+        mta_rows_tell_failure(*out);
     if (!error && mta_rows_are_doubtful(*out, (*out)->error))
         error = X4_EAGAIN;
     if (error)

@@ -73,6 +73,8 @@ int mta_rows_error(const struct mta_rows *rows);
 /* Does this error of reading the item's row count as no answer? A node that wakes from a pause
  * misses what the next home has sent. */
 bool mta_rows_are_doubtful(const struct mta_rows *rows, int error);
+/* Raises the event for X4_EIO. That is done when the read ends, not when the item is loaded. */
+void mta_rows_tell_failure(const struct mta_rows *rows);
 /* The next commit writes this row. X4_ENOMEM. */
 int mta_rows_change(struct mta_rows *rows, const struct store_item *row);
 
