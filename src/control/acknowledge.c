@@ -3,7 +3,9 @@
  * for the similar ones before it, never for those that have come since. */
 #include "base/error.h"
 #include "control/alerts.h"
+#include "control/event_batch.h"
 #include "control/event_row.h"
+#include "control/fetch.h"
 #include "control/internal.h"
 #include "store/shared.h"
 
@@ -14,6 +16,8 @@ enum { EVENTS_MOST = 100, COMMENT_MOST = 1000, QUIET_MOST_S = 7 * 24 * 3600 };
 /* Notes outlive their events, in case event-retention is raised. */
 enum { SPARE_DAYS = 365, DAY_MS = 24 * 3600 * 1000 };
 
+enum { SKIPPED_MOST = 64 }; /* events between two that are named; after more, a new scan begins */
+
 enum act { ACKNOWLEDGE, TAKE, GIVE_BACK };
 
 struct act_order {
@@ -23,6 +27,12 @@ struct act_order {
     json_t *note;       /* {user, time-ms, comment} */
     json_t *rows;       /* the newest event that was named, by group */
     json_int_t quiet_s; /* negative: as it is */
+    size_t count;
+    int64_t named[EVENTS_MOST]; /* in their order in the log */
+
+    /* of the fetch */
+    size_t next; /* of named */
+    struct event_batch found;
 };
 
 static json_int_t number_in(const json_t *object, const char *name)
@@ -30,8 +40,11 @@ static json_int_t number_in(const json_t *object, const char *name)
     return json_integer_value(json_object_get(object, name));
 }
 
-static void free_order(struct act_order *o)
+static void free_order(void *ctx)
 {
+    struct act_order *o = ctx;
+
+    event_batch_clear(&o->found);
     json_decref(o->note);
     json_decref(o->rows);
     free(o);
@@ -45,28 +58,11 @@ static bool refuse(const struct act_order *o, const char *why)
     return false;
 }
 
-static bool read_event(struct act_order *o, const json_t *element)
+static int compare_numbers(const void *first, const void *second)
 {
-    const json_int_t seq = json_integer_value(element);
-    char group[EVENT_GROUP_MAX];
-    json_t *row = NULL;
-    const int error = event_row_read(control_store(o->c), seq, mta_wall(o->c->p.mta), group, &row);
-    const char *severity = json_string_value(json_object_get(row, "severity"));
-    const bool grave = severity && event_severity_parse(severity) >= SEVERITY_WARNING;
+    const int64_t a = *(const int64_t *)first, b = *(const int64_t *)second;
 
-    if (!json_is_integer(element))
-        refuse(o, "events: must be integers, the seq of each");
-    else if (error)
-        admin_reply_error(o->reply, error, "the store cannot be read");
-    else if (!row)
-        admin_reply_error(o->reply, X4_ENOTFOUND, "the store has no event #%lld", seq);
-    else if (!grave)
-        admin_reply_error(o->reply, X4_ESTATE, "event #%lld is neither a warning nor an error",
-                          seq);
-    else if (seq > number_in(json_object_get(o->rows, group), "seq"))
-        json_object_set_nocheck(o->rows, group, row);
-    json_decref(row);
-    return grave;
+    return (a > b) - (a < b);
 }
 
 /* quiet-s of an acknowledgement, or take. */
@@ -94,47 +90,117 @@ static bool read_body(struct act_order *o, json_t *body)
         return refuse(o, "events: must be a list of 1 to 100");
     if (strlen(comment) > COMMENT_MOST)
         return refuse(o, "comment: longer than 1000 octets");
-    for (size_t i = 0; i < json_array_size(events); i++) {
-        if (!read_event(o, json_array_get(events, i)))
-            return false;
+    for (; o->count < json_array_size(events); o->count++) {
+        if (!json_is_integer(json_array_get(events, o->count)))
+            return refuse(o, "events: must be integers, the seq of each");
+        o->named[o->count] = json_integer_value(json_array_get(events, o->count));
     }
+    qsort(o->named, o->count, sizeof(*o->named), compare_numbers);
     o->note = json_pack("{s:s, s:I, s:s*}", "user", admin_reply_user(o->reply), "time-ms",
                         (json_int_t)mta_wall(o->c->p.mta), "comment", *comment ? comment : NULL);
     return !option || read_option(o, option);
 }
 
+/* ---- the events that it names ---------------------------------------------------------------- */
+
+/* They are mostly close to each other, so that one scan finds many. */
+static bool take_event(void *ctx, const struct store_event *event)
+{
+    struct act_order *o = ctx;
+
+    for (; o->next < o->count && o->named[o->next] <= event->seq; o->next++) {
+        if (o->named[o->next] == event->seq)
+            event_batch_add(&o->found, event);
+    }
+    return o->next < o->count && o->named[o->next] - event->seq <= SKIPPED_MOST;
+}
+
+static int read_events(struct store *reader, void *ctx)
+{
+    struct act_order *o = ctx;
+
+    while (o->next < o->count) {
+        const size_t first = o->next;
+        const int error = o->named[first] > 0
+                              ? store_scan_events(reader, o->named[first] - 1, 0, take_event, o)
+                              : X4_OK;
+
+        if (error)
+            return error;
+        if (o->next == first) /* it is not there, which ends the request */
+            break;
+    }
+    return event_batch_read_notes(&o->found, reader);
+}
+
+/* event: the first that was found from seq on. False after an error reply. */
+static bool choose_event(struct act_order *o, json_int_t seq, const struct store_event *event)
+{
+    char group[EVENT_GROUP_MAX];
+
+    if (!event || event->seq != seq) {
+        admin_reply_error(o->reply, X4_ENOTFOUND, "the store has no event #%lld", seq);
+        return false;
+    }
+    if (event->severity < SEVERITY_WARNING) {
+        admin_reply_error(o->reply, X4_ESTATE, "event #%lld is neither a warning nor an error",
+                          seq);
+        return false;
+    }
+    event_group_of(event, group);
+    if (json_object_set_new_nocheck(o->rows, group,
+                                    event_row(event, &o->found.notes, mta_wall(o->c->p.mta))) == 0)
+        return true;
+    admin_reply_error(o->reply, X4_ENOMEM, "out of memory");
+    return false;
+}
+
 /* ---- its effect ------------------------------------------------------------------------------ */
 
-static int put_note(const struct act_order *o, struct store_txn *txn, const char *group,
-                    enum event_note kind)
+static struct alert_change change_of(const struct act_order *o, const char *group,
+                                     const json_t *row)
 {
-    const int64_t now = number_in(o->note, "time-ms");
+    /* Who acknowledged an event first stays on record. */
+    const bool first = o->act == ACKNOWLEDGE && !json_object_get(row, "acknowledged");
+    const bool sets_quiet =
+        o->quiet_s > 0 || (o->quiet_s == 0 && json_object_get(row, "quiet-until-ms"));
+
+    return (struct alert_change){
+        .group = group,
+        .up_to = first ? number_in(row, "seq") : 0,
+        .quiet_until_ms = sets_quiet ? number_in(o->note, "time-ms") + o->quiet_s * 1000 : 0,
+        .taken = o->act == TAKE ? o->note : NULL,
+        .is_given_back = first || o->act == GIVE_BACK};
+}
+
+static int put_note(const struct act_order *o, struct store_txn *txn,
+                    const struct alert_change *change, enum event_note kind)
+{
     const int64_t days = conf_int(mta_server(o->c->p.mta), "event-retention") + SPARE_DAYS;
-    const struct event_group_change change = {group, kind, json_copy(o->note), now + days * DAY_MS};
+    const struct event_group_change note = {change->group, kind, json_copy(o->note),
+                                            number_in(o->note, "time-ms") + days * DAY_MS};
 
     if (kind == EVENT_NOTE_ACKNOWLEDGED)
-        json_object_set(change.note, "up-to",
-                        json_object_get(json_object_get(o->rows, group), "seq"));
+        json_object_set_new(note.note, "up-to", json_integer(change->up_to));
     if (kind == EVENT_NOTE_QUIET)
-        json_object_set_new(change.note, "quiet-until-ms", json_integer(now + o->quiet_s * 1000));
-    return event_group_put(txn, &change);
+        json_object_set_new(note.note, "quiet-until-ms", json_integer(change->quiet_until_ms));
+    return event_group_put(txn, &note);
 }
 
 static int put_notes(const struct act_order *o, struct store_txn *txn, const char *group,
                      const json_t *row)
 {
-    /* Who acknowledged an event first stays on record. */
-    const bool first = o->act == ACKNOWLEDGE && !json_object_get(row, "acknowledged");
+    const struct alert_change change = change_of(o, group, row);
     int error = X4_OK;
 
-    if (o->act == TAKE)
-        return put_note(o, txn, group, EVENT_NOTE_TAKEN);
-    if (first || o->act == GIVE_BACK)
+    if (change.taken)
+        return put_note(o, txn, &change, EVENT_NOTE_TAKEN);
+    if (change.is_given_back)
         event_group_give_back(txn, group);
-    if (first)
-        error = put_note(o, txn, group, EVENT_NOTE_ACKNOWLEDGED);
-    if (!error && (o->quiet_s > 0 || (o->quiet_s == 0 && json_object_get(row, "quiet-until-ms"))))
-        error = put_note(o, txn, group, EVENT_NOTE_QUIET);
+    if (change.up_to)
+        error = put_note(o, txn, &change, EVENT_NOTE_ACKNOWLEDGED);
+    if (!error && change.quiet_until_ms)
+        error = put_note(o, txn, &change, EVENT_NOTE_QUIET);
     return error;
 }
 
@@ -171,7 +237,9 @@ static void stored(void *ctx, int result)
     } else {
         json_object_foreach(o->rows, group, row)
         {
-            control_alert_changed(o->c, group);
+            const struct alert_change change = change_of(o, group, row);
+
+            control_alert_changed(o->c, &change);
             audit(o, row);
         }
         admin_reply_json(o->reply, json_pack("{s:i}", "groups", (int)json_object_size(o->rows)));
@@ -198,6 +266,22 @@ static void commit(struct act_order *o)
     store_commit(&txn, stored, o);
 }
 
+static void act_on_events(void *ctx)
+{
+    struct act_order *o = ctx;
+    size_t at = 0;
+
+    for (size_t i = 0; i < o->count; i++) {
+        while (at < o->found.count && o->found.events[at]->seq < o->named[i])
+            at++;
+        if (!choose_event(o, o->named[i], at < o->found.count ? o->found.events[at] : NULL)) {
+            free_order(o);
+            return;
+        }
+    }
+    commit(o);
+}
+
 static void begin(struct control *c, enum act act, json_t *body, struct admin_reply *reply)
 {
     struct act_order *o = malloc(sizeof(*o));
@@ -208,8 +292,9 @@ static void begin(struct control *c, enum act act, json_t *body, struct admin_re
     }
     *o = (struct act_order){
         .c = c, .reply = reply, .act = act, .rows = json_object(), .quiet_s = -1};
+    event_batch_init(&o->found, true);
     if (read_body(o, body))
-        commit(o);
+        control_fetch(c, reply, &(struct control_read){read_events, act_on_events, free_order, o});
     else
         free_order(o);
 }

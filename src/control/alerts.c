@@ -4,16 +4,17 @@
  * others skip what they have seen. So memory never holds anything that the store does not. */
 #include "control/alerts.h"
 
+#include "control/event_batch.h"
 #include "control/event_row.h"
 #include "control/internal.h"
-#include "control/roster.h"
+#include "store/fetch.h"
 
 #include <stdlib.h>
 
 enum {
     GROUPS_MOST = 2048, /* further ones appear when some have been acknowledged */
     EVENTS_AT_ONCE = 256,
-    GROUPS_AT_ONCE = 16,
+    GROUPS_AT_ONCE = EVENT_BATCH_MAX - EVENTS_AT_ONCE,
     EXPIRY_CHECK_MS = 3600 * 1000,
 };
 
@@ -29,20 +30,36 @@ struct group {
     struct tally counted;
     struct tally shown; /* stays while the group is counted again, so that no alert flickers */
     bool recounting;
-    bool doubted;  /* mark and words may be out of date */
-    json_t *words; /* {text, connector, peer, mta-name, taken} of the last event shown */
+    bool doubted;            /* mark and taken may be out of date */
+    json_t *taken;           /* the note of who has; or NULL */
+    struct store_event last; /* that was counted, or else the first that was seen; owns its JSON */
+    json_t *words;           /* {text, connector, peer, mta-name} of the last event shown */
     char key[];
 };
 
+/* What one fetch reads. */
+struct portion {
+    struct store_fetch fetch;
+    struct event_batch batch;
+    size_t doubted; /* the first so many events only stand for groups whose notes are wanted */
+    bool follows;   /* the others come from the log, */
+    int64_t after;  /* after this one */
+    bool finds_oldest;
+    int64_t oldest; /* event in the store */
+};
+
 struct alerts {
-    struct control *c;
+    struct control *c;                 /* NULL: it was freed during a fetch */
     struct group *groups[GROUPS_MOST]; /* ordered by key */
     size_t count;
     int64_t after;   /* where the reader is */
     int64_t omitted; /* the first event whose group found no room; or 0 */
     int64_t expiry_checked_ms;
-    unsigned left; /* of the portion */
-    bool waiting;  /* for the disk */
+    bool is_behind;     /* the store may have events after the reader */
+    bool expiry_is_due; /* events may have expired */
+    bool fetching;      /* then the portion is the reading thread's */
+    bool notes_changed; /* since that fetch began */
+    struct portion portion;
 };
 
 /* ---- the table ------------------------------------------------------------------------------- */
@@ -66,6 +83,8 @@ static struct group *find(const struct alerts *a, const char *key, size_t *at)
 static void free_group(struct group *g)
 {
     json_decref(g->words);
+    json_decref(g->taken);
+    free((void *)(uintptr_t)g->last.json.p);
     free(g);
 }
 
@@ -83,6 +102,26 @@ static void make_room(struct alerts *a)
     a->count = kept;
 }
 
+/* Without memory the group keeps an earlier event, which only makes its words older. */
+static void keep_as_last(struct group *g, const struct store_event *event)
+{
+    char *json = slice_strdup(event->json);
+
+    if (!json)
+        return;
+    free((void *)(uintptr_t)g->last.json.p);
+    g->last = *event;
+    g->last.json = slice_str(json);
+}
+
+static void set_taken(struct group *g, json_t *note)
+{
+    json_incref(note);
+    json_decref(g->taken);
+    g->taken = note;
+}
+
+/* The event is one of the portion. */
 static struct group *group_of(struct alerts *a, const struct store_event *event)
 {
     char key[EVENT_GROUP_MAX];
@@ -100,15 +139,17 @@ static struct group *group_of(struct alerts *a, const struct store_event *event)
         return NULL;
     memcpy(g->key, key, strlen(key) + 1);
     g->entry = event_find(event->number);
-    g->mark = event_group_mark(control_store(a->c), key);
-    g->doubted = !control_store_answers(a->c);
+    keep_as_last(g, event);
+    g->mark = event_notes_mark(&a->portion.batch.notes, event);
+    set_taken(g, event_notes_latest(&a->portion.batch.notes, event, EVENT_NOTE_TAKEN));
+    g->doubted = a->notes_changed;
     for (size_t i = a->count++; i > at; i--)
         a->groups[i] = a->groups[i - 1];
     a->groups[at] = g;
     return g;
 }
 
-/* ---- the reader ------------------------------------------------------------------------------ */
+/* ---- counting -------------------------------------------------------------------------------- */
 
 static void count_into(struct group *g, const struct store_event *event)
 {
@@ -120,12 +161,11 @@ static void count_into(struct group *g, const struct store_event *event)
     }
     g->seen = g->counted.last_seq = event->seq;
     g->counted.last_ms = event->time_ms;
+    keep_as_last(g, event);
 }
 
-static bool count_event(void *ctx, const struct store_event *event)
+static void count_event(struct alerts *a, const struct store_event *event)
 {
-    struct alerts *a = ctx;
-
     if (event_find(event->number)) { /* a later version may have written others */
         struct group *g = group_of(a, event);
 
@@ -135,19 +175,17 @@ static bool count_event(void *ctx, const struct store_event *event)
             a->omitted = event->seq;
     }
     a->after = event->seq;
-    return --a->left > 0;
 }
 
-static void read_words(struct control *c, struct group *g)
+static void find_words(struct group *g)
 {
-    json_t *row;
+    json_t *row = event_row_plain(&g->last);
 
-    (void)event_row_read(control_store(c), g->shown.last_seq, mta_wall(c->p.mta), NULL, &row);
     json_decref(g->words);
-    g->words = json_pack("{s:O, s:s*, s:s*, s:s*, s:O*}", "text", json_object_get(row, "text"),
-                         "connector", event_row_field(row, "connector"), "peer",
-                         event_row_field(row, "peer"), "mta-name", event_row_field(row, "mta-name"),
-                         "taken", json_object_get(row, "taken"));
+    g->words =
+        json_pack("{s:O, s:s*, s:s*, s:s*}", "text", json_object_get(row, "text"), "connector",
+                  event_row_field(row, "connector"), "peer", event_row_field(row, "peer"),
+                  "mta-name", event_row_field(row, "mta-name"));
     json_decref(row);
 }
 
@@ -162,46 +200,15 @@ static void show_counts(struct alerts *a, bool complete)
         g->recounting = false;
         g->shown = g->counted;
         if (newer)
-            read_words(a->c, g);
+            find_words(g);
     }
-}
-
-/* After 0 would mean the newest events. */
-static struct store_event_filter next_portion(const struct alerts *a)
-{
-    return (struct store_event_filter){
-        .after = a->after ? a->after : -1, .limit = EVENTS_AT_ONCE, .least = SEVERITY_WARNING};
-}
-
-static void read_portion(void *ctx);
-
-static void read_later(struct alerts *a)
-{
-    const struct store_prefetch batch = {.events = next_portion(a), .done = read_portion, .ctx = a};
-
-    if (!a->waiting)
-        a->waiting = store_prefetch(control_store(a->c), &batch);
-}
-
-static void read_portion(void *ctx)
-{
-    struct alerts *a = ctx;
-    const struct store_event_filter portion = next_portion(a);
-
-    a->waiting = false;
-    a->left = portion.limit;
-    if (store_scan_events_of(control_store(a->c), &portion, count_event, a))
-        return; /* the next event is the next attempt */
-    show_counts(a, a->left > 0);
-    if (a->left == 0)
-        read_later(a);
 }
 
 static void go_back(struct alerts *a, int64_t after)
 {
     if (after < a->after)
         a->after = after;
-    read_later(a);
+    a->is_behind = true;
 }
 
 static void recount(struct alerts *a, struct group *g)
@@ -221,25 +228,137 @@ static void recount(struct alerts *a, struct group *g)
     a->omitted = 0;
 }
 
+static void set_mark(struct alerts *a, struct group *g, struct event_mark mark)
+{
+    const bool differs =
+        mark.up_to != g->mark.up_to || mark.quiet_until_ms != g->mark.quiet_until_ms;
+
+    g->mark = mark;
+    if (differs)
+        recount(a, g);
+}
+
+/* ---- the reader ------------------------------------------------------------------------------ */
+
 static bool take_seq(void *ctx, const struct store_event *event)
 {
     *(int64_t *)ctx = event->seq;
     return false;
 }
 
-static void forget_expired(struct alerts *a)
+static bool take_event(void *ctx, const struct store_event *event)
 {
-    const int64_t now = mta_wall(a->c->p.mta);
-    int64_t oldest = 0;
+    struct portion *p = ctx;
 
-    if (llabs(now - a->expiry_checked_ms) < EXPIRY_CHECK_MS)
-        return;
-    a->expiry_checked_ms = now;
-    (void)store_scan_events(control_store(a->c), 0, 0, take_seq, &oldest);
+    event_batch_add(&p->batch, event);
+    return !p->batch.error && p->batch.count - p->doubted < EVENTS_AT_ONCE;
+}
+
+static int read_portion(struct store *reader, void *ctx)
+{
+    struct portion *p = &((struct alerts *)ctx)->portion;
+    /* After 0 would mean the newest events. */
+    const struct store_event_filter grave = {
+        .after = p->after ? p->after : -1, .limit = EVENTS_AT_ONCE, .least = SEVERITY_WARNING};
+    int error = p->finds_oldest ? store_scan_events(reader, 0, 0, take_seq, &p->oldest) : X4_OK;
+
+    if (!error && p->follows)
+        error = store_scan_events_of(reader, &grave, take_event, p);
+    return error ? error : event_batch_read_notes(&p->batch, reader);
+}
+
+/* A group that is doubted again has changed since it was read. After a failure all stay so. */
+static void review_groups(struct alerts *a, int result)
+{
+    const struct portion *p = &a->portion;
+
+    for (size_t i = 0; i < p->doubted; i++) {
+        const struct store_event *event = p->batch.events[i];
+        char key[EVENT_GROUP_MAX];
+        struct group *g;
+        size_t at;
+
+        event_group_of(event, key);
+        g = find(a, key, &at);
+        if (g && result)
+            g->doubted = true;
+        if (!g || g->doubted)
+            continue;
+        set_taken(g, event_notes_latest(&p->batch.notes, event, EVENT_NOTE_TAKEN));
+        set_mark(a, g, event_notes_mark(&p->batch.notes, event));
+    }
+}
+
+static void forget_expired(struct alerts *a, int64_t oldest)
+{
     for (size_t i = 0; i < a->count; i++) {
         if (a->groups[i]->counted.count && a->groups[i]->counted.first_seq < oldest)
             recount(a, a->groups[i]);
     }
+}
+
+/* If the reader has gone back meanwhile, it comes to these events again. */
+static void count_portion(struct alerts *a)
+{
+    const struct portion *p = &a->portion;
+    const bool is_last = p->batch.count - p->doubted < EVENTS_AT_ONCE;
+
+    if (!p->follows || a->after != p->after)
+        return;
+    for (size_t i = p->doubted; i < p->batch.count; i++)
+        count_event(a, p->batch.events[i]);
+    show_counts(a, is_last);
+    a->is_behind |= !is_last;
+}
+
+static void fetch_portion(struct alerts *a);
+
+static void portion_fetched(void *ctx, int result)
+{
+    struct alerts *a = ctx;
+
+    if (!a->c) {
+        event_batch_clear(&a->portion.batch);
+        free(a);
+        return;
+    }
+    review_groups(a, result);
+    if (!result) {
+        count_portion(a);
+        forget_expired(a, a->portion.oldest);
+    }
+    event_batch_clear(&a->portion.batch);
+    a->fetching = false;
+    if (result) /* the next event or review is the next attempt */
+        a->is_behind |= a->portion.follows;
+    else
+        fetch_portion(a);
+}
+
+static void fetch_portion(struct alerts *a)
+{
+    struct portion *p = &a->portion;
+
+    if (a->fetching || !a->c->admin)
+        return;
+    *p = (struct portion){.fetch = {STORE_FETCH_ADMIN, read_portion, portion_fetched, a},
+                          .follows = a->is_behind,
+                          .after = a->after,
+                          .finds_oldest = a->expiry_is_due};
+    event_batch_init(&p->batch, false);
+    for (size_t i = 0; i < a->count && p->batch.count < GROUPS_AT_ONCE; i++) {
+        struct group *g = a->groups[i];
+
+        if (!g->doubted)
+            continue;
+        event_batch_add(&p->batch, &g->last);
+        g->doubted = p->batch.error != X4_OK;
+    }
+    p->doubted = p->batch.count;
+    a->fetching = p->doubted || p->follows || p->finds_oldest;
+    a->is_behind = a->expiry_is_due = a->notes_changed = false;
+    if (a->fetching)
+        store_fetch(control_store(a->c), &p->fetch);
 }
 
 /* ---- for others ------------------------------------------------------------------------------ */
@@ -250,50 +369,63 @@ void control_alerts_follow(struct control *c)
         return; /* nobody could ask */
     if (!c->alerts)
         c->alerts = calloc(1, sizeof(*c->alerts));
-    if (!c->alerts || c->alerts->waiting)
+    if (!c->alerts)
         return;
     c->alerts->c = c;
-    read_portion(c->alerts);
+    c->alerts->is_behind = true;
+    fetch_portion(c->alerts);
 }
 
-void control_alert_changed(struct control *c, const char *group)
+/* The notes are read again all the same, because another node may have written them last. */
+void control_alert_changed(struct control *c, const struct alert_change *change)
 {
+    struct alerts *a = c->alerts;
+    struct event_mark mark;
+    struct group *g;
     size_t at;
-    struct group *g = c->alerts ? find(c->alerts, group, &at) : NULL;
-    struct event_mark before;
 
+    if (!a)
+        return;
+    a->notes_changed = true;
+    g = find(a, change->group, &at);
     if (!g)
         return;
-    before = g->mark;
-    g->mark = event_group_mark(control_store(c), group);
-    g->doubted = !control_store_answers(c);
-    if (g->doubted) {
-        g->mark = before;
-        return;
-    }
-    if (g->mark.up_to != before.up_to || g->mark.quiet_until_ms != before.quiet_until_ms)
-        recount(c->alerts, g);
-    read_words(c, g);
+    mark = g->mark;
+    if (change->up_to > mark.up_to)
+        mark.up_to = change->up_to;
+    if (change->quiet_until_ms)
+        mark.quiet_until_ms = change->quiet_until_ms;
+    if (change->taken || change->is_given_back)
+        set_taken(g, change->taken);
+    set_mark(a, g, mark);
+    g->doubted = true;
+    fetch_portion(a);
 }
 
 void control_alerts_doubt(struct control *c)
 {
-    for (size_t i = 0; c->alerts && i < c->alerts->count; i++)
+    if (!c->alerts)
+        return;
+    c->alerts->notes_changed = true;
+    for (size_t i = 0; i < c->alerts->count; i++)
         c->alerts->groups[i]->doubted = true;
 }
 
 void control_alerts_review(struct control *c)
 {
-    int left = c->alerts && c->admin ? GROUPS_AT_ONCE : 0;
+    if (c->alerts)
+        fetch_portion(c->alerts);
+}
 
-    for (size_t i = 0; left > 0 && i < c->alerts->count; i++) {
-        struct group *g = c->alerts->groups[i];
+static void check_expiry(struct alerts *a)
+{
+    const int64_t now = mta_wall(a->c->p.mta);
 
-        if (!g->doubted)
-            continue;
-        control_alert_changed(c, g->key);
-        left--;
-    }
+    if (llabs(now - a->expiry_checked_ms) < EXPIRY_CHECK_MS)
+        return;
+    a->expiry_checked_ms = now;
+    a->expiry_is_due = true;
+    fetch_portion(a);
 }
 
 static const char *text_in(const json_t *object, const char *name)
@@ -303,8 +435,6 @@ static const char *text_in(const json_t *object, const char *name)
 
 static struct control_alert alert_of(const struct group *g)
 {
-    const json_t *taken = json_object_get(g->words, "taken");
-
     return (struct control_alert){
         .entry = g->entry,
         .connector = text_in(g->words, "connector"),
@@ -315,8 +445,8 @@ static struct control_alert alert_of(const struct group *g)
         .text = g->words ? text_in(g->words, "text") : g->entry->name,
         .peer = text_in(g->words, "peer"),
         .mta_name = text_in(g->words, "mta-name"),
-        .owner = text_in(taken, "user"),
-        .comment = text_in(taken, "comment"),
+        .owner = text_in(g->taken, "user"),
+        .comment = text_in(g->taken, "comment"),
     };
 }
 
@@ -325,7 +455,7 @@ void control_each_alert(struct control *c,
 {
     if (!c->alerts)
         return;
-    forget_expired(c->alerts);
+    check_expiry(c->alerts);
     for (size_t i = 0; i < c->alerts->count; i++) {
         const struct control_alert alert = alert_of(c->alerts->groups[i]);
 
@@ -379,6 +509,9 @@ void control_alerts_free(struct control *c)
 {
     for (size_t i = 0; c->alerts && i < c->alerts->count; i++)
         free_group(c->alerts->groups[i]);
-    free(c->alerts);
+    if (c->alerts && c->alerts->fetching)
+        c->alerts->c = NULL;
+    else
+        free(c->alerts);
     c->alerts = NULL;
 }

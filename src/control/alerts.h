@@ -25,9 +25,15 @@ int64_t control_count_alerts(const struct control *c, enum event_number number);
 
 /* Events have been stored. */
 void control_alerts_follow(struct control *c);
-/* The notes about this group (control/event_group.h) have changed. */
-void control_alert_changed(struct control *c, const char *group);
-/* Another node may have changed some notes. Each review then reads those of a few groups again. */
+/* What this node has committed about a group (control/event_group.h); 0 and NULL: no change. */
+struct alert_change {
+    const char *group;
+    int64_t up_to, quiet_until_ms;
+    json_t *taken; /* the note */
+    bool is_given_back;
+};
+void control_alert_changed(struct control *c, const struct alert_change *change);
+/* Another node may have changed some notes. The next review reads them again. */
 enum { ALERT_NEWS = 1 }; /* store_news.about of such a STORE_NEWS_NOTE */
 void control_alerts_doubt(struct control *c);
 void control_alerts_review(struct control *c);

@@ -47,32 +47,6 @@ static struct slice key_of(const char *group, int64_t up_to, char key[KEY_MAX])
     return slice_str(key);
 }
 
-static bool take_note(void *ctx, const struct store_note *note)
-{
-    *(json_t **)ctx = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
-    return false;
-}
-
-/* The first note that reaches up to seq; with seq 0 the last one. */
-static json_t *find_note(struct store *store, const char *group, enum event_note kind, int64_t seq)
-{
-    char first[KEY_MAX], last[KEY_MAX];
-    const struct store_note_range range = {.topic = slice_str(topics[kind]),
-                                           .first = key_of(group, seq, first),
-                                           .last = key_of(group, INT64_MAX, last),
-                                           .backward = seq == 0};
-    json_t *note = NULL;
-
-    /* If this fails, the events count as unacknowledged, which is the safe side. */
-    (void)store_scan_notes(store, &range, take_note, (void *)&note);
-    return note;
-}
-
-json_t *event_group_note(struct store *store, const char *group, enum event_note kind)
-{
-    return find_note(store, group, kind, 0);
-}
-
 static int64_t number_in(const json_t *note, const char *name)
 {
     return json_integer_value(json_object_get(note, name));
@@ -103,18 +77,6 @@ void event_group_give_back(struct store_txn *txn, const char *group)
     store_delete_note(txn, slice_str(topics[EVENT_NOTE_TAKEN]), key_of(group, 0, key));
 }
 
-struct event_mark event_group_mark(struct store *store, const char *group)
-{
-    json_t *acknowledged = event_group_note(store, group, EVENT_NOTE_ACKNOWLEDGED);
-    json_t *quiet = event_group_note(store, group, EVENT_NOTE_QUIET);
-    const struct event_mark mark = {number_in(acknowledged, "up-to"),
-                                    number_in(quiet, "quiet-until-ms")};
-
-    json_decref(acknowledged);
-    json_decref(quiet);
-    return mark;
-}
-
 bool event_mark_covers(const struct event_mark *mark, const struct store_event *event)
 {
     return event->seq <= mark->up_to || event->time_ms < mark->quiet_until_ms;
@@ -133,7 +95,7 @@ struct note_request {
     int error;
 };
 
-/* As find_note(). */
+/* For the first note that reaches up to seq; with seq 0 for the last one. */
 static void ask(struct note_request *r, const char *group, enum event_note kind, int64_t seq,
                 json_t *place)
 {

@@ -16,8 +16,6 @@ enum event_note {
     EVENT_NOTE_TAKEN,        /* {user, time-ms, comment} */
 };
 
-/* The latest note of that kind; NULL: none. */
-json_t *event_group_note(struct store *store, const char *group, enum event_note kind);
 struct event_group_change {
     const char *group;
     enum event_note kind;
@@ -32,7 +30,6 @@ struct event_mark {
     int64_t up_to;
     int64_t quiet_until_ms;
 };
-struct event_mark event_group_mark(struct store *store, const char *group);
 bool event_mark_covers(const struct event_mark *mark, const struct store_event *event);
 
 /* The notes about some events, which are read together. Begin with zeros. */

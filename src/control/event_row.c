@@ -66,7 +66,6 @@ json_t *event_row(const struct store_event *event, const struct event_notes *not
 struct wanted {
     struct store *reader;
     int64_t seq, now_ms;
-    char *group;
     json_t *row;
     int error;
     struct admin_reply *reply;
@@ -77,8 +76,6 @@ static bool take_event(void *ctx, const struct store_event *event)
     struct wanted *w = ctx;
     struct event_notes notes = {.for_rows = true};
 
-    if (w->group)
-        event_group_of(event, w->group);
     if (event->seq != w->seq)
         return false;
     w->error = event_notes_read(&notes, w->reader, &event, 1);
@@ -96,17 +93,6 @@ static int read_wanted(struct store *reader, void *ctx)
     w->reader = reader;
     error = w->seq > 0 ? store_scan_events(reader, w->seq - 1, 0, take_event, w) : X4_OK;
     return error ? error : w->error;
-}
-
-int event_row_read(struct store *reader, int64_t seq, int64_t now_ms, char *group, json_t **row)
-{
-    struct wanted w = {.seq = seq, .now_ms = now_ms};
-    int error;
-
-    w.group = group;
-    error = read_wanted(reader, &w);
-    *row = w.row;
-    return error;
 }
 
 const char *event_row_field(const json_t *row, const char *name)

@@ -9,7 +9,5 @@
 json_t *event_row_plain(const struct store_event *event);
 /* With its acknowledgement and what the operator should do. notes: read for rows. */
 json_t *event_row(const struct store_event *event, const struct event_notes *notes, int64_t now_ms);
-/* The same by its number in the store; *row is NULL if there is none. group may be NULL. */
-int event_row_read(struct store *reader, int64_t seq, int64_t now_ms, char *group, json_t **row);
 /* A field that is a text; or NULL. */
 const char *event_row_field(const json_t *row, const char *name);

@@ -4,6 +4,7 @@
 
 #include "base/ascii.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "base/limits.h"
 #include "store/batch.h"
 
@@ -49,8 +50,7 @@ static bool take_note(void *ctx, const struct store_note *note)
     struct reading *r = ctx;
 
     if (note->key.len == r->key_len)
-        json_array_append_new(r->history,
-                              json_loadb((const char *)note->json.p, note->json.len, 0, NULL));
+        json_array_append_new(r->history, x4_json_parse(note->json));
     return true;
 }
 

@@ -40,13 +40,6 @@ const struct roster_node *roster_living(const struct control *c, int64_t epoch)
     return NULL;
 }
 
-bool control_store_answers(const struct control *c)
-{
-    int64_t version;
-
-    return !c->roster || store_directory_version(control_store(c), &version) == X4_OK;
-}
-
 bool control_commits_wait(const struct control *c)
 {
     enum { PATIENCE_MS = STORE_SLOW_COMMIT_MS }; /* while no cause is known */

@@ -28,9 +28,6 @@ void roster_free(struct roster **roster);     /* after the store is closed */
 void roster_publish(struct roster *roster);
 /* Empty unless the store is shared. */
 const struct roster_view *roster_view(const struct control *c);
-/* After a read that found nothing: can that be believed? Once a read of a shared store has had no
- * answer, all fail until it answers again. */
-bool control_store_answers(const struct control *c);
 /* A commit would wait for as long as a trouble of the database lasts. Reads may still work. */
 bool control_commits_wait(const struct control *c);
 /* NULL: it is dead or unknown. */
