@@ -13,11 +13,11 @@
 #include "control/remains.h"
 #include "control/revision.h"
 #include "control/roster.h"
+#include "control/tallies.h"
 #include "mta/former_holder.h"
 #include "mta/home.h"
 #include "mta/identifiers.h"
 #include "store/deliver.h"
-#include "store/inspect.h"
 #include "store/shared.h"
 
 #include <stdio.h>
@@ -127,8 +127,7 @@ struct change {
     json_t *warnings;         /* texts */
     json_t *stranded;         /* names of removed connectors that have a queue */
     size_t looked_at;         /* of the changes */
-    size_t mailboxes;         /* removed ones whose entries are still to be counted */
-    struct store_mailbox_tally tallies[STORE_TALLIES_MAX];
+    struct tallies removed;   /* mailboxes whose entries are being counted */
     struct route_survey *survey;
     json_t *queued;       /* its result */
     json_t *not_reverted; /* of a revert */
@@ -393,10 +392,10 @@ static void count_entries(struct change *ch);
 static int read_tallies(struct store *reader, void *ctx)
 {
     struct change *ch = ctx;
-    const int error = store_tally_steps(reader, ch->tallies, ch->mailboxes);
+    const int error = tallies_count_on(&ch->removed, reader);
 
-    for (size_t i = 0; error && i < ch->mailboxes; i++)
-        ch->tallies[i].tally.complete = true;
+    if (error)
+        ch->removed.complete = ch->removed.count;
     return control_is_unanswered(error) ? error : X4_OK;
 }
 
@@ -409,21 +408,21 @@ static void warn_of_entries(void *ctx)
         refuse_change(ch, X4_EBUSY);
         return;
     }
-    for (size_t i = 0; i < ch->mailboxes; i++) {
-        if (!ch->tallies[i].tally.complete) {
-            count_entries(ch);
-            return;
-        }
+    if (ch->removed.complete < ch->removed.count) {
+        count_entries(ch);
+        return;
     }
-    for (const struct store_mailbox_tally *t = ch->tallies; t < ch->tallies + ch->mailboxes; t++) {
-        if (t->tally.entries)
+    for (size_t i = 0; i < ch->removed.count; i++) {
+        const long long entries = ch->removed.tally[i].entries;
+
+        if (entries)
             json_array_append_new(
                 ch->warnings,
                 json_sprintf("%.*s: %lld %s will be left behind: see x400ctl remains list",
-                             SLICE_ARG(t->mailbox), (long long)t->tally.entries,
-                             t->tally.entries == 1 ? "entry" : "entries"));
+                             SLICE_ARG(ch->removed.mailbox[i]), entries,
+                             entries == 1 ? "entry" : "entries"));
     }
-    ch->mailboxes = 0;
+    ch->removed = (struct tallies){.count = 0};
     look_on(ch);
 }
 
@@ -475,7 +474,7 @@ static bool look_at_next(struct change *ch)
     if (strcmp(class_name, conf_class(CONF_CONNECTOR)->name) == 0)
         look_at_connector(ch, dn);
     else if (strcmp(class_name, conf_class(CONF_MAILBOX)->name) == 0)
-        ch->tallies[ch->mailboxes++] = (struct store_mailbox_tally){slice_str(dn)};
+        tallies_add(&ch->removed, slice_str(dn));
     ch->looked_at++;
     return true;
 }
@@ -499,9 +498,9 @@ static void look_on(void *ctx)
         return;
     }
     for (unsigned n = 0; n < LOOKS_AT_ONCE; n++) {
-        if (ch->mailboxes < STORE_TALLIES_MAX && look_at_next(ch))
+        if (ch->removed.count < TALLIES_MAX && look_at_next(ch))
             continue;
-        if (ch->mailboxes) {
+        if (ch->removed.count) {
             count_entries(ch);
             return;
         }

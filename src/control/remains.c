@@ -7,6 +7,7 @@
 #include "control/fetch.h"
 #include "control/mailbox.h"
 #include "control/prune.h"
+#include "control/tallies.h"
 #include "store/deliver.h"
 #include "store/inspect.h"
 #include "store/shared.h"
@@ -16,7 +17,7 @@
 
 enum {
     SHELF_MAX = CONF_DN_MAX + sizeof(REMAINS_SHELF "before 9223372036854775807)"),
-    NAMES_AT_ONCE = STORE_TALLIES_MAX
+    NAMES_AT_ONCE = TALLIES_MAX
 };
 _Static_assert((int)SHELF_MAX <= (int)LIMIT_ORADDR_TEXT, "the store takes the name of a shelf");
 
@@ -133,10 +134,9 @@ struct listing {
     bool begun, any;
 
     /* The portion: so many names were seen, and these are of remains. */
-    size_t seen, count;
-    bool counting; /* some tallies need another step */
+    size_t seen;
     char names[NAMES_AT_ONCE][SHELF_MAX];
-    struct store_mailbox_tally tallies[NAMES_AT_ONCE];
+    struct tallies tallies;
 };
 
 static void take_name(void *ctx, struct slice name)
@@ -147,9 +147,13 @@ static void take_name(void *ctx, struct slice name)
     snprintf(l->after, sizeof(l->after), "%.*s", SLICE_ARG(name));
     if (!former_dn(l->directory, l->after))
         return;
-    memcpy(l->names[l->count], l->after, sizeof(l->after));
-    l->tallies[l->count] = (struct store_mailbox_tally){slice_str(l->names[l->count])};
-    l->count++;
+    memcpy(l->names[l->tallies.count], l->after, sizeof(l->after));
+    tallies_add(&l->tallies, slice_str(l->names[l->tallies.count]));
+}
+
+static bool is_counted(const struct listing *l)
+{
+    return l->tallies.complete == l->tallies.count;
 }
 
 static int read_some(struct store *reader, void *ctx)
@@ -158,17 +162,13 @@ static int read_some(struct store *reader, void *ctx)
     char after[SHELF_MAX];
     int error = X4_OK;
 
-    if (!l->counting) {
-        l->seen = l->count = 0;
+    if (is_counted(l)) {
+        l->seen = 0;
+        l->tallies = (struct tallies){.count = 0};
         memcpy(after, l->after, sizeof(after));
         error = store_scan_mailboxes(reader, slice_str(after), NAMES_AT_ONCE, take_name, l);
     }
-    if (!error && l->count)
-        error = store_tally_steps(reader, l->tallies, l->count);
-    l->counting = false;
-    for (size_t i = 0; i < l->count; i++)
-        l->counting |= !l->tallies[i].tally.complete;
-    return error;
+    return error ? error : tallies_count_on(&l->tallies, reader);
 }
 
 static json_t *remains_json(const struct listing *l, size_t i)
@@ -176,7 +176,7 @@ static json_t *remains_json(const struct listing *l, size_t i)
     static const char in[] = REMAINS_SHELF "in ";
     const char *name = l->names[i];
     const bool has_revision = strncmp(name, in, strlen(in)) == 0;
-    const struct store_tally *tally = &l->tallies[i].tally;
+    const struct store_tally *tally = &l->tallies.tally[i];
 
     return json_pack("{s:o, s:s, s:o*, s:I, s:I}", "id", control_id(tally->last), "mailbox",
                      former_dn(l->directory, name), "revision",
@@ -191,10 +191,10 @@ static bool print_some(void *ctx, struct buf *out)
     if (!l->begun)
         buf_u8(out, '[');
     l->begun = true;
-    if (l->counting)
+    if (!is_counted(l))
         return true;
-    for (size_t i = 0; i < l->count; i++) {
-        if (l->tallies[i].tally.entries)
+    for (size_t i = 0; i < l->tallies.count; i++) {
+        if (l->tallies.tally[i].entries)
             control_print(remains_json(l, i), &l->any, out);
     }
     if (l->seen < NAMES_AT_ONCE)

@@ -333,7 +333,6 @@ struct engine_ops {
     int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,
                           store_name_fn *each, void *ctx);
-    int (*tally_steps)(struct engine *engine, struct store_mailbox_tally *tallies, size_t count);
     int (*scan_objects)(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
     int64_t (*used_space)(struct engine *engine);
 };

@@ -4,7 +4,6 @@
 #include "base/limits.h"
 #include "store/front.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
 int store_scan_objects(struct store *store, int64_t after, store_kept_fn *each, void *ctx)
@@ -46,20 +45,6 @@ int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit
     buf_free(&names[0]);
     buf_free(&names[1]);
     return rc == X4_ENOTFOUND ? X4_OK : rc;
-}
-
-int store_tally_steps(struct store *store, struct store_mailbox_tally *tallies, size_t count)
-{
-    int rc = X4_OK;
-
-    assert(count <= STORE_TALLIES_MAX);
-    if (store->engine->ops->tally_steps)
-        return store->engine->ops->tally_steps(engine_to_read(store), tallies, count);
-    for (size_t i = 0; i < count && !rc; i++) {
-        if (!tallies[i].tally.complete)
-            rc = store_tally_step(store, tallies[i].mailbox, &tallies[i].tally);
-    }
-    return rc;
 }
 
 int64_t store_used_space(struct store *store)

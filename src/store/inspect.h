@@ -23,13 +23,6 @@ int store_next_mailbox(struct store *store, struct slice after, struct buf *out)
 typedef void store_name_fn(void *ctx, struct slice name);
 int store_scan_mailboxes(struct store *store, struct slice after, unsigned limit,
                          store_name_fn *each, void *ctx);
-/* store_tally_step() for each of these that is not complete yet, in one round trip too. */
-struct store_mailbox_tally {
-    struct slice mailbox;
-    struct store_tally tally;
-};
-enum { STORE_TALLIES_MAX = 64 };
-int store_tally_steps(struct store *store, struct store_mailbox_tally *tallies, size_t count);
 /* Octets that are in use in the store's files; 0: unknown. */
 int64_t store_used_space(struct store *store);
 

@@ -349,7 +349,6 @@ static const struct engine_ops ops = {
     .check = pg_check,
     .next_mailbox = pg_next_mailbox,
     .scan_mailboxes = pg_scan_mailboxes,
-    .tally_steps = pg_tally_steps,
     .scan_objects = pg_scan_objects,
     .free_space = pg_free_space,
     .used_space = used_space,

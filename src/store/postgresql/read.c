@@ -403,6 +403,22 @@ int pg_next_mailbox(struct engine *engine, struct slice after, struct buf *out)
     return pg_end(&c);
 }
 
+/* The recursion jumps from name to name in the index, where DISTINCT would read every delivery. */
+int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
+                      store_name_fn *each, void *ctx)
+{
+    static const struct pg_scan scan = {
+        {"bi", "WITH RECURSIVE names (name, n) AS (SELECT $1, 0 UNION ALL"
+               " SELECT (SELECT mailbox FROM deliveries WHERE mailbox > name"
+               " ORDER BY mailbox LIMIT 1), n + 1 FROM names WHERE name IS NOT NULL AND n < $2)"
+               " SELECT name FROM names WHERE n > 0 AND name IS NOT NULL ORDER BY n"}};
+    struct pg_cursor c = pg_cursor(engine, &scan, PG_VALUES({.b = after}, {limit}));
+
+    while (pg_next(&c))
+        each(ctx, pg_octets(&c.row));
+    return pg_end(&c);
+}
+
 static struct store_kept kept_of(struct pg_row *row)
 {
     struct store_kept kept = {.content_len = (uint64_t)pg_int(row)};

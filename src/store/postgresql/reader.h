@@ -87,6 +87,5 @@ int pg_directory_version(struct engine *engine, int64_t *out);
 int pg_next_mailbox(struct engine *engine, struct slice after, struct buf *out);
 int pg_scan_mailboxes(struct engine *engine, struct slice after, unsigned limit,
                       store_name_fn *each, void *ctx);
-int pg_tally_steps(struct engine *engine, struct store_mailbox_tally *tallies, size_t count);
 int pg_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
 int pg_check(struct engine *engine, char *text, size_t size);
