@@ -12,7 +12,7 @@
 
 enum { ORPHANS_REST_MS = 60 * 1000, DOUBT_AFTER_START_MS = 10 * 60 * 1000 };
 
-enum { PERIOD_MS = 300 * 1000, CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
+enum { CLEAN_UP_MS = 3600 * 1000, MIB = 1024 * 1024 };
 
 static void expire(struct mta *mta, struct mta_item *item)
 {
@@ -229,12 +229,8 @@ void mta_housekeeping(void *ctx)
     struct mta *mta = ctx;
     int64_t now = mta_wall(mta);
     int64_t next = now + MTA_HOUSEKEEPING_MS;
-    const uint32_t period = 1 + (uint32_t)(mta->io->ops->now(mta->io) / PERIOD_MS);
 
     mta->housekeeping_at = 0;
-    if (period != mta->period)
-        store_age(mta->store);
-    mta->period = period;
     tell_failed(mta);
     mta_retry_deletes(mta);
     mta_damage_review(mta);

@@ -110,7 +110,6 @@ struct mta {
     unsigned batch_waits;              /* delays of the next batch */
     size_t batch_octets;               /* of envelopes read in this batch */
     struct mta_request *batch_request; /* for the items of the next batch */
-    uint32_t period; /* from 1; what was read in an earlier one may have left the memory */
     struct io_timer *housekeeping;
     int64_t housekeeping_at; /* wall clock time of the next run, 0: not set */
     bool no_room;            /* the disk is nearly full */

@@ -36,7 +36,6 @@ int mta_new(const struct mta_params *params, struct mta **out)
     mta->inquiry = params->inquiry;
     mta->started_ms = mta->io->ops->now(mta->io);
     mta->route_changes = 1;
-    mta->period = 1;
     list_init(&mta->deciding);
     mta_lines_init(&mta->lines);
     list_init(&mta->concluding);

@@ -249,8 +249,6 @@ struct engine_shared_ops {
     void (*set_upkeep)(struct engine *engine, bool ours);
     /* May be NULL. From now on no read waits long for a silent server, on any thread. */
     void (*stop_reading)(struct engine *engine);
-    /* Or NULL. Replaces the last portion. */
-    void (*set_portion)(struct engine *engine, const int64_t *item_ids, size_t count);
     int (*scan_queue)(struct engine *engine, const struct store_page *page, store_queued_fn *each,
                       void *ctx);
     int (*scan_ids)(struct engine *engine, const int64_t *ids, size_t count, store_queued_fn *each,

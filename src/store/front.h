@@ -5,8 +5,6 @@
 #include "store/fetcher.h"
 #include "store/writer.h"
 
-enum { PREFETCH_OCTETS = 1024 * 1024 }; /* of a content at a time */
-
 /* A poll that was asked for at this time has shown our own row so. */
 struct sighting {
     struct heartbeat heartbeat;
@@ -39,10 +37,7 @@ struct store {
     struct engine *engine;
     struct lane main, bulk;
     struct fetcher fetcher;
-    int64_t recent_after; /* ids above this one are recent */
-    int64_t recent_next;  /* its next value, */
-    size_t recent_octets; /* when so many have been committed since */
-    struct list ended;    /* struct store_txn whose completion has not run */
+    struct list ended; /* struct store_txn whose completion has not run */
     int64_t last_id;
     bool read_only;
     bool closing;

@@ -2,7 +2,6 @@
 /* The engine-independent part of a shared store: listeners and the lease. */
 #include "store/shared.h"
 
-#include "store/ahead.h"
 #include "store/bulk.h"
 #include "store/front.h"
 
@@ -261,17 +260,6 @@ struct store_place store_place_of(const struct store_queued *queued)
 int store_look_now(struct store *store, struct arena *arena, struct store_look *out)
 {
     return ops_of(store) ? ops_of(store)->look_now(engine_to_read(store), arena, out) : X4_EUNSUPP;
-}
-
-void store_begin_portion(struct store *store, const int64_t *item_ids, size_t count)
-{
-    if (ops_of(store) && ops_of(store)->set_portion)
-        ops_of(store)->set_portion(store->engine, item_ids, count);
-}
-
-void store_end_portion(struct store *store)
-{
-    store_begin_portion(store, NULL, 0);
 }
 
 int store_scan_queue(struct store *store, const struct store_page *page, store_queued_fn *each,

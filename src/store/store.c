@@ -8,9 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Objects among the last so many octets count as still in memory; up to twice as many do. */
-enum { RECENT_OCTETS = 32 * 1024 * 1024 };
-
 /* ---- opening and closing --------------------------------------------------------------------- */
 
 static int start_writers(struct store *store, const struct store_params *params)
@@ -53,7 +50,7 @@ int store_open(const struct store_params *params, struct store **out, char *text
     }
     list_init(&store->ended);
     list_init(&store->streams);
-    store->last_id = store->recent_after = store->recent_next = store->engine->epoch << 32;
+    store->last_id = store->engine->epoch << 32;
     store->read_only = params->read_only;
     store->fault = params->fault;
     store->fault_ctx = params->fault_ctx;
@@ -98,13 +95,6 @@ size_t store_pending(const struct store *store)
     return store->main.pending;
 }
 
-void store_age(struct store *store)
-{
-    store->recent_octets = 0;
-    store->recent_after = store->recent_next;
-    store->recent_next = store->last_id;
-}
-
 static struct lane *lane_of(const struct store_txn *txn)
 {
     return txn->bulk ? &txn->store->bulk : &txn->store->main;
@@ -143,9 +133,6 @@ void store_commit(struct store_txn **txn, void (*done)(void *ctx, int result), v
     t->ctx = ctx;
     t->number = ++lane->handed;
     lane->pending += t->arena.used;
-    store->recent_octets += t->arena.used;
-    if (store->recent_octets >= RECENT_OCTETS)
-        store_age(store);
     writer_submit(&lane->writer, t);
 }
 
@@ -409,13 +396,6 @@ int store_scan_entries(struct store *store,
                        bool (*each)(void *ctx, const struct store_entry *entry), void *ctx)
 {
     return store->engine->ops->scan_entries(engine_to_read(store), each, ctx);
-}
-
-bool store_is_recent(const struct store *store, int64_t object_id)
-{
-    if (store->engine->ops->shared && object_id > store->last_id)
-        return false; /* of a node that was started later */
-    return object_id > store->recent_after;
 }
 
 const char *store_trouble(struct store *store, int *error)

@@ -336,40 +336,6 @@ struct store_note_range {
 int store_scan_notes(struct store *store, const struct store_note_range *range,
                      bool (*each)(void *ctx, const struct store_note *note), void *ctx);
 
-/* ---- reading without waiting for the disk ---------------------------------------------------- */
-
-/* The functions above wait for the disk if the system does not have in memory what they read. True:
- * the object was put so recently that it has. */
-bool store_is_recent(const struct store *store, int64_t object_id);
-/* Call this at intervals: what was put before the previous call is no longer recent. */
-void store_age(struct store *store);
-
-/* Items or deliveries with their objects, to be read by another thread, so that reading them
- * afterwards does not wait for the disk. */
-enum { STORE_PREFETCH_MAX = 32 };
-/* Runs on that thread, with its store, or not at all. */
-typedef void store_scan_fn(struct store *store, void *ctx);
-struct store_prefetch {
-    struct {
-        int64_t item_id;
-        int64_t object_id;
-    } pairs[STORE_PREFETCH_MAX];
-    unsigned count;
-    struct slice mailbox;             /* must live until done() */
-    int64_t after;                    /* its deliveries with higher ids, */
-    int64_t before;                   /* or, unless 0, the newest with lower ids, */
-    unsigned deliveries;              /* at most so many */
-    bool content;                     /* also one MiB of each content, */
-    uint64_t offset;                  /* from here */
-    struct store_event_filter events; /* also these, if it has a limit */
-    store_scan_fn *scan;              /* also what this reads; may be NULL */
-    void *scan_ctx;                   /* is the other thread's until done() */
-    void (*done)(void *ctx);          /* called by store_dispatch(); may be NULL */
-    void *ctx;
-};
-/* False: it will not be done, for lack of memory or because the store is being closed. */
-bool store_prefetch(struct store *store, const struct store_prefetch *batch);
-
 /* ---- backups --------------------------------------------------------------------------------- */
 
 /* A backup of the whole store as it is when a transaction ends, while others continue: a tar

@@ -305,7 +305,6 @@ static const struct engine_shared_ops shared_ops = {
     .look_now = pg_look_now,
     .set_upkeep = set_upkeep,
     .stop_reading = stop_reading,
-    .set_portion = pg_set_portion,
     .scan_queue = pg_scan_queue,
     .scan_ids = pg_scan_ids,
     .scan_lengths = pg_scan_lengths,

@@ -8,7 +8,7 @@ dep_lib_database = declare_dependency(
 
 connection_sources = ['address.c', 'connect.c', 'follow.c', 'health.c', 'loss.c']
 lib_postgresql = static_library('postgresql',
-  ['ahead.c', 'blame.c', 'bulk.c', 'conditions.c',
+  ['blame.c', 'bulk.c', 'conditions.c',
    'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'lookup.c', 'read.c', 'read_content.c',
    'read_batch.c', 'read_items.c',
    'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],

@@ -4,7 +4,6 @@
  * thread of the store has a further engine, of which only the reader is used. */
 #pragma once
 
-#include "store/ahead.h"
 #include "store/database.h"
 #include "store/fetch.h"
 #include "store/postgresql/group.h"
@@ -94,11 +93,6 @@ struct pg_reader {
     int64_t used_ms;
     bool given_up; /* the store is being closed, and the server is silent */
     struct pg_window windows[PG_WINDOWS];
-    struct {
-        PGresult *rows; /* holds the octets */
-        struct store_queued queued[STORE_PORTION_MAX];
-        size_t count;
-    } portion;
 };
 
 struct pg_thread {
@@ -224,11 +218,6 @@ bool pg_drew_used_number(const struct pg_line *line);
 /* ---- blame.c, bulk.c ---- */
 void pg_blame(struct engine *engine, int error, struct list *from, const struct list *to);
 struct engine *pg_bulk(struct engine *engine);
-
-/* ---- ahead.c ---- */
-void pg_set_portion(struct engine *engine, const int64_t *item_ids, size_t count);
-/* By the id of either; the other is 0. NULL: it is not in the portion. */
-const struct store_queued *pg_in_portion(struct engine *engine, int64_t item_id, int64_t object_id);
 
 /* ---- health.c ---- */
 int pg_check_health(struct engine_pg *e, struct pg_line *line);

@@ -37,11 +37,8 @@ int pg_get_object(struct engine *engine, int64_t id, struct arena *arena, struct
     static const struct pg_scan get = {{"i", "SELECT " PG_REPEATED ", envelope," PG_SUMS(
                                                  "$1", "1", "8") " FROM objects WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
-    const struct store_queued *fetched = pg_in_portion(engine, 0, id);
 
-    if (fetched) {
-        c.error = record_copy(&record_object, arena, &fetched->object, out);
-    } else if (pg_find(&c)) {
+    if (pg_find(&c)) {
         *out = pg_object_of(&c.row, id);
         out->envelope = pg_octets(&c.row);
         c.error = record_copy(&record_object, arena, out, out);
@@ -71,11 +68,8 @@ int pg_get_item(struct engine *engine, int64_t id, struct arena *arena, struct s
 {
     static const struct pg_scan get = {{"i", "SELECT " PG_ITEM " FROM items WHERE id = $1"}};
     struct pg_cursor c = pg_cursor(engine, &get, PG_VALUES({id}));
-    const struct store_queued *fetched = pg_in_portion(engine, id, 0);
 
-    if (fetched) {
-        c.error = record_copy(&record_item, arena, &fetched->item, out);
-    } else if (pg_find(&c)) {
+    if (pg_find(&c)) {
         *out = pg_item_of(&c.row);
         c.error = record_copy(&record_item, arena, out, out);
     }

@@ -10,10 +10,10 @@ store_tests = {}
 threaded_tests = []
 foreach name : ['kv', 'store_content', 'store_queue', 'store_tables', 'store_txn', 'store_sqlite',
                 'store_faults', 'store_kill', 'log_vfs', 'store_model', 'store_threads', 'store_writer',
-                'store_prefetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch']
+                'store_fetch', 'store_shared', 'store_sums', 'store_lookup', 'store_batch']
   store_tests += {name: executable('test_' + name, 'test_' + name + '.c',
     dependencies: [dep_store_test], c_args: '-DRELEASED_STORE="' + released_store + '"')}
-  has_threads = name in ['store_threads', 'store_writer', 'store_prefetch']
+  has_threads = name in ['store_threads', 'store_writer', 'store_fetch']
   test(name.replace('_', '-'), store_tests[name], suite: has_threads ? ['unit', 'threads'] : 'unit',
     timeout: 120)
   threaded_tests += has_threads ? [store_tests[name]] : []

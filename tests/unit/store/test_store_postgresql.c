@@ -4,7 +4,6 @@
 #include "fixture.h"
 #include "server.h"
 #include "shared_cases.h"
-#include "store/ahead.h"
 #include "store/deliver.h"
 #include "store/front.h"
 
@@ -307,30 +306,6 @@ static void skip_rows(void *ctx, const struct store_item_rows *rows)
     (void)rows;
 }
 
-static void a_portion_is_one_round_trip_and_is_not_kept(void **state)
-{
-    const int64_t ids[] = {9, 2, 5, 77};
-    struct store_item item = make_item(2, 2);
-    struct store_object object;
-    uint64_t commands;
-
-    (void)state;
-    COMMIT_OK(a, put_messages(txn, 1, 10));
-    store_begin_portion(a->store, ids, 4);
-    commands = engine_of(a)->reader.line.sent;
-    for (size_t i = 0; i < 3; i++) {
-        assert_int_equal(store_get_item(a->store, ids[i], &a->arena, &item), X4_OK);
-        assert_int_equal(store_get_object(a->store, item.object_id, &a->arena, &object), X4_OK);
-        assert_int_equal(object.id, ids[i]);
-        assert_true(slice_eq(object.envelope, make_object(a, ids[i], NULL).envelope));
-    }
-    assert_int_equal(engine_of(a)->reader.line.sent, commands);
-    assert_int_equal(store_get_item(a->store, 77, &a->arena, &item), X4_ENOTFOUND);
-    store_end_portion(a->store);
-    COMMIT_OK(a, store_end_item(txn, 2, 2));
-    assert_int_equal(store_get_item(a->store, 2, &a->arena, &item), X4_ENOTFOUND);
-}
-
 static int64_t rows_read(void)
 {
     static const struct pg_statement flush = {"", "SELECT pg_stat_force_next_flush()"};
@@ -358,8 +333,6 @@ static void use_message(int64_t id)
                                           &(struct store_item_wish){item.id, STORE_PART_CONTENT}, 1,
                                           1, skip_rows}),
                      X4_OK);
-    store_begin_portion(a->store, &item.id, 1);
-    store_end_portion(a->store);
     store_scan_queue(a->store, &(struct store_page){item.queue, .limit = 10}, skip_queued, NULL);
     COMMIT_OK(a, store_delete_delivery(txn, id, id); store_delete_item(txn, item.id, id));
 }
@@ -496,7 +469,6 @@ int main(int argc, char **argv)
         ON_SERVER(a_node_that_stalls_before_its_commit_is_taken),
         ON_SERVER(a_node_that_stalls_in_a_delivery_loses_the_mailbox),
         ON_SERVER(an_object_goes_when_two_end_its_items_at_once),
-        ON_SERVER(a_portion_is_one_round_trip_and_is_not_kept),
         ON_SERVER(space_comes_back_although_the_files_stay_long),
         ON_SERVER(an_old_snapshot_is_told_once),
         ON_SERVER(a_shared_content_stays_for_its_other_object),

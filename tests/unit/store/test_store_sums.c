@@ -2,7 +2,6 @@
 /* Rows that have changed behind the store's back: in SQLite, or under ./with-postgresql in that. */
 #include "fixture.h"
 #include "server.h"
-#include "store/ahead.h"
 #include "store/front.h"
 
 #include <sqlite3.h>
