@@ -6,7 +6,6 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "control/change_routes.h"
-#include "control/dead_letters.h"
 #include "control/fetch.h"
 #include "control/namesakes.h"
 #include "control/reload.h"
@@ -293,7 +292,7 @@ static void put_in_force(struct change *ch)
 
     mta_adopt(ch->c->p.mta, &ch->prepared->settings);
     x400_take_files(ch->c->p.x400, ch->prepared->large_files);
-    x400_configure(ch->c->p.x400);
+    control_follow_directory(ch->c);
     after = control_problems(ch->c);
     json_array_foreach(after, i, problem)
     {
@@ -359,7 +358,6 @@ static void change_done(void *ctx, int result)
     ch->c->revision_part = ch->prepared->revision_part;
     tell_stranded(ch);
     put_in_force(ch);
-    dead_letters_recount(ch->c->dead_letters);
     tell_applied(ch);
     if (ch->c->roster)
         control_set_version(ch->c, ch->c->version + 1);

@@ -70,12 +70,21 @@ void control_wait_cancel(struct control_wait *w)
 
 /* ---- configuration --------------------------------------------------------------------------- */
 
+void control_follow_directory(struct control *c)
+{
+    x400_configure(c->p.x400);
+    if (!c->series) /* nothing is watched yet */
+        return;
+    series_follow_names(c->series);
+    dead_letters_recount(c->dead_letters);
+}
+
 int control_configure(struct control *c, struct directory *directory, char *text, size_t size)
 {
     int error = mta_configure(c->p.mta, directory, text, size);
 
     if (!error)
-        x400_configure(c->p.x400);
+        control_follow_directory(c);
     if (!error && c->reload)
         reload_start(c->reload);
     return error;

@@ -61,6 +61,8 @@ void control_end_orders(struct control *c);
 void control_end_submissions(struct control *c);
 /* The same for a change of the directory that is not being committed yet. */
 void control_end_change(struct control *c);
+/* The MTA has a new directory: tells the other parts. */
+void control_follow_directory(struct control *c);
 int control_put_entry(struct store_txn *txn, const struct conf_object *object);
 /* Commits the events that have been collected. */
 void control_flush_events(void *control);

@@ -91,7 +91,7 @@ static void put_in_force(struct reload *r)
 
     mta_adopt(c->p.mta, &r->settings);
     x400_take_files(c->p.x400, r->large_files);
-    x400_configure(c->p.x400);
+    control_follow_directory(c);
     c->revision_part = r->stored.head.part;
     control_set_version(c, r->stored.version);
     LOG_EVENT(mta_log(c->p.mta), mta_wall(c->p.mta), EVENT_CONFIG_FOLLOWED,

@@ -6,6 +6,7 @@
 #include "control/namesakes.h"
 #include "control/roster.h"
 #include "mta/home.h"
+#include "store/fetch.h"
 #include "store/shared.h"
 
 #include <inttypes.h>
@@ -44,8 +45,8 @@ struct subject {
     const struct mta_queue *queue; /* NULL: the whole MTA */
     struct series_row last;        /* counters and levels as they were read, */
     int64_t last_s;                /* at this time */
-    int64_t revision;              /* of the directory, when the history of its name was read */
-    int64_t held_ms;               /* when the name last changed hands */
+    int64_t revision;      /* of the directory, when the history of its name was read; or 0 */
+    int64_t held_ms;       /* when the name last changed hands */
     bool changed, unsaved; /* since the blocks were stored: something happened; they have grown */
     struct series_block *block[SERIES_STORED];  /* NULL while all is zero */
     struct series_block *recent[RECENT_BLOCKS]; /* likewise; a ring by their numbers */
@@ -59,6 +60,7 @@ struct series {
     struct subject whole; /* followed by one for each queue, in their order */
     struct subject *tail;
     struct subject *turn; /* the next one of this round */
+    struct names *names;  /* that are being fetched; or NULL */
 };
 
 void series_row_add(struct series_row *to, const struct series_row *row)
@@ -270,24 +272,6 @@ static void record(struct series *s, struct subject *subject, int64_t at_s,
     remember(subject, at_s, row);
 }
 
-/* A block is of one holder of the name, so that a reader can tell by the time of its opening. */
-static void follow_name(struct series *s, struct subject *subject)
-{
-    const int64_t revision = directory_revision(mta_directory(s->mta));
-    json_t *history;
-
-    if (!subject->queue || subject->revision == revision ||
-        namesakes_read(mta_store(s->mta), subject->queue->dn, &history))
-        return;
-    subject->revision = revision;
-    if (namesakes_last_ms(history) != subject->held_ms) {
-        subject->held_ms = namesakes_last_ms(history);
-        save(s, subject);
-        free_blocks(subject);
-    }
-    json_decref(history);
-}
-
 /* Blocks are stored after a minute in which something has changed, else at the end of the hour. For
  * other nodes to see, a change is stored at once. */
 static void sample(struct series *s, struct subject *subject)
@@ -299,7 +283,6 @@ static void sample(struct series *s, struct subject *subject)
 
     if (at_s < 0)
         return;
-    follow_name(s, subject);
     record(s, subject, at_s, measure(s, subject, &row) ? &row : NULL);
     subject->last_s = now_s;
     if (now_s / HOUR_S != at_s / HOUR_S ||
@@ -321,13 +304,111 @@ static void follow_queues(struct series *s)
     }
 }
 
+/* ---- names that change hands ----------------------------------------------------------------- */
+
+/* A fetch of the histories of all queues' names. */
+struct names {
+    struct store_fetch fetch;
+    struct series *series; /* NULL: it has been freed */
+    int64_t revision;      /* of the directory, before it */
+    struct arena arena;
+    const char **dns;
+    size_t count;
+    json_t *histories;
+};
+
+static void names_free(struct names *n)
+{
+    json_decref(n->histories);
+    arena_free(&n->arena);
+    free(n);
+}
+
+static int read_names(struct store *reader, void *ctx)
+{
+    const struct names *n = ctx;
+
+    return namesakes_read_many(reader, n->dns, n->count, n->histories);
+}
+
+/* A block is of one holder of the name, so that a reader can tell by the time of its opening. */
+static void follow_name(struct series *s, struct subject *subject, const struct names *n)
+{
+    const int64_t held_ms = namesakes_last_ms(json_object_get(n->histories, subject->queue->dn));
+
+    if (subject->revision && held_ms != subject->held_ms) {
+        save(s, subject);
+        free_blocks(subject);
+    }
+    subject->revision = n->revision;
+    subject->held_ms = held_ms;
+}
+
+/* After a failure, the next round tries again. */
+static void names_fetched(void *ctx, int result)
+{
+    struct names *n = ctx;
+    struct series *s = n->series;
+
+    if (s)
+        s->names = NULL;
+    if (s && !result) {
+        struct subject *subject = s->whole.next;
+
+        for (size_t i = 0; i < n->count; i++, subject = subject->next)
+            follow_name(s, subject, n);
+        series_follow_names(s);
+    }
+    names_free(n);
+}
+
+static bool list_names(struct names *n, const struct subject *first)
+{
+    size_t count = 0;
+
+    for (const struct subject *subject = first; subject; subject = subject->next)
+        count++;
+    n->dns = arena_array(&n->arena, count, sizeof(const char *));
+    for (const struct subject *subject = first; n->dns && subject; subject = subject->next) {
+        n->dns[n->count] = arena_str(&n->arena, slice_str(subject->queue->dn));
+        if (!n->dns[n->count++])
+            return false;
+    }
+    return n->dns != NULL;
+}
+
+/* The newest subject is the last to be known, so it stands for all. */
+void series_follow_names(struct series *s)
+{
+    const int64_t revision = directory_revision(mta_directory(s->mta));
+    struct names *n;
+
+    follow_queues(s);
+    n = s->names || !s->tail->queue || s->tail->revision == revision ? NULL : malloc(sizeof(*n));
+    if (!n)
+        return;
+    *n = (struct names){
+        {STORE_FETCH_ADMIN, read_names, names_fetched, n}, s, revision, .histories = json_object()};
+    arena_init(&n->arena, CONTROL_ARENA);
+    if (!list_names(n, s->whole.next)) {
+        names_free(n);
+        return;
+    }
+    s->names = n;
+    store_fetch(mta_store(s->mta), &n->fetch);
+}
+
+/* ---- the whole ------------------------------------------------------------------------------- */
+
 static void tick(void *ctx)
 {
     struct series *s = ctx;
 
     follow_queues(s);
-    if (!s->turn)
+    if (!s->turn) {
+        series_follow_names(s);
         s->turn = &s->whole;
+    }
     for (int i = 0; i < SUBJECTS_AT_ONCE && s->turn; i++, s->turn = s->turn->next)
         sample(s, s->turn);
     mta_io(s->mta)->ops->timer_set(s->timer,
@@ -395,6 +476,8 @@ void series_free(struct series **handle)
     *handle = NULL;
     if (!s)
         return;
+    if (s->names)
+        s->names->series = NULL;
     for (struct subject *subject = &s->whole, *next; subject; subject = next) {
         next = subject->next;
         free_blocks(subject);

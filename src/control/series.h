@@ -63,6 +63,8 @@ struct series_block {
 
 struct series;
 struct series *series_new(struct control *c); /* NULL: out of memory */
+/* The directory has changed: a connector may have been made anew. */
+void series_follow_names(struct series *series);
 /* Stores what is only in memory. */
 void series_flush(struct series *series);
 void series_free(struct series **series);
