@@ -5,6 +5,7 @@
 #include "network.h"
 #include "store/fetch.h"
 
+#include <ftw.h>
 #include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -20,7 +21,7 @@
     "  " CONNECTOR #n ": {stack: " STACK ", remote-mta-name: P" #n ", remote-hosts: 10.0.1.1" #n   \
     ", local-address: 10.0.0.1" #n ", address-spaces: ['C=FR; A= ; P=P" #n "']}\n"
 
-static const char site[] =
+const char trio_site[] =
     "base: " SITE "\n"
     "objects:\n"
     "  /o=Net: {}\n"
@@ -65,7 +66,7 @@ static void seed(struct store *store, struct conf_errors *errors)
     struct store_txn *txn = store_begin(store);
     struct conf_document document;
 
-    assert_int_equal(conf_document_parse(slice_str(site), &document, errors), 0);
+    assert_int_equal(conf_document_parse(slice_str(trio_site), &document, errors), 0);
     directory_apply(empty, &document, DIRECTORY_MERGE, &directory, errors);
     conf_errors_print(errors);
     assert_non_null(directory);
@@ -79,8 +80,10 @@ static void seed(struct store *store, struct conf_errors *errors)
 
 static void start(struct node *n)
 {
-    const struct store_params store = {
-        .engine = memory_database_engine(db), .owner = n->name, .now_ms = wall(NULL)};
+    const struct store_params store = {.engine = db ? memory_database_engine(db) : &engine_sqlite,
+                                       .directory = db ? NULL : TEXT("%s/store", sockets),
+                                       .owner = n->name,
+                                       .now_ms = wall(NULL)};
     struct admin_params api = {n->socket,   0600, (gid_t)-1, geteuid(), .backend = &control_backend,
                                .wall = wall};
     struct directory *directory;
@@ -100,11 +103,12 @@ static void start(struct node *n)
         control_new(&(struct control_params){n->mta, n->x400, "1", n->name, "memory", wall(NULL)});
     log_add_callback(n->log, SEVERITY_INFO, control_event, n->control);
     assert_int_equal(control_configure(n->control, directory, why, sizeof(why)), 0);
+    api.version = "1";
     api.has_console = true;
     api.console = geteuid();
     assert_int_equal(admin_new(&api, &n->admin, why, sizeof(why)), 0);
     control_set_admin(n->control, n->admin);
-    n->cluster = cluster_new(n->mta, n->control, n->admin);
+    n->cluster = db ? cluster_new(n->mta, n->control, n->admin) : NULL;
     assert_int_equal(mta_load(n->mta), 0);
     assert_int_equal(control_watch(n->control), 0);
     directory_unref(&directory);
@@ -117,7 +121,9 @@ void trio_stop(int node)
 
     if (!n->mta)
         return;
-    cluster_stop(n->cluster);
+    store_set_serving(n->store, false);
+    if (n->cluster)
+        cluster_stop(n->cluster);
     store_stop_fetching(n->store);
     store_flush(n->store);
     x400_free(&n->x400);
@@ -133,19 +139,19 @@ void trio_stop(int node)
     mta_free(&n->mta);
 }
 
-int trio_start(void **state)
+static int start_nodes(int count)
 {
-    (void)state;
     arena_init(&trio_texts, 1 << 24);
     sockets = mkdtemp(TEXT("/tmp/x400-trio-XXXXXX"));
     answers = json_array();
     net = sim_net_new(wall(NULL));
-    db = memory_database_new();
-    memory_database_hook(db, &(struct memory_hooks){.clock_ms = wall});
-    for (int i = 0; i < NODES; i++) {
+    db = count > 1 ? memory_database_new() : NULL;
+    if (db)
+        memory_database_hook(db, &(struct memory_hooks){.clock_ms = wall});
+    for (int i = 0; i < count; i++) {
         snprintf(nodes[i].name, sizeof(nodes[i].name), "ex%d", i);
         snprintf(nodes[i].socket, sizeof(nodes[i].socket), "%s/%d", sockets, i);
-        nodes[i].is_slow = false;
+        nodes[i].is_slow = nodes[i].holds_fetches = false;
         nodes[i].io = sim_host(net, TEXT("10.0.0.1%d", i));
         sim_host(net, TEXT("10.0.1.1%d", i));
         start(&nodes[i]);
@@ -154,14 +160,35 @@ int trio_start(void **state)
     return 0;
 }
 
+int trio_start(void **state)
+{
+    (void)state;
+    return start_nodes(NODES);
+}
+
+int trio_start_alone(void **state)
+{
+    (void)state;
+    return start_nodes(1);
+}
+
+static int remove_file(const char *path, const struct stat *about, int kind, struct FTW *place)
+{
+    (void)about;
+    (void)kind;
+    (void)place;
+    return remove(path);
+}
+
 int trio_end(void **state)
 {
     (void)state;
     for (int i = 0; i < NODES; i++)
         trio_stop(i);
-    memory_database_free(&db);
+    if (db)
+        memory_database_free(&db);
     sim_net_free(&net);
-    rmdir(sockets);
+    nftw(sockets, remove_file, 4, FTW_DEPTH | FTW_PHYS);
     json_decref(answers);
     arena_free(&trio_texts);
     return 0;
@@ -185,7 +212,7 @@ static void settle(void)
         for (struct node *n = nodes; n < nodes + NODES; n++) {
             if (n->store && n->is_slow) /* only its commits are */
                 store_run_fetches(n->store);
-            if (n->store)
+            if (n->store && !n->holds_fetches)
                 busy |= (n->is_slow ? store_complete(n->store) : store_dispatch(n->store)) > 0;
             if (n->admin &&
                 (admin_timeout_ms(n->admin) == 0 || has(admin_poll_fd(n->admin), POLLIN))) {
@@ -259,6 +286,8 @@ json_t *trio_finish(int begun, int status)
     trio_incomplete = strstr(answer.headers, "X400-Incomplete") != NULL;
     if (strstr(answer.headers, "text/plain"))
         answer.json = json_string(buf_cstr(&answer.body));
+    if (!strstr(answer.headers, "application/json") && !answer.json)
+        answer.json = json_stringn_nocheck(buf_cstr(&answer.body), answer.body.len);
     if (answer.status != status || !answer.json)
         fail_msg("%d instead of %d: %s", answer.status, status, buf_cstr(&answer.body));
     json_array_append(answers, answer.json);

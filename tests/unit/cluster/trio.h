@@ -22,10 +22,15 @@ extern struct node {
     struct control *control;
     struct admin *admin;
     struct cluster *cluster;
-    bool is_slow; /* its commits wait */
+    bool is_slow;       /* its commits wait */
+    bool holds_fetches; /* so do its reads, and all completions */
 } nodes[NODES];
 
+extern const char trio_site[]; /* the configuration, in YAML */
+
 int trio_start(void **state);
+/* Only ex0, with a store of its own on disk. */
+int trio_start_alone(void **state);
 int trio_end(void **state);
 void trio_stop(int node);
 void trio_fault(int node, unsigned faults);
