@@ -27,6 +27,7 @@ struct round {
     json_t *again;   /* those of the last round that are still to be read */
     json_t *awaited; /* for the next */
     int64_t seen, newest;
+    struct slice previous; /* taken by this scan: many recipients make several records in a row */
     struct control_overdue counted;
 };
 
@@ -56,8 +57,10 @@ static bool look_at(void *ctx, const struct store_track *t)
     if (t->number <= r->seen || t->time_ms < s->now_ms - WATCHED_MS ||
         json_object_size(r->awaited) >= AWAITED_MOST)
         return false;
-    return track_requests_report(t) ? tracking_take(s, t->number, t->mts_id)
-                                    : search_take(s, t->number, NULL);
+    if (!track_requests_report(t) || slice_eq(t->mts_id, r->previous))
+        return search_take(s, t->number, NULL);
+    r->previous = search_keep_text(s, t->mts_id);
+    return tracking_take(s, t->number, t->mts_id);
 }
 
 static int scan(struct search *s, struct store *reader)
@@ -65,6 +68,7 @@ static int scan(struct search *s, struct store *reader)
     struct round *r = (struct round *)s;
     const char *mts_id;
 
+    r->previous = SLICE_NONE;
     if (json_object_size(r->again) == 0)
         return store_scan_track_before(reader, s->cursor ? s->cursor : INT64_MAX, look_at, r);
     for (bool goes_on = true;

@@ -3,6 +3,7 @@
 /* slow: 2 */
 /* Contents (P2, P22): read, shown, dumped and taken apart. */
 #include "ipm/convert.h"
+#include "ipm/excerpt.h"
 #include "ipm/extract.h"
 #include "ipm/fax.h"
 #include "ipm/ipm.h"
@@ -113,6 +114,20 @@ static void confirm(struct slice content, struct arena *arena, struct buf *out)
         abort();
 }
 
+/* An excerpt is one whole value, whatever it was cut out of. */
+static void cut_excerpt(struct slice content, struct arena *arena)
+{
+    uint8_t octets[IPM_EXCERPT_MAX];
+    const struct slice excerpt = slice_make(octets, ipm_excerpt(content, octets));
+    struct ipm_opened read;
+    struct ber_tlv whole;
+    const int error = excerpt.len ? ber_single(excerpt, &whole) : X4_OK;
+
+    if (error && error != X4_ELIMIT)
+        abort();
+    (void)ipm_open_beginning(excerpt, arena, &read);
+}
+
 static void extract(struct slice content, struct arena *arena)
 {
     struct ipm_opened m;
@@ -147,6 +162,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     extract(content, &arena);
     arena_reset(&arena);
     confirm(content, &arena, &text);
+    arena_reset(&arena);
+    cut_excerpt(content, &arena);
     arena_reset(&arena);
     to_1984(content, &arena);
     arena_reset(&arena);

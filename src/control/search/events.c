@@ -282,7 +282,7 @@ static int load_headings(struct search *s, struct store *reader, void **rows, si
 
 static int load(struct search *s, struct store *reader, void **rows, size_t count)
 {
-    const struct store_event *events[SEARCH_LOADED_AT_ONCE];
+    const struct store_event *events[SEARCH_LOADED_AT_ONCE] = {NULL};
     bool goes_on = true;
     int error;
 

@@ -295,6 +295,23 @@ static void tracking_knows_the_subject_when_the_content_has_gone(void **state)
     assert_int_equal(found(TRACKING, "outcome:sent subject:lunch"), 1);
 }
 
+static void what_is_readable_of_other_contents_is_found(void **state)
+{
+    const struct slice contents[] = {
+        SLICE_LIT("\xa1\x0b\x6b\x03\x13\x01x\xa0\x04\xa1\x02\x80\x00"),   /* a receipt */
+        SLICE_LIT("\xa0\x80\x31\x80\x6b\x03\x13\x01x\xa8\x07\x14\x05Lu"), /* cut off */
+        SLICE_LIT("\xa0\x0b\x31\x09\xa8\x07\x14\x05Lunch"),               /* without this-IPM */
+        SLICE_LIT("x Lunch")};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(contents) / sizeof(contents[0]); i++)
+        bench_submit(b, &(struct letter){.recipients = {ANN, BOB}}, contents[i]);
+    for (enum source source = TRACKING; source <= ENTRIES; source++) {
+        assert_int_equal(found(source, "message-id=x"), 2);
+        assert_int_equal(found(source, "subject:lu"), 1);
+    }
+}
+
 static void contents_are_only_for_who_may_read_them(void **state)
 {
     static const enum source open[] = {TRACKING, QUEUE, EVENTS};
@@ -451,6 +468,7 @@ int main(void)
         T(every_source_knows_subjects),
         T(every_source_knows_identifiers),
         T(tracking_knows_the_subject_when_the_content_has_gone),
+        T(what_is_readable_of_other_contents_is_found),
         T(contents_are_only_for_who_may_read_them),
         T(thousands_of_recipients),
         T(an_item_leaves_while_it_is_tested),
