@@ -122,8 +122,7 @@ static void two_nodes_get_the_same_copy_at_once(void **state)
     trio_advance(t, 0);
     assert_int_equal(secured, 2);
     assert_int_equal(site_messages(&t->node[0]), 1);
-    assert_int_equal(trio_events(t, EVENT_MESSAGE_RECEIVED),
-                     2); /* neither saw the other at first */
+    assert_int_equal(trio_events(t, EVENT_MESSAGE_RECEIVED), 1); /* the one that is stored */
     assert_int_equal(trio_events(t, EVENT_DUPLICATE_DROPPED), 1);
     trio_free(&t);
 }
