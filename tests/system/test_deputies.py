@@ -46,6 +46,22 @@ def test_an_operator_returns_it_in_spite_of_an_alternate(mta):
     assert (len(mta.reports('ann')), mta.messages('bob')) == (1, [])
 
 
+def test_previews_know_which_mailboxes_are_full(world):
+    here = Place('london')
+    made = site(here, (), {'ann', 'bob', 'cy', 'di'}, None)
+    made['objects'][here.mailbox('cy')].update({'quota': 1, 'deputy': 'di', 'deputy-when': ['full']})
+    made['objects'][here.mailbox('di')].update({'quota': 1})
+    made['objects'][f'{here.base}/cn=Distribution Lists/cn=all'] = {
+        'addresses': [here.user('all')], 'members': ['cy', 'bob']}
+    mta = world.mta(here, made).start()
+    api = Api(mta)
+    for mailbox, obstacle in (('cy', None), ('di', None), ('di', 'full')):
+        assert api.get('/v1/route', address=here.user('cy')).get('obstacle') == obstacle
+        row = api.get('/v1/expansion', address=here.user('all'))['items'][1]
+        assert (row['to'], row['outcome']) == (here.mailbox(mailbox), 'fails' if obstacle else 'mailbox')
+        send(mta, here.user('cy'))
+
+
 def test_route_answer(mta):
     here, api = mta.place, Api(mta)
     ann, bob, cy, di, nobody = map(here.user, ('ann', 'bob', 'cy', 'di', 'nobody'))
