@@ -1,16 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "in_doubt.h"
 
+#include "mta/cluster.h"
 #include "mta/decision.h"
 
 #include <assert.h>
 
 enum { COMMITTING_MAX = 16 * 1024 };
 
-/* Of all nodes, in the order of their commits. */
-static const struct mta_decision *committing[COMMITTING_MAX];
-static size_t count;
+struct commit {
+    const struct mta_decision *decision;
+    struct sim_decided decided;
+};
 
+/* Of all nodes, in their order. */
+static struct commit committing[COMMITTING_MAX];
+static size_t count;
+static const struct sim_decided *being_logged;
+
+void __real_mta_decision_confirm(struct mta_decision *decision);
+void __wrap_mta_decision_confirm(struct mta_decision *decision);
 void __real_mta_answers_write(struct mta_answers *answers, struct store_txn *txn);
 void __wrap_mta_answers_write(struct mta_answers *answers, struct store_txn *txn);
 bool __real_mta_decision_revise(struct mta_decision *decision, bool was_objected_to);
@@ -18,20 +27,28 @@ bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected
 void __real_mta_decision_free(struct mta_decision *decision);
 void __wrap_mta_decision_free(struct mta_decision *decision);
 
-static void log_events(const struct mta_decision *decision)
+const struct sim_decided *sim_decided(void)
 {
-    const struct mta *mta = decision->answers.mta;
+    return being_logged;
+}
 
-    for (const struct mta_held_event *e = decision->events.first; e; e = e->next)
+static void log_events(struct commit c)
+{
+    const struct mta *mta = c.decision->answers.mta;
+
+    being_logged = &c.decided;
+    for (const struct mta_held_event *e = c.decision->events.first; e; e = e->next)
         log_event(mta_log(mta), mta_wall(mta), e->number, e->fields, e->count);
+    being_logged = NULL;
 }
 
 /* False: it was not being committed. */
-static bool end_commit(const struct mta_decision *decision)
+static bool end_commit(const struct mta_decision *decision, struct commit *out)
 {
     for (size_t i = 0; i < count; i++) {
-        if (committing[i] != decision)
+        if (committing[i].decision != decision)
             continue;
+        *out = committing[i];
         memmove(&committing[i], &committing[i + 1], (--count - i) * sizeof(*committing));
         return true;
     }
@@ -40,29 +57,45 @@ static bool end_commit(const struct mta_decision *decision)
 
 void __wrap_mta_answers_write(struct mta_answers *answers, struct store_txn *txn)
 {
+    struct mta *mta = answers->mta;
+
     assert(count < COMMITTING_MAX);
-    committing[count++] = LIST_ITEM(&answers->link, struct mta_decision, answers.link);
+    committing[count++] = (struct commit){
+        LIST_ITEM(&answers->link, struct mta_decision, answers.link),
+        {mta->io->ops->now(mta->io), mta_wall(mta), mta->cluster ? mta->cluster->directory : 0}};
     __real_mta_answers_write(answers, txn);
 }
 
 bool __wrap_mta_decision_revise(struct mta_decision *decision, bool was_objected_to)
 {
-    end_commit(decision);
+    struct commit c;
+
+    end_commit(decision, &c);
     return __real_mta_decision_revise(decision, was_objected_to);
 }
 
-/* After a commit that has succeeded, no event is left. */
+void __wrap_mta_decision_confirm(struct mta_decision *decision)
+{
+    struct commit c;
+
+    being_logged = end_commit(decision, &c) ? &c.decided : NULL;
+    __real_mta_decision_confirm(decision);
+    being_logged = NULL;
+}
+
 void __wrap_mta_decision_free(struct mta_decision *decision)
 {
-    if (end_commit(decision))
-        log_events(decision);
+    struct commit c;
+
+    if (end_commit(decision, &c))
+        log_events(c);
     __real_mta_decision_free(decision);
 }
 
 void sim_log_commits_in_doubt(const struct mta *mta)
 {
     for (size_t i = 0; i < count; i++) {
-        if (committing[i]->answers.mta == mta)
+        if (committing[i].decision->answers.mta == mta)
             log_events(committing[i]);
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "journal.h"
 
+#include "in_doubt.h"
 #include "mta/cluster.h"
 #include "mts/report.h"
 #include "world.h"
@@ -150,6 +151,12 @@ void sim_journal_add(struct sim_world *w, const struct sim_node *n, struct sim_n
     note.at = sim_now(w);
     if (n)
         describe_node(n, &note);
+    if (n && note.seen == SIM_GIVEN_UP && sim_decided()) {
+        note.at -= sim_node_io(n)->ops->now(sim_node_io(n)) - sim_decided()->now_ms;
+        note.wall_ms = sim_decided()->wall_ms;
+        note.lags =
+            n->member && sim_decided()->directory < memory_database_directory(w->cluster.db);
+    }
     j->note[j->count++] = note;
 }
 
