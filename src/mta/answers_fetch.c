@@ -20,7 +20,7 @@ enum {
     SILENCES_MAX = 120,
 };
 
-/* While it is under way, it outlives an MTA that is freed before its store. */
+/* It outlives an MTA that is freed before its store. */
 struct batch {
     struct store_fetch fetch;
     struct lane *lane; /* NULL: the MTA is gone */
@@ -34,8 +34,7 @@ struct lane {
     struct mta *mta;
     enum store_fetch_lane which;
     struct list waiting;
-    struct batch *batch;
-    bool is_busy;           /* that is under way */
+    struct batch *batch;    /* under way, or NULL */
     struct io_timer *timer; /* ends a rest */
     bool rests;
 };
@@ -240,14 +239,24 @@ static int read_batch(struct store *reader, void *batch)
 
 static void fetched(void *batch, int result);
 
+static void rest(struct lane *lane)
+{
+    lane->rests = true;
+    lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
+}
+
 static void start(struct lane *lane)
 {
-    struct batch *b = lane->batch;
+    struct batch *b;
     size_t digests = 0;
 
-    if (lane->is_busy || lane->rests || list_empty(&lane->waiting))
+    if (lane->batch || lane->rests || list_empty(&lane->waiting))
         return;
-    lane->is_busy = true;
+    b = lane->batch = calloc(1, sizeof(*b));
+    if (!b) {
+        rest(lane);
+        return;
+    }
     b->fetch = (struct store_fetch){lane->which, read_batch, fetched, b};
     b->lane = lane;
     b->revision = directory_revision(mta_directory(lane->mta));
@@ -304,16 +313,16 @@ static void fetched(void *batch, int result)
         result = read_batch(lane->mta->store, b);
     if (result == X4_EAGAIN && (is_stopping || lane->mta->hurried))
         result = X4_EBUSY;
-    lane->rests = result == X4_EAGAIN;
-    if (lane->rests)
-        lane->mta->io->ops->timer_set(lane->timer, SILENCE_MS);
+    if (result == X4_EAGAIN)
+        rest(lane);
     while (!list_empty(&b->askers)) {
         struct mta_answers *a = asker_at(b->askers.next);
 
         list_remove(&a->link);
         serve(b, a, result);
     }
-    lane->is_busy = false;
+    free(b);
+    lane->batch = NULL;
     start(&lane->mta->fetches->mail);
     start(&lane->mta->fetches->content);
 }
@@ -338,20 +347,19 @@ static bool init_lane(struct lane *lane, struct mta *mta, enum store_fetch_lane 
     *lane = (struct lane){.mta = mta, .which = which};
     list_init(&lane->waiting);
     lane->timer = mta->io->ops->timer_new(mta->io, end_rest, lane);
-    lane->batch = calloc(1, sizeof(*lane->batch));
-    return lane->timer && lane->batch;
+    return lane->timer != NULL;
 }
 
 struct mta_fetches *mta_fetches_new(struct mta *mta)
 {
     struct mta_fetches *all = malloc(sizeof(*all));
-    bool is_whole;
+    bool has_timers;
 
     if (!all)
         return NULL;
-    is_whole = init_lane(&all->mail, mta, STORE_FETCH_MAIL);
-    is_whole &= init_lane(&all->content, mta, STORE_FETCH_CONTENT);
-    if (!is_whole)
+    has_timers = init_lane(&all->mail, mta, STORE_FETCH_MAIL);
+    has_timers &= init_lane(&all->content, mta, STORE_FETCH_CONTENT);
+    if (!has_timers)
         mta_fetches_free(&all);
     return all;
 }
@@ -375,11 +383,9 @@ static void dismiss(struct list *askers)
 /* A store with threads is closed before its MTA is freed, so no read is running. */
 static void free_lane(struct lane *lane)
 {
-    if (lane->is_busy) {
+    if (lane->batch) {
         dismiss(&lane->batch->askers);
         lane->batch->lane = NULL;
-    } else {
-        free(lane->batch);
     }
     dismiss(&lane->waiting);
     if (lane->timer)

@@ -168,11 +168,13 @@ static void follow_traits(struct mta_queue *q, const struct store_queue *row)
     t->traits_unsaved = t->traits_unsaved && q->seen.shown && !mta_seen_is_shown(t->row_traits);
 }
 
-/* Cleared items are in doubt, as after a restart, unless this is the first home or the last one has
- * said otherwise. */
-static void read_bequest(struct mta_queue *q, const struct store_queue *row)
+/* Cleared items are in doubt, as after a restart, unless the last home has said otherwise. The first
+ * home doubts only those from before its own start: the store may be the copy of another. */
+static void read_bequest(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
 {
-    const int64_t given = number_in(row, "given", 1), doubt = number_in(row, "doubt", 0);
+    const int64_t started_ms = mta_wall(mta) - (mta_now(mta) - mta->started_ms);
+    const int64_t given = number_in(row, "given", 1);
+    const int64_t doubt = number_in(row, "doubt", started_ms - 1);
 
     read_traits(q, row);
     q->tenure.doubt_until_ms =
@@ -221,7 +223,7 @@ static void read_row(struct mta *mta, struct mta_queue *q, const struct store_qu
     t->length = (size_t)row->state.length;
     q->open_retry = row->state.open_retry;
     if (row->home == mta->cluster->epoch) { /* rule 8 */
-        read_bequest(q, row);
+        read_bequest(mta, q, row);
         mta_queue_adopt(mta, q);
     }
 }

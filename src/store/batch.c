@@ -41,16 +41,21 @@ static int read_head(struct row_reading *r, struct store_row *row)
 static int read_row(struct row_reading *r, struct store_row *row)
 {
     const int64_t id = r->wanted->ids[row->index];
-    const bool is_item = r->wanted->table == STORE_OF_ITEMS;
-    int rc = is_item ? store_get_item(r->store, id, &r->arena, &row->item)
-                     : store_get_delivery(r->store, id, &r->arena, &row->delivery);
+    int64_t object_id = id;
+    int rc = X4_OK;
 
+    if (r->wanted->table == STORE_OF_ITEMS) {
+        rc = store_get_item(r->store, id, &r->arena, &row->item);
+        object_id = row->item.object_id;
+    } else if (r->wanted->table == STORE_OF_DELIVERIES) {
+        rc = store_get_delivery(r->store, id, &r->arena, &row->delivery);
+        object_id = row->delivery.object_id;
+    }
     row->error = rc;
     if (rc)
         return rc == X4_ENOTFOUND ? X4_OK : rc;
-    rc = store_get_object(r->store, is_item ? row->item.object_id : row->delivery.object_id,
-                          &r->arena, &row->object);
-    row->error = rc == X4_ENOTFOUND ? X4_EMISSING : rc;
+    rc = store_get_object(r->store, object_id, &r->arena, &row->object);
+    row->error = rc == X4_ENOTFOUND && r->wanted->table != STORE_OF_OBJECTS ? X4_EMISSING : rc;
     if (rc == X4_ENOTFOUND)
         return X4_OK;
     return rc && rc != X4_EDAMAGED ? rc : read_head(r, row);

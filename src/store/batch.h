@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads of many rows at once, for lists. A database answers each in one round trip, or in a few if
  * the rows are long. Callbacks come in the order of the request, and as in store.h may end the
- * read.
- */
+ * read. */
 #pragma once
 
 #include "store/store.h"
@@ -10,7 +9,7 @@
 /* ---- items or deliveries, with their objects ------------------------------------------------- */
 
 struct store_rows_wanted {
-    enum { STORE_OF_ITEMS, STORE_OF_DELIVERIES } table;
+    enum { STORE_OF_ITEMS, STORE_OF_DELIVERIES, STORE_OF_OBJECTS } table;
     const int64_t *ids;
     size_t count;
     bool heads; /* also the first chunk of each content */
@@ -18,7 +17,7 @@ struct store_rows_wanted {
 
 struct store_row {
     size_t index; /* in ids */
-    /* X4_ENOTFOUND: there is no such item or delivery. X4_EMISSING: it has lost its object.
+    /* X4_ENOTFOUND: there is no such row. X4_EMISSING: it has lost its object.
      * X4_EDAMAGED: as in store_get_object(). */
     int error;
     struct store_item item;

@@ -43,6 +43,11 @@ enum op_kind {
     OP_DELETE_NOTE,
     OP_EXPIRE,
     OP_BACKUP,
+    /* Those of copy.h: */
+    OP_COPY_TRACK,    /* track */
+    OP_COPY_EVENT,    /* event */
+    OP_NUMBER_EVENTS, /* nothing */
+    OP_RAISE_IDS,     /* number */
     /* Those of shared.h, which only a shared engine gets, and their members of op.u: */
     OP_TELL,         /* news */
     OP_SET_ITEM,     /* item */
@@ -327,6 +332,7 @@ struct engine_ops {
     /* As in lookup.h; each may be NULL. */
     int (*find_digests)(struct engine *engine, struct store_digests digests, bool *stored);
     int (*count_deliveries)(struct engine *engine, struct store_count *counts, size_t count);
+    const struct engine_copy_ops *copy; /* see copy.h */
     /* As in inspect.h; each may be NULL. */
     int (*next_mailbox)(struct engine *engine, struct slice after, struct buf *out);
     int (*scan_mailboxes)(struct engine *engine, struct slice after, unsigned limit,

@@ -146,6 +146,7 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_GET_META] = "SELECT value FROM meta WHERE name = $1",
     [SQL_SET_META] = "INSERT INTO meta (name, value) VALUES ($1, $2)"
                      " ON CONFLICT (name) DO UPDATE SET value = excluded.value",
+    [SQL_RAISE_EPOCH] = "UPDATE meta SET value = MAX(value, $1) WHERE name = 'epoch'",
     [SQL_MAX_ID] = "SELECT MAX(id) FROM (SELECT MAX(id) AS id FROM objects"
                    " UNION ALL SELECT MAX(id) FROM items UNION ALL SELECT MAX(id) FROM deliveries"
                    " UNION ALL SELECT MAX(object_id) FROM partials) AS ids",
@@ -311,6 +312,9 @@ const char *const sql_text[SQL_COUNT] = {
     [SQL_SCAN_ENTRIES] = "SELECT dn, class_name, json FROM entries ORDER BY dn",
     [SQL_SCAN_NOTES] = NOTES_IN_RANGE " ORDER BY name",
     [SQL_SCAN_NOTES_BACKWARD] = NOTES_IN_RANGE " ORDER BY name DESC",
+    [SQL_SCAN_ALL_NOTES] = "SELECT topic, name, until_ms, json FROM notes"
+                           " WHERE topic NOT IN ('" SQL_OBJECT_SUMS "', '" SQL_PARTIAL_SUMS "')",
+    [SQL_SCAN_DIGESTS] = "SELECT digest, until_ms FROM digests",
 
     [SQL_ANY_ROW] = "SELECT 1 FROM sqlite_master WHERE rowid > 0",
     [SQL_PAGE_SIZE] = "PRAGMA page_size",

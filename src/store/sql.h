@@ -28,6 +28,7 @@ enum sql_id {
     /* meta */
     SQL_GET_META,
     SQL_SET_META,
+    SQL_RAISE_EPOCH,
     SQL_MAX_ID,
     SQL_LAST_EVENT,
     SQL_LAST_TRACK,
@@ -105,6 +106,8 @@ enum sql_id {
     SQL_SCAN_ENTRIES,
     SQL_SCAN_NOTES,
     SQL_SCAN_NOTES_BACKWARD,
+    SQL_SCAN_ALL_NOTES,
+    SQL_SCAN_DIGESTS,
     /* SQLite's own */
     SQL_ANY_ROW,
     SQL_PAGE_SIZE,

@@ -590,6 +590,7 @@ const struct engine_ops engine_sqlite = {
     .scan_notes = sqlite_scan_notes,
     .scan_entries = sqlite_scan_entries,
     .check = sqlite_check,
+    .copy = &sqlite_copy_ops,
     .next_mailbox = sqlite_next_mailbox,
     .scan_objects = sqlite_scan_objects,
     .free_space = sqlite_free_space,

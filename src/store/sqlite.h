@@ -212,3 +212,6 @@ int sqlite_next_mailbox(struct engine *engine, struct slice after, struct buf *o
 int sqlite_scan_objects(struct engine *engine, int64_t after, store_kept_fn *each, void *ctx);
 int64_t sqlite_free_space(struct engine *engine);
 int64_t sqlite_used_space(struct engine *engine);
+
+/* ---- sqlite_copy.c ---- */
+extern const struct engine_copy_ops sqlite_copy_ops;

@@ -172,7 +172,7 @@ static int put_track(struct engine_sqlite *e, const struct op *op)
     const struct store_track *track = &op->u.track;
     struct query q = query_begin(&e->writer, SQL_PUT_TRACK);
 
-    query_int(&q, ++e->last_track);
+    query_int(&q, op->kind == OP_COPY_TRACK ? track->number : ++e->last_track);
     query_int(&q, track->time_ms);
     query_text(&q, track->mts_id);
     query_text(&q, track->action);
@@ -185,7 +185,7 @@ static int put_event(struct engine_sqlite *e, const struct op *op)
     const struct store_event *event = &op->u.event;
     struct query q = query_begin(&e->writer, SQL_PUT_EVENT);
 
-    query_int(&q, ++e->last_event);
+    query_int(&q, op->kind == OP_COPY_EVENT ? event->seq : ++e->last_event);
     query_int(&q, event->time_ms);
     query_int(&q, event->number);
     query_int(&q, event->severity);
@@ -279,6 +279,11 @@ static int begin_backup(struct engine_sqlite *e, const struct op *op)
     return X4_OK;
 }
 
+static int raise_ids(struct engine_sqlite *e, const struct op *op)
+{
+    return conn_run_id(&e->writer, SQL_RAISE_EPOCH, op->u.number);
+}
+
 typedef int operation(struct engine_sqlite *e, const struct op *op);
 
 static operation *const operations[OP_COUNT] = {
@@ -304,6 +309,9 @@ static operation *const operations[OP_COUNT] = {
     [OP_DELETE_NOTE] = delete_note,
     [OP_EXPIRE] = expire,
     [OP_BACKUP] = begin_backup,
+    [OP_COPY_TRACK] = put_track,
+    [OP_COPY_EVENT] = put_event,
+    [OP_RAISE_IDS] = raise_ids,
     [OP_ADD_DELIVERY] = add_delivery,
 };
 

@@ -3,6 +3,7 @@
  * the error becomes the result of the commit. */
 #include "base/limits.h"
 #include "store/content.h"
+#include "store/copy.h"
 #include "store/deliver.h"
 #include "store/engine.h"
 #include "store/record.h"
@@ -468,4 +469,26 @@ void store_answer_order(struct store_txn *txn, int64_t id, struct slice answer)
 void store_delete_order(struct store_txn *txn, int64_t id)
 {
     add_number(txn, OP_DELETE_ORDER, id);
+}
+
+/* ---- for copy.h ------------------------------------------------------------------------------ */
+
+void store_copy_track(struct store_txn *txn, const struct store_track *track)
+{
+    add_record(txn, OP_COPY_TRACK, &record_track, track);
+}
+
+void store_copy_event(struct store_txn *txn, const struct store_event *event)
+{
+    add_record(txn, OP_COPY_EVENT, &record_event, event);
+}
+
+void store_number_events(struct store_txn *txn)
+{
+    add_number(txn, OP_NUMBER_EVENTS, 0);
+}
+
+void store_raise_ids(struct store_txn *txn, int64_t epoch)
+{
+    add_record(txn, OP_RAISE_IDS, &(struct record_shape){.size = sizeof(epoch)}, &epoch);
 }

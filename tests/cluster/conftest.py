@@ -52,6 +52,14 @@ def template(namespaces):
 
 
 @pytest.fixture
+def database(template, tmp_path):
+    """A server that is reached by its socket only."""
+    server = postgresql.Server(template, tmp_path / 'database.txt', ['unshare', '-n'], fsync='off')
+    yield server.start()
+    server.remove()
+
+
+@pytest.fixture
 def build(namespaces, tmp_path, form, request):
     """Makes the hosts of a lab of that kind; nothing runs yet."""
     labs = []

@@ -2,20 +2,12 @@
 """A database that is damaged, or only looked at."""
 import pytest
 
-from harness import postgresql
 from harness.api import Api
 from harness.lab import NO_ANSWER, TEMPORARY
 from harness.mta import CtlError, wait_for
 from harness.site import Place, site
 
 CONTENT_DAMAGED, FAILED, DAMAGED, CONFIG = 20101, 1, 4, 78
-
-
-@pytest.fixture
-def database(template, tmp_path):
-    server = postgresql.Server(template, tmp_path / 'database.txt', ['unshare', '-n'], fsync='off')
-    yield server.start()
-    server.remove()
 
 
 def ask(node, *arguments):

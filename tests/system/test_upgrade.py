@@ -26,17 +26,21 @@ pytestmark = pytest.mark.unrecorded('the exchanges of other tests')
 
 
 def over(*left_out):
-    """A test for each recorded file, except those of releases that could not store its subject."""
+    """A test for each recorded file, except those of releases that could not store its subject. What
+    the last release has stored is also tested after x400d --copy-from has moved it to the other engine."""
     return pytest.mark.parametrize('upgraded', [
-        pytest.param(release / name, id=f'{release.name}-{name.split(".")[0]}', marks=marks)
-        for name, marks in FORMS.items() for release in recording.releases(name)
-        if release.name not in left_out], indirect=True)
+        *(pytest.param((release / name, False), id=f'{release.name}-{name.split(".")[0]}', marks=marks)
+          for name, marks in FORMS.items() for release in recording.releases(name)
+          if release.name not in left_out),
+        *(pytest.param((recording.releases(name)[-1] / name, True), id=f'copied-{name.split(".")[0]}',
+                       marks=pytest.mark.needs('postgresql'))
+          for name in ('store.tar.xz', 'database.dump.xz'))], indirect=True)
 
 
 @pytest.fixture
 def upgraded(world, request):
     """(today's MTA over the release's store, what the release said of it)"""
-    with store.opened(world, request.param) as opened:
+    with store.opened(world, *request.param) as opened:
         yield opened
 
 
@@ -166,6 +170,7 @@ def test_a_message_in_doubt_stays_on_its_way_and_is_repeated_in_the_same_octets(
 @over('0.1.0')
 def test_what_operators_left_is_there_and_a_revision_is_taken_back(upgraded):
     mta, was = upgraded
+    del was['administration']['acknowledged']['action']  # it is not stored, but today's advice on that event
     assert not missing(was['administration'], store.administration(mta, was['marked']))
     [named] = [r for r in was['administration']['revisions'] if r['comment'] == 'a name for Bob']
     assert 'Bob' in str(mta.ctl('show', 'bob'))

@@ -29,9 +29,15 @@ def places(addresses=('127.4.0.1', '127.4.0.2', '127.4.0.3')):
             for name, address, country in zip(('london', 'paris', 'rome'), addresses, ('GB', 'FR', 'IT'))]
 
 
+def use_store(mta, place):
+    """Gives the place that it had before."""
+    settings = json.loads(mta.config.read_text())
+    mta.config.write_text(json.dumps({**settings, 'store': str(place)}))
+    return settings['store']
+
+
 def use_database(mta, server):
-    address = f'postgresql://x400d:{postgresql.PASSWORD}@/x400d?host={server.data}'
-    mta.config.write_text(json.dumps({**json.loads(mta.config.read_text()), 'store': address}))
+    return use_store(mta, f'postgresql://x400d:{postgresql.PASSWORD}@/x400d?host={server.data}')
 
 
 @contextlib.contextmanager
@@ -245,8 +251,9 @@ def wait_ready(mta):
 # ---- opening ---------------------------------------------------------------------------------------
 
 @contextlib.contextmanager
-def opened(world, file):
-    """(an MTA over a recorded store, backup or dump, what the release said of it), on the day it was made."""
+def opened(world, file, copied=False):
+    """(an MTA over a recorded store, backup or dump, what the release said of it), on the day it was made.
+    copied: the store has first been copied into the other engine."""
     is_dump = file.name == 'database.dump.xz'
     was = recording.read(file.with_name('database.json' if is_dump else 'answers.json'))
     here = Place('london', was['address'], NOWHERE)
@@ -261,8 +268,13 @@ def opened(world, file):
             use_database(mta, server)
         else:  # a backup holds the files of the store, the other archive its directory
             recording.unpack(file, mta.store if file.name == 'backup.tar.xz' else mta.directory)
+        if copied:
+            original = (use_store(mta, mta.store) if is_dump else
+                        use_database(mta, stack.enter_context(database(world.directory / 'postgresql.log'))))
+            status, said = mta.tool('--copy-from', original)
+            assert status == 0 and postgresql.PASSWORD not in said, said
         mta.start()
-        if is_dump:
+        if is_dump != copied:
             wait_ready(mta)
         yield mta, was
         mta.stop()

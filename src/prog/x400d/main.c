@@ -5,6 +5,7 @@
 #include "base/error.h"
 #include "base/heap.h"
 #include "confine/confine.h"
+#include "prog/x400d/copy.h"
 #include "prog/x400d/recovery.h"
 #include "terminal/terminal.h"
 
@@ -26,6 +27,7 @@ enum {
 static const char usage[] =
     "usage: x400d -c FILE [-t | --check]\n"
     "       x400d -c FILE [--restore BACKUP [--force]] [--inquiry]\n"
+    "       x400d -c FILE --copy-from STORE\n"
     "       x400d --help | --version\n"
     "\n"
     "The X.400 message transfer agent.\n"
@@ -37,6 +39,9 @@ static const char usage[] =
     "                     make the store of a backup, and exit unless --inquiry is given\n"
     "      --force        restore what is left of an incomplete or damaged backup\n"
     "      --inquiry      start without receiving, sending or expiring anything\n"
+    "      --copy-from STORE\n"
+    "                     fill the new store with all that a stopped one keeps, verify it, and\n"
+    "                     exit; STORE is a directory, or the address of a database\n"
     "  -h, --help         this text\n"
     "  -V, --version      the version\n"
     "\n"
@@ -44,17 +49,18 @@ static const char usage[] =
     "and reads changed certificates.\n"
     "Exit status: 0 success, 1 x400d could not run, 2 wrong usage, 78 wrong configuration;\n"
     "with -t, 3: it would start, but a certificate file cannot be used;\n"
-    "with --check or --restore, 4: the store or the backup is damaged.\n";
+    "with --check, --restore or --copy-from, 4: the store or the backup is damaged.\n";
 
 struct arguments {
     const char *config;
     const char *restore;
+    const char *original;
     bool test, check, force, inquiry;
 };
 
 static bool go_together(const struct arguments *args)
 {
-    return args->test + args->check + (args->restore || args->inquiry) <= 1 &&
+    return args->test + args->check + !!args->original + (args->restore || args->inquiry) <= 1 &&
            (args->restore || !args->force);
 }
 
@@ -62,15 +68,11 @@ static bool go_together(const struct arguments *args)
 static int parse(int argc, char **argv, struct arguments *out)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},
-        {"test", no_argument, NULL, 't'},
-        {"check", no_argument, NULL, 'C'},
-        {"restore", required_argument, NULL, 'R'},
-        {"force", no_argument, NULL, 'F'},
-        {"inquiry", no_argument, NULL, 'I'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'},    {"test", no_argument, NULL, 't'},
+        {"check", no_argument, NULL, 'C'},           {"restore", required_argument, NULL, 'R'},
+        {"force", no_argument, NULL, 'F'},           {"inquiry", no_argument, NULL, 'I'},
+        {"copy-from", required_argument, NULL, 'O'}, {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},         {NULL, 0, NULL, 0},
     };
     int c;
 
@@ -82,6 +84,7 @@ static int parse(int argc, char **argv, struct arguments *out)
         case 'R': out->restore = optarg; break;
         case 'F': out->force = true; break;
         case 'I': out->inquiry = true; break;
+        case 'O': out->original = optarg; break;
         case 'h': fputs(usage, stdout); return EXIT_OK;
         case 'V': puts("x400d " X400D_VERSION); return EXIT_OK;
         default: fputs(usage, stderr); return EXIT_USAGE;
@@ -102,6 +105,8 @@ static int act(struct daemon *d, const struct arguments *args)
         return daemon_test(d);
     if (args->check)
         return recovery_check(d);
+    if (args->original)
+        return copy_from(d, args->original);
     error = args->restore ? recovery_restore(d, args->restore, args->force) : X4_OK;
     if (error || (args->restore && !args->inquiry))
         return error;

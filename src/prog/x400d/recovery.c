@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static int fail(int error, const char *subject, const char *text)
+int recovery_fail(int error, const char *subject, const char *text)
 {
     fflush(stdout);
     fprintf(stderr, "x400d: %s: %s\n", subject, text);
@@ -23,13 +23,13 @@ static int fail(int error, const char *subject, const char *text)
 }
 
 /* Files that root made in the store would keep the daemon out. */
-static int become_user(struct daemon *d)
+int recovery_become_user(struct daemon *d)
 {
     const int error =
         geteuid() ? X4_OK : privileges_drop(conf_str(&d->node, "user"), d->why, sizeof(d->why));
 
     confine_memory(conf_bool(&d->node, "core-dumps"));
-    return error ? fail(error, d->config, d->why) : X4_OK;
+    return error ? recovery_fail(error, d->config, d->why) : X4_OK;
 }
 
 /* ---- checking -------------------------------------------------------------------------------- */
@@ -203,7 +203,7 @@ static int check(struct store **store, struct findings *found)
         error = check_mail(*store, found);
     store_close(store);
     if (error)
-        return fail(found->unsound ? X4_EDAMAGED : error, found->name, x4_strerror(error));
+        return recovery_fail(found->unsound ? X4_EDAMAGED : error, found->name, x4_strerror(error));
     damaged = found->unsound || found->contents || found->envelopes || found->items;
     printf("%s: %s; messages, reports and probes: %zu, with a damaged content: %zu,"
            " with a damaged envelope: %zu\n",
@@ -219,7 +219,7 @@ static int open_and_check(struct daemon *d, const struct store_params *params,
     const int error = store_open(params, &store, d->why, sizeof(d->why));
 
     found->opened = !error;
-    return error ? fail(error == X4_EIO ? X4_EDAMAGED : error, found->name, d->why)
+    return error ? recovery_fail(error == X4_EIO ? X4_EDAMAGED : error, found->name, d->why)
                  : check(&store, found);
 }
 
@@ -235,7 +235,7 @@ static bool check_log(const char *name, int *error)
     rc = log_audit_look(&audit);
     *error = audit.damaged || audit.has_copy ? X4_EDAMAGED : X4_OK;
     if (rc < 0) {
-        *error = fail(x4_error_of_errno(-rc), name, strerror(-rc));
+        *error = recovery_fail(x4_error_of_errno(-rc), name, strerror(-rc));
         return false;
     }
     if (audit.has_copy)
@@ -263,7 +263,7 @@ int recovery_check(struct daemon *d)
     const struct store_params params = {
         .engine = d->storage.engine, .directory = conf_str(&d->node, "store"), .read_only = true};
     struct findings found = {.name = d->storage.name, .advises = true};
-    int error = become_user(d);
+    int error = recovery_become_user(d);
 
     if (error || (params.engine == &engine_sqlite && !check_log(found.name, &error)))
         return error;
@@ -274,14 +274,14 @@ int recovery_check(struct daemon *d)
 /* ---- restoring ------------------------------------------------------------------------------- */
 
 /* The user of the daemon cannot make its own directory in /var/lib. */
-static int make_directory(struct daemon *d)
+int recovery_make_directory(struct daemon *d)
 {
     const char *user = conf_str(&d->node, "user");
 
     if (geteuid() != 0 || !user || mkdir(d->storage.name, S_IRWXU) != 0 ||
         lchown(d->storage.name, privileges_user(user), privileges_group(user)) == 0)
         return X4_OK;
-    return fail(X4_EDENIED, d->storage.name, strerror(errno));
+    return recovery_fail(X4_EDENIED, d->storage.name, strerror(errno));
 }
 
 /* Opening for writing brings an older store up to date, and marks what it lacks. */
@@ -295,7 +295,7 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
     bool usable = error == X4_EDAMAGED;
 
     if (error)
-        error = fail(error == X4_ESYNTAX ? X4_EDAMAGED : error, path, r->text);
+        error = recovery_fail(error == X4_ESYNTAX ? X4_EDAMAGED : error, path, r->text);
     if (!error || r->is_altered || (usable && force)) {
         error = open_and_check(d, &params, &found);
         usable = found.opened;
@@ -303,13 +303,14 @@ static int unpack_and_check(struct daemon *d, struct store_restore *r, FILE *bac
     if (error == X4_EDAMAGED && usable && force)
         return X4_OK;
     if (error == X4_EDAMAGED && found.opened && !found.unsound)
-        fail(error, "nothing was restored",
-             "the backup is complete, and only the messages above are damaged, perhaps since before"
-             " it was made; --force restores all the rest, and never sends or shows those");
+        recovery_fail(
+            error, "nothing was restored",
+            "the backup is complete, and only the messages above are damaged, perhaps since before"
+            " it was made; --force restores all the rest, and never sends or shows those");
     else if (error == X4_EDAMAGED)
-        fail(error, "nothing was restored",
-             usable ? "take another backup, or use --force to get what is left of this one"
-                    : "take another backup");
+        recovery_fail(error, "nothing was restored",
+                      usable ? "take another backup, or use --force to get what is left of this one"
+                             : "take another backup");
     return error;
 }
 
@@ -319,11 +320,11 @@ static int restore_from(struct daemon *d, FILE *backup, const char *path, bool f
     int error = store_restore_begin(&r, d->storage.name, d->name);
 
     if (error)
-        fail(error, "nothing was restored", r.text);
+        recovery_fail(error, "nothing was restored", r.text);
     else
         error = unpack_and_check(d, &r, backup, path, force);
     if (!error && (error = store_restore_take(&r)))
-        fail(error, "nothing was restored", r.text);
+        recovery_fail(error, "nothing was restored", r.text);
     store_restore_end(&r);
     if (!error)
         printf("%s: restored from %s\n", d->storage.name, path);
@@ -339,13 +340,14 @@ int recovery_restore(struct daemon *d, const char *path, bool force)
     int error;
 
     if (d->storage.engine != &engine_sqlite)
-        return fail(X4_ECONFIG, d->storage.name, "the store is a database: use pg_restore");
+        return recovery_fail(X4_ECONFIG, d->storage.name,
+                             "the store is a database: use pg_restore");
     backup = piped ? stdin : fopen(path, "rbe");
     if (!backup)
-        return fail(X4_ENOTFOUND, path, strerror(errno));
-    error = make_directory(d);
+        return recovery_fail(X4_ENOTFOUND, path, strerror(errno));
+    error = recovery_make_directory(d);
     if (!error)
-        error = become_user(d);
+        error = recovery_become_user(d);
     if (!error)
         error = restore_from(d, backup, piped ? "standard input" : path, force);
     if (!piped)
@@ -355,15 +357,18 @@ int recovery_restore(struct daemon *d, const char *path, bool force)
 
 /* ---- an inquiry ------------------------------------------------------------------------------ */
 
+int recovery_check_exists(const char *directory)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof(path), "%s/store.db", directory);
+    return access(path, F_OK) == 0 ? X4_OK : recovery_fail(X4_ECONFIG, path, strerror(errno));
+}
+
 /* A new store would answer every question with "nothing". A database is tested when it is opened,
  * as the user of the daemon. */
 int recovery_prepare_inquiry(struct daemon *d)
 {
-    char path[PATH_MAX];
-
-    snprintf(path, sizeof(path), "%s/store.db", d->storage.name);
-    if (d->storage.engine == &engine_sqlite && access(path, F_OK) != 0)
-        return fail(X4_ECONFIG, path, strerror(errno));
     d->inquiry = true;
-    return X4_OK;
+    return d->storage.engine == &engine_sqlite ? recovery_check_exists(d->storage.name) : X4_OK;
 }

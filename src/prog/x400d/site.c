@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "confine/privileges.h"
 #include "control/reload.h"
+#include "prog/x400d/copy.h"
 #include "prog/x400d/database_files.h"
 #include "prog/x400d/occupied.h"
 #include "prog/x400d/places.h"
@@ -70,8 +71,10 @@ static int read_stored(struct daemon *d, struct store *store, struct directory *
 {
     const struct directory *in_force = d->control ? mta_directory(d->mta) : NULL;
     struct conf_errors errors;
-    int error;
+    int error = copy_refuse_unfinished(d, store);
 
+    if (error)
+        return error;
     conf_errors_init(&errors, "directory");
     error = control_load_directory_after(store, in_force, out, &errors);
     conf_errors_print(&errors);

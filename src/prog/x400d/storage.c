@@ -18,10 +18,9 @@ static int64_t wall(const struct daemon *d)
     return d->io->ops->wall(d->io);
 }
 
-int storage_choose(struct daemon *d)
+int storage_choose_for(const struct daemon *d, const char *place, const char *setting,
+                       struct storage *s)
 {
-    const char *place = conf_str(&d->node, "store");
-    struct storage *s = &d->storage;
     const struct database_module *module;
 
     if (*place == '/') {
@@ -31,7 +30,7 @@ int storage_choose(struct daemon *d)
     }
     module = database_load(s->address, sizeof(s->address));
     if (!module || module->describe(place, s->address, sizeof(s->address))) {
-        fprintf(stderr, "%s: store: %s\n", d->config, s->address);
+        fprintf(stderr, "%s: %s\n", setting, s->address);
         return X4_ECONFIG;
     }
     /* Else libpq looks for certificates in the home of who started us, and gives up TLS when it may
@@ -44,6 +43,14 @@ int storage_choose(struct daemon *d)
     s->engine = module->engine;
     s->name = s->address;
     return X4_OK;
+}
+
+int storage_choose(struct daemon *d)
+{
+    char setting[PATH_MAX];
+
+    snprintf(setting, sizeof(setting), "%s: store", d->config);
+    return storage_choose_for(d, conf_str(&d->node, "store"), setting, &d->storage);
 }
 
 /* ---- what the store reports ------------------------------------------------------------------ */

@@ -18,6 +18,9 @@ struct storage {
 
 /* By the node file, and before the process is confined. X4_ECONFIG: stderr has the reason. */
 int storage_choose(struct daemon *d);
+/* The same for another place; setting says where that was given. */
+int storage_choose_for(const struct daemon *d, const char *place, const char *setting,
+                       struct storage *s);
 int storage_open(struct daemon *d);
 /* Raises the events for damage that opening has found, once the store can keep them. */
 void storage_tell_of_log(struct daemon *d);

@@ -346,6 +346,7 @@ static const struct engine_ops ops = {
     .find_digests = pg_find_digests,
     .count_deliveries = pg_count_deliveries,
     .check = pg_check,
+    .copy = &pg_copy_ops,
     .next_mailbox = pg_next_mailbox,
     .scan_mailboxes = pg_scan_mailboxes,
     .scan_objects = pg_scan_objects,

@@ -10,7 +10,7 @@ connection_sources = ['address.c', 'connect.c', 'follow.c', 'health.c', 'loss.c'
 lib_postgresql = static_library('postgresql',
   ['blame.c', 'bulk.c', 'conditions.c',
    'engine.c', 'group.c', 'keeper.c', 'line.c', 'look.c', 'lookup.c', 'read.c', 'read_content.c',
-   'read_batch.c', 'read_items.c',
+   'read_batch.c', 'read_copy.c', 'read_items.c',
    'reader.c', 'schema.c', 'steps.c', 'watcher.c', 'write.c'],
   ['copied.c', 'operations.c', 'sequences.c', 'versions.c'],
   connection_sources, c_args: version_arg, gnu_symbol_visibility: 'hidden', dependencies: [dep_lib_base, dep_pq])

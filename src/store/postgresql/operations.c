@@ -219,6 +219,27 @@ static void expire(struct engine_pg *e, const struct op_expire *x)
     ADD(w, STEP_EXPIRE, further[0], further[1], further[2], further[3], {false});
 }
 
+static int apply_copy(struct pg_writer *w, const struct op *op)
+{
+    const struct store_track *t = &op->u.track;
+    const struct store_event *e = &op->u.event;
+
+    switch (op->kind) {
+    case OP_COPY_TRACK:
+        ADD(w, STEP_COPY_TRACK, {t->number}, {t->time_ms}, {.b = t->mts_id}, {.b = t->action},
+            {.b = t->detail});
+        break;
+    case OP_COPY_EVENT:
+        ADD(w, STEP_COPY_EVENTS, {e->seq}, {e->time_ms}, {e->number}, {e->severity},
+            {.b = e->json});
+        break;
+    case OP_NUMBER_EVENTS: w->has_events = true; break;
+    case OP_RAISE_IDS: ADD(w, STEP_RAISE_EPOCH, {op->u.number}); break;
+    default: return pg_fail(&w->line, X4_EUNSUPP, NULL);
+    }
+    return X4_OK;
+}
+
 static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
 {
     const struct store_node *n = &op->u.node;
@@ -264,7 +285,7 @@ static int apply_shared(struct pg_writer *w, int64_t epoch, const struct op *op)
     case OP_PUT_ORDER: ADD(w, STEP_PUT_ORDER, {order->id}, {order->to}, {.b = order->what}); break;
     case OP_ANSWER_ORDER: ADD(w, STEP_ANSWER_ORDER, {order->id}, {.b = order->answer}); break;
     case OP_DELETE_ORDER: ADD(w, STEP_DELETE_ORDER, {op->u.number}); break;
-    default: return pg_fail(&w->line, X4_EUNSUPP, NULL);
+    default: return apply_copy(w, op);
     }
     return X4_OK;
 }

@@ -57,8 +57,10 @@ static struct store_row row_of(struct pg_cursor *c, const struct store_rows_want
 
     if (wanted->table == STORE_OF_ITEMS)
         row.item = pg_item_of(&c->row);
-    else
+    else if (wanted->table == STORE_OF_DELIVERIES)
         row.delivery = pg_delivery_of(&c->row);
+    else
+        (void)pg_int(&c->row);
     row.object = pg_object_of(&c->row, pg_int(&c->row));
     row.object.envelope = pg_octets(&c->row);
     sums = pg_octets(&c->row);
@@ -77,7 +79,9 @@ static int get_rows(struct engine *engine, const struct store_rows_wanted *wante
 {
     static const struct pg_scan scans[] = {
         [STORE_OF_ITEMS] = {{"Iii", ROWS(PG_ITEM, "items")}},
-        [STORE_OF_DELIVERIES] = {{"Iii", ROWS(PG_DELIVERY, "deliveries")}}};
+        [STORE_OF_DELIVERIES] = {{"Iii", ROWS(PG_DELIVERY, "deliveries")}},
+        [STORE_OF_OBJECTS] = {
+            {"Iii", ROWS("object_id", "(SELECT wanted AS id, wanted AS object_id) s")}}};
     const int64_t head_len = wanted->heads ? LIMIT_CHUNK : 0;
     bool go_on = true;
     int rc = X4_OK;

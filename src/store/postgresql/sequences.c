@@ -30,9 +30,11 @@ static const struct pg_statement repair = {"",
 
 /* clang-format on */
 
-/* The low 12 bits of a delivery's id name its counter. No counter goes beyond that limit. */
+/* The low 12 bits of a delivery's id name its counter. No counter goes beyond that limit. In a copy
+ * of a store on disk, deliveries that have been deleted may have had any id below the epoch. */
 static const struct pg_statement count_of_deliveries = {
-    "", "SELECT MAX(id) >> 12 FROM deliveries WHERE id < 9000000000000000000"};
+    "", "SELECT GREATEST(MAX(id) >> 12, (SELECT LEAST(value, 2000000000) << 20 FROM meta"
+        " WHERE name = 'epoch')) FROM deliveries WHERE id < 9000000000000000000"};
 
 int pg_repair_sequences(struct pg_line *line, int64_t *least_count)
 {

@@ -226,6 +226,11 @@ const struct pg_step pg_steps[STEP_COUNT] = {
         "INSERT INTO track (time_ms, mts_id, action, detail) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
     [STEP_PUT_EVENTS] = {"", {"IIIB",
         "INSERT INTO events_new (time_ms, number, severity, json) SELECT unnest($1), unnest($2), unnest($3), unnest($4)"}},
+    [STEP_COPY_TRACK] = {"", {"IIBBB",
+        "INSERT INTO track (id, time_ms, mts_id, action, detail) OVERRIDING SYSTEM VALUE"
+        " SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
+    [STEP_COPY_EVENTS] = {"", {"IIIIB", "INSERT INTO events SELECT * FROM unnest($1, $2, $3, $4, $5)"}},
+    [STEP_RAISE_EPOCH] = {"", {"i", "UPDATE meta SET value = GREATEST(value, $1) WHERE name = 'epoch'"}},
     [STEP_PUT_ENTRIES] = {"E", {"BBB",
         "INSERT INTO entries SELECT * FROM unnest($1, $2, $3)"
         " ON CONFLICT (dn) DO UPDATE SET class_name = excluded.class_name, json = excluded.json"}},
