@@ -8,7 +8,8 @@
 
 #include <jansson.h>
 
-/* Texts in our own records and answers may have come from a peer, and hold any character. */
+/* Texts in our own records and answers may have come from a peer, and hold any character. A
+ * tracking record may repeat a member (docs/internals/search.md). */
 #define X4_JSON_OURS (JSON_ALLOW_NUL | JSON_DECODE_ANY)
 
 /* What one of our programs has written: a stored record, an answer of the API. */

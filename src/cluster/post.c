@@ -3,6 +3,7 @@
 
 #include "admin/inner.h"
 #include "base/error.h"
+#include "base/json.h"
 #include "cluster/merge.h"
 #include "control/roster.h"
 #include "mta/home.h"
@@ -336,7 +337,7 @@ static void begin_errand(struct post *p, int64_t id, json_t *request)
 static void serve(struct post *p, const struct store_order *order)
 {
     struct errand *e = find_served(p, order->id);
-    json_t *request = e ? NULL : json_loadb((const char *)order->what.p, order->what.len, 0, NULL);
+    json_t *request = e ? NULL : x4_json_parse(order->what);
 
     if (!e)
         e = find_served(p, cluster_number(request, "rest-of"));

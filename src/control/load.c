@@ -3,6 +3,7 @@
 #include "control/reload.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "store/shared.h"
 
 #include <stdlib.h>
@@ -18,7 +19,7 @@ static bool load_entry(void *ctx, const struct store_entry *entry)
     struct loading *l = ctx;
     char *dn = slice_strdup(entry->dn);
     char *class_name = slice_strdup(entry->class_name);
-    json_t *json = json_loadb((const char *)entry->json.p, entry->json.len, 0, NULL);
+    json_t *json = x4_json_parse(entry->json);
 
     if (!dn || !class_name)
         l->error = X4_ENOMEM;

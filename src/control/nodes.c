@@ -3,6 +3,7 @@
 #include "control/roster.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "control/reload.h"
 #include "mta/home.h"
 #include "store/shared.h"
@@ -143,7 +144,7 @@ static json_t *other_node(const struct control *c, const struct roster_node *n)
 {
     json_t *node = json_pack("{s:s, s:s*, s:b, s:o}", "node", n->name, "state", seen_state(c, n),
                              "self", false, "queues", queues_of(c, n->epoch));
-    json_t *told = json_loadb((const char *)n->figures.p, n->figures.len, 0, NULL);
+    json_t *told = x4_json_parse(n->figures);
 
     if (seen_state(c, n)) {
         json_object_del(told, "why");

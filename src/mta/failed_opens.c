@@ -5,6 +5,7 @@
 #include "mta/failed_opens.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "mta/internal.h"
 
 #include <stdlib.h>
@@ -147,7 +148,7 @@ static void read_opens(struct mta_failed_opens *f, const json_t *opens, int64_t 
 /* A note outlasts its connector, which must not get a queue again for that. */
 void mta_failed_opens_inherit(struct mta *mta, struct slice note)
 {
-    json_t *json = json_loadb((const char *)note.p, note.len, 0, NULL);
+    json_t *json = x4_json_parse(note);
     const char *dn = json_string_value(json_object_get(json, "connector"));
     struct mta_queue *q =
         dn && directory_find(mta_directory(mta), dn) ? mta_queue_of(mta, dn) : NULL;

@@ -4,6 +4,7 @@
 #include "mta/cluster.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "mta/perhaps_unread.h"
 #include "mta/work.h"
 
@@ -136,7 +137,7 @@ void mta_queue_learn_traits(struct mta_queue *q, int64_t traits)
 
 static int64_t number_in(const struct store_queue *row, const char *name, json_int_t otherwise)
 {
-    json_t *json = json_loadb((const char *)row->state.json.p, row->state.json.len, 0, NULL);
+    json_t *json = x4_json_parse(row->state.json);
     json_int_t number = otherwise;
 
     json_unpack(json, "{s?I}", name, &number);
@@ -168,8 +169,8 @@ static void follow_traits(struct mta_queue *q, const struct store_queue *row)
     t->traits_unsaved = t->traits_unsaved && q->seen.shown && !mta_seen_is_shown(t->row_traits);
 }
 
-/* Cleared items are in doubt, as after a restart, unless the last home has said otherwise. The first
- * home doubts only those from before its own start: the store may be the copy of another. */
+/* Cleared items are in doubt, as after a restart, unless the last home has said otherwise. The
+ * first home doubts only those from before its own start: the store may be the copy of another. */
 static void read_bequest(struct mta *mta, struct mta_queue *q, const struct store_queue *row)
 {
     const int64_t started_ms = mta_wall(mta) - (mta_now(mta) - mta->started_ms);

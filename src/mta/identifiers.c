@@ -4,6 +4,7 @@
 #include "mta/identifiers.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "mta/former_holder.h"
 #include "mta/internal.h"
 
@@ -53,8 +54,7 @@ static void remember(struct mta *mta, struct slice text)
 {
     if (!mta->former_names)
         mta->former_names = json_object();
-    json_object_setn_new(mta->former_names, (const char *)text.p, text.len,
-                         json_loadb((const char *)text.p, text.len, 0, NULL));
+    json_object_setn_new(mta->former_names, (const char *)text.p, text.len, x4_json_parse(text));
 }
 
 void mta_identifiers_note(struct store_txn *txn, const struct mta *mta,

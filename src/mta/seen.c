@@ -2,6 +2,7 @@
 #include "mta/seen.h"
 
 #include "base/error.h"
+#include "base/json.h"
 #include "mta/sweep.h"
 #include "mta/work.h"
 
@@ -104,7 +105,7 @@ void mta_seen_save(struct mta *mta, struct mta_queue *queue)
 
 static bool load_note(void *mta, const struct store_note *note)
 {
-    json_t *json = json_loadb((const char *)note->json.p, note->json.len, 0, NULL);
+    json_t *json = x4_json_parse(note->json);
     const char *dn = json_string_value(json_object_get(json, "connector"));
     struct mta_queue *queue = dn ? mta_queue_of(mta, dn) : NULL;
 
