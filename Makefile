@@ -10,7 +10,7 @@ PROGRAMS = $(foreach name,x400d x400-admin x400ctl x400dump x400gw x400load,$(ca
 CLUSTER_PROGRAMS = $(foreach name,x400d x400ctl x400load,$(call program,$(name)))
 FUZZ_TARGETS ?=
 SIM_FROM ?= 1
-SIMULATOR = X400_STRICT_BER=1 build/tests/sim/x400sim
+SIMULATOR = X400_STRICT_BER=1 X400_STRICT_READS=1 build/tests/sim/x400sim
 # Files for "make lint"; none: all. With LINTED=yes "make test-all" also reads what has changed.
 FILES ?=
 LINTED ?=
