@@ -152,15 +152,16 @@ const char *search_keep_string(struct search *s, json_t *string, struct arena *a
     return kept;
 }
 
-/* One row beyond the page shows that there is a next one. */
+/* A row's position includes what the scan passes over after it, because a source may have merged
+ * that into the row. The scan stops one row beyond the page, which shows that there is a next. */
 bool search_take(struct search *s, int64_t position, void *kept)
 {
     struct search_progress *p = s->progress;
 
-    if (kept) {
-        p->rows[p->count] = kept;
-        p->positions[p->count++] = position;
-    }
+    if (kept)
+        p->rows[p->count++] = kept;
+    if (p->count)
+        p->positions[p->count - 1] = position;
     p->scanned = position;
     s->work += SEARCH_WORK_OF_A_ROW;
     s->scan_goes_on =

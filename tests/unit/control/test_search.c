@@ -193,6 +193,10 @@ static void an_address_is_found_in_every_form(void **state)
                  {"Smith, Ann", 1},
                  {"reception", 1},
                  {BOX_ANN, 1},
+                 {"S=Smi", 1},
+                 {"S=Sm*h", 1},
+                 {"mith/O=London", 1},
+                 {"/S=Smi/", 0},
                  {"S=Smith; C=FR", 0},
                  {"S=Smit; C=GB", 0},
                  {"S=Smith; C=GB; A=BT", 0},
@@ -357,6 +361,26 @@ static void thousands_of_recipients(void **state)
     }
 }
 
+/* Its arrival is many records, and a page must not end between them. */
+static void a_message_to_thousands_is_on_one_page_only(void **state)
+{
+    json_int_t cursor = 0;
+    size_t rows = 0;
+
+    (void)state;
+    bench_submit(b, &(struct letter){.recipients = {EVA}}, SLICE_LIT("content"));
+    queue_for_thousands();
+    do {
+        const struct admin_track_filter wanted = {
+            .until_ms = INT64_MAX, .before = cursor, .limit = 1};
+
+        control_track_search(c, &wanted, ask(0));
+        rows += json_array_size(json_object_get(ask_await(b), "messages"));
+        cursor = json_integer_value(json_object_get(ask_await(b), "next"));
+    } while (cursor);
+    assert_int_equal(rows, 2);
+}
+
 static void an_item_leaves_while_it_is_tested(void **state)
 {
     const struct admin_queue_filter filter = {{[QUEUE_BY_FILTER] = "to:eva"}, 1};
@@ -471,6 +495,7 @@ int main(void)
         T(what_is_readable_of_other_contents_is_found),
         T(contents_are_only_for_who_may_read_them),
         T(thousands_of_recipients),
+        T(a_message_to_thousands_is_on_one_page_only),
         T(an_item_leaves_while_it_is_tested),
         T(a_page_is_loaded_at_once),
         T(items_are_read_once_and_in_the_order_of_the_store),
