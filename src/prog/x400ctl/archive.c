@@ -9,40 +9,17 @@
 #include <string.h>
 #include <sys/stat.h>
 
-enum { LISTED = 100, PAGE_ROWS = 1000 };
-
-typedef int entry_fn(struct ctl *ctl, json_t *entry, void *ctx);
+enum { LISTED = 100 };
 
 /* The entries that match --filter, newest first, a page at a time: there may be millions. */
-static int each_entry(struct ctl *ctl, int64_t left, entry_fn *each, void *ctx)
+static int each_entry(struct ctl *ctl, int64_t limit, search_row_fn *each, void *ctx)
 {
-    struct answer page = {.status = 0};
-    struct buf request;
-    int status;
+    struct search search = {"/v1/archive", args_option(&ctl->args, "filter"),
+                            .limit = (size_t)limit};
+    const int status = search_each(ctl, &search, each, ctx);
 
-    buf_init(&request, PATH_MAX_LEN);
-    do {
-        const json_t *items;
-
-        buf_reset(&request);
-        buf_text(&request, "GET /v1/archive");
-        path_query_int(&request, "limit", left < PAGE_ROWS ? left : PAGE_ROWS);
-        path_query(&request, "filter", args_option(&ctl->args, "filter"));
-        path_query(&request, "cursor", text_member(page.json, "next"));
-        if (!buf_cstr(&request)) {
-            status = complain(EXIT_USAGE, "the filter is too long");
-            break;
-        }
-        answer_free(&page);
-        status = api(ctl, buf_cstr(&request), NULL, &page);
-        items = json_object_get(page.json, "items");
-        for (size_t i = 0; status == EXIT_DONE && i < json_array_size(items); i++, left--)
-            status = each(ctl, json_array_get(items, i), ctx);
-    } while (status == EXIT_DONE && left > 0 && text_member(page.json, "next"));
-    if (json_is_false(json_object_get(page.json, "enabled")))
+    if (search.is_off)
         complain(0, "the archive is off; to turn it on: x400ctl set SERVER archive=true");
-    answer_free(&page);
-    buf_free(&request);
     return status;
 }
 
@@ -113,17 +90,10 @@ static void show_entries(const json_t *entries)
     show_list(entries, columns, "nothing matches");
 }
 
-static int collect(struct ctl *ctl, json_t *entry, void *entries)
-{
-    (void)ctl;
-    return json_array_append(entries, entry) ? complain(EXIT_TEMPORARY, "out of memory")
-                                             : EXIT_DONE;
-}
-
 int cmd_archive_list(struct ctl *ctl)
 {
     json_t *entries = json_array();
-    int status = each_entry(ctl, args_int(&ctl->args, "limit", LISTED), collect, entries);
+    int status = each_entry(ctl, args_int(&ctl->args, "limit", LISTED), search_collect, entries);
 
     if (status == EXIT_DONE)
         finish(ctl, entries, show_entries);

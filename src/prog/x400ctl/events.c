@@ -100,7 +100,7 @@ static int show_matching(struct ctl *ctl, struct search *search)
         json_decref(events);
         if (status != EXIT_DONE || !follow || ferror(stdout))
             return ferror(stdout) ? EXIT_REFUSED : status;
-        search->limit = 0;
+        search->limit = SEARCH_ALL;
         sleep(1);
     }
 }
@@ -166,7 +166,9 @@ static void show_groups(const json_t *groups)
 static int search_events(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
+    const int64_t limit = args_int(args, "limit", LIMIT);
     struct search search = {.filter = args_option(args, "filter"),
+                            .limit = SEARCH_ALL,
                             .after = args_int(args, "after", 0)};
     json_t *groups;
     int status;
@@ -175,7 +177,7 @@ static int search_events(struct ctl *ctl)
         return complain(EXIT_USAGE, "--severity: write it as --filter severity:warning,error");
     if (!args_option(args, "groups")) {
         search.path = "/v1/events/search";
-        search.limit = (size_t)args_int(args, "limit", LIMIT);
+        search.limit = limit ? (size_t)limit : SEARCH_ALL;
         return show_matching(ctl, &search);
     }
     if (args_option(args, "follow") || args_option(args, "limit"))
@@ -240,7 +242,7 @@ static int acknowledge_some(struct ctl *ctl, const json_t *groups, size_t from)
 
 static int acknowledge(struct ctl *ctl, const char *filter)
 {
-    struct search search = {.path = "/v1/events/groups", .filter = filter};
+    struct search search = {.path = "/v1/events/groups", .filter = filter, .limit = SEARCH_ALL};
     const int64_t up_to = args_int(&ctl->args, "up-to", INT64_MAX);
     json_t *groups = json_array();
     int status;

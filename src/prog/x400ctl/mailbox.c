@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "ipm/extract.h"
+#include "prog/x400ctl/search.h"
 #include "terminal/terminal.h"
 #include "ua/reading.h"
 
@@ -12,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ARENA_MAX = 256 * 1024 * 1024, PAGE_ROWS = 1000, PIECE = 64 * 1024 };
+enum { ARENA_MAX = 256 * 1024 * 1024, PIECE = 64 * 1024 };
 
 static void show_mailboxes(const json_t *json)
 {
@@ -145,36 +146,6 @@ int on_entry(struct ctl *ctl, const char *method, const char *entry, const char 
     return status;
 }
 
-/* Follows the cursors of a list until it has enough rows. */
-static int fetch_pages(struct ctl *ctl, const char *path, json_t *rows)
-{
-    const int64_t limit = args_int(&ctl->args, "limit", INT64_MAX);
-    struct answer page = {.status = 0};
-    struct buf request;
-    int64_t left = limit;
-    int status;
-
-    buf_init(&request, PATH_MAX_LEN);
-    do {
-        buf_reset(&request);
-        buf_printf(&request, "GET %s?limit=%" PRId64, path, left < PAGE_ROWS ? left : PAGE_ROWS);
-        path_query(&request, "filter", args_option(&ctl->args, "filter"));
-        path_query(&request, "sort", args_option(&ctl->args, "sort"));
-        path_query(&request, "cursor", text_member(page.json, "next"));
-        if (!buf_cstr(&request)) {
-            status = complain(EXIT_USAGE, "the filter is too long");
-            break;
-        }
-        answer_free(&page);
-        status = api(ctl, buf_cstr(&request), NULL, &page);
-        json_array_extend(rows, json_object_get(page.json, "items"));
-        left = limit - (int64_t)json_array_size(rows);
-    } while (status == EXIT_DONE && left > 0 && text_member(page.json, "next"));
-    answer_free(&page);
-    buf_free(&request);
-    return status;
-}
-
 static int list_matching(struct ctl *ctl)
 {
     const bool entries = ctl->args.word_count > 0;
@@ -182,8 +153,13 @@ static int list_matching(struct ctl *ctl)
     struct buf path = {.p = NULL};
     int status = EXIT_USAGE;
 
-    if (!entries || entry_request(ctl, NULL, "/entries", &path, &status))
-        status = fetch_pages(ctl, entries ? buf_cstr(&path) : "/v1/mailboxes/search", rows);
+    if (!entries || entry_request(ctl, NULL, "/entries", &path, &status)) {
+        struct search search = {entries ? buf_cstr(&path) : "/v1/mailboxes/search",
+                                args_option(&ctl->args, "filter"), args_option(&ctl->args, "sort"),
+                                (size_t)args_int(&ctl->args, "limit", INT64_MAX)};
+
+        status = search_each(ctl, &search, search_collect, rows);
+    }
     if (status == EXIT_DONE && !ctl->json && json_array_size(rows) == 0)
         printf("nothing matches\n");
     else if (status == EXIT_DONE)

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <time.h>
 
-enum { DAY_S = 24 * 60 * 60, LIMIT = 100, ASKED_AT_ONCE = 1000, SECOND_MS = 1000 };
+enum { DAY_S = 24 * 60 * 60, LIMIT = 100, SECOND_MS = 1000 };
 
 /* ---- one message ----------------------------------------------------------------------------- */
 
@@ -185,49 +185,6 @@ static void show_messages(const json_t *json)
     table_end(&table, "no such message was found");
 }
 
-/* One answer ends where the MTA has looked long enough: so it is asked again. */
-static int search(struct ctl *ctl, const struct buf *query, size_t wanted, json_t *messages)
-{
-    int status = EXIT_DONE;
-    int64_t before = 0;
-
-    do {
-        const size_t missing = wanted - json_array_size(messages);
-        struct answer answer;
-        struct buf request;
-
-        buf_init(&request, PATH_MAX_LEN);
-        buf_slice(&request, buf_view(query));
-        path_query_int(&request, "limit",
-                       missing < ASKED_AT_ONCE ? (int64_t)missing : ASKED_AT_ONCE);
-        if (before)
-            path_query_int(&request, "before", before);
-        status = api(ctl, buf_cstr(&request) ? buf_cstr(&request) : "GET /", NULL, &answer);
-        if (status == EXIT_DONE)
-            json_array_extend(messages, json_object_get(answer.json, "messages"));
-        before = status == EXIT_DONE ? int_member(answer.json, "next") : 0;
-        answer_free(&answer);
-        buf_free(&request);
-    } while (before && json_array_size(messages) < wanted);
-    return status;
-}
-
-/* The newest so many, in the order in which they came: the last stands beside the prompt. One more
- * is asked for, to know whether there are more. */
-static int find_newest(struct ctl *ctl, const struct buf *query, size_t limit, json_t *found)
-{
-    json_t *messages = json_array(), *ordered = json_array();
-    const int status = search(ctl, query, limit + 1, messages);
-    const size_t count = json_array_size(messages);
-
-    for (size_t i = count < limit ? count : limit; i > 0; i--)
-        json_array_append(ordered, json_array_get(messages, i - 1));
-    json_decref(messages);
-    json_object_set_new(found, "messages", ordered);
-    json_object_set_new(found, "more", json_boolean(count > limit));
-    return status;
-}
-
 /* How to see those that were left out. Some of them may be of the same second. */
 static void tell_more(const json_t *found)
 {
@@ -238,36 +195,51 @@ static void tell_more(const json_t *found)
     complain(0, "there are older messages: continue with --until '%s', or raise --limit", text);
 }
 
+/* One more than the limit is asked for, to know whether there are more. */
+static int list_messages(struct ctl *ctl, struct search search)
+{
+    json_t *messages, *found;
+    bool more;
+    int status;
+
+    search.limit = (size_t)args_int(&ctl->args, "limit", LIMIT) + 1;
+    status = search_all(ctl, &search, &messages);
+    more = json_array_size(messages) == search.limit && json_array_remove(messages, 0) == 0;
+    found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
+    if (status == EXIT_DONE) {
+        finish(ctl, found, show_messages);
+        if (more && !ctl->json)
+            tell_more(found);
+        status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
+    }
+    json_decref(messages);
+    json_decref(found);
+    return status;
+}
+
 static int track_people(struct ctl *ctl)
 {
     const struct args *args = &ctl->args;
     const char *since = args_option(args, "since"), *until = args_option(args, "until");
     int64_t since_ms = until ? 0 : ((int64_t)time(NULL) - DAY_S) * 1000, until_ms = 0;
-    json_t *found;
     struct buf query;
     int status;
 
     if ((since && !past_time("since", since, &since_ms)) ||
         (until && !past_time("until", until, &until_ms)))
         return EXIT_USAGE;
-    found = json_object();
     buf_init(&query, PATH_MAX_LEN);
-    buf_text(&query, "GET /v1/track");
+    buf_text(&query, "/v1/track");
     path_query(&query, "originator", args_option(args, "from"));
     path_query(&query, "recipient", args_option(args, "to"));
     path_query_int(&query, "since-ms", since_ms);
     if (until)
         path_query_int(&query, "until-ms", until_ms);
-    status = find_newest(ctl, &query, (size_t)args_int(args, "limit", LIMIT), found);
-    if (status == EXIT_DONE) {
-        finish(ctl, found, show_messages);
-        if (json_is_true(json_object_get(found, "more")) && !ctl->json)
-            tell_more(found);
-        if (json_array_size(json_object_get(found, "messages")) == 0)
-            status = EXIT_REFUSED;
-    }
+    status = buf_cstr(&query)
+                 ? list_messages(ctl, (struct search){buf_cstr(&query), .rows_name = "messages",
+                                                      .cursor_name = "before"})
+                 : complain(EXIT_USAGE, "the address is too long");
     buf_free(&query);
-    json_decref(found);
     return status;
 }
 
@@ -295,36 +267,15 @@ static bool put_terms(const struct args *args, struct buf *filter)
     return buf_cstr(filter) || complain(0, "the filter is too long");
 }
 
-static int list_filtered(struct ctl *ctl, const char *filter)
-{
-    struct search wanted = {.path = "/v1/track/search",
-                            .filter = filter,
-                            .limit = (size_t)args_int(&ctl->args, "limit", LIMIT) + 1};
-    json_t *messages, *found;
-    bool more;
-    int status;
-
-    status = search_all(ctl, &wanted, &messages);
-    more = json_array_size(messages) == wanted.limit && json_array_remove(messages, 0) == 0;
-    found = json_pack("{s:O, s:b}", "messages", messages, "more", more);
-    if (status == EXIT_DONE) {
-        finish(ctl, found, show_messages);
-        if (more && !ctl->json)
-            complain(0, "there are older messages: add until:... to the filter, or raise --limit");
-        status = json_array_size(messages) ? EXIT_DONE : EXIT_REFUSED;
-    }
-    json_decref(messages);
-    json_decref(found);
-    return status;
-}
-
 static int track_filtered(struct ctl *ctl)
 {
     struct buf filter;
     int status;
 
     buf_init(&filter, PATH_MAX_LEN);
-    status = put_terms(&ctl->args, &filter) ? list_filtered(ctl, buf_cstr(&filter)) : EXIT_USAGE;
+    status = put_terms(&ctl->args, &filter)
+                 ? list_messages(ctl, (struct search){"/v1/track/search", buf_cstr(&filter)})
+                 : EXIT_USAGE;
     buf_free(&filter);
     return status;
 }
