@@ -4,7 +4,6 @@
 
 #include "base/error.h"
 #include "control/namesakes.h"
-#include "control/search/deliveries.h"
 #include "control/search/heading.h"
 #include "mta/mail.h"
 
@@ -49,15 +48,15 @@ static const struct filter_field fields[] = {
 };
 
 struct row {
-    struct store_delivery delivery;
-    const char *mailbox; /* DN; NULL: none has sent it */
-    json_t *json;        /* while it is judged: its label, or all that is shown */
+    struct store_delivery delivery; /* first, for its id */
+    const char *mailbox;            /* DN; NULL: none has sent it */
+    json_t *json;                   /* while it is judged: its label, or all that is shown */
     bool is_loaded, has_no_envelope;
     size_t first, end; /* its recipients in the envelope */
 };
 
 struct archive {
-    struct delivery_search deliveries;
+    struct search search;
     struct store *reader; /* while rows are loaded */
     json_t *histories;    /* of the names of mailboxes, by DN, as far as they were needed */
     struct mta_mail mail; /* of the last row; the members of a list share it */
@@ -95,7 +94,7 @@ static json_t *kind_json(const struct archive *a)
 
 static int read_mail(struct archive *a, const struct store_row *stored)
 {
-    struct search *s = &a->deliveries.search;
+    struct search *s = &a->search;
     int error;
 
     if (stored->error || a->mail.object.id == stored->object.id)
@@ -238,13 +237,10 @@ static bool take(void *ctx, const struct store_delivery *delivery)
     struct row *kept = search_keep(s, &row, sizeof(row));
 
     if (kept) {
-        const char *dn = search_member(label_of(s, &row), "mailbox");
-
         kept->json = NULL;
         kept->delivery.mailbox = SLICE_NONE;
         kept->delivery.envelope = search_keep_text(s, delivery->envelope);
-        kept->mailbox = dn ? arena_str(&s->batch, slice_str(dn)) : NULL;
-        search_check(s, dn && !kept->mailbox ? X4_ENOMEM : X4_OK);
+        kept->mailbox = search_copy(s, search_member(label_of(s, &row), "mailbox"), &s->batch);
     }
     json_decref(row.json);
     return search_take(s, delivery->id, kept);
@@ -252,7 +248,8 @@ static bool take(void *ctx, const struct store_delivery *delivery)
 
 static int scan(struct search *s, struct store *reader)
 {
-    return deliveries_scan(s, reader, take);
+    return store_scan_deliveries_before(reader, SLICE_LIT(MTA_ARCHIVE),
+                                        s->cursor ? s->cursor : INT64_MAX, take, s);
 }
 
 static int load(struct search *s, struct store *reader, void **rows, size_t count)
@@ -267,7 +264,7 @@ static int load(struct search *s, struct store *reader, void **rows, size_t coun
     }
     archive_of(s)->reader = reader;
     error = namesakes_read_many(reader, dns, named, archive_of(s)->histories);
-    return error ? error : deliveries_load(s, reader, rows, count);
+    return error ? error : search_load_stored(s, reader, rows, count);
 }
 
 static bool show(struct search *s, void *row)
@@ -302,9 +299,8 @@ void control_archive_search(void *ctx, const struct admin_query *query, struct a
     search_read_page(s, query);
     s->pass = &pass;
     s->rest = end_page;
-    a->deliveries.mailbox = MTA_ARCHIVE;
-    a->deliveries.needs_heads = true;
-    a->deliveries.offer = offer;
+    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .heads = true};
+    s->offer_stored = offer;
     a->histories = json_object();
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_ARCHIVE_SEARCHED,
               EV_STR("user", admin_reply_user(reply)),

@@ -4,7 +4,6 @@
 #include "base/ascii.h"
 #include "base/error.h"
 #include "control/mailbox.h"
-#include "control/search/deliveries.h"
 #include "control/search/heading.h"
 
 #include <stdio.h>
@@ -30,20 +29,22 @@ static const struct filter_field fields[] = {
 };
 
 struct row {
-    struct store_delivery delivery;
+    struct store_delivery delivery; /* first, for its id */
     /* While it is offered: */
     json_t *summary;
     struct heading heading;
-    const struct store_row *stored;
 };
 
 struct entries {
-    struct delivery_search deliveries;
+    struct search search;
+    const char *mailbox;
+    bool oldest_first;
     bool shows_all_results;
     int64_t next;
     int64_t total; /* -1: not wanted */
     struct store_tally tally;
-    int64_t ids[ADMIN_PAGE_ROWS]; /* whose beginnings are wanted */
+    int64_t ids[ADMIN_PAGE_ROWS]; /* whose beginnings are wanted, */
+    struct slice head;            /* and that of the one which is offered */
     size_t id_count;
 };
 
@@ -104,9 +105,20 @@ static bool take_entry(void *ctx, const struct store_delivery *d)
     return search_take(ctx, d->id, search_keep(ctx, &row, sizeof(row)));
 }
 
+static int scan_mailbox(struct search *s, struct store *reader,
+                        bool (*take)(void *s, const struct store_delivery *delivery))
+{
+    const struct slice mailbox = slice_str(entries_of(s)->mailbox);
+
+    if (entries_of(s)->oldest_first)
+        return store_scan_deliveries_after(reader, mailbox, s->cursor, take, s);
+    return store_scan_deliveries_before(reader, mailbox, s->cursor ? s->cursor : INT64_MAX, take,
+                                        s);
+}
+
 static int scan(struct search *s, struct store *reader)
 {
-    return deliveries_scan(s, reader, take_entry);
+    return scan_mailbox(s, reader, take_entry);
 }
 
 /* NULL: it is damaged; the entry is listed all the same, so that it can be deleted. */
@@ -183,11 +195,11 @@ static bool count_or_take(void *ctx, const struct store_delivery *d)
 static int scan_to_count(struct search *s, struct store *reader)
 {
     struct entries *e = entries_of(s);
-    const struct slice mailbox = slice_str(e->deliveries.mailbox);
+    const struct slice mailbox = slice_str(e->mailbox);
     int error;
 
     if (s->filter->terms)
-        return deliveries_scan(s, reader, count_or_take);
+        return scan_mailbox(s, reader, count_or_take);
     error = store_tally_mailboxes(
         reader, &(struct store_tallies_wanted){&mailbox, &e->tally, 1, SEARCH_TALLIED_AT_ONCE});
     e->total = e->tally.entries;
@@ -197,7 +209,8 @@ static int scan_to_count(struct search *s, struct store *reader)
 
 static const struct search_pass *go_on_to_count(struct search *s)
 {
-    static const struct search_pass counting = {scan_to_count, deliveries_load, test, count_entry};
+    static const struct search_pass counting = {scan_to_count, search_load_stored, test,
+                                                count_entry};
 
     entries_of(s)->next = s->next;
     s->room = INT64_MAX;
@@ -211,7 +224,7 @@ static struct entries *begin(struct control *c, const char *dn, const char *filt
                              struct admin_reply *reply)
 {
     static const struct search_source source = {sizeof(struct entries), fields};
-    static const struct search_pass listing = {scan, deliveries_load, test, show,
+    static const struct search_pass listing = {scan, search_load_stored, test, show,
                                                .next = go_on_to_count};
     struct entries *e = search_new(c, &source, filter, reply);
     struct search *s = (struct search *)e;
@@ -219,12 +232,11 @@ static struct entries *begin(struct control *c, const char *dn, const char *filt
     if (!e)
         return NULL;
     s->pass = &listing;
-    e->deliveries.mailbox = arena_str(&s->arena, slice_str(dn));
-    e->deliveries.needs_heads = search_uses_contents(s);
-    e->deliveries.offer = offer_entry;
+    s->stored = (struct store_rows_wanted){STORE_OF_DELIVERIES, .heads = search_uses_contents(s)};
+    s->offer_stored = offer_entry;
+    e->mailbox = search_copy(s, dn, &s->arena);
     e->shows_all_results = control_is_dead_letter_mailbox(c, dn);
     e->total = -1;
-    search_check(s, e->deliveries.mailbox ? X4_OK : X4_ENOMEM);
     return e;
 }
 
@@ -245,11 +257,11 @@ void control_entry_search(void *ctx, const struct admin_query *query, struct adm
     if (!dn || search_read_sort(sort, "delivered", &reversed, reply) < 0 ||
         !(e = begin(ctx, dn, admin_query_text(query, "filter"), reply)))
         return;
-    search_read_page(&e->deliveries.search, query);
-    e->deliveries.search.rest = end_page;
-    e->deliveries.oldest_first = sort && !reversed;
+    search_read_page(&e->search, query);
+    e->search.rest = end_page;
+    e->oldest_first = sort && !reversed;
     e->total = admin_query_flag(query, "total") ? 0 : -1;
-    search_answer(&e->deliveries.search, reply);
+    search_answer(&e->search, reply);
 }
 
 void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range *range,
@@ -260,7 +272,7 @@ void control_mailbox_entries(void *ctx, const char *dn, const struct admin_range
 
     if (!e)
         return;
-    e->deliveries.oldest_first = !range->last;
+    e->oldest_first = !range->last;
     s->cursor = range->last ? 0 : range->after;
     s->room = range->last ? 1 : range->limit ? range->limit : INT64_MAX;
     s->opening = "[";
@@ -280,37 +292,28 @@ void control_entry_fields(void *ctx, const struct admin_query *query, struct adm
 
 static int scan_ids(struct search *s, struct store *reader)
 {
-    const struct entries *e = entries_of(s);
-    bool goes_on = true;
-
     (void)reader;
-    for (size_t i = (size_t)s->cursor; i < e->id_count && goes_on; i++) {
-        struct row row = {{.id = e->ids[i]}};
-
-        goes_on = search_take(s, (int64_t)i + 1, search_keep(s, &row, sizeof(row)));
-    }
-    return X4_OK;
+    return search_take_array(s, entries_of(s)->ids, entries_of(s)->id_count, sizeof(int64_t));
 }
 
-static bool offer_head(struct search *s, void *row, const struct store_row *stored)
+static bool offer_head(struct search *s, void *id, const struct store_row *stored)
 {
+    (void)id;
     if (stored->error == X4_EMISSING ||
-        !slice_eq_nocase(stored->delivery.mailbox, slice_str(entries_of(s)->deliveries.mailbox)))
+        !slice_eq_nocase(stored->delivery.mailbox, slice_str(entries_of(s)->mailbox)))
         return search_skip(s);
     if (stored->head_is_damaged) {
         search_note_damage(s, stored->delivery.object_id, "it is not shown");
         return search_skip(s);
     }
-    ((struct row *)row)->stored = stored;
+    entries_of(s)->head = slice_sub(stored->head, 0, HEAD_OCTETS);
     return search_offer(s);
 }
 
-static bool show_head(struct search *s, void *ctx)
+static bool show_head(struct search *s, void *id)
 {
-    const struct row *row = ctx;
-
-    buf_printf(&s->text, "%s\"%lld\":\"", s->any ? "," : "", (long long)row->delivery.id);
-    buf_hex(&s->text, slice_sub(row->stored->head, 0, HEAD_OCTETS));
+    buf_printf(&s->text, "%s\"%lld\":\"", s->any ? "," : "", (long long)*(const int64_t *)id);
+    buf_hex(&s->text, entries_of(s)->head);
     buf_u8(&s->text, '"');
     s->any = true;
     return true;
@@ -331,7 +334,7 @@ static bool read_ids(const char *text, struct entries *e)
 
 void control_entry_heads(void *ctx, const struct admin_query *query, struct admin_reply *reply)
 {
-    static const struct search_pass pass = {scan_ids, deliveries_load, NULL, show_head};
+    static const struct search_pass pass = {scan_ids, search_load_stored, NULL, show_head};
     const char *dn = control_mailbox_of(query, reply), *ids = admin_query_text(query, "ids");
     struct entries *e = dn ? begin(ctx, dn, NULL, reply) : NULL;
     struct search *s = (struct search *)e;
@@ -347,8 +350,8 @@ void control_entry_heads(void *ctx, const struct admin_query *query, struct admi
     LOG_EVENT(mta_log(control_mta(ctx)), s->now_ms, EVENT_HEADS_READ,
               EV_STR("user", admin_reply_user(reply)), EV_STR("mailbox", dn),
               EV_INT("count", (int64_t)e->id_count), EV_STR("entries", ids));
-    e->deliveries.needs_heads = true;
-    e->deliveries.offer = offer_head;
+    s->stored.heads = true;
+    s->offer_stored = offer_head;
     s->pass = &pass;
     s->opening = "{";
     search_answer(s, reply);

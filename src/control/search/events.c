@@ -351,10 +351,7 @@ static int scan_groups(struct search *s, struct store *reader)
     const struct events *e = events_of(s);
 
     (void)reader;
-    for (size_t i = (size_t)s->cursor;
-         i < json_object_size(e->places) && search_take(s, (int64_t)i + 1, &e->groups[i]); i++)
-        ;
-    return X4_OK;
+    return search_take_array(s, e->groups, json_object_size(e->places), sizeof(*e->groups));
 }
 
 static bool show_group(struct search *s, void *row)

@@ -44,9 +44,7 @@ struct heading heading_of(struct search *s, const struct ipm_opened *ipm, struct
     struct heading h = {.subject = NULL};
 
     s->work += WORK_OF_A_HEADING;
-    if (ipm->subject)
-        h.subject = arena_str(arena, slice_str(ipm->subject));
-    search_check(s, ipm->subject && !h.subject ? X4_ENOMEM : X4_OK);
+    h.subject = search_copy(s, ipm->subject, arena);
     if (id && (id->user || id->user_relative_identifier.len)) {
         h.local = search_keep_string(s, control_text(id->user_relative_identifier), arena);
         h.user =

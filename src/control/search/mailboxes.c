@@ -4,7 +4,6 @@
 #include "base/error.h"
 #include "control/search/ranking.h"
 #include "control/search/search.h"
-#include "store/batch.h"
 
 #include <stdlib.h>
 
@@ -153,10 +152,7 @@ static int scan_page(struct search *s, struct store *reader)
     const struct ranking *r = &mailboxes_of(s)->ranking;
 
     (void)reader;
-    for (size_t i = (size_t)s->cursor; i < r->count && search_take(s, (int64_t)i + 1, &r->best[i]);
-         i++)
-        ;
-    return X4_OK;
+    return search_take_array(s, r->best, r->count, sizeof(*r->best));
 }
 
 static const struct search_pass *go_on_to_page(struct search *s)

@@ -185,37 +185,18 @@ static int scan_unread(struct search *s, struct store *reader)
     (void)reader;
     if (s->cursor == 0)
         qsort(rows, count, sizeof(*rows), compare_ids);
-    for (size_t i = (size_t)s->cursor; i < count && search_take(s, (int64_t)i + 1, &rows[i]); i++)
-        ;
-    return X4_OK;
+    return search_take_array(s, rows, count, sizeof(*rows));
 }
 
-struct loading {
-    struct queue_search *q;
-    void **rows;
-};
-
-static bool offer_item(void *ctx, const struct store_row *stored)
+static bool offer_item(struct search *s, void *ctx, const struct store_row *stored)
 {
-    const struct loading *l = ctx;
-    struct search *s = &l->q->search;
-    struct queue_row *row = l->rows[stored->index];
+    struct queue_search *q = queue_of(s);
+    struct queue_row *row = ctx;
 
-    arena_reset(&l->q->texts);
+    arena_reset(&q->texts);
     row->is_read = true;
-    row->texts = stored->error ? NULL : queue_texts_make(s, l->q->cache, stored, &l->q->texts);
+    row->texts = stored->error ? NULL : queue_texts_make(s, q->cache, stored, &q->texts);
     return row->texts ? search_offer(s) : search_skip(s);
-}
-
-static int load(struct search *s, struct store *reader, void **rows, size_t count)
-{
-    int64_t ids[SEARCH_LOADED_AT_ONCE];
-
-    for (size_t i = 0; i < count; i++)
-        ids[i] = ((const struct queue_row *)rows[i])->id;
-    return store_get_rows(
-        reader, &(struct store_rows_wanted){STORE_OF_ITEMS, ids, count, search_uses_contents(s)},
-        offer_item, &(struct loading){queue_of(s), rows});
 }
 
 /* ---- the first pass -------------------------------------------------------------------------- */
@@ -244,18 +225,10 @@ static int scan_copies(struct search *s, struct store *reader)
 
 static const struct search_pass *go_on_to_unread(struct search *s)
 {
-    static const struct search_pass reading = {scan_unread, load,    test,   count_match,
-                                               NULL,        collect, hand_on};
+    static const struct search_pass reading = {
+        scan_unread, search_load_stored, test, count_match, NULL, collect, hand_on};
 
     return queue_of(s)->unread.len ? &reading : hand_on(s);
-}
-
-static const char *keep_value(struct search *s, const char *value)
-{
-    const char *kept = value ? arena_str(&s->arena, slice_str(value)) : NULL;
-
-    search_check(s, value && !kept ? X4_ENOMEM : X4_OK);
-    return kept;
 }
 
 void *queue_search_new(struct control *c, const struct search_source *source,
@@ -268,8 +241,11 @@ void *queue_search_new(struct control *c, const struct search_source *source,
     if (!q)
         return NULL;
     q->search.pass = &walking;
-    q->connector = keep_value(&q->search, filter->value[QUEUE_BY_CONNECTOR]);
-    q->state = keep_value(&q->search, filter->value[QUEUE_BY_STATE]);
+    q->search.stored =
+        (struct store_rows_wanted){STORE_OF_ITEMS, .heads = search_uses_contents(&q->search)};
+    q->search.offer_stored = offer_item;
+    q->connector = search_copy(&q->search, filter->value[QUEUE_BY_CONNECTOR], &q->search.arena);
+    q->state = search_copy(&q->search, filter->value[QUEUE_BY_STATE], &q->search.arena);
     q->walk = (struct mta_walk){.each = copy_item, .ctx = q};
     q->connectors = json_object();
     buf_init(&q->copies, CONTROL_ARENA);

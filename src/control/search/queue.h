@@ -7,7 +7,7 @@
 
 /* The copy of an item. */
 struct queue_row {
-    int64_t id;
+    int64_t id; /* first, for search_load_stored() */
     int64_t arrival_ms, expires_ms;
     int64_t content_len;
     const char *connector; /* DN */

@@ -5,7 +5,6 @@
 #include "control/queue.h"
 #include "control/search/queue.h"
 #include "control/search/ranking.h"
-#include "store/batch.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -30,7 +29,6 @@ struct page {
     size_t total;
     struct rank from;
     struct ranking ranking;
-    void **loading;
     struct described described[SEARCH_PORTION / WORK_OF_COLUMNS + 1]; /* in this portion */
     size_t count;
 };
@@ -78,22 +76,16 @@ static int scan_page(struct search *s, struct store *reader)
     const struct ranking *r = &page_of(s)->ranking;
 
     (void)reader;
-    for (size_t i = (size_t)s->cursor; i < r->count && search_take(s, (int64_t)i + 1, &r->best[i]);
-         i++)
-        ;
-    return X4_OK;
+    return search_take_array(s, r->best, r->count, sizeof(*r->best));
 }
 
-static bool describe(void *ctx, const struct store_row *stored)
+static bool describe(struct search *s, void *row, const struct store_row *stored)
 {
-    struct page *p = ctx;
-    struct search *s = ctx;
+    struct page *p = page_of(s);
     struct described *d = &p->described[p->count];
     int error = stored->error;
 
-    if (error == X4_ENOTFOUND)
-        return search_skip(s);
-    *d = (struct described){p->loading[stored->index], stored->item};
+    *d = (struct described){row, stored->item};
     d->item.queue = search_keep_text(s, stored->item.queue);
     d->item.recipients = search_keep_text(s, stored->item.recipients);
     d->item.reason = search_keep_text(s, stored->item.reason);
@@ -104,20 +96,8 @@ static bool describe(void *ctx, const struct store_row *stored)
         search_note_damage(s, stored->item.object_id, "its envelope is not shown");
     else if (error != X4_EMISSING)
         search_check(s, error);
-    search_charge(s, stored->object.envelope.len);
     s->work += WORK_OF_COLUMNS;
     return search_skip(s); /* it is the loop that prints it */
-}
-
-static int load(struct search *s, struct store *reader, void **rows, size_t count)
-{
-    int64_t ids[SEARCH_LOADED_AT_ONCE];
-
-    for (size_t i = 0; i < count; i++)
-        ids[i] = ((const struct ranked *)rows[i])->rank.id;
-    page_of(s)->loading = rows;
-    return store_get_rows(reader, &(struct store_rows_wanted){STORE_OF_ITEMS, ids, count}, describe,
-                          s);
 }
 
 static void forget_described(struct page *p)
@@ -145,8 +125,11 @@ static void print_described(struct search *s)
 
 static const struct search_pass *go_on_to_page(struct queue_search *q)
 {
-    static const struct search_pass showing = {scan_page, load, .collect = print_described};
+    static const struct search_pass showing = {scan_page, search_load_stored,
+                                               .collect = print_described};
 
+    q->search.stored.heads = false;
+    q->search.offer_stored = describe;
     ranking_finish(&page_of(q)->ranking);
     return page_of(q)->ranking.count ? &showing : NULL;
 }

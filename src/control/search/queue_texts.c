@@ -194,7 +194,6 @@ const struct queue_texts *queue_texts_make(struct search *s, struct queue_cache 
 {
     struct queue_texts *t = decode(s, stored, arena);
 
-    search_charge(s, stored->object.envelope.len);
     if (!t)
         return NULL;
     t->reason = arena_str(arena, stored->item.reason);

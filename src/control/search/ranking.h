@@ -7,12 +7,12 @@
 #include "base/arena.h"
 #include "store/store.h"
 
-/* Places are compared member by member. */
+/* Places are compared by key, name, DN and id. */
 struct rank {
+    int64_t id; /* first, for search_load_stored() */
     int64_t key;
-    const char *name, *dn; /* both may be NULL, then in all places */
-    int64_t id;
-    bool reversed; /* the same in all places */
+    const char *name, *dn; /* each may be NULL, but then it is in all places */
+    bool reversed;         /* the same in all places */
 };
 
 struct ranked {

@@ -12,12 +12,6 @@ static bool is_about_contents(const struct search *s, const struct filter_term *
     return term->field != FILTER_ANY_FIELD && s->source->fields[term->field].reach != FILTER_OPEN;
 }
 
-void search_refuse(struct admin_reply *reply, int error)
-{
-    if (reply)
-        admin_reply_error(reply, error, "%s", x4_strerror(error));
-}
-
 static void refuse_syntax(const struct filter_error *why, struct admin_reply *reply)
 {
     json_t *term = json_pack("{s:i, s:i, s:s?}", "at", (int)why->at, "length", (int)why->len,
@@ -53,9 +47,9 @@ bool search_read_filter(struct search *s, const char *text, struct admin_reply *
                              &s->arena, &s->filter, &why);
     if (error == X4_ESYNTAX)
         refuse_syntax(&why, reply);
-    else if (error)
-        search_refuse(reply, error);
-    else
+    else if (error && reply)
+        admin_reply_error(reply, error, "%s", x4_strerror(error));
+    else if (!error)
         filter_period(s->filter, &s->since_ms, &s->until_ms);
     return !error && has_rights(s, reply);
 }

@@ -4,7 +4,5 @@
 
 #include "control/search/search.h"
 
-/* An error reply, unless reply is NULL. */
-void search_refuse(struct admin_reply *reply, int error);
 /* For search_new(). False after an error reply that points at the wrong term. */
 bool search_read_filter(struct search *s, const char *text, struct admin_reply *reply);

@@ -16,6 +16,7 @@ enum {
     WORK_OF_A_PAGE = 64 * SEARCH_PORTION,
     WORK_OF_A_PORTION_AT_LEAST = SEARCH_PORTION / 4,
     WORK_OF_A_LOAD = SEARCH_PORTION / 16,
+    HEAD_OCTETS_PER_WORK = 1024, /* which are only copied and checked */
     DAMAGE_TEXT = 80,
 };
 
@@ -143,11 +144,19 @@ struct slice search_keep_text(struct search *s, struct slice text)
     return copy;
 }
 
+const char *search_copy(struct search *s, const char *text, struct arena *arena)
+{
+    const char *copy = text ? arena_str(arena, slice_str(text)) : NULL;
+
+    search_check(s, text && !copy ? X4_ENOMEM : X4_OK);
+    return copy;
+}
+
 const char *search_keep_string(struct search *s, json_t *string, struct arena *arena)
 {
-    const char *kept = string ? arena_str(arena, slice_str(json_string_value(string))) : NULL;
+    const char *kept = search_copy(s, json_string_value(string), arena);
 
-    search_check(s, kept ? X4_OK : X4_ENOMEM);
+    search_check(s, string ? X4_OK : X4_ENOMEM);
     json_decref(string);
     return kept;
 }
@@ -169,6 +178,15 @@ bool search_take(struct search *s, int64_t position, void *kept)
     return !s->scan_goes_on;
 }
 
+int search_take_array(struct search *s, void *rows, size_t count, size_t size)
+{
+    size_t at = (size_t)s->cursor;
+
+    while (at < count && search_take(s, (int64_t)at + 1, (char *)rows + at * size))
+        at++;
+    return X4_OK;
+}
+
 bool search_skip(struct search *s)
 {
     s->cursor = s->progress->positions[s->progress->at++];
@@ -184,6 +202,27 @@ bool search_offer(struct search *s)
     if (!s->error && search_judge(s, row) == SEARCH_YES)
         p->is_full = s->room == 0 || !s->pass->found(s, row);
     return !p->is_full && search_skip(s);
+}
+
+static bool offer_if_stored(void *ctx, const struct store_row *stored)
+{
+    struct search *s = ctx;
+
+    if (stored->error == X4_ENOTFOUND)
+        return search_skip(s);
+    search_charge(s, stored->object.envelope.len);
+    s->work += stored->head.len / HEAD_OCTETS_PER_WORK;
+    return s->offer_stored(s, s->progress->rows[s->progress->at], stored);
+}
+
+int search_load_stored(struct search *s, struct store *reader, void **rows, size_t count)
+{
+    int64_t ids[SEARCH_LOADED_AT_ONCE];
+    struct store_rows_wanted wanted = {s->stored.table, ids, count, s->stored.heads};
+
+    for (size_t i = 0; i < count; i++)
+        ids[i] = *(const int64_t *)rows[i];
+    return store_get_rows(reader, &wanted, offer_if_stored, s);
 }
 
 bool search_print(struct search *s, json_t *row)
@@ -384,7 +423,8 @@ void *search_new(struct control *c, const struct search_source *source, const ch
 
     if (!progress) {
         free(s);
-        search_refuse(reply, X4_ENOMEM);
+        if (reply)
+            control_reply_unread(reply, X4_ENOMEM);
         return NULL;
     }
     *s = (struct search){.source = source,

@@ -17,6 +17,7 @@
 
 #include "control/internal.h"
 #include "filter/term.h"
+#include "store/batch.h"
 
 /* Work is measured in units of about a microsecond. */
 enum {
@@ -76,6 +77,10 @@ struct search {
     const char *opening; /* of the answer; by default a page, {"items":[ */
     /* The members after the list; on the loop. NULL: the opening was a single bracket. */
     json_t *(*rest)(struct search *s);
+    /* For search_load_stored(): the table, and whether heads are wanted. offer_stored() completes
+     * a row, and returns the result of search_offer() or search_skip(). */
+    struct store_rows_wanted stored;
+    bool (*offer_stored)(struct search *s, void *row, const struct store_row *stored);
 
     int64_t next;       /* after a pass: the cursor for the next page; 0: there is none */
     bool scan_goes_on;  /* a scan that stops by itself sets this */
@@ -129,11 +134,18 @@ bool search_uses_contents(const struct search *s);
 void *search_keep(struct search *s, void *row, size_t size);
 /* A copy of text in s->batch, for such a row. */
 struct slice search_keep_text(struct search *s, struct slice text);
-/* The text of a JSON string, in an arena. Takes the reference. */
+/* A copy in an arena; NULL for NULL, or if the search has run out of memory. */
+const char *search_copy(struct search *s, const char *text, struct arena *arena);
+/* The same for the text of a JSON string. Takes the reference. */
 const char *search_keep_string(struct search *s, json_t *string, struct arena *arena);
 /* kept: from search_keep(), or a row that outlives the scan; NULL only moves the scan on. False:
  * the scan has to stop. */
 bool search_take(struct search *s, int64_t position, void *kept);
+/* A whole scan over rows that are in memory already. Returns X4_OK. */
+int search_take_array(struct search *s, void *rows, size_t count, size_t size);
+/* A load() for rows that begin with the id of an item or a delivery. It skips those that have been
+ * deleted since the scan. */
+int search_load_stored(struct search *s, struct store *reader, void **rows, size_t count);
 /* The next row that was taken is loaded, or does not exist any more. False: loading has to stop. */
 bool search_offer(struct search *s);
 bool search_skip(struct search *s);
