@@ -248,6 +248,14 @@ static bool share_a_connection(const struct mta_kept *a, const struct mta_kept *
     return false;
 }
 
+/* Would a peer that resumes it be told "accepted before", now or once its decision is stored? */
+static bool answers_as_accepted(const struct mta *mta, const struct mta_kept *k)
+{
+    return !k->state.ambiguous &&
+           (k->state.kind == MTA_KEPT_COMPLETE || (k->ending && !mta->cluster));
+}
+
+/* For one that is ending, the store is told by mta_kept_ended(). */
 static void doubt_completed(struct mta *mta, struct mta_kept *k)
 {
     struct store_txn *txn;
@@ -275,8 +283,7 @@ void mta_kept_lose(struct mta *mta, struct mta_kept **kept)
     {
         struct mta_kept *k = kept_at(it);
 
-        if (k != *kept && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous &&
-            share_a_connection(k, *kept))
+        if (k != *kept && answers_as_accepted(mta, k) && share_a_connection(k, *kept))
             doubt_completed(mta, k);
     }
     mta_kept_free(kept);
@@ -286,7 +293,7 @@ void mta_kept_reuse(struct mta *mta, const char *connector, const struct mta_in_
 {
     struct mta_kept *k = mta_kept_find(mta, connector, key, NULL);
 
-    if (k && k->state.kind == MTA_KEPT_COMPLETE && !k->state.ambiguous)
+    if (k && answers_as_accepted(mta, k))
         doubt_completed(mta, k);
 }
 
@@ -295,6 +302,8 @@ void mta_kept_ended(struct mta *mta, struct mta_kept *kept, int result)
     kept->ending = false;
     if (result || kept->state.kind != MTA_KEPT_COMPLETE)
         mta_kept_lose(mta, &kept);
+    else if (kept->state.ambiguous)
+        doubt_completed(mta, kept);
     mta_kept_trim(mta, 0);
 }
 

@@ -340,6 +340,7 @@ void mta_resumable_accept(struct mta_in *in, struct store_txn *txn)
     if (!k || in->mta->cluster) /* another node would not see that the peer repeats its names */
         return;
     in->resumable->state.kind = MTA_KEPT_COMPLETE;
+    in->resumable->state.ambiguous |= k->state.ambiguous; /* since it ended, see mta_kept_reuse() */
     if (mta_kept_set(in->mta, k, &in->resumable->state))
         return; /* the peer would send it again, and the digest tell */
     k->id = store_new_id(in->mta->store);

@@ -467,6 +467,35 @@ static void unsaved_one_is_not_taken_for_its_completed_namesake(void **state)
     assert_int_equal(resume(&second, "a", 1), X4_ENOTFOUND);
 }
 
+/* The first is a duplicate, so it is decided twice; the second comes at each step of that. */
+static void nor_for_a_namesake_that_is_still_being_accepted(void **state)
+{
+    struct bench *b = *state;
+    bool has_ended = false;
+
+    for (unsigned steps = 0; !has_ended; steps++) {
+        struct transfer first = transfer_of(b, 3 * STEP), second = transfer_of(b, 3 * STEP);
+        char name[16];
+
+        snprintf(name, sizeof(name), "%u", steps);
+        assert_int_equal(bench_receive(b, TO_PARIS, first.apdu), X4_OK);
+        start(&first, name);
+        send_until(&first, 2);
+        b->completions = 0;
+        send_rest(&first);
+        for (unsigned i = 0; i < steps; i++)
+            bench_step(b);
+        has_ended = b->completions > 0;
+        start(&second, name);
+        send_until(&second, 1);
+        mta_in_suspend(&second.in);
+        bench_settle(b);
+        assert_int_equal(resume(&second, name, 1), X4_ENOTFOUND);
+        bench_restart(b);
+        assert_int_equal(resume(&second, name, 1), X4_ENOTFOUND);
+    }
+}
+
 static void malformed_apdu_is_confirmed_and_quarantined(void **state)
 {
     struct transfer t = long_transfer(*state);
@@ -651,6 +680,7 @@ int main(void)
         CASE(old_association_is_still_there),
         CASE(completed_one_is_remembered),
         CASE(unsaved_one_is_not_taken_for_its_completed_namesake),
+        CASE(nor_for_a_namesake_that_is_still_being_accepted),
         CASE(digest_is_made_in_portions),
         CASE(of_resumptions_that_are_fetched_together_the_first_living_one_goes_on),
         CASE(one_that_ends_during_the_fetch_is_not_taken_up),
