@@ -57,11 +57,12 @@ bool x400_peer_comes_first(const struct x400_assoc *a)
     return a->peer_priority < own_priority(a) || x400_now(a->x) - a->peer_asked_at >= SHARE_MS;
 }
 
-/* An item may have become ready since the connector was last dispatched. A peer that collects would
- * take the turn for the end of its mail, and hang up. */
+/* An item may have become ready since the connector was last dispatched. It would lose its
+ * precedence; and a peer that collects would take the turn for the end of its mail, and hang up. */
 static void send_what_is_ready(struct x400_assoc *a)
 {
-    if (a->initiator || !a->two_way || a->abort_why || !x400_assoc_can_send(a))
+    if ((a->initiator && !a->peer_wants_turn) || !a->two_way || a->abort_why ||
+        !x400_assoc_can_send(a))
         return;
     x400_send_next(a);
     if (a->out)
@@ -76,7 +77,7 @@ void x400_pass_turn(struct x400_assoc *a)
         return;
     if (!a->initiator && (a->connector->queue->coming || x400_queue_awaited_until(a) != INT64_MAX))
         return; /* keep it: messages for the peer are about to enter the queue */
-    if ((a->connector->queue->offers.clearing || x400_await_bookmarks(a->connector)) &&
+    if ((a->connector->queue->coming || x400_await_bookmarks(a->connector)) &&
         own_priority(a) != INT64_MAX && !x400_peer_comes_first(a))
         return; /* our next message only waits for the store */
     if (stack_turn_give(a->stack, x400_now(a->x)) != X4_OK)

@@ -62,6 +62,8 @@ static void test_turn_that_is_given_back(void **state)
     robot_shut(&r, &p);
 }
 
+enum { BACKLOG = 8 }; /* more than the first fetch brings */
+
 /* A long queue does not keep what is more urgent at the peer waiting; nor what is not, for ever. */
 static void check_sharing(int priority, bool slow, unsigned turns)
 {
@@ -73,12 +75,12 @@ static void check_sharing(int priority, bool slow, unsigned turns)
     r.takes_turn = true;
     r.priority = priority;
     r.waits = true;
-    for (unsigned i = 0; i < 4; i++)
+    for (unsigned i = 0; i < BACKLOG; i++)
         site_send(&p->a, &quiet);
     pair_advance(p, slow ? 6 * SECOND : SECOND);
     robot_secure(&r);
     pair_advance(p, SECOND);
-    assert_int_equal(r.received, 4);
+    assert_int_equal(r.received, BACKLOG);
     assert_int_equal(r.opened, 1);
     assert_int_equal(r.turns, turns);
     robot_shut(&r, &p);
@@ -87,11 +89,11 @@ static void check_sharing(int priority, bool slow, unsigned turns)
 static void test_turn_goes_to_the_more_urgent(void **state)
 {
     (void)state;
-    check_sharing(1, false, 4); /* what waits is normal, 2 */
+    check_sharing(1, false, BACKLOG); /* what waits is normal, 2 */
     check_sharing(2, false, 1);
     check_sharing(3, false, 1);
     check_sharing(2, true, 2);
-    check_sharing(0, false, 4);
+    check_sharing(0, false, BACKLOG);
 }
 
 /* The priority says what waits for the turn. */
