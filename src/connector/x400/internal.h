@@ -201,8 +201,7 @@ struct x400 {
     struct io_timer *files_timer, *review_timer;
     struct x400_node node;
     struct x400_bookmark_reading bookmarks;
-    bool
-        starting; /* the first x400_configure(), before the event loop: it reads the store itself */
+    bool starting; /* in the first x400_configure(), which may read the store directly */
     bool draining;
     struct io_timer *drain_timer;
     int64_t drain_until; /* monotonic */

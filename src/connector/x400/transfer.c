@@ -161,7 +161,7 @@ void x400_send_poll(struct x400_assoc *a)
 {
     const size_t want = a->put_off;
 
-    if (!a->out || a->abort_why) { /* the transfer has ended meanwhile */
+    if (!a->out || a->abort_why || a->out_deadline == INT64_MAX) { /* it has ended, or timed out */
         a->put_off = 0;
         return;
     }

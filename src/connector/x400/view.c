@@ -116,13 +116,11 @@ unsigned x400_association_count(const struct x400 *x)
 
 static json_t *transfer_json(const struct x400_assoc *a)
 {
-    const int64_t began = a->out_deadline - a->out_limit_ms;
-
     if (!a->out)
         return NULL;
     return json_pack("{s:s, s:I, s:I, s:f}", "mts-id", mta_out_mts_id(a->out), "octets",
                      (json_int_t)a->out_offset, "of", (json_int_t)mta_out_len(a->out), "elapsed-s",
-                     (double)(x400_now(a->x) - began) / SECOND_MS);
+                     (double)(x400_now(a->x) - a->out_since) / SECOND_MS);
 }
 
 static json_t *assoc_json(const struct x400_assoc *a)
