@@ -25,6 +25,7 @@ struct mta_answers {
     struct arena arena;
     struct mta_fact_asked *facts; /* all other questions: as a list, */
     void *fact_tree;              /* and by their keys */
+    int64_t revision;             /* of the directory, when their last fetch began */
     struct {
         int64_t object_id; /* 0: none was asked about */
         uint64_t len, checked;

@@ -25,7 +25,6 @@ struct batch {
     struct store_fetch fetch;
     struct lane *lane; /* NULL: the MTA is gone */
     struct list askers;
-    int64_t revision; /* of the directory */
     struct store *reader;
     int result;
 };
@@ -259,13 +258,14 @@ static void start(struct lane *lane)
     }
     b->fetch = (struct store_fetch){lane->which, read_batch, fetched, b};
     b->lane = lane;
-    b->revision = directory_revision(mta_directory(lane->mta));
     list_init(&b->askers);
     for (unsigned n = 0;
          n < ASKERS_AT_ONCE && digests < DIGESTS_AT_ONCE && !list_empty(&lane->waiting); n++) {
         struct list *link = lane->waiting.next;
 
         digests += mta_digests_asked(asker_at(link));
+        if (lane->which == STORE_FETCH_MAIL)
+            asker_at(link)->revision = directory_revision(mta_directory(lane->mta));
         list_remove(link);
         list_push_back(&b->askers, link);
     }
@@ -281,20 +281,21 @@ static void end_rest(void *ctx)
 }
 
 /* A change of the directory comes with notes (former_holder.c), which the fetch may have missed. */
-static bool is_outdated(const struct batch *b, const struct mta_answers *a)
+static bool is_outdated(const struct mta_answers *a)
 {
-    return b->fetch.lane == STORE_FETCH_MAIL && a->facts &&
-           b->revision != directory_revision(mta_directory(a->mta));
+    return a->facts && a->revision != directory_revision(mta_directory(a->mta));
 }
 
 static void serve(const struct batch *b, struct mta_answers *a, int result)
 {
     struct mta_fetches *all = a->mta->fetches;
 
-    if ((result == X4_EAGAIN && ++a->silences < SILENCES_MAX) || (!result && is_outdated(b, a)))
+    if (result == X4_EAGAIN && ++a->silences < SILENCES_MAX)
         list_push_back(&b->lane->waiting, &a->link);
     else if (!result && mta_content_is_unchecked(a))
         list_push_back(&all->content.waiting, &a->link);
+    else if (!result && is_outdated(a))
+        list_push_back(&all->mail.waiting, &a->link);
     else
         a->done(a->ctx, result == X4_EAGAIN ? X4_EBUSY : result);
 }

@@ -353,14 +353,14 @@ static bool has_former_key(struct mta_work *w, const struct mta_claim *claim)
     return has_timed_key(w, *claim) || has_first_key(w, claim);
 }
 
-/* ---- in the store, and in this decision: a peer may name a recipient twice in one APDU --------
- */
+/* ---- in the store, and in this decision ------------------------------------------------------ */
 
 bool mta_work_finds(struct mta_work *w, const uint8_t digest[MTA_DIGEST])
 {
     return mta_answers_has_digest(mta_work_answers(w), digest);
 }
 
+/* A peer may name a recipient twice in one APDU. */
 static bool is_known(struct mta_work *w, const uint8_t key[MTA_DIGEST])
 {
     return mta_answers_is_used(mta_work_answers(w), key) || mta_work_finds(w, key);

@@ -193,6 +193,7 @@ static void add_counted(struct mta_counters *sum, const struct mta_counters *c)
     sum->duplicates += c->duplicates;
     sum->quarantined += c->quarantined;
     sum->loops += c->loops;
+    sum->expired += c->expired;
     sum->dead_letters += c->dead_letters;
 }
 

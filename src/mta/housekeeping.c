@@ -23,8 +23,7 @@ static void expire(struct mta *mta, struct mta_item *item)
         .expired = true,
     };
 
-    if (mta_item_return(mta, item, &why, MTA_NO_CALLBACK) == X4_OK)
-        mta->counters.expired++;
+    mta_item_return(mta, item, &why, MTA_NO_CALLBACK);
 }
 
 /* When an item expires. An item in doubt gets more time, because a report of failure could be

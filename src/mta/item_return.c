@@ -5,6 +5,7 @@
 
 void mta_work_return(struct mta_work *w, const struct mta_failed *why, const char *user)
 {
+    w->root->counters->expired += why->expired;
     if (why->expired)
         MTA_WORK_EVENT(w, EVENT_MESSAGE_EXPIRED, EV_STR("mts-id", w->mts_id),
                        EV_STR("connector", w->replaced->queue->dn));

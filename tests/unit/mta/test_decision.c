@@ -3,6 +3,7 @@
 #include "fixture.h"
 
 #include "base/error.h"
+#include "mta/former_holder.h"
 #include "mta/internal.h"
 #include "store/fetch.h"
 #include "store/lookup.h"
@@ -228,6 +229,45 @@ static void the_work_on_an_item_is_decided_again_and_tells_its_last_outcome(void
     assert_int_equal(mta_counters(b->mta)->non_delivered, 1);
 }
 
+/* The report has found no note on her address, and waits for the check of the content. */
+static void a_report_follows_an_address_that_changes_during_the_check(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.originator = ANN,
+                                  .recipients = {EVA},
+                                  .report = MTS_NON_DELIVERY_REPORT,
+                                  .return_content = true};
+    struct store_txn *txn = store_begin(b->store);
+    const struct mta_item *item;
+
+    bench_submit(b, &letter, CONTENT);
+    item = mta_queue_first(mta_find_queue(b->mta, TO_BERLIN), MTA_RANK_NON_URGENT);
+    assert_int_equal(
+        mta_return(b->mta, item->id, MTS_TRANSFER_FAILURE, MTS_CONGESTION, MTA_NO_CALLBACK), X4_OK);
+    mta_former_holder_note(txn, b->directory, directory_find(b->directory, BOX_ANN),
+                           directory_find(b->directory, BOX_JIM), bench_now(b));
+    store_commit(&txn, NULL, NULL);
+    store_dispatch(b->store);
+    assert_int_equal(store_fetches_in_hand(b->store), 1);
+    bench_change(b, BOX_ANN, "{\"addresses\": [\"" NOBODY "\"]}");
+    assert_int_equal(bench_entries(b, BOX_ANN), 1);
+}
+
+static void an_expiry_counts_when_it_is_stored(void **state)
+{
+    struct bench *b = *state;
+
+    bench_submit(b, &(struct letter){.originator = ANN, .recipients = {EVA}}, CONTENT);
+    read_error = X4_EIO;
+    bench_skip(b, INT64_C(40) * 24 * 3600 * 1000);
+    bench_advance(b, 200 * 1000);
+    read_error = X4_OK;
+    assert_int_equal(mta_counters(b->mta)->expired, 0);
+    bench_advance(b, 100 * 1000);
+    assert_int_equal(bench_queued(b, TO_BERLIN), 0);
+    assert_int_equal(mta_counters(b->mta)->expired, 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, bench_setup, bench_teardown)
 
 int main(void)
@@ -242,6 +282,8 @@ int main(void)
         TEST(a_reception_waits_for_a_silent_store_but_not_for_ever),
         TEST(what_waits_for_answers_is_decided_when_the_mta_stops),
         TEST(the_work_on_an_item_is_decided_again_and_tells_its_last_outcome),
+        TEST(a_report_follows_an_address_that_changes_during_the_check),
+        TEST(an_expiry_counts_when_it_is_stored),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
