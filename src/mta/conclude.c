@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-/* Batches pause while so many works wait for answers, which take memory but no room in the store.
+/* Batches pause while so many works wait for answers: store_pending() does not show their memory.
  */
 enum { WAITING_MAX = 64 };
 
@@ -73,11 +73,11 @@ static int give_up(struct mta_work **work, int error)
     struct mta *mta = (*work)->mta;
     struct mta_item *item = (*work)->replaced;
 
-    mta_work_free(work);
-    if (error == X4_EDAMAGED)
+    if (error == X4_EDAMAGED) /* while the work still keeps the item at hand */
         mta_damage_hold(mta, item);
     else
         mta_item_retry_later(mta, item);
+    mta_work_free(work);
     return error;
 }
 

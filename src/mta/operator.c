@@ -79,8 +79,7 @@ static int release_to_wait(struct mta *mta, struct mta_item *item, struct mta_do
     return X4_OK;
 }
 
-/* ---- releasing --------------------------------------------------------------------------------
- */
+/* ---- releasing ------------------------------------------------------------------------------- */
 
 /* A held item stays in the queue of a removed connector. A new connector of that name takes over
  * the queue, but may lead to quite another MTA. An older message may have been rerouted to the new
@@ -130,6 +129,8 @@ static int try_release(struct release *r)
     bool has_outlived;
     int error = find_movable(mta, r->rows->id, &item);
 
+    if (!error && item->rows != r->rows) /* its queue has been at another node meanwhile */
+        error = X4_EBUSY;
     mta_answers_begin(&r->answers);
     if (error || (error = check_outlived(&r->answers, item, &has_outlived)))
         return error;
@@ -231,8 +232,7 @@ int mta_undo_hold(struct mta *mta, int64_t id, struct mta_done done)
     return release_held(mta, item, put_back, done);
 }
 
-/* ---- other orders -----------------------------------------------------------------------------
- */
+/* ---- other orders ---------------------------------------------------------------------------- */
 
 int mta_set_rank(struct mta *mta, int64_t id, enum mta_rank rank, struct mta_done done)
 {

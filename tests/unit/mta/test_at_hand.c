@@ -25,6 +25,7 @@ static struct {
     unsigned direct;          /* of those, outside a fetch */
     unsigned direct_items;
     int error;
+    bool content_is_damaged;
 } reads;
 
 int __real_store_read_items(struct store *store, const struct store_item_query *query);
@@ -44,6 +45,8 @@ static int read_content(struct engine *engine, int64_t id, struct content_span *
 {
     reads.contents++;
     reads.direct += !counted_store->fetcher.reading;
+    if (reads.content_is_damaged)
+        return X4_EDAMAGED;
     return reads.error ? reads.error : real_ops->read_content(engine, id, span);
 }
 
@@ -353,6 +356,68 @@ static void a_fetch_brings_no_row_from_before_a_change(void **state)
     assert_int_equal(reads.direct, 0);
 }
 
+static void note_result(void *ctx, int result)
+{
+    ((struct answer *)ctx)->result = result;
+}
+
+static void release_it(void *ctx, int result, size_t count)
+{
+    struct answer *a = ctx;
+
+    assert_true(result == X4_OK && count == 1);
+    assert_int_equal(mta_release(a->mta, a->id, true, (struct mta_done){note_result, a}), X4_OK);
+    a->calls++;
+}
+
+static void order_release(struct bench *b, int64_t id, struct answer *a)
+{
+    *a = (struct answer){b->mta, id};
+    mta_request_items(b->mta, &(struct mta_wanted){&a->id, 1, .done = release_it, .ctx = a}, NULL);
+    while (!a->calls)
+        assert_true(bench_step(b));
+}
+
+/* By then the work is the only user of its rows. */
+static void an_item_whose_content_proves_damaged_is_held_without_a_read(void **state)
+{
+    struct bench *b = *state;
+    const struct letter letter = {.recipients = {BOB}, .deferred_ms = bench_now(b) + 3600000};
+    struct mta_item *item;
+    struct answer a;
+
+    bench_submit(b, &letter, CONTENT);
+    count_reads(b->store);
+    item = LIST_ITEM(b->mta->deferred->waiting.next, struct mta_item, in_place);
+    reads.content_is_damaged = true;
+    order_release(b, item->id, &a);
+    bench_settle(b);
+    reads.content_is_damaged = false;
+    assert_int_equal(a.result, X4_EDAMAGED);
+    assert_int_equal(item->place, MTA_PLACE_HELD);
+    assert_int_equal(reads.direct, 0);
+}
+
+/* As when its queue has gone to another node and come back. */
+static void a_release_whose_item_has_lost_its_rows_meanwhile_is_refused(void **state)
+{
+    struct bench *b = *state;
+    struct mta_item *item;
+    struct answer a;
+
+    submit(b, 1, CONTENT);
+    item = first(b);
+    assert_int_equal(mta_hold(b->mta, item->id, MTA_NO_CALLBACK), X4_OK);
+    bench_settle(b);
+    count_reads(b->store);
+    order_release(b, item->id, &a);
+    mta_item_forget_rows(item);
+    bench_settle(b);
+    assert_int_equal(reads.direct, 0);
+    assert_int_equal(a.result, X4_EBUSY);
+    assert_int_equal(item->place, MTA_PLACE_HELD);
+}
+
 static void requests_share_a_fetch_and_may_be_cancelled(void **state)
 {
     struct bench *b = *state;
@@ -441,6 +506,8 @@ int main(void)
         T(a_batch_fetches_what_expires),
         T(batches_fetch_what_they_release_and_reroute),
         T(a_fetch_brings_no_row_from_before_a_change),
+        T(an_item_whose_content_proves_damaged_is_held_without_a_read),
+        T(a_release_whose_item_has_lost_its_rows_meanwhile_is_refused),
         T(requests_share_a_fetch_and_may_be_cancelled),
         T(what_is_gone_is_not_found_but_silence_is_an_error),
         T(an_answer_is_bounded_in_octets),
