@@ -44,6 +44,8 @@ struct usage {
     int64_t counted_ms;            /* of that; 0: there is none */
     int64_t began_ms, rests_until; /* monotonic */
     bool outdated;
+    bool is_large; /* the store, at the last count: it had more than one portion */
+    bool is_asked; /* somebody wants the count that runs */
     bool counting; /* then the other thread has the following */
     struct store_fetch fetch;
     struct count running;
@@ -85,17 +87,16 @@ static int count_portion(struct store *reader, void *ctx)
     return store_scan_objects(reader, n->after, count_object, n);
 }
 
-static bool is_cheap(const struct usage *u, const struct count *n)
+static bool is_cheap(const struct usage *u)
 {
-    return n->portions <= 1 && !store_is_shared(mta_store(u->mta));
+    return !u->is_large && !store_is_shared(mta_store(u->mta));
 }
 
 static void end_count(struct usage *u, int error)
 {
     const int64_t records = store_used_space(mta_store(u->mta)) - u->running.all_objects;
-    const int64_t rest_ms = is_cheap(u, &u->running)
-                                ? REST_FEW_MS
-                                : REST_MANY_MS + REST_FACTOR * (now_of(u) - u->began_ms);
+    const int64_t rest_ms =
+        is_cheap(u) ? REST_FEW_MS : REST_MANY_MS + REST_FACTOR * (now_of(u) - u->began_ms);
 
     u->counting = false;
     u->rests_until = now_of(u) + rest_ms;
@@ -106,23 +107,31 @@ static void end_count(struct usage *u, int error)
     u->counted_ms = mta_wall(u->mta);
 }
 
+/* Only the first portion shows that a store is large. Then the count goes on only for who asks. */
 static void portion_counted(void *ctx, int result)
 {
     struct usage *u = ctx;
+    const bool is_last = result || u->running.in_portion < PORTION;
 
-    if (!u->mta)
+    if (!u->mta) {
         free(u);
-    else if (result || u->running.in_portion < PORTION)
+        return;
+    }
+    u->is_large = !is_last || u->running.portions > 1;
+    if (is_last)
         end_count(u, result);
-    else
+    else if (u->is_asked)
         store_fetch(mta_store(u->mta), &u->fetch);
+    else
+        u->counting = false;
 }
 
-void usage_refresh(struct usage *u)
+static void begin_count(struct usage *u)
 {
     if (u->counting || (now_of(u) < u->rests_until && !u->outdated) ||
         mta_node_state(u->mta) > MTA_NODE_DRAINING)
         return;
+    u->is_asked = false;
     u->outdated = false;
     u->counting = true;
     u->began_ms = now_of(u);
@@ -131,10 +140,16 @@ void usage_refresh(struct usage *u)
     store_fetch(mta_store(u->mta), &u->fetch);
 }
 
+void usage_refresh(struct usage *u)
+{
+    begin_count(u);
+    u->is_asked = true;
+}
+
 void usage_keep_fresh(struct usage *u)
 {
-    if (is_cheap(u, &u->last))
-        usage_refresh(u);
+    if (is_cheap(u))
+        begin_count(u);
 }
 
 void usage_outdate(struct usage *u)

@@ -16,3 +16,7 @@ test('control-watch', executable('test_control_watch', ['test_watch.c', '../../s
     link_args: '-Wl,--wrap=store_put_note,--wrap=mta_walk_step',
     dependencies: [dep_lib_control, dep_pair, dep_cmocka]),
   suite: 'unit', timeout: 120)
+test('control-usage', executable('test_control_usage', 'test_usage.c',
+    link_args: '-Wl,--wrap=store_scan_objects',
+    dependencies: [dep_lib_control, dep_mta_test]),
+  suite: 'unit', timeout: 60)
