@@ -89,6 +89,7 @@ def test_changed_content_is_neither_shown_nor_delivered(world, size):
     [entry] = mta.messages('bob')
     archived = mta.ctl('archive', 'list')
     assert [e.get('damaged', False) for e in archived] == [False] + 3 * [size == 100]
+    assert mta.ctl('archive', 'list', '--filter', '-subject:nothing') == archived
     items = {item['mts-id']: item['item'] for item in mta.queue()}
     for command in (('mailbox', 'read', 'bob', entry['entry']), ('mailbox', 'export', 'bob', entry['entry']),
                     ('archive', 'export', archived[-1]['id'])):

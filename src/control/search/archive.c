@@ -211,7 +211,7 @@ static bool test(struct search *s, void *ctx, size_t field, const struct filter_
         return search_undecided(s);
     if (row->has_no_envelope ? field >= KIND
                              : fields[field].reach == FILTER_CONTENTS && a->mail.damaged)
-        return true; /* it may be the one that is sought */
+        return !term->negated; /* it may be the one that is sought */
     switch (field) {
     case SINCE:
     case UNTIL: return filter_number(term, row->delivery.delivered_ms);
