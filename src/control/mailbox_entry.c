@@ -126,8 +126,8 @@ struct changing {
     bool deletes_dead_letter;
 };
 
-/* A rule finds no object if the entry was deleted at the same moment. The change came first, then.
- */
+/* X4_ENOTFOUND comes from a rule for receipts, if another request has just deleted the entry. The
+ * outcome is the same as if this change had come first, so it counts as done. */
 static void changed(void *ctx, int result)
 {
     struct changing *ch = ctx;

@@ -15,7 +15,8 @@
 
 enum { WORK_OF_PARSING = 4 };
 
-/* One meaning of a value. A list of them ends with one that has no attributes. */
+/* One meaning of a value. A list of them ends with an empty one, so that a value without any
+ * meaning differs from one that has not been examined. */
 struct address_pattern {
     struct address_pattern *next;
     struct or_attributes attributes; /* folded */
@@ -24,7 +25,7 @@ struct address_pattern {
 };
 
 /* An address that is being tested. */
-struct subject {
+struct candidate {
     struct search *s;
     const char *text; /* in slash form */
     struct arena arena;
@@ -192,7 +193,7 @@ static const struct address_pattern *patterns_of(struct search *s, const struct 
 }
 
 /* False: it is no address that can be read. */
-static bool parse(struct subject *a)
+static bool parse(struct candidate *a)
 {
     int error;
 
@@ -209,7 +210,7 @@ static bool parse(struct subject *a)
     return !error && a->attributes.count > 0;
 }
 
-static bool is_meant(struct subject *a, const struct filter_term *term)
+static bool is_meant(struct candidate *a, const struct filter_term *term)
 {
     for (const struct filter_value *v = term->values; v; v = v->next) {
         for (const struct address_pattern *p = patterns_of(a->s, v); p && p->next; p = p->next) {
@@ -225,19 +226,19 @@ static bool is_meant(struct subject *a, const struct filter_term *term)
 
 /* ---- spellings ------------------------------------------------------------------------------- */
 
-static void print_readable(struct subject *a, struct buf *out)
+static void print_readable(struct candidate *a, struct buf *out)
 {
     or_text_readable(slice_str(a->text), out);
 }
 
-static void print_with_semicolons(struct subject *a, struct buf *out)
+static void print_with_semicolons(struct candidate *a, struct buf *out)
 {
     if (parse(a))
         or_address_print(&a->address, OR_TEXT_A, out);
 }
 
 /* As the Administrator's lists show it. */
-static void print_without_blank_admd(struct subject *a, struct buf *out)
+static void print_without_blank_admd(struct candidate *a, struct buf *out)
 {
     const struct slice blank = SLICE_LIT("; A= ;");
     const uint8_t *found;
@@ -252,31 +253,31 @@ static void print_without_blank_admd(struct subject *a, struct buf *out)
     }
 }
 
-static struct slice value_after(const struct subject *a, const char *label)
+static struct slice value_after(const struct candidate *a, const char *label)
 {
     const char *found = strstr(a->text, label), *value = found ? found + strlen(label) : "";
 
     return slice_make(value, strcspn(value, "/"));
 }
 
-static void print_name(struct subject *a, struct buf *out)
+static void print_name(struct candidate *a, struct buf *out)
 {
     buf_slice(out, value_after(a, "/G="));
     buf_u8(out, ' ');
     buf_slice(out, value_after(a, "/S="));
 }
 
-static void print_surname_first(struct subject *a, struct buf *out)
+static void print_surname_first(struct candidate *a, struct buf *out)
 {
     buf_slice(out, value_after(a, "/S="));
     buf_text(out, ", ");
     buf_slice(out, value_after(a, "/G="));
 }
 
-/* A spelling is only made for a value that has its sign. */
+/* Printing costs time, so a spelling is tried only if a value contains one of its signs. */
 static const struct spelling {
     const char *signs;
-    void (*print)(struct subject *a, struct buf *out);
+    void (*print)(struct candidate *a, struct buf *out);
 } spellings[] = {
     {"@_%!", print_readable},        {" ", print_name},
     {",", print_surname_first},      {";", print_with_semicolons},
@@ -294,7 +295,7 @@ static bool has_sign(const struct filter_term *term, const char *signs)
     return false;
 }
 
-static bool is_spelled(struct subject *a, const struct filter_term *term)
+static bool is_spelled(struct candidate *a, const struct filter_term *term)
 {
     struct buf text;
     bool fits = false;
@@ -312,7 +313,7 @@ static bool is_spelled(struct subject *a, const struct filter_term *term)
 }
 
 /* The directory has addresses as they were typed. */
-static void turn_into_slash_form(struct subject *a)
+static void turn_into_slash_form(struct candidate *a)
 {
     const char *slashed = NULL;
     struct buf text;
@@ -326,7 +327,7 @@ static void turn_into_slash_form(struct subject *a)
 
 bool search_address_fits(struct search *s, const struct filter_term *term, const char *address)
 {
-    struct subject a = {.s = s, .text = address};
+    struct candidate a = {.s = s, .text = address};
     bool fits;
 
     s->work++;

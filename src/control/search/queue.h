@@ -18,7 +18,7 @@ struct queue_row {
     const struct queue_texts *texts; /* while it is judged; NULL: not at hand */
 };
 
-/* The beginning of the struct of who searches the queue. */
+/* The first member of the struct of a search of the queue: for a page, or for an order. */
 struct queue_search {
     struct search search;
     /* On the reading thread, for each item that matches, in any order. */

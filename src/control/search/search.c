@@ -54,7 +54,8 @@ struct tested {
     bool is_undecided;
 };
 
-/* A term that names a field of the contents has been refused to who may not read them. */
+/* Whether a word without a field is looked for in this one. Terms that name a field need no such
+ * test: search_read_filter() has refused them if the user may not read contents. */
 static bool takes_words(const struct search *s, size_t field)
 {
     const enum filter_reach reach = s->source->fields[field].reach;
@@ -62,7 +63,7 @@ static bool takes_words(const struct search *s, size_t field)
     return reach == FILTER_OPEN || (reach == FILTER_CONTENTS && s->sees_contents);
 }
 
-/* What is not known yet is taken to be as the term wants it. */
+/* A field that is not loaded yet counts as satisfying the term, so that the row is kept. */
 static bool test_field(void *ctx, size_t field, const struct filter_term *term)
 {
     struct tested *t = ctx;
@@ -301,7 +302,7 @@ static void report_damage(struct search *s)
     buf_reset(list);
 }
 
-/* False: it goes on. */
+/* Ends the pass if its rows, its room or its time have run out. False: it goes on. */
 static bool end_pass(struct search *s)
 {
     struct search_progress *p = s->progress;

@@ -67,7 +67,7 @@ struct search {
     const struct filter *filter;
     const char *filter_text;
     int64_t since_ms, until_ms; /* no row outside of this period matches */
-    bool sees_contents;         /* who asks */
+    bool sees_contents;         /* the user may, and the filter has terms */
 
     /* The source sets these before the search begins, and between passes. */
     const struct search_pass *pass;
@@ -75,7 +75,7 @@ struct search {
     int64_t room;        /* for rows in the answer */
     bool goes_to_end;    /* it has no cursor to offer, so it must not end for having taken long */
     const char *opening; /* of the answer; by default a page, {"items":[ */
-    /* The members after the list; on the loop. NULL: the opening was a single bracket. */
+    /* Gives the members after the list, on the loop. NULL if the opening is just [ or {. */
     json_t *(*rest)(struct search *s);
     /* For search_load_stored(): the table, and whether heads are wanted. offer_stored() completes
      * a row, and returns the result of search_offer() or search_skip(). */
@@ -88,7 +88,7 @@ struct search {
     int error;          /* the first one ends the search */
     struct arena batch; /* for rows that are taken, until the next scan */
     struct buf text;    /* of the answer, from this portion */
-    bool any;           /* row has been printed */
+    bool any;           /* a row has been printed */
 
     /* What the matchers make of the filter's values, when they first need it. */
     struct address_pattern *addresses[FILTER_VALUES_MAX];
@@ -99,8 +99,8 @@ struct search {
 
 /* ---- on the loop ----------------------------------------------------------------------------- */
 
-/* The source's struct, with zeros after the search. Returns NULL after an error reply. filter
- * may be NULL, and then reply too. */
+/* Allocates the source's struct, in which all that follows the struct search is zero. Returns NULL
+ * after an error reply. filter may be NULL, and then reply too. */
 void *search_new(struct control *c, const struct search_source *source, const char *filter,
                  struct admin_reply *reply);
 void search_free(struct search *s);
@@ -112,7 +112,8 @@ void search_answer(struct search *s, struct admin_reply *reply);
 void search_run(struct search *s, void (*ended)(void *ctx, int error), void *ctx);
 /* Of such a search: none of its functions but clear() is called on the loop any more. */
 void search_abandon(struct search *s);
-/* The filter for an event, which people without the right to read contents can see. */
+/* The filter as an event may show it to people who may not read contents: without the values of
+ * the terms that name a field of the contents. */
 const char *search_filter_in_public(struct search *s);
 /* Answers with the fields that this user can search, as a list of FilterField. */
 void search_answer_fields(const struct filter_field *fields, struct admin_reply *reply);

@@ -167,7 +167,8 @@ struct scan {
     struct tracked_row *previous;
 };
 
-/* A message to thousands has hundreds of arrivals in a row. One row stands for them. */
+/* The arrival of a message to thousands is hundreds of adjacent records. They become one row, with
+ * the number of the earliest that may match. */
 static bool look_at(void *ctx, const struct store_track *record)
 {
     struct scan *scan = ctx;

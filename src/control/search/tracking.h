@@ -19,7 +19,7 @@ struct tracked_row {
     struct heading heading;
 };
 
-/* The beginning of such a source's struct. */
+/* The first member of the struct of each such source. */
 struct tracking_search {
     struct search search;
     const struct conf_object *server;

@@ -253,8 +253,7 @@ static bool help(const struct args *args, const struct command *command)
     return true;
 }
 
-/* Where a command has a filter, --subject and --message-id are terms of it. False after a message.
- */
+/* Adds --subject and --message-id to the command's filter, if it has one. False after a message. */
 static bool join_filter(struct args *args)
 {
     static const char *const fields[] = {"subject", "message-id"};
