@@ -168,6 +168,9 @@ static struct window *open_window(struct store_stream *s, uint64_t at, const str
     w->len = s->source.len - w->offset < most ? (size_t)(s->source.len - w->offset) : most;
     w->busy = true;
     buf_init(&w->octets, w->len);
+    /* Here, because heap_trim() cannot give back the end of another thread's heap. If it fails, so
+     * does the read. */
+    (void)buf_reserve(&w->octets, w->len);
     s->store->stream_octets += w->len;
     w->fetch = (struct store_fetch){STORE_FETCH_CONTENT, fill, filled, w};
     store_fetch(s->store, &w->fetch);
